@@ -55,6 +55,9 @@ test: ## Run the whole test suite
 	$(GO) test -timeout 20m -parallel 3 ./tests/clustertest ./... # the longest first; its clusters mostly wait
 	$(GO) test -tags stemedb_next_format ./fsm
 
+.PHONY: test-sdk
+test-sdk: build ## Lint, type-check and test the SDKs against real nodes; needs Python 3.11+ and Node 20+
+
 test-race: ## Run the tests of concurrent packages under the race detector
 	$(GO) test -race -timeout 30m $(CONCURRENT)
 
