@@ -259,6 +259,8 @@ type DiffResponse struct {
 	// compared. Lists cut at limit are marked at their question.
 	Truncated bool   `json:"truncated,omitempty"`
 	Index     uint64 `json:"index"`
+	// DidYouMean lists similar names that have an answer, if these have none.
+	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
 }
 
 // QuestionDiff is one question at two times.
@@ -331,6 +333,8 @@ type SubjectsResponse struct {
 	Subjects   []Subject `json:"subjects"`
 	NextCursor string    `json:"next_cursor,omitempty"`
 	Index      uint64    `json:"index"`
+	// DidYouMean lists similar names that have an answer, if these have none.
+	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
 }
 
 // Subject is a subject with the predicates that claims state of it.

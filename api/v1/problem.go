@@ -34,6 +34,8 @@ type Problem struct {
 	Checks []Check `json:"checks,omitempty"`
 	// Work is the proof of work that the request needs.
 	Work *WorkDemand `json:"work,omitempty"`
+	// DidYouMean lists similar names that have an answer, if a name was not found.
+	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
 }
 
 // WorkDemand is a proof of work that a request needs (assertion.Work).

@@ -15,6 +15,8 @@ type QueryResponse struct {
 	NextCursor string `json:"next_cursor,omitempty"`
 	// Index is the log index of the state that answered.
 	Index uint64 `json:"index"`
+	// DidYouMean lists similar names that have an answer, if these have none.
+	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
 }
 
 // Resolution is what a lens makes of the claims on one question.
@@ -226,6 +228,8 @@ type SkepticResponse struct {
 	// Receipt is as in a QueryResponse.
 	Receipt *Receipt `json:"receipt,omitempty"`
 	Beside
+	// DidYouMean lists similar names that have an answer, if these have none.
+	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
 }
 
 // SkepticClaim is one value and how much stands behind it.
@@ -258,6 +262,8 @@ type LayeredResponse struct {
 	// Receipt is as in a QueryResponse.
 	Receipt *Receipt `json:"receipt,omitempty"`
 	Beside
+	// DidYouMean lists similar names that have an answer, if these have none.
+	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
 }
 
 // TierResult is the answer of one source class.
@@ -292,6 +298,8 @@ type ConstraintsResponse struct {
 	// Conflicts says which things are both asked for and forbidden.
 	Conflicts []string `json:"conflicts"`
 	Index     uint64   `json:"index"`
+	// DidYouMean lists similar names that have an answer, if these have none.
+	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
 }
 
 // Constraint is one thing that a subject must use, must not use or requires.

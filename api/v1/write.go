@@ -35,6 +35,8 @@ type AssertResponse struct {
 	// OwnClaims are up to 10 other claims that a signer of this one has made on the
 	// question: they state another value, and count. Newest first.
 	OwnClaims []OwnClaim `json:"own_claims,omitempty"`
+	// Warnings say that the claim introduces another spelling of a name in use.
+	Warnings []NameWarning `json:"warnings,omitempty"`
 }
 
 // OwnClaim is a claim that its signer contradicts.
@@ -89,6 +91,8 @@ type BatchResult struct {
 	Field  string `json:"field,omitempty"`
 	Detail string `json:"detail,omitempty"`
 	Fix    string `json:"fix,omitempty"`
+	// Warnings say that the claim introduces another spelling of a name in use.
+	Warnings []NameWarning `json:"warnings,omitempty"`
 }
 
 // PrepareResponse answers POST /v1/assert/prepare.

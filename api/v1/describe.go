@@ -1,0 +1,107 @@
+package v1
+
+import "github.com/stemedb/stemedb/assertion"
+
+// Answer is the short form of a resolved question.
+type Answer struct {
+	Predicate string `json:"predicate"`
+	// Value is the lens's winner.
+	Value assertion.ObjectValue `json:"value"`
+	// Unit is the one in the predicate's description. It applies to values of type Number.
+	Unit string `json:"unit,omitempty"`
+	// Also are further values that hold, if the predicate has many; at most 100.
+	Also []assertion.ObjectValue `json:"also,omitempty"`
+	// Rivals are the strongest values that do not hold, at most 3.
+	Rivals []assertion.ObjectValue `json:"rivals,omitempty"`
+	// Denied says that Value does not hold: its denials outweigh it.
+	Denied bool `json:"denied,omitempty"`
+	// Status is Unanimous, Agreed or Contested.
+	Status        string  `json:"status"`
+	ConflictScore float64 `json:"conflict_score"`
+	// Share is the winner's part of all support, 0 to 1.
+	Share float64 `json:"share"`
+	// Values counts all distinct values, listed or not.
+	Values int    `json:"values"`
+	Voices uint64 `json:"voices"`
+	// Newest is the timestamp of the newest claim that counts, unix seconds.
+	Newest uint64 `json:"newest"`
+	// Settled is an administrator's decision on the question.
+	Settled *Settled `json:"settled,omitempty"`
+	// Findings are what the content defence found in claims for the listed values.
+	Findings []assertion.Finding `json:"findings,omitempty"`
+	// Truncated says that the answer rests on the newest claims only.
+	Truncated bool `json:"truncated,omitempty"`
+}
+
+// DescribeResponse answers GET /v1/subjects/{name}.
+type DescribeResponse struct {
+	Subject string `json:"subject"`
+	// Canonical is the name that the entity's aliases lead to.
+	Canonical string `json:"canonical"`
+	// Aliases are the entity's other names.
+	Aliases []string `json:"aliases"`
+	Lens    string   `json:"lens"`
+	// Answers has one entry per predicate, sorted by name.
+	Answers []Answer `json:"answers"`
+	// Narrower are the subjects below this one, as a:b and a/b are below a.
+	Narrower []string `json:"narrower"`
+	// ReferredBy are the questions that have the entity as a value.
+	ReferredBy []Referrer `json:"referred_by"`
+	// Totals are the lengths of the three lists over all pages.
+	Totals DescribeTotals `json:"totals"`
+	// Truncated says that a bound was reached, so lists and totals may be incomplete.
+	Truncated bool `json:"truncated,omitempty"`
+	// DidYouMean lists similar subjects if this one has no answers.
+	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
+	// NextCursor continues all three lists.
+	NextCursor string `json:"next_cursor,omitempty"`
+	Index      uint64 `json:"index"`
+}
+
+// DescribeTotals are the full lengths of the lists in a DescribeResponse.
+type DescribeTotals struct {
+	Answers    int `json:"answers"`
+	Narrower   int `json:"narrower"`
+	ReferredBy int `json:"referred_by"`
+}
+
+// Referrer is a question that has an entity among its values.
+type Referrer struct {
+	Subject   string `json:"subject"`
+	Predicate string `json:"predicate"`
+	// Holds says that the entity is an answer to the question, and not a value that lost.
+	Holds  bool   `json:"holds"`
+	Status string `json:"status"`
+}
+
+// DirectoryResponse answers GET /v1/directory.
+type DirectoryResponse struct {
+	// Predicates are sorted by name.
+	Predicates []DirectoryEntry `json:"predicates"`
+	// Total counts the predicates of all pages.
+	Total int `json:"total"`
+	// Truncated says that a bound was reached, so Total is a lower bound.
+	Truncated bool `json:"truncated,omitempty"`
+	// DidYouMean lists similar subjects if none has the prefix.
+	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
+	NextCursor string       `json:"next_cursor,omitempty"`
+	Index      uint64       `json:"index"`
+}
+
+// DirectoryEntry is a predicate that has answers.
+type DirectoryEntry struct {
+	Name        string               `json:"name"`
+	Description *assertion.Predicate `json:"description,omitempty"`
+	// Subjects counts the subject names with a visible claim on the predicate.
+	Subjects int `json:"subjects"`
+	// Approximate says that there were too many claims to count Subjects exactly.
+	Approximate bool `json:"approximate,omitempty"`
+	// Examples are up to 3 subjects with their answers.
+	Examples []Example `json:"examples"`
+}
+
+// Example is a subject with its leading value for a predicate.
+type Example struct {
+	Subject string                `json:"subject"`
+	Value   assertion.ObjectValue `json:"value"`
+}

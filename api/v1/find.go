@@ -1,0 +1,35 @@
+package v1
+
+// The bounds of GET /v1/find.
+const (
+	// MaxFindCandidates bounds the subjects that one request resolves.
+	MaxFindCandidates = 1000
+	// MaxFindConditions bounds how often where and show may each be given.
+	MaxFindConditions = 10
+)
+
+// FindResponse answers GET /v1/find.
+type FindResponse struct {
+	Matches []FindMatch `json:"matches"`
+	// Total counts the matches of all pages.
+	Total int    `json:"total"`
+	Lens  string `json:"lens"`
+	// Candidates counts the subjects that were resolved.
+	Candidates int `json:"candidates"`
+	// Truncated says that other subjects may match too, and may sort before these.
+	Truncated bool `json:"truncated,omitempty"`
+	// Notes explain why subjects that might be expected are missing.
+	Notes []string `json:"notes,omitempty"`
+	// DidYouMean corrects predicates and values that no claim has.
+	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
+	NextCursor string       `json:"next_cursor,omitempty"`
+	Index      uint64       `json:"index"`
+}
+
+// FindMatch is a subject that meets every condition.
+type FindMatch struct {
+	Subject string `json:"subject"`
+	// Answers are for the predicates of where, sort and show, in that order, each once.
+	// A predicate without an answer is left out.
+	Answers []Answer `json:"answers"`
+}

@@ -1,0 +1,35 @@
+package v1
+
+// Suggestion is an entry of did_you_mean: names close to those of a request that
+// found nothing, under which there is an answer. It has the names that the request
+// had: a subject, a predicate, or both.
+type Suggestion struct {
+	Subject   string `json:"subject,omitempty"`
+	Predicate string `json:"predicate,omitempty"`
+	// Where replaces a condition of GET /v1/find.
+	Where string `json:"where,omitempty"`
+}
+
+// String returns the condition, or the names as subject/predicate.
+func (s Suggestion) String() string {
+	switch {
+	case s.Where != "":
+		return s.Where
+	case s.Subject != "" && s.Predicate != "":
+		return s.Subject + "/" + s.Predicate
+	}
+	return s.Subject + s.Predicate
+}
+
+// NameWarning says that a stored claim is the first with its subject or predicate,
+// and that the same name is in use with another spelling.
+type NameWarning struct {
+	// Field is subject or predicate.
+	Field string `json:"field"`
+	// Name is the spelling in the claim.
+	Name string `json:"name"`
+	// Existing are the other spellings, at most 5.
+	Existing []string `json:"existing"`
+	// Message says all of this in a sentence.
+	Message string `json:"message"`
+}
