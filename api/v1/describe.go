@@ -25,6 +25,8 @@ type Answer struct {
 	Voices uint64 `json:"voices"`
 	// Newest is the timestamp of the newest claim that counts, unix seconds.
 	Newest uint64 `json:"newest"`
+	// Aged says that only old evidence keeps the question contested.
+	Aged bool `json:"aged,omitempty"`
 	// Settled is an administrator's decision on the question.
 	Settled *Settled `json:"settled,omitempty"`
 	// Findings are what the content defence found in claims for the listed values.
