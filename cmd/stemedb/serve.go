@@ -195,18 +195,23 @@ func (p *process) openAudit(n *node.Node) (*auditlog.Log, error) {
 
 // listen begins to serve HTTP. Until a store is attached the server answers
 // probes only.
-func (p *process) listen(handler *api.Server) (net.Addr, error) {
+func (p *process) listen(server *api.Server) (net.Addr, error) {
+	handler, err := p.handler(server)
+	if err != nil {
+		return nil, err
+	}
 	listener, err := net.Listen("tcp", p.settings.HTTPAddr)
 	if err != nil {
 		return nil, fmt.Errorf("listen for HTTP: %w: stop what uses the port, or give another --http-addr", err)
 	}
-	p.web = handler.HTTPServer(p.settings.HTTPAddr)
+	p.web = server.HTTPServer(p.settings.HTTPAddr)
+	p.web.Handler = handler
 	p.webEnded = make(chan error, 1)
 	serve := p.web.Serve
 	if p.web.TLSConfig = p.settings.HTTPTLS(); p.web.TLSConfig != nil {
 		serve = func(l net.Listener) error { return p.web.ServeTLS(l, "", "") }
 	}
-	go func() { p.webEnded <- serve(handler.Limit(listener)) }()
+	go func() { p.webEnded <- serve(server.Limit(listener)) }()
 	p.log.Info("http listening", "addr", listener.Addr().String(), "tls", p.web.TLSConfig != nil, "version", version.Number(), "commit", version.Commit())
 	return listener.Addr(), nil
 }

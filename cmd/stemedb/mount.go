@@ -1,0 +1,28 @@
+package main
+
+import (
+	"net/http"
+	"strings"
+
+	"github.com/stemedb/stemedb/api"
+)
+
+// handler is everything that the HTTP port serves: the API, and the front ends
+// that call it in process.
+func (p *process) handler(server *api.Server) (http.Handler, error) {
+	var handler http.Handler = server
+	return handler, nil
+}
+
+// mount sends requests for path, and for everything below it, to mounted and all
+// others to rest. Unlike http.ServeMux it does not clean paths or redirect: names
+// in the API's paths may contain "//" and "..".
+func mount(rest http.Handler, path string, mounted http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if below, ok := strings.CutPrefix(r.URL.Path, path); ok && (below == "" || below[0] == '/') {
+			mounted.ServeHTTP(w, r)
+			return
+		}
+		rest.ServeHTTP(w, r)
+	})
+}
