@@ -1,0 +1,84 @@
+package v1
+
+import "github.com/stemedb/stemedb/assertion"
+
+// SearchRequest is the body of POST /v1/search. Filters and paging are query
+// parameters, as for GET.
+type SearchRequest struct {
+	// Text is what GET takes as q.
+	Text string `json:"q,omitempty"`
+	// Vector is compared by cosine with the stored vectors of the same length.
+	Vector []float32 `json:"vector,omitempty"`
+}
+
+// SearchResponse answers GET and POST /v1/search.
+type SearchResponse struct {
+	// Hits are the questions found, best first.
+	Hits []SearchHit `json:"hits"`
+	// Total counts the hits on all pages.
+	Total int `json:"total"`
+	// Truncated says that there were too many candidates to check or to list them all:
+	// Total is then an upper bound.
+	Truncated  bool   `json:"truncated,omitempty"`
+	NextCursor string `json:"next_cursor,omitempty"`
+	// Warnings say why hits may be missing, such as an embedding service that is down.
+	Warnings []string `json:"warnings,omitempty"`
+	// Index is the log index of the state that the answers were read from, SearchIndex
+	// the one that the search index has reached.
+	Index       uint64 `json:"index"`
+	SearchIndex uint64 `json:"search_index"`
+}
+
+// SearchHit is a question that a search found, with the skeptic's answer to it.
+type SearchHit struct {
+	Subject   string `json:"subject"`
+	Predicate string `json:"predicate"`
+	// Score orders the hits of one search. It means nothing across searches.
+	Score float64 `json:"score"`
+	// Leading is the value with the most support and Share its part of all support. It is
+	// absent if no value holds now, as when every claim has expired.
+	Leading *assertion.ObjectValue `json:"leading,omitempty"`
+	Share   float64                `json:"share"`
+	// Unit is that of the predicate's description.
+	Unit string `json:"unit,omitempty"`
+	// Top are up to five values by falling share, the leading one first.
+	Top []SearchValue `json:"top"`
+	// Many says that the values do not exclude each other.
+	Many bool `json:"many,omitempty"`
+	// Status is NoClaims, Unanimous, Agreed or Contested.
+	Status        string  `json:"status"`
+	ConflictScore float64 `json:"conflict_score"`
+	// Values and Voices count all of them, beyond Top.
+	Values int    `json:"values"`
+	Voices uint64 `json:"voices"`
+	// Settled is an administrator's decision on the question.
+	Settled *Settled `json:"settled,omitempty"`
+	// Matched says why the question was found.
+	Matched []SearchMatch `json:"matched"`
+	// Findings are what the content defence found in claims for the values shown.
+	Findings []assertion.Finding `json:"findings,omitempty"`
+}
+
+// SearchValue is one value of a hit.
+type SearchValue struct {
+	Object assertion.ObjectValue `json:"object"`
+	Share  float64               `json:"share"`
+	Voices uint64                `json:"voices"`
+	// Holds is as in Backing.
+	Holds bool `json:"holds"`
+}
+
+// SearchMatch is one reason why a question was found.
+type SearchMatch struct {
+	// Field is subject, alias, predicate, description, value or source for words; vector
+	// for a claim's vector; meaning for the embedding of the question.
+	Field string `json:"field"`
+	// Text is the stored text that matched, or an excerpt of a long one.
+	Text string `json:"text"`
+	// Words are the words of the query that it matched, in lower case.
+	Words []string `json:"words,omitempty"`
+	// Similarity is the cosine, for vector and meaning.
+	Similarity *float64 `json:"similarity,omitempty"`
+	// Claim is the claim that carries the vector.
+	Claim *assertion.Hash `json:"claim,omitempty"`
+}

@@ -1,0 +1,73 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// Search says which questions to look for. Without Text and Vector it lists those that
+// pass the filters.
+type Search struct {
+	// Text is a name, some words or a whole question.
+	Text string
+	// Vector is compared by cosine with the stored vectors of the same length.
+	Vector []float32
+	// MinSimilarity is the least cosine that counts as a match; nil is the server's default.
+	MinSimilarity *float64
+	// Subject is exact, or a prefix if it ends in *.
+	Subject, Predicate string
+	// Source, Agent, SourceClass, Since and Until keep the questions with a claim that
+	// meets them all. Since and Until bound when it was stored, in unix seconds, inclusive.
+	Source       *assertion.Hash
+	Agent        *assertion.AgentID
+	SourceClass  *assertion.SourceClass
+	Since, Until *uint64
+	// Status keeps the questions with any of Unanimous, Agreed, Contested and Settled.
+	Status []string
+	// Limit is 1 to 1000; 0 is the server's default of 20.
+	Limit  int
+	Cursor string
+	Consistency
+}
+
+// Search returns one page of the questions that match, best first, each with its answer.
+func (c *Client) Search(ctx context.Context, s Search) (*v1.SearchResponse, error) {
+	params := c.values(Query{
+		Subject: s.Subject, Predicate: s.Predicate, Source: s.Source, Agent: s.Agent, SourceClass: s.SourceClass,
+		Limit: s.Limit, Cursor: s.Cursor, Consistency: s.Consistency,
+	})
+	for name, at := range map[string]*uint64{"since": s.Since, "until": s.Until} {
+		if at != nil {
+			params.Set(name, strconv.FormatUint(*at, 10))
+		}
+	}
+	if len(s.Status) > 0 {
+		params.Set("status", strings.Join(s.Status, ","))
+	}
+	if s.MinSimilarity != nil {
+		params.Set("min_similarity", strconv.FormatFloat(*s.MinSimilarity, 'g', -1, 64))
+	}
+	if len(s.Vector) == 0 {
+		if s.Text != "" {
+			params.Set("q", s.Text)
+		}
+		return get[v1.SearchResponse](ctx, c, "/v1/search", params)
+	}
+	body, err := json.Marshal(v1.SearchRequest{Text: s.Text, Vector: s.Vector})
+	if err != nil {
+		return nil, fmt.Errorf("encode the vector: %w", err)
+	}
+	out := new(v1.SearchResponse)
+	request := call{method: http.MethodPost, path: "/v1/search", query: params, contentType: v1.MediaJSON, body: body}
+	if err := c.do(ctx, request, out); err != nil {
+		return nil, err
+	}
+	return out, nil
+}
