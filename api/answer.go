@@ -49,12 +49,12 @@ func send(c *call, status int, media string, body []byte) {
 	_, _ = c.Response().Write(body)
 }
 
-// begin begins a long answer, of which no cache may keep a part.
-func begin(c *call, media string) {
-	header := c.Response().Header()
-	header["Content-Type"] = []string{media}
-	header["Cache-Control"] = []string{"no-store"}
+// begin sends the headers of a long answer, and reports whether the client wants
+// its body: one that asks with HEAD does not.
+func begin(c *call, media string) bool {
+	c.Response().Header()["Content-Type"] = []string{media}
 	c.Response().WriteHeader(http.StatusOK)
+	return c.Request().Method != http.MethodHead
 }
 
 // setIndex tells the log index that the answer rests on.

@@ -53,7 +53,9 @@ func (s *Server) backup(c *call) error {
 		log.Warn("a backup was cut off", "error", err)
 		panic(http.ErrAbortHandler) // the client must not take the end for the end
 	}
-	log.Info("a backup was sent", "bytes", c.Response().Size, "duration", time.Since(began))
+	if c.Request().Method != http.MethodHead {
+		log.Info("a backup was sent", "bytes", c.Response().Size, "duration", time.Since(began))
+	}
 	return nil
 }
 
@@ -83,7 +85,9 @@ func (q *query) backup() BackupRequest {
 func (s *Server) stream(ctx context.Context, c *call, b Backup) error {
 	setIndex(c, b.Index())
 	c.Response().Header()[v1.HeaderBackupSize] = []string{strconv.FormatInt(b.Size(), 10)}
-	begin(c, v1.MediaTar)
+	if !begin(c, v1.MediaTar) {
+		return nil
+	}
 	return b.WriteTo(ctx, patient{c.Response(), http.NewResponseController(c.Response().Writer)})
 }
 

@@ -99,6 +99,10 @@ func batchLines(c *call) ([]batchLine, error) {
 	if err != nil {
 		return nil, err
 	}
+	return splitBatch(body, media)
+}
+
+func splitBatch(body []byte, media string) ([]batchLine, error) {
 	split := splitLines
 	if media == v1.MediaJSON {
 		split = splitArray

@@ -89,5 +89,12 @@ func strictBody(c *call, into any) error {
 	if err == nil || errors.As(err, &refused) {
 		return err
 	}
-	return &fault{code: assertion.CodeInvalidJSON, detail: err.Error(), fix: "send a JSON object with the fields that /docs lists"}
+	f := &fault{code: assertion.CodeInvalidField, detail: err.Error(), fix: "send the fields that /docs lists, with their types"}
+	var mistyped *json.UnmarshalTypeError
+	if errors.As(err, &mistyped) {
+		f.field, f.detail = mistyped.Field, "cannot be a JSON "+cut(mistyped.Value)
+	} else if name, ok := strings.CutPrefix(err.Error(), "json: unknown field "); ok { // the error has no type of its own
+		f.code, f.field, f.detail = assertion.CodeUnknownField, cut(strings.Trim(name, `"`)), "no field of this request"
+	}
+	return f
 }

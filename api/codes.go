@@ -46,6 +46,7 @@ func kinds() []kind {
 		{assertion.CodeSubjectInvalid, bad, "The subject breaks the rules of names", 0},
 		{assertion.CodePredicateInvalid, bad, "The predicate breaks the rules of names", 0},
 		{assertion.CodeObjectInvalid, bad, "The object is not a valid value", 0},
+		{assertion.CodeTooManyCombiningMarks, bad, "A text has too many combining marks in a row", 0},
 		{assertion.CodeNumberNotFinite, bad, "A number is not finite", 0},
 		{assertion.CodeConfidenceOutOfRange, bad, "A confidence is outside 0 to 1", 0},
 		{assertion.CodeSourceClassInvalid, bad, "The source class is not known", 0},
@@ -92,6 +93,7 @@ func kinds() []kind {
 		{v1.CodeAssertionNotFound, notFound, "The claim does not exist", 0},
 		{v1.CodeTargetNotFound, notFound, "What the entry is about does not exist", 0},
 		{v1.CodeNotFound, notFound, "What was asked for does not exist", 0},
+		{v1.CodeHashAmbiguous, conflict, "Several hashes begin with these digits", 0},
 		{v1.CodeRouteNotFound, notFound, "There is no such route", 0},
 		{v1.CodeMethodNotAllowed, http.StatusMethodNotAllowed, "The route does not take this method", 0},
 		// What a node decides on an entry before it is proposed.
@@ -160,7 +162,7 @@ func claimCodes() []string {
 		assertion.CodeObjectInvalid, assertion.CodeNumberNotFinite, assertion.CodeConfidenceOutOfRange,
 		assertion.CodeSourceClassInvalid, assertion.CodeSourceMetadataInvalid, assertion.CodeLifecycleInvalid,
 		assertion.CodeVectorInvalid, assertion.CodeDerivedFromInvalid, assertion.CodeTimestampInFuture,
-		assertion.CodeTooLarge, assertion.CodeTooManySignatures,
+		assertion.CodeTooLarge, assertion.CodeTooManySignatures, assertion.CodeTooManyCombiningMarks, assertion.CodeSourceInvalid,
 	}
 }
 
@@ -173,6 +175,11 @@ func signatureCodes() []string {
 
 func signedCodes() []string {
 	return []string{assertion.CodeUnsigned, assertion.CodeSignatureInvalid, assertion.CodeAgentOwnerless, assertion.CodeTimestampInFuture}
+}
+
+// jsonCodes are the faults that any JSON body may have.
+func jsonCodes() []string {
+	return []string{assertion.CodeInvalidJSON, assertion.CodeUnknownField, assertion.CodeDuplicateField, assertion.CodeInvalidField, assertion.CodeTooLarge}
 }
 
 func bodyCodes() []string {

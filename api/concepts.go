@@ -2,7 +2,6 @@ package api
 
 import (
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -28,9 +27,8 @@ func conceptRoute() route {
 // planConcept is GET /v1/concepts/*: the path is everything behind the slash, so
 // that scheme://a/b needs no escaping.
 func planConcept(c *call) readPlan {
-	name, err := url.PathUnescape(c.Param("*"))
-	name = norm.NFC.String(name)
-	if err != nil || name == "" {
+	name := norm.NFC.String(c.Param("*"))
+	if name == "" {
 		c.query.refuse(invalid("path", "no name of a concept", "ask for /v1/concepts/scheme://a/b, or for a name"))
 	}
 	return func(r reader) (any, error) {

@@ -25,7 +25,7 @@ func epochRoute() route {
 	return read(planEpoch, route{
 		path: "/v1/epochs/:hash", access: auth.Read, endpoint: "epochs",
 		id: "readEpoch", tag: tagKnowledge, summary: "One epoch",
-		params:  slices.Concat([]paramDoc{hashParamDoc("The epoch's hash.")}, pastParams()),
+		params:  slices.Concat([]paramDoc{hashParamDoc(v1.HashOfEpoch)}, pastParams()),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "Epoch"}},
 		codes:   []string{assertion.CodeHashInvalid, v1.CodeNotFound},
 	})

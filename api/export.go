@@ -73,7 +73,9 @@ func (s *Server) export(c *call) error {
 	}
 	setIndex(c, index)
 	c.Response().Header()[v1.HeaderConsistency] = []string{demand.Level.String()}
-	begin(c, v1.MediaNDJSON)
+	if !begin(c, v1.MediaNDJSON) {
+		return nil
+	}
 	to := &exportStream{server: s, call: c}
 	if _, err = x.run(to, s.config.Version); err == nil {
 		err = to.push()

@@ -624,7 +624,7 @@ func TestTheLastAdminKeyStays(t *testing.T) {
 	f.newKey(v1.KeyRequest{Role: assertion.RoleAdmin, ExpiresAt: now + 1000})
 	refused(t, root(http.MethodDelete, "/v1/keys/root", ""), http.StatusConflict, v1.CodeKeyConflict)
 	refused(t, root(http.MethodPatch, "/v1/keys/root", `{"role":"write"}`), http.StatusConflict, v1.CodeKeyConflict)
-	refused(t, root(http.MethodPatch, "/v1/keys/root", `{"name":"a","NAME":"b"}`), http.StatusBadRequest, assertion.CodeInvalidJSON)
+	refused(t, root(http.MethodPatch, "/v1/keys/root", `{"name":"a","NAME":"b"}`), http.StatusBadRequest, assertion.CodeUnknownField)
 	read[v1.KeyResponse](t, root(http.MethodPatch, "/v1/keys/root", `{"name":"the first"}`), http.StatusOK)
 	other := f.newKey(v1.KeyRequest{Role: assertion.RoleAdmin})
 	read[v1.KeyResponse](t, root(http.MethodDelete, "/v1/keys/root", ""), http.StatusOK)

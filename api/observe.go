@@ -24,6 +24,9 @@ import (
 // unmatched is the label route of requests that no route matches.
 const unmatched = "unmatched"
 
+// noStore is shared by all answers, which saves each an allocation.
+var noStore = []string{"no-store"}
+
 // observe is around every request: it gives it an id, turns an error or a panic
 // into a problem, counts it, and writes its line of the access log. One
 // function rather than a chain, since it runs for every claim written.
@@ -36,6 +39,8 @@ func (s *Server) observe(next echo.HandlerFunc) echo.HandlerFunc {
 		header := response.Header()
 		header[v1.HeaderRequestID] = []string{c.id}
 		header["X-Content-Type-Options"] = []string{"nosniff"}
+		// A shared cache would hand out stale answers, and those for an X-API-Key to anybody.
+		header["Cache-Control"] = noStore
 		if node := s.node(); node != "" {
 			header[v1.HeaderNode] = []string{node}
 		}
@@ -190,7 +195,7 @@ func endTrace(span trace.Span, status int, code string, at time.Time) {
 // methodLabel is the method of a request, of which clients make up any.
 func methodLabel(method string) string {
 	switch method {
-	case http.MethodGet, http.MethodPost, http.MethodPatch, http.MethodDelete, http.MethodPut, http.MethodOptions:
+	case http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPatch, http.MethodDelete, http.MethodPut, http.MethodOptions:
 		return method
 	}
 	return "_OTHER"

@@ -21,8 +21,9 @@ var schemas []byte
 
 // The schemas of parameters that several routes share.
 const (
-	hashSchema = `{"type":"string","pattern":"^[0-9a-f]{64}$"}`
-	nameSchema = `{"type":"string","minLength":1}`
+	hashSchema      = `{"type":"string","pattern":"^[0-9a-f]{64}$"}`
+	shortHashSchema = `{"type":"string","pattern":"^[0-9a-f]{6,64}$"}`
+	nameSchema      = `{"type":"string","minLength":1}`
 )
 
 const (
@@ -35,6 +36,8 @@ type paramDoc struct {
 	required              bool
 	schema                string // JSON Schema
 	example               string
+	// hashOf is set for a hash in the path that may be short.
+	hashOf v1.HashKind
 }
 
 type bodyDoc struct {
@@ -161,7 +164,7 @@ func (r route) render(codes map[string]kind) (object, error) {
 		media := object{}
 		for i, name := range r.body.media {
 			var example any
-			if r.body.example != "" {
+			if r.body.example != "" && name == v1.MediaJSON {
 				example = json.RawMessage(r.body.example)
 			}
 			media[name] = content(r.body.schemas[i], example)

@@ -193,7 +193,10 @@ func calls(t *testing.T) map[string][]call {
 		},
 		"POST /v1/assert/prepare": {
 			{target: "/v1/assert/prepare", body: unsigned, headers: bearer}, {target: "/v1/assert/prepare", body: good, headers: bearer},
-			{target: "/v1/assert/prepare", body: "[]", headers: bearer},
+			{target: "/v1/assert/prepare", body: "[]", headers: bearer}, {target: "/v1/assert/prepare", body: "[" + good + ",{}]", headers: bearer},
+		},
+		"GET /v1/hashes/{prefix}": {
+			{target: "/v1/hashes/" + claim().ContentHash().Short()}, {target: "/v1/hashes/000000"}, {target: "/v1/hashes/0"},
 		},
 		"GET /v1/assertions/{hash}": {
 			{target: "/v1/assertions/" + claim().ContentHash().String()}, {target: "/v1/assertions/1"},

@@ -110,8 +110,24 @@ func (q *query) agent(fix string) *assertion.AgentID {
 	return &agent
 }
 
-func hashParamDoc(description string) paramDoc {
-	return paramDoc{in: inPath, name: "hash", schema: hashSchema, required: true, example: strings.Repeat("0", 64), description: description}
+// hashParamDoc declares a hash in the path, which may be given by its first digits.
+func hashParamDoc(of v1.HashKind) paramDoc {
+	return paramDoc{in: inPath, name: "hash", hashOf: of, schema: shortHashSchema, required: true, example: zeros,
+		description: fmt.Sprintf("The hash of the %s, or its first %d or more digits.", of, assertion.MinHashDigits)}
+}
+
+// decodePath decodes the parameters in the path. Echo matches the decoded path
+// unless the client's encoding differs from Go's; then they are still encoded.
+func (c *call) decodePath() {
+	if c.Request().URL.RawPath == "" {
+		return
+	}
+	values := c.ParamValues()
+	for i, value := range values {
+		if decoded, err := url.PathUnescape(value); err == nil { // net/http has refused malformed paths
+			values[i] = decoded
+		}
+	}
 }
 
 // hashInPath reads the path's hash.

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"encoding/hex"
 	"net/http"
 	"slices"
@@ -14,28 +15,63 @@ func prepareRoute() route {
 	return route{
 		method: http.MethodPost, path: "/v1/assert/prepare", access: auth.Read, scope: noSubject, handler: (*Server).prepare,
 		id: "prepare", tag: tagClaims, summary: "Canonical bytes and hash to sign",
-		description: "For clients without a CBOR encoder: holds the claim to everything but its signatures, normalises it, and returns the bytes that an Ed25519 signature of version 2 covers. Stores nothing.",
-		body:        &bodyDoc{description: "The claim; its signatures are ignored.", media: []string{v1.MediaJSON}, schemas: []string{"AssertionInput"}, example: exampleClaim},
-		answers:     []answerDoc{{http.StatusOK, "What to sign, and the claim to add the signature to.", v1.MediaJSON, "PrepareResponse"}},
-		codes:       slices.Concat(claimCodes(), bodyCodes()),
+		description: "For clients without a CBOR encoder: holds the claim to everything but its signatures, normalises it, and returns the bytes that an Ed25519 signature of version 2 covers. Stores nothing. A batch, as for `/v1/assert/batch`, is answered with `results`, one for each claim.",
+		body: &bodyDoc{description: "One claim, or a batch; signatures are ignored.",
+			media: []string{v1.MediaJSON, v1.MediaNDJSON}, schemas: []string{"PrepareInput", ""}, example: exampleClaim},
+		answers: []answerDoc{{http.StatusOK, "What to sign, and the claim to add the signature to.", v1.MediaJSON, "PrepareAnswer"}},
+		codes:   slices.Concat(claimCodes(), bodyCodes(), []string{v1.CodeBatchEmpty, v1.CodeBatchTooLong}),
 	}
 }
 
-// prepare is POST /v1/assert/prepare. It holds the claim to everything but its
-// signatures, which it ignores.
+// prepare is POST /v1/assert/prepare, for one claim or a batch.
 func (s *Server) prepare(c *call) error {
-	body, err := jsonBody(c, v1.MaxAssertBytes)
+	media, err := mediaType(c.Request(), v1.MediaJSON, v1.MediaNDJSON)
 	if err != nil {
 		return err
 	}
-	claim, err := s.readClaim(body)
+	body, err := readBody(c, v1.MaxBatchBytes)
+	switch {
+	case err != nil:
+		return err
+	case media == v1.MediaNDJSON || bytes.HasPrefix(bytes.TrimSpace(body), []byte("[")):
+		return s.prepareBatch(c, body, media)
+	case len(body) > v1.MaxAssertBytes:
+		return tooLarge(v1.MaxAssertBytes)
+	}
+	prepared, err := s.prepareClaim(body)
 	if err != nil {
 		return err
+	}
+	return s.ok(c, prepared)
+}
+
+func (s *Server) prepareBatch(c *call, body []byte, media string) error {
+	lines, err := splitBatch(body, media)
+	if err != nil {
+		return err
+	}
+	results := make([]v1.PrepareResult, len(lines))
+	for i, line := range lines {
+		r := &results[i]
+		r.Line = line.number
+		if r.PrepareResponse, err = s.prepareClaim(line.text); err != nil {
+			f := faultOf(err)
+			r.Code, r.Field, r.Detail, r.Fix = f.code, f.field, f.detail, f.fix
+		}
+	}
+	return s.ok(c, v1.PrepareBatchResponse{Results: results})
+}
+
+// prepareClaim holds a claim to everything but its signatures, which it ignores.
+func (s *Server) prepareClaim(text []byte) (*v1.PrepareResponse, error) {
+	claim, err := s.readClaim(text)
+	if err != nil {
+		return nil, err
 	}
 	claim.Signatures = []assertion.Signature{} // in JSON [], for the client to fill
 	hash := claim.ContentHash()
-	return s.ok(c, v1.PrepareResponse{
+	return &v1.PrepareResponse{
 		Hash: hash, Content: hex.EncodeToString(claim.ContentBytes()),
 		Sign: hex.EncodeToString(hash[:]), Assertion: *claim,
-	})
+	}, nil
 }

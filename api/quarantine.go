@@ -92,7 +92,7 @@ func rejectRoute() route {
 // decide completes the route of a reviewer's decision.
 func decide(approved bool, r route) route {
 	r.method, r.access, r.tag = http.MethodPost, auth.Admin, tagDefense
-	r.params = []paramDoc{hashParamDoc("The claim.")}
+	r.params = []paramDoc{hashParamDoc(v1.HashOfClaim)}
 	r.body = &bodyDoc{description: "Why.", media: []string{v1.MediaJSON}, schemas: []string{"DecisionRequest"}, example: `{"reason":"read by two of us: an advertisement"}`}
 	r.answers = []answerDoc{{http.StatusOK, "The state of the review.", v1.MediaJSON, "DecisionResponse"}}
 	r.codes = slices.Concat(writeCodes(), bodyCodes(), []string{assertion.CodeInvalidJSON, assertion.CodeHashInvalid, assertion.CodeDecisionInvalid,

@@ -20,6 +20,10 @@ var corrected = map[string]string{
 	"ReceiptStatement.version is <nil>, not 1": "receipts say by which rules their claims are counted, and version 1 counted keys instead of sources",
 }
 
+// widened are schemas that have become the first of several choices. Only a program
+// that sends another choice is answered with another: prepare takes batches.
+var widened = map[string]bool{"AssertionInput": true, "PrepareResponse": true}
+
 // Programs written against the released version go on: every route, parameter,
 // field and code of its OpenAPI document is there and of the same type, and a
 // request needs no more than it did.
@@ -224,6 +228,10 @@ func (c *comparison) schema(where string, old, today *openAPISchema, request boo
 		}
 		c.seen[key] = true
 		old = c.old.Components.Schemas[where]
+	}
+	if len(old.OneOf) == 0 && len(today.OneOf) > 0 && widened[where] {
+		c.schema(where, old, today.OneOf[0], request)
+		return
 	}
 	if old.Type != today.Type {
 		c.add("%s is of type %s, not %s", where, today.Type, old.Type)

@@ -2,6 +2,7 @@ package api
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -50,6 +51,7 @@ func routes() []route {
 		aliasesRoute(), joinNamesRoute(), conceptRoute(), predicatesRoute(), describeRoute(), decisionsRoute(), settleRoute(),
 		// Answers.
 		claimRoute(), queryRoute(), skepticRoute(), layeredRoute(), constraintsRoute(), conflictsRoute(), subjectsRoute(), lensesRoute(),
+		hashRoute(),
 		// History.
 		traceRoute(), feedRoute(), diffRoute(), watchRoute(), exportRoute(), auditQueriesRoute(), auditQueryRoute(),
 		// Agents and keys.
@@ -75,6 +77,7 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 				c.end()
 			}
 		}()
+		c.decodePath()
 		if err := s.authorize(c, &r); err != nil {
 			return err
 		}
@@ -102,6 +105,13 @@ func (s *Server) handle(c *call, r *route) error {
 	if r.endpoint != "" {
 		defer s.metrics.asked(r.endpoint, time.Now())
 	}
+	for i := range r.params {
+		if p := &r.params[i]; p.hashOf != "" {
+			if err := s.expandPath(c, p); err != nil {
+				return err
+			}
+		}
+	}
 	return r.handler(s, c)
 }
 
@@ -115,6 +125,14 @@ func (r *route) refusals() (codes []string) {
 	}
 	if r.versioned() {
 		codes = append(codes, assertion.CodeHashInvalid)
+	}
+	if r.body != nil && slices.Contains(r.body.media, v1.MediaJSON) {
+		codes = append(codes, jsonCodes()...)
+	}
+	for _, p := range r.params {
+		if p.hashOf != "" {
+			codes = slices.Concat(codes, readCodes(), []string{v1.CodeHashAmbiguous, notFoundCode(p.hashOf)})
+		}
 	}
 	return codes
 }

@@ -111,6 +111,9 @@ func New(config Config) (*Server, error) {
 			s.metrics.latency.WithLabelValues(r.endpoint)
 		}
 		s.echo.Add(r.method, r.path, s.serve(r))
+		if r.method == http.MethodGet {
+			s.echo.HEAD(r.path, s.serve(r)) // net/http drops the body
+		}
 	}
 	return s, nil
 }
@@ -120,14 +123,8 @@ func (s *Server) Attach(node string, store Store) {
 	s.attached.Store(&attachment{node: node, store: store})
 }
 
-// ServeHTTP answers one request. HEAD is answered as GET; net/http drops the
-// body.
+// ServeHTTP answers one request.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if r.Method == http.MethodHead {
-		get := *r
-		get.Method = http.MethodGet
-		r = &get
-	}
 	s.echo.ServeHTTP(w, r)
 }
 
@@ -165,12 +162,12 @@ func (s *Server) now() uint64 { return uint64(max(s.config.Now().Unix(), 0)) }
 // Route is a registered route, its path in the form of OpenAPI.
 type Route struct{ Method, Path string }
 
-// Routes lists the registered routes.
-func (s *Server) Routes() []Route {
-	registered := s.echo.Routes()
-	out := make([]Route, len(registered))
-	for i, r := range registered {
-		out[i] = Route{Method: r.Method, Path: openAPIPath(r.Path)}
+// Routes lists the registered routes, without the HEAD that comes with each GET.
+func (s *Server) Routes() (out []Route) {
+	for _, r := range s.echo.Routes() {
+		if r.Method != http.MethodHead {
+			out = append(out, Route{Method: r.Method, Path: openAPIPath(r.Path)})
+		}
 	}
 	return out
 }

@@ -37,7 +37,7 @@ func reinstateSourceRoute() route {
 // everybody's answers.
 func sourceStatusRoute(retracted bool, r route) route {
 	r.access, r.tag = auth.Admin, tagKnowledge
-	r.params = []paramDoc{hashParamDoc("The source's hash.")}
+	r.params = []paramDoc{hashParamDoc(v1.HashOfSource)}
 	r.body = entryBody("Reason", `{"reason": "fabricated data"}`)
 	r.codes = []string{assertion.CodeSourceInvalid, v1.CodeTargetNotFound}
 	return accept(v1.MaxAssertBytes, func(c *call, body []byte) (assertion.Entry, error) {
@@ -86,7 +86,7 @@ func sourceRoute() route {
 	return read(planSource, route{
 		path: "/v1/sources/:hash", access: auth.Read, endpoint: "source",
 		id: "source", tag: tagKnowledge, summary: "One source with its content",
-		params:  slices.Concat([]paramDoc{hashParamDoc("The source's hash.")}, pastParams()[1:]),
+		params:  slices.Concat([]paramDoc{hashParamDoc(v1.HashOfSource)}, pastParams()[1:]),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "SourceResponse"}},
 		codes:   []string{assertion.CodeHashInvalid, v1.CodeNotFound},
 	})

@@ -62,6 +62,11 @@ type View interface {
 	ClusterID() string
 	// Get returns the claim of a hash; ErrNotFound if there is none.
 	Get(h assertion.Hash) (*assertion.Claim, error)
+	// ClaimHashes and its likes return up to limit hashes that begin with a prefix, in order.
+	ClaimHashes(p assertion.HashPrefix, limit int) ([]assertion.Hash, error)
+	SourceHashes(p assertion.HashPrefix, limit int) ([]assertion.Hash, error)
+	EpochHashes(p assertion.HashPrefix, limit int) ([]assertion.Hash, error)
+	AgentHashes(p assertion.HashPrefix, limit int) ([]assertion.Hash, error)
 	// Page returns up to limit claims that f selects, newest first, from where
 	// cursor continues; next is empty at the end. ErrBadCursor if the cursor is
 	// not one of this filter.

@@ -16,7 +16,7 @@ func traceRoute() route {
 		path: "/v1/trace/:hash", access: auth.Read, endpoint: "trace",
 		id: "trace", tag: tagHistory, summary: "Where a claim comes from",
 		description: "The chain of parents, derivations and supersessions, with votes, stages and sources.",
-		params: slices.Concat([]paramDoc{hashParamDoc("The claim's content hash."),
+		params: slices.Concat([]paramDoc{hashParamDoc(v1.HashOfClaim),
 			{in: inQuery, name: "depth", schema: `{"type":"integer","minimum":0,"maximum":64,"default":8}`, example: "8", description: "How far to follow the chain."}},
 			pastParams()),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "TraceResponse"}},

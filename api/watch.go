@@ -92,7 +92,9 @@ func (s *Server) watch(c *call) error {
 		return err
 	}
 	c.Response().Header()["X-Accel-Buffering"] = []string{"no"} // a proxy must not hold events back
-	begin(c, v1.MediaEvents)
+	if !begin(c, v1.MediaEvents) {
+		return nil
+	}
 	ctx, cancel := context.WithCancel(w.ctx)
 	defer cancel()
 	defer context.AfterFunc(s.draining, cancel)()

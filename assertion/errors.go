@@ -16,6 +16,7 @@ const (
 	CodeSubjectInvalid              = "subject_invalid"
 	CodePredicateInvalid            = "predicate_invalid"
 	CodeObjectInvalid               = "object_invalid"
+	CodeTooManyCombiningMarks       = "too_many_combining_marks"
 	CodeNumberNotFinite             = "number_not_finite"
 	CodeConfidenceOutOfRange        = "confidence_out_of_range"
 	CodeSourceClassInvalid          = "source_class_invalid"

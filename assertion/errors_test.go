@@ -38,10 +38,16 @@ func TestCheckPlainJSON(t *testing.T) {
 			t.Errorf("%s: %v", good, err)
 		}
 	}
-	for _, bad := range []string{``, `[]`, `{`, `{"a":1}{}`, `{"a":1,"a":2}`, `{"A":1}`, `{"a":1,"\u0061":2}`, "{\"a\":\"\xff\"}", `{"a":"\ud800"}`, `{"a":01}`} {
-		var fault *Error
-		if err := CheckPlainJSON([]byte(bad)); !errors.As(err, &fault) || fault.Code != CodeInvalidJSON {
-			t.Errorf("%s: %v", bad, err)
+	for code, texts := range map[string][]string{
+		CodeInvalidJSON:    {``, `[]`, `{`, `{"a":1}{}`, "{\"a\":\"\xff\"}", `{"a":"\ud800"}`, `{"a":01}`},
+		CodeDuplicateField: {`{"a":1,"a":2}`, `{"a":1,"\u0061":2}`},
+		CodeUnknownField:   {`{"A":1}`},
+	} {
+		for _, bad := range texts {
+			var fault *Error
+			if err := CheckPlainJSON([]byte(bad)); !errors.As(err, &fault) || fault.Code != code {
+				t.Errorf("%s: %v, want %s", bad, err, code)
+			}
 		}
 	}
 }

@@ -244,7 +244,7 @@ func TestRejectsInvalid(t *testing.T) {
 		{"unknown lifecycle", set("lifecycle", "approved"), CodeLifecycleInvalid, "lifecycle"},
 		{"parent hash", set("parent_hash", "x"), CodeHashInvalid, "parent_hash"},
 		{"visual hash", set("visual_hash", Hash{}.String()), CodeHashInvalid, "visual_hash"},
-		{"vector beyond float32", set("vector", []any{1, 1e39}), CodeNumberNotFinite, "vector[1]"},
+		{"vector beyond float32", set("vector", []any{1, 1e39}), CodeVectorInvalid, "vector[1]"},
 		{"vector of strings", set("vector", []any{"a"}), CodeInvalidField, "vector[0]"},
 		{"vector too long", set("vector", make([]float32, MaxVectorLen+1)), CodeVectorInvalid, "vector"},
 		{"derivation repeated", set("derived_from", []any{Hash{1}.String(), Hash{2}.String(), Hash{1}.String()}), CodeDerivedFromInvalid, "derived_from[2]"},

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+
+	"github.com/zeebo/blake3"
 )
 
 // jsonField is one field of a JSON form: how to read its value, and whether
@@ -98,15 +100,20 @@ func decodeWithin(b []byte, most int, read func(r *jsonReader) error) error {
 }
 
 // CheckPlainJSON refuses what is not one JSON object as strict as those of this
-// room: each of its names once and in lower case, nothing behind it. It is for
+// package: each of its names once and in lower case, nothing behind it. It is for
 // bodies that encoding/json decodes, which takes names in any case and the last of
-// several. The error is an *Error with the code invalid_json or too_large.
+// several. The error is an *Error with the code invalid_json, duplicate_field,
+// unknown_field or too_large.
 func CheckPlainJSON(b []byte) error {
 	return decodeWhole(b, func(r *jsonReader) error {
 		seen := map[string]bool{}
 		return r.object(func(name []byte) error {
-			if seen[string(name)] || !bytes.Equal(name, bytes.ToLower(name)) {
-				return r.fault("the field %s is given twice, or not in lower case,", quoted(string(name)))
+			field := string(name[:min(len(name), MaxNameBytes)])
+			switch {
+			case seen[string(name)]:
+				return &Error{Code: CodeDuplicateField, Field: field, Detail: "given twice", Fix: "send it once"}
+			case !bytes.Equal(name, bytes.ToLower(name)):
+				return &Error{Code: CodeUnknownField, Field: field, Detail: "no field of this request", Fix: "write names in lower case"}
 			}
 			seen[string(name)] = true
 			return r.skip(MaxMetadataDepth)
@@ -119,11 +126,12 @@ func CheckPlainJSON(b []byte) error {
 // texts that are not UTF-8 are refused; subject, predicate, object, confidence,
 // source_hash and timestamp must be there; numbers that are not finite (NaN,
 // 1e999) get the code number_not_finite. Absent signatures are left to Verify.
+// In place of source_hash, source may give the text that it is the hash of.
 // Any error is an *Error. The result shares no memory with b. Call Validate,
 // CheckTimestamp and Verify before trusting it.
 func DecodeJSON(b []byte) (*Assertion, error) {
 	a := &Assertion{SourceClass: Anecdotal}
-	err := decodeWhole(b, func(r *jsonReader) error { return r.fields("an assertion", a.jsonFields()) })
+	err := decodeWhole(b, func(r *jsonReader) error { return a.readJSON(r) })
 	if err != nil {
 		return nil, err
 	}
@@ -153,7 +161,7 @@ func DecodeStatementJSON(b []byte) (*Assertion, []*Supersession, error) {
 			return nil
 		})
 	}}
-	err := decodeWhole(b, func(r *jsonReader) error { return r.fields("an assertion", append(a.jsonFields(), also)) })
+	err := decodeWhole(b, func(r *jsonReader) error { return a.readJSON(r, also) })
 	if err != nil {
 		return nil, nil, err
 	}
@@ -168,14 +176,17 @@ func DecodeStatementJSON(b []byte) (*Assertion, []*Supersession, error) {
 	return a, all, nil
 }
 
-func (a *Assertion) jsonFields() []jsonField {
-	return []jsonField{
+// readJSON reads the fields of an assertion, and any others that may come with them.
+func (a *Assertion) readJSON(r *jsonReader, others ...jsonField) error {
+	var source sourceFields
+	err := r.fields("an assertion", append([]jsonField{
 		{"subject", true, readString(&a.Subject)},
 		{"predicate", true, readString(&a.Predicate)},
 		{"object", true, a.Object.readJSON},
 		{"confidence", true, readFloat(&a.Confidence)},
 		{"source_class", false, readText(&a.SourceClass)},
-		{"source_hash", true, readText(&a.SourceHash)},
+		{"source_hash", false, source.readHash},
+		{"source", false, source.readText},
 		{"source_metadata", false, a.readMetadata},
 		{"lifecycle", false, readText(&a.Lifecycle)},
 		{"parent_hash", false, readOptionalHash(&a.ParentHash)},
@@ -185,7 +196,50 @@ func (a *Assertion) jsonFields() []jsonField {
 		{"derived_from", false, a.readDerivedFrom},
 		{"timestamp", true, readUint(&a.Timestamp)},
 		{"signatures", false, a.readSignatures},
+	}, others...))
+	if err == nil && !source.given {
+		return &Error{Code: CodeMissingField, Field: "source_hash", Detail: "missing in an assertion",
+			Fix: "send it, or the name or URI of the source as source"}
 	}
+	a.SourceHash = source.hash
+	return err
+}
+
+// sourceFields reads source_hash and source, two ways to say the same thing.
+type sourceFields struct {
+	hash  Hash
+	given bool
+}
+
+func (s *sourceFields) readHash(r *jsonReader) error {
+	text, err := r.str()
+	if err != nil {
+		return err
+	}
+	var h Hash
+	if err := h.UnmarshalText(text); err != nil {
+		return err
+	}
+	return s.set(h)
+}
+
+func (s *sourceFields) readText(r *jsonReader) error {
+	text, err := r.str()
+	if err != nil {
+		return err
+	}
+	if len(text) == 0 {
+		return &Error{Code: CodeSourceInvalid, Detail: "empty", Fix: "give the name or URI of the source"}
+	}
+	return s.set(blake3.Sum256(text))
+}
+
+func (s *sourceFields) set(h Hash) error {
+	if s.given && h != s.hash {
+		return &Error{Code: CodeSourceInvalid, Detail: "source_hash is not the BLAKE3-256 of source", Fix: "send only one of them"}
+	}
+	s.hash, s.given = h, true
+	return nil
 }
 
 func readString(into *string) func(*jsonReader) error {
@@ -263,8 +317,13 @@ func (a *Assertion) readVector(r *jsonReader) error {
 			return &Error{Code: CodeVectorInvalid,
 				Detail: fmt.Sprintf("more than %d components", MaxVectorLen), Fix: "use a shorter embedding"}
 		}
+		again := *r
 		f, err := r.float(32)
 		if err != nil {
+			if double, notDouble := again.float(64); notDouble == nil {
+				err = &Error{Code: CodeVectorInvalid,
+					Detail: fmt.Sprintf("%g is beyond single precision", double), Fix: "scale the embedding down"}
+			}
 			return inField(fmt.Sprintf("[%d]", i), err)
 		}
 		a.Vector = append(a.Vector, float32(f))

@@ -348,7 +348,8 @@ func (r *jsonReader) skip(depth int) error {
 	switch r.peek() {
 	case '{', '[':
 		if depth == 0 {
-			return r.fault("arrays and objects are nested too deep")
+			return &Error{Code: CodeInvalidJSON,
+				Detail: fmt.Sprintf("arrays and objects are nested too deep at byte %d", r.i), Fix: "flatten the value"}
 		}
 		if r.b[r.i] == '{' {
 			return r.object(func([]byte) error { return r.skip(depth - 1) })

@@ -7,6 +7,9 @@ const (
 	// MaxNameBytes bounds a subject, a predicate, a Reference and an epoch's
 	// name, in UTF-8 bytes after NFC.
 	MaxNameBytes = 512
+	// MaxCombiningMarks bounds the combining marks in a row, as the stream-safe
+	// text format of UAX #15 counts them.
+	MaxCombiningMarks = 30
 	// MaxMetadataBytes bounds source_metadata in its RFC 8785 form.
 	MaxMetadataBytes = 8 << 10
 	// MaxMetadataDepth bounds how deep arrays and objects nest in

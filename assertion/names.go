@@ -15,7 +15,15 @@ func normalText(s, code, field string) (string, error) {
 		return "", &Error{Code: code, Field: field,
 			Detail: "not valid UTF-8", Fix: "send it as UTF-8"}
 	}
-	return norm.NFC.String(s), nil
+	// The norm package breaks up long runs of combining marks with U+034F, which the
+	// libraries of other languages do not: the signer would have signed another text.
+	// Text that already has the joiner, as stored claims may, is left as it is.
+	normal := norm.NFC.String(s)
+	if normal != s && strings.Count(normal, norm.GraphemeJoiner) > strings.Count(s, norm.GraphemeJoiner) {
+		return "", &Error{Code: CodeTooManyCombiningMarks, Field: field,
+			Detail: fmt.Sprintf("more than %d combining marks in a row", MaxCombiningMarks), Fix: "remove some before signing"}
+	}
+	return normal, nil
 }
 
 // checkName holds a normalised subject, predicate, entity or epoch name to the

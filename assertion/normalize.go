@@ -3,8 +3,8 @@ package assertion
 // Normalize brings the content to the form that is hashed and signed: texts to
 // NFC, negative zero to zero, source_metadata to its RFC 8785 form, empty lists
 // to nil. It fails, with an *Error, on what has no such form (text that is not
-// UTF-8, metadata that is no I-JSON object), and changes nothing on failure. It
-// is idempotent.
+// UTF-8 or has too many combining marks in a row, metadata that is no I-JSON
+// object), and changes nothing on failure. It is idempotent.
 func (a *Assertion) Normalize() error {
 	subject, err := normalText(a.Subject, CodeSubjectInvalid, "subject")
 	if err != nil {

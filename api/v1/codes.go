@@ -24,6 +24,7 @@ const (
 	CodeAssertionNotFound = "assertion_not_found"
 	CodeTargetNotFound    = "target_not_found"
 	CodeNotFound          = "not_found"
+	CodeHashAmbiguous     = "hash_ambiguous"
 	CodeRouteNotFound     = "route_not_found"
 	CodeMethodNotAllowed  = "method_not_allowed"
 

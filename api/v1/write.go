@@ -107,3 +107,22 @@ type PrepareResponse struct {
 	// and send it to POST /v1/assert.
 	Assertion assertion.Assertion `json:"assertion"`
 }
+
+// PrepareBatchResponse answers POST /v1/assert/prepare for a batch.
+type PrepareBatchResponse struct {
+	// Results has one entry per claim sent, in order.
+	Results []PrepareResult `json:"results"`
+}
+
+// PrepareResult is what to sign for one claim of a batch, or why it was refused.
+type PrepareResult struct {
+	// Line is the claim's line in NDJSON, its place in an array; from 1.
+	Line int `json:"line"`
+	// PrepareResponse is nil if the line was refused.
+	*PrepareResponse
+	// Code, Field, Detail and Fix say why a line was refused, as in a Problem.
+	Code   string `json:"code,omitempty"`
+	Field  string `json:"field,omitempty"`
+	Detail string `json:"detail,omitempty"`
+	Fix    string `json:"fix,omitempty"`
+}

@@ -27,6 +27,7 @@ func Expected() map[string]auth.Access {
 		"GET /v1/diff":                  auth.Read,
 		"GET /v1/epochs/{hash}":         auth.Read,
 		"GET /v1/feed":                  auth.Read,
+		"GET /v1/hashes/{prefix}":       auth.Read,
 		"GET /v1/layered":               auth.Read,
 		"GET /v1/lenses":                auth.Read,
 		"GET /v1/predicates":            auth.Read,

@@ -24,8 +24,8 @@ func budgets() []Budget {
 		{"GET /v1/health", Bytes, 1512},
 
 		// assertion: one claim with a text of 256 bytes and one signer.
-		{"read a claim from JSON", Allocations, 72},
-		{"read a claim from JSON", Bytes, 2956},
+		{"read a claim from JSON", Allocations, 73},
+		{"read a claim from JSON", Bytes, 2392},
 		{"check a claim", Allocations, 27},
 		{"check a claim", Bytes, 764},
 		{"hash a claim", Allocations, 1},
