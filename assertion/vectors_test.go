@@ -13,12 +13,12 @@ import (
 
 // update rewrites the vectors from the inputs below. They are an interface to
 // other implementations: a change of an existing one is a change of format.
-var update = flag.Bool("update", false, "rewrite testdata/signing-vectors.json")
+var update = flag.Bool("update", false, "rewrite sdk/conformance/vectors.json")
 
 // signingVector is one test vector of docs/signing.md.
 type signingVector struct {
 	Name string `json:"name"`
-	// Kind is assertion, vote, epoch or supersession.
+	// Kind is assertion, vote, endorsement, epoch or supersession.
 	Kind string `json:"kind"`
 	// Input is the JSON form as a client may send it: not normalised, without
 	// signatures. A vote, epoch or supersession has its agent_id in it.
@@ -39,7 +39,7 @@ type vectorSignature struct {
 	Signature SignatureBytes `json:"signature"`
 }
 
-const vectorsFile = "testdata/signing-vectors.json"
+const vectorsFile = "../sdk/conformance/vectors.json"
 
 func vectorSeed(n byte) string {
 	return hex.EncodeToString(bytes.Repeat([]byte{n}, ed25519.SeedSize))
@@ -56,6 +56,10 @@ func vectorInputs() []signingVector {
 		return signingVector{Name: name, Kind: "assertion", SignatureVersion: 2, Seeds: []string{vectorSeed(1)},
 			Input: json.RawMessage(`{"subject":"s","predicate":"p","object":{"type":"Number","value":` + literal +
 				`},"confidence":1,` + source + `,"timestamp":0}`)}
+	}
+	claim := func(name, fields string) signingVector {
+		return signingVector{Name: name, Kind: "assertion", SignatureVersion: 2, Seeds: []string{vectorSeed(1)},
+			Input: json.RawMessage(`{"subject":"s","predicate":"p",` + fields + `,"confidence":1,` + source + `,"timestamp":0}`)}
 	}
 	full := `{"subject":"Semaglutide:Type2Diabetes","predicate":"nausea_rate","object":{"type":"Number","value":44.2},` +
 		`"confidence":0.9,"source_class":"Clinical",` + source +
@@ -104,6 +108,17 @@ func vectorInputs() []signingVector {
 			`{"superseded":"` + repeat("c3", 32) + `","by":"` + repeat("c4", 32) + `","type":"Replaces","reason":"erratum of table 2","agent_id":"` + vectorAgent(6) + `","timestamp":1750000000}`)},
 		{Name: "retraction", Kind: "supersession", SignatureVersion: 2, Seeds: []string{vectorSeed(6)}, Input: json.RawMessage(
 			`{"superseded":"` + repeat("c3", 32) + `","type":"Retracts","agent_id":"` + vectorAgent(6) + `","timestamp":1750000000}`)},
+		{Name: "restoration", Kind: "supersession", SignatureVersion: 2, Seeds: []string{vectorSeed(6)}, Input: json.RawMessage(
+			`{"superseded":"` + repeat("c3", 32) + `","type":"Restores","agent_id":"` + vectorAgent(6) + `","timestamp":1750000001}`)},
+		{Name: "endorsement", Kind: "endorsement", SignatureVersion: 2, Seeds: []string{vectorSeed(7)}, Input: json.RawMessage(
+			`{"agent_id":"` + vectorAgent(7) + `","endorsed":"` + vectorAgent(1) + `","weight":0.8,"timestamp":1700000000}`)},
+		claim("content above 1,024 bytes, in three BLAKE3 chunks", `"object":{"Text":"`+repeat("0123456789", 210)+`"}`),
+		// The nearest double lies halfway between two singles, and rounds to the wrong one.
+		claim("double rounding", `"object":{"Boolean":true},"vector":[7.038531e-26,-7.038531e-26]`),
+		claim("30 combining marks", `"object":{"Text":"a`+repeat(`\u0301`, 30)+`"}`),
+		claim("empty metadata and lists", `"object":{"Text":""},"source_metadata":{},"vector":[],"derived_from":[],"epoch":null`),
+		claim("metadata in UTF-16 order, without NFC",
+			`"object":{"Boolean":true},"source_metadata":{"\ufb01":1e21,"\ud83d\ude00":1e-7,"9":"e\u0301<\u2028\n","10":null}`),
 	}
 }
 
@@ -146,6 +161,11 @@ func (v signingVector) canonical(t *testing.T) (content []byte, hash Hash, messa
 		var vote *Vote
 		if vote, err = DecodeVoteJSON(v.Input); err == nil {
 			value, hash = vote, vote.Hash()
+		}
+	case "endorsement":
+		var endorsement *Endorsement
+		if endorsement, err = DecodeEndorsementJSON(v.Input); err == nil {
+			value, hash = endorsement, endorsement.Hash()
 		}
 	case "epoch":
 		var epoch *Epoch
@@ -192,6 +212,9 @@ func (v signingVector) verify(t *testing.T) error {
 		case "vote":
 			vote, err := DecodeVoteJSON(encode(members))
 			return firstError(err, func() error { return vote.Verify() })
+		case "endorsement":
+			endorsement, err := DecodeEndorsementJSON(encode(members))
+			return firstError(err, func() error { return endorsement.Verify() })
 		case "epoch":
 			epoch, err := DecodeEpochJSON(encode(members))
 			return firstError(err, func() error { return epoch.Verify() })
