@@ -184,6 +184,16 @@ func (r reader) answering(body any, q *query) ([]assertion.Hash, error) {
 				hashes = append(hashes, claim.Hash)
 			}
 		}
+	case *v1.DescribeResponse:
+		return r.newestBehind(q, v1.FindMatch{Subject: body.Subject, Answers: body.Answers})
+	case *v1.FindResponse:
+		return r.newestBehind(q, body.Matches...)
+	case *v1.LintResponse:
+		for _, finding := range body.Findings {
+			if finding.Claim != nil {
+				hashes = append(hashes, *finding.Claim)
+			}
+		}
 	case v1.SkepticResponse, v1.LayeredResponse:
 		a := q.ask()
 		return r.newestOn(a, a.filter.Predicate)
@@ -191,6 +201,29 @@ func (r reader) answering(body any, q *query) ([]assertion.Hash, error) {
 		return r.newestOn(q.askOf(q.subjectOnly()), lens.ConstraintPredicates()...)
 	}
 	return hashes[:min(len(hashes), maxAuditedClaims)], nil
+}
+
+// newestBehind are the newest claims behind short answers, an equal part for each.
+func (r reader) newestBehind(q *query, matches ...v1.FindMatch) (hashes []assertion.Hash, err error) {
+	a := q.askOf(assertion.Filter{})
+	q.narrow(&a.filter)
+	var questions []ask
+	for _, match := range matches {
+		for _, answer := range match.Answers {
+			questions = append(questions, a.about(match.Subject, answer.Predicate))
+		}
+	}
+	questions = firstN(questions, maxAuditedClaims)
+	for _, question := range questions {
+		page, err := r.page(question, "", maxAuditedClaims/len(questions))
+		if err != nil {
+			return nil, err
+		}
+		for i := range page.Assertions {
+			hashes = append(hashes, page.Assertions[i].Hash)
+		}
+	}
+	return hashes, nil
 }
 
 // newestOn are the newest claims on questions of one subject, for each question

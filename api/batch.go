@@ -79,6 +79,7 @@ func (s *Server) batch(c *call) error {
 			result.Status, result.Findings = status(outcome.Outcome), outcome.Admission.Findings
 		}
 	}
+	s.warnBatch(c, claims, places, results)
 	s.noteBatch(c, results)
 	return s.ok(c, v1.BatchResponse{Results: results, Index: index})
 }

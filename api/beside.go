@@ -19,33 +19,11 @@ const (
 // beside adds what an answer says beside the values: what was decided on the question, and
 // how narrower subjects answer it.
 func (r reader) beside(a ask, in lens.Input, out *v1.Beside) error {
-	names := in.Aliases
-	if names == nil {
-		names = []string{a.filter.Subject}
+	settled, err := r.decision(a, in)
+	if err != nil {
+		return err
 	}
-	predicates := []string{in.Predicate}
-	if d := in.Rules.Description; d != nil {
-		predicates = append([]string{d.Name}, d.Aliases...)
-	}
-	var held *assertion.Recorded[*assertion.Settlement]
-	for _, name := range names {
-		for _, predicate := range predicates {
-			one, err := r.view.Settlement(name, predicate)
-			if err != nil {
-				return err
-			}
-			if one != nil && (held == nil || one.Commit.Compare(held.Commit.Position) > 0) {
-				held = one
-			}
-		}
-	}
-	if held != nil {
-		settled, err := r.settled(held)
-		if err != nil {
-			return err
-		}
-		out.Settled = settled
-	}
+	out.Settled = settled
 	below, more, err := r.view.Narrower(a.filter.Subject, in.Predicate, maxNarrower)
 	if err != nil {
 		return err
@@ -69,4 +47,32 @@ func (r reader) beside(a ask, in lens.Input, out *v1.Beside) error {
 		}
 	}
 	return nil
+}
+
+// decision returns the newest decision under any name of a question, nil if it is open.
+func (r reader) decision(a ask, in lens.Input) (*v1.Settled, error) {
+	names := in.Aliases
+	if names == nil {
+		names = []string{a.filter.Subject}
+	}
+	predicates := []string{in.Predicate}
+	if d := in.Rules.Description; d != nil {
+		predicates = append([]string{d.Name}, d.Aliases...)
+	}
+	var held *assertion.Recorded[*assertion.Settlement]
+	for _, name := range names {
+		for _, predicate := range predicates {
+			one, err := r.view.Settlement(name, predicate)
+			if err != nil {
+				return nil, err
+			}
+			if one != nil && (held == nil || one.Commit.Compare(held.Commit.Position) > 0) {
+				held = one
+			}
+		}
+	}
+	if held == nil {
+		return nil, nil
+	}
+	return r.settled(held)
 }

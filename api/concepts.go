@@ -1,6 +1,7 @@
 package api
 
 import (
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -57,10 +58,22 @@ func planConcept(c *call) readPlan {
 			}
 		}
 		if len(names) == 1 && len(out.Predicates) == 0 && len(out.Children) == 0 {
-			return nil, &fault{code: v1.CodeNotFound, field: "path", detail: "no claim and no alias has this name", fix: "check the name; subjects are listed by /v1/subjects"}
+			return nil, r.unknownConcept(name)
 		}
 		return out, nil
 	}
+}
+
+func (r reader) unknownConcept(name string) error {
+	near, err := r.suggest(ask{aliases: true}.about(name, ""))
+	if err != nil {
+		return err
+	}
+	fix := "check the name; subjects are listed by /v1/subjects"
+	if len(near) > 0 {
+		fix = fmt.Sprintf("did you mean %q?", near[0].Subject)
+	}
+	return &fault{code: v1.CodeNotFound, field: "path", detail: "no claim and no alias has this name", fix: fix, didYouMean: near}
 }
 
 // canonicalName is where the aliases of an entity lead: the first of its names

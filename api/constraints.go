@@ -35,7 +35,12 @@ func planConstraints(c *call) readPlan {
 			}
 			tallies[predicate] = lens.Undenied(in)
 		}
-		return fromConstraints(a.filter.Subject, r.index(), lens.Constraints(tallies)), nil
+		out := fromConstraints(a.filter.Subject, r.index(), lens.Constraints(tallies))
+		var err error
+		if len(out.Constraints) == 0 {
+			out.DidYouMean, err = r.suggest(a)
+		}
+		return out, err
 	}
 }
 

@@ -41,6 +41,11 @@ func planLayered(c *call) readPlan {
 		for i := range answer.Tiers {
 			answer.Tiers[i].Winner.Findings = found.of(answer.Tiers[i].Winner.Object)
 		}
+		if answer.Values == 0 {
+			if answer.DidYouMean, err = r.suggest(a); err != nil {
+				return nil, err
+			}
+		}
 		answer.Receipt = signed
 		return answer, r.beside(a, in, &answer.Beside)
 	}

@@ -38,6 +38,8 @@ type paramDoc struct {
 	example               string
 	// hashOf is set for a hash in the path that may be short.
 	hashOf v1.HashKind
+	// repeated lets a query parameter be given several times; its schema is an array.
+	repeated bool
 }
 
 type bodyDoc struct {

@@ -216,6 +216,17 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/skeptic?" + question}, {target: "/v1/skeptic?limit=1&" + question}, {target: "/v1/skeptic?receipt=true&" + question}, {target: "/v1/skeptic?min_confidence=0.5&" + question},
 			{target: "/v1/skeptic?subject=Nothing&predicate=p"}, {target: "/v1/skeptic"}, {target: "/v1/skeptic?" + question, prepare: noLeader},
 		},
+		"GET /v1/subjects/{name}": {
+			{target: "/v1/subjects/Ozempic", prepare: alias}, {target: "/v1/subjects/semaglutid"}, {target: "/v1/subjects/x?cursor=x"},
+		},
+		"GET /v1/directory": {{target: "/v1/directory"}, {target: "/v1/directory?subject=sema"}, {target: "/v1/directory?cursor=x"}},
+		"GET /v1/find":      {{target: "/v1/find?where=nausea_rate>1&where=nausea_rate<99"}, {target: "/v1/find?where=nausea>1"}, {target: "/v1/find"}},
+		"GET /v1/lint": {
+			{target: "/v1/lint", prepare: func(f *fixture) {
+				f.put(signed(claim(func(a *assertion.Assertion) { a.Predicate, a.DerivedFrom = "Nausea rate", []assertion.Hash{{1}} }), "x"))
+			}},
+			{target: "/v1/lint?kind=x"},
+		},
 		"GET /v1/layered": {
 			{target: "/v1/layered?" + question}, {target: "/v1/layered?receipt=true&" + question}, {target: "/v1/layered?subject=Nothing&predicate=p"}, {target: "/v1/layered"},
 			{target: "/v1/layered?" + question, prepare: tooLate},

@@ -1,14 +1,8 @@
 package api
 
 import (
-	"errors"
-
-	"go.opentelemetry.io/otel/trace"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
@@ -23,13 +17,7 @@ const (
 // another value, and that count: who corrects itself wants to take them back. The answer
 // comes from this node as it is: how many values an agent gives is one lookup, and only
 // who gives several has claims read.
-func (s *Server) ownClaims(c *call, a *assertion.Assertion) (own []v1.OwnClaim, err error) {
-	ctx := trace.ContextWithSpan(c.bounded(), tracing.None()) // a local view is no step of a write
-	view, err := c.store.Read(ctx, cluster.Consistency{Level: cluster.Local})
-	if err != nil {
-		return nil, err
-	}
-	defer func() { err = errors.Join(err, view.Close()) }()
+func ownClaims(view View, a *assertion.Assertion) (own []v1.OwnClaim, err error) {
 	var reader *measure.Reader
 	var stated measure.Reading
 	for i := range a.Signatures {

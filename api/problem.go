@@ -24,6 +24,7 @@ type fault struct {
 	checks                   []v1.Check
 	retryAfter               int // seconds, in place of the code's
 	work                     *v1.WorkDemand
+	didYouMean               []v1.Suggestion
 }
 
 func (f *fault) Error() string { return f.code + ": " + f.detail }
@@ -117,6 +118,7 @@ func (s *Server) problem(c *call, f *fault) *v1.Problem {
 	return &v1.Problem{
 		Type: "/docs#" + k.code, Title: k.title, Status: k.status, Detail: f.detail, Instance: c.Request().URL.Path,
 		Code: k.code, Field: f.field, Fix: f.fix, RequestID: c.id, TraceID: traceID(c), Checks: f.checks, Work: f.work,
+		DidYouMean: f.didYouMean,
 	}
 }
 

@@ -31,7 +31,7 @@ func queryRoute() route {
 }
 
 // queriedSubject is oneSubject, but a page of claims may be asked for without a
-// word on aliases.
+// word on aliases: it then follows those in the key's scope.
 func queriedSubject(c *call) error {
 	if c.query.Get("lens") == "" && c.query.Get("aliases") != "true" {
 		return checkSubject(c, "subject")
@@ -55,7 +55,12 @@ func planQuery(c *call) readPlan {
 	}
 	f, aliases := q.selection(), q.flag("aliases", true)
 	return func(r reader) (any, error) {
-		return r.page(ask{filter: f, aliases: aliases && f.Subject != "" && !f.SubjectPrefix}, cursor, limit)
+		a := ask{filter: f, aliases: aliases && f.Subject != "" && !f.SubjectPrefix}
+		page, err := r.page(a, cursor, limit)
+		if err == nil && len(page.Assertions) == 0 && cursor == "" {
+			page.DidYouMean, err = r.suggestForList(a)
+		}
+		return page, err
 	}
 }
 
@@ -87,6 +92,11 @@ func planResolution(q *query, cursor string, limit int) readPlan {
 		}
 		page.Resolution, page.Receipt = fromResolution(resolution, limit), signed
 		found.mark(page.Resolution)
+		if resolution.Winner == nil {
+			if page.DidYouMean, err = r.suggest(a); err != nil {
+				return nil, err
+			}
+		}
 		return page, r.beside(a, in, &page.Resolution.Beside)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/zeebo/blake3"
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -186,6 +187,12 @@ func (q *query) narrow(f *assertion.Filter) {
 		f.SourceClass = &class
 	}
 	f.Epoch, f.Source = q.hash("epoch"), q.hash("source_hash")
+	if q.Has("source") {
+		if q.Get("source") == "" || f.Source != nil {
+			q.refuse(invalid("source", "empty, or given together with source_hash", "name the source by its text or by its hash"))
+		}
+		f.Source = new(assertion.Hash(blake3.Sum256([]byte(q.Get("source")))))
+	}
 	f.Agent = q.agent("")
 	f.AsOf = q.instant("as_of")
 	if q.Has("include") {
@@ -231,6 +238,7 @@ func filterParams() []paramDoc {
 		{in: inQuery, name: "source_class", schema: `{"type":"string"}`, example: "Clinical", description: "Claims of this source class."},
 		{in: inQuery, name: "agent_id", schema: hashSchema, description: "Claims that this agent signed."},
 		{in: inQuery, name: "source_hash", schema: hashSchema, description: "Claims on this source."},
+		{in: inQuery, name: "source", schema: nameSchema, description: "Claims on the source with this text, such as a URL; instead of `source_hash`."},
 		{in: inQuery, name: "min_confidence", schema: `{"type":"number","minimum":0,"maximum":1}`, example: "0.5",
 			description: "Least stated confidence, before decay."},
 		{in: inQuery, name: "include", schema: `{"type":"string"}`, example: "superseded,retracted,quarantined",

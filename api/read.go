@@ -38,7 +38,7 @@ func read(plan func(c *call) readPlan, r route) route {
 		if err != nil {
 			return err
 		}
-		from := reader{ctx: c.bounded(), server: s, view: view, at: at, known: demand.KnownAt}
+		from := reader{ctx: c.bounded(), server: s, view: view, at: at, known: demand.KnownAt, scope: c.subjectScope()}
 		body, index, claims, err := s.runPlan(c, r.endpoint, from, run)
 		if err != nil {
 			return err
@@ -84,6 +84,7 @@ type reader struct {
 	view   View
 	at     uint64  // the time that confidences decay to, unix seconds
 	known  *uint64 // the time whose knowledge the view shows; nil is now
+	scope  string  // what the subjects of the request's key begin with
 }
 
 // index is the log index of the view.

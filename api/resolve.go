@@ -101,7 +101,12 @@ func (r reader) entity(a ask) (names []string, joins []assertion.Recorded[*asser
 	if !a.aliases {
 		return []string{a.filter.Subject}, nil, nil
 	}
-	return r.view.Aliases(a.filter.Subject)
+	if names, joins, err = r.view.Aliases(a.filter.Subject); err != nil {
+		return nil, nil, err
+	}
+	// An alias must not lead a restricted key out of its scope.
+	names = slices.DeleteFunc(names, func(name string) bool { return name != a.filter.Subject && !r.sees(name) })
+	return names, joins, nil
 }
 
 func aliasNames(names []string, joins []assertion.Recorded[*assertion.Alias]) []string {
@@ -124,9 +129,9 @@ func (r reader) read(a ask, names []string) (rules lens.Rules, questions []asser
 		rules.Description = described.Entry
 		predicates = append([]string{described.Entry.Name}, described.Entry.Aliases...)
 	}
-	if some, err := r.view.AliasPage(nil, 1); err != nil {
+	if aliased, err := r.view.HasAliases(); err != nil {
 		return rules, nil, err
-	} else if len(some) > 0 {
+	} else if aliased {
 		rules.Alias = r.commonName
 	}
 	for _, subject := range names {

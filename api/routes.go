@@ -52,6 +52,7 @@ func routes() []route {
 		// Answers.
 		claimRoute(), queryRoute(), skepticRoute(), layeredRoute(), constraintsRoute(), conflictsRoute(), subjectsRoute(), lensesRoute(),
 		hashRoute(),
+		describeSubjectRoute(), directoryRoute(), findRoute(), lintRoute(),
 		// History.
 		traceRoute(), feedRoute(), diffRoute(), watchRoute(), exportRoute(), auditQueriesRoute(), auditQueryRoute(),
 		// Agents and keys.
@@ -148,7 +149,7 @@ func (r *route) strict(c *call) error {
 			return &fault{code: v1.CodeUnknownParameter, field: cut(name),
 				detail: fmt.Sprintf("%.80q is no parameter of this route", name), fix: r.allowed()}
 		}
-		if len(given) > 1 {
+		if len(given) > 1 && !r.repeats(name) {
 			return invalid(name, "given more than once", "give it once")
 		}
 	}
@@ -162,6 +163,10 @@ func (r *route) knows(name string) bool {
 		}
 	}
 	return false
+}
+
+func (r *route) repeats(name string) bool {
+	return slices.ContainsFunc(r.params, func(p paramDoc) bool { return p.name == name && p.repeated })
 }
 
 func (r *route) allowed() string {

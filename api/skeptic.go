@@ -39,6 +39,11 @@ func planSkeptic(c *call) readPlan {
 		for i := range answer.Claims {
 			answer.Claims[i].Findings = found.of(answer.Claims[i].Object)
 		}
+		if answer.Values == 0 {
+			if answer.DidYouMean, err = r.suggest(a); err != nil {
+				return nil, err
+			}
+		}
 		answer.Receipt = signed
 		return answer, r.beside(a, in, &answer.Beside)
 	}

@@ -96,6 +96,16 @@ type View interface {
 	// to scan for them. Scanned is how many it read, truncated whether a bound
 	// has cut off the rest.
 	Claims(f assertion.Filter, most, scan int) (claims []*assertion.Claim, scanned int, truncated bool, err error)
+	// Walk visits the claims that f selects until visit returns false, reads up to scan for
+	// them, and reports whether it reached the end.
+	Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) bool) (complete bool, err error)
+	// SubjectSpellings and PredicateSpellings map names to their other spellings, if any.
+	// StatedPredicates lists those of a subject. All three include the names of hidden claims.
+	SubjectSpellings(names ...string) (map[string][]string, error)
+	PredicateSpellings(names ...string) (map[string][]string, error)
+	StatedPredicates(subject string, limit int) ([]string, error)
+	// HasAliases reports whether any names were ever joined.
+	HasAliases() (bool, error)
 	History
 	Close() error
 }

@@ -15,6 +15,7 @@ func subjectsRoute() route {
 	return read(planSubjects, route{
 		path: "/v1/subjects", access: auth.Read, scope: func(c *call) error { return checkSubject(c, "prefix") }, endpoint: "subjects",
 		id: "subjects", tag: tagAnswers, summary: "The subjects and their predicates",
+		description: "`/v1/subjects/{name}` describes one subject, and `/v1/directory` lists the predicates with examples.",
 		params: slices.Concat([]paramDoc{{in: inQuery, name: "prefix", schema: `{"type":"string"}`, example: "Sema", description: "What the subjects begin with."}},
 			listParams(), []paramDoc{cursorParam()}),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "SubjectsResponse"}},
@@ -38,6 +39,9 @@ func planSubjects(c *call) readPlan {
 			}
 			out.Subjects[i] = v1.Subject{Subject: s, Predicates: append([]string{}, predicates...)}
 		}
-		return out, nil
+		if len(subjects) == 0 {
+			out.DidYouMean, err = r.suggest(ask{filter: under(begin, "")})
+		}
+		return out, err
 	}
 }

@@ -101,9 +101,14 @@ func (s *Server) put(c *call, entry assertion.Entry) error {
 	}
 	answer := v1.AssertResponse{Hash: outcome.Hash, Status: status, Index: result.Index, Findings: outcome.Admission.Findings}
 	if claim, ok := entry.(*assertion.Assertion); ok && status != v1.StatusQuarantined {
-		if answer.OwnClaims, err = s.ownClaims(c, claim); err != nil {
-			s.config.Logger.Warn("a claim is stored, but not what its signers have said before", "error", err)
-		}
+		s.afterWrite(c, func(r reader) (err error) {
+			if answer.OwnClaims, err = ownClaims(r.view, claim); err != nil || status != v1.StatusCreated {
+				return err
+			}
+			warnings, err := r.nameWarnings(claim)
+			answer.Warnings = warnings[claim]
+			return err
+		})
 	}
 	return s.answer(c, code, v1.MediaJSON, answer)
 }

@@ -82,6 +82,19 @@ func (v *View) Claims(f assertion.Filter, most, scan int) (claims []*assertion.C
 	return claims, it.Scanned(), it.Stopped(), it.Err()
 }
 
+// Walk visits the claims that f selects until visit returns false, and reads up to scan for
+// them. It reports whether it reached the end.
+func (v *View) Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) bool) (complete bool, err error) {
+	it := v.Scan(f)
+	it.StopAfter(scan)
+	for it.Next() {
+		if !visit(it.Claim()) {
+			return false, it.Close()
+		}
+	}
+	return !it.Stopped(), it.Close()
+}
+
 // StopAfter bounds how many claims the iterator reads, matching or not, so that
 // a filter that selects almost nothing cannot walk a whole index. What was not
 // known at the view's time does not count: the bound cuts off the same claims

@@ -2,12 +2,14 @@ package main
 
 import (
 	"context"
+	"strings"
 
 	"github.com/spf13/cobra"
 
-	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/spelling"
 )
 
 func aliasCommand(a *app) *cobra.Command {
@@ -16,6 +18,10 @@ func aliasCommand(a *app) *cobra.Command {
 		Use: "alias NAME CANONICAL", Short: "Join two names of one entity, or part them", Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			alias := &assertion.Alias{Name: args[0], Canonical: args[1], Removed: remove}
+			// The spaces may be the very difference that the alias bridges.
+			if name, canonical := strings.TrimSpace(args[0]), strings.TrimSpace(args[1]); !remove && spelling.Key(name) != spelling.Key(canonical) {
+				alias.Name, alias.Canonical = name, canonical
+			}
 			return a.store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) { return c.SetAlias(ctx, alias) })
 		},
 	}

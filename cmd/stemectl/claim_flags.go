@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -53,6 +54,9 @@ func (f *claimFlags) add(cmd *cobra.Command) {
 func (f *claimFlags) claim(cmd *cobra.Command) (*assertion.Assertion, error) {
 	if f.file != "" {
 		return f.fromFile(cmd)
+	}
+	if f.parent == "" { // a transition repeats its parent's names exactly
+		f.subject, f.predicate, f.reference = strings.TrimSpace(f.subject), strings.TrimSpace(f.predicate), strings.TrimSpace(f.reference)
 	}
 	if err := required(f.subject != "" && f.predicate != "" && f.source != "", "a claim needs --subject, --predicate and --source"); err != nil {
 		return nil, err

@@ -33,6 +33,7 @@ func constraintsCommand(a *app) *cobra.Command {
 						row(w, "", "", "", reason)
 					}
 				}
+				didYouMean(w, got.DidYouMean)
 			})
 		},
 	}

@@ -35,7 +35,7 @@ type selectFlags struct {
 	minConfidence                                              float64
 	limit                                                      int
 	asOf, knownAt, include, tolerance                          string
-	decay                                                      string
+	decay, sourceText                                          string
 	noAliases, hierarchy, explain, receipt, agentVoices        bool
 }
 
@@ -55,6 +55,8 @@ func (f *selectFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.class, "class", "", "source class")
 	flags.StringVar(&f.agent, "agent", "", "agent id of a signer")
 	flags.StringVar(&f.source, "source-hash", "", "source_hash")
+	flags.StringVar(&f.sourceText, "source", "", "the source as it was written, such as a URL")
+	cmd.MarkFlagsMutuallyExclusive("source", "source-hash")
 	flags.Float64Var(&f.minConfidence, "min-confidence", 0, "least confidence")
 	flags.IntVar(&f.limit, "limit", 0, "most claims or values in the answer (1 to 1000)")
 	f.past(cmd)
@@ -125,6 +127,10 @@ func (f *selectFlags) query() (client.Query, error) {
 			return bad("agent", err)
 		}
 		q.Agent = &id
+	}
+	if f.sourceText != "" {
+		q.Source = new(client.SourceHash(f.sourceText))
+		return q, nil
 	}
 	q.Source, err = optionalHash("source-hash", f.source)
 	return q, err

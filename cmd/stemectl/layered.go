@@ -32,6 +32,7 @@ func layeredCommand(a *app) *cobra.Command {
 				for _, t := range answer.Tiers {
 					row(w, t.Tier, t.SourceClass, shorten(t.Winner.Object.String(), 60), percent(t.Winner.Share), fmt.Sprintf("%.4f", t.ConflictScore), t.Values, t.Voices)
 				}
+				didYouMean(w, answer.DidYouMean)
 			})
 		},
 	}

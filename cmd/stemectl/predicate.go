@@ -65,6 +65,9 @@ func predicateSetCommand(a *app) *cobra.Command {
   stemectl predicate set treats --many --type entity`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			p.Name, p.Type, p.Values, p.Removed = args[0], assertion.ValueType(kind), assertion.ValuesOne, remove
+			if !remove {
+				p.Name = strings.TrimSpace(p.Name)
+			}
 			if many {
 				p.Values = assertion.ValuesMany
 			}

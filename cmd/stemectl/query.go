@@ -49,6 +49,7 @@ func queryCommand(a *app) *cobra.Command {
 				if answer.NextCursor != "" {
 					row(w, "more: --cursor "+answer.NextCursor)
 				}
+				didYouMean(w, answer.DidYouMean)
 			})
 		},
 	}

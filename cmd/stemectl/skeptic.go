@@ -35,6 +35,7 @@ func skepticCommand(a *app) *cobra.Command {
 					v := &answer.Claims[i]
 					row(w, shorten(v.Object.String(), 60), percent(v.Share), fmt.Sprintf("%.4f", v.Support), v.Voices, v.Keys, classes(v.Tiers))
 				}
+				didYouMean(w, answer.DidYouMean)
 			})
 		},
 	}

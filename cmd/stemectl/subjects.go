@@ -25,6 +25,7 @@ func subjectsCommand(a *app) *cobra.Command {
 					row(w, s.Subject, fmt.Sprint(s.Predicates))
 				}
 				more(w, got.NextCursor)
+				didYouMean(w, got.DidYouMean)
 			})
 		},
 	}

@@ -1,0 +1,124 @@
+package api
+
+import (
+	"maps"
+	"net/http"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/lens"
+)
+
+func directoryRoute() route {
+	return read(planDirectory, route{
+		path: "/v1/directory", access: auth.Read, scope: optionalPrefix, endpoint: "directory",
+		id: "directory", tag: tagAnswers, summary: "The predicates in use, with examples",
+		description: "Each predicate with its description, its number of subjects, and some of them with their answers by consensus.",
+		params:      append(listParams(), subjectPrefixParam(), cursorParam()),
+		answers:     []answerDoc{{http.StatusOK, "The predicates, sorted by name.", v1.MediaJSON, "DirectoryResponse"}},
+		codes:       []string{v1.CodeBadCursor},
+	})
+}
+
+const maxExamples = 3
+
+// census has, for each name of a predicate, the subjects that were seen with it.
+type census map[string]map[string]bool
+
+func (c census) add(claim *assertion.Claim) bool {
+	if c[claim.Predicate] == nil {
+		c[claim.Predicate] = map[string]bool{}
+	}
+	c[claim.Predicate][claim.Subject] = true
+	return true
+}
+
+// directory is one GET /v1/directory at work.
+type directory struct {
+	reader
+	prefix string
+	lens   lens.Lens
+	seen   census
+	// counted says that seen has every claim under the prefix.
+	counted bool
+}
+
+func planDirectory(c *call) readPlan {
+	prefix, w, l := c.subjectPrefix(), c.query.window(), c.query.lens("consensus")
+	return func(r reader) (any, error) {
+		d := directory{reader: r, prefix: prefix, lens: l, seen: census{}}
+		names, complete, err := d.predicates()
+		if err != nil {
+			return nil, err
+		}
+		page := inWindow(w, names)
+		out := &v1.DirectoryResponse{Predicates: make([]v1.DirectoryEntry, len(page)), Total: len(names),
+			Truncated: !complete, NextCursor: w.next(len(names)), Index: r.index()}
+		for i, name := range page {
+			if out.Predicates[i], err = d.entry(name, v1.MaxScannedClaims/len(page)); err != nil {
+				return nil, err
+			}
+		}
+		if len(names) == 0 {
+			out.DidYouMean, err = r.suggest(ask{filter: under(prefix, "")})
+		}
+		return out, err
+	}
+}
+
+// predicates returns the main names of the predicates with visible claims, sorted.
+func (d *directory) predicates() (names []string, complete bool, err error) {
+	if d.prefix != "" { // no index lists the predicates under a prefix
+		d.counted, err = d.walk(under(d.prefix, ""), v1.MaxScannedClaims, d.seen.add)
+		names, complete = slices.Collect(maps.Keys(d.seen)), d.counted
+	} else if names, err = d.view.PredicateNames("", maxNames+1); err == nil {
+		complete = len(names) <= maxNames
+		names, err = keep(names, maxNames, func(name string) (bool, error) { return d.exists(under("", name)) })
+	}
+	if err != nil {
+		return nil, false, err
+	}
+	for i, name := range names {
+		joined, _, err := d.predicateNames(name)
+		if err != nil {
+			return nil, false, err
+		}
+		names[i] = joined[0]
+	}
+	return sortedSet(names), complete, nil
+}
+
+// entry describes one predicate, reading up to scan claims for each of its names.
+func (d *directory) entry(predicate string, scan int) (v1.DirectoryEntry, error) {
+	names, description, err := d.predicateNames(predicate)
+	out := v1.DirectoryEntry{Name: predicate, Description: description, Examples: []v1.Example{}}
+	if err != nil {
+		return out, err
+	}
+	var subjects []string
+	for _, name := range names {
+		if !d.counted {
+			complete, err := d.walk(under(d.prefix, name), scan, d.seen.add)
+			if err != nil {
+				return out, err
+			}
+			out.Approximate = out.Approximate || !complete
+		}
+		subjects = slices.AppendSeq(subjects, maps.Keys(d.seen[name]))
+	}
+	subjects = sortedSet(subjects)
+	out.Subjects = len(subjects)
+	for _, subject := range firstN(subjects, maxExamples) {
+		answer, err := d.brief(ask{aliases: true}.about(subject, predicate), d.lens)
+		if err != nil {
+			return out, err
+		}
+		// An example has no room for caveats.
+		if answer != nil && !answer.Denied && len(answer.Findings) == 0 {
+			out.Examples = append(out.Examples, v1.Example{Subject: subject, Value: answer.Value})
+		}
+	}
+	return out, nil
+}

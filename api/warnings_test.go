@@ -1,0 +1,42 @@
+package api_test
+
+import (
+	"fmt"
+	"net/http"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+func warned(warnings []v1.NameWarning) (existing []string) {
+	for _, warning := range warnings {
+		existing = append(existing, warning.Existing...)
+	}
+	return existing
+}
+
+func TestWritesWarnOfOtherSpellings(t *testing.T) {
+	steps := []struct{ subject, predicate, want string }{
+		{"semaglutide", "Nausea Rate", "[Semaglutide nausea_rate]"},
+		{"semaglutide", "Nausea Rate", "[]"}, // no longer new
+		{"Semaglutide", "nausea_rate", "[]"},
+		{"New York", "area", "[]"},
+		{"new-york ", "area", "[New York]"},
+		{"ORLISTAT", "area", "[]"}, // an alias
+		{"hidden by defence", "HiddenUse", "[]"},
+	}
+	single, batched := drugs(newFixture(t)), drugs(newFixture(t))
+	alias := &assertion.Alias{Name: "ORLISTAT", Canonical: "Orlistat"}
+	single.record(alias)
+	batched.record(alias)
+	var claims []*assertion.Assertion
+	for i, step := range steps {
+		claims = append(claims, fact(step.subject, step.predicate, i))
+	}
+	batch := read[v1.BatchResponse](t, batched.do(http.MethodPost, "/v1/assert/batch", text(t, claims), jsonType), http.StatusOK)
+	for i, step := range steps {
+		prints(t, fmt.Sprint("write ", i), warned(single.post("/v1/assert", claims[i]).Warnings), step.want)
+		prints(t, fmt.Sprint("line ", i), warned(batch.Results[i].Warnings), step.want)
+	}
+}

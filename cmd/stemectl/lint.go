@@ -1,0 +1,119 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+)
+
+// lintReport is the result of a whole run.
+type lintReport struct {
+	// Findings are those that remain.
+	Findings []v1.LintFinding `json:"findings"`
+	// Unlisted counts the findings beyond --limit.
+	Unlisted int              `json:"unlisted,omitempty"`
+	Joined   []v1.LintFinding `json:"joined,omitempty"`
+}
+
+type lintFlags struct {
+	readFlags
+	subject string
+	kinds   []string
+	limit   int
+	join    bool
+}
+
+func lintCommand(a *app) *cobra.Command {
+	var f lintFlags
+	cmd := &cobra.Command{
+		Use: "lint", Short: "Find near names, values that do not fit, and stale or orphaned claims", Args: cobra.NoArgs,
+		Example: "  stemectl lint\n  stemectl lint --join",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := required(f.limit > 0, "--limit must be at least 1"); err != nil {
+				return err
+			}
+			return fetch(a, cmd, f.run, lintTable)
+		},
+	}
+	f.add(cmd)
+	flags := cmd.Flags()
+	flags.StringVar(&f.subject, "subject", "", "only subjects with this prefix")
+	flags.StringSliceVar(&f.kinds, "kind", nil, "near_subjects, near_predicates, misfit, stale, orphaned (default: all)")
+	flags.IntVar(&f.limit, "limit", 100, "most findings listed of each kind; the rest are counted")
+	flags.BoolVar(&f.join, "join", false, "join names that differ only in case, spaces or _ (needs the admin role)")
+	return cmd
+}
+
+// run reads every page before it joins anything, because joining shifts the pages.
+func (f *lintFlags) run(ctx context.Context, c *client.Client) (*lintReport, error) {
+	report, listed := &lintReport{Findings: []v1.LintFinding{}}, map[string]int{}
+	q := client.Query{Subject: f.subject, Limit: v1.MaxLimit, Consistency: f.consistency()}
+	for done := false; !done; done = q.Cursor == "" {
+		page, err := c.Lint(ctx, q, f.kinds...)
+		if err != nil {
+			return nil, err
+		}
+		for _, finding := range page.Findings {
+			switch {
+			case f.join && finding.Joinable:
+				report.Joined = append(report.Joined, finding)
+			case listed[finding.Kind] < f.limit:
+				listed[finding.Kind]++
+				report.Findings = append(report.Findings, finding)
+			default:
+				report.Unlisted++
+			}
+		}
+		q.Cursor = page.NextCursor
+	}
+	// Two findings may extend the same description, and the second must keep what the first added.
+	aliases := map[string][]string{}
+	for i, finding := range report.Joined {
+		if d := finding.Description; d != nil {
+			d.Aliases = slices.Compact(slices.Sorted(slices.Values(slices.Concat(d.Aliases, aliases[d.Name]))))
+			aliases[d.Name] = d.Aliases
+		}
+		if err := c.JoinNames(ctx, finding); err != nil {
+			return nil, fmt.Errorf("after joining %d of %d groups of names: %w", i, len(report.Joined), err)
+		}
+	}
+	return report, nil
+}
+
+func lintTable(w io.Writer, report *lintReport) {
+	for _, finding := range report.Joined {
+		for _, name := range finding.Names[1:] {
+			row(w, fmt.Sprintf("joined %q to %q", name, finding.Names[0]))
+		}
+	}
+	var headings []string
+	lines := map[string][]string{}
+	for _, finding := range report.Findings {
+		heading, line := fmt.Sprintf("%s (%s)", finding.Kind, finding.Fix), finding.Message
+		if lines[heading] == nil {
+			headings = append(headings, heading)
+		}
+		if finding.Claim != nil {
+			line = finding.Claim.Short() + " " + line
+		}
+		lines[heading] = append(lines[heading], line)
+	}
+	for _, heading := range headings {
+		row(w, heading)
+		for _, line := range lines[heading] {
+			row(w, "  "+line)
+		}
+	}
+	if len(headings) == 0 {
+		row(w, "no findings")
+	}
+	if report.Unlisted > 0 {
+		row(w, fmt.Sprintf("%d more: raise --limit to list them", report.Unlisted))
+	}
+}

@@ -1,0 +1,70 @@
+package index
+
+import (
+	"bytes"
+	"errors"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/stemedb/stemedb/internal/spelling"
+)
+
+// maxSpellings bounds the other spellings that are returned for one name.
+const maxSpellings = 32
+
+// SubjectSpellings maps each name to the other subjects with the same spelling.Loose key,
+// if there are any. Their claims may be hidden, or later than the view's time.
+func (v *View) SubjectSpellings(names ...string) (map[string][]string, error) {
+	return v.spellings(spaceSubject, names)
+}
+
+// PredicateSpellings is SubjectSpellings for predicates.
+func (v *View) PredicateSpellings(names ...string) (map[string][]string, error) {
+	return v.spellings(spacePredicate, names)
+}
+
+func (v *View) spellings(space byte, names []string) (found map[string][]string, err error) {
+	err = v.seekNames([]byte{space}, func(seek spelling.Seek) {
+		for _, name := range names {
+			if others := spelling.Variants(name, maxSpellings, seek); others != nil {
+				if found == nil {
+					found = map[string][]string{}
+				}
+				found[name] = others
+			}
+		}
+	})
+	return found, err
+}
+
+// StatedPredicates returns up to limit predicates of a subject, sorted. Unlike Predicates,
+// it includes those whose claims are all hidden now, which a past state may show.
+func (v *View) StatedPredicates(subject string, limit int) (predicates []string, err error) {
+	err = v.seekNames(namePrefix(spaceQuestion, subject), func(seek spelling.Seek) {
+		for name := seek(nil); name != nil && len(predicates) < limit; name = seek(append(bytes.Clone(name), 1)) {
+			predicates = append(predicates, string(name))
+		}
+	})
+	return predicates, err
+}
+
+// seekNames lets use seek among the zero-terminated names that follow a key prefix.
+func (v *View) seekNames(prefix []byte, use func(spelling.Seek)) error {
+	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
+	if err != nil {
+		return v.db.explain(err)
+	}
+	target := append(make([]byte, 0, 64), prefix...)
+	use(func(from []byte) []byte {
+		target = append(target[:len(prefix)], from...)
+		if it.Error() != nil || !it.SeekGE(target) { // another seek would clear the error
+			return nil
+		}
+		name, _, _ := bytes.Cut(it.Key()[len(prefix):], zero)
+		return name
+	})
+	return v.db.explain(errors.Join(it.Error(), it.Close()))
+}
+
+// HasAliases reports whether any names were ever joined.
+func (v *View) HasAliases() (bool, error) { return v.db.any(v.snapshot, lookup(aboutAlias)) }

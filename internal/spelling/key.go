@@ -1,0 +1,55 @@
+package spelling
+
+import (
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+const (
+	blanks     = " _\u00a0"
+	separators = blanks + "-."
+	// latinEnd is the end of the blocks whose accents Loose ignores. In other scripts a
+	// mark often makes a different letter.
+	latinEnd = 0x250
+)
+
+// Key is equal for names that differ only in case, spaces and underscores. A gap between
+// two digits counts: item_1_11 is not item_11_1.
+func Key(name string) string { return fold(name, blanks, lower) }
+
+// Loose is like Key, but also ignores hyphens, dots, and accents on Latin letters.
+func Loose(name string) string { return fold(name, separators, base) }
+
+func fold(name, ignored string, letter func(rune) rune) string {
+	var key strings.Builder
+	key.Grow(len(name))
+	last, gap := rune(0), false
+	for _, r := range name {
+		if strings.ContainsRune(ignored, r) {
+			gap = true
+			continue
+		}
+		if gap && isDigit(last) && isDigit(r) {
+			key.WriteByte(' ')
+		}
+		key.WriteRune(letter(r))
+		last, gap = r, false
+	}
+	return key.String()
+}
+
+func isDigit(r rune) bool { return '0' <= r && r <= '9' }
+
+// lower goes through upper case so that σ and ς agree.
+func lower(r rune) rune { return unicode.ToLower(unicode.ToUpper(r)) }
+
+// base returns a letter in lower case and without its accent.
+func base(r rune) rune {
+	if r >= utf8.RuneSelf && r < latinEnd {
+		r, _ = utf8.DecodeRuneInString(norm.NFD.String(string(r)))
+	}
+	return lower(r)
+}
