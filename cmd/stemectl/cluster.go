@@ -10,6 +10,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/doctor"
 )
 
 func clusterCommand(a *app) *cobra.Command {
@@ -39,25 +40,13 @@ func clusterTable(w io.Writer, c *v1.Cluster) {
 	row(w, "digest", c.Digest)
 	row(w, "converged", c.Converged)
 	if c.CommandFormat != nil {
-		row(w, "command format", formatText(c.CommandFormat))
+		row(w, "command format", doctor.FormatText(c.CommandFormat))
 	}
 	if c.Recovering != "" {
 		row(w, "recovering", c.Recovering)
 	}
 	row(w)
 	memberTable(w, c)
-}
-
-// formatText says which command format the cluster writes, and what it waits for.
-func formatText(f *v1.CommandFormat) string {
-	if f.Possible <= f.Current {
-		return fmt.Sprint(f.Current)
-	}
-	when := "not by itself"
-	if f.RaisedAt > 0 {
-		when = "by itself at " + moment(f.RaisedAt)
-	}
-	return fmt.Sprintf("%d; %d is possible, and is raised %s; until then nodes can go back to the version before", f.Current, f.Possible, when)
 }
 
 func memberTable(w io.Writer, c *v1.Cluster) {

@@ -69,7 +69,7 @@ func (a *app) dump(ctx context.Context, file string) (err error) {
 			dir = s.Health.Node
 		}
 		b.json(path.Join(dir, "status.json"), s)
-		b.file(path.Join(dir, "metrics.txt"), s.raw)
+		b.file(path.Join(dir, "metrics.txt"), s.MetricsText)
 		settings, settingsErr := c.Settings(ctx, i)
 		b.answer(path.Join(dir, "settings.json"), settings, settingsErr)
 	}

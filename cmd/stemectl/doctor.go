@@ -1,10 +1,15 @@
 package main
 
 import (
+	"context"
+	"crypto/x509"
 	"errors"
 	"io"
 
 	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/doctor"
 )
 
 // errUnhealthy means that doctor found something that fails.
@@ -29,10 +34,32 @@ ports, exposure, disks. Give the --url of every node. Ends with exit code 7 if s
 					}
 				}
 			})
-			if err == nil && d.worst() == verdictFail {
+			if err == nil && d.Worst() == doctor.Fail {
 				err = errUnhealthy
 			}
 			return err
 		},
 	}
+}
+
+// examine looks at every node given by --url.
+func (a *app) examine(ctx context.Context) ([]doctor.Sighting, doctor.Diagnosis, error) {
+	c, err := a.client()
+	if err != nil {
+		return nil, nil, err
+	}
+	defer c.Close()
+	var roots *x509.CertPool
+	if a.ca != "" {
+		if roots, err = client.ReadRootCAs(a.ca); err != nil {
+			return nil, nil, &usageError{err}
+		}
+	}
+	plain := doctor.HTTPClient(roots)
+	defer plain.CloseIdleConnections()
+	var seen []doctor.Sighting
+	for i := range c.Endpoints() {
+		seen = append(seen, doctor.Look(ctx, c, i, plain))
+	}
+	return seen, doctor.Diagnose(ctx, seen), nil
 }

@@ -11,8 +11,6 @@
 //   - arguments.go: reading hashes, times and files that the command line names.
 //   - ask.go: asking the cluster, or each node, and showing the answer.
 //   - print.go and progress.go: tables, JSON, and the progress of long commands.
-//   - examine.go and diagnose.go: what doctor and debug see of the nodes, and
-//     what they make of it.
 //   - exit.go: exit codes.
 package main
 

@@ -1,4 +1,4 @@
-package main
+package doctor
 
 import (
 	"bufio"
@@ -19,28 +19,14 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-// examine looks at every node given by --url, and at the ports of the members.
-func (a *app) examine(ctx context.Context) (seen []sighting, d diagnosis, err error) {
-	c, err := a.client()
-	if err != nil {
-		return nil, nil, err
-	}
-	defer c.Close()
-	var roots *x509.CertPool
-	if a.ca != "" {
-		if roots, err = client.ReadRootCAs(a.ca); err != nil {
-			return nil, nil, &usageError{err}
-		}
-	}
-	plain := plainClient(roots)
-	defer plain.CloseIdleConnections()
+// Diagnose judges what was seen of the nodes, and tries the ports of the live members.
+func Diagnose(ctx context.Context, seen []Sighting) Diagnosis {
 	var members []v1.Member
-	for i := range c.Endpoints() {
-		s := look(ctx, c, i, plain)
-		if s.Cluster != nil && members == nil {
+	for _, s := range seen {
+		if s.Cluster != nil {
 			members = s.Cluster.Members
+			break
 		}
-		seen = append(seen, s)
 	}
 	var ports []port
 	for _, m := range members {
@@ -48,14 +34,14 @@ func (a *app) examine(ctx context.Context) (seen []sighting, d diagnosis, err er
 			ports = append(ports, port{m.Node, "node-to-node", m.ClusterAddr}, port{m.Node, "gossip", m.GossipAddr})
 		}
 	}
-	return seen, diagnose(seen, unreachable(ctx, ports), time.Now()), nil
+	return diagnose(seen, unreachable(ctx, ports), time.Now())
 }
 
 // probeTimeout bounds each question of doctor to a node or a port.
 const probeTimeout = 5 * time.Second
 
-// sighting is what was seen of one node.
-type sighting struct {
+// Sighting is what was seen of one node.
+type Sighting struct {
 	URL     string `json:"url"`
 	Err     string `json:"error,omitempty"` // why there is no more
 	Health  *v1.Health
@@ -63,8 +49,8 @@ type sighting struct {
 	Cluster *v1.Cluster
 	// Metrics are the samples by name and labels, as in the text format; nil if
 	// they could not be had.
-	Metrics map[string]float64 `json:"-"`
-	raw     []byte
+	Metrics     map[string]float64 `json:"-"`
+	MetricsText []byte             `json:"-"`
 	// Ahead is how far the node's clock is ahead of this machine's, to half a
 	// second and half of the round trip.
 	Ahead time.Duration
@@ -76,11 +62,11 @@ type sighting struct {
 
 // recovering tells whether the node answers nothing that needs its state yet, a check of
 // an API key included.
-func (s *sighting) recovering() bool { return s.Health.Status == v1.HealthRecovering }
+func (s *Sighting) recovering() bool { return s.Health.Status == v1.HealthRecovering }
 
 // touch asks without a key: what the node's clock says, what its certificate is,
 // and whether it needs one.
-func (s *sighting) touch(ctx context.Context, plain *http.Client) error {
+func (s *Sighting) touch(ctx context.Context, plain *http.Client) error {
 	began := time.Now()
 	resp, err := get(ctx, plain, s.URL+"/livez")
 	if err != nil {
@@ -98,11 +84,11 @@ func (s *sighting) touch(ctx context.Context, plain *http.Client) error {
 	return nil
 }
 
-// look asks one node everything.
-func look(ctx context.Context, c *client.Client, i int, plain *http.Client) sighting {
+// Look examines the node at endpoint i of c. plain reaches it without an API key.
+func Look(ctx context.Context, c *client.Client, i int, plain *http.Client) Sighting {
 	ctx, cancel := context.WithTimeout(ctx, 4*probeTimeout)
 	defer cancel()
-	s := sighting{URL: c.Endpoints()[i]}
+	s := Sighting{URL: c.Endpoints()[i]}
 	if err := s.touch(ctx, plain); err != nil {
 		s.Err = err.Error()
 		return s
@@ -118,8 +104,8 @@ func look(ctx context.Context, c *client.Client, i int, plain *http.Client) sigh
 	if s.Cluster, err = c.Cluster(ctx, i); err != nil {
 		s.Err = err.Error()
 	}
-	if s.raw, err = c.Document(ctx, i, "/metrics"); err == nil {
-		s.Metrics = samples(s.raw)
+	if s.MetricsText, err = c.Document(ctx, i, "/metrics"); err == nil {
+		s.Metrics = samples(s.MetricsText)
 	}
 	return s
 }
@@ -149,8 +135,9 @@ func get(ctx context.Context, plain *http.Client, target string) (head, error) {
 	return h, err
 }
 
-// plainClient asks without an API key.
-func plainClient(roots *x509.CertPool) *http.Client {
+// HTTPClient makes a client for Look that trusts the given authorities, or with nil
+// those of the system.
+func HTTPClient(roots *x509.CertPool) *http.Client {
 	return &http.Client{Timeout: probeTimeout, Transport: &http.Transport{TLSClientConfig: &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots}},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 }

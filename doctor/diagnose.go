@@ -1,4 +1,4 @@
-package main
+package doctor
 
 import (
 	"fmt"
@@ -15,9 +15,9 @@ import (
 
 // The verdicts of doctor.
 const (
-	verdictOK   = "ok"
-	verdictWarn = "warn"
-	verdictFail = "fail"
+	OK   = "ok"
+	Warn = "warn"
+	Fail = "fail"
 )
 
 // The bounds of doctor.
@@ -32,8 +32,8 @@ const (
 	spaceFail  = 0.05
 )
 
-// finding is what doctor says of one thing.
-type finding struct {
+// Finding is what doctor says of one thing.
+type Finding struct {
 	Check   string `json:"check"`
 	About   string `json:"about,omitempty"` // a node
 	Verdict string `json:"verdict"`
@@ -41,19 +41,19 @@ type finding struct {
 	Fix     string `json:"fix,omitempty"`
 }
 
-// diagnosis collects findings.
-type diagnosis []finding
+// Diagnosis collects findings.
+type Diagnosis []Finding
 
-func (d *diagnosis) add(check, about, verdict, fix, format string, args ...any) {
-	if verdict == verdictOK {
+func (d *Diagnosis) add(check, about, verdict, fix, format string, args ...any) {
+	if verdict == OK {
 		fix = ""
 	}
-	*d = append(*d, finding{check, about, verdict, fmt.Sprintf(format, args...), fix})
+	*d = append(*d, Finding{check, about, verdict, fmt.Sprintf(format, args...), fix})
 }
 
 // diagnose judges what was seen.
-func diagnose(seen []sighting, closed map[port]string, now time.Time) diagnosis {
-	var d diagnosis
+func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis {
+	var d Diagnosis
 	var views []*v1.Cluster
 	for i := range seen {
 		s := &seen[i]
@@ -72,62 +72,62 @@ func diagnose(seen []sighting, closed map[port]string, now time.Time) diagnosis 
 	}
 	d.clocks(seen)
 	if len(views) == 0 {
-		d.add("cluster", "", verdictFail, "start the nodes; give the --url of each, and an --api-key that may read", "no node tells of the cluster")
+		d.add("cluster", "", Fail, "start the nodes; give the --url of each, and an --api-key that may read", "no node tells of the cluster")
 		return d
 	}
 	d.leader(views)
 	d.members(views)
 	d.unseen(seen, views[0])
 	for _, p := range slices.SortedFunc(maps.Keys(closed), func(a, b port) int { return strings.Compare(a.address, b.address) }) {
-		d.add("ports", p.node, verdictWarn, "open it between the nodes, if they cannot reach it either; from elsewhere it need not be open",
+		d.add("ports", p.node, Warn, "open it between the nodes, if they cannot reach it either; from elsewhere it need not be open",
 			"the %s port %s cannot be reached from here: %s", p.use, p.address, closed[p])
 	}
 	if len(closed) == 0 {
-		d.add("ports", "", verdictOK, "", "the node-to-node and gossip ports of the live members can be reached from here")
+		d.add("ports", "", OK, "", "the node-to-node and gossip ports of the live members can be reached from here")
 	}
 	return d
 }
 
 // node judges whether one serves.
-func (d *diagnosis) node(s *sighting) {
+func (d *Diagnosis) node(s *Sighting) {
 	if s.Health == nil {
-		d.add("answer", s.URL, verdictFail, "start the node, or correct the URL, --ca or network", "%s", s.Err)
+		d.add("answer", s.URL, Fail, "start the node, or correct the URL, --ca or network", "%s", s.Err)
 		return
 	}
-	verdict, fix := verdictOK, "see its log, and the checks of readiness"
+	verdict, fix := OK, "see its log, and the checks of readiness"
 	if s.Health.Status != "ok" {
-		verdict = verdictFail
+		verdict = Fail
 	}
 	if s.recovering() {
 		fix = "nothing, unless it goes on: the checks of readiness say what it lacks"
 	}
 	d.add("status", s.Health.Node, verdict, fix, "%s, %s", s.Health.Status, orNone(s.Health.Role))
 	if s.Cluster == nil && !s.recovering() {
-		d.add("status", s.Health.Node, verdictWarn, "give an --api-key that may read", "it tells nothing of the cluster: %s", s.Err)
+		d.add("status", s.Health.Node, Warn, "give an --api-key that may read", "it tells nothing of the cluster: %s", s.Err)
 	}
 	for _, c := range s.Ready.Checks {
 		if !c.OK {
-			d.add("ready", s.Health.Node, verdictFail, "the detail says what to do", "%s: %s", c.Name, c.Detail)
+			d.add("ready", s.Health.Node, Fail, "the detail says what to do", "%s: %s", c.Name, c.Detail)
 		}
 	}
 }
 
 // exposure judges who can ask and listen.
-func (d *diagnosis) exposure(s *sighting) {
-	verdict := verdictFail
+func (d *Diagnosis) exposure(s *Sighting) {
+	verdict := Fail
 	if loopback(s.URL) {
-		verdict = verdictWarn
+		verdict = Warn
 	}
 	if s.Open {
 		d.add("authentication", s.Health.Node, verdict, "set auth-enabled and root-api-key on every node", "it answers without an API key: whoever reaches it may read and write")
 	} else {
-		d.add("authentication", s.Health.Node, verdictOK, "", "it demands an API key")
+		d.add("authentication", s.Health.Node, OK, "", "it demands an API key")
 	}
 	if strings.HasPrefix(s.URL, "http://") && !loopback(s.URL) {
-		d.add("encryption", s.Health.Node, verdictWarn, "set http-tls-cert and http-tls-key, or put a proxy in front", "HTTP is not encrypted on the way to %s", s.URL)
+		d.add("encryption", s.Health.Node, Warn, "set http-tls-cert and http-tls-key, or put a proxy in front", "HTTP is not encrypted on the way to %s", s.URL)
 	}
 	if s.Metrics != nil && !slices.ContainsFunc(slices.Collect(maps.Keys(s.Metrics)), func(k string) bool { return strings.HasPrefix(k, certificateMetric+`{use="cluster"`) }) {
-		d.add("encryption", s.Health.Node, verdictWarn, "set tls-cert, tls-key and tls-ca on every node, unless the network between them is private", "connections between the nodes are not encrypted")
+		d.add("encryption", s.Health.Node, Warn, "set tls-cert, tls-key and tls-ca on every node, unless the network between them is private", "connections between the nodes are not encrypted")
 	}
 }
 
@@ -143,7 +143,7 @@ func loopback(endpoint string) bool {
 
 const certificateMetric = "stemedb_certificate_expiry_timestamp_seconds"
 
-func (d *diagnosis) certificates(s *sighting, now time.Time) {
+func (d *Diagnosis) certificates(s *Sighting, now time.Time) {
 	ends := map[string]time.Time{}
 	if !s.CertificateEnds.IsZero() {
 		ends["the one that HTTPS shows"] = s.CertificateEnds
@@ -154,41 +154,41 @@ func (d *diagnosis) certificates(s *sighting, now time.Time) {
 		}
 	}
 	for _, which := range slices.Sorted(maps.Keys(ends)) {
-		verdict, left := verdictOK, ends[which].Sub(now)
+		verdict, left := OK, ends[which].Sub(now)
 		switch {
 		case left <= 0:
-			verdict = verdictFail
+			verdict = Fail
 		case left < expiryWarn:
-			verdict = verdictWarn
+			verdict = Warn
 		}
 		d.add("certificate", s.Health.Node, verdict, "renew it with `stemedb certs node --force`; nodes read it without a restart", "%s is valid until %s", which, ends[which].UTC().Format(time.DateOnly))
 	}
 }
 
-func (d *diagnosis) disk(s *sighting) {
+func (d *Diagnosis) disk(s *Sighting) {
 	if s.Metrics == nil && s.recovering() {
 		return
 	}
 	if s.Metrics == nil {
-		d.add("disk", s.Health.Node, verdictWarn, "give an --api-key that may read metrics", "its metrics could not be read")
+		d.add("disk", s.Health.Node, Warn, "give an --api-key that may read metrics", "its metrics could not be read")
 		return
 	}
 	if s.Metrics["stemedb_disk_unavailable"] == 1 {
-		d.add("disk", s.Health.Node, verdictFail, "docs/runbooks/disk-hung.md", "it hangs or fails: a write waits for %.1f s, and the node is cut off from the others",
+		d.add("disk", s.Health.Node, Fail, "docs/runbooks/disk-hung.md", "it hangs or fails: a write waits for %.1f s, and the node is cut off from the others",
 			s.Metrics["stemedb_disk_write_waiting_seconds"])
 		return
 	}
 	count := s.Metrics["stemedb_log_store_sync_seconds_count"]
 	if count == 0 {
-		d.add("disk", s.Health.Node, verdictOK, "", "nothing was written since it started; the index uses %s", quantity(s.Metrics["stemedb_index_disk_bytes"]))
+		d.add("disk", s.Health.Node, OK, "", "nothing was written since it started; the index uses %s", quantity(s.Metrics["stemedb_index_disk_bytes"]))
 		return
 	}
-	mean, verdict := s.Metrics["stemedb_log_store_sync_seconds_sum"]/count, verdictOK
+	mean, verdict := s.Metrics["stemedb_log_store_sync_seconds_sum"]/count, OK
 	switch {
 	case mean >= syncFail:
-		verdict = verdictFail
+		verdict = Fail
 	case mean >= syncWarn:
-		verdict = verdictWarn
+		verdict = Warn
 	}
 	d.add("disk", s.Health.Node, verdict, "every write waits for this: use a local SSD, and nothing else that writes much on it",
 		"a write to the raft log takes %.1f ms on average, its sync included; the index uses %s", 1000*mean, quantity(s.Metrics["stemedb_index_disk_bytes"]))
@@ -198,36 +198,36 @@ func (d *diagnosis) disk(s *sighting) {
 func quantity(b float64) string { return fmt.Sprintf("%.1f MiB", b/(1<<20)) }
 
 // aside tells of data that a node has set aside.
-func (d *diagnosis) aside(s *sighting) {
+func (d *Diagnosis) aside(s *Sighting) {
 	if folders := s.Metrics["stemedb_data_aside_folders"]; folders > 0 {
-		d.add("data set aside", s.Health.Node, verdictWarn, "take in what only it has: docs/runbooks/divergence.md", "it was rebuilt from the others, and keeps what it had before in %.0f folders aside-* of its data directory", folders)
+		d.add("data set aside", s.Health.Node, Warn, "take in what only it has: docs/runbooks/divergence.md", "it was rebuilt from the others, and keeps what it had before in %.0f folders aside-* of its data directory", folders)
 	}
 }
 
 // space looks at what is free where the data directory is.
-func (d *diagnosis) space(s *sighting) {
+func (d *Diagnosis) space(s *Sighting) {
 	size := s.Metrics["stemedb_disk_size_bytes"]
 	if size == 0 {
 		return // an older node, or the metrics cannot be read, which disk says
 	}
-	free, least, verdict := s.Metrics["stemedb_disk_free_bytes"], s.Metrics["stemedb_disk_min_free_bytes"], verdictOK
+	free, least, verdict := s.Metrics["stemedb_disk_free_bytes"], s.Metrics["stemedb_disk_min_free_bytes"], OK
 	if s.Metrics["stemedb_disk_low"] == 1 {
-		d.add("space", s.Health.Node, verdictFail, "make room, or enlarge the file system: docs/runbooks/disk-space.md",
+		d.add("space", s.Health.Node, Fail, "make room, or enlarge the file system: docs/runbooks/disk-space.md",
 			"%s are free where its data directory is, less than its minimum of %s: it does not lead, and writes are refused while fewer than a majority have more", quantity(free), quantity(least))
 		return
 	}
 	switch {
 	case free < spaceFail*size:
-		verdict = verdictFail
+		verdict = Fail
 	case free < spaceWarn*size:
-		verdict = verdictWarn
+		verdict = Warn
 	}
 	d.add("space", s.Health.Node, verdict, "make room, or enlarge the file system: a node needs room for every write",
 		"%.0f %% of the data directory's file system are free, %s", 100*free/size, quantity(free))
 }
 
 // clocks compares the nodes with each other and with this machine.
-func (d *diagnosis) clocks(seen []sighting) {
+func (d *Diagnosis) clocks(seen []Sighting) {
 	lowest, highest := time.Duration(math.MaxInt64), time.Duration(math.MinInt64)
 	var fast, slow string
 	note := func(name string, ahead time.Duration) {
@@ -252,14 +252,14 @@ func (d *diagnosis) clocks(seen []sighting) {
 		if off < 0 {
 			where = "behind"
 		}
-		d.add("clocks", s.Health.Node, verdictFail, "docs/runbooks/clock.md", "its clock is %.0f s %s the cluster's time: it leads only if no other voter can", math.Abs(off), where)
+		d.add("clocks", s.Health.Node, Fail, "docs/runbooks/clock.md", "its clock is %.0f s %s the cluster's time: it leads only if no other voter can", math.Abs(off), where)
 	}
-	verdict, skew := verdictOK, (highest - lowest).Round(100*time.Millisecond)
+	verdict, skew := OK, (highest - lowest).Round(100*time.Millisecond)
 	switch {
 	case skew > skewFail:
-		verdict = verdictFail
+		verdict = Fail
 	case skew > skewWarn:
-		verdict = verdictWarn
+		verdict = Warn
 	}
 	if fast == slow {
 		fast = "none"
@@ -269,24 +269,24 @@ func (d *diagnosis) clocks(seen []sighting) {
 }
 
 // leader judges whether all who answer follow the same one.
-func (d *diagnosis) leader(views []*v1.Cluster) {
+func (d *Diagnosis) leader(views []*v1.Cluster) {
 	leaders, clusters := map[string]bool{}, map[string]bool{}
 	for _, c := range views {
 		leaders[orNone(c.Leader)], clusters[c.ClusterID] = true, true
 	}
 	names := strings.Join(slices.Sorted(maps.Keys(leaders)), ", ")
 	if len(clusters) > 1 {
-		d.add("cluster", "", verdictFail, "give the --url of nodes of one cluster; if they should be one, each keeps its data: docs/runbooks/quorum-lost.md", "the nodes belong to %d clusters", len(clusters))
+		d.add("cluster", "", Fail, "give the --url of nodes of one cluster; if they should be one, each keeps its data: docs/runbooks/quorum-lost.md", "the nodes belong to %d clusters", len(clusters))
 	}
-	verdict := verdictOK
+	verdict := OK
 	if len(leaders) > 1 || leaders[orNone("")] {
-		verdict = verdictFail
+		verdict = Fail
 	}
 	d.add("leader", "", verdict, "start the voters that are missing; what the others wait for is in their readiness; if a majority is gone for good: docs/runbooks/quorum-lost.md", "%s, as %d nodes see it", names, len(views))
 }
 
 // members judges the members as the leader sees them, if it answers.
-func (d *diagnosis) members(views []*v1.Cluster) {
+func (d *Diagnosis) members(views []*v1.Cluster) {
 	c := views[0]
 	for _, v := range views {
 		if v.Node == v.Leader {
@@ -296,7 +296,7 @@ func (d *diagnosis) members(views []*v1.Cluster) {
 	voters, live, versions := 0, 0, map[string]bool{}
 	for _, m := range c.Members {
 		if m.Suffrage == "none" {
-			d.add("members", m.Node, verdictWarn, "if it was removed, stop it; if it should join, see its log", "it gossips and is no member")
+			d.add("members", m.Node, Warn, "if it was removed, stop it; if it should join, see its log", "it gossips and is no member")
 			continue
 		}
 		if m.Version != "" {
@@ -311,29 +311,29 @@ func (d *diagnosis) members(views []*v1.Cluster) {
 		}
 		switch {
 		case !alive:
-			d.add("members", m.Node, verdictWarn, "start it; if it is gone for good, start an empty machine under its name, or `stemectl cluster remove` it", "a %s that is %s", m.Suffrage, m.State)
+			d.add("members", m.Node, Warn, "start it; if it is gone for good, start an empty machine under its name, or `stemectl cluster remove` it", "a %s that is %s", m.Suffrage, m.State)
 		case !m.DigestAgrees:
-			d.add("digest", m.Node, verdictFail, "nothing, unless it goes on: the node that differs from the cluster is rebuilt from the others, and its readiness says what it waits for: docs/runbooks/divergence.md", "its state differs from that of %s at the same log index", c.Node)
+			d.add("digest", m.Node, Fail, "nothing, unless it goes on: the node that differs from the cluster is rebuilt from the others, and its readiness says what it waits for: docs/runbooks/divergence.md", "its state differs from that of %s at the same log index", c.Node)
 		case m.Disk == "unavailable":
-			d.add("members", m.Node, verdictFail, "docs/runbooks/disk-hung.md", "its disk hangs or fails, and it takes part in nothing")
+			d.add("members", m.Node, Fail, "docs/runbooks/disk-hung.md", "its disk hangs or fails, and it takes part in nothing")
 		case m.Recovering:
-			d.add("members", m.Node, verdictWarn, "nothing, unless it goes on: its own readiness says what it lacks", "it is recovering, and answers when it has caught up, which it does by itself")
+			d.add("members", m.Node, Warn, "nothing, unless it goes on: its own readiness says what it lacks", "it is recovering, and answers when it has caught up, which it does by itself")
 		case m.LagEntries > lagWarn:
-			d.add("lag", m.Node, verdictWarn, "look at its disk, CPU and network", "%d entries behind, for %.1f s", m.LagEntries, m.LagSeconds)
+			d.add("lag", m.Node, Warn, "look at its disk, CPU and network", "%d entries behind, for %.1f s", m.LagEntries, m.LagSeconds)
 		}
 	}
-	need, verdict, fix, held := voters/2+1, verdictOK, "", ""
+	need, verdict, fix, held := voters/2+1, OK, "", ""
 	switch {
 	case live < need:
-		verdict, fix = verdictFail, "start the missing voters; if they are gone for good, docs/runbooks/quorum-lost.md"
+		verdict, fix = Fail, "start the missing voters; if they are gone for good, docs/runbooks/quorum-lost.md"
 		held = "; the cluster waits. " + holdings(views)
 	case live == need:
-		verdict, fix = verdictWarn, "start the missing voters, or add nodes: three voters survive the loss of one"
+		verdict, fix = Warn, "start the missing voters, or add nodes: three voters survive the loss of one"
 	}
 	d.add("quorum", "", verdict, fix, "%d of %d voters answer, %d must: %d more may be lost%s", live, voters, need, max(live-need, 0), held)
-	verdict = verdictOK
+	verdict = OK
 	if len(versions) > 1 {
-		verdict = verdictWarn
+		verdict = Warn
 	}
 	d.add("versions", "", verdict, "finish the upgrade: nodes of different versions are for its duration only", "%s", strings.Join(slices.Sorted(maps.Keys(versions)), ", "))
 	d.format(c.CommandFormat)
@@ -341,44 +341,44 @@ func (d *diagnosis) members(views []*v1.Cluster) {
 }
 
 // format says whether the cluster waits with a newer command format.
-func (d *diagnosis) format(f *v1.CommandFormat) {
+func (d *Diagnosis) format(f *v1.CommandFormat) {
 	if f == nil {
 		return // an older node
 	}
-	verdict := verdictOK
+	verdict := OK
 	if f.Possible > f.Current {
-		verdict = verdictWarn
+		verdict = Warn
 	}
-	d.add("format", "", verdict, "when the new version has proved itself: `stemectl cluster raise-format`", "the cluster writes command format %s", formatText(f))
+	d.add("format", "", verdict, "when the new version has proved itself: `stemectl cluster raise-format`", "the cluster writes command format %s", FormatText(f))
 }
 
 // agreement says that digests and lags are well, if they are.
-func (d *diagnosis) agreement(c *v1.Cluster) {
+func (d *Diagnosis) agreement(c *v1.Cluster) {
 	for _, check := range []string{"digest", "lag"} {
-		if !slices.ContainsFunc(*d, func(f finding) bool { return f.Check == check }) {
-			d.add(check, "", verdictOK, "", "well on all live members, as %s sees them", c.Node)
+		if !slices.ContainsFunc(*d, func(f Finding) bool { return f.Check == check }) {
+			d.add(check, "", OK, "", "well on all live members, as %s sees them", c.Node)
 		}
 	}
 }
 
 // unseen names the live members that nobody asked.
-func (d *diagnosis) unseen(seen []sighting, c *v1.Cluster) {
+func (d *Diagnosis) unseen(seen []Sighting, c *v1.Cluster) {
 	for _, m := range c.Members {
-		asked := slices.ContainsFunc(seen, func(s sighting) bool { return s.Health != nil && s.Health.Node == m.Node })
+		asked := slices.ContainsFunc(seen, func(s Sighting) bool { return s.Health != nil && s.Health.Node == m.Node })
 		if m.State == "alive" && m.Suffrage != "none" && !asked {
-			d.add("members", m.Node, verdictWarn, "give its --url too, such as that of "+m.HTTPAddr, "it was not examined itself")
+			d.add("members", m.Node, Warn, "give its --url too, such as that of "+m.HTTPAddr, "it was not examined itself")
 		}
 	}
 }
 
-// worst is the worst verdict.
-func (d diagnosis) worst() string {
-	worst := verdictOK
+// Worst is the worst verdict.
+func (d Diagnosis) Worst() string {
+	worst := OK
 	for _, f := range d {
-		if f.Verdict == verdictFail || worst == verdictOK {
+		if f.Verdict == Fail || worst == OK {
 			worst = f.Verdict
 		}
-		if worst == verdictFail {
+		if worst == Fail {
 			break
 		}
 	}

@@ -1,0 +1,112 @@
+package doctor
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+)
+
+var diagnosed = time.Unix(1_800_000_000, 0)
+
+// healthy are three nodes of which nothing bad can be said.
+func healthy() []Sighting {
+	members := []v1.Member{}
+	for _, name := range []string{"n1", "n2", "n3"} {
+		members = append(members, v1.Member{Node: name, State: "alive", Suffrage: "voter", Leader: name == "n1", DigestAgrees: true, Version: "1.0",
+			HTTPAddr: name + ":18180", ClusterAddr: name + ":18182", GossipAddr: name + ":18183"})
+	}
+	seen := []Sighting{}
+	for _, m := range members {
+		seen = append(seen, Sighting{
+			URL: "https://" + m.HTTPAddr, Health: &v1.Health{Status: "ok", Node: m.Node, Leader: "n1", Role: "follower"}, Ready: &v1.Readiness{Ready: true, Checks: []v1.Check{{Name: "member", OK: true}}},
+			Cluster: &v1.Cluster{ClusterID: "c", Node: m.Node, Leader: "n1", Members: append([]v1.Member(nil), members...)}, CertificateEnds: diagnosed.Add(200 * 24 * time.Hour),
+			Metrics: samples([]byte("# HELP x y\nstemedb_log_store_sync_seconds_sum 1\nstemedb_log_store_sync_seconds_count 1000\nstemedb_index_disk_bytes 1048576\nstemedb_disk_size_bytes 1e10\nstemedb_disk_free_bytes 5e9\n" +
+				`stemedb_certificate_expiry_timestamp_seconds{use="cluster"} 1.9e+09` + "\n")),
+		})
+	}
+	return seen
+}
+
+func TestDiagnose(t *testing.T) {
+	everywhere := func(seen []Sighting, change func(*v1.Cluster)) {
+		for i := range seen {
+			change(seen[i].Cluster)
+		}
+	}
+	for _, tc := range []struct {
+		what           string
+		change         func([]Sighting)
+		check, verdict string // the finding that must be there
+		detail         string
+		closed         map[port]string
+	}{
+		{"all is well", func([]Sighting) {}, "quorum", OK, "3 of 3 voters", nil},
+		{"a node is down", func(s []Sighting) { s[2] = Sighting{URL: s[2].URL, Err: "refused"} }, "answer", Fail, "refused", nil},
+		{"a voter is dead", func(s []Sighting) { everywhere(s, func(c *v1.Cluster) { c.Members[2].State = "dead" }) }, "quorum", Warn, "0 more", nil},
+		{"two voters are dead", func(s []Sighting) {
+			everywhere(s, func(c *v1.Cluster) { c.Members[1].State, c.Members[2].State, c.AppliedIndex = "dead", "left", 7 })
+		}, "quorum", Fail, "1 of 3 voters answer, 2 must: 0 more may be lost; the cluster waits. n1 has applied the log up to entry 7, n2", nil},
+		{"no leader", func(s []Sighting) { everywhere(s, func(c *v1.Cluster) { c.Leader = "" }) }, "leader", Fail, "(none)", nil},
+		{"two leaders", func(s []Sighting) { s[1].Cluster.Leader = "n2" }, "leader", Fail, "n1, n2", nil},
+		{"two clusters", func(s []Sighting) { s[1].Cluster.ClusterID = "d" }, "cluster", Fail, "2 clusters", nil},
+		{"another state", func(s []Sighting) { s[0].Cluster.Members[1].DigestAgrees = false }, "digest", Fail, "differs", nil},
+		{"far behind", func(s []Sighting) { s[0].Cluster.Members[1].LagEntries = 5000 }, "lag", Warn, "5000", nil},
+		{"two versions", func(s []Sighting) { s[0].Cluster.Members[1].Version = "2.0" }, "versions", Warn, "1.0, 2.0", nil},
+		{"a format that waits", func(s []Sighting) { s[0].Cluster.CommandFormat = &v1.CommandFormat{Current: 1, Possible: 2} }, "format", Warn, "not by itself", nil},
+		{"the newest format", func(s []Sighting) { s[0].Cluster.CommandFormat = &v1.CommandFormat{Current: 2, Possible: 2} }, "format", OK, "format 2", nil},
+		{"a removed node", func(s []Sighting) { s[1].Health.Status = "removed" }, "status", Fail, "removed", nil},
+		{"a recovering node", func(s []Sighting) { s[0].Cluster.Members[1].Recovering = true }, "members", Warn, "by itself", nil},
+		{"a node with another history", func(s []Sighting) { s[1].Health.Status = "diverged" }, "status", Fail, "diverged", nil},
+		{"data set aside", func(s []Sighting) { s[1].Metrics["stemedb_data_aside_folders"] = 1 }, "data set aside", Warn, "keeps what it had", nil},
+		{"not ready", func(s []Sighting) { s[1].Ready.Checks[0] = v1.Check{Name: "lag", Detail: "slow"} }, "ready", Fail, "lag: slow", nil},
+		{"clocks apart", func(s []Sighting) { s[1].Ahead = 5 * time.Second }, "clocks", Warn, "n2 is ahead", nil},
+		{"clocks far apart", func(s []Sighting) { s[1].Ahead = -time.Hour }, "clocks", Fail, "this machine", nil},
+		{"a node knows that its clock is wrong", func(s []Sighting) {
+			s[1].Metrics["stemedb_clock_far"], s[1].Metrics["stemedb_clock_ahead_seconds"] = 1, -3600.2
+		}, "clocks", Fail, "3600 s behind the cluster's time", nil},
+		{"a certificate ends", func(s []Sighting) { s[0].CertificateEnds = diagnosed.Add(time.Hour) }, "certificate", Warn, "2027", nil},
+		{"a certificate has ended", func(s []Sighting) { s[0].CertificateEnds = diagnosed.Add(-time.Hour) }, "certificate", Fail, "2027", nil},
+		{"open to all", func(s []Sighting) { s[0].Open = true }, "authentication", Fail, "without an API key", nil},
+		{"open on loopback", func(s []Sighting) { s[0].Open, s[0].URL = true, "http://127.0.0.1:18180" }, "authentication", Warn, "without an API key", nil},
+		{"plain HTTP", func(s []Sighting) { s[0].URL = "http://n1:18180" }, "encryption", Warn, "HTTP", nil},
+		{"plain between nodes", func(s []Sighting) { delete(s[0].Metrics, certificateMetric+`{use="cluster"}`) }, "encryption", Warn, "between", nil},
+		{"a slow disk", func(s []Sighting) { s[0].Metrics["stemedb_log_store_sync_seconds_sum"] = 50 }, "disk", Warn, "50.0 ms", nil},
+		{"a very slow disk", func(s []Sighting) { s[0].Metrics["stemedb_log_store_sync_seconds_sum"] = 500 }, "disk", Fail, "500.0 ms", nil},
+		{"little space", func(s []Sighting) { s[0].Metrics["stemedb_disk_free_bytes"] = 1e9 }, "space", Warn, "10 %", nil},
+		{"no space", func(s []Sighting) { s[0].Metrics["stemedb_disk_free_bytes"] = 1e8 }, "space", Fail, "1 %", nil},
+		{"less space than the minimum", func(s []Sighting) {
+			s[0].Metrics["stemedb_disk_low"], s[0].Metrics["stemedb_disk_free_bytes"], s[0].Metrics["stemedb_disk_min_free_bytes"] = 1, 1<<20, 1<<28
+		}, "space", Fail, "minimum of 256", nil},
+		{"a disk that hangs", func(s []Sighting) {
+			s[0].Metrics["stemedb_disk_unavailable"], s[0].Metrics["stemedb_disk_write_waiting_seconds"] = 1, 12.34
+		}, "disk", Fail, "waits for 12.3 s", nil},
+		{"another's disk hangs", func(s []Sighting) { s[0].Cluster.Members[1].Disk = "unavailable" }, "members", Fail, "takes part in nothing", nil},
+		{"another's disk hangs, of which the quorum has less", func(s []Sighting) { s[0].Cluster.Members[1].Disk = "unavailable" }, "quorum", Warn, "2 of 3 voters", nil},
+		{"no metrics", func(s []Sighting) { s[0].Metrics = nil }, "disk", Warn, "metrics", nil},
+		{"a stranger", func(s []Sighting) { s[0].Cluster.Members[1].Suffrage = "none" }, "members", Warn, "no member", nil},
+		{"not asked", func(s []Sighting) { s[2].Health.Node = "n9" }, "members", Warn, "not examined", nil},
+		{"a closed port", func([]Sighting) {}, "ports", Warn, "n1:18182", map[port]string{{"n1", "node-to-node", "n1:18182"}: "refused"}},
+	} {
+		seen := healthy()
+		tc.change(seen)
+		d := diagnose(seen, tc.closed, diagnosed)
+		found := false
+		for _, f := range d {
+			found = found || f.Check == tc.check && f.Verdict == tc.verdict && strings.Contains(f.Detail, tc.detail)
+			if (f.Verdict != OK) != (f.Fix != "") {
+				t.Errorf("%s: %+v: what to do goes with what is wrong", tc.what, f)
+			}
+		}
+		if !found {
+			t.Errorf("%s: no %s of %s with %q in %+v", tc.what, tc.verdict, tc.check, tc.detail, d)
+		}
+		if got := d.Worst(); tc.verdict == Fail && got != Fail || tc.what == "all is well" && got != OK {
+			t.Errorf("%s: the worst verdict is %s", tc.what, got)
+		}
+	}
+	if d := diagnose([]Sighting{{URL: "http://n1", Err: "refused"}}, nil, diagnosed); d.Worst() != Fail {
+		t.Errorf("no node at all: %+v", d)
+	}
+}

@@ -1,0 +1,7 @@
+// Package doctor examines the nodes of a cluster and says what is wrong and what to do.
+// `stemectl doctor`, `stemectl debug` and the console show its findings.
+//
+// [Look] collects what one node reports over HTTP; [Diagnose] judges the reports
+// together. A node that does not answer is a finding, never an error. The package only
+// reads: it must never change a node.
+package doctor
