@@ -73,8 +73,10 @@ func (s *Server) authorize(c *call, r *route) error {
 	}
 	c.key = key
 	s.config.LastUsed.Use(key.ID, s.config.Now())
-	if err := s.limits.AdmitKey(key, s.liveMembers(c.Request().Context(), key)); err != nil {
-		return err
+	if !c.prepaid {
+		if err := s.limits.AdmitKey(key, s.liveMembers(c.Request().Context(), key)); err != nil {
+			return err
+		}
 	}
 	if !r.access.Permits(key.Role) {
 		return &fault{code: v1.CodeForbidden, detail: fmt.Sprintf("the key %s has the role %s, this takes %s", key.ID, key.Role, r.access.Role()), fix: "use a key with that role"}

@@ -27,6 +27,8 @@ type call struct {
 	agent *assertion.AgentID
 	// account is who is charged, nil if the request is held to no limits.
 	account *limits.Account
+	// prepaid says that an earlier request has paid for this one; see ChargeOnce.
+	prepaid bool
 	// failure is why the request counts as one of its sender although it is
 	// answered, 0 if it does not.
 	failure limits.Reason

@@ -17,7 +17,7 @@ import (
 // admit holds a request to the limits, unless an administrator sends it, and charges
 // a read. What a write costs depends on what it stores.
 func (s *Server) admit(c *call, demand auth.Access) (err error) {
-	if demand != auth.Read && demand != auth.Write || c.key != nil && c.key.Role == assertion.RoleAdmin {
+	if c.prepaid || demand != auth.Read && demand != auth.Write || c.key != nil && c.key.Role == assertion.RoleAdmin {
 		return nil
 	}
 	var quota, units uint64

@@ -77,6 +77,9 @@ func (s *Server) account(c *call, code string, took time.Duration) {
 	route := s.routeOf(c)
 	s.metrics.requests.WithLabelValues(route, statusLabel(response.Status)).Inc()
 	level := slog.LevelInfo
+	if c.prepaid {
+		level = slog.LevelDebug
+	}
 	if response.Status >= http.StatusInternalServerError {
 		level = slog.LevelWarn
 	}

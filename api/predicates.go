@@ -3,6 +3,8 @@ package api
 import (
 	"net/http"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/auth"
@@ -36,8 +38,10 @@ func predicatesRoute() route {
 		path: "/v1/predicates", access: auth.Read, endpoint: "predicates",
 		id: "predicates", tag: tagKnowledge, summary: "The predicates, and what the data say",
 		description: "Each with its description, if it has one, and what its newest claims show: subjects, types of value, and spellings that do not fit the description.",
-		params:      append(listParams(), paramDoc{in: inQuery, name: "after", schema: `{"type":"string"}`, example: "nausea_rate", description: "Lists those after this name: `next` of the page before."}),
-		answers:     []answerDoc{{http.StatusOK, "The predicates in the order of their names.", v1.MediaJSON, "PredicatesResponse"}},
+		params: append(listParams(),
+			paramDoc{in: inQuery, name: "name", schema: `{"type":"string"}`, example: "nausea_rate", description: "Lists only this predicate, whether or not it is in use; `after` is then ignored."},
+			paramDoc{in: inQuery, name: "after", schema: `{"type":"string"}`, example: "nausea_rate", description: "Lists those after this name: `next` of the page before."}),
+		answers: []answerDoc{{http.StatusOK, "The predicates in the order of their names.", v1.MediaJSON, "PredicatesResponse"}},
 	})
 }
 
@@ -49,10 +53,14 @@ const (
 
 func planPredicates(c *call) readPlan {
 	limit, after := c.query.limit(), c.query.Get("after")
+	only := norm.NFC.String(c.query.Get("name"))
 	return func(r reader) (any, error) {
 		names, err := r.view.PredicateNames(after, limit+1)
 		if err != nil {
 			return nil, err
+		}
+		if only != "" {
+			names = []string{only}
 		}
 		out := v1.PredicatesResponse{Predicates: []v1.Predicate{}, Index: r.index()}
 		if len(names) > limit {

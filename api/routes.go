@@ -79,12 +79,14 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 			}
 		}()
 		c.decodePath()
+		c.prepaid = prepaid(c.Request())
 		if err := s.authorize(c, &r); err != nil {
 			return err
 		}
 		if err := s.admit(c, r.access); err != nil {
 			return err
 		}
+		noteCharged(c.Request(), r.access)
 		err := s.handle(c, &r)
 		s.settle(c, r.access, err)
 		return err

@@ -61,6 +61,21 @@ func (c *Client) Predicates(ctx context.Context, after string, limit int) (*v1.P
 	return get[v1.PredicatesResponse](ctx, c, "/v1/predicates", v)
 }
 
+// Predicate returns what is known of one predicate. An unknown one has no claims and no
+// description.
+func (c *Client) Predicate(ctx context.Context, name string, want Consistency) (*v1.Predicate, error) {
+	v := url.Values{"name": {name}, "limit": {"1"}}
+	c.freshness(v, want)
+	answer, err := get[v1.PredicatesResponse](ctx, c, "/v1/predicates", v)
+	if err != nil {
+		return nil, err
+	}
+	if name == "" || len(answer.Predicates) != 1 {
+		return nil, fmt.Errorf("%q is no name of a predicate", name)
+	}
+	return &answer.Predicates[0], nil
+}
+
 // Settle decides a question, or opens it again if the settlement has no value.
 func (c *Client) Settle(ctx context.Context, s *assertion.Settlement) (*v1.AssertResponse, error) {
 	return c.put(ctx, "/v1/decisions", s)
