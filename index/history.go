@@ -224,6 +224,16 @@ func (v *View) Sources(after *assertion.Hash, limit int) (hashes []assertion.Has
 // maxAliases bounds the names that one entity is read under.
 const maxAliases = 64
 
+// CommonName is one of the names that aliases join with a name, the same for all of them;
+// "" if there is none.
+func (v *View) CommonName(name string) string {
+	names, joins, err := v.Aliases(name)
+	if err != nil || len(joins) == 0 { // a value that cannot be placed stays a value of its own
+		return ""
+	}
+	return slices.Min(names)
+}
+
 // Aliases returns every name of the entity that a name belongs to, itself
 // first, and the aliases that join them; at most 64 names.
 func (v *View) Aliases(name string) (names []string, joins []assertion.Recorded[*assertion.Alias], err error) {

@@ -1,7 +1,10 @@
 package lens
 
 import (
+	"math"
+
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // References that state that a question has no value, or that nobody knows it.
@@ -56,4 +59,20 @@ func (r *Rules) decay() (d assertion.Decay, chosen bool) {
 func (r *Rules) Counting(predicate string, g Grouping) assertion.Counting {
 	d, _ := r.decay()
 	return assertion.Counting{Many: r.many(predicate), Agents: r.Agents, Decay: d, Join: r.joiner(g)}
+}
+
+// Numbers returns a function that reads a value as one number, in the predicate's unit;
+// NaN if it is none. Texts are numbers only where the predicate is described so.
+func (r *Rules) Numbers() func(assertion.ObjectValue) float64 {
+	reader := measure.NewReader(r.Description)
+	return func(v assertion.ObjectValue) float64 {
+		reading := reader.Read(v)
+		if reading.Type == assertion.TypeNumber && reading.Low == reading.High {
+			return reading.Low
+		}
+		if number, ok := v.Number(); ok && reading.Type == "" {
+			return number
+		}
+		return math.NaN()
+	}
 }

@@ -2,6 +2,7 @@ package lens
 
 import (
 	"fmt"
+	"math"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -21,6 +22,9 @@ type TruthVoice struct {
 	Value int
 	// Confidence is as stated, 0 to 1.
 	Confidence float64
+	// Number is what the value says, if it is Numeric.
+	Number  float64
+	Numeric bool
 }
 
 // TruthVerdict is what a TruthModel makes of a question.
@@ -85,10 +89,14 @@ func (l truth) Resolve(in Input) (*Resolution, error) {
 
 // weighed asks the model about the voices of an input, in the order of voices.
 func weighed(in Input, all []Candidate) TruthVerdict {
-	places := placesOf(all)
+	places, numberOf := placesOf(all), in.Rules.Numbers()
 	var heard []TruthVoice
 	for v := range in.voices() {
-		heard = append(heard, TruthVoice{Agent: v.agent, Value: places[v.claim.Object], Confidence: v.claim.Confidence})
+		voice := TruthVoice{Agent: v.agent, Value: places[v.claim.Object], Confidence: v.claim.Confidence}
+		if number := numberOf(v.claim.Object); in.Version >= RulesV2 && !math.IsNaN(number) {
+			voice.Number, voice.Numeric = number, true
+		}
+		heard = append(heard, voice)
 	}
 	if len(all) == 0 {
 		return TruthVerdict{}

@@ -1,12 +1,14 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/truth"
 )
 
@@ -128,11 +130,20 @@ func learnFrom(view *index.View) (model *truth.Model, err error) {
 		return nil, err
 	}
 	builder := truth.NewBuilder(labels)
+	var unread error
+	builder.Rules = func(predicate string) lens.Rules {
+		rules := lens.Rules{Alias: view.CommonName}
+		described, err := view.Predicate(predicate)
+		if unread = cmp.Or(unread, err); described != nil {
+			rules.Description = described.Entry
+		}
+		return rules
+	}
 	it := view.Scan(assertion.Filter{})
 	defer func() { err = errors.Join(err, it.Close()) }()
 	for it.Next() && builder.Add(it.Claim()) {
 	}
-	if err := it.Err(); err != nil {
+	if err := cmp.Or(it.Err(), unread); err != nil {
 		return nil, err
 	}
 	return builder.Learn(view.Applied().Index, view.Applied().CommittedAt)

@@ -7,3 +7,6 @@ type calibrated struct{ popAccu }
 func (calibrated) name() string { return "calibrated" }
 
 func (calibrated) prior() (rate, voices float64) { return 0.5, pseudo }
+
+// finish allows less than even odds, since labels can prove an agent wrong.
+func (calibrated) finish(rates []float64) float64 { clamp(rates); return 0 }

@@ -1,6 +1,9 @@
 package truth
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 // minLabels is how many measurable gold labels it takes to choose a method by
 // them.
@@ -135,4 +138,25 @@ func best(beliefs []float64) int {
 		}
 	}
 	return at
+}
+
+// mostlyWrong is the share of a predicate's voices at PopAccu's least accuracy from which on
+// Accu takes over: that still tells apart agents who are right less than half of the time.
+const mostlyWrong = 0.7
+
+// fallBack gives Accu the predicates on which the default method, whose rates are r, could
+// tell few agents apart, unless labels chose or the values are measurements.
+func fallBack(p *problem, r *rates, choices []choice) {
+	for i, keys := range p.keysOf {
+		var bounded, all float64
+		for _, k := range keys {
+			all += r.voices[k]
+			if r.of[k] == evenOdds {
+				bounded += r.voices[k]
+			}
+		}
+		if choices[i].basis == byDefault && r.norm[i] == 0 && bounded > mostlyWrong*all {
+			choices[i].method = slices.Index(methods(), method(accu{}))
+		}
+	}
 }

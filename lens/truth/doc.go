@@ -8,6 +8,7 @@
 //     lists, and for the key: an agent's reliability is learnt over all
 //     predicates first and then on each predicate, held towards the whole as
 //     far as the predicate gives little evidence;
+//   - the weighted median, for measurements that seldom agree exactly;
 //   - the detection of copying, whose voices count for less;
 //   - the choice of a method for each predicate by measurement against gold
 //     labels that the method did not see;

@@ -58,7 +58,8 @@ type Predicate struct {
 	Labels   int `cbor:"4,keyasint"`
 	Right    int `cbor:"5,keyasint"`
 	Fallback int `cbor:"6,keyasint"`
-	// Norm is what the method wants to know of all rates.
+	// Norm is what the method wants to know of all rates. For the default method it is
+	// the scatter of a predicate of measurements (median.go), else 0.
 	Norm float64 `cbor:"7,keyasint"`
 	// Absent is the rate of agents of whom nothing is known.
 	Absent float64 `cbor:"8,keyasint"`
@@ -92,7 +93,7 @@ type Copy struct {
 
 // Learn makes the model of what was collected, as of a log index and its time.
 func (b *Builder) Learn(index, at uint64) (*Model, error) {
-	p := b.corroborated()
+	p := b.grouped().corroborated()
 	c := learnCopying(p)
 	choices, err := b.choices(p)
 	if err != nil {
@@ -100,6 +101,10 @@ func (b *Builder) Learn(index, at uint64) (*Model, error) {
 	}
 	learnt := make([]*rates, len(methods()))
 	learnt[0] = learn(p, methods()[0], c)
+	if b.Only == "" {
+		learnt[0].learnPrecision(p, c)
+		fallBack(p, learnt[0], choices)
+	}
 	m := &Model{Index: index, At: at, Claims: b.claims, Questions: len(p.questions), Truncated: b.truncated,
 		Predicates: []Predicate{}, Agents: []Agent{}, Records: []Record{}, Copies: []Copy{}}
 	counted := make([]bool, len(p.predicates))
@@ -121,6 +126,9 @@ func (b *Builder) Learn(index, at uint64) (*Model, error) {
 		}
 		chosen := choices[i]
 		absent, _ := methods()[chosen.method].prior()
+		if chosen.method == 0 && learnt[0].norm[i] > 0 {
+			absent = typicalPrecision
+		}
 		m.Predicates = append(m.Predicates, Predicate{Name: name, Method: methods()[chosen.method].name(), Basis: bases[chosen.basis],
 			Labels: chosen.labels, Right: chosen.right, Fallback: chosen.fallback, Norm: learnt[chosen.method].norm[i],
 			Absent: m.absent(name, chosen.method, absent)})
@@ -266,8 +274,25 @@ func (m *Model) Weigh(predicate string, values int, voices []lens.TruthVoice) le
 		in[i] = weighed{value: v.Value, rate: rate, weight: v.Confidence * parts[i]}
 		verdict.Weights[i] = lens.TruthWeight{Reliability: rate, Independence: parts[i], Basis: basis}
 	}
+	// Where measurements scatter, two that agree exactly are no accident, and count as usual.
+	if numbers := numbersOf(values, voices); used == (popAccu{}) && k.Norm > 0 && values == len(voices) && measured(numbers) {
+		verdict.Method, verdict.Beliefs = medianName, medianBeliefs(numbers, in)
+		verdict.Choice = fmt.Sprintf("no two voices agree, and %.0f %% of those on the predicate are alone with their number", 100*k.Norm)
+		return verdict
+	}
 	verdict.Beliefs = used.beliefs(values, in, k.Norm)
 	return verdict
+}
+
+// numbersOf are the numbers that voices state, by value; NaN where a value is none.
+func numbersOf(values int, voices []lens.TruthVoice) []float64 {
+	numbers := slices.Repeat([]float64{math.NaN()}, values)
+	for _, v := range voices {
+		if v.Numeric {
+			numbers[v.Value] = v.Number
+		}
+	}
+	return numbers
 }
 
 // Only is the part of the model that weighs the voices of some agents on one
@@ -321,6 +346,9 @@ func (k Predicate) choice() string {
 	case bases[byAll]:
 		return fmt.Sprintf("%d of %d gold labels on all predicates right when hidden, %d by the default method", k.Right, k.Labels, k.Fallback)
 	}
+	if k.Method == (accu{}).name() {
+		return "most voices on the predicate are wrong at least half of the time"
+	}
 	return fmt.Sprintf("the default; fewer than %d gold labels to measure by", minLabels)
 }
 
@@ -329,7 +357,7 @@ func (m *Model) rate(agent assertion.AgentID, k Predicate) (rate float64, basis 
 	if i, found := slices.BinarySearchFunc(m.Records, Record{Agent: agent, Predicate: k.Name}, compareRecords); found {
 		return m.Records[i].Rate, fmt.Sprintf("%.4g voices on the predicate", m.Records[i].Voices)
 	}
-	if k.Method == methods()[0].name() {
+	if k.Method == methods()[0].name() && k.Norm == 0 { // accuracy elsewhere is no precision here
 		if i, found := slices.BinarySearchFunc(m.Agents, agent, func(a Agent, id assertion.AgentID) int { return bytes.Compare(a.Agent[:], id[:]) }); found {
 			return m.Agents[i].Rate, "voices on other predicates"
 		}

@@ -51,4 +51,13 @@ func (popAccu) credit(v weighed, beliefs, _ []float64) float64 { return beliefs[
 
 func (popAccu) prior() (rate, voices float64) { return 0.8, 2 }
 
-func (popAccu) finish(rates []float64) float64 { clamp(rates); return 0 }
+// evenOdds is the least accuracy. Below it a voice would speak against its own value; the
+// rarest value would win, which lowers the accuracies further.
+const evenOdds = 0.5
+
+func (popAccu) finish(rates []float64) float64 {
+	for i := range rates {
+		rates[i] = min(max(rates[i], evenOdds), maxAccuracy)
+	}
+	return 0
+}

@@ -2,6 +2,7 @@ package truth
 
 import (
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
 )
 
 // problem is what is learnt from: questions with their voices.
@@ -23,6 +24,8 @@ type question struct {
 	predicate int
 	values    int
 	voices    []voice
+	// numbers are what the values say, NaN where that is no number.
+	numbers []float64
 	// gold is the value of the gold label: unlabelled without one, unstated if no
 	// voice states it.
 	gold int
@@ -52,6 +55,8 @@ type Builder struct {
 	// Only, if not empty, is the name of the method for every predicate, whatever
 	// the labels say.
 	Only string
+	// Rules, if not nil, says how answers read a predicate. Set it before the first Add.
+	Rules func(predicate string) lens.Rules
 
 	problem
 	claims    int
@@ -65,6 +70,7 @@ type Builder struct {
 	questAt   map[assertion.Question]int
 	values    []map[assertion.ObjectValue]int
 	heard     map[heard]struct{}
+	rules     map[string]lens.Rules
 }
 
 // heard names a voice on a question.
@@ -75,7 +81,7 @@ type heard struct{ agent, source, question int }
 func NewBuilder(labels []assertion.Recorded[*assertion.Label]) *Builder {
 	b := &Builder{labels: map[assertion.Question]assertion.Recorded[*assertion.Label]{},
 		agentAt: map[assertion.AgentID]int{}, predAt: map[string]int{}, keyAt: map[key]int{}, labelled: map[int]int{}, sourceAt: map[assertion.Hash]int{},
-		questAt: map[assertion.Question]int{}, heard: map[heard]struct{}{}}
+		questAt: map[assertion.Question]int{}, heard: map[heard]struct{}{}, rules: map[string]lens.Rules{}}
 	for _, l := range labels {
 		b.labels[assertion.Question{Subject: l.Entry.Subject, Predicate: l.Entry.Predicate}] = l
 	}
@@ -90,6 +96,9 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 		return false
 	}
 	b.claims++
+	if assertion.ManyValued(c.Predicate, b.rulesOf(c.Predicate).Description) || c.Qualifiers().Denies {
+		return true // neither is a vote for one value against the others
+	}
 	at := assertion.Question{Subject: c.Subject, Predicate: c.Predicate}
 	place, known := b.questAt[at]
 	if !known {
@@ -122,14 +131,20 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 		}
 		b.heard[name] = struct{}{}
 		value := number(b.values[place], nil, c.Object)
-		q.values = max(q.values, value+1)
 		v := voice{agent: agent, value: value, weight: c.Confidence, key: number(b.keyAt, &b.keys, key{agent, q.predicate})}
-		if l, labelled := b.labels[at]; labelled && c.Object == l.Entry.Object {
-			q.gold = value
-		}
 		q.voices = append(q.voices, v)
 	}
 	return true
+}
+
+// rulesOf asks Rules once for each predicate.
+func (b *Builder) rulesOf(predicate string) lens.Rules {
+	rules, known := b.rules[predicate]
+	if !known && b.Rules != nil {
+		rules = b.Rules(predicate)
+		b.rules[predicate] = rules
+	}
+	return rules
 }
 
 // number gives each name a number, counted from 0.

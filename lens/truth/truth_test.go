@@ -205,7 +205,7 @@ func TestReliabilityIsPerPredicate(t *testing.T) {
 	q, _ := m.method("q")
 	onP, _ := m.rate(claimtest.Agent("a0"), p)
 	onQ, _ := m.rate(claimtest.Agent("a0"), q)
-	if onP < 0.85 || onQ > 0.25 {
+	if onP < 0.85 || onQ != evenOdds {
 		t.Errorf("reliability %v on p, %v on q", onP, onQ)
 	}
 }

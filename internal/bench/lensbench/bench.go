@@ -118,7 +118,7 @@ func (d *Dataset) Ask(l lens.Lens, k Knowledge, seen []assertion.Question) (r Ro
 		}
 		if right, known := d.Gold[q]; known && !skip[q] {
 			r.Asked++
-			if answer.Winner.Object == right {
+			if d.matches(answer.Winner.Object, right) {
 				r.Right++
 			}
 		}

@@ -114,3 +114,19 @@ func TestSpelled(t *testing.T) {
 		t.Error("the rules of version 1 do the same")
 	}
 }
+
+func TestTruthKeepsUpWithAVote(t *testing.T) {
+	for _, d := range Generated(2, 1000) {
+		vote, err := d.Accuracy("consensus", "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		least := vote
+		if d.tolerance > 0 { // a vote among decimals is a low bar
+			least = 0.8
+		}
+		if truth, err := d.Accuracy("truth", ""); err != nil || truth < least {
+			t.Errorf("%s: truth %.4f (%v), want at least %.4f", d.Name, truth, err, least)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"encoding/csv"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -29,6 +30,9 @@ type Dataset struct {
 	Agents map[assertion.AgentID]string
 
 	claims uint64
+	keys   map[string]assertion.AgentID
+	// tolerance is by what share a number may miss the right one.
+	tolerance float64
 }
 
 // stated is the timestamp of every claim: none is newer than another.
@@ -36,15 +40,18 @@ const stated = 1_700_000_000
 
 func newDataset(name string) *Dataset {
 	return &Dataset{Name: name, Claims: map[assertion.Question][]*assertion.Claim{},
-		Gold: map[assertion.Question]assertion.ObjectValue{}, Agents: map[assertion.AgentID]string{}}
+		Gold: map[assertion.Question]assertion.ObjectValue{}, Agents: map[assertion.AgentID]string{}, keys: map[string]assertion.AgentID{}}
 }
 
 // add states a claim by a source. A source's repetition of itself is not a
 // second claim.
 func (d *Dataset) add(q assertion.Question, source string, object assertion.ObjectValue) {
-	seed := blake3.Sum256([]byte(source))
-	agent := assertion.AgentOf(ed25519.NewKeyFromSeed(seed[:]))
-	d.Agents[agent] = source
+	agent, known := d.keys[source]
+	if !known {
+		seed := blake3.Sum256([]byte(source))
+		agent = assertion.AgentOf(ed25519.NewKeyFromSeed(seed[:]))
+		d.keys[source], d.Agents[agent] = agent, source
+	}
 	d.claims++
 	a := assertion.Assertion{Subject: q.Subject, Predicate: q.Predicate, Object: object, Confidence: 0.8, SourceClass: assertion.Observational,
 		SourceHash: blake3.Sum256([]byte("source " + source)), Timestamp: stated, Signatures: []assertion.Signature{{AgentID: agent, Version: 2}}}
@@ -54,6 +61,32 @@ func (d *Dataset) add(q assertion.Question, source string, object assertion.Obje
 		d.Questions = append(d.Questions, q)
 	}
 	d.Claims[q] = append(d.Claims[q], c)
+}
+
+// matches reports whether an answer counts as the right one.
+func (d *Dataset) matches(answer, right assertion.ObjectValue) bool {
+	got, numeric := answer.Number()
+	if want, ok := right.Number(); ok && numeric {
+		return math.Abs(got-want) <= d.tolerance*math.Abs(want)
+	}
+	return answer == right
+}
+
+// Crowd reads a crowdsourcing set: label.csv with the columns item, worker and label, and
+// truth.csv with item and truth.
+func Crowd(folder string) (*Dataset, error) {
+	d := newDataset(filepath.Base(folder))
+	err := rows(filepath.Join(folder, "label.csv"), ',', func(row map[string]string) error {
+		d.add(assertion.Question{Subject: row["item"], Predicate: "label"}, row["worker"], assertion.Text(row["label"]))
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	return d, rows(filepath.Join(folder, "truth.csv"), ',', func(row map[string]string) error {
+		d.Gold[assertion.Question{Subject: row["item"], Predicate: "label"}] = assertion.Text(row["truth"])
+		return nil
+	})
 }
 
 // Flights reads the flights; left out are the sources named.

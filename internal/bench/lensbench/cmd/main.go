@@ -1,4 +1,5 @@
 // Command lensbench prints how every lens does on claim sets with known answers.
+// Arguments name folders of crowdsourcing sets to hold the truth lens against a vote on.
 package main
 
 import (
@@ -13,7 +14,7 @@ import (
 func main() {
 	data := flag.String("data", filepath.Join("..", "shared", "data"), "the folder of the claim sets")
 	flag.Parse()
-	if err := lensbench.ReportSpelled(os.Stdout, 1, 10_000); err != nil {
+	if err := generated(flag.Args()); err != nil {
 		fmt.Fprintln(os.Stderr, "lensbench:", err)
 		os.Exit(1)
 	}
@@ -25,6 +26,22 @@ func main() {
 		fmt.Fprintln(os.Stderr, "lensbench:", err)
 		os.Exit(1)
 	}
+}
+
+// generated reports on the sets that are made here, and on the crowdsourcing sets beside them.
+func generated(crowds []string) error {
+	if err := lensbench.ReportSpelled(os.Stdout, 1, 10_000); err != nil {
+		return err
+	}
+	sets := lensbench.Generated(1, 2000)
+	for _, folder := range crowds {
+		d, err := lensbench.Crowd(folder)
+		if err != nil {
+			return err
+		}
+		sets = append(sets, d)
+	}
+	return lensbench.ReportVersusVote(os.Stdout, sets)
 }
 
 func run(folder string) error {
