@@ -24,6 +24,9 @@ func (r reader) beside(a ask, in lens.Input, out *v1.Beside) error {
 		return err
 	}
 	out.Settled = settled
+	if d := in.Rules.Description; d != nil {
+		out.Unit = d.Unit
+	}
 	below, more, err := r.view.Narrower(a.filter.Subject, in.Predicate, maxNarrower)
 	if err != nil {
 		return err

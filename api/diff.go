@@ -15,19 +15,19 @@ import (
 func diffRoute() route {
 	return route{
 		method: http.MethodGet, path: "/v1/diff", access: auth.Read, scope: oneSubject, handler: (*Server).diff, endpoint: "diff",
-		id: "diff", tag: tagHistory, summary: "What changed on a subject between two times",
-		description: "Claims that came or were hidden, superseded or retracted, and resolutions with another winner, under a lens.",
+		id: "diff", tag: tagHistory, summary: "What changed between two times",
+		description: "Claims that came or were hidden, superseded or retracted, and answers with another winner, status or decision, under a lens. Without an exact subject the questions come in pages of at most `limit`, each with at most 10 added and removed claims.",
 		params: slices.Concat([]paramDoc{
-			questionParams()[0],
-			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "One predicate; by default every one of the subject."},
+			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Exact, or a prefix with `*`; by default all."},
+			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "One predicate; by default all."},
 			{in: inQuery, name: "from", schema: `{"type":"string"}`, required: true, example: "2026-01-01T00:00:00Z", description: "Unix seconds or RFC 3339."},
-			{in: inQuery, name: "to", schema: `{"type":"string"}`, required: true, example: "2026-02-01T00:00:00Z", description: "Unix seconds or RFC 3339."},
+			{in: inQuery, name: "to", schema: `{"type":"string"}`, example: "2026-02-01T00:00:00Z", description: "Unix seconds or RFC 3339; by default now."},
 			{in: inQuery, name: "axis", schema: `{"type":"string","enum":["known_at","as_of"],"default":"known_at"}`, example: "known_at",
 				description: "known_at compares what was known, as_of what was claimed by then, as known now."},
-			lensParamDoc(),
+			lensParamDoc(), cursorParam(),
 		}, filterParams(), askParams()[:3], listParams(), consistencyParams()),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "DiffResponse"}},
-		codes:   append(readCodes(), v1.CodeUnknownLens),
+		codes:   append(readCodes(), v1.CodeUnknownLens, v1.CodeBadCursor),
 	}
 }
 
@@ -37,8 +37,11 @@ const (
 	axisAsOf  = "as_of"
 )
 
-// maxDiffPredicates bounds the questions that a diff compares.
+// maxDiffPredicates bounds the questions that a diff of one subject compares.
 const maxDiffPredicates = 200
+
+// maxDiffClaims bounds the claims that a diff of many subjects lists for each question.
+const maxDiffClaims = 10
 
 // diffRequest is a GET /v1/diff that has been understood.
 type diffRequest struct {
@@ -47,16 +50,26 @@ type diffRequest struct {
 	from, to uint64
 	axis     string
 	limit    int
+	// many is a diff of a prefix or of everything, which comes in pages.
+	many   bool
+	cursor diffCursor
 }
 
-func (q *query) diff() (d diffRequest) {
-	if q.Has("predicate") {
-		d.ask = q.ask()
-	} else { // each predicate of the subject in turn
-		d.ask = q.askOf(q.subjectOnly())
+func (q *query) diff(now uint64) (d diffRequest) {
+	d.ask, d.lens = q.askOf(q.selection()), q.lens("consensus")
+	d.many = d.ask.filter.SubjectPrefix || d.ask.filter.Subject == ""
+	if q.Has("cursor") {
+		var err error
+		if d.cursor, err = parseDiffCursor(q.Get("cursor")); err != nil || !d.many {
+			q.refuse(cluster.ErrBadCursor)
+		}
 	}
-	d.lens = q.lens("consensus")
-	if d.from, d.to = q.required("from"), q.required("to"); d.from > d.to {
+	d.from = q.required("from")
+	d.to = max(now, d.from)
+	if to := q.instant("to"); to != nil {
+		d.to = *to
+	}
+	if d.from > d.to {
 		q.refuse(invalid("from", "later than to", "exchange them"))
 	}
 	switch d.axis = q.Get("axis"); {
@@ -73,7 +86,7 @@ func (q *query) diff() (d diffRequest) {
 // along as_of one state at two times. It is no plan of reading, which has one
 // view only.
 func (s *Server) diff(c *call) (err error) {
-	demand, d := c.query.consistency(), c.query.diff()
+	demand, d := c.query.consistency(), c.query.diff(s.now())
 	if c.query.err != nil {
 		return c.query.err
 	}
@@ -83,7 +96,7 @@ func (s *Server) diff(c *call) (err error) {
 	ctx := c.bounded()
 	open := func(param string, at uint64) (reader, error) {
 		want := demand
-		if d.axis == axisKnown {
+		if d.axis == axisKnown && c.query.Has(param) { // the present need not wait for its second to end
 			want.KnownAt = &at
 		}
 		view, err := c.store.Read(ctx, want)
@@ -91,7 +104,7 @@ func (s *Server) diff(c *call) (err error) {
 			f := *faultOf(err)
 			f.field, err = param, &f
 		}
-		return reader{ctx: ctx, server: s, view: view, at: at, known: want.KnownAt}, err
+		return reader{ctx: ctx, server: s, view: view, at: at, known: want.KnownAt, scope: c.subjectScope()}, err
 	}
 	after, err := open("to", d.to)
 	if err != nil {
@@ -122,9 +135,35 @@ func (s *Server) diff(c *call) (err error) {
 func (d *diffRequest) compare(before, after reader) (*v1.DiffResponse, error) {
 	out := &v1.DiffResponse{Subject: d.ask.filter.Subject, From: d.from, To: d.to, Axis: d.axis, Lens: d.lens.Name(),
 		Questions: []v1.QuestionDiff{}, Index: after.index()}
+	if d.ask.filter.SubjectPrefix {
+		out.Subject += "*"
+	}
+	questions, err := d.questions(before, after, out)
+	if err != nil {
+		return nil, err
+	}
+	for _, q := range questions {
+		question, short, err := d.question(before, after, q)
+		if err != nil {
+			return nil, err
+		}
+		out.Truncated = out.Truncated || short
+		if question.Before.SameAnswer(&question.After) && len(question.Added) == 0 && len(question.Removed) == 0 {
+			out.Unchanged++
+			continue
+		}
+		out.Questions = append(out.Questions, *question)
+	}
+	return out, nil
+}
+
+// questions are those to compare; out is told if there are more.
+func (d *diffRequest) questions(before, after reader, out *v1.DiffResponse) (questions []assertion.Question, err error) {
+	if d.many {
+		return d.touchedPage(after, out)
+	}
 	predicates := []string{d.ask.filter.Predicate}
 	if predicates[0] == "" {
-		var err error
 		if predicates, err = d.predicates(before, after); err != nil {
 			return nil, err
 		}
@@ -133,18 +172,9 @@ func (d *diffRequest) compare(before, after reader) (*v1.DiffResponse, error) {
 		}
 	}
 	for _, predicate := range predicates {
-		question, short, err := d.question(before, after, predicate)
-		if err != nil {
-			return nil, err
-		}
-		out.Truncated = out.Truncated || short
-		if !question.Changed && len(question.Added) == 0 && len(question.Removed) == 0 {
-			out.Unchanged++
-			continue
-		}
-		out.Questions = append(out.Questions, *question)
+		questions = append(questions, assertion.Question{Subject: d.ask.filter.Subject, Predicate: predicate})
 	}
-	return out, nil
+	return questions, nil
 }
 
 // predicates are those of the subject under each name that it has at one of the
@@ -169,41 +199,37 @@ func (d *diffRequest) predicates(before, after reader) (all []string, err error)
 
 // question compares one question at the two times. Short says that it has more
 // claims than were read.
-func (d *diffRequest) question(before, after reader, predicate string) (out *v1.QuestionDiff, short bool, err error) {
-	had, then, err := d.side(before, predicate)
+func (d *diffRequest) question(before, after reader, q assertion.Question) (out *v1.QuestionDiff, short bool, err error) {
+	had, then, err := d.side(before, q)
 	if err != nil {
 		return nil, false, err
 	}
-	has, now, err := d.side(after, predicate)
+	has, now, err := d.side(after, q)
 	if err != nil {
 		return nil, false, err
 	}
 	short = had.Truncated || has.Truncated
-	out = &v1.QuestionDiff{Predicate: predicate, Before: *then, After: *now, Changed: !then.SameWinner(now), Truncated: short}
+	out = &v1.QuestionDiff{Subject: q.Subject, Predicate: q.Predicate, Before: *then, After: *now, Changed: !then.SameWinner(now), Truncated: short}
+	listed := d.limit
+	if d.many {
+		listed = maxDiffClaims
+	}
 	var cut bool
-	out.Added, cut = missingFrom(had.Stated, has.Stated, d.limit)
+	out.Added, cut = missingFrom(had.Stated, has.Stated, listed)
 	out.Truncated = out.Truncated || cut
-	out.Removed, cut = missingFrom(has.Stated, had.Stated, d.limit)
+	out.Removed, cut = missingFrom(has.Stated, had.Stated, listed)
 	out.Truncated = out.Truncated || cut
 	return out, short, nil
 }
 
 // side reads and resolves a question at one of the times.
-func (d *diffRequest) side(r reader, predicate string) (lens.Input, *v1.Outcome, error) {
+func (d *diffRequest) side(r reader, q assertion.Question) (lens.Input, *v1.Outcome, error) {
 	a := d.ask
-	a.filter.Predicate = predicate
+	a.filter.Subject, a.filter.SubjectPrefix, a.filter.Predicate = q.Subject, false, q.Predicate
 	if d.axis == axisAsOf {
 		a.filter.AsOf = &r.at
 	}
-	in, err := r.input(a, d.lens.Needs()|lens.NeedsClaims)
-	if err != nil {
-		return in, nil, err
-	}
-	resolution, err := resolveBy(d.lens, in)
-	if err != nil {
-		return in, nil, err
-	}
-	return in, fromOutcome(resolution), nil
+	return r.outcome(a, d.lens, lens.NeedsClaims)
 }
 
 // missingFrom are the newest claims of list that others lack, at most limit; cut

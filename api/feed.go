@@ -16,19 +16,24 @@ func feedRoute() route {
 		path: "/v1/feed", access: auth.Read, endpoint: "feed",
 		id: "feed", tag: tagHistory, summary: "Every change, in the order of the log",
 		description: "The feed is the same on every node: what continues from `next`, here or elsewhere, misses and repeats nothing. A claim that the content defence hides is not in it; its approval is, as a decision.",
-		params: append([]paramDoc{{in: inQuery, name: "after", schema: positionSchema, example: "0", description: "`next` of the page before, or a log index."}},
+		params: append([]paramDoc{{in: inQuery, name: "after", schema: positionSchema, example: "0", description: "`next` of the page before, or a log index."}, sinceParam()},
 			listParams()...),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "FeedResponse"}},
 	})
 }
 
 func planFeed(c *call) readPlan {
-	limit := c.query.limit()
+	limit, since := c.query.limit(), c.query.since()
 	var after assertion.Position // the beginning of the log
 	if c.query.Has("after") {
 		after = c.query.position(c.query.Get("after"))
 	}
-	return func(r reader) (any, error) {
+	return func(r reader) (_ any, err error) {
+		if since != nil {
+			if after, err = r.view.PositionBefore(*since); err != nil {
+				return nil, err
+			}
+		}
 		events, err := r.view.Feed(after, limit)
 		if err != nil {
 			return nil, err
@@ -42,6 +47,19 @@ func planFeed(c *call) readPlan {
 		}
 		return out, nil
 	}
+}
+
+func sinceParam() paramDoc {
+	return paramDoc{in: inQuery, name: "since", schema: `{"type":"string"}`,
+		description: "Unix seconds or RFC 3339: starts with what was committed at or after then. Instead of `after`."}
+}
+
+// since reads the time at which a feed starts, nil if none is given.
+func (q *query) since() *uint64 {
+	if q.Has("since") && q.Has("after") {
+		q.refuse(invalid("since", "after says where to start too", "give since for the first request, and after alone to continue"))
+	}
+	return q.instant("since")
 }
 
 // position reads the position after which a feed continues.

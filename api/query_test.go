@@ -244,7 +244,7 @@ func TestQueryRefusesWhatItDoesNotUnderstand(t *testing.T) {
 		{"/v1/skeptic?tolerance=-1&" + question, v1.CodeInvalidParameter, "tolerance"},
 		{"/v1/skeptic?hierarchy=perhaps&" + question, v1.CodeInvalidParameter, "hierarchy"},
 		{"/v1/query?lens=recency,consensus&" + question, v1.CodeInvalidParameter, "lens"},
-		{"/v1/diff?subject=a&from=1", v1.CodeMissingParameter, "to"},
+		{"/v1/diff?subject=a&to=1", v1.CodeMissingParameter, "from"},
 		{"/v1/diff?subject=a&from=1&to=2&axis=x", v1.CodeInvalidParameter, "axis"},
 		{"/v1/feed?after=1.x", v1.CodeInvalidParameter, "after"},
 		{"/v1/query?subject=a&subject=b", v1.CodeInvalidParameter, "subject"},

@@ -60,13 +60,19 @@ func resolveBy(l lens.Lens, in lens.Input) (*lens.Resolution, error) {
 	return resolution, nil
 }
 
-// outcome resolves a question and says in short how.
-func (r reader) outcome(a ask, l lens.Lens) (*v1.Outcome, error) {
-	_, resolution, err := r.resolve(a, l)
+// outcome resolves a question and says in short how. The input also holds what more asks for.
+func (r reader) outcome(a ask, l lens.Lens, more lens.Needs) (lens.Input, *v1.Outcome, error) {
+	in, err := r.input(a, l.Needs()|more)
 	if err != nil {
-		return nil, err
+		return in, nil, err
 	}
-	return fromOutcome(resolution), nil
+	resolution, err := resolveBy(l, in)
+	if err != nil {
+		return in, nil, err
+	}
+	out := fromOutcome(resolution)
+	out.Settled, err = r.decision(a, in)
+	return in, out, err
 }
 
 // input reads what a lens needs of a question: from sums where they can answer, else by
@@ -132,7 +138,7 @@ func (r reader) read(a ask, names []string) (rules lens.Rules, questions []asser
 	if aliased, err := r.view.HasAliases(); err != nil {
 		return rules, nil, err
 	} else if aliased {
-		rules.Alias = r.commonName
+		rules.Alias = r.view.CommonName
 	}
 	for _, subject := range names {
 		for _, predicate := range predicates {
@@ -243,16 +249,6 @@ func (r reader) scan(a ask, questions []assertion.Question, rules lens.Rules) (i
 	in = lens.Read(a.filter.Subject, questions[0].Predicate, claims, r.at, grouping, rules)
 	in.Scanned, in.Truncated = scanned, truncated
 	return in, nil
-}
-
-// commonName is one of the names that aliases join with a name, the same for all of them;
-// "" if there is none.
-func (r reader) commonName(name string) string {
-	names, joins, err := r.view.Aliases(name)
-	if err != nil || len(joins) == 0 { // a value that cannot be placed stays a value of its own
-		return ""
-	}
-	return slices.Min(names)
 }
 
 // pathOf is the concept path that a name is an alias of, "" if there is none.

@@ -132,6 +132,8 @@ type History interface {
 	// Aliases returns every name of the entity that a name belongs to, itself
 	// first, and what joins them.
 	Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error)
+	// CommonName is the same one of an entity's names for all of them, "" without aliases.
+	CommonName(name string) string
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
 	// Endorsements returns the newest of each pair of agents, of one endorsing
 	// agent if it is not nil.
@@ -166,6 +168,8 @@ type History interface {
 	// Contested returns up to limit questions of several values, about the most
 	// contested first, and the cursor of the next page.
 	Contested(cursor string, limit int) (questions []assertion.Question, next string, err error)
+	// PositionBefore is where the feed continues with what was committed at or after a time.
+	PositionBefore(at uint64) (assertion.Position, error)
 	// Feed returns up to limit events after a position of the log, of some kinds if
 	// any are named.
 	Feed(after assertion.Position, limit int, kinds ...assertion.Kind) ([]assertion.Event, error)

@@ -24,9 +24,10 @@ func watchRoute() route {
 	return route{
 		method: http.MethodGet, path: "/v1/watch", access: auth.Read, scope: oneSubject, handler: (*Server).watch,
 		id: "watch", tag: tagHistory, summary: "Follow changes as server-sent events",
-		description: "Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated. Filters select claims; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A comment is sent after 15 s of silence.",
+		description: "Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated. Filters select claims, and subject and predicate decisions too; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A comment is sent after 15 s of silence.",
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "after", schema: positionSchema, example: "0", description: "The position to continue after; by default now."},
+			sinceParam(),
 			{in: inQuery, name: "subject", schema: nameSchema, description: "Claims on this subject, or prefix with `*`; with `lens` the question's."},
 			{in: inQuery, name: "predicate", schema: nameSchema, description: "Claims on this predicate."},
 			{in: inQuery, name: "lens", schema: `{"type":"string"}`, description: "Tell of changed answers only, under this lens."},
@@ -114,6 +115,8 @@ type watch struct {
 	after  assertion.Position
 	// filter selects the claims of interest, nil all events.
 	filter *assertion.Filter
+	// decisions selects those told beside them: none where it is asked who or what a claim rests on.
+	decisions *assertion.Filter
 	// lens, if not nil, makes the watch tell of changed answers only: those to
 	// ask, the last of which it told, whose subject had these names then.
 	lens  lens.Lens
@@ -135,7 +138,14 @@ func (s *Server) newWatch(c *call) (*watch, error) {
 		w.after = c.query.position(after)
 	}
 	w.choose(&c.query)
-	return w, c.query.err
+	since := c.query.since()
+	if c.query.err != nil || since == nil || after != "" {
+		return w, c.query.err
+	}
+	return w, s.viewing(w.ctx, cluster.Consistency{Level: cluster.Local}, func(v View) (err error) {
+		w.after, err = v.PositionBefore(*since)
+		return err
+	})
 }
 
 // endOf is the position behind everything of a log index.
@@ -155,6 +165,9 @@ func (w *watch) choose(q *query) {
 		}
 	}
 	w.filter = q.watched()
+	if questions := q.selection(); !narrowed(questions) {
+		w.decisions = &questions
+	}
 }
 
 // watched reads which claims a watch without a lens tells of; nil if every
@@ -307,8 +320,11 @@ func (w *watch) bears(e *assertion.Event) bool {
 }
 
 // matches reports whether an event is a claim, or new signatures of one, that
-// the filter selects.
+// the filter selects, or a decision on a question that it selects.
 func (w *watch) matches(e *assertion.Event) bool {
+	if s, ok := e.Entry.(*assertion.Settlement); ok {
+		return w.decisions != nil && w.decisions.Match(&assertion.Claim{Assertion: assertion.Assertion{Subject: s.Subject, Predicate: s.Predicate}})
+	}
 	var claim assertion.Claim
 	if e.Claim != nil {
 		claim = *e.Claim
@@ -340,7 +356,7 @@ func (w *watch) resolve(first bool) (err error) {
 	for _, name := range names {
 		w.names[name] = true
 	}
-	outcome, err := r.outcome(w.ask, w.lens)
+	_, outcome, err := r.outcome(w.ask, w.lens, 0)
 	if err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -24,7 +25,7 @@ func (v *View) knewClaim(s seq) (bool, error) {
 		return true, nil
 	}
 	if v.unknown == nil || v.unknown.at != *v.known {
-		first, err := v.firstUnknown(*v.known)
+		first, err := v.firstUnknown(spaceClaim, *v.known)
 		if err != nil {
 			return false, v.db.explain(err)
 		}
@@ -33,11 +34,27 @@ func (v *View) knewClaim(s seq) (bool, error) {
 	return bytes.Compare(s[:], v.unknown.first[:]) < 0, nil
 }
 
-// firstUnknown is the sequence of the first claim that was committed after a
-// time, or one past every claim. Since committed_at never decreases in log
+// PositionBefore is the position after which the feed has what was committed at or after a time.
+func (v *View) PositionBefore(at uint64) (assertion.Position, error) {
+	if at == 0 {
+		return assertion.Position{}, nil
+	}
+	last := v.head.applied.Index
+	for _, space := range []byte{spaceClaim, spaceEntry} {
+		first, err := v.firstUnknown(space, at-1)
+		if err != nil {
+			return assertion.Position{}, v.db.explain(err)
+		}
+		last = min(last, first.position().Index-1)
+	}
+	return assertion.Position{Index: last, Offset: math.MaxUint16}, nil
+}
+
+// firstUnknown is the sequence of the first claim, or other entry, that was committed after a
+// time, or one past all. Since committed_at never decreases in log
 // order, it is found by bisection.
-func (v *View) firstUnknown(at uint64) (first seq, err error) {
-	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceClaim}, UpperBound: []byte{spaceClaim + 1}})
+func (v *View) firstUnknown(space byte, at uint64) (first seq, err error) {
+	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: []byte{space}, UpperBound: []byte{space + 1}})
 	if err != nil {
 		return first, err
 	}
@@ -47,7 +64,8 @@ func (v *View) firstUnknown(at uint64) (first seq, err error) {
 	low, high := uint64(0), v.head.applied.Index+1
 	for low < high {
 		middle := low + (high-low)/2
-		if !it.SeekGE(claimKey(newSeq(assertion.Position{Index: middle}))) {
+		from := newSeq(assertion.Position{Index: middle})
+		if !it.SeekGE(key(space, from[:])) {
 			if err := it.Error(); err != nil {
 				return first, err
 			}
@@ -74,12 +92,15 @@ func pastEveryClaim() (s seq) {
 	return s
 }
 
-// committedAt reads the sequence and the commit time of the claim that an
-// iterator of spaceClaim stands at.
+// committedAt reads the sequence and the commit time of the record that an
+// iterator of spaceClaim or spaceEntry stands at.
 func committedAt(it *pebble.Iterator) (s seq, at uint64, err error) {
 	k, raw := it.Key(), it.Value()
+	if len(k) == 1+seqLen && k[0] == spaceEntry && len(raw) >= entryHead {
+		return seq(k[1:]), binary.BigEndian.Uint64(raw[2:]), nil
+	}
 	if len(k) != 1+seqLen || len(raw) < storedHead || raw[0] != storedVersion {
-		return s, 0, fmt.Errorf("%w: stored claim %x has no known form", ErrCorrupt, k)
+		return s, 0, fmt.Errorf("%w: record %x has no known form", ErrCorrupt, k)
 	}
 	return seq(k[1:]), binary.BigEndian.Uint64(raw[3:]), nil
 }

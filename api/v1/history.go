@@ -242,19 +242,21 @@ const (
 	RelationRefinedBy    = "refined_by"
 )
 
-// DiffResponse answers GET /v1/diff: what changed on a subject between two
-// times.
+// DiffResponse answers GET /v1/diff: what changed between two times.
 type DiffResponse struct {
+	// Subject is as it was asked for: exact, a prefix with *, or empty for all.
 	Subject string `json:"subject"`
 	// From and To are unix seconds on Axis, which is known_at or as_of.
 	From uint64 `json:"from"`
 	To   uint64 `json:"to"`
 	Axis string `json:"axis"`
 	Lens string `json:"lens"`
-	// Questions are the predicates with a change, in their order.
+	// Questions are those with a change, by name.
 	Questions []QuestionDiff `json:"questions"`
-	// Unchanged counts the other predicates of the subject.
+	// Unchanged counts the other questions that were compared.
 	Unchanged int `json:"unchanged"`
+	// NextCursor continues a diff of many subjects, also after a page without questions.
+	NextCursor string `json:"next_cursor,omitempty"`
 	// Truncated says that the subject has more predicates or claims than were
 	// compared. Lists cut at limit are marked at their question.
 	Truncated bool   `json:"truncated,omitempty"`
@@ -265,6 +267,7 @@ type DiffResponse struct {
 
 // QuestionDiff is one question at two times.
 type QuestionDiff struct {
+	Subject   string `json:"subject"`
 	Predicate string `json:"predicate"`
 	// Changed says that the resolution has another winner.
 	Changed bool    `json:"changed"`
@@ -282,6 +285,8 @@ type QuestionDiff struct {
 
 // Outcome is a resolution in short.
 type Outcome struct {
+	// Settled is what an administrator has decided on the question.
+	Settled *Settled `json:"settled,omitempty"`
 	// Winner is absent if nothing answered the question.
 	Winner        *assertion.ObjectValue `json:"winner,omitempty"`
 	Confidence    float64                `json:"confidence"`
@@ -299,10 +304,11 @@ func (o *Outcome) SameWinner(other *Outcome) bool {
 	return *o.Winner == *other.Winner
 }
 
-// SameAnswer reports whether two outcomes have the same winner and status: what
+// SameAnswer reports whether two outcomes have the same winner, status and decided value: what
 // a watch of an answer tells apart.
 func (o *Outcome) SameAnswer(other *Outcome) bool {
-	return o.Status == other.Status && o.SameWinner(other)
+	sameDecision := o.Settled == other.Settled || o.Settled != nil && other.Settled != nil && o.Settled.Value == other.Settled.Value
+	return sameDecision && o.Status == other.Status && o.SameWinner(other)
 }
 
 // ConflictsResponse answers GET /v1/conflicts.

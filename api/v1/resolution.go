@@ -21,6 +21,7 @@ type QueryResponse struct {
 
 // Resolution is what a lens makes of the claims on one question.
 type Resolution struct {
+	Beside
 	Lens string `json:"lens"`
 	// Winner is the lens's answer; absent if there are no claims.
 	Winner *Candidate `json:"winner,omitempty"`
@@ -33,13 +34,14 @@ type Resolution struct {
 	Disagreement  float64     `json:"disagreement"`
 	Status        string      `json:"status"`
 	Explanation   Explanation `json:"explanation"`
-	Beside
 }
 
-// Beside is what an answer says beside the values.
+// Beside is what an answer says beside the values. It comes first, so that a decision does.
 type Beside struct {
 	// Settled is what an administrator has decided on the question.
 	Settled *Settled `json:"settled,omitempty"`
+	// Unit is that of values of type Number, if the predicate's description has one.
+	Unit string `json:"unit,omitempty"`
 	// Aged says that only old evidence keeps the question contested.
 	Aged bool `json:"aged,omitempty"`
 	// Narrower are subjects below this one that have an answer of their own, in their
@@ -210,6 +212,7 @@ type VoiceWeight struct {
 
 // SkepticResponse answers GET /v1/skeptic.
 type SkepticResponse struct {
+	Beside
 	Subject   string `json:"subject"`
 	Predicate string `json:"predicate"`
 	// Status is NoClaims, Unanimous, Agreed or Contested.
@@ -227,7 +230,6 @@ type SkepticResponse struct {
 	Explanation Explanation `json:"explanation"`
 	// Receipt is as in a QueryResponse.
 	Receipt *Receipt `json:"receipt,omitempty"`
-	Beside
 	// DidYouMean lists similar names that have an answer, if these have none.
 	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
 }
@@ -247,6 +249,7 @@ type SkepticClaim struct {
 
 // LayeredResponse answers GET /v1/layered.
 type LayeredResponse struct {
+	Beside
 	Subject   string `json:"subject"`
 	Predicate string `json:"predicate"`
 	// Winner is that of the strongest tier with claims; absent without claims.
@@ -261,7 +264,6 @@ type LayeredResponse struct {
 	Explanation Explanation  `json:"explanation"`
 	// Receipt is as in a QueryResponse.
 	Receipt *Receipt `json:"receipt,omitempty"`
-	Beside
 	// DidYouMean lists similar names that have an answer, if these have none.
 	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
 }

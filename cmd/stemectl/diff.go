@@ -1,10 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
-	"time"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -13,51 +14,70 @@ import (
 )
 
 func diffCommand(a *app) *cobra.Command {
-	var f selectFlags
-	var from, to, lens string
-	var asOf bool
+	var f pageFlags
+	var subject, predicate, from, to, lens string
+	var asOf, noAliases bool
 	cmd := &cobra.Command{
-		Use: "diff", Short: "Show what changed on a subject between two times", Args: cobra.NoArgs,
-		Example: "  stemectl diff --subject Semaglutide --from 2026-01-01T00:00:00Z --to 2026-02-01T00:00:00Z",
+		Use: "diff", Short: "Show what changed since a time: on a subject, a prefix or everything", Args: cobra.NoArgs,
+		Example: "  stemectl diff --from today\n  stemectl diff --subject 'Sema*' --from 2026-01-01 --to 2026-02-01",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			q, err := f.query()
+			q := f.query()
+			q.Subject, q.Predicate, q.Lens, q.NoAliases = subject, predicate, lens, noAliases
+			if err := required(from != "", "--from is missing: give "+pastTimes); err != nil {
+				return err
+			}
+			begin, err := pastTime("from", from)
 			if err != nil {
 				return err
 			}
-			q.Lens = lens
-			if err := required(from != "", "--from is missing: give unix seconds or an RFC 3339 time"); err != nil {
-				return err
-			}
-			begin, err := parseTime(from)
+			end, err := pastTime("to", cmp.Or(to, "now"))
 			if err != nil {
 				return err
-			}
-			end := uint64(time.Now().Unix())
-			if to != "" {
-				if end, err = parseTime(to); err != nil {
-					return err
-				}
 			}
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DiffResponse, error) {
+				if to == "" && !asOf {
+					return c.Changes(ctx, q, begin)
+				}
 				return c.Diff(ctx, q, begin, end, asOf)
-			}, func(w io.Writer, got *v1.DiffResponse) {
-				row(w, "PREDICATE", "BEFORE", "AFTER", "ADDED", "REMOVED")
-				for _, d := range got.Questions {
-					row(w, d.Predicate, value(d.Before.Winner), value(d.After.Winner), len(d.Added), len(d.Removed))
-				}
-				row(w, fmt.Sprintf("%d predicates unchanged", got.Unchanged))
-				if got.Truncated {
-					row(w, "there is more than is listed: name a --predicate")
-				}
-			})
+			}, printDiff)
 		},
 	}
-	f.readFlags.add(cmd)
-	cmd.Flags().StringVar(&f.subject, "subject", "", "subject")
-	cmd.Flags().StringVar(&f.predicate, "predicate", "", "one predicate (default: every one of the subject)")
-	cmd.Flags().StringVar(&from, "from", "", "unix seconds or RFC 3339")
-	cmd.Flags().StringVar(&to, "to", "", "unix seconds or RFC 3339 (default: now)")
-	cmd.Flags().StringVar(&lens, "lens", "", "the lens that resolves (default consensus)")
-	cmd.Flags().BoolVar(&asOf, "by-timestamp", false, "compare what was claimed by then, as known now, instead of what was known")
+	f.add(cmd)
+	flags := cmd.Flags()
+	flags.StringVar(&subject, "subject", "", "subject, or prefix with * (default: all)")
+	flags.StringVar(&predicate, "predicate", "", "one predicate (default: all)")
+	flags.StringVar(&from, "from", "", pastTimes)
+	flags.StringVar(&to, "to", "", "as --from (default: now)")
+	flags.StringVar(&lens, "lens", "", "the lens that resolves (default consensus)")
+	flags.BoolVar(&asOf, "by-timestamp", false, "compare what was claimed by then, as known now, instead of what was known")
+	flags.BoolVar(&noAliases, "no-aliases", false, "read each question under the one name only")
 	return cmd
+}
+
+func printDiff(w io.Writer, got *v1.DiffResponse) {
+	many := got.Subject == "" || strings.HasSuffix(got.Subject, "*")
+	line := func(cells ...any) {
+		if !many {
+			cells = cells[1:]
+		}
+		row(w, cells...)
+	}
+	line("SUBJECT", "PREDICATE", "BEFORE", "AFTER", "ADDED", "REMOVED")
+	for _, d := range got.Questions {
+		line(d.Subject, d.Predicate, outcomeText(&d.Before), outcomeText(&d.After), len(d.Added), len(d.Removed))
+	}
+	if !many {
+		row(w, fmt.Sprintf("%d predicates unchanged", got.Unchanged))
+	}
+	if got.Truncated {
+		row(w, "there is more than is listed: name a --subject and a --predicate")
+	}
+	more(w, got.NextCursor)
+}
+
+func outcomeText(o *v1.Outcome) string {
+	if o.Settled != nil {
+		return value(&o.Settled.Value) + " (settled)"
+	}
+	return value(o.Winner)
 }

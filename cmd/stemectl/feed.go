@@ -13,13 +13,17 @@ import (
 
 func feedCommand(a *app) *cobra.Command {
 	var f readFlags
-	var after string
+	var after, since string
 	var limit int
 	cmd := &cobra.Command{
 		Use: "feed", Short: "List changes in the order of the log", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.FeedResponse, error) {
-				return c.Feed(ctx, after, limit, f.consistency())
+				start, err := startOfFeed(ctx, c, after, since)
+				if err != nil {
+					return nil, err
+				}
+				return c.Feed(ctx, start, limit, f.consistency())
 			}, func(w io.Writer, got *v1.FeedResponse) {
 				row(w, "POSITION", "COMMITTED", "KIND", "WHAT")
 				for i := range got.Events {
@@ -32,6 +36,7 @@ func feedCommand(a *app) *cobra.Command {
 	}
 	f.add(cmd)
 	cmd.Flags().StringVar(&after, "after", "", "position to continue after (default: the beginning)")
+	cmd.Flags().StringVar(&since, "since", "", "time to start at: "+pastTimes)
 	cmd.Flags().IntVar(&limit, "limit", 0, "most changes in the answer (1 to 1000)")
 	return cmd
 }
@@ -40,6 +45,10 @@ func eventText(e *v1.Event) string {
 	switch {
 	case e.Assertion != nil:
 		return shorten(fmt.Sprintf("%s %s %s", e.Assertion.Subject, e.Assertion.Predicate, e.Assertion.Object), 60)
+	case e.Settlement != nil && e.Settlement.Value == nil:
+		return fmt.Sprintf("%s %s reopened", e.Settlement.Subject, e.Settlement.Predicate)
+	case e.Settlement != nil:
+		return fmt.Sprintf("%s %s settled: %s", e.Settlement.Subject, e.Settlement.Predicate, value(e.Settlement.Value))
 	case e.Vote != nil:
 		return fmt.Sprintf("%g on %s", e.Vote.Weight, brief(e.Vote.AssertionHash))
 	case e.Restoration != nil:

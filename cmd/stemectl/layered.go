@@ -23,6 +23,7 @@ func layeredCommand(a *app) *cobra.Command {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.LayeredResponse, error) {
 				return c.Layered(ctx, q)
 			}, func(w io.Writer, answer *v1.LayeredResponse) {
+				beside(w, &answer.Beside)
 				if answer.Winner != nil {
 					row(w, "answer", answer.Winner.Object)
 				}

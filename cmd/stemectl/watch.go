@@ -1,50 +1,106 @@
 package main
 
 import (
+	"crypto/sha256"
 	"encoding/json"
+	"fmt"
+	"net/url"
+	"os"
+	"path/filepath"
 
 	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/webhook"
 )
 
 func watchCommand(a *app) *cobra.Command {
-	var f selectFlags
-	var after, lens string
+	var q client.Query
+	var after, since string
+	var relay webhook.Relay
 	cmd := &cobra.Command{
-		Use: "watch", Short: "Follow changes, one JSON object a line; with a lens, those of one answer", Args: cobra.NoArgs,
+		Use: "watch", Short: "Follow changes, one JSON object a line, or post changed answers to a webhook", Args: cobra.NoArgs,
 		Long: `Follow changes as they are committed, one JSON object a line, until interrupted. When a node is lost
-the watch goes on at the next of --url, and misses and repeats nothing.`,
+the watch goes on at the next of --url, and misses and repeats nothing.
+
+With --webhook, each change of an answer is posted as JSON: of one question, a subject, a prefix or
+everything. The same command, started again, resumes where it stopped.`,
+		Example: "  stemectl watch --subject 'Semaglutide*' --webhook http://localhost:8080/changes",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			q, err := f.query()
-			if err != nil {
+			if err := required(relay.URL != "" || q.Lens == "" || q.Subject != "" && q.Predicate != "", "--lens needs --subject and --predicate"); err != nil {
 				return err
 			}
-			q.Lens = lens
-			if err := required(lens == "" || q.Subject != "" && q.Predicate != "", "--lens needs --subject and --predicate"); err != nil {
+			if err := required(relay.URL != "" || relay.StateFile == "", "--state needs --webhook"); err != nil {
 				return err
 			}
 			c, err := a.client()
 			if err != nil {
 				return err
 			}
-			out := json.NewEncoder(cmd.OutOrStdout())
-			for change, err := range c.Watch(cmd.Context(), after, q) {
-				if err != nil {
-					return err
-				}
-				var line any = change.Event
-				if change.Resolution != nil {
-					line = change.Resolution
-				}
-				if err := out.Encode(line); err != nil {
-					return err
-				}
+			start, err := startOfFeed(cmd.Context(), c, after, since)
+			if err != nil {
+				return err
 			}
-			return nil
+			if relay.URL == "" {
+				return printChanges(cmd, c, start, q)
+			}
+			relay.Cluster, relay.Query, relay.Out, relay.Log = c, q, cmd.OutOrStdout(), cmd.ErrOrStderr()
+			return a.postChanges(cmd, &relay, start)
 		},
 	}
-	cmd.Flags().StringVar(&f.subject, "subject", "", "claims on this subject, or prefix with *")
-	cmd.Flags().StringVar(&f.predicate, "predicate", "", "claims on this predicate")
-	cmd.Flags().StringVar(&after, "after", "", "position to continue after (default: now)")
-	cmd.Flags().StringVar(&lens, "lens", "", "tell of changes of the answer under this lens only")
+	flags := cmd.Flags()
+	flags.StringVar(&q.Subject, "subject", "", "claims on this subject, or prefix with *")
+	flags.StringVar(&q.Predicate, "predicate", "", "claims on this predicate")
+	flags.StringVar(&after, "after", "", "position to continue after (default: now)")
+	flags.StringVar(&since, "since", "", "time to start at: "+pastTimes)
+	flags.StringVar(&q.Lens, "lens", "", "tell of changes of the answer under this lens only (with --webhook, default consensus)")
+	flags.StringVar(&relay.URL, "webhook", "", "post each change of an answer to this URL")
+	flags.StringVar(&relay.StateFile, "state", "", "file that keeps the webhook's progress (default: one in the user's configuration folder)")
 	return cmd
+}
+
+func printChanges(cmd *cobra.Command, c *client.Client, after string, q client.Query) error {
+	out := json.NewEncoder(cmd.OutOrStdout())
+	for change, err := range c.Watch(cmd.Context(), after, q) {
+		if err != nil {
+			return err
+		}
+		var line any = change.Event
+		if change.Resolution != nil {
+			line = change.Resolution
+		}
+		if err := out.Encode(line); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (a *app) postChanges(cmd *cobra.Command, relay *webhook.Relay, after string) error {
+	target, err := url.Parse(relay.URL)
+	if err := required(err == nil && target.Host != "" && (target.Scheme == "http" || target.Scheme == "https"), "--webhook takes an http:// or https:// URL"); err != nil {
+		return err
+	}
+	if relay.StateFile == "" {
+		if relay.StateFile, err = a.webhookState(cmd, relay); err != nil {
+			return err
+		}
+	}
+	return relay.Run(cmd.Context(), after)
+}
+
+// webhookState names a state file for each cluster, webhook and selection.
+func (a *app) webhookState(cmd *cobra.Command, relay *webhook.Relay) (string, error) {
+	cluster, err := a.cluster(cmd)
+	if err != nil {
+		return "", err
+	}
+	config, err := os.UserConfigDir()
+	if err != nil {
+		return "", fmt.Errorf("no folder for the webhook's progress (%w): give --state", err)
+	}
+	q := &relay.Query
+	name := sha256.Sum256(fmt.Appendf(nil, "%q", []string{cluster.ClusterID, relay.URL, q.Subject, q.Predicate, q.Lens}))
+	folder := filepath.Join(config, "stemedb", "webhooks")
+	return filepath.Join(folder, fmt.Sprintf("%x.json", name[:8])), os.MkdirAll(folder, 0o700)
 }

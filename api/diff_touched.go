@@ -1,0 +1,187 @@
+package api
+
+import (
+	"cmp"
+	"encoding/base64"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/cluster"
+)
+
+// A diff of many subjects compares only the questions that something touched in between. It
+// reads that span in stretches of diffStretch records, and pages through each by name.
+const diffStretch = 10_000
+
+// diffCursor is where such a diff continues.
+type diffCursor struct {
+	stretch string // where the stretch begins; empty for the first
+	after   assertion.Question
+}
+
+func (c diffCursor) String() string {
+	return base64.RawURLEncoding.EncodeToString([]byte(c.stretch + "\x00" + c.after.Subject + "\x00" + c.after.Predicate))
+}
+
+func parseDiffCursor(text string) (diffCursor, error) {
+	raw, err := base64.RawURLEncoding.DecodeString(text)
+	parts := strings.Split(string(raw), "\x00")
+	if err != nil || len(parts) != 3 {
+		return diffCursor{}, cluster.ErrBadCursor
+	}
+	return diffCursor{parts[0], assertion.Question{Subject: parts[1], Predicate: parts[2]}}, nil
+}
+
+func byName(a, b assertion.Question) int {
+	return cmp.Or(cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.Predicate, b.Predicate))
+}
+
+// touchedPage returns the next questions to compare, and notes in out how to go on.
+func (d *diffRequest) touchedPage(r reader, out *v1.DiffResponse) ([]assertion.Question, error) {
+	t := touched{reader: r, diff: d, questions: map[assertion.Question]bool{}}
+	collect := t.byCommit
+	if d.axis == axisAsOf {
+		collect = t.byTimestamp
+	}
+	next, err := collect(d.cursor.stretch)
+	if err != nil {
+		return nil, err
+	}
+	out.Truncated = t.truncated
+	questions := slices.DeleteFunc(slices.SortedFunc(maps.Keys(t.questions), byName), func(q assertion.Question) bool {
+		return byName(q, d.cursor.after) <= 0
+	})
+	if len(questions) > d.limit {
+		questions = questions[:d.limit]
+		out.NextCursor = diffCursor{d.cursor.stretch, questions[d.limit-1]}.String()
+	} else if next != "" {
+		out.NextCursor = diffCursor{stretch: next}.String()
+	}
+	return questions, nil
+}
+
+// touched collects the questions of one stretch.
+type touched struct {
+	reader
+	diff      *diffRequest
+	questions map[assertion.Question]bool
+	records   int // read so far
+	truncated bool
+}
+
+func (t *touched) add(subject, predicate string) {
+	f := &t.diff.ask.filter
+	if strings.HasPrefix(subject, f.Subject) && (f.Predicate == "" || f.Predicate == predicate) {
+		t.questions[assertion.Question{Subject: subject, Predicate: predicate}] = true
+	}
+}
+
+// byTimestamp reads the claims that are dated in between, and returns where the next stretch
+// begins, "" if there is none.
+func (t *touched) byTimestamp(cursor string) (string, error) {
+	f := t.diff.ask.filter
+	f.Subject, f.SubjectPrefix, f.AsOf = "", false, &t.diff.to // with a prefix they would come by name
+	for ; t.records < diffStretch; t.records += v1.DefaultLimit {
+		claims, next, err := t.view.Page(f, cursor, v1.DefaultLimit)
+		if err = cmp.Or(err, t.ctx.Err()); err != nil {
+			return "", err
+		}
+		for _, c := range claims {
+			if c.Timestamp <= t.diff.from {
+				return "", nil
+			}
+			t.add(c.Subject, c.Predicate)
+		}
+		if cursor = next; cursor == "" {
+			break
+		}
+	}
+	return cursor, nil
+}
+
+// byCommit does the same for the events that were committed in between.
+func (t *touched) byCommit(start string) (string, error) {
+	at, err := t.view.PositionBefore(t.diff.from + 1)
+	if err != nil {
+		return "", err
+	}
+	if start != "" {
+		if at, err = v1.ParsePosition(start); err != nil {
+			return "", cluster.ErrBadCursor
+		}
+	}
+	for {
+		events, err := t.view.Feed(at, watchPage)
+		if err = cmp.Or(err, t.ctx.Err()); err != nil || len(events) == 0 {
+			return "", err
+		}
+		for i := range events {
+			e := &events[i]
+			if t.known != nil && e.Commit.At > *t.known {
+				return "", nil
+			}
+			if t.records++; t.records > diffStretch {
+				return v1.FormatPosition(at), nil
+			}
+			if err := t.event(e); err != nil {
+				return "", err
+			}
+			at = e.Commit.Position
+		}
+	}
+}
+
+// event adds the questions that one event bears on.
+func (t *touched) event(e *assertion.Event) error {
+	if e.Claim != nil {
+		t.add(e.Claim.Subject, e.Claim.Predicate)
+		return nil
+	}
+	switch entry := e.Entry.(type) {
+	case *assertion.Settlement:
+		t.add(entry.Subject, entry.Predicate)
+	case *assertion.Cosignature:
+		return t.claim(entry.Hash)
+	case *assertion.Vote:
+		return t.claim(entry.AssertionHash)
+	case *assertion.Supersession:
+		return t.claim(entry.Superseded)
+	case *assertion.Decision:
+		return t.claim(entry.Claim)
+	case *assertion.SourceStatus:
+		return t.claims(onSource(entry.Source))
+	case *assertion.Predicate:
+		return t.claims(assertion.Filter{Predicate: entry.Name})
+	case *assertion.Alias:
+		return errors.Join(t.claims(assertion.Filter{Subject: entry.Name}), t.claims(assertion.Filter{Subject: entry.Canonical}))
+	case *assertion.Epoch:
+		if entry.Supersedes != nil {
+			return t.claims(assertion.Filter{Epoch: entry.Supersedes})
+		}
+	}
+	return nil
+}
+
+func (t *touched) claim(h assertion.Hash) error {
+	c, err := t.view.Get(h)
+	if errors.Is(err, cluster.ErrNotFound) {
+		return nil
+	}
+	if err == nil {
+		t.add(c.Subject, c.Predicate)
+	}
+	return err
+}
+
+func (t *touched) claims(f assertion.Filter) error {
+	claims, scanned, truncated, err := t.view.Claims(f, maxImpactClaims, v1.MaxScannedClaims)
+	for _, c := range claims {
+		t.add(c.Subject, c.Predicate)
+	}
+	t.records, t.truncated = t.records+scanned, t.truncated || truncated
+	return err
+}

@@ -1,0 +1,37 @@
+package client
+
+import (
+	"context"
+	"strconv"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+)
+
+// Changes returns one page of the questions that have changed after a time, in unix seconds.
+// The subject of q may be exact, a prefix ending in *, or empty for all.
+func (c *Client) Changes(ctx context.Context, q Query, since uint64) (*v1.DiffResponse, error) {
+	v := c.values(q)
+	v.Set("from", strconv.FormatUint(since, 10))
+	return get[v1.DiffResponse](ctx, c, "/v1/diff", v)
+}
+
+// FeedSince returns the first page of what was committed at or after a time, in unix seconds.
+// Feed and Watch continue from its Next.
+func (c *Client) FeedSince(ctx context.Context, since uint64, limit int, want Consistency) (*v1.FeedResponse, error) {
+	v := c.values(Query{Limit: limit, Consistency: want})
+	v.Set("since", strconv.FormatUint(since, 10))
+	return get[v1.FeedResponse](ctx, c, "/v1/feed", v)
+}
+
+// PositionBefore returns the position to give Watch so that it starts at a time, in unix seconds.
+func (c *Client) PositionBefore(ctx context.Context, since uint64) (string, error) {
+	page, err := c.FeedSince(ctx, since, 1, Consistency{})
+	if err != nil {
+		return "", err
+	}
+	if len(page.Events) == 0 {
+		return page.Next, nil
+	}
+	first, err := v1.ParsePosition(page.Events[0].Position)
+	return strconv.FormatUint(first.Index-1, 10), err
+}

@@ -1,0 +1,36 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/unixtime"
+)
+
+const pastTimes = unixtime.PastForms
+
+// pastTime reads a flag that says how far to look back.
+func pastTime(flag, text string) (uint64, error) {
+	at, err := unixtime.ParsePast(text, time.Now())
+	if err != nil {
+		return 0, &usageError{fmt.Errorf("--%s: %w", flag, err)}
+	}
+	return at, nil
+}
+
+// startOfFeed is the position that --after or --since names, "" if neither is given.
+func startOfFeed(ctx context.Context, c *client.Client, after, since string) (string, error) {
+	if since == "" {
+		return after, nil
+	}
+	if err := required(after == "", "give --after or --since, not both"); err != nil {
+		return "", err
+	}
+	at, err := pastTime("since", since)
+	if err != nil {
+		return "", err
+	}
+	return c.PositionBefore(ctx, at)
+}

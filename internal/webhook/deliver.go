@@ -1,0 +1,98 @@
+package webhook
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+)
+
+const (
+	postTimeout  = 15 * time.Second
+	firstPause   = 250 * time.Millisecond
+	longestPause = time.Minute
+)
+
+// errRefused is an answer that another try would not change.
+var errRefused = errors.New("the webhook refuses the post")
+
+// deliver posts a change until the receiver takes or refuses it.
+func (r *Relay) deliver(ctx context.Context, change *Change) error {
+	body, err := json.Marshal(change)
+	if err != nil {
+		return err
+	}
+	key := sha256.Sum256(fmt.Appendf(nil, "%d %q %q %q", change.At, change.Subject, change.Predicate, change.Lens))
+	for backoff := firstPause; ; backoff = min(2*backoff, longestPause) {
+		retryAfter, err := r.post(ctx, body, fmt.Sprintf("%x", key[:16]))
+		if err == nil {
+			_, err = fmt.Fprintf(r.Out, "%s\n", body)
+			return err
+		}
+		if errors.Is(err, errRefused) || ctx.Err() != nil {
+			return err
+		}
+		pause := max(backoff, retryAfter)
+		fmt.Fprintf(r.Log, "webhook: %v; trying again in %s\n", err, pause)
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// post makes one attempt. Its errors leave the URL out, whose path is often a secret.
+func (r *Relay) post(ctx context.Context, body []byte, key string) (retryAfter time.Duration, err error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, r.URL, bytes.NewReader(body))
+	if err != nil {
+		return 0, fmt.Errorf("%w: its URL is malformed", errRefused)
+	}
+	request.Header.Set("Content-Type", v1.MediaJSON)
+	request.Header.Set("Idempotency-Key", key)
+	// Following a redirect would turn the post into a GET, and lose the change.
+	sender := http.Client{Timeout: postTimeout, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	response, err := sender.Do(request)
+	if err != nil {
+		if withURL, ok := errors.AsType[*url.Error](err); ok {
+			err = withURL.Err
+		}
+		return 0, err
+	}
+	defer response.Body.Close()
+	switch code := response.StatusCode; {
+	case code < http.StatusMultipleChoices:
+		return 0, nil
+	case code >= http.StatusInternalServerError, code == http.StatusTooManyRequests, code == http.StatusRequestTimeout:
+		seconds, _ := strconv.ParseUint(response.Header.Get("Retry-After"), 10, 16) // 0 unless it is a number
+		return time.Duration(seconds) * time.Second, fmt.Errorf("it answers %d", code)
+	default:
+		return 0, fmt.Errorf("%w with status %d: check its URL and start again; the change is kept", errRefused, code)
+	}
+}
+
+// summary is a change in one line. Chat services read <…> as links and mentions, so users'
+// text is escaped as they ask.
+func summary(d *v1.QuestionDiff) string {
+	line := fmt.Sprintf("%s / %s: %s → %s", d.Subject, d.Predicate, answer(&d.Before), answer(&d.After))
+	return strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;").Replace(line)
+}
+
+func answer(o *v1.Outcome) string {
+	switch {
+	case o.Settled != nil:
+		return fmt.Sprintf("%.200s (settled)", o.Settled.Value)
+	case o.Winner == nil:
+		return "no answer"
+	}
+	return fmt.Sprintf("%.200s (%s)", o.Winner, strings.ToLower(o.Status))
+}

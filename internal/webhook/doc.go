@@ -1,0 +1,6 @@
+// Package webhook posts each change of an answer to a URL, in order and at least once.
+//
+// A Relay follows the log. For every second in which something was committed it asks for the
+// diff of that second. What was known at a past second never changes, so a relay that starts
+// again from its state file computes the same changes, and skips those it has posted.
+package webhook

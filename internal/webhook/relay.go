@@ -1,0 +1,111 @@
+package webhook
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"strconv"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+)
+
+// Relay carries changes from a cluster to one URL.
+type Relay struct {
+	Cluster *client.Client
+	// Query selects the questions, and names the lens.
+	Query client.Query
+	URL   string
+	// StateFile is where the relay remembers how far it has come.
+	StateFile string
+	// Out receives each change that was delivered, a line of JSON; Log tells of retries.
+	Out, Log io.Writer
+
+	state state
+}
+
+// Change is the body of a post.
+type Change struct {
+	v1.ResolutionChange
+	// At is when it was committed, unix seconds.
+	At uint64 `json:"at"`
+	// Text says it in a line, which is what chat services show.
+	Text string `json:"text"`
+}
+
+// Run posts changes until ctx ends. It begins after a position of the log; if that is empty,
+// where it stopped last time, or now.
+func (r *Relay) Run(ctx context.Context, after string) error {
+	if err := r.begin(ctx, after); err != nil {
+		return err
+	}
+	fmt.Fprintf(r.Log, "posting changes after position %s; progress is kept in %s\n", r.state.Position, r.StateFile)
+	for change, err := range r.Cluster.Watch(ctx, r.state.Position, client.Query{}) {
+		if err == nil && change.Event != nil && change.Event.CommittedAt > r.state.Through {
+			err = r.second(ctx, change.Event)
+		}
+		if err != nil && ctx.Err() == nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// begin checks the query, which would otherwise fail only at the first change, and settles
+// where to start.
+func (r *Relay) begin(ctx context.Context, after string) error {
+	now, err := r.Cluster.Diff(ctx, r.Query, 0, 0, true)
+	if err != nil {
+		return err
+	}
+	if after == "" {
+		if r.state, err = load(r.StateFile); err != nil {
+			return err
+		}
+		if at, err := v1.ParsePosition(r.state.Position); err == nil && at.Index > now.Index {
+			return fmt.Errorf("%s stands at position %s, beyond this cluster's log: remove it, or give a time to start at", r.StateFile, r.state.Position)
+		}
+	}
+	r.state.Position = cmp.Or(after, r.state.Position, strconv.FormatUint(now.Index, 10))
+	if _, err := v1.ParsePosition(r.state.Position); err != nil {
+		return err
+	}
+	return r.state.save(r.StateFile)
+}
+
+// second posts the changes of the second that begins with an event.
+func (r *Relay) second(ctx context.Context, first *v1.Event) error {
+	at, q, changes := first.CommittedAt, r.Query, 0
+	for more := true; more; more = q.Cursor != "" {
+		diff, err := r.Cluster.Diff(ctx, q, cmp.Or(r.state.Through, at-1), at, false)
+		if err != nil {
+			return err
+		}
+		if diff.Truncated {
+			fmt.Fprintf(r.Log, "at position %s more changed than a diff compares: some changes may be missing\n", first.Position)
+		}
+		for i := range diff.Questions {
+			d := &diff.Questions[i]
+			if d.Before.SameAnswer(&d.After) {
+				continue
+			}
+			if changes++; changes <= r.state.Posted {
+				continue
+			}
+			change := Change{At: at, Text: summary(d), ResolutionChange: v1.ResolutionChange{
+				Position: first.Position, Subject: d.Subject, Predicate: d.Predicate, Lens: diff.Lens, Before: &d.Before, After: d.After,
+			}}
+			if err := r.deliver(ctx, &change); err != nil {
+				return err
+			}
+			r.state.Posted = changes
+			if err := r.state.save(r.StateFile); err != nil {
+				return err
+			}
+		}
+		q.Cursor = diff.NextCursor
+	}
+	r.state = state{Position: first.Position, Through: at}
+	return r.state.save(r.StateFile)
+}
