@@ -1,0 +1,189 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/sheet"
+)
+
+var (
+	claimColumns  = []string{"subject", "predicate", "value", "type", "source", "source_class", "confidence", "timestamp", "agents", "metadata", "source_hash", "hash"}
+	answerColumns = []string{"subject", "predicate", "settled", "value", "type", "share", "voices", "status", "conflict_score", "lens"}
+)
+
+// rememberedSources bounds the names of sources that an export holds in memory.
+const rememberedSources = 50_000
+
+// tableExport writes the claims that queries show, or with a lens their answers, as rows.
+type tableExport struct {
+	client  *client.Client
+	query   client.Query
+	lens    string
+	row     func(cells ...any) error
+	sources map[assertion.Hash]string
+}
+
+func (t *tableExport) run(cmd *cobra.Command, path, format string) error {
+	columns, fill := claimColumns, t.claims
+	if t.lens != "" {
+		columns, fill = answerColumns, t.answers
+	}
+	rows := 0
+	err := writeOutput(cmd, path, func(w io.Writer) error {
+		out, err := sheet.New(w, format, columns...)
+		if err != nil {
+			return err
+		}
+		counted := progressOf(cmd.ErrOrStderr(), "rows")
+		defer counted.finish()
+		t.row = func(cells ...any) error {
+			rows++
+			counted.show(rows)
+			return out.Row(cells...)
+		}
+		return errors.Join(fill(cmd.Context()), out.Close())
+	})
+	if err == nil {
+		fmt.Fprintf(cmd.ErrOrStderr(), "rows written: %d\n", rows)
+	}
+	return err
+}
+
+func (t *tableExport) claims(ctx context.Context) error {
+	for claim, err := range t.client.All(ctx, t.query) {
+		if err != nil {
+			return err
+		}
+		source, err := t.sourceOf(ctx, claim)
+		if err != nil {
+			return err
+		}
+		agents := make([]string, len(claim.Signatures))
+		for i, s := range claim.Signatures {
+			agents[i] = s.AgentID.String()
+		}
+		value, kind := cellOf(claim.Object)
+		err = t.row(claim.Subject, claim.Predicate, value, kind, source, claim.SourceClass.String(), claim.Confidence,
+			time.Unix(int64(claim.Timestamp), 0).UTC(), strings.Join(agents, " "), string(claim.SourceMetadata), claim.SourceHash.String(), claim.Hash.String())
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// sourceOf names a claim's source for people: as its metadata does, as it is registered, or by hash.
+func (t *tableExport) sourceOf(ctx context.Context, claim *v1.Assertion) (string, error) {
+	var metadata struct {
+		Source string `json:"source"`
+	}
+	if json.Unmarshal(claim.SourceMetadata, &metadata) == nil && metadata.Source != "" {
+		return metadata.Source, nil
+	}
+	if name, known := t.sources[claim.SourceHash]; known {
+		return name, nil
+	}
+	name := claim.SourceHash.String()
+	source, err := t.client.Source(ctx, claim.SourceHash, client.Query{Consistency: t.query.Consistency})
+	if err == nil {
+		name = cmp.Or(source.URI, source.Title, name)
+	} else if refusal, ok := errors.AsType[*client.Error](err); !ok || refusal.Code != v1.CodeNotFound && refusal.Code != v1.CodeOutOfScope {
+		return "", err
+	}
+	if t.sources == nil || len(t.sources) == rememberedSources {
+		t.sources = map[assertion.Hash]string{}
+	}
+	t.sources[claim.SourceHash] = name
+	return name, nil
+}
+
+func (t *tableExport) answers(ctx context.Context) error {
+	prefix, many := strings.CutSuffix(cmp.Or(t.query.Subject, "*"), "*")
+	if !many {
+		return t.subject(ctx, prefix)
+	}
+	page := client.Query{Limit: v1.MaxLimit, Consistency: t.query.Consistency}
+	for more := true; more; more = page.Cursor != "" {
+		listed, err := t.client.Subjects(ctx, prefix, page)
+		if err != nil {
+			return err
+		}
+		for _, s := range listed.Subjects {
+			if err := t.subject(ctx, s.Subject); err != nil {
+				return err
+			}
+		}
+		page.Cursor = listed.NextCursor
+	}
+	return nil
+}
+
+// subject writes the answers on one subject.
+func (t *tableExport) subject(ctx context.Context, name string) error {
+	if t.query.Predicate != "" {
+		return t.answer(ctx, name, t.query.Predicate)
+	}
+	q, answered := t.query, map[string]bool{}
+	q.Subject = name
+	for claim, err := range t.client.All(ctx, q) {
+		if err == nil && !answered[claim.Predicate] {
+			answered[claim.Predicate] = true
+			err = t.answer(ctx, name, claim.Predicate)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// answer writes the winner, and where a predicate has many values each one that holds.
+func (t *tableExport) answer(ctx context.Context, subject, predicate string) error {
+	q := t.query
+	q.Subject, q.Predicate = subject, predicate
+	r, err := t.client.Resolve(ctx, t.lens, q)
+	if err != nil || r.Winner == nil {
+		return err
+	}
+	var settled any
+	if r.Settled != nil {
+		settled, _ = cellOf(r.Settled.Value)
+	}
+	for i, c := range append([]v1.Candidate{*r.Winner}, r.RunnersUp...) {
+		if i > 0 && !c.Holds {
+			continue
+		}
+		value, kind := cellOf(c.Object)
+		if err := t.row(subject, predicate, settled, value, kind, c.Share, c.Voices, r.Status, r.ConflictScore, r.Lens); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// cellOf is a value as a cell, and the name of its type.
+func cellOf(v assertion.ObjectValue) (cell any, kind string) {
+	if number, ok := v.Number(); ok {
+		return number, "number"
+	}
+	if boolean, ok := v.Boolean(); ok {
+		return boolean, "boolean"
+	}
+	if name, ok := v.Reference(); ok {
+		return name, "reference"
+	}
+	text, _ := v.Text()
+	return text, "text"
+}
