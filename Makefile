@@ -58,6 +58,30 @@ test: ## Run the whole test suite
 .PHONY: test-sdk
 test-sdk: build ## Lint, type-check and test the SDKs against real nodes; needs Python 3.11+ and Node 20+
 
+NPM          := npm --prefix sdk/typescript
+NODE_MODULES := sdk/typescript/node_modules/.package-lock.json
+
+.PHONY: test-sdk-typescript test-console sdk-typescript-types console-script
+test-sdk: test-sdk-typescript
+test-sdk-typescript: build $(NODE_MODULES) ## Lint, type-check and test the TypeScript SDK; needs Node 20+ and Chromium
+	$(NPM) run types -- --check
+	$(NPM) run bundle -- --check
+	$(NPM) run lint
+	$(NPM) test
+
+test-console: build $(NODE_MODULES) ## Drive the console in Chromium against three nodes; needs Node 20+
+	$(NPM) run bundle -- --check
+	$(NPM) run test:console
+
+sdk-typescript-types: build $(NODE_MODULES) ## Generate the TypeScript SDK's types from /openapi.json
+	$(NPM) run types
+
+console-script: $(NODE_MODULES) ## Bundle the console's script from sdk/typescript
+	$(NPM) run bundle
+
+$(NODE_MODULES): sdk/typescript/package-lock.json
+	$(NPM) ci --ignore-scripts --include=dev --no-audit --no-fund
+
 test-race: ## Run the tests of concurrent packages under the race detector
 	$(GO) test -race -timeout 30m $(CONCURRENT)
 

@@ -4,6 +4,9 @@ go 1.26.8
 
 // raft 1.8.0 and memberlist 0.7.0 need go-metrics 0.7.0, which has no package compat any
 // more. raft 1.7 and raft-boltdb 2.3.1 import that: with either of the two this does not build.
+// npm packages may contain Go files.
+ignore node_modules
+
 require (
 	filippo.io/age v1.3.2
 	github.com/HdrHistogram/hdrhistogram-go v1.4.0

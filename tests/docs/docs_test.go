@@ -37,7 +37,7 @@ func files(t *testing.T, match func(path string) bool) []string {
 			return err
 		}
 		if d.IsDir() {
-			if slices.Contains([]string{".git", ".cache", "bin", "testdata"}, d.Name()) {
+			if slices.Contains([]string{".git", ".cache", "bin", "testdata", "node_modules"}, d.Name()) {
 				return filepath.SkipDir
 			}
 			return nil

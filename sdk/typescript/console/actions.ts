@@ -1,0 +1,84 @@
+// What each kind of <form data-sign> signs and sends.
+import { type Key, reference, type Schemas, signClaim, signVote, type Value } from "stemedb";
+import { api } from "./session.js";
+
+type Form = Record<string, string | undefined>;
+
+/** Returns the page to go to afterwards, or nothing to reload this one. */
+type Action = (key: Key, form: Form) => Promise<string | undefined>;
+
+export const actions: Record<string, Action> = {
+  async vote(key, { hash = "", weight }) {
+    // Votes within one second tie, and going back to a weight would repeat a stored vote.
+    const timestamp = nextSecond(`vote:${hash}`);
+    await api.vote(await signVote(key, { assertion_hash: hash, weight: Number(weight), timestamp }));
+    return undefined;
+  },
+
+  async retract(key, { hash = "", reason }) {
+    await api.retract(key, hash, { reason });
+    return undefined;
+  },
+
+  async restore(key, { hash = "", reason }) {
+    await api.restore(key, hash, { reason });
+    return undefined;
+  },
+
+  async claim(key, { subject = "", predicate = "", value = "", type, source, quote, source_class, confidence, date }) {
+    const claim = await signClaim(key, {
+      subject,
+      predicate,
+      value: typedValue(value, type),
+      source,
+      source_class: source_class as Schemas["SourceClass"],
+      source_metadata: { source, quote: quote || undefined },
+      confidence: confidence ? Number(confidence) : 0.8,
+      timestamp: date ? startOfDay(date) : undefined,
+    });
+    return `/console/claim/${(await api.assert(claim)).hash}`;
+  },
+
+  async name(key, { name }) {
+    if (!name) throw new Error("enter a name");
+    const agent = `agent:${key.agentId}`;
+    const draft = { subject: agent, predicate: "name", value: name, source: agent, confidence: 0.8 };
+    const { status } = await api.assert(await signClaim(key, draft));
+    if (status === "quarantined") throw new Error("this name is held for review, and will show once it is approved");
+    return `/console/agent/${key.agentId}`;
+  },
+};
+
+/** The current unix second, or a later one if this tab has used it already. */
+function nextSecond(purpose: string): number {
+  const second = Math.max(Math.floor(Date.now() / 1000), Number(sessionStorage.getItem(purpose)) + 1);
+  sessionStorage.setItem(purpose, String(second));
+  return second;
+}
+
+/** Midnight UTC, as pages show dates. East of Greenwich that can still be ahead for today, which then means now. */
+function startOfDay(date: string): Date {
+  if (new Date(`${date}T00:00`) > new Date()) throw new Error("the date is in the future");
+  return new Date(Math.min(Date.parse(date), Date.now()));
+}
+
+function typedValue(text: string, type: string | undefined): Value {
+  const isBoolean = text === "true" || text === "false";
+  const isNumber = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text);
+  switch (type) {
+    case "Text":
+      return text;
+    case "Reference":
+      return reference(text);
+    case "Boolean":
+      if (!isBoolean) throw new Error("the value must be true or false");
+      return text === "true";
+    case "Number":
+      if (!isNumber) throw new Error("the value must be a number such as 44.2, without a unit");
+      return Number(text);
+    default:
+      if (isBoolean) return text === "true";
+      // Only if it prints the same: 007, 1.10 and long identifiers stay text.
+      return isNumber && String(Number(text)) === text ? Number(text) : text;
+  }
+}

@@ -1,0 +1,60 @@
+// The visitor's signing key. It is kept in IndexedDB as a non-extractable key: scripts can use it, but not read it.
+import { BrowserKeyring, Key } from "stemedb";
+import { all, say, sayProblem, sentence } from "./dom.js";
+
+const NAME = "console";
+const MAX_KEY_FILE_BYTES = 64 * 1024;
+const keyring = new BrowserKeyring();
+
+export function currentKey(): Promise<Key | undefined> {
+  return keyring.get(NAME);
+}
+
+export async function setUpKeyPage(): Promise<void> {
+  if (!document.querySelector("[data-key]")) return;
+  document.querySelector("[data-key-create]")?.addEventListener("click", () => {
+    void change("Key created.", () => keyring.key(NAME));
+  });
+  document.querySelector("[data-key-forget]")?.addEventListener("click", () => {
+    if (!confirm("Forget this key? Unless you have it as a file, you can never sign with it again.")) return;
+    void change("Key forgotten.", () => keyring.delete(NAME));
+  });
+  const picker = document.querySelector<HTMLInputElement>("[data-key-import]");
+  picker?.addEventListener("change", async () => {
+    const file = picker.files?.[0];
+    if (file) await change("Key imported.", () => importKey(file));
+    picker.value = "";
+  });
+  await showKey().catch(showProblem);
+}
+
+async function importKey(file: File): Promise<void> {
+  const pem = await file.slice(0, MAX_KEY_FILE_BYTES).text();
+  await keyring.add(NAME, await Key.fromPem(pem, { extractable: false }));
+}
+
+async function change(confirmation: string, action: () => Promise<unknown>): Promise<void> {
+  try {
+    await action();
+    await showKey();
+    say(document.querySelector("[data-key-status]"), confirmation);
+    // The control that had the focus is hidden now.
+    document.querySelector<HTMLElement>("[data-key]:not([hidden]) :is(a, button)")?.focus();
+  } catch (error) {
+    showProblem(error);
+  }
+}
+
+async function showKey(): Promise<void> {
+  const key = await currentKey();
+  for (const section of all("[data-key]")) section.hidden = section.dataset.key !== (key ? "present" : "absent");
+  if (!key) return;
+  for (const anchor of all<HTMLAnchorElement>("a[data-key-id]")) {
+    anchor.textContent = key.agentId;
+    anchor.href = `/console/agent/${key.agentId}`;
+  }
+}
+
+function showProblem(error: unknown): void {
+  sayProblem(document.querySelector("[data-key-status]"), sentence(error));
+}

@@ -1,0 +1,19 @@
+// The console's one script. The server renders the pages; this adds what only a browser can do: keep a key, sign
+// with it, and follow changes. It finds its work by data- attributes, and only ever inserts users' text as text.
+import { all } from "./dom.js";
+import { enableSignedForms, handleSignedForms } from "./forms.js";
+import { setUpImportPage } from "./import.js";
+import { setUpKeyPage } from "./key.js";
+import { followChanges } from "./live.js";
+
+function enhance(): void {
+  if (isSecureContext) enableSignedForms();
+  else for (const note of all("[data-insecure]")) note.hidden = false;
+}
+
+handleSignedForms();
+setUpImportPage();
+followChanges(enhance);
+enhance();
+if (isSecureContext) await setUpKeyPage();
+document.documentElement.dataset.ready = "";

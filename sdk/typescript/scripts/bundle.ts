@@ -1,0 +1,29 @@
+// Bundles console/main.ts, with the parts of the SDK that it uses, into the script that the server embeds.
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { build } from "esbuild";
+import { PACKAGE } from "../test/support/paths.js";
+import { update } from "./generated.js";
+
+const { outputFiles, metafile } = await build({
+  absWorkingDir: PACKAGE,
+  entryPoints: ["console/main.ts"],
+  bundle: true,
+  minify: true,
+  format: "esm",
+  target: "es2022",
+  legalComments: "none",
+  metafile: true,
+  write: false,
+});
+
+const inputs = Object.values(metafile.outputs).flatMap((output) => Object.keys(output.inputs));
+const libraries = new Set(inputs.flatMap((path) => /^node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1] ?? []));
+
+let script = "// Code generated from sdk/typescript/console by `make console-script`. DO NOT EDIT.\n";
+script += outputFiles.map(({ text }) => text).join("");
+for (const library of [...libraries].sort()) {
+  const licence = await readFile(join(PACKAGE, "node_modules", library, "LICENSE"), "utf8");
+  script += `/*! Includes ${library}:\n\n${licence.trim()}\n*/\n`;
+}
+await update("console/static/console.js", script, "console-script");

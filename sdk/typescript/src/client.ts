@@ -1,0 +1,351 @@
+import { assertBatch, type Claims } from "./http/batch.js";
+import { type CallOptions, Transport, type TransportOptions } from "./http/transport.js";
+import { type Change, watch } from "./http/watch.js";
+import { encodeClaim, type SignedClaim } from "./signing/claim.js";
+import { refuse, string } from "./signing/fields.js";
+import type { Signer } from "./signing/key.js";
+import { signSupersession, unixSeconds } from "./signing/sign.js";
+import { toObject, type Value } from "./signing/value.js";
+import type { Answer, Body, Method, Query, Route, Schemas } from "./types.js";
+
+export interface ClientOptions extends TransportOptions {
+  /** Makes every read wait for the highest log index that this client has seen, even a local read on another node. */
+  readYourWrites?: boolean;
+}
+
+type Stored = Schemas["AssertResponse"];
+type Decision = Omit<Body<"/v1/decisions">, "value">;
+type ReasonOptions = CallOptions & { reason?: string };
+
+/**
+ * Talks to a cluster. Requests move on to another node when one fails or hangs. That is safe for writes too: an
+ * entry is identified by its content, so one that was already stored answers `exists`.
+ *
+ * A refusal is an `ApiError`, and `UnreachableError` means that no node answered.
+ */
+export class Client {
+  readonly #transport: Transport;
+  readonly #readYourWrites: boolean;
+
+  /** @param urls the nodes, as a list or separated by commas */
+  constructor(urls: string | readonly string[], options: ClientOptions = {}) {
+    this.#transport = new Transport(urls, options);
+    this.#readYourWrites = options.readYourWrites ?? false;
+  }
+
+  /** Stores a signed claim. The status is `created`, `exists`, `cosigned` or `quarantined`. */
+  assert(claim: SignedClaim, options?: CallOptions): Promise<Stored> {
+    return this.#write("/v1/assert", claim, options);
+  }
+
+  /**
+   * Stores any number of claims, in as many requests as it takes. Each claim has a result, which may be `refused`.
+   * @throws BatchError with the results so far
+   */
+  assertBatch(claims: Claims, options?: CallOptions): Promise<Schemas["BatchResponse"]> {
+    return assertBatch(this.#transport, claims, options);
+  }
+
+  /** Stores a claim in place of up to 16 earlier ones of the same agent. All of it takes effect, or nothing. */
+  async correct(
+    key: Signer,
+    claim: SignedClaim,
+    corrects: string | readonly string[],
+    { reason, ...options }: ReasonOptions = {},
+  ): Promise<Stored> {
+    const by = encodeClaim(claim).hash;
+    const supersessions = [];
+    for (const hash of [corrects].flat()) {
+      const superseded = await this.expandHash(hash, options);
+      supersessions.push(await signSupersession(key, { superseded, by, type: "Replaces", reason }));
+    }
+    return this.#write("/v1/assert", supersessions.length > 0 ? { ...claim, supersessions } : claim, options);
+  }
+
+  /** Takes one of the agent's claims out of the answers. It stays in the history. */
+  retract(key: Signer, hash: string, options?: ReasonOptions): Promise<Stored> {
+    return this.#setStanding("Retracts", key, hash, options);
+  }
+
+  /** Brings back a claim that was retracted or replaced. */
+  restore(key: Signer, hash: string, options?: ReasonOptions): Promise<Stored> {
+    return this.#setStanding("Restores", key, hash, options);
+  }
+
+  /** Stores the result of `signSupersession`. */
+  supersede(supersession: Body<"/v1/supersede">, options?: CallOptions): Promise<Stored> {
+    return this.#write("/v1/supersede", supersession, options);
+  }
+
+  /** Stores the result of `signVote`. */
+  vote(vote: Body<"/v1/vote">, options?: CallOptions): Promise<Stored> {
+    return this.#write("/v1/vote", vote, options);
+  }
+
+  /** Stores the result of `signEndorsement`. */
+  endorse(endorsement: Body<"/v1/trust/endorsements">, options?: CallOptions): Promise<Stored> {
+    return this.#write("/v1/trust/endorsements", endorsement, options);
+  }
+
+  /** Stores the result of `signEpoch`. Claims name the epoch by the hash in the answer. */
+  epoch(epoch: Body<"/v1/epoch">, options?: CallOptions): Promise<Stored> {
+    return this.#write("/v1/epoch", epoch, options);
+  }
+
+  /** Gives a source a title, a URI or its text. */
+  registerSource(source: Body<"/v1/sources">, options?: CallOptions): Promise<Stored> {
+    return this.#write("/v1/sources", source, options);
+  }
+
+  /** Says how the values of a predicate are read and compared. Needs an admin key. */
+  describePredicate(description: Body<"/v1/predicates">, options?: CallOptions): Promise<Stored> {
+    return this.#write("/v1/predicates", description, options);
+  }
+
+  /** Joins two names of one entity, or with `removed` separates them. Needs an admin key. */
+  setAlias(alias: Body<"/v1/concepts/aliases">, options?: CallOptions): Promise<Stored> {
+    return this.#write("/v1/concepts/aliases", alias, options);
+  }
+
+  /** Decides a question. Needs an admin key. */
+  async settle(decision: Decision & { value: Value }, options?: CallOptions): Promise<Stored> {
+    return this.#write("/v1/decisions", { ...decision, value: toObject(decision.value) }, options);
+  }
+
+  /** Takes the decision on a question back. Needs an admin key. */
+  reopen(decision: Decision, options?: CallOptions): Promise<Stored> {
+    return this.#write("/v1/decisions", { ...decision, value: undefined }, options);
+  }
+
+  /** A claim with its votes, supersessions and source. */
+  async get(
+    hash: string,
+    query?: Query<"/v1/assertions/{hash}">,
+    options?: CallOptions,
+  ): Promise<Answer<"/v1/assertions/{hash}">> {
+    return this.#read(fill("/v1/assertions/{hash}", hash), query, options);
+  }
+
+  /** One page of claims, and with `lens` the answer to the question as `resolution`. */
+  query(query?: Query<"/v1/query">, options?: CallOptions): Promise<Answer<"/v1/query">> {
+    return this.#read("/v1/query", query, options);
+  }
+
+  /** The claims of every page of a query. */
+  async *all(query: Query<"/v1/query"> = {}, options?: CallOptions): AsyncGenerator<Schemas["Assertion"]> {
+    let cursor = query.cursor;
+    do {
+      const page = await this.query({ ...query, cursor }, options);
+      yield* page.assertions;
+      cursor = page.next_cursor;
+    } while (cursor);
+  }
+
+  /** All values of a question, and how contested it is. */
+  skeptic(query: Query<"/v1/skeptic">, options?: CallOptions): Promise<Answer<"/v1/skeptic">> {
+    return this.#read("/v1/skeptic", query, options);
+  }
+
+  /** The answer of each class of source. */
+  layered(query: Query<"/v1/layered">, options?: CallOptions): Promise<Answer<"/v1/layered">> {
+    return this.#read("/v1/layered", query, options);
+  }
+
+  /** What a subject must use, must not use and requires. */
+  constraints(query: Query<"/v1/constraints">, options?: CallOptions): Promise<Answer<"/v1/constraints">> {
+    return this.#read("/v1/constraints", query, options);
+  }
+
+  /** The most contested questions. */
+  conflicts(query?: Query<"/v1/conflicts">, options?: CallOptions): Promise<Answer<"/v1/conflicts">> {
+    return this.#read("/v1/conflicts", query, options);
+  }
+
+  /** Questions by words, best first, each with its leading value. */
+  search(query: Query<"/v1/search">, options?: CallOptions): Promise<Answer<"/v1/search">> {
+    return this.#read("/v1/search", query, options);
+  }
+
+  /** Questions whose claims carry the vectors nearest to this one. With `q`, words count too. */
+  searchByVector(
+    vector: ArrayLike<number>,
+    { q, ...query }: Query<"/v1/search"> = {},
+    options?: CallOptions,
+  ): Promise<Answer<"/v1/search">> {
+    const body = JSON.stringify({ q, vector: Array.from(vector) });
+    return this.#transport.json({ ...options, method: "POST", path: "/v1/search", query: this.#fresh(query), body });
+  }
+
+  /** Subjects whose answers meet conditions, such as `where: ["treats:obesity", "nausea_rate<20"]`. */
+  find(query: Query<"/v1/find">, options?: CallOptions): Promise<Answer<"/v1/find">> {
+    return this.#read("/v1/find", query, options);
+  }
+
+  /** Everything that is known of a subject. */
+  async describe(
+    name: string,
+    query?: Query<"/v1/subjects/{name}">,
+    options?: CallOptions,
+  ): Promise<Answer<"/v1/subjects/{name}">> {
+    return this.#read(fill("/v1/subjects/{name}", name), query, options);
+  }
+
+  /** The predicates in use, with examples of their subjects. */
+  directory(query?: Query<"/v1/directory">, options?: CallOptions): Promise<Answer<"/v1/directory">> {
+    return this.#read("/v1/directory", query, options);
+  }
+
+  /** Subjects with their predicates. */
+  subjects(query?: Query<"/v1/subjects">, options?: CallOptions): Promise<Answer<"/v1/subjects">> {
+    return this.#read("/v1/subjects", query, options);
+  }
+
+  /** Predicates with their descriptions. */
+  predicates(query?: Query<"/v1/predicates">, options?: CallOptions): Promise<Answer<"/v1/predicates">> {
+    return this.#read("/v1/predicates", query, options);
+  }
+
+  /** The settled questions. */
+  decisions(query?: Query<"/v1/decisions">, options?: CallOptions): Promise<Answer<"/v1/decisions">> {
+    return this.#read("/v1/decisions", query, options);
+  }
+
+  /** Near names, values that do not fit their predicate, and stale or orphaned claims. */
+  lint(query?: Query<"/v1/lint">, options?: CallOptions): Promise<Answer<"/v1/lint">> {
+    return this.#read("/v1/lint", query, options);
+  }
+
+  /** Where a claim comes from, and what superseded it. */
+  async trace(
+    hash: string,
+    query?: Query<"/v1/trace/{hash}">,
+    options?: CallOptions,
+  ): Promise<Answer<"/v1/trace/{hash}">> {
+    return this.#read(fill("/v1/trace/{hash}", hash), query, options);
+  }
+
+  /** A source, by its `sourceHash`. */
+  async source(
+    hash: string,
+    query?: Query<"/v1/sources/{hash}">,
+    options?: CallOptions,
+  ): Promise<Answer<"/v1/sources/{hash}">> {
+    return this.#read(fill("/v1/sources/{hash}", hash), query, options);
+  }
+
+  /** What rests on a source, and which answers would change without it. */
+  async impact(
+    hash: string,
+    query?: Query<"/v1/sources/{hash}/impact">,
+    options?: CallOptions,
+  ): Promise<Answer<"/v1/sources/{hash}/impact">> {
+    return this.#read(fill("/v1/sources/{hash}/impact", hash), query, options);
+  }
+
+  /** How far an agent is trusted. */
+  async trust(
+    agentId: string,
+    query?: Query<"/v1/trust/{agent}">,
+    options?: CallOptions,
+  ): Promise<Answer<"/v1/trust/{agent}">> {
+    return this.#read(fill("/v1/trust/{agent}", agentId), query, options);
+  }
+
+  /** The questions that changed since a time, or between two. */
+  diff(query: Query<"/v1/diff">, options?: CallOptions): Promise<Answer<"/v1/diff">> {
+    return this.#read("/v1/diff", query, options);
+  }
+
+  /** One page of changes in the order of the log. */
+  feed(query?: Query<"/v1/feed">, options?: CallOptions): Promise<Answer<"/v1/feed">> {
+    return this.#read("/v1/feed", query, options);
+  }
+
+  /** The keys that nodes sign receipts with. */
+  nodeKeys(query?: Query<"/v1/cluster/keys">, options?: CallOptions): Promise<Answer<"/v1/cluster/keys">> {
+    return this.#read("/v1/cluster/keys", query, options);
+  }
+
+  /** The full hash of a claim, from at least its first six digits. */
+  async expandHash(prefix: string, options?: CallOptions): Promise<string> {
+    if (prefix.length === 64) return prefix;
+    return (await this.#read<{ hash: string }>(fill("/v1/hashes/{prefix}", prefix), {}, options)).hash;
+  }
+
+  /**
+   * Follows changes from `after`, `since` or now, until the loop is left or the signal is aborted. It resumes on
+   * another node when one is lost, and misses and repeats nothing. With a `lens` it yields the current answer to a
+   * question, and then each different one.
+   */
+  watch(query: Query<"/v1/watch"> = {}, options?: CallOptions): AsyncGenerator<Change> {
+    return watch(this.#transport, query, options);
+  }
+
+  /** The bytes of an export, to save or to pass to `verifyExport` or `readExport`. Needs an admin key. */
+  export(query?: Query<"/v1/export">, options?: CallOptions): AsyncGenerator<Uint8Array> {
+    return this.#transport.stream({ ...options, path: "/v1/export", query: this.#fresh(query) });
+  }
+
+  /**
+   * Calls any JSON route of the API with its types. `param` fills the placeholder in the path.
+   * @example await db.request("delete", "/v1/keys/{id}", { param: id })
+   */
+  async request<M extends Method, P extends Route<M>>(
+    method: M,
+    path: P,
+    { param, query, body, ...options }: CallOptions & { param?: string; query?: Query<P, M>; body?: Body<P, M> } = {},
+  ): Promise<Answer<P, M>> {
+    const route: string = path;
+    const parameters: { consistency?: string; min_index?: number } = query ?? {};
+    return this.#transport.json({
+      ...options,
+      method: method.toUpperCase(),
+      path: fill(route, param),
+      // Without `consistency`, a read is linearizable or its route takes no `min_index`.
+      query: parameters.consistency ? this.#fresh(parameters) : parameters,
+      body: JSON.stringify(body),
+      once: method === "post" && route.startsWith("/v1/keys"), // a repeat would make a second secret
+    });
+  }
+
+  async #setStanding(
+    type: "Retracts" | "Restores",
+    key: Signer,
+    hash: string,
+    { reason, ...options }: ReasonOptions = {},
+  ): Promise<Stored> {
+    const superseded = await this.expandHash(hash, options);
+    // Retracting, restoring and retracting within a second repeats the first entry, which changes nothing. A node
+    // refuses timestamps far ahead of its clock, so this loop ends.
+    for (let timestamp = unixSeconds(); ; timestamp++) {
+      const answer = await this.supersede(
+        await signSupersession(key, { superseded, type, reason, timestamp }),
+        options,
+      );
+      if (answer.status !== "exists") return answer;
+    }
+  }
+
+  #read<T>(path: string, query?: object, options?: CallOptions): Promise<T> {
+    return this.#transport.json({ ...options, path, query: this.#fresh(query) });
+  }
+
+  #write(path: Route<"post">, body: object, options?: CallOptions): Promise<Stored> {
+    return this.#transport.json({ ...options, method: "POST", path, body: JSON.stringify(body) });
+  }
+
+  #fresh(query: { min_index?: number } = {}): object {
+    if (typeof query !== "object") refuse("invalid_parameter", "query", "pass the parameters as an object");
+    const seen = this.#readYourWrites ? this.#transport.seenIndex : 0;
+    return seen > (query.min_index ?? 0) ? { ...query, min_index: seen } : query;
+  }
+}
+
+/** Puts a value in place of the placeholder in a path. */
+function fill(path: string, value = ""): string {
+  return path.replace(/\{(\w+)\}/, (_, name) => {
+    // URLs resolve dot segments even when they are escaped, which would call another route.
+    if (/^\.{0,2}$/.test(value)) refuse("invalid_parameter", name, 'must not be empty, "." or ".."');
+    return encodeURIComponent(string(value, name));
+  });
+}

@@ -1,0 +1,96 @@
+import { ApiError, type Problem, StemeDBError, UnreachableError } from "../errors.js";
+import { chunksOf } from "../streams.js";
+import { retryAfterMs } from "./retry.js";
+
+/** A page of 1,000 claims of the largest size fits. */
+const MAX_ANSWER_BYTES = 256 * 2 ** 20;
+
+/** One request to one node, given up when the node stays silent for too long. Its owner must close it. */
+export class Exchange {
+  /** Whether the node's silence ended the exchange. */
+  hung = false;
+  #response?: Response;
+  readonly #controller = new AbortController();
+
+  constructor(
+    readonly endpoint: string,
+    private readonly patienceMs: number,
+    private readonly signal?: AbortSignal,
+  ) {
+    signal?.throwIfAborted();
+    signal?.addEventListener("abort", this.close);
+  }
+
+  readonly close = (): void => {
+    this.signal?.removeEventListener("abort", this.close);
+    this.#controller.abort();
+  };
+
+  /** Sends the request, and returns the headers of a successful answer. */
+  async send(fetcher: typeof fetch, target: string, init: RequestInit): Promise<Headers> {
+    // Following a redirect would hand the API key to whoever it points to.
+    const pending = fetcher(this.endpoint + target, { ...init, redirect: "manual", signal: this.#controller.signal });
+    this.#response = await this.#within(this.patienceMs, pending);
+    const { ok, status, headers } = this.#response;
+    if (ok) return headers;
+    const problem = await this.json<Problem>((body) => typeof body.code === "string");
+    throw this.#refusal({ ...problem, status });
+  }
+
+  /** The body as it arrives. Only time spent waiting for the node counts as silence, not a slow consumer. */
+  async *chunks(patienceMs = this.patienceMs): AsyncGenerator<Uint8Array> {
+    const body = chunksOf(this.#response?.body ?? "");
+    try {
+      for (;;) {
+        const next = await this.#within(patienceMs, body.next());
+        if (next.done) return;
+        yield next.value;
+      }
+    } finally {
+      this.close();
+    }
+  }
+
+  async json<T>(isExpected: (body: T) => boolean = Boolean): Promise<T> {
+    const decoder = new TextDecoder();
+    let text = "";
+    let size = 0;
+    for await (const chunk of this.chunks()) {
+      size += chunk.length;
+      if (size > MAX_ANSWER_BYTES) throw new StemeDBError("answer_too_large", "the answer is too large; ask for less");
+      text += decoder.decode(chunk, { stream: true });
+    }
+    try {
+      const body: T = JSON.parse(text);
+      if (isExpected(body)) return body;
+    } catch {
+      // Not JSON: reported below, like JSON of the wrong shape.
+    }
+    const status = this.#response?.status ?? 0;
+    throw this.#refusal({
+      status,
+      code: "unexpected_answer",
+      detail: `HTTP status ${status} with ${JSON.stringify(text.slice(0, 200))}`,
+      fix: `check that ${this.endpoint} is a StemeDB node`,
+    });
+  }
+
+  #refusal(problem: Problem): ApiError {
+    return new ApiError(problem, this.endpoint, retryAfterMs(this.#response?.headers.get("Retry-After") ?? null));
+  }
+
+  async #within<T>(patienceMs: number, pending: Promise<T>): Promise<T> {
+    const timer = setTimeout(() => {
+      this.hung = true;
+      this.close();
+    }, patienceMs);
+    try {
+      return await pending;
+    } catch (cause) {
+      this.signal?.throwIfAborted();
+      throw new UnreachableError(this.endpoint, this.hung ? `silent for ${Math.round(patienceMs)} ms` : cause);
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+}

@@ -1,0 +1,93 @@
+import { createParser, type EventSourceMessage } from "eventsource-parser";
+import { ApiError, StemeDBError } from "../errors.js";
+import { sleep } from "../sleep.js";
+import type { Query, Schemas } from "../types.js";
+import { isTransient, pauseMs } from "./retry.js";
+import type { Call, CallOptions, Transport } from "./transport.js";
+
+/** One change. To resume later, pass its `position` as `after`. */
+export interface Change {
+  position: string;
+  /** An entry of the log, if the watch has no lens. */
+  event?: Schemas["Event"];
+  /** The new answer, if the watch has a lens. */
+  resolution?: Schemas["ResolutionChange"];
+}
+
+/** A node sends at least a comment every 15 seconds. */
+const SILENCE_MS = 45_000;
+const MAX_EVENT_LENGTH = 2 ** 20;
+
+export async function* watch(
+  transport: Transport,
+  query: Query<"/v1/watch">,
+  options: CallOptions = {},
+): AsyncGenerator<Change> {
+  let last: Schemas["Outcome"] | undefined;
+  try {
+    for await (const { id: position = "", event, data } of follow(transport, query, options)) {
+      if (event === "change") yield { position, event: JSON.parse(data) };
+      if (event !== "resolution") continue;
+      const resolution: Schemas["ResolutionChange"] = JSON.parse(data);
+      if (resolution.first && last) {
+        // Every connection starts with the current answer, which is only news if it differs.
+        if (sameAnswer(last, resolution.after)) continue;
+        resolution.first = false;
+        resolution.before = last;
+      }
+      last = resolution.after;
+      yield { position, resolution };
+    }
+  } catch (error) {
+    if (!options.signal?.aborted) throw error;
+  }
+}
+
+/** The events of as many connections as it takes, each resuming where the last one ended. */
+async function* follow(transport: Transport, query: Query<"/v1/watch">, options: CallOptions) {
+  let resume = query;
+  if (!query.after && query.since === undefined) {
+    // Pin "now", or a connection that breaks before its first event would resume later and miss changes.
+    const { index } = await transport.json<Schemas["Health"]>({ ...options, path: "/v1/health" });
+    resume = { ...query, after: String(Math.max(index, transport.seenIndex)) };
+  }
+  for (let pauses = 0; ; pauses++) {
+    let askedMs = 0;
+    try {
+      for await (const message of connect(transport, { ...options, path: "/v1/watch", query: resume })) {
+        if (message.event === "problem") throw new ApiError(JSON.parse(message.data), transport.endpoints.preferred);
+        if (message.id) resume = { ...query, since: undefined, after: message.id };
+        pauses = 0;
+        yield message;
+      }
+    } catch (error) {
+      const failure = error instanceof StemeDBError && error.code === "deadline_exceeded" ? error.cause : error;
+      if (failure === error && !isTransient(error)) throw error;
+      if (failure instanceof ApiError) {
+        askedMs = failure.retryAfterMs;
+        transport.endpoints.leave(failure.endpoint);
+      }
+    }
+    await sleep(pauseMs(pauses, askedMs), options.signal);
+  }
+}
+
+async function* connect(transport: Transport, call: Call): AsyncGenerator<EventSourceMessage> {
+  const messages: EventSourceMessage[] = [];
+  const parser = createParser({
+    maxBufferSize: MAX_EVENT_LENGTH,
+    onEvent: (message) => messages.push(message),
+    onError: (cause) => {
+      throw new StemeDBError("unexpected_answer", `not a stream of changes: ${cause.message}`, { cause });
+    },
+  });
+  const decoder = new TextDecoder();
+  for await (const chunk of transport.stream(call, SILENCE_MS)) {
+    parser.feed(decoder.decode(chunk, { stream: true }));
+    yield* messages.splice(0);
+  }
+}
+
+function sameAnswer(a: Schemas["Outcome"], b: Schemas["Outcome"]): boolean {
+  return a.status === b.status && a.winner?.type === b.winner?.type && a.winner?.value === b.winner?.value;
+}

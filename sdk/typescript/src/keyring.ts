@@ -1,0 +1,72 @@
+/**
+ * Key files, in the format and layout that `stemectl` and the other SDKs use. Imported as `stemedb/node`.
+ *
+ * @module
+ */
+import { link, mkdir, open, readFile, rm, writeFile } from "node:fs/promises";
+import { homedir } from "node:os";
+import { dirname, join } from "node:path";
+import { messageOf, StemeDBError } from "./errors.js";
+import { sourceHash } from "./signing/claim.js";
+import { Key } from "./signing/key.js";
+
+/** Reads a PKCS #8 PEM file. */
+export async function loadKey(path: string): Promise<Key> {
+  return Key.fromPem(await readFile(path, "utf8")).catch((cause) => {
+    throw new StemeDBError("key_invalid", `${path}: ${messageOf(cause)}`, { cause });
+  });
+}
+
+/** Writes a key file that only its owner can read. It never overwrites a file. */
+export async function saveKey(path: string, key: Key): Promise<void> {
+  await createFile(path, await key.toPem());
+}
+
+/** A folder with one key for each name. Several processes can use it at once. */
+export class Keyring {
+  /** @param folder by default `STEMEDB_KEYRING`, or `stemedb/keys` in the user's configuration folder */
+  constructor(readonly folder = process.env.STEMEDB_KEYRING || join(configFolder(), "stemedb", "keys")) {}
+
+  /** The file for a name. Any text can be a name: a hash keeps similar ones apart. */
+  path(name: string): string {
+    const slug = name.replace(/[^A-Za-z0-9]/gu, "-").toLowerCase();
+    return join(this.folder, `${slug.slice(0, 40)}-${sourceHash(name).slice(0, 16)}.pem`);
+  }
+
+  /** The key of a name, made by the first call. */
+  async key(name: string): Promise<Key> {
+    const path = this.path(name);
+    const existing = await loadKey(path).catch(ignore("ENOENT"));
+    if (existing) return existing;
+    await mkdir(this.folder, { recursive: true, mode: 0o700 });
+    const key = await Key.generate();
+    await createFile(path, `Name: ${JSON.stringify(name)}\n${await key.toPem()}`).catch(ignore("EEXIST"));
+    return loadKey(path); // another process may have been first
+  }
+}
+
+function ignore(code: string): (error: NodeJS.ErrnoException) => undefined {
+  return (error) => {
+    if (error.code !== code) throw error;
+  };
+}
+
+/** Creates a file durably and in one step, so that nobody reads half a key or signs with one that a crash loses. */
+async function createFile(path: string, text: string): Promise<void> {
+  const temporary = `${path}.${crypto.randomUUID()}.tmp`;
+  try {
+    await writeFile(temporary, text, { flag: "wx", mode: 0o600, flush: true });
+    await link(temporary, path);
+  } finally {
+    await rm(temporary, { force: true });
+  }
+  if (process.platform === "win32") return; // folders cannot be synced there
+  const folder = await open(dirname(path));
+  await folder.sync().finally(() => folder.close());
+}
+
+function configFolder(): string {
+  if (process.platform === "win32") return process.env.APPDATA || join(homedir(), "AppData", "Roaming");
+  if (process.platform === "darwin") return join(homedir(), "Library", "Application Support");
+  return process.env.XDG_CONFIG_HOME || join(homedir(), ".config");
+}

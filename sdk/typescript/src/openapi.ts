@@ -1,0 +1,6022 @@
+// Code generated from /openapi.json by `make typescript-types`. DO NOT EDIT.
+
+export interface paths {
+    "/debug/pprof/{profile}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * A profile of this node
+         * @description For `go tool pprof`: profile, trace, allocs, block, goroutine, heap, mutex, threadcreate. The two first take `seconds`. With authentication on: the role admin.
+         */
+        get: operations["profile"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/docs": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * This document as a page for people
+         * @description With authentication on: the role read-only.
+         */
+        get: operations["docs"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/livez": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Is the process alive
+         * @description 200 as long as the process answers, also while it recovers.
+         */
+        get: operations["livez"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/metrics": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Metrics in Prometheus' text format
+         * @description With authentication on: the role read-only.
+         */
+        get: operations["metrics"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/openapi.json": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * This document
+         * @description With authentication on: the role read-only.
+         */
+        get: operations["openapi"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/readyz": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Should the node receive requests
+         * @description Recovered, a member, digest in agreement, not far behind. Needs no leader. When not ready, the problem's `checks` say why.
+         */
+        get: operations["readyz"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/circuit_breakers": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The circuit breakers
+         * @description Those that are open or half-open, and those with failures in the last minute, as this node knows. With authentication on: the role admin.
+         */
+        get: operations["circuitBreakers"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/circuit_breakers/{agent}/reset": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Close a circuit breaker
+         * @description On every node, a moment later. With authentication on: the role admin.
+         */
+        post: operations["resetCircuitBreaker"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/gold": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The gold labels and seeds
+         * @description With authentication on: the role admin.
+         */
+        get: operations["goldLabels"];
+        put?: never;
+        /**
+         * State the right answer to a question
+         * @description A gold label moves the trust in the agents that had claimed something on the question before. With `removed` it is taken back. With authentication on: the role admin.
+         */
+        post: operations["gold"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/log_level": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The least severe level that this node logs
+         * @description With authentication on: the role admin.
+         */
+        get: operations["logLevel"];
+        put?: never;
+        /**
+         * Change the level of this node's log
+         * @description Until the node starts again. With authentication on: the role admin.
+         */
+        post: operations["setLogLevel"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/quarantine": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The claims that the content defence keeps out of answers
+         * @description With what it found in each, and what reviewers decided. With authentication on: the role admin.
+         */
+        get: operations["quarantine"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/quarantine/{hash}/approve": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Approve a quarantined claim
+         * @description From now on answers show it and its signers are voices; the past stays as it was known. With authentication on: the role admin.
+         */
+        post: operations["approveClaim"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/quarantine/{hash}/reject": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Reject a quarantined claim
+         * @description Answers go on leaving it out. A later decision may take this back. With authentication on: the role admin.
+         */
+        post: operations["rejectClaim"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/settings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The effective settings of this node
+         * @description Secrets are masked. With authentication on: the role admin.
+         */
+        get: operations["settings"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admission/status": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * What an agent may do
+         * @description Its trust and tier, the proof of work that its next assertion takes, what is left of its quota as this node knows, and its circuit breaker. With authentication on: the role read-only.
+         */
+        get: operations["admissionStatus"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/assert": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Store one signed claim
+         * @description The claim is stored on a quorum before the answer. The same content again by the same signer answers `exists`; by another signer it answers `cosigned`. A request whose outcome is unknown may be repeated as it is. With `parent_hash` the claim is a lifecycle transition of its parent and must share a signer with it, or come with an admin key. With `supersessions`, signed ones, the claim takes the place of others: all of it is done, or nothing. What the content defence quarantines is stored, answers leave it out, and the answer is 202. With authentication on: the role write.
+         */
+        post: operations["assert"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/assert/batch": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Store many signed claims
+         * @description Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With authentication on: the role write.
+         */
+        post: operations["assertBatch"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/assert/prepare": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Canonical bytes and hash to sign
+         * @description For clients without a CBOR encoder: holds the claim to everything but its signatures, normalises it, and returns the bytes that an Ed25519 signature of version 2 covers. Stores nothing. With authentication on: the role read-only.
+         */
+        post: operations["prepare"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/assertions/{hash}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * One claim by its hash
+         * @description With signatures, votes, lifecycle, supersessions, source and place in the log, whatever its stage. With authentication on: the role read-only.
+         */
+        get: operations["assertion"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/audit/queries": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Who asked this node what
+         * @description Reads that named an agent in X-Agent-Id, newest first, and watches when they began. Each node keeps its own, a bounded number of them. With authentication on: the role admin.
+         */
+        get: operations["auditQueries"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/audit/query/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * One audited read
+         * @description With authentication on: the role admin.
+         */
+        get: operations["auditQuery"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The cluster as this node sees it
+         * @description With authentication on: the role read-only.
+         */
+        get: operations["cluster"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster/autopilot": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The leader's judgement of the members
+         * @description With authentication on: the role admin.
+         */
+        get: operations["autopilot"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster/backup": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * A backup of this node, as one stream
+         * @description A tar archive of segments with the manifest as the last file; docs/backup.md gives the format. The state is that of exactly one log index, and holds every write that was acknowledged before the request unless `consistency` says otherwise. A stream without the manifest is none: it was cut off. A node sends one backup at a time. With authentication on: the role admin.
+         */
+        get: operations["backup"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster/demote": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Make a voter a non-voter
+         * @description It goes on serving, and stays a non-voter until it is promoted. Refused for the leader, and where the live voters that are left would be no majority. Any node passes it to where it belongs. Repeating it is safe. With authentication on: the role admin.
+         */
+        post: operations["demoteMember"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster/join": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Add a node
+         * @description A node that is started with `join` adds itself; this adds one that runs at `cluster_addr`, also one that was removed and kept its data. It becomes a non-voter, and a voter when it has been healthy for a while. Any node passes it to where it belongs. Repeating it is safe. With authentication on: the role admin.
+         */
+        post: operations["joinMember"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster/keys": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The keys that nodes sign with
+         * @description With authentication on: the role read-only.
+         */
+        get: operations["nodeKeys"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster/promote": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Make a non-voter a voter now
+         * @description Refused for a node that does not answer, is far behind, or is a read replica by its setting. Any node passes it to where it belongs. Repeating it is safe. With authentication on: the role admin.
+         */
+        post: operations["promoteMember"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster/raise_format": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Write the newest command format
+         * @description The cluster's log goes over to the newest format of commands that every member understands. There is no way back: older versions of stemedb cannot be members any more. Refused while a member is not known to understand the newest one. Any node passes it to where it belongs. Repeating it is safe. With authentication on: the role admin.
+         */
+        post: operations["raiseFormat"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster/remove": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Remove a node for good
+         * @description Refused where the live voters that are left would be no majority. A removed node serves nothing any more and does not join by itself. Any node passes it to where it belongs. Repeating it is safe. With authentication on: the role admin.
+         */
+        post: operations["removeMember"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster/restore": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Put records of a backup into the log
+         * @description For `stemectl restore`, which reads them from a backup. Signatures are verified as always; quotas, proofs of work and the content defence do not apply, and what the defence had decided on a claim comes with its record. It only adds: where the newest entry counts (sources and their status, aliases, labels, seeds, decisions) one that the cluster has stays, and no API key that it has changes. An administrator's decisions count as those of the key that restores. Repeating it is safe. With authentication on: the role admin.
+         */
+        post: operations["restore"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster/snapshot": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Take a snapshot
+         * @description On `node`, or the answering one, so that its log can be truncated. It costs hard links, not a copy. Any node passes it to where it belongs. Repeating it is safe. With authentication on: the role admin.
+         */
+        post: operations["snapshotMember"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/cluster/transfer": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Hand the leadership over
+         * @description To `node`, or to the voter that is furthest along. Writes wait for some milliseconds. Any node passes it to where it belongs. Repeating it is safe. With authentication on: the role admin.
+         */
+        post: operations["transferMember"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/concepts/aliases": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The aliases that hold
+         * @description With authentication on: the role read-only.
+         */
+        get: operations["aliases"];
+        put?: never;
+        /**
+         * Join two names of one entity
+         * @description Questions are read under all names of their subject. With `removed` the names are parted again. With authentication on: the role admin.
+         */
+        post: operations["alias"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/concepts/{path}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * One entity: its names, predicates and place
+         * @description The path may be a concept path (`scheme://a/b`) or any name. With authentication on: the role read-only.
+         */
+        get: operations["concept"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/conflicts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The most contested questions
+         * @description The pages come in the order of the conflict at the last change of each question; the figures are those of now. Where they cannot be read from sums, the newest 1,000 claims on the question count. With authentication on: the role read-only.
+         */
+        get: operations["conflicts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/constraints": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * What a subject must use, must not use and requires
+         * @description Resolves the predicates `must_use`, `forbidden` and `requires` together: every thing they name with a verdict, reasons, and the conflict between them. With authentication on: the role read-only.
+         */
+        get: operations["constraints"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/decisions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The questions that are settled
+         * @description With authentication on: the role read-only.
+         */
+        get: operations["decisions"];
+        put?: never;
+        /**
+         * Settle a question, or reopen it
+         * @description Every answer to the question shows the decision first, beside the lens's own winner. Without `value` the question is open again. With authentication on: the role admin.
+         */
+        post: operations["settle"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/diff": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * What changed on a subject between two times
+         * @description Claims that came or were hidden, superseded or retracted, and resolutions with another winner, under a lens. With authentication on: the role read-only.
+         */
+        get: operations["diff"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/epoch": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Declare an epoch
+         * @description Signed. Claims name an epoch by its hash. Only the agent of an epoch may supersede it. With authentication on: the role write.
+         */
+        post: operations["epoch"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/epochs/{hash}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * One epoch
+         * @description With authentication on: the role read-only.
+         */
+        get: operations["readEpoch"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/export": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Everything signed, as a file that verifies offline
+         * @description Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that the content defence hides are left out. docs/export.md has the format. With authentication on: the role admin.
+         */
+        get: operations["export"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/feed": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Every change, in the order of the log
+         * @description The feed is the same on every node: what continues from `next`, here or elsewhere, misses and repeats nothing. A claim that the content defence hides is not in it; its approval is, as a decision. With authentication on: the role read-only.
+         */
+        get: operations["feed"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/health": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * State of this node
+         * @description Always 200; the state is in `status`. Load balancers ask `/readyz`.
+         */
+        get: operations["health"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/keys": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The API keys
+         * @description Without their secrets, which nobody can see again. `last_used_at` is the last use on whatever node, as far as the nodes have told each other since they started. With authentication on: the role admin.
+         */
+        get: operations["listKeys"];
+        put?: never;
+        /**
+         * Create an API key
+         * @description The answer holds the secret, this once: only its hash is stored. With authentication on: the role admin.
+         */
+        post: operations["createKey"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/keys/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /**
+         * Revoke an API key
+         * @description For good. Every node that has applied it refuses the key within a quarter of a second. With authentication on: the role admin.
+         */
+        delete: operations["revokeKey"];
+        options?: never;
+        head?: never;
+        /**
+         * Change an API key
+         * @description Fields that are absent stay. Binding and scope of a key are for good. With authentication on: the role admin.
+         */
+        patch: operations["updateKey"];
+        trace?: never;
+    };
+    "/v1/keys/{id}/rotate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Give an API key a new secret
+         * @description The old secret is accepted for `overlap_seconds` more. With authentication on: the role admin.
+         */
+        post: operations["rotateKey"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/layered": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The answer of each source class
+         * @description Each source class resolved on its own, strongest first; the winner of the strongest class with claims is that of the whole. With authentication on: the role read-only.
+         */
+        get: operations["layered"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/lenses": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The lenses with their rules and formulas
+         * @description With authentication on: the role read-only.
+         */
+        get: operations["lenses"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/predicates": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The predicates, and what the data say
+         * @description Each with its description, if it has one, and what its newest claims show: subjects, types of value, and spellings that do not fit the description. With authentication on: the role read-only.
+         */
+        get: operations["predicates"];
+        put?: never;
+        /**
+         * Describe a predicate
+         * @description How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. With `removed` the description is taken back. With authentication on: the role admin.
+         */
+        post: operations["describePredicate"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/query": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Claims, and what a lens makes of them
+         * @description Without `lens`: the claims that the filters select, newest first (for a subject prefix by subject, then newest first). With `lens`, subject and predicate must be given exactly; the answer has a `resolution` beside the same list, whose claims then carry their `effective_confidence`. With authentication on: the role read-only.
+         */
+        get: operations["query"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/skeptic": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * How contested a question is
+         * @description Every value of the question with its share of the support, and how much they disagree: `conflict_score` is the entropy of the shares over ln(values), `disagreement` is 1 − the largest share. With authentication on: the role read-only.
+         */
+        get: operations["skeptic"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sources": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The registered sources
+         * @description With authentication on: the role read-only.
+         */
+        get: operations["sources"];
+        put?: never;
+        /**
+         * Describe a source
+         * @description What stands behind a `source_hash`. The newest description counts. With `content` the hash is that of the content. With authentication on: the role write.
+         */
+        post: operations["registerSource"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sources/{hash}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * One source with its content
+         * @description With authentication on: the role read-only.
+         */
+        get: operations["source"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sources/{hash}/impact": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * What rests on a source
+         * @description The claims on the source, what is derived from them, and which answers would be others without it. With authentication on: the role read-only.
+         */
+        get: operations["impact"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sources/{hash}/reinstate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Take back the retraction of a source
+         * @description The claims on the source count again. With authentication on: the role admin.
+         */
+        post: operations["reinstateSource"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/sources/{hash}/retract": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Retract a source
+         * @description Every claim on the source, earlier and later ones, is left out of answers from now on; the past stays as it was known. With authentication on: the role admin.
+         */
+        post: operations["retractSource"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subjects": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The subjects and their predicates
+         * @description With authentication on: the role read-only.
+         */
+        get: operations["subjects"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/supersede": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Supersede or retract a claim
+         * @description Signed by a signer of the claim, with a reason. What is replaced or retracted is left out of answers from now on; what is refined stays. Nothing is deleted. With authentication on: the role write.
+         */
+        post: operations["supersede"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/trace/{hash}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Where a claim comes from
+         * @description The chain of parents, derivations and supersessions, with votes, stages and sources. With authentication on: the role read-only.
+         */
+        get: operations["trace"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/trust/endorsements": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Endorse another agent
+         * @description Signed. An edge of the trust graph; weight 0 takes it back. With authentication on: the role write.
+         */
+        post: operations["endorse"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/trust/seeds": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Choose the agents that trust flows from
+         * @description Replaces the earlier choice. With authentication on: the role admin.
+         */
+        post: operations["seeds"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/trust/{agent}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * How far an agent is trusted, and why
+         * @description With authentication on: the role read-only.
+         */
+        get: operations["trust"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/vote": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Vote on a claim
+         * @description Signed (docs/signing.md). Of an agent's votes on a claim the newest counts. With authentication on: the role write.
+         */
+        post: operations["vote"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/watch": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Follow changes as server-sent events
+         * @description Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated. Filters select claims; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A comment is sent after 15 s of silence. With authentication on: the role read-only.
+         */
+        get: operations["watch"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+}
+export type webhooks = Record<string, never>;
+export interface components {
+    schemas: {
+        AdmissionStatus: {
+            agent_id: components["schemas"]["AgentID"];
+            /** @description How many are stored, as far as it matters: at most 50. */
+            assertions: number;
+            /**
+             * @description Absent if there are no breakers here.
+             * @enum {string}
+             */
+            breaker?: "closed" | "open" | "half_open";
+            index: number;
+            multiplier: number;
+            /** @description Absent if nothing is metered here. */
+            quota?: components["schemas"]["Quota"];
+            /** @enum {string} */
+            tier: "untrusted" | "limited" | "verified" | "trusted" | "authority";
+            trust: number;
+            /** @description What the next assertion takes; absent if nothing, or if none is demanded here. */
+            work?: components["schemas"]["WorkDemand"];
+        };
+        /** @description An Ed25519 public key, lower-case hexadecimal. */
+        AgentID: string;
+        /** @description Alias is an alias in an answer. */
+        Alias: {
+            /** @description Name and Canonical follow the rules of a subject and differ. */
+            alias: string;
+            canonical: string;
+            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            committed_at: number;
+            /** @description LogIndex is the log index of the commit. */
+            log_index: number;
+            /** @description Removed takes the alias back. */
+            removed?: boolean;
+        };
+        /** @description Alias joins a name to the canonical name of the same entity, or parts them again. Subjects under either name are read together. */
+        AliasContent: {
+            /** @description Name and Canonical follow the rules of a subject and differ. */
+            alias: string;
+            canonical: string;
+            /** @description Removed takes the alias back. */
+            removed?: boolean;
+        };
+        /** @description AliasesResponse answers GET /v1/concepts/aliases. */
+        AliasesResponse: {
+            aliases: components["schemas"]["Alias"][];
+            index: number;
+            next_cursor?: string;
+        };
+        AssertResponse: {
+            /** @description What the content defence found. */
+            findings?: components["schemas"]["Finding"][];
+            hash: components["schemas"]["Hash"];
+            index: number;
+            /** @description Other claims that a signer has made on the question: they state another value, and count. Newest first. */
+            own_claims?: components["schemas"]["OwnClaim"][];
+            /** @enum {string} */
+            status: "created" | "exists" | "cosigned" | "quarantined";
+        };
+        /** @description A claim as it is answered. */
+        Assertion: {
+            /** @description The id of the admin API key by which the claim, a transition, decided on one that its signers do not own. */
+            authority?: string;
+            /** @description The leader's time of that commit. */
+            committed_at: number;
+            confidence: number;
+            derived_from?: components["schemas"]["Hash"][];
+            /** @description The confidence after decay; in answers that a lens resolved. */
+            effective_confidence?: number;
+            epoch?: components["schemas"]["Hash"];
+            /** @description What the content defence found. */
+            findings?: components["schemas"]["Finding"][];
+            hash: components["schemas"]["Hash"];
+            /** @description The current stage. */
+            lifecycle: components["schemas"]["Lifecycle"];
+            /** @description Where the claim was first committed. */
+            log_index: number;
+            object: components["schemas"]["Object"];
+            parent_hash?: components["schemas"]["Hash"];
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            predicate: string;
+            /**
+             * @description Of a claim that the content defence quarantined. Answers leave it out unless it is approved.
+             * @enum {string}
+             */
+            review?: "pending" | "approved" | "rejected";
+            /**
+             * @description false if nobody owns any of the keys that signed the claim: anyone can have made it, and it is nobody's voice. Absent else.
+             * @enum {boolean}
+             */
+            signature_valid?: false;
+            /**
+             * @description The lowest among the signatures; 1 means that none protects the object.
+             * @enum {integer}
+             */
+            signature_version: 1 | 2;
+            signatures: components["schemas"]["Signature"][];
+            source_class: components["schemas"]["SourceClass"];
+            source_hash: components["schemas"]["Hash"];
+            source_metadata?: Record<string, unknown>;
+            source_retracted?: boolean;
+            /** @description The stage in the signed content. */
+            stated_lifecycle: components["schemas"]["Lifecycle"];
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            subject: string;
+            /** @description Superseded says that a later decision replaces or retracts the claim; SourceRetracted that its source is retracted. Such claims are in answers only if include= asks for them. */
+            superseded?: boolean;
+            timestamp: number;
+            vector?: number[];
+            visual_hash?: string;
+        };
+        /** @description AssertionDetail answers GET /v1/assertions/{hash}: the claim with everything that bears on it. */
+        AssertionDetail: {
+            /** @description The id of the admin API key by which the claim, a transition, decided on one that its signers do not own. */
+            authority?: string;
+            /** @description The leader's time of that commit. */
+            committed_at: number;
+            confidence: number;
+            /** @description Those of reviewers, in log order. */
+            decisions?: components["schemas"]["Decision"][];
+            derived_from?: components["schemas"]["Hash"][];
+            /** @description The confidence after decay; in answers that a lens resolved. */
+            effective_confidence?: number;
+            epoch?: components["schemas"]["Hash"];
+            /** @description What the content defence found. */
+            findings?: components["schemas"]["Finding"][];
+            hash: components["schemas"]["Hash"];
+            /** @description Index is the log index of the state that answered. */
+            index: number;
+            /** @description The current stage. */
+            lifecycle: components["schemas"]["Lifecycle"];
+            /** @description Where the claim was first committed. */
+            log_index: number;
+            object: components["schemas"]["Object"];
+            parent_hash?: components["schemas"]["Hash"];
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            predicate: string;
+            /** @description Restorations are supersessions of the type Restores, which take others back. */
+            restorations?: components["schemas"]["Supersession"][];
+            /**
+             * @description Of a claim that the content defence quarantined. Answers leave it out unless it is approved.
+             * @enum {string}
+             */
+            review?: "pending" | "approved" | "rejected";
+            /**
+             * @description false if nobody owns any of the keys that signed the claim: anyone can have made it, and it is nobody's voice. Absent else.
+             * @enum {boolean}
+             */
+            signature_valid?: false;
+            /**
+             * @description The lowest among the signatures; 1 means that none protects the object.
+             * @enum {integer}
+             */
+            signature_version: 1 | 2;
+            signatures: components["schemas"]["Signature"][];
+            /** @description Source is what is registered under the claim's source_hash. */
+            source?: components["schemas"]["Source"];
+            source_class: components["schemas"]["SourceClass"];
+            source_hash: components["schemas"]["Hash"];
+            source_metadata?: Record<string, unknown>;
+            source_retracted?: boolean;
+            /** @description The stage in the signed content. */
+            stated_lifecycle: components["schemas"]["Lifecycle"];
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            subject: string;
+            /** @description Superseded says that a later decision replaces or retracts the claim; SourceRetracted that its source is retracted. Such claims are in answers only if include= asks for them. */
+            superseded?: boolean;
+            supersessions: components["schemas"]["Supersession"][];
+            timestamp: number;
+            /** @description Transitions are the changes of the lifecycle stage, in log order. */
+            transitions: components["schemas"]["Transition"][];
+            vector?: number[];
+            visual_hash?: string;
+            vote_weight: number;
+            /** @description Votes are the newest of each agent; VoteWeight is the sum of their weights. */
+            votes: components["schemas"]["Vote"][];
+        };
+        /** @description A claim as it is sent. */
+        AssertionInput: {
+            confidence: number;
+            derived_from?: components["schemas"]["Hash"][];
+            epoch?: components["schemas"]["Hash"];
+            /**
+             * @default Proposed
+             * @enum {string}
+             */
+            lifecycle?: "Proposed" | "UnderReview" | "Approved" | "Deprecated" | "Rejected";
+            object: components["schemas"]["ObjectInput"];
+            /** @description Makes the claim a lifecycle transition of that claim. */
+            parent_hash?: string;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            predicate: string;
+            signatures?: components["schemas"]["SignatureInput"][];
+            /**
+             * @description PeerReviewed is an alias of Clinical.
+             * @default Anecdotal
+             * @enum {string}
+             */
+            source_class?: "Regulatory" | "Clinical" | "Observational" | "Expert" | "Community" | "Anecdotal" | "PeerReviewed";
+            source_hash: components["schemas"]["Hash"];
+            /** @description At most 8 KiB in RFC 8785 form. */
+            source_metadata?: Record<string, unknown>;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            subject: string;
+            /** @description Signed supersessions that make room for the claim: all of it is done, or nothing. */
+            supersessions?: components["schemas"]["SupersessionContent"][];
+            /** @description Unix seconds; at most 300 s ahead of the node's clock. */
+            timestamp: number;
+            vector?: number[];
+            visual_hash?: string;
+        };
+        AssertionInputs: components["schemas"]["AssertionInput"][];
+        /** @description AuditRecord is one query that carried an agent's id or an API key. */
+        AuditRecord: {
+            /** @description AgentID is who asked, as the request said; absent if it named nobody. */
+            agent_id?: components["schemas"]["AgentID"];
+            /** @description AskedAt is the node's clock, unix seconds. */
+            asked_at: number;
+            /** @description Claims are those that the answer shows, at most 100: those of a list, a chain, a page of the feed or a diff. Of an answer that shows none, by skeptic, layered or constraints, they are the newest on its questions, whether they counted or not. Answers of figures alone (conflicts, impact) and of what is no claim name none, nor does a watch, which is recorded when it begins. */
+            claims: components["schemas"]["Hash"][];
+            consistency: string;
+            /** @description ID names the record: the node that answered, a dash, and a number that grows with time. */
+            id: string;
+            /** @description Index is the log index of the state that answered, Consistency how fresh it had to be. */
+            index: number;
+            /** @description KeyID names the API key that the request was let through with, if it needed one. */
+            key_id?: string;
+            node: string;
+            /** @description Path and Query are the request's. */
+            path: string;
+            query: string;
+            request_id: string;
+        };
+        /** @description AuditResponse answers GET /v1/audit/queries. */
+        AuditResponse: {
+            /** @description Dropped counts the queries since the start of the node that were not recorded because too many came at once. */
+            dropped: number;
+            next_cursor?: string;
+            /** @description Queries are those that this node answered, newest first. */
+            queries: components["schemas"]["AuditRecord"][];
+        };
+        Autopilot: {
+            dead_after_seconds: number;
+            failure_tolerance: number;
+            healthy: boolean;
+            leader: string;
+            min_quorum: number;
+            servers: components["schemas"]["AutopilotServer"][];
+            stabilization_seconds: number;
+        };
+        AutopilotServer: {
+            healthy: boolean;
+            last_contact_seconds: number;
+            last_index: number;
+            node: string;
+            read_replica: boolean;
+            stable_since: number;
+            /** @enum {string} */
+            state: "unknown" | "alive" | "failed" | "left";
+            /** @enum {string} */
+            suffrage: "voter" | "nonvoter";
+        };
+        BatchResponse: {
+            /** @description The highest log index at which a line was decided; 0 if none reached the log. */
+            index: number;
+            results: components["schemas"]["BatchResult"][];
+        };
+        BatchResult: {
+            code?: string;
+            detail?: string;
+            field?: string;
+            /** @description What the content defence found. */
+            findings?: components["schemas"]["Finding"][];
+            fix?: string;
+            hash?: components["schemas"]["Hash"];
+            line: number;
+            /** @enum {string} */
+            status: "created" | "exists" | "cosigned" | "quarantined" | "refused";
+        };
+        Candidate: {
+            /** @description The claim that decided, where one did. */
+            claim?: string;
+            /** @description What stands against the value itself. */
+            denied?: components["schemas"]["Denial"];
+            /** @description What the content defence found. */
+            findings?: components["schemas"]["Finding"][];
+            /** @description The value is an answer: the leading one, or where values do not exclude each other every one that is not denied with more support than it has. */
+            holds: boolean;
+            /** @description How many agents state the value. */
+            keys: number;
+            newest: number;
+            object: components["schemas"]["Object"];
+            /** @description Other spellings and values that count for this one. */
+            others?: components["schemas"]["Object"][];
+            /** @description What the lens ranks by. */
+            score: number;
+            share: number;
+            support: number;
+            tiers: components["schemas"]["TierSupport"][];
+            /** @description The support without decay, on which status and conflict_score rest. */
+            undecayed_support: number;
+            voices: number;
+        };
+        Check: {
+            detail?: string;
+            name: string;
+            ok: boolean;
+        };
+        CircuitBreaker: {
+            /** @description Of the last minute, by reason: invalid_signature, invalid_input, bad_work, quota. */
+            failures: {
+                [key: string]: number;
+            };
+            /** @description Unix seconds. */
+            opened_at?: number;
+            /** @description agent:HEX, key:ID or address:IP. */
+            principal: string;
+            /** @enum {string} */
+            state: "closed" | "open" | "half_open";
+            /** @description When it becomes half-open, unix seconds. */
+            until?: number;
+        };
+        CircuitBreakerReset: {
+            principal: string;
+            /** @description Whether there was anything to clear. */
+            reset: boolean;
+        };
+        CircuitBreakersResponse: {
+            breakers: components["schemas"]["CircuitBreaker"][];
+            open: number;
+        };
+        Cluster: {
+            applied_index: number;
+            assertions_count: number;
+            cluster_id: string;
+            command_format?: components["schemas"]["CommandFormat"];
+            commit_index: number;
+            converged: boolean;
+            digest: components["schemas"]["Hash"];
+            leader: string;
+            members: components["schemas"]["Member"][];
+            node: string;
+            recovering?: string;
+            term: number;
+        };
+        ClusterChange: {
+            cluster_addr?: string;
+            force?: boolean;
+            node?: string;
+        };
+        ClusterChanged: {
+            action: string;
+            detail?: string;
+            index: number;
+            node: string;
+            /** @enum {string} */
+            status: "done" | "unchanged";
+        };
+        /** @description The format of the commands in the log. It never falls: until a newer one is raised, nodes can go back to the version before. */
+        CommandFormat: {
+            current: number;
+            /** @description The highest that every member understands, 0 if that is not known of one. */
+            possible: number;
+            /** @description When the cluster goes over to it by itself, unix seconds, as the answering node counts; absent if it does not. */
+            raised_at?: number;
+        };
+        /** @description Commit is when the cluster took something in. */
+        Commit: {
+            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            committed_at: number;
+            /** @description LogIndex is the log index of the commit. */
+            log_index: number;
+        };
+        /** @description ComputedRef names what a leader has computed in the background. */
+        ComputedRef: {
+            bytes: number;
+            /** @description Hash is what answers cite. */
+            hash: components["schemas"]["Hash"];
+            /** @description Index is the log index of the state that it was computed from. */
+            index: number;
+        };
+        /** @description ConceptResponse answers GET /v1/concepts/{path}: one entity. */
+        ConceptResponse: {
+            aliases: components["schemas"]["Alias"][];
+            /** @description Canonical is the name that the entity's aliases lead to. */
+            canonical: string;
+            children: string[];
+            index: number;
+            /** @description Name is the name asked for; Names are all names of the entity, it first. */
+            name: string;
+            names: string[];
+            parent?: string;
+            /** @description Path says that the name is a concept path; SourceClass is then the default of its scheme, Parent the path above, Children the subjects right below. */
+            path: boolean;
+            predicates: string[];
+            source_class?: components["schemas"]["SourceClass"];
+        };
+        /** @description ConflictsResponse answers GET /v1/conflicts. */
+        ConflictsResponse: {
+            index: number;
+            next_cursor?: string;
+            questions: components["schemas"]["ContestedQuestion"][];
+        };
+        /** @description Constraint is one thing that a subject must use, must not use or requires. */
+        Constraint: {
+            /** @description ConflictScore is that of the support for and against, 0 if all agree. */
+            conflict_score: number;
+            object: components["schemas"]["Object"];
+            reasons: string[];
+            /** @description Sides are what stands behind each predicate, by its name. */
+            sides: {
+                [key: string]: components["schemas"]["Side"];
+            };
+            /** @description Verdict is must_use, forbidden or requires. */
+            verdict: string;
+        };
+        /** @description ConstraintsResponse answers GET /v1/constraints. */
+        ConstraintsResponse: {
+            /** @description Conflicts says which things are both asked for and forbidden. */
+            conflicts: string[];
+            /** @description Constraints are ordered by verdict, then by falling support. */
+            constraints: components["schemas"]["Constraint"][];
+            index: number;
+            subject: string;
+        };
+        /** @description ContestedQuestion is a question of several values. */
+        ContestedQuestion: {
+            conflict_score: number;
+            disagreement: number;
+            /** @description What the content defence found. */
+            findings?: components["schemas"]["Finding"][];
+            leading: components["schemas"]["Object"];
+            predicate: string;
+            /** @description Share is that of the leading value. */
+            share: number;
+            status: string;
+            subject: string;
+            values: number;
+            voices: number;
+        };
+        /** @description A reviewer's word on a quarantined claim. The newest counts. */
+        Decision: {
+            approved: boolean;
+            committed_at: number;
+            log_index: number;
+            reason: string;
+            /** @description The id of the reviewer's API key; operator where the cluster demands none. */
+            reviewer: string;
+        };
+        /** @description A reviewer's word on a claim that was quarantined. */
+        DecisionContent: {
+            approved: boolean;
+            assertion_hash: components["schemas"]["Hash"];
+            reason: string;
+            reviewer: string;
+        };
+        DecisionRequest: {
+            /** @description For those who ask later. */
+            reason: string;
+        };
+        DecisionResponse: {
+            hash: components["schemas"]["Hash"];
+            index: number;
+            /** @enum {string} */
+            review: "approved" | "rejected";
+            /**
+             * @description exists: this was decided before; the earlier reason stays.
+             * @enum {string}
+             */
+            status: "created" | "exists";
+        };
+        /** @description The questions that are settled. */
+        DecisionsResponse: {
+            decisions: components["schemas"]["SettledQuestion"][];
+            index: number;
+        };
+        /** @description What those bring forward who say that a value is not the answer. */
+        Denial: {
+            support: number;
+            voices: number;
+        };
+        /** @description DiffResponse answers GET /v1/diff: what changed on a subject between two times. */
+        DiffResponse: {
+            axis: string;
+            /** @description From and To are unix seconds on Axis, which is known_at or as_of. */
+            from: number;
+            index: number;
+            lens: string;
+            /** @description Questions are the predicates with a change, in their order. */
+            questions: components["schemas"]["QuestionDiff"][];
+            subject: string;
+            to: number;
+            /** @description Truncated says that the subject has more predicates or claims than were compared. Lists cut at limit are marked at their question. */
+            truncated?: boolean;
+            /** @description Unchanged counts the other predicates of the subject. */
+            unchanged: number;
+        };
+        /** @description Endorsement is an endorsement in an answer, as it was signed. */
+        Endorsement: {
+            /** @description AgentID is who endorses, and signs. */
+            agent_id: components["schemas"]["AgentID"];
+            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            committed_at: number;
+            /** @description Endorsed is the other agent. */
+            endorsed: components["schemas"]["AgentID"];
+            hash: components["schemas"]["Hash"];
+            /** @description LogIndex is the log index of the commit. */
+            log_index: number;
+            signature: string;
+            /** @description Timestamp is when the word was given, unix seconds. */
+            timestamp: number;
+            /** @description Weight is 0 to 1. */
+            weight: number;
+        };
+        /** @description Endorsement is an agent's word for another agent: an edge of the trust graph. The newest of an agent about another counts; one of weight 0 takes the word back. */
+        EndorsementContent: {
+            /** @description AgentID is who endorses, and signs. */
+            agent_id: components["schemas"]["AgentID"];
+            /** @description Endorsed is the other agent. */
+            endorsed: components["schemas"]["AgentID"];
+            signature: string;
+            /** @description Timestamp is when the word was given, unix seconds. */
+            timestamp: number;
+            /** @description Weight is 0 to 1. */
+            weight: number;
+        };
+        /** @description Epoch is an epoch in an answer, as it was signed. */
+        Epoch: {
+            agent_id: components["schemas"]["AgentID"];
+            /** @description The id of the admin API key by which it was made. */
+            authority?: string;
+            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            committed_at: number;
+            hash: components["schemas"]["Hash"];
+            /** @description LogIndex is the log index of the commit. */
+            log_index: number;
+            /** @description Name follows the rules of a subject. */
+            name: string;
+            signature: string;
+            /** @description SupersededBy is the epoch that replaces or retracts this one. */
+            superseded_by?: components["schemas"]["Hash"];
+            /** @description Supersedes is the hash of an earlier epoch. */
+            supersedes?: components["schemas"]["Hash"];
+            /**
+             * @description SupersessionType is there exactly if Supersedes is.
+             * @enum {string}
+             */
+            supersession_type?: "Replaces" | "Refines" | "Retracts";
+            /** @description Timestamp is when the epoch was declared, unix seconds. */
+            timestamp: number;
+        };
+        /** @description Epoch names a state of knowledge that claims may belong to, such as an edition of a guideline, and says which earlier one it supersedes. Its hash is what Assertion.Epoch holds. */
+        EpochContent: {
+            agent_id: components["schemas"]["AgentID"];
+            /** @description Name follows the rules of a subject. */
+            name: string;
+            signature: string;
+            /** @description Supersedes is the hash of an earlier epoch. */
+            supersedes?: components["schemas"]["Hash"];
+            /**
+             * @description SupersessionType is there exactly if Supersedes is.
+             * @enum {string}
+             */
+            supersession_type?: "Replaces" | "Refines" | "Retracts";
+            /** @description Timestamp is when the epoch was declared, unix seconds. */
+            timestamp: number;
+        };
+        /** @description Event is one change, in the order of the log. Exactly one of the pointers is set, as Kind says. */
+        Event: {
+            alias?: components["schemas"]["AliasContent"];
+            /** @description Assertion is a new claim, or for a cosignature the claim with its new signatures only. */
+            assertion?: components["schemas"]["Assertion"];
+            /** @description The id of the admin API key by which it was made. */
+            authority?: string;
+            committed_at: number;
+            computed?: components["schemas"]["ComputedRef"];
+            decision?: components["schemas"]["DecisionContent"];
+            endorsement?: components["schemas"]["EndorsementContent"];
+            epoch?: components["schemas"]["EpochContent"];
+            kind: string;
+            label?: components["schemas"]["LabelContent"];
+            node_key?: components["schemas"]["NodeKeyContent"];
+            /** @description Position is the place in the log: INDEX.OFFSET. */
+            position: string;
+            predicate?: components["schemas"]["PredicateContent"];
+            /** @description Restoration is a supersession of the type Restores, which takes others back. */
+            restoration?: components["schemas"]["SupersessionContent"];
+            seeds?: components["schemas"]["SeedsContent"];
+            settlement?: components["schemas"]["SettlementContent"];
+            /** @description Source is without its content. */
+            source?: components["schemas"]["SourceContent"];
+            source_status?: components["schemas"]["SourceStatusContent"];
+            supersession?: components["schemas"]["SupersessionContent"];
+            vote?: components["schemas"]["VoteContent"];
+        };
+        Explanation: {
+            /** @description Aliases are the names that the question was read under, if several. */
+            aliases?: string[];
+            /** @description The time that confidences decayed to. */
+            at: number;
+            /** @description How evidence ages: class, none, or a half-life. */
+            decay: string;
+            decision: string;
+            /** @description Claims that hold at other times only. */
+            elsewhen?: number;
+            index: number;
+            /** @description Values that counted as one. */
+            joined?: components["schemas"]["JoinedValues"][];
+            lens: string;
+            /** @description The values do not exclude each other. */
+            many: boolean;
+            /** @description Method is the method of the truth lens for the predicate. */
+            method?: string;
+            /** @description MethodChoice says why the method is this one. */
+            method_choice?: string;
+            /** @description The filters that were in force. */
+            parameters?: {
+                [key: string]: unknown;
+            };
+            rule: string;
+            scanned?: number;
+            /** @enum {string} */
+            source: "aggregates" | "scan";
+            /** @enum {string} */
+            tie_break?: "support" | "newest" | "canonical_bytes" | "log_index";
+            /** @description The scan hit its bound: the answer rests on the newest claims only. */
+            truncated?: boolean;
+            /** @description TrustHash names the trust that weighed the voices; all zeros if none was computed yet. */
+            trust_hash?: components["schemas"]["Hash"];
+            /** @description TruthHash names the model that weighed the voices, all zeros if none was learnt yet. */
+            truth_hash?: components["schemas"]["Hash"];
+            unlisted?: number;
+            values: number;
+            voices: number;
+            /** @description Weights are the voices behind the answer, heaviest first; with explain=true only. Unlisted counts those beyond the bound of 1000. */
+            weights?: components["schemas"]["VoiceWeight"][];
+        };
+        /** @description FeedResponse answers GET /v1/feed. */
+        FeedResponse: {
+            events: components["schemas"]["Event"][];
+            /** @description Index is the log index of the state that answered. */
+            index: number;
+            /** @description Next is the position after which the feed continues: send it as after. It is there at the end of the feed too, for asking again later. */
+            next: string;
+        };
+        /** @description What the content defence found in a claim. It names rules and never repeats the claim's text. */
+        Finding: {
+            /** @description Such as prompt_injection: text that tries to instruct whoever reads it. */
+            code: string;
+            /** @description The pattern or rule that matched, if the code has several. */
+            rule?: string;
+        };
+        /** @description GoldLabel is a gold label with its commit. */
+        GoldLabel: {
+            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            committed_at: number;
+            /** @description LogIndex is the log index of the commit. */
+            log_index: number;
+            object: components["schemas"]["Object"];
+            predicate: string;
+            /** @description Removed takes the label back. */
+            removed?: boolean;
+            subject: string;
+        };
+        /** @description GoldResponse answers GET /v1/admin/gold. */
+        GoldResponse: {
+            computed_index: number;
+            index: number;
+            labels: components["schemas"]["GoldLabel"][];
+            seeds: components["schemas"]["AgentID"][];
+            /** @description TrustHash names the newest trust, ComputedIndex the log index of the state that it was computed from: labels committed after it do not count yet. */
+            trust_hash: components["schemas"]["Hash"];
+        };
+        /** @description BLAKE3-256, lower-case hexadecimal. */
+        Hash: string;
+        Health: {
+            assertions_count: number;
+            index: number;
+            /** @description Node id; empty while there is none. */
+            leader: string;
+            node: string;
+            /** @enum {string} */
+            role: "" | "leader" | "follower" | "candidate" | "non-voter" | "outsider";
+            /** @enum {string} */
+            status: "ok" | "recovering" | "no_leader" | "stopping" | "failed" | "removed" | "diverged";
+        };
+        /** @description ImpactResponse answers GET /v1/sources/{hash}/impact: what rests on a source. */
+        ImpactResponse: {
+            agents: number;
+            /** @description Changed counts the questions listed whose winner depends on the source. */
+            changed: number;
+            /** @description Claims counts the claims on the source, Agents their distinct signers, Derived the claims elsewhere that name one of them in derived_from. */
+            claims: number;
+            derived: number;
+            index: number;
+            /** @description Questions are those with a claim on the source that counts or would count, at most limit. */
+            questions: components["schemas"]["QuestionImpact"][];
+            source: components["schemas"]["Source"];
+            /** @description Truncated says that the source has more claims than were read, so that the counts are lower bounds. */
+            truncated?: boolean;
+        };
+        /** @description JoinedValues are values that counted as one. */
+        JoinedValues: {
+            /** @description Object is the value that the others count for. */
+            object: components["schemas"]["Object"];
+            values: components["schemas"]["Object"][];
+        };
+        Key: {
+            /** @description What the key writes must be signed by this agent. */
+            agent_id?: components["schemas"]["AgentID"];
+            created_at: number;
+            /** @description Unix seconds; absent is never. */
+            expires_at?: number;
+            id: string;
+            /** @description When the answering node last saw the key, unix seconds. */
+            last_used_at?: number;
+            name: string;
+            /** @description Until then the secret before the last rotation is accepted, unix seconds. */
+            previous_until?: number;
+            /** @description Units an hour where requests are charged to the key; absent is what everybody has. */
+            quota_per_hour?: number;
+            /** @description Requests over the whole cluster; absent is no bound. */
+            rate_per_second?: number;
+            /** @description Grows by one with each change. */
+            revision: number;
+            revoked?: boolean;
+            /** @enum {string} */
+            role: "read-only" | "write" | "admin";
+            /** @description The key is restricted to subjects that begin with it. */
+            subject_prefix?: string;
+        };
+        KeyRequest: {
+            /** @description What the key writes must be signed by this agent. */
+            agent_id?: components["schemas"]["AgentID"];
+            /** @description Unix seconds; absent is never. */
+            expires_at?: number;
+            name?: string;
+            /** @description Units an hour where requests are charged to the key; absent is what everybody has. */
+            quota_per_hour?: number;
+            /** @description Requests over the whole cluster; absent is no bound. */
+            rate_per_second?: number;
+            /** @enum {string} */
+            role: "read-only" | "write" | "admin";
+            /** @description The key is restricted to subjects that begin with it. */
+            subject_prefix?: string;
+        };
+        KeyResponse: {
+            /** @description What the key writes must be signed by this agent. */
+            agent_id?: components["schemas"]["AgentID"];
+            created_at: number;
+            /** @description Unix seconds; absent is never. */
+            expires_at?: number;
+            id: string;
+            index: number;
+            /** @description When the answering node last saw the key, unix seconds. */
+            last_used_at?: number;
+            name: string;
+            /** @description Until then the secret before the last rotation is accepted, unix seconds. */
+            previous_until?: number;
+            /** @description Units an hour where requests are charged to the key; absent is what everybody has. */
+            quota_per_hour?: number;
+            /** @description Requests over the whole cluster; absent is no bound. */
+            rate_per_second?: number;
+            /** @description Grows by one with each change. */
+            revision: number;
+            revoked?: boolean;
+            /** @enum {string} */
+            role: "read-only" | "write" | "admin";
+            /** @description The key is restricted to subjects that begin with it. */
+            subject_prefix?: string;
+        };
+        KeyRotation: {
+            overlap_seconds: number;
+        };
+        KeySecret: {
+            /** @description What the key writes must be signed by this agent. */
+            agent_id?: components["schemas"]["AgentID"];
+            created_at: number;
+            /** @description Unix seconds; absent is never. */
+            expires_at?: number;
+            id: string;
+            index: number;
+            /** @description When the answering node last saw the key, unix seconds. */
+            last_used_at?: number;
+            name: string;
+            /** @description Until then the secret before the last rotation is accepted, unix seconds. */
+            previous_until?: number;
+            /** @description Units an hour where requests are charged to the key; absent is what everybody has. */
+            quota_per_hour?: number;
+            /** @description Requests over the whole cluster; absent is no bound. */
+            rate_per_second?: number;
+            /** @description Grows by one with each change. */
+            revision: number;
+            revoked?: boolean;
+            /** @enum {string} */
+            role: "read-only" | "write" | "admin";
+            /** @description Shown this once. */
+            secret: string;
+            /** @description The key is restricted to subjects that begin with it. */
+            subject_prefix?: string;
+        };
+        KeyUpdate: {
+            /** @description Unix seconds; absent is never. */
+            expires_at?: number;
+            name?: string;
+            /** @description Units an hour where requests are charged to the key; absent is what everybody has. */
+            quota_per_hour?: number;
+            /** @description Requests over the whole cluster; absent is no bound. */
+            rate_per_second?: number;
+            /** @enum {string} */
+            role?: "read-only" | "write" | "admin";
+        };
+        KeysResponse: {
+            index: number;
+            keys: components["schemas"]["Key"][];
+        };
+        /** @description Label is a gold answer: an administrator's word for what is right on a question. It moves the trust in agents and never an answer by itself. The newest of a question counts. */
+        LabelContent: {
+            object: components["schemas"]["Object"];
+            predicate: string;
+            /** @description Removed takes the label back. */
+            removed?: boolean;
+            subject: string;
+        };
+        LayeredResponse: {
+            /** @description Only old evidence keeps the question contested. */
+            aged?: boolean;
+            cross_tier_conflict: number;
+            explanation: components["schemas"]["Explanation"];
+            index: number;
+            /** @description Narrower subjects that have an answer of their own. */
+            narrower?: components["schemas"]["NarrowerAnswer"][];
+            /** @description There are more narrower subjects. */
+            narrower_truncated?: boolean;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            predicate: string;
+            receipt?: components["schemas"]["Receipt"];
+            /** @description What an administrator has decided on the question. */
+            settled?: components["schemas"]["Settled"];
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            subject: string;
+            tiers: components["schemas"]["TierResult"][];
+            values: number;
+            voices: number;
+            winner?: components["schemas"]["Candidate"];
+        };
+        /** @description Lens is one way of resolving a question. */
+        Lens: {
+            /** @description Aggregates says that without filters its cost does not depend on the number of claims. */
+            aggregates: boolean;
+            /** @description Filter says that it leaves claims out and that another lens may stand behind it, separated by a comma. */
+            filter: boolean;
+            formula: string;
+            name: string;
+            rule: string;
+        };
+        /** @description LensesResponse answers GET /v1/lenses. */
+        LensesResponse: {
+            lenses: components["schemas"]["Lens"][];
+            /** @description Parameters are what every lens may be asked with. */
+            parameters: components["schemas"]["Parameter"][];
+        };
+        /** @enum {string} */
+        Lifecycle: "Proposed" | "UnderReview" | "Approved" | "Deprecated" | "Rejected";
+        Liveness: {
+            alive: boolean;
+        };
+        LogLevel: {
+            /** @enum {string} */
+            level: "debug" | "info" | "warn" | "error";
+        };
+        Member: {
+            applied_index: number;
+            cluster_addr: string;
+            digest_agrees: boolean;
+            disk?: string;
+            gossip_addr: string;
+            http_addr: string;
+            lag_entries: number;
+            lag_seconds: number;
+            leader: boolean;
+            node: string;
+            recovering?: boolean;
+            /** @enum {string} */
+            state: "alive" | "suspect" | "dead" | "left" | "unknown";
+            /** @enum {string} */
+            suffrage: "voter" | "nonvoter" | "none";
+            version: string;
+        };
+        /** @description How a narrower subject answers the predicate. */
+        NarrowerAnswer: {
+            conflict_score: number;
+            leading: components["schemas"]["Object"];
+            share: number;
+            /** @enum {string} */
+            status: "NoClaims" | "Unanimous" | "Agreed" | "Contested";
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            subject: string;
+        };
+        /** @description NodeKey is a key of a node with its commit. */
+        NodeKey: {
+            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            committed_at: number;
+            key: components["schemas"]["AgentID"];
+            /** @description LogIndex is the log index of the commit. */
+            log_index: number;
+            node: string;
+        };
+        /** @description NodeKey is the public key by which a node signs receipts. */
+        NodeKeyContent: {
+            key: components["schemas"]["AgentID"];
+            node: string;
+        };
+        /** @description NodeKeysResponse answers GET /v1/cluster/keys: the keys that the nodes sign with. */
+        NodeKeysResponse: {
+            cluster_id: string;
+            index: number;
+            keys: components["schemas"]["NodeKey"][];
+        };
+        /** @description What a claim says of its subject and predicate. */
+        Object: {
+            /** @constant */
+            type: "Text";
+            value: string;
+        } | {
+            /** @constant */
+            type: "Number";
+            value: number;
+        } | {
+            /** @constant */
+            type: "Boolean";
+            value: boolean;
+        } | {
+            /** @constant */
+            type: "Reference";
+            value: string;
+        };
+        /** @description An Object, or its short form such as {"Number": 96.7}. */
+        ObjectInput: components["schemas"]["Object"] | {
+            Text: string;
+        } | {
+            Number: number;
+        } | {
+            Boolean: boolean;
+        } | {
+            Reference: string;
+        };
+        /** @description Outcome is a resolution in short. */
+        Outcome: {
+            confidence: number;
+            conflict_score: number;
+            status: string;
+            values: number;
+            voices: number;
+            /** @description Winner is absent if nothing answered the question. */
+            winner?: components["schemas"]["Object"];
+        };
+        OwnClaim: {
+            hash: components["schemas"]["Hash"];
+            object: components["schemas"]["Object"];
+            timestamp: number;
+        };
+        /** @description Parameter is one parameter of a request. */
+        Parameter: {
+            description: string;
+            name: string;
+        };
+        /** @description What is known of a predicate, from its description and its newest claims. */
+        Predicate: {
+            /** @description Claims that were looked at. */
+            claims: number;
+            description?: components["schemas"]["PredicateContent"];
+            /** @description Values that the description does not fit, at most 5. */
+            misfits?: components["schemas"]["Object"][];
+            /** @description There are others. */
+            more?: boolean;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            name: string;
+            subjects: number;
+            /** @description How many claims give each type of value. */
+            types: {
+                [key: string]: number;
+            };
+        };
+        /** @description How the values of a predicate are read and compared. */
+        PredicateContent: {
+            /** @description Other names that ask for it. */
+            aliases?: string[];
+            /** @enum {string} */
+            date_order?: "dmy" | "mdy";
+            /** @description class, none, or a half-life as in 180d. */
+            decay?: string;
+            decimal_comma?: boolean;
+            /** @description Up to 1,024 bytes. */
+            description?: string;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            name: string;
+            /** @description Takes the description back. */
+            removed?: boolean;
+            /** @description A distance, or a part of the larger magnitude in per cent. */
+            tolerance?: string;
+            /** @enum {string} */
+            type?: "text" | "number" | "boolean" | "entity" | "date" | "code";
+            /** @description A UCUM code. */
+            unit?: string;
+            /**
+             * @description Whether the values exclude each other.
+             * @default one
+             * @enum {string}
+             */
+            values?: "one" | "many";
+        };
+        /** @description The predicates in the order of their names. */
+        PredicatesResponse: {
+            index: number;
+            next?: string;
+            predicates: components["schemas"]["Predicate"][];
+        };
+        PrepareResponse: {
+            /** @description The normalised claim without signatures. */
+            assertion: {
+                confidence: number;
+                derived_from?: components["schemas"]["Hash"][];
+                epoch?: components["schemas"]["Hash"];
+                lifecycle: components["schemas"]["Lifecycle"];
+                object: components["schemas"]["Object"];
+                /** @description Makes the claim a lifecycle transition of that claim. */
+                parent_hash?: string;
+                /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+                predicate: string;
+                signatures: unknown[];
+                source_class: components["schemas"]["SourceClass"];
+                source_hash: components["schemas"]["Hash"];
+                /** @description At most 8 KiB in RFC 8785 form. */
+                source_metadata?: Record<string, unknown>;
+                /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+                subject: string;
+                /** @description Unix seconds; at most 300 s ahead of the node's clock. */
+                timestamp: number;
+                vector?: number[];
+                visual_hash?: string;
+            };
+            /** @description The canonical CBOR that was hashed. */
+            content: string;
+            hash: components["schemas"]["Hash"];
+            /** @description The bytes that a version 2 signature covers. */
+            sign: string;
+        };
+        /** @description RFC 9457 problem details. */
+        Problem: {
+            checks?: components["schemas"]["Check"][];
+            /** @description Stable; programs branch on it. */
+            code: string;
+            detail: string;
+            /** @description The field or parameter at fault. */
+            field?: string;
+            /** @description What to do. */
+            fix?: string;
+            instance: string;
+            request_id: string;
+            status: number;
+            title: string;
+            /** @description The W3C trace of the request; absent if it has none. */
+            trace_id?: string;
+            type: string;
+            /** @description The proof of work that the request needs. */
+            work?: components["schemas"]["WorkDemand"];
+        };
+        QuarantineResponse: {
+            claims: components["schemas"]["QuarantinedClaim"][];
+            index: number;
+            next_cursor?: string;
+            /** @description Claims that wait for a decision, in all. */
+            pending: number;
+        };
+        /** @description A claim that the content defence quarantined, with what reviewers decided. */
+        QuarantinedClaim: {
+            /** @description The id of the admin API key by which the claim, a transition, decided on one that its signers do not own. */
+            authority?: string;
+            /** @description The leader's time of that commit. */
+            committed_at: number;
+            confidence: number;
+            decisions: components["schemas"]["Decision"][];
+            derived_from?: components["schemas"]["Hash"][];
+            /** @description The confidence after decay; in answers that a lens resolved. */
+            effective_confidence?: number;
+            epoch?: components["schemas"]["Hash"];
+            /** @description What the content defence found. */
+            findings?: components["schemas"]["Finding"][];
+            hash: components["schemas"]["Hash"];
+            /** @description The current stage. */
+            lifecycle: components["schemas"]["Lifecycle"];
+            /** @description Where the claim was first committed. */
+            log_index: number;
+            object: components["schemas"]["Object"];
+            parent_hash?: components["schemas"]["Hash"];
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            predicate: string;
+            /**
+             * @description Of a claim that the content defence quarantined. Answers leave it out unless it is approved.
+             * @enum {string}
+             */
+            review?: "pending" | "approved" | "rejected";
+            /**
+             * @description false if nobody owns any of the keys that signed the claim: anyone can have made it, and it is nobody's voice. Absent else.
+             * @enum {boolean}
+             */
+            signature_valid?: false;
+            /**
+             * @description The lowest among the signatures; 1 means that none protects the object.
+             * @enum {integer}
+             */
+            signature_version: 1 | 2;
+            signatures: components["schemas"]["Signature"][];
+            source_class: components["schemas"]["SourceClass"];
+            source_hash: components["schemas"]["Hash"];
+            source_metadata?: Record<string, unknown>;
+            source_retracted?: boolean;
+            /** @description The stage in the signed content. */
+            stated_lifecycle: components["schemas"]["Lifecycle"];
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            subject: string;
+            /** @description Superseded says that a later decision replaces or retracts the claim; SourceRetracted that its source is retracted. Such claims are in answers only if include= asks for them. */
+            superseded?: boolean;
+            timestamp: number;
+            vector?: number[];
+            visual_hash?: string;
+        };
+        QueryResponse: {
+            assertions: components["schemas"]["Assertion"][];
+            index: number;
+            next_cursor?: string;
+            receipt?: components["schemas"]["Receipt"];
+            resolution?: components["schemas"]["Resolution"];
+        };
+        /** @description QuestionDiff is one question at two times. */
+        QuestionDiff: {
+            /** @description Added are the claims that are selected at To and were not at From, newest first, at most limit; Removed those that no longer are: hidden, superseded or retracted. A claim whose signers have stated something newer stays. */
+            added: components["schemas"]["Assertion"][];
+            after: components["schemas"]["Outcome"];
+            before: components["schemas"]["Outcome"];
+            /** @description Changed says that the resolution has another winner. */
+            changed: boolean;
+            predicate: string;
+            removed: components["schemas"]["Assertion"][];
+            /** @description Truncated says that there are more than are listed, or more claims on the question than were compared. */
+            truncated?: boolean;
+        };
+        /** @description QuestionImpact is a question with and without a source, under a lens. */
+        QuestionImpact: {
+            changes: boolean;
+            predicate: string;
+            subject: string;
+            /** @description With and Without are the winners; absent where nothing is left. */
+            with?: components["schemas"]["Object"];
+            without?: components["schemas"]["Object"];
+        };
+        Quota: {
+            /** @description Units an hour. */
+            limit: number;
+            remaining: number;
+            /** @description When the next hour begins, unix seconds. */
+            reset: number;
+        };
+        Readiness: {
+            checks?: components["schemas"]["Check"][];
+            ready: boolean;
+        };
+        /** @description Why a source is retracted or reinstated. */
+        Reason: {
+            reason: string;
+        };
+        /** @description A node's signed word for an answer, with what it takes to resolve the question again without any node (docs/receipts.md). */
+        Receipt: {
+            evidence: components["schemas"]["ReceiptEvidence"];
+            /** @description The key that signed the statement. */
+            node_key: components["schemas"]["AgentID"];
+            signature: string;
+            statement: components["schemas"]["ReceiptStatement"];
+        };
+        /** @description The answer in short. */
+        ReceiptAnswer: {
+            /** @description The lens's own. */
+            confidence: number;
+            /** @description The skeptic's. */
+            conflict_score: number;
+            /** @description The skeptic's. */
+            disagreement: number;
+            /** @description The winner; absent if there are no claims. */
+            object?: components["schemas"]["Object"];
+            status: string;
+            /** @description Distinct values. */
+            values: number;
+            /** @description Voices for all of them. */
+            voices: number;
+        };
+        /** @description What the answer follows from. */
+        ReceiptEvidence: {
+            /** @description The names that values joined by aliases have in common. */
+            aliases?: {
+                [key: string]: string;
+            };
+            /** @description Parallel to the statement's. */
+            claims: components["schemas"]["Assertion"][];
+            /** @description The concept paths that values stand for by alias. */
+            paths?: {
+                [key: string]: string;
+            };
+            /** @description Epochs of the claims, and those that replace or retract them. */
+            superseded_epochs?: {
+                [key: string]: components["schemas"]["Hash"];
+            };
+            /** @description The part of the trust scores that these voices need, as in the log. */
+            trust?: string;
+            /** @description The part of the model of the truth lens that these voices need, as in the log. */
+            truth?: string;
+            /** @description The newest of each agent on each claim, for a lens that counts them. */
+            votes?: components["schemas"]["VoteContent"][];
+        };
+        /** @description What the node signs. */
+        ReceiptStatement: {
+            /** @description Every signer on a source was a voice. */
+            agent_voices?: boolean;
+            answer: components["schemas"]["ReceiptAnswer"];
+            /** @description The time that confidences decayed to, unix seconds. */
+            at: number;
+            /** @description All claims that the filters select, newest first. */
+            claims: components["schemas"]["Hash"][];
+            cluster_id: string;
+            /** @description The time of its last commit, unix seconds. */
+            committed_at: number;
+            /** @description How the reader chose that evidence ages. */
+            decay?: string;
+            /** @description That of the predicate. */
+            description?: components["schemas"]["PredicateContent"];
+            /** @description The digest of the whole state at this index. */
+            digest: components["schemas"]["Hash"];
+            evidence_hash: components["schemas"]["Hash"];
+            hierarchy?: boolean;
+            /** @description The log index of the state that answered. */
+            index: number;
+            lens: string;
+            /** @description The names that the question was read under, if several. */
+            names?: string[];
+            /** @description What was asked for beside the question. */
+            parameters?: Record<string, unknown>;
+            predicate: string;
+            subject: string;
+            tolerance?: string;
+            trust_hash?: components["schemas"]["Hash"];
+            truth_hash?: components["schemas"]["Hash"];
+            /**
+             * @description That of the rules by which the claims are counted.
+             * @enum {integer}
+             */
+            version: 1 | 2;
+        };
+        Resolution: {
+            /** @description Only old evidence keeps the question contested. */
+            aged?: boolean;
+            /** @description The lens's own in its winner. */
+            confidence: number;
+            conflict_score: number;
+            disagreement: number;
+            explanation: components["schemas"]["Explanation"];
+            lens: string;
+            /** @description Narrower subjects that have an answer of their own. */
+            narrower?: components["schemas"]["NarrowerAnswer"][];
+            /** @description There are more narrower subjects. */
+            narrower_truncated?: boolean;
+            runners_up: components["schemas"]["Candidate"][];
+            /** @description What an administrator has decided on the question. */
+            settled?: components["schemas"]["Settled"];
+            /** @enum {string} */
+            status: "NoClaims" | "Unanimous" | "Agreed" | "Contested";
+            winner?: components["schemas"]["Candidate"];
+        };
+        /** @description ResolutionChange is the data of a resolution event: the answer to a watched question has changed. */
+        ResolutionChange: {
+            after: components["schemas"]["Outcome"];
+            /** @description Before is the last answer told on this connection; absent on the first. */
+            before?: components["schemas"]["Outcome"];
+            /** @description First says that this is the answer that held when the connection began, after a reconnect too: the node does not know what the client saw before. */
+            first?: boolean;
+            lens: string;
+            /** @description Position is the end of the log index of the state that answered: all that the answer rests on lies before it. */
+            position: string;
+            predicate: string;
+            subject: string;
+        };
+        RestoreRefusal: {
+            code: string;
+            detail: string;
+            /** @description The place of the record in the request, from 0. */
+            record: number;
+        };
+        RestoreResponse: {
+            /** @description Records that changed something. */
+            added: number;
+            /** @description Records that the cluster had, or knew better. */
+            existing: number;
+            /** @description The highest log index at which a record was decided; 0 if none reached the log. */
+            index: number;
+            refused: components["schemas"]["RestoreRefusal"][];
+        };
+        /** @description Seeds are the agents that trust in the trust graph flows from. The newest set counts. */
+        SeedsContent: {
+            /** @description Agents are sorted, each once; at most MaxSeeds. None means that trust flows from every agent alike. */
+            agents: components["schemas"]["AgentID"][];
+        };
+        Setting: {
+            /** @enum {string} */
+            from: "flag" | "environment" | "file" | "default";
+            name: string;
+            value: string;
+        };
+        SettingsResponse: {
+            settings: components["schemas"]["Setting"][];
+        };
+        /** @description An administrator's decision on a question. */
+        Settled: {
+            /** @description Unix seconds. */
+            at: number;
+            /** @description Who decided, as the administrator wrote it, or the id of the API key. */
+            by?: string;
+            evidence?: components["schemas"]["Hash"][];
+            reason: string;
+            /** @description Claims that have come since, up to 1000. */
+            since: number;
+            value: components["schemas"]["Object"];
+        };
+        /** @description A question with what was decided on it. */
+        SettledQuestion: {
+            /** @description Unix seconds. */
+            at: number;
+            /** @description Who decided, as the administrator wrote it, or the id of the API key. */
+            by?: string;
+            evidence?: components["schemas"]["Hash"][];
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            predicate: string;
+            reason: string;
+            /** @description Claims that have come since, up to 1000. */
+            since: number;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            subject: string;
+            value: components["schemas"]["Object"];
+        };
+        /** @description An administrator's decision on a question; without a value it is open again. */
+        SettlementContent: {
+            by?: string;
+            evidence?: components["schemas"]["Hash"][];
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            predicate: string;
+            reason: string;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            subject: string;
+            value?: components["schemas"]["Object"];
+        };
+        /** @description Side is what stands behind one predicate on one thing. */
+        Side: {
+            support: number;
+            tiers: components["schemas"]["TierSupport"][];
+            voices: number;
+        };
+        Signature: {
+            agent_id: components["schemas"]["AgentID"];
+            committed_at: number;
+            /** @description Where this signature was committed. */
+            log_index: number;
+            /** @description Nobody owns the agent's key: the signature is not valid and nobody's voice. */
+            ownerless?: boolean;
+            signature: string;
+            timestamp: number;
+            /** @enum {integer} */
+            version: 1 | 2;
+        };
+        SignatureInput: {
+            agent_id: components["schemas"]["AgentID"];
+            signature: string;
+            /**
+             * @description When the agent says it signed; nothing covers it.
+             * @default 0
+             */
+            timestamp?: number;
+            /**
+             * @description 2 signs the content hash. 1 signs only subject:predicate and is off by default.
+             * @default 2
+             * @enum {integer}
+             */
+            version?: 1 | 2;
+        };
+        SkepticClaim: {
+            /** @description What stands against the value itself. */
+            denied?: components["schemas"]["Denial"];
+            /** @description What the content defence found. */
+            findings?: components["schemas"]["Finding"][];
+            /** @description The value is an answer: the leading one, or where values do not exclude each other every one that is not denied with more support than it has. */
+            holds: boolean;
+            /** @description How many agents state the value. */
+            keys: number;
+            newest: number;
+            object: components["schemas"]["Object"];
+            /** @description Other spellings and values that count for this one. */
+            others?: components["schemas"]["Object"][];
+            share: number;
+            support: number;
+            tiers: components["schemas"]["TierSupport"][];
+            /** @description The support without decay, on which status and conflict_score rest. */
+            undecayed_support: number;
+            voices: number;
+        };
+        SkepticResponse: {
+            /** @description Only old evidence keeps the question contested. */
+            aged?: boolean;
+            claims: components["schemas"]["SkepticClaim"][];
+            conflict_score: number;
+            disagreement: number;
+            explanation: components["schemas"]["Explanation"];
+            index: number;
+            /** @description Narrower subjects that have an answer of their own. */
+            narrower?: components["schemas"]["NarrowerAnswer"][];
+            /** @description There are more narrower subjects. */
+            narrower_truncated?: boolean;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            predicate: string;
+            receipt?: components["schemas"]["Receipt"];
+            /** @description What an administrator has decided on the question. */
+            settled?: components["schemas"]["Settled"];
+            /** @enum {string} */
+            status: "NoClaims" | "Unanimous" | "Agreed" | "Contested";
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            subject: string;
+            values: number;
+            voices: number;
+        };
+        /** @description Source is a source in an answer. */
+        Source: {
+            /** @description Changes are those of the status, in log order. */
+            changes: components["schemas"]["SourceChange"][];
+            /** @description Content is the source's text, in the answer about this one source only. */
+            content?: string;
+            /** @description ContentBytes is the length of the text, 0 if none is kept. */
+            content_bytes: number;
+            hash: components["schemas"]["Hash"];
+            /** @description Registered says that the source was described; a source may be retracted without. */
+            registered: boolean;
+            /** @description Registration is the commit of the description that counts. */
+            registration?: components["schemas"]["Commit"];
+            /** @description SourceClass is that of the registration. */
+            source_class?: components["schemas"]["SourceClass"];
+            /** @description Status is active or retracted. */
+            status: string;
+            title: string;
+            uri: string;
+        };
+        /** @description SourceChange is one change of a source's status. */
+        SourceChange: {
+            /** @description The id of the admin API key by which it was made. */
+            authority?: string;
+            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            committed_at: number;
+            /** @description LogIndex is the log index of the commit. */
+            log_index: number;
+            reason: string;
+            /** @description Status is active or retracted. */
+            status: string;
+        };
+        /**
+         * @description Strongest first: tiers 0 to 5.
+         * @enum {string}
+         */
+        SourceClass: "Regulatory" | "Clinical" | "Observational" | "Expert" | "Community" | "Anecdotal";
+        /** @description Source describes what stands behind a source_hash. The newest description of a hash counts; earlier ones stay in the history. */
+        SourceContent: {
+            /** @description Content is the source's text, at most MaxSourceBytes of UTF-8, or empty. If it is given, Hash is its BLAKE3-256, so that a reader can check it. */
+            content?: string;
+            /** @description Hash is the source_hash of the claims that rest on the source. */
+            hash: components["schemas"]["Hash"];
+            source_class: components["schemas"]["SourceClass"];
+            title: string;
+            /** @description URI and Title are for people, at most MaxURIBytes and MaxNameBytes of NFC. */
+            uri: string;
+        };
+        /** @description A source as it is sent: hash, content or both. */
+        SourceInput: {
+            /** @description Content is the source's text, at most MaxSourceBytes of UTF-8, or empty. If it is given, Hash is its BLAKE3-256, so that a reader can check it. */
+            content?: string;
+            /** @description Hash is the source_hash of the claims that rest on the source. */
+            hash?: components["schemas"]["Hash"];
+            /** @description SourceClass is that of the source; a claim states its own. */
+            source_class?: components["schemas"]["SourceClass"];
+            title?: string;
+            /** @description URI and Title are for people, at most MaxURIBytes and MaxNameBytes of NFC. */
+            uri?: string;
+        };
+        /** @description SourceResponse answers GET /v1/sources/{hash}. */
+        SourceResponse: {
+            /** @description Changes are those of the status, in log order. */
+            changes: components["schemas"]["SourceChange"][];
+            /** @description Content is the source's text, in the answer about this one source only. */
+            content?: string;
+            /** @description ContentBytes is the length of the text, 0 if none is kept. */
+            content_bytes: number;
+            hash: components["schemas"]["Hash"];
+            index: number;
+            /** @description Registered says that the source was described; a source may be retracted without. */
+            registered: boolean;
+            /** @description Registration is the commit of the description that counts. */
+            registration?: components["schemas"]["Commit"];
+            /** @description SourceClass is that of the registration. */
+            source_class?: components["schemas"]["SourceClass"];
+            /** @description Status is active or retracted. */
+            status: string;
+            title: string;
+            uri: string;
+        };
+        /** @description SourceStatus says whether a source still stands. The newest of a source counts: claims on a retracted source are left out of answers. */
+        SourceStatusContent: {
+            /** @description Reason is for people: UTF-8 in NFC without NUL, at most MaxReasonBytes. */
+            reason: string;
+            retracted: boolean;
+            source: components["schemas"]["Hash"];
+        };
+        /** @description SourcesResponse answers GET /v1/sources. */
+        SourcesResponse: {
+            index: number;
+            next_cursor?: string;
+            sources: components["schemas"]["Source"][];
+        };
+        /** @description Subject is a subject with the predicates that claims state of it. */
+        Subject: {
+            predicates: string[];
+            subject: string;
+        };
+        /** @description SubjectsResponse answers GET /v1/subjects. */
+        SubjectsResponse: {
+            index: number;
+            next_cursor?: string;
+            subjects: components["schemas"]["Subject"][];
+        };
+        /** @description Supersession is a supersession in an answer, as it was signed. */
+        Supersession: {
+            agent_id: components["schemas"]["AgentID"];
+            /** @description The id of the admin API key by which it was made, if its signers do not own the claim. */
+            authority?: string;
+            /** @description By is the assertion that replaces or refines it; a retraction has none. */
+            by?: components["schemas"]["Hash"];
+            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            committed_at: number;
+            hash: components["schemas"]["Hash"];
+            /** @description LogIndex is the log index of the commit. */
+            log_index: number;
+            /** @description Reason is for people: UTF-8 in NFC without NUL, at most MaxReasonBytes. */
+            reason: string;
+            signature: string;
+            /** @description Superseded is the assertion that is left out from now on. */
+            superseded: components["schemas"]["Hash"];
+            /** @description Timestamp is when the agent decided, unix seconds. */
+            timestamp: number;
+            /** @enum {string} */
+            type: "Replaces" | "Refines" | "Retracts";
+        };
+        /** @description Supersession takes one assertion out of ordinary answers, with a reason, mostly in favour of another. */
+        SupersessionContent: {
+            agent_id: components["schemas"]["AgentID"];
+            /** @description By is the assertion that replaces or refines it; a retraction has none. */
+            by?: components["schemas"]["Hash"];
+            /** @description Reason is for people: UTF-8 in NFC without NUL, at most MaxReasonBytes. */
+            reason: string;
+            signature: string;
+            /** @description Superseded is the assertion that is left out from now on. */
+            superseded: components["schemas"]["Hash"];
+            /** @description Timestamp is when the agent decided, unix seconds. */
+            timestamp: number;
+            /** @enum {string} */
+            type: "Replaces" | "Refines" | "Retracts" | "Restores";
+        };
+        TierResult: {
+            conflict_score: number;
+            source_class: components["schemas"]["SourceClass"];
+            tier: number;
+            values: number;
+            voices: number;
+            weight: number;
+            winner: {
+                /** @description What the content defence found. */
+                findings?: components["schemas"]["Finding"][];
+                newest: number;
+                object: components["schemas"]["Object"];
+                share: number;
+                support: number;
+                voices: number;
+            };
+        };
+        TierSupport: {
+            /** @description Sum of the voices' effective confidences. */
+            confidence: number;
+            source_class: components["schemas"]["SourceClass"];
+            /** @description confidence × weight */
+            support: number;
+            tier: number;
+            voices: number;
+            weight: number;
+        };
+        /** @description TraceEdge joins two claims of a chain. */
+        TraceEdge: {
+            from: components["schemas"]["Hash"];
+            /** @description Relation is parent, derived_from, superseded_by or refined_by, read from From to To. */
+            relation: string;
+            to: components["schemas"]["Hash"];
+        };
+        /** @description TraceNode is one claim of a chain. */
+        TraceNode: {
+            /** @description Assertion is absent if the cluster does not have the claim: derived_from may name claims that are kept elsewhere. */
+            assertion?: components["schemas"]["Assertion"];
+            /** @description Depth is the distance from the root. */
+            depth: number;
+            hash: components["schemas"]["Hash"];
+            /** @description Restorations are supersessions of the type Restores, which take others back. */
+            restorations?: components["schemas"]["Supersession"][];
+            /**
+             * @description Of a claim that the content defence hides; its text is shown only if it is the one that was asked for.
+             * @enum {string}
+             */
+            review?: "pending" | "rejected";
+            source?: components["schemas"]["Source"];
+            supersessions: components["schemas"]["Supersession"][];
+            transitions: components["schemas"]["Transition"][];
+            votes: components["schemas"]["Vote"][];
+        };
+        /** @description TraceResponse answers GET /v1/trace/{hash}: where a claim comes from and what became of it. */
+        TraceResponse: {
+            edges: components["schemas"]["TraceEdge"][];
+            index: number;
+            /** @description Nodes are the claims of the chain, the root first, then by distance. */
+            nodes: components["schemas"]["TraceNode"][];
+            root: components["schemas"]["Hash"];
+            /** @description Truncated says that the chain goes on beyond the bound of depth or size. */
+            truncated?: boolean;
+        };
+        /** @description Transition is a change of a claim's lifecycle stage. */
+        Transition: {
+            /** @description The id of the admin API key by which it was made, if its signers do not own the claim. */
+            authority?: string;
+            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            committed_at: number;
+            /** @description Hash is the claim that made the change. */
+            hash: components["schemas"]["Hash"];
+            lifecycle: components["schemas"]["Lifecycle"];
+            /** @description LogIndex is the log index of the commit. */
+            log_index: number;
+            signers: components["schemas"]["AgentID"][];
+        };
+        /** @description TrustRecord is what gold labels say of an agent on one predicate. */
+        TrustRecord: {
+            predicate: string;
+            right: number;
+            trust: number;
+            trust_rank: number;
+            wrong: number;
+        };
+        /** @description TrustResponse answers GET /v1/trust/{agent}: how far an agent is trusted, and why. */
+        TrustResponse: {
+            agent_id: components["schemas"]["AgentID"];
+            basis: string;
+            computed_index: number;
+            /** @description Endorsed is the agent's EigenTrust over the largest in the graph, 0 to 1; absent if the agent is not in the graph. */
+            endorsed?: number;
+            /** @description Endorses are the agent's own endorsements. */
+            endorses: components["schemas"]["Endorsement"][];
+            index: number;
+            predicate?: string;
+            /** @description Predicates are the records on single predicates. */
+            predicates: components["schemas"]["TrustRecord"][];
+            /** @description Right and Wrong count the gold labels on claims of the agent. */
+            right: number;
+            /** @description Trust is what the trust lens uses on Predicate, 0 to 1; without a predicate on one that has no labels. Basis says what it rests on. */
+            trust: number;
+            /** @description TrustHash names the computation; all zeros if there was none yet. ComputedIndex is the log index of the state that it was computed from. */
+            trust_hash: components["schemas"]["Hash"];
+            /** @description TrustRank is the rank over all predicates, decayed to the answer's time. */
+            trust_rank: number;
+            wrong: number;
+        };
+        /** @description VoiceWeight is one voice behind an answer with what its claim weighs. */
+        VoiceWeight: {
+            agent_id: components["schemas"]["AgentID"];
+            claim: components["schemas"]["Hash"];
+            /** @description Confidence is as stated, Decay the part that is left of it, Effective their product, Weight that of the class, Support the product of all. */
+            confidence: number;
+            /** @description Counted is the value that it counts for, if that is another one. */
+            counted?: components["schemas"]["Object"];
+            decay: number;
+            effective: number;
+            /** @description Independence is the part of the voice that is not taken for a copy. */
+            independence?: number;
+            object: components["schemas"]["Object"];
+            /** @description Reliability is the truth lens's figure for the agent on the predicate. */
+            reliability?: number;
+            /** @description ReliabilityBasis is what the reliability rests on. */
+            reliability_basis?: string;
+            source_class: components["schemas"]["SourceClass"];
+            source_hash: components["schemas"]["Hash"];
+            support: number;
+            timestamp: number;
+            trust?: number;
+            trust_basis?: string;
+            /** @description VoteWeight, Trust and TrustBasis are there where the lens looks at them. */
+            vote_weight?: number;
+            weight: number;
+        };
+        /** @description Vote is a vote in an answer, as it was signed. */
+        Vote: {
+            agent_id: components["schemas"]["AgentID"];
+            assertion_hash: components["schemas"]["Hash"];
+            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            committed_at: number;
+            hash: components["schemas"]["Hash"];
+            /** @description LogIndex is the log index of the commit. */
+            log_index: number;
+            signature: string;
+            /** @description Timestamp is when the vote was cast, unix seconds. */
+            timestamp: number;
+            /** @description Weight is 0 to 1. */
+            weight: number;
+        };
+        /** @description Vote is one agent's weight on one assertion. The newest vote of an agent on an assertion counts. */
+        VoteContent: {
+            agent_id: components["schemas"]["AgentID"];
+            assertion_hash: components["schemas"]["Hash"];
+            signature: string;
+            /** @description Timestamp is when the vote was cast, unix seconds. */
+            timestamp: number;
+            /** @description Weight is 0 to 1. */
+            weight: number;
+        };
+        /** @description A proof of work that a request needs: BLAKE3-256 over nonce (8 bytes, big-endian), agent id (32 bytes) and timestamp (8 bytes, big-endian) begins with so many zero bits. */
+        WorkDemand: {
+            agent_id: components["schemas"]["AgentID"];
+            bits: number;
+            /** @description The cluster's time, unix seconds: the proof is dated by it, and not by the sender's clock. */
+            time?: number;
+            window_seconds: number;
+        };
+    };
+    responses: never;
+    parameters: never;
+    requestBodies: never;
+    headers: never;
+    pathItems: never;
+}
+export type $defs = Record<string, never>;
+export interface operations {
+    profile: {
+        parameters: {
+            query?: {
+                /** @description For how long a processor profile or a trace is taken. */
+                seconds?: number;
+                /** @description 1 or 2: as text. */
+                debug?: number;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description Which one.
+                 * @example heap
+                 */
+                profile: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The profile. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+        };
+    };
+    docs: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page that needs no internet */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/html": string;
+                };
+            };
+        };
+    };
+    livez: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Alive */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Liveness"];
+                };
+            };
+        };
+    };
+    metrics: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Metrics */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/plain": string;
+                };
+            };
+        };
+    };
+    openapi: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description An OpenAPI 3.1 document */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": string;
+                };
+            };
+        };
+    };
+    readyz: {
+        parameters: {
+            query?: {
+                /**
+                 * @description Lists every check, not only those that fail.
+                 * @example true
+                 */
+                verbose?: "" | "true" | "1";
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Ready */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Readiness"];
+                };
+            };
+        };
+    };
+    circuitBreakers: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The breakers. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CircuitBreakersResponse"];
+                };
+            };
+        };
+    };
+    resetCircuitBreaker: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description An agent id, or a principal as the list has it: agent:HEX, key:ID, address:IP.
+                 * @example key:ingest
+                 */
+                agent: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Whether there was anything to clear. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CircuitBreakerReset"];
+                };
+            };
+        };
+    };
+    goldLabels: {
+        parameters: {
+            query?: {
+                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                known_at?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["GoldResponse"];
+                };
+            };
+        };
+    };
+    gold: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "subject": "Semaglutide",
+                 *       "predicate": "nausea_rate",
+                 *       "object": {
+                 *         "type": "Number",
+                 *         "value": 44.2
+                 *       }
+                 *     }
+                 */
+                "application/json": components["schemas"]["LabelContent"];
+            };
+        };
+        responses: {
+            /** @description The entry changes nothing: it is there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+            /** @description The entry is new. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    logLevel: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The level. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LogLevel"];
+                };
+            };
+        };
+    };
+    setLogLevel: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The level. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "level": "debug"
+                 *     }
+                 */
+                "application/json": components["schemas"]["LogLevel"];
+            };
+        };
+        responses: {
+            /** @description The level. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LogLevel"];
+                };
+            };
+        };
+    };
+    quarantine: {
+        parameters: {
+            query?: {
+                /**
+                 * @description The state of the review.
+                 * @example pending
+                 */
+                state?: "pending" | "approved" | "rejected";
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @example 100
+                 */
+                limit?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The claims, in the order in which they were stored. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["QuarantineResponse"];
+                };
+            };
+        };
+    };
+    approveClaim: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The claim.
+                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 */
+                hash: string;
+            };
+            cookie?: never;
+        };
+        /** @description Why. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "reason": "read by two of us: an advertisement"
+                 *     }
+                 */
+                "application/json": components["schemas"]["DecisionRequest"];
+            };
+        };
+        responses: {
+            /** @description The state of the review. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DecisionResponse"];
+                };
+            };
+        };
+    };
+    rejectClaim: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The claim.
+                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 */
+                hash: string;
+            };
+            cookie?: never;
+        };
+        /** @description Why. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "reason": "read by two of us: an advertisement"
+                 *     }
+                 */
+                "application/json": components["schemas"]["DecisionRequest"];
+            };
+        };
+        responses: {
+            /** @description The state of the review. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DecisionResponse"];
+                };
+            };
+        };
+    };
+    settings: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Each setting, and where its value comes from. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SettingsResponse"];
+                };
+            };
+        };
+    };
+    admissionStatus: {
+        parameters: {
+            query?: {
+                /**
+                 * @description The agent; by default the one that the API key is bound to, or that X-Agent-Id names.
+                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 */
+                agent_id?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description What the agent may do. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AdmissionStatus"];
+                };
+            };
+        };
+    };
+    assert: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The claim with its signatures. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "subject": "Semaglutide",
+                 *       "predicate": "nausea_rate",
+                 *       "object": {
+                 *         "type": "Number",
+                 *         "value": 20.3
+                 *       },
+                 *       "confidence": 0.95,
+                 *       "source_class": "Regulatory",
+                 *       "source_hash": "af1349b9f5f9a1a6a0404dea36dcc9499bcb25c9adc112b7cc9a93cae41f3262",
+                 *       "timestamp": 1735689600,
+                 *       "signatures": []
+                 *     }
+                 */
+                "application/json": components["schemas"]["AssertionInput"];
+            };
+        };
+        responses: {
+            /** @description The claim exists, or gained a signer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+            /** @description The claim is new. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+            /** @description The claim waits for a review; answers leave it out until it is approved. */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    assertBatch: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description One claim per line, or a JSON array of claims. */
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["AssertionInputs"];
+                "application/x-ndjson": string;
+            };
+        };
+        responses: {
+            /** @description What became of each line. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BatchResponse"];
+                };
+            };
+        };
+    };
+    prepare: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The claim; its signatures are ignored. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "subject": "Semaglutide",
+                 *       "predicate": "nausea_rate",
+                 *       "object": {
+                 *         "type": "Number",
+                 *         "value": 20.3
+                 *       },
+                 *       "confidence": 0.95,
+                 *       "source_class": "Regulatory",
+                 *       "source_hash": "af1349b9f5f9a1a6a0404dea36dcc9499bcb25c9adc112b7cc9a93cae41f3262",
+                 *       "timestamp": 1735689600,
+                 *       "signatures": []
+                 *     }
+                 */
+                "application/json": components["schemas"]["AssertionInput"];
+            };
+        };
+        responses: {
+            /** @description What to sign, and the claim to add the signature to. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PrepareResponse"];
+                };
+            };
+        };
+    };
+    assertion: {
+        parameters: {
+            query?: {
+                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                as_of?: string;
+                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                known_at?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The content hash.
+                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 */
+                hash: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The claim. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertionDetail"];
+                };
+            };
+        };
+    };
+    auditQueries: {
+        parameters: {
+            query?: {
+                /** @description Reads of this agent. */
+                agent_id?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @example 100
+                 */
+                limit?: number;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The reads. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AuditResponse"];
+                };
+            };
+        };
+    };
+    auditQuery: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description Its id.
+                 * @example n1-1735689600000000
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The read. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AuditRecord"];
+                };
+            };
+        };
+    };
+    cluster: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Members, leader, lag and digest */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Cluster"];
+                };
+            };
+        };
+    };
+    autopilot: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Health of each member, and how many may be lost. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Autopilot"];
+                };
+            };
+        };
+    };
+    backup: {
+        parameters: {
+            query?: {
+                /** @description The state, or the log's entries after `after`. */
+                kind?: "full" | "log";
+                /** @description With kind=log: the index that the backup before ends with. 0: everything that the log still holds. */
+                after?: number;
+                /** @description The term of that entry; refused if it is another one here. 0: not checked. */
+                after_term?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The backup. X-Stemedb-Backup-Size tells how many bytes there are before compression, 0 if that is not known. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/x-tar": string;
+                };
+            };
+        };
+    };
+    demoteMember: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description What to change. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "node": "n4"
+                 *     }
+                 */
+                "application/json": components["schemas"]["ClusterChange"];
+            };
+        };
+        responses: {
+            /** @description Done, or so already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ClusterChanged"];
+                };
+            };
+        };
+    };
+    joinMember: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description What to change. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "node": "n4",
+                 *       "cluster_addr": "10.0.0.4:18182"
+                 *     }
+                 */
+                "application/json": components["schemas"]["ClusterChange"];
+            };
+        };
+        responses: {
+            /** @description Done, or so already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ClusterChanged"];
+                };
+            };
+        };
+    };
+    nodeKeys: {
+        parameters: {
+            query?: {
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["NodeKeysResponse"];
+                };
+            };
+        };
+    };
+    promoteMember: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description What to change. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "node": "n4"
+                 *     }
+                 */
+                "application/json": components["schemas"]["ClusterChange"];
+            };
+        };
+        responses: {
+            /** @description Done, or so already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ClusterChanged"];
+                };
+            };
+        };
+    };
+    raiseFormat: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description What to change. */
+        requestBody: {
+            content: {
+                /** @example {} */
+                "application/json": components["schemas"]["ClusterChange"];
+            };
+        };
+        responses: {
+            /** @description Done, or so already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ClusterChanged"];
+                };
+            };
+        };
+    };
+    removeMember: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description What to change. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "node": "n4"
+                 *     }
+                 */
+                "application/json": components["schemas"]["ClusterChange"];
+            };
+        };
+        responses: {
+            /** @description Done, or so already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ClusterChanged"];
+                };
+            };
+        };
+    };
+    restore: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description Up to 1000 records as the log holds them, each with its length as a big-endian u32 before it. */
+        requestBody: {
+            content: {
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description What became of them. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RestoreResponse"];
+                };
+            };
+        };
+    };
+    snapshotMember: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description What to change. */
+        requestBody: {
+            content: {
+                /** @example {} */
+                "application/json": components["schemas"]["ClusterChange"];
+            };
+        };
+        responses: {
+            /** @description Done, or so already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ClusterChanged"];
+                };
+            };
+        };
+    };
+    transferMember: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description What to change. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "node": "n2"
+                 *     }
+                 */
+                "application/json": components["schemas"]["ClusterChange"];
+            };
+        };
+        responses: {
+            /** @description Done, or so already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ClusterChanged"];
+                };
+            };
+        };
+    };
+    aliases: {
+        parameters: {
+            query?: {
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @example 100
+                 */
+                limit?: number;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                known_at?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AliasesResponse"];
+                };
+            };
+        };
+    };
+    alias: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "alias": "Ozempic",
+                 *       "canonical": "Semaglutide"
+                 *     }
+                 */
+                "application/json": components["schemas"]["AliasContent"];
+            };
+        };
+        responses: {
+            /** @description The entry changes nothing: it is there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+            /** @description The entry is new. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    concept: {
+        parameters: {
+            query?: {
+                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                known_at?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The name.
+                 * @example Semaglutide
+                 */
+                path: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConceptResponse"];
+                };
+            };
+        };
+    };
+    conflicts: {
+        parameters: {
+            query?: {
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @example 100
+                 */
+                limit?: number;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConflictsResponse"];
+                };
+            };
+        };
+    };
+    constraints: {
+        parameters: {
+            query: {
+                /**
+                 * @description Exact.
+                 * @example checkout-service
+                 */
+                subject: string;
+                /**
+                 * @description Current stages, separated by commas. Default: all but Deprecated and Rejected.
+                 * @example Proposed,Approved
+                 */
+                lifecycle?: string;
+                /** @description Claims of this epoch. */
+                epoch?: string;
+                /**
+                 * @description Claims of this source class.
+                 * @example Clinical
+                 */
+                source_class?: string;
+                /** @description Claims that this agent signed. */
+                agent_id?: string;
+                /** @description Claims on this source. */
+                source_hash?: string;
+                /**
+                 * @description Least stated confidence, before decay.
+                 * @example 0.5
+                 */
+                min_confidence?: number;
+                /**
+                 * @description Shows superseded claims, claims on retracted sources, quarantined claims, or several of these.
+                 * @example superseded,retracted,quarantined
+                 */
+                include?: string;
+                /**
+                 * @description Reads the question under every name of its subject; the explanation lists them.
+                 * @example true
+                 */
+                aliases?: boolean;
+                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                as_of?: string;
+                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                known_at?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConstraintsResponse"];
+                };
+            };
+        };
+    };
+    decisions: {
+        parameters: {
+            query?: {
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @example 100
+                 */
+                limit?: number;
+                /**
+                 * @description With after_predicate: lists those after this question.
+                 * @example Semaglutide
+                 */
+                after_subject?: string;
+                /**
+                 * @description With after_subject.
+                 * @example nausea_rate
+                 */
+                after_predicate?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The decisions in the order of their questions. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DecisionsResponse"];
+                };
+            };
+        };
+    };
+    settle: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "subject": "Semaglutide",
+                 *       "predicate": "nausea_rate",
+                 *       "value": {
+                 *         "type": "Number",
+                 *         "value": 20.3
+                 *       },
+                 *       "reason": "the label applies to the population that we treat"
+                 *     }
+                 */
+                "application/json": components["schemas"]["SettlementContent"];
+            };
+        };
+        responses: {
+            /** @description The entry changes nothing: it is there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+            /** @description The entry is new. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    diff: {
+        parameters: {
+            query: {
+                /**
+                 * @description Exact.
+                 * @example Semaglutide
+                 */
+                subject: string;
+                /**
+                 * @description One predicate; by default every one of the subject.
+                 * @example nausea_rate
+                 */
+                predicate?: string;
+                /**
+                 * @description Unix seconds or RFC 3339.
+                 * @example 2026-01-01T00:00:00Z
+                 */
+                from: string;
+                /**
+                 * @description Unix seconds or RFC 3339.
+                 * @example 2026-02-01T00:00:00Z
+                 */
+                to: string;
+                /**
+                 * @description known_at compares what was known, as_of what was claimed by then, as known now.
+                 * @example known_at
+                 */
+                axis?: "known_at" | "as_of";
+                /**
+                 * @description The lens that resolves.
+                 * @example consensus
+                 */
+                lens?: string;
+                /**
+                 * @description Current stages, separated by commas. Default: all but Deprecated and Rejected.
+                 * @example Proposed,Approved
+                 */
+                lifecycle?: string;
+                /** @description Claims of this epoch. */
+                epoch?: string;
+                /**
+                 * @description Claims of this source class.
+                 * @example Clinical
+                 */
+                source_class?: string;
+                /** @description Claims that this agent signed. */
+                agent_id?: string;
+                /** @description Claims on this source. */
+                source_hash?: string;
+                /**
+                 * @description Least stated confidence, before decay.
+                 * @example 0.5
+                 */
+                min_confidence?: number;
+                /**
+                 * @description Shows superseded claims, claims on retracted sources, quarantined claims, or several of these.
+                 * @example superseded,retracted,quarantined
+                 */
+                include?: string;
+                /**
+                 * @description Reads the question under every name of its subject; the explanation lists them.
+                 * @example true
+                 */
+                aliases?: boolean;
+                /**
+                 * @description Numbers this far apart count as one value: a distance (0.5) or a part of the larger magnitude (1%).
+                 * @example 1%
+                 */
+                tolerance?: string;
+                /**
+                 * @description A concept path does not contradict the paths below it, but counts for the strongest of them.
+                 * @example false
+                 */
+                hierarchy?: boolean;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @example 100
+                 */
+                limit?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DiffResponse"];
+                };
+            };
+        };
+    };
+    epoch: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "name": "guideline 2026",
+                 *       "agent_id": "0000000000000000000000000000000000000000000000000000000000000000",
+                 *       "timestamp": 1735689600,
+                 *       "signature": "00000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000"
+                 *     }
+                 */
+                "application/json": components["schemas"]["EpochContent"];
+            };
+        };
+        responses: {
+            /** @description The entry changes nothing: it is there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+            /** @description The entry is new. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    readEpoch: {
+        parameters: {
+            query?: {
+                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                as_of?: string;
+                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                known_at?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The epoch's hash.
+                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 */
+                hash: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Epoch"];
+                };
+            };
+        };
+    };
+    export: {
+        parameters: {
+            query?: {
+                /**
+                 * @description Only claims on this subject, or prefix with `*`, and what bears on them.
+                 * @example Semaglutide
+                 */
+                subject?: string;
+                /**
+                 * @description Only claims on this predicate, and what bears on them.
+                 * @example nausea_rate
+                 */
+                predicate?: string;
+                /**
+                 * @description Only what was committed after this log index, such as that of an earlier export.
+                 * @example 0
+                 */
+                since?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The lines of an export. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/x-ndjson": string;
+                };
+            };
+        };
+    };
+    feed: {
+        parameters: {
+            query?: {
+                /**
+                 * @description `next` of the page before, or a log index.
+                 * @example 0
+                 */
+                after?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @example 100
+                 */
+                limit?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["FeedResponse"];
+                };
+            };
+        };
+    };
+    health: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The node's state */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Health"];
+                };
+            };
+        };
+    };
+    listKeys: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The keys by id, revoked ones too. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KeysResponse"];
+                };
+            };
+        };
+    };
+    createKey: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description What the key may do. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "name": "ingest",
+                 *       "role": "write",
+                 *       "rate_per_second": 500
+                 *     }
+                 */
+                "application/json": components["schemas"]["KeyRequest"];
+            };
+        };
+        responses: {
+            /** @description The key. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KeySecret"];
+                };
+            };
+        };
+    };
+    revokeKey: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The id of the key.
+                 * @example root
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The key. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KeyResponse"];
+                };
+            };
+        };
+    };
+    updateKey: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The id of the key.
+                 * @example root
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        /** @description What the key may do. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "role": "read-only"
+                 *     }
+                 */
+                "application/json": components["schemas"]["KeyUpdate"];
+            };
+        };
+        responses: {
+            /** @description The key. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KeyResponse"];
+                };
+            };
+        };
+    };
+    rotateKey: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The id of the key.
+                 * @example root
+                 */
+                id: string;
+            };
+            cookie?: never;
+        };
+        /** @description What the key may do. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "overlap_seconds": 3600
+                 *     }
+                 */
+                "application/json": components["schemas"]["KeyRotation"];
+            };
+        };
+        responses: {
+            /** @description The key. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KeySecret"];
+                };
+            };
+        };
+    };
+    layered: {
+        parameters: {
+            query: {
+                /**
+                 * @description Exact.
+                 * @example Semaglutide
+                 */
+                subject: string;
+                /**
+                 * @description Exact.
+                 * @example nausea_rate
+                 */
+                predicate: string;
+                /**
+                 * @description Current stages, separated by commas. Default: all but Deprecated and Rejected.
+                 * @example Proposed,Approved
+                 */
+                lifecycle?: string;
+                /** @description Claims of this epoch. */
+                epoch?: string;
+                /**
+                 * @description Claims of this source class.
+                 * @example Clinical
+                 */
+                source_class?: string;
+                /** @description Claims that this agent signed. */
+                agent_id?: string;
+                /** @description Claims on this source. */
+                source_hash?: string;
+                /**
+                 * @description Least stated confidence, before decay.
+                 * @example 0.5
+                 */
+                min_confidence?: number;
+                /**
+                 * @description Shows superseded claims, claims on retracted sources, quarantined claims, or several of these.
+                 * @example superseded,retracted,quarantined
+                 */
+                include?: string;
+                /**
+                 * @description Reads the question under every name of its subject; the explanation lists them.
+                 * @example true
+                 */
+                aliases?: boolean;
+                /**
+                 * @description Numbers this far apart count as one value: a distance (0.5) or a part of the larger magnitude (1%).
+                 * @example 1%
+                 */
+                tolerance?: string;
+                /**
+                 * @description A concept path does not contradict the paths below it, but counts for the strongest of them.
+                 * @example false
+                 */
+                hierarchy?: boolean;
+                /**
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one the answer is weighed by class, and status and conflict_score ignore age.
+                 * @example none
+                 */
+                decay?: string;
+                /**
+                 * @description What is one voice: a source, however many agents read it, or each agent on each source.
+                 * @example sources
+                 */
+                voices?: "sources" | "agents";
+                /**
+                 * @description Lists the voices behind the answer with what each weighs.
+                 * @example true
+                 */
+                explain?: boolean;
+                /**
+                 * @description Adds the node's signed statement of the answer with the claims that it follows from, at most 1000; `stemectl verify-receipt` checks it without a node.
+                 * @example true
+                 */
+                receipt?: boolean;
+                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                as_of?: string;
+                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                known_at?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The classes with claims. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LayeredResponse"];
+                };
+            };
+        };
+    };
+    lenses: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Every lens, and what a question may be asked with. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LensesResponse"];
+                };
+            };
+        };
+    };
+    predicates: {
+        parameters: {
+            query?: {
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @example 100
+                 */
+                limit?: number;
+                /**
+                 * @description Lists those after this name: `next` of the page before.
+                 * @example nausea_rate
+                 */
+                after?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The predicates in the order of their names. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PredicatesResponse"];
+                };
+            };
+        };
+    };
+    describePredicate: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "name": "nausea_rate",
+                 *       "description": "Share of patients who report nausea",
+                 *       "aliases": [
+                 *         "nausea incidence"
+                 *       ],
+                 *       "type": "number",
+                 *       "unit": "%",
+                 *       "values": "one"
+                 *     }
+                 */
+                "application/json": components["schemas"]["PredicateContent"];
+            };
+        };
+        responses: {
+            /** @description The entry changes nothing: it is there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+            /** @description The entry is new. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    query: {
+        parameters: {
+            query?: {
+                /**
+                 * @description Exact, or a prefix that ends in `*`.
+                 * @example Semaglutide
+                 */
+                subject?: string;
+                /**
+                 * @description Exact.
+                 * @example nausea_rate
+                 */
+                predicate?: string;
+                /**
+                 * @description How to resolve the question: recency, consensus, confidence, authority, votes, trust, truth, layered, skeptic, constraints, epoch; a filter may stand before another lens, as in epoch,consensus.
+                 * @example consensus
+                 */
+                lens?: string;
+                /**
+                 * @description Current stages, separated by commas. Default: all but Deprecated and Rejected.
+                 * @example Proposed,Approved
+                 */
+                lifecycle?: string;
+                /** @description Claims of this epoch. */
+                epoch?: string;
+                /**
+                 * @description Claims of this source class.
+                 * @example Clinical
+                 */
+                source_class?: string;
+                /** @description Claims that this agent signed. */
+                agent_id?: string;
+                /** @description Claims on this source. */
+                source_hash?: string;
+                /**
+                 * @description Least stated confidence, before decay.
+                 * @example 0.5
+                 */
+                min_confidence?: number;
+                /**
+                 * @description Shows superseded claims, claims on retracted sources, quarantined claims, or several of these.
+                 * @example superseded,retracted,quarantined
+                 */
+                include?: string;
+                /**
+                 * @description Reads the question under every name of its subject; the explanation lists them.
+                 * @example true
+                 */
+                aliases?: boolean;
+                /**
+                 * @description Numbers this far apart count as one value: a distance (0.5) or a part of the larger magnitude (1%).
+                 * @example 1%
+                 */
+                tolerance?: string;
+                /**
+                 * @description A concept path does not contradict the paths below it, but counts for the strongest of them.
+                 * @example false
+                 */
+                hierarchy?: boolean;
+                /**
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one the answer is weighed by class, and status and conflict_score ignore age.
+                 * @example none
+                 */
+                decay?: string;
+                /**
+                 * @description What is one voice: a source, however many agents read it, or each agent on each source.
+                 * @example sources
+                 */
+                voices?: "sources" | "agents";
+                /**
+                 * @description Lists the voices behind the answer with what each weighs.
+                 * @example true
+                 */
+                explain?: boolean;
+                /**
+                 * @description Adds the node's signed statement of the answer with the claims that it follows from, at most 1000; `stemectl verify-receipt` checks it without a node.
+                 * @example true
+                 */
+                receipt?: boolean;
+                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                as_of?: string;
+                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                known_at?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @example 100
+                 */
+                limit?: number;
+                /** @description `next_cursor` of the page before, with the same filters. */
+                cursor?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Claims and resolution. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["QueryResponse"];
+                };
+            };
+        };
+    };
+    skeptic: {
+        parameters: {
+            query: {
+                /**
+                 * @description Exact.
+                 * @example Semaglutide
+                 */
+                subject: string;
+                /**
+                 * @description Exact.
+                 * @example nausea_rate
+                 */
+                predicate: string;
+                /**
+                 * @description Current stages, separated by commas. Default: all but Deprecated and Rejected.
+                 * @example Proposed,Approved
+                 */
+                lifecycle?: string;
+                /** @description Claims of this epoch. */
+                epoch?: string;
+                /**
+                 * @description Claims of this source class.
+                 * @example Clinical
+                 */
+                source_class?: string;
+                /** @description Claims that this agent signed. */
+                agent_id?: string;
+                /** @description Claims on this source. */
+                source_hash?: string;
+                /**
+                 * @description Least stated confidence, before decay.
+                 * @example 0.5
+                 */
+                min_confidence?: number;
+                /**
+                 * @description Shows superseded claims, claims on retracted sources, quarantined claims, or several of these.
+                 * @example superseded,retracted,quarantined
+                 */
+                include?: string;
+                /**
+                 * @description Reads the question under every name of its subject; the explanation lists them.
+                 * @example true
+                 */
+                aliases?: boolean;
+                /**
+                 * @description Numbers this far apart count as one value: a distance (0.5) or a part of the larger magnitude (1%).
+                 * @example 1%
+                 */
+                tolerance?: string;
+                /**
+                 * @description A concept path does not contradict the paths below it, but counts for the strongest of them.
+                 * @example false
+                 */
+                hierarchy?: boolean;
+                /**
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one the answer is weighed by class, and status and conflict_score ignore age.
+                 * @example none
+                 */
+                decay?: string;
+                /**
+                 * @description What is one voice: a source, however many agents read it, or each agent on each source.
+                 * @example sources
+                 */
+                voices?: "sources" | "agents";
+                /**
+                 * @description Lists the voices behind the answer with what each weighs.
+                 * @example true
+                 */
+                explain?: boolean;
+                /**
+                 * @description Adds the node's signed statement of the answer with the claims that it follows from, at most 1000; `stemectl verify-receipt` checks it without a node.
+                 * @example true
+                 */
+                receipt?: boolean;
+                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                as_of?: string;
+                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                known_at?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @example 100
+                 */
+                limit?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The values by falling share. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SkepticResponse"];
+                };
+            };
+        };
+    };
+    sources: {
+        parameters: {
+            query?: {
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @example 100
+                 */
+                limit?: number;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                known_at?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SourcesResponse"];
+                };
+            };
+        };
+    };
+    registerSource: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "title": "Prescribing information",
+                 *       "uri": "fda://label/215256",
+                 *       "source_class": "Regulatory",
+                 *       "content": "Nausea 44%"
+                 *     }
+                 */
+                "application/json": components["schemas"]["SourceInput"];
+            };
+        };
+        responses: {
+            /** @description The entry changes nothing: it is there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+            /** @description The entry is new. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    source: {
+        parameters: {
+            query?: {
+                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                known_at?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The source's hash.
+                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 */
+                hash: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SourceResponse"];
+                };
+            };
+        };
+    };
+    impact: {
+        parameters: {
+            query?: {
+                /**
+                 * @description The lens that resolves.
+                 * @example consensus
+                 */
+                lens?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @example 100
+                 */
+                limit?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The source's hash.
+                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 */
+                hash: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ImpactResponse"];
+                };
+            };
+        };
+    };
+    reinstateSource: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The source's hash.
+                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 */
+                hash: string;
+            };
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "reason": "fabricated data"
+                 *     }
+                 */
+                "application/json": components["schemas"]["Reason"];
+            };
+        };
+        responses: {
+            /** @description The entry changes nothing: it is there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+            /** @description The entry is new. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    retractSource: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The source's hash.
+                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 */
+                hash: string;
+            };
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "reason": "fabricated data"
+                 *     }
+                 */
+                "application/json": components["schemas"]["Reason"];
+            };
+        };
+        responses: {
+            /** @description The entry changes nothing: it is there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+            /** @description The entry is new. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    subjects: {
+        parameters: {
+            query?: {
+                /**
+                 * @description What the subjects begin with.
+                 * @example Sema
+                 */
+                prefix?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @example 100
+                 */
+                limit?: number;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SubjectsResponse"];
+                };
+            };
+        };
+    };
+    supersede: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "superseded": "0000000000000000000000000000000000000000000000000000000000000000",
+                 *       "type": "Retracts",
+                 *       "reason": "typing error",
+                 *       "agent_id": "0000000000000000000000000000000000000000000000000000000000000000",
+                 *       "timestamp": 1735689600,
+                 *       "signature": "00000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000"
+                 *     }
+                 */
+                "application/json": components["schemas"]["SupersessionContent"];
+            };
+        };
+        responses: {
+            /** @description The entry changes nothing: it is there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+            /** @description The entry is new. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    trace: {
+        parameters: {
+            query?: {
+                /**
+                 * @description How far to follow the chain.
+                 * @example 8
+                 */
+                depth?: number;
+                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                as_of?: string;
+                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                known_at?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The claim's content hash.
+                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 */
+                hash: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["TraceResponse"];
+                };
+            };
+        };
+    };
+    endorse: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "agent_id": "0000000000000000000000000000000000000000000000000000000000000000",
+                 *       "endorsed": "0000000000000000000000000000000000000000000000000000000000000000",
+                 *       "weight": 1,
+                 *       "timestamp": 1735689600,
+                 *       "signature": "00000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000"
+                 *     }
+                 */
+                "application/json": components["schemas"]["EndorsementContent"];
+            };
+        };
+        responses: {
+            /** @description The entry changes nothing: it is there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+            /** @description The entry is new. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    seeds: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "agents": []
+                 *     }
+                 */
+                "application/json": components["schemas"]["SeedsContent"];
+            };
+        };
+        responses: {
+            /** @description The entry changes nothing: it is there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+            /** @description The entry is new. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    trust: {
+        parameters: {
+            query?: {
+                /**
+                 * @description The predicate that the trust is for.
+                 * @example nausea_rate
+                 */
+                predicate?: string;
+                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                as_of?: string;
+                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                known_at?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /**
+                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
+                 * @example 5
+                 */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The agent's public key.
+                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 */
+                agent: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["TrustResponse"];
+                };
+            };
+        };
+    };
+    vote: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "assertion_hash": "0000000000000000000000000000000000000000000000000000000000000000",
+                 *       "agent_id": "0000000000000000000000000000000000000000000000000000000000000000",
+                 *       "weight": 1,
+                 *       "timestamp": 1735689600,
+                 *       "signature": "00000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000"
+                 *     }
+                 */
+                "application/json": components["schemas"]["VoteContent"];
+            };
+        };
+        responses: {
+            /** @description The entry changes nothing: it is there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+            /** @description The entry is new. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    watch: {
+        parameters: {
+            query?: {
+                /**
+                 * @description The position to continue after; by default now.
+                 * @example 0
+                 */
+                after?: string;
+                /** @description Claims on this subject, or prefix with `*`; with `lens` the question's. */
+                subject?: string;
+                /** @description Claims on this predicate. */
+                predicate?: string;
+                /** @description Tell of changed answers only, under this lens. */
+                lens?: string;
+                /**
+                 * @description Stages, separated by commas: without `lens` those that claims state, by default all; with it, as in a query.
+                 * @example Proposed,Approved
+                 */
+                lifecycle?: string;
+                /** @description Claims of this epoch. */
+                epoch?: string;
+                /**
+                 * @description Claims of this source class.
+                 * @example Clinical
+                 */
+                source_class?: string;
+                /** @description Claims that this agent signed. */
+                agent_id?: string;
+                /** @description Claims on this source. */
+                source_hash?: string;
+                /**
+                 * @description Least stated confidence, before decay.
+                 * @example 0.5
+                 */
+                min_confidence?: number;
+                /**
+                 * @description With `lens` as in a query. Without it claims are told as they come in, when none is superseded yet.
+                 * @example superseded,retracted,quarantined
+                 */
+                include?: string;
+                /**
+                 * @description Reads the question under every name of its subject; the explanation lists them.
+                 * @example true
+                 */
+                aliases?: boolean;
+                /**
+                 * @description Numbers this far apart count as one value: a distance (0.5) or a part of the larger magnitude (1%).
+                 * @example 1%
+                 */
+                tolerance?: string;
+                /**
+                 * @description A concept path does not contradict the paths below it, but counts for the strongest of them.
+                 * @example false
+                 */
+                hierarchy?: boolean;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Events `change` (Event), `resolution` (ResolutionChange) and, last, `problem` (Problem). */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/event-stream": string;
+                };
+            };
+        };
+    };
+}

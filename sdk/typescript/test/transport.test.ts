@@ -1,0 +1,175 @@
+// Failures that real nodes do not produce on demand, from scripted servers.
+import assert from "node:assert/strict";
+import type { IncomingHttpHeaders, ServerResponse } from "node:http";
+import { text } from "node:stream/consumers";
+import { type TestContext, test } from "node:test";
+import { Client, Key, signClaim, workBits } from "stemedb";
+import { serve } from "./support/system.js";
+
+type Reply = (response: ServerResponse, body: string) => void;
+
+const json =
+  (body: object, status = 200, headers = {}): Reply =>
+  (response) =>
+    response.writeHead(status, headers).end(JSON.stringify(body));
+const events =
+  (...messages: string[]): Reply =>
+  (response) =>
+    response.end(messages.join(""));
+const event = (name: string, id: string, data: object) =>
+  `id: ${id}\nevent: ${name}\ndata: ${JSON.stringify(data)}\n\n`;
+const ok = json({ index: 7 }, 200, { "X-Stemedb-Index": 7 });
+const drop: Reply = (response) => response.destroy();
+const hang: Reply = () => {};
+const acceptAll: Reply = (response, body) =>
+  json({ index: 1, results: JSON.parse(body).map(() => ({ status: "created" })) })(response, body);
+
+/** A server that gives these replies in order, and then repeats the last. */
+async function scripted(t: TestContext, ...replies: Reply[]) {
+  const requests: { url?: string; headers: IncomingHttpHeaders; body: string }[] = [];
+  const url = await serve(t, async (request, response) => {
+    const body = await text(request);
+    const reply = replies[requests.length] ?? replies.at(-1);
+    requests.push({ url: request.url, headers: request.headers, body });
+    reply?.(response, body);
+  });
+  return { url, requests };
+}
+
+const key = await Key.generate();
+const claim = await signClaim(key, { subject: "s", predicate: "p", value: 1, source: "survey" });
+
+const transient: Record<string, Reply> = {
+  "drops the connection": drop,
+  "has no leader": json({ code: "no_leader" }, 503),
+  "is behind a failing proxy": (response) => response.writeHead(502).end("<h1>Bad gateway</h1>"),
+  hangs: hang,
+  "hangs in the middle of an answer": (response) => response.write("{"),
+};
+test("requests move on and stay away from a node that", { concurrency: true }, async (t) => {
+  const cases = Object.entries(transient).map(([name, reply]) =>
+    t.test(name, async (t) => {
+      const [bad, good] = [await scripted(t, reply), await scripted(t, ok)];
+      const db = new Client([bad.url, good.url], { timeoutMs: 8000 });
+      await db.assert(claim);
+      await db.query();
+      assert.deepEqual([bad.requests.length, good.requests.length], [1, 2]);
+    }),
+  );
+  await Promise.all(cases);
+});
+
+test("what another attempt would not mend is thrown at once", async (t) => {
+  const cases: [Reply, string][] = [
+    [json({ code: "not_owner" }, 403), "not_owner"],
+    [json({ code: "quota_exceeded" }, 429, { "Retry-After": 31 }), "quota_exceeded"],
+    [json({ code: "work_required", work: { bits: 30 } }, 428), "work_required"],
+    [json({}, 307, { Location: "/elsewhere" }), "unexpected_answer"],
+    [(response) => response.end("<html>"), "unexpected_answer"],
+  ];
+  for (const [reply, code] of cases) {
+    const node = await scripted(t, reply, ok);
+    await assert.rejects(new Client(node.url).assert(claim), { name: "ApiError", code });
+  }
+});
+
+test("attempts, deadlines and signals end a request", async (t) => {
+  const dropping = await scripted(t, drop);
+  await assert.rejects(new Client(dropping.url, { attempts: 3 }).query(), { name: "UnreachableError" });
+  assert.equal(dropping.requests.length, 3);
+  const db = new Client((await scripted(t, hang)).url);
+  await assert.rejects(db.query({}, { timeoutMs: 20 }), { code: "deadline_exceeded" });
+  await assert.rejects(db.query({}, { signal: AbortSignal.timeout(20) }), { name: "TimeoutError" });
+});
+
+test("requests and watches keep to Retry-After", async (t) => {
+  const limited = (seconds: number) => json({ code: "rate_limited" }, 429, { "Retry-After": seconds });
+  const node = await scripted(t, limited(30));
+  await assert.rejects(new Client(node.url).query({}, { timeoutMs: 500 }), { code: "deadline_exceeded" });
+  const watch = new Client(node.url, { attempts: 1 }).watch({ after: "1" }, { signal: AbortSignal.timeout(500) });
+  assert.ok((await watch.next()).done);
+  assert.ok(node.requests.length <= 2);
+  assert.equal((await new Client((await scripted(t, limited(1), ok)).url).query()).index, 7);
+});
+
+test("creating an API key is only repeated if it had no effect", async (t) => {
+  const create = async (first: Reply) =>
+    new Client((await scripted(t, first, ok)).url).request("post", "/v1/keys", { body: { role: "write" } });
+  await assert.rejects(create(drop), { code: "unreachable" });
+  await assert.rejects(create(json({ code: "outcome_unknown" }, 503)), { code: "outcome_unknown" });
+  assert.equal((await create(json({ code: "no_leader" }, 503))).index, 7);
+});
+
+test("a proof of work is dated by the cluster's clock", async (t) => {
+  const node = await scripted(
+    t,
+    json({ code: "work_required", work: { agent_id: key.agentId, bits: 10, time: 99 } }, 428),
+    ok,
+  );
+  await new Client(node.url, { attempts: 1 }).assert(claim);
+  const headers = node.requests[1]?.headers ?? {};
+  assert.equal(headers["x-pow-timestamp"], "99");
+  assert.ok(workBits({ agentId: key.agentId, nonce: BigInt(String(headers["x-pow-nonce"])), timestamp: 99 }) >= 10);
+});
+
+test("reads carry the last index and the caller's headers, below the path of the URL", async (t) => {
+  const node = await scripted(t, ok);
+  const db = new Client(`${node.url}/db/`, { readYourWrites: true, headers: () => ({ traceparent: "t" }) });
+  await db.assert(claim);
+  await db.describe("a/b?50%");
+  assert.equal(node.requests[1]?.url, "/db/v1/subjects/a%2Fb%3F50%25?min_index=7");
+  assert.equal(node.requests[1]?.headers.traceparent, "t");
+  await assert.rejects(db.describe(".."), { code: "invalid_parameter" });
+});
+
+test("bad URLs are refused", () => {
+  for (const url of ["", [], "localhost:18180", "http://user:secret@localhost"]) {
+    assert.throws(() => new Client(url), { code: "invalid_option" });
+  }
+});
+
+test("batches are split by count and by bytes", async (t) => {
+  const node = await scripted(t, acceptAll);
+  const db = new Client(node.url);
+  assert.equal((await db.assertBatch(Array(2001).fill(claim))).results.at(-1)?.line, 2001);
+  await db.assertBatch(Array(140).fill({ ...claim, object: { type: "Text", value: "€".repeat(20_000) } }));
+  assert.deepEqual(
+    node.requests.map(({ body }) => JSON.parse(body).length),
+    [1000, 1000, 1, 138, 2],
+  );
+});
+
+test("a batch repeats lines whose proof was spent, and keeps its results when it breaks off", async (t) => {
+  const spent = json({ index: 1, results: [{ status: "exists" }, { status: "refused", code: "work_reused" }] });
+  const db = new Client((await scripted(t, spent, acceptAll, acceptAll, json({ code: "forbidden" }, 403))).url);
+  assert.deepEqual(
+    (await db.assertBatch([claim, claim])).results.map(({ status }) => status),
+    ["exists", "created"],
+  );
+  const error = await db.assertBatch(Array(1001).fill(claim)).catch((thrown) => thrown);
+  assert.deepEqual([error.name, error.code, error.results.length], ["BatchError", "forbidden", 1000]);
+});
+
+test("a watch resumes after its last whole event, and does not repeat an answer", async (t) => {
+  const answer = (id: string, status: string) => event("resolution", id, { first: true, after: { status } });
+  const node = await scripted(
+    t,
+    ok,
+    events(answer("8.0", "Agreed"), "id: 9.0\nevent: reso"),
+    events(answer("9.0", "Agreed")),
+    events(answer("10.0", "Contested")),
+    events(event("problem", "", { code: "forbidden", status: 403 })),
+  );
+  const watch = new Client(node.url).watch();
+  assert.equal((await watch.next()).value.position, "8.0");
+  assert.deepEqual((await watch.next()).value.resolution, {
+    first: false,
+    before: { status: "Agreed" },
+    after: { status: "Contested" },
+  });
+  await assert.rejects(watch.next(), { code: "forbidden" });
+  assert.deepEqual(
+    node.requests.slice(1).map(({ url }) => url?.split("after=")[1]),
+    ["7", "8.0", "9.0", "10.0"],
+  );
+});
