@@ -1,0 +1,162 @@
+package search
+
+import (
+	"context"
+	"math"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index"
+)
+
+// page is how many events, claims or subjects are read at once. An event may hold a megabyte.
+const page = 64
+
+// changes say which documents a stretch of the feed may have changed.
+type changes struct {
+	questions []assertion.Question
+	// terms select documents, and sources claims, of which there may be very many.
+	terms   []string
+	sources []assertion.Hash
+
+	events int
+	last   assertion.Position
+	// reached is the last log entry that the stretch covers in full, applied the store's last.
+	reached, applied uint64
+}
+
+func endOf(logIndex uint64) assertion.Position {
+	return assertion.Position{Index: logIndex, Offset: math.MaxUint16}
+}
+
+func readChanges(view *index.View, after assertion.Position) (*changes, error) {
+	c := &changes{last: after, applied: view.Applied().Index}
+	for c.events+page <= batchQuestions {
+		events, err := view.Feed(c.last, page,
+			assertion.KindAssertion, assertion.KindCosignature, assertion.KindSupersession, assertion.KindDecision,
+			assertion.KindSettlement, assertion.KindAlias, assertion.KindPredicate, assertion.KindSource, assertion.KindSourceStatus)
+		if err != nil {
+			return nil, err
+		}
+		for _, event := range events {
+			if err := c.note(view, event); err != nil {
+				return nil, err
+			}
+			c.last, c.reached = event.Commit.Position, event.Commit.Index-1
+		}
+		if c.events += len(events); len(events) < page {
+			c.last, c.reached = endOf(c.applied), c.applied
+			break
+		}
+	}
+	return c, nil
+}
+
+func (c *changes) note(view *index.View, event assertion.Event) (err error) {
+	claim := event.Claim
+	switch entry := event.Entry.(type) {
+	case *assertion.Cosignature:
+		c.touch(entry.Assertion.Subject, entry.Assertion.Predicate)
+	case *assertion.Settlement:
+		c.touch(entry.Subject, entry.Predicate)
+	case *assertion.Supersession:
+		claim, err = view.Get(entry.Superseded)
+	case *assertion.Decision:
+		claim, err = view.Get(entry.Claim)
+	case *assertion.Source:
+		c.sources = append(c.sources, entry.Hash)
+	case *assertion.SourceStatus:
+		c.sources = append(c.sources, entry.Source)
+	case *assertion.Predicate:
+		c.terms = append(c.terms, termDescribed+entry.Name, termPredicate+entry.Name)
+		c.terms = append(c.terms, prefixed(termPredicate, entry.Aliases)...)
+	case *assertion.Alias:
+		for _, end := range []string{entry.Name, entry.Canonical} {
+			names, _, err := view.Aliases(end)
+			if err != nil {
+				return err
+			}
+			c.terms = append(c.terms, prefixed(termSubject, names)...)
+		}
+	}
+	if claim != nil {
+		c.touch(claim.Subject, claim.Predicate)
+	}
+	return err
+}
+
+func (c *changes) touch(subject, predicate string) {
+	c.questions = append(c.questions, assertion.Question{Subject: subject, Predicate: predicate})
+}
+
+// spread turns terms and sources into questions, and indexes each full batch of them.
+func (f *follower) spread(ctx context.Context, c *changes) error {
+	flush := func() error {
+		if len(c.questions) < batchQuestions {
+			return nil
+		}
+		full := c.questions
+		c.questions = nil
+		return f.update(ctx, full, nil, nil)
+	}
+	for _, source := range distinct(c.sources) {
+		for cursor, more := "", true; more; more = cursor != "" {
+			var claims []*assertion.Claim
+			err := f.viewing(ctx, func(view *index.View) (err error) {
+				claims, cursor, err = view.Page(assertion.Filter{Source: &source, Retracted: true}, cursor, page)
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			for _, claim := range claims {
+				c.touch(claim.Subject, claim.Predicate)
+			}
+			if err := flush(); err != nil {
+				return err
+			}
+		}
+	}
+	if len(c.terms) == 0 {
+		return nil
+	}
+	return f.open.inspect(func(s *Snapshot) error {
+		for docs := s.with(distinct(c.terms)...).Iterator(); docs.HasNext(); {
+			c.questions = append(c.questions, questionOf(string(s.id(docs.Next()))))
+			if err := flush(); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// questionsAfter returns about a batch of the store's questions; next is "" at their end.
+func questionsAfter(view *index.View, cursor string) (questions []assertion.Question, next string, err error) {
+	for range batchQuestions / page {
+		var subjects []string
+		if subjects, cursor, err = view.Subjects("", cursor, page); err != nil {
+			return nil, "", err
+		}
+		for _, subject := range subjects {
+			predicates, err := view.Predicates(subject, math.MaxInt)
+			if err != nil {
+				return nil, "", err
+			}
+			for _, predicate := range predicates {
+				questions = append(questions, assertion.Question{Subject: subject, Predicate: predicate})
+			}
+		}
+		if cursor == "" || len(questions) >= batchQuestions {
+			break
+		}
+	}
+	return questions, cursor, nil
+}
+
+func prefixed(kind string, texts []string) []string {
+	terms := make([]string, len(texts))
+	for i, text := range texts {
+		terms[i] = kind + text
+	}
+	return terms
+}

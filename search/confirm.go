@@ -1,0 +1,110 @@
+package search
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+const (
+	maxReasons   = 6
+	excerptBytes = 240
+)
+
+// Reason says why a question was found.
+type Reason struct {
+	// Field is subject, alias, predicate, description, value, source, vector or meaning.
+	Field string
+	// Text is the stored text, or an excerpt, and Words are those of the query that it matched.
+	Text  string
+	Words []string
+	// Similarity is the cosine of a vector, and Claim the claim that carries it, if one does.
+	Similarity *float64
+	Claim      *assertion.Hash
+}
+
+// Confirm reads a candidate from the view. It reports whether what is visible there
+// matches the query and passes its filter, and why.
+func (r *Result) Confirm(c Candidate) (reasons []Reason, ok bool, err error) {
+	f, err := r.reader.read(c.Question)
+	if err != nil || f == nil {
+		return nil, false, err
+	}
+	if ok, err := r.passes(f); err != nil || !ok {
+		return nil, false, err
+	}
+	if len(r.matcher.words) == 0 && !HasDirection(r.query.Vector) {
+		return nil, true, nil
+	}
+	reasons = r.matchedPassages(f)
+	switch n := r.neighbours[c.doc]; {
+	case n == nil:
+	case n.claim != nil:
+		reasons = append(reasons, Reason{Field: "vector", Text: n.value, Similarity: &n.similarity, Claim: n.claim})
+	case n.embedded == hashOf(f.sentence()):
+		reasons = append(reasons, Reason{Field: "meaning", Text: excerpt(f.sentence(), nil), Similarity: &n.similarity})
+	}
+	return reasons, len(reasons) > 0, nil
+}
+
+func (r *Result) passes(f *facts) (bool, error) {
+	if found := slices.ContainsFunc(f.claims, r.query.selects); found || !f.partial {
+		return found, nil
+	}
+	filter := r.query.ofClaims()
+	filter.Subject, filter.Predicate = f.Subject, f.Predicate
+	claims, _, _, err := r.reader.view.Claims(filter, maxClaims, maxClaims)
+	return slices.ContainsFunc(claims, r.query.selects), err
+}
+
+// matchedPassages lists the texts that match, each only if it explains another word.
+func (r *Result) matchedPassages(f *facts) (reasons []Reason) {
+	type match struct {
+		passage
+		words []*word
+	}
+	var matches []match
+	for _, p := range f.passages {
+		var words []*word
+		for _, term := range r.reader.termsOf(p) {
+			words = append(words, r.matcher.byTerm[term]...)
+		}
+		if len(words) > 0 {
+			matches = append(matches, match{p, distinct(words)})
+		}
+	}
+	slices.SortStableFunc(matches, func(a, b match) int {
+		return cmp.Or(cmp.Compare(b.field.weight, a.field.weight), cmp.Compare(len(b.words), len(a.words)))
+	})
+	explained := map[*word]bool{}
+	for _, m := range matches {
+		if len(reasons) == maxReasons || !slices.ContainsFunc(m.words, func(w *word) bool { return !explained[w] }) {
+			continue
+		}
+		var words []string
+		for _, w := range r.matcher.words {
+			if slices.Contains(m.words, w) {
+				words, explained[w] = append(words, w.text), true
+			}
+		}
+		words = distinct(words)
+		reasons = append(reasons, Reason{Field: m.field.name, Text: excerpt(m.text, words), Words: words})
+	}
+	return reasons
+}
+
+// excerpt shortens a long text to the part around the first of some words.
+func excerpt(text string, words []string) string {
+	if len(text) <= excerptBytes {
+		return text
+	}
+	if len(words) > 0 {
+		// Lower case may shift the offset by a few bytes, which does not matter here.
+		if at := strings.Index(strings.ToLower(text), stem(words[0])); at > excerptBytes/2 && at < len(text) {
+			return "…" + excerpt(strings.ToValidUTF8(text[at-excerptBytes/4:], ""), nil)
+		}
+	}
+	return truncate(text, excerptBytes) + "…"
+}

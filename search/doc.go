@@ -1,0 +1,30 @@
+// Package search finds questions by words, values and vectors, in an index that each node
+// derives from its own store.
+//
+// # What it owns
+//
+//   - One document for each question with a visible claim (facts.go, document.go), kept in
+//     scorch, the inverted index of bleve (engine.go, snapshot.go).
+//   - The follower that keeps the documents current (follow.go), and the checks that
+//     decide whether an index on disk can be trusted (checkpoint.go, damage.go).
+//   - Text analysis (text.go), matching (words.go) and ranking (rank.go). Scores are summed
+//     over posting bitmaps here instead of by bleve's searchers, so that they depend
+//     neither on the layout of the segments nor on anything outside a key's scope.
+//   - One-bit codes of vectors (code.go, nearest.go) and embeddings of questions
+//     (embedder.go, embed.go).
+//
+// # Invariants
+//
+//   - A document is a function of the store's state. The feed only says which documents to
+//     compute again, so replaying it is harmless, and an index that has caught up equals
+//     one built from nothing.
+//   - Every batch carries its checkpoint: after a crash the index continues from the last
+//     batch that reached the disk.
+//   - The index yields candidates. Result.Confirm reads each from the caller's view, so a
+//     lagging index can miss a hit but cannot show a hidden claim.
+//
+// # What it must never do
+//
+// Delay a write or readiness, fail the node, decide an answer, or contact anything but the
+// embedding service that the operator named.
+package search

@@ -1,0 +1,147 @@
+package search
+
+import (
+	"encoding/binary"
+	"hash/fnv"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/measure"
+)
+
+// document is a question as the index holds it.
+type document struct {
+	id    string
+	terms []string
+	record
+}
+
+// record is what can be read back of a document.
+type record struct {
+	_ struct{} `cbor:",toarray"`
+	// Sum is a hash of the document without its embedding. An unchanged one is not rewritten.
+	Sum uint64
+	// Group is the same for all names of one question; "" if it has only one.
+	Group   string
+	Vectors []storedVector
+	// Embedded is the hash of the text that Embedding was made from; 0 if there is none yet.
+	// The embedding is empty if the service refused the text.
+	Embedded  uint64
+	Embedding []float32
+}
+
+// storedVector is the code of a claim's vector, or without a claim that of the embedding.
+type storedVector struct {
+	_     struct{} `cbor:",toarray"`
+	Claim []byte
+	Len   int
+	Code  []uint64
+}
+
+// documentID relies on names holding no control characters.
+func documentID(q assertion.Question) string { return q.Subject + "\x00" + q.Predicate }
+
+func questionOf(id string) assertion.Question {
+	subject, predicate, _ := strings.Cut(id, "\x00")
+	return assertion.Question{Subject: subject, Predicate: predicate}
+}
+
+func (r *factReader) document(f *facts) *document {
+	d := &document{id: documentID(f.Question), terms: make([]string, 0, 32)}
+	for _, p := range f.passages {
+		d.add(r.termsOf(p)...)
+	}
+	d.addNames(f)
+	d.addValues(f)
+	for _, claim := range f.claims {
+		d.add(sourceTerm(claim.SourceHash), termClass+claim.SourceClass.String(), termCommitted+sortableUint(claim.Commit.At))
+		for i := range claim.Signatures {
+			d.add(termAgent + string(claim.Signatures[i].AgentID[:]))
+		}
+		d.addVector(slices.Clone(claim.Hash[:]), claim.Vector)
+	}
+	d.flag(flagPartial, f.partial)
+	d.flag(flagSettled, f.settled)
+	d.flag(flagDisputable, len(f.values) > 1 || f.qualified || f.partial)
+	slices.Sort(d.terms)
+	d.terms = slices.Compact(d.terms)
+
+	content := append([]string{d.id, d.Group}, d.terms...)
+	for _, v := range d.Vectors {
+		content = append(content, string(v.Claim))
+	}
+	d.Sum = hashOf(content...)
+	return d
+}
+
+func (d *document) add(terms ...string) { d.terms = append(d.terms, terms...) }
+
+func (d *document) flag(term string, set bool) {
+	if set {
+		d.add(term)
+	}
+}
+
+func (d *document) addNames(f *facts) {
+	for i, r := range f.Subject {
+		if strings.ContainsRune(pathSeparators, r) {
+			d.add(termPath + f.Subject[:i+1])
+		}
+	}
+	common, joined := assertion.Question{Subject: slices.Min(f.names), Predicate: f.Predicate}, len(f.names) > 1
+	if f.description != nil {
+		d.add(termDescribed + f.description.Name)
+		common.Predicate, joined = f.description.Name, joined || len(f.description.Aliases) > 0
+	}
+	if joined {
+		d.Group = documentID(common)
+		d.add(flagJoined)
+	}
+}
+
+func (d *document) addValues(f *facts) {
+	reader := measure.NewReader(f.description)
+	for _, value := range f.values {
+		folded, reading := measure.Fold(value), reader.Read(value)
+		d.add(termValue + bounded(folded))
+		if reading.Text != "" && reading.Text != folded {
+			d.add(termValue + bounded(reading.Text))
+		}
+		low, high := reading.Low, reading.High
+		if reading.Type != assertion.TypeNumber && reading.Type != assertion.TypeDate {
+			if !strings.ContainsFunc(folded, unicode.IsDigit) {
+				continue
+			}
+			// A text such as "5 kg" may be any number, depending on the unit that is asked for.
+			low, high = math.Inf(-1), math.Inf(1)
+			if n, err := strconv.ParseFloat(folded, 64); err == nil {
+				low, high = n, n
+			}
+		}
+		if low == high {
+			d.add(numberTerm(termNumber, f.Predicate, low))
+		} else {
+			d.add(numberTerm(termLow, f.Predicate, low), numberTerm(termHigh, f.Predicate, high))
+		}
+	}
+}
+
+func (d *document) addVector(claim []byte, vector []float32) {
+	if HasDirection(vector) {
+		d.Vectors = append(d.Vectors, storedVector{Claim: claim, Len: len(vector), Code: encode(vector)})
+		d.add(flagVectors)
+	}
+}
+
+func hashOf(texts ...string) uint64 {
+	h, buffer := fnv.New64a(), make([]byte, 0, maxTermBytes)
+	for _, text := range texts {
+		buffer = append(binary.AppendUvarint(buffer[:0], uint64(len(text))), text...)
+		h.Write(buffer)
+	}
+	return h.Sum64()
+}

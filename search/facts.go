@@ -1,0 +1,229 @@
+package search
+
+import (
+	"encoding/json"
+	"slices"
+	"strconv"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// View is the part of a store's state that documents are made from.
+type View interface {
+	Get(h assertion.Hash) (*assertion.Claim, error)
+	Claims(f assertion.Filter, most, scan int) (claims []*assertion.Claim, scanned int, truncated bool, err error)
+	Outline(subject, predicate string) (values, qualified uint64, err error)
+	Support(subject, predicate string, at uint64, how assertion.Counting) (*assertion.Tally, bool, error)
+	Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error)
+	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
+	Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error)
+	Source(h assertion.Hash) (assertion.SourceRecord, error)
+}
+
+// These bound what one question costs each time it changes.
+const (
+	newestClaims  = 256     // read of every question
+	maxClaims     = 10_000  // read where the store's sums cannot supply the rest
+	maxScanned    = 100_000 // claims looked at to find the visible ones
+	maxValues     = 10_000
+	maxValueBytes = 1 << 20 // of the values whose words are indexed
+)
+
+// facts are what the store shows of one question.
+type facts struct {
+	assertion.Question
+	names       []string // of the subject, its own first
+	description *assertion.Predicate
+	claims      []*assertion.Claim // visible, newest first
+	values      []assertion.ObjectValue
+	passages    []passage
+
+	partial, qualified, settled bool
+}
+
+// factReader reads facts from one view, and remembers what questions have in common.
+type factReader struct {
+	view         View
+	names        map[string][]string
+	descriptions map[string]*assertion.Recorded[*assertion.Predicate]
+	titles       map[assertion.Hash]string
+	terms        map[passage][]string
+}
+
+func newFactReader(view View) *factReader {
+	return &factReader{
+		view: view, names: map[string][]string{}, titles: map[assertion.Hash]string{}, terms: map[passage][]string{},
+		descriptions: map[string]*assertion.Recorded[*assertion.Predicate]{},
+	}
+}
+
+// read returns nil if no visible claim answers the question.
+func (r *factReader) read(q assertion.Question) (*facts, error) {
+	f := &facts{Question: q}
+	if err := r.readClaims(f); err != nil || len(f.claims) == 0 {
+		return nil, err
+	}
+	for _, step := range []func(*facts) error{r.readNames, r.readValues, r.readSources} {
+		if err := step(f); err != nil {
+			return nil, err
+		}
+	}
+	f.passages = distinct(f.passages)
+	return f, nil
+}
+
+func (r *factReader) readClaims(f *facts) error {
+	values, qualified, err := r.view.Outline(f.Subject, f.Predicate)
+	if err != nil || values+qualified == 0 {
+		return err
+	}
+	f.qualified = qualified > 0
+	filter := assertion.Filter{Subject: f.Subject, Predicate: f.Predicate}
+	if f.claims, _, f.partial, err = r.view.Claims(filter, newestClaims, maxScanned); err != nil {
+		return err
+	}
+	hasVector := func(c *assertion.Claim) bool { return len(c.Vector) > 0 }
+	if f.partial && (f.qualified || slices.ContainsFunc(f.claims, hasVector)) {
+		f.claims, _, f.partial, err = r.view.Claims(filter, maxClaims, maxScanned)
+	}
+	return err
+}
+
+func (r *factReader) readNames(f *facts) (err error) {
+	f.names, err = cached(r.names, f.Subject, func(subject string) ([]string, error) {
+		names, _, err := r.view.Aliases(subject)
+		return names, err
+	})
+	if err != nil {
+		return err
+	}
+	f.add(fieldSubject, f.Subject)
+	f.add(fieldPredicate, f.Predicate)
+	f.add(fieldAlias, f.names[1:]...)
+	described, err := cached(r.descriptions, f.Predicate, r.view.Predicate)
+	if err != nil || described == nil {
+		return err
+	}
+	f.description = described.Entry
+	for _, name := range append([]string{f.description.Name}, f.description.Aliases...) {
+		if name != f.Predicate {
+			f.add(fieldPredicateAlias, name)
+		}
+	}
+	f.add(fieldDescription, f.description.Description)
+	return nil
+}
+
+func (r *factReader) readValues(f *facts) error {
+	settlement, err := r.view.Settlement(f.Subject, f.Predicate)
+	if err != nil {
+		return err
+	}
+	if f.settled = settlement != nil; f.settled {
+		f.values = append(f.values, *settlement.Entry.Value)
+	}
+	for _, claim := range f.claims {
+		f.values = append(f.values, claim.Object)
+	}
+	if f.partial && !f.qualified { // the sums know the values of the older claims
+		tally, ok, err := r.view.Support(f.Subject, f.Predicate, 0, assertion.Counting{Many: true})
+		if err != nil {
+			return err
+		}
+		for i := 0; ok && i < len(tally.Values); i++ {
+			f.values = append(f.values, tally.Values[i].Object)
+		}
+	}
+	f.values = distinct(f.values)
+	f.values = f.values[:min(len(f.values), maxValues)]
+	size := 0
+	for _, value := range f.values {
+		text := spell(value)
+		if size += len(text); size > maxValueBytes {
+			break
+		}
+		f.add(fieldValue, text)
+	}
+	return nil
+}
+
+// readSources adds the registered titles, and what the claims themselves call their sources.
+func (r *factReader) readSources(f *facts) error {
+	for _, claim := range f.claims {
+		title, err := cached(r.titles, claim.SourceHash, r.title)
+		if err != nil {
+			return err
+		}
+		var cited struct{ Title, Source any }
+		if len(claim.SourceMetadata) > 0 && json.Unmarshal(claim.SourceMetadata, &cited) == nil {
+			for _, name := range []any{cited.Title, cited.Source} {
+				if text, ok := name.(string); ok {
+					f.add(fieldCitation, truncate(text, assertion.MaxNameBytes))
+				}
+			}
+		}
+		if cited.Title != title {
+			f.add(fieldTitle, title)
+		}
+	}
+	return nil
+}
+
+func (r *factReader) title(source assertion.Hash) (string, error) {
+	record, err := r.view.Source(source)
+	if err != nil || record.Source == nil {
+		return "", err
+	}
+	return record.Source.Entry.Title, nil
+}
+
+// termsOf analyses a passage. Values seldom repeat and may be large, so they are not kept.
+func (r *factReader) termsOf(p passage) []string {
+	terms, ok := r.terms[p]
+	if !ok {
+		if terms = p.terms(); p.field != fieldValue {
+			r.terms[p] = terms
+		}
+	}
+	return terms
+}
+
+func (f *facts) add(to *field, texts ...string) {
+	for _, text := range texts {
+		if text != "" {
+			f.passages = append(f.passages, passage{to, text})
+		}
+	}
+}
+
+// spell writes a value as somebody would type it.
+func spell(v assertion.ObjectValue) string {
+	if name, ok := v.Reference(); ok {
+		return name
+	}
+	if n, ok := v.Number(); ok {
+		return strconv.FormatFloat(n, 'f', -1, 64)
+	}
+	return v.String()
+}
+
+func cached[K comparable, V any](cache map[K]V, key K, load func(K) (V, error)) (V, error) {
+	if value, ok := cache[key]; ok {
+		return value, nil
+	}
+	value, err := load(key)
+	if err == nil {
+		cache[key] = value
+	}
+	return value, err
+}
+
+// distinct removes repetitions in place and keeps the order.
+func distinct[T comparable](list []T) []T {
+	seen := make(map[T]bool, len(list))
+	return slices.DeleteFunc(list, func(item T) bool {
+		repeated := seen[item]
+		seen[item] = true
+		return repeated
+	})
+}

@@ -1,0 +1,120 @@
+package search
+
+import (
+	"encoding/binary"
+	"math"
+	"slices"
+
+	"github.com/zeebo/blake3"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// All terms share one dictionary, and their first byte says what they are: a small batch
+// then builds one automaton instead of one for each field. A change of the terms or of the
+// text analysis needs a new formatVersion.
+const (
+	termSubject    = "0" // the exact subject
+	termPath       = "1" // each prefix of the subject that ends in a path separator
+	termPredicate  = "2" // the exact predicate
+	termDescribed  = "3" // the name of the predicate's description
+	termSource     = "4"
+	termAgent      = "5"
+	termClass      = "6"
+	termCommitted  = "7" // when a claim was stored
+	termVocabulary = "8" // a word before stemming, for the correction of typing errors
+	termValue      = "=" // the fold of a value
+	termNumber     = "#" // predicate, then an exact number or time
+	termLow        = "[" // predicate, then the lower end of a range
+	termHigh       = "]" // predicate, then its upper end
+
+	flagPartial    = "!p" // not all claims were read
+	flagJoined     = "!j" // the question has other names
+	flagDisputable = "!d" // its status may be other than Unanimous
+	flagSettled    = "!s"
+	flagVectors    = "!v" // it has vectors or an embedding
+	flagUnembedded = "!u" // it waits for its embedding
+
+	pathSeparators = ":/"
+	maxTermBytes   = 128
+)
+
+// field is a kind of text by which a question is found.
+type field struct {
+	name string
+	// stems begins the terms of its words, keys those of whole texts; "" if it has none.
+	stems, keys string
+	weight      float64
+	// shared marks texts that belong to no one subject, which a scoped key may not read.
+	shared bool
+}
+
+var (
+	fieldSubject        = &field{name: "subject", stems: "s", keys: "S", weight: 1}
+	fieldAlias          = &field{name: "alias", stems: "a", keys: "A", weight: 0.95, shared: true}
+	fieldPredicate      = &field{name: "predicate", stems: "p", keys: "P", weight: 1}
+	fieldPredicateAlias = &field{name: "alias", stems: "o", keys: "O", weight: 0.95}
+	fieldValue          = &field{name: "value", stems: "v", keys: "V", weight: 0.65}
+	fieldDescription    = &field{name: "description", stems: "d", weight: 0.6}
+	fieldCitation       = &field{name: "source", stems: "c", weight: 0.3}
+	fieldTitle          = &field{name: "source", stems: "t", weight: 0.3, shared: true}
+
+	allFields = []*field{
+		fieldSubject, fieldAlias, fieldPredicate, fieldPredicateAlias, fieldValue, fieldDescription, fieldCitation, fieldTitle,
+	}
+)
+
+// passage is one text of a question.
+type passage struct {
+	field *field
+	text  string
+}
+
+func (p passage) terms() (terms []string) {
+	tokens := tokenize(p.text)
+	if p.field.keys != "" && len(tokens) > 0 {
+		terms = append(terms, p.field.keys+bounded(nameKey(tokens)))
+	}
+	switch p.field {
+	case fieldSubject:
+		terms = append(terms, termSubject+p.text)
+	case fieldPredicate:
+		terms = append(terms, termPredicate+p.text)
+	}
+	for _, token := range tokens {
+		for _, word := range append(compoundParts(token), token) {
+			word = fold(word)
+			terms = append(terms, p.field.stems+bounded(stem(word)))
+			if allowedEdits(word) > 0 && alphabetic(word) && !stopWords[word] {
+				terms = append(terms, termVocabulary+word)
+			}
+		}
+	}
+	slices.Sort(terms)
+	return slices.Compact(terms)
+}
+
+// bounded replaces the end of a long text by a hash.
+func bounded(text string) string {
+	if len(text) <= maxTermBytes {
+		return text
+	}
+	sum := blake3.Sum256([]byte(text))
+	return text[:maxTermBytes/4] + string(sum[:8])
+}
+
+func sortableUint(n uint64) string { return string(binary.BigEndian.AppendUint64(nil, n)) }
+
+// numberTerm sorts as the number does, among the terms of one kind and predicate.
+func numberTerm(kind, predicate string, n float64) string {
+	bits := math.Float64bits(math.Abs(n)) | 1<<63
+	if n < 0 {
+		bits = ^bits
+	}
+	return kind + predicate + "\x00" + sortableUint(bits)
+}
+
+// sourceTerm is shorter than the hash, since nearly every claim may have a source of its own.
+func sourceTerm(source assertion.Hash) string {
+	return termSource + sortableUint(hashOf(string(source[:])))
+}

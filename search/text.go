@@ -1,0 +1,125 @@
+package search
+
+import (
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/blevesearch/snowballstem"
+	"github.com/blevesearch/snowballstem/english"
+	"golang.org/x/text/unicode/norm"
+)
+
+// plainLetters spells the lower-case letters that Unicode does not decompose.
+var plainLetters = strings.NewReplacer(
+	"ß", "ss", "æ", "ae", "œ", "oe", "ø", "o", "ł", "l", "đ", "d", "ð", "d", "þ", "th", "ı", "i", "ς", "σ")
+
+// stopWords carry the grammar of an English question. They are indexed, since they occur
+// in names, but do not select hits by themselves.
+var stopWords = func() map[string]bool {
+	set := map[string]bool{}
+	for _, word := range strings.Fields(`a about an and any anything are as at be been by can could did do does
+		for from had has have how i if in into is it its know known many me much my of on or our please s
+		should so tell than that the their them there these they this those to was we were what when where
+		which who whom whose why will with would you your`) {
+		set[word] = true
+	}
+	return set
+}()
+
+// tokenize splits a text into words without accents, keeping their case. A decimal number
+// is one word, and so is each character of a script that is written without spaces.
+func tokenize(text string) (tokens []string) {
+	runes := []rune(norm.NFKD.String(text))
+	var token []rune
+	end := func() {
+		if len(token) > 0 {
+			tokens, token = append(tokens, norm.NFC.String(string(token))), token[:0]
+		}
+	}
+	for i, r := range runes {
+		switch {
+		case r >= utf8.RuneSelf && unicode.In(r, unicode.Inherited, unicode.Cf): // accents and joiners
+		case r >= utf8.RuneSelf && unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Thai, unicode.So):
+			end()
+			tokens = append(tokens, string(r))
+		case unicode.IsLetter(r), unicode.IsNumber(r), unicode.IsMark(r),
+			r == '.' && i > 0 && i+1 < len(runes) && unicode.IsDigit(runes[i-1]) && unicode.IsDigit(runes[i+1]):
+			token = append(token, r)
+		case (r == '+' || r == '#') && len(token) > 0 && len(token) < 3 && unicode.IsLetter(token[0]) &&
+			(i+1 == len(runes) || !unicode.In(runes[i+1], unicode.Letter, unicode.Number)): // C++ and C# are not C
+			token = append(token, r)
+		default:
+			end()
+		}
+	}
+	end()
+	return tokens
+}
+
+// maxCompound is the length above which a token is taken for a hash or an encoding.
+const maxCompound = 31
+
+// compoundParts splits a token such as maxHTTPRetries or 500mg; nil if it is one word.
+func compoundParts(token string) (parts []string) {
+	if len(token) > maxCompound && strings.ContainsFunc(token, unicode.IsDigit) {
+		return nil
+	}
+	runes, start := []rune(token), 0
+	for i := 1; i < len(runes); i++ {
+		before, r := runes[i-1], runes[i]
+		endsAcronym := unicode.IsUpper(before) && i+2 < len(runes) && unicode.IsLower(runes[i+1])
+		if unicode.IsUpper(r) && (unicode.IsLower(before) || endsAcronym) ||
+			unicode.IsLetter(before) && unicode.IsDigit(r) || unicode.IsDigit(before) && unicode.IsLetter(r) {
+			parts, start = append(parts, string(runes[start:i])), i
+		}
+	}
+	if parts == nil {
+		return nil
+	}
+	return append(parts, string(runes[start:]))
+}
+
+// fold removes the case of a token.
+func fold(token string) string {
+	token = strings.ToLower(token)
+	if utf8.RuneCountInString(token) == len(token) {
+		return token
+	}
+	return plainLetters.Replace(token)
+}
+
+// nameKey is what is left of a name without case, accents and separators.
+func nameKey(tokens []string) string { return fold(strings.Join(tokens, "")) }
+
+// stem reduces a folded word by the English Snowball stemmer.
+func stem(word string) string {
+	if len(word) > maxCompound || !alphabetic(word) {
+		return word
+	}
+	env := snowballstem.NewEnv(word)
+	english.Stem(env)
+	return env.Current()
+}
+
+func alphabetic(word string) bool { return !strings.ContainsFunc(word, unicode.IsNumber) }
+
+// allowedEdits is how many typing errors a word or name key may contain. Numbers are
+// never corrected.
+func allowedEdits(word string) int {
+	switch n := utf8.RuneCountInString(word); {
+	case n < 3, len(word) > maxTermBytes, !strings.ContainsFunc(word, unicode.IsLetter):
+		return 0
+	case n < 8, n > maxCompound: // the automaton for two edits of a long text is slow to build
+		return 1
+	}
+	return 2
+}
+
+// truncate cuts a text to at most limit bytes, between two characters.
+func truncate(text string, limit int) string {
+	if len(text) <= limit {
+		return text
+	}
+	return strings.ToValidUTF8(text[:limit], "")
+}

@@ -1,0 +1,108 @@
+package search
+
+import (
+	"context"
+	"time"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index"
+)
+
+// A batch is gathered from about batchQuestions. It is cut short at batchTerms, which
+// bounds its memory, and after longestView.
+const (
+	batchQuestions = 4096
+	batchTerms     = 200_000
+	longestView    = time.Second
+)
+
+// embeddings are vectors by the hash of their text.
+type embeddings map[uint64][]float32
+
+// update computes the documents of questions again and writes those that differ. If
+// progress is not nil, it moves the checkpoint of the last batch.
+func (f *follower) update(ctx context.Context, questions []assertion.Question, fresh embeddings, progress func(*checkpoint)) error {
+	f.writing.Lock()
+	defer f.writing.Unlock()
+	questions = distinct(questions)
+	for more := true; more; more = len(questions) > 0 {
+		if err := f.waitForDisk(ctx); err != nil {
+			return err
+		}
+		err := f.open.inspect(func(before *Snapshot) error {
+			u := revision{batch: newBatch(), before: before, embeds: f.Embeds(), fresh: fresh}
+			err := f.withView(ctx, func(view *index.View) (err error) {
+				u.at, u.reader = f.at, newFactReader(view)
+				questions, err = u.fill(ctx, questions)
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			if len(questions) == 0 && progress != nil {
+				progress(&u.at)
+			}
+			if err := f.open.write(ctx, u.batch, u.at); err != nil {
+				return err
+			}
+			f.at = u.at
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// revision is a batch in the making, with the checkpoint that holds once it is written.
+type revision struct {
+	batch  *batch
+	at     checkpoint
+	before *Snapshot
+	reader *factReader
+	embeds bool
+	fresh  embeddings
+}
+
+// fill revises questions until the batch is full, and returns the rest.
+func (u *revision) fill(ctx context.Context, questions []assertion.Question) ([]assertion.Question, error) {
+	began := time.Now()
+	for len(questions) > 0 && u.batch.terms < batchTerms && time.Since(began) < longestView && ctx.Err() == nil {
+		if err := u.revise(questions[0]); err != nil {
+			return nil, err
+		}
+		questions = questions[1:]
+	}
+	return questions, ctx.Err()
+}
+
+func (u *revision) revise(q assertion.Question) error {
+	old := u.before.find(documentID(q))
+	facts, err := u.reader.read(q)
+	if err != nil {
+		return err
+	}
+	if facts == nil {
+		u.batch.Delete(documentID(q))
+		u.at.Digest -= old.Sum
+		return nil
+	}
+	u.at.anchor(facts.claims)
+	d := u.reader.document(facts)
+	if u.embeds {
+		text := hashOf(facts.sentence())
+		if vector, ok := u.fresh[text]; ok {
+			d.Embedded, d.Embedding = text, vector
+		} else if old.Embedded == text {
+			d.Embedded, d.Embedding = text, old.Embedding
+		}
+		d.flag(flagUnembedded, d.Embedded == 0)
+		d.addVector(nil, d.Embedding)
+	}
+	if d.Sum == old.Sum && d.Embedded == old.Embedded {
+		return nil
+	}
+	u.at.Digest += d.Sum - old.Sum
+	return u.batch.put(d)
+}

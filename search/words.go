@@ -1,0 +1,216 @@
+package search
+
+import (
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/RoaringBitmap/roaring/v2"
+)
+
+// Factors on the weight of a field.
+const (
+	verbatimBoost = 2.0  // the query is a name, character for character
+	queryBoost    = 1.9  // it is a whole name or value, but for case, accents and separators
+	nameBoost     = 1.35 // some words in a row are
+	editPenalty   = 0.75 // for each typing error
+	prefixPenalty = 0.6  // the word is the beginning of a stored one
+
+	stopWordImportance = 0.3
+)
+
+// Bounds on the work for one query.
+const (
+	maxWords       = 64
+	maxNameWords   = 6 // of a name inside a longer query
+	maxCorrections = 8
+)
+
+// word is one word of a query, with the ways in which documents match it.
+type word struct {
+	text    string
+	stop    bool
+	clauses []clause
+	docs    *roaring.Bitmap // of all clauses
+}
+
+type clause struct {
+	docs   *roaring.Bitmap
+	weight float64
+}
+
+// matcher finds the documents that match the words of one query.
+type matcher struct {
+	snapshot *Snapshot
+	// scope is all that the reader may see. Nothing outside it bears on corrections or scores.
+	scope  *roaring.Bitmap
+	fields []*field
+	words  []*word
+	// byTerm says which words a term stands for.
+	byTerm map[string][]*word
+}
+
+func newMatcher(s *Snapshot, text string, scope *roaring.Bitmap, fields []*field) *matcher {
+	m := &matcher{snapshot: s, scope: scope, fields: fields, byTerm: map[string][]*word{}}
+	if text = strings.TrimSpace(text); text == "" {
+		return m
+	}
+	tokens := tokenize(text)
+	m.split(text, tokens)
+	for _, w := range m.words {
+		if !w.stop {
+			m.matchStems(w, 1, w.text)
+		}
+	}
+	m.add(m.words, verbatimBoost, termSubject+text)
+	if slices.Contains(fields, fieldPredicate) {
+		m.add(m.words, verbatimBoost, termPredicate+text)
+	}
+	key := nameKey(tokens)
+	whole := m.matchKey(m.words, queryBoost, key)
+	m.matchNames()
+	if !whole {
+		m.correctWords()
+		m.correctKey(key)
+	}
+	return m
+}
+
+// split makes the words. A compound is taken apart unless it is stored as it is.
+func (m *matcher) split(text string, tokens []string) {
+	shouting := text == strings.ToUpper(text)
+	for _, token := range tokens[:min(len(tokens), maxWords)] {
+		parts := compoundParts(token)
+		if parts == nil || m.known(token) || !m.plausible(parts) {
+			parts = []string{token}
+		}
+		for _, part := range parts {
+			// WHO, IT and the A of "vitamin A" are names.
+			acronym := !shouting && part == strings.ToUpper(part) && part != "I" && (len(part) > 1 || len(m.words) > 0)
+			m.words = append(m.words, &word{text: fold(part), stop: stopWords[fold(part)] && !acronym, docs: roaring.New()})
+		}
+	}
+	if m.words = m.words[:min(len(m.words), maxWords)]; len(m.words) == 0 { // a name may be all punctuation
+		m.words = []*word{{text: text, docs: roaring.New()}}
+	}
+	if !slices.ContainsFunc(m.words, significant) {
+		for _, w := range m.words {
+			w.stop = false
+		}
+	}
+}
+
+func significant(w *word) bool { return !w.stop }
+func unmatched(w *word) bool   { return !w.stop && w.docs.IsEmpty() }
+
+func (m *matcher) known(token string) bool {
+	root := bounded(stem(fold(token)))
+	return slices.ContainsFunc(m.fields, func(f *field) bool { return m.snapshot.with(f.stems + root).Intersects(m.scope) })
+}
+
+// plausible tells the parts of a compound from the shreds of a word in erratic case.
+func (m *matcher) plausible(parts []string) bool {
+	return slices.ContainsFunc(parts, func(part string) bool { return len(part) >= 3 && m.known(part) })
+}
+
+// add lets the documents with any of the terms match some words, and reports whether there are any.
+func (m *matcher) add(words []*word, weight float64, terms ...string) bool {
+	docs := m.snapshot.with(terms...)
+	if docs.And(m.scope); docs.IsEmpty() {
+		return false
+	}
+	for _, w := range words {
+		w.clauses = append(w.clauses, clause{docs, weight})
+		w.docs.Or(docs)
+	}
+	for _, term := range terms {
+		m.byTerm[term] = append(m.byTerm[term], words...)
+	}
+	return true
+}
+
+func (m *matcher) matchStems(w *word, factor float64, spellings ...string) {
+	stems := make([]string, len(spellings))
+	for i, spelling := range spellings {
+		stems[i] = bounded(stem(spelling))
+	}
+	for _, f := range m.fields {
+		m.add([]*word{w}, factor*f.weight, prefixed(f.stems, stems)...)
+	}
+}
+
+func (m *matcher) matchKey(words []*word, factor float64, key string) (found bool) {
+	for _, f := range m.fields {
+		if f.keys != "" && m.add(words, factor*f.weight, f.keys+bounded(key)) {
+			found = true
+		}
+	}
+	return found
+}
+
+// matchNames looks for whole names and values among the words. A longer one counts a little more.
+func (m *matcher) matchNames() {
+	for first := range m.words {
+		key := ""
+		for n := 1; n <= maxNameWords && first+n <= len(m.words) && n < len(m.words); n++ {
+			run := m.words[first : first+n]
+			if key += run[n-1].text; slices.ContainsFunc(run, significant) {
+				m.matchKey(run, nameBoost+0.01*float64(n), key)
+			}
+		}
+	}
+}
+
+// correctWords lets a word that matches nothing stand for the stored words nearest to it.
+func (m *matcher) correctWords() {
+	corrected := 0
+	for _, w := range m.words {
+		if !unmatched(w) || allowedEdits(w.text) == 0 || !alphabetic(w.text) || corrected == maxCorrections {
+			continue
+		}
+		corrected++
+		m.matchVocabulary(w, prefixPenalty, m.snapshot.expand(termVocabulary+w.text, nil, m.scope))
+		// Among other words, nearly any three letters are one edit from something unrelated.
+		for edits := 1; edits <= allowedEdits(w.text) && len(w.text) > 3 && (edits == 1 || unmatched(w)); edits++ {
+			m.matchVocabulary(w, math.Pow(editPenalty, float64(edits)), m.snapshot.similar(w.text, edits, m.scope)(termVocabulary))
+		}
+	}
+}
+
+func (m *matcher) matchVocabulary(w *word, factor float64, terms []string) {
+	for i, term := range terms {
+		terms[i] = strings.TrimPrefix(term, termVocabulary)
+	}
+	m.matchStems(w, factor, terms...)
+	for _, f := range m.fields {
+		if f.keys != "" {
+			m.add([]*word{w}, factor*nameBoost*f.weight, prefixed(f.keys, terms)...)
+		}
+	}
+}
+
+// correctKey takes the whole query for one misspelt name. That finds errors in codes, across
+// separators, and those that happen to spell another word.
+func (m *matcher) correctKey(key string) {
+	if len(m.words) == 1 && m.known(key) {
+		return
+	}
+	for edits := 1; edits <= allowedEdits(key) && (edits == 1 || slices.ContainsFunc(m.words, unmatched)); edits++ {
+		similar := m.snapshot.similar(key, edits, m.scope)
+		for _, f := range m.fields {
+			if f.keys != "" && f != fieldValue {
+				weight := queryBoost * math.Pow(editPenalty, float64(edits)) * f.weight
+				m.add(m.words, weight, similar(f.keys)...)
+			}
+		}
+	}
+}
+
+// matches returns the documents that match any word.
+func (m *matcher) matches() *roaring.Bitmap {
+	docs := roaring.New()
+	for _, w := range m.words {
+		docs.Or(w.docs)
+	}
+	return docs
+}
