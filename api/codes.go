@@ -139,6 +139,8 @@ func kinds() []kind {
 		{v1.CodeFormatTooLow, conflict, "The cluster does not take such entries yet", 0},
 		{v1.CodeNodeFailed, unavailable, "The node has failed", 5},
 		{v1.CodeMinIndexNotReached, unavailable, "The node has not applied min_index in time", 1},
+		{v1.CodeSearchDisabled, conflict, "Search is switched off on this node", 0},
+		{v1.CodeSearchUnavailable, unavailable, "The search index is not ready", 1},
 		{v1.CodeTimeout, timeout, "The request took too long", 1},
 		{v1.CodeClientClosed, clientClosed, "The client went away", 0},
 		{v1.CodeInternal, http.StatusInternalServerError, "The server failed", 0},

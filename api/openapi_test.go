@@ -409,11 +409,16 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/keys/abc/rotate", body: `{"overlap_seconds":99999999}`, headers: bearer, prepare: rootKey}, {target: "/v1/keys/none/rotate", body: `{}`, headers: bearer},
 		},
 		"GET /v1/conflicts": {{target: "/v1/conflicts"}, {target: "/v1/conflicts?cursor=!"}},
-		"GET /v1/subjects":  {{target: "/v1/subjects"}, {target: "/v1/subjects?prefix=x&cursor=YQ"}},
-		"GET /v1/lenses":    {{target: "/v1/lenses"}, {target: "/v1/lenses?x"}},
-		"GET /v1/feed":      {{target: "/v1/feed", prepare: everyKind}, {target: "/v1/feed?after=x"}},
-		"GET /v1/watch":     {{target: "/v1/watch?after=0&limit=1"}, {target: "/v1/watch?after=0", prepare: func(f *fixture) { f.store.readErr = api503 }}},
-		"GET /v1/export":    {{target: "/v1/export?subject=x*", prepare: everyKind}, {target: "/v1/export?since=x"}, {target: "/v1/export", prepare: func(f *fixture) { f.store.readErr = api503 }}},
+		"GET /v1/search":    {{target: "/v1/search?q=nausea", prepare: searchable}, {target: "/v1/search?q=nausea"}, {target: "/v1/search?cursor=!"}},
+		"POST /v1/search": {
+			{target: "/v1/search", body: `{"q":"nausea","vector":[1,2]}`, headers: []string{jsonType}, prepare: searchable},
+			{target: "/v1/search", body: `{"vector":[0]}`, headers: []string{jsonType}},
+		},
+		"GET /v1/subjects": {{target: "/v1/subjects"}, {target: "/v1/subjects?prefix=x&cursor=YQ"}},
+		"GET /v1/lenses":   {{target: "/v1/lenses"}, {target: "/v1/lenses?x"}},
+		"GET /v1/feed":     {{target: "/v1/feed", prepare: everyKind}, {target: "/v1/feed?after=x"}},
+		"GET /v1/watch":    {{target: "/v1/watch?after=0&limit=1"}, {target: "/v1/watch?after=0", prepare: func(f *fixture) { f.store.readErr = api503 }}},
+		"GET /v1/export":   {{target: "/v1/export?subject=x*", prepare: everyKind}, {target: "/v1/export?since=x"}, {target: "/v1/export", prepare: func(f *fixture) { f.store.readErr = api503 }}},
 		"GET /v1/audit/queries": {
 			{target: "/v1/audit/queries", prepare: func(f *fixture) {
 				f.do(http.MethodGet, "/v1/skeptic?"+question, "", "X-Agent-Id: "+strings.Repeat("ab", 32))

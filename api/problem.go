@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/limits"
+	"github.com/stemedb/stemedb/search"
 )
 
 // fault is a refusal by the API itself; Code names its kind.
@@ -61,6 +62,8 @@ func storeFaults() []storeFault {
 		{cluster.ErrOverloaded, v1.CodeOverloaded, "wait for Retry-After, then send the same request again", ""},
 		{cluster.ErrStopping, v1.CodeStopping, "send the request to another node", ""},
 		{cluster.ErrMinIndex, v1.CodeMinIndexNotReached, "ask again, or ask another node; check that min_index came from this cluster", ""},
+		{search.ErrDisabled, v1.CodeSearchDisabled, "ask another node, or start this one with search-enabled=true", ""},
+		{search.ErrUnavailable, v1.CodeSearchUnavailable, "ask another node, or this one again in a moment", ""},
 		{cluster.ErrFutureState, v1.CodeInvalidParameter, "give a time that has passed at every node", "known_at"},
 		{cluster.ErrNotFound, v1.CodeAssertionNotFound, "check the hash; a claim just written is found with min_index", ""},
 		{cluster.ErrBadCursor, v1.CodeBadCursor, "repeat the query without cursor, with the same filters on every page", "cursor"},

@@ -50,6 +50,7 @@ func routes() []route {
 		sourcesRoute(), sourceRoute(), impactRoute(), registerSourceRoute(), retractSourceRoute(), reinstateSourceRoute(),
 		aliasesRoute(), joinNamesRoute(), conceptRoute(), predicatesRoute(), describeRoute(), decisionsRoute(), settleRoute(),
 		// Answers.
+		searchRoute(), searchByVectorRoute(),
 		claimRoute(), queryRoute(), skepticRoute(), layeredRoute(), constraintsRoute(), conflictsRoute(), subjectsRoute(), lensesRoute(),
 		hashRoute(),
 		describeSubjectRoute(), directoryRoute(), findRoute(), lintRoute(),

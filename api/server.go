@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/lens/trust"
 	"github.com/stemedb/stemedb/lens/truth"
 	"github.com/stemedb/stemedb/limits"
+	"github.com/stemedb/stemedb/search"
 )
 
 // The time-outs and bounds of HTTPServer. A client that is slower than these
@@ -57,6 +58,7 @@ type Server struct {
 	scores    atomic.Pointer[computed[trust.Scores]]
 	model     atomic.Pointer[computed[truth.Model]]
 	audit     atomic.Pointer[auditlog.Log]
+	search    atomic.Pointer[search.Index]
 	gate      gate
 	limits    *limits.Limits
 

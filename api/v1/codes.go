@@ -69,6 +69,8 @@ const (
 	CodeFormatTooLow       = "command_format_too_low"
 	CodeNodeFailed         = "node_failed"
 	CodeMinIndexNotReached = "min_index_not_reached"
+	CodeSearchDisabled     = "search_disabled"
+	CodeSearchUnavailable  = "search_unavailable"
 	CodeTimeout            = "timeout"
 	// CodeClientClosed is in access logs only: its client is gone.
 	CodeClientClosed = "client_closed"

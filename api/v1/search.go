@@ -36,18 +36,20 @@ type SearchHit struct {
 	// Score orders the hits of one search. It means nothing across searches.
 	Score float64 `json:"score"`
 	// Leading is the value with the most support and Share its part of all support. It is
-	// absent if no value holds now, as when every claim has expired.
+	// absent if no value holds now, as when every claim has expired or the value is denied.
 	Leading *assertion.ObjectValue `json:"leading,omitempty"`
 	Share   float64                `json:"share"`
 	// Unit is that of the predicate's description.
 	Unit string `json:"unit,omitempty"`
-	// Top are up to five values by falling share, the leading one first.
+	// Top are up to five values by falling share.
 	Top []SearchValue `json:"top"`
 	// Many says that the values do not exclude each other.
 	Many bool `json:"many,omitempty"`
 	// Status is NoClaims, Unanimous, Agreed or Contested.
 	Status        string  `json:"status"`
 	ConflictScore float64 `json:"conflict_score"`
+	// Aged says that only old evidence keeps the question contested.
+	Aged bool `json:"aged,omitempty"`
 	// Values and Voices count all of them, beyond Top.
 	Values int    `json:"values"`
 	Voices uint64 `json:"voices"`
@@ -55,7 +57,7 @@ type SearchHit struct {
 	Settled *Settled `json:"settled,omitempty"`
 	// Matched says why the question was found.
 	Matched []SearchMatch `json:"matched"`
-	// Findings are what the content defence found in claims for the values shown.
+	// Findings are what the content defence found in claims for any of the values.
 	Findings []assertion.Finding `json:"findings,omitempty"`
 }
 

@@ -62,7 +62,7 @@ Exit codes: 0 done, 1 error, 2 wrong usage, 3 no such claim, 4 refused by the se
 		predicateCommand(a), settleCommand(a), reopenCommand(a), decisionsCommand(a),
 		getCommand(a), queryCommand(a), skepticCommand(a), layeredCommand(a), constraintsCommand(a), lensesCommand(a),
 		describeCommand(a), findCommand(a), lintCommand(a),
-		conflictsCommand(a), subjectsCommand(a), conceptCommand(a), trustCommand(a),
+		searchCommand(a), conflictsCommand(a), subjectsCommand(a), conceptCommand(a), trustCommand(a),
 		traceCommand(a), diffCommand(a), feedCommand(a), watchCommand(a),
 		verifyReceiptCommand(a), mcpCommand(a), admissionCommand(a), breakersCommand(a), workCommand(), logLevelCommand(a), quarantineCommand(a), clusterCommand(a), backupCommand(a), restoreCommand(a), doctorCommand(a), debugCommand(a), healthCommand(a), readyCommand(a), liveCommand(a), metricsCommand(a), openapiCommand(a),
 		versionCommand(),

@@ -25,6 +25,7 @@ import (
 	"github.com/stemedb/stemedb/internal/version"
 	"github.com/stemedb/stemedb/node"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/search"
 )
 
 func serveCommand() *cobra.Command {
@@ -64,6 +65,7 @@ type process struct {
 	log      *slog.Logger
 	web      *http.Server
 	webEnded chan error
+	search   *search.Index
 	signals  chan os.Signal
 	// again is why the node has to start over, nil while it has not. signalled is true
 	// if a signal came while it stopped for that: it does not start again then.
@@ -147,6 +149,8 @@ func (p *process) serve(ctx context.Context) error {
 		}
 		return &exitcode.Error{Code: code, Err: errors.Join(err, p.web.Close())}
 	}
+	p.startSearch(n, registry)
+	server.UseSearch(p.search)
 	server.Attach(n.ID(), store{n})
 	root := p.ensureRootKey(ctx, n)
 	defer root()
@@ -290,6 +294,7 @@ func (p *process) stop(n *node.Node, graceful bool) error {
 	if err := p.web.Shutdown(ctx); err != nil {
 		errs = append(errs, fmt.Errorf("requests did not end within %v: %w", p.settings.ShutdownTimeout, err), p.web.Close())
 	}
+	p.stopSearch()
 	errs = append(errs, n.Stop(ctx))
 	if err := errors.Join(errs...); err != nil {
 		return &exitcode.Error{Code: exitError, Err: err}

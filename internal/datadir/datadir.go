@@ -22,6 +22,8 @@ const (
 	LockFile = "LOCK"
 	// StateFolder is the name of the folder that has the state.
 	StateFolder = "state"
+	// SearchFolder holds the search index, which is derived from the state.
+	SearchFolder = "search"
 )
 
 // Lock makes the directory if needed and locks it against other processes until the

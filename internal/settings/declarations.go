@@ -27,6 +27,7 @@ func groups() []group {
 		{"Logs and traces", logSettings()},
 		{"Raft", raftSettings(d)},
 		{"Backups", backupSettings(d)},
+		{"Search", searchSettings()},
 		{"Timeouts and resources", limitSettings(d)},
 	}
 }

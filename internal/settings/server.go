@@ -87,6 +87,8 @@ type Server struct {
 	// Meter, Admission and Breakers switch the limits on.
 	Meter, Admission, Breakers bool
 
+	Search Search
+
 	otlpHeaders, otlpHeadersFile string
 	backupRecipients             []string
 	backupIdentityFile           string
@@ -143,6 +145,7 @@ func (s *Server) finish() error {
 	add(s.loadRootAPIKey())
 	add(s.loadPatterns())
 	add(s.loadOTLPHeaders())
+	add(s.Search.loadAPIKey())
 	s.BackupKeys, err = backup.ParseKeys(s.backupRecipients, s.backupIdentityFile)
 	add(err)
 	s.Node.RestoreKeys = s.BackupKeys

@@ -86,6 +86,10 @@ func moveAside(dir, folder string, was Identity) error {
 	if _, err := Create(folder, was); err != nil {
 		return err
 	}
+	// What was derived from this data must not outlive it.
+	if err := os.RemoveAll(filepath.Join(dir, datadir.SearchFolder)); err != nil {
+		return err
+	}
 	there, err := memberData(dir)
 	if err != nil {
 		return err

@@ -22,6 +22,7 @@ var rooms = []room{
 	{"lens/truth", []string{"assertion", "lens"}},
 	{"cluster", []string{"assertion"}},
 	{"index", []string{"assertion", "cluster", "lens", "lens/measure"}},
+	{"search", []string{"assertion", "cluster", "lens/measure", "index"}},
 	{"fsm", []string{"assertion", "cluster", "index"}},
 	{"transport", []string{"assertion", "cluster"}},
 	{"sync/gossip", []string{"assertion"}},
@@ -40,7 +41,7 @@ var rooms = []room{
 	{"api/export", []string{"assertion", "api/v1"}},
 	{"client", []string{"assertion", "api/v1"}},
 	{"doctor", []string{"api/v1", "client"}},
-	{"api", []string{"assertion", "cluster", "lens", "lens/measure", "lens/trust", "lens/truth", "api/v1", "api/receipt", "api/export", "auth", "limits", "defense"}},
+	{"api", []string{"assertion", "cluster", "lens", "lens/measure", "lens/trust", "lens/truth", "api/v1", "api/receipt", "api/export", "auth", "limits", "defense", "search"}},
 }
 
 // names that say nothing about what a package is for.

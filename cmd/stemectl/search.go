@@ -1,0 +1,149 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+)
+
+type searchFlags struct {
+	selectFlags
+	since, until, vector, cursor string
+	status                       []string
+	minSimilarity                float64
+}
+
+func searchCommand(a *app) *cobra.Command {
+	var f searchFlags
+	cmd := &cobra.Command{
+		Use: "search [WORDS...]", Short: "Find questions by words or by a vector, and answer them",
+		Long: `Find questions by names, descriptions, values and titles of sources, best first.
+Case, separators, accents, word endings and small typing errors do not matter.
+Without words, list the questions that pass the filters.`,
+		Example: "  stemectl search semaglutide nausea\n  stemectl search --status Contested --since 8h",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			s, err := f.search(cmd, strings.Join(args, " "))
+			if err != nil {
+				return err
+			}
+			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SearchResponse, error) {
+				return c.Search(ctx, s)
+			}, hitTable)
+		},
+	}
+	f.readFlags.add(cmd)
+	flags := cmd.Flags()
+	flags.StringVar(&f.subject, "subject", "", "only this subject; a trailing * makes it a prefix")
+	flags.StringVar(&f.predicate, "predicate", "", "only this predicate")
+	flags.StringVar(&f.sourceText, "source", "", "only with a claim on this source, as it was written")
+	flags.StringVar(&f.source, "source-hash", "", "only with a claim on this source_hash")
+	flags.StringVar(&f.agent, "agent", "", "only with a claim by this agent id")
+	flags.StringVar(&f.class, "class", "", "only with a claim of this source class")
+	flags.StringVar(&f.since, "since", "", "only with a claim stored then or later: a time, or an age such as 8h")
+	flags.StringVar(&f.until, "until", "", "only with a claim stored then or earlier")
+	flags.StringSliceVar(&f.status, "status", nil, "any of Unanimous, Agreed, Contested and Settled")
+	flags.StringVar(&f.vector, "vector", "", "a JSON array of numbers, or a file with one (- is standard input)")
+	flags.Float64Var(&f.minSimilarity, "min-similarity", 0, "least cosine of a match by vector or by meaning")
+	flags.IntVar(&f.limit, "limit", 0, "most hits (1 to 1000, default 20)")
+	flags.StringVar(&f.cursor, "cursor", "", "continue where another page ended")
+	cmd.MarkFlagsMutuallyExclusive("source", "source-hash")
+	return cmd
+}
+
+func (f *searchFlags) search(cmd *cobra.Command, text string) (s client.Search, err error) {
+	q, err := f.query()
+	if err != nil {
+		return s, err
+	}
+	s = client.Search{
+		Text: text, Subject: q.Subject, Predicate: q.Predicate, Source: q.Source, Agent: q.Agent, SourceClass: q.SourceClass,
+		Status: f.status, Limit: q.Limit, Cursor: f.cursor, Consistency: q.Consistency,
+	}
+	if cmd.Flags().Changed("min-similarity") {
+		s.MinSimilarity = &f.minSimilarity
+	}
+	if s.Since, err = timeBound(f.since); err != nil {
+		return s, err
+	}
+	if s.Until, err = timeBound(f.until); err != nil {
+		return s, err
+	}
+	if f.vector != "" {
+		s.Vector, err = readVector(cmd, f.vector)
+	}
+	return s, err
+}
+
+// timeBound is nil for an empty text.
+func timeBound(text string) (*uint64, error) {
+	if text == "" {
+		return nil, nil
+	}
+	at, err := parseTime(text)
+	return &at, err
+}
+
+func readVector(cmd *cobra.Command, given string) (vector []float32, err error) {
+	data := []byte(given)
+	if !strings.HasPrefix(given, "[") {
+		if data, err = readInput(cmd, given, v1.MaxAssertBytes); err != nil {
+			return nil, err
+		}
+	}
+	ok := json.Unmarshal(data, &vector) == nil && len(vector) > 0
+	return vector, required(ok, "--vector: give a JSON array of numbers, such as [0.1, -0.4]")
+}
+
+func hitTable(w io.Writer, got *v1.SearchResponse) {
+	if len(got.Hits) > 0 {
+		row(w, "SUBJECT", "PREDICATE", "ANSWER", "STATUS", "VOICES", "MATCHED")
+	}
+	for _, hit := range got.Hits {
+		var reasons []string
+		for _, match := range hit.Matched {
+			reason := match.Field
+			if match.Similarity != nil {
+				reason += fmt.Sprintf(" %.2f", *match.Similarity)
+			} else if match.Text != hit.Subject && match.Text != hit.Predicate {
+				reason += fmt.Sprintf(" %q", shorten(match.Text, 30))
+			}
+			reasons = append(reasons, reason)
+		}
+		row(w, hit.Subject, hit.Predicate, hitAnswer(hit), hit.Status, hit.Voices, strings.Join(reasons, ", "))
+	}
+	if got.Truncated {
+		row(w, fmt.Sprintf("at most %d found", got.Total))
+	} else {
+		row(w, fmt.Sprintf("%d found", got.Total))
+	}
+	for _, warning := range got.Warnings {
+		row(w, "note: "+warning)
+	}
+	more(w, got.NextCursor)
+}
+
+// hitAnswer writes the answer of a hit as describe and find write theirs.
+func hitAnswer(hit v1.SearchHit) string {
+	if len(hit.Top) == 0 {
+		return value(nil)
+	}
+	first := max(slices.IndexFunc(hit.Top, func(v v1.SearchValue) bool { return v.Holds }), 0)
+	answer := v1.Answer{Value: hit.Top[first].Object, Denied: hit.Leading == nil, Unit: hit.Unit, Settled: hit.Settled, Findings: hit.Findings}
+	for _, other := range hit.Top[first+1:] {
+		if other.Holds {
+			answer.Also = append(answer.Also, other.Object)
+		}
+	}
+	if hit.Many && hit.Values > len(hit.Top) {
+		return answerText(answer) + ", …"
+	}
+	return answerText(answer)
+}

@@ -1,0 +1,35 @@
+package main
+
+import (
+	"context"
+	"path/filepath"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/stemedb/stemedb/internal/datadir"
+	"github.com/stemedb/stemedb/node"
+	"github.com/stemedb/stemedb/search"
+)
+
+// searchStopTimeout is short because the search index loses nothing if it is abandoned.
+const searchStopTimeout = time.Second
+
+// startSearch lets a search index follow the node, unless search is switched off.
+func (p *process) startSearch(n *node.Node, registry prometheus.Registerer) {
+	s := p.settings.Search
+	if !s.Enabled {
+		return
+	}
+	p.search = search.Start(n, search.Config{
+		Dir: filepath.Join(p.settings.Node.DataDir, datadir.SearchFolder), Logger: p.log,
+		Embedder: search.Embedder{URL: s.EmbeddingURL, Model: s.EmbeddingModel, APIKey: s.EmbeddingAPIKey},
+	})
+	registry.MustRegister(p.search)
+}
+
+func (p *process) stopSearch() {
+	ctx, cancel := context.WithTimeout(context.Background(), searchStopTimeout)
+	defer cancel()
+	p.search.Stop(ctx)
+}
