@@ -13,7 +13,7 @@ func admissionRoute() route {
 	return read(planAdmission, route{
 		path: "/v1/admission/status", access: auth.Read, scope: noSubject, endpoint: "admission",
 		id: "admissionStatus", tag: tagKeys, summary: "What an agent may do",
-		description: "Its trust and tier, the proof of work that its next assertion takes, what is left of its quota as this node knows, and its circuit breaker.",
+		description: "Its trust and tier, the proof of work that its next assertion takes (none with authentication on), what is left of its quota as this node knows, and its circuit breaker.",
 		params: []paramDoc{{in: inQuery, name: "agent_id", schema: hashSchema, example: zeros,
 			description: "The agent; by default the one that the API key is bound to, or that X-Agent-Id names."}},
 		answers: []answerDoc{{http.StatusOK, "What the agent may do.", v1.MediaJSON, "AdmissionStatus"}},
@@ -46,7 +46,7 @@ func (r reader) admissionOf(agent assertion.AgentID) (*v1.AdmissionStatus, error
 	if out.Assertions, err = assertionsOf(r.view, agent, limits.FreeAfter); err != nil {
 		return nil, err
 	}
-	if held.Work {
+	if held.Work && !r.server.config.Auth.Enabled { // with authentication, the API key pays instead
 		var demand limits.Demand
 		demand.Add(agent, out.Assertions, trust)
 		if bits := demand.Difficulty(); bits > 0 {

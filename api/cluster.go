@@ -75,7 +75,7 @@ func (s *Server) autopilot(c *call) error {
 func joinRoute() route {
 	return changeMembers(actionJoin, route{
 		id: "joinMember", summary: "Add a node", description: "A node that is started with `join` adds itself; this adds one that runs at `cluster_addr`, also one that was removed and kept its data. It becomes a non-voter, and a voter when it has been healthy for a while.",
-	}, `{"node":"n4","cluster_addr":"10.0.0.4:18182"}`)
+	}, `{"node":"n4","cluster_addr":"127.0.0.1:18482"}`)
 }
 
 func removeRoute() route {

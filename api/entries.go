@@ -22,10 +22,8 @@ func accept(limit int64, decode func(c *call, body []byte) (assertion.Entry, err
 		{http.StatusCreated, "The entry is new.", v1.MediaJSON, "AssertResponse"},
 		{http.StatusOK, "The entry changes nothing: it is there already.", v1.MediaJSON, "AssertResponse"},
 	}
-	r.codes = slices.Concat(r.codes, bodyCodes(), writeCodes(), []string{
-		assertion.CodeInvalidJSON, assertion.CodeUnknownField, assertion.CodeDuplicateField, assertion.CodeMissingField,
-		assertion.CodeInvalidField, assertion.CodeHashInvalid, assertion.CodeTooLarge,
-	})
+	r.codes = slices.Concat(r.codes, bodyCodes(), writeCodes(),
+		[]string{assertion.CodeMissingField, assertion.CodeNumberNotFinite, assertion.CodeTooManyCombiningMarks})
 	r.handler = func(s *Server, c *call) error {
 		if err := c.ready(); err != nil {
 			return err

@@ -20,10 +20,7 @@ func (s *Server) admit(c *call, demand auth.Access) (err error) {
 	if c.prepaid || demand != auth.Read && demand != auth.Write || c.key != nil && c.key.Role == assertion.RoleAdmin {
 		return nil
 	}
-	var quota, units uint64
-	if c.key != nil {
-		quota = c.key.QuotaPerHour
-	}
+	var units uint64
 	if demand == auth.Read {
 		body := c.Request().ContentLength
 		if body < 0 { // of a length that is not known yet
@@ -31,7 +28,7 @@ func (s *Server) admit(c *call, demand auth.Access) (err error) {
 		}
 		units = limits.QueryCost(1+strings.Count(c.query.Get("lens"), ",")) + limits.BodyCost(body)
 	}
-	c.account, err = s.limits.Admit(c.Request().Context(), s.sender(c), quota, units)
+	c.account, err = s.limits.Admit(c.Request().Context(), s.sender(c), c.key, units)
 	c.showQuota()
 	return err
 }

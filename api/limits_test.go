@@ -315,6 +315,35 @@ func TestChargesAreGivenBack(t *testing.T) {
 	}
 }
 
+// Through a write key new agents prove no work: the key pays for their first claims,
+// so making up agents does not multiply its quota.
+func TestAKeyPaysForNewAgents(t *testing.T) {
+	const price = 11 // of a claim with its body
+	f := limited(t, limits.Config{Meter: limits.NewMeter(), Work: true})
+	writer := f.newKey(v1.KeyRequest{Role: assertion.RoleWrite, QuotaPerHour: (limits.FreeAfter + 2) * price}).Secret
+	if s := f.status("alice", rootSecret); s.Work != nil {
+		t.Errorf("the status demands %+v", s.Work)
+	}
+	f.takes(t, "/v1/assert", numbered(0, "alice"), writer)
+	var claims []*assertion.Assertion
+	for i := 1; i < limits.FreeAfter+10; i++ {
+		claims = append(claims, numbered(i, "alice"))
+	}
+	read[v1.BatchResponse](t, f.do(http.MethodPost, "/v1/assert/batch", lines(t, claims...), ndjsonType, "X-API-Key: "+writer), http.StatusOK)
+	if q := f.status("alice", rootSecret).Quota; q.Limit-q.Remaining != 10*price {
+		t.Errorf("alice has paid %d units, want those of her last 10 claims", q.Limit-q.Remaining)
+	}
+	f.takes(t, "/v1/assert", numbered(100, "bob"), writer)
+	f.takes(t, "/v1/assert", numbered(101, "alice", "carol"), writer) // a new co-signer counts too
+	w := f.do(http.MethodPost, "/v1/assert", text(t, numbered(102, "dave")), jsonType, "X-API-Key: "+writer)
+	if p := refused(t, w, http.StatusTooManyRequests, v1.CodeQuotaExceeded); !strings.Contains(p.Detail, "key:") {
+		t.Errorf("the refusal does not name the key: %s", p.Detail)
+	}
+	f.takes(t, "/v1/assert", numbered(103, "alice"), writer)
+}
+
+func demandWork(c *api.Config) { c.Limits.Work = true }
+
 // proof makes the headers of the proof of work that a refusal demands.
 func proof(t *testing.T, w *httptest.ResponseRecorder) []string {
 	t.Helper()
@@ -332,11 +361,10 @@ func proof(t *testing.T, w *httptest.ResponseRecorder) []string {
 // A log whose time has run ahead of the clocks keeps no new agent out: the node tells
 // for which time to prove.
 func TestWorkIsDatedByTheLog(t *testing.T) {
-	f := limited(t, limits.Config{Work: true})
-	writer := f.newKey(v1.KeyRequest{Role: assertion.RoleWrite}).Secret
+	f := newFixture(t, demandWork)
 	f.store.clock = now + 3600
 	post := func(headers ...string) *httptest.ResponseRecorder {
-		return f.do(http.MethodPost, "/v1/assert", text(t, numbered(0, "alice")), append(headers, jsonType, "X-API-Key: "+writer)...)
+		return f.do(http.MethodPost, "/v1/assert", text(t, numbered(0, "alice")), append(headers, jsonType)...)
 	}
 	first := post()
 	if p := refused(t, first, http.StatusPreconditionRequired, v1.CodeWorkRequired); p.Work.Time != now+3600 || f.status("alice", rootSecret).Work.Time != now+3600 {
@@ -350,10 +378,9 @@ func TestWorkIsDatedByTheLog(t *testing.T) {
 }
 
 func TestProofOfWork(t *testing.T) {
-	f := limited(t, limits.Config{Work: true})
-	writer := f.newKey(v1.KeyRequest{Role: assertion.RoleWrite}).Secret
+	f := newFixture(t, demandWork)
 	post := func(path, body, media string, headers ...string) *httptest.ResponseRecorder {
-		return f.do(http.MethodPost, path, body, append(headers, media, "X-API-Key: "+writer)...)
+		return f.do(http.MethodPost, path, body, append(headers, media)...)
 	}
 	assertWith := func(a *assertion.Assertion, headers ...string) *httptest.ResponseRecorder {
 		return post("/v1/assert", text(t, a), jsonType, headers...)
@@ -406,15 +433,12 @@ func TestProofOfWork(t *testing.T) {
 	if p := refused(t, assertWith(numbered(400, "alice", "sybil-1", "sybil-2")), http.StatusPreconditionRequired, v1.CodeWorkRequired); p.Work.Bits != 17 || p.Work.AgentID != claimtest.Agent("sybil-1") {
 		t.Errorf("two sybils prove %+v", p.Work)
 	}
-	// A vote takes none, nor does an administrator's claim, nor a trusted agent's.
+	// A vote takes none, nor does a trusted agent's claim.
 	read[v1.AssertResponse](t, post("/v1/vote", text(t, vote("dave", numbered(0).ContentHash(), 1)), jsonType), http.StatusCreated)
-	read[v1.AssertResponse](t, f.do(http.MethodPost, "/v1/assert", text(t, numbered(500, "erin")), jsonType, "X-API-Key: "+rootSecret), http.StatusCreated)
-	f.trusted(map[string]float64{"frank": 0.61, "grace": 0.59})
-	fresh := guarded(t, func(c *api.Config) { c.Limits.Work = true })
+	fresh := newFixture(t, demandWork)
 	fresh.trusted(map[string]float64{"frank": 0.61, "grace": 0.59})
-	key := fresh.newKey(v1.KeyRequest{Role: assertion.RoleWrite}).Secret
 	for agent, want := range map[string]int{"frank": http.StatusCreated, "grace": http.StatusPreconditionRequired} {
-		if w := fresh.do(http.MethodPost, "/v1/assert", text(t, numbered(1, agent)), jsonType, "X-API-Key: "+key); w.Code != want {
+		if w := fresh.do(http.MethodPost, "/v1/assert", text(t, numbered(1, agent)), jsonType); w.Code != want {
 			t.Errorf("%s: %d, want %d", agent, w.Code, want)
 		}
 	}
@@ -543,10 +567,9 @@ func (f *fixture) takes(t *testing.T, path string, body any, secret string) {
 
 // One proof admits one request, however its lines are arranged.
 func TestAProofAdmitsOneRequest(t *testing.T) {
-	f := limited(t, limits.Config{Work: true})
-	writer := f.newKey(v1.KeyRequest{Role: assertion.RoleWrite}).Secret
+	f := newFixture(t, demandWork)
 	batch := func(body string, headers ...string) *httptest.ResponseRecorder {
-		return f.do(http.MethodPost, "/v1/assert/batch", body, append(headers, ndjsonType, "X-API-Key: "+writer)...)
+		return f.do(http.MethodPost, "/v1/assert/batch", body, append(headers, ndjsonType)...)
 	}
 	orphan := signed(claim(func(a *assertion.Assertion) { a.ParentHash = &assertion.Hash{9} }), "front")
 	stored := map[string]int{}

@@ -94,7 +94,7 @@ func TestQuarantineAndReview(t *testing.T) {
 	}
 
 	refused(t, f.do(http.MethodPost, path+"/approve", `{}`, jsonType), http.StatusBadRequest, assertion.CodeDecisionInvalid)
-	refused(t, f.do(http.MethodPost, path+"/approve", `{"reason":"x","reviewer":"someone else"}`, jsonType), http.StatusBadRequest, assertion.CodeInvalidJSON)
+	refused(t, f.do(http.MethodPost, path+"/approve", `{"reason":"x","reviewer":"someone else"}`, jsonType), http.StatusBadRequest, assertion.CodeUnknownField)
 	refused(t, f.do(http.MethodPost, "/v1/admin/quarantine/"+sober.ContentHash().String()+"/approve", `{"reason":"x"}`, jsonType), http.StatusNotFound, v1.CodeTargetNotFound)
 	refused(t, f.get("/v1/admin/quarantine?state=lost"), http.StatusBadRequest, v1.CodeInvalidParameter)
 	refused(t, f.get("/v1/admin/quarantine?cursor=x"), http.StatusBadRequest, v1.CodeBadCursor)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/auth"
 	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/lens"
@@ -48,11 +49,7 @@ func planQuery(c *call) readPlan {
 	if q.Has("lens") {
 		return planResolution(q, cursor, limit)
 	}
-	for _, name := range []string{"tolerance", "hierarchy", "explain", "receipt"} {
-		if q.Has(name) {
-			q.refuse(invalid(name, "without lens there is no answer that it bears on", "add lens, or remove it"))
-		}
-	}
+	q.withoutLens()
 	f, aliases := q.selection(), q.flag("aliases", true)
 	return func(r reader) (any, error) {
 		a := ask{filter: f, aliases: aliases && f.Subject != "" && !f.SubjectPrefix}
@@ -61,6 +58,20 @@ func planQuery(c *call) readPlan {
 			page.DidYouMean, err = r.suggestForList(a)
 		}
 		return page, err
+	}
+}
+
+// withoutLens refuses what only a lens can do. Defaults ask for nothing, and
+// generated clients always send them.
+func (q *query) withoutLens() {
+	a := q.askOf(assertion.Filter{})
+	for _, p := range []struct {
+		name  string
+		asked bool
+	}{{"tolerance", q.Has("tolerance")}, {"hierarchy", a.grouping.Hierarchy}, {"explain", a.explain}, {"receipt", q.flag("receipt", false)}} {
+		if p.asked {
+			q.refuse(invalid(p.name, "without lens there is no answer that it bears on", "add lens, or remove it"))
+		}
 	}
 }
 

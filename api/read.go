@@ -143,7 +143,7 @@ func consistencyParams() []paramDoc {
 	return []paramDoc{
 		{in: inQuery, name: "consistency", schema: `{"type":"string","enum":["linearizable","bounded","local"],"default":"linearizable"}`, example: "linearizable",
 			description: "linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied."},
-		{in: inQuery, name: "max_stale", schema: `{"type":"string"}`, example: "5",
+		{in: inQuery, name: "max_stale", schema: `{"type":"string"}`,
 			description: "With bounded: seconds, or a duration such as 500ms; at most an hour."},
 		{in: inQuery, name: "min_index", schema: `{"type":"integer","minimum":0}`,
 			description: "Waits until the node has applied this log index; send the index of your write to read it back."},

@@ -159,11 +159,7 @@ func (w *watch) choose(q *query) {
 		w.lens, w.ask = q.lens(""), q.ask()
 		return
 	}
-	for _, p := range askParams() {
-		if q.Has(p.name) {
-			q.refuse(invalid(p.name, "without lens there is no answer that it bears on", "add lens, or remove it"))
-		}
-	}
+	q.withoutLens()
 	w.filter = q.watched()
 	if questions := q.selection(); !narrowed(questions) {
 		w.decisions = &questions

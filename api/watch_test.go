@@ -84,7 +84,7 @@ func TestWatchRefusals(t *testing.T) {
 	f := newFixture(t)
 	for query, field := range map[string]string{
 		"lifecycle=Bogus": "lifecycle", "source_class=Bogus": "source_class", "min_confidence=2": "min_confidence", "include=all": "include",
-		"tolerance=1%25": "tolerance", "hierarchy=true": "hierarchy", "aliases=false": "aliases", "subject=S*&tolerance=1": "tolerance",
+		"tolerance=1%25": "tolerance", "hierarchy=true": "hierarchy", "aliases=maybe": "aliases", "subject=S*&tolerance=1": "tolerance",
 	} {
 		if p := refused(t, f.get("/v1/watch?"+query), http.StatusBadRequest, v1.CodeInvalidParameter); p.Field != field {
 			t.Errorf("%s: the fault is in %s", query, p.Field)

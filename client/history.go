@@ -237,16 +237,38 @@ func (c *Client) Watch(ctx context.Context, after string, q Query) iter.Seq2[Cha
 			v.Del("aliases")
 		}
 		w := &watch{client: c, query: v, after: after, yield: yield}
-		for at := int(c.preferred.Load()); ctx.Err() == nil && !w.stopped; at++ {
-			err := w.stream(ctx, c.endpoints[at%len(c.endpoints)])
-			if w.stopped || ctx.Err() != nil {
-				return
-			}
-			if err != nil && !outlook(err).again {
-				yield(Change{}, err)
-				return
-			}
-			_ = c.pause(ctx, firstPause) // ends early with ctx, which the loop asks next
+		w.run(ctx)
+	}
+}
+
+// run connects again and again, at the pace of any other request that is retried.
+func (w *watch) run(ctx context.Context) {
+	c := w.client
+	var asked time.Duration // longest Retry-After since the last pause
+	failures, pauses := 0, 0
+	for at := int(c.preferred.Load()); ctx.Err() == nil; {
+		err := w.stream(ctx, c.endpoints[at%len(c.endpoints)])
+		if w.stopped || ctx.Err() != nil {
+			return
+		}
+		next := outlook(err)
+		switch {
+		case err == nil: // a node has served it for a while
+			failures, pauses = 0, 0
+		case next.again:
+			failures++
+		default:
+			w.yield(Change{}, err)
+			return
+		}
+		asked = max(asked, next.after)
+		if !next.limited {
+			at++
+		}
+		if next.limited || failures%len(c.endpoints) == 0 {
+			pauses++
+			_ = c.pause(ctx, max(backoff(pauses), spread(asked))) // ends early with ctx, which the loop asks next
+			asked = 0
 		}
 	}
 }

@@ -140,3 +140,39 @@ func TestWatchOfClaimsAsksForNoNames(t *testing.T) {
 		}
 	}
 }
+
+func TestWatchKeepsToRetryAfter(t *testing.T) {
+	for status, want := range map[int]int32{
+		http.StatusServiceUnavailable: 6, // both nodes before each pause
+		http.StatusTooManyRequests:    3, // the limit is the same at every node
+	} {
+		var requests atomic.Int32
+		busy := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			requests.Add(1)
+			w.Header().Set("Retry-After", "5")
+			w.WriteHeader(status)
+		})
+		a, b := httptest.NewServer(busy), httptest.NewServer(busy)
+		t.Cleanup(a.Close)
+		t.Cleanup(b.Close)
+		c := newClient(t, []string{a.URL, b.URL})
+		ctx, cancel := context.WithCancel(t.Context())
+		pauses := 0
+		c.pause = func(_ context.Context, d time.Duration) error {
+			if d < 5*time.Second {
+				t.Errorf("status %d: a pause of %s", status, d)
+			}
+			if pauses++; pauses == 3 {
+				cancel()
+			}
+			return nil
+		}
+		for _, err := range c.Watch(ctx, "0", Query{}) {
+			t.Errorf("status %d: the watch yielded %v", status, err)
+		}
+		cancel()
+		if got := requests.Load(); got != want {
+			t.Errorf("status %d: %d requests in three pauses, want %d", status, got, want)
+		}
+	}
+}

@@ -15,7 +15,8 @@
 //     (tiers.go).
 //   - The circuit breakers that keep out who keeps failing (breaker.go), and what
 //     their state follows from (breaker_state.go).
-//   - The proof of work that new agents owe (work.go).
+//   - The proof of work that new agents owe (work.go), unless an API key pays for
+//     their first claims.
 //   - The rate of each API key (rate.go), and when it was last used on whatever
 //     node (last_used.go).
 //   - The form in which the nodes report these to each other (shared.go,

@@ -17,7 +17,8 @@ type Config struct {
 	Meter *Meter
 	// Breakers keep out for a while who keeps failing; nil keeps out nobody.
 	Breakers *Breakers
-	// Work demands proof of work from agents that are new and not trusted.
+	// Work makes the first claims of agents that are new and not trusted cost
+	// something: the quota of the API key that sends them, or without one a proof of work.
 	Work bool
 }
 
@@ -103,17 +104,16 @@ func (l *Limits) AdmitKey(key *assertion.APIKey, members int) error {
 type Account struct {
 	limits *Limits
 	sender Principal
-	quota  uint64 // of the API key, 0 if it has none of its own
+	key    *assertion.APIKey // nil without one
 	// Left is the quota of whoever was charged last, zero if nobody was.
 	Left Quota
 }
 
 // Admit lets a request in unless its sender is kept out or has too few units left
-// for it; a write costs what AdmitWrite charges. quota is how many units an hour
-// the API key has, 0 if it has none of its own. The account is there with an error
-// too.
-func (l *Limits) Admit(ctx context.Context, sender Principal, quota, units uint64) (*Account, error) {
-	a := &Account{limits: l, sender: sender, quota: quota}
+// for it; a write costs what AdmitWrite charges. key is the request's API key, nil
+// if it has none. The account is there with an error too.
+func (l *Limits) Admit(ctx context.Context, sender Principal, key *assertion.APIKey, units uint64) (*Account, error) {
+	a := &Account{limits: l, sender: sender, key: key}
 	if wait, ok := l.Breakers.Allow(sender, l.node.Now()); !ok {
 		return a, l.keptOut(sender, wait)
 	}
@@ -165,9 +165,13 @@ func (a *Account) charge(ctx context.Context, p Principal, units uint64) (at tim
 	if p == a.sender {
 		l.Breakers.Failure(p, OverQuota, at)
 	}
+	fix := "wait for Retry-After; a higher trust has a higher quota"
+	if _, agent := p.Agent(); !agent && a.key != nil {
+		fix = "wait for Retry-After, or ask an administrator for a higher quota of the API key"
+	}
 	return at, l.refuse(byQuota, Refusal{Code: v1.CodeQuotaExceeded, Wait: time.Unix(int64(a.Left.Reset), 0).Sub(at),
 		Detail: fmt.Sprintf("this costs %d units; %s has %d of %d left in this hour", units, p, a.Left.Remaining, a.Left.Limit),
-		Fix:    "wait for Retry-After; a higher trust has a higher quota"})
+		Fix:    fix})
 }
 
 // limit is how many units a principal may use in an hour.
@@ -177,8 +181,8 @@ func (a *Account) limit(ctx context.Context, p Principal) (uint64, error) {
 	case is:
 		trust, err := a.limits.node.Trust(ctx, agent)
 		return TierOf(trust).Quota(), err
-	case a.quota != 0:
-		return a.quota, nil
+	case a.key != nil && a.key.QuotaPerHour != 0:
+		return a.key.QuotaPerHour, nil
 	}
 	return BaseQuota, nil
 }

@@ -39,8 +39,9 @@ type Entry struct {
 
 // AdmitWrite decides which entries of a write are let in, and charges them. What an
 // agent's signature adds to the cluster is charged to the agent; what is stored
-// already anybody can send again, so that the sender pays for it. An error refuses
-// the whole request, of which the sender pays the body.
+// already anybody can send again, so that the sender pays for it. A sender with an
+// API key also pays for the first claims of new agents, in place of a proof of work.
+// An error refuses the whole request, of which the sender pays the body.
 func (a *Account) AdmitWrite(ctx context.Context, w Write) ([]Entry, error) {
 	out := make([]Entry, len(w.Entries))
 	if a == nil || a.limits.Config == (Config{}) {
@@ -49,7 +50,7 @@ func (a *Account) AdmitWrite(ctx context.Context, w Write) ([]Entry, error) {
 	var demand Demand
 	var work *assertion.Work
 	err := a.bill(ctx, w, out, &demand)
-	if err == nil {
+	if err == nil && a.key == nil {
 		work, err = a.limits.proved(&demand, w.Nonce, w.Timestamp)
 	}
 	if err != nil {
@@ -81,10 +82,18 @@ func (a *Account) bill(ctx context.Context, w Write, out []Entry, demand *Demand
 			continue
 		}
 		o.payer = AgentPrincipal(signers[0])
-		if a.limits.Work && e.Kind() == assertion.KindAssertion {
-			if o.work, err = a.limits.demand(ctx, signers, demand); err != nil {
-				return err
-			}
+		if !a.limits.Work || e.Kind() != assertion.KindAssertion {
+			continue
+		}
+		owed := demand.hashes
+		newcomer, err := a.limits.demand(ctx, signers, demand)
+		switch {
+		case err != nil:
+			return err
+		case a.key == nil:
+			o.work = newcomer
+		case demand.hashes > owed: // among the first claims of one of its signers
+			o.payer = a.sender
 		}
 	}
 	return nil

@@ -111,6 +111,11 @@ func (a *Assertion) Signed() *assertion.Assertion {
 		Vector: a.Vector, DerivedFrom: a.DerivedFrom, Timestamp: a.Timestamp,
 		Signatures: make([]assertion.Signature, len(a.Signatures)),
 	}
+	// Whatever printed the answer may have indented or escaped the metadata; what was
+	// signed is its canonical form. Metadata without one stays, and fails to verify.
+	if canonical := (assertion.Assertion{SourceMetadata: a.SourceMetadata}); canonical.Normalize() == nil {
+		signed.SourceMetadata = canonical.SourceMetadata
+	}
 	for i, s := range a.Signatures {
 		signed.Signatures[i] = assertion.Signature{
 			AgentID: s.AgentID, Signature: s.Signature, Timestamp: s.Timestamp, Version: s.Version}

@@ -15,6 +15,7 @@ import (
 func admissionCommand(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "admission AGENT", Short: "Show what an agent may do: trust, proof of work, quota, circuit breaker", Args: cobra.ExactArgs(1),
+		Annotations: hashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			agent, err := assertion.ParseAgentID(args[0])
 			if err != nil {

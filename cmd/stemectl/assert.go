@@ -48,6 +48,7 @@ func assertCommand(a *app) *cobra.Command {
 	}
 	f.add(cmd)
 	cmd.Flags().StringSliceVar(&corrects, "corrects", nil, "hashes of your claims that this one takes the place of")
+	hashFlag(cmd, v1.HashOfClaim, "corrects")
 	cmd.Flags().StringVar(&reason, "reason", "", "why, with --corrects")
 	cmd.Flags().StringSliceVar(&keyFiles, "key", nil, "signing key; several sign together")
 	return cmd

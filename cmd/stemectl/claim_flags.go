@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
@@ -41,6 +42,7 @@ func (f *claimFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.lifecycle, "lifecycle", "Proposed", "stage: Proposed, UnderReview, Approved, Deprecated, Rejected")
 	flags.StringVar(&f.parent, "parent", "", "hash of the claim whose stage this one changes")
 	flags.StringSliceVar(&f.derived, "derived-from", nil, "hashes of the claims that this one was concluded from")
+	hashFlag(cmd, v1.HashOfClaim, "parent", "derived-from")
 	flags.StringVar(&f.timestamp, "timestamp", "", "unix seconds or RFC 3339 (default: now)")
 	flags.StringVar(&f.validFrom, "valid-from", "", "the claim holds from then on: a year, month, date or RFC 3339 time")
 	flags.StringVar(&f.validUntil, "valid-until", "", "the claim holds until then, not included")

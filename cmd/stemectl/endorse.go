@@ -15,6 +15,7 @@ func endorseCommand(a *app) *cobra.Command {
 	var weight float64
 	cmd := &cobra.Command{
 		Use: "endorse AGENT", Short: "Sign an endorsement of another agent and store it", Args: cobra.ExactArgs(1),
+		Annotations: hashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			agent, err := assertion.ParseAgentID(args[0])
 			if err != nil {

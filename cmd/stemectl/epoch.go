@@ -41,6 +41,7 @@ func epochCommand(a *app) *cobra.Command {
 	}
 	f.add(cmd)
 	cmd.Flags().StringVar(&supersedes, "supersedes", "", "hash of an earlier epoch of yours")
+	hashFlag(cmd, v1.HashOfEpoch, "supersedes")
 	cmd.Flags().StringVar(&kind, "type", "Replaces", "Replaces, Refines or Retracts")
 	return cmd
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
@@ -68,6 +69,9 @@ func (f *selectFlags) add(cmd *cobra.Command) {
 	flags.BoolVar(&f.agentVoices, "agent-voices", false, "count every signer on a source as a voice, not the source")
 	flags.BoolVar(&f.receipt, "receipt", false, "add the node's signed statement of the answer (with -o json; see verify-receipt)")
 	flags.BoolVar(&f.explain, "explain", false, "list the voices behind the answer (with -o json)")
+	hashFlag(cmd, v1.HashOfEpoch, "epoch")
+	hashFlag(cmd, v1.HashOfAgent, "agent")
+	hashFlag(cmd, v1.HashOfSource, "source-hash")
 }
 
 func (f *selectFlags) query() (client.Query, error) {

@@ -16,6 +16,7 @@ func getCommand(a *app) *cobra.Command {
 	var f readFlags
 	cmd := &cobra.Command{
 		Use: "get HASH", Short: "Print one claim", Args: cobra.ExactArgs(1),
+		Annotations: hashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			h, err := assertion.ParseHash(args[0])
 			if err != nil {

@@ -74,7 +74,7 @@ func keyRow(w io.Writer, k v1.Key) {
 		state = "until " + moment(k.ExpiresAt)
 	}
 	if k.AgentID != nil {
-		agent = k.AgentID.String()[:12]
+		agent = k.AgentID.Short()
 	}
 	if k.LastUsedAt != 0 {
 		used = moment(k.LastUsedAt)
@@ -133,6 +133,7 @@ func createKeyCommand(a *app) *cobra.Command {
 	}
 	f.add(cmd, "")
 	cmd.Flags().StringVar(&f.agent, "agent", "", "agent id that must sign what the key writes")
+	hashFlag(cmd, v1.HashOfAgent, "agent")
 	cmd.Flags().StringVar(&f.subjects, "subjects", "", "restrict the key to subjects that begin with this")
 	return cmd
 }

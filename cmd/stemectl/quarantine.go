@@ -59,7 +59,7 @@ func quarantineTable(w io.Writer, got *v1.QuarantineResponse) {
 // signerList names the first signer and counts the others: an approval makes each
 // of them a voice.
 func signerList(all []v1.Signature) string {
-	name := all[0].AgentID.String()[:12]
+	name := all[0].AgentID.Short()
 	if len(all) > 1 {
 		name += fmt.Sprintf(" + %d", len(all)-1)
 	}
@@ -70,6 +70,7 @@ func quarantineDecisionCommand(a *app, verb, short string, decide func(c *client
 	var reason string
 	cmd := &cobra.Command{
 		Use: verb + " HASH", Short: short, Args: cobra.ExactArgs(1),
+		Annotations: hashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			hash, err := assertion.ParseHash(args[0])
 			if err != nil {

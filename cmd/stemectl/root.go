@@ -34,13 +34,16 @@ func rootCommand() *cobra.Command {
 Exit codes: 0 done, 1 error, 2 wrong usage, 3 no such claim, 4 refused by the server, 5 no node could answer,
 6 an import or a restore left something out, 7 doctor found something that fails.`,
 		SilenceUsage: true, SilenceErrors: true,
-		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
+		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
 			if a.timeout > 0 {
 				var ctx context.Context
 				ctx, a.cancel = context.WithTimeout(cmd.Context(), a.timeout)
 				cmd.SetContext(ctx)
 			}
-			return a.check()
+			if err := a.check(); err != nil {
+				return err
+			}
+			return a.expandHashes(cmd, args)
 		},
 		PersistentPostRun: func(*cobra.Command, []string) {
 			if a.cancel != nil {

@@ -28,7 +28,7 @@ func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata",
 		// hashof NAME sets the variable NAME to the hash in the last output.
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"hashof": hashOf, "idof": idOf},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"hashof": hashOf, "idof": idOf, "shortof": shortOf},
 		Setup: func(env *testscript.Env) error {
 			// What is computed of a script's claims would be an entry at any time.
 			cluster, err := localcluster.Temporary(context.Background(), 1, map[string]string{"trust-interval": "1h", "truth-interval": "1h"})
@@ -67,6 +67,18 @@ func keyRegistered(urls []string) error {
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
+}
+
+// shortOf sets a variable to the short form of a hash in the last output.
+func shortOf(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 2 {
+		ts.Fatalf("usage: shortof FIELD VARIABLE")
+	}
+	_, rest, found := strings.Cut(ts.ReadFile("stdout"), `"`+args[0]+`": "`)
+	if !found {
+		ts.Fatalf("the output has no %s", args[0])
+	}
+	ts.Setenv(args[1], rest[:12])
 }
 
 // idOf sets a variable to the id in the last output.

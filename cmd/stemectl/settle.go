@@ -41,6 +41,7 @@ func settleCommand(a *app) *cobra.Command {
 	questionFlags(cmd, &s)
 	cmd.Flags().StringVar(&object, "object", "", `the value, as in '{"Number":44.2}' or '{"Text":"yes"}'`)
 	cmd.Flags().StringSliceVar(&evidence, "evidence", nil, "hashes of the claims that decided")
+	hashFlag(cmd, v1.HashOfClaim, "evidence")
 	return cmd
 }
 

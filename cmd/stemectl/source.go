@@ -14,7 +14,8 @@ import (
 )
 
 func sourceCommand(a *app) *cobra.Command {
-	cmd := &cobra.Command{Use: "source", Short: "Describe sources, retract and reinstate them, and see what rests on them"}
+	cmd := &cobra.Command{Use: "source", Short: "Describe sources, retract and reinstate them, and see what rests on them",
+		Long: "Describe sources, retract and reinstate them, and see what rests on them.\nSOURCE is the name or URL that claims give as their source, or its hash, full or short."}
 	cmd.AddCommand(sourceRegisterCommand(a), sourceStatusCommand(a, true), sourceStatusCommand(a, false), sourceShowCommand(a), sourceImpactCommand(a))
 	return cmd
 }
@@ -58,6 +59,7 @@ func sourceRegisterCommand(a *app) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&hash, "source-hash", "", "source_hash of the claims (default: that of the content)")
+	hashFlag(cmd, v1.HashOfSource, "source-hash")
 	flags.StringVar(&uri, "uri", "", "where the source is")
 	flags.StringVar(&title, "title", "", "title")
 	flags.StringVar(&class, "class", "", "source class (default: that of the URI's scheme)")
@@ -67,14 +69,14 @@ func sourceRegisterCommand(a *app) *cobra.Command {
 
 func sourceStatusCommand(a *app, retract bool) *cobra.Command {
 	var reason string
-	use, short := "reinstate HASH", "Take back the retraction of a source"
+	use, short := "reinstate SOURCE", "Take back the retraction of a source"
 	if retract {
-		use, short = "retract HASH", "Retract a source: every claim on it leaves the answers"
+		use, short = "retract SOURCE", "Retract a source: every claim on it leaves the answers"
 	}
 	cmd := &cobra.Command{
 		Use: use, Short: short, Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			h, err := hashArg(args[0])
+			h, err := a.sourceArg(cmd, args[0])
 			if err != nil {
 				return err
 			}
@@ -90,9 +92,9 @@ func sourceStatusCommand(a *app, retract bool) *cobra.Command {
 
 func sourceShowCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "show HASH", Short: "Print what is known of a source", Args: cobra.ExactArgs(1),
+		Use: "show SOURCE", Short: "Print what is known of a source", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			h, err := hashArg(args[0])
+			h, err := a.sourceArg(cmd, args[0])
 			if err != nil {
 				return err
 			}
@@ -114,9 +116,9 @@ func sourceShowCommand(a *app) *cobra.Command {
 func sourceImpactCommand(a *app) *cobra.Command {
 	var lens string
 	cmd := &cobra.Command{
-		Use: "impact HASH", Short: "Show what rests on a source, and which answers depend on it", Args: cobra.ExactArgs(1),
+		Use: "impact SOURCE", Short: "Show what rests on a source, and which answers depend on it", Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			h, err := hashArg(args[0])
+			h, err := a.sourceArg(cmd, args[0])
 			if err != nil {
 				return err
 			}

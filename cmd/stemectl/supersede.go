@@ -16,6 +16,7 @@ func supersedeCommand(a *app) *cobra.Command {
 	var refines, restore bool
 	cmd := &cobra.Command{
 		Use: "supersede HASH", Short: "Retract a claim of yours, replace or refine it by another, or restore it", Args: cobra.ExactArgs(1),
+		Annotations: hashArgument(v1.HashOfClaim),
 		Example: `  stemectl supersede --key me.pem --reason "typing error" HASH
   stemectl supersede --key me.pem --by BETTER --reason "new table" HASH
   stemectl supersede --key me.pem --restore --reason "it was right" HASH`,
@@ -53,6 +54,7 @@ func supersedeCommand(a *app) *cobra.Command {
 	}
 	f.add(cmd)
 	cmd.Flags().StringVar(&by, "by", "", "claim that takes its place")
+	hashFlag(cmd, v1.HashOfClaim, "by")
 	cmd.Flags().BoolVar(&refines, "refines", false, "the other claim narrows this one, which stays")
 	cmd.Flags().BoolVar(&restore, "restore", false, "let a claim count again that was retracted or replaced")
 	cmd.MarkFlagsMutuallyExclusive("restore", "by")

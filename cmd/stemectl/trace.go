@@ -17,6 +17,7 @@ func traceCommand(a *app) *cobra.Command {
 	var depth int
 	cmd := &cobra.Command{
 		Use: "trace HASH", Short: "Show where a claim comes from and what became of it", Args: cobra.ExactArgs(1),
+		Annotations: hashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			h, err := hashArg(args[0])
 			if err != nil {

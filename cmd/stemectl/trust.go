@@ -16,6 +16,7 @@ func trustCommand(a *app) *cobra.Command {
 	var predicate string
 	cmd := &cobra.Command{
 		Use: "trust AGENT", Short: "Show how far an agent is trusted, and why", Args: cobra.ExactArgs(1),
+		Annotations: hashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			agent, err := assertion.ParseAgentID(args[0])
 			if err != nil {

@@ -15,7 +15,8 @@ func voteCommand(a *app) *cobra.Command {
 	var weight float64
 	cmd := &cobra.Command{
 		Use: "vote HASH", Short: "Sign a vote on a claim and store it", Args: cobra.ExactArgs(1),
-		Example: "  stemectl vote --key me.pem --weight 0.8 HASH",
+		Annotations: hashArgument(v1.HashOfClaim),
+		Example:     "  stemectl vote --key me.pem --weight 0.8 HASH",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			h, err := hashArg(args[0])
 			if err != nil {

@@ -37,6 +37,7 @@ func workCommand() *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&agent, "agent", "", "agent id that the refusal names in work.agent_id (required)")
+	hashFlag(cmd, v1.HashOfAgent, "agent")
 	cmd.Flags().IntVar(&bits, "bits", 16, "leading zero bits, as the node's refusal says")
 	cmd.Flags().Uint64Var(&at, "time", 0, "the cluster's time, unix seconds, as the refusal says in work.time; by default this machine's")
 	return cmd

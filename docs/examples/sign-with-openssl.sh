@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Signs one claim and stores it, with curl and openssl (3.0 or later) alone.
 # Usage: sign-with-openssl.sh API_URL      e.g. http://127.0.0.1:18180
-# Where the cluster wants an API key, STEMEDB_API_KEY holds it.
+# Where the cluster wants an API key, STEMEDB_API_KEY holds one with the role write.
 set -euo pipefail
 
 url=${1:?usage: sign-with-openssl.sh API_URL}
@@ -19,8 +19,8 @@ post() { curl -sS --fail-with-body -H "X-API-Key: ${STEMEDB_API_KEY:-}" -H 'Cont
 openssl genpkey -algorithm ed25519 -out agent.pem
 agent=$(openssl pkey -in agent.pem -pubout -outform DER | tail -c 32 | hex)
 
-# The claim, without signatures. source_hash names the source; here it is the
-# BLAKE3 hash of the text https://doi.org/10.1056/NEJMoa2032183.
+# The claim, without signatures. The node turns "source" into the source_hash
+# that is signed.
 cat > claim.json <<JSON
 {
   "subject": "Semaglutide",
@@ -28,14 +28,14 @@ cat > claim.json <<JSON
   "object": {"type": "Number", "value": 44.2},
   "confidence": 0.9,
   "source_class": "Clinical",
-  "source_hash": "ffba22bd527f8a7dc9edc38ad189b7ed4fe1a8046c284e09fb14007de5934d3c",
+  "source": "https://doi.org/10.1056/NEJMoa2032183",
   "timestamp": $(date +%s)
 JSON
 { cat claim.json; echo '}'; } > unsigned.json
 
 # The node answers {"hash", "content", "sign"}, all hexadecimal; "sign" are the
 # 32 bytes that the signature covers.
-post /v1/assert/prepare unsigned.json > prepared.json
+post /v1/assert/prepare unsigned.json > prepared.json || { cat prepared.json >&2; exit 1; }
 member sign < prepared.json | unhex > message.bin
 
 openssl pkeyutl -sign -rawin -inkey agent.pem -in message.bin -out signature.bin

@@ -117,8 +117,7 @@ func makeKey(t *testing.T, admin *client.Client) *v1.KeySecret {
 	}
 }
 
-// With quotas on, sustained is refused; agents that are new prove their work
-// before the clock starts.
+// With quotas on, sustained is refused; the key pays for the first claims of new agents.
 func runWithKeysAndQuotas(t *testing.T, server string) {
 	t.Helper()
 	ctx := t.Context()

@@ -121,7 +121,7 @@ func trustSettings() []Setting {
 		{Name: "meter-enabled", Kind: Boolean, set: follows(func(s *Server) **bool { return &s.meter }),
 			Help: "Limits agents, API keys and addresses to a quota an hour (docs/limits.md). Default: as auth-enabled."},
 		{Name: "admission-enabled", Kind: Boolean, set: follows(func(s *Server) **bool { return &s.admission }),
-			Help: "Requires proof of work from agents that are new and not trusted (docs/limits.md). Default: as auth-enabled."},
+			Help: "Charges the first claims of new, untrusted agents to the API key that sends them, or without authentication requires a proof of work (docs/limits.md). Default: as auth-enabled."},
 		{Name: "breakers-enabled", Kind: Boolean, set: follows(func(s *Server) **bool { return &s.breakers }),
 			Help: "Temporarily blocks senders whose requests keep failing (docs/limits.md). Default: as auth-enabled."},
 		{Name: "defense", Default: "quarantine", Kind: DefenseMode,

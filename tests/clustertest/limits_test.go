@@ -35,8 +35,8 @@ func (c *Cluster) waitForHour() {
 }
 
 // An agent that the cluster does not trust floods it, beside one that behaves:
-// first without proofs of work, then with made-up ones, then with sound ones
-// beyond its quota. It is held off by all nodes together, what they count is
+// first with forged signatures, then with sound ones beyond its
+// quota. It is held off by all nodes together, what they count is
 // what it was refused, and the other one is served.
 func TestAFloodIsHeldOff(t *testing.T) {
 	t.Parallel()
@@ -88,10 +88,10 @@ func TestAFloodIsHeldOff(t *testing.T) {
 		slices.Sort(took)
 		return took
 	}
-	behave(0, 50) // its proofs of work
+	behave(0, 50) // as a new agent
 	alone := behave(50, 200)
 	before := map[string]float64{}
-	for _, limit := range []string{"work", "breaker", "quota"} {
+	for _, limit := range []string{"breaker", "quota"} {
 		before[limit] = c.gauged(`stemedb_limit_refusals_total{limit="` + limit + `"}`)
 	}
 
@@ -100,10 +100,7 @@ func TestAFloodIsHeldOff(t *testing.T) {
 	const flood, flooders, pause = 4545, 6, 2 * time.Millisecond
 	claims := make([]*assertion.Assertion, flood)
 	for i := range claims {
-		claims[i] = claimtest.ClaimBy(bad, 1000+i)
-	}
-	madeUp := func() map[string]string { // a proof of work that is none
-		return map[string]string{"X-PoW-Nonce": "1", "X-PoW-Timestamp": strconv.FormatInt(time.Now().Unix(), 10)}
+		claims[i] = forged(claimtest.ClaimBy(bad, 1000+i))
 	}
 	turns := make(chan int)
 	codes := map[string]int{}
@@ -127,11 +124,7 @@ func TestAFloodIsHeldOff(t *testing.T) {
 	for range flooders {
 		wg.Go(func() {
 			for i := range turns {
-				headers := map[string]string{}
-				if i >= flood/20 {
-					headers = madeUp()
-				}
-				code := post(t, c.Nodes[i%3], secrets[1], claims[i], headers)
+				code := post(t, c.Nodes[i%3], secrets[1], claims[i], nil)
 				mu.Lock()
 				codes[code]++
 				mu.Unlock()
@@ -142,7 +135,7 @@ func TestAFloodIsHeldOff(t *testing.T) {
 	wg.Wait()
 	t.Logf("the flood was answered %v", codes)
 	t.Logf("the one that behaves: median %v alone, %v beside the flood: × %.2f", alone[100], beside[200], float64(beside[200])/float64(alone[100]))
-	if codes[""] > 0 || codes[v1.CodeWorkRequired] == 0 || codes[v1.CodeWorkInvalid] == 0 || codes[v1.CodeCircuitOpen] == 0 {
+	if codes[""] > 0 || codes[assertion.CodeSignatureInvalid] == 0 || codes[v1.CodeCircuitOpen] == 0 {
 		t.Errorf("the flood was answered %v", codes)
 	}
 	for _, n := range c.Nodes {
@@ -151,7 +144,7 @@ func TestAFloodIsHeldOff(t *testing.T) {
 			case "open":
 				return ScrapeMetrics(t, n).Values["stemedb_circuit_breakers_open"] == 1
 			case "half_open": // after its time: one more fault opens it again
-				codes[post(t, n, secrets[1], claims[0], madeUp())]++
+				codes[post(t, n, secrets[1], claims[0], nil)]++
 			}
 			return false
 		})
@@ -159,14 +152,11 @@ func TestAFloodIsHeldOff(t *testing.T) {
 	refused := func(limit string) float64 {
 		return c.gauged(`stemedb_limit_refusals_total{limit="`+limit+`"}`) - before[limit]
 	}
-	if got, want := refused("work"), codes[v1.CodeWorkRequired]+codes[v1.CodeWorkInvalid]; int(got) != want {
-		t.Errorf("the nodes count %v refusals for want of work, the flooder %d", got, want)
-	}
 	if got := refused("breaker"); int(got) != codes[v1.CodeCircuitOpen] {
 		t.Errorf("the nodes count %v refusals by the breaker, the flooder %d", got, codes[v1.CodeCircuitOpen])
 	}
 
-	// Reset on one node, it is closed on all; with sound proofs the quota holds, the
+	// Reset on one node, it is closed on all; with sound claims the quota holds, the
 	// same on all nodes.
 	if _, err := as(t, rootSecret, c.Nodes[2]).ResetCircuitBreaker(t.Context(), assertion.AgentOf(bad).String()); err != nil {
 		t.Fatal(err)
@@ -182,8 +172,7 @@ func TestAFloodIsHeldOff(t *testing.T) {
 			stored++
 		}
 	}
-	// Each refusal for want of work has cost the body, one unit. Until the nodes have
-	// told each other, each grants what it knows to be left.
+	// Until the nodes have told each other, each grants what it knows to be left.
 	t.Logf("%d claims of 11 units fitted into the quota of 1,000", stored)
 	if code(t, limit) != v1.CodeQuotaExceeded || stored < 40 || stored > 3*90 {
 		t.Errorf("%d claims of 90 at most fitted into the quota, then %v", stored, limit)
@@ -192,6 +181,12 @@ func TestAFloodIsHeldOff(t *testing.T) {
 		c.WaitFor(n.Name+" knows that the quota is used up", func() bool { return status(n).Quota.Remaining < 11 })
 	}
 	c.WaitEqual()
+}
+
+// forged spoils the signature of a claim.
+func forged(a *assertion.Assertion) *assertion.Assertion {
+	a.Signatures[0].Signature[5] ^= 1
+	return a
 }
 
 // post sends a claim without the SDK, and returns the code of the problem, "" if
@@ -261,6 +256,12 @@ func TestAProofCountsOnceInTheCluster(t *testing.T) {
 	}
 	if stored != 1 || reused != len(codes)-1 {
 		t.Errorf("one proof sent to three nodes at once: %q", codes)
+	}
+	const series = `stemedb_limit_refusals_total{limit="work"}`
+	before := c.gauged(series)
+	code := post(t, c.Nodes[0], "", claimtest.ClaimBy(claimtest.Key(agent), 0), nil)
+	if counted := c.gauged(series) - before; code != v1.CodeWorkRequired || counted != 1 {
+		t.Errorf("a claim without a proof got %q, and the nodes count %v refusals", code, counted)
 	}
 	c.WaitEqual()
 }

@@ -408,15 +408,11 @@ func (m *metering) limits() {
 		}
 	}
 	stranger := claimtest.Key(77)
-	for i := range 3 {
-		codes[post(m.t, m.Nodes[i], writer, claimtest.ClaimBy(stranger, i), nil)]++
-	}
 	for i := range 9 {
-		codes[post(m.t, m.Nodes[0], writer, claimtest.ClaimBy(stranger, i), map[string]string{"X-PoW-Nonce": "1", "X-PoW-Timestamp": "1"})]++
+		codes[post(m.t, m.Nodes[0], writer, forged(claimtest.ClaimBy(stranger, i)), nil)]++
 	}
 	for limit, refused := range map[string]float64{
-		"rate": codes[v1.CodeRateLimited], "quota": codes[v1.CodeQuotaExceeded],
-		"work": codes[v1.CodeWorkRequired] + codes[v1.CodeWorkInvalid] + codes[v1.CodeWorkStale], "breaker": codes[v1.CodeCircuitOpen],
+		"rate": codes[v1.CodeRateLimited], "quota": codes[v1.CodeQuotaExceeded], "breaker": codes[v1.CodeCircuitOpen],
 	} {
 		series := fmt.Sprintf("stemedb_limit_refusals_total{limit=%q}", limit)
 		got := 0.0
