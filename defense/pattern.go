@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"strings"
+	"unicode"
 )
 
 // Pattern is a known bad text.
@@ -48,6 +50,13 @@ func (p Pattern) compile() (*regexp.Regexp, error) {
 	var faults []error
 	if p.Name == "" || len(p.Name) > maxNameLen {
 		faults = append(faults, fmt.Errorf("a pattern's name has %d bytes, not 1 to %d", len(p.Name), maxNameLen))
+	}
+	if strings.TrimSpace(p.Expr) == "" || len(p.Cues) == 0 && p.MinBytes == 0 && p.MinRun == 0 && expr.MatchString("") && expr.MatchString("a 1") {
+		faults = append(faults, fmt.Errorf("pattern %q: the expression is empty or matches every text: say in expr what to look for", p.Name))
+	}
+	if strings.ContainsFunc(p.Expr, func(r rune) bool { return unicode.IsControl(r) && !unicode.IsSpace(r) }) {
+		faults = append(faults, fmt.Errorf(`pattern %q: the expression holds a control character: `+
+			`put it in single quotes, because in double quotes YAML turns \b into a backspace`, p.Name))
 	}
 	if p.Action != Flag && p.Action != Quarantine {
 		faults = append(faults, fmt.Errorf("pattern %q: the action is %v, not flag or quarantine", p.Name, p.Action))

@@ -103,7 +103,11 @@ func Build(effective []Effective) (*Server, error) {
 	s := &Server{Node: node.DefaultConfig(), Defense: defense.DefaultConfig(), LogLevel: new(slog.LevelVar)}
 	var errs []error
 	for _, e := range effective {
-		if err := e.set(s, e.Value); err != nil {
+		err := e.set(s, e.Value)
+		if err == nil && e.Kind == Path {
+			err = checkPath(e.Value)
+		}
+		if err != nil {
 			errs = append(errs, fmt.Errorf("%s is %q (from %s), which is not a valid %s: %w", e.Name, e.Display(), e.From, e.Kind, err))
 		}
 	}

@@ -1,10 +1,13 @@
 package settings
 
 import (
+	"errors"
 	"fmt"
+	"os"
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 )
 
 // envPrefix begins the environment variable of every setting.
@@ -56,6 +59,26 @@ func (s Setting) Env() string {
 
 // Key is the YAML key of a setting.
 func (s Setting) Key() string { return strings.ReplaceAll(s.Name, "-", "_") }
+
+// checkPath refuses a path that was written for a shell but has not passed through
+// one. Taken literally, it would start the node on a new, empty folder. A path that
+// exists is accepted, so that a node that has its data there still starts.
+func checkPath(path string) error {
+	if _, err := os.Lstat(path); err == nil {
+		return nil
+	}
+	switch {
+	case strings.HasPrefix(path, "~") || strings.HasPrefix(path, "$"):
+		return errors.New("only a shell expands ~ (the home folder) and variables: write the full path")
+	case strings.Trim(path, `"'`) != path:
+		return errors.New("the quotes would be part of the name (docker's --env-file passes them on): remove them")
+	case strings.ContainsFunc(path, unicode.IsControl):
+		return errors.New("it holds a control character, such as the carriage return of a Windows line end: remove it")
+	case strings.TrimSpace(path) != path:
+		return errors.New("it begins or ends with a space: remove it")
+	}
+	return nil
+}
 
 // The functions below make the set function of a field, by its type.
 
