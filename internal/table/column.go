@@ -1,0 +1,155 @@
+package table
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Type is what the cells of a column are read as.
+type Type string
+
+// The types. Auto is only ever asked for, never the result.
+const (
+	Text    Type = "text"
+	Number  Type = "number"
+	Boolean Type = "boolean"
+	Auto    Type = "auto"
+)
+
+// SQLNull is how database dumps write a missing value.
+const SQLNull = `\N`
+
+// usualMissingMarks mean "no value" among numbers. Among texts they may be values:
+// NA is also Namibia.
+var usualMissingMarks = []string{"na", "n/a", "n.a.", "#n/a", "<na>", "nan", "null", "none", "nil", "-", "--", "–", "—", ".", "..", "?"}
+
+// Value is what a cell means. The zero Value is a missing one.
+type Value struct {
+	Type    Type
+	Text    string
+	Number  float64
+	Boolean bool
+}
+
+// Column reads the cells of one column. The caller sets what it knows, and
+// Table.InferColumns fills in the rest.
+type Column struct {
+	Name string
+	Type Type
+	// DecimalMark is "." or ",".
+	DecimalMark string
+	// Missing are the cells that stand for no value; nil to infer them.
+	Missing []string
+
+	inferred bool   // Type was Auto
+	whyText  string // if it was, and became Text
+	seen     observations
+}
+
+// Read returns what a cell means, or why it does not fit the column.
+func (c *Column) Read(cell Cell) (Value, error) {
+	text := cell.Trimmed()
+	switch {
+	case cell.Problem != "" && (text == "" || !c.isMissing(cell)):
+		return Value{}, errors.New(cell.Problem)
+	case text == "" || c.isMissing(cell):
+		return Value{}, nil
+	}
+	switch c.typeOf(cell) {
+	case Number:
+		return c.readNumber(cell)
+	case Boolean:
+		switch strings.ToLower(text) {
+		case "yes", "no":
+			return Value{Type: Boolean, Boolean: strings.EqualFold(text, "yes")}, nil
+		}
+		truth, err := strconv.ParseBool(strings.ToLower(text))
+		if err != nil {
+			return Value{}, fmt.Errorf("%s is not a boolean: write true or false", Quote(text))
+		}
+		return Value{Type: Boolean, Boolean: truth}, nil
+	}
+	return Value{Type: Text, Text: text}, nil
+}
+
+func (c *Column) isMissing(cell Cell) bool {
+	if c.Missing == nil {
+		return cell.Kind == Untyped && cell.Trimmed() == SQLNull
+	}
+	return slices.Contains(c.Missing, cell.Trimmed())
+}
+
+// typeOf lets a cell keep the type that the file gives it, unless one was asked for.
+func (c *Column) typeOf(cell Cell) Type {
+	switch {
+	case c.inferred && cell.Kind == StringCell:
+		return Text
+	case c.inferred && cell.Kind == BooleanCell:
+		return Boolean
+	}
+	return c.Type
+}
+
+func (c *Column) markFor(cell Cell) string {
+	if cell.Kind == NumberCell {
+		return "."
+	}
+	return cmp.Or(c.DecimalMark, ".")
+}
+
+func (c *Column) readNumber(cell Cell) (Value, error) {
+	text := cell.Trimmed()
+	switch n, ok := parseNumber(text, c.markFor(cell)); {
+	case !ok && looksMissing(text):
+		return Value{}, fmt.Errorf("%s is not a number: if it means no value, add --missing %[1]s", Quote(text))
+	case !ok:
+		return Value{}, fmt.Errorf("%s is not a number such as 1234%s5", Quote(text), c.markFor(cell))
+	case n.rounded && (n.decimals == 0 || n.value == 0 || math.Abs(n.value) >= 1<<53):
+		return Value{}, fmt.Errorf("%s would lose digits as a number: read the column as text", Quote(text))
+	default:
+		return Value{Type: Number, Number: n.value}, nil
+	}
+}
+
+func looksMissing(text string) bool {
+	return len(text) <= len("null") && slices.Contains(usualMissingMarks, strings.ToLower(text))
+}
+
+// Remarks explain what was inferred about the column.
+func (c *Column) Remarks() (remarks []string) {
+	seen := &c.seen
+	remark := func(format string, args ...any) { remarks = append(remarks, fmt.Sprintf(format, args...)) }
+	if c.whyText != "" {
+		remark("text because %s", c.whyText)
+	}
+	if c.inferred && seen.numericStrings.count > 0 {
+		remark("%s is a string in the file and stays text", seen.numericStrings.example())
+	}
+	if reading := seen.under(c.DecimalMark); c.Type == Number {
+		if seen.point.alone.count+seen.comma.alone.count+seen.ambiguous.count > 0 {
+			remark("decimal mark %q", c.DecimalMark)
+		}
+		if c.inferred && reading.trailingZero.count > 0 && reading.decimalsVary {
+			remark("%s drops its last zero (for versions use --object-type %s=text)", reading.trailingZero.example(), Name(c.Name))
+		}
+		if reading.prefixed.count > 0 {
+			remark("%s drops its leading zero or plus sign", reading.prefixed.example())
+		}
+	}
+	if seen.missing.count > 0 {
+		remark("%s marked as missing (%s)", Count(seen.missing.count, "cell"), seen.missing.example())
+	}
+	switch {
+	case seen.markCount == 0:
+	case c.Type == Text:
+		remark("%s kept as text may mean missing (%s): see --missing", Count(seen.markCount, "cell"), List(seen.marks))
+	case c.inferred:
+		remark("%s taken as missing (%s)", Count(seen.markCount, "cell"), List(seen.marks))
+	}
+	return remarks
+}

@@ -1,0 +1,20 @@
+// Package table reads tables the way people save them: delimited text in any
+// encoding, JSON, Excel workbooks and Parquet, plain or inside gzip or zip.
+//
+// Unpack turns an input into a File that can be read many times. Open works out
+// its format, encoding, separator and header. Table.Each streams the rows.
+// Table.InferColumns and DateSurvey decide what the cells of a column mean, after
+// seeing all of them.
+//
+// Invariants
+//   - Every guess is described in words and can be overridden. Where two readings
+//     are plausible, the result is an error that names the deciding option by its
+//     command-line flag.
+//   - A bad cell or row is marked as such, and reading goes on. Damage that hides
+//     where rows begin or end is an error.
+//   - Rows are streamed. Whatever grows with the input goes to temporary files,
+//     which File.Close removes.
+//   - Text from the input is quoted and cut before it appears in a message.
+//
+// The package knows nothing of claims, and never writes to its input.
+package table

@@ -1,0 +1,214 @@
+package table
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// The header is looked for in this much of a table.
+const (
+	sampleRows  = 200
+	sampleBytes = 1 << 20
+)
+
+var totalsLabel = regexp.MustCompile(`(?i)^((grand )?totals?|sum|summe|gesamt):?$`)
+
+// CleanName returns a name in NFC and without surrounding spaces.
+func CleanName(name string) string {
+	return norm.NFC.String(strings.TrimFunc(name, func(r rune) bool {
+		return unicode.IsSpace(r) || r == '\ufeff' || r == '\u200b' || r == 0
+	}))
+}
+
+// foldName makes "Start Date", "start_date" and "startDate" equal.
+func foldName(name string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsSpace(r) || r == '_' || r == '-' {
+			return -1
+		}
+		return unicode.ToLower(r)
+	}, norm.NFKC.String(CleanName(name)))
+}
+
+func foldedSet(names []string) map[string]bool {
+	set := map[string]bool{}
+	for _, name := range names {
+		set[foldName(name)] = true
+	}
+	return set
+}
+
+// Index finds a column by its exact name or, failing that, regardless of spaces
+// and letter case.
+func (t *Table) Index(name string) (int, error) {
+	exact := func(name string) string { return name }
+	for _, form := range []func(string) string{exact, CleanName, foldName} {
+		var found []int
+		sought := form(name)
+		for i, column := range t.Columns {
+			if form(column) == sought {
+				found = append(found, i)
+			}
+		}
+		if len(found) == 1 {
+			return found[0], nil
+		}
+		if len(found) > 1 {
+			return 0, fmt.Errorf("there are %d columns %s: give them different names", len(found), Quote(name))
+		}
+	}
+	if i := slices.IndexFunc(t.Columns, t.charset.garbled); i >= 0 && t.charset.assumed {
+		return 0, askForEncoding("the header", t.Columns[i])
+	}
+	hint := ""
+	switch t.Format {
+	case CSV, TSV:
+		hint = "; see --separator, --header-row and --column-names"
+	case XLSX:
+		hint = "; see --sheet and --header-row"
+	case JSON:
+		hint = "; if the rows are nested, extract them first, as with jq '.rows'"
+	}
+	return 0, fmt.Errorf("there is no column %s: the columns are %s (read as %s%s)",
+		Quote(name), List(t.Columns), t.Layout(), hint)
+}
+
+// headerGuess is the likeliest header under one separator, or in one sheet.
+type headerGuess struct {
+	row     Row
+	found   int // how many of the wanted names it has
+	regular int // how many rows have as many cells as it, if that is more than one
+}
+
+func (g headerGuess) betterThan(other headerGuess) bool {
+	return slices.Compare(
+		[]int{g.found, g.regular, len(g.row.Cells)},
+		[]int{other.found, other.regular, len(other.row.Cells)}) > 0
+}
+
+// guessHeader picks the first row with the most wanted names or, if no row has
+// any, the first that is as wide as the rows typically are.
+func (t *Table) guessHeader(ctx context.Context, source rowSource, wanted []string) (headerGuess, error) {
+	rows, err := sample(ctx, source, t.options.HeaderRow)
+	if err != nil || len(rows) == 0 {
+		return headerGuess{}, err
+	}
+	candidates := rows
+	if t.options.HeaderRow > 0 {
+		candidates = rows[:1]
+	}
+	guess := headerGuess{row: firstWideRow(candidates)}
+	sought := foldedSet(wanted)
+	for _, row := range candidates {
+		found := 0
+		for name := range foldedSet(row.texts()) {
+			if sought[name] {
+				found++
+			}
+		}
+		if found > guess.found {
+			guess.row, guess.found = row, found
+		}
+	}
+	for _, row := range rows {
+		if len(row.Cells) > 1 && len(row.Cells) == len(guess.row.Cells) {
+			guess.regular++
+		}
+	}
+	return guess, nil
+}
+
+func sample(ctx context.Context, source rowSource, fromLine int) (rows []Row, err error) {
+	size := 0
+	err = source(ctx, func(row Row) error {
+		if row.Line < fromLine || !slices.ContainsFunc(row.Cells, Cell.filled) {
+			return nil
+		}
+		for _, cell := range row.Cells {
+			size += 8 + len(cell.Text)
+		}
+		if rows = append(rows, row); len(rows) == sampleRows || size > sampleBytes {
+			return errStop
+		}
+		return nil
+	})
+	if errors.Is(err, errStop) {
+		return rows, nil
+	}
+	return rows, err
+}
+
+func firstWideRow(rows []Row) Row {
+	widths := make([]int, len(rows))
+	for i, row := range rows {
+		for column, cell := range row.Cells {
+			if cell.filled() || column == 0 { // pandas and R leave the first name empty
+				widths[i]++
+			}
+		}
+	}
+	median := slices.Sorted(slices.Values(widths))[len(widths)/2]
+	return rows[slices.IndexFunc(widths, func(width int) bool { return 3*width > 2*median })]
+}
+
+func (r Row) texts() []string {
+	texts := make([]string, len(r.Cells))
+	for i, cell := range r.Cells {
+		texts[i] = cell.Text
+	}
+	return texts
+}
+
+func (t *Table) useHeader(header Row) error {
+	switch {
+	case len(t.options.ColumnNames) > 0:
+		t.Columns, t.headerLine = t.options.ColumnNames, t.options.HeaderRow
+		t.describe("columns named by --column-names")
+	case t.options.HeaderRow > 0 && header.Line != t.options.HeaderRow:
+		return fmt.Errorf("--header-row %d: that line has no column names", t.options.HeaderRow)
+	case header.Line == 0:
+		return errors.New("the input is empty: it needs a row that names the columns")
+	case header.Problem != "":
+		return fmt.Errorf("the header in line %d: %s", header.Line, header.Problem)
+	default:
+		t.Columns, t.headerLine = header.texts(), header.Line
+		t.describe("header in line %d", header.Line)
+	}
+	return nil
+}
+
+// headerSet recognises the header when it comes again, as in concatenated files.
+type headerSet map[string]bool
+
+func newHeaderSet(columns []string) headerSet {
+	set := foldedSet(columns)
+	delete(set, "")
+	return set
+}
+
+func (h headerSet) matches(row Row) bool {
+	for _, cell := range row.Cells {
+		if cell.filled() && !h[foldName(cell.Text)] {
+			return false
+		}
+	}
+	return len(h) > 1 && len(newHeaderSet(row.texts())) == len(h)
+}
+
+func (t *Table) skipRepeatedHeader(row Row) error {
+	for _, column := range t.wanted {
+		if foldName(row.Cell(column).Text) != foldName(t.Columns[column]) {
+			return fmt.Errorf("line %d repeats the header in another order: read one part with --last-row %d "+
+				"and the other with --header-row %[1]d", row.Line, row.Line-1)
+		}
+	}
+	t.notes.add(row.Line, "repeats the header and is skipped")
+	return nil
+}

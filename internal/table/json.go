@@ -1,0 +1,270 @@
+package table
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"strings"
+	"unicode/utf8"
+)
+
+// maxUnwantedKeys bounds the columns of a file whose objects all have other keys.
+const maxUnwantedKeys = 256
+
+var (
+	objectOnOneLine = regexp.MustCompile(`(^|[\r\n])\{[^\r\n]*\}[ \t]*([\r\n]|$)`)
+	// looseJSON matches Python's NaN and trailing commas, and strings so as to skip them.
+	looseJSON = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\bNaN\b|,\s*\}`)
+)
+
+// openJSON reads the whole file once, since any object may bring a new column.
+func (t *Table) openJSON(ctx context.Context, head string, wanted []string) error {
+	array := strings.Contains(jsonStart.FindString(head), "[")
+	perLine := !array && objectOnOneLine.MatchString(head)
+	if t.Format = JSON; perLine {
+		t.Format = NDJSON
+	}
+	records := func(ctx context.Context, visit func(line int, raw string) error) error {
+		s := jsonSplitter{in: bufio.NewReaderSize(t.text(ctx), 64<<10), line: 1, perLine: perLine}
+		return s.each(visit)
+	}
+	index, sought := map[string]int{}, foldedSet(wanted)
+	var firstProblem error
+	err := records(ctx, func(line int, raw string) error {
+		members, err := parseObject(raw)
+		if err != nil && firstProblem == nil {
+			firstProblem = fmt.Errorf("line %d: %w", line, err)
+		}
+		for _, m := range members {
+			if _, known := index[m.name]; known || len(index) == maxColumns {
+				continue
+			}
+			if len(index) < maxUnwantedKeys || sought[foldName(m.name)] {
+				index[m.name], t.Columns = len(index), append(t.Columns, m.name)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if len(index) == 0 {
+		if firstProblem != nil {
+			return firstProblem
+		}
+		t.describe("empty")
+		for _, name := range wanted { // no object lacks them
+			if _, err := t.Index(name); err != nil {
+				t.Columns = append(t.Columns, name)
+			}
+		}
+	}
+	t.source = func(ctx context.Context, visit func(Row) error) error {
+		return records(ctx, func(line int, raw string) error { return visit(jsonRow(line, raw, index)) })
+	}
+	return nil
+}
+
+func jsonRow(line int, raw string, index map[string]int) Row {
+	members, err := parseObject(raw)
+	if err != nil {
+		return Row{Line: line, Raw: raw, Problem: err.Error()}
+	}
+	row := Row{Line: line, Raw: raw, Cells: make([]Cell, len(index))}
+	for _, m := range members {
+		if column, ok := index[m.name]; ok {
+			cell := jsonCell(m.value)
+			if earlier := row.Cells[column]; earlier.Kind != Absent && earlier != cell {
+				cell.Problem = "the object has this key twice, with different values"
+			}
+			row.Cells[column] = cell
+		}
+	}
+	return row
+}
+
+type member struct {
+	name  string
+	value json.RawMessage
+}
+
+// parseObject returns the members in their order, including repeated ones.
+func parseObject(raw string) ([]member, error) {
+	if !strings.HasPrefix(raw, "{") {
+		return nil, fmt.Errorf("not a JSON object: %s", Quote(raw))
+	}
+	members, err := parseMembers(raw)
+	if err != nil {
+		members, err = parseMembers(looseJSON.ReplaceAllStringFunc(raw, func(match string) string {
+			switch match[0] {
+			case 'N':
+				return "null"
+			case ',':
+				return "}"
+			}
+			return match
+		}))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("not a JSON object: %w", err)
+	}
+	return members, nil
+}
+
+func parseMembers(raw string) (members []member, err error) {
+	decoder := json.NewDecoder(strings.NewReader(raw))
+	if _, err := decoder.Token(); err != nil {
+		return nil, err
+	}
+	for decoder.More() {
+		if len(members) == maxColumns {
+			return nil, fmt.Errorf("more than %d keys", maxColumns)
+		}
+		start := decoder.InputOffset()
+		key, err := decoder.Token()
+		if err != nil {
+			return nil, err
+		}
+		var m member
+		m.name, _ = key.(string)
+		if written := raw[start:decoder.InputOffset()]; !utf8.ValidString(written) {
+			m.name = strings.Trim(written, "\", \t\r\n") // keeps the bytes that tell of another encoding
+		}
+		if err := decoder.Decode(&m.value); err != nil {
+			return nil, err
+		}
+		members = append(members, m)
+	}
+	if _, err := decoder.Token(); err != nil {
+		return nil, fmt.Errorf("it is not closed: %w", err)
+	}
+	if int(decoder.InputOffset()) < len(raw) {
+		return nil, errors.New("something follows it")
+	}
+	return members, nil
+}
+
+func jsonCell(value json.RawMessage) Cell {
+	switch text := string(value); text[0] {
+	case '"':
+		cell := Cell{Text: text[1 : len(text)-1], Kind: StringCell}
+		if !strings.Contains(text, `\`) || !utf8.ValidString(text) {
+			return cell
+		}
+		// encoding/json turns half a surrogate pair into U+FFFD without an error.
+		written := strings.Count(text, "\ufffd") + strings.Count(strings.ToLower(text), `\ufffd`)
+		if json.Unmarshal(value, &cell.Text) != nil || strings.Count(cell.Text, "\ufffd") > written {
+			cell.Problem = `the string has a \u escape that is only half a character`
+		}
+		return cell
+	case '{', '[':
+		return Cell{Text: text, Kind: StringCell, Problem: "it holds a list or an object, not a single value"}
+	case 't', 'f':
+		return Cell{Text: text, Kind: BooleanCell}
+	case 'n':
+		return Cell{Kind: Untyped}
+	default:
+		return Cell{Text: text, Kind: NumberCell}
+	}
+}
+
+// jsonSplitter finds where records begin and end without parsing them, so that a
+// malformed one does not take the rest of the file with it.
+type jsonSplitter struct {
+	in       *bufio.Reader
+	perLine  bool
+	inArray  bool
+	line     int
+	previous byte
+	record   []byte
+}
+
+func (s *jsonSplitter) readByte() (byte, error) {
+	c, err := s.in.ReadByte()
+	if c == '\r' || c == '\n' && s.previous != '\r' {
+		s.line++
+	}
+	s.previous = c
+	return c, err
+}
+
+func (s *jsonSplitter) each(visit func(line int, raw string) error) error {
+	for {
+		switch c, err := s.readByte(); {
+		case errors.Is(err, io.EOF) && s.inArray:
+			return fmt.Errorf("line %d: the JSON array is not closed: the file is incomplete", s.line)
+		case errors.Is(err, io.EOF):
+			return nil
+		case err != nil:
+			return err
+		case strings.IndexByte(" \t\r\n,"+byteOrderMark, c) >= 0:
+		case c == '[' && !s.inArray && !s.perLine, c == ']' && s.inArray:
+			s.inArray = !s.inArray
+		default:
+			line := s.line
+			if err := s.readRecord(c); err != nil {
+				return err
+			}
+			raw := strings.TrimRight(string(s.record), " \t\r\n,")
+			if strings.HasPrefix(raw, "//") || decoration.MatchString(raw) {
+				continue
+			}
+			if err := visit(line, raw); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// readRecord reads the record that begins with c: up to the matching bracket, or
+// else to the end of the line or of the array's element.
+func (s *jsonSplitter) readRecord(c byte) (err error) {
+	bracketed, start := !s.perLine && (c == '{' || c == '['), s.line
+	element := s.inArray && c != '/'
+	var nesting jsonNesting
+	for s.record = s.record[:0]; err == nil; c, err = s.readByte() {
+		if !bracketed && (c == '\n' || c == '\r') {
+			return nil
+		}
+		if element && nesting == (jsonNesting{}) && (c == ',' || c == ']') {
+			return s.in.UnreadByte()
+		}
+		if s.record = append(s.record, c); len(s.record) > maxRowBytes {
+			return rowTooLong(start)
+		}
+		if nesting.step(c); bracketed && nesting.depth == 0 {
+			return nil
+		}
+	}
+	switch {
+	case !errors.Is(err, io.EOF):
+		return err
+	case bracketed:
+		return fmt.Errorf("line %d: the JSON value that begins here is not closed", start)
+	}
+	return nil
+}
+
+type jsonNesting struct {
+	depth             int
+	inString, escaped bool
+}
+
+func (n *jsonNesting) step(c byte) {
+	switch {
+	case n.escaped:
+		n.escaped = false
+	case n.inString:
+		n.escaped, n.inString = c == '\\', c != '"' && c != '\n'
+	case c == '"':
+		n.inString = true
+	case c == '{' || c == '[':
+		n.depth++
+	case c == '}' || c == ']':
+		n.depth--
+	}
+}

@@ -1,0 +1,206 @@
+package table
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math/big"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/parquet-go/parquet-go"
+	"github.com/parquet-go/parquet-go/format"
+)
+
+// openParquet makes a column of each leaf of the schema. Fields of structs are
+// named by their dotted path.
+func (t *Table) openParquet() error {
+	var file *parquet.File
+	var leaves []parquet.LeafColumn
+	err := guardParquet(func() (err error) {
+		if file, err = openBoundedParquet(t.file); err != nil {
+			return err
+		}
+		for _, path := range file.Schema().Columns() {
+			leaf, _ := file.Schema().Lookup(path...)
+			name, _, _ := strings.Cut(strings.Join(path, "."), ".list.")
+			leaves, t.Columns = append(leaves, leaf), append(t.Columns, name)
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	t.Format = Parquet
+	t.describe("%s", Count(len(leaves), "column"))
+	t.source = func(ctx context.Context, visit func(Row) error) error {
+		r := parquetReader{table: t, file: file, leaves: leaves}
+		for group := range file.RowGroups() {
+			if err := r.readGroup(ctx, group, visit); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	return nil
+}
+
+// guardParquet turns the panics with which parquet-go meets some damage into errors.
+func guardParquet(read func() error) (err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("%v", cause)
+		}
+		if err != nil {
+			err = fmt.Errorf("cannot read the Parquet file: %w", err)
+		}
+	}()
+	return read()
+}
+
+type parquetReader struct {
+	table  *Table
+	file   *parquet.File
+	leaves []parquet.LeafColumn
+	line   int
+}
+
+// readGroup decodes only the wanted columns, one page of each at a time.
+func (r *parquetReader) readGroup(ctx context.Context, index int, visit func(Row) error) error {
+	group := r.file.RowGroups()[index]
+	readers := map[int]parquet.ColumnChunkValueReader{}
+	defer func() {
+		for _, reader := range readers {
+			reader.Close()
+		}
+	}()
+	err := guardParquet(func() error {
+		var chunks []format.ColumnChunk
+		for i, leaf := range r.leaves {
+			if leaf.MaxRepetitionLevel == 0 && (len(r.table.wanted) == 0 || slices.Contains(r.table.wanted, i)) {
+				readers[i] = parquet.NewColumnChunkValueReader(group.ColumnChunks()[i])
+				chunks = append(chunks, r.file.Metadata().RowGroups[index].Columns[i])
+			}
+		}
+		return checkPageSizes(ctx, r.table.file, chunks)
+	})
+	for left := group.NumRows(); left > 0 && err == nil; left-- {
+		r.line++
+		row := Row{Line: r.line, Cells: make([]Cell, len(r.leaves))}
+		if err = errors.Join(ctx.Err(), guardParquet(func() error { return r.fill(row, readers) })); err == nil {
+			err = visit(row)
+		}
+	}
+	return err
+}
+
+func (r *parquetReader) fill(row Row, readers map[int]parquet.ColumnChunkValueReader) error {
+	var value [1]parquet.Value
+	for i, leaf := range r.leaves {
+		if leaf.MaxRepetitionLevel > 0 {
+			row.Cells[i] = Cell{Kind: StringCell, Problem: "it holds a list or a map, not a single value"}
+		} else if reader := readers[i]; reader != nil {
+			if n, err := reader.ReadValues(value[:]); n == 0 {
+				return fmt.Errorf("row %d, column %s: %w", row.Line, Name(r.table.Columns[i]), cmp.Or(err, io.ErrNoProgress))
+			}
+			row.Cells[i] = parquetCell(value[0], leaf.Node.Type().LogicalType())
+		}
+	}
+	return nil
+}
+
+func parquetCell(v parquet.Value, logical *format.LogicalType) Cell {
+	const secondsPerDay = 24 * 60 * 60
+	if v.IsNull() {
+		return Cell{Kind: Untyped}
+	}
+	if logical == nil {
+		return physicalCell(v)
+	}
+	switch meaning := logical.Value.(type) {
+	case *format.DateType:
+		return timeCell(time.Unix(int64(v.Int32())*secondsPerDay, 0), time.DateOnly)
+	case *format.TimeType:
+		return timeCell(afterEpoch(v.Int64(), meaning.Unit), "15:04:05.999999999")
+	case *format.TimestampType:
+		if meaning.IsAdjustedToUTC {
+			return timeCell(afterEpoch(v.Int64(), meaning.Unit), time.RFC3339Nano)
+		}
+		return timeCell(afterEpoch(v.Int64(), meaning.Unit), localTimeLayout)
+	case *format.DecimalType:
+		return decimalCell(v, int(meaning.Scale))
+	case *format.UUIDType:
+		b := v.ByteArray()
+		return Cell{Text: fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:]), Kind: StringCell}
+	case *format.IntType:
+		switch {
+		case meaning.IsSigned:
+			return physicalCell(v)
+		case v.Kind() == parquet.Int32:
+			return Cell{Text: strconv.FormatUint(uint64(v.Uint32()), 10), Kind: NumberCell}
+		}
+		return Cell{Text: strconv.FormatUint(v.Uint64(), 10), Kind: NumberCell}
+	case nil, *format.StringType, *format.EnumType, *format.JsonType:
+		return physicalCell(v)
+	}
+	return Cell{Kind: StringCell, Problem: fmt.Sprintf("the Parquet type %s is not supported: cast the column", logical)}
+}
+
+func physicalCell(v parquet.Value) Cell {
+	switch v.Kind() {
+	case parquet.Boolean:
+		return Cell{Text: strconv.FormatBool(v.Boolean()), Kind: BooleanCell}
+	case parquet.Int32:
+		return Cell{Text: strconv.Itoa(int(v.Int32())), Kind: NumberCell}
+	case parquet.Int64:
+		return Cell{Text: strconv.FormatInt(v.Int64(), 10), Kind: NumberCell}
+	case parquet.Float:
+		return floatCell(float64(v.Float()), 32)
+	case parquet.Double:
+		return floatCell(v.Double(), 64)
+	case parquet.Int96: // Spark's timestamp: nanoseconds of the day, then the Julian day
+		const julianEpoch = 2440588
+		words := v.Int96()
+		day := time.Unix(0, 0).UTC().AddDate(0, 0, int(words[2])-julianEpoch)
+		return timeCell(day.Add(time.Duration(words[1])<<32|time.Duration(words[0])), time.RFC3339Nano)
+	}
+	return Cell{Text: string(v.ByteArray()), Kind: StringCell}
+}
+
+func timeCell(moment time.Time, layout string) Cell {
+	return Cell{Text: moment.UTC().Format(layout), Kind: StringCell}
+}
+
+func afterEpoch(count int64, unit format.TimeUnit) time.Time {
+	tick := unit.Value.Duration()
+	perSecond := int64(time.Second / tick)
+	return time.Unix(count/perSecond, count%perSecond*tick.Nanoseconds())
+}
+
+func decimalCell(v parquet.Value, scale int) Cell {
+	tooLong := Cell{Kind: NumberCell, Problem: "the decimal has too many digits"}
+	if scale < 0 || scale > maxNumberBytes {
+		return tooLong
+	}
+	unscaled := new(big.Int)
+	switch v.Kind() {
+	case parquet.Int32:
+		unscaled.SetInt64(int64(v.Int32()))
+	case parquet.Int64:
+		unscaled.SetInt64(v.Int64())
+	default: // big-endian two's complement
+		b := v.ByteArray()
+		if len(b) > maxNumberBytes {
+			return tooLong
+		}
+		if unscaled.SetBytes(b); len(b) > 0 && b[0] >= 0x80 {
+			unscaled.Sub(unscaled, new(big.Int).Lsh(big.NewInt(1), uint(8*len(b))))
+		}
+	}
+	divisor := new(big.Int).Exp(big.NewInt(10), big.NewInt(int64(scale)), nil)
+	return Cell{Text: new(big.Rat).SetFrac(unscaled, divisor).FloatString(scale), Kind: NumberCell}
+}

@@ -1,0 +1,175 @@
+package table
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// maxColumns is Excel's limit.
+const maxColumns = 16384
+
+// Kind is what the file itself says about the type of a cell.
+type Kind uint8
+
+// The kinds of cells.
+const (
+	Absent      Kind = iota // the row has no such cell
+	Untyped                 // characters that may mean anything, as in CSV
+	StringCell              // text for certain, such as a JSON string
+	NumberCell              // written with a decimal point and without grouping
+	BooleanCell             // true or false
+)
+
+// Cell is one value of a row. Dates of typed formats are strings in ISO 8601.
+type Cell struct {
+	Text string
+	Kind Kind
+	// Problem says why the cell cannot be used, if so.
+	Problem string
+}
+
+// Trimmed returns the text without surrounding spaces and NUL padding.
+func (c Cell) Trimmed() string { return strings.TrimSpace(strings.TrimRight(c.Text, "\x00")) }
+
+func (c Cell) filled() bool { return c.Problem != "" || c.Trimmed() != "" }
+
+// Row is one record. It stays valid after the next one is read.
+type Row struct {
+	// Line is where the row begins: a line of text, or a row number, from 1.
+	Line  int
+	Cells []Cell
+	// Problem says why the row cannot be used, if so.
+	Problem string
+	// Raw is the text of a JSON record, or of a line that could not be split.
+	Raw string
+}
+
+// Cell returns the cell in a column, which is Absent if the row is too short.
+func (r Row) Cell(column int) Cell {
+	if column < 0 || column >= len(r.Cells) {
+		return Cell{}
+	}
+	return r.Cells[column]
+}
+
+// rowSource reads all rows from the beginning, including those above the header.
+type rowSource func(ctx context.Context, visit func(Row) error) error
+
+// errStop ends a read early without being a failure.
+var errStop = errors.New("stop reading")
+
+// Table is a file whose layout is known. It is not safe for concurrent use.
+type Table struct {
+	Format Format
+	// Columns are the names in the header.
+	Columns []string
+
+	file       *File
+	options    Options
+	source     rowSource
+	charset    charset
+	separator  string
+	headerLine int
+	wanted     []int
+	layout     []string
+	notes      notes
+}
+
+// Open works out the layout of a file. wanted names the columns that the caller
+// will read: they must exist, and they identify the separator, sheet and header.
+func Open(ctx context.Context, f *File, o Options, wanted []string) (*Table, error) {
+	err := o.Validate()
+	if err != nil {
+		return nil, err
+	}
+	t := &Table{file: f, options: o, layout: slices.Clone(f.archives), charset: charset{name: "UTF-8"}}
+	switch head := f.head(); {
+	case isZip(head) || o.Format == XLSX:
+		err = t.openWorkbook(ctx, wanted)
+	case isParquet(head) || o.Format == Parquet:
+		err = t.openParquet()
+	default:
+		err = t.openText(ctx, wanted)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range wanted {
+		column, err := t.Index(name)
+		if err != nil {
+			return nil, err
+		}
+		t.wanted = append(t.wanted, column)
+	}
+	return t, nil
+}
+
+func (t *Table) describe(format string, args ...any) {
+	t.layout = append(t.layout, fmt.Sprintf(format, args...))
+}
+
+// Layout says in one line how the file is read.
+func (t *Table) Layout() string {
+	return strings.ToUpper(string(t.Format)) + ", " + strings.Join(t.layout, ", ")
+}
+
+// Notes describes the irregularities that the last call of Each met.
+func (t *Table) Notes() []string { return t.notes.lines() }
+
+// Each calls visit for every row below the header, except for empty rows and
+// repeated headers. It stops at the first error of the file or of visit.
+func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
+	t.notes = nil
+	header := newHeaderSet(t.Columns)
+	var last Row
+	err := t.source(ctx, func(row Row) error {
+		switch {
+		case t.options.LastRow > 0 && row.Line > t.options.LastRow:
+			return errStop
+		case row.Line <= t.headerLine, row.Raw == "" && !slices.ContainsFunc(row.Cells, Cell.filled):
+			return nil
+		case t.headerLine > 0 && header.matches(row):
+			return t.skipRepeatedHeader(row)
+		}
+		if err := t.check(&row); err != nil {
+			return err
+		}
+		last = row
+		return visit(row)
+	})
+	if totalsLabel.MatchString(last.Cell(slices.IndexFunc(last.Cells, Cell.filled)).Trimmed()) {
+		t.notes.add(last.Line, fmt.Sprintf("looks like a row of totals; --last-row %d leaves it out", last.Line-1))
+	}
+	if errors.Is(err, errStop) {
+		return nil
+	}
+	return err
+}
+
+// check marks surplus cells and undecodable text.
+func (t *Table) check(row *Row) error {
+	// In delimited text a surplus cell means that the others may have shifted.
+	if width := len(t.Columns); t.separator != "" && row.Problem == "" {
+		if len(row.Cells) < width {
+			t.notes.add(row.Line, "fewer cells than columns; the last columns count as empty")
+		} else if slices.ContainsFunc(row.Cells[width:], Cell.filled) {
+			row.Problem = fmt.Sprintf("%d cells, but %d columns: put quotes around a cell that contains the separator",
+				len(row.Cells), width)
+		}
+	}
+	for i, cell := range row.Cells {
+		if !t.charset.garbled(cell.Text) {
+			continue
+		}
+		row.Cells[i].Problem = fmt.Sprintf("%s is not valid %s", Quote(cell.Text), t.charset.name)
+		if !slices.Contains(t.wanted, i) {
+			t.notes.add(row.Line, "an unused column has bytes that are not "+t.charset.name+"; see --encoding")
+		} else if t.charset.assumed {
+			return askForEncoding(fmt.Sprintf("line %d, column %s", row.Line, Name(t.Columns[i])), cell.Text)
+		}
+	}
+	return nil
+}
