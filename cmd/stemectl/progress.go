@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"golang.org/x/term"
-
-	"github.com/stemedb/stemedb/internal/claimimport"
 )
 
 // terminal is what a person watches, nil if w is none.
@@ -48,19 +46,42 @@ func (c *counter) finish() {
 	}
 }
 
-// progressLine keeps one line on a terminal up to date; elsewhere it is silent.
-func progressLine(w io.Writer) (progress func(claimimport.Summary), finish func()) {
-	file := terminal(w)
-	if file == nil {
-		return nil, func() {}
+// importMeter shows the share that is done and the time left: on a terminal in one
+// line that changes, elsewhere in a line every few seconds.
+type importMeter struct {
+	out         io.Writer
+	unit        string
+	terminal    bool
+	lineOpen    bool
+	began, last time.Time
+}
+
+func newImportMeter(out io.Writer, unit string) *importMeter {
+	return &importMeter{out: out, unit: unit, terminal: terminal(out) != nil, began: time.Now(), last: time.Now()}
+}
+
+// show takes what this run has done, and what an earlier one had.
+func (m *importMeter) show(done, skipped, total int) {
+	pause, layout := 5*time.Second, "%s\n"
+	if m.terminal {
+		pause, layout = 100*time.Millisecond, "\r%-70s"
 	}
-	began := time.Now()
-	return func(s claimimport.Summary) {
-			rate := float64(s.Claims) / max(time.Since(began).Seconds(), 0.001)
-			fmt.Fprintf(file, "\r%d rows, %d claims (%d new), %.0f claims/s, %d refused ", s.Rows, s.Claims, s.Created, rate, s.Refused)
-		}, func() {
-			fmt.Fprintln(file)
-		}
+	left := max(total-done-skipped, 0)
+	if final := left == 0 && m.lineOpen; done == 0 || time.Since(m.last) < pause && !final {
+		return
+	}
+	m.last, m.lineOpen = time.Now(), m.terminal
+	rate := float64(done) / time.Since(m.began).Seconds()
+	fmt.Fprintf(m.out, layout, fmt.Sprintf("%d %% (%d of %d %s), %.0f/s, %s left",
+		100*(total-left)/total, total-left, total, m.unit, rate, time.Duration(float64(left)/rate)*time.Second))
+}
+
+// endLine makes room for other output.
+func (m *importMeter) endLine() {
+	if m.lineOpen {
+		fmt.Fprintln(m.out)
+		m.lineOpen = false
+	}
 }
 
 // progress shows how much of a backup has come: on a terminal one line that

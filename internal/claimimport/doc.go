@@ -1,15 +1,19 @@
-// Package claimimport turns the rows of a table (CSV, TSV or NDJSON) into
-// signed claims, by a mapping from columns to the parts of a claim, and sends
-// them to a cluster.
+// Package claimimport turns the rows of a table into signed claims and sends them
+// to a cluster. It also imports exports, whose records are signed already (Signed).
+//
+// NewPlan reads the whole table by a Mapping and reports what it understood. Run
+// then signs and sends the plan's claims; Plan.Each hands them to another signer.
+// Package table does the reading of files.
 //
 // Invariants
-//   - It is idempotent: a row always gives the same claims, so that importing a
-//     file again adds nothing.
-//   - It is resumable: a state file keeps how many rows were answered without a
-//     gap, and what they were; rows are skipped only if they are those.
-//   - A fault of one row or claim is reported with its line and does not stop the
-//     others; a fault of the input, the keyring or the cluster stops the whole.
+//   - Nothing is sent before the whole input has been read without ambiguity.
+//   - A file and a mapping always give the same claims, so importing again adds nothing.
+//   - Claims with the same question, source and time reach the log in the order of
+//     their rows, so the last row counts.
+//   - A bad cell costs that cell and a bad row that row. A fault of the file, the
+//     keyring or the cluster stops the import.
+//   - An import is resumable: a state file keeps how many rows were answered without
+//     a gap, and what they were; rows are skipped only if they are those.
 //
-// It never makes up a part of a claim that neither the row nor the mapping
-// gives.
+// It never makes up a part of a claim that neither the row nor the mapping gives.
 package claimimport

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -16,6 +17,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/table"
 )
 
 // memory is a Sender that remembers what it was sent.
@@ -66,11 +68,32 @@ func flightsMapping() Mapping {
 	}
 }
 
-func run1(t rapid.TB, m Mapping, input string, to *memory, o Options) (Summary, error) {
-	t.Helper()
+// planOf reads an input that needs no temporary files.
+func planOf(m Mapping, input string) (*Plan, error) {
 	mapper, err := NewMapper(m)
 	if err != nil {
-		t.Fatal(err)
+		return nil, err
+	}
+	in := io.NewSectionReader(strings.NewReader(input), 0, int64(len(input)))
+	file, err := table.Unpack(context.Background(), in, "input", "", table.DefaultMaxBytes)
+	if err != nil {
+		return nil, err
+	}
+	return NewPlan(context.Background(), file, mapper)
+}
+
+func byLine(refused map[int]string) func(Refusal) error {
+	return func(r Refusal) error {
+		refused[r.Line] += r.String()
+		return nil
+	}
+}
+
+func run1(t rapid.TB, m Mapping, input string, to Sender, o Options) (Summary, error) {
+	t.Helper()
+	plan, err := planOf(m, input)
+	if err != nil {
+		return Summary{}, err
 	}
 	dir, err := os.MkdirTemp("", "keys-")
 	if err != nil {
@@ -81,13 +104,10 @@ func run1(t rapid.TB, m Mapping, input string, to *memory, o Options) (Summary, 
 	if err != nil {
 		t.Fatal(err)
 	}
-	if o.Format == "" {
-		o.Format = CSV
-	}
 	if o.BatchSize == 0 {
 		o.BatchSize = 2
 	}
-	return Run(context.Background(), strings.NewReader(input), mapper, keys, to, o)
+	return Run(context.Background(), plan, keys, to, o)
 }
 
 func TestWideTable(t *testing.T) {
@@ -114,7 +134,7 @@ func TestLongTableAndTypes(t *testing.T) {
 	to := &memory{claims: map[assertion.Hash]*assertion.Assertion{}}
 	m := Mapping{
 		SubjectColumn: "drug", PredicateColumn: "what", ObjectColumn: "value", SourceColumn: "who", SourceClassColumn: "class",
-		ConfidenceColumn: "sure", TimestampColumn: "when", ObjectType: "auto",
+		ConfidenceColumn: "sure", TimestampColumn: "when", DateFormat: table.UnixSeconds, ObjectType: "auto",
 	}
 	input := `{"drug":"A","what":"rate","value":1.5,"who":"x","class":"Expert","sure":0.25,"when":1700000000}
 {"drug":"A","what":"safe","value":true,"who":"x","class":"PeerReviewed","sure":1,"when":"2024-01-01T00:00:00Z"}
@@ -125,7 +145,7 @@ not json
 {"drug":"refused","what":"note","value":"hm","who":"x","class":"Expert","sure":1,"when":1}
 `
 	refused := map[int]string{}
-	s, err := run1(t, m, input, to, Options{Format: NDJSON, Refused: func(line int, err error) { refused[line] = err.Error() }})
+	s, err := run1(t, m, input, to, Options{Refused: byLine(refused)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -209,34 +229,32 @@ func TestRowsThatAreWrong(t *testing.T) {
 	number.ObjectType = "number"
 	for _, tc := range []struct {
 		name, input string
-		format      Format
 		mapping     Mapping
 		refused     map[int]string
 		fails       string
 		claims      int
 	}{
-		{"too few fields", "s,a,b\nx,1,2\ny,1\nz,1,2\n", CSV, wide, map[int]string{3: "2 fields, where there are 3 columns"}, "", 4},
-		{"too many fields", "s\ta\tb\nx\t1\t2\t3\n", TSV, wide, map[int]string{2: "4 fields"}, "", 0},
-		{"line of a field with line ends", "s,a,b\n\"x\n1\",1,2\ny,1\n", CSV, wide, map[int]string{2: "a control character", 4: "2 fields"}, "", 0},
-		{"a quote that does not close", "s,a,b\nx,\"1,2\n", CSV, wide, nil, "line 2", 0},
-		{"no such column", "s,a\nx,1\n", CSV, wide, nil, `no column "b": the columns are s, a`, 0},
-		{"a column twice", "s,a,b,a\nx,1,2,3\n", CSV, wide, nil, `2 columns "a"`, 0},
-		{"another column twice", "s,a,b,n,n\nx,1,2,3,4\n", CSV, wide, nil, "", 2},
-		{"empty", "", CSV, wide, nil, "the input is empty", 0},
-		{"no row", "s,a,b\n", CSV, wide, nil, "", 0},
-		{"not finite", "s,a,b\nx,NaN,1\n", CSV, number, map[int]string{2: "not a finite number"}, "", 0},
-		{"no number", "s,a,b\nx,one,1\n", CSV, number, map[int]string{2: `column a: "one" is no number`}, "", 0},
-		{"sparse", `{"s":"x","a":"1"}` + "\n" + `{"s":"y","b":"1"}`, NDJSON, wide, nil, "", 2},
-		{"a column that no row has", `{"s":"x","a":"1"}`, NDJSON, wide, nil, `no row has a column "b"`, 1},
-		{"something follows", `{"s":"x","a":"1","b":"2"} {}`, NDJSON, wide, map[int]string{1: "something follows"}, `no row has a column "a"`, 0},
-		{"null", "null\n" + `{"s":"x","a":"1","b":"2"}`, NDJSON, wide, map[int]string{1: "not a JSON object"}, "", 2},
-		{"a list", `{"s":"x","a":[1],"b":"2"}` + "\n" + `{"s":"x","a":"1","b":"2"}`, NDJSON, wide, map[int]string{1: "a list or an object"}, "", 2},
-		{"no format", "", "xlsx", wide, nil, "csv, tsv or ndjson", 0},
+		{"too few fields", "s,a,b\nx,1,2\ny,1\nz,1,2\n", wide, nil, "", 5},
+		{"too many fields", "s\ta\tb\nx\t1\t2\t3\n", wide, map[int]string{2: "4 cells, but 3 columns"}, "", 0},
+		{"line of a field with line ends", "s,a,b\n\"x\n1\",1,2\ny,1\n", wide, map[int]string{2: "a control character"}, "", 1},
+		{"a quote that does not close", "s,a,b\nx,\"1,2\ny,1,2\n", wide, map[int]string{2: "not closed"}, "", 2},
+		{"no such column", "s,a\nx,1\n", wide, nil, `no column "b": the columns are s, a`, 0},
+		{"a column twice", "s,a,b,a\nx,1,2,3\n", wide, nil, `2 columns "a"`, 0},
+		{"another column twice", "s,a,b,n,n\nx,1,2,3,4\n", wide, nil, "", 2},
+		{"empty", "", wide, nil, "the input is empty", 0},
+		{"no row", "s,a,b\n", wide, nil, "", 0},
+		{"not finite", "s,a,b\nx,NaN,1\n", number, map[int]string{2: "not a number"}, "", 1},
+		{"no number", "s,a,b\nx,one,1\n", number, map[int]string{2: `column a: "one" is not a number`}, "", 1},
+		{"sparse", `{"s":"x","a":"1"}` + "\n" + `{"s":"y","b":"1"}`, wide, nil, "", 2},
+		{"a column that no row has", `{"s":"x","a":"1"}`, wide, nil, `no column "b"`, 0},
+		{"something follows", `{"s":"x","a":"1","b":"2"} {}`, wide, nil, "something follows", 0},
+		{"null", `{"s":"x","a":"1","b":"2"}` + "\nnull", wide, map[int]string{2: "not a JSON object"}, "", 2},
+		{"a list", `{"s":"x","a":[1],"b":"2"}` + "\n" + `{"s":"x","a":"1","b":"2"}`, wide, map[int]string{1: "a list or an object"}, "", 2},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			to := &memory{claims: map[assertion.Hash]*assertion.Assertion{}}
 			refused := map[int]string{}
-			s, err := run1(t, tc.mapping, tc.input, to, Options{Format: tc.format, Workers: 3, Refused: func(line int, err error) { refused[line] += err.Error() }})
+			s, err := run1(t, tc.mapping, tc.input, to, Options{Workers: 3, Refused: byLine(refused)})
 			if tc.fails == "" && err != nil || tc.fails != "" && (err == nil || !strings.Contains(err.Error(), tc.fails)) {
 				t.Errorf("got the error %v, want %q", err, tc.fails)
 			}
@@ -249,22 +267,6 @@ func TestRowsThatAreWrong(t *testing.T) {
 				}
 			}
 		})
-	}
-}
-
-func TestAutoTakesOnlyPlainNumbers(t *testing.T) {
-	object, err := objectParser("auto")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for text, want := range map[string]assertion.ObjectValue{
-		"1": assertion.Number(1), "-0.5e3": assertion.Number(-500), "TRUE": assertion.Boolean(true), "false": assertion.Boolean(false),
-		"007": assertion.Text("007"), "+1": assertion.Text("+1"), "NaN": assertion.Text("NaN"), "inf": assertion.Text("inf"),
-		"0x10": assertion.Text("0x10"), "1_000": assertion.Text("1_000"), "1.": assertion.Text("1."), "t": assertion.Text("t"),
-	} {
-		if got, err := object(text); err != nil || got != want {
-			t.Errorf("%q becomes %s %s (%v), want %s %s", text, got.Kind(), got, err, want.Kind(), want)
-		}
 	}
 }
 
@@ -297,6 +299,10 @@ func TestMappingsSayWhatIsMissing(t *testing.T) {
 		"null pattern":          func(m *Mapping) { m.NullPattern = "(" },
 		"normalisation":         func(m *Mapping) { m.Normalize = []string{"("} },
 		"object type":           func(m *Mapping) { m.ObjectType = "date" },
+		"--timezone":            func(m *Mapping) { m.Timezone = "Mars" },
+		"--date-format":         func(m *Mapping) { m.Timestamp = "01/02/2024" },
+		"--encoding":            func(m *Mapping) { m.File.Encoding = "morse" },
+		"options for gate":      func(m *Mapping) { m.Columns = map[string]ColumnOptions{"gate": {}} },
 		"RFC 3339":              func(m *Mapping) { m.Timestamp = "yesterday" },
 	} {
 		m := good
@@ -305,33 +311,4 @@ func TestMappingsSayWhatIsMissing(t *testing.T) {
 			t.Errorf("want an error about %q, got %v", want, err)
 		}
 	}
-}
-
-// Whatever a table holds, reading it ends, and a fault of one row is told apart
-// from one of the whole.
-func FuzzRows(f *testing.F) {
-	for _, text := range []string{"a,b\n1,2\n", "a\tb\n1\t2", "a,a\n", "\"a\n", "a,b\n1\n1,2,3\n", `{"a":1,"b":null}` + "\n[]\n{", "\xef\xbb\xbfa,b\n1,2", ""} {
-		for i := range 3 {
-			f.Add(text, uint8(i))
-		}
-	}
-	f.Fuzz(func(t *testing.T, text string, which uint8) {
-		rows, err := newRowReader(strings.NewReader(text), []Format{CSV, TSV, NDJSON}[which%3])
-		if err != nil {
-			return
-		}
-		last := 0
-		for range len(text) + 2 {
-			row, line, err := rows.next()
-			var bad *rowError
-			if err != nil && !errors.As(err, &bad) {
-				return
-			}
-			if line < last || err == nil && row == nil {
-				t.Fatalf("line %d after %d: %v", line, last, row)
-			}
-			last = line
-		}
-		t.Fatalf("%d bytes have more rows than that", len(text))
-	})
 }

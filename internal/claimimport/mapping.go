@@ -1,60 +1,91 @@
 package claimimport
 
 import (
+	"errors"
 	"fmt"
+	"maps"
 	"os"
-	"regexp"
-	"strconv"
-	"strings"
+	"slices"
 
 	"gopkg.in/yaml.v3"
 
-	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/unixtime"
+	"github.com/stemedb/stemedb/internal/table"
 )
 
 // Mapping says which column becomes what. A part that does not vary is given
 // itself instead of a column.
 type Mapping struct {
 	// SubjectColumn holds the subject.
-	SubjectColumn string `yaml:"subject_column"`
+	SubjectColumn string `yaml:"subject_column,omitempty"`
 	// ValueColumns become one claim each: the predicate is the column's name,
 	// the object its value.
-	ValueColumns []string `yaml:"value_columns"`
+	ValueColumns []string `yaml:"value_columns,omitempty"`
 	// PredicateColumn or Predicate with ObjectColumn make one claim a row
 	// instead.
-	PredicateColumn string `yaml:"predicate_column"`
-	Predicate       string `yaml:"predicate"`
-	ObjectColumn    string `yaml:"object_column"`
+	PredicateColumn string `yaml:"predicate_column,omitempty"`
+	Predicate       string `yaml:"predicate,omitempty"`
+	ObjectColumn    string `yaml:"object_column,omitempty"`
 	// SourceColumn or Source names the source, which signs and whose BLAKE3
 	// hash is the source_hash.
-	SourceColumn string `yaml:"source_column"`
-	Source       string `yaml:"source"`
+	SourceColumn string `yaml:"source_column,omitempty"`
+	Source       string `yaml:"source,omitempty"`
 	// SourceClassColumn or SourceClass.
-	SourceClassColumn string `yaml:"source_class_column"`
-	SourceClass       string `yaml:"source_class"`
+	SourceClassColumn string `yaml:"source_class_column,omitempty"`
+	SourceClass       string `yaml:"source_class,omitempty"`
 	// ConfidenceColumn or Confidence, 0 to 1.
-	ConfidenceColumn string  `yaml:"confidence_column"`
+	ConfidenceColumn string  `yaml:"confidence_column,omitempty"`
 	Confidence       float64 `yaml:"confidence"`
-	// TimestampColumn or Timestamp: unix seconds or RFC 3339.
-	TimestampColumn string `yaml:"timestamp_column"`
-	Timestamp       string `yaml:"timestamp"`
-	// ObjectType is text, number, boolean, reference, or auto: a number if it is
-	// written as JSON writes one (so that 007 and NaN stay texts), then true or
-	// false, else text.
-	ObjectType string `yaml:"object_type"`
+	// TimestampColumn or Timestamp: a date, with or without a time of day.
+	TimestampColumn string `yaml:"timestamp_column,omitempty"`
+	Timestamp       string `yaml:"timestamp,omitempty"`
+	// ObjectType is text, number, boolean, reference or auto.
+	ObjectType string `yaml:"object_type,omitempty"`
 	// NullPattern matches values that say nothing; empty ones never do.
-	NullPattern string `yaml:"null_pattern"`
+	NullPattern string `yaml:"null_pattern,omitempty"`
 	// Normalize rewrites values: PATTERN or PATTERN=TEMPLATE. The first match of
 	// the pattern in a value is expanded by the template, which replaces the whole
 	// value; without a template the match itself does. A value without a match
 	// stays.
-	Normalize []string `yaml:"normalize"`
+	Normalize []string `yaml:"normalize,omitempty"`
+
+	// The JSON form of a mapping identifies an import in its state file. The fields
+	// below are left out when unset, so that older state files stay valid.
+
+	// DecimalMark is point or comma; empty to detect it.
+	DecimalMark string `yaml:"decimal_mark,omitempty" json:",omitzero"`
+	// Missing are whole cells that stand for no value; nil to detect them.
+	Missing []string `yaml:"missing,omitempty" json:",omitzero"`
+	// Columns override the type, decimal mark and missing marks by column, or by
+	// predicate if there is a predicate column.
+	Columns map[string]ColumnOptions `yaml:"columns,omitempty" json:",omitempty"`
+	// DateFormat and Timezone say how to read timestamps; empty to detect the
+	// format and assume UTC.
+	DateFormat table.DateFormat `yaml:"date_format,omitempty" json:",omitzero"`
+	Timezone   string           `yaml:"timezone,omitempty" json:",omitzero"`
+	// File says how to read the file.
+	File table.Options `yaml:",inline" json:"-"`
 }
+
+// ColumnOptions are the fields of a Mapping that can differ between columns.
+type ColumnOptions struct {
+	ObjectType  string   `yaml:"object_type,omitempty"`
+	DecimalMark string   `yaml:"decimal_mark,omitempty"`
+	Missing     []string `yaml:"missing,omitempty"`
+}
+
+const referenceType = "reference"
+
+var (
+	objectTypes = map[string]table.Type{
+		"": table.Text, "text": table.Text, referenceType: table.Text,
+		"number": table.Number, "boolean": table.Boolean, "auto": table.Auto,
+	}
+	decimalMarks = map[string]string{"": "", "point": ".", ".": ".", "comma": ",", ",": ","}
+)
 
 // LoadMapping reads a mapping from a YAML file. Unknown keys are errors.
 func LoadMapping(path string) (Mapping, error) {
-	var m Mapping
+	m := Mapping{Confidence: 1}
 	f, err := os.Open(path)
 	if err != nil {
 		return m, fmt.Errorf("read the mapping: %w", err)
@@ -68,272 +99,55 @@ func LoadMapping(path string) (Mapping, error) {
 	return m, nil
 }
 
-// statement is one claim that every row makes.
-type statement struct {
-	predicate string // if there is no predicateColumn
-	predicateColumn,
-	column string
-}
-
-// rule is a compiled normalisation.
-type rule struct {
-	pattern  *regexp.Regexp
-	template string
-}
-
-// Mapper applies a mapping.
-type Mapper struct {
-	mapping    Mapping
-	statements []statement
-	null       *regexp.Regexp
-	rules      []rule
-	class      assertion.SourceClass
-	timestamp  uint64
-	object     func(string) (assertion.ObjectValue, error)
-}
-
-// NewMapper checks a mapping. The error says which part is missing or wrong.
-func NewMapper(m Mapping) (*Mapper, error) {
-	c := &Mapper{mapping: m, class: assertion.Anecdotal}
+func (m *Mapping) validate() error {
 	switch {
 	case m.SubjectColumn == "":
-		return nil, fmt.Errorf("the mapping names no subject column")
+		return errors.New("the mapping names no subject column: add --subject-column")
 	case len(m.ValueColumns) == 0 && m.ObjectColumn == "":
-		return nil, fmt.Errorf("the mapping names neither value columns nor an object column")
+		return errors.New("the mapping names neither value columns nor an object column: add --value-columns or --object-column")
 	case len(m.ValueColumns) > 0 && m.ObjectColumn != "":
-		return nil, fmt.Errorf("the mapping names both value columns and an object column")
+		return errors.New("the mapping names both value columns and an object column")
 	case m.ObjectColumn != "" && m.PredicateColumn == "" && m.Predicate == "":
-		return nil, fmt.Errorf("an object column needs a predicate column, or a predicate for all")
-	case m.SourceColumn == "" && m.Source == "":
-		return nil, fmt.Errorf("the mapping names neither a source column nor a source for all")
+		return errors.New("an object column needs a predicate column, or a predicate for all")
+	case m.SourceColumn == "" && table.CleanName(m.Source) == "":
+		return errors.New("the mapping names neither a source column nor a source for all: add --source-column or --source")
 	case m.TimestampColumn == "" && m.Timestamp == "":
-		return nil, fmt.Errorf("the mapping names neither a timestamp column nor a timestamp for all: without one the claims would differ at each import")
+		return errors.New("the mapping names neither a timestamp column nor a timestamp for all: without one the claims would differ at each import")
+	case m.ConfidenceColumn == "" && !(m.Confidence >= 0 && m.Confidence <= 1):
+		return fmt.Errorf("--confidence %v is not between 0 and 1", m.Confidence)
+	case m.DateFormat != "" && !slices.Contains(table.DateFormats(), m.DateFormat):
+		return fmt.Errorf("--date-format %q: use one of %v", m.DateFormat, table.DateFormats())
 	}
-	var err error
-	if m.NullPattern != "" {
-		if c.null, err = regexp.Compile(m.NullPattern); err != nil {
-			return nil, fmt.Errorf("null pattern: %w", err)
+	for _, o := range append(slices.Collect(maps.Values(m.Columns)), m.columnDefaults()) {
+		if _, ok := objectTypes[o.ObjectType]; !ok {
+			return fmt.Errorf("object type %q: text, number, boolean, reference or auto", o.ObjectType)
+		}
+		if _, ok := decimalMarks[o.DecimalMark]; !ok {
+			return fmt.Errorf("decimal mark %q: point or comma", o.DecimalMark)
 		}
 	}
-	for _, text := range m.Normalize {
-		r, err := parseRule(text)
-		if err != nil {
-			return nil, err
-		}
-		c.rules = append(c.rules, r)
+	if unknown := m.unknownOptions(m.ValueColumns); len(unknown) > 0 && m.PredicateColumn == "" {
+		return fmt.Errorf("there are options for %s, but the value columns are %s", table.List(unknown), table.List(m.objectColumns()))
 	}
-	if m.SourceClass != "" {
-		if c.class, err = assertion.ParseSourceClass(m.SourceClass); err != nil {
-			return nil, err
-		}
-	}
-	if m.Timestamp != "" {
-		if c.timestamp, err = unixtime.Parse(m.Timestamp); err != nil {
-			return nil, err
-		}
-	}
-	if c.object, err = objectParser(m.ObjectType); err != nil {
-		return nil, err
-	}
-	for _, column := range m.ValueColumns {
-		c.statements = append(c.statements, statement{predicate: column, column: column})
-	}
+	return m.File.Validate()
+}
+
+func (m *Mapping) columnDefaults() ColumnOptions {
+	return ColumnOptions{ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing}
+}
+
+// objectColumns are the columns whose cells become the objects of claims.
+func (m *Mapping) objectColumns() []string {
 	if m.ObjectColumn != "" {
-		c.statements = append(c.statements, statement{m.Predicate, m.PredicateColumn, m.ObjectColumn})
+		return []string{m.ObjectColumn}
 	}
-	return c, nil
+	return m.ValueColumns
 }
 
-// valueColumns are the columns of objects.
-func (c *Mapper) valueColumns() []string {
-	var columns []string
-	for _, s := range c.statements {
-		columns = append(columns, s.column)
-	}
-	return columns
-}
-
-// check compares the mapping with the columns that every row has.
-func (c *Mapper) check(header []string) error {
-	m := &c.mapping
-	for _, column := range append(c.valueColumns(),
-		m.SubjectColumn, m.PredicateColumn, m.SourceColumn, m.SourceClassColumn, m.ConfidenceColumn, m.TimestampColumn) {
-		if column == "" {
-			continue
-		}
-		times := 0
-		for _, name := range header {
-			if name == column {
-				times++
-			}
-		}
-		switch {
-		case times == 0:
-			return fmt.Errorf("there is no column %q: the columns are %s", column, strings.Join(header, ", "))
-		case times > 1:
-			return fmt.Errorf("there are %d columns %q: give them different names", times, column)
-		}
-	}
-	return nil
-}
-
-// parseRule splits PATTERN=TEMPLATE at the last '=' that leaves a valid
-// pattern.
-func parseRule(text string) (rule, error) {
-	pattern, template := text, ""
-	if at := strings.LastIndexByte(text, '='); at > 0 {
-		if _, err := regexp.Compile(text[:at]); err == nil {
-			pattern, template = text[:at], text[at+1:]
-		}
-	}
-	re, err := regexp.Compile(pattern)
-	if err != nil {
-		return rule{}, fmt.Errorf("normalisation %q: %w", text, err)
-	}
-	if template == "" {
-		template = "${0}"
-	}
-	return rule{re, template}, nil
-}
-
-func (r rule) apply(value string) string {
-	match := r.pattern.FindStringSubmatchIndex(value)
-	if match == nil {
-		return value
-	}
-	return string(r.pattern.ExpandString(nil, r.template, value, match))
-}
-
-func objectParser(kind string) (func(string) (assertion.ObjectValue, error), error) {
-	switch kind {
-	case "", "text":
-		return func(s string) (assertion.ObjectValue, error) { return assertion.Text(s), nil }, nil
-	case "reference":
-		return func(s string) (assertion.ObjectValue, error) { return assertion.Reference(s), nil }, nil
-	case "number":
-		return func(s string) (assertion.ObjectValue, error) {
-			f, err := strconv.ParseFloat(s, 64)
-			return assertion.Number(f), err
-		}, nil
-	case "boolean":
-		return func(s string) (assertion.ObjectValue, error) {
-			b, err := strconv.ParseBool(s)
-			return assertion.Boolean(b), err
-		}, nil
-	case "auto":
-		plain := regexp.MustCompile(`^-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]+)?$`)
-		return func(s string) (assertion.ObjectValue, error) {
-			if plain.MatchString(s) {
-				f, err := strconv.ParseFloat(s, 64)
-				return assertion.Number(f), err
-			}
-			switch strings.ToLower(s) {
-			case "true":
-				return assertion.Boolean(true), nil
-			case "false":
-				return assertion.Boolean(false), nil
-			}
-			return assertion.Text(s), nil
-		}, nil
-	}
-	return nil, fmt.Errorf("object type %q: text, number, boolean, reference or auto", kind)
-}
-
-// Unsigned is a claim of a row with the name of the source that signs it.
-type Unsigned struct {
-	Source string
-	Claim  *assertion.Assertion
-}
-
-// Claims returns the claims of one row, none for values that say nothing or
-// are not there.
-func (c *Mapper) Claims(row map[string]string) (claims []Unsigned, nulls int, err error) {
-	base, source, err := c.base(row)
-	if err != nil {
-		return nil, 0, err
-	}
-	for _, s := range c.statements {
-		value := strings.TrimSpace(row[s.column])
-		if value == "" || c.null != nil && c.null.MatchString(value) {
-			nulls++
-			continue
-		}
-		predicate := s.predicate
-		if s.predicateColumn != "" {
-			if predicate, err = cell(row, s.predicateColumn); err != nil {
-				return nil, 0, err
-			}
-		}
-		for _, r := range c.rules {
-			value = r.apply(value)
-		}
-		a := *base
-		a.Predicate = predicate
-		if a.Object, err = c.object(value); err != nil {
-			return nil, 0, fmt.Errorf("column %s: %q is no %s: %w", s.column, value, c.mapping.ObjectType, err)
-		}
-		if err := a.Normalize(); err != nil {
-			return nil, 0, err
-		}
-		if err := a.Validate(); err != nil {
-			return nil, 0, err
-		}
-		claims = append(claims, Unsigned{source, &a})
-	}
-	return claims, nulls, nil
-}
-
-// base is what all claims of a row share.
-func (c *Mapper) base(row map[string]string) (a *assertion.Assertion, source string, err error) {
-	m := &c.mapping
-	a = &assertion.Assertion{SourceClass: c.class, Confidence: m.Confidence, Timestamp: c.timestamp}
-	if a.Subject, err = cell(row, m.SubjectColumn); err != nil {
-		return nil, "", err
-	}
-	a.Subject = strings.TrimSpace(a.Subject)
-	source = m.Source
-	if m.SourceColumn != "" {
-		if source, err = cell(row, m.SourceColumn); err != nil {
-			return nil, "", err
-		}
-		if source = strings.TrimSpace(source); source == "" {
-			return nil, "", fmt.Errorf("column %s is empty: a claim needs a source", m.SourceColumn)
-		}
-	}
-	if m.SourceClassColumn != "" {
-		name, err := cell(row, m.SourceClassColumn)
-		if err != nil {
-			return nil, "", err
-		}
-		if a.SourceClass, err = assertion.ParseSourceClass(name); err != nil {
-			return nil, "", err
-		}
-	}
-	if m.ConfidenceColumn != "" {
-		text, err := cell(row, m.ConfidenceColumn)
-		if err != nil {
-			return nil, "", err
-		}
-		if a.Confidence, err = strconv.ParseFloat(text, 64); err != nil {
-			return nil, "", fmt.Errorf("column %s: %q is no number", m.ConfidenceColumn, text)
-		}
-	}
-	if m.TimestampColumn != "" {
-		text, err := cell(row, m.TimestampColumn)
-		if err != nil {
-			return nil, "", err
-		}
-		if a.Timestamp, err = unixtime.Parse(text); err != nil {
-			return nil, "", fmt.Errorf("column %s: %w", m.TimestampColumn, err)
-		}
-	}
-	return a, source, nil
-}
-
-func cell(row map[string]string, column string) (string, error) {
-	value, ok := row[column]
-	if !ok {
-		return "", fmt.Errorf("there is no column %q", column)
-	}
-	return value, nil
+// usedColumns are all columns that the mapping names.
+func (m *Mapping) usedColumns() []string {
+	all := slices.Concat(m.objectColumns(), []string{
+		m.SubjectColumn, m.PredicateColumn, m.SourceColumn, m.SourceClassColumn, m.ConfidenceColumn, m.TimestampColumn,
+	})
+	return slices.DeleteFunc(all, func(name string) bool { return name == "" })
 }

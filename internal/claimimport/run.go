@@ -2,11 +2,7 @@ package claimimport
 
 import (
 	"context"
-	"crypto/ed25519"
-	"errors"
 	"fmt"
-	"io"
-	"slices"
 	"sync"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -21,8 +17,7 @@ type Sender interface {
 
 // Options control a run.
 type Options struct {
-	Format    Format
-	BatchSize int // claims a request, 1 to 1000
+	BatchSize int // most claims in a request, 1 to 1000
 	Workers   int // requests in flight
 	// StatePath, if set, is where the rows that are done are kept, and from where
 	// they are skipped when the same input is imported by the same mapping again.
@@ -30,9 +25,9 @@ type Options struct {
 	StatePath string
 	// Progress, if set, hears of each acknowledged batch.
 	Progress func(Summary)
-	// Refused, if set, hears of each row or claim that was not taken. Neither
-	// function is called while a call of one of them runs.
-	Refused func(line int, err error)
+	// Refused, if set, hears of each row or cell that was not taken, in the order
+	// of the rows; its error stops the import. Calls of the two never overlap.
+	Refused func(Refusal) error
 }
 
 // Summary counts what an import did.
@@ -46,217 +41,187 @@ type Summary struct {
 	Cosigned int `json:"cosigned"`
 	// Quarantined claims are stored and wait for a review.
 	Quarantined int `json:"quarantined"`
-	Refused     int `json:"refused"` // rows that could not be read and claims that were not taken
+	Refused     int `json:"refused"` // rows and cells
 }
 
-// batch is some claims with the lines that they came from.
+// A batch also ends at these sizes, which bound rows that give few claims or none.
+const (
+	maxBatchRows     = 2000
+	maxBatchRowBytes = 1 << 20
+)
+
+// batch is some consecutive rows.
 type batch struct {
-	number int
-	claims []*assertion.Assertion
-	lines  []int
-	read   mark
+	rows                         []MappedRow
+	claims, claimBytes, rowBytes int
+	slots                        map[slot]bool
+	through                      mark
+
+	done    chan struct{} // closed once results and err are set
+	results []v1.BatchResult
+	err     error
 }
 
-// mark is a place in the input.
-type mark struct {
-	rows   int    // read so far
-	digest string // of them
+// slot is what claims have in common if their order in the log decides between them.
+type slot struct {
+	subject, predicate, source string
+	timestamp                  uint64
 }
 
-// Run imports every row. It returns when all is acknowledged, or with the first
-// error that stops the whole: the input, the keyring, the cluster.
-func Run(ctx context.Context, in io.Reader, m *Mapper, keys *client.Keyring, to Sender, o Options) (Summary, error) {
-	rows, err := newRowReader(in, o.Format)
-	if err != nil {
-		return Summary{}, err
+func newBatch() *batch { return &batch{slots: map[slot]bool{}, done: make(chan struct{})} }
+
+func (b *batch) add(row MappedRow) {
+	const bytesPerCell = 40
+	b.rows = append(b.rows, row)
+	b.rowBytes += len(row.Raw)
+	for _, cell := range row.Cells {
+		b.rowBytes += bytesPerCell + len(cell.Text)
 	}
-	if header := rows.columns(); header != nil {
-		if err := m.check(header); err != nil {
-			return Summary{}, err
+	for _, u := range row.Claims {
+		b.claims++
+		b.claimBytes += wireSize(u.Claim)
+		b.slots[slot{u.Claim.Subject, u.Claim.Predicate, u.Source, u.Claim.Timestamp}] = true
+	}
+}
+
+func (b *batch) sharesSlot(other *batch) bool {
+	for s := range b.slots {
+		if other.slots[s] {
+			return true
 		}
 	}
-	state, err := openState(o.StatePath, m.mapping)
+	return false
+}
+
+// Run signs and sends the claims of a plan. It returns when all are acknowledged,
+// or with the first error of the input, the keyring or the cluster.
+func Run(ctx context.Context, plan *Plan, keys *client.Keyring, to Sender, o Options) (Summary, error) {
+	state, err := openState(o.StatePath, plan.mapper.mapping)
 	if err != nil {
 		return Summary{}, err
 	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	r := &run{options: o, mapper: m, keys: keys, to: to, state: state, signers: map[string]ed25519.PrivateKey{}, done: map[int]mark{}}
-	batches := make(chan batch)
-	var workers sync.WaitGroup
-	for range max(o.Workers, 1) {
-		workers.Go(func() {
-			for b := range batches {
-				if err := r.send(ctx, b); err != nil {
-					cancel(err)
-				}
-			}
-		})
-	}
-	err = r.read(ctx, rows, batches)
-	close(batches)
-	workers.Wait()
-	if cause := context.Cause(ctx); cause != nil {
-		err = cause
+	r := &run{options: o, signers: newSigners(keys), paced: newPacer(to), state: state}
+	ctx, cancel := context.WithCancel(ctx)
+	defer r.senders.Wait()
+	defer cancel()
+	if err = r.read(ctx, plan); err == nil {
+		err = r.settle(len(r.inFlight))
 	}
 	return r.summary, err
 }
 
+// run is a sliding window of batches: they are sent concurrently and settled in order.
 type run struct {
-	options Options
-	mapper  *Mapper
-	keys    *client.Keyring
-	to      Sender
-	signers map[string]ed25519.PrivateKey // only the reader uses it
-
-	mu      sync.Mutex
-	summary Summary
-	state   *state
-	next    int          // first batch that is not acknowledged
-	done    map[int]mark // acknowledged batches after it
+	options  Options
+	signers  *signers
+	paced    *pacer
+	state    *state
+	inFlight []*batch // the oldest first
+	senders  sync.WaitGroup
+	summary  Summary
 }
 
-// read maps and signs rows and hands them on in batches.
-func (r *run) read(ctx context.Context, rows rowReader, out chan<- batch) error {
-	var b batch
-	r.mu.Lock()
-	earlier := mark{r.state.Rows, r.state.Input} // the state moves on meanwhile
-	r.mu.Unlock()
-	flush := func(row int) error {
-		b.read = mark{row, rows.digest()}
-		select {
-		case out <- b:
-			b = batch{number: b.number + 1}
-			return nil
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		}
+func (r *run) read(ctx context.Context, plan *Plan) error {
+	earlier, position, b := mark{r.state.Rows, r.state.Input}, newCursor(plan.table), newBatch()
+	otherInput := fmt.Errorf("%s belongs to an import of another input: its first %d rows are not those of this one; "+
+		"remove the file to import from the beginning", r.options.StatePath, earlier.rows)
+	if plan.Rows < earlier.rows {
+		return otherInput
 	}
-	var absent []string // columns that rows may leave out, and all have left out
-	if rows.columns() == nil {
-		absent = r.mapper.valueColumns()
+	flush := func() error {
+		full := b
+		full.through, b = position.mark(), newBatch()
+		return r.start(ctx, full)
 	}
-	for row := 1; ; row++ {
-		fields, line, err := rows.next()
-		if errors.Is(err, io.EOF) {
-			if row <= earlier.rows {
-				return r.otherInput(earlier)
+	err := plan.Each(ctx, func(row MappedRow) error {
+		if position.advance(row.Row); position.rows <= earlier.rows {
+			if position.rows == earlier.rows && position.mark() != earlier {
+				return otherInput
 			}
-			if err := flush(row - 1); err != nil {
-				return err
-			}
-			if row > 1 && len(absent) > 0 {
-				return fmt.Errorf("no row has a column %q", absent[0])
-			}
+			r.summary.Rows++
+			r.summary.Skipped++
 			return nil
 		}
-		var own *rowError
-		if err != nil && !errors.As(err, &own) {
-			return fmt.Errorf("read the input: %w", err)
+		b.add(row)
+		if b.claims >= r.options.BatchSize || b.claimBytes >= r.paced.budget() ||
+			len(b.rows) >= maxBatchRows || b.rowBytes >= maxBatchRowBytes {
+			return flush()
 		}
-		absent = slices.DeleteFunc(absent, func(column string) bool { _, there := fields[column]; return there })
-		r.count(func(s *Summary) { s.Rows++ })
-		if row <= earlier.rows {
-			if row == earlier.rows && rows.digest() != earlier.digest {
-				return r.otherInput(earlier)
-			}
-			r.count(func(s *Summary) { s.Skipped++ })
-			continue
-		}
-		if err == nil {
-			err = r.add(&b, fields, line)
-		}
-		var fatal *keyError
-		switch {
-		case errors.As(err, &fatal):
-			return err
-		case err != nil:
-			r.refuse(line, err)
-		}
-		if len(b.claims) >= r.options.BatchSize {
-			if err := flush(row); err != nil {
-				return err
-			}
-		}
-	}
-}
-
-func (r *run) otherInput(earlier mark) error {
-	return fmt.Errorf("%s belongs to an import of another input: its first %d rows are not those of this one; remove the file to import from the beginning",
-		r.options.StatePath, earlier.rows)
-}
-
-// keyError is a fault of the keyring: no row can be signed.
-type keyError struct{ err error }
-
-func (e *keyError) Error() string { return e.err.Error() }
-func (e *keyError) Unwrap() error { return e.err }
-
-// add signs the claims of one row.
-func (r *run) add(b *batch, fields map[string]string, line int) error {
-	claims, nulls, err := r.mapper.Claims(fields)
+		return nil
+	})
 	if err != nil {
 		return err
 	}
-	r.count(func(s *Summary) { s.Nulls += nulls })
-	for _, u := range claims {
-		key := r.signers[u.Source]
-		if key == nil {
-			if key, err = r.keys.Key(u.Source); err != nil {
-				return &keyError{err}
-			}
-			r.signers[u.Source] = key
+	return flush()
+}
+
+// start sends a batch as soon as there is room, and no batch that it must follow
+// is still in flight.
+func (r *run) start(ctx context.Context, b *batch) error {
+	keys, err := r.signers.keysFor(ctx, b.rows)
+	if err != nil {
+		return err
+	}
+	wait := max(len(r.inFlight)+1-max(r.options.Workers, 1), 0)
+	for i, earlier := range r.inFlight {
+		if i >= wait && b.sharesSlot(earlier) {
+			wait = i + 1
 		}
-		u.Claim.SourceHash = client.SourceHash(u.Source)
-		u.Claim.Sign(key, u.Claim.Timestamp)
-		b.claims = append(b.claims, u.Claim)
-		b.lines = append(b.lines, line)
+	}
+	if err := r.settle(wait); err != nil {
+		return err
+	}
+	r.inFlight = append(r.inFlight, b)
+	r.senders.Go(func() {
+		defer close(b.done)
+		claims := make([]*assertion.Assertion, 0, b.claims)
+		for _, row := range b.rows {
+			for _, u := range row.Claims {
+				u.Claim.Sign(keys[u.Source], u.Claim.Timestamp)
+				claims = append(claims, u.Claim)
+			}
+		}
+		b.results, b.err = r.paced.send(ctx, claims)
+	})
+	return nil
+}
+
+// settle waits for the n oldest batches and records their outcome.
+func (r *run) settle(n int) error {
+	for range n {
+		b := r.inFlight[0]
+		r.inFlight = r.inFlight[1:]
+		if <-b.done; b.err != nil {
+			return fmt.Errorf("lines %d to %d: %w", b.rows[0].Line, b.rows[len(b.rows)-1].Line, b.err)
+		}
+		for _, row := range b.rows {
+			if err := r.tally(row, b.results[:len(row.Claims)]); err != nil {
+				return err
+			}
+			b.results = b.results[len(row.Claims):]
+		}
+		if r.options.Progress != nil {
+			r.options.Progress(r.summary)
+		}
+		r.state.Rows, r.state.Input = b.through.rows, b.through.digest
+		if err := r.state.save(); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-func (r *run) count(f func(*Summary)) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	f(&r.summary)
-}
-
-func (r *run) refuse(line int, err error) {
-	r.count(func(s *Summary) {
-		s.Refused++
-		if r.options.Refused != nil {
-			r.options.Refused(line, err)
-		}
-	})
-}
-
-// send brings one batch to the cluster.
-func (r *run) send(ctx context.Context, b batch) error {
-	select {
-	case <-ctx.Done():
-		return nil // another batch has failed, and says why
-	default:
-	}
-	if len(b.claims) > 0 {
-		answer, err := r.to.AssertBatch(ctx, b.claims)
-		if err != nil {
-			return fmt.Errorf("lines %d to %d: %w", b.lines[0], b.lines[len(b.lines)-1], err)
-		}
-		for i, result := range answer.Results {
-			r.tally(b.lines[i], result)
-		}
-	}
-	return r.acknowledge(b)
-}
-
-func (r *run) tally(line int, result v1.BatchResult) {
-	if result.Status == v1.StatusRefused {
-		r.refuse(line, fmt.Errorf("%s: %s", result.Code, result.Detail))
-		return
-	}
-	r.count(func(s *Summary) {
-		s.Claims++
+func (r *run) tally(row MappedRow, results []v1.BatchResult) error {
+	s := &r.summary
+	s.Rows++
+	s.Nulls += row.Nulls
+	s.Claims += row.Repeated
+	s.Exists += row.Repeated
+	for i, result := range results {
 		switch result.Status {
+		case v1.StatusRefused:
+			row.refuseCell(row.Claims[i].field, result.Code+": "+result.Detail)
+			continue
 		case v1.StatusCreated:
 			s.Created++
 		case v1.StatusExists:
@@ -266,28 +231,14 @@ func (r *run) tally(line int, result v1.BatchResult) {
 		case v1.StatusQuarantined:
 			s.Quarantined++
 		}
-	})
-}
-
-// acknowledge moves the state forward over every batch that is done without a
-// gap.
-func (r *run) acknowledge(b batch) error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.done[b.number] = b.read
-	for {
-		read, done := r.done[r.next]
-		if !done {
-			break
-		}
-		delete(r.done, r.next)
-		r.next++
-		if read.rows >= r.state.Rows {
-			r.state.Rows, r.state.Input = read.rows, read.digest
+		s.Claims++
+	}
+	for _, refusal := range row.Refusals {
+		if s.Refused++; r.options.Refused != nil {
+			if err := r.options.Refused(refusal); err != nil {
+				return err
+			}
 		}
 	}
-	if r.options.Progress != nil {
-		r.options.Progress(r.summary)
-	}
-	return r.state.save()
+	return nil
 }

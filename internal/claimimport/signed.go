@@ -78,7 +78,7 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 		return SignedSummary{}, err
 	}
 	state.Input = whole
-	s := &signedRun{options: o, to: to, state: state}
+	s := &signedRun{options: o, to: to, paced: newPacer(to), state: state}
 	s.summary.Records, s.summary.Digest = report.Trailer.Lines-1, report.Trailer.Digest
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -109,6 +109,7 @@ type part struct {
 type signedRun struct {
 	options SignedOptions
 	to      Taker
+	paced   *pacer
 	state   *state
 	claims  []export.Record // that wait to be sent
 
@@ -183,11 +184,11 @@ func (s *signedRun) flush(ctx context.Context) error {
 		}
 	}
 	first, last := s.claims[0].Line, s.claims[len(s.claims)-1].Line
-	answer, err := s.to.AssertBatch(ctx, claims)
+	results, err := s.paced.send(ctx, claims)
 	if err != nil {
 		return fmt.Errorf("lines %d to %d: %w", first, last, err)
 	}
-	for i, result := range answer.Results {
+	for i, result := range results {
 		if result.Status == v1.StatusRefused {
 			s.refuse(s.claims[i].Line, fmt.Errorf("%s: %s", result.Code, result.Detail))
 			continue

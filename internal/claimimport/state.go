@@ -1,12 +1,16 @@
 package claimimport
 
 import (
+	"encoding/binary"
+	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 
 	"github.com/zeebo/blake3"
+
+	"github.com/stemedb/stemedb/internal/table"
 )
 
 // state is what a later run may skip.
@@ -77,3 +81,45 @@ func writeSynced(path string, raw []byte) error {
 	}
 	return errors.Join(err, f.Close())
 }
+
+// mark is a place in a table.
+type mark struct {
+	rows   int    // read so far
+	digest string // of them
+}
+
+// cursor fingerprints the rows read so far. State files hold the result, so the
+// encoding must not change.
+type cursor struct {
+	rows   int
+	hasher *blake3.Hasher
+}
+
+func newCursor(t *table.Table) *cursor {
+	c := &cursor{hasher: blake3.New()}
+	if t.Format != table.JSON && t.Format != table.NDJSON {
+		for _, name := range t.Columns {
+			c.addField(name)
+		}
+	}
+	return c
+}
+
+func (c *cursor) advance(row table.Row) {
+	if c.rows++; row.Raw != "" {
+		fmt.Fprintln(c.hasher, row.Raw)
+		return
+	}
+	for _, cell := range row.Cells {
+		c.addField(cell.Text)
+	}
+}
+
+func (c *cursor) addField(text string) {
+	var length [8]byte
+	binary.LittleEndian.PutUint64(length[:], uint64(len(text)))
+	_, _ = c.hasher.Write(length[:]) // a hash takes everything
+	_, _ = c.hasher.WriteString(text)
+}
+
+func (c *cursor) mark() mark { return mark{c.rows, hex.EncodeToString(c.hasher.Sum(nil)[:16])} }

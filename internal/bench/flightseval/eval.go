@@ -18,6 +18,7 @@ import (
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/claimimport"
+	"github.com/stemedb/stemedb/internal/table"
 )
 
 // The reading of the data: which values say nothing, and how times are written
@@ -38,6 +39,29 @@ func Mapping() claimimport.Mapping {
 		SubjectColumn: "flight", SourceColumn: "src", ValueColumns: attributes, SourceClass: "Observational", Confidence: 0.8,
 		Timestamp: "2011-12-01T00:00:00Z", ObjectType: "text", NullPattern: NullPattern, Normalize: []string{timePattern + "=" + timeTemplate},
 	}
+}
+
+// WithPlan calls use with the import of dirty.csv in a folder.
+func WithPlan(ctx context.Context, folder string, use func(*claimimport.Plan) error) error {
+	mapper, err := claimimport.NewMapper(Mapping())
+	if err != nil {
+		return err
+	}
+	dirty, err := os.Open(filepath.Join(folder, "dirty.csv"))
+	if err != nil {
+		return err
+	}
+	defer dirty.Close()
+	file, err := table.Unpack(ctx, dirty, dirty.Name(), "", table.DefaultMaxBytes)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	plan, err := claimimport.NewPlan(ctx, file, mapper)
+	if err != nil {
+		return err
+	}
+	return use(plan)
 }
 
 // Result holds the three figures.
@@ -75,20 +99,15 @@ func (r Result) String() string {
 // question of clean.csv.
 func Run(ctx context.Context, folder, keyring string, c *client.Client) (Result, error) {
 	var r Result
-	mapper, err := claimimport.NewMapper(Mapping())
-	if err != nil {
-		return r, err
-	}
 	keys, err := client.OpenKeyring(keyring)
 	if err != nil {
 		return r, err
 	}
-	dirty, err := os.Open(filepath.Join(folder, "dirty.csv"))
-	if err != nil {
-		return r, err
-	}
-	defer dirty.Close()
-	summary, err := claimimport.Run(ctx, dirty, mapper, keys, c, claimimport.Options{Format: claimimport.CSV, BatchSize: 500, Workers: 4})
+	var summary claimimport.Summary
+	err = WithPlan(ctx, folder, func(plan *claimimport.Plan) (err error) {
+		summary, err = claimimport.Run(ctx, plan, keys, c, claimimport.Options{BatchSize: 500, Workers: 4})
+		return err
+	})
 	if err != nil {
 		return r, err
 	}

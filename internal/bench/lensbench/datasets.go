@@ -2,6 +2,7 @@ package lensbench
 
 import (
 	"compress/gzip"
+	"context"
 	"crypto/ed25519"
 	"encoding/csv"
 	"fmt"
@@ -100,19 +101,19 @@ func Flights(folder string, without ...string) (*Dataset, error) {
 		name += " without " + strings.Join(without, ", ")
 	}
 	d := newDataset(name)
-	mapper, err := claimimport.NewMapper(flightseval.Mapping())
-	if err != nil {
-		return nil, err
-	}
-	err = rows(filepath.Join(folder, "flights-small", "dirty.csv"), ',', func(row map[string]string) error {
-		if leave[row["src"]] {
+	ctx := context.Background()
+	err := flightseval.WithPlan(ctx, filepath.Join(folder, "flights-small"), func(plan *claimimport.Plan) error {
+		if plan.Refused > 0 {
+			return fmt.Errorf("flights: %s", plan.FirstRefusals[0])
+		}
+		return plan.Each(ctx, func(row claimimport.MappedRow) error {
+			for _, c := range row.Claims {
+				if !leave[c.Source] {
+					d.add(assertion.Question{Subject: c.Claim.Subject, Predicate: c.Claim.Predicate}, c.Source, c.Claim.Object)
+				}
+			}
 			return nil
-		}
-		claims, _, err := mapper.Claims(row)
-		for _, c := range claims {
-			d.add(assertion.Question{Subject: c.Claim.Subject, Predicate: c.Claim.Predicate}, c.Source, c.Claim.Object)
-		}
-		return err
+		})
 	})
 	if err != nil {
 		return nil, err

@@ -1,0 +1,141 @@
+package main
+
+import (
+	"maps"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/stemedb/stemedb/internal/claimimport"
+)
+
+type importFlags struct {
+	mapping     claimimport.Mapping
+	mappingFile string
+	keyring     string
+	state       string
+	refused     string
+	batch       int
+	workers     int
+	dryRun      bool
+	// Each of these is VALUE or COLUMN=VALUE.
+	objectTypes, decimalMarks, missing []string
+}
+
+func (f *importFlags) declare(flags *pflag.FlagSet) {
+	flags.SortFlags = false
+	flags.BoolVar(&f.dryRun, "dry-run", false, "show what was understood and the first claims, and store nothing")
+	flags.StringVar(&f.refused, "refused", "", "file for refused rows and cells (default: NAME.refused.csv beside the input)")
+	m := &f.mapping
+	flags.StringVar(&f.mappingFile, "mapping", "", "YAML file with the mapping; the flags below replace parts of it")
+	flags.StringVar(&f.keyring, "keyring", defaultKeyring(), "folder with one signing key per source (STEMEDB_KEYRING)")
+	flags.StringVar(&f.state, "resume", "", "file that keeps how far the import has come")
+	flags.IntVar(&f.batch, "batch", 500, "most claims per request, 1 to 1000; fewer on a slow line")
+	flags.IntVar(&f.workers, "workers", 4, "requests in flight")
+	flags.StringVar(&m.SubjectColumn, "subject-column", "", "column of the subject")
+	flags.StringSliceVar(&m.ValueColumns, "value-columns", nil, "columns that become one claim each, their name being the predicate")
+	flags.StringVar(&m.PredicateColumn, "predicate-column", "", "column of the predicate, for one claim a row")
+	flags.StringVar(&m.Predicate, "predicate", "", "predicate of every row")
+	flags.StringVar(&m.ObjectColumn, "object-column", "", "column of the value, for one claim a row")
+	flags.StringVar(&m.SourceColumn, "source-column", "", "column of the source's name")
+	flags.StringVar(&m.Source, "source", "", "source of every row")
+	flags.StringVar(&m.SourceClassColumn, "class-column", "", "column of the source class")
+	flags.StringVar(&m.SourceClass, "class", "Anecdotal", "source class of every row")
+	flags.StringVar(&m.ConfidenceColumn, "confidence-column", "", "column of the confidence")
+	flags.Float64Var(&m.Confidence, "confidence", 1, "confidence of every row")
+	flags.StringVar(&m.TimestampColumn, "timestamp-column", "", "column of the date or time")
+	flags.StringVar(&m.Timestamp, "timestamp", "", "time of every row (default: the file's modification time at its first import)")
+	flags.StringVar(&m.NullPattern, "null-pattern", "", "regular expression: values that contain a match give no claim")
+	flags.StringArrayVar(&m.Normalize, "normalize", nil, "PATTERN=TEMPLATE: the first match in a value, expanded, replaces it")
+	flags.StringArrayVar(&f.objectTypes, "object-type", nil, "text (default), number, boolean, reference or auto; COLUMN=TYPE for one column")
+	flags.StringArrayVar(&f.decimalMarks, "decimal-mark", nil, "point or comma; COLUMN=MARK for one column (default: detected)")
+	flags.StringArrayVar(&f.missing, "missing", nil, "a whole cell that means no value, such as NA; COLUMN=TEXT for one column (default: detected)")
+	flags.StringVar((*string)(&m.DateFormat), "date-format", "", "dmy, mdy, ymd, year, unix, unix-ms or excel (default: detected)")
+	flags.StringVar(&m.Timezone, "timezone", "", "zone of times that name none, such as Europe/Berlin (default: UTC)")
+
+	file := &m.File
+	flags.StringVar((*string)(&file.Format), "format", "", "csv, tsv, json, ndjson, xlsx or parquet (default: detected)")
+	flags.StringVar(&file.Member, "member", "", "file to read in a zip archive (default: the only table)")
+	flags.StringVar(&file.Sheet, "sheet", "", "sheet to read in a workbook (default: the one with the columns)")
+	flags.StringVar(&file.Encoding, "encoding", "", "encoding of a file that is not Unicode, such as windows-1252")
+	flags.StringVar(&file.Separator, "separator", "", "one character, or comma, semicolon, tab, pipe or space (default: detected)")
+	flags.StringVar(&file.Quotes, "quotes", "", "double (RFC 4180), backslash, line (no cell spans lines) or none (default: detected)")
+	flags.BoolVar(&file.Unescape, "unescape", false, `decode \n, \t, \r and \\ as in database dumps`)
+	flags.IntVar(&file.HeaderRow, "header-row", 0, "line with the names of the columns (default: detected)")
+	flags.IntVar(&file.LastRow, "last-row", 0, "last line to read, to leave out totals and footnotes")
+	flags.StringSliceVar(&file.ColumnNames, "column-names", nil, "names of the columns of a table without a header")
+}
+
+// resolveMapping puts the mapping file and the flags together.
+func (f *importFlags) resolveMapping(given *pflag.FlagSet) (claimimport.Mapping, error) {
+	m := f.mapping
+	m.ObjectType = "text"
+	if f.mappingFile != "" {
+		file, err := claimimport.LoadMapping(f.mappingFile)
+		if err != nil {
+			return m, err
+		}
+		m = overlay(given, file, f.mapping)
+	}
+	// The options for all columns stand under the empty name for now.
+	columns := map[string]claimimport.ColumnOptions{"": {ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing}}
+	maps.Copy(columns, m.Columns)
+	apply := func(arguments []string, set func(o *claimimport.ColumnOptions, value string)) {
+		for _, argument := range arguments {
+			at := strings.LastIndexByte(argument, '=')
+			name := argument[:max(at, 0)]
+			o := columns[name]
+			set(&o, argument[at+1:])
+			columns[name] = o
+		}
+	}
+	apply(f.objectTypes, func(o *claimimport.ColumnOptions, value string) { o.ObjectType = value })
+	apply(f.decimalMarks, func(o *claimimport.ColumnOptions, value string) { o.DecimalMark = value })
+	apply(f.missing, func(o *claimimport.ColumnOptions, _ string) { o.Missing = nil })
+	apply(f.missing, func(o *claimimport.ColumnOptions, value string) { o.Missing = append(o.Missing, value) })
+	all := columns[""]
+	delete(columns, "")
+	m.ObjectType, m.DecimalMark, m.Missing, m.Columns = all.ObjectType, all.DecimalMark, all.Missing, columns
+	return m, nil
+}
+
+// overlay replaces the parts of a mapping whose flags were given.
+func overlay(given *pflag.FlagSet, file, flags claimimport.Mapping) claimimport.Mapping {
+	for name, set := range map[string]func(){
+		"subject-column":    func() { file.SubjectColumn = flags.SubjectColumn },
+		"value-columns":     func() { file.ValueColumns = flags.ValueColumns },
+		"predicate-column":  func() { file.PredicateColumn = flags.PredicateColumn },
+		"predicate":         func() { file.Predicate = flags.Predicate },
+		"object-column":     func() { file.ObjectColumn = flags.ObjectColumn },
+		"source-column":     func() { file.SourceColumn = flags.SourceColumn },
+		"source":            func() { file.Source = flags.Source },
+		"class-column":      func() { file.SourceClassColumn = flags.SourceClassColumn },
+		"class":             func() { file.SourceClass = flags.SourceClass },
+		"confidence-column": func() { file.ConfidenceColumn = flags.ConfidenceColumn },
+		"confidence":        func() { file.Confidence = flags.Confidence },
+		"timestamp-column":  func() { file.TimestampColumn = flags.TimestampColumn },
+		"timestamp":         func() { file.Timestamp = flags.Timestamp },
+		"null-pattern":      func() { file.NullPattern = flags.NullPattern },
+		"normalize":         func() { file.Normalize = flags.Normalize },
+		"date-format":       func() { file.DateFormat = flags.DateFormat },
+		"timezone":          func() { file.Timezone = flags.Timezone },
+		"format":            func() { file.File.Format = flags.File.Format },
+		"member":            func() { file.File.Member = flags.File.Member },
+		"sheet":             func() { file.File.Sheet = flags.File.Sheet },
+		"encoding":          func() { file.File.Encoding = flags.File.Encoding },
+		"separator":         func() { file.File.Separator = flags.File.Separator },
+		"quotes":            func() { file.File.Quotes = flags.File.Quotes },
+		"unescape":          func() { file.File.Unescape = flags.File.Unescape },
+		"header-row":        func() { file.File.HeaderRow = flags.File.HeaderRow },
+		"last-row":          func() { file.File.LastRow = flags.File.LastRow },
+		"column-names":      func() { file.File.ColumnNames = flags.File.ColumnNames },
+	} {
+		if given.Changed(name) {
+			set()
+		}
+	}
+	if file.SourceClass == "" {
+		file.SourceClass = flags.SourceClass
+	}
+	return file
+}

@@ -1,0 +1,55 @@
+package main
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/internal/claimimport"
+	"github.com/stemedb/stemedb/internal/table"
+)
+
+func printUnderstood(w io.Writer, lines []string) {
+	fmt.Fprintln(w, "understood:")
+	for _, line := range lines {
+		fmt.Fprintln(w, " ", line)
+	}
+}
+
+// previewColumns is the dry run of a file for which there is no mapping yet.
+func previewColumns(a *app, cmd *cobra.Command, file *table.File, o table.Options) error {
+	t, err := table.Open(cmd.Context(), file, o, nil)
+	if err != nil {
+		return err
+	}
+	understood := []string{t.Layout(), "columns: " + table.List(t.Columns)}
+	return a.show(cmd, map[string][]string{"understood": understood, "columns": t.Columns}, func(w io.Writer) {
+		printUnderstood(w, understood)
+		row(w, "to see claims, add --subject-column, --value-columns, and --source-column or --source")
+	})
+}
+
+// previewPlan is the dry run of a table. It ends as the import would.
+func previewPlan(a *app, cmd *cobra.Command, plan *claimimport.Plan) error {
+	err := a.show(cmd, plan, func(w io.Writer) {
+		printUnderstood(w, plan.Understood)
+		row(w)
+		row(w, "LINE", "SUBJECT", "PREDICATE", "VALUE", "TYPE", "SOURCE", "TIME")
+		for _, u := range plan.FirstClaims {
+			c := u.Claim
+			row(w, u.Line, table.Name(c.Subject), table.Name(c.Predicate), table.Name(c.Object.String()), c.Object.Kind(),
+				table.Name(u.Source), moment(c.Timestamp))
+		}
+		row(w)
+		for _, refusal := range plan.FirstRefusals {
+			row(w, refusal)
+		}
+		fmt.Fprintf(w, "dry run, nothing was stored: %s, %s, %d refused\n",
+			table.Count(plan.Claims, "claim"), table.Count(plan.Nulls, "empty value"), plan.Refused)
+	})
+	if err == nil && plan.Refused > 0 {
+		return fmt.Errorf("%w: %d", errPartial, plan.Refused)
+	}
+	return err
+}
