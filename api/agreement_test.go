@@ -129,3 +129,21 @@ func TestCorrection(t *testing.T) {
 		t.Errorf("corrected: %+v", got.Claims)
 	}
 }
+
+func TestADecisionIsOneUnderEveryName(t *testing.T) {
+	f := newFixture(t)
+	f.put(valued("x", 1))
+	f.post("/v1/concepts/aliases", assertion.Alias{Name: "Ozempic", Canonical: "Semaglutide"})
+	standing := func() int { return len(read[v1.DecisionsResponse](t, f.get("/v1/decisions"), http.StatusOK).Decisions) }
+	for i, subject := range []string{"Semaglutide", "Ozempic"} {
+		value := assertion.Number(float64(i))
+		f.post("/v1/decisions", map[string]any{"subject": subject, "predicate": "nausea_rate", "value": value, "reason": "checked"})
+		if got := f.skeptic("").Settled; got == nil || got.Value != value || standing() != 1 {
+			t.Errorf("settled as %s: %+v, %d decisions stand", subject, got, standing())
+		}
+	}
+	answer := f.post("/v1/decisions", map[string]any{"subject": "Semaglutide", "predicate": "nausea_rate", "reason": "in doubt"})
+	if got := f.skeptic("").Settled; got != nil || standing() != 0 || answer.Status != v1.StatusCreated {
+		t.Errorf("reopened under the other name (%s): %+v", answer.Status, got)
+	}
+}

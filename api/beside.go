@@ -1,8 +1,9 @@
 package api
 
 import (
+	"slices"
+
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
 )
 
@@ -58,24 +59,9 @@ func (r reader) decision(a ask, in lens.Input) (*v1.Settled, error) {
 	if names == nil {
 		names = []string{a.filter.Subject}
 	}
-	predicates := []string{in.Predicate}
-	if d := in.Rules.Description; d != nil {
-		predicates = append([]string{d.Name}, d.Aliases...)
+	held, err := r.settlements(names, in.Predicate, in.Rules.Description)
+	if err != nil || len(held) == 0 {
+		return nil, err
 	}
-	var held *assertion.Recorded[*assertion.Settlement]
-	for _, name := range names {
-		for _, predicate := range predicates {
-			one, err := r.view.Settlement(name, predicate)
-			if err != nil {
-				return nil, err
-			}
-			if one != nil && (held == nil || one.Commit.Compare(held.Commit.Position) > 0) {
-				held = one
-			}
-		}
-	}
-	if held == nil {
-		return nil, nil
-	}
-	return r.settled(held)
+	return r.settled(slices.MaxFunc(held, func(a, b settlement) int { return a.Commit.Compare(b.Commit.Position) }))
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/cluster"
 )
 
 func settleRoute() route {
@@ -17,6 +18,60 @@ func settleRoute() route {
 		body:        entryBody("SettlementContent", `{"subject": "Semaglutide", "predicate": "nausea_rate", "value": {"type": "Number", "value": 20.3}, "reason": "the label applies to the population that we treat"}`),
 		codes:       []string{assertion.CodeSubjectInvalid, assertion.CodePredicateInvalid, assertion.CodeObjectInvalid, assertion.CodeNumberNotFinite, v1.CodeFormatTooLow},
 	})
+}
+
+// decide stores a decision, and withdraws those on the same question under its other names,
+// which would otherwise outlive it.
+func (s *Server) decide(c *call, decision *assertion.Settlement) error {
+	var held []settlement
+	err := s.viewing(c.bounded(), cluster.Consistency{}, func(v View) error {
+		r := reader{ctx: c.bounded(), server: s, view: v, scope: c.subjectScope()}
+		a := ask{filter: assertion.Filter{Subject: decision.Subject, Predicate: decision.Predicate}, aliases: true}
+		names, _, err := r.entity(a)
+		if err != nil {
+			return err
+		}
+		rules, _, err := r.read(a, names)
+		if err == nil {
+			held, err = r.settlements(names, decision.Predicate, rules.Description)
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	var entries []assertion.Entry
+	for _, h := range held {
+		if other := h.Entry; other.Subject != decision.Subject || other.Predicate != decision.Predicate {
+			entries = append(entries, &assertion.Settlement{Subject: other.Subject, Predicate: other.Predicate, Reason: decision.Reason, By: decision.By})
+		}
+	}
+	if decision.Value == nil && len(entries) > 0 { // the answer tells of one that reopens something
+		return s.put(c, entries[0], append(entries[1:], decision)...)
+	}
+	return s.put(c, decision, entries...)
+}
+
+type settlement = *assertion.Recorded[*assertion.Settlement]
+
+// settlements are the decisions that stand on a question, under each name of its subject and predicate.
+func (r reader) settlements(subjects []string, predicate string, described *assertion.Predicate) (held []settlement, err error) {
+	predicates := []string{predicate}
+	if described != nil {
+		predicates = append([]string{described.Name}, described.Aliases...)
+	}
+	for _, subject := range subjects {
+		for _, predicate := range predicates {
+			one, err := r.view.Settlement(subject, predicate)
+			if err != nil {
+				return nil, err
+			}
+			if one != nil {
+				held = append(held, one)
+			}
+		}
+	}
+	return held, nil
 }
 
 func decisionsRoute() route {
@@ -52,7 +107,7 @@ func planDecisions(c *call) readPlan {
 }
 
 // settled is a decision as answers show it.
-func (r reader) settled(held *assertion.Recorded[*assertion.Settlement]) (*v1.Settled, error) {
+func (r reader) settled(held settlement) (*v1.Settled, error) {
 	s := held.Entry
 	out := &v1.Settled{Value: *s.Value, Reason: s.Reason, By: s.By, Evidence: s.Evidence, At: held.Commit.At}
 	if s.By == "" {

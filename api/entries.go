@@ -42,6 +42,9 @@ func accept(limit int64, decode func(c *call, body []byte) (assertion.Entry, err
 		if err := s.traced(c, "verify", func() error { return s.hold(entry) }); err != nil {
 			return err
 		}
+		if decision, ok := entry.(*assertion.Settlement); ok {
+			return s.decide(c, decision)
+		}
 		return s.put(c, entry)
 	}
 	return r

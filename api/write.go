@@ -75,9 +75,10 @@ func (s *Server) propose(c *call, entries []assertion.Entry, results []limits.En
 	return written.Index, nil
 }
 
-// put stores one verified entry and answers what became of it.
-func (s *Server) put(c *call, entry assertion.Entry) error {
-	result, err := s.write(c, []assertion.Entry{entry})
+// put stores one verified entry and answers what became of it. Entries that go along with
+// it are written in the same request.
+func (s *Server) put(c *call, entry assertion.Entry, along ...assertion.Entry) error {
+	result, err := s.write(c, append([]assertion.Entry{entry}, along...))
 	if err != nil {
 		return err
 	}
