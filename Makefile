@@ -112,6 +112,13 @@ readiness: ## Run the production-readiness checklist for about 10 minutes; a dat
 bench-reads: ## Answer one question by skeptic, consensus, layered with 1,000 and 1,000,000 claims
 	$(GO) test -run '^$$' -bench '^BenchmarkReads$$' -timeout 20m ./index -million
 
+.PHONY: bench-console screenshots
+bench-console: ## Time the console's page of a question with 1,000 claims
+	$(GO) test -run '^$$' -bench . ./tests/pages
+
+screenshots: build ## Take the pictures of the console in docs/images; needs Chromium
+	$(GO) run ./tests/screenshots
+
 bench-limits: ## Profile writes at 2,000 a second: what keys, quotas, breakers and the content defence take
 	$(GO) test -run '^$$' -bench '^BenchmarkWritesUnderLimits$$' -benchtime 40000x -o bin/limits.test ./cmd/stemedb -limits-profile $(CURDIR)/bin/limits.prof
 	@echo 'the server:'; $(GO) tool pprof -top -nodecount 1 -relative_percentages -ignore '$(BENCH_CLIENT)' bin/limits.test bin/limits.prof 2>/dev/null | grep Total

@@ -11,7 +11,11 @@ import (
 // that call it in process.
 func (p *process) handler(server *api.Server) (http.Handler, error) {
 	var handler http.Handler = server
-	return handler, nil
+	pages, err := p.console(server)
+	if err != nil {
+		return nil, err
+	}
+	return mount(mount(handler, "/console", pages), "/", pages), nil
 }
 
 // mount sends requests for path, and for everything below it, to mounted and all

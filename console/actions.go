@@ -1,0 +1,125 @@
+package console
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+const (
+	maxFormBytes = 256 << 10
+	noticeCookie = "stemedb_notice"
+)
+
+// notices confirm an action, by the last element of its path, on the page that follows it.
+var notices = map[string]string{
+	"settle":           "The question is settled.",
+	"keep":             "The decision stands.",
+	"reopen":           "The question is open again.",
+	"approve":          "The claim is approved and counts in answers.",
+	"reject":           "The claim is rejected and stays out of answers.",
+	"join":             "The names are joined.",
+	"separate":         "The names are separate again.",
+	"describe":         "The description is saved.",
+	"retract-source":   "The source is retracted. Its claims no longer count.",
+	"reinstate-source": "The source is reinstated.",
+	"dismiss":          "This browser will not suggest those names again.",
+	"seen":             "Marked as seen.",
+}
+
+// action serves a form that needs no signature, and returns to the page that it was on.
+func (c *Console) action(do func(*visit, url.Values) error) http.Handler {
+	return c.page(func(v *visit) (*page, error) {
+		form, err := v.readForm()
+		if err != nil {
+			return nil, err
+		}
+		v.Leaderless = false // wait for a leader rather than act on an old state
+		if err := do(v, form); err != nil {
+			return nil, err
+		}
+		v.setCookie(noticeCookie, path.Base(v.r.URL.Path), time.Minute)
+		return v.redirect(v.Here())
+	})
+}
+
+func (v *visit) readForm() (url.Values, error) {
+	v.r.Body = http.MaxBytesReader(v.w, v.r.Body, maxFormBytes)
+	if err := v.r.ParseForm(); err != nil {
+		return nil, badRequest("The form cannot be read: %v", err)
+	}
+	return v.r.PostForm, nil
+}
+
+func (v *visit) takeNotice() string {
+	name := cookie(v.r, noticeCookie)
+	if name == "" || v.r.Header.Get("Sec-Fetch-Dest") == "empty" { // a live update would swallow it
+		return ""
+	}
+	v.deleteCookie(noticeCookie)
+	return notices[name]
+}
+
+// reason is the one given in a form. The buttons of the work list ask for none.
+func reason(form url.Values) string {
+	return cmp.Or(strings.TrimSpace(form.Get("reason")), "Reviewed in the console")
+}
+
+func approve(v *visit, form url.Values) error {
+	hash, err := assertion.ParseHash(form.Get("hash"))
+	if err == nil {
+		_, err = v.api.ApproveClaim(v.ctx, hash, reason(form))
+	}
+	return err
+}
+
+func reject(v *visit, form url.Values) error {
+	hash, err := assertion.ParseHash(form.Get("hash"))
+	if err == nil {
+		_, err = v.api.RejectClaim(v.ctx, hash, reason(form))
+	}
+	return err
+}
+
+func retractSource(v *visit, form url.Values) error { return setSourceStatus(v, form, true) }
+
+func reinstateSource(v *visit, form url.Values) error { return setSourceStatus(v, form, false) }
+
+func setSourceStatus(v *visit, form url.Values, retracted bool) error {
+	hash, err := assertion.ParseHash(form.Get("hash"))
+	if err == nil {
+		_, err = v.api.SetSourceStatus(v.ctx, &assertion.SourceStatus{Source: hash, Retracted: retracted, Reason: reason(form)})
+	}
+	return err
+}
+
+// joinNames makes the names in a form aliases of the first one.
+func joinNames(v *visit, form url.Values) error {
+	const maxNames = 64
+	names := form["name"]
+	if len(names) < 2 || len(names) > maxNames {
+		return badRequest("Give between 2 and %d names to join.", maxNames)
+	}
+	if form.Get("kind") != v1.LintNearPredicates {
+		return v.api.JoinNames(v.ctx, v1.LintFinding{Kind: v1.LintNearSubjects, Names: names})
+	}
+	kept, err := v.api.Predicate(v.ctx, names[0], v.consistency())
+	if err != nil {
+		return err
+	}
+	d := editable(kept)
+	d.Aliases = slices.DeleteFunc(append(d.Aliases, names...), func(name string) bool { return name == d.Name })
+	return v.describe(d)
+}
+
+func separateNames(v *visit, form url.Values) error {
+	_, err := v.api.SetAlias(v.ctx, &assertion.Alias{Name: form.Get("alias"), Canonical: form.Get("canonical"), Removed: true})
+	return err
+}

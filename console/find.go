@@ -1,0 +1,118 @@
+package console
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+const (
+	hitsPerPage   = 20
+	frontPageHits = 10
+)
+
+type findView struct {
+	Heading string
+	Notes   []string
+	Hits    []summary
+	Next    string
+}
+
+type frontView struct{ Contested, Newest []summary }
+
+func findPage(v *visit) (*page, error) {
+	text := strings.TrimSpace(v.Param("q"))
+	if text == "" {
+		return frontPage(v)
+	}
+	if to := v.pageOfHash(text); to != "" {
+		return v.redirect(to)
+	}
+	view, err := v.search(text)
+	if errors.Is(err, client.Code("search_disabled")) || errors.Is(err, client.Code("search_unavailable")) {
+		view, err = v.searchByPrefix(text)
+	}
+	return &page{Template: "find", Title: text, Data: view}, err
+}
+
+func (v *visit) search(text string) (*findView, error) {
+	found, err := v.api.Search(v.ctx, client.Search{
+		Text: text, Limit: hitsPerPage, Cursor: v.Param("cursor"), Consistency: v.consistency(),
+	})
+	if err != nil {
+		return nil, err
+	}
+	view := &findView{Heading: count(found.Total, "question"), Notes: found.Warnings, Next: v.next(found.NextCursor)}
+	if found.Truncated {
+		view.Heading = "Up to " + view.Heading
+	}
+	var questions []question
+	for _, hit := range found.Hits {
+		questions = append(questions, question{hit.Subject, hit.Predicate})
+	}
+	view.Hits, err = v.summaries(questions)
+	return view, err
+}
+
+// searchByPrefix keeps the search field useful on a node without a search index.
+func (v *visit) searchByPrefix(text string) (*findView, error) {
+	query := v.list(rowsPerPage)
+	query.Subject = strings.TrimSuffix(text, "*") + "*"
+	claims, err := v.api.Query(v.ctx, query)
+	if err != nil {
+		return nil, err
+	}
+	view := &findView{
+		Heading: "Subjects that begin with your text", Next: v.next(claims.NextCursor),
+		Notes: []string{"The search index of this node is switched off or being rebuilt, so spelling must match exactly"},
+	}
+	view.Hits, err = v.summaries(questionsOf(claims.Assertions))
+	return view, err
+}
+
+// pageOfHash is the page of a claim, source or agent whose hash was pasted into the search
+// field, "" for any other text.
+func (v *visit) pageOfHash(text string) string {
+	short := len(assertion.Hash{}.Short())
+	digits := strings.ToLower(strings.TrimPrefix(text, "#"))
+	if _, err := assertion.ParseHashPrefix(digits); err != nil || len(digits) < short {
+		return ""
+	}
+	for _, kind := range []v1.HashKind{v1.HashOfClaim, v1.HashOfSource, v1.HashOfAgent} {
+		// Only a prefix is looked up; a full hash would be taken for any kind.
+		hash, err := v.api.ExpandHashAt(v.ctx, kind, digits[:short], v.consistency())
+		if err == nil && strings.HasPrefix(hash.String(), digits) {
+			return "/console/" + string(kind) + "/" + hash.String()
+		}
+	}
+	return ""
+}
+
+func frontPage(v *visit) (*page, error) {
+	claims, err := v.api.Query(v.ctx, client.Query{Subject: v.scope(), Limit: rowsPerPage, Consistency: v.consistency()})
+	if err != nil {
+		return nil, err
+	}
+	newest := slices.DeleteFunc(questionsOf(claims.Assertions), func(q question) bool {
+		return q.Predicate == client.AgentNamePredicate && strings.HasPrefix(q.Subject, client.AgentSubjectPrefix)
+	})
+	view := &frontView{}
+	p := &page{Template: "front", Title: "Find", Poll: livePoll, Data: view}
+	if view.Newest, err = v.summaries(first(frontPageHits, newest)); err != nil || v.Scoped() {
+		return p, err
+	}
+	conflicts, err := v.api.Conflicts(v.ctx, client.Query{Limit: frontPageHits, Consistency: v.consistency()})
+	if err != nil {
+		return nil, err
+	}
+	var questions []question
+	for _, c := range conflicts.Questions {
+		questions = append(questions, question{c.Subject, c.Predicate})
+	}
+	view.Contested, err = v.summaries(questions)
+	return p, err
+}

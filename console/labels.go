@@ -1,0 +1,198 @@
+package console
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+	"unicode/utf8"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+// This file turns values, agents and sources into what people read. Units, names and
+// titles are extras: where the key may not read them, the page goes without.
+
+// question is a subject and a predicate.
+type question struct{ Subject, Predicate string }
+
+func (q question) URL() string {
+	return address("/console/question", "subject", q.Subject, "predicate", q.Predicate)
+}
+
+func (q question) title() string { return clip(60, q.Subject) + " · " + clip(60, words(q.Predicate)) }
+
+// valueLength is where values are cut, in characters.
+const valueLength = 120
+
+// value is the value of a claim, ready to be shown.
+type value struct {
+	Text string
+	Cut  bool
+	// Key stands for the value in addresses and forms, however long it is.
+	Key string
+	// Entity is the name that a reference points to.
+	Entity string
+}
+
+// Long reports whether the value is too long for large type.
+func (x value) Long() bool { return utf8.RuneCountInString(x.Text) > 32 }
+
+func valueKey(object assertion.ObjectValue) string { return object.Key().String()[:20] }
+
+func (v *visit) value(predicate string, object assertion.ObjectValue) value {
+	x, text := value{Key: valueKey(object)}, object.String()
+	if n, ok := object.Number(); ok {
+		text = number(n)
+		if d := v.description(predicate); d != nil && d.Unit != "" && d.Unit != "1" {
+			text += "\u00a0" + d.Unit
+		}
+	}
+	switch name, isReference := object.Reference(); {
+	case !isReference:
+	case name == "stemedb:none":
+		text = "(none)"
+	case name == "stemedb:unknown":
+		text = "(unknown)"
+	default:
+		text, x.Entity = name, name
+	}
+	x.Text, x.Cut = excerpt(valueLength, cmp.Or(text, "(empty)"))
+	return x
+}
+
+// description is that of a predicate, nil if it has none.
+func (v *visit) description(predicate string) *assertion.Predicate {
+	description, known := v.predicates[predicate]
+	if !known && !v.Scoped() {
+		if p, err := v.api.Predicate(v.ctx, predicate, v.consistency()); err == nil {
+			description = p.Description
+		}
+		v.predicates[predicate] = description
+	}
+	return description
+}
+
+// agent is an author. Name is set by nameAgents, for all agents of a page at once.
+type agent struct {
+	ID   assertion.AgentID
+	Name string
+}
+
+// Agent is exported for templates, which find a name only if the page has asked before.
+func (v *visit) Agent(id assertion.AgentID) *agent {
+	if v.agents[id] == nil {
+		v.agents[id] = &agent{ID: id}
+	}
+	return v.agents[id]
+}
+
+func (v *visit) nameAgents() {
+	if v.Scoped() {
+		return
+	}
+	names, _ := v.api.AgentNames(v.ctx, slices.Collect(maps.Keys(v.agents)), v.consistency())
+	for id, name := range names {
+		v.agents[id].Name = name
+	}
+}
+
+// cited returns the first of the named fields that a claim's source_metadata has as a text.
+func cited(claim *v1.Assertion, fields ...string) string {
+	var metadata map[string]any
+	if json.Unmarshal(claim.SourceMetadata, &metadata) != nil {
+		return ""
+	}
+	for _, field := range fields {
+		if text, _ := metadata[field].(string); text != "" {
+			return text
+		}
+	}
+	return ""
+}
+
+// sourceTitle is what a claim calls its source, or else what is registered for it.
+func (v *visit) sourceTitle(claim *v1.Assertion) string {
+	if title := cited(claim, "title"); title != "" {
+		return title
+	}
+	registered, known := v.sources[claim.SourceHash]
+	if !known && !v.Scoped() {
+		if s, err := v.api.Source(v.ctx, claim.SourceHash, client.Query{Consistency: v.consistency()}); err == nil {
+			registered = cmp.Or(s.Title, s.URI)
+		}
+		v.sources[claim.SourceHash] = registered
+	}
+	return cmp.Or(registered, cited(claim, "source", "name", "url", "uri"), "Source "+claim.SourceHash.Short())
+}
+
+// claimRow is a claim in a table.
+type claimRow struct {
+	*v1.Assertion
+	Question      question
+	Value         value
+	Denies        bool
+	Source, Quote string
+	Authors       []*agent
+	// Against is what speaks against the claim.
+	Against []string
+}
+
+func (v *visit) claimRow(claim *v1.Assertion) claimRow {
+	row := claimRow{
+		Assertion: claim, Question: question{claim.Subject, claim.Predicate},
+		Value: v.value(claim.Predicate, claim.Object), Denies: qualifiers(claim).Denies,
+		Source: v.sourceTitle(claim), Quote: cited(claim, "quote", "quotation", "note"), Against: flaws(claim),
+	}
+	for _, signature := range claim.Signatures {
+		row.Authors = append(row.Authors, v.Agent(signature.AgentID))
+	}
+	return row
+}
+
+func (v *visit) claimRows(claims []v1.Assertion) []claimRow {
+	rows := make([]claimRow, len(claims))
+	for i := range claims {
+		rows[i] = v.claimRow(&claims[i])
+	}
+	return rows
+}
+
+func qualifiers(claim *v1.Assertion) assertion.Qualifiers {
+	return (&assertion.Assertion{SourceMetadata: claim.SourceMetadata}).Qualifiers()
+}
+
+// withdrawn says why answers leave a claim out, "" if they do not.
+func withdrawn(claim *v1.Assertion) string {
+	switch {
+	case claim.Superseded:
+		return "Retracted or replaced"
+	case claim.SourceRetracted:
+		return "Its source was retracted"
+	case claim.Review == assertion.ReviewPending.String():
+		return "In quarantine"
+	case claim.Review == assertion.ReviewRejected.String():
+		return "Rejected in review"
+	case claim.Lifecycle == assertion.Deprecated, claim.Lifecycle == assertion.Rejected:
+		return claim.Lifecycle.String()
+	case claim.SignatureValid != nil && !*claim.SignatureValid:
+		return "Nobody owns the key that signed it"
+	}
+	return ""
+}
+
+// flaws lists what speaks against a claim by itself, whatever other claims say.
+func flaws(claim *v1.Assertion) (found []string) {
+	if why := withdrawn(claim); why != "" {
+		found = append(found, why)
+	}
+	if claim.SignatureVersion == assertion.SignatureV1 {
+		found = append(found, "The signature does not cover the value")
+	}
+	for _, f := range claim.Findings {
+		found = append(found, findingText(f))
+	}
+	return slices.Compact(found)
+}

@@ -1,0 +1,109 @@
+package console
+
+import (
+	"errors"
+	"net/http"
+	"net/url"
+	"path"
+	"strings"
+	"time"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/auth"
+)
+
+const (
+	sessionCookie   = "stemedb_session"
+	sessionLifetime = 12 * time.Hour
+)
+
+// session returns the API key that a request is signed in with, and its secret.
+func (c *Console) session(r *http.Request) (string, *assertion.APIKey, error) {
+	if !c.config.AuthEnabled {
+		return "", nil, nil
+	}
+	secret, err := c.config.API.OpenSession(r.Context(), cookie(r, sessionCookie))
+	if err != nil {
+		return "", nil, err
+	}
+	key, err := c.config.API.Identify(r.Context(), secret)
+	return secret, key, err
+}
+
+// signedOut tells a missing or invalid key from a node that cannot check keys yet.
+func signedOut(err error) bool {
+	return errors.Is(err, auth.ErrNoSession) || errors.Is(err, auth.ErrUnknownKey) ||
+		errors.Is(err, auth.ErrRevokedKey) || errors.Is(err, auth.ErrExpiredKey)
+}
+
+type signInView struct{ Back, Problem string }
+
+func (c *Console) signInPage(v *visit) (*page, error) {
+	back := localAddress(v.Param("back"))
+	if !c.config.AuthEnabled {
+		return v.redirect(back)
+	}
+	return &page{Template: "sign-in", Title: "Sign in", Data: signInView{Back: back}}, nil
+}
+
+func (c *Console) signIn(v *visit) (*page, error) {
+	form, err := v.readForm()
+	if err != nil {
+		return nil, err
+	}
+	secret := strings.TrimSpace(form.Get("key"))
+	_, err = c.config.API.Identify(v.ctx, secret)
+	if signedOut(err) {
+		view := signInView{Back: v.Here(), Problem: sentence(err.Error())}
+		return &page{Template: "sign-in", Title: "Sign in", Status: http.StatusForbidden, Data: view}, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	token, err := auth.SealSession(secret, uint64(v.now.Add(sessionLifetime).Unix()))
+	if err != nil {
+		return nil, err
+	}
+	v.setCookie(sessionCookie, token, sessionLifetime)
+	return v.redirect(v.Here())
+}
+
+func signOut(v *visit) (*page, error) {
+	v.deleteCookie(sessionCookie)
+	return v.redirect("/console/sign-in")
+}
+
+// localAddress returns an address if it is one of the console, else that of the front page.
+func localAddress(address string) string {
+	u, err := url.Parse(address)
+	if err != nil || u.Scheme != "" || u.Host != "" || u.Path != path.Clean(u.Path) {
+		return "/"
+	}
+	if u.Path != "/" && !strings.HasPrefix(u.Path, "/console/") {
+		return "/"
+	}
+	return u.RequestURI()
+}
+
+func cookie(r *http.Request, name string) string {
+	if c, err := r.Cookie(name); err == nil {
+		return c.Value
+	}
+	return ""
+}
+
+// setCookie uses SameSite=Lax, so that a link from a colleague opens without signing in again.
+func (v *visit) setCookie(name, value string, lifetime time.Duration) {
+	http.SetCookie(v.w, &http.Cookie{
+		Name: name, Value: value, Path: "/", MaxAge: int(lifetime.Seconds()),
+		HttpOnly: true, SameSite: http.SameSiteLaxMode, Secure: v.encrypted(),
+	})
+}
+
+func (v *visit) deleteCookie(name string) { v.setCookie(name, "", -time.Second) }
+
+// encrypted reports whether the browser uses HTTPS, to this node or to a proxy in front of it.
+func (v *visit) encrypted() bool {
+	return v.r.TLS != nil || v.r.Header.Get("X-Forwarded-Proto") == "https" ||
+		strings.HasPrefix(v.r.Header.Get("Origin"), "https://")
+}

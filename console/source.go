@@ -1,0 +1,93 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+const (
+	// impactQuestions is how many questions are resolved with and without a source.
+	impactQuestions = 100
+	// textPerPage is how much of a source's text one page shows, in characters.
+	textPerPage = 8000
+)
+
+type sourceView struct {
+	Impact           *v1.ImpactResponse
+	Title, URI, Link string
+	Changes          []impactRow
+	// Partial says that more questions may rest on the source than were compared.
+	Partial      bool
+	Claims       []claimRow
+	Next         string
+	Text, ReadOn string
+}
+
+type impactRow struct {
+	Question      question
+	With, Without string
+}
+
+func sourcePage(v *visit) (*page, error) {
+	hash, err := v.hash(v1.HashOfSource)
+	if err != nil {
+		return nil, err
+	}
+	impact, err := v.api.Impact(v.ctx, hash, client.Query{Lens: defaultLens, Limit: impactQuestions, Consistency: v.consistency()})
+	if err != nil {
+		return nil, err
+	}
+	query := withWithdrawn(v.list(hitsPerPage))
+	query.Source = &hash
+	claims, err := v.api.Query(v.ctx, query)
+	if err != nil {
+		return nil, err
+	}
+	view := &sourceView{
+		Impact: impact, Title: impact.Source.Title, URI: impact.Source.URI,
+		Partial: impact.Truncated || len(impact.Questions) == impactQuestions,
+		Claims:  v.claimRows(claims.Assertions), Next: v.next(claims.NextCursor),
+	}
+	if len(view.Claims) > 0 {
+		view.Title = cmp.Or(view.Title, view.Claims[0].Source)
+		view.URI = cmp.Or(view.URI, webLink(cited(view.Claims[0].Assertion, "url", "uri", "source")))
+	}
+	view.Title, view.Link = cmp.Or(view.Title, view.URI, "Source "+hash.Short()), webLink(view.URI)
+	for _, q := range impact.Questions {
+		if q.Changes {
+			view.Changes = append(view.Changes, impactRow{
+				question{q.Subject, q.Predicate}, v.answerText(q.Predicate, q.With), v.answerText(q.Predicate, q.Without),
+			})
+		}
+	}
+	if impact.Source.ContentBytes > 0 {
+		view.Text, view.ReadOn, err = v.sourceText(hash)
+	}
+	return &page{Template: "source", Title: view.Title, Data: view}, err
+}
+
+func (v *visit) answerText(predicate string, winner *assertion.ObjectValue) string {
+	if winner == nil {
+		return "(no answer)"
+	}
+	return v.value(predicate, *winner).Text
+}
+
+// sourceText returns one page of a source's text, and the address of the next.
+func (v *visit) sourceText(hash assertion.Hash) (text, readOn string, err error) {
+	source, err := v.api.Source(v.ctx, hash, client.Query{Consistency: v.consistency()})
+	if err != nil || source.Content == "" {
+		return "", "", err
+	}
+	pages := slices.Collect(slices.Chunk([]rune(source.Content), textPerPage))
+	current := v.pageNumber(len(pages))
+	if current < len(pages) {
+		readOn = v.With("page", strconv.Itoa(current+1))
+	}
+	return string(pages[current-1]), readOn, nil
+}

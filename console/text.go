@@ -1,0 +1,125 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// hidden reports whether a character is invisible, or reorders the text around it.
+// Joiners are not among them: Persian, Indic scripts and emoji need those.
+func hidden(r rune) bool {
+	switch r {
+	case '\n', '\r', '\t':
+		return false
+	case '\u200b', '\u2060', '\ufeff', '\u2028', '\u2029':
+		return true
+	}
+	const firstTag, lastTag = 0xe0000, 0xe007f
+	return unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) || firstTag <= r && r <= lastTag
+}
+
+// excerpt spells out hidden characters, as in [U+202E], and cuts the result after about
+// limit characters. Whoever checks a claim must see what a program would read.
+func excerpt(limit int, text string) (shown string, cut bool) {
+	var out strings.Builder
+	for _, r := range text {
+		if limit <= 0 {
+			return out.String() + "…", true
+		}
+		if hidden(r) {
+			n, _ := fmt.Fprintf(&out, "[%U]", r)
+			limit -= n
+			continue
+		}
+		out.WriteRune(r)
+		limit--
+	}
+	return out.String(), false
+}
+
+func clip(limit int, text string) string {
+	shown, _ := excerpt(limit, text)
+	return shown
+}
+
+func visible(text string) string { return clip(math.MaxInt, text) }
+
+// words makes the name of a predicate read as prose.
+func words(name string) string {
+	return cmp.Or(strings.TrimSpace(strings.ReplaceAll(name, "_", " ")), name)
+}
+
+// sentence gives a message of the API a capital and a full stop.
+func sentence(text string) string {
+	if text == "" {
+		return ""
+	}
+	first, size := utf8.DecodeRuneInString(text)
+	return string(unicode.ToUpper(first)) + strings.TrimSuffix(text[size:], ".") + "."
+}
+
+func day(unix uint64) string { return time.Unix(int64(unix), 0).UTC().Format("2 Jan 2006") }
+
+func moment(unix uint64) string {
+	return time.Unix(int64(unix), 0).UTC().Format("2 Jan 2006, 15:04:05 UTC")
+}
+
+// percent never rounds a disagreement away.
+func percent(share float64) string {
+	switch {
+	case share > 0 && share <= 0.005:
+		return "<1\u00a0%"
+	case share >= 0.995 && share < 1:
+		return ">99\u00a0%"
+	}
+	return fmt.Sprintf("%.0f\u00a0%%", 100*share)
+}
+
+func fixed(n float64) string { return strconv.FormatFloat(n, 'f', 2, 64) }
+
+// number uses an exponent only where digits would be harder to read.
+func number(n float64) string {
+	if size := math.Abs(n); size != 0 && (size < 1e-6 || size >= 1e15) {
+		return strconv.FormatFloat(n, 'g', -1, 64)
+	}
+	return strconv.FormatFloat(n, 'f', -1, 64)
+}
+
+// count writes an integer of any type with its noun: "1 claim", "1,200 claims".
+func count(n any, noun string) string {
+	digits := fmt.Sprint(n)
+	if digits == "1" {
+		return "1 " + noun
+	}
+	for i := len(digits) - 3; i > 0; i -= 3 {
+		digits = digits[:i] + "," + digits[i:]
+	}
+	return digits + " " + noun + "s"
+}
+
+// webLink returns a text if it is the address of a web page, else "".
+func webLink(text string) string {
+	if u, err := url.Parse(text); err == nil && u.Host != "" && (u.Scheme == "https" || u.Scheme == "http") {
+		return text
+	}
+	return ""
+}
+
+var findingTexts = map[string]string{
+	"low_quality":      "The text is of low quality",
+	"near_copy":        "Its author has repeated it many times",
+	"overconfident":    "More confident than its author is trusted",
+	"pattern":          "The text matches a blocked pattern",
+	"prompt_injection": "The text tries to instruct its reader",
+}
+
+func findingText(f assertion.Finding) string { return cmp.Or(findingTexts[f.Code], f.String()) }

@@ -1,0 +1,99 @@
+package pages
+
+import (
+	"encoding/json"
+	"net/http"
+	"strings"
+	"testing"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+)
+
+const decision = "subject=drug&predicate=rate&value=1"
+
+func TestSessions(t *testing.T) {
+	s := start(t, 1)
+	address := s.dispute("drug")
+	b := s.visitor()
+	b.open("/console/api/v1/query").status(http.StatusUnauthorized)
+	p := b.open(address).lacks("The label").
+		press("Sign in", "key", "wrong").status(http.StatusForbidden).
+		press("Sign in", "key", rootKey).shows("The label")
+
+	cookie := p.Request.Response.Cookies()[0]
+	if !cookie.HttpOnly || cookie.SameSite != http.SameSiteLaxMode || strings.Contains(cookie.Value, rootKey) {
+		t.Errorf("the cookie is %v", cookie)
+	}
+	b.open("/console/api/v1/query").status(http.StatusOK)
+	b.open("/console/api/v1/keys").status(http.StatusNotFound)
+	b.open("/v1/query").status(http.StatusUnauthorized)
+	b.send(http.MethodGet, "/v1/query", "", v1.HeaderAPIKey, cookie.Value).status(http.StatusUnauthorized)
+	for _, path := range []string{"/v1/nothing", "/nothing", "//v1/query"} {
+		if got := b.open(path).status(http.StatusNotFound).Header.Get("Content-Type"); got != v1.MediaProblem {
+			t.Errorf("%s is answered with %s", path, got)
+		}
+	}
+	for _, path := range []string{"/console/settle", "/console/sign-out", "/console/api/v1/vote"} {
+		b.send(http.MethodPost, path, decision, "Sec-Fetch-Site", "same-site").status(http.StatusForbidden)
+	}
+	b.open(address).lacks("Settled").press("Sign out")
+	b.open(address).shows("Sign in").lacks("The label")
+
+	key := s.key(v1.KeyRequest{Role: assertion.RoleWrite})
+	b = s.signIn(key.Secret)
+	s.must(s.api.RevokeAPIKey(t.Context(), key.ID))
+	s.WaitFor("the session to end with its key", func() bool { return b.open(address).has("Sign in") })
+}
+
+func TestRolesScopesAndQuotasHold(t *testing.T) {
+	s := start(t, 1)
+	address := s.dispute("drug")
+	s.dispute("secret")
+	claim, _ := json.Marshal(claimtest.Claim(1))
+
+	reader := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly}).Secret)
+	reader.crawl(address, 1, func(p *page) { p.status(http.StatusOK).lacks("Settle on", "Settle…", "Vote for", "Quarantine") })
+	reader.send(http.MethodPost, "/console/settle", decision).status(http.StatusForbidden)
+	reader.send(http.MethodPost, "/console/api/v1/assert", string(claim), "Content-Type", v1.MediaJSON).status(http.StatusForbidden)
+
+	scoped := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleWrite, SubjectPrefix: "drug"}).Secret)
+	scoped.crawl("/", 2, func(p *page) { p.status(http.StatusOK).lacks("secret") })
+	scoped.open("/?q=rate").shows("1 question", "drug").lacks("secret")
+	scoped.open(question("secret", "rate")).status(http.StatusForbidden)
+
+	// Five units are one read. The quota may be renewed once in between, on the hour.
+	metered := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly, QuotaPerHour: 5, RatePerSecond: 1}).Secret)
+	metered.open("/").status(http.StatusOK).shows("drug", "secret")
+	if metered.open("/").StatusCode == http.StatusOK && metered.open("/").StatusCode == http.StatusOK {
+		t.Error("pages are not charged")
+	}
+}
+
+func TestTheClusterPageAsNodesFail(t *testing.T) {
+	s := start(t, 3, "backup-url", "file://"+t.TempDir(), "backup-interval", "1s")
+	address := s.dispute("drug")
+	b := s.signIn(rootKey)
+	leader, followers := s.Leader(), s.Followers()
+	for _, node := range s.Nodes {
+		b.node = node.URL
+		b.open(address).shows("The label")
+	}
+	b.node = followers[0].URL
+	await := func(path, phrase string) (p *page) {
+		s.WaitFor(path+" to show "+phrase, func() bool { p = b.open(path); return p.has(phrase) })
+		return p
+	}
+	await("/console/cluster", "3 of 3 voters answer")
+	await("/console/cluster", "held everything on").in("nodes").shows("leader", "follower", "agrees", "free")
+
+	s.Kill(leader)
+	await("/console/cluster", "2 of 3 voters answer").click("Runbook: node-down").status(http.StatusOK).shows("stemectl")
+	s.Leader()
+	b.open(address).press("Settle", "value", "20").shows("20 Settled")
+
+	s.Kill(followers[1])
+	await("/console/cluster", "This node has no leader").shows("Needs attention", "Runbook: no-leader")
+	b.open(address).shows("may be out of date", "20 Settled")
+}

@@ -1,0 +1,152 @@
+package pages
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/receipt"
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+)
+
+const year2020, year2022 = 1_577_836_800, 1_640_995_200
+
+func (s *site) name(author, whom, name string, at uint64) {
+	self := client.AgentSubjectPrefix + claimtest.Agent(whom).String()
+	s.state(author, draft(self, client.AgentNamePredicate, assertion.Text(name), self).At(at))
+}
+
+func TestWhoSaidWhatIsOneClickAway(t *testing.T) {
+	s := start(t, 1)
+	b := s.signIn(rootKey)
+	b.open("/").shows("No claims to show yet")
+	s.name("ada", "ada", "Miss Byron", year2020)
+	s.name("ada", "ada", "Ada Lovelace", year2022)
+	s.name("ben", "ada", "Somebody else", year2022+1)
+	for i := range 10 {
+		s.dispute(fmt.Sprint("drug", i))
+	}
+	for i := range 10 {
+		b.open("/").click(fmt.Sprintf("drug%d · rate", i)).in("claims").
+			shows("20 The label Clinical Ada Lovelace", "44 The trial Clinical "+claimtest.Agent("ben").Short())
+	}
+	b.open("/?q=DRUG3+rates").shows("drug3 · rate 20 Contested")
+	b.open("/?q="+claimtest.Agent("ada").Short()).shows("Ada Lovelace", "rate 0.50", "drug3 · rate")
+	b.crawl(question("drug0", "rate"), 2, func(p *page) { p.status(http.StatusOK) })
+}
+
+func TestViewsOfAQuestion(t *testing.T) {
+	s := start(t, 1)
+	b := s.signIn(rootKey)
+	old := s.state("ada", draft("drug", "dose", assertion.Number(10), "Old trial").At(year2020))
+	s.state("ben", draft("drug", "dose", assertion.Number(25), "New trial").At(year2022).Confidence(0.7).DerivedFrom(old))
+	s.state("ben", draft("drug:child", "dose", assertion.Number(5), "New trial"))
+	s.state("ben", draft("brand", "contains", assertion.Reference("drug"), "New trial"))
+	address := question("drug", "dose")
+
+	p := b.open(address).shows("25 has the most support", "Narrower child 5", "Aged")
+	p.in("picture").click("10").in("claims").shows("Old trial").lacks("New trial")
+	p.click("History of the evidence").in("history").shows("1 Jan 2022 25 Contested", "1 Jan 2020 10 Agreed")
+	p.click("drug").shows("dose 25", "drug:child", "brand · contains")
+	p.in("claims").click("25").in("provenance").shows("Old trial", "basis of", "New trial")
+	p.in("claims").click("New trial").in("impact").shows("drug · dose 25 10")
+	b.open(address + "&decay=none").shows("10 has the most support")
+	b.open(address + "&as_of=2020-01-01").shows("10 is the only value").lacks("Settle")
+	b.open(address + "&known_at=2021-01-01").shows("No answer")
+	b.open(question("DRUG", "dose")).shows("Did you mean").click("drug · dose").shows("New trial")
+	for _, lens := range elements(elements(p.root, "select")[0], "option") {
+		b.open(address+"&lens="+text(lens)).status(http.StatusOK).lacks("No answer", "Adds no voice")
+	}
+	for _, bad := range []string{"&lens=nope", "&as_of=yesterday", "&decay=-1", "&cursor=x"} {
+		b.open(address + bad).status(http.StatusBadRequest)
+	}
+
+	var signed v1.Receipt
+	s.must(nil, json.Unmarshal([]byte(p.click("Download receipt").raw), &signed))
+	s.must(receipt.Verify(&signed))
+
+	p.in("claims").click("Old trial").press("Retract", "reason", "Fabricated").shows("This source is retracted", "Fabricated")
+	b.open(address).shows("Derived from a claim that no longer counts").lacks("Old trial").
+		click("Show retracted").shows("Its source was retracted").in("claims").click("Old trial").press("Reinstate")
+	b.open(address).shows("Old trial")
+}
+
+func TestStoredTextStaysText(t *testing.T) {
+	s := start(t, 1, "defense", "flag")
+	b := s.signIn(rootKey)
+	const markup = "\"'></title></svg><script>alert(1)</script><img src=x onerror=alert(2)>\u202e{{.}}"
+	long := assertion.Text(markup + strings.Repeat("wordy ", 10_000) + "THE END")
+	hash := s.state("ada", draft(markup, markup, long, markup).
+		Metadata(map[string]string{"title": markup, "quote": markup, "url": "javascript:alert(3)", markup: markup}))
+	s.name("ada", "ada", markup, year2020)
+	s.must(s.api.RegisterSource(t.Context(), &assertion.Source{Title: markup, URI: "javascript:alert(4)", Content: markup}))
+	s.must(s.api.DescribePredicate(t.Context(), &assertion.Predicate{Name: markup, Description: markup, Values: assertion.ValuesOne}))
+	s.must(s.api.Settle(t.Context(), &assertion.Settlement{Subject: markup, Predicate: markup, Value: &long, Reason: markup, By: markup}))
+	s.state("ben", draft(markup, markup, assertion.Reference(markup), "Another source"))
+
+	b.crawl(question(markup, markup), 2, func(p *page) {
+		if p.status(http.StatusOK); p.Header.Get("Content-Type") == v1.MediaJSON {
+			return
+		}
+		p.lacks("\u202e")
+		if len(elements(p.root, "script")) != 1 || len(elements(p.root, "img")) != 0 || strings.Contains(p.raw, `href="javascript`) {
+			t.Errorf("%s has stored text as markup", p.Request.URL.Path)
+		}
+		if policy := p.Header.Get("Content-Security-Policy"); !strings.Contains(policy, "default-src 'none'") || strings.Contains(policy, "unsafe") {
+			t.Errorf("%s has the policy %q", p.Request.URL.Path, policy)
+		}
+	})
+	for _, address := range []string{question(markup, markup), "/console/claim/" + hash.Short(), "/console/work"} {
+		b.open(address).shows("<script>alert(1)</script>", "[U+202E]").lacks("THE END").click("Read on").shows("THE END")
+	}
+}
+
+// crowd stores claims that differ in value, source and author, and returns their question.
+func (s *site) crowd(n int) string {
+	claims := make([]*assertion.Assertion, n)
+	for i := range claims {
+		var err error
+		claims[i], err = client.NewClaim("crowd", "rate", assertion.Number(float64(i*7919%10007)/100)).
+			Source(fmt.Sprint("study ", i), assertion.SourceClasses()[i%6]).Confidence(0.3 + float64(i%50)/100).
+			Metadata(map[string]string{"source": fmt.Sprint("study ", i)}).Sign(claimtest.Key(i))
+		s.must(nil, err)
+	}
+	s.must(s.api.AssertBatch(s.t.Context(), claims))
+	return question("crowd", "rate")
+}
+
+func TestAThousandClaimsFitInAHundredKilobytes(t *testing.T) {
+	s := start(t, 1)
+	b, address := s.signIn(rootKey), s.crowd(1000)
+	p := b.open(address).shows("1,000 claims, 1,000 sources, 1,000 agents")
+	p.click("Next page").shows("51–100 of 1,000")
+	if dots := len(elements(p.root, "circle")); dots != 1000 {
+		t.Errorf("%d dots", dots)
+	}
+	files, size := []string{address, attribute(elements(p.root, "script")[0], "src")}, 0
+	for _, link := range elements(p.root, "link") {
+		files = append(files, attribute(link, "href"))
+	}
+	for _, file := range files {
+		size += len(b.send(http.MethodGet, file, "", "Accept-Encoding", "gzip").status(http.StatusOK).raw)
+	}
+	if t.Logf("%d bytes", size); size >= 100_000 {
+		t.Error("the page with its styles and script is too large")
+	}
+	s.state("ada", draft("crowd", "rate", assertion.Number(1), "The earliest").At(year2020))
+	b.open(address).click("Older claims").shows("The earliest")
+}
+
+// BenchmarkQuestionPage includes compression and the way over loopback.
+func BenchmarkQuestionPage(b *testing.B) {
+	s := start(b, 1)
+	visitor, address := s.signIn(rootKey), s.crowd(1000)
+	for b.Loop() {
+		visitor.send(http.MethodGet, address, "", "Accept-Encoding", "gzip").status(http.StatusOK)
+	}
+}
