@@ -24,12 +24,16 @@ func agentPage(v *visit) (*page, error) {
 	}
 	id := assertion.AgentID(hash)
 	query := withWithdrawn(v.list(hitsPerPage))
-	query.Agent = &id
+	query.Agent, query.Subject = &id, v.scope()
 	claims, err := v.api.Query(v.ctx, query)
 	if err != nil {
 		return nil, err
 	}
-	view := agentView{Agent: v.Agent(id), Claims: v.claimRows(claims.Assertions), Next: v.next(claims.NextCursor)}
+	view := &agentView{Agent: v.Agent(id), Claims: v.claimRows(claims.Assertions), Next: v.next(claims.NextCursor)}
+	p := &page{Template: "agent", Title: "Agent " + id.Short(), Data: view}
+	if v.Scoped() { // trust is earned on all subjects
+		return p, nil
+	}
 	if view.Trust, err = v.api.Trust(v.ctx, id, client.Query{Consistency: v.consistency()}); err != nil {
 		return nil, err
 	}
@@ -49,5 +53,5 @@ func agentPage(v *visit) (*page, error) {
 		}
 		view.Predicates = append(view.Predicates, trust)
 	}
-	return &page{Template: "agent", Title: "Agent " + id.Short(), Data: view}, nil
+	return p, nil
 }

@@ -33,7 +33,7 @@ func findPage(v *visit) (*page, error) {
 		return v.redirect(to)
 	}
 	view, err := v.search(text)
-	if errors.Is(err, client.Code("search_disabled")) || errors.Is(err, client.Code("search_unavailable")) {
+	if errors.Is(err, client.Code(v1.CodeSearchDisabled)) || errors.Is(err, client.Code(v1.CodeSearchUnavailable)) {
 		view, err = v.searchByPrefix(text)
 	}
 	return &page{Template: "find", Title: text, Data: view}, err

@@ -46,8 +46,8 @@ func (v *visit) value(predicate string, object assertion.ObjectValue) value {
 	x, text := value{Key: valueKey(object)}, object.String()
 	if n, ok := object.Number(); ok {
 		text = number(n)
-		if d := v.description(predicate); d != nil && d.Unit != "" && d.Unit != "1" {
-			text += "\u00a0" + d.Unit
+		if unit := v.unit(predicate); unit != "" && unit != "1" {
+			text += "\u00a0" + unit
 		}
 	}
 	switch name, isReference := object.Reference(); {
@@ -61,6 +61,17 @@ func (v *visit) value(predicate string, object assertion.ObjectValue) value {
 	}
 	x.Text, x.Cut = excerpt(valueLength, cmp.Or(text, "(empty)"))
 	return x
+}
+
+// unit is that of a predicate's numbers. Answers name it, which saves a read.
+func (v *visit) unit(predicate string) string {
+	if unit, known := v.units[predicate]; known {
+		return unit
+	}
+	if d := v.description(predicate); d != nil {
+		return d.Unit
+	}
+	return ""
 }
 
 // description is that of a predicate, nil if it has none.

@@ -158,6 +158,7 @@ func (v *visit) TimeInput(name string) string {
 }
 
 func (v *visit) questionView(q question, query client.Query, r *v1.Resolution) *questionView {
+	v.units[q.Predicate] = r.Unit
 	view := &questionView{
 		Question: q, Resolution: r, Verdict: verdictOf(r.Status, r.Beside), Why: why(r),
 		Lens: query.Lens, Lenses: slices.Sorted(maps.Keys(lensReasons)), Decays: decayOptions,

@@ -38,12 +38,15 @@ func sourcePage(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	impact, err := v.api.Impact(v.ctx, hash, client.Query{Lens: defaultLens, Limit: impactQuestions, Consistency: v.consistency()})
-	if err != nil {
-		return nil, err
+	impact := &v1.ImpactResponse{Source: v1.Source{Hash: hash}}
+	if !v.Scoped() { // the impact covers all subjects
+		query := client.Query{Lens: defaultLens, Limit: impactQuestions, Consistency: v.consistency()}
+		if impact, err = v.api.Impact(v.ctx, hash, query); err != nil {
+			return nil, err
+		}
 	}
 	query := withWithdrawn(v.list(hitsPerPage))
-	query.Source = &hash
+	query.Source, query.Subject = &hash, v.scope()
 	claims, err := v.api.Query(v.ctx, query)
 	if err != nil {
 		return nil, err

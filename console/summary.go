@@ -72,6 +72,7 @@ func (v *visit) summaries(questions []question) ([]summary, error) {
 }
 
 func (v *visit) summarize(q question, answer *v1.SkepticResponse) summary {
+	v.units[q.Predicate] = answer.Unit
 	s := summary{Question: q, Verdict: verdictOf(answer.Status, answer.Beside)}
 	x := 0.0
 	for _, c := range answer.Claims {

@@ -36,6 +36,7 @@ type visit struct {
 
 	caughtUp   bool
 	predicates map[string]*assertion.Predicate
+	units      map[string]string // by predicate
 	sources    map[assertion.Hash]string
 	agents     map[assertion.AgentID]*agent
 }
@@ -49,6 +50,7 @@ func (c *Console) public(build pageFunc) http.Handler {
 		v := &visit{
 			w: w, r: r, ctx: c.config.API.ChargeOnce(r.Context()), params: r.URL.Query(), now: time.Now(),
 			predicates: map[string]*assertion.Predicate{},
+			units:      map[string]string{},
 			sources:    map[assertion.Hash]string{},
 			agents:     map[assertion.AgentID]*agent{},
 		}

@@ -253,6 +253,7 @@ func (w *workView) addContested(kind string, q question) error {
 
 // sides are the two strongest values, or where values are no rivals, one and its denial.
 func (v *visit) sides(predicate string, answer *v1.SkepticResponse) (sides []side) {
+	v.units[predicate] = answer.Unit
 	many := answer.Explanation.Many
 	for _, c := range answer.Claims {
 		stated := side{Value: v.value(predicate, c.Object), Note: backing(c.Tiers), Choice: !many}

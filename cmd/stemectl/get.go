@@ -24,14 +24,16 @@ func getCommand(a *app) *cobra.Command {
 			}
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertionDetail, error) {
 				return c.Get(ctx, h, f.consistency())
-			}, func(w io.Writer, claim *v1.AssertionDetail) { claimDetails(w, &claim.Assertion) })
+			}, func(w io.Writer, claim *v1.AssertionDetail) {
+				claimDetails(w, &claim.Assertion, a.agentNames(cmd, signersOf(claim.Assertion)...))
+			})
 		},
 	}
 	f.add(cmd)
 	return cmd
 }
 
-func claimDetails(w io.Writer, c *v1.Assertion) {
+func claimDetails(w io.Writer, c *v1.Assertion, names agentNames) {
 	row(w, "hash", c.Hash)
 	row(w, "subject", c.Subject)
 	row(w, "predicate", c.Predicate)
@@ -62,6 +64,6 @@ func claimDetails(w io.Writer, c *v1.Assertion) {
 		if s.AgentID.Ownerless() {
 			how = "not valid: nobody owns this key"
 		}
-		row(w, "signer", fmt.Sprintf("%s (%s)", s.AgentID, how))
+		row(w, "signer", fmt.Sprintf("%s%s (%s)", s.AgentID, names.after(s.AgentID), how))
 	}
 }

@@ -31,7 +31,13 @@ func quarantineListCommand(a *app) *cobra.Command {
 			}
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.QuarantineResponse, error) {
 				return c.Quarantine(ctx, review, cursor, limit)
-			}, quarantineTable)
+			}, func(w io.Writer, got *v1.QuarantineResponse) {
+				var agents []assertion.AgentID
+				for i := range got.Claims {
+					agents = append(agents, signersOf(got.Claims[i].Assertion)...)
+				}
+				quarantineTable(w, got, a.agentNames(cmd, agents...))
+			})
 		},
 	}
 	cmd.Flags().StringVar(&state, "state", "pending", "pending, approved or rejected")
@@ -40,7 +46,7 @@ func quarantineListCommand(a *app) *cobra.Command {
 	return cmd
 }
 
-func quarantineTable(w io.Writer, got *v1.QuarantineResponse) {
+func quarantineTable(w io.Writer, got *v1.QuarantineResponse, names agentNames) {
 	row(w, "HASH", "SUBJECT", "PREDICATE", "VALUE", "SIGNERS", "FINDINGS", "DECIDED")
 	for i := range got.Claims {
 		c := &got.Claims[i]
@@ -48,22 +54,12 @@ func quarantineTable(w io.Writer, got *v1.QuarantineResponse) {
 		if n := len(c.Decisions); n > 0 {
 			decided = c.Review + " by " + c.Decisions[n-1].Reviewer
 		}
-		row(w, c.Hash, c.Subject, c.Predicate, c.Object, signerList(c.Signatures), findingList(c.Findings), decided)
+		row(w, c.Hash, c.Subject, c.Predicate, c.Object, names.signers(c.Signatures), findingList(c.Findings), decided)
 	}
 	row(w, "pending in all", got.Pending)
 	if got.NextCursor != "" {
 		row(w, "more with", "--cursor "+got.NextCursor)
 	}
-}
-
-// signerList names the first signer and counts the others: an approval makes each
-// of them a voice.
-func signerList(all []v1.Signature) string {
-	name := all[0].AgentID.Short()
-	if len(all) > 1 {
-		name += fmt.Sprintf(" + %d", len(all)-1)
-	}
-	return name
 }
 
 func quarantineDecisionCommand(a *app, verb, short string, decide func(c *client.Client, ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)) *cobra.Command {

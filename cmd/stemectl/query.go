@@ -45,7 +45,7 @@ func queryCommand(a *app) *cobra.Command {
 					resolution(w, answer.Resolution)
 					row(w)
 				}
-				claimTable(w, answer.Assertions)
+				claimTable(w, answer.Assertions, a.agentNames(cmd, signersOf(answer.Assertions...)...))
 				if answer.NextCursor != "" {
 					row(w, "more: --cursor "+answer.NextCursor)
 				}
@@ -76,11 +76,11 @@ func resolution(w io.Writer, r *v1.Resolution) {
 	}
 }
 
-func claimTable(w io.Writer, claims []v1.Assertion) {
+func claimTable(w io.Writer, claims []v1.Assertion, names agentNames) {
 	row(w, "HASH", "SUBJECT", "PREDICATE", "OBJECT", "CONFIDENCE", "CLASS", "STAGE", "DATE", "SIGNERS")
 	for i := range claims {
 		c := &claims[i]
-		signers := fmt.Sprint(len(c.Signatures))
+		signers := names.signers(c.Signatures)
 		if c.SignatureVersion == assertion.SignatureV1 {
 			signers += " (v1: object not signed)"
 		}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"os"
@@ -84,12 +85,13 @@ func shortOf(ts *testscript.TestScript, neg bool, args []string) {
 // idOf sets a variable to the id in the last output.
 func idOf(ts *testscript.TestScript, neg bool, args []string) {
 	var answer struct {
-		ID string `json:"id"`
+		ID    string `json:"id"`
+		Agent string `json:"agent_id"`
 	}
-	if err := json.Unmarshal([]byte(ts.ReadFile("stdout")), &answer); err != nil || neg || len(args) != 1 || answer.ID == "" {
+	if err := json.Unmarshal([]byte(ts.ReadFile("stdout")), &answer); err != nil || neg || len(args) != 1 || answer.ID+answer.Agent == "" {
 		ts.Fatalf("idof %v: no id in the last output (%v)", args, err)
 	}
-	ts.Setenv(args[0], answer.ID)
+	ts.Setenv(args[0], cmp.Or(answer.ID, answer.Agent))
 }
 
 func hashOf(ts *testscript.TestScript, neg bool, args []string) {

@@ -25,6 +25,7 @@ func trustCommand(a *app) *cobra.Command {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.TrustResponse, error) {
 				return c.Trust(ctx, agent, client.Query{Predicate: predicate})
 			}, func(w io.Writer, got *v1.TrustResponse) {
+				row(w, "agent", agent.Short()+a.agentNames(cmd, agent).after(agent))
 				row(w, "trust", fmt.Sprintf("%.4f (%s)", got.Trust, got.Basis))
 				row(w, "TrustRank", fmt.Sprintf("%.4f", got.TrustRank))
 				row(w, "gold labels", fmt.Sprintf("%d right, %d wrong", got.Right, got.Wrong))

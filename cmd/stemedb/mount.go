@@ -20,10 +20,10 @@ func (p *process) handler(server *api.Server) (http.Handler, error) {
 
 // mount sends requests for path, and for everything below it, to mounted and all
 // others to rest. Unlike http.ServeMux it does not clean paths or redirect: names
-// in the API's paths may contain "//" and "..".
+// in the API's paths may contain "//" and "..". The path "/" has nothing below it.
 func mount(rest http.Handler, path string, mounted http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if below, ok := strings.CutPrefix(r.URL.Path, path); ok && (below == "" || below[0] == '/') {
+		if below, ok := strings.CutPrefix(r.URL.Path, path); ok && (below == "" || below[0] == '/' && path != "/") {
 			mounted.ServeHTTP(w, r)
 			return
 		}

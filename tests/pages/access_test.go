@@ -72,7 +72,7 @@ func TestRolesScopesAndQuotasHold(t *testing.T) {
 }
 
 func TestTheClusterPageAsNodesFail(t *testing.T) {
-	s := start(t, 3, "backup-url", "file://"+t.TempDir(), "backup-interval", "1s")
+	s := start(t, 3, "backup-url", t.TempDir(), "backup-interval", "1s")
 	address := s.dispute("drug")
 	b := s.signIn(rootKey)
 	leader, followers := s.Leader(), s.Followers()
