@@ -14,7 +14,7 @@ func admissionRoute() route {
 		path: "/v1/admission/status", access: auth.Read, scope: noSubject, endpoint: "admission",
 		id: "admissionStatus", tag: tagKeys, summary: "What an agent may do",
 		description: "Its trust and tier, the proof of work that its next assertion takes (none with authentication on), what is left of its quota as this node knows, and its circuit breaker.",
-		params: []paramDoc{{in: inQuery, name: "agent_id", schema: hashSchema, example: zeros,
+		params: []paramDoc{{in: inQuery, name: "agent_id", schema: hashSchema, example: exampleHash(v1.HashOfAgent).String(),
 			description: "The agent; by default the one that the API key is bound to, or that X-Agent-Id names."}},
 		answers: []answerDoc{{http.StatusOK, "What the agent may do.", v1.MediaJSON, "AdmissionStatus"}},
 	})

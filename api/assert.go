@@ -15,7 +15,7 @@ func assertRoute() route {
 		method: http.MethodPost, path: "/v1/assert", access: auth.Write, handler: (*Server).assert,
 		id: "assert", tag: tagClaims, summary: "Store one signed claim",
 		description: "The claim is stored on a quorum before the answer. The same content again by the same signer answers `exists`; by another signer it answers `cosigned`. A request whose outcome is unknown may be repeated as it is. With `parent_hash` the claim is a lifecycle transition of its parent and must share a signer with it, or come with an admin key. With `supersessions`, signed ones, the claim takes the place of others: all of it is done, or nothing. What the content defence quarantines is stored, answers leave it out, and the answer is 202.",
-		body:        &bodyDoc{description: "The claim with its signatures.", media: []string{v1.MediaJSON}, schemas: []string{"AssertionInput"}, example: exampleClaim},
+		body:        &bodyDoc{description: "The claim with its signatures.", media: []string{v1.MediaJSON}, schemas: []string{"AssertionInput"}, example: exampleJSON(exampleClaim())},
 		answers: []answerDoc{
 			{http.StatusCreated, "The claim is new.", v1.MediaJSON, "AssertResponse"},
 			{http.StatusOK, "The claim exists, or gained a signer.", v1.MediaJSON, "AssertResponse"},
@@ -26,18 +26,6 @@ func assertRoute() route {
 				assertion.CodeSupersessionInvalid, v1.CodeTargetNotFound, v1.CodeFormatTooLow}),
 	}
 }
-
-// exampleClaim is the body that the documentation shows.
-const exampleClaim = `{
-  "subject": "Semaglutide",
-  "predicate": "nausea_rate",
-  "object": {"type": "Number", "value": 20.3},
-  "confidence": 0.95,
-  "source_class": "Regulatory",
-  "source_hash": "af1349b9f5f9a1a6a0404dea36dcc9499bcb25c9adc112b7cc9a93cae41f3262",
-  "timestamp": 1735689600,
-  "signatures": []
-}`
 
 func (s *Server) assert(c *call) error {
 	if err := c.ready(); err != nil {
@@ -60,8 +48,13 @@ func (s *Server) assert(c *call) error {
 	if err := s.traced(c, "verify", func() error { return claim.Verify(s.verification()) }); err != nil {
 		return err
 	}
+	c.noteSourceName(claim, body)
 	if len(supersessions) == 0 {
 		return s.put(c, claim)
+	}
+	c.corrected = &assertion.Correction{Claim: claim, Supersessions: supersessions}
+	if err := c.corrected.Validate(); err != nil {
+		return err
 	}
 	for i, one := range supersessions {
 		err := mayStore(c, one)
@@ -71,10 +64,6 @@ func (s *Server) assert(c *call) error {
 		if err != nil {
 			return assertion.InField(fmt.Sprintf("supersessions[%d]", i), err)
 		}
-	}
-	c.corrected = &assertion.Correction{Claim: claim, Supersessions: supersessions}
-	if err := c.corrected.Validate(); err != nil {
-		return err
 	}
 	return s.put(c, claim)
 }

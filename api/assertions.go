@@ -1,6 +1,7 @@
 package api
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"net/http"
@@ -14,7 +15,7 @@ import (
 
 func claimRoute() route {
 	return read(planClaim, route{
-		path: "/v1/assertions/:hash", access: auth.Read, endpoint: "assertions",
+		path: "/v1/assertions/:hash", access: auth.Read, scope: byHash, endpoint: "assertions",
 		id: "assertion", tag: tagAnswers, summary: "One claim by its hash",
 		description: "With signatures, votes, lifecycle, supersessions, source and place in the log, whatever its stage.",
 		params:      slices.Concat([]paramDoc{hashParamDoc(v1.HashOfClaim)}, pastParams()),
@@ -44,9 +45,12 @@ func (q *query) latest() uint64 {
 	return math.MaxUint64
 }
 
-// claim is a claim that was made by then.
+// claim is a claim that was made by then, within the scope of the key.
 func (r reader) claim(h assertion.Hash, until uint64) (*assertion.Claim, error) {
 	claim, err := r.view.Get(h)
+	if r.scope != "" && errors.Is(err, cluster.ErrNotFound) || err == nil && !r.sees(claim.Subject) {
+		return nil, fmt.Errorf("%w: claim %s within the scope of the key", cluster.ErrNotFound, h)
+	}
 	if err == nil && claim.Timestamp > until {
 		err = fmt.Errorf("%w: it was made later than as_of", cluster.ErrNotFound)
 	}

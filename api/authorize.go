@@ -142,6 +142,10 @@ func (r *route) inScope(c *call) error {
 // noSubject is the scope of a route that tells nothing of any subject.
 func noSubject(*call) error { return nil }
 
+// byHash is the scope of a route that looks things up by hash, and finds only those
+// within the scope.
+func byHash(*call) error { return nil }
+
 // oneSubject is the scope of a route that answers for the parameter subject.
 func oneSubject(c *call) error {
 	if c.query.Get("aliases") != "false" {
@@ -168,10 +172,32 @@ func mayStore(c *call, e assertion.Entry) error {
 	if c.key == nil {
 		return nil
 	}
-	if err := auth.CheckEntry(c.key, e); err != nil {
+	err := auth.CheckEntry(c.key, e, c.subjectOf)
+	if errors.Is(err, auth.ErrOutOfScope) {
 		return outOfScope("", err.Error(), "sign as the agent that the key is bound to, on a subject in its scope, or use another key")
 	}
-	return nil
+	return err
+}
+
+// subjectOf is the subject of a claim that is stored or comes with the request, "" if
+// there is none: a restricted key cannot tell that from a claim outside its scope.
+func (c *call) subjectOf(h assertion.Hash) (string, error) {
+	if c.corrected != nil && c.corrected.Claim.ContentHash() == h {
+		return c.corrected.Claim.Subject, nil
+	}
+	view, err := c.store.Read(c.bounded(), cluster.Consistency{})
+	if err != nil {
+		return "", err
+	}
+	defer view.Close()
+	claim, err := view.Get(h)
+	switch {
+	case errors.Is(err, cluster.ErrNotFound):
+		return "", nil
+	case err != nil:
+		return "", err
+	}
+	return claim.Subject, nil
 }
 
 // standing is the cluster's keys and the trust in agents as this node knows them.

@@ -75,7 +75,7 @@ func (q *query) backup() BackupRequest {
 		if *into, err = strconv.ParseUint(q.Get(name), 10, 63); err != nil {
 			q.refuse(invalid(name, "not a number of the log", "give index and term of the manifest of the backup before"))
 		}
-		if !r.Log {
+		if !r.Log && *into != 0 {
 			q.refuse(invalid(name, "a full backup has no beginning", "add kind="+v1.BackupLog+", or remove it"))
 		}
 	}

@@ -17,7 +17,7 @@ func batchRoute() route {
 		id: "assertBatch", tag: tagClaims, summary: "Store many signed claims",
 		description: "Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB.",
 		body: &bodyDoc{description: "One claim per line, or a JSON array of claims.", media: []string{v1.MediaNDJSON, v1.MediaJSON},
-			schemas: []string{"", "AssertionInputs"}},
+			schemas: []string{"", "AssertionInputs"}, example: "[" + exampleJSON(exampleClaim()) + "]"},
 		answers: []answerDoc{{http.StatusOK, "What became of each line.", v1.MediaJSON, "BatchResponse"}},
 		codes:   slices.Concat(bodyCodes(), writeCodes(), []string{assertion.CodeInvalidJSON, v1.CodeBatchEmpty, v1.CodeBatchTooLong}),
 	}
@@ -47,6 +47,7 @@ func (s *Server) batch(c *call) error {
 			refuse(&results[i], faultOf(err))
 			continue
 		}
+		c.noteSourceName(claim, line.text)
 		claims, places = append(claims, claim), append(places, i)
 	}
 	claims, places = s.verifyLines(c, claims, places, results)

@@ -35,6 +35,8 @@ type call struct {
 	// corrected is the claim of the request with the supersessions that it brings, nil if it
 	// brings none.
 	corrected *assertion.Correction
+	// sourceNames are the sources that claims of the request give as text.
+	sourceNames map[assertion.Hash]string
 	// read is how much of the body was read, -1 before that, and lines how many
 	// claims it holds.
 	read, lines int64

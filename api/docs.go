@@ -36,9 +36,10 @@ type docOperation struct {
 	Summary     string
 	Description string
 	Parameters  []struct {
-		In, Name, Description, Example string
-		Required                       bool
-		Schema                         json.RawMessage
+		In, Name, Description string
+		Example               any
+		Required              bool
+		Schema                json.RawMessage
 	}
 	RequestBody *struct {
 		Description string
@@ -114,9 +115,9 @@ func curl(method, path string, o *docOperation) string {
 	for _, p := range o.Parameters {
 		switch {
 		case p.In == inPath:
-			path = strings.ReplaceAll(path, "{"+p.Name+"}", p.Example)
+			path = strings.ReplaceAll(path, "{"+p.Name+"}", fmt.Sprint(p.Example))
 		case p.Required:
-			query = append(query, p.Name+"="+p.Example)
+			query = append(query, p.Name+"="+fmt.Sprint(p.Example))
 		}
 	}
 	target := "http://localhost:18180" + path
@@ -131,7 +132,7 @@ func curl(method, path string, o *docOperation) string {
 		return command
 	}
 	media := slices.Sorted(maps.Keys(o.RequestBody.Content))
-	return command + " -H 'Content-Type: " + media[len(media)-1] + "' --data-binary @body"
+	return command + " -H 'Content-Type: " + media[0] + "' --data-binary @body"
 }
 
 func schemaName(c docContent) string {

@@ -16,7 +16,7 @@ func declareEpochRoute() route {
 		path: "/v1/epoch", access: auth.Write,
 		id: "epoch", tag: tagKnowledge, summary: "Declare an epoch",
 		description: "Signed. Claims name an epoch by its hash. Only the agent of an epoch may supersede it.",
-		body:        entryBody("EpochContent", `{"name": "guideline 2026", "agent_id": "`+zeros+`", "timestamp": 1735689600, "signature": "`+zeros+zeros+`"}`),
+		body:        entryBody("EpochContent", exampleJSON(exampleEpoch())),
 		codes:       append(signedCodes(), assertion.CodeEpochInvalid, v1.CodeTargetNotFound, v1.CodeNotOwner),
 	})
 }

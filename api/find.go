@@ -25,7 +25,7 @@ func findRoute() route {
 		description: "Conditions test what the lens resolves, not single claims. Up to 1,000 candidates are resolved; " +
 			"if there may be more, the response says `truncated`. Give `where`, `sort`, or both.",
 		params: slices.Concat([]paramDoc{
-			{in: inQuery, name: "where", schema: list, repeated: true,
+			{in: inQuery, name: "where", schema: list, repeated: true, example: "nausea_rate<30",
 				description: "A predicate, an operator (`:` `=` `!=` `<` `<=` `>` `>=`, or `~` for contains) and a value, as in `price<200`; " +
 					"or a predicate alone, for any answer. Repeat it for conditions that must all hold."},
 			{in: inQuery, name: "sort", schema: nameSchema, example: "nausea_rate",

@@ -29,11 +29,11 @@ var hashFinders = map[v1.HashKind]func(View, assertion.HashPrefix, int) ([]asser
 
 func hashRoute() route {
 	return read(planHash, route{
-		path: "/v1/hashes/:prefix", access: auth.Read, scope: noSubject, // expandHash keeps to the scope
+		path: "/v1/hashes/:prefix", access: auth.Read, scope: byHash,
 		id: "expandHash", tag: tagAnswers, summary: "The full hash for a short one",
 		description: "What is signed names full hashes. A key that is restricted to some subjects finds only the hashes in claims on them.",
 		params: []paramDoc{
-			{in: inPath, name: "prefix", schema: shortHashSchema, required: true, example: zeros[:assertion.ShortHashDigits],
+			{in: inPath, name: "prefix", schema: shortHashSchema, required: true, example: exampleHash(v1.HashOfClaim).Short(),
 				description: "The first 6 or more digits."},
 			{in: inQuery, name: "kind", schema: `{"type":"string","enum":["claim","source","epoch","agent"],"default":"claim"}`, example: "claim",
 				description: "What the hash identifies."},
@@ -74,7 +74,7 @@ func (c *call) shortHash(param string, kind v1.HashKind) (shortHash, error) {
 // expandPath replaces a short hash in the path with the full one, so that handlers
 // see only those.
 func (s *Server) expandPath(c *call, p *paramDoc) error {
-	if len(c.Param(p.name)) == len(zeros) {
+	if len(c.Param(p.name)) == 2*len(assertion.Hash{}) {
 		return nil
 	}
 	short, err := c.shortHash(p.name, p.hashOf)
@@ -97,8 +97,8 @@ func (c *call) expandHash(v View, short shortHash) (none assertion.Hash, _ error
 		return none, err
 	}
 	complete := len(matches) < maxHashMatches
-	if c.key != nil && c.key.SubjectPrefix != "" {
-		if matches, err = hashesInScope(v, short.kind, matches, c.key.SubjectPrefix); err != nil {
+	if scope := c.subjectScope(); scope != "" {
+		if matches, err = hashesInScope(v, short.kind, matches, scope); err != nil {
 			return none, err
 		}
 	}

@@ -161,7 +161,7 @@ func changesKey(r route) route {
 		r.codes = slices.Concat(r.codes, bodyCodes(), []string{assertion.CodeInvalidJSON, assertion.CodeHashInvalid})
 	}
 	if strings.Contains(r.path, ":id") {
-		r.params = []paramDoc{{in: inPath, name: "id", schema: `{"type":"string"}`, required: true, example: "root", description: "The id of the key."}}
+		r.params = []paramDoc{{in: inPath, name: "id", schema: `{"type":"string"}`, required: true, example: "0123456789abcdef", description: "The id of the key."}}
 		r.codes = append(r.codes, v1.CodeNotFound, v1.CodeKeyConflict)
 	}
 	return r

@@ -141,7 +141,7 @@ func (r route) render(codes map[string]kind) (object, error) {
 	responses := object{}
 	for _, a := range r.answers {
 		responses[strconv.Itoa(a.status)] = object{
-			"description": a.description, "content": object{a.media: content(a.schema, nil)}, "headers": answerHeaders(),
+			"description": a.description, "content": object{a.media: content(a.media, a.schema, nil)}, "headers": answerHeaders(),
 		}
 	}
 	if err := r.renderProblems(responses, codes); err != nil {
@@ -169,7 +169,7 @@ func (r route) render(codes map[string]kind) (object, error) {
 			if r.body.example != "" && name == v1.MediaJSON {
 				example = json.RawMessage(r.body.example)
 			}
-			media[name] = content(r.body.schemas[i], example)
+			media[name] = content(name, r.body.schemas[i], example)
 		}
 		out["requestBody"] = object{"required": true, "description": r.body.description, "content": media}
 	}
@@ -192,7 +192,7 @@ func (r route) renderProblems(responses object, codes map[string]kind) error {
 	for status, list := range byStatus {
 		responses[strconv.Itoa(status)] = object{
 			"description": "Problem: `" + strings.Join(list, "`, `") + "`.",
-			"content":     object{v1.MediaProblem: content("Problem", nil)},
+			"content":     object{v1.MediaProblem: content(v1.MediaProblem, "Problem", nil)},
 			"headers":     answerHeaders(),
 		}
 	}
@@ -205,15 +205,34 @@ func (p paramDoc) render() object {
 		out["required"] = true
 	}
 	if p.example != "" {
-		out["example"] = p.example
+		out["example"] = p.typedExample()
 	}
 	return out
 }
 
-func content(schema string, example any) object {
-	out := object{"schema": object{"type": "string"}}
-	if schema != "" {
+// typedExample is the example, which is written as in a URL, as a value of the
+// parameter's type.
+func (p paramDoc) typedExample() any {
+	switch {
+	case p.repeated:
+		return []string{p.example}
+	case strings.HasPrefix(p.schema, `{"type":"string"`):
+		return p.example
+	}
+	return json.RawMessage(p.example)
+}
+
+func content(media, schema string, example any) object {
+	out := object{}
+	switch {
+	case schema != "":
 		out["schema"] = object{"$ref": "#/components/schemas/" + schema}
+	case media == v1.MediaJSON:
+		out["schema"] = object{"type": "object"}
+	case media == v1.MediaBinary, media == v1.MediaTar:
+		out["schema"] = object{"type": "string", "format": "binary"}
+	default:
+		out["schema"] = object{"type": "string"}
 	}
 	if example != nil {
 		out["example"] = example
@@ -224,6 +243,7 @@ func content(schema string, example any) object {
 func answerHeaders() object {
 	text := object{"type": "string"}
 	return object{
+		"Cache-Control":      object{"description": "Always no-store.", "required": true, "schema": object{"const": "no-store"}},
 		v1.HeaderRequestID:   object{"description": "Names the request in logs.", "schema": text},
 		v1.HeaderNode:        object{"description": "The node that answered.", "schema": text},
 		v1.HeaderIndex:       object{"description": "The log index that the answer rests on.", "schema": text},
@@ -256,7 +276,4 @@ const (
 	tagOperations = "Operations"
 )
 
-const (
-	zeros          = "0000000000000000000000000000000000000000000000000000000000000000"
-	positionSchema = `{"type":"string","pattern":"^[0-9]+([.][0-9]+)?$"}`
-)
+const positionSchema = `{"type":"string","pattern":"^[0-9]+([.][0-9]+)?$"}`

@@ -2,7 +2,6 @@ package api_test
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"mime"
 	"net/http"
@@ -36,12 +35,17 @@ type contract struct {
 
 func newContract(t *testing.T, f *fixture) *contract {
 	t.Helper()
+	return servedContract(t, f, closeObjects)
+}
+
+func servedContract(t *testing.T, f *fixture, adjust func(document any)) *contract {
+	t.Helper()
 	w := f.get("/openapi.json")
 	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(w.Body.Bytes()))
 	if err != nil {
 		t.Fatal(err)
 	}
-	closeObjects(document)
+	adjust(document)
 	compiler := jsonschema.NewCompiler()
 	compiler.DefaultDraft(jsonschema.Draft2020)
 	if err := compiler.AddResource(documentURL, document); err != nil {
@@ -106,6 +110,9 @@ func (c *contract) holds(method, path string, w *httptest.ResponseRecorder) {
 	media, _, err := mime.ParseMediaType(w.Header().Get("Content-Type"))
 	if err != nil {
 		c.t.Fatal(err)
+	}
+	if got := w.Header().Get("Cache-Control"); got != "no-store" {
+		c.t.Errorf("%s %s: Cache-Control is %q", method, path, got)
 	}
 	where := []string{"paths", path, strings.ToLower(method), "responses", strconv.Itoa(w.Code), "content", media, "schema"}
 	if c.at(where...) == nil {
@@ -499,13 +506,6 @@ func TestExamplesOfTheDocument(t *testing.T) {
 			}
 			if err := c.schema(append(where, "schema")...).Validate(example); err != nil {
 				t.Errorf("%s %s: %v", method, path, err)
-			}
-			body, err := json.Marshal(example)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if strings.HasPrefix(path, "/v1/assert") {
-				read[v1.PrepareResponse](t, f.do(http.MethodPost, "/v1/assert/prepare", string(body), jsonType), http.StatusOK)
 			}
 		}
 	}

@@ -112,7 +112,7 @@ func (q *query) agent(fix string) *assertion.AgentID {
 
 // hashParamDoc declares a hash in the path, which may be given by its first digits.
 func hashParamDoc(of v1.HashKind) paramDoc {
-	return paramDoc{in: inPath, name: "hash", hashOf: of, schema: shortHashSchema, required: true, example: zeros,
+	return paramDoc{in: inPath, name: "hash", hashOf: of, schema: shortHashSchema, required: true, example: exampleHash(of).String(),
 		description: fmt.Sprintf("The hash of the %s, or its first %d or more digits.", of, assertion.MinHashDigits)}
 }
 

@@ -17,7 +17,8 @@ import (
 // corrected are changes that stay although programs may notice, each with its
 // reason: what the released version did was wrong.
 var corrected = map[string]string{
-	"ReceiptStatement.version is <nil>, not 1": "receipts say by which rules their claims are counted, and version 1 counted keys instead of sources",
+	"GET /openapi.json, answer 200 as application/json is of type object, not string": "it has always been an object",
+	"ReceiptStatement.version is <nil>, not 1":                                        "receipts say by which rules their claims are counted, and version 1 counted keys instead of sources",
 }
 
 // widened are schemas that have become the first of several choices. Only a program

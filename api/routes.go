@@ -133,6 +133,9 @@ func (r *route) refusals() (codes []string) {
 	if r.body != nil && slices.Contains(r.body.media, v1.MediaJSON) {
 		codes = append(codes, jsonCodes()...)
 	}
+	if r.knows("decay") { // read as the field of a description is
+		codes = append(codes, assertion.CodeInvalidField)
+	}
 	for _, p := range r.params {
 		if p.hashOf != "" {
 			codes = slices.Concat(codes, readCodes(), []string{v1.CodeHashAmbiguous, notFoundCode(p.hashOf)})

@@ -11,8 +11,7 @@ func supersedeRoute() route {
 		path: "/v1/supersede", access: auth.Write,
 		id: "supersede", tag: tagKnowledge, summary: "Supersede or retract a claim",
 		description: "Signed by a signer of the claim, with a reason. What is replaced or retracted is left out of answers from now on; what is refined stays. Nothing is deleted.",
-		body: entryBody("SupersessionContent",
-			`{"superseded": "`+zeros+`", "type": "Retracts", "reason": "typing error", "agent_id": "`+zeros+`", "timestamp": 1735689600, "signature": "`+zeros+zeros+`"}`),
-		codes: append(signedCodes(), assertion.CodeSupersessionInvalid, v1.CodeTargetNotFound, v1.CodeNotOwner),
+		body:        entryBody("SupersessionContent", exampleJSON(exampleRetraction())),
+		codes:       append(signedCodes(), assertion.CodeSupersessionInvalid, v1.CodeTargetNotFound, v1.CodeNotOwner),
 	})
 }

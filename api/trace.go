@@ -13,7 +13,7 @@ import (
 
 func traceRoute() route {
 	return read(planTrace, route{
-		path: "/v1/trace/:hash", access: auth.Read, endpoint: "trace",
+		path: "/v1/trace/:hash", access: auth.Read, scope: byHash, endpoint: "trace",
 		id: "trace", tag: tagHistory, summary: "Where a claim comes from",
 		description: "The chain of parents, derivations and supersessions, with votes, stages and sources.",
 		params: slices.Concat([]paramDoc{hashParamDoc(v1.HashOfClaim),

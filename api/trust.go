@@ -16,7 +16,7 @@ func trustRoute() route {
 	return read(planTrust, route{
 		path: "/v1/trust/:agent", access: auth.Read, endpoint: "trust",
 		id: "trust", tag: tagTrust, summary: "How far an agent is trusted, and why",
-		params: slices.Concat([]paramDoc{{in: inPath, name: "agent", schema: hashSchema, required: true, example: zeros, description: "The agent's public key."},
+		params: slices.Concat([]paramDoc{{in: inPath, name: "agent", schema: hashSchema, required: true, example: exampleHash(v1.HashOfAgent).String(), description: "The agent's public key."},
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "The predicate that the trust is for."}},
 			pastParams()),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "TrustResponse"}},
@@ -68,7 +68,7 @@ func endorseRoute() route {
 		path: "/v1/trust/endorsements", access: auth.Write,
 		id: "endorse", tag: tagTrust, summary: "Endorse another agent",
 		description: "Signed. An edge of the trust graph; weight 0 takes it back.",
-		body:        entryBody("EndorsementContent", `{"agent_id": "`+zeros+`", "endorsed": "`+zeros+`", "weight": 1, "timestamp": 1735689600, "signature": "`+zeros+zeros+`"}`),
+		body:        entryBody("EndorsementContent", exampleJSON(exampleEndorsement())),
 		codes:       append(signedCodes(), assertion.CodeEndorsementInvalid, assertion.CodeNumberNotFinite),
 	})
 }

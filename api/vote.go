@@ -11,7 +11,7 @@ func voteRoute() route {
 		path: "/v1/vote", access: auth.Write,
 		id: "vote", tag: tagKnowledge, summary: "Vote on a claim",
 		description: "Signed (docs/signing.md). Of an agent's votes on a claim the newest counts.",
-		body:        entryBody("VoteContent", `{"assertion_hash": "`+zeros+`", "agent_id": "`+zeros+`", "weight": 1, "timestamp": 1735689600, "signature": "`+zeros+zeros+`"}`),
+		body:        entryBody("VoteContent", exampleJSON(exampleVote())),
 		codes:       append(signedCodes(), assertion.CodeVoteInvalid, assertion.CodeNumberNotFinite, v1.CodeTargetNotFound),
 	})
 }

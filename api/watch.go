@@ -28,9 +28,9 @@ func watchRoute() route {
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "after", schema: positionSchema, example: "0", description: "The position to continue after; by default now."},
 			sinceParam(),
-			{in: inQuery, name: "subject", schema: nameSchema, description: "Claims on this subject, or prefix with `*`; with `lens` the question's."},
-			{in: inQuery, name: "predicate", schema: nameSchema, description: "Claims on this predicate."},
-			{in: inQuery, name: "lens", schema: `{"type":"string"}`, description: "Tell of changed answers only, under this lens."},
+			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Claims on this subject, or prefix with `*`; with `lens` the question's."},
+			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "Claims on this predicate."},
+			{in: inQuery, name: "lens", schema: `{"type":"string"}`, example: "consensus", description: "Tell of changed answers only, under this lens."},
 		}, watchFilterParams(), askParams()[:3]),
 		answers: []answerDoc{{http.StatusOK, "Events `change` (Event), `resolution` (ResolutionChange) and, last, `problem` (Problem).", v1.MediaEvents, ""}},
 		codes:   []string{v1.CodeUnknownLens, v1.CodeInvalidParameter, v1.CodeMissingParameter, v1.CodeOverloaded, v1.CodeRecovering, v1.CodeStopping, v1.CodeNodeFailed},

@@ -30,6 +30,11 @@ func (s *Server) write(c *call, entries []assertion.Entry) (out writeResult, err
 		out.Index, err = s.propose(c, entries, out.Results)
 	}
 	c.account.SettleWrite(out.Results, err)
+	if err == nil && len(c.sourceNames) > 0 {
+		if err := s.registerSourceNames(c, entries, out.Results); err != nil {
+			s.config.Logger.WarnContext(ctx, "claims are stored, but not the names of their sources", "error", err)
+		}
+	}
 	return out, err
 }
 

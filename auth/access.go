@@ -45,20 +45,35 @@ var ErrOutOfScope = errors.New("outside of what the API key may do")
 
 // CheckEntry refuses an entry that the holder of a key may not store: a bound
 // key's must be signed by its agent (the description of a source needs no
-// signature), a restricted key's must be a claim on one
-// of its subjects. The error wraps ErrOutOfScope.
-func CheckEntry(k *assertion.APIKey, e assertion.Entry) error {
+// signature), a restricted key's must be a claim on one of its subjects, or a vote
+// or supersession that names only such claims. subjectOf returns the subject of a
+// claim, "" if there is none. A refusal wraps ErrOutOfScope.
+func CheckEntry(k *assertion.APIKey, e assertion.Entry, subjectOf func(assertion.Hash) (string, error)) error {
 	if k.AgentID != nil && e.Kind() != assertion.KindSource && !slices.Contains(assertion.Signers(e), *k.AgentID) {
 		return fmt.Errorf("%w: the key %s is bound to the agent %s, which did not sign", ErrOutOfScope, k.ID, k.AgentID)
 	}
 	if k.SubjectPrefix == "" {
 		return nil
 	}
-	claim, ok := e.(*assertion.Assertion)
-	if !ok {
-		return fmt.Errorf("%w: the key %s stores only claims on subjects that begin with %q, no %s", ErrOutOfScope, k.ID, k.SubjectPrefix, e.Kind())
+	checkClaim := func(h assertion.Hash) error {
+		subject, err := subjectOf(h)
+		if err != nil {
+			return err
+		}
+		return CheckSubject(k, subject)
 	}
-	return CheckSubject(k, claim.Subject)
+	switch e := e.(type) {
+	case *assertion.Assertion:
+		return CheckSubject(k, e.Subject)
+	case *assertion.Vote:
+		return checkClaim(e.AssertionHash)
+	case *assertion.Supersession:
+		if err := checkClaim(e.Superseded); err != nil || e.By == nil {
+			return err
+		}
+		return checkClaim(*e.By)
+	}
+	return fmt.Errorf("%w: the key %s is restricted to subjects that begin with %q, and stores no %s", ErrOutOfScope, k.ID, k.SubjectPrefix, e.Kind())
 }
 
 // CheckSubject refuses a subject, or a prefix of subjects, that is not wholly in

@@ -125,9 +125,12 @@ func TestBindingAndScope(t *testing.T) {
 		"in scope":                   {assertion.APIKey{SubjectPrefix: "Semaglutide"}, claim, true},
 		"out of scope":               {assertion.APIKey{SubjectPrefix: "Aspirin"}, claim, false},
 		"scope wider than the claim": {assertion.APIKey{SubjectPrefix: "Semaglutide:Type2Diabetes:x"}, claim, false},
-		"scope, a vote":              {assertion.APIKey{SubjectPrefix: "Semaglutide"}, vote, false},
+		"scope, a vote":              {assertion.APIKey{SubjectPrefix: "Semaglutide"}, vote, true},
+		"out of scope, a vote":       {assertion.APIKey{SubjectPrefix: "Aspirin"}, vote, false},
+		"scope, an epoch":            {assertion.APIKey{SubjectPrefix: "Semaglutide"}, &assertion.Epoch{}, false},
 	} {
-		if err := auth.CheckEntry(&test.key, test.entry); (err == nil) != test.ok || err != nil && !errors.Is(err, auth.ErrOutOfScope) {
+		subjectOf := func(assertion.Hash) (string, error) { return claim.Subject, nil }
+		if err := auth.CheckEntry(&test.key, test.entry, subjectOf); (err == nil) != test.ok || err != nil && !errors.Is(err, auth.ErrOutOfScope) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -42,7 +42,10 @@ func assertCommand(a *app) *cobra.Command {
 				return err
 			}
 			return a.store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
-				return c.Correct(ctx, claim, others...)
+				if f.file != "" {
+					return c.Correct(ctx, claim, others...)
+				}
+				return c.AssertWithSource(ctx, claim, f.source, others...)
 			})
 		},
 	}

@@ -37,7 +37,7 @@ func (f *claimFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.reference, "reference", "", "the value, the name of an entity")
 	flags.Float64Var(&f.confidence, "confidence", 1, "how sure the author is, 0 to 1")
 	flags.StringVar(&f.class, "class", "Anecdotal", "source class: Regulatory, Clinical, Observational, Expert, Community, Anecdotal")
-	flags.StringVar(&f.source, "source", "", "name of the source; its BLAKE3 hash is the source_hash")
+	flags.StringVar(&f.source, "source", "", "name or URL of the source, which readers see; its BLAKE3 hash is the source_hash")
 	flags.StringVar(&f.metadata, "metadata", "", "JSON object that describes the source")
 	flags.StringVar(&f.lifecycle, "lifecycle", "Proposed", "stage: Proposed, UnderReview, Approved, Deprecated, Rejected")
 	flags.StringVar(&f.parent, "parent", "", "hash of the claim whose stage this one changes")

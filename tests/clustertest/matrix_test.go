@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -137,6 +138,13 @@ func TestEveryRouteByEveryKindOfKey(t *testing.T) {
 	c.newKey(as(t, rootSecret, follower), v1.KeyRequest{Role: assertion.RoleReadOnly})
 }
 
+// openToScopedKeys are the reads that need no subject from a key with a scope: they
+// tell of none, or keep to the scope by themselves.
+var openToScopedKeys = []string{
+	"/v1/lenses", "/v1/assert/prepare", "/v1/admission/status", "/v1/assertions/{hash}", "/v1/trace/{hash}", "/v1/hashes/{prefix}",
+	"/v1/directory", "/v1/find", "/v1/lint", "/v1/search",
+}
+
 // wanted is the code with which a kind of key is refused, "" if it is let
 // through.
 func wanted(demand auth.Access, kind, path string, refusals map[string]string) string {
@@ -149,7 +157,7 @@ func wanted(demand auth.Access, kind, path string, refusals map[string]string) s
 		return refusals[kind]
 	case !demand.Permits(role):
 		return v1.CodeForbidden
-	case kind == "wrong scope" && demand == auth.Read && path != "/v1/lenses" && path != "/v1/assert/prepare" && path != "/v1/admission/status":
+	case kind == "wrong scope" && demand == auth.Read && !slices.Contains(openToScopedKeys, path):
 		return v1.CodeOutOfScope
 	}
 	return ""

@@ -1,0 +1,91 @@
+package api
+
+import (
+	"bytes"
+	"encoding/json"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/limits"
+)
+
+// noteSourceName remembers the source of a claim if its JSON gives it as text. The
+// claim itself holds only the hash.
+func (c *call) noteSourceName(claim *assertion.Assertion, text []byte) {
+	if c.sourceNames[claim.SourceHash] != "" || !bytes.Contains(text, []byte(`"source"`)) {
+		return
+	}
+	var given struct{ Source string }
+	if json.Unmarshal(text, &given) != nil || given.Source == "" {
+		return
+	}
+	if c.sourceNames == nil {
+		c.sourceNames = map[assertion.Hash]string{}
+	}
+	c.sourceNames[claim.SourceHash] = given.Source
+}
+
+// registerSourceNames describes the sources of accepted claims by the text that they
+// were given as, unless somebody has described them, so that readers see more than a
+// hash. The price of the claim covers it. Any key that may write may do this, because
+// the hash leaves no choice of the text.
+func (s *Server) registerSourceNames(c *call, entries []assertion.Entry, results []limits.Entry) (err error) {
+	var sources []assertion.Entry
+	for i, entry := range entries {
+		claim, ok := entry.(*assertion.Assertion)
+		if !ok || !accepted(&results[i]) {
+			continue
+		}
+		if source := namedSource(claim, c.sourceNames[claim.SourceHash]); source != nil {
+			sources = append(sources, source)
+		}
+		delete(c.sourceNames, claim.SourceHash)
+	}
+	// Most sources are known here already. For the others, this node may just not have
+	// applied the description yet, which must not be replaced.
+	for _, level := range []cluster.Level{cluster.Local, cluster.Linearizable} {
+		err = s.viewing(c.bounded(), cluster.Consistency{Level: level}, func(v View) error {
+			sources, err = undescribed(v, sources)
+			return err
+		})
+		if err != nil || len(sources) == 0 {
+			return err
+		}
+	}
+	_, err = c.store.Write(c.bounded(), s.caller(c), sources...)
+	return err
+}
+
+// accepted reports whether a claim is stored and not quarantined.
+func accepted(e *limits.Entry) bool {
+	return e.Refused == nil && (e.Outcome == cluster.Created || e.Outcome == cluster.Cosigned || e.Outcome == cluster.Exists)
+}
+
+// namedSource describes the source of a claim by its name; nil if the name is fit for
+// neither a URI nor a title.
+func namedSource(claim *assertion.Assertion, name string) *assertion.Source {
+	source := &assertion.Source{Hash: claim.SourceHash, SourceClass: claim.SourceClass}
+	if strings.Contains(name, "://") && !strings.Contains(name, " ") {
+		source.URI = name
+	} else {
+		source.Title = name
+	}
+	if name == "" || source.Normalize() != nil || source.Validate() != nil {
+		return nil
+	}
+	return source
+}
+
+func undescribed(v View, sources []assertion.Entry) (left []assertion.Entry, _ error) {
+	for _, source := range sources {
+		record, err := v.Source(source.(*assertion.Source).Hash)
+		if err != nil {
+			return nil, err
+		}
+		if record.Source == nil {
+			left = append(left, source)
+		}
+	}
+	return left, nil
+}
