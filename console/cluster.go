@@ -53,7 +53,7 @@ func (c *Console) clusterPage(v *visit) (*page, error) {
 
 	view := clusterView{Cluster: cluster, Worst: diagnosis.Worst(), Backups: backupsOf(seen, v.now)}
 	byVerdict := map[string]doctor.Diagnosis{}
-	for _, finding := range diagnosis {
+	for _, finding := range merged(diagnosis) {
 		byVerdict[finding.Verdict] = append(byVerdict[finding.Verdict], finding)
 	}
 	view.Problems, view.Passed = slices.Concat(byVerdict[doctor.Fail], byVerdict[doctor.Warn]), byVerdict[doctor.OK]
@@ -94,6 +94,22 @@ func (c *Console) examine(v *visit, cluster *v1.Cluster) []doctor.Sighting {
 		}
 	}
 	return seen
+}
+
+// merged joins findings that differ only in their node.
+func merged(findings doctor.Diagnosis) (all doctor.Diagnosis) {
+	for _, f := range findings {
+		at := slices.IndexFunc(all, func(other doctor.Finding) bool {
+			other.About = f.About
+			return other == f
+		})
+		if at < 0 {
+			all = append(all, f)
+		} else {
+			all[at].About += ", " + f.About
+		}
+	}
+	return all
 }
 
 func scheme(encrypted bool) string {

@@ -14,8 +14,8 @@ import (
 const (
 	axisMargin = 5.0 // percent on either side
 	axisSteps  = 5
-	// Dots within one column are stacked, and stacks are squeezed to tallestStack pixels.
-	columnWidth  = 2.0
+	// Dots closer than columnReach percent are stacked, and stacks are squeezed to tallestStack pixels.
+	columnReach  = 2.0
 	tallestStack = 120.0
 	// crowd is the number of dots from which they shrink and lose the source in their tooltip.
 	crowd = 60
@@ -97,13 +97,22 @@ func (v *visit) numberLine(predicate string, claims []weighedClaim, r *v1.Resolu
 // stack piles up dots that would cover each other, and sizes the picture to fit.
 func (line *numberLine) stack() {
 	const labelSpace, gap = 26, 4
-	heights, tallest := map[int]float64{}, 0.0
+	type column struct{ x, height float64 }
+	var columns []column
+	tallest := 0.0
 	for i := range line.Dots {
 		d := &line.Dots[i]
-		column := int(math.Round(d.X / columnWidth))
-		d.Y = heights[column]
-		heights[column] += 2 * d.Radius
-		tallest = max(tallest, heights[column])
+		x := d.X
+		if len(line.Dots) > crowd { // columns of equal width, so that the shape is a histogram
+			x = math.Round(x/columnReach) * columnReach
+		}
+		at := slices.IndexFunc(columns, func(c column) bool { return math.Abs(c.x-x) < columnReach })
+		if at < 0 {
+			at, columns = len(columns), append(columns, column{x: x})
+		}
+		d.Y = columns[at].height
+		columns[at].height += 2 * d.Radius
+		tallest = max(tallest, columns[at].height)
 	}
 	squeeze := min(tallestStack/tallest, 1)
 	line.Baseline = math.Ceil(labelSpace + tallest*squeeze + gap)

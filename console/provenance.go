@@ -12,7 +12,8 @@ import (
 // The provenance graph, in pixels. templates/claim.html draws boxes of this size.
 const (
 	boxWidth, boxHeight = 232, 52
-	columnGap, rowGap   = 20, 48
+	columnGap, rowGap   = 20, 56
+	pitch               = boxWidth + columnGap
 	boxLetters          = 30
 	graphClaims         = 16
 )
@@ -83,7 +84,7 @@ func (v *visit) provenance(trace *v1.TraceResponse) *graph {
 	return g
 }
 
-// layOut puts each box above all that it leads to, and centres the rows.
+// layOut puts each box above all that it leads to, and as nearly over the first as fits.
 func (g *graph) layOut() {
 	for range g.Boxes { // bounded, because claims can supersede each other in a cycle
 		for _, e := range g.Edges {
@@ -93,12 +94,21 @@ func (g *graph) layOut() {
 	rows := map[int][]*box{}
 	for _, b := range g.Boxes {
 		rows[b.row] = append(rows[b.row], b)
-		g.Width = max(g.Width, len(rows[b.row])*(boxWidth+columnGap)-columnGap)
+		g.Width = max(g.Width, len(rows[b.row])*pitch-columnGap)
 	}
-	for i, row := range slices.Sorted(maps.Keys(rows)) {
-		indent := (g.Width + columnGap - len(rows[row])*(boxWidth+columnGap)) / 2
-		for column, b := range rows[row] {
-			b.X, b.Y = indent+column*(boxWidth+columnGap), i*(boxHeight+rowGap)
+	for i, number := range slices.Backward(slices.Sorted(maps.Keys(rows))) {
+		row := rows[number]
+		for _, b := range row {
+			b.X, b.Y = (g.Width-boxWidth)/2, i*(boxHeight+rowGap)
+			if at := slices.IndexFunc(g.Edges, func(e edge) bool { return e.From == b }); at >= 0 {
+				b.X = g.Edges[at].To.X
+			}
+		}
+		slices.SortStableFunc(row, func(a, b *box) int { return a.X - b.X })
+		free := 0
+		for column, b := range row {
+			b.X = min(max(b.X, free), g.Width+columnGap-(len(row)-column)*pitch)
+			free = b.X + pitch
 		}
 	}
 	g.Height = len(rows)*(boxHeight+rowGap) - rowGap
@@ -107,5 +117,7 @@ func (g *graph) layOut() {
 // Path is a curve from the bottom of one box to the top of the other, with an arrowhead.
 func (e edge) Path() string {
 	x1, y1, x2, y2 := e.From.X+boxWidth/2, e.From.Y+boxHeight, e.To.X+boxWidth/2, e.To.Y
-	return fmt.Sprintf("M%d %d C%d %d %d %d %d %d v6 m-4 -5 l4 5 l4 -5", x1, y1, x1, y1+rowGap, x2, y2-rowGap*2/3, x2, y2-6)
+	const stem, tip = 16, 6 // straight ends, beside the label and under the arrowhead
+	return fmt.Sprintf("M%d %d v%d C%d %d %d %d %d %d v%d m-4 -5 l4 5 l4 -5",
+		x1, y1, stem, x1, y2-tip, x2, y1+stem, x2, y2-tip, tip)
 }

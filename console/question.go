@@ -239,6 +239,23 @@ func why(r *v1.Resolution) string {
 	return reason
 }
 
+// Margin compares the weight of the winner with that of its next rival, "" if it has none.
+// It is a ratio, because percentages are confusing beside values that are percentages.
+func (view *questionView) Margin() string {
+	if len(view.Values) < 2 || view.Explanation.Many || !view.Winner.Holds {
+		return ""
+	}
+	switch winner, rival := view.Values[0].Share, view.Values[1].Share; {
+	case winner > 20*rival:
+		return "far more than"
+	case winner > 1.05*rival:
+		return fmt.Sprintf("%.1f times as much as", winner/rival)
+	case winner < 0.95*rival:
+		return "less than"
+	}
+	return "about as much as"
+}
+
 // backing counts sources by class: "1 regulatory and 2 clinical sources".
 func backing(tiers []v1.TierSupport) string {
 	if len(tiers) == 0 {

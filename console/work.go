@@ -80,7 +80,7 @@ func workPage(v *visit) (*page, error) {
 			continue
 		}
 		w.Kinds = append(w.Kinds, kind)
-		if only != "" && only != kind.Name {
+		if v.Leaderless || only != "" && only != kind.Name {
 			continue
 		}
 		if err := w.collect(kind, v.Param("cursor")); err != nil {

@@ -96,4 +96,6 @@ func TestTheClusterPageAsNodesFail(t *testing.T) {
 	s.Kill(followers[1])
 	await("/console/cluster", "This node has no leader").shows("Needs attention", "Runbook: no-leader")
 	b.open(address).shows("may be out of date", "20 Settled")
+	b.open("/?q=drug").shows("drug · rate 20")
+	b.open("/console/work").shows("once there is a leader")
 }

@@ -22,7 +22,7 @@ func (s *site) name(author, whom, name string, at uint64) {
 }
 
 func TestWhoSaidWhatIsOneClickAway(t *testing.T) {
-	s := start(t, 1)
+	s := start(t, 1, "trust-interval", "1s")
 	b := s.signIn(rootKey)
 	b.open("/").shows("No claims to show yet")
 	s.name("ada", "ada", "Miss Byron", year2020)
@@ -36,8 +36,37 @@ func TestWhoSaidWhatIsOneClickAway(t *testing.T) {
 			shows("20 The label Clinical Ada Lovelace", "44 The trial Clinical "+claimtest.Agent("ben").Short())
 	}
 	b.open("/?q=DRUG3+rates").shows("drug3 · rate 20 Contested")
-	b.open("/?q="+claimtest.Agent("ada").Short()).shows("Ada Lovelace", "rate 0.50", "drug3 · rate")
+	b.open("/?q="+claimtest.Agent("ada").Short()).shows("Ada Lovelace", "All predicates 0.50", "drug3 · rate")
+	s.must(s.api.SetGold(t.Context(), &assertion.Label{Subject: "drug3", Predicate: "rate", Object: assertion.Number(20)}))
+	s.WaitFor("trust on the predicate", func() bool {
+		return b.open("/console/agent/" + claimtest.Agent("ada").String()).has("right 1 time and wrong 0 times")
+	})
+	b.crawl("/console/runbook/README", 1, func(p *page) { p.status(http.StatusOK) })
 	b.crawl(question("drug0", "rate"), 2, func(p *page) { p.status(http.StatusOK) })
+}
+
+func TestNamesBeyondTheFirstPage(t *testing.T) {
+	s := start(t, 1)
+	var claims []*assertion.Assertion
+	var agents []assertion.AgentID
+	for i := range 230 {
+		self := client.AgentSubjectPrefix + claimtest.Agent(i).String()
+		claim, err := draft(self, client.AgentNamePredicate, assertion.Text(fmt.Sprint("Reader ", i)), self).Sign(claimtest.Key(i))
+		s.must(nil, err)
+		claims, agents = append(claims, claim), append(agents, claimtest.Agent(i))
+	}
+	s.must(s.api.AssertBatch(t.Context(), claims))
+	names, err := s.api.AgentNames(t.Context(), agents, client.Consistency{})
+	if err != nil || len(names) != len(agents) || names[agents[7]] != "Reader 7" {
+		t.Errorf("%d names, among them %q; error %v", len(names), names[agents[7]], err)
+	}
+}
+
+func TestANodeWithoutKeysOrSearch(t *testing.T) {
+	s := start(t, 1, "auth-enabled", "false", "root-api-key", "", "search-enabled", "false")
+	s.dispute("drug")
+	s.visitor().open("/?q=dru").shows("spelling must match").lacks("Sign out").
+		click("drug · rate").press("Settle", "value", "20").shows("20 Settled")
 }
 
 func TestViewsOfAQuestion(t *testing.T) {
@@ -57,6 +86,7 @@ func TestViewsOfAQuestion(t *testing.T) {
 	p.in("claims").click("New trial").in("impact").shows("drug · dose 25 10")
 	b.open(address + "&decay=none").shows("10 has the most support")
 	b.open(address + "&as_of=2020-01-01").shows("10 is the only value").lacks("Settle")
+	p.click("History as known").in("history").shows("25 Contested")
 	b.open(address + "&known_at=2021-01-01").shows("No answer")
 	b.open(question("DRUG", "dose")).shows("Did you mean").click("drug · dose").shows("New trial")
 	for _, lens := range elements(elements(p.root, "select")[0], "option") {

@@ -243,7 +243,9 @@ func (b *browser) crawl(path string, depth int, check func(*page)) {
 				continue
 			}
 			for _, a := range elements(p.root, "a") {
-				if to := attribute(a, "href"); strings.HasPrefix(to, "/") && !seen[to] {
+				link, err := p.Request.URL.Parse(attribute(a, "href"))
+				b.must(nil, err)
+				if to := link.RequestURI(); link.Host == p.Request.URL.Host && !seen[to] {
 					seen[to], next = true, append(next, to)
 				}
 			}
