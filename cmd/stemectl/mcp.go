@@ -2,44 +2,59 @@ package main
 
 import (
 	"context"
-	"crypto/ed25519"
+	"crypto/rand"
 	"errors"
+	"fmt"
 	"log/slog"
+	"net"
+	"net/http"
+	"os"
+	"time"
 
-	"github.com/modelcontextprotocol/go-sdk/mcp"
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 	"github.com/spf13/cobra"
 
+	"github.com/stemedb/stemedb/api/mcp"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/cmd/stemectl/mcpserver"
+)
+
+const (
+	mcpTokenVariable  = "STEMECTL_MCP_TOKEN"
+	minMCPTokenLength = 16
 )
 
 func mcpCommand(a *app) *cobra.Command {
-	var keyFile string
+	var keyFile, listen string
 	var readOnly bool
 	cmd := &cobra.Command{
-		Use: "mcp", Short: "Offer the cluster to an AI agent: a Model Context Protocol server on standard input and output", Args: cobra.NoArgs,
-		Long: `Serves the Model Context Protocol on standard input and output until the
-input ends. The tools are assert, query, skeptic, layered, trace and conflicts;
-what the agent asserts is signed with --key (docs/mcp.md).`,
+		Use: "mcp", Short: "Offer the cluster to AI agents over the Model Context Protocol", Args: cobra.NoArgs,
+		Long: `Serves the Model Context Protocol on standard input and output, or with --listen
+over streamable HTTP. What the agent states is signed with --key (docs/mcp.md).
+
+Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
+` + mcpTokenVariable + `; otherwise one is made and printed at each start.`,
 		Example: `  stemectl mcp --key agent.pem
+  stemectl mcp --key agent.pem --listen 127.0.0.1:18190
   stemectl mcp --read-only`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if (keyFile == "") != readOnly {
-				return &usageError{errors.New("give --key for the agent to sign with, or --read-only")}
+			if err := required((keyFile == "") == readOnly, "give --key for the agent to sign with, or --read-only"); err != nil {
+				return err
 			}
 			c, err := a.client()
 			if err != nil {
 				return err
 			}
-			cfg := mcpserver.Config{Client: c, Logger: slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelWarn}))}
+			logger := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelWarn}))
+			config := mcp.Config{Client: c, Settle: !readOnly, Logger: logger}
 			if !readOnly {
-				var key ed25519.PrivateKey
-				if key, err = client.LoadKey(keyFile); err != nil {
+				if config.Key, err = client.LoadKey(keyFile); err != nil {
 					return err
 				}
-				cfg.Key = key
 			}
-			err = mcpserver.New(cfg).Run(cmd.Context(), &mcp.StdioTransport{})
+			if listen != "" {
+				return listenMCP(cmd, listen, config)
+			}
+			err = mcp.New(config).Run(cmd.Context(), &sdk.StdioTransport{})
 			if errors.Is(err, context.Canceled) {
 				return nil // a signal ends it, as the end of the input does
 			}
@@ -47,6 +62,64 @@ what the agent asserts is signed with --key (docs/mcp.md).`,
 		},
 	}
 	cmd.Flags().StringVar(&keyFile, "key", "", "signing key of the agent")
-	cmd.Flags().BoolVar(&readOnly, "read-only", false, "leave the tool assert out")
+	cmd.Flags().BoolVar(&readOnly, "read-only", false, "offer only the tools that read")
+	cmd.Flags().StringVar(&listen, "listen", "", "serve HTTP at [HOST]:PORT instead of standard input and output (default host: 127.0.0.1)")
+	cmd.AddCommand(mcpInstallCommand(a), mcpImportCommand(a))
 	return cmd
+}
+
+// mcpAddress reads --listen. Its callers sign with the user's key, so other machines get
+// access only if the user has both named a host and chosen a token.
+func mcpAddress(listen, token string) (*net.TCPAddr, error) {
+	address, err := net.ResolveTCPAddr("tcp", listen)
+	if err != nil {
+		return nil, fmt.Errorf("--listen: %w; give HOST:PORT, such as 127.0.0.1:18190", err)
+	}
+	if address.IP == nil {
+		address.IP = net.IPv4(127, 0, 0, 1)
+	}
+	switch {
+	case token != "" && len(token) < minMCPTokenLength:
+		return nil, fmt.Errorf("%s needs at least %d characters; make one with: openssl rand -hex 16", mcpTokenVariable, minMCPTokenLength)
+	case token == "" && !address.IP.IsLoopback():
+		return nil, fmt.Errorf("--listen %s can be reached from other machines: set %s, or listen on 127.0.0.1", listen, mcpTokenVariable)
+	}
+	return address, nil
+}
+
+// listenMCP serves HTTP until the command is interrupted.
+func listenMCP(cmd *cobra.Command, listen string, config mcp.Config) error {
+	token := os.Getenv(mcpTokenVariable)
+	address, err := mcpAddress(listen, token)
+	if err != nil {
+		return &usageError{err}
+	}
+	listener, err := net.ListenTCP("tcp", address)
+	if err != nil {
+		return fmt.Errorf("--listen: %w", err)
+	}
+	cmd.PrintErrf("listening on http://%s%s\n", listener.Addr(), mcp.Path)
+	if token == "" {
+		token = rand.Text()
+		cmd.PrintErrf("clients must send the header Authorization: Bearer %s\n", token)
+	}
+	if !address.IP.IsLoopback() {
+		cmd.PrintErrln("warning: HTTP is not encrypted; whoever reads the token on the way can act as this agent")
+	}
+
+	routes := http.NewServeMux()
+	routes.Handle(mcp.Path, mcp.Handler(config, token))
+	server := &http.Server{Handler: routes, ReadHeaderTimeout: 5 * time.Second, ReadTimeout: time.Minute, WriteTimeout: 2 * time.Minute}
+	ended := make(chan error, 1)
+	go func() { ended <- server.Serve(listener) }()
+	select {
+	case err := <-ended:
+		return fmt.Errorf("serve HTTP: %w", err)
+	case <-cmd.Context().Done():
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(cmd.Context()), 10*time.Second)
+	defer cancel()
+	err = server.Shutdown(ctx)
+	<-ended
+	return err
 }

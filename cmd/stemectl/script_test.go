@@ -6,12 +6,10 @@ import (
 	"encoding/json"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/modelcontextprotocol/go-sdk/mcp"
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/spf13/cobra"
 
@@ -103,42 +101,6 @@ func hashOf(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	ts.Check(json.Unmarshal([]byte(ts.ReadFile("stdout")), &answer))
 	ts.Setenv(args[0], answer.Hash)
-}
-
-// TestMCP is an agent's view of the command: the SDK starts it, and it ends with
-// its input.
-func TestMCP(t *testing.T) {
-	cluster, err := localcluster.Temporary(t.Context(), 1, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cluster.Close()
-	self, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
-	keyFile := filepath.Join(t.TempDir(), "agent.pem")
-	generate := asStemectl(exec.Command(self, "keys", "generate", keyFile))
-	if out, err := generate.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	server := asStemectl(exec.Command(self, "mcp", "--key", keyFile, "--url", cluster.URLs()[0]))
-	session, err := mcp.NewClient(&mcp.Implementation{Name: "test", Version: "1"}, nil).Connect(t.Context(), &mcp.CommandTransport{Command: server}, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	result, err := session.CallTool(t.Context(), &mcp.CallToolParams{Name: "assert", Arguments: map[string]any{
-		"subject": "Aspirin", "predicate": "dose", "value": 100, "confidence": 0.9, "source": "label", "source_class": "Regulatory"}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	raw, err := json.Marshal(result.StructuredContent)
-	if err != nil || result.IsError || !strings.Contains(string(raw), `"status":"created"`) {
-		t.Errorf("%v: %s", err, raw)
-	}
-	if err := session.Close(); err != nil {
-		t.Errorf("the command did not end well with its input: %v", err)
-	}
 }
 
 // asStemectl makes the test's program behave as stemectl, which testscript

@@ -5,12 +5,15 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/api"
+	"github.com/stemedb/stemedb/api/mcp"
 )
 
 // handler is everything that the HTTP port serves: the API, and the front ends
 // that call it in process.
 func (p *process) handler(server *api.Server) (http.Handler, error) {
-	var handler http.Handler = server
+	handler := mount(server, mcp.Path, mcp.NodeHandler{
+		API: server, AuthEnabled: p.settings.AuthEnabled, AllowedOrigins: p.settings.AllowedOrigins,
+	})
 	pages, err := p.console(server)
 	if err != nil {
 		return nil, err

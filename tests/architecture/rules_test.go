@@ -40,6 +40,7 @@ var rooms = []room{
 	{"api/receipt", []string{"assertion", "lens", "lens/trust", "lens/truth", "api/v1"}},
 	{"api/export", []string{"assertion", "api/v1"}},
 	{"client", []string{"assertion", "api/v1"}},
+	{"api/mcp", []string{"assertion", "api/v1", "client"}},
 	{"doctor", []string{"api/v1", "client"}},
 	{"api", []string{"assertion", "cluster", "lens", "lens/measure", "lens/trust", "lens/truth", "api/v1", "api/receipt", "api/export", "auth", "limits", "defense", "search"}},
 	{"docs/runbooks", nil},

@@ -1,0 +1,175 @@
+package mcp
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/stemedb/stemedb/internal/unixtime"
+)
+
+// maxListItems bounds every list argument, and so the claims of one call.
+const maxListItems = 100
+
+// arguments are the decoded arguments of a call. Those left out have no entry.
+type arguments map[string]any
+
+func argument[T any](a arguments, name string, fallback T) T {
+	if value, ok := a[name].(T); ok {
+		return value
+	}
+	return fallback
+}
+
+func (a arguments) text(name string) string   { return argument(a, name, "") }
+func (a arguments) list(name string) []string { return argument[[]string](a, name, nil) }
+
+// instant reads a time as unix seconds; nil if it was left out.
+func (a arguments) instant(name string) (*uint64, error) {
+	if a.text(name) == "" {
+		return nil, nil
+	}
+	at, err := unixtime.ParsePast(a.text(name), time.Now())
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return &at, nil
+}
+
+// decodeArguments is lenient about form and strict about meaning. It takes numbers as
+// text, null or "" for what is left out, spaces around strings, and one item for a list.
+// It refuses unknown names, because an ignored filter would widen the answer.
+//
+// It reads the raw JSON: the protocol library's decoder rounds integers above 2^53.
+func decodeArguments(params []param, raw json.RawMessage) (arguments, error) {
+	var given map[string]json.RawMessage
+	if len(raw) > 0 && json.Unmarshal(raw, &given) != nil {
+		return nil, errors.New("expected a JSON object")
+	}
+	maps.DeleteFunc(given, func(_ string, value json.RawMessage) bool { return plainText(value) == "" })
+	if first := params[0]; first.kind == objectsKind && given[first.name] == nil && given[first.fields[0].name] != nil {
+		given = map[string]json.RawMessage{first.name: raw} // one item without the list around it
+	}
+	names := make([]string, len(params))
+	for i, p := range params {
+		names[i] = p.name
+	}
+	for _, name := range slices.Sorted(maps.Keys(given)) {
+		if !slices.Contains(names, name) {
+			return nil, fmt.Errorf("unknown argument %.40q; the arguments are %s", name, strings.Join(names, ", "))
+		}
+	}
+	args := arguments{}
+	for _, p := range params {
+		switch value, ok := given[p.name]; {
+		case ok:
+			decoded, err := p.decode(value)
+			if err != nil {
+				return nil, fmt.Errorf("%s: %w", p.name, err)
+			}
+			args[p.name] = decoded
+		case p.required:
+			return nil, fmt.Errorf("%s is missing", p.name)
+		}
+	}
+	return args, nil
+}
+
+// plainText is a JSON string without surrounding spaces, "" for null, and any other
+// JSON value as it was written.
+func plainText(raw json.RawMessage) string {
+	var text string
+	if json.Unmarshal(raw, &text) != nil {
+		text = string(raw)
+	}
+	return strings.TrimSpace(text)
+}
+
+func (p param) decode(raw json.RawMessage) (any, error) {
+	text := plainText(raw)
+	switch p.kind {
+	case jsonKind:
+		return text, nil
+	case numberKind:
+		return parseNumber(text)
+	case integerKind:
+		n, err := parseNumber(text)
+		if err != nil || n < 0 || n != math.Trunc(n) {
+			return nil, fmt.Errorf("%.40q is not a whole number of 0 or more", text)
+		}
+		return int(min(n, math.MaxInt32)), nil
+	case booleanKind:
+		return parseBoolean(text)
+	case listKind:
+		list, err := decodeList(raw, decodeText)
+		return slices.DeleteFunc(list, func(item string) bool { return item == "" }), err
+	case objectsKind:
+		return decodeList(raw, func(item json.RawMessage) (arguments, error) {
+			return decodeArguments(p.fields, json.RawMessage(plainText(item)))
+		})
+	case valueKind:
+		// A JSON number is meant as a number however it is spelled: 4.20, 1e3.
+		if n, err := parseExactNumber(string(raw)); err == nil {
+			return formatNumber(n), nil
+		}
+	}
+	return decodeText(raw)
+}
+
+func decodeText(raw json.RawMessage) (string, error) {
+	if raw[0] == '{' || raw[0] == '[' {
+		return "", errors.New("expected a string")
+	}
+	return plainText(raw), nil
+}
+
+// decodeList takes a list, a list encoded as a string, or a single item.
+func decodeList[T any](raw json.RawMessage, decode func(json.RawMessage) (T, error)) ([]T, error) {
+	list := []byte(plainText(raw))
+	if list[0] != '[' || !json.Valid(list) {
+		list = fmt.Appendf(nil, "[%s]", raw)
+	}
+	decoder := json.NewDecoder(bytes.NewReader(list))
+	if _, err := decoder.Token(); err != nil {
+		return nil, err
+	}
+	var items []T
+	for decoder.More() {
+		if len(items) == maxListItems {
+			return nil, fmt.Errorf("more than %d items; split them over several calls", maxListItems)
+		}
+		var next json.RawMessage
+		if err := decoder.Decode(&next); err != nil {
+			return nil, err
+		}
+		item, err := decode(next)
+		if err != nil {
+			return nil, fmt.Errorf("item %d: %w", len(items)+1, err)
+		}
+		items = append(items, item)
+	}
+	return items, nil
+}
+
+func parseNumber(text string) (float64, error) {
+	n, err := strconv.ParseFloat(text, 64)
+	if err != nil || math.IsNaN(n) || math.IsInf(n, 0) {
+		return 0, fmt.Errorf("%.40q is not a number", text)
+	}
+	return n, nil
+}
+
+func parseBoolean(text string) (bool, error) {
+	b, err := strconv.ParseBool(text)
+	if err != nil {
+		return false, fmt.Errorf("%.40q is neither true nor false", text)
+	}
+	return b, nil
+}

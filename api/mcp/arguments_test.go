@@ -1,0 +1,72 @@
+package mcp
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+func TestArgumentsAsClientsSendThem(t *testing.T) {
+	const claim = `{"predicate":"p","source":"x","subject":"s","value":"4.2"}`
+	encoded, _ := json.Marshal("[" + claim + "]")
+	for _, tc := range []struct {
+		tool       tool
+		sent, want string
+	}{
+		{findTool(), ``, `find {}`},
+		{findTool(), `null`, `find {}`},
+		{findTool(), `{"where":null,"sort":" ","limit":"","other":null}`, `find {}`},
+		{findTool(), `{"limit":" 10 ","max_tokens":200.0,"sort":"\u00a0price\n"}`, `{"limit":10,"max_tokens":200,"sort":"price"}`},
+		{findTool(), `{"where":"a<2","show":"[\"b\", null]"}`, `{"show":["b"],"where":["a<2"]}`},
+		{findTool(), `{"subject":12345678901234567891}`, `"12345678901234567891"`},
+		{retractTool(), `{"hash":123456e78901,"restore":"True"}`, `{"hash":"123456e78901","restore":true}`},
+		{stateTool(), claim, `{"claims":[` + claim + `]}`},
+		{stateTool(), `{"claims":` + claim + `}`, `{"claims":[` + claim + `]}`},
+		{stateTool(), `{"claims":` + string(encoded) + `}`, `{"claims":[` + claim + `]}`},
+		{correctTool(), strings.Replace(claim, `"4.2"`, `4.20`, 1), claim},
+		{correctTool(), strings.Replace(claim, `"4.2"`, `9007199254740993`, 1), `"9007199254740993"`},
+
+		{findTool(), `[]`, `expected a JSON object`},
+		{findTool(), `{"were":"a"}`, `unknown argument "were"; the arguments are where`},
+		{findTool(), `{"limit":-1}`, `limit: "-1" is not`},
+		{findTool(), `{"limit":1.5}`, `limit: "1.5" is not`},
+		{findTool(), `{"where":[{}]}`, `where: item 1: expected a string`},
+		{findTool(), `{"where":[1` + strings.Repeat(",1", maxListItems) + `]}`, `more than 100 items`},
+		{voteTool(), `{"hash":"a","weight":"NaN"}`, `not a number`},
+		{stateTool(), `{"claims":[` + claim + `,null]}`, `claims: item 2: subject is missing`},
+	} {
+		args, err := decodeArguments(tc.tool.params, json.RawMessage(tc.sent))
+		got := callText(tc.tool.name, args)
+		if err != nil {
+			got = err.Error()
+		}
+		if !strings.Contains(got, tc.want) {
+			t.Errorf("%s: got %s, want %s", tc.sent, got, tc.want)
+		}
+	}
+}
+
+func TestValueIsANumberOnlyIfItPrintsTheSame(t *testing.T) {
+	for kind, texts := range map[assertion.ObjectKind]string{
+		assertion.KindNumber:  "0 4.2 -17 1000000 0.00001 9007199254740992",
+		assertion.KindBoolean: "true false",
+		assertion.KindText:    "007 1.10 4. .5 +49 -0 1e3 0x10 1_000 1,5 NaN Inf 9007199254740993 True null",
+	} {
+		for text := range strings.FieldsSeq(texts) {
+			if value, err := parseValue(text, ""); err != nil || value.Kind() != kind || valueText(value) != text {
+				t.Errorf("%s became the %s %s, %v", text, value.Kind(), value, err)
+			}
+		}
+	}
+	for given, want := range map[[2]string]assertion.ObjectValue{
+		{"42", "text"}: assertion.Text("42"), {"1.10", "Number"}: assertion.Number(1.1), {"007", "Number"}: assertion.Number(7),
+		{"7", "Reference"}: assertion.Reference("7"), {"True", "Boolean"}: assertion.Boolean(true),
+		{"9007199254740993", "Number"}: {}, {"many", "Number"}: {}, {"perhaps", "Boolean"}: {}, {"1", "Date"}: {},
+	} {
+		if value, err := parseValue(given[0], given[1]); (err != nil) != want.IsZero() || err == nil && value != want {
+			t.Errorf("%q became %v, %v", given, value, err)
+		}
+	}
+}

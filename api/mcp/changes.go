@@ -1,0 +1,84 @@
+package mcp
+
+import (
+	"context"
+	"slices"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+)
+
+func changesTool() tool {
+	return tool{
+		name: "changes", summary: "What changed since a time.", example: `{"since":"8h","subject":"Asp*"}`,
+		params: paged(
+			param{name: "since", description: "Age or time, e.g. 2026-01-31", required: true},
+			prefixParam, param{name: "predicate"}, param{name: "lens"},
+		),
+		run: (*call).changes,
+	}
+}
+
+func (c *call) changes(ctx context.Context) (string, error) {
+	q, err := c.query()
+	if err != nil {
+		return "", err
+	}
+	since, err := c.args.instant("since")
+	if err != nil {
+		return "", err
+	}
+	got, err := withinScope(ctx, q, func(ctx context.Context, q client.Query) (*v1.DiffResponse, error) {
+		return c.Client.Changes(ctx, q, *since)
+	})
+	if err != nil {
+		return "", err
+	}
+	c.args["since"] = timeText(*since) // an age would mean another time on the next page
+	p := page{next: got.NextCursor}
+	if len(got.Questions) == 0 && p.next == "" {
+		p.say("Nothing changed from %s to %s", timeText(got.From), timeText(got.To))
+	} else {
+		p.say("Changes from %s to %s", timeText(got.From), timeText(got.To))
+	}
+	if got.Truncated {
+		p.say("Note: too much to compare it all; give a subject or a later time")
+	}
+	for i := range got.Questions {
+		p.rows = append(p.rows, c.summaryRow(c.summarizeChange(&got.Questions[i])))
+	}
+	if len(got.DidYouMean) > 0 {
+		p.suggest(got.DidYouMean, "")
+	}
+	return c.render(p), nil
+}
+
+func (l layout) summarizeChange(change *v1.QuestionDiff) summary {
+	before, after := &change.Before, &change.After
+	s := summary{subject: change.Subject, predicate: change.Predicate, status: after.Status, settled: after.Settled}
+	if after.Winner != nil {
+		s.addValue(*after.Winner, true)
+	}
+	switch {
+	case before.Winner == nil:
+		s.notes = append(s.notes, "new")
+	case !before.SameWinner(after):
+		s.notes = append(s.notes, "was "+excerpt(valueText(*before.Winner), l.valueWidth()))
+	case before.Status != after.Status:
+		s.notes = append(s.notes, "was "+before.Status)
+	}
+	if before.Settled != nil && after.Settled == nil {
+		s.notes = append(s.notes, "reopened")
+	}
+	value := func(claim v1.Assertion) string { return excerpt(valueText(claim.Object), l.valueWidth()) }
+	if len(change.Added) > 0 && (before.SameWinner(after) || after.Values > 1) {
+		s.notes = append(s.notes, "stated "+enumerate(change.Added, 0, l.valueWidth(), value))
+	}
+	if len(change.Removed) > 0 {
+		s.notes = append(s.notes, count(len(change.Removed), "claim")+" withdrawn")
+	}
+	for _, claim := range slices.Concat(change.Added, change.Removed) {
+		s.findings = append(s.findings, claim.Findings...)
+	}
+	return s
+}

@@ -1,0 +1,106 @@
+package mcp
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+func describeTool() tool {
+	return tool{
+		name: "describe", summary: "Everything known of a subject; without one, the predicates in use.",
+		example: `{"subject":"Aspirin"}`,
+		params:  paged(subjectParam.optional(), param{name: "lens"}, param{name: "as_of"}, param{name: "known_at"}),
+		run:     (*call).describe,
+	}
+}
+
+func (c *call) describe(ctx context.Context) (string, error) {
+	q, err := c.query()
+	if err != nil {
+		return "", err
+	}
+	name := q.Subject
+	if name == "" || strings.HasSuffix(name, "*") {
+		if q.AsOf != nil || q.KnownAt != nil {
+			return "", errors.New("as_of and known_at need one subject")
+		}
+		return c.directory(ctx, name)
+	}
+	q.Subject = ""
+	got, err := c.Client.Describe(ctx, name, q)
+	if err != nil {
+		return "", err
+	}
+	p := page{next: got.NextCursor}
+	p.say("%s: %s", quote(got.Subject), count(got.Totals.Answers, "predicate"))
+	if len(got.Aliases) > 0 {
+		p.say("Also called %s", enumerate(got.Aliases, 0, c.valueWidth(), quote))
+	}
+	if got.Truncated {
+		p.say("Note: too much is known to list it all; narrow it down with search")
+	}
+	for i := range got.Answers {
+		p.rows = append(p.rows, c.summaryCell(summarizeAnswer(got.Subject, &got.Answers[i])))
+	}
+	for _, subject := range got.Narrower {
+		p.add("Narrower: %s", quote(subject))
+	}
+	for _, r := range got.ReferredBy {
+		role := "Value"
+		if !r.Holds {
+			role = "Losing value"
+		}
+		p.add("%s of: %s (%s)", role, questionText(r.Subject, r.Predicate), r.Status)
+	}
+	if len(p.rows) == 0 || len(got.DidYouMean) > 0 {
+		p.suggest(got.DidYouMean, callText("search", arguments{"query": name}))
+	}
+	return c.render(p), nil
+}
+
+// directory lists the predicates of all subjects, or of those with a prefix.
+func (c *call) directory(ctx context.Context, prefix string) (string, error) {
+	got, err := c.Client.Directory(ctx, client.Query{Subject: prefix, Limit: c.from.size, Cursor: c.from.page})
+	if err != nil {
+		return "", err
+	}
+	p := page{next: got.NextCursor}
+	if got.Truncated {
+		p.say("At least %s", count(got.Total, "predicate"))
+	} else {
+		p.say("%s", count(got.Total, "predicate"))
+	}
+	for i := range got.Predicates {
+		p.add("%s", c.predicateText(&got.Predicates[i]))
+	}
+	if len(got.DidYouMean) > 0 {
+		p.suggest(got.DidYouMean, "")
+	}
+	return c.render(p), nil
+}
+
+func (l layout) predicateText(entry *v1.DirectoryEntry) string {
+	notes := []string{count(entry.Subjects, "subject")}
+	if d := entry.Description; d != nil {
+		if d.Description != "" {
+			notes = append(notes, "means "+excerpt(d.Description, l.valueWidth()))
+		}
+		if d.Unit != "" {
+			notes = append(notes, "in "+quote(d.Unit))
+		}
+		if d.Values == assertion.ValuesMany {
+			notes = append(notes, "many values")
+		}
+	}
+	if len(entry.Examples) > 0 {
+		example := entry.Examples[0]
+		notes = append(notes, "e.g. "+excerpt(example.Subject, minValueWidth)+" = "+excerpt(valueText(example.Value), minValueWidth))
+	}
+	return fmt.Sprintf("%s (%s)", quote(entry.Name), strings.Join(notes, "; "))
+}

@@ -1,0 +1,103 @@
+package mcp
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+// claimRow is a line such as
+//
+//	#3f9a1c07be52 100 (from FDA label; Regulatory 0.9; 2026-03-01; by @8c1d44e0a7b3)
+//
+// withQuestion puts the subject and predicate before the value.
+func (c *call) claimRow(ctx context.Context, claim *v1.Assertion, withQuestion bool) (r row) {
+	if quarantined(claim) {
+		return row{text: hashText(claim.Hash) + " withheld (quarantined; review " + claim.Review + ")"}
+	}
+	value, cut := c.value(claim.Object)
+	if cut {
+		r.readOn = callText("trace", arguments{"hash": claim.Hash.Short(), "offset": 0})
+	}
+	if withQuestion {
+		value = questionText(claim.Subject, claim.Predicate) + " = " + value
+	}
+	var metadata map[string]any
+	_ = json.Unmarshal(claim.SourceMetadata, &metadata) // an object, or absent
+	notes := slices.Concat(qualifiers(claim, metadata), []string{
+		"from " + c.sourceName(ctx, claim.SourceHash, metadata),
+		fmt.Sprintf("%s %.3g", claim.SourceClass, claim.Confidence),
+		dateText(claim.Timestamp),
+		"by " + enumerate(claim.Signatures, 0, minValueWidth, signerText),
+	}, warnings(claim.Findings))
+	r.text = fmt.Sprintf("%s %s (%s)", hashText(claim.Hash), value, strings.Join(notes, "; "))
+	return r
+}
+
+func quarantined(claim *v1.Assertion) bool {
+	return claim.Review != "" && claim.Review != assertion.ReviewApproved.String()
+}
+
+func signerText(s v1.Signature) string {
+	if s.Ownerless {
+		return "a key that anybody can use"
+	}
+	return "@" + s.AgentID.Short()
+}
+
+// qualifiers are what changes the meaning of a claim, or keeps it from counting.
+func qualifiers(claim *v1.Assertion, metadata map[string]any) (notes []string) {
+	if metadata["denies"] == true {
+		notes = append(notes, "DENIES this value")
+	}
+	for _, bound := range []string{"valid_from", "valid_until"} {
+		if at, ok := metadata[bound]; ok {
+			notes = append(notes, bound+" "+excerpt(fmt.Sprint(at), minValueWidth))
+		}
+	}
+	if claim.Superseded {
+		notes = append(notes, "withdrawn")
+	}
+	if claim.SourceRetracted {
+		notes = append(notes, "source retracted")
+	}
+	if claim.Lifecycle != assertion.Proposed {
+		notes = append(notes, claim.Lifecycle.String())
+	}
+	return notes
+}
+
+// sourceName is what the claim calls its source, else the registered title. The hash is
+// added unless it is that of the name, so that search can be given one or the other.
+func (c *call) sourceName(ctx context.Context, source assertion.Hash, metadata arguments) string {
+	names := []string{metadata.text("source"), metadata.text("title"), metadata.text("identifier"), metadata.text("url")}
+	for _, name := range names {
+		if client.SourceHash(name) == source && len(name) <= c.valueWidth() {
+			return quote(name)
+		}
+	}
+	name := cmp.Or(names...)
+	if name == "" {
+		name = c.sourceTitle(ctx, source)
+	}
+	return excerpt(cmp.Or(name, "source"), max(c.valueWidth()/2, minValueWidth)) + " " + hashText(source)
+}
+
+// sourceTitle is "" if the source is not registered or this key may not read it.
+func (c *call) sourceTitle(ctx context.Context, source assertion.Hash) string {
+	title, known := c.sourceTitles[source]
+	if !known {
+		if registered, err := c.Client.Source(ctx, source, client.Query{}); err == nil {
+			title = cmp.Or(registered.Title, registered.URI)
+		}
+		c.sourceTitles[source] = title
+	}
+	return title
+}

@@ -1,0 +1,66 @@
+package mcp
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+func retractTool() tool {
+	return tool{
+		name: "retract", summary: "Take back your own claim.", example: `{"hash":"3f9a1c07be52"}`, effect: signs,
+		params: []param{hashParam, reasonParam, {name: "restore", kind: booleanKind, description: "Undo, e.g. true"}, budgetParam.unlisted()},
+		run:    (*call).retract,
+	}
+}
+
+func (c *call) retract(ctx context.Context) (string, error) {
+	h, err := c.hash(ctx, v1.HashOfClaim, c.args.text("hash"))
+	if err != nil {
+		return "", err
+	}
+	claim, err := c.ownClaim(ctx, h)
+	if err != nil {
+		return "", err
+	}
+	s := &assertion.Supersession{Superseded: h, Type: assertion.Retracts, Reason: c.args.text("reason"), Timestamp: now()}
+	done := "retracted "
+	if argument(c.args, "restore", false) {
+		s.Type, done = assertion.Restores, "restored "
+	}
+	// Within one second, a second retraction would be taken for a repeat of the first.
+	for _, earlier := range slices.Concat(claim.Supersessions, claim.Restorations) {
+		s.Timestamp = max(s.Timestamp, earlier.Timestamp+1)
+	}
+	if err := s.Normalize(); err != nil {
+		return "", err
+	}
+	s.Sign(c.Key)
+	if _, err := c.Client.Supersede(ctx, s); err != nil {
+		return "", err
+	}
+	if quarantined(&claim.Assertion) {
+		return done + hashText(h), nil
+	}
+	return done + hashText(h) + "; " + c.answerNow(ctx, claim.Subject, claim.Predicate), nil
+}
+
+var errNotOwner = errors.New(v1.CodeNotOwner + ": another agent signed this claim")
+
+// ownClaim reads a claim that the agent has signed. The cluster lets an admin API key
+// withdraw anybody's claim; an agent that was given one in order to settle must not.
+func (c *call) ownClaim(ctx context.Context, h assertion.Hash) (*v1.AssertionDetail, error) {
+	claim, err := c.Client.Get(ctx, h, client.Consistency{})
+	if err != nil {
+		return nil, err
+	}
+	me := assertion.AgentOf(c.Key)
+	if !slices.ContainsFunc(claim.Signatures, func(s v1.Signature) bool { return s.AgentID == me }) {
+		return nil, errNotOwner
+	}
+	return claim, nil
+}

@@ -1,0 +1,167 @@
+package mcp
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+func searchTool() tool {
+	return tool{
+		name: "search", summary: "Start here: search by words, best answers first.",
+		example: `{"query":"aspirin dose","source":"FDA label"}`,
+		params: paged(
+			param{name: "query", description: "Words, e.g. aspirin dose"}, prefixParam,
+			param{name: "source", description: "What rests on it, e.g. FDA label"},
+			param{name: "agent", description: "Signer, e.g. me"},
+			param{name: "predicate"}, param{name: "source_class"}, param{name: "since"}, param{name: "status", kind: listKind},
+		),
+		run: (*call).search,
+	}
+}
+
+func (c *call) search(ctx context.Context) (string, error) {
+	s, err := c.searchRequest(ctx)
+	if err != nil {
+		return "", err
+	}
+	// Whoever names only a source or an agent wants what it says, not the value that won.
+	if (s.Source != nil || s.Agent != nil) && s.Text == "" && s.Since == nil && s.Status == nil {
+		if text, err := c.listClaims(ctx, s); !outOfScope(err) {
+			return text, err
+		}
+	}
+	return c.listHits(ctx, s)
+}
+
+func (c *call) searchRequest(ctx context.Context) (s client.Search, err error) {
+	s = client.Search{
+		Text: c.args.text("query"), Subject: c.args.text("subject"), Predicate: c.args.text("predicate"),
+		Status: c.args.list("status"), Limit: c.from.size, Cursor: c.from.page,
+	}
+	if name := c.args.text("source"); name != "" {
+		source, err := c.hash(ctx, v1.HashOfSource, name)
+		if errors.Is(err, client.Code(v1.CodeHashAmbiguous)) {
+			return s, fmt.Errorf("source: %w", err)
+		} else if err != nil { // not a hash, so a name
+			source = client.SourceHash(name)
+		}
+		s.Source = &source
+	}
+	if name := c.args.text("agent"); name == "me" {
+		if c.Key == nil {
+			return s, errors.New("agent: this server has no signing key; give an id as ask shows it")
+		}
+		s.Agent = new(assertion.AgentOf(c.Key))
+	} else if name != "" {
+		agent, err := c.hash(ctx, v1.HashOfAgent, name)
+		if err != nil {
+			return s, fmt.Errorf("agent: %w", err)
+		}
+		s.Agent = new(assertion.AgentID(agent))
+	}
+	if name := c.args.text("source_class"); name != "" {
+		class, err := parseSourceClass(name)
+		if err != nil {
+			return s, err
+		}
+		s.SourceClass = &class
+	}
+	s.Since, err = c.args.instant("since")
+	return s, err
+}
+
+func (c *call) listClaims(ctx context.Context, s client.Search) (string, error) {
+	got, err := c.Client.Query(ctx, client.Query{
+		Subject: s.Subject, Predicate: s.Predicate, Source: s.Source, Agent: s.Agent, SourceClass: s.SourceClass,
+		Limit: s.Limit, Cursor: s.Cursor,
+	})
+	if err != nil {
+		return "", err
+	}
+	p := page{next: got.NextCursor}
+	for i := range got.Assertions {
+		p.rows = append(p.rows, c.claimRow(ctx, &got.Assertions[i], true))
+	}
+	if len(p.rows) == 0 && p.next == "" {
+		p.say("No claims. Filters take exact names.")
+		for _, name := range c.similarSources(ctx, c.args.text("source")) {
+			p.add("Did you mean: %s", quote(name))
+		}
+		p.suggest(got.DidYouMean, "search with query instead; ask shows the sources and signers of a hit")
+	}
+	return c.render(p), nil
+}
+
+// similarSources returns a few source names, those that share most words with name first.
+func (c *call) similarSources(ctx context.Context, name string) (names []string) {
+	if name == "" {
+		return nil
+	}
+	got, err := c.Client.Search(ctx, client.Search{Text: name})
+	if err != nil {
+		return nil // the answer is right without suggestions
+	}
+	var matches []v1.SearchMatch
+	for _, hit := range got.Hits {
+		matches = append(matches, hit.Matched...)
+	}
+	slices.SortStableFunc(matches, func(a, b v1.SearchMatch) int { return len(b.Words) - len(a.Words) })
+	for _, match := range matches {
+		if match.Field == "source" && match.Text != name && !slices.Contains(names, match.Text) {
+			names = append(names, match.Text)
+		}
+	}
+	return names[:min(len(names), 3)]
+}
+
+func (c *call) listHits(ctx context.Context, s client.Search) (string, error) {
+	got, err := c.Client.Search(ctx, s)
+	if err != nil {
+		return "", err
+	}
+	p := page{next: got.NextCursor}
+	if got.Truncated {
+		p.say("Up to %s", count(got.Total, "hit"))
+	} else {
+		p.say("%s", count(got.Total, "hit"))
+	}
+	for _, warning := range got.Warnings {
+		p.say("Note: %s", oneLine(warning))
+	}
+	for i := range got.Hits {
+		p.rows = append(p.rows, c.summaryRow(c.summarizeHit(&got.Hits[i])))
+	}
+	if got.Total == 0 {
+		p.add("Next: describe {} lists what is stored")
+	}
+	return c.render(p), nil
+}
+
+func (l layout) summarizeHit(hit *v1.SearchHit) summary {
+	s := summary{
+		subject: hit.Subject, predicate: hit.Predicate, unit: hit.Unit, values: hit.Values, many: hit.Many,
+		status: hit.Status, voices: hit.Voices, settled: hit.Settled, findings: hit.Findings,
+	}
+	for _, value := range hit.Top {
+		s.addValue(value.Object, value.Holds)
+	}
+	s.addCaveats(hit.Aged, false)
+
+	// Say why it matched only where the line does not show that.
+	line := strings.ToLower(l.summaryRow(s).text)
+	unseen := func(text string) bool { return !strings.Contains(line, strings.ToLower(text)) }
+	for _, match := range hit.Matched {
+		if match.Field != "description" && unseen(match.Text) && slices.ContainsFunc(match.Words, unseen) {
+			s.notes = append(s.notes, "matched "+match.Field+" "+excerpt(match.Text, l.valueWidth()))
+			break
+		}
+	}
+	return s
+}

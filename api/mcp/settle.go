@@ -1,0 +1,47 @@
+package mcp
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+func settleTool() tool {
+	return tool{
+		name: "settle", summary: "Decide a question for everyone (admin).", effect: decides,
+		example: `{"subject":"Aspirin","predicate":"dose","value":"75","reason":"new label"}`,
+		params: []param{
+			subjectParam, predicateParam, valueParam.optional(),
+			{name: "reason", description: "Why, e.g. new label", required: true},
+			{name: "reopen", kind: booleanKind, description: "Undo, e.g. true"},
+			{name: "evidence", kind: listKind}, {name: "type"}, budgetParam.unlisted(),
+		},
+		run: (*call).settle,
+	}
+}
+
+func (c *call) settle(ctx context.Context) (string, error) {
+	evidence, err := c.claimHashes(ctx, c.args, "evidence")
+	if err != nil {
+		return "", err
+	}
+	s := &assertion.Settlement{Subject: c.args.text("subject"), Predicate: c.args.text("predicate"), Reason: c.args.text("reason"), Evidence: evidence}
+	reopen := argument(c.args, "reopen", false)
+	if reopen == (c.args["value"] != nil) {
+		return "", errors.New("give either value or reopen")
+	}
+	done := "reopened"
+	if !reopen {
+		value, err := parseValue(c.args.text("value"), c.args.text("type"))
+		if err != nil {
+			return "", fmt.Errorf("value: %w", err)
+		}
+		s.Value, done = &value, "settled"
+	}
+	if _, err := c.Client.Settle(ctx, s); err != nil {
+		return "", err
+	}
+	return done + "; " + c.answerNow(ctx, s.Subject, s.Predicate), nil
+}

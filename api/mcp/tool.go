@@ -1,0 +1,143 @@
+package mcp
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"strings"
+	"time"
+
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+const (
+	// maxAnswerBytes keeps a message below 1 MiB even if JSON escapes every byte as six.
+	maxAnswerBytes = 160 << 10
+	// callTimeout is below the minute after which most hosts give up.
+	callTimeout = 45 * time.Second
+)
+
+// effect is what a tool does to the database.
+type effect int
+
+const (
+	reads effect = iota
+	signs
+	decides
+)
+
+// tool declares one tool.
+type tool struct {
+	name, summary string
+	// example is the JSON arguments of a call. The description and errors show it.
+	example  string
+	params   []param
+	effect   effect
+	unlisted bool
+	run      func(*call, context.Context) (string, error)
+}
+
+// call is one use of a tool.
+type call struct {
+	Config
+	layout
+	tool string
+	args arguments
+	// sourceTitles caches the registered titles of sources.
+	sourceTitles map[assertion.Hash]string
+}
+
+func (t tool) declaration() *sdk.Tool {
+	declared := &sdk.Tool{Name: t.name, Description: t.summary + " E.g. " + t.example, InputSchema: objectSchema(t.params)}
+	if t.effect == reads {
+		declared.Annotations = &sdk.ToolAnnotations{ReadOnlyHint: true, IdempotentHint: true}
+	}
+	return declared
+}
+
+// available says why a server cannot run the tool, if it cannot.
+func (t tool) available(config Config) error {
+	switch {
+	case t.effect == signs && config.Key == nil:
+		return errors.New("this server has no signing key; to write, ask the user to run: stemectl mcp --key FILE")
+	case t.effect == decides && !config.Settle:
+		return errors.New("forbidden: settle needs an admin API key and a server that is not read-only; ask an administrator")
+	}
+	return nil
+}
+
+func (t tool) handler(config Config) sdk.ToolHandler {
+	return func(ctx context.Context, request *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
+		text, failed := t.answer(ctx, config, request.Params.Arguments)
+		content := &sdk.TextContent{Text: shorten(text, maxAnswerBytes)}
+		return &sdk.CallToolResult{Content: []sdk.Content{content}, IsError: failed}, nil
+	}
+}
+
+// answer runs the tool. What it reports of its work is kept even if it then fails.
+func (t tool) answer(ctx context.Context, config Config, raw json.RawMessage) (text string, failed bool) {
+	if err := t.available(config); err != nil {
+		return err.Error(), true
+	}
+	args, err := decodeArguments(t.params, raw)
+	if err != nil {
+		return t.explain(err), true
+	}
+	c := &call{Config: config, tool: t.name, args: args, sourceTitles: map[assertion.Hash]string{}}
+	if c.layout, err = newLayout(args); err != nil {
+		return t.explain(err), true
+	}
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	ctx, stop := requireNode(ctx, config.Client)
+	defer stop()
+	if text, err = t.run(c, ctx); err == nil {
+		return text, false
+	}
+	if cause := context.Cause(ctx); errors.Is(cause, errNoNode) {
+		err = cause
+	}
+	return strings.TrimSpace(text + "\n" + t.explain(err)), true
+}
+
+// again is this call with one argument changed.
+func (c *call) again(name string, value any) string {
+	args := maps.Clone(c.args)
+	args[name] = value
+	return callText(c.tool, args)
+}
+
+// callText writes a call for the agent to copy.
+func callText(tool string, args arguments) string {
+	var text strings.Builder
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(args) // strings, finite numbers and lists of them always encode
+	return tool + " " + strings.TrimSpace(text.String())
+}
+
+// hash expands a hash as answers show it, or any other unique prefix.
+func (c *call) hash(ctx context.Context, kind v1.HashKind, text string) (assertion.Hash, error) {
+	return c.Client.ExpandHash(ctx, kind, strings.TrimLeft(text, "#@"))
+}
+
+// claimHashes expands the hashes in a list argument.
+func (c *call) claimHashes(ctx context.Context, args arguments, name string) ([]assertion.Hash, error) {
+	var hashes []assertion.Hash
+	seen := map[assertion.Hash]bool{}
+	for _, text := range args.list(name) {
+		h, err := c.hash(ctx, v1.HashOfClaim, text)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", name, err)
+		}
+		if !seen[h] {
+			hashes, seen[h] = append(hashes, h), true
+		}
+	}
+	return hashes, nil
+}

@@ -1,0 +1,142 @@
+package main
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/mcphost"
+)
+
+type mcpInstallFlags struct {
+	config, key     string
+	readOnly, write bool
+}
+
+func mcpInstallCommand(a *app) *cobra.Command {
+	var f mcpInstallFlags
+	cmd := &cobra.Command{
+		Use: "install HOST", Short: "Add StemeDB to the configuration of an MCP host", Args: cobra.ExactArgs(1), ValidArgs: mcphost.Names(),
+		Long: `Shows the entry that would be added to the host's configuration, and writes it
+with --write. The entry has the present --url, --ca and API key.
+
+Hosts: ` + strings.Join(mcphost.Names(), ", "),
+		Example: `  stemectl mcp install cursor
+  stemectl mcp install cursor --write
+  stemectl mcp install claude-code --config .mcp.json --read-only --write`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			host, err := mcphost.Lookup(args[0])
+			if err != nil {
+				return &usageError{err}
+			}
+			return f.run(a, cmd, host)
+		},
+	}
+	cmd.Flags().BoolVar(&f.write, "write", false, "change the file instead of only showing the entry")
+	cmd.Flags().StringVar(&f.config, "config", "", "configuration file (default: the host's, for this user)")
+	cmd.Flags().StringVar(&f.key, "key", "", "signing key of the agent, made if it is missing (default: mcp-HOST.pem in the keyring)")
+	cmd.Flags().BoolVar(&f.readOnly, "read-only", false, "offer only the tools that read")
+	return cmd
+}
+
+func (f *mcpInstallFlags) run(a *app, cmd *cobra.Command, host mcphost.Host) (err error) {
+	if err := required(f.key == "" || !f.readOnly, "give --key or --read-only, not both"); err != nil {
+		return err
+	}
+	if f.key == "" && !f.readOnly {
+		f.key = filepath.Join(defaultKeyring(), "mcp-"+host.Name+".pem")
+	}
+	if f.config == "" {
+		if f.config, err = host.Path(); err != nil {
+			return fmt.Errorf("find the configuration: %w; give --config", err)
+		}
+	}
+	server, err := f.server(a)
+	if err != nil {
+		return err
+	}
+	masked := server
+	if a.apiKey != "" {
+		server.Env, masked.Env = map[string]string{"STEMEDB_API_KEY": a.apiKey}, map[string]string{"STEMEDB_API_KEY": "(your API key)"}
+	}
+	preview, err := host.Add(nil, masked)
+	if err != nil {
+		return err
+	}
+	out := cmd.OutOrStdout()
+	fmt.Fprintf(out, "The entry for %s:\n\n%s\n", f.config, preview)
+
+	before, err := os.ReadFile(f.config)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	after, err := host.Add(before, server)
+	if err != nil {
+		return fmt.Errorf("%s was not changed: %w; fix that, or add the entry by hand", f.config, err)
+	}
+	if !f.write {
+		fmt.Fprintln(out, "Nothing was written. With --write this entry is added or replaced, and the rest of the file is kept.")
+		return nil
+	}
+	if !f.readOnly {
+		if err := ensureKeyFile(f.key); err != nil {
+			return err
+		}
+	}
+	if bytes.Equal(before, after) {
+		fmt.Fprintln(out, "The file has this entry already.")
+		return nil
+	}
+	if err := mcphost.Write(f.config, after); err != nil {
+		return fmt.Errorf("write the configuration: %w", err)
+	}
+	fmt.Fprintf(out, "Written. Restart %s to use it.\n", host.Name)
+	return nil
+}
+
+// server uses absolute paths: hosts start it without the user's PATH and working directory.
+func (f *mcpInstallFlags) server(a *app) (server mcphost.Server, err error) {
+	if _, err := a.client(); err != nil {
+		return server, err
+	}
+	if server.Command, err = os.Executable(); err != nil {
+		return server, err
+	}
+	server.Args = []string{"mcp", "--url", strings.Join(a.urls, ",")}
+	if f.readOnly {
+		server.Args = append(server.Args, "--read-only")
+	}
+	for _, file := range []struct{ flag, path string }{{"--key", f.key}, {"--ca", a.ca}} {
+		if file.path == "" {
+			continue
+		}
+		path, err := filepath.Abs(file.path)
+		if err != nil {
+			return server, err
+		}
+		server.Args = append(server.Args, file.flag, path)
+	}
+	return server, nil
+}
+
+// ensureKeyFile checks a key file, or makes it if there is none.
+func ensureKeyFile(path string) error {
+	if _, err := client.LoadKey(path); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	key, err := client.GenerateKey()
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return err
+	}
+	return client.SaveKey(path, key)
+}

@@ -1,0 +1,77 @@
+package main
+
+import (
+	"bufio"
+	"encoding/json"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	"github.com/stemedb/stemedb/cmd/stemectl/mcphost"
+	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/testkit/mcptest"
+)
+
+// TestMCP starts the command as a host would, from the entry that install has written.
+func TestMCP(t *testing.T) {
+	cluster, err := localcluster.Temporary(t.Context(), 1, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer cluster.Close()
+	t.Setenv("STEMEDB_KEYRING", t.TempDir())
+	t.Setenv(mcpTokenVariable, "")
+	file := filepath.Join(t.TempDir(), "mcp.json")
+	if out, err := exec.Command("stemectl", "mcp", "install", "cursor", "--config", file, "--url", cluster.URLs()[0], "--write").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	var config struct{ MCPServers map[string]mcphost.Server }
+	content, _ := os.ReadFile(file)
+	if err := json.Unmarshal(content, &config); err != nil {
+		t.Fatal(err)
+	}
+	entry := config.MCPServers["stemedb"]
+	const claim = `{"subject":"Aspirin","predicate":"dose","source":"label","value":`
+	stdio := mcptest.Connect(t, &sdk.CommandTransport{Command: asStemectl(exec.Command(entry.Command, entry.Args...))})
+	stdio.Call(`state `+claim+`"100"}`, "created #")
+
+	listening := asStemectl(exec.CommandContext(t.Context(), entry.Command, append(entry.Args, "--listen", ":0")...))
+	stderr, _ := listening.StderrPipe()
+	if err := listening.Start(); err != nil {
+		t.Fatal(err)
+	}
+	lines := bufio.NewScanner(stderr)
+	lastWord := func() string {
+		lines.Scan()
+		return lines.Text()[strings.LastIndex(lines.Text(), " ")+1:]
+	}
+	url, token := lastWord(), lastWord()
+	if !strings.HasPrefix(url, "http://127.0.0.1:") {
+		t.Fatalf("it listens on %q", url)
+	}
+	if response, err := http.Post(url, "application/json", nil); err != nil || response.StatusCode != http.StatusUnauthorized {
+		t.Errorf("without the token: %v, %v", response, err)
+	}
+	mcptest.OverHTTP(t, url, token).Call(`correct `+claim+`"75"}`, "replaces #", "dose = 75")
+	listening.Process.Signal(os.Interrupt)
+	if err := listening.Wait(); err != nil {
+		t.Errorf("after an interrupt: %v", err)
+	}
+}
+
+func TestMCPAddress(t *testing.T) {
+	token := strings.Repeat("t", minMCPTokenLength)
+	for given, accepted := range map[[2]string]bool{
+		{":1", ""}: true, {"[::1]:1", ""}: true, {"0.0.0.0:1", token}: true,
+		{"0.0.0.0:1", ""}: false, {"[::]:1", ""}: false, {":1", "short"}: false, {"18190", ""}: false,
+	} {
+		if _, err := mcpAddress(given[0], given[1]); (err == nil) != accepted {
+			t.Errorf("%q: %v", given, err)
+		}
+	}
+}
