@@ -1,4 +1,4 @@
-// Code generated from /openapi.json by `make typescript-types`. DO NOT EDIT.
+// Code generated from /openapi.json by `make sdk-typescript-types`. DO NOT EDIT.
 
 export interface paths {
     "/debug/pprof/{profile}": {
@@ -298,7 +298,7 @@ export interface paths {
         };
         /**
          * What an agent may do
-         * @description Its trust and tier, the proof of work that its next assertion takes, what is left of its quota as this node knows, and its circuit breaker. With authentication on: the role read-only.
+         * @description Its trust and tier, the proof of work that its next assertion takes (none with authentication on), what is left of its quota as this node knows, and its circuit breaker. With authentication on: the role read-only.
          */
         get: operations["admissionStatus"];
         put?: never;
@@ -360,7 +360,7 @@ export interface paths {
         put?: never;
         /**
          * Canonical bytes and hash to sign
-         * @description For clients without a CBOR encoder: holds the claim to everything but its signatures, normalises it, and returns the bytes that an Ed25519 signature of version 2 covers. Stores nothing. With authentication on: the role read-only.
+         * @description For clients without a CBOR encoder: holds the claim to everything but its signatures, normalises it, and returns the bytes that an Ed25519 signature of version 2 covers. Stores nothing. A batch, as for `/v1/assert/batch`, is answered with `results`, one for each claim. With authentication on: the role read-only.
          */
         post: operations["prepare"];
         delete?: never;
@@ -785,10 +785,30 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * What changed on a subject between two times
-         * @description Claims that came or were hidden, superseded or retracted, and resolutions with another winner, under a lens. With authentication on: the role read-only.
+         * What changed between two times
+         * @description Claims that came or were hidden, superseded or retracted, and answers with another winner, status or decision, under a lens. Without an exact subject the questions come in pages of at most `limit`, each with at most 10 added and removed claims. With authentication on: the role read-only.
          */
         get: operations["diff"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/directory": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The predicates in use, with examples
+         * @description Each predicate with its description, its number of subjects, and some of them with their answers by consensus. With authentication on: the role read-only.
+         */
+        get: operations["directory"];
         put?: never;
         post?: never;
         delete?: never;
@@ -869,6 +889,46 @@ export interface paths {
          * @description The feed is the same on every node: what continues from `next`, here or elsewhere, misses and repeats nothing. A claim that the content defence hides is not in it; its approval is, as a decision. With authentication on: the role read-only.
          */
         get: operations["feed"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/find": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The subjects whose answers meet conditions
+         * @description Conditions test what the lens resolves, not single claims. Up to 1,000 candidates are resolved; if there may be more, the response says `truncated`. Give `where`, `sort`, or both. With authentication on: the role read-only.
+         */
+        get: operations["find"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/hashes/{prefix}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The full hash for a short one
+         * @description What is signed names full hashes. A key that is restricted to some subjects finds only the hashes in claims on them. With authentication on: the role read-only.
+         */
+        get: operations["expandHash"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1005,6 +1065,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/lint": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Near names, misfit values, stale and orphaned claims
+         * @description A page does a bounded amount of work, so it can be empty and still have a `next_cursor`. With authentication on: the role read-only.
+         */
+        get: operations["lint"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/predicates": {
         parameters: {
             query?: never;
@@ -1043,6 +1123,30 @@ export interface paths {
         get: operations["query"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/search": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Find questions by words
+         * @description Searches names, aliases, descriptions, values and titles of sources, whatever their case, separators, accents and word endings, and corrects typing errors. It searches the present state: `as_of` and `known_at` are refused. With authentication on: the role read-only.
+         */
+        get: operations["search"];
+        put?: never;
+        /**
+         * Find questions by a vector, by words, or by both
+         * @description Finds the questions whose vectors are nearest by cosine, among those of the same length. With words too, the two rankings are mixed by reciprocal rank. Stores nothing. With authentication on: the role read-only.
+         */
+        post: operations["searchByVector"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1182,9 +1286,29 @@ export interface paths {
         };
         /**
          * The subjects and their predicates
-         * @description With authentication on: the role read-only.
+         * @description `/v1/subjects/{name}` describes one subject, and `/v1/directory` lists the predicates with examples. With authentication on: the role read-only.
          */
         get: operations["subjects"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/subjects/{name}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Everything known of an entity
+         * @description Its aliases, the answer for each predicate, narrower subjects, and the questions that have it as a value. `limit` and `cursor` page the three lists together. An unknown name gets empty lists and `did_you_mean`. With authentication on: the role read-only.
+         */
+        get: operations["describeSubject"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1322,7 +1446,7 @@ export interface paths {
         };
         /**
          * Follow changes as server-sent events
-         * @description Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated. Filters select claims; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A comment is sent after 15 s of silence. With authentication on: the role read-only.
+         * @description Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated. Filters select claims, and subject and predicate decisions too; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A comment is sent after 15 s of silence. With authentication on: the role read-only.
          */
         get: operations["watch"];
         put?: never;
@@ -1384,6 +1508,38 @@ export interface components {
             index: number;
             next_cursor?: string;
         };
+        /** @description Answer is the short form of a resolved question. */
+        Answer: {
+            /** @description Aged says that only old evidence keeps the question contested. */
+            aged?: boolean;
+            /** @description Also are further values that hold, if the predicate has many; at most 100. */
+            also?: components["schemas"]["Object"][];
+            conflict_score: number;
+            /** @description Denied says that Value does not hold: its denials outweigh it. */
+            denied?: boolean;
+            /** @description Findings are what the content defence found in claims for the listed values. */
+            findings?: components["schemas"]["Finding"][];
+            /** @description Newest is the timestamp of the newest claim that counts, unix seconds. */
+            newest: number;
+            predicate: string;
+            /** @description Rivals are the strongest values that do not hold, at most 3. */
+            rivals?: components["schemas"]["Object"][];
+            /** @description Settled is an administrator's decision on the question. */
+            settled?: components["schemas"]["Settled"];
+            /** @description Share is the winner's part of all support, 0 to 1. */
+            share: number;
+            /** @description Status is Unanimous, Agreed or Contested. */
+            status: string;
+            /** @description Truncated says that the answer rests on the newest claims only. */
+            truncated?: boolean;
+            /** @description Unit is the one in the predicate's description. It applies to values of type Number. */
+            unit?: string;
+            /** @description Value is the lens's winner. */
+            value: components["schemas"]["Object"];
+            /** @description Values counts all distinct values, listed or not. */
+            values: number;
+            voices: number;
+        };
         AssertResponse: {
             /** @description What the content defence found. */
             findings?: components["schemas"]["Finding"][];
@@ -1393,6 +1549,7 @@ export interface components {
             own_claims?: components["schemas"]["OwnClaim"][];
             /** @enum {string} */
             status: "created" | "exists" | "cosigned" | "quarantined";
+            warnings?: components["schemas"]["NameWarning"][];
         };
         /** @description A claim as it is answered. */
         Assertion: {
@@ -1512,7 +1669,7 @@ export interface components {
             /** @description Votes are the newest of each agent; VoteWeight is the sum of their weights. */
             votes: components["schemas"]["Vote"][];
         };
-        /** @description A claim as it is sent. */
+        /** @description A claim as it is sent. It needs source or source_hash. */
         AssertionInput: {
             confidence: number;
             derived_from?: components["schemas"]["Hash"][];
@@ -1528,13 +1685,15 @@ export interface components {
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             predicate: string;
             signatures?: components["schemas"]["SignatureInput"][];
+            /** @description The name or URI of the source, in place of source_hash, which is its BLAKE3-256. Only the hash is signed and stored. */
+            source?: string;
             /**
              * @description PeerReviewed is an alias of Clinical.
              * @default Anecdotal
              * @enum {string}
              */
             source_class?: "Regulatory" | "Clinical" | "Observational" | "Expert" | "Community" | "Anecdotal" | "PeerReviewed";
-            source_hash: components["schemas"]["Hash"];
+            source_hash?: components["schemas"]["Hash"];
             /** @description At most 8 KiB in RFC 8785 form. */
             source_metadata?: Record<string, unknown>;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
@@ -1613,6 +1772,7 @@ export interface components {
             line: number;
             /** @enum {string} */
             status: "created" | "exists" | "cosigned" | "quarantined" | "refused";
+            warnings?: components["schemas"]["NameWarning"][];
         };
         Candidate: {
             /** @description The claim that decided, where one did. */
@@ -1757,6 +1917,7 @@ export interface components {
             conflicts: string[];
             /** @description Constraints are ordered by verdict, then by falling support. */
             constraints: components["schemas"]["Constraint"][];
+            did_you_mean?: components["schemas"]["Suggestion"][];
             index: number;
             subject: string;
         };
@@ -1816,13 +1977,46 @@ export interface components {
             support: number;
             voices: number;
         };
+        /** @description DescribeResponse answers GET /v1/subjects/{name}. */
+        DescribeResponse: {
+            /** @description Aliases are the entity's other names. */
+            aliases: string[];
+            /** @description Answers has one entry per predicate, sorted by name. */
+            answers: components["schemas"]["Answer"][];
+            /** @description Canonical is the name that the entity's aliases lead to. */
+            canonical: string;
+            /** @description DidYouMean lists similar subjects if this one has no answers. */
+            did_you_mean?: components["schemas"]["Suggestion"][];
+            index: number;
+            lens: string;
+            /** @description Narrower are the subjects below this one, as a:b and a/b are below a. */
+            narrower: string[];
+            /** @description NextCursor continues all three lists. */
+            next_cursor?: string;
+            /** @description ReferredBy are the questions that have the entity as a value. */
+            referred_by: components["schemas"]["Referrer"][];
+            subject: string;
+            /** @description Totals are the lengths of the three lists over all pages. */
+            totals: components["schemas"]["DescribeTotals"];
+            /** @description Truncated says that a bound was reached, so lists and totals may be incomplete. */
+            truncated?: boolean;
+        };
+        /** @description DescribeTotals are the full lengths of the lists in a DescribeResponse. */
+        DescribeTotals: {
+            answers: number;
+            narrower: number;
+            referred_by: number;
+        };
         /** @description DiffResponse answers GET /v1/diff: what changed on a subject between two times. */
         DiffResponse: {
             axis: string;
+            did_you_mean?: components["schemas"]["Suggestion"][];
             /** @description From and To are unix seconds on Axis, which is known_at or as_of. */
             from: number;
             index: number;
             lens: string;
+            /** @description Continues a diff of many subjects, also after a page without questions. */
+            next_cursor?: string;
             /** @description Questions are the predicates with a change, in their order. */
             questions: components["schemas"]["QuestionDiff"][];
             subject: string;
@@ -1831,6 +2025,30 @@ export interface components {
             truncated?: boolean;
             /** @description Unchanged counts the other predicates of the subject. */
             unchanged: number;
+        };
+        /** @description DirectoryEntry is a predicate that has answers. */
+        DirectoryEntry: {
+            /** @description Approximate says that there were too many claims to count Subjects exactly. */
+            approximate?: boolean;
+            description?: components["schemas"]["PredicateContent"];
+            /** @description Examples are up to 3 subjects with their answers. */
+            examples: components["schemas"]["Example"][];
+            name: string;
+            /** @description Subjects counts the subject names with a visible claim on the predicate. */
+            subjects: number;
+        };
+        /** @description DirectoryResponse answers GET /v1/directory. */
+        DirectoryResponse: {
+            /** @description DidYouMean lists similar subjects if none has the prefix. */
+            did_you_mean?: components["schemas"]["Suggestion"][];
+            index: number;
+            next_cursor?: string;
+            /** @description Predicates are sorted by name. */
+            predicates: components["schemas"]["DirectoryEntry"][];
+            /** @description Total counts the predicates of all pages. */
+            total: number;
+            /** @description Truncated says that a bound was reached, so Total is a lower bound. */
+            truncated?: boolean;
         };
         /** @description Endorsement is an endorsement in an answer, as it was signed. */
         Endorsement: {
@@ -1930,6 +2148,11 @@ export interface components {
             supersession?: components["schemas"]["SupersessionContent"];
             vote?: components["schemas"]["VoteContent"];
         };
+        /** @description Example is a subject with its leading value for a predicate. */
+        Example: {
+            subject: string;
+            value: components["schemas"]["Object"];
+        };
         Explanation: {
             /** @description Aliases are the names that the question was read under, if several. */
             aliases?: string[];
@@ -1980,6 +2203,29 @@ export interface components {
             /** @description Next is the position after which the feed continues: send it as after. It is there at the end of the feed too, for asking again later. */
             next: string;
         };
+        /** @description FindMatch is a subject that meets every condition. */
+        FindMatch: {
+            /** @description Answers are for the predicates of where, sort and show, in that order, each once. A predicate without an answer is left out. */
+            answers: components["schemas"]["Answer"][];
+            subject: string;
+        };
+        /** @description FindResponse answers GET /v1/find. */
+        FindResponse: {
+            /** @description Candidates counts the subjects that were resolved. */
+            candidates: number;
+            /** @description DidYouMean corrects predicates and values that no claim has. */
+            did_you_mean?: components["schemas"]["Suggestion"][];
+            index: number;
+            lens: string;
+            matches: components["schemas"]["FindMatch"][];
+            next_cursor?: string;
+            /** @description Notes explain why subjects that might be expected are missing. */
+            notes?: string[];
+            /** @description Total counts the matches of all pages. */
+            total: number;
+            /** @description Truncated says that other subjects may match too, and may sort before these. */
+            truncated?: boolean;
+        };
         /** @description What the content defence found in a claim. It names rules and never repeats the claim's text. */
         Finding: {
             /** @description Such as prompt_injection: text that tries to instruct whoever reads it. */
@@ -2010,6 +2256,12 @@ export interface components {
         };
         /** @description BLAKE3-256, lower-case hexadecimal. */
         Hash: string;
+        HashResponse: {
+            hash: components["schemas"]["Hash"];
+            index: number;
+            /** @enum {string} */
+            kind: "claim" | "source" | "epoch" | "agent";
+        };
         Health: {
             assertions_count: number;
             index: number;
@@ -2163,6 +2415,7 @@ export interface components {
             /** @description Only old evidence keeps the question contested. */
             aged?: boolean;
             cross_tier_conflict: number;
+            did_you_mean?: components["schemas"]["Suggestion"][];
             explanation: components["schemas"]["Explanation"];
             index: number;
             /** @description Narrower subjects that have an answer of their own. */
@@ -2177,6 +2430,8 @@ export interface components {
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
             tiers: components["schemas"]["TierResult"][];
+            /** @description The unit of values of type Number, if the predicate's description has one. */
+            unit?: string;
             values: number;
             voices: number;
             winner?: components["schemas"]["Candidate"];
@@ -2199,6 +2454,33 @@ export interface components {
         };
         /** @enum {string} */
         Lifecycle: "Proposed" | "UnderReview" | "Approved" | "Deprecated" | "Rejected";
+        /** @description LintFinding is something in the data that probably needs attention. */
+        LintFinding: {
+            claim?: components["schemas"]["Hash"];
+            /** @description Description, once stored, joins near predicates. It is absent if several of them have descriptions of their own. */
+            description?: components["schemas"]["PredicateContent"];
+            /** @description Fix says what to do about it. */
+            fix: string;
+            /** @description Joinable says that the names differ only in case, spaces or underscores. */
+            joinable?: boolean;
+            /** @description Kind is near_subjects, near_predicates, misfit, stale or orphaned. */
+            kind: string;
+            /** @description Message says what was found. */
+            message: string;
+            /** @description Names are the near names, the one to keep first. */
+            names?: string[];
+            predicate?: string;
+            /** @description Subject, Predicate, Value and Claim locate the other kinds of finding. */
+            subject?: string;
+            value?: components["schemas"]["Object"];
+        };
+        /** @description LintResponse answers GET /v1/lint. */
+        LintResponse: {
+            findings: components["schemas"]["LintFinding"][];
+            index: number;
+            /** @description NextCursor continues the check. A page does a bounded amount of work, so it can be empty and still have a next one. */
+            next_cursor?: string;
+        };
         Liveness: {
             alive: boolean;
         };
@@ -2223,6 +2505,17 @@ export interface components {
             /** @enum {string} */
             suffrage: "voter" | "nonvoter" | "none";
             version: string;
+        };
+        /** @description NameWarning says that a stored claim is the first with its subject or predicate, and that the same name is in use with another spelling. */
+        NameWarning: {
+            /** @description Existing are the other spellings, at most 5. */
+            existing: string[];
+            /** @description Field is subject or predicate. */
+            field: string;
+            /** @description Message says all of this in a sentence. */
+            message: string;
+            /** @description Name is the spelling in the claim. */
+            name: string;
         };
         /** @description How a narrower subject answers the predicate. */
         NarrowerAnswer: {
@@ -2286,6 +2579,7 @@ export interface components {
         Outcome: {
             confidence: number;
             conflict_score: number;
+            settled?: components["schemas"]["Settled"];
             status: string;
             values: number;
             voices: number;
@@ -2353,35 +2647,57 @@ export interface components {
             next?: string;
             predicates: components["schemas"]["Predicate"][];
         };
+        /** @description The answer for one claim, or for a batch. */
+        PrepareAnswer: components["schemas"]["PrepareResponse"] | components["schemas"]["PrepareBatchResponse"];
+        PrepareBatchResponse: {
+            results: components["schemas"]["PrepareResult"][];
+        };
+        /** @description One claim, or a batch. */
+        PrepareInput: components["schemas"]["AssertionInput"] | components["schemas"]["AssertionInputs"];
         PrepareResponse: {
-            /** @description The normalised claim without signatures. */
-            assertion: {
-                confidence: number;
-                derived_from?: components["schemas"]["Hash"][];
-                epoch?: components["schemas"]["Hash"];
-                lifecycle: components["schemas"]["Lifecycle"];
-                object: components["schemas"]["Object"];
-                /** @description Makes the claim a lifecycle transition of that claim. */
-                parent_hash?: string;
-                /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
-                predicate: string;
-                signatures: unknown[];
-                source_class: components["schemas"]["SourceClass"];
-                source_hash: components["schemas"]["Hash"];
-                /** @description At most 8 KiB in RFC 8785 form. */
-                source_metadata?: Record<string, unknown>;
-                /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
-                subject: string;
-                /** @description Unix seconds; at most 300 s ahead of the node's clock. */
-                timestamp: number;
-                vector?: number[];
-                visual_hash?: string;
-            };
+            assertion: components["schemas"]["PreparedAssertion"];
             /** @description The canonical CBOR that was hashed. */
             content: string;
             hash: components["schemas"]["Hash"];
             /** @description The bytes that a version 2 signature covers. */
             sign: string;
+        };
+        /** @description What to sign for one claim of a batch, or why it was refused. */
+        PrepareResult: {
+            assertion?: components["schemas"]["PreparedAssertion"];
+            code?: string;
+            /** @description The canonical CBOR that was hashed. */
+            content?: string;
+            detail?: string;
+            field?: string;
+            fix?: string;
+            hash?: components["schemas"]["Hash"];
+            line: number;
+            /** @description The bytes that a version 2 signature covers. */
+            sign?: string;
+        };
+        /** @description The normalised claim without signatures. */
+        PreparedAssertion: {
+            confidence: number;
+            derived_from?: components["schemas"]["Hash"][];
+            epoch?: components["schemas"]["Hash"];
+            lifecycle: components["schemas"]["Lifecycle"];
+            object: components["schemas"]["Object"];
+            /** @description Makes the claim a lifecycle transition of that claim. */
+            parent_hash?: string;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            predicate: string;
+            signatures: components["schemas"]["SignatureInput"][];
+            source_class: components["schemas"]["SourceClass"];
+            source_hash: components["schemas"]["Hash"];
+            /** @description At most 8 KiB in RFC 8785 form. */
+            source_metadata?: Record<string, unknown>;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            subject: string;
+            /** @description Unix seconds; at most 300 s ahead of the node's clock. */
+            timestamp: number;
+            vector?: number[];
+            visual_hash?: string;
         };
         /** @description RFC 9457 problem details. */
         Problem: {
@@ -2389,6 +2705,7 @@ export interface components {
             /** @description Stable; programs branch on it. */
             code: string;
             detail: string;
+            did_you_mean?: components["schemas"]["Suggestion"][];
             /** @description The field or parameter at fault. */
             field?: string;
             /** @description What to do. */
@@ -2465,6 +2782,7 @@ export interface components {
         };
         QueryResponse: {
             assertions: components["schemas"]["Assertion"][];
+            did_you_mean?: components["schemas"]["Suggestion"][];
             index: number;
             next_cursor?: string;
             receipt?: components["schemas"]["Receipt"];
@@ -2480,6 +2798,7 @@ export interface components {
             changed: boolean;
             predicate: string;
             removed: components["schemas"]["Assertion"][];
+            subject: string;
             /** @description Truncated says that there are more than are listed, or more claims on the question than were compared. */
             truncated?: boolean;
         };
@@ -2592,6 +2911,14 @@ export interface components {
              */
             version: 1 | 2;
         };
+        /** @description Referrer is a question that has an entity among its values. */
+        Referrer: {
+            /** @description Holds says that the entity is an answer to the question, and not a value that lost. */
+            holds: boolean;
+            predicate: string;
+            status: string;
+            subject: string;
+        };
         Resolution: {
             /** @description Only old evidence keeps the question contested. */
             aged?: boolean;
@@ -2610,6 +2937,8 @@ export interface components {
             settled?: components["schemas"]["Settled"];
             /** @enum {string} */
             status: "NoClaims" | "Unanimous" | "Agreed" | "Contested";
+            /** @description The unit of values of type Number, if the predicate's description has one. */
+            unit?: string;
             winner?: components["schemas"]["Candidate"];
         };
         /** @description ResolutionChange is the data of a resolution event: the answer to a watched question has changed. */
@@ -2639,6 +2968,74 @@ export interface components {
             /** @description The highest log index at which a record was decided; 0 if none reached the log. */
             index: number;
             refused: components["schemas"]["RestoreRefusal"][];
+        };
+        /** @description A question with the skeptic's answer to it. leading is absent if no value holds now. */
+        SearchHit: {
+            /** @description Only old evidence keeps the question contested. */
+            aged?: boolean;
+            conflict_score: number;
+            /** @description What the content defence found in claims for any of the values. */
+            findings?: components["schemas"]["Finding"][];
+            leading?: components["schemas"]["Object"];
+            /** @description The values do not exclude each other. */
+            many?: boolean;
+            matched: components["schemas"]["SearchMatch"][];
+            predicate: string;
+            /** @description Orders the hits of one search. */
+            score: number;
+            settled?: components["schemas"]["Settled"];
+            /** @description The leading value's part of all support. */
+            share: number;
+            /** @enum {string} */
+            status: "NoClaims" | "Unanimous" | "Agreed" | "Contested";
+            subject: string;
+            /** @description Up to five values by falling share. */
+            top: components["schemas"]["SearchValue"][];
+            unit?: string;
+            values: number;
+            voices: number;
+        };
+        /** @description One reason why a question was found. */
+        SearchMatch: {
+            claim?: string;
+            /** @enum {string} */
+            field: "subject" | "alias" | "predicate" | "description" | "value" | "source" | "vector" | "meaning";
+            /** @description The cosine, for vector and meaning. */
+            similarity?: number;
+            /** @description The stored text that matched, or an excerpt. */
+            text: string;
+            /** @description The words of the query that it matched. */
+            words?: string[];
+        };
+        /** @description What to look for. */
+        SearchRequest: {
+            /** @description A name, some words or a whole question. */
+            q?: string;
+            /** @description Compared by cosine with the stored vectors of the same length; not all zeros. */
+            vector?: number[];
+        };
+        /** @description The questions that a search found, best first. */
+        SearchResponse: {
+            hits: components["schemas"]["SearchHit"][];
+            /** @description Log index of the state that the answers were read from. */
+            index: number;
+            next_cursor?: string;
+            /** @description Log index that the search index has reached. */
+            search_index: number;
+            /** @description Hits on all pages. */
+            total: number;
+            /** @description There were too many candidates to check or to list them all: total is an upper bound. */
+            truncated?: boolean;
+            /** @description Why hits may be missing. */
+            warnings?: string[];
+        };
+        /** @description One value of a hit. */
+        SearchValue: {
+            /** @description The value is an answer. */
+            holds: boolean;
+            object: components["schemas"]["Object"];
+            share: number;
+            voices: number;
         };
         /** @description Seeds are the agents that trust in the trust graph flows from. The newest set counts. */
         SeedsContent: {
@@ -2751,6 +3148,7 @@ export interface components {
             aged?: boolean;
             claims: components["schemas"]["SkepticClaim"][];
             conflict_score: number;
+            did_you_mean?: components["schemas"]["Suggestion"][];
             disagreement: number;
             explanation: components["schemas"]["Explanation"];
             index: number;
@@ -2767,6 +3165,8 @@ export interface components {
             status: "NoClaims" | "Unanimous" | "Agreed" | "Contested";
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
+            /** @description The unit of values of type Number, if the predicate's description has one. */
+            unit?: string;
             values: number;
             voices: number;
         };
@@ -2871,9 +3271,17 @@ export interface components {
         };
         /** @description SubjectsResponse answers GET /v1/subjects. */
         SubjectsResponse: {
+            did_you_mean?: components["schemas"]["Suggestion"][];
             index: number;
             next_cursor?: string;
             subjects: components["schemas"]["Subject"][];
+        };
+        /** @description Suggestion is an entry of did_you_mean: names close to those of a request that found nothing, under which there is an answer. It has the names that the request had: a subject, a predicate, or both. */
+        Suggestion: {
+            predicate?: string;
+            subject?: string;
+            /** @description Where replaces a condition of GET /v1/find. */
+            where?: string;
         };
         /** @description Supersession is a supersession in an answer, as it was signed. */
         Supersession: {
@@ -3281,10 +3689,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -3420,10 +3825,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -3451,7 +3853,7 @@ export interface operations {
             header?: never;
             path: {
                 /**
-                 * @description The claim.
+                 * @description The hash of the claim, or its first 6 or more digits.
                  * @example 0000000000000000000000000000000000000000000000000000000000000000
                  */
                 hash: string;
@@ -3487,7 +3889,7 @@ export interface operations {
             header?: never;
             path: {
                 /**
-                 * @description The claim.
+                 * @description The hash of the claim, or its first 6 or more digits.
                  * @example 0000000000000000000000000000000000000000000000000000000000000000
                  */
                 hash: string;
@@ -3550,10 +3952,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -3666,7 +4065,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        /** @description The claim; its signatures are ignored. */
+        /** @description One claim, or a batch; signatures are ignored. */
         requestBody: {
             content: {
                 /**
@@ -3684,7 +4083,8 @@ export interface operations {
                  *       "signatures": []
                  *     }
                  */
-                "application/json": components["schemas"]["AssertionInput"];
+                "application/json": components["schemas"]["PrepareInput"];
+                "application/x-ndjson": string;
             };
         };
         responses: {
@@ -3694,7 +4094,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["PrepareResponse"];
+                    "application/json": components["schemas"]["PrepareAnswer"];
                 };
             };
         };
@@ -3711,10 +4111,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -3722,7 +4119,7 @@ export interface operations {
             header?: never;
             path: {
                 /**
-                 * @description The content hash.
+                 * @description The hash of the claim, or its first 6 or more digits.
                  * @example 0000000000000000000000000000000000000000000000000000000000000000
                  */
                 hash: string;
@@ -3852,10 +4249,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -3920,7 +4314,7 @@ export interface operations {
                 /**
                  * @example {
                  *       "node": "n4",
-                 *       "cluster_addr": "10.0.0.4:18182"
+                 *       "cluster_addr": "127.0.0.1:18482"
                  *     }
                  */
                 "application/json": components["schemas"]["ClusterChange"];
@@ -3946,10 +4340,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -4155,10 +4546,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -4230,10 +4618,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -4276,10 +4661,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -4325,6 +4707,8 @@ export interface operations {
                 agent_id?: string;
                 /** @description Claims on this source. */
                 source_hash?: string;
+                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                source?: string;
                 /**
                  * @description Least stated confidence, before decay.
                  * @example 0.5
@@ -4349,10 +4733,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -4397,10 +4778,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -4471,12 +4849,12 @@ export interface operations {
         parameters: {
             query: {
                 /**
-                 * @description Exact.
+                 * @description Exact, or a prefix with `*`; by default all.
                  * @example Semaglutide
                  */
-                subject: string;
+                subject?: string;
                 /**
-                 * @description One predicate; by default every one of the subject.
+                 * @description One predicate; by default all.
                  * @example nausea_rate
                  */
                 predicate?: string;
@@ -4486,10 +4864,10 @@ export interface operations {
                  */
                 from: string;
                 /**
-                 * @description Unix seconds or RFC 3339.
+                 * @description Unix seconds or RFC 3339; by default now.
                  * @example 2026-02-01T00:00:00Z
                  */
-                to: string;
+                to?: string;
                 /**
                  * @description known_at compares what was known, as_of what was claimed by then, as known now.
                  * @example known_at
@@ -4500,6 +4878,8 @@ export interface operations {
                  * @example consensus
                  */
                 lens?: string;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
                 /**
                  * @description Current stages, separated by commas. Default: all but Deprecated and Rejected.
                  * @example Proposed,Approved
@@ -4516,6 +4896,8 @@ export interface operations {
                 agent_id?: string;
                 /** @description Claims on this source. */
                 source_hash?: string;
+                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                source?: string;
                 /**
                  * @description Least stated confidence, before decay.
                  * @example 0.5
@@ -4551,10 +4933,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -4572,6 +4951,48 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["DiffResponse"];
+                };
+            };
+        };
+    };
+    directory: {
+        parameters: {
+            query?: {
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @example 100
+                 */
+                limit?: number;
+                /**
+                 * @description Only subjects with this prefix; a final `*` is optional. Default: all in the key's scope.
+                 * @example Sema*
+                 */
+                subject?: string;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The predicates, sorted by name. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DirectoryResponse"];
                 };
             };
         };
@@ -4630,10 +5051,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -4641,7 +5059,7 @@ export interface operations {
             header?: never;
             path: {
                 /**
-                 * @description The epoch's hash.
+                 * @description The hash of the epoch, or its first 6 or more digits.
                  * @example 0000000000000000000000000000000000000000000000000000000000000000
                  */
                 hash: string;
@@ -4684,10 +5102,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -4717,6 +5132,8 @@ export interface operations {
                  * @example 0
                  */
                 after?: string;
+                /** @description Unix seconds or RFC 3339: starts with what was committed at or after then. Instead of `after`. */
+                since?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it.
                  * @example 100
@@ -4727,10 +5144,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -4748,6 +5162,160 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["FeedResponse"];
+                };
+            };
+        };
+    };
+    find: {
+        parameters: {
+            query?: {
+                /** @description A predicate, an operator (`:` `=` `!=` `<` `<=` `>` `>=`, or `~` for contains) and a value, as in `price<200`; or a predicate alone, for any answer. Repeat it for conditions that must all hold. */
+                where?: string[];
+                /**
+                 * @description A predicate to sort by, descending with a leading `-`. Default: by subject.
+                 * @example nausea_rate
+                 */
+                sort?: string;
+                /** @description A further predicate to answer for each match. May be repeated. */
+                show?: string[];
+                /**
+                 * @description Only subjects with this prefix; a final `*` is optional. Default: all in the key's scope.
+                 * @example Sema*
+                 */
+                subject?: string;
+                /**
+                 * @description The lens that resolves.
+                 * @example consensus
+                 */
+                lens?: string;
+                /**
+                 * @description Current stages, separated by commas. Default: all but Deprecated and Rejected.
+                 * @example Proposed,Approved
+                 */
+                lifecycle?: string;
+                /** @description Claims of this epoch. */
+                epoch?: string;
+                /**
+                 * @description Claims of this source class.
+                 * @example Clinical
+                 */
+                source_class?: string;
+                /** @description Claims that this agent signed. */
+                agent_id?: string;
+                /** @description Claims on this source. */
+                source_hash?: string;
+                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                source?: string;
+                /**
+                 * @description Least stated confidence, before decay.
+                 * @example 0.5
+                 */
+                min_confidence?: number;
+                /**
+                 * @description Shows superseded claims, claims on retracted sources, quarantined claims, or several of these.
+                 * @example superseded,retracted,quarantined
+                 */
+                include?: string;
+                /**
+                 * @description Reads the question under every name of its subject; the explanation lists them.
+                 * @example true
+                 */
+                aliases?: boolean;
+                /**
+                 * @description Numbers this far apart count as one value: a distance (0.5) or a part of the larger magnitude (1%).
+                 * @example 1%
+                 */
+                tolerance?: string;
+                /**
+                 * @description A concept path does not contradict the paths below it, but counts for the strongest of them.
+                 * @example false
+                 */
+                hierarchy?: boolean;
+                /**
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one the answer is weighed by class, and status and conflict_score ignore age.
+                 * @example none
+                 */
+                decay?: string;
+                /**
+                 * @description What is one voice: a source, however many agents read it, or each agent on each source.
+                 * @example sources
+                 */
+                voices?: "sources" | "agents";
+                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                as_of?: string;
+                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                known_at?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @example 100
+                 */
+                limit?: number;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The matches with their answers. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["FindResponse"];
+                };
+            };
+        };
+    };
+    expandHash: {
+        parameters: {
+            query?: {
+                /**
+                 * @description What the hash identifies.
+                 * @example claim
+                 */
+                kind?: "claim" | "source" | "epoch" | "agent";
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The first 6 or more digits.
+                 * @example 000000000000
+                 */
+                prefix: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The only hash that begins with the digits. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["HashResponse"];
                 };
             };
         };
@@ -4951,6 +5519,8 @@ export interface operations {
                 agent_id?: string;
                 /** @description Claims on this source. */
                 source_hash?: string;
+                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                source?: string;
                 /**
                  * @description Least stated confidence, before decay.
                  * @example 0.5
@@ -5005,10 +5575,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -5050,6 +5617,53 @@ export interface operations {
             };
         };
     };
+    lint: {
+        parameters: {
+            query?: {
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @example 100
+                 */
+                limit?: number;
+                /**
+                 * @description Only subjects with this prefix; a final `*` is optional. Default: all in the key's scope.
+                 * @example Sema*
+                 */
+                subject?: string;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description Kinds of finding, separated by commas: near_predicates, near_subjects, misfit, stale, orphaned. Default: all.
+                 * @example near_subjects
+                 */
+                kind?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The findings. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LintResponse"];
+                };
+            };
+        };
+    };
     predicates: {
         parameters: {
             query?: {
@@ -5058,6 +5672,11 @@ export interface operations {
                  * @example 100
                  */
                 limit?: number;
+                /**
+                 * @description Lists only this predicate, whether or not it is in use; `after` is then ignored.
+                 * @example nausea_rate
+                 */
+                name?: string;
                 /**
                  * @description Lists those after this name: `next` of the page before.
                  * @example nausea_rate
@@ -5068,10 +5687,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -5173,6 +5789,8 @@ export interface operations {
                 agent_id?: string;
                 /** @description Claims on this source. */
                 source_hash?: string;
+                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                source?: string;
                 /**
                  * @description Least stated confidence, before decay.
                  * @example 0.5
@@ -5234,10 +5852,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -5255,6 +5870,145 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["QueryResponse"];
+                };
+            };
+        };
+    };
+    search: {
+        parameters: {
+            query?: {
+                /**
+                 * @description A name, some words or a whole question. Without it, every question that passes the filters matches.
+                 * @example semaglutide nausea
+                 */
+                q?: string;
+                /**
+                 * @description Claims of this source class.
+                 * @example Clinical
+                 */
+                source_class?: string;
+                /** @description Claims that this agent signed. */
+                agent_id?: string;
+                /** @description Claims on this source. */
+                source_hash?: string;
+                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                source?: string;
+                /** @description Any name of one subject, or a prefix that ends in *. */
+                subject?: string;
+                /** @description Any name of one predicate. */
+                predicate?: string;
+                /** @description Unix seconds or RFC 3339: questions with a claim stored then or later. */
+                since?: string;
+                /** @description Unix seconds or RFC 3339: questions with a claim stored then or earlier. */
+                until?: string;
+                /**
+                 * @description Any of Unanimous, Agreed, Contested and Settled, separated by commas.
+                 * @example Contested,Agreed
+                 */
+                status?: string;
+                /** @description Least cosine of a match. Default: -1 for a vector, 0.3 for the meaning of a text. */
+                min_similarity?: number;
+                /** @description Most hits on the page. */
+                limit?: number;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The questions found, best first. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SearchResponse"];
+                };
+            };
+        };
+    };
+    searchByVector: {
+        parameters: {
+            query?: {
+                /**
+                 * @description Claims of this source class.
+                 * @example Clinical
+                 */
+                source_class?: string;
+                /** @description Claims that this agent signed. */
+                agent_id?: string;
+                /** @description Claims on this source. */
+                source_hash?: string;
+                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                source?: string;
+                /** @description Any name of one subject, or a prefix that ends in *. */
+                subject?: string;
+                /** @description Any name of one predicate. */
+                predicate?: string;
+                /** @description Unix seconds or RFC 3339: questions with a claim stored then or later. */
+                since?: string;
+                /** @description Unix seconds or RFC 3339: questions with a claim stored then or earlier. */
+                until?: string;
+                /**
+                 * @description Any of Unanimous, Agreed, Contested and Settled, separated by commas.
+                 * @example Contested,Agreed
+                 */
+                status?: string;
+                /** @description Least cosine of a match. Default: -1 for a vector, 0.3 for the meaning of a text. */
+                min_similarity?: number;
+                /** @description Most hits on the page. */
+                limit?: number;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description What to look for. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "vector": [
+                 *         0.12,
+                 *         -0.4,
+                 *         0.9
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["SearchRequest"];
+            };
+        };
+        responses: {
+            /** @description The questions found, best first. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SearchResponse"];
                 };
             };
         };
@@ -5288,6 +6042,8 @@ export interface operations {
                 agent_id?: string;
                 /** @description Claims on this source. */
                 source_hash?: string;
+                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                source?: string;
                 /**
                  * @description Least stated confidence, before decay.
                  * @example 0.5
@@ -5347,10 +6103,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -5389,10 +6142,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -5466,10 +6216,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -5477,7 +6224,7 @@ export interface operations {
             header?: never;
             path: {
                 /**
-                 * @description The source's hash.
+                 * @description The hash of the source, or its first 6 or more digits.
                  * @example 0000000000000000000000000000000000000000000000000000000000000000
                  */
                 hash: string;
@@ -5515,10 +6262,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -5526,7 +6270,7 @@ export interface operations {
             header?: never;
             path: {
                 /**
-                 * @description The source's hash.
+                 * @description The hash of the source, or its first 6 or more digits.
                  * @example 0000000000000000000000000000000000000000000000000000000000000000
                  */
                 hash: string;
@@ -5552,7 +6296,7 @@ export interface operations {
             header?: never;
             path: {
                 /**
-                 * @description The source's hash.
+                 * @description The hash of the source, or its first 6 or more digits.
                  * @example 0000000000000000000000000000000000000000000000000000000000000000
                  */
                 hash: string;
@@ -5597,7 +6341,7 @@ export interface operations {
             header?: never;
             path: {
                 /**
-                 * @description The source's hash.
+                 * @description The hash of the source, or its first 6 or more digits.
                  * @example 0000000000000000000000000000000000000000000000000000000000000000
                  */
                 hash: string;
@@ -5656,10 +6400,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -5677,6 +6418,111 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["SubjectsResponse"];
+                };
+            };
+        };
+    };
+    describeSubject: {
+        parameters: {
+            query?: {
+                /**
+                 * @description The lens that resolves.
+                 * @example consensus
+                 */
+                lens?: string;
+                /**
+                 * @description Current stages, separated by commas. Default: all but Deprecated and Rejected.
+                 * @example Proposed,Approved
+                 */
+                lifecycle?: string;
+                /** @description Claims of this epoch. */
+                epoch?: string;
+                /**
+                 * @description Claims of this source class.
+                 * @example Clinical
+                 */
+                source_class?: string;
+                /** @description Claims that this agent signed. */
+                agent_id?: string;
+                /** @description Claims on this source. */
+                source_hash?: string;
+                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                source?: string;
+                /**
+                 * @description Least stated confidence, before decay.
+                 * @example 0.5
+                 */
+                min_confidence?: number;
+                /**
+                 * @description Shows superseded claims, claims on retracted sources, quarantined claims, or several of these.
+                 * @example superseded,retracted,quarantined
+                 */
+                include?: string;
+                /**
+                 * @description Reads the question under every name of its subject; the explanation lists them.
+                 * @example true
+                 */
+                aliases?: boolean;
+                /**
+                 * @description Numbers this far apart count as one value: a distance (0.5) or a part of the larger magnitude (1%).
+                 * @example 1%
+                 */
+                tolerance?: string;
+                /**
+                 * @description A concept path does not contradict the paths below it, but counts for the strongest of them.
+                 * @example false
+                 */
+                hierarchy?: boolean;
+                /**
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one the answer is weighed by class, and status and conflict_score ignore age.
+                 * @example none
+                 */
+                decay?: string;
+                /**
+                 * @description What is one voice: a source, however many agents read it, or each agent on each source.
+                 * @example sources
+                 */
+                voices?: "sources" | "agents";
+                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                as_of?: string;
+                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                known_at?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @example 100
+                 */
+                limit?: number;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description Any name of the entity, percent-encoded.
+                 * @example Semaglutide
+                 */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description What is known. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DescribeResponse"];
                 };
             };
         };
@@ -5742,10 +6588,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -5753,7 +6596,7 @@ export interface operations {
             header?: never;
             path: {
                 /**
-                 * @description The claim's content hash.
+                 * @description The hash of the claim, or its first 6 or more digits.
                  * @example 0000000000000000000000000000000000000000000000000000000000000000
                  */
                 hash: string;
@@ -5872,10 +6715,7 @@ export interface operations {
                  * @example linearizable
                  */
                 consistency?: "linearizable" | "bounded" | "local";
-                /**
-                 * @description With bounded: seconds, or a duration such as 500ms; at most an hour.
-                 * @example 5
-                 */
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
@@ -5954,6 +6794,8 @@ export interface operations {
                  * @example 0
                  */
                 after?: string;
+                /** @description Unix seconds or RFC 3339: starts with what was committed at or after then. Instead of `after`. */
+                since?: string;
                 /** @description Claims on this subject, or prefix with `*`; with `lens` the question's. */
                 subject?: string;
                 /** @description Claims on this predicate. */
@@ -5976,6 +6818,8 @@ export interface operations {
                 agent_id?: string;
                 /** @description Claims on this source. */
                 source_hash?: string;
+                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                source?: string;
                 /**
                  * @description Least stated confidence, before decay.
                  * @example 0.5

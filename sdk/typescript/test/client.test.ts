@@ -102,7 +102,7 @@ test("things are found without their names", async () => {
   };
   for (const [name, answer] of Object.entries(answers)) assert.ok(JSON.stringify(answer)?.includes(subject), name);
   assert.deepEqual(
-    (await db.describe(subject)).predicates.map((entry) => entry.predicate),
+    (await db.describe(subject)).answers.map((entry) => entry.predicate),
     ["price"],
   );
 });

@@ -154,7 +154,7 @@ export class Memory {
   /** Drops the warnings that name a subject of another scope. */
   #withinScope(answer: Stored): Stored {
     answer.warnings &&= answer.warnings.filter(
-      ({ field, existing }) => field !== "subject" || this.#scope.contains(existing),
+      ({ field, existing }) => field !== "subject" || existing.every((name) => this.#scope.contains(name)),
     );
     return answer;
   }

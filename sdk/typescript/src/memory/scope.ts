@@ -6,6 +6,9 @@ export interface Question {
   predicate: string;
 }
 
+/** References that mean the same in every scope. */
+const RESERVED = ["stemedb:none", "stemedb:unknown"];
+
 /** Translates between the names that a Memory's user sees and the stored ones, `scope/subject`. */
 export class Scope {
   readonly prefix: string = "";
@@ -30,7 +33,9 @@ export class Scope {
 
   storedValue(value: Value): ObjectValue {
     const object = toObject(value);
-    return object.type === "Reference" ? reference(this.prefix + trimmedName(object.value, "object")) : object;
+    if (object.type !== "Reference") return object;
+    const name = trimmedName(object.value, "object");
+    return reference(RESERVED.includes(name) ? name : this.prefix + name);
   }
 
   contains(subject: string): boolean {

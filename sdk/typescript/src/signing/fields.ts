@@ -10,7 +10,8 @@ const MAX_COMBINING_MARKS = 30;
 
 // Nodes normalise by Unicode 15.0. These are the runs between later characters that compose or reorder.
 const UNICODE_15_RUN =
-  /[^\u0892-\u0897\u1acf-\u1aff\u{105c0}-\u{105ff}\u{10d40}-\u{10d8f}\u{10ec0}-\u{10efc}\u{11380}-\u{113ff}\u{16100}-\u{1613f}\u{16d40}-\u{16d7f}\u{1e5d0}-\u{1e5ff}\u{1e6c0}-\u{1e6ff}]+/gu;
+  // biome-ignore lint/suspicious/noMisleadingCharacterClass: the marks are meant to match by themselves
+  /[^\u0897\u1acf-\u1aff\u{105c0}-\u{105ff}\u{10d40}-\u{10d8f}\u{10ec0}-\u{10efc}\u{11380}-\u{113ff}\u{16100}-\u{1613f}\u{16d40}-\u{16d7f}\u{1e5d0}-\u{1e5ff}\u{1e6c0}-\u{1e6ff}]+/gu;
 
 export function refuse(code: string, field: string, detail: string): never {
   throw new ValidationError(code, field, detail);

@@ -74,7 +74,7 @@ export class Cluster {
     const cluster = new Cluster(nodes, apiKey);
     try {
       await Promise.all(nodes.map((node) => node.start()));
-      for (const node of nodes) await waitFor(`${node.name} to answer`, () => node.get("/v1/subjects", apiKey));
+      await cluster.accepts(apiKey);
     } catch (error) {
       await cluster.stop();
       throw error;
@@ -89,6 +89,13 @@ export class Cluster {
   /** The URL of a running node. */
   get url(): string {
     return this.nodes.find((node) => node.running)?.url ?? "";
+  }
+
+  /** Waits until every running node answers requests with an API key. */
+  async accepts(apiKey: string | undefined): Promise<void> {
+    for (const node of this.nodes.filter(({ running }) => running)) {
+      await waitFor(`${node.name} to accept the key`, () => node.get("/v1/directory?limit=1", apiKey));
+    }
   }
 
   leader(): Promise<Node> {

@@ -1,0 +1,44 @@
+// The console in Chromium, against three nodes with authentication. Every page and action is tried with all nodes
+// running, and again after the leader was killed.
+import { after, test } from "node:test";
+import { launchChromium } from "../support/chromium.js";
+import { Cluster } from "../support/cluster.js";
+import { access } from "./access.js";
+import { deciding } from "./deciding.js";
+import { hostileText } from "./hostile-text.js";
+import { importing } from "./importing.js";
+import { failover, live } from "./live.js";
+import { everyPage, readingTasks } from "./reading.js";
+import { keys, signing } from "./signing.js";
+import { type Scenarios, Site } from "./site.js";
+
+const browser = await launchChromium();
+const cluster = await Cluster.start({ size: 3, auth: true });
+after(() => Promise.all([browser.close(), cluster.stop()]));
+const site = new Site(cluster, browser);
+
+function run(phase: string, ...groups: Scenarios[]): void {
+  for (const [name, scenario] of groups.flatMap((group) => Object.entries(group))) {
+    test(`${phase}: ${name}`, (t) => scenario(t, site));
+  }
+}
+
+const darkPhone = { colorScheme: "dark", viewport: { width: 360, height: 740 } } as const;
+
+run(
+  "three nodes",
+  readingTasks,
+  everyPage("on a desktop", {}),
+  signing("North"),
+  deciding("North"),
+  importing("North"),
+);
+run("three nodes", everyPage("without JavaScript", { javaScriptEnabled: false }), keys, access, live, failover);
+run(
+  "leader killed",
+  everyPage("on a phone in dark mode", darkPhone),
+  signing("Western"),
+  deciding("Western"),
+  importing("Western"),
+  hostileText,
+);

@@ -1,0 +1,109 @@
+// Actions that are signed in the browser, and the key that signs them.
+import assert from "node:assert/strict";
+import { Key, sourceHash, verifyClaim } from "stemedb";
+import { address, PREDICATE, type Scenarios } from "./site.js";
+
+/** `place` keeps the subjects of one run apart from those of another. */
+export function signing(place: string): Scenarios {
+  return {
+    async "make a key, name it, state a claim, vote, retract and restore"(t, site) {
+      const subject = `${place} basin`;
+      const visitor = await site.visitor(t, { access: { role: "write" } });
+      const agentId = await visitor.makeKey();
+      await visitor.fill({ name: "Cleo Checker" });
+      await visitor.follow("Sign and save");
+      await visitor.sees("h1", "Cleo Checker");
+
+      await visitor.follow("New claim");
+      await visitor.fill({
+        subject: ` ${subject} `,
+        predicate: PREDICATE,
+        value: "7.5",
+        source: "Lead line",
+        source_class: "Expert",
+        date: "2024-05-06",
+      });
+      await visitor.follow("Sign and state");
+      await visitor.sees("#signatures", "Cleo Checker");
+      const [claim] = (await site.db.query({ subject, agent_id: agentId })).assertions;
+      assert.ok(claim);
+      assert.ok(visitor.page.url().endsWith(await verifyClaim(claim)));
+      assert.deepEqual(
+        [claim.source_hash, claim.source_class, claim.timestamp],
+        [sourceHash("Lead line"), "Expert", Date.parse("2024-05-06") / 1000],
+      );
+
+      for (const weight of [1, 0, 1]) {
+        await visitor.follow(weight ? "Vote for it" : "Withdraw my vote");
+        await visitor.sees("#votes caption", `weight of ${weight}`);
+      }
+      await visitor.submit("Retract…", { reason: "Wrong basin" });
+      assert.deepEqual(await site.values(subject), []);
+      await visitor.submit("Restore…", { reason: "Right after all" });
+      assert.deepEqual(await site.values(subject), [7.5]);
+      await visitor.sees("#events", "Wrong basin");
+      await visitor.audit();
+    },
+  };
+}
+
+export const keys: Scenarios = {
+  async "a key file signs, never leaves the browser, and can be removed"(t, site) {
+    const seed = Buffer.from(crypto.getRandomValues(new Uint8Array(32)));
+    const key = await Key.fromSeed(seed);
+    const pem = await key.toPem();
+    const visitor = await site.visitor(t);
+    const { page } = visitor;
+    let sent = "";
+    page.on("request", (request) => {
+      sent += [request.url(), JSON.stringify(request.headers()), request.postData()].join("\n");
+    });
+    const choose = (text: string) =>
+      page.setInputFiles("[data-key-import]", { name: "key.pem", mimeType: "text/plain", buffer: Buffer.from(text) });
+
+    await choose("a shopping list");
+    await visitor.sees("output.problem", "Ed25519");
+    await choose(`Name: "Dora"\n${pem}`);
+    await visitor.sees("[data-key-id]", key.agentId);
+    await visitor.audit();
+
+    const form = address("state", { subject: "Lock", predicate: "code" });
+    await visitor.open(form);
+    await visitor.fill({ value: "7 m", type: "Number", source: "Gate sign" });
+    await visitor.click("Sign and state");
+    await visitor.sees("output.problem", "must be a number");
+    await visitor.fill({ value: "0071", type: "auto" });
+    await visitor.follow("Sign and state");
+    assert.deepEqual(await site.values("Lock", "code"), ["0071"]);
+
+    assert.ok(sent.includes(key.agentId));
+    for (const secret of [seed.toString("hex"), seed.toString("base64url"), pem.split("\n")[1] ?? ""])
+      assert.ok(!sent.includes(secret));
+    assert.deepEqual(await page.evaluate(storedKeysAreExtractable), [false]);
+
+    await visitor.open("/console/key");
+    await visitor.click(page.locator("[data-key-forget]"));
+    await visitor.sees("[data-key=absent]", "Make a key");
+    await visitor.open(form);
+    await visitor.fill({ value: "1", source: "Gate sign" });
+    await visitor.click("Sign and state");
+    await visitor.sees("output.problem", "You need a key");
+  },
+
+  async "without HTTPS or localhost, the console says that it cannot sign"(t, site) {
+    const visitor = await site.visitor(t, { origin: site.cluster.url.replace("127.0.0.1", "insecure.test") });
+    await visitor.open("/console/state");
+    await visitor.sees("[data-insecure]", "HTTPS or localhost");
+    assert.equal(await visitor.count("form[data-sign] button:enabled"), 0);
+  },
+};
+
+function storedKeysAreExtractable(): Promise<boolean[]> {
+  return new Promise((resolve) => {
+    const opening = indexedDB.open("stemedb");
+    opening.onsuccess = () => {
+      const reading = opening.result.transaction("keys").objectStore("keys").getAll();
+      reading.onsuccess = () => resolve(reading.result.map(({ privateKey }) => privateKey.extractable));
+    };
+  });
+}
