@@ -65,7 +65,7 @@ func (f *importFlags) run(a *app, cmd *cobra.Command, path string) error {
 	if err != nil {
 		return &usageError{err}
 	}
-	file, err := table.Unpack(cmd.Context(), in, path, mapping.File.Member, table.DefaultMaxBytes)
+	file, err := table.Unpack(cmd.Context(), in, path, mapping.File.Member, table.Resources{TempDir: f.tempDir()})
 	if err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)
 	}
@@ -84,6 +84,14 @@ func (f *importFlags) run(a *app, cmd *cobra.Command, path string) error {
 		return previewPlan(a, cmd, plan)
 	}
 	return f.send(a, cmd, plan, path)
+}
+
+// tempDir falls back on the keyring's folder where there is no other, as in the container image.
+func (f *importFlags) tempDir() string {
+	if _, err := os.Stat(os.TempDir()); err != nil && os.MkdirAll(f.keyring, 0o700) == nil {
+		return f.keyring
+	}
+	return os.TempDir()
 }
 
 // plan reads the whole table. Claims without a time get that of the file.

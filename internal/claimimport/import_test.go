@@ -75,7 +75,7 @@ func planOf(m Mapping, input string) (*Plan, error) {
 		return nil, err
 	}
 	in := io.NewSectionReader(strings.NewReader(input), 0, int64(len(input)))
-	file, err := table.Unpack(context.Background(), in, "input", "", table.DefaultMaxBytes)
+	file, err := table.Unpack(context.Background(), in, "input", "", table.Resources{})
 	if err != nil {
 		return nil, err
 	}

@@ -79,7 +79,7 @@ func NewPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, erro
 	if err := p.infer(ctx); err != nil {
 		return nil, err
 	}
-	if err := p.rehearse(ctx); err != nil {
+	if err := p.rehearse(ctx, file.TempDir); err != nil {
 		return nil, err
 	}
 	p.Understood = p.report()
@@ -113,8 +113,8 @@ func (p *Plan) infer(ctx context.Context) error {
 // rehearse makes all claims once, to count them and to find those that occur twice.
 // Only the last occurrence is sent: of the values A, B, A the cluster would ignore
 // the second A as known, and B would count.
-func (p *Plan) rehearse(ctx context.Context) error {
-	hashes := spill.New()
+func (p *Plan) rehearse(ctx context.Context, tempDir string) error {
+	hashes := spill.New(tempDir)
 	defer hashes.Close()
 	err := p.table.Each(ctx, func(read table.Row) error {
 		row := p.mapRow(read)

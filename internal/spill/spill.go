@@ -6,10 +6,8 @@ package spill
 import (
 	"context"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"hash/maphash"
-	"os"
 )
 
 const (
@@ -19,10 +17,11 @@ const (
 
 // Log is a sequence of records. Small logs never touch the disk.
 type Log struct {
+	dir     string
 	seed    maphash.Seed
 	pending [partitions][]byte
 	written [partitions][]block
-	file    *os.File
+	file    *TempFile
 	size    int64
 }
 
@@ -31,8 +30,8 @@ type block struct {
 	length int
 }
 
-// New returns an empty log, which the caller must close.
-func New() *Log { return &Log{seed: maphash.MakeSeed()} }
+// New returns an empty log, which the caller must close. dir is as for CreateTemp.
+func New(dir string) *Log { return &Log{dir: dir, seed: maphash.MakeSeed()} }
 
 // Add appends a record. It copies the key and the value.
 func (l *Log) Add(key, value []byte) (err error) {
@@ -42,8 +41,8 @@ func (l *Log) Add(key, value []byte) (err error) {
 		return nil
 	}
 	if l.file == nil {
-		if l.file, err = os.CreateTemp("", "stemedb-spill-*"); err != nil {
-			return fmt.Errorf("create a temporary file: %w", err)
+		if l.file, err = CreateTemp(l.dir); err != nil {
+			return err
 		}
 	}
 	n, err := l.file.Write(l.pending[p])
@@ -93,7 +92,7 @@ func (l *Log) Close() error {
 	if l.file == nil {
 		return nil
 	}
-	return errors.Join(l.file.Close(), os.Remove(l.file.Name()))
+	return l.file.Close()
 }
 
 func appendField(records, field []byte) []byte {

@@ -9,9 +9,8 @@ import (
 
 func TestRepeatsComeInOrderFromDiskAndMemory(t *testing.T) {
 	dir := t.TempDir()
-	t.Setenv("TMPDIR", dir)
 	const keys, records = 1000, 30_000
-	log := New()
+	log := New(dir)
 	for i := range records {
 		if err := log.Add([]byte(strings.Repeat("k", 200)+strconv.Itoa(i%keys)), []byte(strconv.Itoa(i))); err != nil {
 			t.Fatal(err)

@@ -2,6 +2,7 @@ package table
 
 import (
 	"archive/zip"
+	"cmp"
 	"compress/gzip"
 	"context"
 	"encoding/hex"
@@ -14,27 +15,40 @@ import (
 	"strings"
 
 	"github.com/zeebo/blake3"
+
+	"github.com/stemedb/stemedb/internal/spill"
 )
 
-// DefaultMaxBytes is a limit for Unpack that suits a command-line tool.
-const DefaultMaxBytes = 16 << 30
+const (
+	defaultMaxBytes   = 16 << 30
+	maxNestedArchives = 3
+)
 
-const maxNestedArchives = 3
+// Resources say what reading a file may use. The zero value suits a command-line tool.
+type Resources struct {
+	// MaxBytes bounds the unpacked content; 0 means 16 GiB.
+	MaxBytes int64
+	// MaxRows bounds the rows of a table; 0 means any number.
+	MaxRows int
+	// TempDir takes temporary files; empty means the system's folder.
+	TempDir string
+}
 
 // File is an unpacked input that can be read any number of times.
 type File struct {
+	Resources
 	name      string
 	content   *io.SectionReader
-	maxBytes  int64
 	archives  []string // what it was packed in, for people
-	temporary []*os.File
+	temporary []*spill.TempFile
 }
 
-// Unpack takes the input out of gzip and zip, refusing to unpack more than
-// maxBytes. A regular file is read in place and must stay open; anything else is
+// Unpack takes the input out of gzip and zip.
+// A regular file is read in place and must stay open; anything else is
 // copied to a temporary file. member picks one of several files in a zip archive.
-func Unpack(ctx context.Context, in io.Reader, name, member string, maxBytes int64) (*File, error) {
-	f := &File{name: name, maxBytes: maxBytes, content: inPlace(in)}
+func Unpack(ctx context.Context, in io.Reader, name, member string, r Resources) (*File, error) {
+	r.MaxBytes = cmp.Or(r.MaxBytes, defaultMaxBytes)
+	f := &File{name: name, Resources: r, content: inPlace(in)}
 	var err error
 	if f.content == nil {
 		err = f.replace(ctx, in)
@@ -146,13 +160,13 @@ func (f *File) replace(ctx context.Context, r io.Reader) error {
 	if err != nil {
 		return err
 	}
-	size, err := io.Copy(file, io.LimitReader(contextReader{ctx, r}, f.maxBytes+1))
+	size, err := io.Copy(file, io.LimitReader(contextReader{ctx, r}, f.MaxBytes+1))
 	switch {
 	case errors.Is(err, io.ErrUnexpectedEOF):
 		return fmt.Errorf("the file is incomplete: %w", err)
 	case err != nil:
 		return err
-	case size > f.maxBytes:
+	case size > f.MaxBytes:
 		return f.tooLarge()
 	}
 	f.content = io.NewSectionReader(file, 0, size)
@@ -160,16 +174,16 @@ func (f *File) replace(ctx context.Context, r io.Reader) error {
 }
 
 func (f *File) tooLarge() error {
-	return fmt.Errorf("the content is larger than %d MiB when unpacked: split the table", f.maxBytes>>20)
+	return fmt.Errorf("the content is larger than %d MiB when unpacked: split the table", f.MaxBytes>>20)
 }
 
 func (f *File) createTemp() (*os.File, error) {
-	file, err := os.CreateTemp("", "stemedb-table-*")
+	file, err := spill.CreateTemp(f.TempDir)
 	if err != nil {
-		return nil, fmt.Errorf("create a temporary file: %w", err)
+		return nil, err
 	}
 	f.temporary = append(f.temporary, file)
-	return file, nil
+	return file.File, nil
 }
 
 func (f *File) reader() *io.SectionReader { return io.NewSectionReader(f.content, 0, f.content.Size()) }
@@ -195,7 +209,7 @@ func (f *File) Digest() (string, error) {
 // Close removes the temporary files. Tables of the file cannot be read afterwards.
 func (f *File) Close() (err error) {
 	for _, file := range f.temporary {
-		err = errors.Join(err, file.Close(), os.Remove(file.Name()))
+		err = errors.Join(err, file.Close())
 	}
 	f.temporary = nil
 	return err

@@ -64,8 +64,8 @@ func (t *Table) Index(name string) (int, error) {
 			return 0, fmt.Errorf("there are %d columns %s: give them different names", len(found), Quote(name))
 		}
 	}
-	if i := slices.IndexFunc(t.Columns, t.charset.garbled); i >= 0 && t.charset.assumed {
-		return 0, askForEncoding("the header", t.Columns[i])
+	if err := t.checkHeaderEncoding(); err != nil {
+		return 0, err
 	}
 	hint := ""
 	switch t.Format {
@@ -78,6 +78,13 @@ func (t *Table) Index(name string) (int, error) {
 	}
 	return 0, fmt.Errorf("there is no column %s: the columns are %s (read as %s%s)",
 		Quote(name), List(t.Columns), t.Layout(), hint)
+}
+
+func (t *Table) checkHeaderEncoding() error {
+	if i := slices.IndexFunc(t.Columns, t.charset.garbled); i >= 0 && t.charset.assumed {
+		return askForEncoding("the header", t.Columns[i])
+	}
+	return nil
 }
 
 // headerGuess is the likeliest header under one separator, or in one sheet.

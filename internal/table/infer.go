@@ -216,7 +216,7 @@ func (t *Table) keepSpellingsApart(ctx context.Context, columns []*Column, assig
 	if len(suspects) == 0 {
 		return nil
 	}
-	spellings := spill.New()
+	spellings := spill.New(t.file.TempDir)
 	defer spellings.Close()
 	err := t.Each(ctx, func(row Row) (err error) {
 		assign(row, func(c *Column, cell Cell) {

@@ -38,7 +38,7 @@ func openBoundedParquet(f *File) (*parquet.File, error) {
 		return nil, fmt.Errorf("more than %d columns", maxColumns)
 	}
 	// Run-length encoding packs any number of rows into a few bytes.
-	rowsLeft := f.maxBytes / int64(1+len(file.Schema().Columns()))
+	rowsLeft := f.MaxBytes / int64(1+len(file.Schema().Columns()))
 	for _, group := range file.RowGroups() {
 		if rowsLeft -= max(group.NumRows(), 0); rowsLeft < 0 {
 			return nil, f.tooLarge()
@@ -50,7 +50,7 @@ func openBoundedParquet(f *File) (*parquet.File, error) {
 // checkPageSizes refuses column chunks whose largest pages would not fit together.
 func checkPageSizes(ctx context.Context, f *File, chunks []format.ColumnChunk) error {
 	const bytesPerValue = 8
-	limit, total := min(maxPageBytes, f.maxBytes), int64(0)
+	limit, total := min(maxPageBytes, f.MaxBytes), int64(0)
 	for _, chunk := range chunks {
 		start := cmp.Or(chunk.MetaData.DictionaryPageOffset, chunk.MetaData.DataPageOffset)
 		pages := bufio.NewReader(contextReader{ctx, io.NewSectionReader(f.content, start, chunk.MetaData.TotalCompressedSize)})

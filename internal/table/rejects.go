@@ -15,6 +15,9 @@ import (
 // rejectColumns come before a table's own, so that surplus cells stay at the end.
 var rejectColumns = []string{"refused_line", "refused_column", "refused_reason"}
 
+// IsRejectColumn reports whether a column is one that a RejectWriter adds.
+func IsRejectColumn(name string) bool { return slices.Contains(rejectColumns, name) }
+
 var lineJoiner = strings.NewReplacer("\r", " ", "\n", " ")
 
 // RejectWriter writes refused rows, each with its line, column and reason, as a
@@ -111,7 +114,7 @@ func (w *RejectWriter) object(row Row, column, reason string, omitted []int) str
 		fields = append(fields, jsonString(rejectColumns[i])+":"+value)
 	}
 	for _, m := range members {
-		if !slices.Contains(rejectColumns, m.name) && !slices.Contains(omitted, slices.Index(w.table.Columns, m.name)) {
+		if !IsRejectColumn(m.name) && !slices.Contains(omitted, slices.Index(w.table.Columns, m.name)) {
 			fields = append(fields, jsonString(m.name)+":"+lineJoiner.Replace(string(m.value)))
 		}
 	}

@@ -97,6 +97,11 @@ func Open(ctx context.Context, f *File, o Options, wanted []string) (*Table, err
 	if err != nil {
 		return nil, err
 	}
+	if len(wanted) == 0 {
+		if err := t.checkHeaderEncoding(); err != nil {
+			return nil, err
+		}
+	}
 	for _, name := range wanted {
 		column, err := t.Index(name)
 		if err != nil {
@@ -125,6 +130,7 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 	t.notes = nil
 	header := newHeaderSet(t.Columns)
 	var last Row
+	rows := 0
 	err := t.source(ctx, func(row Row) error {
 		switch {
 		case t.options.LastRow > 0 && row.Line > t.options.LastRow:
@@ -134,7 +140,10 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 		case t.headerLine > 0 && header.matches(row):
 			return t.skipRepeatedHeader(row)
 		}
-		if err := t.check(&row); err != nil {
+		if rows++; t.file.MaxRows > 0 && rows > t.file.MaxRows {
+			return fmt.Errorf("the table has more than %d rows, which is the limit here", t.file.MaxRows)
+		}
+		if err := errors.Join(ctx.Err(), t.check(&row)); err != nil {
 			return err
 		}
 		last = row

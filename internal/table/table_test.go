@@ -12,7 +12,7 @@ const testMaxBytes = 4 << 20
 func open(t *testing.T, content string, o Options, wanted ...string) (*Table, error) {
 	t.Helper()
 	in := io.NewSectionReader(strings.NewReader(content), 0, int64(len(content)))
-	file, err := Unpack(t.Context(), in, "input", o.Member, testMaxBytes)
+	file, err := Unpack(t.Context(), in, "input", o.Member, Resources{MaxBytes: testMaxBytes})
 	if err != nil {
 		return nil, err
 	}

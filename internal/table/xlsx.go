@@ -87,7 +87,7 @@ func readWorkbook(ctx context.Context, f *File) (*workbook, error) {
 		return nil, err
 	}
 	w := &workbook{file: f, parts: map[string]*zip.File{}}
-	left := uint64(f.maxBytes)
+	left := uint64(f.MaxBytes)
 	for _, part := range archive.File {
 		if part.UncompressedSize64 > left { // archive/zip holds a part to its declared size
 			return nil, f.tooLarge()

@@ -52,7 +52,7 @@ func WithPlan(ctx context.Context, folder string, use func(*claimimport.Plan) er
 		return err
 	}
 	defer dirty.Close()
-	file, err := table.Unpack(ctx, dirty, dirty.Name(), "", table.DefaultMaxBytes)
+	file, err := table.Unpack(ctx, dirty, dirty.Name(), "", table.Resources{})
 	if err != nil {
 		return err
 	}
