@@ -31,6 +31,8 @@ type Config struct {
 	// Peers reaches the HTTP ports of the other members, for the cluster page.
 	Peers  *http.Client
 	Logger *slog.Logger
+	// TempDir is where uploaded files are unpacked; empty for the system's folder.
+	TempDir string
 }
 
 // Console is the http.Handler for / and everything below /console.
@@ -38,6 +40,7 @@ type Console struct {
 	config    Config
 	templates map[string]*template.Template
 	handler   http.Handler
+	uploads   chan struct{} // a slot for each file that is being read
 }
 
 const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; " +
@@ -49,7 +52,7 @@ func New(config Config) (*Console, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Console{config: config, templates: templates}
+	c := &Console{config: config, templates: templates, uploads: make(chan struct{}, concurrentUploads)}
 	mux := http.NewServeMux()
 	for pattern, handler := range c.routes() {
 		mux.Handle(pattern, gzhttp.GzipHandler(handler))
@@ -94,6 +97,11 @@ func (c *Console) routes() map[string]http.Handler {
 		"POST /console/reinstate-source": c.action(reinstateSource),
 		"POST /console/dismiss":          c.action(dismissNames),
 		"POST /console/seen":             c.action(markSeen),
+
+		"GET /console/import":          c.page(importPage),
+		"POST /console/import":         c.upload(previewImport),
+		"POST /console/import/claims":  c.upload(downloadClaims),
+		"POST /console/import/refused": c.upload(downloadRefusals),
 
 		"GET /console/sign-in":       c.public(c.signInPage),
 		"POST /console/sign-in":      c.public(c.signIn),

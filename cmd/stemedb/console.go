@@ -18,6 +18,7 @@ func (p *process) console(server *api.Server) (*console.Console, error) {
 	}
 	return console.New(console.Config{
 		API: server, AuthEnabled: p.settings.AuthEnabled, Peers: doctor.HTTPClient(roots), Logger: p.log,
+		TempDir: p.settings.Node.DataDir, // the only writable folder in a container
 	})
 }
 

@@ -16,6 +16,7 @@ file. ` + "`stemedb config`" + ` takes the same flags and prints the effective v
 
 - Durations are written as ` + "`250ms`, `5s`, `2m`" + `. Commas separate the items of a list; in the file it may be a YAML list.
 - An empty environment variable counts as absent.
+- Paths are taken literally. One that does not exist is refused if it begins with ~ or $, or has quotes, spaces or a carriage return around it.
 - Unknown keys in the file and unknown variables that begin with ` + "`STEMEDB_`" + ` are errors, which name the nearest setting. Exceptions are the
   variables of the command line tools (` + variableList() + `), and those that Kubernetes makes for a service, such as ` + "`STEMEDB_SERVICE_HOST`" + `.
 

@@ -82,6 +82,8 @@ func allowed(from, to string, leaf func(string) bool) bool {
 		return isTool(from)
 	case isMain(from), isInternal(from), isTool(from):
 		return true
+	case from == "console" && (to == "internal/claimimport" || to == "internal/table"):
+		return true // it reads tables with the same code as stemectl
 	case isInternal(to):
 		return leaf(to)
 	}
