@@ -82,6 +82,23 @@ console-script: $(NODE_MODULES) ## Bundle the console's script from sdk/typescri
 $(NODE_MODULES): sdk/typescript/package-lock.json
 	$(NPM) ci --ignore-scripts --include=dev --no-audit --no-fund
 
+PYTHON_TOOLS := .cache/sdk-python
+WITH_PYTHON  := export PATH="$(CURDIR)/$(PYTHON_TOOLS)/bin:$$PATH";
+
+.PHONY: test-sdk-python sdk-python-types
+test-sdk: test-sdk-python
+test-sdk-python: build $(PYTHON_TOOLS)/installed ## The Python part of test-sdk
+	$(WITH_PYTHON) scripts/python-types.sh --check
+	$(WITH_PYTHON) cd sdk/python && ruff format --check && ruff check && mypy && pytest -q
+
+sdk-python-types: $(PYTHON_TOOLS)/installed ## Generate the Python SDK's types from api/schemas.json
+	$(WITH_PYTHON) scripts/python-types.sh
+
+$(PYTHON_TOOLS)/installed: sdk/python/requirements-dev.txt
+	python3 -m venv --clear $(PYTHON_TOOLS)
+	$(PYTHON_TOOLS)/bin/pip install --quiet --no-compile --disable-pip-version-check -r $<
+	touch $@
+
 test-race: ## Run the tests of concurrent packages under the race detector
 	$(GO) test -race -timeout 30m $(CONCURRENT)
 

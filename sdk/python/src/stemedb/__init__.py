@@ -1,0 +1,57 @@
+"""The Python SDK of StemeDB, a database of signed claims that may disagree.
+
+Start with Memory, or with Client and Claim for the whole API. `stemedb.types` has the types of
+answers, and `stemedb.options` those of keyword arguments.
+"""
+
+from .claim import Claim, Signature, source_hash
+from .client import AsyncClient, Client
+from .dataframes import from_dataframe, to_dataframe
+from .entries import Endorsement, Epoch, Supersession, Vote
+from .errors import (
+    APIError,
+    BatchError,
+    InvalidError,
+    StemeDBError,
+    UnreachableError,
+    VerificationError,
+)
+from .export import ExportReport, verify_export
+from .facts import Explanation, Fact
+from .keys import Key, Keyring
+from .memory import AsyncMemory, Memory
+from .receipt import ReceiptReport, verify_receipt
+from .values import Reference, Value, value_of
+
+__all__ = [
+    "APIError",
+    "AsyncClient",
+    "AsyncMemory",
+    "BatchError",
+    "Claim",
+    "Client",
+    "Endorsement",
+    "Epoch",
+    "Explanation",
+    "ExportReport",
+    "Fact",
+    "InvalidError",
+    "Key",
+    "Keyring",
+    "Memory",
+    "ReceiptReport",
+    "Reference",
+    "Signature",
+    "StemeDBError",
+    "Supersession",
+    "UnreachableError",
+    "Value",
+    "VerificationError",
+    "Vote",
+    "from_dataframe",
+    "source_hash",
+    "to_dataframe",
+    "value_of",
+    "verify_export",
+    "verify_receipt",
+]

@@ -1,0 +1,206 @@
+"""Getting a request answered by some node: failover, retries, limits and proofs of work."""
+
+import os
+import random
+import secrets
+import ssl
+import threading
+import time
+from collections.abc import AsyncGenerator, Awaitable, Callable, Mapping, Sequence
+from contextlib import asynccontextmanager
+from typing import Any, TypeAlias, TypeVar
+
+import httpx2
+
+from ._http import Call, base_url, encode_json, header_number, read_json
+from ._io import IO, Reply
+from .errors import APIError, UnreachableError
+from .options import Connection
+from .work import find_nonce
+
+T = TypeVar("T")
+Reader: TypeAlias = Callable[[str, Reply], Awaitable[T]]
+
+DEFAULT_URL = "http://localhost:18180"
+MAX_PROOFS = 5  # for one request
+WORK_CODES = frozenset({"work_required", "work_invalid", "work_stale", "work_reused"})
+
+_NONCES_PER_TURN = 2048  # a few milliseconds, after which other tasks get to run
+_ATTEMPTS_PER_NODE = 12
+
+# In seconds; the same as in the Go SDK.
+_FIRST_PAUSE, _LONGEST_PAUSE = 0.025, 2.0
+_SHORTEST_SILENCE, _LONGEST_SILENCE = 1.0, 30.0
+_LONGEST_RETRY_AFTER = 30
+_SKIP_HUNG_NODE_FOR = 5
+
+
+class Cluster:
+    """The nodes of one cluster, and what earlier requests have shown of them."""
+
+    def __init__(
+        self, url: str | Sequence[str] | None, options: Connection, make_io: Callable[..., IO]
+    ) -> None:
+        if unknown := options.keys() - Connection.__optional_keys__:
+            raise TypeError(f"unexpected keyword argument {min(unknown)!r}")
+        if url is None:
+            url = os.environ.get("STEMEDB_URL") or DEFAULT_URL
+        urls = url.split(",") if isinstance(url, str) else url
+        self._nodes = list(dict.fromkeys(base_url(each) for each in urls if each.strip()))
+        if not self._nodes:
+            raise ValueError("give the URL of at least one node")
+        self._api_key = _api_key(options)
+        self._timeout = options.get("timeout", 60)
+        self._attempts = options.get("attempts", _ATTEMPTS_PER_NODE * len(self._nodes))
+        if self._timeout <= 0 or self._attempts < 1:
+            raise ValueError("timeout and attempts must be positive")
+        self._max_work = options.get("max_work", 26)
+        self._read_your_writes = options.get("read_your_writes", True)
+        self._hung_until = dict.fromkeys(self._nodes, 0.0)
+        self._index_lock = threading.Lock()
+        self.index = 0  # the highest log index seen
+        self.preferred = random.choice(self._nodes)  # so that many clients spread out
+        self.io = make_io(verify=_authorities(options))
+
+    async def read(self, path: str, /, **parameters: Any) -> Any:
+        """GET a route that reads the replicated state."""
+        return await self.send(Call("GET", path, self.fresh(parameters)), read_json)
+
+    async def write(self, path: str, body: Mapping[str, object]) -> Any:
+        """POST the members of a body that are not None."""
+        given = {name: value for name, value in body.items() if value is not None}
+        return await self.send(Call("POST", path, body=encode_json(given)), read_json)
+
+    def fresh(self, parameters: Mapping[str, Any]) -> Mapping[str, Any]:
+        """Make a read wait for everything that this client has seen."""
+        if self._read_your_writes and self.index > (parameters.get("min_index") or 0):
+            return {**parameters, "min_index": self.index}
+        return parameters
+
+    async def send(self, call: Call, read: Reader[T]) -> T:
+        """Go round the nodes, pausing after each round, until one answers."""
+        deadline = time.monotonic() + self._timeout
+        node, attempts, pauses, asked = self.preferred, 0, 0, 0.0
+        while True:
+            try:
+                return await self._attempt(node, call, read, deadline)
+            except (APIError, UnreachableError) as error:
+                if not is_transient(error) or not (call.idempotent or _had_no_effect(error)):
+                    raise
+                attempts += 1
+                asked, wait = max(asked, retry_after(error)), 0.0
+                limited = isinstance(error, APIError) and error.status == 429
+                if not limited:  # a limit is the same on every node
+                    node = self.leave(node)
+                if limited or attempts % len(self._nodes) == 0:
+                    wait = backoff(pauses, asked)
+                    pauses, asked = pauses + 1, 0.0
+                if attempts >= self._attempts or time.monotonic() + wait >= deadline:
+                    error.add_note(f"gave up after attempt {attempts}")
+                    raise
+            if wait:
+                await self.io.sleep(wait)
+
+    @asynccontextmanager
+    async def open(self, node: str, call: Call, silence: float) -> AsyncGenerator[Reply, None]:
+        """Send a request to one node, once, and yield its reply if that is a success."""
+        try:
+            async with self.io.send(call.request(node, self._api_key, silence)) as reply:
+                with self._index_lock:
+                    self.index = max(self.index, header_number(reply, "X-Stemedb-Index"))
+                if reply.status // 100 != 2:
+                    await read_json(node, reply)  # raises the problem
+                self.preferred, self._hung_until[node] = node, 0.0
+                yield reply
+        except httpx2.TimeoutException as error:
+            self._hung_until[node] = time.monotonic() + _SKIP_HUNG_NODE_FOR
+            raise UnreachableError(f"no answer from {node} within {silence:.1f} s") from error
+        except httpx2.RequestError as error:
+            reason = str(error) or type(error).__name__
+            raise UnreachableError(f"no answer from {node}: {reason}; is it running?") from error
+
+    def leave(self, node: str) -> str:
+        """Move on to the next node, past those that have just hung, and return it."""
+        start, hung = self._nodes.index(node) + 1, self._hung()
+        ring = self._nodes[start:] + self._nodes[:start]
+        self.preferred = following = next((each for each in ring if each not in hung), ring[0])
+        return following
+
+    def _hung(self) -> list[str]:
+        return [node for node, until in self._hung_until.items() if until > time.monotonic()]
+
+    def _patience(self, call: Call, deadline: float) -> float:
+        """Share the remaining time among the attempts it takes to reach one node of a majority."""
+        left = max(min(deadline - time.monotonic(), _LONGEST_SILENCE), 0.001)
+        if not call.idempotent or self._attempts == 1:
+            return left
+        shares, hung = len(self._nodes) // 2 + 1, len(self._hung())
+        if hung < shares:  # otherwise the network is at fault, not the nodes
+            shares -= hung
+        return min(left, max(left / shares, _SHORTEST_SILENCE))
+
+    async def _attempt(self, node: str, call: Call, read: Reader[T], deadline: float) -> T:
+        proofs = 0
+        while True:
+            try:
+                async with self.open(node, call, self._patience(call, deadline)) as reply:
+                    return await read(node, reply)
+            except APIError as refusal:
+                if refusal.code not in WORK_CODES or proofs == MAX_PROOFS:
+                    raise
+                call.proof = await self._prove(refusal, deadline)
+                proofs += 1
+
+    async def _prove(self, refusal: APIError, deadline: float) -> dict[str, str]:
+        demand = refusal.problem.get("work")
+        if demand is None:
+            return {}  # the last proof is spent; without one, the node says what it wants
+        bits, timestamp = demand["bits"], demand.get("time") or int(time.time())
+        while bits <= self._max_work and time.monotonic() < deadline:
+            start = secrets.randbits(63)  # a seeded generator would repeat spent proofs
+            nonces = range(start, start + _NONCES_PER_TURN)
+            if (nonce := find_nonce(demand["agent_id"], timestamp, bits, nonces)) is not None:
+                return {"X-PoW-Nonce": str(nonce), "X-PoW-Timestamp": str(timestamp)}
+            await self.io.sleep(0)
+        refusal.add_note(f"{bits} bits exceed max_work or timeout; send fewer claims at once")
+        raise refusal
+
+
+def is_transient(error: APIError | UnreachableError) -> bool:
+    """Whether another attempt may succeed soon."""
+    if isinstance(error, UnreachableError):
+        return True
+    passes = error.status in (502, 503, 504) or (error.status == 429 and error.retry_after > 0)
+    return passes and error.retry_after <= _LONGEST_RETRY_AFTER
+
+
+def retry_after(error: APIError | UnreachableError) -> float:
+    """How long the node asked to wait."""
+    return error.retry_after if isinstance(error, APIError) else 0
+
+
+def backoff(pauses: int, asked: float) -> float:
+    """The next pause: exponential with jitter, and never shorter than a node asked."""
+    longest = min(_FIRST_PAUSE * (1 << min(pauses, 10)), _LONGEST_PAUSE)
+    return max(longest * random.uniform(0.5, 1), asked * random.uniform(1, 1.25))
+
+
+def _had_no_effect(error: APIError | UnreachableError) -> bool:
+    if isinstance(error, APIError):
+        return error.status == 503 and error.code != "outcome_unknown"
+    return isinstance(error.__cause__, httpx2.ConnectError)
+
+
+def _api_key(options: Connection) -> str:
+    given = options.get("api_key")
+    key = (os.environ.get("STEMEDB_API_KEY", "") if given is None else given).strip()
+    if not (key.isascii() and key.isprintable()):  # the HTTP library's error would quote it
+        raise ValueError("the API key has a character that a header cannot hold")
+    return key
+
+
+def _authorities(options: Connection) -> ssl.SSLContext | bool:
+    ca = options.get("ca")
+    if ca is None:
+        return True  # those of the operating system
+    return ca if isinstance(ca, ssl.SSLContext) else ssl.create_default_context(cafile=ca)

@@ -1,0 +1,131 @@
+"""Requests and responses on the wire."""
+
+import json
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import Any
+from urllib.parse import quote, urlencode, urlsplit
+
+import httpx2
+
+from . import _normalize
+from ._io import Reply
+from .errors import APIError, StemeDBError
+
+try:
+    from opentelemetry.trace.propagation import tracecontext
+except ImportError:
+    _TRACING = False
+else:
+    _TRACING = True
+
+_MAX_ANSWER_BYTES = 256 << 20
+_REPEATED_PARAMETERS = frozenset({"where", "show"})  # other lists are joined by commas
+
+
+@dataclass
+class Call:
+    """A request to whichever node answers."""
+
+    method: str
+    path: str
+    parameters: Mapping[str, object] = field(default_factory=dict)
+    body: bytes | None = None
+    content_type: str = "application/json"
+    proof: Mapping[str, str] = field(default_factory=dict)  # the headers of a proof of work
+
+    @property
+    def idempotent(self) -> bool:
+        """Entries are identified by their content, but each new API secret is different."""
+        return not (self.method == "POST" and self.path.startswith("/v1/keys"))
+
+    def request(self, node: str, api_key: str, silence: float) -> httpx2.Request:
+        """Build the request to one node, which may be silent for so many seconds."""
+        headers = dict(self.proof)
+        if self.body is not None:
+            headers["Content-Type"] = self.content_type
+        if api_key:
+            headers["X-API-Key"] = api_key
+        if _TRACING:
+            tracecontext.TraceContextTextMapPropagator().inject(headers)
+        query = _query_string(self.parameters)
+        return httpx2.Request(
+            self.method,
+            node + self.path + (f"?{query}" if query else ""),
+            headers=headers,
+            content=self.body,
+            extensions={"timeout": httpx2.Timeout(silence).as_dict()},
+        )
+
+
+def base_url(url: str) -> str:
+    """Check the URL of a node. Errors name nodes, so it may not hold a password."""
+    parts = urlsplit(url.strip())
+    if "@" in url:
+        raise ValueError("a node's URL cannot hold a user name or password; use api_key")
+    if parts.scheme not in ("http", "https") or not parts.hostname or parts.port == 0:
+        raise ValueError(f"{url!r} is not a URL like http://localhost:18180")
+    if parts.query or parts.fragment:
+        raise ValueError(f"{url!r} has a query or fragment; give the base URL of a node")
+    return parts.geturl().rstrip("/")
+
+
+def segment(name: str) -> str:
+    """Escape a name as one segment of a path, even if it is `..`."""
+    if not name:
+        raise ValueError("the name or hash is empty")
+    return quote(name, safe="").replace(".", "%2E")
+
+
+def _query_string(parameters: Mapping[str, object]) -> str:
+    texts = {
+        name: value if name in _REPEATED_PARAMETERS else _parameter_text(name, value)
+        for name, value in parameters.items()
+        if value is not None
+    }
+    return urlencode(texts, doseq=True)
+
+
+def _parameter_text(name: str, value: object) -> str:
+    match value:
+        case bool():
+            return str(value).lower()
+        case datetime():
+            return str(_normalize.timestamp(value, name))
+        case list() | tuple():
+            return ",".join(value)
+    return str(value)
+
+
+def encode_json(value: object) -> bytes:
+    """Encode a body compactly, on one line."""
+    return json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode()
+
+
+async def read_json(node: str, reply: Reply) -> Any:
+    """Return the body of a success, or raise the APIError of a refusal."""
+    body = bytearray()
+    async for chunk in reply.chunks:
+        body += chunk
+        if len(body) > _MAX_ANSWER_BYTES:
+            raise StemeDBError(f"the answer of {node} is too large; use limit or filters")
+    try:
+        document = json.loads(body)
+    except ValueError:
+        document = None
+    if isinstance(document, dict) and reply.status // 100 == 2:
+        return document
+    if not isinstance(document, dict) or "code" not in document:
+        document = {
+            "code": "unexpected_answer",
+            "detail": f"HTTP status {reply.status} with the body {bytes(body[:200])!r}",
+            "fix": f"check that {node} is a StemeDB node",
+        }
+    raise APIError({**document, "status": reply.status}, node, header_number(reply, "Retry-After"))
+
+
+def header_number(reply: Reply, name: str) -> int:
+    """Return a numeric header, or 0 if there is none."""
+    text = reply.headers.get(name, "")
+    return int(text) if text.isdecimal() else 0

@@ -1,0 +1,287 @@
+"""The methods of the client that read."""
+
+import os
+import tempfile
+from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
+from pathlib import Path
+from typing import Literal, TypeVar, Unpack, cast
+
+from . import _normalize, _watch, types
+from ._cluster import Cluster
+from ._http import Call, encode_json, read_json, segment
+from ._io import Reply
+from .errors import UnreachableError
+from .options import Consistency, Filters, Page, Read, Search, Time
+
+T = TypeVar("T")
+
+_TRAILER_BYTES = 4096  # more than the last line of any export
+
+
+class Reads:
+    """Answers are the JSON of the HTTP API, as typed dictionaries."""
+
+    _cluster: Cluster
+
+    async def get(self, claim_hash: str, **options: Unpack[Read]) -> types.AssertionDetail:
+        """Return a claim with its votes, transitions, supersessions and source."""
+        return await self._get(
+            types.AssertionDetail, f"/v1/assertions/{segment(claim_hash)}", options
+        )
+
+    async def query(
+        self,
+        subject: str | None = None,
+        predicate: str | None = None,
+        *,
+        lens: str | None = None,
+        **options: Unpack[Read],
+    ) -> types.QueryResponse:
+        """Return a page of claims, newest first. A subject that ends in * is a prefix."""
+        return await self._get(
+            types.QueryResponse,
+            "/v1/query",
+            options,
+            subject=subject,
+            predicate=predicate,
+            lens=lens,
+        )
+
+    async def claims(
+        self, subject: str | None = None, predicate: str | None = None, **options: Unpack[Read]
+    ) -> AsyncGenerator[types.Assertion, None]:
+        """Yield the claims of every page of `query`."""
+        while True:
+            page = await self.query(subject, predicate, **options)
+            for claim in page["assertions"]:
+                yield claim
+            if not page.get("next_cursor"):
+                return
+            options["cursor"] = page["next_cursor"]
+
+    async def resolve(
+        self, subject: str, predicate: str, lens: str = "consensus", **options: Unpack[Read]
+    ) -> types.Resolution:
+        """Return a lens's answer. `query` with a lens adds claims, receipt and `did_you_mean`."""
+        return (await self.query(subject, predicate, lens=lens, **options))["resolution"]
+
+    async def skeptic(
+        self, subject: str, predicate: str, **options: Unpack[Read]
+    ) -> types.SkepticResponse:
+        """Return every value of a question with its share, and how contested it is."""
+        return await self._get(
+            types.SkepticResponse, "/v1/skeptic", options, subject=subject, predicate=predicate
+        )
+
+    async def layered(
+        self, subject: str, predicate: str, **options: Unpack[Read]
+    ) -> types.LayeredResponse:
+        """Return the answer of each source class."""
+        return await self._get(
+            types.LayeredResponse, "/v1/layered", options, subject=subject, predicate=predicate
+        )
+
+    async def constraints(self, subject: str, **options: Unpack[Read]) -> types.ConstraintsResponse:
+        """Return what a subject must use, must not use and requires."""
+        return await self._get(
+            types.ConstraintsResponse, "/v1/constraints", options, subject=subject
+        )
+
+    async def conflicts(self, **options: Unpack[Read]) -> types.ConflictsResponse:
+        """Return a page of the most contested questions."""
+        return await self._get(types.ConflictsResponse, "/v1/conflicts", options)
+
+    async def search(
+        self, words: str = "", *, vector: Iterable[float] | None = None, **options: Unpack[Search]
+    ) -> types.SearchResponse:
+        """Find questions by words, by an embedding, or both; the best come first."""
+        if vector is None:
+            return await self._get(types.SearchResponse, "/v1/search", options, q=words or None)
+        body = encode_json({"q": words, "vector": _normalize.vector(vector)})
+        call = Call("POST", "/v1/search", self._cluster.fresh(options), body)
+        return cast(types.SearchResponse, await self._cluster.send(call, read_json))
+
+    async def describe(
+        self, subject: str, *, lens: str | None = None, **options: Unpack[Read]
+    ) -> types.DescribeResponse:
+        """Return everything that is known of a subject."""
+        return await self._get(
+            types.DescribeResponse, f"/v1/subjects/{segment(subject)}", options, lens=lens
+        )
+
+    async def directory(
+        self, subject: str | None = None, **options: Unpack[Read]
+    ) -> types.DirectoryResponse:
+        """Return the predicates in use, with examples of their subjects."""
+        return await self._get(types.DirectoryResponse, "/v1/directory", options, subject=subject)
+
+    async def find(
+        self,
+        *where: str,
+        subject: str | None = None,
+        sort: str | None = None,
+        show: str | Sequence[str] | None = None,
+        lens: str | None = None,
+        **options: Unpack[Read],
+    ) -> types.FindResponse:
+        """Return the subjects whose answers meet conditions such as "price<200"."""
+        query = {"where": where, "subject": subject, "sort": sort, "show": show, "lens": lens}
+        return await self._get(types.FindResponse, "/v1/find", options, **query)
+
+    async def lint(
+        self, *kinds: str, subject: str | None = None, **options: Unpack[Page]
+    ) -> types.LintResponse:
+        """Return near names, ill-fitting values, and stale or orphaned claims."""
+        return await self._get(
+            types.LintResponse, "/v1/lint", options, kind=kinds or None, subject=subject
+        )
+
+    async def subjects(
+        self, prefix: str | None = None, **options: Unpack[Read]
+    ) -> types.SubjectsResponse:
+        """Return a page of subjects with their predicates."""
+        return await self._get(types.SubjectsResponse, "/v1/subjects", options, prefix=prefix)
+
+    async def predicates(
+        self, after: str | None = None, limit: int | None = None, **options: Unpack[Consistency]
+    ) -> types.PredicatesResponse:
+        """Return the predicates after a name, with their descriptions."""
+        return await self._get(
+            types.PredicatesResponse, "/v1/predicates", options, after=after, limit=limit
+        )
+
+    async def decisions(
+        self,
+        after: tuple[str, str] | None = None,
+        limit: int | None = None,
+        **options: Unpack[Consistency],
+    ) -> types.DecisionsResponse:
+        """Return the settled questions after a subject and predicate."""
+        subject, predicate = after or (None, None)
+        query = {"after_subject": subject, "after_predicate": predicate, "limit": limit}
+        return await self._get(types.DecisionsResponse, "/v1/decisions", options, **query)
+
+    async def trace(
+        self, claim_hash: str, depth: int | None = None, **options: Unpack[Read]
+    ) -> types.TraceResponse:
+        """Return where a claim comes from, and what superseded it."""
+        return await self._get(
+            types.TraceResponse, f"/v1/trace/{segment(claim_hash)}", options, depth=depth
+        )
+
+    async def sources(self, **options: Unpack[Page]) -> types.SourcesResponse:
+        """Return a page of the registered sources."""
+        return await self._get(types.SourcesResponse, "/v1/sources", options)
+
+    async def impact(
+        self, source_hash: str, *, lens: str | None = None, **options: Unpack[Page]
+    ) -> types.ImpactResponse:
+        """Return what rests on a source, and which answers would change without it."""
+        return await self._get(
+            types.ImpactResponse, f"/v1/sources/{segment(source_hash)}/impact", options, lens=lens
+        )
+
+    async def trust(
+        self, agent_id: str, predicate: str | None = None, **options: Unpack[Consistency]
+    ) -> types.TrustResponse:
+        """Return how far an agent is trusted."""
+        return await self._get(
+            types.TrustResponse, f"/v1/trust/{segment(agent_id)}", options, predicate=predicate
+        )
+
+    async def node_keys(self, **options: Unpack[Consistency]) -> types.NodeKeysResponse:
+        """Return the keys that nodes sign receipts with."""
+        return await self._get(types.NodeKeysResponse, "/v1/cluster/keys", options)
+
+    async def expand_hash(
+        self, prefix: str, kind: Literal["claim", "source", "epoch", "agent"] = "claim"
+    ) -> str:
+        """Return the whole hash that starts with six or more digits."""
+        if len(prefix) == 64:
+            return prefix
+        return str((await self._cluster.read(f"/v1/hashes/{segment(prefix)}", kind=kind))["hash"])
+
+    async def diff(
+        self,
+        since: Time,
+        until: Time | None = None,
+        *,
+        subject: str | None = None,
+        predicate: str | None = None,
+        lens: str | None = None,
+        axis: Literal["known_at", "as_of"] | None = None,
+        **options: Unpack[Read],
+    ) -> types.DiffResponse:
+        """Return a page of the questions that changed since a time."""
+        query = {"from": since, "to": until, "axis": axis, "lens": lens, **options}
+        return await self._get(
+            types.DiffResponse, "/v1/diff", query, subject=subject, predicate=predicate
+        )
+
+    async def feed(
+        self,
+        after: str | int | None = None,
+        *,
+        since: Time | None = None,
+        limit: int | None = None,
+        **options: Unpack[Consistency],
+    ) -> types.FeedResponse:
+        """Return a page of changes after a log position or since a time; continue after `next`."""
+        return await self._get(
+            types.FeedResponse, "/v1/feed", options, after=after, since=since, limit=limit
+        )
+
+    def watch(
+        self,
+        subject: str | None = None,
+        predicate: str | None = None,
+        *,
+        after: str | int | None = None,
+        since: Time | None = None,
+        **filters: Unpack[Filters],
+    ) -> AsyncGenerator[types.Event, None]:
+        """Yield changes after a log position, since a time, or from the first iteration on.
+
+        The watch moves to another node when one is lost, and misses and repeats nothing.
+        """
+        query = {"subject": subject, "predicate": predicate, "after": after, "since": since}
+        return _watch.follow(self._cluster, {**query, **filters})
+
+    def watch_answer(
+        self, subject: str, predicate: str, lens: str = "consensus", **filters: Unpack[Filters]
+    ) -> AsyncGenerator[types.ResolutionChange, None]:
+        """Yield the current answer, and then each one with a different winner or status."""
+        query = {"subject": subject, "predicate": predicate, "lens": lens, **filters}
+        return _watch.without_repeats(_watch.follow(self._cluster, query))
+
+    async def export(
+        self,
+        path: str | os.PathLike[str],
+        *,
+        subject: str | None = None,
+        predicate: str | None = None,
+        since: int | None = None,
+        **options: Unpack[Consistency],
+    ) -> None:
+        """Write an export to a file, which appears once it is complete. Needs an admin key."""
+        query = {"subject": subject, "predicate": predicate, "since": since, **options}
+        call = Call("GET", "/v1/export", self._cluster.fresh(query))
+        with tempfile.TemporaryDirectory(dir=Path(path).parent, prefix=".export-") as folder:
+            partial = Path(folder, "partial")
+            await self._cluster.send(call, lambda node, reply: _save_export(node, reply, partial))
+            partial.replace(path)
+
+    async def _get(
+        self, _answer: type[T], path: str, options: Mapping[str, object], **query: object
+    ) -> T:
+        return cast(T, await self._cluster.read(path, **options, **query))
+
+
+async def _save_export(node: str, reply: Reply, path: Path) -> None:
+    tail = b""
+    with path.open("wb") as file:
+        async for chunk in reply.chunks:
+            file.write(chunk)
+            tail = (tail + chunk)[-_TRAILER_BYTES:]
+    if b'\n{"end":true,' not in tail or not tail.endswith(b"\n"):
+        raise UnreachableError(f"the export from {node} broke off before its trailer")

@@ -1,0 +1,77 @@
+"""Following GET /v1/watch across connections and nodes, without gaps or repeats."""
+
+import json
+from collections.abc import AsyncGenerator, AsyncIterator, Mapping
+from contextlib import aclosing
+from typing import Any
+
+from ._cluster import Cluster, backoff, is_transient, retry_after
+from ._http import Call, read_json
+from .errors import APIError, StemeDBError, UnreachableError
+from .types import Outcome, ResolutionChange
+
+_SILENCE = 45  # seconds; a node sends a comment every 15
+_MAX_LINE_BYTES = 1 << 20
+
+
+async def follow(cluster: Cluster, parameters: Mapping[str, object]) -> AsyncGenerator[Any, None]:
+    """Yield the data of each event, until an error comes that retrying would not mend."""
+    query = dict(parameters)
+    if query.get("after") is None and query.get("since") is None:
+        # Pin "now", or a second connection would start later than the first.
+        health = await cluster.send(Call("GET", "/v1/health"), read_json)
+        query["after"] = max(health["index"], cluster.index)
+    node, pauses = cluster.preferred, 0
+    while True:
+        asked = 0.0
+        try:
+            async with (
+                cluster.open(node, Call("GET", "/v1/watch", query), _SILENCE) as reply,
+                aclosing(_events(reply.chunks)) as events,
+            ):
+                async for event in events:
+                    if event["event"] == "problem":
+                        raise APIError(json.loads(event["data"]), node)
+                    if event["event"] in ("change", "resolution"):
+                        query.update(after=event["id"], since=None)
+                        pauses = 0
+                        yield json.loads(event["data"])
+        except (APIError, UnreachableError) as error:
+            if not is_transient(error):
+                raise
+            asked = retry_after(error)
+        await cluster.io.sleep(backoff(pauses, asked))
+        node, pauses = cluster.leave(node), pauses + 1
+
+
+async def without_repeats(
+    changes: AsyncGenerator[ResolutionChange, None],
+) -> AsyncGenerator[ResolutionChange, None]:
+    """Each connection starts with the current answer; pass that on only if it is news."""
+    last: Outcome | None = None
+    async with aclosing(changes):
+        async for change in changes:
+            answer = change["after"]
+            if change.get("first") and last is not None:
+                if (last.get("winner"), last["status"]) == (answer.get("winner"), answer["status"]):
+                    continue
+                change["first"], change["before"] = False, last
+            last = answer
+            yield change
+
+
+async def _events(chunks: AsyncIterator[bytes]) -> AsyncGenerator[dict[str, str], None]:
+    event: dict[str, str] = {}
+    rest = b""
+    async for chunk in chunks:
+        *lines, rest = (rest + chunk).split(b"\n")
+        if len(rest) > _MAX_LINE_BYTES:
+            raise StemeDBError(f"an event of the watch is longer than {_MAX_LINE_BYTES} bytes")
+        for line in lines:
+            name, colon, value = line.decode().partition(":")
+            if name in ("id", "event", "data"):
+                event[name] = value.strip()
+            elif not colon:
+                if "event" in event:
+                    yield event
+                event = {}

@@ -1,0 +1,118 @@
+"""The methods of the client that write."""
+
+import time
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from typing import Any, cast
+
+from . import _batch
+from ._http import segment
+from ._reads import Reads
+from .claim import Claim, source_hash
+from .entries import Entry, Supersession, Vote
+from .keys import Key
+from .types import AssertResponse, BatchResponse
+from .values import Value, object_of
+
+
+class Writes(Reads):
+    """All of these are safe to repeat. They take short hashes of claims too."""
+
+    async def assert_claim(self, claim: Claim) -> AssertResponse:
+        """Store a signed claim. Its `status` is created, exists, cosigned or quarantined."""
+        return await self._store("/v1/assert", claim.to_json())
+
+    async def assert_batch(self, claims: Iterable[Claim]) -> BatchResponse:
+        """Store any number of signed claims. Each has a result, whose `status` may be refused.
+
+        If a request fails, BatchError carries the results up to there.
+        """
+        return await _batch.store(self._cluster, claims)
+
+    async def correct(
+        self, claim: Claim, corrects: str | Sequence[str], key: Key, reason: str = ""
+    ) -> AssertResponse:
+        """Sign and store a claim that replaces up to 16 of yours. All of it happens, or nothing."""
+        replacements = [
+            Supersession(await self.expand_hash(old), "Replaces", claim.hash, reason).sign(key)
+            for old in ([corrects] if isinstance(corrects, str) else corrects)
+        ]
+        body = claim.sign(key).to_json()
+        body["supersessions"] = [each.to_json() for each in replacements] or None
+        return await self._store("/v1/assert", body)
+
+    async def retract(self, claim_hash: str, key: Key, reason: str = "") -> AssertResponse:
+        """Take a claim of yours out of the answers. It stays in the history."""
+        target = await self.expand_hash(claim_hash)
+        return await self._submit_anew(Supersession(target, "Retracts", reason=reason), key)
+
+    async def restore(self, claim_hash: str, key: Key, reason: str = "") -> AssertResponse:
+        """Bring back a claim of yours that was retracted or replaced."""
+        target = await self.expand_hash(claim_hash)
+        return await self._submit_anew(Supersession(target, "Restores", reason=reason), key)
+
+    async def vote(self, claim_hash: str, weight: float, key: Key) -> AssertResponse:
+        """Put a weight from 0 to 1 on a claim."""
+        return await self._submit_anew(Vote(await self.expand_hash(claim_hash), weight), key)
+
+    async def submit(self, entry: Entry) -> AssertResponse:
+        """Store a signed Vote, Endorsement, Epoch or Supersession."""
+        return await self._store(entry.route, entry.to_json())
+
+    async def register_source(
+        self, source: str, *, title: str = "", uri: str = "", source_class: str = "Anecdotal"
+    ) -> AssertResponse:
+        """Describe the source that claims name as `source`."""
+        body = {"title": title or source, "uri": uri, "source_class": source_class}
+        return await self._store("/v1/sources", {"hash": source_hash(source), **body})
+
+    async def retract_source(self, source_hash: str, reason: str) -> AssertResponse:
+        """Take every claim on a source out of the answers. Needs an admin key."""
+        return await self._store(f"/v1/sources/{segment(source_hash)}/retract", {"reason": reason})
+
+    async def reinstate_source(self, source_hash: str, reason: str) -> AssertResponse:
+        """Undo `retract_source`. Needs an admin key."""
+        path = f"/v1/sources/{segment(source_hash)}/reinstate"
+        return await self._store(path, {"reason": reason})
+
+    async def set_alias(
+        self, alias: str, canonical: str, *, removed: bool = False
+    ) -> AssertResponse:
+        """Join two names of one entity, or separate them. Needs an admin key."""
+        body = {"alias": alias, "canonical": canonical, "removed": removed}
+        return await self._store("/v1/concepts/aliases", body)
+
+    async def describe_predicate(self, /, name: str, **description: Any) -> AssertResponse:
+        """Say how values compare, as in `type="number", unit="%"`. Needs an admin key."""
+        return await self._store("/v1/predicates", {"name": name, "values": "one", **description})
+
+    async def settle(
+        self, subject: str, predicate: str, value: Value, reason: str, evidence: Iterable[str] = ()
+    ) -> AssertResponse:
+        """Decide a question, with hashes of claims as evidence. Needs an admin key."""
+        body = {
+            "subject": subject,
+            "predicate": predicate,
+            "value": object_of(value),
+            "reason": reason,
+            "evidence": [await self.expand_hash(each) for each in evidence],
+        }
+        return await self._store("/v1/decisions", body)
+
+    async def reopen(self, subject: str, predicate: str, reason: str) -> AssertResponse:
+        """Open a settled question again. Needs an admin key."""
+        body = {"subject": subject, "predicate": predicate, "reason": reason}
+        return await self._store("/v1/decisions", body)
+
+    async def _submit_anew(self, entry: Entry, key: Key) -> AssertResponse:
+        # Retract, restore, retract within a second: the third would equal the first, and be
+        # ignored. A timestamp ahead of the clock would outrank a vote that follows, so wait.
+        answer = await self.submit(entry.sign(key))
+        if answer["status"] != "exists":
+            return answer
+        later = entry.timestamp + 1
+        await self._cluster.io.sleep(max(later - time.time(), 0))
+        return await self.submit(replace(entry, timestamp=later).sign(key))
+
+    async def _store(self, path: str, body: Mapping[str, object]) -> AssertResponse:
+        return cast(AssertResponse, await self._cluster.write(path, body))

@@ -1,0 +1,123 @@
+"""The clients: AsyncClient for asyncio, and Client with the same methods, blocking."""
+
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, ClassVar, Self, Unpack, cast
+
+from ._cluster import Cluster
+from ._http import Call, encode_json, read_json
+from ._io import IO, AsyncIO, BlockingIO, blocking, blocking_generator
+from ._writes import Writes
+from .options import Connection
+from .types import Health
+
+
+class AsyncClient(Writes):
+    """A client of one cluster, which the tasks of an event loop can share.
+
+    `url` names one node or several. The default is $STEMEDB_URL, or http://localhost:18180.
+    """
+
+    _make_io: ClassVar[Callable[..., IO]] = AsyncIO
+
+    def __init__(
+        self, url: str | Sequence[str] | None = None, **options: Unpack[Connection]
+    ) -> None:
+        self._cluster = Cluster(url, options, type(self)._make_io)
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+    async def close(self) -> None:
+        """Close the connections."""
+        await self._cluster.io.close()
+
+    async def health(self) -> Health:
+        """Return the state of the node that answers."""
+        return cast(Health, await self.request("GET", "/v1/health"))
+
+    async def request(
+        self, /, method: str, path: str, body: Mapping[str, object] | None = None, **parameters: object
+    ) -> Any:
+        """Call any JSON route, such as those for API keys and members, with the usual retries."""
+        if not path.startswith("/"):
+            raise ValueError(f"the path {path!r} must start with a slash")
+        call = Call(method.upper(), path, parameters, None if body is None else encode_json(body))
+        return await self._cluster.send(call, read_json)
+
+
+class _BlockingCore(AsyncClient):
+    _make_io = BlockingIO
+
+
+class Client:
+    """A blocking client of one cluster, which threads can share.
+
+    `url` names one node or several. The default is $STEMEDB_URL, or http://localhost:18180.
+    """
+
+    def __init__(
+        self, url: str | Sequence[str] | None = None, **options: Unpack[Connection]
+    ) -> None:
+        self._core: AsyncClient = _BlockingCore(url, **options)
+
+    @classmethod
+    def _around(cls, core: AsyncClient) -> Self:
+        client = cls.__new__(cls)
+        client._core = core
+        return client
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    close = blocking(AsyncClient.close)
+    health = blocking(AsyncClient.health)
+    request = blocking(AsyncClient.request)
+
+    assert_claim = blocking(AsyncClient.assert_claim)
+    assert_batch = blocking(AsyncClient.assert_batch)
+    correct = blocking(AsyncClient.correct)
+    retract = blocking(AsyncClient.retract)
+    restore = blocking(AsyncClient.restore)
+    vote = blocking(AsyncClient.vote)
+    submit = blocking(AsyncClient.submit)
+    register_source = blocking(AsyncClient.register_source)
+    retract_source = blocking(AsyncClient.retract_source)
+    reinstate_source = blocking(AsyncClient.reinstate_source)
+    set_alias = blocking(AsyncClient.set_alias)
+    describe_predicate = blocking(AsyncClient.describe_predicate)
+    settle = blocking(AsyncClient.settle)
+    reopen = blocking(AsyncClient.reopen)
+
+    get = blocking(AsyncClient.get)
+    query = blocking(AsyncClient.query)
+    claims = blocking_generator(AsyncClient.claims)
+    resolve = blocking(AsyncClient.resolve)
+    skeptic = blocking(AsyncClient.skeptic)
+    layered = blocking(AsyncClient.layered)
+    constraints = blocking(AsyncClient.constraints)
+    conflicts = blocking(AsyncClient.conflicts)
+    search = blocking(AsyncClient.search)
+    describe = blocking(AsyncClient.describe)
+    directory = blocking(AsyncClient.directory)
+    find = blocking(AsyncClient.find)
+    lint = blocking(AsyncClient.lint)
+    subjects = blocking(AsyncClient.subjects)
+    predicates = blocking(AsyncClient.predicates)
+    decisions = blocking(AsyncClient.decisions)
+    trace = blocking(AsyncClient.trace)
+    sources = blocking(AsyncClient.sources)
+    impact = blocking(AsyncClient.impact)
+    trust = blocking(AsyncClient.trust)
+    node_keys = blocking(AsyncClient.node_keys)
+    expand_hash = blocking(AsyncClient.expand_hash)
+    diff = blocking(AsyncClient.diff)
+    feed = blocking(AsyncClient.feed)
+    watch = blocking_generator(AsyncClient.watch)
+    watch_answer = blocking_generator(AsyncClient.watch_answer)
+    export = blocking(AsyncClient.export)

@@ -1,0 +1,59 @@
+"""The exceptions of this package. All derive from StemeDBError."""
+
+from collections.abc import Mapping
+from typing import Any
+
+from .types import BatchResult
+
+
+class StemeDBError(Exception):
+    """Base class of the errors that this package raises."""
+
+
+class InvalidError(StemeDBError, ValueError):
+    """An entry breaks a rule and was not sent. `code` is the one that a node would answer."""
+
+    def __init__(self, code: str, field: str, detail: str) -> None:
+        super().__init__(code, field, detail)
+        self.code = code
+        self.field = field
+        self.detail = detail
+
+    def __str__(self) -> str:
+        return ": ".join(filter(None, (self.code, self.field, self.detail)))
+
+
+class APIError(StemeDBError):
+    """A node refused a request. Branch on `code`; `problem` is the whole problem document."""
+
+    def __init__(self, problem: Mapping[str, Any], url: str, retry_after: float = 0) -> None:
+        super().__init__(problem, url, retry_after)
+        self.problem = problem
+        self.url = url
+        self.retry_after = retry_after
+        self.code: str = problem["code"]
+        self.status: int = problem["status"]
+        self.field: str = problem.get("field", "")
+
+    def __str__(self) -> str:
+        text = ": ".join(filter(None, (self.code, self.field, self.problem.get("detail"))))
+        return "; ".join(filter(None, (text, self.problem.get("fix"))))
+
+
+class UnreachableError(StemeDBError, ConnectionError):
+    """No node answered in time. A write may have taken effect; claims can safely be sent again."""
+
+
+class BatchError(StemeDBError):
+    """A batch broke off. `results` covers the claims decided so far; `__cause__` says why."""
+
+    def __init__(self, message: str, results: list[BatchResult]) -> None:
+        super().__init__(message, results)
+        self.results = results
+
+    def __str__(self) -> str:
+        return str(self.args[0])
+
+
+class VerificationError(StemeDBError):
+    """An export or a receipt is incomplete, altered or wrongly signed."""

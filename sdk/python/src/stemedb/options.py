@@ -1,0 +1,78 @@
+"""The keyword arguments of the clients. Those of reads are the parameters of the HTTP API."""
+
+import os
+import ssl
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Literal, TypeAlias, TypedDict
+
+Time: TypeAlias = int | str | datetime  # unix seconds, RFC 3339, or a datetime (UTC if naive)
+
+
+class Connection(TypedDict, total=False):
+    """How a client talks to a cluster."""
+
+    api_key: str | None  # $STEMEDB_API_KEY by default
+    timeout: float  # seconds for one request with all its retries; 60 by default
+    attempts: int  # over all nodes; 12 per node by default, 1 for no retries
+    read_your_writes: bool  # every read waits for the highest log index seen; on by default
+    max_work: int  # the largest proof of work to make, in bits; 26 by default
+    ca: str | os.PathLike[str] | ssl.SSLContext  # trust only these certificate authorities
+
+
+class Consistency(TypedDict, total=False):
+    """How fresh a read must be."""
+
+    consistency: Literal["linearizable", "bounded", "local"]
+    max_stale: float | str
+    min_index: int
+
+
+class Page(Consistency, total=False):
+    """A page of a list. `cursor` is the `next_cursor` of the previous one."""
+
+    limit: int
+    cursor: str | None
+
+
+class Provenance(TypedDict, total=False):
+    """Where claims come from."""
+
+    source: str
+    source_hash: str
+    source_class: str
+    agent_id: str
+
+
+class Filters(Provenance, total=False):
+    """Which claims count, and how a lens counts them."""
+
+    lifecycle: str | Sequence[str]
+    epoch: str
+    min_confidence: float
+    include: str | Sequence[str]  # superseded, retracted, quarantined
+    aliases: bool
+    tolerance: float | str
+    hierarchy: bool
+    decay: str
+    voices: Literal["sources", "agents"]
+
+
+class Read(Filters, Page, total=False):
+    """The parameters of questions. A node refuses those that a route does not take."""
+
+    as_of: Time
+    known_at: Time
+    explain: bool
+    receipt: bool
+
+
+class Search(Provenance, Page, total=False):
+    """The filters of a search."""
+
+    subject: str | None  # exact, or a prefix that ends in *
+    predicate: str
+    since: Time
+    until: Time
+    status: str | Sequence[str]
+    min_similarity: float

@@ -1,0 +1,166 @@
+"""What the clients do when nodes fail, limit them, or are not nodes at all."""
+
+import asyncio
+import json
+import ssl
+from itertools import islice
+from pathlib import Path
+
+import pytest
+from opentelemetry import trace
+
+from fake_node import DROP, HANG, OK, Answer, FakeNodes, problem
+from nodes import STEMEDB, run
+from stemedb import APIError, AsyncClient, BatchError, Claim, Client, StemeDBError, UnreachableError
+
+
+@pytest.fixture(autouse=True)
+def pauses(monkeypatch: pytest.MonkeyPatch) -> list[float]:
+    """The pauses of the blocking client, which are recorded instead of made."""
+    recorded: list[float] = []
+
+    async def record(_: object, seconds: float) -> None:
+        recorded.append(seconds)
+
+    monkeypatch.setattr("stemedb._io.BlockingIO.sleep", record)
+    return recorded
+
+
+def events(kind: str, *data: dict[str, object], rest: str = "") -> Answer:
+    texts = (f"id: {d.get('position')}\nevent: {kind}\ndata: {json.dumps(d)}\n\n" for d in data)
+    return Answer(": comment\n\n" + "".join(texts) + rest)
+
+
+CUT_OFF = Answer("{", headers={"Content-Length": "9"})
+
+
+@pytest.mark.parametrize("fault", [DROP, HANG, CUT_OFF, Answer("<p>", 502), problem(503, "busy")])
+@pytest.mark.parametrize("blocking", [True, False])
+def test_failover_stays_with_the_good_node(fake: FakeNodes, fault: Answer, blocking: bool) -> None:
+    urls = fake.play(fault, OK, OK, nodes=5)
+
+    async def ask_twice() -> None:
+        async with AsyncClient(urls, timeout=6) as db:
+            assert await db.health() == await db.health()
+
+    if blocking:
+        with Client(urls, timeout=6) as db:
+            assert db.health() == db.health()
+    else:
+        asyncio.run(ask_twice())
+    first, second, third = (request.node for request in fake.requests)
+    assert first != second == third
+
+
+def test_pauses_grow_until_the_attempts_run_out(fake: FakeNodes, pauses: list[float]) -> None:
+    with pytest.raises(UnreachableError):
+        Client(fake.play(*[DROP] * 9, nodes=2), attempts=8).health()
+    assert (len(fake.requests), len(pauses), pauses) == (8, 3, sorted(pauses))
+
+
+def test_the_timeout_ends_a_request(fake: FakeNodes) -> None:
+    with pytest.raises(UnreachableError, match="within"):
+        Client(fake.play(HANG, OK), timeout=0.1).health()
+
+
+def test_a_limit_is_waited_out_at_the_same_node(fake: FakeNodes, pauses: list[float]) -> None:
+    Client(fake.play(problem(429, "rate_limited", 8), OK, nodes=2)).health()
+    assert fake.requests[0].node == fake.requests[1].node
+    assert 8 <= sum(pauses) <= 10
+
+
+@pytest.mark.parametrize(
+    ("answer", "code"),
+    [
+        (problem(403, "not_owner"), "not_owner"),
+        (problem(429, "quota_exceeded", 31), "quota_exceeded"),
+        (Answer("", 307, {"Location": "/elsewhere"}), "unexpected_answer"),
+        (Answer("<html>"), "unexpected_answer"),
+    ],
+)
+def test_what_is_not_retried(fake: FakeNodes, answer: Answer, code: str) -> None:
+    with pytest.raises(APIError, match=code):
+        Client(fake.play(answer, OK)).health()
+
+
+@pytest.mark.parametrize("lost", [DROP, problem(503, "outcome_unknown")])
+def test_an_api_key_is_never_made_twice(fake: FakeNodes, lost: Answer) -> None:
+    with pytest.raises(StemeDBError):
+        Client(fake.play(problem(503, "no_leader"), lost, OK)).request("POST", "/v1/keys", {})
+    assert len(fake.requests) == 2
+
+
+def test_reads_carry_index_key_and_trace(fake: FakeNodes) -> None:
+    db = Client(fake.play(Answer({}, 200, {"X-Stemedb-Index": "41"}), OK), api_key="secret\n")
+    db.assert_claim(Claim("s", "p", 1, "a"))
+    with trace.use_span(trace.NonRecordingSpan(trace.SpanContext(0xABC, 1, is_remote=False))):
+        db.query()
+    read = fake.requests[1]
+    assert (read.path, read.headers["X-API-Key"]) == ("/v1/query?min_index=41", "secret")
+    assert "0abc-" in read.headers["traceparent"]
+
+
+def test_a_batch_splits_by_size_and_keeps_its_results(fake: FakeNodes) -> None:
+    created, spent = {"status": "created"}, {"status": "refused", "code": "work_reused"}
+    first = Answer({"results": [spent] + [created] * 138, "index": 1})
+    db = Client(fake.play(first, Answer({"results": [created], "index": 2}), problem(403, "no")))
+    with pytest.raises(BatchError, match="claim 140 and") as broken:
+        db.assert_batch([Claim("s", "p", "x" * 60_000, "a")] * 150)
+    assert [request.body.count(b"\n") for request in fake.requests] == [139, 1, 11]
+    assert [result["status"] for result in broken.value.results] == ["created"] * 139
+
+
+def test_a_watch_resumes_after_its_last_whole_event(fake: FakeNodes, pauses: list[float]) -> None:
+    urls = fake.play(
+        Answer({"index": 4}),
+        events("change", {"position": "5.0"}, rest="id: 6.0\nevent: change\ndata: {}\n"),
+        problem(503, "overloaded", 7),
+        events("change", {"position": "6.0"}),
+        events("problem", {"code": "key_revoked", "status": 401}),
+    )
+    watch = Client(urls).watch()
+    assert [event["position"] for event in islice(watch, 2)] == ["5.0", "6.0"]
+    with pytest.raises(APIError, match="key_revoked"):
+        next(watch)
+    assert [each.path.split("=")[1] for each in fake.requests[1:]] == ["4", "5.0", "5.0", "6.0"]
+    assert pauses[1] >= 7
+
+
+def test_a_watched_answer_is_not_repeated(fake: FakeNodes) -> None:
+    statuses = ("Agreed", "Agreed", "Contested")
+    streams = [events("resolution", {"first": True, "after": {"status": s}}) for s in statuses]
+    _, change = islice(Client(fake.play(Answer({"index": 1}), *streams)).watch_answer("s", "p"), 2)
+    assert (change["before"]["status"], change["after"]["status"]) == ("Agreed", "Contested")
+
+
+def test_a_broken_export_leaves_no_file(fake: FakeNodes, tmp_path: Path) -> None:
+    with pytest.raises(UnreachableError, match="trailer"):
+        Client(fake.play(Answer('{"stemedb_export":1}\n')), attempts=1).export(tmp_path / "export")
+    assert not list(tmp_path.iterdir())
+
+
+def test_https_needs_a_trusted_authority(fake: FakeNodes, tmp_path: Path) -> None:
+    run(STEMEDB, "certs", "ca", "--out=ca", cwd=tmp_path)
+    run(
+        STEMEDB,
+        "certs",
+        "node",
+        "--ca=ca",
+        "--name=n1",
+        "--host=127.0.0.1",
+        "--out=tls",
+        cwd=tmp_path,
+    )
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(tmp_path / "tls/n1.pem", tmp_path / "tls/n1-key.pem")
+    urls = fake.play(OK, tls=tls)
+    with pytest.raises(UnreachableError, match="certificate"):
+        Client(urls, attempts=1).health()
+    assert Client(urls, ca=tmp_path / "tls/ca.pem").health()["status"] == "ok"
+
+
+@pytest.mark.parametrize("bad", ["", "localhost:1", "http://u:secret@localhost", "http://[::1]?a"])
+def test_bad_urls(bad: str) -> None:
+    with pytest.raises(ValueError, match="URL") as error:
+        Client(bad)
+    assert "secret" not in str(error.value)
