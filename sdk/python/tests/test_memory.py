@@ -89,7 +89,9 @@ def test_an_api_key_enforces_a_scope(secured: tuple[str, str], name: str) -> Non
     request = {"role": "write", "subject_prefix": name + "/"}
     secret = Client(url, api_key=root).request("POST", "/v1/keys", request)["secret"]
     memory = Memory(url, scope=name, api_key=secret)
-    memory.remember("user", "city", "Oslo", "chat")
+    memory.remember("user", "city", "Bergen", "form")
+    memory.correct("user", "city", "Oslo", "chat")
     assert memory.recall("city")[0].value == memory.explain("user", "city").value == "Oslo"
+    assert memory.forget("user", "city") == 1
     with pytest.raises(APIError, match="out_of_scope"):
         Memory(url, scope="other", api_key=secret).explain("user", "city")

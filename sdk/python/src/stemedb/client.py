@@ -39,7 +39,12 @@ class AsyncClient(Writes):
         return cast(Health, await self.request("GET", "/v1/health"))
 
     async def request(
-        self, /, method: str, path: str, body: Mapping[str, object] | None = None, **parameters: object
+        self,
+        /,
+        method: str,
+        path: str,
+        body: Mapping[str, object] | None = None,
+        **parameters: object,
     ) -> Any:
         """Call any JSON route, such as those for API keys and members, with the usual retries."""
         if not path.startswith("/"):

@@ -340,13 +340,26 @@ TraceEdge = TypedDict(
 )
 
 
-class Outcome(TypedDict):
-    winner: NotRequired[Object]
-    confidence: float
-    conflict_score: float
-    status: str
-    values: int
+class SearchRequest(TypedDict):
+    q: NotRequired[str]
+    vector: NotRequired[list[float]]
+
+
+class SearchValue(TypedDict):
+    object: Object
+    share: float
     voices: int
+    holds: bool
+
+
+class SearchMatch(TypedDict):
+    field: Literal[
+        "subject", "alias", "predicate", "description", "value", "source", "vector", "meaning"
+    ]
+    text: str
+    words: NotRequired[list[str]]
+    similarity: NotRequired[float]
+    claim: NotRequired[str]
 
 
 class Suggestion(TypedDict):
@@ -463,16 +476,6 @@ class NodeKey(TypedDict):
 class Commit(TypedDict):
     log_index: int
     committed_at: int
-
-
-class ResolutionChange(TypedDict):
-    position: str
-    subject: str
-    predicate: str
-    first: NotRequired[bool]
-    lens: str
-    before: NotRequired[Outcome]
-    after: Outcome
 
 
 class VoteContent(TypedDict):
@@ -1169,14 +1172,33 @@ class TraceNode(TypedDict):
     review: NotRequired[Literal["pending", "rejected"]]
 
 
-class QuestionDiff(TypedDict):
+class Outcome(TypedDict):
+    settled: NotRequired[Settled]
+    winner: NotRequired[Object]
+    confidence: float
+    conflict_score: float
+    status: str
+    values: int
+    voices: int
+
+
+class SearchHit(TypedDict):
+    subject: str
     predicate: str
-    changed: bool
-    before: Outcome
-    after: Outcome
-    added: list[Assertion]
-    removed: list[Assertion]
-    truncated: NotRequired[bool]
+    score: float
+    leading: NotRequired[Object]
+    share: float
+    unit: NotRequired[str]
+    top: list[SearchValue]
+    many: NotRequired[bool]
+    status: Literal["NoClaims", "Unanimous", "Agreed", "Contested"]
+    conflict_score: float
+    aged: NotRequired[bool]
+    values: int
+    voices: int
+    settled: NotRequired[Settled]
+    matched: list[SearchMatch]
+    findings: NotRequired[list[Finding]]
 
 
 class ContestedQuestion(TypedDict):
@@ -1325,6 +1347,16 @@ class NodeKeysResponse(TypedDict):
     index: int
 
 
+class ResolutionChange(TypedDict):
+    position: str
+    subject: str
+    predicate: str
+    first: NotRequired[bool]
+    lens: str
+    before: NotRequired[Outcome]
+    after: Outcome
+
+
 class BatchResponse(TypedDict):
     results: list[BatchResult]
     index: int
@@ -1343,6 +1375,7 @@ class Resolution(TypedDict):
     status: Literal["NoClaims", "Unanimous", "Agreed", "Contested"]
     explanation: Explanation
     settled: NotRequired[Settled]
+    unit: NotRequired[str]
     aged: NotRequired[bool]
     narrower: NotRequired[list[NarrowerAnswer]]
     narrower_truncated: NotRequired[bool]
@@ -1401,27 +1434,31 @@ class TraceResponse(TypedDict):
     index: int
 
 
-DiffResponse = TypedDict(
-    "DiffResponse",
-    {
-        "subject": str,
-        "from": int,
-        "to": int,
-        "axis": str,
-        "lens": str,
-        "questions": list[QuestionDiff],
-        "unchanged": int,
-        "truncated": NotRequired[bool],
-        "index": int,
-        "did_you_mean": NotRequired[list[Suggestion]],
-    },
-)
+class QuestionDiff(TypedDict):
+    subject: str
+    predicate: str
+    changed: bool
+    before: Outcome
+    after: Outcome
+    added: list[Assertion]
+    removed: list[Assertion]
+    truncated: NotRequired[bool]
 
 
 class ConflictsResponse(TypedDict):
     questions: list[ContestedQuestion]
     next_cursor: NotRequired[str]
     index: int
+
+
+class SearchResponse(TypedDict):
+    hits: list[SearchHit]
+    total: int
+    truncated: NotRequired[bool]
+    next_cursor: NotRequired[str]
+    warnings: NotRequired[list[str]]
+    index: int
+    search_index: int
 
 
 class DirectoryResponse(TypedDict):
@@ -1487,6 +1524,7 @@ class SkepticResponse(TypedDict):
     explanation: Explanation
     receipt: NotRequired[Receipt]
     settled: NotRequired[Settled]
+    unit: NotRequired[str]
     aged: NotRequired[bool]
     narrower: NotRequired[list[NarrowerAnswer]]
     narrower_truncated: NotRequired[bool]
@@ -1505,10 +1543,26 @@ class LayeredResponse(TypedDict):
     explanation: Explanation
     receipt: NotRequired[Receipt]
     settled: NotRequired[Settled]
+    unit: NotRequired[str]
     aged: NotRequired[bool]
     narrower: NotRequired[list[NarrowerAnswer]]
     narrower_truncated: NotRequired[bool]
     did_you_mean: NotRequired[list[Suggestion]]
 
 
-SearchResponse = dict[str, Any]
+DiffResponse = TypedDict(
+    "DiffResponse",
+    {
+        "next_cursor": NotRequired[str],
+        "subject": str,
+        "from": int,
+        "to": int,
+        "axis": str,
+        "lens": str,
+        "questions": list[QuestionDiff],
+        "unchanged": int,
+        "truncated": NotRequired[bool],
+        "index": int,
+        "did_you_mean": NotRequired[list[Suggestion]],
+    },
+)
