@@ -3,6 +3,7 @@ package api_test
 import (
 	"encoding/json"
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -79,6 +80,17 @@ func TestOwnClaims(t *testing.T) {
 	}
 }
 
+func TestABackdatedClaimIsToldWhatOutweighsIt(t *testing.T) {
+	f := newFixture(t)
+	later := f.post("/v1/assert", restated(1, now-10))
+	if got := f.post("/v1/assert", restated(2, now-20)).OwnClaims; len(got) != 1 || got[0].Hash != later.Hash {
+		t.Errorf("an earlier date: %+v", got)
+	}
+	if got := f.post("/v1/assert", restated(3, now-10)).OwnClaims; got != nil || f.skeptic("").Claims[0].Object != assertion.Number(3) {
+		t.Errorf("the same date, written later: %+v", got)
+	}
+}
+
 // A claim that was restored is shown as it is, and clients that do not know of restorations
 // read the rest.
 func TestRestoredClaim(t *testing.T) {
@@ -89,6 +101,11 @@ func TestRestoredClaim(t *testing.T) {
 		s := &assertion.Supersession{Superseded: a.ContentHash(), Type: kind, Timestamp: now + uint64(i)}
 		s.Sign(claimtest.Key("agent"))
 		f.post("/v1/supersede", s)
+		again := read[v1.AssertResponse](t, f.assert(text(t, a)), http.StatusOK)
+		batch := read[v1.BatchResponse](t, f.do(http.MethodPost, "/v1/assert/batch", "["+text(t, a)+"]", jsonType), http.StatusOK)
+		if again.Status != v1.StatusExists || strings.Contains(again.Hint, "--restore") != (kind == assertion.Retracts) || batch.Results[0].Hint != again.Hint {
+			t.Errorf("sent again after %s: %+v, in a batch %+v", kind, again, batch.Results[0])
+		}
 	}
 	got := read[v1.AssertionDetail](t, f.get("/v1/assertions/"+a.ContentHash().String()), http.StatusOK)
 	if got.Superseded || len(got.Supersessions) != 1 || len(got.Restorations) != 1 {

@@ -81,6 +81,7 @@ func (s *Server) batch(c *call) error {
 		}
 	}
 	s.warnBatch(c, claims, places, results)
+	s.hintBatch(c, results)
 	s.noteBatch(c, results)
 	return s.ok(c, v1.BatchResponse{Results: results, Index: index})
 }

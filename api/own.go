@@ -1,8 +1,12 @@
 package api
 
 import (
+	"errors"
+	"slices"
+
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
@@ -16,13 +20,18 @@ const (
 // ownClaims are the claims on the question of a that its signers have made too, that state
 // another value, and that count: who corrects itself wants to take them back. The answer
 // comes from this node as it is: how many values an agent gives is one lookup, and only
-// who gives several has claims read.
-func ownClaims(view View, a *assertion.Assertion) (own []v1.OwnClaim, err error) {
+// who gives several has claims read. A follower may not have applied the write, which has the given
+// index, nor the correction that came with it.
+func ownClaims(view View, a *assertion.Assertion, index uint64, with *assertion.Correction) (own []v1.OwnClaim, err error) {
+	var unapplied uint64
+	if view.Applied().Index < index {
+		unapplied = 1
+	}
 	var reader *measure.Reader
 	var stated measure.Reading
 	for i := range a.Signatures {
 		agent := a.Signatures[i].AgentID
-		if values, err := view.Opinions(a.Subject, a.Predicate, agent); err != nil || values < 2 {
+		if values, err := view.Opinions(a.Subject, a.Predicate, agent); err != nil || values+unapplied < 2 {
 			if err != nil {
 				return nil, err
 			}
@@ -49,7 +58,8 @@ func ownClaims(view View, a *assertion.Assertion) (own []v1.OwnClaim, err error)
 		}
 		for _, other := range claims {
 			replaced := other.SourceHash == a.SourceHash && other.Timestamp <= a.Timestamp
-			if replaced || reader.Read(other.Object) == stated {
+			corrected := with != nil && slices.ContainsFunc(with.Supersessions, func(s *assertion.Supersession) bool { return s.Superseded == other.Hash })
+			if replaced || corrected || reader.Read(other.Object) == stated {
 				continue
 			}
 			if own = append(own, v1.OwnClaim{Hash: other.Hash, Object: other.Object, Timestamp: other.Timestamp}); len(own) == maxOwnClaims {
@@ -58,4 +68,32 @@ func ownClaims(view View, a *assertion.Assertion) (own []v1.OwnClaim, err error)
 		}
 	}
 	return own, nil
+}
+
+// restoreHint tells who sends a retracted claim again how to bring it back; "" for any other claim.
+func restoreHint(view View, h assertion.Hash) (string, error) {
+	claim, err := view.Get(h)
+	if errors.Is(err, cluster.ErrNotFound) { // this node is behind
+		return "", nil
+	}
+	if err != nil || !claim.Superseded {
+		return "", err
+	}
+	return "this claim was retracted or replaced, and does not count; to bring it back: stemectl supersede --restore --key KEY " +
+		h.String() + " (POST /v1/supersede with type Restores)", nil
+}
+
+// hintBatch adds that to the lines of a batch that existed.
+func (s *Server) hintBatch(c *call, results []v1.BatchResult) {
+	if !slices.ContainsFunc(results, func(r v1.BatchResult) bool { return r.Status == v1.StatusExists }) {
+		return
+	}
+	s.afterWrite(c, func(r reader) (err error) {
+		for i := 0; i < len(results) && err == nil; i++ {
+			if results[i].Status == v1.StatusExists {
+				results[i].Hint, err = restoreHint(r.view, *results[i].Hash)
+			}
+		}
+		return err
+	})
 }

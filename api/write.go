@@ -108,7 +108,12 @@ func (s *Server) put(c *call, entry assertion.Entry, along ...assertion.Entry) e
 	answer := v1.AssertResponse{Hash: outcome.Hash, Status: status, Index: result.Index, Findings: outcome.Admission.Findings}
 	if claim, ok := entry.(*assertion.Assertion); ok && status != v1.StatusQuarantined {
 		s.afterWrite(c, func(r reader) (err error) {
-			if answer.OwnClaims, err = ownClaims(r.view, claim); err != nil || status != v1.StatusCreated {
+			if status == v1.StatusExists {
+				if answer.Hint, err = restoreHint(r.view, answer.Hash); err != nil {
+					return err
+				}
+			}
+			if answer.OwnClaims, err = ownClaims(r.view, claim, result.Index, c.corrected); err != nil || status != v1.StatusCreated {
 				return err
 			}
 			warnings, err := r.nameWarnings(claim)

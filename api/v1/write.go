@@ -37,6 +37,8 @@ type AssertResponse struct {
 	OwnClaims []OwnClaim `json:"own_claims,omitempty"`
 	// Warnings say that the claim introduces another spelling of a name in use.
 	Warnings []NameWarning `json:"warnings,omitempty"`
+	// Hint says how to bring back a claim that exists but was retracted.
+	Hint string `json:"hint,omitempty"`
 }
 
 // OwnClaim is a claim that its signer contradicts.
@@ -93,6 +95,8 @@ type BatchResult struct {
 	Fix    string `json:"fix,omitempty"`
 	// Warnings say that the claim introduces another spelling of a name in use.
 	Warnings []NameWarning `json:"warnings,omitempty"`
+	// Hint says how to bring back a claim that exists but was retracted.
+	Hint string `json:"hint,omitempty"`
 }
 
 // PrepareResponse answers POST /v1/assert/prepare.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -29,6 +30,12 @@ func (a *app) store(cmd *cobra.Command, write func(context.Context, *client.Clie
 		row(w, "status", answer.Status)
 		row(w, "hash", answer.Hash)
 		row(w, "index", answer.Index)
+		if answer.Hint != "" {
+			row(w, "hint", answer.Hint)
+		}
+		for _, own := range answer.OwnClaims {
+			row(w, "you also say", fmt.Sprintf("%s (%s); to replace it, add --corrects %s", value(&own.Object), day(own.Timestamp), own.Hash.Short()))
+		}
 		for _, warning := range answer.Warnings {
 			row(w, "warning", warning.Message)
 		}
