@@ -63,6 +63,7 @@ type Server struct {
 	limits    *limits.Limits
 
 	connections *connections
+	written     recentNames
 
 	draining context.Context // ends when an http.Server of HTTPServer shuts down, and with it the watches
 	drain    context.CancelFunc

@@ -2,9 +2,11 @@ package api
 
 import (
 	"fmt"
+	"hash/maphash"
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 
 	"go.opentelemetry.io/otel/trace"
 
@@ -16,6 +18,18 @@ import (
 
 // maxWarnedSpellings bounds the existing spellings that a warning lists.
 const maxWarnedSpellings = 5
+
+// recentNames remembers the hashes of names that this node has written, so that a write
+// with familiar names reads nothing. A name that was pushed out is simply checked again.
+type recentNames [1 << 14]atomic.Uint64
+
+var recentSeed = maphash.MakeSeed()
+
+// add records a name for a key's scope, and reports whether it was absent.
+func (n *recentNames) add(scope, field, name string) bool {
+	hash := maphash.Comparable(recentSeed, [...]string{scope, field, name})
+	return n[hash%uint64(len(n))].Swap(hash) != hash
+}
 
 // afterWrite calls look with this node's current state, to add hints to the response to a
 // write. The write has succeeded, so a failure is only logged.
@@ -55,9 +69,14 @@ func (r reader) nameWarnings(created ...*assertion.Assertion) (map[*assertion.As
 	var warnings map[*assertion.Assertion][]v1.NameWarning
 	var written map[assertion.Hash]int
 	for _, field := range []*nameField{&subjectField, &predicateField} {
-		names := make([]string, len(created))
-		for i, claim := range created {
-			names[i] = field.of(claim)
+		var names []string
+		for _, claim := range created {
+			if name := field.of(claim); r.server.written.add(r.scope, field.label, name) {
+				names = append(names, name)
+			}
+		}
+		if len(names) == 0 {
+			continue
 		}
 		spellings, err := field.spellings(r.view, sortedSet(names)...)
 		if err != nil {

@@ -2,7 +2,9 @@ package api_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"net/http"
+	"strconv"
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -38,5 +40,30 @@ func TestWritesWarnOfOtherSpellings(t *testing.T) {
 	for i, step := range steps {
 		prints(t, fmt.Sprint("write ", i), warned(single.post("/v1/assert", claims[i]).Warnings), step.want)
 		prints(t, fmt.Sprint("line ", i), warned(batch.Results[i].Warnings), step.want)
+	}
+}
+
+// BenchmarkSpellingCheck measures what a write spends on a new subject, among 100,000 others.
+func BenchmarkSpellingCheck(b *testing.B) {
+	f, template := newFixture(b), fact("", "price", 1)
+	random := rand.New(rand.NewPCG(1, 2))
+	name := func() string { return "item-" + strconv.FormatUint(random.Uint64(), 36) }
+	for range 100 {
+		entries := make([]assertion.Entry, 1000)
+		for i := range entries {
+			a := *template
+			a.Subject, entries[i] = name(), &a
+		}
+		f.record(entries...)
+	}
+	view, err := f.store.db.View()
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer view.Close()
+	for b.Loop() {
+		if _, err := view.SubjectSpellings(name()); err != nil {
+			b.Fatal(err)
+		}
 	}
 }
