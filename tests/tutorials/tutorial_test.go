@@ -147,7 +147,7 @@ func TestTutorials(t *testing.T) {
 	if err != nil || len(found) == 0 {
 		t.Fatalf("no tutorials: %v", err)
 	}
-	for _, path := range found {
+	for _, path := range append(found, searchPage) {
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			raw, err := os.ReadFile(path)
 			if err != nil {

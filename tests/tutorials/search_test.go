@@ -1,0 +1,121 @@
+package tutorials
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/clustertest"
+)
+
+const searchPage = "../../docs/search.md"
+
+// Every row of the table in docs/search.md gives its answer by stemectl, HTTP and the SDK.
+func TestSevenQuestions(t *testing.T) {
+	page, err := os.ReadFile(searchPage)
+	if err != nil {
+		t.Fatal(err)
+	}
+	section, _, _ := strings.Cut(string(page), "\n## Describe")
+	nodes, err := localcluster.Temporary(t.Context(), 1, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer nodes.Close()
+	bin, node := filepath.Dir(clustertest.Binary(t, "stemectl")), nodes.URLs()[0]
+	outputs := run(t, append(parse(section), step{command: "echo $MORNING"}), bin, node)
+	morning := strings.TrimSpace(outputs[len(outputs)-1])
+
+	var rows [][]string
+	for line := range strings.Lines(strings.NewReplacer("$MORNING", morning, "`", "").Replace(section)) {
+		if strings.HasPrefix(line, "| Wh") {
+			rows = append(rows, strings.Split(strings.Trim(line, "| \n"), " | "))
+		}
+	}
+	bySDK := askBySDK(t, node, morning)
+	if len(rows) != len(bySDK) {
+		t.Fatalf("the table has %d questions, want %d", len(rows), len(bySDK))
+	}
+	for i, row := range rows {
+		question, command, target, want := row[0], row[1], row[2], row[4]
+		got := run(t, []step{{command: "stemectl -o json " + command}, {command: "curl -fsS '" + node + target + "'"}}, bin, node)
+		for way, body := range map[string]string{"stemectl": got[0], "HTTP": got[1], "the SDK": bySDK[i]} {
+			if answer := gist(t, body); answer != want {
+				t.Errorf("%s %s answers %q, the page %q", question, way, answer, want)
+			}
+		}
+	}
+}
+
+// askBySDK returns the responses to the questions of the table, as JSON.
+func askBySDK(t *testing.T, node, morning string) []string {
+	c, err := client.New([]string{node})
+	if err != nil {
+		t.Fatal(err)
+	}
+	since, err := strconv.ParseUint(morning, 10, 64)
+	if err != nil {
+		t.Fatal(err)
+	}
+	asJSON := func(response any, failed error) string {
+		body, err := json.Marshal(response)
+		if err := errors.Join(failed, err); err != nil {
+			t.Fatal(err)
+		}
+		return string(body)
+	}
+	ctx, obesity := t.Context(), []string{"treats:obesity"}
+	return []string{
+		asJSON(c.Describe(ctx, "Ozempic", client.Query{})),
+		asJSON(c.Find(ctx, client.FindQuery{Where: obesity})),
+		asJSON(c.Find(ctx, client.FindQuery{Where: obesity, Sort: "nausea_rate", Query: client.Query{Limit: 1}})),
+		asJSON(c.Find(ctx, client.FindQuery{Where: []string{"affects:shop", "exploited:true"}})),
+		asJSON(c.Find(ctx, client.FindQuery{Where: []string{"price<200"}})),
+		asJSON(c.Query(ctx, client.Query{Source: new(client.SourceHash("trial"))})),
+		asJSON(c.Changes(ctx, client.Query{}, since)),
+	}
+}
+
+// gist reduces a response to its names and leading values, as the table shows them.
+func gist(t *testing.T, body string) string {
+	// normalise takes a fraction of twelve digits for a hash.
+	body = strings.ReplaceAll(body, ".<hash>", ".0")
+	var response struct {
+		Answers               []v1.Answer
+		Matches               []v1.FindMatch
+		Assertions, Questions []struct {
+			Subject, Predicate string
+			Object             *assertion.ObjectValue
+			After              v1.Outcome
+		}
+	}
+	if err := json.Unmarshal([]byte(body), &response); err != nil {
+		t.Fatalf("%v in %s", err, body)
+	}
+	var parts []string
+	for _, answer := range response.Answers {
+		parts = append(parts, answer.Predicate+" "+answer.Value.String())
+	}
+	for _, match := range response.Matches {
+		part := match.Subject
+		for _, answer := range match.Answers {
+			part += " " + answer.Value.String()
+		}
+		parts = append(parts, part)
+	}
+	for _, q := range slices.Concat(response.Assertions, response.Questions) {
+		parts = append(parts, fmt.Sprintf("%s %s %s", q.Subject, q.Predicate, cmp.Or(q.Object, q.After.Winner)))
+	}
+	return strings.Join(parts, "; ")
+}
