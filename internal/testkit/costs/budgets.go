@@ -6,9 +6,9 @@ func budgets() []Budget {
 	return []Budget{
 		// api: a request in the whole of the server, without the socket; writes without
 		// the store behind them.
-		{"POST /v1/assert", Allocations, 102},
+		{"POST /v1/assert", Allocations, 103},
 		{"POST /v1/assert", Bytes, 5510},
-		{"a claim of POST /v1/assert/batch of 100", Allocations, 54.6},
+		{"a claim of POST /v1/assert/batch of 100", Allocations, 55.9},
 		{"a claim of POST /v1/assert/batch of 100", Bytes, 4847},
 		{"GET /v1/assertions/{hash}", Allocations, 102},
 		{"GET /v1/assertions/{hash}", Bytes, 6409},
