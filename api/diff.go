@@ -154,7 +154,10 @@ func (d *diffRequest) compare(before, after reader) (*v1.DiffResponse, error) {
 		}
 		out.Questions = append(out.Questions, *question)
 	}
-	return out, nil
+	if len(out.Questions) == 0 {
+		out.DidYouMean, err = after.suggest(d.ask)
+	}
+	return out, err
 }
 
 // questions are those to compare; out is told if there are more.

@@ -43,6 +43,8 @@ type directory struct {
 	seen   census
 	// counted says that seen has every claim under the prefix.
 	counted bool
+	// waited says that the request has waited for the search index, which it does only once.
+	waited bool
 }
 
 func planDirectory(c *call) readPlan {
@@ -99,17 +101,15 @@ func (d *directory) entry(predicate string, scan int) (v1.DirectoryEntry, error)
 	}
 	var subjects []string
 	for _, name := range names {
-		if !d.counted {
-			complete, err := d.walk(under(d.prefix, name), scan, d.seen.add)
-			if err != nil {
-				return out, err
-			}
-			out.Approximate = out.Approximate || !complete
+		atLeast, exact, err := d.count(name, scan, len(names) == 1)
+		if err != nil {
+			return out, err
 		}
+		out.Subjects, out.Approximate = max(out.Subjects, atLeast), out.Approximate || !exact
 		subjects = slices.AppendSeq(subjects, maps.Keys(d.seen[name]))
 	}
 	subjects = sortedSet(subjects)
-	out.Subjects = len(subjects)
+	out.Subjects = max(out.Subjects, len(subjects))
 	for _, subject := range firstN(subjects, maxExamples) {
 		answer, err := d.brief(ask{aliases: true}.about(subject, predicate), d.lens)
 		if err != nil {
@@ -121,4 +121,26 @@ func (d *directory) entry(predicate string, scan int) (v1.DirectoryEntry, error)
 		}
 	}
 	return out, nil
+}
+
+// count adds subjects with one name of a predicate to seen. If there are many, it returns the
+// search index's count too. That is enough for a predicate's only name, but the counts of
+// several names cannot be added up, since a subject may have more than one.
+func (d *directory) count(name string, scan int, onlyName bool) (indexed int, exact bool, err error) {
+	if d.counted {
+		return 0, true, nil
+	}
+	f := under(d.prefix, name)
+	if exact, err = d.walk(f, min(scan, shortScan), d.seen.add); exact || err != nil {
+		return 0, exact, err
+	}
+	indexed, current := d.indexedCount(name, d.prefix, !d.waited)
+	d.waited = true
+	if current && onlyName {
+		return indexed, true, nil
+	}
+	if exact, err = d.walk(f, scan, d.seen.add); exact || !current {
+		indexed = 0
+	}
+	return indexed, exact, err
 }

@@ -55,7 +55,11 @@ func (r reader) scanClaimed(f assertion.Filter, c *condition, scan int) (claimed
 
 // lookUpClaimed tries the cheap ways: a short scan, then the search index.
 func (r reader) lookUpClaimed(f assertion.Filter, c *condition) (claimed, error) {
-	return r.scanClaimed(f, c, shortScan)
+	found, err := r.scanClaimed(f, c, shortScan)
+	if err == nil && !found.complete {
+		err = r.addIndexed(f, c, &found)
+	}
+	return found, err
 }
 
 // scanAllClaimed is the last resort, a long scan.

@@ -175,6 +175,7 @@ func (r reader) subjectsToCompare(asked string) ([]string, error) {
 	if next == "" {
 		return names, nil
 	}
+	names = append(names, r.indexedSubjects(asked)...)
 	rest := strings.TrimPrefix(asked, r.scope)
 	_, size := utf8.DecodeRuneInString(rest)
 	capitalized := strings.ToUpper(rest[:size]) + rest[size:]

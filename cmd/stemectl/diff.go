@@ -72,6 +72,7 @@ func printDiff(w io.Writer, got *v1.DiffResponse) {
 	if got.Truncated {
 		row(w, "there is more than is listed: name a --subject and a --predicate")
 	}
+	didYouMean(w, got.DidYouMean)
 	more(w, got.NextCursor)
 }
 

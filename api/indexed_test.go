@@ -1,0 +1,66 @@
+package api_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/api"
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/search"
+)
+
+// shortSighted is a store whose scans across subjects end after the first claim, as in
+// a database too large to scan. The rest has to come from the search index.
+type shortSighted struct{ *store }
+
+func (s shortSighted) Read(ctx context.Context, c cluster.Consistency) (api.View, error) {
+	v, err := s.store.Read(ctx, c)
+	return shortSightedView{v}, err
+}
+
+type shortSightedView struct{ api.View }
+
+func (v shortSightedView) Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) bool) (bool, error) {
+	if f.Subject != "" && !f.SubjectPrefix || f.Retracted {
+		return v.View.Walk(f, scan, visit)
+	}
+	return v.View.Walk(f, scan, func(claim *assertion.Claim) bool {
+		visit(claim)
+		return false
+	})
+}
+
+func (v shortSightedView) Subjects(string, string, int) ([]string, string, error) {
+	return nil, "more", nil
+}
+
+func TestAskingThroughTheSearchIndex(t *testing.T) {
+	f := drugs(newFixture(t))
+	f.server.Attach("n1", shortSighted{f.store})
+	obesity := func() string {
+		got := fetched[v1.FindResponse](f, "/v1/find?where=treats:obesity")
+		return fmt.Sprint(matchedSubjects(got), got.Truncated)
+	}
+	prints(t, "without the index", obesity(), "[] true")
+
+	follower := f.startSearch(search.Embedder{})
+	checkFindCases(f)
+	prints(t, "referrers", fetched[v1.DescribeResponse](f, "/v1/subjects/obesity").Totals.ReferredBy, "3")
+	prints(t, "a typo", fetched[v1.DescribeResponse](f, "/v1/subjects/Netformin").DidYouMean, "[Metformin]")
+	treats := fetched[v1.DirectoryResponse](f, "/v1/directory?cursor=7").Predicates[0]
+	prints(t, "directory", []any{treats.Name, treats.Subjects, treats.Approximate}, "[treats 4 false]")
+
+	follower.paused.Store(true)
+	f.record(fact("Tirzepatide", "treats", "obesity"), fact("Insulin", "treats", "diabetes"))
+	prints(t, "while the index lags", obesity(), "[Liraglutide Orlistat Semaglutide Tirzepatide] false")
+
+	// The log does not say which claims come back with a source.
+	f.record(&assertion.SourceStatus{Source: fact("HiddenBySource", "treats", "obesity").SourceHash, Reason: "genuine"})
+	if got := obesity(); !strings.Contains(got, "HiddenBySource") && !strings.HasSuffix(got, "true") {
+		t.Errorf("a reinstated claim is missing, and the answer is not truncated: %s", got)
+	}
+}
