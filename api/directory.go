@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"maps"
 	"net/http"
 	"slices"
@@ -77,7 +78,12 @@ func (d *directory) predicates() (names []string, complete bool, err error) {
 		names, complete = slices.Collect(maps.Keys(d.seen)), d.counted
 	} else if names, err = d.view.PredicateNames("", maxNames+1); err == nil {
 		complete = len(names) <= maxNames
-		names, err = keep(names, maxNames, func(name string) (bool, error) { return d.exists(under("", name)) })
+		names, err = keep(names, maxNames, func(name string) (bool, error) {
+			// Any number of hidden claims, such as a retracted import, may come first.
+			claims, _, cutOff, err := d.view.Claims(under("", name), 1, v1.MaxScannedClaims)
+			complete = complete && (len(claims) > 0 || !cutOff)
+			return len(claims) > 0 && d.seen.add(claims[0]), cmp.Or(err, d.ctx.Err())
+		})
 	}
 	if err != nil {
 		return nil, false, err

@@ -20,6 +20,8 @@ type claimed struct {
 	questions map[assertion.Question]bool
 	// complete says that no other question can meet the condition.
 	complete bool
+	// final says that a long scan would not find a better set.
+	final bool
 }
 
 // scanClaimed reads up to scan claims per name of the predicate.
@@ -56,7 +58,7 @@ func (r reader) scanClaimed(f assertion.Filter, c *condition, scan int) (claimed
 // lookUpClaimed tries the cheap ways: a short scan, then the search index.
 func (r reader) lookUpClaimed(f assertion.Filter, c *condition) (claimed, error) {
 	found, err := r.scanClaimed(f, c, shortScan)
-	if err == nil && !found.complete {
+	if found.final = found.complete; err == nil && !found.complete {
 		err = r.addIndexed(f, c, &found)
 	}
 	return found, err
@@ -81,16 +83,17 @@ func (r reader) candidates(a ask, conditions []*condition) (subjects []string, c
 		return nil, false, err
 	}
 	// hits counts for each subject the lookups that found it.
-	hits := map[string]int{}
+	hits, final := map[string]int{}, map[*condition]bool{}
 	for _, lookUp := range []func(assertion.Filter, *condition) (claimed, error){r.lookUpClaimed, r.scanAllClaimed} {
 		for _, c := range conditions {
-			if complete && len(hits) <= fewEnough {
-				break
+			if final[c] || complete && len(hits) <= fewEnough {
+				continue
 			}
 			found, err := lookUp(a.filter, c)
 			if err != nil {
 				return nil, false, err
 			}
+			final[c] = found.final
 			maps.Copy(found.questions, unseen)
 			entities := map[string]bool{}
 			for question := range found.questions {

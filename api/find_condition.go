@@ -14,6 +14,8 @@ import (
 var operators = []string{"!=", "<=", ">=", "==", "<", ">", "=", ":", "~"}
 
 const (
+	// referenceMark begins a printed reference, which people copy into conditions.
+	referenceMark     = "→"
 	maxConditionBytes = 2048
 	// maxSplits bounds the places at which a condition's predicate may end.
 	maxSplits    = 8
@@ -95,6 +97,7 @@ func (r reader) parseCondition(text string) (*condition, error) {
 	if chosen.predicate == "" || chosen.operator != "" && chosen.operand == "" {
 		return nil, invalid("where", fmt.Sprintf("%.80q lacks a predicate or a value", text), conditionFix)
 	}
+	chosen.operand = strings.TrimPrefix(chosen.operand, referenceMark)
 	if unquoted, err := strconv.Unquote(chosen.operand); err == nil && strings.HasPrefix(chosen.operand, `"`) {
 		chosen.operand = unquoted
 	}

@@ -3,6 +3,7 @@ package api
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -79,7 +80,7 @@ func (r reader) addValueHints(f assertion.Filter, c *condition, out *v1.FindResp
 		_, err := r.walk(f, shortScan, func(claim *assertion.Claim) bool {
 			accepted = accepted || c.accepts(claim.Object)
 			if _, ok := c.compare(claim.Object); !ok && len(claim.Findings) == 0 && len(claim.Object.String()) <= maxHintBytes {
-				texts = append(texts, claim.Object.String())
+				texts = append(texts, strings.TrimPrefix(claim.Object.String(), referenceMark))
 			}
 			return true
 		})

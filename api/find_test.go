@@ -38,6 +38,7 @@ var findCases = map[string]string{
 	"where=queasiness>=18":                                     "[Liraglutide]",
 	"where=dose>0.1g":                                          "[Orlistat]",
 	"where=dose:120":                                           "[Orlistat]",
+	"where=successor:%E2%86%92Semaglutide":                     "[Liraglutide]",
 	"where=generic:yes":                                        "[Orlistat]",
 	"where=approved<2000":                                      "[Metformin]",
 	"where=approved>=2017-12-05":                               "[Semaglutide]",

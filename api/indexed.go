@@ -66,9 +66,11 @@ func (r reader) addIndexed(f assertion.Filter, c *condition, found *claimed) (er
 			return err
 		})
 		if !ok || more {
+			found.final = ok && c.indexedExactly()
 			return nil
 		}
 		if found.complete, err = r.addUnindexed(indexed, f.Subject, c, found); found.complete || err != nil {
+			found.final = c.indexedExactly()
 			return err
 		}
 	}
@@ -90,6 +92,12 @@ func (r reader) addUnindexed(after uint64, prefix string, c *condition, found *c
 		}
 	}
 	return complete, err
+}
+
+// indexedExactly reports whether valueQuery selects hardly more than the condition accepts.
+func (c *condition) indexedExactly() bool {
+	typed := len(c.bounds) > 0 && c.equals[0].Type == c.bounds[0].Type
+	return c.operator == "" || c.isEquality() && (typed || len(c.bounds) == 0) || c.isOrdering() && typed
 }
 
 // valueQuery asks the search index for at least the values that the condition accepts.

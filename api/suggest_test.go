@@ -2,6 +2,7 @@ package api_test
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -40,5 +41,12 @@ func TestDidYouMean(t *testing.T) {
 			t.Fatal(target, got.Code, err)
 		}
 		prints(t, target, got.DidYouMean, want)
+	}
+}
+
+func TestWatchOfAnUnknownNameSuggests(t *testing.T) {
+	_, _, data := watching(t, drugs(newFixture(t)), "/v1/watch?subject=metformin&predicate=price&lens=consensus").next()
+	if !strings.Contains(data, `"did_you_mean":[{"subject":"Metformin","predicate":"price"}]`) {
+		t.Errorf("the first event is %s", data)
 	}
 }

@@ -343,7 +343,7 @@ func (w *watch) resolve(first bool) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, view.Close()) }()
-	r := reader{ctx: w.ctx, server: w.server, view: view, at: w.server.now()}
+	r := reader{ctx: w.ctx, server: w.server, view: view, at: w.server.now(), scope: w.call.subjectScope()}
 	names, _, err := r.entity(w.ask)
 	if err != nil {
 		return err
@@ -362,6 +362,15 @@ func (w *watch) resolve(first bool) (err error) {
 	}
 	change := v1.ResolutionChange{Position: v1.FormatPosition(w.after), Subject: w.ask.filter.Subject, Predicate: w.ask.filter.Predicate,
 		First: first, Lens: w.lens.Name(), Before: w.last, After: *outcome}
+	if first && outcome.Winner == nil {
+		near, err := r.suggest(w.ask)
+		if err != nil {
+			return err
+		}
+		if len(near) > 0 {
+			change.DidYouMean = &near
+		}
+	}
 	w.last = outcome
 	return w.send(v1.WatchResolution, change.Position, change)
 }

@@ -104,4 +104,7 @@ type ResolutionChange struct {
 	// Before is the last answer told on this connection; absent on the first.
 	Before *Outcome `json:"before,omitempty"`
 	After  Outcome  `json:"after"`
+	// DidYouMean lists similar names if the first answer is empty. It is a pointer so that
+	// the struct stays comparable.
+	DidYouMean *[]Suggestion `json:"did_you_mean,omitempty"`
 }

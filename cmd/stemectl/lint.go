@@ -50,8 +50,25 @@ func lintCommand(a *app) *cobra.Command {
 	return cmd
 }
 
-// run reads every page before it joins anything, because joining shifts the pages.
+// run checks again after joining, since a description then applies to more claims.
 func (f *lintFlags) run(ctx context.Context, c *client.Client) (*lintReport, error) {
+	before, err := f.check(ctx, c, f.join)
+	if err != nil || len(before.Joined) == 0 {
+		return before, err
+	}
+	if err := joinAll(ctx, c, before.Joined); err != nil {
+		return nil, err
+	}
+	after, err := f.check(ctx, c, false)
+	if err != nil {
+		return nil, fmt.Errorf("the names are joined, but checking again failed: %w", err)
+	}
+	after.Joined = before.Joined
+	return after, nil
+}
+
+// check reads every page. With join it sets the joinable findings aside in Joined.
+func (f *lintFlags) check(ctx context.Context, c *client.Client, join bool) (*lintReport, error) {
 	report, listed := &lintReport{Findings: []v1.LintFinding{}}, map[string]int{}
 	q := client.Query{Subject: f.subject, Limit: v1.MaxLimit, Consistency: f.consistency()}
 	for done := false; !done; done = q.Cursor == "" {
@@ -61,7 +78,7 @@ func (f *lintFlags) run(ctx context.Context, c *client.Client) (*lintReport, err
 		}
 		for _, finding := range page.Findings {
 			switch {
-			case f.join && finding.Joinable:
+			case join && finding.Joinable:
 				report.Joined = append(report.Joined, finding)
 			case listed[finding.Kind] < f.limit:
 				listed[finding.Kind]++
@@ -72,18 +89,22 @@ func (f *lintFlags) run(ctx context.Context, c *client.Client) (*lintReport, err
 		}
 		q.Cursor = page.NextCursor
 	}
+	return report, nil
+}
+
+func joinAll(ctx context.Context, c *client.Client, findings []v1.LintFinding) error {
 	// Two findings may extend the same description, and the second must keep what the first added.
 	aliases := map[string][]string{}
-	for i, finding := range report.Joined {
+	for i, finding := range findings {
 		if d := finding.Description; d != nil {
 			d.Aliases = slices.Compact(slices.Sorted(slices.Values(slices.Concat(d.Aliases, aliases[d.Name]))))
 			aliases[d.Name] = d.Aliases
 		}
 		if err := c.JoinNames(ctx, finding); err != nil {
-			return nil, fmt.Errorf("after joining %d of %d groups of names: %w", i, len(report.Joined), err)
+			return fmt.Errorf("after joining %d of %d groups of names: %w", i, len(findings), err)
 		}
 	}
-	return report, nil
+	return nil
 }
 
 func lintTable(w io.Writer, report *lintReport) {
