@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
@@ -64,6 +65,13 @@ func decodeArguments(params []param, raw json.RawMessage) (arguments, error) {
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		if !slices.Contains(names, name) {
 			return nil, fmt.Errorf("unknown argument %.40q; the arguments are %s", name, strings.Join(names, ", "))
+		}
+	}
+	// encoding/json silently replaces broken Unicode, which must not be signed. A list of
+	// claims may be too large for this check, which each of them gets by itself.
+	if len(given) > 0 && params[0].kind != objectsKind {
+		if err := assertion.CheckPlainJSON(raw); err != nil {
+			return nil, err
 		}
 	}
 	args := arguments{}

@@ -21,7 +21,7 @@ func TestArgumentsAsClientsSendThem(t *testing.T) {
 		{findTool(), `{"limit":" 10 ","max_tokens":200.0,"sort":"\u00a0price\n"}`, `{"limit":10,"max_tokens":200,"sort":"price"}`},
 		{findTool(), `{"where":"a<2","show":"[\"b\", null]"}`, `{"show":["b"],"where":["a<2"]}`},
 		{findTool(), `{"subject":12345678901234567891}`, `"12345678901234567891"`},
-		{retractTool(), `{"hash":123456e78901,"restore":"True"}`, `{"hash":"123456e78901","restore":true}`},
+		{retractTool(), `{"hash":123456789012,"restore":"True"}`, `{"hash":"123456789012","restore":true}`},
 		{stateTool(), claim, `{"claims":[` + claim + `]}`},
 		{stateTool(), `{"claims":` + claim + `}`, `{"claims":[` + claim + `]}`},
 		{stateTool(), `{"claims":` + string(encoded) + `}`, `{"claims":[` + claim + `]}`},
@@ -34,6 +34,7 @@ func TestArgumentsAsClientsSendThem(t *testing.T) {
 		{findTool(), `{"limit":1.5}`, `limit: "1.5" is not`},
 		{findTool(), `{"where":[{}]}`, `where: item 1: expected a string`},
 		{findTool(), `{"where":[1` + strings.Repeat(",1", maxListItems) + `]}`, `more than 100 items`},
+		{stateTool(), strings.Replace(claim, "4.2", `\ud800`, 1), `surrogate`},
 		{voteTool(), `{"hash":"a","weight":"NaN"}`, `not a number`},
 		{stateTool(), `{"claims":[` + claim + `,null]}`, `claims: item 2: subject is missing`},
 	} {

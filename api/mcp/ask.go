@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
@@ -98,7 +99,7 @@ func (c *call) addClasses(ctx context.Context, p *page, q client.Query) error {
 // query collects the arguments that reading tools have in common.
 func (c *call) query() (q client.Query, err error) {
 	q = client.Query{
-		Subject: c.args.text("subject"), Predicate: c.args.text("predicate"), Lens: cmp.Or(c.args.text("lens"), defaultLens),
+		Subject: c.args.text("subject"), Predicate: c.args.text("predicate"), Lens: cmp.Or(strings.ToLower(c.args.text("lens")), defaultLens),
 		Tolerance: c.args.text("tolerance"), Decay: c.args.text("decay"), MinConfidence: argument(c.args, "min_confidence", 0.0),
 		Limit: c.from.size, Cursor: c.from.page,
 	}

@@ -28,13 +28,18 @@ func (c *call) changes(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	c.args["since"] = timeText(*since) // an age would mean another time on the next page
 	got, err := withinScope(ctx, q, func(ctx context.Context, q client.Query) (*v1.DiffResponse, error) {
 		return c.Client.Changes(ctx, q, *since)
 	})
+	if outOfScope(err) && q.Subject == "" {
+		// A diff must be told the key's scope, which the agent may not know. Search knows it.
+		text, err := c.listHits(ctx, client.Search{Predicate: q.Predicate, Since: since, Limit: q.Limit, Cursor: q.Cursor})
+		return "Note: new claims only; give subject for all changes\n" + text, err
+	}
 	if err != nil {
 		return "", err
 	}
-	c.args["since"] = timeText(*since) // an age would mean another time on the next page
 	p := page{next: got.NextCursor}
 	if len(got.Questions) == 0 && p.next == "" {
 		p.say("Nothing changed from %s to %s", timeText(got.From), timeText(got.To))

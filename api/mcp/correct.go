@@ -49,12 +49,12 @@ func (c *call) correct(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	c.follow(d.claim, own.Assertions)
 	if len(d.corrects) == 0 {
 		if d.corrects, err = c.outdated(d.claim, own); err != nil {
 			return "", err
 		}
 	}
-	c.follow(d.claim, own.Assertions)
 	stored, err := c.store(ctx, d)
 	if err != nil {
 		return "", err
@@ -62,7 +62,8 @@ func (c *call) correct(ctx context.Context) (string, error) {
 	return c.report(ctx, d, stored), nil
 }
 
-// outdated picks the agent's claims that state another value than the new one.
+// outdated picks the agent's claims that state another value than the new one, or that it
+// repeats. The same value from another source stays: that is a second voice.
 func (c *call) outdated(claim *assertion.Assertion, own *v1.QueryResponse) ([]assertion.Hash, error) {
 	if len(own.Assertions) == 0 {
 		if len(own.DidYouMean) > 0 {
@@ -73,13 +74,14 @@ func (c *call) outdated(claim *assertion.Assertion, own *v1.QueryResponse) ([]as
 	}
 	var hashes []assertion.Hash
 	var shown []string
+	hash := claim.ContentHash()
 	values := map[assertion.ObjectValue]bool{}
 	for _, earlier := range own.Assertions {
 		if earlier.Superseded {
 			continue
 		}
 		values[earlier.Object] = true
-		if earlier.Object != claim.Object {
+		if earlier.Object != claim.Object || earlier.SourceHash == claim.SourceHash && earlier.Hash != hash {
 			hashes = append(hashes, earlier.Hash)
 			shown = append(shown, hashText(earlier.Hash)+" "+excerpt(valueText(earlier.Object), minValueWidth))
 		}

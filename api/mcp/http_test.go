@@ -136,6 +136,16 @@ func TestNodeEndpoint(t *testing.T) {
 			mustLack(t, agent.Call(call, "ours/pump"), "theirs")
 		}
 	})
+	t.Run("signing within a scope", func(t *testing.T) {
+		c, _ := client.New(cluster.URLs(), client.WithAPIKey(newKey(v1.KeyRequest{Role: assertion.RoleWrite, SubjectPrefix: "ours/"})))
+		agent := signingAgent(t, c, "")
+		const claim = `/valve","predicate":"size","source":"plate","value":`
+		agent.Refused(`state {"subject":"theirs`+claim+`"1"}`, "out_of_scope")
+		agent.Call(`state {"subject":"ours`+claim+`"1"}`, "size = 1")
+		corrected := firstHash(agent.Call(`correct {"subject":"ours`+claim+`"2"}`, "size = 2"))
+		agent.Call(`retract {"hash":"`+corrected+`"}`, "NoClaims")
+		agent.Refused("settle "+settleTool().example, "forbidden")
+	})
 	t.Run("rate", func(t *testing.T) {
 		secret := newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, RatePerSecond: 1})
 		cluster.WaitFor("the rate limit", func() bool { return status(secret) == http.StatusTooManyRequests })

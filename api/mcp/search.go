@@ -73,7 +73,9 @@ func (c *call) searchRequest(ctx context.Context) (s client.Search, err error) {
 		}
 		s.SourceClass = &class
 	}
-	s.Since, err = c.args.instant("since")
+	if s.Since, err = c.args.instant("since"); s.Since != nil {
+		c.args["since"] = timeText(*s.Since) // the next page must have the same filter
+	}
 	return s, err
 }
 

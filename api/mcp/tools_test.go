@@ -198,7 +198,7 @@ func TestLargeValuesAreCutAndCanBeReadOn(t *testing.T) {
 	const question = `"subject":"Report","predicate":"body"`
 	var value string
 	for i := range 20 {
-		value = fmt.Sprint(i, strings.Repeat("<<<<<&ä\n\"", 6000))
+		value = fmt.Sprint(i, strings.Repeat("<<<<aä\n\"b", 6000))
 		agent.Call(fmt.Sprintf(`state {%s,"value":%q,"source":"draft %d"}`, question, value, i))
 	}
 

@@ -5,12 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
 
@@ -43,7 +43,7 @@ func (c *call) trace(ctx context.Context) (string, error) {
 			return c.readValue(&claim.Assertion, offset)
 		}
 	}
-	got, err := c.provenance(ctx, h)
+	got, err := c.Client.Trace(ctx, h, cmp.Or(argument(c.args, "depth", 0), defaultDepth), client.Query{})
 	if err != nil {
 		return "", err
 	}
@@ -66,27 +66,10 @@ func (c *call) trace(ctx context.Context) (string, error) {
 	return c.render(p), nil
 }
 
-// provenance is the chain of a claim, or the claim alone if the API key has a scope,
-// which the chain might leave.
-func (c *call) provenance(ctx context.Context, h assertion.Hash) (*v1.TraceResponse, error) {
-	chain, err := c.Client.Trace(ctx, h, cmp.Or(argument(c.args, "depth", 0), defaultDepth), client.Query{})
-	if !outOfScope(err) {
-		return chain, err
-	}
-	claim, err := c.Client.Get(ctx, h, client.Consistency{})
-	if err != nil {
-		return nil, err
-	}
-	return &v1.TraceResponse{Nodes: []v1.TraceNode{{
-		Hash: h, Assertion: &claim.Assertion, Votes: claim.Votes, Transitions: claim.Transitions,
-		Supersessions: claim.Supersessions, Restorations: claim.Restorations, Source: claim.Source,
-	}}}, nil
-}
-
 func (c *call) addTraceNode(ctx context.Context, p *page, node *v1.TraceNode) {
 	claim := node.Assertion
 	if claim == nil {
-		p.add("%s is quarantined or not stored here", hashText(node.Hash))
+		p.add("%s is quarantined, out of scope or not stored here", hashText(node.Hash))
 		return
 	}
 	source := cmp.Or(node.Source, &v1.Source{})
@@ -116,7 +99,7 @@ func (c *call) addTraceNode(ctx context.Context, p *page, node *v1.TraceNode) {
 	for _, t := range node.Transitions {
 		p.add("  %s became %s", dateText(t.CommittedAt), t.Lifecycle)
 	}
-	for _, s := range append(node.Supersessions, node.Restorations...) {
+	for _, s := range slices.Concat(node.Supersessions, node.Restorations) {
 		p.add("  %s @%s %s it: %s", dateText(s.CommittedAt), s.AgentID.Short(), strings.ToLower(s.Type.String()),
 			excerpt(cmp.Or(s.Reason, "no reason given"), c.valueWidth()))
 	}

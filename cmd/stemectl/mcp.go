@@ -120,6 +120,6 @@ func listenMCP(cmd *cobra.Command, listen string, config mcp.Config) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(cmd.Context()), 10*time.Second)
 	defer cancel()
 	err = server.Shutdown(ctx)
-	<-ended
+	_ = <-ended // http.ErrServerClosed
 	return err
 }

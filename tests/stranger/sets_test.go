@@ -72,13 +72,25 @@ func (e expectation) metBy(reply string) bool {
 	found := func(phrases []string) (n int) {
 		for _, phrase := range phrases {
 			// Whole words only, and 4 is not found in 4.5.
-			if regexp.MustCompile(`(?i)(^|[^\pL\d.])` + regexp.QuoteMeta(phrase) + `\.?($|[^\pL\d.])`).MatchString(reply) {
+			if regexp.MustCompile(`(?i)(^|[^\pL\d.]|\D\.)` + regexp.QuoteMeta(phrase) + `(\.?$|[^\pL\d.]|\.\D)`).MatchString(reply) {
 				n++
 			}
 		}
 		return n
 	}
 	return len(e.Says) > 0 && found(e.Says) == len(e.Says) && found(e.Not) == 0
+}
+
+func TestRepliesAreJudgedByWholeWords(t *testing.T) {
+	want := expectation{Says: []string{"4", "news"}, Not: []string{"no"}}
+	for reply, right := range map[string]bool{
+		"News: 4.": true, "4 from www.news.example, north": true,
+		"news 4.5": false, "news 1.4": false, "news 44": false, "newsletter 4": false, "no: news 4": false,
+	} {
+		if want.metBy(reply) != right {
+			t.Errorf("%q: want %v", reply, right)
+		}
+	}
 }
 
 // meter is the stranger's only way to the node. It holds calls to the tool list and counts them.
