@@ -21,7 +21,7 @@ COMMANDS := stemedb stemectl pharma-ingest load-test
 LDFLAGS  := -s -w -X $(MODULE)/internal/version.number=$(VERSION) -X $(MODULE)/internal/version.commit=$(COMMIT)
 
 # Packages with goroutines of their own: what the race detector is for.
-CONCURRENT := ./api/... ./auth/... ./client/... ./fsm/... ./index/... ./limits/... ./node/... ./sync/... ./transport/...
+CONCURRENT := ./search ./api/... ./auth/... ./client/... ./fsm/... ./index/... ./limits/... ./node/... ./sync/... ./transport/...
 # Whole clusters: real ports, real disks, real processes.
 CLUSTER    := ./node/... ./tests/clustertest/... ./cmd/...
 
@@ -135,6 +135,11 @@ bench-console: ## Time the console's page of a question with 1,000 claims
 
 screenshots: build ## Take the pictures of the console in docs/images; needs Chromium
 	$(GO) run ./tests/screenshots
+
+.PHONY: bench-search
+QUESTIONS ?= 1000000
+bench-search: ## Measure search among QUESTIONS questions: rebuild, size, latency beside writes, cost for writes
+	$(GO) run ./internal/bench/searchbench -questions $(QUESTIONS)
 
 bench-limits: ## Profile writes at 2,000 a second: what keys, quotas, breakers and the content defence take
 	$(GO) test -run '^$$' -bench '^BenchmarkWritesUnderLimits$$' -benchtime 40000x -o bin/limits.test ./cmd/stemedb -limits-profile $(CURDIR)/bin/limits.prof

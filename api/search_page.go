@@ -15,6 +15,7 @@ import (
 const (
 	// maxConfirmed bounds the candidates that one request reads from the store.
 	maxConfirmed = 1000
+	spareRanks   = 100
 	topValues    = 5
 )
 
@@ -55,7 +56,10 @@ func (p *searchPlan) run(r reader) (any, error) {
 	}
 	defer snapshot.Close()
 	// With room for the second names of questions, which take up ranks and are dropped.
-	p.query.Depth = 4*p.from.rank + maxConfirmed + p.limit
+	p.query.Depth = 4*(p.from.rank+p.limit) + spareRanks
+	if p.statuses != nil || p.query.Filter != (search.Filter{}) {
+		p.query.Depth += maxConfirmed
+	}
 	result, err := snapshot.Search(r.view, p.query)
 	if err != nil {
 		return nil, err

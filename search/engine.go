@@ -50,7 +50,10 @@ func openEngine(dir string) (*engine, error) {
 	})
 	if err != nil {
 		e.queue.Close()
-		return nil, fmt.Errorf("%w: open it: %w", errUnusable, err)
+		if !errors.Is(err, errUnusable) {
+			err = fmt.Errorf("%w: %w", errUnusable, err)
+		}
+		return nil, err
 	}
 	return e, nil
 }

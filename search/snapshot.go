@@ -3,6 +3,8 @@ package search
 import (
 	"errors"
 	"fmt"
+	"math"
+	"slices"
 	"sort"
 	"strings"
 
@@ -121,8 +123,19 @@ func (s *Snapshot) addPostings(dictionary segment.TermDictionary, term []byte, i
 	}
 }
 
+// all returns the live documents. It avoids AddRange, whose run containers become slow
+// once deletions have cut them up.
 func (s *Snapshot) all() *roaring.Bitmap {
-	return s.collect(func(p *part, into *roaring.Bitmap) { into.AddRange(0, uint64(p.FullSize())) })
+	dense := append(slices.Repeat([]uint64{math.MaxUint64}, int(s.size/64)), 1<<(s.size%64)-1)
+	for _, p := range s.parts {
+		if deleted := p.Deleted(); deleted != nil {
+			for local := range roaring.Values(deleted) {
+				doc := p.base + local
+				dense[doc/64] &^= 1 << (doc % 64)
+			}
+		}
+	}
+	return roaring.FromDense(dense, true)
 }
 
 // with returns the documents that have any of the terms.

@@ -47,7 +47,7 @@ Without words, list the questions that pass the filters.`,
 	flags.StringVar(&f.source, "source-hash", "", "only with a claim on this source_hash")
 	flags.StringVar(&f.agent, "agent", "", "only with a claim by this agent id")
 	flags.StringVar(&f.class, "class", "", "only with a claim of this source class")
-	flags.StringVar(&f.since, "since", "", "only with a claim stored then or later: a time, or an age such as 8h")
+	flags.StringVar(&f.since, "since", "", "only with a claim stored then or later: "+pastTimes)
 	flags.StringVar(&f.until, "until", "", "only with a claim stored then or earlier")
 	flags.StringSliceVar(&f.status, "status", nil, "any of Unanimous, Agreed, Contested and Settled")
 	flags.StringVar(&f.vector, "vector", "", "a JSON array of numbers, or a file with one (- is standard input)")
@@ -70,10 +70,10 @@ func (f *searchFlags) search(cmd *cobra.Command, text string) (s client.Search, 
 	if cmd.Flags().Changed("min-similarity") {
 		s.MinSimilarity = &f.minSimilarity
 	}
-	if s.Since, err = timeBound(f.since); err != nil {
+	if s.Since, err = timeBound("since", f.since); err != nil {
 		return s, err
 	}
-	if s.Until, err = timeBound(f.until); err != nil {
+	if s.Until, err = timeBound("until", f.until); err != nil {
 		return s, err
 	}
 	if f.vector != "" {
@@ -83,11 +83,11 @@ func (f *searchFlags) search(cmd *cobra.Command, text string) (s client.Search, 
 }
 
 // timeBound is nil for an empty text.
-func timeBound(text string) (*uint64, error) {
+func timeBound(flag, text string) (*uint64, error) {
 	if text == "" {
 		return nil, nil
 	}
-	at, err := parseTime(text)
+	at, err := pastTime(flag, text)
 	return &at, err
 }
 
