@@ -25,6 +25,7 @@ type engine struct {
 	scorch  *scorch.Scorch
 	queue   *bleve.AnalysisQueue
 	codes   codeCache
+	orders  atomic.Pointer[tieOrders]
 	unsaved atomic.Int64
 	// damage is what a reader has found wrong.
 	damage atomic.Pointer[error]
@@ -32,6 +33,7 @@ type engine struct {
 
 func openEngine(dir string) (*engine, error) {
 	e := &engine{queue: bleve.NewAnalysisQueue(1)}
+	e.orders.Store(&tieOrders{})
 	err := guarded(func() error {
 		opened, err := scorch.NewScorch(scorch.Name, map[string]any{
 			"path": dir, "bolt_timeout": "1s",

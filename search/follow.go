@@ -65,6 +65,7 @@ func (x *Index) follow(ctx context.Context) (err error) {
 		return err
 	}
 	workers.Go(func() { f.scrub(ctx) })
+	workers.Go(func() { f.keepSegmentsSorted(ctx) })
 	if x.Embeds() {
 		workers.Go(func() { f.embedQuestions(ctx) })
 	}

@@ -32,7 +32,8 @@ type top struct {
 	limit    int
 	kept     []ranked
 	// bar is what a document has to beat.
-	bar ranked
+	bar  ranked
+	lost loser
 }
 
 func newTop(s *Snapshot, limit int) *top {
@@ -42,13 +43,16 @@ func newTop(s *Snapshot, limit int) *top {
 func (t *top) admits(score float64) bool { return score >= t.bar.score }
 
 func (t *top) offer(doc uint32, score float64) {
-	if !t.admits(score) {
+	if !t.admits(score) || t.lost.beats(doc, score) {
 		return
 	}
-	if r := (ranked{doc, score, t.snapshot.id(doc)}); bestFirst(r, t.bar) < 0 {
-		if t.kept = append(t.kept, r); len(t.kept) == 2*t.limit {
-			t.bar = t.sorted()[t.limit-1]
-		}
+	r := ranked{doc, score, t.snapshot.id(doc)}
+	if bestFirst(r, t.bar) >= 0 {
+		t.lost = t.snapshot.loser(r)
+		return
+	}
+	if t.kept = append(t.kept, r); len(t.kept) == 2*t.limit {
+		t.bar = t.sorted()[t.limit-1]
 	}
 }
 
@@ -74,14 +78,14 @@ func (m *matcher) rank(docs *roaring.Bitmap, limit int) []ranked {
 		importance, left := m.importance(w), roaring.And(w.docs, docs)
 		for _, c := range w.clauses {
 			gain := float32(importance * c.weight)
-			for doc := range roaring.Values(roaring.And(c.docs, left)) {
+			for doc := range roaring.And(c.docs, left).Iterate {
 				scores[doc] += gain
 			}
 			left.AndNot(c.docs)
 		}
 	}
 	best := newTop(m.snapshot, limit)
-	for doc := range roaring.Values(docs) {
+	for doc := range docs.Iterate {
 		best.offer(doc, float64(scores[doc]))
 		scores[doc] = 0
 	}
@@ -102,17 +106,19 @@ func (m *matcher) importance(w *word) float64 {
 // fusionOffset is the customary k of reciprocal rank fusion.
 const fusionOffset = 60
 
-// fuse mixes rankings by reciprocal rank. Equal scores share a rank, so that the alphabet
-// does not outweigh the other ranking.
+// fuse mixes rankings by reciprocal rank. Equal scores share their mean rank, so that the
+// alphabet does not outweigh the other ranking.
 func fuse(s *Snapshot, limit int, rankings ...[]ranked) []ranked {
 	scores := map[uint32]float64{}
 	for _, ranking := range rankings {
-		rank := 0
-		for i, r := range ranking {
-			if i == 0 || r.score != ranking[i-1].score {
-				rank = i + 1
+		for first, end := 0, 0; first < len(ranking); first = end {
+			for end < len(ranking) && ranking[end].score == ranking[first].score {
+				end++
 			}
-			scores[r.doc] += 1 / float64(fusionOffset+rank)
+			rank := float64(first+1+end) / 2
+			for _, r := range ranking[first:end] {
+				scores[r.doc] += 1 / (fusionOffset + rank)
+			}
 		}
 	}
 	best := newTop(s, limit)

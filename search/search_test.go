@@ -22,6 +22,7 @@ func library(t *testing.T) running {
 		claim("São Paulo", "main_street", "Große Straße"), claim("東京都", "人口", "14000000"), claim("Москва", "river", "Яуза"),
 		claim("WHO", "seat", "Geneva"), claim("The Who", "genre", "rock"), claim("???", "genre", "mystery"),
 		claim("C", "year", "1972"), claim("C++", "year", "1985"), claim("Vitamin A", "dose", "900ug"), claim("Vitamin", "dose", "none"),
+		claim("billing", "owner", "Ann"), claim("billing", "port", "80"), claim("Will", "lives_in", "Oslo"), claim("Al", "lives_in", "Rome"),
 		&assertion.Alias{Name: "Ozempic", Canonical: "Semaglutide"},
 		&assertion.Predicate{Name: "nausea_rate", Description: "Share of patients who feel sick", Aliases: []string{"queasiness"},
 			Type: assertion.TypeNumber, Unit: "%", Values: assertion.ValuesOne},
@@ -46,6 +47,8 @@ func TestBestHit(t *testing.T) {
 		"WHO/seat":                      {"Where is WHO based?", "who", "yearbook"},
 		"The Who/genre":                 {"the who"},
 		"???/genre":                     {"???"},
+		"billing/owner":                 {"Who owns billing?"},
+		"Will/lives_in":                 {"Where does Will live?"},
 		"C++/year":                      {"C++", "In which year did C++ appear?"},
 		"Vitamin A/dose":                {"dose of vitamin a", "900 ug"},
 	} {
@@ -168,4 +171,17 @@ func TestLookups(t *testing.T) {
 	if count, err := s.Count("nausea_rate", "Sema"); count != 2 || err != nil {
 		t.Errorf("counted %d, %v", count, err)
 	}
+}
+
+func TestTiesGoToTheShorterNameThenTheAlphabet(t *testing.T) {
+	r := newStore(t).start(Config{})
+	for first := range 2 {
+		var entries []assertion.Entry
+		for i := range largeSegment {
+			entries = append(entries, claim(fmt.Sprint(2*i+first), "p", "same"))
+		}
+		r.write(entries...)
+		check(t, r.current().sortSegments(t.Context()))
+	}
+	r.mustFind(Query{Text: "same 1500"}, "1500/p", "0/p", "1/p", "2/p", "3/p", "4/p", "5/p", "6/p", "7/p", "8/p")
 }

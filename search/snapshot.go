@@ -31,6 +31,7 @@ type part struct {
 	*scorch.SegmentSnapshot
 	base       uint32
 	terms, ids segment.TermDictionary
+	order      []uint32 // see tieOrders; may be nil
 }
 
 func (e *engine) snapshot() (*Snapshot, error) {
@@ -44,7 +45,7 @@ func (e *engine) snapshot() (*Snapshot, error) {
 			terms, termsErr := seg.Segment().Dictionary(termsField)
 			ids, idsErr := seg.Segment().Dictionary(idField)
 			s.ok(errors.Join(termsErr, idsErr))
-			s.parts = append(s.parts, part{seg, s.size, terms, ids})
+			s.parts = append(s.parts, part{seg, s.size, terms, ids, (*e.orders.Load())[seg.Id()]})
 			s.size += uint32(seg.FullSize())
 		}
 		return nil

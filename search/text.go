@@ -102,6 +102,24 @@ func stem(word string) string {
 	return env.Current()
 }
 
+// relatives returns the stems that differ from a word's by an ending that the stemmer leaves
+// on short words: own and owner, treat and treatment, expire and expiry.
+func relatives(word string) (stems []string) {
+	const shortest = 3
+	root := stem(word)
+	if len(root) < shortest || !alphabetic(word) {
+		return nil
+	}
+	for _, ending := range []string{"er", "or", "ment", "ion", "i"} {
+		if base, ok := strings.CutSuffix(root, ending); ok && len(base) >= shortest {
+			stems = append(stems, base, base+"e")
+		} else {
+			stems = append(stems, strings.TrimSuffix(root, "e")+ending)
+		}
+	}
+	return stems
+}
+
 func alphabetic(word string) bool { return !strings.ContainsFunc(word, unicode.IsNumber) }
 
 // allowedEdits is how many typing errors a word or name key may contain. Numbers are

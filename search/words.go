@@ -10,11 +10,12 @@ import (
 
 // Factors on the weight of a field.
 const (
-	verbatimBoost = 2.0  // the query is a name, character for character
-	queryBoost    = 1.9  // it is a whole name or value, but for case, accents and separators
-	nameBoost     = 1.35 // some words in a row are
-	editPenalty   = 0.75 // for each typing error
-	prefixPenalty = 0.6  // the word is the beginning of a stored one
+	verbatimBoost   = 2.0  // the query is a name, character for character
+	queryBoost      = 1.9  // it is a whole name or value, but for case, accents and separators
+	nameBoost       = 1.35 // some words in a row are
+	editPenalty     = 0.75 // for each typing error
+	relativePenalty = 0.8  // the word is derived from a stored one, or the reverse
+	prefixPenalty   = 0.6  // the word is the beginning of a stored one
 
 	stopWordImportance = 0.3
 )
@@ -60,6 +61,7 @@ func newMatcher(s *Snapshot, text string, scope *roaring.Bitmap, fields []*field
 	for _, w := range m.words {
 		if !w.stop {
 			m.matchStems(w, 1, w.text)
+			m.matchRelatives(w)
 		}
 	}
 	m.add(m.words, verbatimBoost, termSubject+text)
@@ -85,9 +87,10 @@ func (m *matcher) split(text string, tokens []string) {
 			parts = []string{token}
 		}
 		for _, part := range parts {
-			// WHO, IT and the A of "vitamin A" are names.
-			acronym := !shouting && part == strings.ToUpper(part) && part != "I" && (len(part) > 1 || len(m.words) > 0)
-			m.words = append(m.words, &word{text: fold(part), stop: stopWords[fold(part)] && !acronym, docs: roaring.New()})
+			// Capitals mark a name (WHO, Will, vitamin A), unless one merely opens the sentence.
+			name := !shouting && part != "I" && part != strings.ToLower(part) &&
+				(len(m.words) > 0 || len(part) > 1 && part == strings.ToUpper(part))
+			m.words = append(m.words, &word{text: fold(part), stop: stopWords[fold(part)] && !name, docs: roaring.New()})
 		}
 	}
 	if m.words = m.words[:min(len(m.words), maxWords)]; len(m.words) == 0 { // a name may be all punctuation
@@ -139,6 +142,17 @@ func (m *matcher) matchStems(w *word, factor float64, spellings ...string) {
 	}
 }
 
+// matchRelatives lets "who owns" find the predicate owner. Other fields are left out, since
+// Mill and Miller are different names.
+func (m *matcher) matchRelatives(w *word) {
+	stems := relatives(w.text)
+	for _, f := range m.fields {
+		if f == fieldPredicate || f == fieldPredicateAlias || f == fieldDescription {
+			m.add([]*word{w}, relativePenalty*f.weight, prefixed(f.stems, stems)...)
+		}
+	}
+}
+
 func (m *matcher) matchKey(words []*word, factor float64, key string) (found bool) {
 	for _, f := range m.fields {
 		if f.keys != "" && m.add(words, factor*f.weight, f.keys+bounded(key)) {
@@ -165,7 +179,7 @@ func (m *matcher) matchNames() {
 func (m *matcher) correctWords() {
 	corrected := 0
 	for _, w := range m.words {
-		if !unmatched(w) || allowedEdits(w.text) == 0 || !alphabetic(w.text) || corrected == maxCorrections {
+		if !unmatched(w) || stopWords[w.text] || allowedEdits(w.text) == 0 || !alphabetic(w.text) || corrected == maxCorrections {
 			continue
 		}
 		corrected++
