@@ -1,8 +1,10 @@
 package search
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -86,6 +88,45 @@ func TestChangesLargerThanABatch(t *testing.T) {
 	r.mustEqualFresh()
 	r.write(&assertion.SourceStatus{Source: sourceOf("shared"), Retracted: true, Reason: "forged"})
 	r.mustEqualFresh()
+}
+
+// interrupting calls a function before each batch.
+type interrupting struct {
+	*store
+	beforeBatch func()
+}
+
+func (s interrupting) DiskTrouble() error {
+	s.beforeBatch()
+	return nil
+}
+
+func TestInterruptedBuildContinues(t *testing.T) {
+	var entries []assertion.Entry
+	for i := range batchQuestions + 200 {
+		entries = append(entries, claim(fmt.Sprint("s", i), "p", "v"))
+	}
+	s, dir := newStore(t, entries...), t.TempDir()
+	e, err := openEngine(dir)
+	check(t, err)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	f := &follower{Index: &Index{config: Config{Logger: slog.New(slog.DiscardHandler)}}, open: e, at: checkpoint{Format: formatVersion}}
+	f.store = interrupting{s, func() {
+		if f.at.Cursor != "" {
+			cancel()
+		}
+	}}
+	if err := f.build(ctx); !errors.Is(err, context.Canceled) {
+		t.Fatalf("the build was not interrupted: %v", err)
+	}
+	check(t, errors.Join(e.waitSaved(t.Context(), 0), e.close()))
+
+	s.write(retraction(claim("s0", "p", "v")), claim("before the cursor", "p", "v"))
+	r := s.start(Config{Dir: dir})
+	if r.mustEqualFresh(); r.failures.Load() > 0 {
+		t.Error("the unfinished index was discarded")
+	}
 }
 
 func TestIndexOnDiskIsResumedOrRebuilt(t *testing.T) {

@@ -55,6 +55,8 @@ Without words, list the questions that pass the filters.`,
 	flags.IntVar(&f.limit, "limit", 0, "most hits (1 to 1000, default 20)")
 	flags.StringVar(&f.cursor, "cursor", "", "continue where another page ended")
 	cmd.MarkFlagsMutuallyExclusive("source", "source-hash")
+	hashFlag(cmd, v1.HashOfSource, "source-hash")
+	hashFlag(cmd, v1.HashOfAgent, "agent")
 	return cmd
 }
 
