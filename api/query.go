@@ -88,7 +88,7 @@ func planResolution(q *query, cursor string, limit int) readPlan {
 		if err != nil {
 			return nil, err
 		}
-		page, err := r.page(a, cursor, limit)
+		page, err := r.pageOf(a, predicateNames(in), cursor, limit)
 		if err != nil {
 			return nil, err
 		}
@@ -115,21 +115,34 @@ func planResolution(q *query, cursor string, limit int) readPlan {
 // page reads one page of the claims that a question or a selection has. Under
 // several names of one entity the claims of each name follow each other.
 func (r reader) page(a ask, cursor string, limit int) (*v1.QueryResponse, error) {
+	return r.pageOf(a, []string{a.filter.Predicate}, cursor, limit)
+}
+
+// predicateNames are the names of the predicate whose claims count in an answer.
+func predicateNames(in lens.Input) []string {
+	if d := in.Rules.Description; d != nil {
+		return append([]string{d.Name}, d.Aliases...)
+	}
+	return []string{in.Predicate}
+}
+
+// pageOf is page under several names of the predicate, too.
+func (r reader) pageOf(a ask, predicates []string, cursor string, limit int) (*v1.QueryResponse, error) {
 	names, _, err := r.entity(a)
 	if err != nil {
 		return nil, err
 	}
 	slices.Sort(names[1:])
-	at := 0
-	if len(names) > 1 {
-		if at, cursor, err = splitCursor(cursor, len(names)); err != nil {
+	at, lists := 0, len(names)*len(predicates)
+	if lists > 1 {
+		if at, cursor, err = splitCursor(cursor, lists); err != nil {
 			return nil, err
 		}
 	}
 	page := &v1.QueryResponse{Assertions: []v1.Assertion{}, Index: r.index()}
-	for ; at < len(names); at++ {
+	for ; at < lists; at++ {
 		f := a.filter
-		f.Subject = names[at]
+		f.Subject, f.Predicate = names[at/len(predicates)], predicates[at%len(predicates)]
 		claims, next, err := r.view.Page(f, cursor, limit-len(page.Assertions))
 		if err != nil {
 			return nil, err
@@ -138,15 +151,15 @@ func (r reader) page(a ask, cursor string, limit int) (*v1.QueryResponse, error)
 			page.Assertions = append(page.Assertions, v1.FromClaim(claim))
 		}
 		cursor = next
-		if next == "" && at+1 < len(names) && len(page.Assertions) < limit {
+		if next == "" && at+1 < lists && len(page.Assertions) < limit {
 			continue
 		}
 		switch {
-		case len(names) == 1:
+		case lists == 1:
 			page.NextCursor = next
 		case next != "":
 			page.NextCursor = joinCursor(at, next)
-		case at+1 < len(names):
+		case at+1 < lists:
 			page.NextCursor = joinCursor(at+1, "")
 		}
 		return page, nil
