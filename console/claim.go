@@ -53,11 +53,9 @@ func claimPage(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	trace := &v1.TraceResponse{Root: claim.Hash, Nodes: []v1.TraceNode{{Hash: claim.Hash, Assertion: &claim.Assertion}}}
-	if !v.Scoped() { // a chain may lead to any subject
-		if trace, err = v.api.Trace(v.ctx, claim.Hash, traceDepth, client.Query{Consistency: v.consistency()}); err != nil {
-			return nil, err
-		}
+	trace, err := v.api.Trace(v.ctx, claim.Hash, traceDepth, client.Query{Consistency: v.consistency()})
+	if err != nil {
+		return nil, err
 	}
 	fields := metadataFields(claim.SourceMetadata)
 	view := claimView{

@@ -89,7 +89,7 @@ func (v *visit) evidence(query client.Query, answer *v1.QueryResponse) (*evidenc
 
 // everyClaim lists the claims on a question, including those that no longer count.
 func (v *visit) everyClaim(query client.Query, cursor string) (*v1.QueryResponse, error) {
-	query.Lens, query.Decay, query.Limit, query.Cursor = "", "", v1.MaxLimit, cursor
+	query.Limit, query.Cursor = v1.MaxLimit, cursor // the lens stays: it brings in the predicate's aliases
 	return v.api.Query(v.ctx, withWithdrawn(query))
 }
 
@@ -117,6 +117,8 @@ func weigh(claims []v1.Assertion, r *v1.Resolution, reader *measure.Reader) []we
 		switch voice := voices[c.Hash]; {
 		case voice != nil:
 			c.weight, c.left, c.group = voice.Support, voice.Decay, *cmp.Or(voice.Counted, &c.Object)
+		case withdrawn(c.Assertion) != "":
+			c.silent = true
 		case c.EffectiveConfidence != nil && (r.Explanation.Unlisted > 0 || qualifiers(c.Assertion).Denies):
 			c.weight = *c.EffectiveConfidence * c.SourceClass.Weight() // explanations do not list these
 		default:
@@ -217,7 +219,7 @@ func (c weighedClaim) objections(at uint64) (found []string) {
 // flawedPremise says whether a claim is derived from one that no longer counts.
 func (v *visit) flawedPremise(premises []assertion.Hash, checked map[assertion.Hash]string) string {
 	for _, hash := range premises {
-		if _, known := checked[hash]; !known && len(checked) < premiseLookups && !v.Scoped() {
+		if _, known := checked[hash]; !known && len(checked) < premiseLookups {
 			checked[hash] = ""
 			if premise, err := v.api.Get(v.ctx, hash, v.consistency()); err == nil && withdrawn(&premise.Assertion) != "" {
 				checked[hash] = "Derived from a claim that no longer counts"

@@ -9,7 +9,6 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/client"
 )
 
 // This file turns values, agents and sources into what people read. Units, names and
@@ -130,9 +129,10 @@ func (v *visit) sourceTitle(claim *v1.Assertion) string {
 		return title
 	}
 	registered, known := v.sources[claim.SourceHash]
-	if !known && !v.Scoped() {
-		if s, err := v.api.Source(v.ctx, claim.SourceHash, client.Query{Consistency: v.consistency()}); err == nil {
-			registered = cmp.Or(s.Title, s.URI)
+	if !known {
+		// Unlike the source's own route, this one omits its text and serves restricted keys.
+		if detail, err := v.api.Get(v.ctx, claim.Hash, v.consistency()); err == nil && detail.Source != nil {
+			registered = cmp.Or(detail.Source.Title, detail.Source.URI)
 		}
 		v.sources[claim.SourceHash] = registered
 	}

@@ -5,10 +5,13 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/clustertest"
 )
 
 const decision = "subject=drug&predicate=rate&value=1"
@@ -60,6 +63,9 @@ func TestRolesScopesAndQuotasHold(t *testing.T) {
 
 	scoped := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleWrite, SubjectPrefix: "drug"}).Secret)
 	scoped.crawl("/", 2, func(p *page) { p.status(http.StatusOK).lacks("secret") })
+	s.must(s.api.RegisterSource(t.Context(), &assertion.Source{Hash: client.SourceHash("doi:1"), Title: "A registered title"}))
+	s.state("cy", client.NewClaim("drug", "rate", assertion.Number(1)).Source("doi:1", assertion.Expert))
+	scoped.open(address).shows("A registered title")
 	scoped.open("/?q=rate").shows("1 question", "drug").lacks("secret")
 	scoped.open(question("secret", "rate")).status(http.StatusForbidden)
 
@@ -72,20 +78,23 @@ func TestRolesScopesAndQuotasHold(t *testing.T) {
 }
 
 func TestTheClusterPageAsNodesFail(t *testing.T) {
-	s := start(t, 3, "backup-url", t.TempDir(), "backup-interval", "1s")
+	files := clustertest.NewNodeCertificates(t, 24*time.Hour).Settings()
+	s := start(t, 3, "backup-url", t.TempDir(), "backup-interval", "1s",
+		"tls-ca", files["tls-ca"], "tls-cert", files["tls-cert"], "tls-key", files["tls-key"],
+		"http-tls-cert", files["tls-cert"], "http-tls-key", files["tls-key"])
 	address := s.dispute("drug")
 	b := s.signIn(rootKey)
 	leader, followers := s.Leader(), s.Followers()
 	for _, node := range s.Nodes {
 		b.node = node.URL
-		b.open(address).shows("The label")
+		s.WaitFor(node.Name+" to accept the session", func() bool { return b.open(address).has("The label") })
 	}
 	b.node = followers[0].URL
 	await := func(path, phrase string) (p *page) {
 		s.WaitFor(path+" to show "+phrase, func() bool { p = b.open(path); return p.has(phrase) })
 		return p
 	}
-	await("/console/cluster", "3 of 3 voters answer")
+	await("/console/cluster", "3 of 3 voters answer").shows("Runbook: certificate-expiry")
 	await("/console/cluster", "held everything on").in("nodes").shows("leader", "follower", "agrees", "free")
 
 	s.Kill(leader)

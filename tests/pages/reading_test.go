@@ -11,6 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/doctor"
 	"github.com/stemedb/stemedb/internal/testkit/claimtest"
 )
 
@@ -176,7 +177,13 @@ func TestAThousandClaimsFitInAHundredKilobytes(t *testing.T) {
 func BenchmarkQuestionPage(b *testing.B) {
 	s := start(b, 1)
 	visitor, address := s.signIn(rootKey), s.crowd(1000)
+	cpuSeconds := func() float64 {
+		return doctor.Look(b.Context(), s.api, 0, visitor.http).Metrics["process_cpu_seconds_total"]
+	}
+	visitor.open("/?q=crowd") // waits for the search index, whose work is not the page's
+	before := cpuSeconds()
 	for b.Loop() {
 		visitor.send(http.MethodGet, address, "", "Accept-Encoding", "gzip").status(http.StatusOK)
 	}
+	b.ReportMetric(1000*(cpuSeconds()-before)/float64(b.N), "node-cpu-ms/op")
 }

@@ -2,6 +2,8 @@ package pages
 
 import (
 	"cmp"
+	"crypto/tls"
+	"crypto/x509"
 	"io"
 	"net/http"
 	"net/http/cookiejar"
@@ -24,8 +26,9 @@ const rootKey = "7c1f9a4e2b8d6035f1e7a9c3b5d20864ae97c1f3058b6d42"
 // site is a cluster that demands API keys.
 type site struct {
 	*clustertest.Cluster
-	t   testing.TB
-	api *client.Client
+	t     testing.TB
+	api   *client.Client
+	roots *x509.CertPool // nil without HTTPS
 }
 
 func start(t testing.TB, nodes int, settings ...string) *site {
@@ -33,9 +36,14 @@ func start(t testing.TB, nodes int, settings ...string) *site {
 	for pair := range slices.Chunk(settings, 2) {
 		all[pair[0]] = pair[1]
 	}
-	s := &site{Cluster: clustertest.Start(t, clustertest.Options{Nodes: nodes, Settings: all}), t: t}
+	s := &site{t: t}
 	var err error
-	s.api, err = client.New(s.URLs(), client.WithAPIKey(rootKey))
+	if all["http-tls-cert"] != "" {
+		s.roots, err = client.ReadRootCAs(all["tls-ca"])
+		s.must(nil, err)
+	}
+	s.Cluster = clustertest.Start(t, clustertest.Options{Nodes: nodes, Settings: all, RootCAs: s.roots})
+	s.api, err = client.New(s.URLs(), client.WithAPIKey(rootKey), client.WithRootCAs(s.roots))
 	s.must(nil, err)
 	t.Cleanup(s.api.Close)
 	return s
@@ -87,7 +95,9 @@ type browser struct {
 
 func (s *site) visitor() *browser {
 	jar, _ := cookiejar.New(nil)
-	return &browser{site: s, http: &http.Client{Jar: jar}, node: s.URLs()[0]}
+	transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: s.roots}}
+	s.t.Cleanup(transport.CloseIdleConnections)
+	return &browser{site: s, http: &http.Client{Jar: jar, Transport: transport}, node: s.URLs()[0]}
 }
 
 func (s *site) signIn(secret string) *browser {

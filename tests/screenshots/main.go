@@ -56,11 +56,11 @@ func run(o options) error {
 	}
 	question := url.Values{"subject": {subject}, "predicate": {"nausea_rate"}}
 	for _, p := range []picture{
-		{name: "question", path: "/console/question?" + question.Encode(), height: 1000},
+		{name: "question", path: "/console/question?" + question.Encode(), height: 1030},
 		{name: "find", path: "/?q=nausea", height: 520},
 		{name: "work", path: "/console/work", height: 760},
 		{name: "claim", path: "/console/claim/" + derived.String(), height: 800},
-		{name: "cluster", path: "/console/cluster", height: 760, dark: true},
+		{name: "cluster", path: "/console/cluster", height: 820, dark: true},
 	} {
 		address := cluster.URLs()[0] + p.path
 		if o.serve > 0 {
