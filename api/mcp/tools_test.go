@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http/httptest"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -197,8 +198,8 @@ func TestLargeValuesAreCutAndCanBeReadOn(t *testing.T) {
 	agent := signingAgent(t, clustertest.Start(t, clustertest.Options{Nodes: 1, Settings: map[string]string{"defense": "off"}}).Client(), "")
 	const question = `"subject":"Report","predicate":"body"`
 	var value string
-	for i := range 20 {
-		value = fmt.Sprint(i, strings.Repeat("<<<<aä\n\"b", 6000))
+	for i, unit := range append(slices.Repeat([]string{"<<<<abcdef"}, 19), "<<<<aä\n\"b") {
+		value = fmt.Sprint(i, strings.Repeat(unit, 6000))
 		agent.Call(fmt.Sprintf(`state {%s,"value":%q,"source":"draft %d"}`, question, value, i))
 	}
 
