@@ -1544,6 +1544,8 @@ export interface components {
             /** @description What the content defence found. */
             findings?: components["schemas"]["Finding"][];
             hash: components["schemas"]["Hash"];
+            /** @description How to bring back a claim that exists but was retracted. */
+            hint?: string;
             index: number;
             /** @description Other claims that a signer has made on the question: they state another value, and count. Newest first. */
             own_claims?: components["schemas"]["OwnClaim"][];
@@ -1685,7 +1687,7 @@ export interface components {
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             predicate: string;
             signatures?: components["schemas"]["SignatureInput"][];
-            /** @description The name or URI of the source, in place of source_hash, which is its BLAKE3-256. Only the hash is signed and stored. */
+            /** @description The name or URI of the source, in place of source_hash, which is its BLAKE3-256. The hash is signed; the text describes the source if nothing else does. */
             source?: string;
             /**
              * @description PeerReviewed is an alias of Clinical.
@@ -1698,7 +1700,7 @@ export interface components {
             source_metadata?: Record<string, unknown>;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
-            /** @description Signed supersessions that make room for the claim: all of it is done, or nothing. */
+            /** @description Signed supersessions that make room for the claim: all of it is done, or nothing. Not in batches or for prepare. */
             supersessions?: components["schemas"]["SupersessionContent"][];
             /** @description Unix seconds; at most 300 s ahead of the node's clock. */
             timestamp: number;
@@ -1769,6 +1771,8 @@ export interface components {
             findings?: components["schemas"]["Finding"][];
             fix?: string;
             hash?: components["schemas"]["Hash"];
+            /** @description How to bring back a claim that exists but was retracted. */
+            hint?: string;
             line: number;
             /** @enum {string} */
             status: "created" | "exists" | "cosigned" | "quarantined" | "refused";
@@ -2946,6 +2950,7 @@ export interface components {
             after: components["schemas"]["Outcome"];
             /** @description Before is the last answer told on this connection; absent on the first. */
             before?: components["schemas"]["Outcome"];
+            did_you_mean?: components["schemas"]["Suggestion"][];
             /** @description First says that this is the answer that held when the connection began, after a reconnect too: the node does not know what the client saw before. */
             first?: boolean;
             lens: string;
@@ -3602,7 +3607,7 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": string;
+                    "application/json": Record<string, unknown>;
                 };
             };
         };
@@ -3854,7 +3859,7 @@ export interface operations {
             path: {
                 /**
                  * @description The hash of the claim, or its first 6 or more digits.
-                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 * @example 52c61b4739fdac3e8c80ff52ad4ec8029c5951fee1d76a24d3aafebc294cb036
                  */
                 hash: string;
             };
@@ -3890,7 +3895,7 @@ export interface operations {
             path: {
                 /**
                  * @description The hash of the claim, or its first 6 or more digits.
-                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 * @example 52c61b4739fdac3e8c80ff52ad4ec8029c5951fee1d76a24d3aafebc294cb036
                  */
                 hash: string;
             };
@@ -3944,7 +3949,7 @@ export interface operations {
             query?: {
                 /**
                  * @description The agent; by default the one that the API key is bound to, or that X-Agent-Id names.
-                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 * @example cecc1507dc1ddd7295951c290888f095adb9044d1b73d696e6df065d683bd4fc
                  */
                 agent_id?: string;
                 /**
@@ -3992,11 +3997,19 @@ export interface operations {
                  *         "type": "Number",
                  *         "value": 20.3
                  *       },
-                 *       "confidence": 0.95,
+                 *       "confidence": 0.8,
                  *       "source_class": "Regulatory",
-                 *       "source_hash": "af1349b9f5f9a1a6a0404dea36dcc9499bcb25c9adc112b7cc9a93cae41f3262",
+                 *       "source_hash": "54c1b1d884af44ff576be8b9e1711ef82be615e5da1bcf1046a9a723137ba756",
+                 *       "lifecycle": "Proposed",
                  *       "timestamp": 1735689600,
-                 *       "signatures": []
+                 *       "signatures": [
+                 *         {
+                 *           "agent_id": "cecc1507dc1ddd7295951c290888f095adb9044d1b73d696e6df065d683bd4fc",
+                 *           "signature": "3be1dd89b65b126c13fa2138d8ef8a2f9edbf81c1c9a2e5ea4d1b2fcbc43deeb14933016c78a326987dc72b1228229459349f397fb4bf5e11dca6e62d346c60d",
+                 *           "timestamp": 1735689600,
+                 *           "version": 2
+                 *         }
+                 *       ]
                  *     }
                  */
                 "application/json": components["schemas"]["AssertionInput"];
@@ -4042,6 +4055,31 @@ export interface operations {
         /** @description One claim per line, or a JSON array of claims. */
         requestBody: {
             content: {
+                /**
+                 * @example [
+                 *       {
+                 *         "subject": "Semaglutide",
+                 *         "predicate": "nausea_rate",
+                 *         "object": {
+                 *           "type": "Number",
+                 *           "value": 20.3
+                 *         },
+                 *         "confidence": 0.8,
+                 *         "source_class": "Regulatory",
+                 *         "source_hash": "54c1b1d884af44ff576be8b9e1711ef82be615e5da1bcf1046a9a723137ba756",
+                 *         "lifecycle": "Proposed",
+                 *         "timestamp": 1735689600,
+                 *         "signatures": [
+                 *           {
+                 *             "agent_id": "cecc1507dc1ddd7295951c290888f095adb9044d1b73d696e6df065d683bd4fc",
+                 *             "signature": "3be1dd89b65b126c13fa2138d8ef8a2f9edbf81c1c9a2e5ea4d1b2fcbc43deeb14933016c78a326987dc72b1228229459349f397fb4bf5e11dca6e62d346c60d",
+                 *             "timestamp": 1735689600,
+                 *             "version": 2
+                 *           }
+                 *         ]
+                 *       }
+                 *     ]
+                 */
                 "application/json": components["schemas"]["AssertionInputs"];
                 "application/x-ndjson": string;
             };
@@ -4076,11 +4114,10 @@ export interface operations {
                  *         "type": "Number",
                  *         "value": 20.3
                  *       },
-                 *       "confidence": 0.95,
+                 *       "confidence": 0.8,
                  *       "source_class": "Regulatory",
-                 *       "source_hash": "af1349b9f5f9a1a6a0404dea36dcc9499bcb25c9adc112b7cc9a93cae41f3262",
-                 *       "timestamp": 1735689600,
-                 *       "signatures": []
+                 *       "source": "fda://label/215256",
+                 *       "timestamp": 1735689600
                  *     }
                  */
                 "application/json": components["schemas"]["PrepareInput"];
@@ -4120,7 +4157,7 @@ export interface operations {
             path: {
                 /**
                  * @description The hash of the claim, or its first 6 or more digits.
-                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 * @example 52c61b4739fdac3e8c80ff52ad4ec8029c5951fee1d76a24d3aafebc294cb036
                  */
                 hash: string;
             };
@@ -5010,9 +5047,9 @@ export interface operations {
                 /**
                  * @example {
                  *       "name": "guideline 2026",
-                 *       "agent_id": "0000000000000000000000000000000000000000000000000000000000000000",
+                 *       "agent_id": "cecc1507dc1ddd7295951c290888f095adb9044d1b73d696e6df065d683bd4fc",
                  *       "timestamp": 1735689600,
-                 *       "signature": "00000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000"
+                 *       "signature": "ae341bcb8eee29cb23648f38beb17acf1cae72c7c06b5de1eaa39596811128d4d581eac1fd0ddf478c3aa13dc73553852b5258f9fc9dd32fd9e7dd82da8bca0f"
                  *     }
                  */
                 "application/json": components["schemas"]["EpochContent"];
@@ -5060,7 +5097,7 @@ export interface operations {
             path: {
                 /**
                  * @description The hash of the epoch, or its first 6 or more digits.
-                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 * @example 8d673a971e79608b28682bef8f9a9c07fbd991a7ce65d5b043f607dfa0b30d1b
                  */
                 hash: string;
             };
@@ -5169,7 +5206,12 @@ export interface operations {
     find: {
         parameters: {
             query?: {
-                /** @description A predicate, an operator (`:` `=` `!=` `<` `<=` `>` `>=`, or `~` for contains) and a value, as in `price<200`; or a predicate alone, for any answer. Repeat it for conditions that must all hold. */
+                /**
+                 * @description A predicate, an operator (`:` `=` `!=` `<` `<=` `>` `>=`, or `~` for contains) and a value, as in `price<200`; or a predicate alone, for any answer. Repeat it for conditions that must all hold.
+                 * @example [
+                 *       "nausea_rate<30"
+                 *     ]
+                 */
                 where?: string[];
                 /**
                  * @description A predicate to sort by, descending with a leading `-`. Default: by subject.
@@ -5301,7 +5343,7 @@ export interface operations {
             path: {
                 /**
                  * @description The first 6 or more digits.
-                 * @example 000000000000
+                 * @example 52c61b4739fd
                  */
                 prefix: string;
             };
@@ -5399,7 +5441,7 @@ export interface operations {
             path: {
                 /**
                  * @description The id of the key.
-                 * @example root
+                 * @example 0123456789abcdef
                  */
                 id: string;
             };
@@ -5425,7 +5467,7 @@ export interface operations {
             path: {
                 /**
                  * @description The id of the key.
-                 * @example root
+                 * @example 0123456789abcdef
                  */
                 id: string;
             };
@@ -5461,7 +5503,7 @@ export interface operations {
             path: {
                 /**
                  * @description The id of the key.
-                 * @example root
+                 * @example 0123456789abcdef
                  */
                 id: string;
             };
@@ -6225,7 +6267,7 @@ export interface operations {
             path: {
                 /**
                  * @description The hash of the source, or its first 6 or more digits.
-                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 * @example 54c1b1d884af44ff576be8b9e1711ef82be615e5da1bcf1046a9a723137ba756
                  */
                 hash: string;
             };
@@ -6271,7 +6313,7 @@ export interface operations {
             path: {
                 /**
                  * @description The hash of the source, or its first 6 or more digits.
-                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 * @example 54c1b1d884af44ff576be8b9e1711ef82be615e5da1bcf1046a9a723137ba756
                  */
                 hash: string;
             };
@@ -6297,7 +6339,7 @@ export interface operations {
             path: {
                 /**
                  * @description The hash of the source, or its first 6 or more digits.
-                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 * @example 54c1b1d884af44ff576be8b9e1711ef82be615e5da1bcf1046a9a723137ba756
                  */
                 hash: string;
             };
@@ -6342,7 +6384,7 @@ export interface operations {
             path: {
                 /**
                  * @description The hash of the source, or its first 6 or more digits.
-                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 * @example 54c1b1d884af44ff576be8b9e1711ef82be615e5da1bcf1046a9a723137ba756
                  */
                 hash: string;
             };
@@ -6539,12 +6581,12 @@ export interface operations {
             content: {
                 /**
                  * @example {
-                 *       "superseded": "0000000000000000000000000000000000000000000000000000000000000000",
+                 *       "superseded": "52c61b4739fdac3e8c80ff52ad4ec8029c5951fee1d76a24d3aafebc294cb036",
                  *       "type": "Retracts",
                  *       "reason": "typing error",
-                 *       "agent_id": "0000000000000000000000000000000000000000000000000000000000000000",
+                 *       "agent_id": "cecc1507dc1ddd7295951c290888f095adb9044d1b73d696e6df065d683bd4fc",
                  *       "timestamp": 1735689600,
-                 *       "signature": "00000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000"
+                 *       "signature": "0da33cf665e94b1a57fedd4f5697e62acb5d9bc31e9acd7781559a0dc98295d66308126f572618311e31568487f6134038bc88f1d59d64e0daa2ce37bc76f100"
                  *     }
                  */
                 "application/json": components["schemas"]["SupersessionContent"];
@@ -6597,7 +6639,7 @@ export interface operations {
             path: {
                 /**
                  * @description The hash of the claim, or its first 6 or more digits.
-                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 * @example 52c61b4739fdac3e8c80ff52ad4ec8029c5951fee1d76a24d3aafebc294cb036
                  */
                 hash: string;
             };
@@ -6628,11 +6670,11 @@ export interface operations {
             content: {
                 /**
                  * @example {
-                 *       "agent_id": "0000000000000000000000000000000000000000000000000000000000000000",
-                 *       "endorsed": "0000000000000000000000000000000000000000000000000000000000000000",
+                 *       "agent_id": "cecc1507dc1ddd7295951c290888f095adb9044d1b73d696e6df065d683bd4fc",
+                 *       "endorsed": "6b79c57e6a095239282c04818e96112f3f03a4001ba97a564c23852a3f1ea5fc",
                  *       "weight": 1,
                  *       "timestamp": 1735689600,
-                 *       "signature": "00000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000"
+                 *       "signature": "6ad09f32ead9363d188214753c90d80470c40a97960f07f66d130debd6acee044a5a100caff8e9178f8025404c3f73f3d62d8a5d01347d0ecf67cdc2f70d0b0d"
                  *     }
                  */
                 "application/json": components["schemas"]["EndorsementContent"];
@@ -6724,7 +6766,7 @@ export interface operations {
             path: {
                 /**
                  * @description The agent's public key.
-                 * @example 0000000000000000000000000000000000000000000000000000000000000000
+                 * @example cecc1507dc1ddd7295951c290888f095adb9044d1b73d696e6df065d683bd4fc
                  */
                 agent: string;
             };
@@ -6755,11 +6797,11 @@ export interface operations {
             content: {
                 /**
                  * @example {
-                 *       "assertion_hash": "0000000000000000000000000000000000000000000000000000000000000000",
-                 *       "agent_id": "0000000000000000000000000000000000000000000000000000000000000000",
+                 *       "assertion_hash": "52c61b4739fdac3e8c80ff52ad4ec8029c5951fee1d76a24d3aafebc294cb036",
+                 *       "agent_id": "cecc1507dc1ddd7295951c290888f095adb9044d1b73d696e6df065d683bd4fc",
                  *       "weight": 1,
                  *       "timestamp": 1735689600,
-                 *       "signature": "00000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000000"
+                 *       "signature": "134d8bedf0363d4cf37125af9c50df212cc5a212ca47e27862b044fd2c4baa8a73971e342305dad1ef9800502c2fc3f7d1d08d417f378f5fab46aa2400126209"
                  *     }
                  */
                 "application/json": components["schemas"]["VoteContent"];
@@ -6796,11 +6838,20 @@ export interface operations {
                 after?: string;
                 /** @description Unix seconds or RFC 3339: starts with what was committed at or after then. Instead of `after`. */
                 since?: string;
-                /** @description Claims on this subject, or prefix with `*`; with `lens` the question's. */
+                /**
+                 * @description Claims on this subject, or prefix with `*`; with `lens` the question's.
+                 * @example Semaglutide
+                 */
                 subject?: string;
-                /** @description Claims on this predicate. */
+                /**
+                 * @description Claims on this predicate.
+                 * @example nausea_rate
+                 */
                 predicate?: string;
-                /** @description Tell of changed answers only, under this lens. */
+                /**
+                 * @description Tell of changed answers only, under this lens.
+                 * @example consensus
+                 */
                 lens?: string;
                 /**
                  * @description Stages, separated by commas: without `lens` those that claims state, by default all; with it, as in a query.

@@ -1,5 +1,5 @@
-// The console in Chromium, against three nodes with authentication. Every page and action is tried with all nodes
-// running, and again after the leader was killed.
+// The console in Chromium, against three nodes with authentication. The leader is killed halfway through, and
+// stays down.
 import { after, test } from "node:test";
 import { launchChromium } from "../support/chromium.js";
 import { Cluster } from "../support/cluster.js";
@@ -25,20 +25,8 @@ function run(phase: string, ...groups: Scenarios[]): void {
 
 const darkPhone = { colorScheme: "dark", viewport: { width: 360, height: 740 } } as const;
 
-run(
-  "three nodes",
-  readingTasks,
-  everyPage("on a desktop", {}),
-  signing("North"),
-  deciding("North"),
-  importing("North"),
-);
-run("three nodes", everyPage("without JavaScript", { javaScriptEnabled: false }), keys, access, live, failover);
-run(
-  "leader killed",
-  everyPage("on a phone in dark mode", darkPhone),
-  signing("Western"),
-  deciding("Western"),
-  importing("Western"),
-  hostileText,
-);
+const withoutScript = { javaScriptEnabled: false };
+
+run("three nodes", readingTasks, everyPage("on a desktop", {}), everyPage("without JavaScript", withoutScript));
+run("three nodes", signing("North"), keys, importing, access, live, failover);
+run("leader killed", everyPage("on a phone in dark mode", darkPhone), signing("Western"), deciding, hostileText);

@@ -13,74 +13,72 @@ async function finish(visitor: Visitor, kind: string, subject: string, button: s
   assert.equal(await entry.count(), 0, `${subject} is still on the list`);
 }
 
-/** `place` keeps the subjects of one run apart from those of another. */
-export function deciding(place: string): Scenarios {
-  return {
-    async "settle a new dispute, keep the decision against new evidence, reopen and settle again"(t, site) {
-      const subject = `${place} channel`;
-      const settled = async () => (await site.db.skeptic({ subject, predicate: PREDICATE })).settled?.value.value;
-      const visitor = await site.visitor(t);
-      await visitor.follow("Work to do");
-      await site.contest(subject);
-      await finish(visitor, "new", subject, "Settle on 9");
-      assert.equal(await settled(), 9);
+export const deciding: Scenarios = {
+  async "settle a new dispute, keep the decision against new evidence, reopen and settle again"(t, site) {
+    const subject = "North channel";
+    const settled = async () => (await site.db.skeptic({ subject, predicate: PREDICATE })).settled?.value.value;
+    const visitor = await site.visitor(t);
+    await visitor.open("/console/work");
+    await site.contest(subject);
+    await finish(visitor, "new", subject, "Settle on 9");
+    assert.equal(await settled(), 9);
 
-      await site.state(subject, 15, { source: "Dredging report" });
-      await finish(visitor, "decision", subject, "Keep");
-      assert.equal(await settled(), 9);
+    await site.state(subject, 15, { source: "Dredging report" });
+    await finish(visitor, "decision", subject, "Keep");
+    assert.equal(await settled(), 9);
 
-      await visitor.open(questionPage(subject));
-      await visitor.follow("Reopen");
-      assert.equal(await settled(), undefined);
-      await visitor.submit("Settle…", { value: "13.5", reason: "Measured again" });
-      await visitor.sees(".settled", "Measured again");
-      assert.equal(await settled(), 13.5);
+    await visitor.open(questionPage(subject));
+    await visitor.follow("Reopen");
+    assert.equal(await settled(), undefined);
+    await visitor.submit("Settle…", { value: "13.5", reason: "Measured again" });
+    await visitor.sees(".settled", "Measured again");
+    assert.equal(await settled(), 13.5);
 
-      await site.contest(`${place} sound`);
-      await visitor.follow("Work to do");
-      await visitor.follow("Mark as seen");
-      assert.equal(await visitor.count("[data-kind=new]"), 0);
-    },
+    await site.contest("North sound");
+    await visitor.follow("Work to do");
+    await visitor.follow("Mark as seen");
+    assert.equal(await visitor.count("[data-kind=new]"), 0);
+  },
 
-    async "review the quarantine, and join, separate and dismiss near names"(t, site) {
-      const visitor = await site.visitor(t);
-      for (const [button, review] of Object.entries({ Approve: "approved", Reject: "rejected" })) {
-        const hash = await site.state(`${place} ${review}`, SPAM, { predicate: "remark" });
-        await finish(visitor, "quarantine", `${place} ${review}`, button);
-        assert.equal((await site.db.get(hash)).review, review);
-      }
+  async "review the quarantine, and join, separate and dismiss near names"(t, site) {
+    const visitor = await site.visitor(t);
+    await visitor.open("/");
+    for (const [button, review] of Object.entries({ Approve: "approved", Reject: "rejected" })) {
+      const hash = await site.state(`North ${review}`, SPAM, { predicate: "remark" });
+      await finish(visitor, "quarantine", `North ${review}`, button);
+      assert.equal((await site.db.get(hash)).review, review);
+    }
 
-      const [name, twin] = [`${place} Jetty`, `${place}_jetty`];
-      await site.state(name, 3);
-      await site.state(twin, 4, { source: "Sonar run" });
-      await finish(visitor, "names", twin, "Join them");
-      assert.deepEqual((await site.values(name)).sort(), [3, 4]);
+    const [name, twin] = ["North Jetty", "North_jetty"];
+    await site.state(name, 3);
+    await site.state(twin, 4, { source: "Sonar run" });
+    await finish(visitor, "names", twin, "Join them");
+    assert.deepEqual((await site.values(name)).sort(), [3, 4]);
 
-      await visitor.open(address("entity", { name }));
-      await visitor.click("Join or separate names…");
-      await visitor.follow("Separate");
-      assert.deepEqual(await site.values(name), [3]);
-      await visitor.submit("Join or separate names…", { name: `${place} landing` });
-      assert.deepEqual(await site.values(`${place} landing`), [3]);
-      await finish(visitor, "names", twin, "Different things");
-    },
+    await visitor.open(address("entity", { name }));
+    await visitor.click("Join or separate names…");
+    await visitor.follow("Separate");
+    assert.deepEqual(await site.values(name), [3]);
+    await visitor.submit("Join or separate names…", { name: "North landing" });
+    assert.deepEqual(await site.values("North landing"), [3]);
+    await finish(visitor, "names", twin, "Different things");
+  },
 
-    async "describe a predicate, and retract and reinstate a source, without JavaScript"(t, site) {
-      const [predicate, source] = [`${place} weight`, `${place} ledger`];
-      await site.state("Anchor", "2 kg", { predicate, source });
-      await site.state("Anchor", 2000, { predicate });
-      const answer = () => site.db.skeptic({ subject: "Anchor", predicate });
-      assert.equal((await answer()).values, 2);
-      const visitor = await site.visitor(t, { javaScriptEnabled: false });
-      await visitor.open(address("predicate", { name: predicate }));
-      await visitor.submit("Describe…", { description: "Mass without chain", type: "number", unit: "g" });
-      assert.equal((await answer()).values, 1);
+  async "describe a predicate, and retract and reinstate a source, without JavaScript"(t, site) {
+    const [predicate, source] = ["North weight", "North ledger"];
+    await site.state("Anchor", "2 kg", { predicate, source });
+    await site.state("Anchor", 2000, { predicate });
+    const answer = () => site.db.skeptic({ subject: "Anchor", predicate });
+    assert.equal((await answer()).values, 2);
+    const visitor = await site.visitor(t, { javaScriptEnabled: false });
+    await visitor.open(address("predicate", { name: predicate }));
+    await visitor.submit("Describe…", { description: "Mass without chain", type: "number", unit: "g" });
+    assert.equal((await answer()).values, 1);
 
-      await visitor.open(`/console/source/${sourceHash(source)}`);
-      await visitor.submit("Retract the source…", { reason: "Forged" });
-      assert.equal((await answer()).voices, 1);
-      await visitor.submit("Reinstate the source…", { reason: "Genuine" });
-      assert.equal((await answer()).voices, 2);
-    },
-  };
-}
+    await visitor.open(`/console/source/${sourceHash(source)}`);
+    await visitor.submit("Retract the source…", { reason: "Forged" });
+    assert.equal((await answer()).voices, 1);
+    await visitor.submit("Reinstate the source…", { reason: "Genuine" });
+    assert.equal((await answer()).voices, 2);
+  },
+};

@@ -1,42 +1,39 @@
 import assert from "node:assert/strict";
 import type { Scenarios } from "./site.js";
 
-/** `place` keeps the subjects of one run apart from those of another. */
-export function importing(place: string): Scenarios {
-  return {
-    async "import a table: preview, adjust, sign, and add nothing the second time"(t, site) {
-      const columns = ["draught", "beam", "length", "height", "tonnage", "speed", "crew"];
-      const rows = Array.from(
-        { length: 40 },
-        (_, i) => `${place} hull ${i};${columns.map(() => `${i},5`).join(";")};<b>Register</b>\n`,
-      );
-      const table = `ship;${columns.join(";")};source\n${rows.join("")}`;
-      const visitor = await site.visitor(t, { access: { role: "write" } });
-      const { page } = visitor;
-      const agentId = await visitor.makeKey();
-      const importWithoutCrew = async () => {
-        await visitor.sees("#import-claims", "<b>Register</b>");
-        await visitor.fill({ "type:crew": "skip" });
-        await visitor.click(page.locator("[data-import-start]"));
-      };
+export const importing: Scenarios = {
+  async "import a table: preview, adjust, sign, and add nothing the second time"(t, site) {
+    const columns = ["draught", "beam", "length", "height", "tonnage", "speed", "crew"];
+    const rows = Array.from(
+      { length: 40 },
+      (_, i) => `North hull ${i};${columns.map(() => `${i},5`).join(";")};<b>Register</b>\n`,
+    );
+    const table = `ship;${columns.join(";")};source\n${rows.join("")}`;
+    const visitor = await site.visitor(t, { access: { role: "write" } });
+    const { page } = visitor;
+    const agentId = await visitor.makeKey();
+    const importWithoutCrew = async () => {
+      await visitor.sees("#import-claims", "<b>Register</b>");
+      await visitor.fill({ "type:crew": "skip" });
+      await visitor.click(page.locator("[data-import-start]"));
+    };
 
-      await visitor.follow("Import");
-      await page.setInputFiles("[name=file]", { name: "ships.csv", mimeType: "text/csv", buffer: Buffer.from(table) });
-      await importWithoutCrew();
-      await visitor.sees("output", "240 created, 0 existed, 0 quarantined, 0 refused");
-      await visitor.audit();
-      assert.deepEqual(await site.values(`${place} hull 39`, "speed"), [39.5]);
+    await visitor.follow("Import");
+    await page.setInputFiles("[name=file]", { name: "ships.csv", mimeType: "text/csv", buffer: Buffer.from(table) });
+    await importWithoutCrew();
+    await visitor.sees("output", "240 created, 0 existed, 0 quarantined, 0 refused");
+    await visitor.audit();
+    assert.deepEqual(await site.values("North hull 39", "speed"), [39.5]);
 
-      await visitor.follow("Import");
-      const dataTransfer = await page.evaluateHandle((text) => {
-        const dropped = new DataTransfer();
-        dropped.items.add(new File([text], "copy.csv", { lastModified: Date.UTC(2024, 0) }));
-        return dropped;
-      }, table);
-      await page.dispatchEvent("form[data-import]", "drop", { dataTransfer });
-      await importWithoutCrew();
-      await visitor.sees("output", "0 created, 240 existed");
-      assert.equal((await site.db.query({ agent_id: agentId, limit: 1000 })).assertions.length, 240);
-    },
-  };
-}
+    await visitor.follow("Import");
+    const dataTransfer = await page.evaluateHandle((text) => {
+      const dropped = new DataTransfer();
+      dropped.items.add(new File([text], "copy.csv", { lastModified: Date.UTC(2024, 0) }));
+      return dropped;
+    }, table);
+    await page.dispatchEvent("form[data-import]", "drop", { dataTransfer });
+    await importWithoutCrew();
+    await visitor.sees("output", "0 created, 240 existed");
+    assert.equal((await site.db.query({ agent_id: agentId, limit: 1000 })).assertions.length, 240);
+  },
+};

@@ -40,10 +40,10 @@ async function pagesOf(site: Site): Promise<[path: string, text: string][]> {
   ];
 }
 
-/** The compressed size of a page with everything that it loads, cached or not. */
-function pageBytes(): number {
+/** The compressed sizes of a page and of all that it loaded, by URL. Files from the cache may report 0. */
+function transfers(): [url: string, bytes: number][] {
   const entries = ["navigation", "resource"].flatMap((type) => performance.getEntriesByType(type));
-  return (entries as PerformanceResourceTiming[]).reduce((sum, entry) => sum + entry.encodedBodySize, 0);
+  return (entries as PerformanceResourceTiming[]).map(({ name, encodedBodySize }) => [name, encodedBodySize]);
 }
 
 export function everyPage(how: string, options: BrowserContextOptions): Scenarios {
@@ -51,12 +51,15 @@ export function everyPage(how: string, options: BrowserContextOptions): Scenario
     async [`every page ${how}`](t, site) {
       const pages = await pagesOf(site);
       const visitor = await site.visitor(t, options);
+      const uncached = new Map<string, number>();
       const sizes: number[] = [];
       for (const [path, text] of pages) {
         await t.test(path.replace(/[0-9a-f]{64}/, "HASH"), async () => {
           await visitor.open(path);
           await visitor.sees("main", text);
-          sizes.push(await visitor.page.evaluate(pageBytes));
+          const loaded = await visitor.page.evaluate(transfers);
+          for (const [url, bytes] of loaded) if (bytes > 0) uncached.set(url, bytes);
+          sizes.push(loaded.reduce((sum, [url]) => sum + (uncached.get(url) ?? 0), 0));
           if (options.javaScriptEnabled === false) return;
           await visitor.page.evaluate(() => {
             for (const details of document.querySelectorAll("details")) details.open = true;
@@ -86,6 +89,17 @@ export const readingTasks: Scenarios = {
     }
   },
 
+  async "a source's impact and an author's trust are two clicks away"(t, site) {
+    await site.contest("Aberdeen");
+    const visitor = await site.visitor(t);
+    for (const [link, table] of Object.entries({ "Admiralty chart": "#impact", "Ben Pilot": "#trust" })) {
+      await visitor.open("/");
+      await visitor.follow(visitor.page.locator(".hits a"));
+      await visitor.follow(link);
+      await visitor.sees(table, /\d/);
+    }
+  },
+
   async "a question is found by keyboard, filtered, and sent on as an address"(t, site) {
     await site.contest("Stornoway");
     const visitor = await site.visitor(t);
@@ -96,6 +110,7 @@ export const readingTasks: Scenarios = {
         await page.keyboard.press("Tab");
       }
     };
+    await visitor.open("/");
     await tabTo("[type=search]");
     await visitor.navigate(() => page.keyboard.type("stornaway\n"));
     await tabTo(".hits a");
@@ -103,7 +118,7 @@ export const readingTasks: Scenarios = {
     await visitor.sees(".answer > b", "12");
     assert.equal(await visitor.count("svg.line circle"), 2);
 
-    const { receipt } = JSON.parse(await visitor.download("Download receipt"));
+    const receipt = JSON.parse(await visitor.download("Download receipt"));
     assert.equal((await verifyReceipt(receipt, await site.db.nodeKeys())).claims, 2);
 
     await visitor.follow(page.locator("svg.line circle"));

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { Key, sourceHash, verifyClaim } from "stemedb";
 import { address, PREDICATE, type Scenarios } from "./site.js";
+import { Visitor } from "./visitor.js";
 
 /** `place` keeps the subjects of one run apart from those of another. */
 export function signing(place: string): Scenarios {
@@ -61,6 +62,7 @@ export const keys: Scenarios = {
     const choose = (text: string) =>
       page.setInputFiles("[data-key-import]", { name: "key.pem", mimeType: "text/plain", buffer: Buffer.from(text) });
 
+    await visitor.open("/console/key");
     await choose("a shopping list");
     await visitor.sees("output.problem", "Ed25519");
     await choose(`Name: "Dora"\n${pem}`);
@@ -91,8 +93,11 @@ export const keys: Scenarios = {
   },
 
   async "without HTTPS or localhost, the console says that it cannot sign"(t, site) {
-    const visitor = await site.visitor(t, { origin: site.cluster.url.replace("127.0.0.1", "insecure.test") });
+    const visitor = await Visitor.arrive(t, site.browser, site.cluster.url.replace("127.0.0.1", "insecure.test"));
     await visitor.open("/console/state");
+    await visitor.sees("[data-insecure]", "not encrypted");
+    await visitor.fill({ key: site.cluster.apiKey ?? "" });
+    await visitor.follow("Sign in");
     await visitor.sees("[data-insecure]", "HTTPS or localhost");
     assert.equal(await visitor.count("form[data-sign] button:enabled"), 0);
   },

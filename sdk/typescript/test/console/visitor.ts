@@ -51,10 +51,10 @@ export class Visitor {
     await this.#ready();
   }
 
+  /** Gets a session without loading the form, which has a test of its own. */
   async signIn(key: string): Promise<void> {
-    await this.open("/console/sign-in?back=/console/key");
-    await this.fill({ key });
-    await this.follow("Sign in");
+    const response = await this.page.request.post(`${this.origin}/console/sign-in`, { form: { key }, maxRedirects: 0 });
+    assert.equal(response.status(), 303);
   }
 
   /** Makes a signing key, and returns its agent id. */

@@ -4,9 +4,10 @@ import { type Browser, chromium } from "playwright-core";
 
 /** Starts the Chromium that CHROMIUM names, or the one on the PATH. */
 export function launchChromium(): Promise<Browser> {
-  const candidates = (process.env.PATH ?? "")
-    .split(delimiter)
-    .flatMap((folder) => ["chromium", "chromium-browser", "google-chrome"].map((name) => join(folder, name)));
+  const folders = (process.env.PATH ?? "").split(delimiter);
+  // The headless shell is the same engine without the window, and needs much less processor time.
+  const names = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
+  const candidates = names.flatMap((name) => folders.map((folder) => join(folder, name)));
   const executablePath = process.env.CHROMIUM ?? candidates.find(existsSync);
   if (!executablePath) throw new Error("no Chromium found: install it, or set CHROMIUM to its path");
   // Only loopback resolves. insecure.test reaches it too, but is not a secure context.

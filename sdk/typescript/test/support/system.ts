@@ -13,6 +13,10 @@ export const cleanEnv = Object.fromEntries(
   Object.entries(process.env).filter(([name]) => !/^STEME(DB|CTL)_/.test(name)),
 );
 
+// Signals would skip the exit handlers that stop nodes and remove folders.
+for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1));
+process.setMaxListeners(0);
+
 /** A folder that is removed when the process ends. */
 export function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), "stemedb-typescript-"));
