@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/internal/spelling"
 	"github.com/stemedb/stemedb/lens"
 )
 
@@ -74,6 +75,11 @@ func (r reader) describe(a ask, l lens.Lens, w window) (*v1.DescribeResponse, er
 	}
 	if out.Answers, err = r.briefs(a, l, names[0], inWindow(w, predicates)); err == nil && len(predicates) == 0 {
 		out.DidYouMean, err = r.suggest(a)
+	}
+	if len(referrers)+len(narrower) > 0 { // the name is in use, so it is not a typing error
+		out.DidYouMean = slices.DeleteFunc(out.DidYouMean, func(s v1.Suggestion) bool {
+			return spelling.Loose(s.Subject) != spelling.Loose(out.Subject)
+		})
 	}
 	return out, err
 }

@@ -123,6 +123,9 @@ func (d *directory) entry(predicate string, scan int) (v1.DirectoryEntry, error)
 		}
 		// An example has no room for caveats.
 		if answer != nil && !answer.Denied && len(answer.Findings) == 0 {
+			if answer.Settled != nil {
+				answer.Value = answer.Settled.Value
+			}
 			out.Examples = append(out.Examples, v1.Example{Subject: subject, Value: answer.Value})
 		}
 	}

@@ -12,6 +12,8 @@
 //     the clock check and the verification of every signature. What passes is
 //     normalised, valid and verified; nothing after it checks again.
 //   - The choice between aggregates and a bounded scan for a lens.
+//   - Asking without exact names: describe, find, lint and did_you_mean. A scan or
+//     the search index (indexed.go) only offers candidates; the view decides.
 //   - Problems: each error becomes an HTTP answer in one place, by one table of
 //     codes.
 //   - The bounds of the port: time-outs, sizes, and how many connections may be

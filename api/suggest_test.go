@@ -10,6 +10,7 @@ import (
 
 func TestDidYouMean(t *testing.T) {
 	f := drugs(newFixture(t))
+	f.record(fact("cheaper", "p", 1))
 	for target, want := range map[string]string{
 		"query?subject=semaglutide&predicate=nausea_rate":             "[Semaglutide/nausea_rate]",
 		"query?subject=Semagltuide&predicate=NauseaRate&lens=recency": "[Semaglutide/nausea_rate]",
@@ -28,6 +29,7 @@ func TestDidYouMean(t *testing.T) {
 		"skeptic?subject=Metformin&predicate=price":                  "[]",
 		"skeptic?subject=Metformin&predicate=price&source=elsewhere": "[]",
 		"query?subject=metformin&as_of=1000":                         "[]",
+		"subjects/cheap":                                             "[]",
 		"query?subject=Xylophone":                                    "[]",
 		"query?subject=Hidden":                                       "[]",
 		"query?subject=hiddenbydefence":                              "[]",
