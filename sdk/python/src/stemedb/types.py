@@ -920,6 +920,7 @@ class Assertion(TypedDict):
 
 class AssertResponse(TypedDict):
     hash: Hash
+    hint: NotRequired[str]
     status: Literal["created", "exists", "cosigned", "quarantined"]
     index: int
     findings: NotRequired[list[Finding]]
@@ -937,6 +938,7 @@ class RestoreResponse(TypedDict):
 class BatchResult(TypedDict):
     line: int
     hash: NotRequired[Hash]
+    hint: NotRequired[str]
     status: Literal["created", "exists", "cosigned", "quarantined", "refused"]
     code: NotRequired[str]
     field: NotRequired[str]
@@ -1355,6 +1357,7 @@ class ResolutionChange(TypedDict):
     lens: str
     before: NotRequired[Outcome]
     after: Outcome
+    did_you_mean: NotRequired[list[Suggestion]]
 
 
 class BatchResponse(TypedDict):
