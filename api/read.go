@@ -55,7 +55,7 @@ func (s *Server) answerRead(c *call, body any, index uint64, level cluster.Level
 	}
 	setIndex(c, index)
 	c.Response().Header()[v1.HeaderConsistency] = []string{level.String()}
-	return s.ok(c, body)
+	return s.ok(c, handOver(c.Request().Context(), body))
 }
 
 // runPlan runs a plan on its view, in a span of its own, and closes the view. The

@@ -9,6 +9,7 @@ import (
 
 	"github.com/klauspost/compress/gzhttp"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 )
 
@@ -21,6 +22,8 @@ type API interface {
 	OpenSession(ctx context.Context, token string) (string, error)
 	// ChargeOnce makes all reads under a context count as one against the limits.
 	ChargeOnce(ctx context.Context) context.Context
+	// HandOver makes a query under a context store its answer instead of sending it.
+	HandOver(ctx context.Context, into *v1.QueryResponse) context.Context
 }
 
 // Config is what a Console needs.

@@ -89,8 +89,8 @@ func (v *visit) evidence(query client.Query, answer *v1.QueryResponse) (*evidenc
 
 // everyClaim lists the claims on a question, including those that no longer count.
 func (v *visit) everyClaim(query client.Query, cursor string) (*v1.QueryResponse, error) {
-	query.Limit, query.Cursor = v1.MaxLimit, cursor // the lens stays: it brings in the predicate's aliases
-	return v.api.Query(v.ctx, withWithdrawn(query))
+	query.Cursor = cursor // the lens stays: it brings in the predicate's aliases
+	return v.largeQuery(withWithdrawn(query))
 }
 
 func withWithdrawn(query client.Query) client.Query {

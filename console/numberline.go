@@ -1,6 +1,8 @@
 package console
 
 import (
+	"fmt"
+	"html/template"
 	"math"
 	"slices"
 	"strconv"
@@ -40,6 +42,18 @@ type dot struct {
 	Tier          int
 	Hollow, Faded bool
 	Title, URL    string
+}
+
+// Attributes hold no stored text. A template takes several times as long to write them.
+func (d dot) Attributes() template.HTMLAttr {
+	class := "tier" + strconv.Itoa(d.Tier)
+	if d.Hollow {
+		class += " hollow"
+	}
+	if d.Faded {
+		class += " faded"
+	}
+	return template.HTMLAttr(fmt.Sprintf(`cx="%.2f%%" cy="%.0f" r="%.1f" class=%q`, d.X, d.Y, d.Radius, class))
 }
 
 // numberLine draws a dot for each claim. It is nil unless most claims state a number.

@@ -90,8 +90,8 @@ func questionPage(v *visit) (*page, error) {
 		return nil, err
 	}
 	explained := query
-	explained.Explain, explained.Limit, explained.Cursor = true, v1.MaxLimit, v.Param("cursor")
-	answer, err := v.api.Query(v.ctx, explained)
+	explained.Explain, explained.Cursor = true, v.Param("cursor")
+	answer, err := v.largeQuery(explained)
 	if err != nil {
 		return nil, err
 	}

@@ -27,6 +27,7 @@ type visit struct {
 	params url.Values
 	now    time.Time
 
+	server API
 	api    *client.Client // nil unless the visitor is let in
 	secret string
 	// Key is the visitor's API key, nil if the node demands none.
@@ -49,6 +50,7 @@ func (c *Console) public(build pageFunc) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		v := &visit{
 			w: w, r: r, ctx: c.config.API.ChargeOnce(r.Context()), params: r.URL.Query(), now: time.Now(),
+			server:     c.config.API,
 			predicates: map[string]*assertion.Predicate{},
 			units:      map[string]string{},
 			sources:    map[assertion.Hash]string{},
@@ -120,6 +122,14 @@ func (v *visit) about(q question, limit int) client.Query {
 	return client.Query{
 		Subject: q.Subject, Predicate: q.Predicate, Limit: limit, NoAliases: v.Scoped(), Consistency: v.consistency(),
 	}
+}
+
+// largeQuery is api.Query without the cost of JSON, for up to v1.MaxLimit claims.
+func (v *visit) largeQuery(query client.Query) (*v1.QueryResponse, error) {
+	query.Limit = v1.MaxLimit
+	answer := new(v1.QueryResponse)
+	_, err := v.api.Query(v.server.HandOver(v.ctx, answer), query)
+	return answer, err
 }
 
 // hash is the full hash for the one in the page's path, which may be shortened.

@@ -138,7 +138,7 @@ func (w *workView) addChallenge(q question) error {
 	v := w.v
 	query := v.about(q, v1.MaxLimit)
 	query.Lens, query.Explain = defaultLens, true
-	answer, err := v.api.Query(v.ctx, query)
+	answer, err := v.largeQuery(query)
 	if err != nil || answer.Resolution.Settled == nil {
 		return err
 	}
