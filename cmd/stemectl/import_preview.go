@@ -38,7 +38,7 @@ func previewPlan(a *app, cmd *cobra.Command, plan *claimimport.Plan) error {
 		row(w, "LINE", "SUBJECT", "PREDICATE", "VALUE", "TYPE", "SOURCE", "TIME")
 		for _, u := range plan.FirstClaims {
 			c := u.Claim
-			row(w, u.Line, table.Name(c.Subject), table.Name(c.Predicate), table.Name(c.Object.String()), c.Object.Kind(),
+			row(w, u.Line, table.Name(c.Subject), table.Name(c.Predicate), table.Name(u.Value()), c.Object.Kind(),
 				table.Name(u.Source), moment(c.Timestamp))
 		}
 		row(w)

@@ -1,6 +1,7 @@
 package claimimport
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -17,9 +18,18 @@ type Unsigned struct {
 	Source string               `json:"source"`
 	Claim  *assertion.Assertion `json:"claim"`
 
-	field     field
-	values    *valueColumn
-	valueType table.Type
+	field   field
+	typedBy *valueColumn
+	value   table.Value
+}
+
+// Value is the claim's object for a preview. Numbers are written as in JSON, where
+// a million has no exponent.
+func (u Unsigned) Value() string {
+	if number, err := json.Marshal(u.value.Number); err == nil && u.value.Type == table.Number {
+		return string(number)
+	}
+	return u.Claim.Object.String()
 }
 
 // MappedRow is a row with what the mapping makes of it.
@@ -61,7 +71,9 @@ func (p *Plan) mapRow(read table.Row) MappedRow {
 		}
 		switch invalid, _ := errors.AsType[*assertion.Error](err); {
 		case err == nil:
-			row.Claims = append(row.Claims, Unsigned{row.Line, object.name, source, &claim, object, column, value.Type})
+			row.Claims = append(row.Claims, Unsigned{
+				Line: row.Line, Column: object.name, Source: source, Claim: &claim, field: object, typedBy: column, value: value,
+			})
 		case invalid != nil && invalid.Field == "subject":
 			row.refuseRow(p.subject.name, err.Error())
 			return row

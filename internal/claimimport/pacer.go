@@ -18,6 +18,8 @@ const (
 	maxRequestBytes   = 1 << 20
 	// targetLatency leaves a wide margin to the 30 s in which a node wants a whole request.
 	targetLatency = 4 * time.Second
+	// Requests shrink only beyond slowLatency: smaller ones do not help against a rate limit.
+	slowLatency = 10 * time.Second
 	// giveUpAfter is when a request is cut into smaller ones instead of repeated as it is.
 	giveUpAfter = 45 * time.Second
 )
@@ -91,7 +93,7 @@ func (p *pacer) request(ctx context.Context, claims []*assertion.Assertion, divi
 
 func (p *pacer) learn(size int, took time.Duration) {
 	fitting := int(float64(size) * min(targetLatency.Seconds()/took.Seconds(), 2))
-	if took > targetLatency || fitting > p.budget() {
+	if took > slowLatency || fitting > p.budget() {
 		p.setBudget(fitting)
 	}
 }

@@ -132,7 +132,7 @@ func (p *Plan) rehearse(ctx context.Context, tempDir string) error {
 				return err
 			}
 			p.Claims++
-			u.values.counts[u.valueType]++
+			u.typedBy.counts[u.value.Type]++
 		}
 		return nil
 	})

@@ -88,6 +88,13 @@ func detectCharset(head string) charset {
 	return charset{name: "UTF-8", assumed: true}
 }
 
+// looksLikeUTF8 reports whether head has multi-byte characters and, but for a last
+// one that was cut, no invalid bytes.
+func looksLikeUTF8(head string) bool {
+	valid := strings.ToValidUTF8(head, "")
+	return strings.HasPrefix(head, valid) && utf8.RuneCountInString(valid) < len(valid)
+}
+
 // decode returns the content as UTF-8 without a byte-order mark.
 func (c charset) decode(f *File) io.Reader {
 	r := io.NewSectionReader(f.content, int64(len(c.mark)), f.content.Size()-int64(len(c.mark)))

@@ -69,6 +69,8 @@ func TestWorkbook(t *testing.T) {
 			"B4": {time.Date(2024, 2, 3, 0, 0, 0, 0, time.UTC), time.Date(2024, 2, 3, 9, 30, 1, 0, time.UTC)},
 			"B6": {42, 0.75},
 			"B7": {"3.10"},
+			"C8": {"merged"},
+			"C9": {"below"},
 		} {
 			book.SetSheetRow("Data", cell, &row)
 		}
@@ -76,7 +78,8 @@ func TestWorkbook(t *testing.T) {
 			style, _ := book.NewStyle(&excelize.Style{CustomNumFmt: &code})
 			book.SetCellStyle("Data", cell, cell, style)
 		}
-		want := "3:1234.5678|true 4:2024-02-03|2024-02-03T09:30:01 6:00042|18:00:00 7:3.10|"
+		book.MergeCell("Data", "B7", "B8")
+		want := "3:1234.5678|true 4:2024-02-03|2024-02-03T09:30:01 6:00042|18:00:00 7:3.10| 8:3.10|merged 9:|below"
 		expect(t, saved(), Options{}, want)
 		book.SetSheetRow("Sheet1", "A2", &[]any{"a", "b"})
 		expectError(t, saved(), Options{}, "--sheet")

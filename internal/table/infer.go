@@ -62,7 +62,7 @@ func (t *Table) InferColumns(ctx context.Context, assign func(row Row, to func(*
 	elsewhere := commonDecimalMark(columns)
 	for _, c := range columns {
 		if c.DecimalMark = cmp.Or(c.DecimalMark, c.seen.decimalMark(elsewhere, t.separator)); c.DecimalMark == "" {
-			c.DecimalMark, unsure = ".", append(unsure, c)
+			c.DecimalMark, unsure = c.seen.commonerMark(), append(unsure, c)
 		}
 		if c.inferred = c.Type == Auto; c.inferred {
 			c.Type, c.whyText = c.seen.inferType(c.DecimalMark)
@@ -161,23 +161,35 @@ func commonDecimalMark(columns []*Column) (common string) {
 	return common
 }
 
+// commonerMark is the decimal mark that reads more of the cells.
+func (o *observations) commonerMark() string {
+	if o.comma.alone.count > o.point.alone.count {
+		return ","
+	}
+	return "."
+}
+
 // decimalMark returns "" if the mark matters and nothing reveals it.
 func (o *observations) decimalMark(elsewhere, separator string) string {
-	points, commas := o.point.alone.count, o.comma.alone.count
-	switch {
-	case points > 0 && commas > 0 && o.ambiguous.count > 0:
-		return ""
-	case commas > points:
-		return ","
-	case points > 0 || o.ambiguous.count == 0:
-		return "."
-	}
-	// All marks stand before three digits, as in 1.250. Semicolons are the separator
-	// of countries with a decimal comma.
-	usual := "."
+	// Semicolons are the separator of countries with a decimal comma.
+	usual, shown := ".", o.commonerMark()
 	if separator == ";" {
 		usual = ","
 	}
+	points, commas := o.point.alone.count, o.comma.alone.count
+	switch {
+	case o.ambiguous.count == 0:
+		return shown
+	case points > 0 && commas > 0:
+		return ""
+	case points+commas > 0:
+		// One mistyped 1,5 must not turn a column of 1.250s into thousands.
+		if shown != usual && !strings.Contains(o.ambiguous.text, shown) && points+commas < o.ambiguous.count {
+			return ""
+		}
+		return shown
+	}
+	// All marks stand before three digits, as in 1.250.
 	switch {
 	case elsewhere == usual, elsewhere != "" && strings.Contains(o.ambiguous.text, elsewhere):
 		return elsewhere

@@ -116,6 +116,15 @@ func TestDoubtNamesTheOptionThatSettlesIt(t *testing.T) {
 	}
 }
 
+func TestAnUnlikelyEncodingIsPointedOut(t *testing.T) {
+	for content, want := range map[string]bool{"a\né\n": true, "a\n\xe9\n": false, "a\ne\n": false} {
+		table, err := open(t, content, Options{Encoding: "latin1"})
+		if err != nil || strings.Contains(table.Layout(), "looks like UTF-8") != want {
+			t.Errorf("%q: %+v, %v", content, table, err)
+		}
+	}
+}
+
 func TestWhatIsNoTableIsNamed(t *testing.T) {
 	for content, want := range map[string]string{
 		"": "empty", "%PDF-1.7": "PDF", "\xd0\xcf\x11\xe0": ".xls", "<!DOCTYPE html>": "HTML", "\x01\x02\x03\x04": "binary",

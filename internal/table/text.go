@@ -31,6 +31,9 @@ func (t *Table) openText(ctx context.Context, wanted []string) (err error) {
 	if t.charset.mark != "" {
 		t.describe("byte-order mark")
 	}
+	if t.charset.encoding != nil && looksLikeUTF8(t.file.head()) {
+		t.describe("although the file looks like UTF-8")
+	}
 	format := t.options.Format
 	namedJSON := slices.Contains([]string{".ndjson", ".jsonl"}, strings.ToLower(path.Ext(t.file.name)))
 	if format == JSON || format == NDJSON || format == "" && (namedJSON || jsonStart.MatchString(head)) {

@@ -47,7 +47,7 @@ func (t *Table) openWorkbook(ctx context.Context, wanted []string) error {
 		return fmt.Errorf("read the Excel workbook: %w", err)
 	}
 	var best headerGuess
-	var chosen string
+	var chosen sheet
 	var all, fitting []string
 	for _, s := range w.sheets {
 		all = append(all, s.Name)
@@ -64,7 +64,7 @@ func (t *Table) openWorkbook(ctx context.Context, wanted []string) error {
 			fitting = append(fitting, s.Name)
 		}
 		if t.source == nil || guess.betterThan(best) {
-			best, chosen, t.source = guess, s.Name, source
+			best, chosen, t.source = guess, s, source
 		}
 	}
 	switch {
@@ -73,12 +73,15 @@ func (t *Table) openWorkbook(ctx context.Context, wanted []string) error {
 	case len(fitting) > 1:
 		return fmt.Errorf("the sheets %s all have these columns: choose one with --sheet", List(fitting))
 	case len(all) > 1:
-		t.describe("sheet %s (of %s)", Quote(chosen), List(all))
+		t.describe("sheet %s (of %s)", Quote(chosen.Name), List(all))
 	default:
-		t.describe("sheet %s", Quote(chosen))
+		t.describe("sheet %s", Quote(chosen.Name))
 	}
 	t.Format = XLSX
-	return t.useHeader(best.row)
+	if err := t.useHeader(best.row); err != nil {
+		return err
+	}
+	return t.fillMerges(ctx, w, chosen)
 }
 
 func readWorkbook(ctx context.Context, f *File) (*workbook, error) {

@@ -73,11 +73,16 @@ func (w *workbook) cells(stored []sheetCell) (cells []Cell, err error) {
 			return nil, fmt.Errorf("more than %d cells or %d MiB", maxColumns, maxRowBytes>>20)
 		}
 		if cell.filled() {
-			cells = append(cells, make([]Cell, max(column-len(cells), 0))...)
-			cells[column-1] = cell
+			cells = withCell(cells, column-1, cell)
 		}
 	}
 	return cells, nil
+}
+
+func withCell(cells []Cell, index int, cell Cell) []Cell {
+	cells = append(cells, make([]Cell, max(index+1-len(cells), 0))...)
+	cells[index] = cell
+	return cells
 }
 
 // cell leaves strings untyped: many programs store numbers as text.
