@@ -93,6 +93,9 @@ func strictBody(c *call, into any) error {
 	var mistyped *json.UnmarshalTypeError
 	if errors.As(err, &mistyped) {
 		f.field, f.detail = mistyped.Field, "cannot be a JSON "+cut(mistyped.Value)
+		if f.field == "vector" && strings.HasPrefix(mistyped.Value, "number ") { // the value is named only if it overflows
+			f.code, f.detail, f.fix = assertion.CodeVectorInvalid, "a component is beyond single precision", "scale the embedding down"
+		}
 	} else if name, ok := strings.CutPrefix(err.Error(), "json: unknown field "); ok { // the error has no type of its own
 		f.code, f.field, f.detail = assertion.CodeUnknownField, cut(strings.Trim(name, `"`)), "no field of this request"
 	}

@@ -55,3 +55,19 @@ func TestPagesMayTraceTheirRequests(t *testing.T) {
 		t.Errorf("Access-Control-Allow-Headers: %s", allowed)
 	}
 }
+
+func TestCodesOfBodiesThatAreNoEntries(t *testing.T) {
+	f := newFixture(t)
+	for body, code := range map[string]string{
+		`{"vector":[1e39]}`: assertion.CodeVectorInvalid,
+		`{"vector":1}`:      assertion.CodeInvalidField,
+		`{"q":"a","q":"b"}`: assertion.CodeDuplicateField,
+		`{"q":`:             assertion.CodeInvalidJSON,
+	} {
+		refused(t, f.do(http.MethodPost, "/v1/search", body, jsonType), http.StatusBadRequest, code)
+	}
+}
+
+func TestAFixedPathIsNoParameter(t *testing.T) {
+	refused(t, newFixture(t).get("/v1/trust/seeds"), http.StatusMethodNotAllowed, v1.CodeMethodNotAllowed)
+}

@@ -89,7 +89,7 @@ func openAPI(routes []route, version string) ([]byte, error) {
 		"openapi": "3.1.0",
 		"info": object{
 			"title": "StemeDB", "version": version,
-			"description": "A replicated database of signed claims that may contradict each other. A lens chosen by the reader resolves the disagreement, and the disagreement is an answer too. Binary values are lower-case hexadecimal, times are unix seconds.",
+			"description": "A replicated database of signed claims that may contradict each other. A lens chosen by the reader resolves the disagreement, and the disagreement is an answer too. Binary values are lower-case hexadecimal, times are unix seconds. In a request, null stands for an optional field that is left out, and integers have no fraction or exponent.",
 			"license":     object{"name": "Apache-2.0", "identifier": "Apache-2.0"},
 		},
 		"servers": []object{{"url": "/"}},

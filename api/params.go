@@ -73,7 +73,7 @@ func (q *query) limit() int {
 }
 
 func cursorParam() paramDoc {
-	return paramDoc{in: inQuery, name: "cursor", schema: `{"type":"string","minLength":1}`, description: "`next_cursor` of the page before."}
+	return paramDoc{in: inQuery, name: "cursor", schema: `{"type":"string"}`, description: "`next_cursor` of the page before."}
 }
 
 func (q *query) number(name string, absent, least, most int) int {

@@ -2,6 +2,7 @@ package api
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -79,6 +80,9 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 				c.end()
 			}
 		}()
+		if err := s.preferFixedPath(c, &r); err != nil {
+			return err
+		}
 		c.decodePath()
 		c.prepaid = prepaid(c.Request())
 		if err := s.authorize(c, &r); err != nil {
@@ -92,6 +96,23 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		s.settle(c, r.access, err)
 		return err
 	}
+}
+
+// preferFixedPath refuses a path that has routes of its own and came to a pattern only
+// because of its method: GET /v1/trust/seeds does not ask about an agent.
+func (s *Server) preferFixedPath(c *call, r *route) error {
+	path := c.Request().URL.Path
+	if _, fixed := s.patterns[path]; !fixed || path == r.path {
+		return nil
+	}
+	methods := []string{http.MethodOptions}
+	for i := range s.routes {
+		if s.routes[i].path == path {
+			methods = append(methods, s.routes[i].method)
+		}
+	}
+	c.Response().Header().Set("Allow", strings.Join(methods, ", "))
+	return echo.ErrMethodNotAllowed
 }
 
 // handle answers a request that was let through.
