@@ -91,6 +91,11 @@ test-sdk-python: build $(PYTHON_TOOLS)/installed ## The Python part of test-sdk
 	$(WITH_PYTHON) scripts/python-types.sh --check
 	$(WITH_PYTHON) cd sdk/python && ruff format --check && ruff check && mypy && pytest -q
 
+.PHONY: test-sdk-openapi
+test-sdk: test-sdk-openapi
+test-sdk-openapi: build $(PYTHON_TOOLS)/installed ## Test /openapi.json with a generated Python client and schemathesis
+	$(WITH_PYTHON) cd tests/openapi && ruff format --check && ruff check && mypy && pytest -q
+
 sdk-python-types: $(PYTHON_TOOLS)/installed ## Generate the Python SDK's types from api/schemas.json
 	$(WITH_PYTHON) scripts/python-types.sh
 
