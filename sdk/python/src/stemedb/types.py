@@ -600,7 +600,7 @@ class KeyUpdate(TypedDict):
 
 
 class KeyRotation(TypedDict):
-    overlap_seconds: int
+    overlap_seconds: NotRequired[int]
 
 
 class Key(TypedDict):
