@@ -54,12 +54,14 @@ func (b *bench) run(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, b.cluster.Close()) }()
-	for _, step := range []func(context.Context) error{b.load, b.rebuild, b.search, b.compareWrites} {
-		if err := step(ctx); err != nil {
-			return err
-		}
+	if err := b.load(ctx); err != nil {
+		return err
 	}
-	return nil
+	if err := b.rebuild(ctx); err != nil {
+		return err
+	}
+	// A machine that cannot keep up with the searches can still compare the writes.
+	return errors.Join(b.search(ctx), b.compareWrites(ctx))
 }
 
 func measure(ctx context.Context, load loadtest.Load) (*loadtest.Measurement, error) {
