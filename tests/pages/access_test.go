@@ -66,6 +66,11 @@ func TestRolesScopesAndQuotasHold(t *testing.T) {
 	s.must(s.api.RegisterSource(t.Context(), &assertion.Source{Hash: client.SourceHash("doi:1"), Title: "A registered title"}))
 	s.state("cy", client.NewClaim("drug", "rate", assertion.Number(1)).Source("doi:1", assertion.Expert))
 	scoped.open(address).shows("A registered title")
+	watch, err := scoped.http.Get(scoped.node + attribute(scoped.open(address).in("main").root, "data-watch"))
+	s.must(nil, err)
+	if watch.Body.Close(); watch.StatusCode != http.StatusOK {
+		t.Errorf("the page's watch is answered with %s", watch.Status)
+	}
 	scoped.open("/?q=rate").shows("1 question", "drug").lacks("secret")
 	scoped.open(question("secret", "rate")).status(http.StatusForbidden)
 
