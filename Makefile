@@ -6,6 +6,10 @@ GO       ?= go
 IMAGE    ?= stemedb:$(VERSION)
 FUZZTIME ?= 5s
 
+# Programs, tests and tools are built alike, so that each dependency is compiled once.
+export CGO_ENABLED := 0
+export GOFLAGS     := $(shell $(GO) env GOFLAGS) -trimpath
+
 # What make storm runs: SEED 0 is any seed, no KINDS are all.
 SEED     ?= 0
 FAULTS   ?= 30
@@ -38,7 +42,7 @@ help: ## List the targets
 
 build: ## Build the static binaries into bin/
 	@mkdir -p bin
-	CGO_ENABLED=0 $(GO) build -trimpath -ldflags '$(LDFLAGS)' -o bin/ $(addprefix ./cmd/,$(COMMANDS))
+	$(GO) build -ldflags '$(LDFLAGS)' -o bin/ $(addprefix ./cmd/,$(COMMANDS))
 
 up: build ## Run three nodes on loopback until Ctrl-C (HTTP 18180, 18190, 18200)
 	bin/stemedb dev
@@ -105,7 +109,7 @@ $(PYTHON_TOOLS)/installed: sdk/python/requirements-dev.txt
 	touch $@
 
 test-race: ## Run the tests of concurrent packages under the race detector
-	$(GO) test -race -timeout 30m $(CONCURRENT)
+	CGO_ENABLED=1 $(GO) test -race -timeout 30m $(CONCURRENT)
 
 test-cluster: ## Run the whole-cluster tests alone
 	$(GO) test -count=1 -timeout 20m -parallel 3 $(CLUSTER)
