@@ -8,6 +8,8 @@ interface Cell {
   line: number;
   column?: string;
   claim: SignedClaim;
+  /** The name of the source. Sent beside the claim, it lets pages show more than a hash. */
+  source?: string;
 }
 
 const REPORT = "#import-report";
@@ -122,7 +124,9 @@ class ImportPage {
     let done = 0;
     // One batch at a time, because the order of arrival decides between rows of the same date.
     for (const batch of batchesOf(cells)) {
-      const signed = await Promise.all(batch.map(({ claim }) => cosign(key, claim)));
+      const signed = await Promise.all(
+        batch.map(async ({ claim, source }) => ({ ...(await cosign(key, claim)), source })),
+      );
       const { results } = await api.assertBatch(signed).catch((error) => Promise.reject(stopped(error.cause)));
       for (const [i, { status, detail }] of results.entries()) {
         counts[status]++;
@@ -169,7 +173,7 @@ function* batchesOf(cells: Cell[]): Generator<Cell[]> {
   let batch: Cell[] = [];
   let length = 0;
   for (const cell of cells) {
-    length += JSON.stringify(cell.claim).length;
+    length += JSON.stringify(cell).length;
     if (batch.push(cell) < BATCH_CLAIMS && length < BATCH_LENGTH) continue;
     yield batch;
     batch = [];

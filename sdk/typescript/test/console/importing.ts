@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Scenarios } from "./site.js";
+import { questionPage, type Scenarios } from "./site.js";
 
 export const importing: Scenarios = {
   async "import a table: preview, adjust, sign, and add nothing the second time"(t, site) {
@@ -24,6 +24,8 @@ export const importing: Scenarios = {
     await visitor.sees("output", "240 created, 0 existed, 0 quarantined, 0 refused");
     await visitor.audit();
     assert.deepEqual(await site.values("North hull 39", "speed"), [39.5]);
+    await visitor.open(questionPage("North hull 39", "speed"));
+    await visitor.sees("#claims", "<b>Register</b>");
 
     await visitor.follow("Import");
     const dataTransfer = await page.evaluateHandle((text) => {
