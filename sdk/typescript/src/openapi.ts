@@ -2363,7 +2363,8 @@ export interface components {
             subject_prefix?: string;
         };
         KeyRotation: {
-            overlap_seconds: number;
+            /** @description For how long the old secret stays valid; absent is not at all. */
+            overlap_seconds?: number;
         };
         KeySecret: {
             /** @description What the key writes must be signed by this agent. */
