@@ -5,21 +5,25 @@ set -euo pipefail
 
 cd "$(dirname "$0")/.."
 time=${1:-5s}
-output=$(mktemp)
-trap 'rm -f "$output"' EXIT
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+output=$work/output
+corpus=$(go env GOCACHE)/fuzz/$(go list -m)
 
 targets=0
-while read -r file; do
-  package=./$(dirname "$file")
+while read -r package; do
+  # Built once for all targets of a package: linking takes longer than a short search.
+  go test -c -vet=off -ldflags=-w -fuzz . -o "$work/fuzz.test" "./$package"
   while read -r target; do
     echo "--- $package $target"
     # On a busy machine go test sometimes fails because the time is over, without
     # an input that fails.
-    if ! go test -run '^$' -fuzz "^$target\$" -fuzztime "$time" "$package" 2>&1 | tee "$output"; then
+    if ! (cd "$package" && "$work/fuzz.test" -test.run '^$' -test.fuzz "^$target\$" -test.fuzztime "$time" \
+      -test.fuzzcachedir "$corpus/$package" </dev/null) 2>&1 | tee "$output"; then
       grep -q '^ *context deadline exceeded$' "$output" && ! grep -q 'Failing input written\|panic:\|_test\.go:' "$output" || exit 1
     fi
     targets=$((targets + 1))
-  done < <(sed -n 's/^func \(Fuzz[A-Za-z0-9_]*\)(.*/\1/p' "$file")
-done < <(git ls-files --cached --others --exclude-standard '*_test.go' | xargs grep -l '^func Fuzz')
+  done < <(sed -n 's/^func \(Fuzz[A-Za-z0-9_]*\)(.*/\1/p' "$package"/*_test.go)
+done < <(git ls-files --cached --others --exclude-standard '*_test.go' | xargs grep -l '^func Fuzz' | xargs -n 1 dirname | sort -u)
 
 echo "$targets fuzz targets, $time each: no failing input found"
