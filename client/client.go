@@ -30,6 +30,8 @@ type Client struct {
 	preferred atomic.Uint32 // endpoint that answered last; at first, any of them
 	hangs     hangs
 	seen      atomic.Uint64 // highest log index in an answer
+
+	namesRefused atomic.Bool // a node did not know the field source in a batch
 }
 
 // Option changes a client's behaviour.

@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
+	"unicode/utf8"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -36,9 +38,27 @@ func (c *Client) AssertJSON(ctx context.Context, body []byte) (*v1.AssertRespons
 // error means that the claims it names and those after them may not have been
 // stored; the results up to there are returned with it.
 func (c *Client) AssertBatch(ctx context.Context, claims []*assertion.Assertion) (*v1.BatchResponse, error) {
+	return c.assertBatch(ctx, claims, nil)
+}
+
+// AssertBatchWithSources is AssertBatch that also sends the texts that the source
+// hashes were made from, as AssertWithSource does for one claim.
+func (c *Client) AssertBatchWithSources(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (*v1.BatchResponse, error) {
+	if len(sources) > 0 && !c.namesRefused.Load() {
+		answer, err := c.assertBatch(ctx, claims, sources)
+		if err != nil || !slices.ContainsFunc(answer.Results, func(r v1.BatchResult) bool { return r.Code == assertion.CodeUnknownField }) {
+			return answer, err
+		}
+		// A node of an earlier version. Asking it again and again would open a circuit breaker.
+		c.namesRefused.Store(true)
+	}
+	return c.assertBatch(ctx, claims, nil)
+}
+
+func (c *Client) assertBatch(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (*v1.BatchResponse, error) {
 	lines := make([][]byte, len(claims))
 	for i, a := range claims {
-		line, err := json.Marshal(a)
+		line, err := json.Marshal(withSourceName(a, sources))
 		if err != nil {
 			return nil, fmt.Errorf("encode claim %d: %w", i+1, err)
 		}
@@ -65,6 +85,21 @@ func (c *Client) AssertBatch(ctx context.Context, claims []*assertion.Assertion)
 		at = end
 	}
 	return all, nil
+}
+
+// withSourceName adds the name of its source to a claim's JSON, if a node can take it.
+func withSourceName(a *assertion.Assertion, sources map[assertion.Hash]string) any {
+	if a == nil {
+		return a
+	}
+	name := sources[a.SourceHash]
+	if name == "" || len(name) > assertion.MaxURIBytes || !utf8.ValidString(name) {
+		return a
+	}
+	return struct {
+		*assertion.Assertion
+		Source string `json:"source"`
+	}{a, name}
 }
 
 // proveAgain sends the lines of a batch again whose proof of work was good for

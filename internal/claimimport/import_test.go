@@ -28,7 +28,7 @@ type memory struct {
 	failAt   int // request that fails, from 1
 }
 
-func (m *memory) AssertBatch(_ context.Context, claims []*assertion.Assertion) (*v1.BatchResponse, error) {
+func (m *memory) AssertBatchWithSources(_ context.Context, claims []*assertion.Assertion, _ map[assertion.Hash]string) (*v1.BatchResponse, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.requests++

@@ -53,7 +53,9 @@ func wireSize(a *assertion.Assertion) int {
 }
 
 // send stores claims in their order and returns one result for each.
-func (p *pacer) send(ctx context.Context, claims []*assertion.Assertion) (results []v1.BatchResult, err error) {
+func (p *pacer) send(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (
+	results []v1.BatchResult, err error,
+) {
 	for len(claims) > 0 {
 		n, size := 0, 0
 		// Some slack, so that a batch just over the budget leaves no tiny remainder.
@@ -61,7 +63,7 @@ func (p *pacer) send(ctx context.Context, claims []*assertion.Assertion) (result
 			size += wireSize(claims[n])
 		}
 		began := time.Now()
-		answer, tooSlow, err := p.request(ctx, claims[:n], n > 1 && p.budget() > minRequestBytes)
+		answer, tooSlow, err := p.request(ctx, claims[:n], sources)
 		switch {
 		case tooSlow:
 			p.setBudget(min(size, p.budget()) / 8)
@@ -77,16 +79,16 @@ func (p *pacer) send(ctx context.Context, claims []*assertion.Assertion) (result
 	return results, nil
 }
 
-func (p *pacer) request(ctx context.Context, claims []*assertion.Assertion, divisible bool) (
+func (p *pacer) request(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (
 	answer *v1.BatchResponse, tooSlow bool, err error,
 ) {
-	if !divisible {
-		answer, err = p.to.AssertBatch(ctx, claims)
+	if len(claims) == 1 || p.budget() == minRequestBytes { // it cannot get smaller
+		answer, err = p.to.AssertBatchWithSources(ctx, claims, sources)
 		return answer, false, err
 	}
 	bounded, cancel := context.WithTimeout(ctx, giveUpAfter)
 	defer cancel()
-	answer, err = p.to.AssertBatch(bounded, claims)
+	answer, err = p.to.AssertBatchWithSources(bounded, claims, sources)
 	tooSlow = err != nil && ctx.Err() == nil && (bounded.Err() != nil || errors.Is(err, client.Code(v1.CodeBodyUnreadable)))
 	return answer, tooSlow, err
 }

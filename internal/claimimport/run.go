@@ -12,7 +12,7 @@ import (
 
 // Sender is what an import needs of a client.
 type Sender interface {
-	AssertBatch(ctx context.Context, claims []*assertion.Assertion) (*v1.BatchResponse, error)
+	AssertBatchWithSources(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (*v1.BatchResponse, error)
 }
 
 // Options control a run.
@@ -163,6 +163,9 @@ func (r *run) start(ctx context.Context, b *batch) error {
 		return err
 	}
 	wait := max(len(r.inFlight)+1-max(r.options.Workers, 1), 0)
+	if r.summary.Claims == 0 { // one at a time until the line and the node are known to work
+		wait = len(r.inFlight)
+	}
 	for i, earlier := range r.inFlight {
 		if i >= wait && b.sharesSlot(earlier) {
 			wait = i + 1
@@ -175,13 +178,15 @@ func (r *run) start(ctx context.Context, b *batch) error {
 	r.senders.Go(func() {
 		defer close(b.done)
 		claims := make([]*assertion.Assertion, 0, b.claims)
+		sources := map[assertion.Hash]string{}
 		for _, row := range b.rows {
 			for _, u := range row.Claims {
 				u.Claim.Sign(keys[u.Source], u.Claim.Timestamp)
 				claims = append(claims, u.Claim)
+				sources[u.Claim.SourceHash] = u.Source
 			}
 		}
-		b.results, b.err = r.paced.send(ctx, claims)
+		b.results, b.err = r.paced.send(ctx, claims, sources)
 	})
 	return nil
 }

@@ -32,7 +32,7 @@ func newDistantNode(delay func(bytes int) time.Duration) *distantNode {
 	return &distantNode{delay: delay, known: map[assertion.Hash]bool{}, newest: map[string]string{}}
 }
 
-func (n *distantNode) AssertBatch(_ context.Context, claims []*assertion.Assertion) (*v1.BatchResponse, error) {
+func (n *distantNode) AssertBatchWithSources(_ context.Context, claims []*assertion.Assertion, _ map[assertion.Hash]string) (*v1.BatchResponse, error) {
 	const readTimeout = 30 * time.Second
 	n.mu.Lock()
 	delay := n.delay(len(claims) * wireSize(claims[0]))

@@ -184,7 +184,7 @@ func (s *signedRun) flush(ctx context.Context) error {
 		}
 	}
 	first, last := s.claims[0].Line, s.claims[len(s.claims)-1].Line
-	results, err := s.paced.send(ctx, claims)
+	results, err := s.paced.send(ctx, claims, nil)
 	if err != nil {
 		return fmt.Errorf("lines %d to %d: %w", first, last, err)
 	}

@@ -65,7 +65,7 @@ func (c *cluster) note(record string) v1.Status {
 	return v1.StatusCreated
 }
 
-func (c *cluster) AssertBatch(_ context.Context, claims []*assertion.Assertion) (*v1.BatchResponse, error) {
+func (c *cluster) AssertBatchWithSources(_ context.Context, claims []*assertion.Assertion, _ map[assertion.Hash]string) (*v1.BatchResponse, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err := c.request(); err != nil {
