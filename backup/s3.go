@@ -58,8 +58,11 @@ func openBucket(location string) (*bucket, error) {
 		return nil, fmt.Errorf("the endpoint %q in AWS_ENDPOINT_URL is no base URL: give https://HOST:PORT", u.Redacted())
 	}
 	chain := credentials.NewChainCredentials([]credentials.Provider{&credentials.EnvAWS{}, &credentials.FileAWSCredentials{}})
-	if got, err := chain.GetWithContext(&credentials.CredContext{Client: http.DefaultClient}); err != nil || got.AccessKeyID == "" {
+	switch got, err := chain.GetWithContext(&credentials.CredContext{Client: http.DefaultClient}); {
+	case err != nil || got.AccessKeyID == "":
 		return nil, errors.Join(errors.New("there are no credentials: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_SHARED_CREDENTIALS_FILE"), err)
+	case got.SecretAccessKey == "": // requests would go out unsigned
+		return nil, errors.New("the access key has no secret: AWS_SECRET_ACCESS_KEY is not set, or the credentials file lacks aws_secret_access_key")
 	}
 	client, err := minio.New(u.Host, &minio.Options{
 		Creds: chain, Secure: u.Scheme == "https", MaxRetries: s3Retries,
@@ -95,6 +98,13 @@ func (b *bucket) objects(ctx context.Context, prefix string) (all []minio.Object
 		all = append(all, o)
 	}
 	return all, b.failed(context.Cause(ctx))
+}
+
+// files are the objects below a prefix without the empty ones that web consoles make to
+// stand for folders.
+func (b *bucket) files(ctx context.Context, prefix string) ([]minio.ObjectInfo, error) {
+	all, err := b.objects(ctx, prefix)
+	return slices.DeleteFunc(all, func(o minio.ObjectInfo) bool { return o.Size == 0 && strings.HasSuffix(o.Key, "/") }), err
 }
 
 // state is what there is of a backup.
@@ -157,8 +167,10 @@ func (b *bucket) Remove(ctx context.Context, name string) error {
 	return nil
 }
 
+// remove deletes an object. Some stores answer 404 if it is gone already.
 func (b *bucket) remove(ctx context.Context, key string) error {
-	if err := b.client.RemoveObject(ctx, b.name, key, minio.RemoveObjectOptions{}); err != nil {
+	err := b.client.RemoveObject(ctx, b.name, key, minio.RemoveObjectOptions{})
+	if err != nil && minio.ToErrorResponse(err).Code != minio.NoSuchKey {
 		return fmt.Errorf("remove %s: %w", key, b.failed(err))
 	}
 	return nil
@@ -193,7 +205,7 @@ func (u *upload) Put(ctx context.Context, name string, content []byte) error {
 	if name != MetadataName {
 		return u.put(ctx, name, content, false)
 	}
-	all, err := u.bucket.objects(ctx, u.folder())
+	all, err := u.bucket.files(ctx, u.folder())
 	if err != nil {
 		return err
 	}
@@ -316,7 +328,7 @@ func (o objects) Open(name string) (fs.File, error) {
 
 // ReadDir implements fs.ReadDirFS.
 func (o objects) ReadDir(string) ([]fs.DirEntry, error) {
-	all, err := o.bucket.objects(o.ctx, o.folder)
+	all, err := o.bucket.files(o.ctx, o.folder)
 	if err != nil {
 		return nil, err
 	}

@@ -39,6 +39,9 @@ func ParseKeys(recipients []string, identityFile string) (k Keys, err error) {
 		if k.recipients, err = age.ParseRecipients(strings.NewReader(strings.Join(recipients, "\n"))); err != nil {
 			return k, fmt.Errorf("recipients of encrypted backups: %w: `age-keygen` prints one, age1…", err)
 		}
+		if _, err := encrypt(nil, k.recipients); err != nil {
+			return k, fmt.Errorf("recipients of encrypted backups: %w: give either age1… or age1pq1… recipients", err)
+		}
 	}
 	if identityFile == "" {
 		return k, nil

@@ -453,3 +453,16 @@ func TestIncompleteBackups(t *testing.T) {
 		}
 	}
 }
+
+func TestRecipientsOfTwoKindsAreRefused(t *testing.T) {
+	_, classic := identity(t)
+	hybrid, err := age.GenerateHybridIdentity()
+	if err != nil {
+		t.Fatal(err)
+	}
+	postQuantum := hybrid.Recipient().String()
+	parseKeys(t, []string{postQuantum}, "")
+	if _, err := ParseKeys([]string{classic, postQuantum}, ""); err == nil {
+		t.Error("recipients that age cannot combine are accepted")
+	}
+}
