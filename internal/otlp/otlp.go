@@ -9,13 +9,10 @@ package otlp
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net/url"
-	"os"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -39,8 +36,8 @@ const (
 	queueSpans = 8192
 	// batchSpans is how many go in one request at most.
 	batchSpans = 512
-	// exportTime bounds one request with its repeats.
-	exportTime = 10 * time.Second
+	// defaultTimeout applies without OTEL_EXPORTER_OTLP_TIMEOUT.
+	defaultTimeout = 10 * time.Second
 	// logEvery is the least time between two lines about a collector that fails.
 	logEvery = time.Minute
 	// maxLogged bounds what a line tells of a collector's answer.
@@ -110,6 +107,7 @@ type Export struct {
 	next     sdktrace.SpanProcessor
 	waiting  atomic.Int64 // spans handed to next that were not exported yet
 	sometime rate.Sometimes
+	warnings rate.Sometimes
 	unsaid   atomic.Int64 // spans lost since the last line
 
 	exported, failed, dropped prometheus.Counter
@@ -118,7 +116,7 @@ type Export struct {
 // Start prepares the export; it connects with the first spans. Errors: an
 // endpoint or a file of authorities that cannot be used.
 func Start(ctx context.Context, c Config) (*Export, error) {
-	e := &Export{log: c.Logger, sometime: rate.Sometimes{Interval: logEvery}}
+	e := &Export{log: c.Logger, sometime: rate.Sometimes{Interval: logEvery}, warnings: rate.Sometimes{Interval: logEvery}}
 	options, err := c.client()
 	if err != nil {
 		return nil, err
@@ -139,7 +137,7 @@ func Start(ctx context.Context, c Config) (*Export, error) {
 		c.Logger.Warn("a part of what names this node in traces is missing", "error", err)
 	}
 	// The processor's own queue is never full: OnEnd drops before.
-	e.next = sdktrace.NewBatchSpanProcessor((*exporter)(e), sdktrace.WithMaxQueueSize(queueSpans+batchSpans), sdktrace.WithMaxExportBatchSize(batchSpans), sdktrace.WithExportTimeout(exportTime))
+	e.next = sdktrace.NewBatchSpanProcessor((*exporter)(e), sdktrace.WithMaxQueueSize(queueSpans+batchSpans), sdktrace.WithMaxExportBatchSize(batchSpans), sdktrace.WithExportTimeout(exportTimeout()))
 	e.provider = sdktrace.NewTracerProvider(
 		sdktrace.WithSampler(sdktrace.ParentBased(sdktrace.TraceIDRatioBased(c.Ratio))),
 		sdktrace.WithResource(from),
@@ -147,30 +145,6 @@ func Start(ctx context.Context, c Config) (*Export, error) {
 	)
 	otel.SetErrorHandler(otel.ErrorHandlerFunc(func(err error) { e.lost(err, 0) }))
 	return e, nil
-}
-
-// client is how the collector is reached.
-func (c *Config) client() ([]otlptracehttp.Option, error) {
-	target := strings.TrimRight(c.Endpoint, "/")
-	if !strings.HasSuffix(target, tracesPath) {
-		target += tracesPath
-	}
-	options := []otlptracehttp.Option{otlptracehttp.WithEndpointURL(target)}
-	if len(c.Headers) > 0 {
-		options = append(options, otlptracehttp.WithHeaders(c.Headers))
-	}
-	if c.CAFile != "" {
-		raw, err := os.ReadFile(c.CAFile)
-		if err != nil {
-			return nil, fmt.Errorf("otlp-ca: %w", err)
-		}
-		roots := x509.NewCertPool()
-		if !roots.AppendCertsFromPEM(raw) {
-			return nil, fmt.Errorf("otlp-ca: %s holds no PEM certificate", c.CAFile)
-		}
-		options = append(options, otlptracehttp.WithTLSClientConfig(&tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots}))
-	}
-	return options, nil
 }
 
 // resource is what the spans say of this process. Ours stands before what the
@@ -204,12 +178,16 @@ func (e *Export) Shutdown(ctx context.Context) error {
 func (e *Export) lost(cause error, spans int) {
 	e.unsaid.Add(int64(spans))
 	e.sometime.Do(func() {
-		text := cause.Error()
-		if len(text) > maxLogged {
-			text = strings.ToValidUTF8(text[:maxLogged], "") + "…"
-		}
-		e.log.Warn("traces do not reach the collector; requests go on without", "spans_lost", e.unsaid.Swap(0), "error", text)
+		e.log.Warn("traces do not reach the collector; requests go on without", "spans_lost", e.unsaid.Swap(0), "error", shorten(cause))
 	})
+}
+
+func shorten(err error) string {
+	text := err.Error()
+	if len(text) > maxLogged {
+		return strings.ToValidUTF8(text[:maxLogged], "") + "…"
+	}
+	return text
 }
 
 var errQueueFull = errors.New("the queue of spans is full: the collector is slow or gone")
@@ -246,13 +224,17 @@ type exporter Export
 // ExportSpans implements sdktrace.SpanExporter.
 func (x *exporter) ExportSpans(ctx context.Context, spans []sdktrace.ReadOnlySpan) error {
 	defer x.waiting.Add(-int64(len(spans)))
+	failed := 0
 	if err := x.inner.ExportSpans(ctx, spans); err != nil {
-		x.failed.Add(float64(len(spans)))
-		(*Export)(x).lost(err, len(spans))
-		return nil // it has been told
+		if failed = rejected(err, len(spans)); failed > 0 {
+			(*Export)(x).lost(err, failed)
+		} else {
+			x.warnings.Do(func() { x.log.Warn("the collector accepts traces with a warning", "warning", shorten(err)) })
+		}
 	}
-	x.exported.Add(float64(len(spans)))
-	return nil
+	x.failed.Add(float64(failed))
+	x.exported.Add(float64(len(spans) - failed))
+	return nil // a failure has been logged
 }
 
 // Shutdown implements sdktrace.SpanExporter.
