@@ -26,6 +26,7 @@ type Client struct {
 	readYourWrites bool
 	maxWork        int
 	pause          func(context.Context, time.Duration) error
+	onWait         func(reason error)
 
 	preferred atomic.Uint32 // endpoint that answered last; at first, any of them
 	hangs     hangs

@@ -246,6 +246,7 @@ func (w *watch) run(ctx context.Context) {
 	c := w.client
 	var asked time.Duration // longest Retry-After since the last pause
 	failures, pauses := 0, 0
+	served := time.Now()
 	for at := int(c.preferred.Load()); ctx.Err() == nil; {
 		err := w.stream(ctx, c.endpoints[at%len(c.endpoints)])
 		if w.stopped || ctx.Err() != nil {
@@ -254,7 +255,7 @@ func (w *watch) run(ctx context.Context) {
 		next := outlook(err)
 		switch {
 		case err == nil: // a node has served it for a while
-			failures, pauses = 0, 0
+			failures, pauses, served = 0, 0, time.Now()
 		case next.again:
 			failures++
 		default:
@@ -267,7 +268,9 @@ func (w *watch) run(ctx context.Context) {
 		}
 		if next.limited || failures%len(c.endpoints) == 0 {
 			pauses++
-			_ = c.pause(ctx, max(backoff(pauses), spread(asked))) // ends early with ctx, which the loop asks next
+			pause := max(backoff(pauses), spread(asked))
+			c.announcePause(served, pause, err)
+			_ = c.pause(ctx, pause) // ends early with ctx, which the loop asks next
 			asked = 0
 		}
 	}

@@ -27,8 +27,11 @@ func (c *Client) do(ctx context.Context, k call, out any) error {
 	at := int(c.preferred.Load())
 	var asked time.Duration // longest Retry-After since the last pause
 	pauses, proofs := 0, 0
+	began := time.Now()
 	for attempt := 1; ; attempt++ {
+		answered := c.explainSilence(ctx, c.endpoints[at])
 		err := c.try(ctx, c.endpoints[at], c.patience(ctx, k), k, out)
+		answered()
 		c.learn(at, err)
 		if err == nil {
 			return nil
@@ -57,7 +60,9 @@ func (c *Client) do(ctx context.Context, k call, out any) error {
 		}
 		if next.limited || attempt%len(c.endpoints) == 0 {
 			pauses++
-			if stop := c.pause(ctx, max(backoff(pauses), spread(asked))); stop != nil {
+			pause := max(backoff(pauses), spread(asked))
+			c.announcePause(began, pause, err)
+			if stop := c.pause(ctx, pause); stop != nil {
 				return fmt.Errorf("%w; stopped waiting to try again: %w", err, stop)
 			}
 			asked = 0

@@ -57,7 +57,7 @@ func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis 
 	var views []*v1.Cluster
 	for i := range seen {
 		s := &seen[i]
-		d.node(s)
+		d.node(s, now)
 		if s.Health == nil {
 			continue
 		}
@@ -89,9 +89,13 @@ func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis 
 }
 
 // node judges whether one serves.
-func (d *Diagnosis) node(s *Sighting) {
+func (d *Diagnosis) node(s *Sighting, now time.Time) {
 	if s.Health == nil {
-		d.add("answer", s.URL, Fail, "start the node, or correct the URL, --ca or network", "%s", s.Err)
+		fix := "start the node, or correct the URL, --ca or network"
+		if !s.CertificateEnds.IsZero() && s.CertificateEnds.Before(now) {
+			fix = renewCertificate
+		}
+		d.add("answer", s.URL, Fail, fix, "%s", s.Err)
 		return
 	}
 	verdict, fix := OK, "see its log, and the checks of readiness"
@@ -141,7 +145,10 @@ func loopback(endpoint string) bool {
 	return u.Hostname() == "localhost" || ip != nil && ip.IsLoopback()
 }
 
-const certificateMetric = "stemedb_certificate_expiry_timestamp_seconds"
+const (
+	certificateMetric = "stemedb_certificate_expiry_timestamp_seconds"
+	renewCertificate  = "renew the certificate with `stemedb certs node --force`; nodes read it without a restart"
+)
 
 func (d *Diagnosis) certificates(s *Sighting, now time.Time) {
 	ends := map[string]time.Time{}
@@ -161,7 +168,7 @@ func (d *Diagnosis) certificates(s *Sighting, now time.Time) {
 		case left < expiryWarn:
 			verdict = Warn
 		}
-		d.add("certificate", s.Health.Node, verdict, "renew it with `stemedb certs node --force`; nodes read it without a restart", "%s is valid until %s", which, ends[which].UTC().Format(time.DateOnly))
+		d.add("certificate", s.Health.Node, verdict, renewCertificate, "%s is valid until %s", which, ends[which].UTC().Format(time.DateOnly))
 	}
 }
 
@@ -170,7 +177,11 @@ func (d *Diagnosis) disk(s *Sighting) {
 		return
 	}
 	if s.Metrics == nil {
-		d.add("disk", s.Health.Node, Warn, "give an --api-key that may read metrics", "its metrics could not be read")
+		fix := "give an --api-key that may read metrics"
+		if s.metricsHidden {
+			fix = "ask the nodes themselves: a proxy keeps /metrics back"
+		}
+		d.add("disk", s.Health.Node, Warn, fix, "its metrics could not be read")
 		return
 	}
 	if s.Metrics["stemedb_disk_unavailable"] == 1 {
@@ -312,12 +323,14 @@ func (d *Diagnosis) members(views []*v1.Cluster) {
 		switch {
 		case !alive:
 			d.add("members", m.Node, Warn, "start it; if it is gone for good, start an empty machine under its name, or `stemectl cluster remove` it", "a %s that is %s", m.Suffrage, m.State)
-		case !m.DigestAgrees:
+		case Reported(m) && !m.DigestAgrees:
 			d.add("digest", m.Node, Fail, "nothing, unless it goes on: the node that differs from the cluster is rebuilt from the others, and its readiness says what it waits for: docs/runbooks/divergence.md", "its state differs from that of %s at the same log index", c.Node)
 		case m.Disk == "unavailable":
 			d.add("members", m.Node, Fail, "docs/runbooks/disk-hung.md", "its disk hangs or fails, and it takes part in nothing")
 		case m.Recovering:
 			d.add("members", m.Node, Warn, "nothing, unless it goes on: its own readiness says what it lacks", "it is recovering, and answers when it has caught up, which it does by itself")
+		case !Reported(m):
+			d.add("digest", m.Node, Warn, "nothing, unless it goes on: then see that it runs, and that its gossip port is open for UDP", "unknown: %s has no recent report from it", c.Node)
 		case m.LagEntries > lagWarn:
 			d.add("lag", m.Node, Warn, "look at its disk, CPU and network", "%d entries behind, for %.1f s", m.LagEntries, m.LagSeconds)
 		}
@@ -338,6 +351,12 @@ func (d *Diagnosis) members(views []*v1.Cluster) {
 	d.add("versions", "", verdict, "finish the upgrade: nodes of different versions are for its duration only", "%s", strings.Join(slices.Sorted(maps.Keys(versions)), ", "))
 	d.format(c.CommandFormat)
 	d.agreement(c)
+}
+
+// Reported tells whether a member's applied index, lag and digest are known. Without a
+// recent report from the member they are zero and false, which is no divergence.
+func Reported(m v1.Member) bool {
+	return m.State == "alive" && (m.DigestAgrees || m.AppliedIndex > 0)
 }
 
 // format says whether the cluster waits with a newer command format.

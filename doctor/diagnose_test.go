@@ -14,7 +14,7 @@ var diagnosed = time.Unix(1_800_000_000, 0)
 func healthy() []Sighting {
 	members := []v1.Member{}
 	for _, name := range []string{"n1", "n2", "n3"} {
-		members = append(members, v1.Member{Node: name, State: "alive", Suffrage: "voter", Leader: name == "n1", DigestAgrees: true, Version: "1.0",
+		members = append(members, v1.Member{Node: name, State: "alive", Suffrage: "voter", Leader: name == "n1", AppliedIndex: 7, DigestAgrees: true, Version: "1.0",
 			HTTPAddr: name + ":18180", ClusterAddr: name + ":18182", GossipAddr: name + ":18183"})
 	}
 	seen := []Sighting{}
@@ -52,6 +52,9 @@ func TestDiagnose(t *testing.T) {
 		{"two leaders", func(s []Sighting) { s[1].Cluster.Leader = "n2" }, "leader", Fail, "n1, n2", nil},
 		{"two clusters", func(s []Sighting) { s[1].Cluster.ClusterID = "d" }, "cluster", Fail, "2 clusters", nil},
 		{"another state", func(s []Sighting) { s[0].Cluster.Members[1].DigestAgrees = false }, "digest", Fail, "differs", nil},
+		{"no report", func(s []Sighting) {
+			s[0].Cluster.Members[1].DigestAgrees, s[0].Cluster.Members[1].AppliedIndex = false, 0
+		}, "digest", Warn, "unknown", nil},
 		{"far behind", func(s []Sighting) { s[0].Cluster.Members[1].LagEntries = 5000 }, "lag", Warn, "5000", nil},
 		{"two versions", func(s []Sighting) { s[0].Cluster.Members[1].Version = "2.0" }, "versions", Warn, "1.0, 2.0", nil},
 		{"a format that waits", func(s []Sighting) { s[0].Cluster.CommandFormat = &v1.CommandFormat{Current: 1, Possible: 2} }, "format", Warn, "not by itself", nil},

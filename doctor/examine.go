@@ -58,6 +58,8 @@ type Sighting struct {
 	CertificateEnds time.Time `json:"certificate_ends,omitzero"`
 	// Open says that the node answers without an API key.
 	Open bool
+
+	metricsHidden bool // a proxy refused /metrics, not the node
 }
 
 // recovering tells whether the node answers nothing that needs its state yet, a check of
@@ -70,6 +72,9 @@ func (s *Sighting) touch(ctx context.Context, plain *http.Client) error {
 	began := time.Now()
 	resp, err := get(ctx, plain, s.URL+"/livez")
 	if err != nil {
+		if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok && invalid.Reason == x509.Expired {
+			s.CertificateEnds = invalid.Cert.NotAfter
+		}
 		return err
 	}
 	took := time.Since(began)
@@ -106,6 +111,9 @@ func Look(ctx context.Context, c *client.Client, i int, plain *http.Client) Sigh
 	}
 	if s.MetricsText, err = c.Document(ctx, i, "/metrics"); err == nil {
 		s.Metrics = samples(s.MetricsText)
+	} else if problem, ok := asProblem(err); ok {
+		s.metricsHidden = problem.Status == http.StatusNotFound ||
+			problem.Status == http.StatusForbidden && problem.Code != v1.CodeForbidden
 	}
 	return s
 }

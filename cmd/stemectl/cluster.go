@@ -52,9 +52,16 @@ func clusterTable(w io.Writer, c *v1.Cluster) {
 func memberTable(w io.Writer, c *v1.Cluster) {
 	row(w, "NODE", "STATE", "SUFFRAGE", "LEADER", "APPLIED", "LAG", "DIGEST", "DISK", "HTTP", "CLUSTER", "VERSION")
 	for _, m := range c.Members {
-		digest := "agrees"
-		if !m.DigestAgrees {
+		applied, lag, digest := fmt.Sprint(m.AppliedIndex), fmt.Sprint(m.LagEntries), "agrees"
+		switch {
+		case !doctor.Reported(m):
+			applied, lag, digest = "–", "–", "unknown"
+		case !m.DigestAgrees:
 			digest = "DIFFERS"
+		}
+		disk := orNone(m.Disk)
+		if m.State != "alive" {
+			disk = "–"
 		}
 		state := m.State
 		if m.Recovering && state == "alive" {
@@ -64,7 +71,7 @@ func memberTable(w io.Writer, c *v1.Cluster) {
 		if m.Leader {
 			leader = "leader"
 		}
-		row(w, m.Node, state, m.Suffrage, leader, m.AppliedIndex, m.LagEntries, digest, orNone(m.Disk), m.HTTPAddr, m.ClusterAddr, m.Version)
+		row(w, m.Node, state, m.Suffrage, leader, applied, lag, digest, disk, m.HTTPAddr, m.ClusterAddr, m.Version)
 	}
 }
 

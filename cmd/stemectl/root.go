@@ -3,11 +3,13 @@ package main
 import (
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/time/rate"
 
 	"github.com/stemedb/stemedb/client"
 )
@@ -22,6 +24,7 @@ type app struct {
 	output  string
 	timeout time.Duration
 	cancel  context.CancelFunc // ends the bound on the command
+	onWait  func(reason error)
 }
 
 func rootCommand() *cobra.Command {
@@ -35,6 +38,7 @@ Exit codes: 0 done, 1 error, 2 wrong usage, 3 no such claim, 4 refused by the se
 6 an import or a restore left something out, 7 doctor found something that fails.`,
 		SilenceUsage: true, SilenceErrors: true,
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
+			a.onWait = waitNotice(cmd.ErrOrStderr())
 			if a.timeout > 0 {
 				var ctx context.Context
 				ctx, a.cancel = context.WithTimeout(cmd.Context(), a.timeout)
@@ -108,7 +112,7 @@ func (a *app) check() error {
 
 // client connects to the nodes that the flags name.
 func (a *app) client() (*client.Client, error) {
-	options := []client.Option{}
+	options := []client.Option{client.OnWait(a.onWait)}
 	if a.apiKey != "" {
 		options = append(options, client.WithAPIKey(a.apiKey))
 	}
@@ -124,4 +128,12 @@ func (a *app) client() (*client.Client, error) {
 		return nil, &usageError{err}
 	}
 	return c, nil
+}
+
+// waitNotice says what a command waits for: at once, and then every ten seconds at most.
+func waitNotice(w io.Writer) func(reason error) {
+	sometimes := rate.Sometimes{Interval: 10 * time.Second}
+	return func(reason error) {
+		sometimes.Do(func() { fmt.Fprintln(w, "stemectl: still trying:", printable(reason.Error())) })
+	}
 }
