@@ -55,6 +55,9 @@ func (s *Server) backup(c *call) error {
 	}
 	if c.Request().Method != http.MethodHead {
 		log.Info("a backup was sent", "bytes", c.Response().Size, "duration", time.Since(began))
+		if !want.Log {
+			s.metrics.backedUp.Set(float64(s.config.Now().Unix()))
+		}
 	}
 	return nil
 }

@@ -52,6 +52,8 @@ type Config struct {
 	// Logger receives one line per request, and the faults behind answers of
 	// status 500. Required.
 	Logger *slog.Logger
+	// AccessLogSkip is the fraction of the requests that get no such line, 0 to 1.
+	AccessLogSkip float64
 	// Tracer makes the spans of requests; none are made if it is nil.
 	Tracer trace.Tracer
 	// Registerer receives the metrics of HTTP and queries. Required.

@@ -17,6 +17,7 @@ type metrics struct {
 	latency  *prometheus.HistogramVec
 	ingested prometheus.Counter
 	verdicts *prometheus.CounterVec
+	backedUp prometheus.Gauge
 }
 
 func newMetrics(config Config) (*metrics, error) {
@@ -42,10 +43,14 @@ func newMetrics(config Config) (*metrics, error) {
 			Name: "stemedb_defense_claims_total",
 			Help: "Claims stored through this node that its content defence flagged or quarantined.",
 		}, []string{"action"}),
+		backedUp: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: "stemedb_backup_last_sent_timestamp_seconds",
+			Help: "Unix time at which this node last finished sending a full backup to a client, such as stemectl on a timer; 0 if it has sent none since it started.",
+		}),
 	}
 	m.verdicts.WithLabelValues("flag")
 	m.verdicts.WithLabelValues("quarantine")
-	for _, c := range []prometheus.Collector{m.requests, m.queries, m.latency, m.ingested, m.verdicts} {
+	for _, c := range []prometheus.Collector{m.requests, m.queries, m.latency, m.ingested, m.verdicts, m.backedUp} {
 		if err := config.Registerer.Register(c); err != nil {
 			return nil, fmt.Errorf("api: register the metrics of HTTP: %w", err)
 		}

@@ -84,7 +84,7 @@ func (s *Server) account(c *call, code string, took time.Duration) {
 		level = slog.LevelWarn
 	}
 	ctx := request.Context()
-	if !s.config.Logger.Enabled(ctx, level) {
+	if !s.config.Logger.Enabled(ctx, level) || rand.Float64() < s.config.AccessLogSkip {
 		return
 	}
 	_, remote := s.clientAddr(request)

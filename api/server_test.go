@@ -235,6 +235,33 @@ func TestAccessLog(t *testing.T) {
 	}
 }
 
+func TestAccessLogSampling(t *testing.T) {
+	// The bounds of the sample are ten standard deviations from its mean.
+	for skip, want := range map[float64][2]int{0: {1000, 1000}, 0.75: {110, 390}, 1: {0, 0}} {
+		f := newFixture(t, func(c *api.Config) { c.AccessLogSkip = skip })
+		for range 1000 {
+			f.do(http.MethodGet, "/nowhere", "")
+		}
+		if lines := strings.Count(f.log.String(), "\n"); lines < want[0] || lines > want[1] {
+			t.Errorf("skipping %v leaves %d of 1000 lines", skip, lines)
+		}
+	}
+}
+
+func TestOnlyAFullBackupCountsAsSent(t *testing.T) {
+	for _, tc := range []struct {
+		method, kind string
+		counts       bool
+	}{{http.MethodGet, "full", true}, {http.MethodHead, "full", false}, {http.MethodGet, "log", false}} {
+		f := newFixture(t)
+		f.do(tc.method, "/v1/cluster/backup?kind="+tc.kind, "")
+		metrics := f.do(http.MethodGet, "/metrics", "").Body.String()
+		if strings.Contains(metrics, "\nstemedb_backup_last_sent_timestamp_seconds 0\n") == tc.counts {
+			t.Errorf("%+v:\n%s", tc, metrics)
+		}
+	}
+}
+
 func TestMetrics(t *testing.T) {
 	f := newFixture(t)
 	nausea(f)

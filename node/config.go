@@ -93,6 +93,8 @@ type Config struct {
 	TLS *tls.Config
 	// GossipKey, if set, encrypts gossip: 16, 24 or 32 bytes (AES).
 	GossipKey []byte
+	// GossipSecondaryKeys only decrypt, which lets GossipKey change node by node.
+	GossipSecondaryKeys [][]byte
 
 	// Version is the software's version, told to the other nodes.
 	Version string
@@ -287,8 +289,10 @@ func (c *Config) Validate() error {
 	if c.DiskTimeout < 0 || c.DiskTimeout > 0 && c.DiskTimeout < 100*time.Millisecond {
 		bad("disk timeout is %v: at least 100ms is possible, or 0 to take no disk for hung", c.DiskTimeout)
 	}
-	if n := len(c.GossipKey); n != 0 && n != 16 && n != 24 && n != 32 {
-		bad("gossip key has %d bytes: 16, 24 or 32 are possible", n)
+	for _, key := range append([][]byte{c.GossipKey}, c.GossipSecondaryKeys...) {
+		if n := len(key); n != 0 && n != 16 && n != 24 && n != 32 {
+			bad("gossip key has %d bytes: 16, 24 or 32 are possible", n)
+		}
 	}
 	for name, d := range map[string]time.Duration{
 		"commit interval": c.CommitInterval, "snapshot interval": c.SnapshotInterval,

@@ -304,7 +304,8 @@ func (n *Node) startSync() (err error) {
 	}
 	n.announced = n.meta()
 	n.gossip, err = gossip.Start(gossip.Config{
-		NodeID: n.id, BindAddr: n.cfg.GossipAddr, AdvertiseAddr: host, Key: n.cfg.GossipKey, Meta: n.announced, Logger: n.log,
+		NodeID: n.id, BindAddr: n.cfg.GossipAddr, AdvertiseAddr: host, Meta: n.announced, Logger: n.log,
+		Key: n.cfg.GossipKey, SecondaryKeys: n.cfg.GossipSecondaryKeys,
 		Shared: n.cfg.Shared, Now: n.cfg.Now,
 		OnReport: func(r gossip.Report) {
 			n.memories.note(r)

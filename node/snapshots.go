@@ -75,7 +75,7 @@ func (n *Node) snapshotIfDue() error {
 // takeSnapshot takes a snapshot of what is applied. Raft lets nothing be applied
 // while the index flushes what it has in memory, and so while nearly all of that is
 // flushed it is not asked yet. The error wraps raft.ErrNothingNewToSnapshot if
-// nothing was applied since the last one, and fsm.ErrReplaying while the node does
+// nothing was applied since the start, and fsm.ErrReplaying while the node does
 // not know yet how far the log is committed.
 func (n *Node) takeSnapshot(ctx context.Context) error {
 	if n.fsm.Replaying() {
@@ -104,7 +104,7 @@ func (n *Node) snapshot(ctx context.Context) (MemberResponse, error) {
 	response := MemberResponse{NodeID: n.id, Index: n.fsm.AppliedIndex(), Changed: err == nil}
 	switch {
 	case errors.Is(err, raft.ErrNothingNewToSnapshot):
-		response.Detail = "nothing has been committed since the last one"
+		response.Detail = "this node has applied nothing since it started"
 		return response, nil
 	case err != nil && ctx.Err() != nil:
 		return MemberResponse{}, fmt.Errorf("%w: the snapshot goes on: %w", cluster.ErrOutcomeUnknown, err)

@@ -21,6 +21,7 @@ import (
 	"github.com/stemedb/stemedb/defense"
 	"github.com/stemedb/stemedb/internal/auditlog"
 	"github.com/stemedb/stemedb/internal/exitcode"
+	"github.com/stemedb/stemedb/internal/logdedup"
 	"github.com/stemedb/stemedb/internal/settings"
 	"github.com/stemedb/stemedb/internal/version"
 	"github.com/stemedb/stemedb/node"
@@ -48,7 +49,9 @@ Exit codes: 0 stopped by a signal, 1 start or stop failed, 78 wrong settings, 79
 			if err != nil {
 				return err
 			}
-			log := s.Logger(cmd.ErrOrStderr())
+			handler := logdedup.New(s.Logger(cmd.ErrOrStderr()).Handler())
+			defer handler.Flush()
+			log := slog.New(handler)
 			slog.SetDefault(log)
 			p := process{settings: s, log: log, shown: displayed(effective)}
 			return p.run(cmd.Context())
@@ -111,13 +114,14 @@ func (p *process) serve(ctx context.Context) error {
 	counted, used, shared := newLimits(p.settings)
 	server, err := api.New(api.Config{
 		Version: version.Number(), AcceptV1: p.settings.AcceptV1, Logger: p.log, LogLevel: p.settings.LogLevel,
-		Auth:       api.AuthConfig{Enabled: p.settings.AuthEnabled, OpenDocs: p.settings.AuthOpenDocs, OpenMetrics: p.settings.AuthOpenMetrics},
-		Inspector:  inspector,
-		Settings:   p.shown,
-		Limits:     counted,
-		LastUsed:   used,
-		Tracer:     traces.tracer,
-		Registerer: registry, Metrics: metrics, RequestTimeout: p.settings.RequestTimeout(),
+		Auth:          api.AuthConfig{Enabled: p.settings.AuthEnabled, OpenDocs: p.settings.AuthOpenDocs, OpenMetrics: p.settings.AuthOpenMetrics},
+		AccessLogSkip: p.settings.AccessLogSkip(),
+		Inspector:     inspector,
+		Settings:      p.shown,
+		Limits:        counted,
+		LastUsed:      used,
+		Tracer:        traces.tracer,
+		Registerer:    registry, Metrics: metrics, RequestTimeout: p.settings.RequestTimeout(),
 		AllowedOrigins: p.settings.AllowedOrigins, TrustedProxies: p.settings.TrustedProxies, MaxConnections: p.settings.MaxConnections,
 	})
 	if err != nil {

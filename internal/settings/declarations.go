@@ -144,7 +144,7 @@ func trustSettings() []Setting {
 		{Name: "tls-ca", Kind: Path, set: text(func(s *Server) *string { return &s.TLSCA }),
 			Help: "Authority that signs the certificates of all nodes (PEM). Whoever has one of its certificates counts as a node, so it must sign nothing else: never use a public authority. Read at the start only."},
 		{Name: "gossip-key", Kind: Key, Secret: true, set: text(func(s *Server) *string { return &s.GossipKey }),
-			Help: "Key of 16, 24 or 32 bytes that encrypts gossip (AES-GCM). The same on every node. `openssl rand -hex 32` makes one."},
+			Help: "Key of 16, 24 or 32 bytes that encrypts gossip (AES-GCM). The same on every node. `openssl rand -hex 32` makes one. To change it node by node, list several, separated by commas or line breaks: the first encrypts, and all decrypt (docs/security.md)."},
 		{Name: "gossip-key-file", Kind: Path, set: text(func(s *Server) *string { return &s.GossipKeyFile }),
 			Help: "File with the gossip key. Safer than gossip-key, because other users of the machine can see flags."},
 	}
@@ -181,12 +181,27 @@ func setTrustedProxies(s *Server, v string) error {
 	return nil
 }
 
+func ratio(field func(*Server) *float64) func(*Server, string) error {
+	return func(s *Server, v string) error {
+		f, err := strconv.ParseFloat(v, 64)
+		if err == nil && !(f >= 0 && f <= 1) {
+			err = errors.New("0 to 1 is possible")
+		}
+		*field(s) = f
+		return err
+	}
+}
+
 func logSettings() []Setting {
 	return []Setting{
 		{Name: "log-level", Default: "info", Kind: Level, set: func(s *Server, v string) error { return s.LogLevel.UnmarshalText([]byte(v)) },
 			Help: "Lowest level that is logged. Administrators can change it at run time (`stemectl log-level`)."},
 		{Name: "log-format", Default: "json", Kind: Format, set: oneOf(func(s *Server) *string { return &s.LogFormat }, "json", "text"),
 			Help: "Format of the log lines on standard error."},
+		{Name: "access-log", Default: "true", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AccessLog }),
+			Help: "Logs a line for each HTTP request. Metrics count every request either way."},
+		{Name: "access-log-ratio", Default: "1", Kind: Ratio, set: ratio(func(s *Server) *float64 { return &s.AccessLogRatio }),
+			Help: "Fraction of the requests that the access log shows, chosen at random."},
 		{Name: "otlp-endpoint", Kind: URL,
 			set: func(s *Server, v string) error {
 				s.OTLPEndpoint = v
@@ -204,14 +219,7 @@ func logSettings() []Setting {
 			Help: "Authorities (PEM) for the certificate of the collector. Default: those of the system."},
 		{Name: "otlp-service-name", Kind: Name, set: text(func(s *Server) *string { return &s.OTLPServiceName }),
 			Help: "Name of the service in traces. Default: `OTEL_SERVICE_NAME`, else stemedb."},
-		{Name: "trace-ratio", Default: "1", Kind: Ratio,
-			set: func(s *Server, v string) (err error) {
-				s.TraceRatio, err = strconv.ParseFloat(v, 64)
-				if err == nil && !(s.TraceRatio >= 0 && s.TraceRatio <= 1) {
-					err = errors.New("0 to 1 is possible")
-				}
-				return err
-			},
+		{Name: "trace-ratio", Default: "1", Kind: Ratio, set: ratio(func(s *Server) *float64 { return &s.TraceRatio }),
 			Help: "Fraction of the requests that are traced. Requests that are already part of a trace follow that trace."},
 	}
 }

@@ -63,6 +63,8 @@ type Server struct {
 	AuditMaxEntries     int
 	LogLevel            *slog.LevelVar
 	LogFormat           string // "json" or "text"
+	AccessLog           bool
+	AccessLogRatio      float64
 	ShutdownTimeout     time.Duration
 	ShutdownDelay       time.Duration
 	// OTLPEndpoint is where traces go; "" makes none.
@@ -144,8 +146,7 @@ func (s *Server) finish() error {
 	add(err)
 	add(s.loadHTTPCertificate())
 	add(s.checkOrigins())
-	s.Node.GossipKey, err = s.loadGossipKey()
-	add(err)
+	add(s.loadGossipKeys())
 	add(s.loadRootAPIKey())
 	add(s.loadPatterns())
 	add(s.loadOTLPHeaders())
@@ -219,12 +220,25 @@ func (s *Server) checkOrigins() error {
 	return errors.Join(errs...)
 }
 
-func (s *Server) loadGossipKey() ([]byte, error) {
+// loadGossipKeys reads a list of keys, the first of which encrypts.
+func (s *Server) loadGossipKeys() error {
 	text, err := secretOf("gossip-key", s.GossipKey, s.GossipKeyFile)
-	if err != nil {
-		return nil, err
+	if err != nil || text == "" {
+		return err
 	}
-	return parseKey(text)
+	var keys [][]byte
+	for field := range strings.FieldsSeq(strings.ReplaceAll(text, ",", " ")) {
+		key, err := parseKey(field)
+		if err != nil {
+			return err
+		}
+		keys = append(keys, key)
+	}
+	if len(keys) == 0 {
+		return errors.New("gossip-key lists no key: `openssl rand -hex 32` makes one")
+	}
+	s.Node.GossipKey, s.Node.GossipSecondaryKeys = keys[0], keys[1:]
+	return nil
 }
 
 // secretOf is a secret that is given by itself or in a file.
@@ -306,9 +320,6 @@ func (s *Server) loadPatterns() error {
 // parseKey reads a key in hex or base64. Text that is both is hex: that a key's
 // base64 happens to have only hex digits is practically impossible.
 func parseKey(text string) ([]byte, error) {
-	if text == "" {
-		return nil, nil
-	}
 	for _, decode := range []func(string) ([]byte, error){
 		hex.DecodeString, base64.StdEncoding.DecodeString, base64.RawURLEncoding.DecodeString,
 	} {
@@ -404,4 +415,12 @@ func (s *Server) Logger(w io.Writer) *slog.Logger {
 		return slog.New(tracing.LogHandler(slog.NewTextHandler(w, options)))
 	}
 	return slog.New(tracing.LogHandler(slog.NewJSONHandler(w, options)))
+}
+
+// AccessLogSkip is the fraction of the requests that the access log leaves out.
+func (s *Server) AccessLogSkip() float64 {
+	if !s.AccessLog {
+		return 1
+	}
+	return 1 - s.AccessLogRatio
 }

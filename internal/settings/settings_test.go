@@ -212,6 +212,30 @@ func TestSecretsAreMasked(t *testing.T) {
 	}
 }
 
+func TestSeveralGossipKeys(t *testing.T) {
+	first, second := strings.Repeat("01", 16), strings.Repeat("02", 32)
+	file := writeFile(t, "keys", first+"\r\n"+second+"\r\n")
+	for _, arg := range []string{"--gossip-key=" + first + "," + second, "--gossip-key-file=" + file} {
+		_, s, err := resolve(t, []string{"--data-dir=x", arg}, nil)
+		if err != nil || len(s.Node.GossipKey) != 16 || len(s.Node.GossipSecondaryKeys) != 1 {
+			t.Errorf("%s: %v", arg, err)
+		}
+	}
+	for _, keys := range []string{",", first + ",0202", first + ",!"} {
+		if _, _, err := resolve(t, []string{"--data-dir=x", "--gossip-key=" + keys}, nil); err == nil {
+			t.Errorf("%q is accepted", keys)
+		}
+	}
+}
+
+func TestAccessLogSettings(t *testing.T) {
+	for arg, skip := range map[string]float64{"--access-log": 0, "--access-log=false": 1, "--access-log-ratio=0.25": 0.75} {
+		if _, s, err := resolve(t, []string{"--data-dir=x", arg}, nil); err != nil || s.AccessLogSkip() != skip {
+			t.Errorf("%s does not skip %v of the requests: %v", arg, skip, err)
+		}
+	}
+}
+
 func TestGossipKeyForms(t *testing.T) {
 	want := "0123456789abcdef"
 	for _, form := range []string{"30313233343536373839616263646566", "MDEyMzQ1Njc4OWFiY2RlZg==", "MDEyMzQ1Njc4OWFiY2RlZg"} {

@@ -41,6 +41,8 @@ type Config struct {
 	AdvertiseAddr string
 	// Key, 16, 24 or 32 bytes, encrypts and authenticates all messages (AES-GCM).
 	Key []byte
+	// SecondaryKeys are accepted from other nodes too, but never used for sending.
+	SecondaryKeys [][]byte
 	// Meta is what the node says of itself at first.
 	Meta Meta
 	// OnReport receives the others' reports. It must not block.
@@ -132,7 +134,11 @@ func (g *Gossip) memberlistConfig() (*memberlist.Config, error) {
 	if mc.AdvertiseAddr, err = resolveHost(g.config.AdvertiseAddr); err != nil {
 		return nil, err
 	}
-	mc.SecretKey = g.config.Key
+	if len(g.config.Key) > 0 {
+		if mc.Keyring, err = memberlist.NewKeyring(g.config.SecondaryKeys, g.config.Key); err != nil {
+			return nil, fmt.Errorf("gossip keys: %w", err)
+		}
+	}
 	mc.Delegate, mc.Events, mc.Alive, mc.Merge = delegate{g}, delegate{g}, delegate{g}, delegate{g}
 	// A node that comes back under its name at another address is taken at its
 	// word once it has been dead for this long.

@@ -245,3 +245,20 @@ func FuzzMessages(f *testing.F) {
 		_, _ = decodeMeta(message)
 	})
 }
+
+// Nodes that are one step of a key rotation apart understand each other.
+func TestKeyRotation(t *testing.T) {
+	oldKey, newKey := bytes.Repeat([]byte{1}, 16), bytes.Repeat([]byte{2}, 32)
+	steps := [][][]byte{{oldKey}, {oldKey, newKey}, {newKey, oldKey}, {newKey}}
+	at := func(step int) *peer {
+		return start(t, fmt.Sprint("n", step), "c", func(c *Config) { c.Key, c.SecondaryKeys = steps[step][0], steps[step][1:] })
+	}
+	for step := range len(steps) - 1 {
+		if _, err := at(step).Join(t.Context(), []string{at(step + 1).Addr()}); err != nil {
+			t.Errorf("steps %d and %d: %v", step, step+1, err)
+		}
+	}
+	if _, err := at(0).Join(t.Context(), []string{at(3).Addr()}); err == nil {
+		t.Error("the old key still works after the rotation")
+	}
+}

@@ -43,6 +43,7 @@ var constants = map[string]string{
 	"stemedb_backup_interval_seconds":               "a setting",
 	"stemedb_backup_last_success_timestamp_seconds": "one backup is taken, which may be before the first scrape; TestScheduledBackups moves it",
 	"stemedb_backup_size_bytes":                     "as above",
+	"stemedb_backup_last_sent_timestamp_seconds":    "no client takes a backup; the tests of api move it",
 	"stemedb_backup_failures_total":                 "none fails; TestScheduledBackupsThatFail moves it",
 	// The tests of node and TestADiskThatHangsOrIsFull move what the trouble of a disk moves.
 	"stemedb_disk_low":                   "there is space",
