@@ -1,4 +1,5 @@
-# The image of one node: static binaries and nothing else.
+# The image of one node: static binaries and nothing else. They bring the public
+# certificate authorities with them.
 #
 # Build it with `make image`, which builds the binaries first. It needs no
 # registry and no BuildKit: the context holds all that goes in.
@@ -9,6 +10,7 @@ COPY bin/stemedb bin/stemectl /
 # Any unprivileged user; numeric, since there is no /etc/passwd. A new volume
 # takes over the owner of the folder that it is mounted on.
 COPY --chown=10001:10001 bin/data /data
+COPY --chown=10001:10001 bin/data /tmp
 USER 10001:10001
 
 ENV STEMEDB_DATA_DIR=/data

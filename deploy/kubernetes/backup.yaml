@@ -28,6 +28,12 @@ spec:
           labels: {app.kubernetes.io/name: stemedb-backup, stemedb-client: "true"}
         spec:
           restartPolicy: Never
+          affinity: # jobs that overlap share a machine, since only one can mount the volume
+            podAffinity:
+              requiredDuringSchedulingIgnoredDuringExecution:
+                - topologyKey: kubernetes.io/hostname
+                  labelSelector:
+                    matchLabels: {app.kubernetes.io/name: stemedb-backup}
           automountServiceAccountToken: false
           enableServiceLinks: false
           securityContext:
@@ -66,7 +72,7 @@ metadata:
   name: stemedb-backup-log
   labels: {app.kubernetes.io/name: stemedb-backup}
 spec:
-  schedule: "*/10 * * * *"
+  schedule: "5-55/10 * * * *" # not in the minute of the full backup
   concurrencyPolicy: Forbid
   failedJobsHistoryLimit: 3
   jobTemplate:
@@ -77,6 +83,12 @@ spec:
           labels: {app.kubernetes.io/name: stemedb-backup, stemedb-client: "true"}
         spec:
           restartPolicy: Never
+          affinity: # jobs that overlap share a machine, since only one can mount the volume
+            podAffinity:
+              requiredDuringSchedulingIgnoredDuringExecution:
+                - topologyKey: kubernetes.io/hostname
+                  labelSelector:
+                    matchLabels: {app.kubernetes.io/name: stemedb-backup}
           automountServiceAccountToken: false
           enableServiceLinks: false
           securityContext:

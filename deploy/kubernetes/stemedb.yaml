@@ -122,7 +122,9 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: secrets, mountPath: /secrets, readOnly: true}
+            - {name: tmp, mountPath: /tmp} # for stemectl restore and import
       volumes:
+        - {name: tmp, emptyDir: {}}
         - name: secrets
           secret: {secretName: stemedb, defaultMode: 0440}
   volumeClaimTemplates:
@@ -184,17 +186,9 @@ spec:
       ports: # names
         - {port: 53, protocol: UDP}
         - {port: 53, protocol: TCP}
----
-# For the Prometheus operator, of the headless service, so that it asks nodes that
-# are not ready too. The rules and dashboards go by the job stemedb.
-apiVersion: monitoring.coreos.com/v1
-kind: ServiceMonitor
-metadata:
-  name: stemedb
-  labels: {app.kubernetes.io/name: stemedb}
-spec:
-  jobLabel: app.kubernetes.io/name
-  selector:
-    matchLabels: {app.kubernetes.io/name: stemedb, app.kubernetes.io/component: nodes}
-  endpoints:
-    - {port: http, path: /metrics, interval: 5s, scrapeTimeout: 4s}
+    # Nodes reach nothing else. A backup store (STEMEDB_BACKUP_URL), a collector of
+    # traces (STEMEDB_OTLP_ENDPOINT) or an embedding service each need a rule:
+    # - to:
+    #     - ipBlock: {cidr: 203.0.113.0/24}
+    #   ports:
+    #     - {port: 443, protocol: TCP}

@@ -169,3 +169,14 @@ groups:
         annotations:
           summary: "No scheduled backup has succeeded for twice its interval"
           runbook: docs/runbooks/backup.md
+
+      # For backups that a timer or a CronJob takes every night.
+      - alert: StemedbBackupMissing
+        expr: |
+          max(stemedb_backup_interval_seconds{job="stemedb"}) == 0
+          unless time() - max(stemedb_backup_last_sent_timestamp_seconds{job="stemedb"} > 0) < 3600
+        for: 25h
+        labels: {severity: warning}
+        annotations:
+          summary: "No full backup has been taken for more than a day"
+          runbook: docs/runbooks/backup.md

@@ -423,3 +423,17 @@ tests:
       - {series: 'stemedb_backup_last_success_timestamp_seconds{instance="a", job="stemedb"}', values: '0x400'}
     alert_rule_test:
       - {eval_time: 5h, alertname: StemedbBackupTooOld}
+  - name: a timer takes one backup, the node restarts, and no backup follows
+    interval: 2m
+    input_series:
+      - {series: 'stemedb_backup_interval_seconds{instance="a", job="stemedb"}', values: '0x900'}
+      - {series: 'stemedb_backup_last_sent_timestamp_seconds{instance="a", job="stemedb"}', values: '0x59 7200x90 0x750'}
+    alert_rule_test:
+      - {eval_time: 27h, alertname: StemedbBackupMissing}
+      - eval_time: 29h
+        alertname: StemedbBackupMissing
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "No full backup has been taken for more than a day"
+              runbook: docs/runbooks/backup.md

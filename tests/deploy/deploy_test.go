@@ -73,7 +73,8 @@ func strictly[T any](t *testing.T, raw []byte) *T {
 
 func decode(t *testing.T) manifests {
 	t.Helper()
-	var m manifests
+	// The monitor has its own file, since only clusters with the Prometheus operator accept it.
+	m := manifests{monitor: strictly[serviceMonitor](t, read(t, "deploy/kubernetes/monitor.yaml"))}
 	documents := kyaml.NewYAMLReader(bufio.NewReader(bytes.NewReader(read(t, "deploy/kubernetes/stemedb.yaml"))))
 	for {
 		raw, err := documents.Read()
@@ -96,8 +97,6 @@ func decode(t *testing.T) manifests {
 			m.budget = strictly[policyv1.PodDisruptionBudget](t, raw)
 		case "networking.k8s.io/v1 NetworkPolicy":
 			m.policy = strictly[networkingv1.NetworkPolicy](t, raw)
-		case "monitoring.coreos.com/v1 ServiceMonitor":
-			m.monitor = strictly[serviceMonitor](t, raw)
 		default:
 			t.Errorf("unexpected %s %s", kind.APIVersion, kind.Kind)
 		}
@@ -106,7 +105,7 @@ func decode(t *testing.T) manifests {
 
 func TestKubernetes(t *testing.T) {
 	m := decode(t)
-	if len(m.services) != 2 || m.set == nil || m.budget == nil || m.policy == nil || m.monitor == nil {
+	if len(m.services) != 2 || m.set == nil || m.budget == nil || m.policy == nil || m.monitor.Kind != "ServiceMonitor" {
 		t.Fatalf("something is missing: %+v", m)
 	}
 	pod := m.set.Spec.Template
@@ -147,6 +146,9 @@ func TestKubernetes(t *testing.T) {
 		if probe == nil || probe.HTTPGet.Path != name || ports[probe.HTTPGet.Port.StrVal] != 18180 {
 			t.Errorf("probe of %s: %+v", name, probe)
 		}
+	}
+	if !slices.ContainsFunc(c.VolumeMounts, func(v corev1.VolumeMount) bool { return v.MountPath == "/tmp" && !v.ReadOnly }) {
+		t.Error("no temporary folder")
 	}
 	if c.StartupProbe == nil {
 		t.Error("no startup probe")
@@ -195,6 +197,9 @@ func TestKubernetesBackups(t *testing.T) {
 		}
 		if !*pod.Spec.SecurityContext.RunAsNonRoot || pod.Spec.Volumes[0].PersistentVolumeClaim.ClaimName != claim.Name {
 			t.Errorf("%s: the pod is not confined, or has another volume", job.Name)
+		}
+		if near := pod.Spec.Affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution[0]; !contains(pod.Labels, near.LabelSelector.MatchLabels) {
+			t.Errorf("%s: a pod that does not match its own affinity cannot start alone", job.Name)
 		}
 		for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
 			if !*c.SecurityContext.ReadOnlyRootFilesystem || c.Image != m.set.Spec.Template.Spec.Containers[0].Image {
@@ -259,6 +264,12 @@ func TestSystemd(t *testing.T) {
 		}
 	}
 	checkSettings(t, "deploy/systemd/settings.env", env)
+	if strings.Contains(unit, "\nProcSubset=") {
+		t.Error("the unit hides /proc/sys, where Go reads the size of the listen backlog")
+	}
+	if !strings.Contains(string(read(t, "deploy/systemd/backup.env")), "\nSTEMECTL_CA="+env["STEMEDB_TLS_CA"]+"\n") {
+		t.Error("the backup timers do not trust the nodes' authority")
+	}
 	analyze, err := exec.LookPath("systemd-analyze")
 	if err != nil {
 		t.Skip("systemd-analyze is not installed")
