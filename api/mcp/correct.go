@@ -77,7 +77,7 @@ func (c *call) outdated(claim *assertion.Assertion, own *v1.QueryResponse) ([]as
 	hash := claim.ContentHash()
 	values := map[assertion.ObjectValue]bool{}
 	for _, earlier := range own.Assertions {
-		if earlier.Superseded {
+		if earlier.Superseded || !c.owns(&earlier) {
 			continue
 		}
 		values[earlier.Object] = true

@@ -51,16 +51,21 @@ func (c *call) retract(ctx context.Context) (string, error) {
 
 var errNotOwner = errors.New(v1.CodeNotOwner + ": another agent signed this claim")
 
-// ownClaim reads a claim that the agent has signed. The cluster lets an admin API key
+// ownClaim reads a claim that the agent owns. The cluster lets an admin API key
 // withdraw anybody's claim; an agent that was given one in order to settle must not.
 func (c *call) ownClaim(ctx context.Context, h assertion.Hash) (*v1.AssertionDetail, error) {
 	claim, err := c.Client.Get(ctx, h, client.Consistency{})
 	if err != nil {
 		return nil, err
 	}
-	me := assertion.AgentOf(c.Key)
-	if !slices.ContainsFunc(claim.Signatures, func(s v1.Signature) bool { return s.AgentID == me }) {
+	if !c.owns(&claim.Assertion) {
 		return nil, errNotOwner
 	}
 	return claim, nil
+}
+
+// owns is false for a claim that the agent only co-signed later.
+func (c *call) owns(claim *v1.Assertion) bool {
+	me := assertion.AgentOf(c.Key)
+	return slices.ContainsFunc(claim.Signatures, func(s v1.Signature) bool { return s.AgentID == me && s.LogIndex == claim.LogIndex })
 }
