@@ -3,36 +3,130 @@ package mcp
 import (
 	"cmp"
 	"context"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 )
 
-// formerTools are the names of earlier releases. Prompts and scripts that use them keep
-// working, but they take no room in the tool list.
+// The defaults of the former tools.
+const (
+	formerLens  = "consensus"
+	formerLimit = 20
+)
+
+// formerTools are those of earlier releases. Programs read their JSON results, so these
+// keep their shape. They take no room in the tool list.
 func formerTools() []tool {
-	return []tool{askByLens("query", "consensus"), askByLens("skeptic", "skeptic"), askByLens("layered", "layered"), assertTool()}
-}
-
-// askByLens is ask under another name and with another default lens.
-func askByLens(name, lens string) tool {
-	t := askTool()
-	t.name, t.unlisted = name, true
-	t.run = func(c *call, ctx context.Context) (string, error) {
-		c.args["lens"] = cmp.Or(c.args.text("lens"), lens)
-		return c.ask(ctx)
-	}
-	return t
-}
-
-// assertTool is state for one claim.
-func assertTool() tool {
-	return tool{
-		name: "assert", unlisted: true, effect: signs,
-		example: `{"subject":"Aspirin","predicate":"dose","value":"100","source":"FDA label"}`,
-		params:  append(claimParams(), param{name: "reference", kind: booleanKind}, budgetParam),
-		run: func(c *call, ctx context.Context) (string, error) {
-			if argument(c.args, "reference", false) {
-				c.args["type"] = "Reference"
-			}
-			return c.state(ctx, []arguments{c.args})
+	return []tool{
+		formerQuestionTool("query", (*call).formerQuery, param{name: "lens"}),
+		formerQuestionTool("skeptic", (*call).formerSkeptic),
+		formerQuestionTool("layered", (*call).formerLayered),
+		{
+			name: "assert", former: true, effect: signs,
+			example: `{"subject":"Aspirin","predicate":"dose","value":100,"source":"FDA label"}`,
+			params:  append(claimParams(), param{name: "reference", kind: booleanKind}),
+			run:     (*call).formerAssert,
 		},
 	}
+}
+
+func formerQuestionTool(name string, answer func(*call, context.Context, client.Query) (jsonObject, error), params ...param) tool {
+	return tool{
+		name: name, former: true, example: `{"subject":"Aspirin","predicate":"dose"}`,
+		params: append(params, subjectParam, predicateParam, param{name: "as_of"}, param{name: "known_at"}, param{name: "tolerance"},
+			param{name: "min_confidence", kind: numberKind}, param{name: "limit", kind: integerKind}),
+		run: func(c *call, ctx context.Context) (string, error) {
+			q, err := c.query()
+			if err != nil {
+				return "", err
+			}
+			q.Lens, q.Limit = c.args.text("lens"), cmp.Or(argument(c.args, "limit", 0), formerLimit)
+			result, err := answer(c, ctx, q)
+			if err != nil {
+				return "", err
+			}
+			result["subject"], result["predicate"] = q.Subject, q.Predicate
+			return result.encode()
+		},
+	}
+}
+
+func (c *call) formerQuery(ctx context.Context, q client.Query) (jsonObject, error) {
+	q.Lens = cmp.Or(q.Lens, formerLens)
+	got, err := c.resolve(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	r := got.Resolution
+	return jsonObject{
+		"lens": r.Lens, "confidence": r.Confidence, "because": r.Explanation.Decision, "conflict": resolutionConflictJSON(r),
+		"runners_up": jsonList(r.RunnersUp, candidateJSON), "claims": jsonList(got.Assertions, claimJSON), "index": got.Index,
+	}.optional(jsonObject{"answer": candidateJSON(r.Winner), "more": got.NextCursor != ""}), nil
+}
+
+func (c *call) formerSkeptic(ctx context.Context, q client.Query) (jsonObject, error) {
+	got, err := withinScope(ctx, q, c.Client.Skeptic)
+	if err != nil {
+		return nil, err
+	}
+	values := make([]any, len(got.Claims))
+	for i, v := range got.Claims {
+		values[i] = candidateJSON(&v1.Candidate{Object: v.Object, Share: v.Share, Voices: v.Voices, Backing: v.Backing, Tiers: v.Tiers, Findings: v.Findings})
+	}
+	q.Tolerance = "" // applies to answers only
+	listed, err := withinScope(ctx, q, c.Client.Query)
+	if err != nil {
+		return nil, err
+	}
+	return jsonObject{
+		"lens": "skeptic", "conflict": conflictJSON(got), "values": values, "claims": jsonList(listed.Assertions, claimJSON), "index": got.Index,
+	}, nil
+}
+
+func (c *call) formerLayered(ctx context.Context, q client.Query) (jsonObject, error) {
+	overall, err := c.formerSkeptic(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	q.Limit = 0 // every class is shown
+	got, err := withinScope(ctx, q, c.Client.Layered)
+	if err != nil {
+		return nil, err
+	}
+	tiers := make([]any, len(got.Tiers))
+	for i, tier := range got.Tiers {
+		w, class := tier.Winner, []v1.TierSupport{{SourceClass: tier.SourceClass}}
+		tiers[i] = jsonObject{
+			"source_class": tier.SourceClass.String(), "conflict": tier.ConflictScore, "values": tier.Values, "voices": tier.Voices,
+			"answer": candidateJSON(&v1.Candidate{Object: w.Object, Share: w.Share, Voices: w.Voices, Tiers: class, Findings: w.Findings}),
+		}
+	}
+	return jsonObject{
+		"lens": "layered", "cross_tier_conflict": got.CrossTierConflict, "tiers": tiers,
+		"conflict": overall["conflict"], "claims": overall["claims"], "index": got.Index,
+	}.optional(jsonObject{"answer": candidateJSON(got.Winner)}), nil
+}
+
+func (c *call) formerAssert(ctx context.Context) (string, error) {
+	if argument(c.args, "reference", false) {
+		c.args["type"] = "Reference"
+	}
+	d, err := c.newDraft(ctx, c.args)
+	if err != nil {
+		return "", err
+	}
+	stored, err := c.store(ctx, d)
+	if err != nil {
+		return "", err
+	}
+	result := jsonObject{"hash": stored.Hash.String(), "status": stored.Status, "index": stored.Index, "signer": assertion.AgentOf(c.Key).String()}
+	r := &v1.Resolution{}
+	if got, err := c.resolve(ctx, client.Query{Subject: d.claim.Subject, Predicate: d.claim.Predicate, Lens: formerLens, Limit: 1}); err != nil {
+		result["unread"] = errorText(err) // an error of the tool would deny that the claim is stored
+	} else {
+		r = got.Resolution
+	}
+	result["lens"], result["conflict"] = r.Lens, resolutionConflictJSON(r)
+	return result.optional(jsonObject{"answer": candidateJSON(r.Winner), "own_claims": jsonList(stored.OwnClaims, ownClaimJSON)}).encode()
 }

@@ -35,11 +35,12 @@ const (
 type tool struct {
 	name, summary string
 	// example is the JSON arguments of a call. The description and errors show it.
-	example  string
-	params   []param
-	effect   effect
-	unlisted bool
-	run      func(*call, context.Context) (string, error)
+	example string
+	params  []param
+	effect  effect
+	// former tools are not listed, and their answer is JSON.
+	former bool
+	run    func(*call, context.Context) (string, error)
 }
 
 // call is one use of a tool.
@@ -74,6 +75,9 @@ func (t tool) available(config Config) error {
 func (t tool) handler(config Config) sdk.ToolHandler {
 	return func(ctx context.Context, request *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
 		text, failed := t.answer(ctx, config, request.Params.Arguments)
+		if t.former && !failed {
+			return &sdk.CallToolResult{Content: []sdk.Content{&sdk.TextContent{Text: text}}, StructuredContent: json.RawMessage(text)}, nil
+		}
 		content := &sdk.TextContent{Text: shorten(text, maxAnswerBytes)}
 		return &sdk.CallToolResult{Content: []sdk.Content{content}, IsError: failed}, nil
 	}

@@ -1,6 +1,7 @@
 package mcp
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http/httptest"
@@ -36,7 +37,7 @@ func TestTools(t *testing.T) {
 	c := clustertest.Start(t, clustertest.Options{Nodes: 1}).Client()
 	for name, test := range map[string]func(*testing.T, *client.Client){
 		"disagreement": testDisagreement, "decision": testDecision, "correction": testCorrection, "many values": testManyValues,
-		"near names": testNearNames, "bad input": testBadInput, "poison": testPoison, "prompt": testPrompt,
+		"near names": testNearNames, "bad input": testBadInput, "poison": testPoison, "prompt": testPrompt, "former tools": testFormerTools,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, c) })
 	}
@@ -48,7 +49,7 @@ func testDisagreement(t *testing.T, c *client.Client) {
 	survey := firstHash(ada.Call(`state {"claims":[{`+question+`,"value":"48","source":"county survey","source_class":"regulatory"},
 		{"subject":"Toll Bridge","predicate":"span","value":"31","source":"county survey"}]}`, "created #", "Toll Bridge | span = 31 (Unanimous)"))
 	const answer = "Mill Bridge | span = 48 (Contested; vs 52; 2 sources)"
-	thesis := firstHash(bob.Call(`assert {`+question+`,"value":52,"source":"thesis","source_class":"Clinical","confidence":"0.7",
+	thesis := firstHash(bob.Call(`state {`+question+`,"value":52,"source":"thesis","source_class":"Clinical","confidence":"0.7",
 		"metadata":"{\"page\":3}","derived_from":["`+survey+`"]}`, answer))
 
 	text := ada.Call(`ask {`+question+`}`, answer, "Why (skeptic): 48 has", survey+" 48 (from county survey; Regulatory 0.8;")
@@ -57,9 +58,9 @@ func testDisagreement(t *testing.T, c *client.Client) {
 	}
 	ada.Call(`ask {`+question+`,"lens":"recency"}`, "span = 52 (Contested; vs 48")
 	ada.Call(`ask {`+question+`,"as_of":"2001-01-01"}`, "no claim")
-	ada.Call(`query {`+question+`,"limit":"1","lens":null}`, "Why (consensus)", "More: query")
-	ada.Call(`skeptic {`+question+`,"tolerance":"20%"}`, "Unanimous")
-	ada.Call(`layered {`+question+`}`, "Regulatory: 48 (1 of 1 source)\nClinical: 52")
+	ada.Call(`ask {`+question+`,"limit":"1","lens":null}`, "Why (skeptic)", "More: ask")
+	ada.Call(`ask {`+question+`,"tolerance":"20%"}`, "Unanimous")
+	ada.Call(`ask {`+question+`,"lens":"layered"}`, "Regulatory: 48 (1 of 1 source)\nClinical: 52")
 	ada.Call(`vote {"hash":"` + thesis + `","weight":0.25}`)
 	ada.Call(`vote {"hash":"` + thesis + `","weight":0.5}`)
 	ada.Call(`ask {`+question+`,"lens":"votes"}`, "span = 52")
@@ -118,7 +119,11 @@ func testCorrection(t *testing.T, c *client.Client) {
 	agent.Call(`trace {"hash":"`+last+`"}`, "Expert", "retracts it: wrong door", "restores it")
 
 	const dated = `state {"subject":"south door","predicate":"position","value":"open","source":"log","time":"2024-05-04T10:00:00Z"}`
-	agent.Call(`retract {"hash":"` + firstHash(agent.Call(dated)) + `"}`)
+	retract := `retract {"hash":"` + firstHash(agent.Call(dated)) + `"}`
+	other.Call(dated, "cosigned")
+	other.Refused(retract, "another agent signed")
+	mustLack(t, other.Call(`correct {"subject":"south door","predicate":"position","value":"shut","source":"camera"}`), "replaces")
+	agent.Call(retract)
 	agent.Call(dated, "exists", `"restore":true`)
 }
 
@@ -194,21 +199,22 @@ func testPrompt(t *testing.T, c *client.Client) {
 	}
 }
 
+// The tests of the official clients, in sdk/, read twenty values of 60 KB.
 func TestLargeValuesAreCutAndCanBeReadOn(t *testing.T) {
 	agent := signingAgent(t, clustertest.Start(t, clustertest.Options{Nodes: 1, Settings: map[string]string{"defense": "off"}}).Client(), "")
 	const question = `"subject":"Report","predicate":"body"`
 	var value string
-	for i, unit := range append(slices.Repeat([]string{"<<<<abcdef"}, 19), "<<<<aä\n\"b") {
-		value = fmt.Sprint(i, strings.Repeat(unit, 6000))
+	for i, unit := range append(slices.Repeat([]string{"<<<<abcdef"}, 3), "<<<<aä\n\"b") {
+		value = fmt.Sprint(i, strings.Repeat(unit, 400))
 		agent.Call(fmt.Sprintf(`state {%s,"value":%q,"source":"draft %d"}`, question, value, i))
 	}
 
 	call := mcptest.After(agent.Call(`ask {`+question+`}`), "Read on: ")
 	var read strings.Builder
-	for call = strings.Replace(call, "{", `{"max_tokens":4000,`, 1); call != ""; {
+	for call = strings.Replace(call, "{", `{"max_tokens":500,`, 1); call != ""; {
 		text := agent.Call(call)
 		part, err := strconv.Unquote(strings.Split(text, "\n")[1])
-		if err != nil || len(text) > 4000*bytesPerToken {
+		if err != nil || len(text) > 500*bytesPerToken {
 			t.Fatalf("%v in %d bytes", err, len(text))
 		}
 		read.WriteString(part)
@@ -219,15 +225,22 @@ func TestLargeValuesAreCutAndCanBeReadOn(t *testing.T) {
 	}
 
 	for _, call := range []string{
-		`ask {` + question, `layered {` + question, `conflicts {"limit":1000`, `changes {"since":"1h"`, `search {"agent":"me"`,
+		`ask {` + question, `ask {"lens":"layered",` + question, `conflicts {"limit":1000`, `changes {"since":"1h"`, `search {"agent":"me"`,
 		`describe {"subject":"Report"`, `find {"where":"body"`, `search {"query":"report"`,
 	} {
 		if text := agent.Call(call+`}`, "Read on: "); len(text) > defaultTokens*bytesPerToken {
 			t.Errorf("%s: %d bytes by default", call, len(text))
 		}
-		if encoded, _ := json.Marshal(agent.Call(call + `,"max_tokens":1e12}`)); len(encoded) > 1_000_000 {
-			t.Errorf("%s: %d bytes at most", call, len(encoded))
-		}
+	}
+	mustLack(t, agent.Call(`ask {`+question+`,"max_tokens":1e12}`), "Read on: ")
+}
+
+func TestTextAnswersFitAMessage(t *testing.T) {
+	flood := conflictsTool()
+	flood.run = func(*call, context.Context) (string, error) { return strings.Repeat("<", 1<<20), nil }
+	result, err := flood.handler(Config{})(t.Context(), &sdk.CallToolRequest{Params: &sdk.CallToolParamsRaw{}})
+	if encoded, _ := json.Marshal(result); err != nil || result.IsError || len(encoded) > maxResultBytes {
+		t.Errorf("%d bytes, %v", len(encoded), err)
 	}
 }
 

@@ -54,7 +54,7 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 			if listen != "" {
 				return listenMCP(cmd, listen, config)
 			}
-			err = mcp.New(config).Run(cmd.Context(), &sdk.StdioTransport{})
+			err = mcp.New(config).Run(cmd.Context(), mcp.DrainingTransport{Transport: &sdk.StdioTransport{}})
 			if errors.Is(err, context.Canceled) {
 				return nil // a signal ends it, as the end of the input does
 			}

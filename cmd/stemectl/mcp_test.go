@@ -40,6 +40,15 @@ func TestMCP(t *testing.T) {
 	stdio := mcptest.Connect(t, &sdk.CommandTransport{Command: asStemectl(exec.Command(entry.Command, entry.Args...))})
 	stdio.Call(`state `+claim+`"100"}`, "created #")
 
+	piped := asStemectl(exec.CommandContext(t.Context(), entry.Command, entry.Args...))
+	piped.Stdin = strings.NewReader(`{"jsonrpc":"2.0","id":1,"method":"initialize","params":{"protocolVersion":"2025-06-18"}}
+{"jsonrpc":"2.0","method":"notifications/initialized"}
+{"jsonrpc":"2.0","id":2,"method":"tools/call","params":{"name":"query","arguments":{"subject":"Aspirin","predicate":"dose"}}}
+`)
+	if out, err := piped.CombinedOutput(); err != nil || !strings.Contains(string(out), `"structuredContent":{"answer":`) {
+		t.Errorf("a call just before the end of the input: %v: %s", err, out)
+	}
+
 	listening := asStemectl(exec.CommandContext(t.Context(), entry.Command, append(entry.Args, "--listen", ":0")...))
 	stderr, _ := listening.StderrPipe()
 	if err := listening.Start(); err != nil {

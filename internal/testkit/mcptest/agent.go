@@ -3,6 +3,7 @@ package mcptest
 import (
 	"encoding/json"
 	"net/http"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -72,10 +73,16 @@ func (a *Agent) Try(call string) (text string, failed bool) {
 	if err != nil {
 		a.t.Fatalf("%.300s: %v", call, err)
 	}
-	if len(result.Content) != 1 || result.StructuredContent != nil {
+	if len(result.Content) != 1 {
 		a.t.Fatalf("%.300s: the answer is not one text: %+v", call, result)
 	}
-	return result.Content[0].(*sdk.TextContent).Text, result.IsError
+	text = result.Content[0].(*sdk.TextContent).Text
+	var structured any
+	_ = json.Unmarshal([]byte(text), &structured) // stays nil for plain text
+	if !reflect.DeepEqual(structured, result.StructuredContent) {
+		a.t.Fatalf("%.300s: the structured content differs from the text:\n%.2000s", call, text)
+	}
+	return text, result.IsError
 }
 
 // Call makes a call that must succeed with an answer that contains each of want.
