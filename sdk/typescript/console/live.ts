@@ -25,6 +25,7 @@ function announce(text: string): void {
 class LivePage {
   #events?: EventSource;
   #timer?: number;
+  #dueAt = 0;
   #refreshing = false;
   #lost = false;
 
@@ -59,9 +60,13 @@ class LivePage {
     this.#refreshIn(RETRY_MS);
   }
 
+  /** The earliest request wins, so a change does not wait for the next poll. */
   #refreshIn(delayMs: number): void {
-    if (document.hidden) return;
-    this.#timer ??= window.setTimeout(() => {
+    const dueAt = performance.now() + delayMs;
+    if (document.hidden || (this.#timer !== undefined && this.#dueAt <= dueAt)) return;
+    clearTimeout(this.#timer);
+    this.#dueAt = dueAt;
+    this.#timer = window.setTimeout(() => {
       this.#timer = undefined;
       if (this.#refreshing) this.#refreshIn(REFRESH_DELAY_MS);
       else void this.#refresh();
