@@ -8,6 +8,7 @@ import (
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/doctor"
 	"github.com/stemedb/stemedb/internal/inprocess"
 )
@@ -82,18 +83,34 @@ func (c *Console) examine(v *visit, cluster *v1.Cluster) []doctor.Sighting {
 		if member.Node == cluster.Node || member.State != "alive" || member.Suffrage == "none" {
 			continue
 		}
-		if peer, err := v.client(scheme(v.r.TLS != nil)+member.HTTPAddr, c.config.Peers); err == nil {
-			looking.Go(func() { peers[i] = doctor.Look(ctx, peer, 0, c.config.Peers) })
-		}
+		looking.Go(func() { peers[i] = c.examinePeer(ctx, v, member) })
 	}
 	looking.Wait()
 	seen := []doctor.Sighting{own}
-	for i, peer := range peers {
-		if peer.Health != nil && peer.Health.Node == cluster.Members[i].Node {
+	for _, peer := range peers {
+		if peer.Health != nil {
 			seen = append(seen, peer)
 		}
 	}
 	return seen
+}
+
+// examinePeer sends the visitor's key only once the address has answered with the member's
+// name: from this machine, an advertised address may lead to some other service.
+func (c *Console) examinePeer(ctx context.Context, v *visit, member v1.Member) doctor.Sighting {
+	endpoint := scheme(v.r.TLS != nil) + member.HTTPAddr
+	anonymous, err := client.New([]string{endpoint}, client.WithHTTPClient(c.config.Peers), client.WithAttempts(1))
+	if err != nil {
+		return doctor.Sighting{}
+	}
+	if health, err := anonymous.Health(ctx, 0); err != nil || health.Node != member.Node {
+		return doctor.Sighting{}
+	}
+	peer, err := v.client(endpoint, c.config.Peers)
+	if err != nil {
+		return doctor.Sighting{}
+	}
+	return doctor.Look(ctx, peer, 0, c.config.Peers)
 }
 
 // merged joins findings that differ only in their node.

@@ -54,6 +54,7 @@ func (c *Console) signIn(v *visit) (*page, error) {
 	secret := strings.TrimSpace(form.Get("key"))
 	_, err = c.config.API.Identify(v.ctx, secret)
 	if signedOut(err) {
+		c.config.Logger.InfoContext(v.ctx, "a sign-in to the console was refused", "remote", v.r.RemoteAddr, "error", err)
 		view := signInView{Back: v.Here(), Problem: sentence(err.Error())}
 		return &page{Template: "sign-in", Title: "Sign in", Status: http.StatusForbidden, Data: view}, nil
 	}
