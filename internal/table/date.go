@@ -42,6 +42,19 @@ var (
 	punctuation   = regexp.MustCompile(`[-/., ]+`)
 )
 
+// programLayouts are how programs write times. None takes a zone's abbreviation in
+// place of an offset: CST is several zones.
+var programLayouts = []string{
+	time.RFC3339, time.DateOnly, time.DateTime, "20060102T150405Z0700", "20060102T150405", "20060102 15:04:05",
+	time.ANSIC, "Mon Jan _2 15:04:05 -0700 2006",
+	"Mon Jan _2 15:04:05 2006 -0700", // git
+	"02/Jan/2006:15:04:05 -0700",     // web server logs
+	"02Jan2006:15:04:05",             // SAS
+}
+
+// namedOffset matches an offset with the zone's name that Go, JavaScript and Java add.
+var namedOffset = regexp.MustCompile(`(:\d\d(?:\.\d+)? ?(?:GMT)?(?:Z|[+-]\d\d:?\d\d))(?: [A-Z]{3,5}| \(.+\)|\[.+\])$`)
+
 var namedMonthLayouts = []string{
 	"2 Jan 2006", "2 January 2006", "Jan 2 2006", "January 2 2006", "2006 Jan 2", "2 Jan 06", "2Jan2006",
 }
@@ -60,13 +73,17 @@ func parseTime(text string, format DateFormat, zone *time.Location) (time.Time, 
 	if len(text) > 100 {
 		return time.Time{}, false
 	}
-	for _, layout := range []string{time.RFC3339, time.DateOnly, time.DateTime, "20060102T150405Z0700", time.ANSIC} {
-		if moment, err := time.ParseInLocation(layout, text, zone); err == nil {
-			return moment, true
-		}
-	}
 	if match := bareNumber.FindStringSubmatch(text); match != nil {
 		return parseNumericTime(text, match[1], format, zone)
+	}
+	if len(text) > len("2006-01-02T15:04:05Z") && !isDigits(text[len(text)-1:]) {
+		text = namedOffset.ReplaceAllString(text, "$1")
+	}
+	withOffset := strings.Replace(text, " UTC ", " +0000 ", 1) // as date(1) prints it
+	for _, layout := range programLayouts {
+		if moment, err := time.ParseInLocation(layout, withOffset, zone); err == nil {
+			return moment, true
+		}
 	}
 	text = strings.ToLower(strings.Join(strings.Fields(text), " "))
 	clock := timeOfDay.FindStringSubmatch(text)

@@ -16,9 +16,9 @@ const (
 
 var (
 	separatorLine = regexp.MustCompile(`^"?(?i:sep)=([^"\r\n])"?[\r\n]`)
-	// decoration is a Markdown code fence, the rule below a Markdown or psql header,
+	// decoration is a Markdown code fence, a rule in a Markdown, psql or mysql table,
 	// or an end-of-data mark.
-	decoration  = regexp.MustCompile("^(```\\w*|[|: ]*---[-: ]*[|+][-|+: ]*|\x1a|\\\\\\.)$")
+	decoration  = regexp.MustCompile("^(```\\w*|" + `[|+: ]*(---|:-|--?:)[-: ]*[|+][-|+: ]*|\|( *:?-+:? *\|)+|\x1a|\\\.)$`)
 	textFormula = regexp.MustCompile(`^="((?:[^"]|"")*)"$`)
 	unescaper   = strings.NewReplacer(`\\`, `\`, `\n`, "\n", `\t`, "\t", `\r`, "\r")
 )
@@ -60,7 +60,10 @@ func (t *Table) openDelimited(ctx context.Context, head string, wanted []string)
 	if len(ends) > 0 {
 		t.describe("line ends %s", strings.Join(ends, " and "))
 	}
-	return t.useHeader(best.row)
+	if err := t.useHeader(best.row); err != nil {
+		return err
+	}
+	return t.surveySurplus(ctx)
 }
 
 // delimitedReader reads RFC 4180 and its dialects. Unlike encoding/csv it can go

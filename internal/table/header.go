@@ -73,7 +73,7 @@ func (t *Table) Index(name string) (int, error) {
 		hint = "; see --separator, --header-row and --column-names"
 	case XLSX:
 		hint = "; see --sheet and --header-row"
-	case JSON:
+	case JSON, NDJSON:
 		hint = "; if the rows are nested, extract them first, as with jq '.rows'"
 	}
 	return 0, fmt.Errorf("there is no column %s: the columns are %s (read as %s%s)",

@@ -73,6 +73,7 @@ type Table struct {
 	charset    charset
 	separator  string
 	headerLine int
+	safeWidth  int // a row with surplus cells is refused if its content goes further
 	wanted     []int
 	layout     []string
 	notes      notes
@@ -160,13 +161,10 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 
 // check marks surplus cells and undecodable text.
 func (t *Table) check(row *Row) error {
-	// In delimited text a surplus cell means that the others may have shifted.
-	if width := len(t.Columns); t.separator != "" && row.Problem == "" {
-		if len(row.Cells) < width {
-			t.notes.add(row.Line, "fewer cells than columns; the last columns count as empty")
-		} else if slices.ContainsFunc(row.Cells[width:], Cell.filled) {
-			row.Problem = fmt.Sprintf("%d cells, but %d columns: put quotes around a cell that contains the separator",
-				len(row.Cells), width)
+	if t.separator != "" && row.Problem == "" {
+		t.checkWidth(row)
+		if strings.HasPrefix(row.Cell(0).Text, "# ") {
+			t.notes.add(row.Line, "looks like a comment, but is read as a row")
 		}
 	}
 	for i, cell := range row.Cells {

@@ -81,6 +81,25 @@ func TestDelimitedText(t *testing.T) {
 	}
 }
 
+func TestRulesAreNotRows(t *testing.T) {
+	for _, rule := range []string{"|:--|--:|", "| - | :-: |", "+---+---+"} {
+		expect(t, "| a | b |\n"+rule+"\n| 1 | - |\n", Options{}, "3:1|-")
+	}
+}
+
+func TestAnEmptySurplusCellMayHideAShift(t *testing.T) {
+	for content, want := range map[string]string{
+		"a,b,c\nx,1,250,\ny,7,\nz,8,\n":      "2:! 3:y|7 4:z|8",
+		"a,b,c,d\nx,1,250,,\ny,7,,\nz,8,,\n": "2:! 3:y|7 4:z|8",
+		"a,b\n1,x,\n2,y,7\n3,z,8\n":          "2:! 3:! 4:!",
+		"a,b,c\nx,1,,\ny,7,\nz,8,\n":         "2:x|1 3:y|7 4:z|8",
+		"a,b\nx,1,\ny,7\nz,\n":               "2:x|1 3:y|7 4:z|",
+		"a,b\nx,1,\ny,7,\n":                  "2:x|1 3:y|7",
+	} {
+		expect(t, content, Options{}, want)
+	}
+}
+
 func TestJSON(t *testing.T) {
 	for content, want := range map[string]string{
 		`[{"a":1.10,"b":"}\""},7,{"a":null,"b":true}]`:    `1:1.10|}" 1:! 1:|true`,
