@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -53,6 +54,9 @@ func questionFlags(cmd *cobra.Command, s *assertion.Settlement) {
 }
 
 func (a *app) decide(cmd *cobra.Command, s *assertion.Settlement) error {
+	if s.Value != nil { // reopening takes the exact names, as removing an alias does
+		s.Subject, s.Predicate = strings.TrimSpace(s.Subject), strings.TrimSpace(s.Predicate)
+	}
 	if err := required(s.Subject != "" && s.Predicate != "" && s.Reason != "", "a decision needs --subject, --predicate and --reason"); err != nil {
 		return err
 	}

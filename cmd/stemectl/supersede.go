@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -49,7 +50,22 @@ func supersedeCommand(a *app) *cobra.Command {
 				return &usageError{err}
 			}
 			s.Sign(key)
-			return a.store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) { return c.Supersede(ctx, s) })
+			return a.store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+				answer, err := c.Supersede(ctx, s)
+				if err != nil || answer.Status != v1.StatusExists || f.timestamp != "" || refines {
+					return answer, err
+				}
+				// The same was sent within this second. If it was undone since, it needs a later time.
+				claim, err := c.Get(ctx, h, client.Consistency{})
+				if err != nil || claim.Superseded != restore {
+					return answer, err
+				}
+				for _, earlier := range slices.Concat(claim.Supersessions, claim.Restorations) {
+					s.Timestamp = max(s.Timestamp, earlier.Timestamp+1)
+				}
+				s.Sign(key)
+				return c.Supersede(ctx, s)
+			})
 		},
 	}
 	f.add(cmd)
