@@ -63,5 +63,5 @@ func (r reader) decision(a ask, in lens.Input) (*v1.Settled, error) {
 	if err != nil || len(held) == 0 {
 		return nil, err
 	}
-	return r.settled(slices.MaxFunc(held, func(a, b settlement) int { return a.Commit.Compare(b.Commit.Position) }))
+	return r.settled(slices.MaxFunc(held, func(a, b settlement) int { return a.Commit.Compare(b.Commit.Position) }), names)
 }

@@ -96,7 +96,11 @@ func planDecisions(c *call) readPlan {
 		}
 		out := v1.DecisionsResponse{Decisions: make([]v1.SettledQuestion, len(held)), Index: r.index()}
 		for i := range held {
-			settled, err := r.settled(&held[i])
+			names, err := subjectField.joined(r, held[i].Entry.Subject)
+			if err != nil {
+				return nil, err
+			}
+			settled, err := r.settled(&held[i], names)
 			if err != nil {
 				return nil, err
 			}
@@ -106,14 +110,25 @@ func planDecisions(c *call) readPlan {
 	}
 }
 
-// settled is a decision as answers show it.
-func (r reader) settled(held settlement) (*v1.Settled, error) {
+// settled is a decision as answers show it, given the names that its subject is read under.
+func (r reader) settled(held settlement, subjects []string) (*v1.Settled, error) {
 	s := held.Entry
 	out := &v1.Settled{Value: *s.Value, Reason: s.Reason, By: s.By, Evidence: s.Evidence, At: held.Commit.At}
 	if s.By == "" {
 		out.By = held.Authority
 	}
-	var err error
-	out.Since, err = r.view.Since(s.Subject, s.Predicate, held.Commit.Position, maxSince)
-	return out, err
+	predicates, _, err := r.predicateNames(s.Predicate)
+	if err != nil {
+		return nil, err
+	}
+	for _, subject := range subjects {
+		for _, predicate := range predicates {
+			since, err := r.view.Since(subject, predicate, held.Commit.Position, maxSince-out.Since)
+			if err != nil {
+				return nil, err
+			}
+			out.Since += since
+		}
+	}
+	return out, nil
 }

@@ -193,11 +193,28 @@ func (d *diffRequest) predicates(before, after reader) (all []string, err error)
 			if err != nil {
 				return nil, err
 			}
-			all = union(all, more)
+			hidden, err := d.hiddenPredicates(r, name, more)
+			if err != nil {
+				return nil, err
+			}
+			all = union(union(all, more), hidden)
 		}
 	}
 	slices.Sort(all)
 	return all, nil
+}
+
+// hiddenPredicates are those of a subject that are not visible now, but have a claim for the
+// reader: the last one may have been retracted since.
+func (d *diffRequest) hiddenPredicates(r reader, subject string, visible []string) ([]string, error) {
+	stated, err := r.view.StatedPredicates(subject, maxNames)
+	if err != nil {
+		return nil, err
+	}
+	stated = slices.DeleteFunc(stated, func(predicate string) bool { return slices.Contains(visible, predicate) })
+	return keep(stated, maxDiffPredicates+1, func(predicate string) (bool, error) {
+		return r.exists(d.ask.about(subject, predicate).filter)
+	})
 }
 
 // question compares one question at the two times. Short says that it has more

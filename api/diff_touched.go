@@ -42,13 +42,20 @@ func byName(a, b assertion.Question) int {
 
 // touchedPage returns the next questions to compare, and notes in out how to go on.
 func (d *diffRequest) touchedPage(r reader, out *v1.DiffResponse) ([]assertion.Question, error) {
-	t := touched{reader: r, diff: d, questions: map[assertion.Question]bool{}}
+	predicates, _, err := r.predicateNames(d.ask.filter.Predicate)
+	if err != nil {
+		return nil, err
+	}
+	t := touched{reader: r, diff: d, predicates: predicates, questions: map[assertion.Question]bool{}}
 	collect := t.byCommit
 	if d.axis == axisAsOf {
 		collect = t.byTimestamp
 	}
 	next, err := collect(d.cursor.stretch)
 	if err != nil {
+		return nil, err
+	}
+	if err := t.narrowToPrefix(); err != nil {
 		return nil, err
 	}
 	out.Truncated = t.truncated
@@ -67,17 +74,37 @@ func (d *diffRequest) touchedPage(r reader, out *v1.DiffResponse) ([]assertion.Q
 // touched collects the questions of one stretch.
 type touched struct {
 	reader
-	diff      *diffRequest
-	questions map[assertion.Question]bool
-	records   int // read so far
-	truncated bool
+	diff       *diffRequest
+	predicates []string // all names of the one that is asked for
+	questions  map[assertion.Question]bool
+	records    int // read so far
+	truncated  bool
 }
 
 func (t *touched) add(subject, predicate string) {
-	f := &t.diff.ask.filter
-	if strings.HasPrefix(subject, f.Subject) && (f.Predicate == "" || f.Predicate == predicate) {
-		t.questions[assertion.Question{Subject: subject, Predicate: predicate}] = true
+	if asked := t.diff.ask.filter.Predicate; asked == "" || slices.Contains(t.predicates, predicate) {
+		t.questions[assertion.Question{Subject: subject, Predicate: cmp.Or(asked, predicate)}] = true
 	}
+}
+
+// narrowToPrefix drops the questions on other subjects, or renames them to an alias that has
+// the prefix.
+func (t *touched) narrowToPrefix() error {
+	outside := func(subject string) bool { return !strings.HasPrefix(subject, t.diff.ask.filter.Subject) }
+	for q := range t.questions {
+		if !outside(q.Subject) {
+			continue
+		}
+		delete(t.questions, q)
+		names, _, err := t.entity(t.diff.ask.about(q.Subject, q.Predicate))
+		if err != nil {
+			return err
+		}
+		if names = slices.DeleteFunc(names, outside); len(names) > 0 {
+			t.add(slices.Min(names), q.Predicate)
+		}
+	}
+	return nil
 }
 
 // byTimestamp reads the claims that are dated in between, and returns where the next stretch
@@ -85,6 +112,9 @@ func (t *touched) add(subject, predicate string) {
 func (t *touched) byTimestamp(cursor string) (string, error) {
 	f := t.diff.ask.filter
 	f.Subject, f.SubjectPrefix, f.AsOf = "", false, &t.diff.to // with a prefix they would come by name
+	if len(t.predicates) > 1 {
+		f.Predicate = ""
+	}
 	for ; t.records < diffStretch; t.records += v1.DefaultLimit {
 		claims, next, err := t.view.Page(f, cursor, v1.DefaultLimit)
 		if err = cmp.Or(err, t.ctx.Err()); err != nil {
@@ -155,7 +185,11 @@ func (t *touched) event(e *assertion.Event) error {
 	case *assertion.SourceStatus:
 		return t.claims(onSource(entry.Source))
 	case *assertion.Predicate:
-		return t.claims(assertion.Filter{Predicate: entry.Name})
+		for _, name := range append([]string{entry.Name}, entry.Aliases...) {
+			if err := t.claims(assertion.Filter{Predicate: name}); err != nil {
+				return err
+			}
+		}
 	case *assertion.Alias:
 		return errors.Join(t.claims(assertion.Filter{Subject: entry.Name}), t.claims(assertion.Filter{Subject: entry.Canonical}))
 	case *assertion.Epoch:

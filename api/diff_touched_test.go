@@ -45,11 +45,13 @@ func TestDiffOfManySubjects(t *testing.T) {
 
 	between := fmt.Sprintf("from=%d&to=%d", now+5, now+15)
 	for query, want := range map[string]string{
-		between:                        "a:new a:retracted b:settled b:unsourced",
-		between + "&limit=1":           "a:new a:retracted b:settled b:unsourced",
-		between + "&subject=a:*":       "a:new a:retracted",
-		between + "&predicate=price":   "",
-		fmt.Sprintf("from=%d", now+10): "c:late",
+		between:                                            "a:new a:retracted b:settled b:unsourced",
+		between + "&limit=1":                               "a:new a:retracted b:settled b:unsourced",
+		between + "&subject=a:*":                           "a:new a:retracted",
+		between + "&subject=a:retracted":                   "a:retracted",
+		between + "&subject=b:unsourced":                   "b:unsourced",
+		between + "&predicate=price":                       "",
+		fmt.Sprintf("from=%d", now+10):                     "c:late",
 		fmt.Sprintf("from=%d&axis=as_of&limit=1", now-100): "a:new c:late",
 	} {
 		if got := f.changedSubjects(query); got != want {
@@ -59,6 +61,30 @@ func TestDiffOfManySubjects(t *testing.T) {
 	if p := read[v1.Problem](t, f.get("/v1/diff?from=1&cursor=x"), http.StatusBadRequest); p.Code != v1.CodeBadCursor {
 		t.Errorf("a made-up cursor: %+v", p)
 	}
+}
+
+func TestChangesUnderOtherNames(t *testing.T) {
+	f := drugs(newFixture(t))
+	f.record(&assertion.Settlement{Subject: "Semaglutide", Predicate: "nausea_rate", Value: new(assertion.Number(20)), Reason: "label"})
+	answers := watching(t, f, "/v1/watch?lens=recency&"+question)
+	answers.answer()
+	f.store.clock += 10
+	f.record(fact("Ozempic", "queasiness", 70, func(a *assertion.Assertion) { a.Timestamp = now + 10 }))
+	f.store.clock += 10
+	f.record(fact("Aspirin", "price", 3)) // moves the log past that second
+
+	for query, want := range map[string]string{
+		"predicate=nausea_rate":            "Ozempic",
+		"predicate=nausea_rate&axis=as_of": "Ozempic",
+		"subject=Sema*":                    "Semaglutide",
+		"subject=Sema*&aliases=false":      "",
+	} {
+		prints(t, query, f.changedSubjects(fmt.Sprintf("from=%d&to=%d&%s", now+5, now+10, query)), want)
+	}
+	_, change := answers.answer()
+	prints(t, "watched", change.After.Winner, "70")
+	prints(t, "claims since the decision", change.After.Settled.Since, "1")
+	prints(t, "in the list", fetched[v1.DecisionsResponse](f, "/v1/decisions").Decisions[0].Since, "1")
 }
 
 func TestFeedsStartAtATime(t *testing.T) {

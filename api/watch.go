@@ -118,12 +118,13 @@ type watch struct {
 	// decisions selects those told beside them: none where it is asked who or what a claim rests on.
 	decisions *assertion.Filter
 	// lens, if not nil, makes the watch tell of changed answers only: those to
-	// ask, the last of which it told, whose subject had these names then.
-	lens  lens.Lens
-	ask   ask
-	last  *v1.Outcome
-	names map[string]bool
-	buf   bytes.Buffer
+	// ask, the last of which it told, whose subject and predicate had these names then.
+	lens       lens.Lens
+	ask        ask
+	last       *v1.Outcome
+	names      map[string]bool
+	predicates []string
+	buf        bytes.Buffer
 }
 
 func (s *Server) newWatch(c *call) (*watch, error) {
@@ -312,7 +313,7 @@ func (w *watch) bears(e *assertion.Event) bool {
 	if claim == nil || claim.ParentHash != nil {
 		return true
 	}
-	return claim.Predicate == w.ask.filter.Predicate && w.names[claim.Subject]
+	return slices.Contains(w.predicates, claim.Predicate) && w.names[claim.Subject]
 }
 
 // matches reports whether an event is a claim, or new signatures of one, that
@@ -344,6 +345,9 @@ func (w *watch) resolve(first bool) (err error) {
 	}
 	defer func() { err = errors.Join(err, view.Close()) }()
 	r := reader{ctx: w.ctx, server: w.server, view: view, at: w.server.now(), scope: w.call.subjectScope()}
+	if w.predicates, _, err = r.predicateNames(w.ask.filter.Predicate); err != nil {
+		return err
+	}
 	names, _, err := r.entity(w.ask)
 	if err != nil {
 		return err
