@@ -30,6 +30,8 @@ type clusterView struct {
 
 type nodeRow struct {
 	v1.Member
+	// Reported says that the member's index, lag and agreement are known.
+	Reported bool
 	// Digest and Space are known only of nodes that were examined.
 	Digest, Space string
 }
@@ -137,7 +139,7 @@ func scheme(encrypted bool) string {
 }
 
 func nodeRowOf(member v1.Member, seen []doctor.Sighting) nodeRow {
-	row := nodeRow{Member: member}
+	row := nodeRow{Member: member, Reported: doctor.Reported(member)}
 	for _, s := range seen {
 		if s.Cluster == nil || s.Cluster.Node != member.Node {
 			continue

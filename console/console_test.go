@@ -2,10 +2,12 @@ package console
 
 import (
 	"math"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 )
 
@@ -100,4 +102,22 @@ func TestBoxesOfAnyGraphDoNotOverlap(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestOnlyAReportedDigestDiffers(t *testing.T) {
+	templates, err := parseTemplates()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for want, member := range map[string]v1.Member{
+		"unknown": {State: "alive"},
+		"differs": {State: "alive", AppliedIndex: 7},
+		"agrees":  {State: "alive", AppliedIndex: 7, DigestAgrees: true},
+	} {
+		var row strings.Builder
+		err := templates["cluster"].ExecuteTemplate(&row, "node", nodeRowOf(member, nil))
+		if err != nil || !strings.Contains(row.String(), want) {
+			t.Errorf("the row does not say %q (%v): %s", want, err, row.String())
+		}
+	}
 }
