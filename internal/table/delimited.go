@@ -238,6 +238,9 @@ func (r *delimitedReader) cell(text string) Cell {
 			return Cell{Text: strings.ReplaceAll(match[1], `""`, `"`), Kind: StringCell}
 		}
 	}
+	if rest, ok := strings.CutPrefix(text, "'"); ok && strings.IndexAny(rest, "=+-@") == 0 {
+		r.notes.add(r.lines.number, "an apostrophe before = + - or @ is kept, though an export may have added it; see --normalize")
+	}
 	if r.options.Unescape {
 		text = unescaper.Replace(text)
 	} else if r.separator == "\t" && (strings.Contains(text, `\n`) || strings.Contains(text, `\t`)) {

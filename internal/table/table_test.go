@@ -100,6 +100,19 @@ func TestAnEmptySurplusCellMayHideAShift(t *testing.T) {
 	}
 }
 
+func TestDoubtfulRowsAreNoted(t *testing.T) {
+	for row, want := range map[string]string{"x,'=1": "apostrophe", "# x,1": "comment", "x,1,": "more cells"} {
+		table, err := open(t, "a,b\n"+row, Options{}, "a", "b")
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = table.Each(t.Context(), func(Row) error { return nil })
+		if got := strings.Join(table.Notes(), "; "); err != nil || !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, %v; want a note with %q", row, got, err, want)
+		}
+	}
+}
+
 func TestJSON(t *testing.T) {
 	for content, want := range map[string]string{
 		`[{"a":1.10,"b":"}\""},7,{"a":null,"b":true}]`:    `1:1.10|}" 1:! 1:|true`,
