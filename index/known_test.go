@@ -106,7 +106,7 @@ func TestTheFirstUnknownClaim(t *testing.T) {
 		200: pastEveryClaim(),
 		999: pastEveryClaim(),
 	} {
-		if got, err := v.firstUnknown(at); err != nil || got != want {
+		if got, err := v.firstUnknown(spaceClaim, at); err != nil || got != want {
 			t.Errorf("at %d: %x, %v, want %x", at, got, err, want)
 		}
 	}

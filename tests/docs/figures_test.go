@@ -23,7 +23,7 @@ func TestFigures(t *testing.T) {
 		"docs/lenses.md":   {write("the newest %d claims", v1.MaxScannedClaims)},
 		"docs/limits.md": {
 			write("%d units per clock hour", limits.BaseQuota), write("source | %d |", limits.CostAssert), write("a vote | %d |", limits.CostVote),
-			write("the first %d claims", limits.FreeAfter), write("a trust of %.1f or more", limits.FreeTrust),
+			write("the first %d claims", limits.FreeAfter), write("is %.1f or more", limits.FreeTrust),
 		},
 		"docs/receipts.md": {write("at most %d claims", receipt.MaxClaims)},
 		"docs/trust.md":    {write("At most %d agents and %d pairs", trust.MaxAgents, trust.MaxRecords)},

@@ -77,7 +77,7 @@ func TestRolesScopesAndQuotasHold(t *testing.T) {
 	// Five units are one read. The quota may be renewed once in between, on the hour.
 	metered := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly, QuotaPerHour: 5, RatePerSecond: 1}).Secret)
 	metered.open("/").status(http.StatusOK).shows("drug", "secret")
-	if metered.open("/").StatusCode == http.StatusOK && metered.open("/").StatusCode == http.StatusOK {
+	if first, second := metered.open("/"), metered.open("/"); first.StatusCode == http.StatusOK && second.StatusCode == http.StatusOK {
 		t.Error("pages are not charged")
 	}
 }

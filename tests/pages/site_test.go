@@ -32,6 +32,7 @@ type site struct {
 }
 
 func start(t testing.TB, nodes int, settings ...string) *site {
+	t.Helper()
 	all := map[string]string{"auth-enabled": "true", "root-api-key": rootKey}
 	for pair := range slices.Chunk(settings, 2) {
 		all[pair[0]] = pair[1]
