@@ -5,6 +5,7 @@ COMMIT   ?= $(shell git rev-parse --short=12 HEAD 2>/dev/null || echo unknown)
 GO       ?= go
 IMAGE    ?= stemedb:$(VERSION)
 FUZZTIME ?= 5s
+QUESTIONS ?= 1000000
 
 # Programs, tests and tools are built alike, so that each dependency is compiled once.
 export CGO_ENABLED := 0
@@ -19,6 +20,11 @@ KINDS    ?=
 # Pinned, so that a new release of the linter cannot turn an old commit red.
 GOLANGCI_VERSION := v2.15.0
 GOLANGCI         := .cache/golangci-lint-$(GOLANGCI_VERSION)/golangci-lint
+
+NPM          := npm --prefix sdk/typescript
+NODE_MODULES := sdk/typescript/node_modules/.package-lock.json
+PYTHON_TOOLS := .cache/sdk-python
+WITH_PYTHON  := export PATH="$(CURDIR)/$(PYTHON_TOOLS)/bin:$$PATH";
 
 MODULE   := github.com/stemedb/stemedb
 COMMANDS := stemedb stemectl pharma-ingest load-test
@@ -35,10 +41,13 @@ LIMITS := api[.].*[.](authorize|admit|admitWrite|inspect|settle)$$|stemedb/(auth
 BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 
 .DEFAULT_GOAL := help
-.PHONY: help build up up-docker demo test test-race test-cluster test-docker fuzz bench bench-all load-test readiness storm bench-reads bench-limits costs lens-bench compat lint vuln fmt docs rules image clean
+.PHONY: help build up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
+.PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-race test-cluster test-docker storm fuzz
+.PHONY: bench bench-all load-test readiness bench-reads bench-console screenshots bench-search bench-limits costs
+.PHONY: lens-bench compat lint vuln fmt docs rules image clean
 
 help: ## List the targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 build: ## Build the static binaries into bin/
 	@mkdir -p bin
@@ -59,14 +68,8 @@ test: ## Run the whole test suite
 	$(GO) test -timeout 20m -parallel 3 ./tests/clustertest ./... # the longest first; its clusters mostly wait
 	$(GO) test -tags stemedb_next_format ./fsm
 
-.PHONY: test-sdk
-test-sdk: build ## Lint, type-check and test the SDKs against real nodes; needs Python 3.11+ and Node 20+
+test-sdk: test-sdk-python test-sdk-typescript test-sdk-openapi ## Lint, type-check and test the SDKs against real nodes; needs Python 3.11+ and Node 20+
 
-NPM          := npm --prefix sdk/typescript
-NODE_MODULES := sdk/typescript/node_modules/.package-lock.json
-
-.PHONY: test-sdk-typescript test-console sdk-typescript-types console-script
-test-sdk: test-sdk-typescript
 test-sdk-typescript: build $(NODE_MODULES) ## Lint, type-check and test the TypeScript SDK; needs Node 20+ and Chromium
 	$(NPM) run types -- --check
 	$(NPM) run bundle -- --check
@@ -83,30 +86,15 @@ sdk-typescript-types: build $(NODE_MODULES) ## Generate the TypeScript SDK's typ
 console-script: $(NODE_MODULES) ## Bundle the console's script from sdk/typescript
 	$(NPM) run bundle
 
-$(NODE_MODULES): sdk/typescript/package-lock.json
-	$(NPM) ci --ignore-scripts --include=dev --no-audit --no-fund
-
-PYTHON_TOOLS := .cache/sdk-python
-WITH_PYTHON  := export PATH="$(CURDIR)/$(PYTHON_TOOLS)/bin:$$PATH";
-
-.PHONY: test-sdk-python sdk-python-types
-test-sdk: test-sdk-python
 test-sdk-python: build $(PYTHON_TOOLS)/installed ## The Python part of test-sdk
 	$(WITH_PYTHON) scripts/python-types.sh --check
 	$(WITH_PYTHON) cd sdk/python && ruff format --check && ruff check && mypy && pytest -q
 
-.PHONY: test-sdk-openapi
-test-sdk: test-sdk-openapi
 test-sdk-openapi: build $(PYTHON_TOOLS)/installed ## Test /openapi.json with a generated Python client and schemathesis
 	$(WITH_PYTHON) cd tests/openapi && ruff format --check && ruff check && mypy && pytest -q
 
 sdk-python-types: $(PYTHON_TOOLS)/installed ## Generate the Python SDK's types from api/schemas.json
 	$(WITH_PYTHON) scripts/python-types.sh
-
-$(PYTHON_TOOLS)/installed: sdk/python/requirements-dev.txt
-	python3 -m venv --clear $(PYTHON_TOOLS)
-	$(PYTHON_TOOLS)/bin/pip install --quiet --no-compile --disable-pip-version-check -r $<
-	touch $@
 
 test-race: ## Run the tests of concurrent packages under the race detector
 	CGO_ENABLED=1 $(GO) test -race -timeout 30m $(CONCURRENT)
@@ -138,15 +126,12 @@ readiness: ## Run the production-readiness checklist for about 10 minutes; a dat
 bench-reads: ## Answer one question by skeptic, consensus, layered with 1,000 and 1,000,000 claims
 	$(GO) test -run '^$$' -bench '^BenchmarkReads$$' -timeout 20m ./index -million
 
-.PHONY: bench-console screenshots
 bench-console: ## Time the console's page of a question with 1,000 claims
 	$(GO) test -run '^$$' -bench . ./tests/pages
 
 screenshots: build ## Take the pictures of the console in docs/images; needs Chromium
 	$(GO) run ./tests/screenshots
 
-.PHONY: bench-search
-QUESTIONS ?= 1000000
 bench-search: ## Measure search among QUESTIONS questions: rebuild, size, latency beside writes, cost for writes
 	$(GO) run ./internal/bench/searchbench -questions $(QUESTIONS)
 
@@ -190,3 +175,11 @@ clean: ## Remove what was built and cached here
 
 $(GOLANGCI):
 	GOBIN=$(CURDIR)/$(dir $(GOLANGCI)) $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(GOLANGCI_VERSION)
+
+$(NODE_MODULES): sdk/typescript/package-lock.json
+	$(NPM) ci --ignore-scripts --include=dev --no-audit --no-fund
+
+$(PYTHON_TOOLS)/installed: sdk/python/requirements-dev.txt
+	python3 -m venv --clear $(PYTHON_TOOLS)
+	$(PYTHON_TOOLS)/bin/pip install --quiet --no-compile --disable-pip-version-check -r $<
+	touch $@
