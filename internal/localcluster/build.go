@@ -36,12 +36,14 @@ func Build(ctx context.Context, mainPackage string, flags ...string) (string, er
 	defer func() { _ = unlock() }()
 	program := filepath.Join(dir, filepath.Base(mainPackage))
 	args := append([]string{"build"}, flags...)
-	cmd := exec.CommandContext(ctx, "go", append(args, "-o", program+".new", "./"+mainPackage)...)
+	cmd := exec.CommandContext(ctx, "go", append(args, "-o", program+".built", "./"+mainPackage)...)
 	cmd.Dir = root
 	if output, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build %s: %w\n%s", mainPackage, err, output)
 	}
-	if err := os.Rename(program+".new", program); err != nil {
+	// What was built stays in place, so that the next build finds it current and does not link again.
+	next := program + ".new"
+	if err := errors.Join(os.RemoveAll(next), os.Link(program+".built", next), os.Rename(next, program)); err != nil {
 		return "", fmt.Errorf("build %s: %w", mainPackage, err)
 	}
 	return program, nil
