@@ -200,7 +200,7 @@ func TestRejectsInvalid(t *testing.T) {
 		{"subject is a number", set("subject", 1), CodeInvalidField, "subject"},
 		{"subject empty", set("subject", ""), CodeSubjectInvalid, "subject"},
 		{"subject too long", set("subject", long), CodeSubjectInvalid, "subject"},
-		{"subject too long in NFC", set("subject", strings.Repeat("\u0344", MaxNameBytes/4+1)), CodeSubjectInvalid, "subject"},
+		{"subject too long in NFC", set("subject", strings.Repeat("\u0958", MaxNameBytes/6+1)), CodeSubjectInvalid, "subject"},
 		{"subject with control", set("subject", "a\nb"), CodeSubjectInvalid, "subject"},
 		{"subject with C1 control", set("subject", "a\u0085b"), CodeSubjectInvalid, "subject"},
 		{"predicate too long", set("predicate", long), CodePredicateInvalid, "predicate"},
