@@ -116,7 +116,7 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 	source := number(b.sourceAt, nil, c.SourceHash)
 	for i := range c.Signatures {
 		id := c.Signatures[i].AgentID
-		if !id.Owned() { // anyone can sign for it
+		if _, heard := b.agentAt[id]; !heard && !id.Owned() { // anyone can sign for it
 			continue
 		}
 		// Who speaks after the label repeats it, or takes back what was wrong: the
