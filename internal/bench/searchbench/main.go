@@ -30,12 +30,14 @@ type bench struct {
 	*node
 	questions uint64
 	duration  time.Duration
+	data      string
 }
 
 func main() {
 	var b bench
 	flag.Uint64Var(&b.questions, "questions", 1_000_000, "questions to store")
 	flag.DurationVar(&b.duration, "duration", 90*time.Second, "how long to search; each measurement of writes takes a tenth of it")
+	flag.StringVar(&b.data, "data", "", "keep the node's data in this folder, and use what an earlier run left there")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	err := b.run(ctx)
@@ -79,6 +81,20 @@ func failures(m *loadtest.Measurement) error {
 }
 
 func (b *bench) load(ctx context.Context) error {
+	if b.data != "" {
+		b.process.DataDir = b.data
+		if _, _, err := b.restart(ctx, false); err != nil {
+			return err
+		}
+		health, err := b.db.Health(ctx, 0)
+		if err != nil {
+			return err
+		}
+		if health.AssertionsCount >= b.questions {
+			b.written.Store(health.AssertionsCount - b.questions)
+			return nil
+		}
+	}
 	m, err := measure(ctx, loadtest.Load{Workers: 4, Count: b.questions / loadBatch, Do: func(ctx context.Context, _ int, k uint64) error {
 		return b.storeBatch(ctx, k*loadBatch)
 	}})
@@ -98,7 +114,7 @@ func (b *bench) rebuild(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if uint64(all.Total) != b.questions {
+	if uint64(all.Total) < b.questions {
 		return fmt.Errorf("the index holds %d questions of %d", all.Total, b.questions)
 	}
 	fmt.Printf("rebuild: node ready after %.1f s, searchable after %.1f s\n", ready.Seconds(), searchable.Seconds())
