@@ -186,6 +186,10 @@ func docsRoute() route {
 // and the policy keeps it that way.
 func (s *Server) serveDocs(c *call) error {
 	c.Response().Header()["Content-Security-Policy"] = []string{"default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'; base-uri 'none'"}
-	send(c, http.StatusOK, "text/html; charset=utf-8", s.docs)
+	body, err := s.docs()
+	if err != nil {
+		return err
+	}
+	send(c, http.StatusOK, "text/html; charset=utf-8", body)
 	return nil
 }

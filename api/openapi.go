@@ -260,7 +260,11 @@ func openAPIRoute() route {
 }
 
 func (s *Server) serveOpenAPI(c *call) error {
-	send(c, http.StatusOK, v1.MediaJSON, s.openapi)
+	body, err := s.openapi()
+	if err != nil {
+		return err
+	}
+	send(c, http.StatusOK, v1.MediaJSON, body)
 	return nil
 }
 

@@ -460,8 +460,8 @@ func membersErr(err error) func(*fixture) {
 func TestEveryRouteKeepsItsDocument(t *testing.T) {
 	walk := calls(t)
 	routes := newFixture(t).server.Routes()
-	documented := 0
-	for _, item := range newContract(t, newFixture(t)).at("paths").(map[string]any) {
+	c, documented := newContract(t, newFixture(t)), 0
+	for _, item := range c.at("paths").(map[string]any) {
 		documented += len(item.(map[string]any))
 	}
 	if documented != len(routes) || len(walk) != len(routes) {
@@ -473,12 +473,12 @@ func TestEveryRouteKeepsItsDocument(t *testing.T) {
 			if len(requests) == 0 {
 				t.Fatal("the route is never called")
 			}
+			c.t = t
 			good, bad := false, false
 			for _, request := range requests {
 				f := newFixture(t)
 				nausea(f)
 				f.put(signed(claim(), "x"))
-				c := newContract(t, f)
 				if request.prepare != nil {
 					request.prepare(f)
 				}

@@ -68,8 +68,9 @@ type Server struct {
 	draining context.Context // ends when an http.Server of HTTPServer shuts down, and with it the watches
 	drain    context.CancelFunc
 	buffers  sync.Pool // of *bytes.Buffer
-	openapi  []byte
-	docs     []byte
+	// openapi and docs are rendered when they are first asked for, which keeps them out of the start.
+	openapi func() ([]byte, error)
+	docs    func() ([]byte, error)
 }
 
 // attachment is a Store with the id of its node.
@@ -97,12 +98,14 @@ func New(config Config) (*Server, error) {
 			return nil, fmt.Errorf("api: register the metrics of connections and limits: %w", err)
 		}
 	}
-	if s.openapi, err = openAPI(s.routes, config.Version); err != nil {
-		return nil, err
-	}
-	if s.docs, err = renderDocs(s.openapi); err != nil {
-		return nil, err
-	}
+	s.openapi = sync.OnceValues(func() ([]byte, error) { return openAPI(s.routes, config.Version) })
+	s.docs = sync.OnceValues(func() ([]byte, error) {
+		document, err := s.openapi()
+		if err != nil {
+			return nil, err
+		}
+		return renderDocs(document)
+	})
 	s.echo.Use(s.observe)
 	if len(config.AllowedOrigins) > 0 {
 		s.echo.Use(s.cors)
