@@ -128,7 +128,8 @@ type Config struct {
 	// entries after the last one take half of it, and no more stay after a snapshot
 	// than the other half holds. 0: only entries count.
 	LogBytes uint64
-	// LogStore is the kind of the raft log: raftlog.Bolt or raftlog.WAL.
+	// LogStore is the kind of the raft log: raftlog.Bolt or raftlog.WAL. Empty keeps the
+	// log that is there, and makes a new one a WAL log.
 	LogStore string
 	// LogCompactPercent makes a start compact the raft log if more than so much of
 	// its file is free (see raftlog.Compact). 0: never. A WAL log has nothing to compact.
@@ -211,7 +212,6 @@ func DefaultConfig() Config {
 		SnapshotThreshold: 65536,
 		TrailingLogs:      16384,
 		LogBytes:          384 << 20,
-		LogStore:          raftlog.Bolt,
 		WriteTimeout:      10 * time.Second,
 		ReadTimeout:       5 * time.Second,
 		SyncInterval:      250 * time.Millisecond,
@@ -280,7 +280,7 @@ func (c *Config) Validate() error {
 	if c.FormatRaiseAfter < 0 {
 		bad("format-raise-after is %v: it is a time, 0 for never", c.FormatRaiseAfter)
 	}
-	if c.LogStore != raftlog.Bolt && c.LogStore != raftlog.WAL {
+	if c.LogStore != "" && c.LogStore != raftlog.Bolt && c.LogStore != raftlog.WAL {
 		bad("log-store is %q: %s and %s are possible", c.LogStore, raftlog.Bolt, raftlog.WAL)
 	}
 	if c.LogCompactPercent < 0 || c.LogCompactPercent > 99 {

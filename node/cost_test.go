@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/internal/testkit/claimtest"
 	"github.com/stemedb/stemedb/internal/testkit/costs"
 	"github.com/stemedb/stemedb/internal/tracing"
+	"github.com/stemedb/stemedb/node/raftlog"
 )
 
 // syncsPerCommit is how often bbolt waits for the disk at each commit: for the
@@ -23,10 +24,11 @@ import (
 // compare that with the system calls.
 const syncsPerCommit = 2
 
-// countedNode is a cluster of one whose log nothing but the test writes to.
+// countedNode is a cluster of one whose log nothing but the test writes to. It is a
+// boltdb log, whose file counts its commits.
 func countedNode(t *testing.T) *Node {
 	t.Helper()
-	return startCluster(t, 1, func(_ int, c *Config) { c.TrustInterval = time.Hour }).leader()
+	return startCluster(t, 1, func(_ int, c *Config) { c.TrustInterval, c.LogStore = time.Hour, raftlog.Bolt }).leader()
 }
 
 // logSyncs is how often the raft log's file was synced since it was made, growth

@@ -34,10 +34,11 @@ func TestTheDataStaysItsOwners(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root can make files for others")
 	}
-	c := startCluster(t, 1, nil)
+	c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.LogStore = raftlog.Bolt })
 	write(t, c.leader(), 0, 5)
 	c.halt(0)
 	cfg := c.configs[0]
+	cfg.LogStore = ""
 	giveAway(t, cfg.DataDir)
 	backups := t.TempDir()
 	store, err := backup.OpenStore(backups, backup.Keys{})

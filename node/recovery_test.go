@@ -96,18 +96,18 @@ func TestAStateWithoutItsLogIsRecovered(t *testing.T) {
 				hashes := write(t, c.leader(), 0, 5)
 				cfg := &c.configs[0]
 				c.halt(0)
-				was, err := os.ReadFile(filepath.Join(cfg.DataDir, "raft.db"))
-				if err != nil {
+				log, was := filepath.Join(cfg.DataDir, "raft-wal"), t.TempDir()
+				if err := os.CopyFS(was, os.DirFS(log)); err != nil {
 					t.Fatal(err)
 				}
 				c.start(0)
 				hashes = append(hashes, write(t, c.leader(), 5, 5)...)
 				c.halt(0)
-				if err := os.Remove(filepath.Join(cfg.DataDir, "raft.db")); err != nil {
+				if err := os.RemoveAll(log); err != nil {
 					t.Fatal(err)
 				}
 				if older {
-					if err := os.WriteFile(filepath.Join(cfg.DataDir, "raft.db"), was, 0o600); err != nil {
+					if err := os.CopyFS(log, os.DirFS(was)); err != nil {
 						t.Fatal(err)
 					}
 				}

@@ -140,7 +140,7 @@ func TestANodeThatCannotKnowWhatItServedWaitsForALeader(t *testing.T) {
 // An earlier version goes on with the log and leaves the file committed as it is: what that
 // says is too little afterwards.
 func TestANodeThatAnEarlierVersionServedWaitsForALeader(t *testing.T) {
-	c := startCluster(t, 3, nil)
+	c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.LogStore = raftlog.Bolt })
 	hashes := write(t, c.leader(), 0, 5)
 	c.waitEqual()
 	c.halt(0)

@@ -19,11 +19,15 @@ needed: entries that snapshots have let go leave room for later ones in it. Take
 data-dir. It needs room on the disk for a copy of what is left. It may be interrupted at any point, and repeated.
 
 stemedb_log_store_size_bytes and stemedb_log_store_free_bytes say beforehand whether it is worth while. With log-compact-percent a
-node does the same when it starts.`,
+node does the same when it starts. A wal log gives its space back by itself, and is left as it is.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			_, s, err := readSettings(cmd)
 			if err != nil {
+				return err
+			}
+			if kind, err := raftlog.KindOf(s.Node.DataDir); err == nil && kind == raftlog.WAL {
+				_, err = fmt.Fprintln(cmd.OutOrStdout(), "raft log: nothing to compact, a wal log gives its space back by itself")
 				return err
 			}
 			before, after, err := raftlog.Compact(s.Node.DataDir)

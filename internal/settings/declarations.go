@@ -243,10 +243,10 @@ func raftSettings(d node.Config) []Setting {
 		{Name: "log-bytes", Default: strconv.FormatUint(d.LogBytes, 10), Kind: Bytes, set: unsigned(func(s *Server) *uint64 { return &s.Node.LogBytes }),
 			Help: "Approximate maximum size of the Raft log. A snapshot is due when the entries since the last one take half of it, and the entries that remain after a snapshot take at most the other half, whatever snapshot-threshold and trailing-logs say. What is written within snapshot-interval comes on top. 0: only the number of entries counts."},
 		{Name: "log-store", Default: d.LogStore, Kind: Text, set: text(func(s *Server) *string { return &s.Node.LogStore }),
-			Help: "Storage of the Raft log: `boltdb`, one bbolt file, or `wal`, append-only segments (docs/operations.md). A node with a log of the other kind does not start; `stemedb convert-log` converts it."},
+			Help: "Storage of the Raft log: `wal`, append-only segments, or `boltdb`, one bbolt file (docs/operations.md). Empty: the log that the data directory holds, and `wal` for a new one. If it is set, a node with a log of the other kind does not start; `stemedb convert-log` converts it."},
 		{Name: "log-compact-percent", Default: strconv.Itoa(d.LogCompactPercent), Kind: Number,
 			set:  func(s *Server, v string) (err error) { s.Node.LogCompactPercent, err = strconv.Atoi(v); return err },
-			Help: "Compacts the file of the Raft log at each start if more than this percentage of it is free. 0: never. The start waits for the copy, which needs free disk space, and later entries need the space again. Has no effect with log-store=wal."},
+			Help: "Compacts the file of the Raft log at each start if more than this percentage of it is free. 0: never. The start waits for the copy, which needs free disk space, and later entries need the space again. Has no effect on a `wal` log."},
 	}
 }
 

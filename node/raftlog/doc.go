@@ -3,6 +3,7 @@
 //
 // Open returns a Store of one of two kinds: Bolt, a single bbolt file (raft.db,
 // hashicorp/raft-boltdb), or WAL, a folder of segments (raft-wal, hashicorp/raft-wal).
+// New logs are WAL logs unless the options say otherwise.
 // Compact and Convert work on the log of a stopped node.
 //
 // # What it owns
@@ -54,6 +55,7 @@
 //     (TestTheNameOfASegmentIsSynced).
 //   - After a crash while a segment was sealed it refuses every append
 //     (TestAPartOfTheLastAppendCostsNothingElse).
+//   - Without its list of segments it deletes them (TestSegmentsWithoutTheirListAreDamage).
 //   - It takes damage in the last segment for the end of the log; see Past.
 //
 // # What it must never do

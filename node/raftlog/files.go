@@ -46,6 +46,12 @@ func KindOf(dir string) (string, error) {
 	return "", fmt.Errorf("%w: %s holds two logs: a conversion was interrupted at its end; run `stemedb convert-log` again", ErrKind, dir)
 }
 
+// hasSegments reports whether a data directory holds segments of a WAL log.
+func hasSegments(dir string) bool {
+	segments, err := fs.Glob(os.DirFS(walPath(dir)), "*.wal")
+	return err == nil && len(segments) > 0
+}
+
 // size is the size of the log's files in bytes, including space that is preallocated in
 // segments.
 func (s *Store) size() (bytes int64, err error) {
@@ -64,11 +70,15 @@ func (s *Store) size() (bytes int64, err error) {
 	return bytes, nil
 }
 
-// used is the part of the size that entries take, with the store's overhead.
+// used is the part of the size that entries take in a log that has just been opened, with
+// the store's overhead.
 func (s *Store) used() (uint64, error) {
 	size, err := s.size()
 	if bolt := s.bolt(); bolt != nil {
 		size -= int64(bolt.Stats().FreeAlloc)
+	}
+	if wal, ok := s.engine.(*walStore); ok {
+		size -= wal.end.unused
 	}
 	return uint64(max(size, 0)), err
 }

@@ -1,6 +1,7 @@
 package raftlog
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -43,7 +44,7 @@ type Store struct {
 
 // Options configure a Store.
 type Options struct {
-	// Kind is Bolt or WAL; empty means the kind that is there.
+	// Kind is Bolt or WAL; empty means the kind that is there, and WAL for a new log.
 	Kind string
 	// NoSync appends without fsync.
 	NoSync bool
@@ -57,7 +58,7 @@ type Options struct {
 	AppendSeconds prometheus.Observer
 	// Logger, if not nil, receives messages of the stores and about compactions.
 	Logger hclog.Logger
-	// SegmentBytes is the segment size of a WAL log; 0 means 64 MiB.
+	// SegmentBytes is the segment size of a WAL log; 0 means 16 MiB.
 	SegmentBytes int
 	// files replaces the file system below the segments in tests.
 	files types.VFS
@@ -68,8 +69,8 @@ type Options struct {
 // StoreLogs call ends with two fdatasyncs in a Bolt log, of the pages and then of the meta
 // page, and with one fsync in a WAL log.
 //
-// Errors: ErrKind if the directory holds a log of another kind, or none and the options
-// name no kind; ErrDamaged if the damage goes beyond single entries.
+// Errors: ErrKind if the directory holds a log of another kind; ErrDamaged if the damage
+// goes beyond single entries.
 func Open(dir string, o Options) (*Store, error) {
 	if err := errors.Join(removeCopy(boltPath(dir)), removeConversion(dir)); err != nil {
 		return nil, err
@@ -79,13 +80,13 @@ func Open(dir string, o Options) (*Store, error) {
 		return nil, err
 	}
 	switch {
-	case kind == "" && o.Kind == "":
-		return nil, fmt.Errorf("%w: %s holds no raft log", ErrKind, dir)
+	case kind == "" && hasSegments(dir): // raft-wal would delete them
+		return nil, fmt.Errorf("%w: %s is missing", ErrDamaged, walMetaPath(walPath(dir)))
 	case kind == "":
-		kind = o.Kind
+		kind = cmp.Or(o.Kind, WAL)
 	case o.Kind != "" && o.Kind != kind:
-		return nil, fmt.Errorf("%w: %s holds a log of the kind %s, and log-store is %s: set log-store to %s, or run `stemedb convert-log`",
-			ErrKind, dir, kind, o.Kind, kind)
+		return nil, fmt.Errorf("%w: %s holds a log of the kind %s, and log-store is %s: set log-store to %s or leave it out, or run `stemedb convert-log --log-store=%s`",
+			ErrKind, dir, kind, o.Kind, kind, o.Kind)
 	}
 	o.Kind = kind
 	store, err := openKind(dir, o)

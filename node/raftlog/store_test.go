@@ -2,12 +2,58 @@ package raftlog
 
 import (
 	"errors"
+	"os"
 	"testing"
 
+	"github.com/hashicorp/raft"
 	"go.etcd.io/bbolt"
 
 	"github.com/stemedb/stemedb/internal/testkit/logtest"
 )
+
+func TestWithoutAKindTheLogThatIsThereIsKept(t *testing.T) {
+	for made, want := range map[string]string{"": WAL, WAL: WAL, Bolt: Bolt} {
+		dir, model := t.TempDir(), logtest.Entries(1, 10, 1)
+		if err := os.Mkdir(walPath(dir), 0o700); err != nil { // as an interrupted first start leaves it
+			t.Fatal(err)
+		}
+		writeLog(t, dir, made, model)
+		logs, err := Open(dir, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer logs.Close()
+		logtest.MustBe(t, logs, model)
+		if kind, err := KindOf(dir); kind != want || err != nil {
+			t.Errorf("a log made as %q is of the kind %q, %v; want %s", made, kind, err, want)
+		}
+		if used, err := logs.used(); used > 1<<20 || err != nil {
+			t.Errorf("ten entries of a %s log count as %d bytes, %v", want, used, err)
+		}
+	}
+}
+
+func TestSegmentsWithoutTheirListAreDamage(t *testing.T) {
+	dir := t.TempDir()
+	writeLog(t, dir, WAL, logtest.Entries(1, 10, 1))
+	if err := os.Remove(walMetaPath(walPath(dir))); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Open(dir, Options{}); !errors.Is(err, ErrDamaged) || !hasSegments(dir) {
+		t.Errorf("open: %v; segments are left: %v", err, hasSegments(dir))
+	}
+}
+
+func writeLog(t *testing.T, dir, kind string, entries []*raft.Log) {
+	t.Helper()
+	logs, err := Open(dir, Options{Kind: kind, NoSync: true})
+	if err == nil {
+		err = errors.Join(logs.StoreLogs(entries), logs.Close())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
 
 func TestOldEntriesGoInStepsAndNewOnesAtOnce(t *testing.T) {
 	const last, begin = 3*removedAtOnce + 10, 2*removedAtOnce + 6

@@ -17,8 +17,9 @@ import (
 )
 
 // defaultSegment is the default segment size in bytes. Removing old entries frees disk
-// space in steps of this size.
-const defaultSegment = 64 << 20
+// space in steps of this size. It is a quarter of raft-wal's own default, because each segment
+// is preallocated, and a new one begins whenever a new leader truncates the log.
+const defaultSegment = 16 << 20
 
 // walStore is a log in segments (hashicorp/raft-wal). Term and vote are in a small bbolt
 // file beside them.

@@ -26,8 +26,9 @@ const segmentHead = 32
 
 // logEnd is what the last segment says about the end of the log.
 type logEnd struct {
-	reach uint64 // last entry that certainly existed, 0 if none is known
-	torn  bool   // more follows the last intact batch
+	reach  uint64 // last entry that certainly existed, 0 if none is known
+	torn   bool   // more follows the last intact batch
+	unused int64  // preallocated bytes that follow it, unless torn
 }
 
 func readLogEnd(path string) (end logEnd, err error) {
@@ -47,7 +48,11 @@ func readLogEnd(path string) (end logEnd, err error) {
 		}
 		end.reach, from, at = max(end.reach, last), next, next
 	}
-	end.torn = len(bytes.TrimLeft(s[min(at, len(s)):], "\x00")) > 0
+	rest := s[min(at, len(s)):]
+	if end.torn = bytes.Count(rest, []byte{0}) < len(rest); !end.torn {
+		end.unused = int64(len(rest))
+		return end, nil
+	}
 	for ; at+frameHeader <= len(s); at += frameHeader {
 		if kind, _, ok := s.frame(at); !ok || kind != segment.FrameCommit {
 			continue

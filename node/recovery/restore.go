@@ -149,6 +149,9 @@ func lockOccupied(dir string) (io.Closer, error) {
 func (p *place) build(ctx context.Context, cfg *Config, plan []backup.Found, r RestoreRequest, out *Restored) (err error) {
 	staged := *cfg
 	staged.DataDir = p.staging
+	if kind, err := raftlog.KindOf(cfg.DataDir); err == nil && staged.Log.Kind == "" {
+		staged.Log.Kind = kind // the service's settings may name it
+	}
 	state, err := restoreState(ctx, &staged, plan, r)
 	if err != nil {
 		return err

@@ -80,7 +80,7 @@ func logSize(t *testing.T, n *Node) int64 {
 // it does so by itself when it starts.
 func TestCompactionOfTheLog(t *testing.T) {
 	t.Parallel()
-	c := Start(t, Options{Settings: map[string]string{"trailing-logs": "20"}})
+	c := Start(t, Options{Settings: map[string]string{"trailing-logs": "20", "log-store": "boltdb"}})
 	n := c.Nodes[0]
 	bloat := func(from int) {
 		t.Helper()

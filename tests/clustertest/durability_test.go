@@ -136,7 +136,7 @@ func (w *watched) syncsOfAll() map[*Node]int {
 // boltdb log syncs its writes by fdatasync; by fsync it syncs a new length of its
 // file, whether it syncs its writes or not.
 func (w *watched) syncs(n *Node) int {
-	if w.c.logStore == "wal" {
+	if w.c.logStore != "boltdb" {
 		return w.c.syncs(n, "fsync")
 	}
 	return w.c.syncs(n, "fdatasync")

@@ -104,7 +104,7 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	c.WaitEqual()
 	c.MustHold(back, client.Consistency{}, hashes) // and so do the others
 	c.Stop(back)
-	back.Binary = released
+	back.Binary, back.Settings["log-store"] = released, "wal" // its data directory is a new one
 	from := len(c.Log(back))
 	c.do(back.Start())
 	c.WaitLog(back, from, "start the version that wrote it")

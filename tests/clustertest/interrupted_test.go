@@ -84,8 +84,11 @@ func TestOfflineCommandsAreRepeatedAfterAKill(t *testing.T) {
 	if !canTrace() {
 		t.Skip("strace is not installed, or may not trace here")
 	}
-	c := Start(t, Options{Nodes: 1})
+	c := New(t, Options{Nodes: 1})
 	n := c.Nodes[0]
+	n.Settings["log-store"] = "boltdb"
+	c.Restart(n)
+	c.WaitNodeKeys()
 	hashes := c.Write(0, 50)
 	c.Stop(n)
 	root := filepath.Join(c.Dir, "root")
@@ -119,9 +122,9 @@ func TestOfflineCommandsAreRepeatedAfterAKill(t *testing.T) {
 		{"compact", "boltdb", []string{"compact"}, "boltdb"},
 		{"convert-log", "boltdb", []string{"convert-log", "--log-store=wal"}, "wal"},
 		{"convert-log back", "wal", []string{"convert-log", "--log-store=boltdb"}, "boltdb"},
-		{"recover", "boltdb", []string{"recover", "--yes"}, "boltdb"},
-		{"restore", "", []string{"restore", found[0]}, "boltdb"},
-		{"restore in place of data", "wal", []string{"restore", found[0], "--force"}, "boltdb"},
+		{"recover", "wal", []string{"recover", "--yes"}, "wal"},
+		{"restore", "", []string{"restore", found[0]}, "wal"},
+		{"restore in place of data", "wal", []string{"restore", found[0], "--force", "--log-store=boltdb"}, "boltdb"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			prepare := func() {

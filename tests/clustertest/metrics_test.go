@@ -93,6 +93,7 @@ func TestMetrics(t *testing.T) {
 	for name, value := range map[string]string{
 		"auth-enabled": "true", "auth-open-metrics": "true", "root-api-key": rootSecret, "sync-interval": reportInterval.String(),
 		"http-max-connections": strconv.Itoa(maxConnections), "memtable-bytes": "1048576",
+		"log-store":                    "boltdb", // it has every metric of a wal log, and some more
 		"backup-url":                   filepath.Join(t.TempDir(), "backups"),
 		"autopilot-stabilization-time": "10s", // a demoted voter stays one until the others have shown it
 	} {

@@ -42,7 +42,7 @@ func openReleasedData(t *testing.T, settings map[string]string) {
 	}
 	want := export("before.ndjson")
 	c.Kill(n)
-	n.Binary = today
+	n.Binary, n.Settings["log-store"] = today, "" // it keeps the log that it finds
 	c.Restart(n)
 	got := export("after.ndjson")
 	if diff := cmp.Diff(want.records, got.records); diff != "" || len(got.claims) < 120 {

@@ -243,7 +243,9 @@ func readYAML(t *testing.T, path string, into any) {
 // Every metric and label that a panel or an alert names exists on the nodes of a
 // real cluster.
 func TestQueriesNameWhatNodesShow(t *testing.T) {
-	c := clustertest.Start(t, clustertest.Options{Settings: clustertest.NewNodeCertificates(t, 24*time.Hour).Settings()})
+	settings := clustertest.NewNodeCertificates(t, 24*time.Hour).Settings()
+	settings["log-store"] = "boltdb" // it has every metric of a wal log, and some more
+	c := clustertest.Start(t, clustertest.Options{Settings: settings})
 	db := c.Client()
 	key, err := client.GenerateKey()
 	if err != nil {
