@@ -17,6 +17,8 @@ type Epoch struct {
 	// Timestamp is when the epoch was declared, unix seconds.
 	Timestamp uint64         `json:"timestamp"`
 	Signature SignatureBytes `json:"signature"`
+
+	erased *Hash // the original hash, in the stand-in of a Tombstone
 }
 
 // DecodeEpochJSON reads the JSON form as strictly as DecodeJSON and normalises
@@ -84,7 +86,12 @@ func (e *Epoch) ContentBytes() []byte {
 }
 
 // Hash returns the identity of the epoch.
-func (e *Epoch) Hash() Hash { return hashContent(epochContext, e.ContentBytes()) }
+func (e *Epoch) Hash() Hash {
+	if e.erased != nil {
+		return *e.erased
+	}
+	return hashContent(epochContext, e.ContentBytes())
+}
 
 // Sign makes key's owner the agent and signs. The epoch must be normalised.
 func (e *Epoch) Sign(key PrivateKey) {

@@ -33,11 +33,14 @@ const (
 	KindPredicate  // Predicate
 	KindSettlement // Settlement
 	KindCorrection // Correction: a claim with supersessions, all or nothing; it exists in the log's commands only
+	KindErasure    // Erasure
+	KindTombstone  // Tombstone
 )
 
 func (k Kind) String() string {
 	names := [...]string{"", "assertion", "vote", "epoch", "supersession", "endorsement", "source", "source_status",
-		"alias", "label", "seeds", "node_key", "trust", "truth", "clock", "cosignature", "api_key", "decision", "admitted", "predicate", "settlement", "correction"}
+		"alias", "label", "seeds", "node_key", "trust", "truth", "clock", "cosignature", "api_key", "decision", "admitted", "predicate", "settlement", "correction",
+		"erasure", "tombstone"}
 	if k > 0 && int(k) < len(names) {
 		return names[k]
 	}
@@ -47,8 +50,8 @@ func (k Kind) String() string {
 // ParseKind reads a kind by its name, as String writes it. The error is an
 // *Error with the code invalid_field.
 func ParseKind(s string) (Kind, error) {
-	for k := KindAssertion; k <= KindSettlement; k++ {
-		if k != KindAdmitted && k.String() == s {
+	for k := KindAssertion; k <= KindTombstone; k++ {
+		if k != KindAdmitted && k != KindCorrection && k.String() == s {
 			return k, nil
 		}
 	}
@@ -59,6 +62,8 @@ func ParseKind(s string) (Kind, error) {
 // cluster that writes a lower one may not understand it.
 func FormatOf(e Entry) uint16 {
 	switch e := e.(type) {
+	case *Erasure, *Tombstone:
+		return ErasureFormat
 	case *Predicate, *Settlement, *Correction:
 		return 3
 	case *Supersession:
@@ -172,6 +177,10 @@ func DecodeEntry(k Kind, record []byte) (Entry, error) {
 		e = new(Settlement)
 	case KindCorrection:
 		e = new(Correction)
+	case KindErasure:
+		e = new(Erasure)
+	case KindTombstone:
+		e = new(Tombstone)
 	default:
 		return nil, &Error{Code: CodeRecordInvalid, Detail: fmt.Sprintf("no entry has the kind %s", k)}
 	}

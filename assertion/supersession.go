@@ -20,6 +20,8 @@ type Supersession struct {
 	// Timestamp is when the agent decided, unix seconds.
 	Timestamp uint64         `json:"timestamp"`
 	Signature SignatureBytes `json:"signature"`
+
+	erased *Hash // the original hash, in the stand-in of a Tombstone
 }
 
 // DecodeSupersessionJSON reads the JSON form as strictly as DecodeJSON and
@@ -92,6 +94,9 @@ func (s *Supersession) ContentBytes() []byte {
 
 // Hash returns the identity of the supersession.
 func (s *Supersession) Hash() Hash {
+	if s.erased != nil {
+		return *s.erased
+	}
 	return hashContent(supersessionContext, s.ContentBytes())
 }
 

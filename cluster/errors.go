@@ -48,9 +48,16 @@ var (
 	ErrFutureState = errors.New("that state lies in the future")
 	// ErrNotFound means that what is asked for is not there.
 	ErrNotFound = errors.New("not found")
+	// ErrErased means that an administrator has erased it. It is an ErrNotFound.
+	ErrErased error = erased{}
 	// ErrBadCursor means that a cursor was not made for this query.
 	ErrBadCursor = errors.New("the cursor is not one of this query")
 )
+
+type erased struct{}
+
+func (erased) Error() string { return "erased by an administrator" }
+func (erased) Unwrap() error { return ErrNotFound }
 
 // Why the members were not changed.
 var (

@@ -58,12 +58,14 @@ const (
 	Unreviewable                      // a co-signature that the content defence would quarantine
 	WorkReused                        // the proof of work has admitted something else before
 	WorkStale                         // the proof of work is too far from the commit time
+	Erased                            // the entry was erased, or the claim that it is about
 )
 
 var outcomes = [...]string{
 	Created: "created", Exists: "exists", Cosigned: "cosigned", NotOwner: "not_owner", ParentNotFound: "parent_not_found",
 	V1Cosign: "v1_cosign", TooManySigners: "too_many_signers", TargetNotFound: "target_not_found", ParentDiffers: "parent_differs",
 	Outdated: "outdated", Quarantined: "quarantined", Held: "held", Unreviewable: "unreviewable", WorkReused: "work_reused", WorkStale: "work_stale",
+	Erased: "erased",
 }
 
 // Known reports whether this version knows the outcome. A newer leader may answer

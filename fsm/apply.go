@@ -184,7 +184,7 @@ func (f *FSM) write(batch *index.Batch, record []byte, c assertion.Commit) (r cl
 		r.Outcome, err = batch.Assert(a, hash, c, admission)
 		return r, 1, err
 	}
-	if kind == 0 || kind == assertion.KindCosignature || kind == assertion.KindAdmitted || kind > assertion.KindCorrection {
+	if kind == 0 || kind == assertion.KindCosignature || kind == assertion.KindAdmitted || kind > assertion.KindTombstone {
 		return r, 0, fmt.Errorf("%w: an entry of the kind %d; it was written by a newer stemedb: upgrade this node", ErrUnknownCommand, kind)
 	}
 	e, err := assertion.DecodeEntry(kind, record)

@@ -9,8 +9,9 @@ package fsm
 // go back. A build that is older than the cluster's format stops.
 //
 // Formats: 1, that of commit a51182b; 2, with the ids of members; 3, with descriptions of predicates,
-// settlements, corrections and restored claims (docs/operations.md lists them).
-const FormatVersion uint16 = 3
+// settlements, corrections and restored claims; 4, with erasures and tombstones
+// (docs/operations.md lists them).
+const FormatVersion uint16 = 4
 
 // writeVersion is the version of the command of writes in a format.
 func writeVersion(uint16) byte { return 1 }

@@ -31,6 +31,7 @@ type Batch struct {
 	topics   map[string]*topic        // touched questions by name; written at Commit
 	agents   map[string]*agentRecord  // agents on questions by key; written at Commit
 	awaited  map[assertion.Hash][]seq // new claims that are derived from ones that are not there
+	thinned  map[string]*topic        // questions that lost claims to an erasure
 	turns    []turn                   // changes of the term
 	head     *head                    // as if the batch were committed now; the views' from then on
 	closed   bool
@@ -148,7 +149,7 @@ func (b *Batch) Commit() error {
 	if err := b.pay(); err != nil {
 		return err
 	}
-	if err := errors.Join(b.writeDisputes(), b.writeSupport(), b.writeAgents()); err != nil {
+	if err := errors.Join(b.writeDisputes(), b.writeSupport(), b.writeAgents(), b.dropEmptyTopics()); err != nil {
 		return err
 	}
 	if err := b.writeTurns(); err != nil {
@@ -202,6 +203,9 @@ func (b *Batch) Assert(a *assertion.Assertion, h assertion.Hash, c assertion.Com
 	}
 	if !errors.Is(err, pebble.ErrNotFound) {
 		return 0, err
+	}
+	if refused, err := b.refuses(a, c); err != nil || refused {
+		return cluster.Erased, err
 	}
 	var parent *storedClaim
 	ruling := ""

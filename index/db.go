@@ -58,6 +58,7 @@ type DB struct {
 	damage  atomic.Pointer[error]
 	once    sync.Once
 	writer  writer
+	erased  erasedFilter
 	commits atomic.Uint64
 	// head is the committed one, nil while a batch is being committed. A snapshot
 	// has it if it is the same, and not nil, before and after the snapshot is taken.
@@ -113,7 +114,7 @@ func Open(dir string, o Options) (*DB, error) {
 	if d.writer.head, err = d.readHead(db); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
-	if err := errors.Join(d.readDescribed(), d.silence(), d.resum()); err != nil {
+	if err := errors.Join(d.readDescribed(), d.readErased(), d.silence(), d.resum()); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
 	d.head.Store(d.writer.head)

@@ -10,7 +10,7 @@
 //     with decay and without, for values that exclude each other and for those that do
 //     not, kept current with each write, so that the skeptic, consensus and layered cost
 //     as much as there are distinct values, not claims.
-//   - Everything else of the log, in log order and never changed: votes, epochs,
+//   - Everything else of the log, in log order: votes, epochs,
 //     supersessions, sources, aliases, labels and the rest, found through one
 //     space of lookups (lookups.go). So a view can show what was known at any
 //     committed_at (history.go, rewind.go), and the feed is a walk.
@@ -37,6 +37,8 @@
 //     new one, and a removed claim leaves nothing behind. They are made anew only
 //     after an earlier version wrote to the index (resum.go). The time of the read comes in only when a sum is evaluated:
 //     × 2^(−T / half-life).
+//   - Only an erasure changes what is stored (erase.go). No live key or value holds the
+//     content afterwards, for views of the past too, and it is never stored again (erased.go).
 //   - Keys that nobody owns are nobody's voice.
 //   - A node can go back to a version that writes command format 2: until the format is
 //     raised, what such a version reads is kept too (former.go).

@@ -21,11 +21,14 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 	if e.Kind() == assertion.KindClock {
 		return cluster.Created, hash, nil // its commit time is all that it is
 	}
+	if refused, err := b.refuses(e, c); err != nil || refused {
+		return cluster.Erased, hash, err
+	}
 	outcome, err := b.judge(e, hash, record)
 	ruling := ""
 	switch e.Kind() {
 	case assertion.KindSourceStatus, assertion.KindAlias, assertion.KindLabel, assertion.KindSeeds,
-		assertion.KindPredicate, assertion.KindSettlement: // nobody owns what these decide on
+		assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindTombstone: // nobody owns what these decide on
 		ruling = admission.Authority
 	}
 	if err == nil && outcome == cluster.NotOwner && admission.Authority != "" {
@@ -46,6 +49,9 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 		if err := b.blind.Set(keyTrust, s[:], nil); err != nil {
 			return 0, hash, err
 		}
+	}
+	if erasure, ok := e.(*assertion.Erasure); ok {
+		return cluster.Created, hash, b.erase(erasure, c)
 	}
 	return cluster.Created, hash, b.takeEffect(e)
 }
@@ -105,6 +111,10 @@ func (b *Batch) judge(e assertion.Entry, hash assertion.Hash, record []byte) (cl
 		return b.judgeAPIKey(e, record)
 	case *assertion.Decision:
 		return b.judgeDecision(e)
+	case *assertion.Erasure:
+		return b.unlessPresent(e)
+	case *assertion.Tombstone:
+		return b.judgeTombstone(e)
 	}
 	// The rest has a newest record, which the same one again does not change.
 	keys := lookups(e, seq{})
@@ -249,7 +259,7 @@ func (b *Batch) judgeStatus(e *assertion.SourceStatus, record []byte) (cluster.O
 	if _, cited := b.sources[e.Source]; cited {
 		return cluster.Created, nil
 	}
-	for _, prefix := range [][]byte{lookup(aboutSource, e.Source[:]), key(spaceSource, e.Source[:])} {
+	for _, prefix := range [][]byte{lookup(aboutSource, e.Source[:]), key(spaceSource, e.Source[:]), lookup(aboutCited, e.Source[:])} {
 		if found, err := b.db.any(b.recall, prefix); err != nil || found {
 			return cluster.Created, err
 		}
@@ -285,6 +295,8 @@ func (b *Batch) takeEffect(e assertion.Entry) error {
 		})
 	case *assertion.Decision:
 		return b.decide(e)
+	case *assertion.Tombstone:
+		return errors.Join(b.bar(e.Hash), b.takeEffect(e.StandIn()))
 	case *assertion.Predicate:
 		b.db.writer.described[e.Name] = describe(e) // of a batch that fails nothing is read any more
 	case *assertion.SourceStatus:

@@ -12,7 +12,7 @@ import (
 
 // Feed returns up to limit events after a position, in log order, of some kinds
 // if any are named. What was
-// there before a position never changes, so that a reader who continues from
+// there before a position changes only by an erasure, so that a reader who continues from
 // the last event's position, on whatever node, misses and repeats nothing. A
 // claim that the content defence hides is no event; the decision that shows it
 // is one, and from then on it is also found at its own position.

@@ -11,8 +11,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Entries that are no claim lie in log order under spaceEntry and are never
-// changed: what counts of them at a time is found through the keys of
+// Entries that are no claim lie in log order under spaceEntry and only an erasure
+// changes them: what counts of them at a time is found through the keys of
 // spaceLookup, whose second byte says what they are about.
 const (
 	aboutHash         = 'h' // hash of a signed entry, sequence
@@ -36,6 +36,10 @@ const (
 	aboutOtherName    = 'b' // other name of a predicate 0 its name 0, sequence
 	aboutSettlement   = 'z' // question, sequence
 	aboutFinding      = 'f' // question, value, ^time ^sequence of a claim with findings that is not hidden
+	aboutErasure      = 'u' // id 0 part, sequence
+	aboutErased       = 'x' // hash of an erased entry, without a sequence
+	aboutTombstone    = 'g' // hash of an erased entry, first signer, sequence
+	aboutCited        = 'j' // source of an erased claim, without a sequence
 )
 
 func lookup(about byte, parts ...[]byte) []byte {
@@ -85,6 +89,10 @@ func lookups(e assertion.Entry, s seq) [][]byte {
 		return [][]byte{lookup(aboutAPIKey, []byte(e.ID), zero, s[:])}
 	case *assertion.Decision:
 		return [][]byte{lookup(aboutDecision, e.Claim[:], s[:])}
+	case *assertion.Erasure:
+		return [][]byte{lookup(aboutErasure, []byte(e.ID), zero, binary.BigEndian.AppendUint32(nil, e.Part), s[:])}
+	case *assertion.Tombstone:
+		return append([][]byte{lookup(aboutTombstone, e.Hash[:], e.Signatures[0].AgentID[:], s[:])}, lookups(e.StandIn(), s)...)
 	case *assertion.Seeds:
 		return [][]byte{lookup(aboutSeeds, s[:])}
 	case *assertion.Computed:
@@ -164,6 +172,7 @@ func (d *DB) entryAt(r pebble.Reader, s seq) (e assertion.Recorded[assertion.Ent
 		return e, err
 	}
 	e, err = decodeEntry(s, raw)
+	e.Entry = inEffect(e.Entry)
 	return e, d.explain(err)
 }
 

@@ -129,11 +129,11 @@ func (v *View) Count() uint64 { return v.head.count }
 // have the same digest, whatever logs they came through.
 func (v *View) Digest() assertion.Hash { return v.head.digest.Sum() }
 
-// Get returns the claim with a hash, or cluster.ErrNotFound.
+// Get returns the claim with a hash, or cluster.ErrNotFound, which may be cluster.ErrErased.
 func (v *View) Get(h assertion.Hash) (*assertion.Claim, error) {
 	raw, err := v.db.get(v.snapshot, hashKey(h))
 	if errors.Is(err, pebble.ErrNotFound) {
-		return nil, fmt.Errorf("%w: claim %s", cluster.ErrNotFound, h)
+		return nil, v.missing(h)
 	}
 	if err != nil {
 		return nil, err

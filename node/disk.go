@@ -198,7 +198,7 @@ func exempt(records [][]byte) bool {
 			return false
 		}
 		switch kind {
-		case assertion.KindAPIKey, assertion.KindNodeKey, assertion.KindClock, assertion.KindSourceStatus, assertion.KindDecision:
+		case assertion.KindAPIKey, assertion.KindNodeKey, assertion.KindClock, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindErasure:
 		default:
 			return false
 		}

@@ -22,6 +22,9 @@ import (
 // ErrFormat (nothing was proposed),
 // ErrOutcomeUnknown (some entries may have taken effect; repeat the call).
 func (n *Node) Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
+	if erased := n.fsm.Barred(entries); len(erased) > 0 {
+		return n.writeUnerased(ctx, caller, entries, erased)
+	}
 	records, format := make([][]byte, len(entries)), n.fsm.Format()
 	for i, e := range entries {
 		if needs := assertion.FormatOf(e); needs > format { // what the log says, every member understands

@@ -1,0 +1,136 @@
+package assertion
+
+import (
+	"fmt"
+	"math"
+	"strings"
+
+	"github.com/zeebo/blake3"
+)
+
+const (
+	// ErasureFormat is the first command format with erasures and tombstones.
+	ErasureFormat = 4
+	// MaxErased bounds each list in one Erasure, and so the time that applying it takes.
+	MaxErased = 500
+)
+
+// Erasure removes content for good. It names that content by hashes only. A large erasure
+// is several entries with the same ID.
+type Erasure struct {
+	// ID is random, 1 to 32 bytes. Part counts its entries from 0.
+	ID   string `json:"id"`
+	Part uint32 `json:"part"`
+	// Reason is the legal ground or a ticket number: 1 to MaxReasonBytes bytes without NUL.
+	Reason string `json:"reason"`
+	// Names lets nodes find the erased names in what they keep outside the log.
+	Names []NameHash `json:"names,omitempty"`
+	// Claims are erased with their votes, supersessions and review decisions.
+	Claims []Hash `json:"claims,omitempty"`
+	// Redactions are the other entries that are erased, whole or in part.
+	Redactions []Redaction `json:"redactions,omitempty"`
+}
+
+// Redaction names an entry other than a claim.
+type Redaction struct {
+	Position Position `json:"position"`
+	// Hash is the entry's EntryHash. A different entry at that position is left alone.
+	Hash Hash `json:"hash"`
+	// Fields selects the texts that Redact blanks; 0 erases the whole entry.
+	Fields uint64 `json:"fields,omitempty"`
+}
+
+// EntryHash is the hash by which erasures name an entry: the hash that was signed, or
+// that of the kind and record of an unsigned entry.
+func EntryHash(e Entry) (Hash, error) {
+	switch e := e.(type) {
+	case *Assertion:
+		return e.ContentHash(), nil
+	case interface{ Hash() Hash }:
+		return e.Hash(), nil
+	}
+	record, err := AppendEntry(nil, e)
+	return blake3.Sum256(record), err
+}
+
+// Kind implements Entry.
+func (*Erasure) Kind() Kind { return KindErasure }
+
+// Validate checks the ID, the reason and the lengths of the lists. The error is an *Error
+// with the code invalid_field.
+func (e *Erasure) Validate() error {
+	fault := func(field, detail, fix string) error {
+		return &Error{Code: CodeInvalidField, Field: field, Detail: detail, Fix: fix}
+	}
+	switch {
+	case e.ID == "" || len(e.ID) > maxKeyID:
+		return fault("id", fmt.Sprintf("%d bytes, not 1 to %d", len(e.ID), maxKeyID), "use the id that the cluster gave the erasure")
+	case strings.TrimSpace(e.Reason) == "":
+		return fault("reason", "empty", "give the legal ground or a ticket number")
+	case len(e.Reason) > MaxReasonBytes:
+		return fault("reason", fmt.Sprintf("%d bytes, more than %d", len(e.Reason), MaxReasonBytes), "shorten it")
+	case max(len(e.Names), len(e.Claims), len(e.Redactions)) > MaxErased:
+		return fault("claims", fmt.Sprintf("a list has more than %d hashes", MaxErased), "split the erasure into parts")
+	}
+	return checkText(e.Reason, CodeInvalidField, "reason")
+}
+
+// MarshalBinary returns the record, [id, part, reason, [[hash, length], …], [claim, …],
+// [[index, offset, hash, fields], …]]; the error is always nil.
+func (e *Erasure) MarshalBinary() ([]byte, error) {
+	b := appendArray(beginRecord(64+len(e.Reason)+48*(len(e.Names)+len(e.Claims)+len(e.Redactions))), 6)
+	b = appendText(appendUint(appendText(b, e.ID), uint64(e.Part)), e.Reason)
+	b = appendArray(b, len(e.Names))
+	for _, name := range e.Names {
+		b = appendUint(appendBytes(appendArray(b, 2), name.Hash[:]), uint64(name.Length))
+	}
+	b = appendArray(b, len(e.Claims))
+	for _, claim := range e.Claims {
+		b = appendBytes(b, claim[:])
+	}
+	b = appendArray(b, len(e.Redactions))
+	for _, r := range e.Redactions {
+		b = appendUint(appendUint(appendArray(b, 4), r.Position.Index), uint64(r.Position.Offset))
+		b = appendUint(appendBytes(b, r.Hash[:]), r.Fields)
+	}
+	return b, nil
+}
+
+// UnmarshalBinary reads a record and accepts only the bytes that MarshalBinary writes;
+// the error is an *Error with the code record_invalid.
+func (e *Erasure) UnmarshalBinary(b []byte) error {
+	r, err := openRecord(b)
+	if err != nil {
+		return err
+	}
+	upTo := func(limit uint64) uint64 {
+		n := r.uint()
+		if n > limit {
+			r.fail("%d is more than %d", n, limit)
+		}
+		return n
+	}
+	hash := func() (h Hash) {
+		r.fixed(h[:])
+		return h
+	}
+	r.array(6, 6)
+	decoded := Erasure{ID: r.text(), Part: uint32(upTo(math.MaxUint32)), Reason: r.text()}
+	for range r.array(0, MaxErased) {
+		r.array(2, 2)
+		decoded.Names = append(decoded.Names, NameHash{Hash: hash(), Length: int(upTo(math.MaxUint16))})
+	}
+	for range r.array(0, MaxErased) {
+		decoded.Claims = append(decoded.Claims, hash())
+	}
+	for range r.array(0, MaxErased) {
+		r.array(4, 4)
+		at := Position{Index: r.uint(), Offset: uint16(upTo(math.MaxUint16))}
+		decoded.Redactions = append(decoded.Redactions, Redaction{Position: at, Hash: hash(), Fields: r.uint()})
+	}
+	if err := r.done(); err != nil {
+		return err
+	}
+	*e = decoded
+	return nil
+}

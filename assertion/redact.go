@@ -1,0 +1,71 @@
+package assertion
+
+import "slices"
+
+// ErasedText stands where a text was erased.
+const ErasedText = "[erased]"
+
+// Bits of Redaction.Fields for labels and settlements.
+const (
+	FieldValue  = 1 << iota // the value of either
+	FieldReason             // the reason of a settlement
+)
+
+// Texts returns what Redact can blank in an unsigned entry. Bit i of its fields selects
+// text i, so the order is part of the log's format.
+func Texts(e Entry) []string {
+	var texts []string
+	for _, field := range textFields(e) {
+		texts = append(texts, field.text)
+	}
+	return texts
+}
+
+// Redact blanks the selected texts of an unsigned entry in place. The entry stays valid and
+// keeps its effect, except that a label or settlement without its value is taken back.
+func Redact(e Entry, fields uint64) {
+	for i, field := range textFields(e) {
+		if fields>>i&1 == 1 {
+			field.blank()
+		}
+	}
+}
+
+type textField struct {
+	text  string
+	blank func()
+}
+
+func textFields(e Entry) []textField {
+	replaced := func(text *string) textField { return textField{*text, func() { *text = ErasedText }} }
+	emptied := func(text *string) textField { return textField{*text, func() { *text = "" }} }
+	switch e := e.(type) {
+	case *Source:
+		return []textField{emptied(&e.URI), replaced(&e.Title), emptied(&e.Content)}
+	case *SourceStatus:
+		return []textField{replaced(&e.Reason)}
+	case *Decision:
+		return []textField{replaced(&e.Reason), replaced(&e.Reviewer)}
+	case *APIKey:
+		return []textField{replaced(&e.Name)}
+	case *Erasure:
+		return []textField{replaced(&e.Reason)}
+	case *Label:
+		return []textField{{e.Object.text, func() { e.Object, e.Removed = Text(ErasedText), true }}}
+	case *Settlement:
+		value := textField{blank: func() { e.Value = nil }}
+		if e.Value != nil {
+			value.text = e.Value.text
+		}
+		return []textField{value, replaced(&e.Reason), replaced(&e.By)}
+	case *Predicate:
+		fields := []textField{replaced(&e.Description)}
+		for _, alias := range e.Aliases {
+			fields = append(fields, textField{alias, func() {
+				e.Aliases = slices.DeleteFunc(e.Aliases, func(other string) bool { return other == alias })
+			}})
+		}
+		return fields
+	}
+	return nil
+}

@@ -1,0 +1,189 @@
+package index
+
+import (
+	"bytes"
+	"errors"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// erase applies an erasure. Hashes that are not in the index are barred all the same: a
+// restored backup may be older than what they name.
+func (b *Batch) erase(e *assertion.Erasure, c assertion.Commit) error {
+	for _, h := range e.Claims {
+		if err := errors.Join(b.eraseClaim(h), b.bar(h)); err != nil {
+			return err
+		}
+	}
+	for _, r := range e.Redactions {
+		if err := errors.Join(b.redact(r, c), b.bar(r.Hash)); err != nil {
+			return err
+		}
+	}
+	return b.needPurge(c)
+}
+
+// eraseClaim replaces a claim, and what was said about it, with tombstones.
+func (b *Batch) eraseClaim(h assertion.Hash) error {
+	s, err := b.find(h)
+	if errors.Is(err, pebble.ErrNotFound) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if err := b.uncount(s); err != nil {
+		return err
+	}
+	return errors.Join(b.deleteClaim(s), b.buryClaim(&s.claim), b.eraseAbout(h))
+}
+
+// uncount takes a claim out of the support of its question.
+func (b *Batch) uncount(s *storedClaim) error {
+	c := &s.claim
+	if err := b.change(s, func() { c.Superseded = true }); err != nil {
+		return err
+	}
+	t, err := b.topicOf(s)
+	if err != nil {
+		return err
+	}
+	if b.thinned == nil {
+		b.thinned = map[string]*topic{}
+	}
+	b.thinned[string(question(c.Subject, c.Predicate))] = t
+
+	// Later batches cannot pay what is owed for a claim that is gone.
+	for t.owed > 0 {
+		rest, err := b.db.get(b.recall, supportKey(supportOwed, t.id[:], c.Hash[:]))
+		if errors.Is(err, pebble.ErrNotFound) {
+			break
+		}
+		if err == nil {
+			err = b.followAfter(s, seq(rest))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	links, err := b.keysBelow(supportKey(supportDerived, t.id[:], c.Hash[:]))
+	for _, from := range c.DerivedFrom {
+		links = append(links, supportKey(supportDerived, t.id[:], from[:], s.seq[:]))
+		if waiting, ok := b.awaited[from]; ok {
+			b.awaited[from] = slices.DeleteFunc(waiting, func(at seq) bool { return at == s.seq })
+		}
+	}
+	for _, k := range links {
+		err = errors.Join(err, b.recall.Delete(k, nil))
+	}
+	return err
+}
+
+func (b *Batch) keysBelow(prefix []byte) (keys [][]byte, err error) {
+	err = b.each(prefix, func(k, _ []byte) error {
+		keys = append(keys, bytes.Clone(k))
+		return nil
+	})
+	return keys, err
+}
+
+// deleteClaim undoes create: it deletes a claim and every key that finds it.
+func (b *Batch) deleteClaim(s *storedClaim) error {
+	c, o := &s.claim, s.order()
+	q := question(c.Subject, c.Predicate)
+	keys := [][]byte{
+		key(spaceQuestion, q, o[:]),
+		key(spaceSubject, []byte(c.Subject), zero, o[:]),
+		key(spacePredicate, []byte(c.Predicate), zero, o[:]),
+		key(spaceSource, c.SourceHash[:], o[:]),
+		key(spaceAll, o[:]),
+	}
+	for i := range c.Signatures {
+		keys = append(keys, key(spaceAgent, c.Signatures[i].AgentID[:], o[:]))
+	}
+	if c.ParentHash != nil {
+		keys = append(keys, childKey(*c.ParentHash, s.seq))
+	}
+	for _, from := range c.DerivedFrom {
+		keys = append(keys, derivedKey(from, s.seq))
+	}
+	if len(c.Findings) > 0 {
+		value := c.Object.Key()
+		keys = append(keys, lookup(aboutFinding, q, value[:], o[:]))
+	}
+	if c.Review != assertion.NotQuarantined {
+		keys = append(keys, reviewKey(c.Review, s.seq))
+	}
+	// Whether a source can be retracted must not depend on where a batch ends, so one that
+	// was cited stays known.
+	err := b.recall.Set(lookup(aboutCited, c.SourceHash[:]), nil, nil)
+	for _, k := range keys {
+		err = errors.Join(err, b.blind.Delete(k, nil))
+	}
+	if c.Review == assertion.ReviewPending {
+		b.head.pending--
+	}
+	b.head.count--
+	b.forget(s)
+	return errors.Join(err, b.recall.Delete(hashKey(c.Hash), nil), b.recall.Delete(claimKey(s.seq), nil))
+}
+
+// buryClaim leaves a tombstone at each commit of a claim's signatures. All but the first
+// overwrite a cosignature, which holds a copy of the claim.
+func (b *Batch) buryClaim(c *assertion.Claim) error {
+	kind, authority := assertion.KindAssertion, c.Authority
+	for from, to := 0, 0; from < len(c.Signatures); from = to {
+		commit := c.SignatureCommits[from]
+		for to < len(c.Signatures) && c.SignatureCommits[to] == commit {
+			to++
+		}
+		t := &assertion.Tombstone{Of: kind.String(), Hash: c.Hash, Timestamp: c.Timestamp, Signatures: c.Signatures[from:to]}
+		if err := b.insert(t, commit, authority); err != nil {
+			return err
+		}
+		kind, authority = assertion.KindCosignature, ""
+	}
+	return nil
+}
+
+// dropEmptyTopics deletes the questions whose last claim the batch has erased: their keys
+// hold names. It runs after writeSupport.
+func (b *Batch) dropEmptyTopics() error {
+	for name, t := range b.thinned {
+		q := []byte(name)
+		used, err := b.inUse(q, t)
+		if err == nil && !used {
+			err = b.blind.Delete(topicKey(q), nil)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// inUse reports whether claims still need a topic. It may miss hidden claims that are new
+// in the batch; those get a topic when they are shown.
+func (b *Batch) inUse(q []byte, t *topic) (used bool, err error) {
+	if t.values+t.qualified+t.owed > 0 {
+		return true, nil
+	}
+	if used, err = b.db.any(b.recall, supportKey(supportDerived, t.id[:])); err != nil || used {
+		return used, err
+	}
+	err = b.db.groups(b.db.db, key(spaceQuestion, q), orderLen, func(k, _ []byte) (bool, error) {
+		o, err := orderAtEnd(k)
+		if err == nil {
+			_, err = b.db.get(b.recall, claimKey(o.seq()))
+		}
+		if errors.Is(err, pebble.ErrNotFound) {
+			return false, nil
+		}
+		used = true
+		return true, err
+	})
+	return used, err
+}
