@@ -84,6 +84,26 @@ func (c *corpus) key(i uint64) ed25519.PrivateKey {
 	return c.keys[(i+i/subjects)%uint64(len(c.keys))]
 }
 
+// SignedClaims returns a function that makes claim number i of a new corpus, as
+// the scenarios send it by default. It is safe for concurrent use.
+func SignedClaims(valueBytes int) (func(i uint64) (*assertion.Assertion, error), error) {
+	c, err := newCorpus(Defaults().Agents, valueBytes, false)
+	if err != nil {
+		return nil, err
+	}
+	return c.signed, nil
+}
+
+// signed is claim number i with its signature.
+func (c *corpus) signed(i uint64) (*assertion.Assertion, error) {
+	a, err := c.claim(i)
+	if err != nil {
+		return nil, fmt.Errorf("make claim %d: %w", i, err)
+	}
+	a.Sign(c.key(i), c.timestamp)
+	return a, nil
+}
+
 // request is a signed part of the corpus, ready to be sent.
 type request struct {
 	first  uint64 // number of the first claim
@@ -95,11 +115,10 @@ type request struct {
 func (c *corpus) sign(k uint64, n int) (request, error) {
 	r := request{first: k * uint64(n)}
 	for i := r.first; i < r.first+uint64(n); i++ {
-		a, err := c.claim(i)
+		a, err := c.signed(i)
 		if err != nil {
-			return r, fmt.Errorf("make claim %d: %w", i, err)
+			return r, err
 		}
-		a.Sign(c.key(i), c.timestamp)
 		line, err := json.Marshal(a)
 		if err != nil {
 			return r, fmt.Errorf("encode claim %d: %w", i, err)

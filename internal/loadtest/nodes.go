@@ -199,7 +199,7 @@ func memoryOf(ctx context.Context, c *client.Client) (float64, error) {
 	if err != nil {
 		return 0, err
 	}
-	return metricIn(page, memoryMetric)
+	return MetricIn(page, memoryMetric)
 }
 
 // firstMemoryOf is memoryOf for a first reading, which a run that is over at once
@@ -210,9 +210,9 @@ func firstMemoryOf(ctx context.Context, c *client.Client) (float64, error) {
 	return memoryOf(ctx, c)
 }
 
-// metricIn reads a metric without labels from a page in the text format of
+// MetricIn reads a metric without labels from a page in the text format of
 // Prometheus.
-func metricIn(page []byte, name string) (float64, error) {
+func MetricIn(page []byte, name string) (float64, error) {
 	for line := range bytes.Lines(page) {
 		if value, ok := bytes.CutPrefix(line, []byte(name+" ")); ok {
 			return strconv.ParseFloat(string(bytes.TrimSpace(value)), 64)

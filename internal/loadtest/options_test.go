@@ -117,10 +117,10 @@ func TestTheDiskThatIsNeededGrowsWithTheTime(t *testing.T) {
 
 func TestMetricIn(t *testing.T) {
 	page := []byte("# TYPE process_resident_memory_bytes gauge\nprocess_resident_memory_bytes_more 1\nprocess_resident_memory_bytes 5.4317056e+07\n")
-	if got, err := metricIn(page, memoryMetric); err != nil || got != 54317056 {
+	if got, err := MetricIn(page, memoryMetric); err != nil || got != 54317056 {
 		t.Errorf("%v, %v", got, err)
 	}
-	if _, err := metricIn([]byte("up 1\n"), memoryMetric); err == nil {
+	if _, err := MetricIn([]byte("up 1\n"), memoryMetric); err == nil {
 		t.Error("a metric that is not there is found")
 	}
 }

@@ -193,3 +193,10 @@ func (r *Recorder) glance(now time.Time) glance {
 	}
 	return g
 }
+
+// Median is the middle value, or the mean of the middle two. There must be one.
+func Median(values []float64) float64 {
+	sorted := slices.Sorted(slices.Values(values))
+	n := len(sorted)
+	return (sorted[(n-1)/2] + sorted[n/2]) / 2
+}

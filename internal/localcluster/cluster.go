@@ -40,6 +40,9 @@ type Options struct {
 	Name string
 	// Settings are flags of every node, by name.
 	Settings map[string]string
+	// Arguments, if set, replaces the command line of each node, so that a
+	// benchmark can run another database's server. That must answer /readyz too.
+	Arguments func(n *Node, all []*Node) []string
 	// RootCAs, if set, are the authorities of the nodes' HTTP certificates, which
 	// Settings name: the nodes are reached by HTTPS.
 	RootCAs *x509.CertPool

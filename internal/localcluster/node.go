@@ -63,6 +63,9 @@ func (c *Cluster) newNode(port int) *Node {
 
 // arguments is the node's command line without the program.
 func (n *Node) arguments() []string {
+	if custom := n.cluster.options.Arguments; custom != nil {
+		return custom(n, n.cluster.Nodes)
+	}
 	args := []string{"serve",
 		"--node-id=" + n.Name, "--data-dir=" + n.DataDir,
 		"--http-addr=" + n.HTTPAddr, "--cluster-addr=" + n.ClusterAddr, "--gossip-addr=" + n.GossipAddr,

@@ -41,7 +41,7 @@ func TemporaryOf(ctx context.Context, binary, dir string, nodes int, settings ma
 	}
 	options := Options{
 		Binary: binary, Dir: t.dir, Env: CleanEnv(), Settings: map[string]string{"log-level": "error"},
-		Output: func(*Node) io.WriteCloser { return standardError{} },
+		Output: func(*Node) io.WriteCloser { return StandardError{} },
 	}
 	for name, value := range settings {
 		options.Settings[name] = value
@@ -79,8 +79,8 @@ func (t *TemporaryCluster) Close() error {
 	return errors.Join(append(errs, os.RemoveAll(t.dir))...)
 }
 
-// standardError cannot be closed by a node that ends.
-type standardError struct{}
+// StandardError is an Output that a node cannot close when it ends.
+type StandardError struct{}
 
-func (standardError) Write(p []byte) (int, error) { return os.Stderr.Write(p) }
-func (standardError) Close() error                { return nil }
+func (StandardError) Write(p []byte) (int, error) { return os.Stderr.Write(p) }
+func (StandardError) Close() error                { return nil }

@@ -28,7 +28,7 @@ func TestRowsAreMediansAndRatiosArePaired(t *testing.T) {
 			t.Errorf("no %q in:\n%s", want, out.String())
 		}
 	}
-	if got := median([]float64{4, 1, 3, 2}); got != 2.5 {
+	if got := loadtest.Median([]float64{4, 1, 3, 2}); got != 2.5 {
 		t.Errorf("the median of four is %v, want 2.5", got)
 	}
 }

@@ -54,7 +54,7 @@ func gapsOf(ctx context.Context, c *config, t *table, store string) error {
 		}
 	}
 	for _, w := range ways {
-		t.fact("%s, %d writers, longest time without an acknowledgement, %s of the leader: %.0f ms (median of %.0f)", store, clients, w.name, median(w.gaps), w.gaps)
+		t.fact("%s, %d writers, longest time without an acknowledgement, %s of the leader: %.0f ms (median of %.0f)", store, clients, w.name, loadtest.Median(w.gaps), w.gaps)
 	}
 	return nil
 }

@@ -187,7 +187,7 @@ func skeptic(ctx context.Context, c *config, t *table, n *nodes, store string) e
 			t.row(names[i]).add(m, nil)
 		}
 	}
-	t.fact("skeptic, p99: %.1f times that of %d claims", median(t.row(names[1]).p99s)/median(t.row(names[0]).p99s), few)
+	t.fact("skeptic, p99: %.1f times that of %d claims", loadtest.Median(t.row(names[1]).p99s)/loadtest.Median(t.row(names[0]).p99s), few)
 	return nil
 }
 
@@ -203,7 +203,7 @@ func restarts(ctx context.Context, c *config, t *table, n *nodes) error {
 			}
 			took = append(took, seconds)
 		}
-		t.fact("the %s, killed and started again, is ready after %.1f s (median of %.1f)", role, median(took), took)
+		t.fact("the %s, killed and started again, is ready after %.1f s (median of %.1f)", role, loadtest.Median(took), took)
 	}
 	return nil
 }

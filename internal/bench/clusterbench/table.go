@@ -54,21 +54,14 @@ func (t *table) print(w io.Writer) {
 	for _, r := range t.rows {
 		ratio := ""
 		if len(r.ratios) > 0 {
-			ratio = fmt.Sprintf("%.0f%%", 100*median(r.ratios))
+			ratio = fmt.Sprintf("%.0f%%", 100*loadtest.Median(r.ratios))
 		}
-		fmt.Fprintf(w, "%-40s %10.0f %19s %9.2f %9.1f %8s\n", r.name, median(r.rates),
-			fmt.Sprintf("%.0f to %.0f", slices.Min(r.rates), slices.Max(r.rates)), median(r.p50s), median(r.p99s), ratio)
+		fmt.Fprintf(w, "%-40s %10.0f %19s %9.2f %9.1f %8s\n", r.name, loadtest.Median(r.rates),
+			fmt.Sprintf("%.0f to %.0f", slices.Min(r.rates), slices.Max(r.rates)), loadtest.Median(r.p50s), loadtest.Median(r.p99s), ratio)
 	}
 	for _, f := range t.facts {
 		fmt.Fprintln(w, f)
 	}
-}
-
-// median is the middle one, or the mean of the middle two; there must be one.
-func median(values []float64) float64 {
-	sorted := slices.Sorted(slices.Values(values))
-	n := len(sorted)
-	return (sorted[(n-1)/2] + sorted[n/2]) / 2
 }
 
 // measured runs a load, each operation of which has so many items. One that fails

@@ -1,0 +1,154 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"syscall"
+	"time"
+
+	"github.com/prometheus/procfs"
+
+	"github.com/stemedb/stemedb/internal/localcluster"
+)
+
+const (
+	clusterSize = 3
+	// patience bounds every wait for a cluster.
+	patience  = 2 * time.Minute
+	pollEvery = 100 * time.Millisecond
+	// A cluster is idle when it takes less than idleShare of one processor. One
+	// that never gets there is given idleWithin.
+	idleShare  = 0.25
+	idleWithin = 3 * time.Second
+)
+
+// cluster is the running nodes of a system.
+type cluster struct {
+	system
+	processes *localcluster.Cluster
+	ports     []*localcluster.Block
+	client    *http.Client
+	nodes     []endpoint
+	leader    int // as of the last waitFor
+}
+
+// start runs the nodes with their data and logs in dir. Call close even if it fails.
+func (c *cluster) start(ctx context.Context, dir string) (err error) {
+	c.client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 256, DisableCompression: true}}
+	if c.ports, err = localcluster.ReserveBlocks(clusterSize); err != nil {
+		return err
+	}
+	options := localcluster.Options{
+		Binary: c.binary, Dir: dir, Arguments: c.arguments, Settings: c.settings, Env: localcluster.CleanEnv(),
+		Output: func(*localcluster.Node) io.WriteCloser { return localcluster.StandardError{} },
+	}
+	for _, block := range c.ports {
+		options.Ports = append(options.Ports, block.Port)
+	}
+	if c.processes, err = localcluster.New(options); err != nil {
+		return err
+	}
+	for _, n := range c.processes.Nodes {
+		// The log goes straight to a file: through a pipe, each line would wake the client.
+		n.Wrap = []string{"sh", "-c", `exec "$@" >"$0" 2>&1`, n.DataDir + ".log"}
+		c.nodes = append(c.nodes, endpoint{c.client, n.URL})
+	}
+	syscall.Sync() // what the turn before has left for the disk
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	if err := errors.Join(c.processes.Start(), c.processes.WaitReady(ctx)); err != nil {
+		return err
+	}
+	for _, r := range c.schema() {
+		if err := c.nodes[0].send(ctx, r); err != nil {
+			return err
+		}
+	}
+	_, err = c.waitFor(ctx, 0)
+	return err
+}
+
+func (c *cluster) close() error {
+	var errs []error
+	c.client.CloseIdleConnections()
+	if c.processes != nil {
+		errs = append(errs, c.processes.Close())
+	}
+	for _, block := range c.ports {
+		errs = append(errs, block.Release())
+	}
+	return errors.Join(errs...)
+}
+
+// waitFor waits until there is a leader, and every live node holds exactly so many
+// records and can search them if it has search. It returns the leader's status.
+func (c *cluster) waitFor(ctx context.Context, records int) (status, error) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	for {
+		leader, err := c.check(ctx, records)
+		if err == nil {
+			return leader, nil
+		}
+		select {
+		case <-time.After(pollEvery):
+		case <-ctx.Done():
+			return status{}, err
+		}
+	}
+}
+
+func (c *cluster) check(ctx context.Context, records int) (leader status, err error) {
+	for i, n := range c.processes.Nodes {
+		if !n.Running() {
+			continue
+		}
+		switch s, err := c.status(ctx, c.nodes[i]); {
+		case err != nil:
+			return status{}, err
+		case s.records != records:
+			return status{}, fmt.Errorf("%s holds %d records, but %d were acknowledged", n.Name, s.records, records)
+		case s.searchBehind:
+			return status{}, fmt.Errorf("the search index of %s has not caught up", n.Name)
+		case s.leader:
+			c.leader, leader = i, s
+		}
+	}
+	if !leader.leader {
+		return status{}, errors.New("there is no leader")
+	}
+	return leader, nil
+}
+
+// processorSeconds is the user and system time that the nodes have taken. It
+// fails if one of them has ended.
+func (c *cluster) processorSeconds() (total float64, err error) {
+	for _, n := range c.processes.Nodes {
+		process, err := procfs.NewProc(n.PID())
+		if err != nil {
+			return 0, fmt.Errorf("find the process of %s: %w", n.Name, err)
+		}
+		stat, err := process.Stat()
+		if err != nil {
+			return 0, fmt.Errorf("read the processor time of %s: %w", n.Name, err)
+		}
+		total += stat.CPUTime()
+	}
+	return total, nil
+}
+
+// waitIdle lets compactions and the like finish, and returns processorSeconds.
+func (c *cluster) waitIdle() (float64, error) {
+	used, err := c.processorSeconds()
+	for began := time.Now(); err == nil && time.Since(began) < idleWithin; {
+		before := used
+		time.Sleep(pollEvery)
+		if used, err = c.processorSeconds(); used-before < idleShare*pollEvery.Seconds() {
+			break
+		}
+	}
+	return used, err
+}

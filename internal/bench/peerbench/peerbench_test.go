@@ -1,0 +1,97 @@
+package main
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestGoalsAreJudgedByRatiosOfMedians(t *testing.T) {
+	r := report{systems: []system{{name: nameEtcd, title: "etcd 3"}, {name: nameStemeDB, title: "StemeDB"}}}
+	for c, values := range map[cell][]float64{
+		{nameEtcd, rateOf(writesBy1)}:      {1000, 9000, 900},
+		{nameStemeDB, rateOf(writesBy1)}:   {10, 1200, 1300},
+		{nameEtcd, rateOf(writesBy16)}:     {1000},
+		{nameStemeDB, rateOf(writesBy16)}:  {1090},
+		{nameStemeDB, rateOf(batchesOf10)}: {5000},
+		{nameStemeDB, p99Alone}:            {3},
+		{nameStemeDB, p99Beside}:           {6},
+	} {
+		for _, value := range values {
+			r.add(c.system, c.metric, value)
+		}
+	}
+	var out strings.Builder
+	r.print(&out)
+	for _, want := range []string{
+		"| writes, 1 client (per second) | 1,000 | 1,200 | 1.20 |",
+		"| at least 1.1 × etcd 3 | 1.200 × | met |",
+		"| at least 1.1 × etcd 3 | 1.090 × | **missed** |",
+		"| below 2 × reads alone | 2.000 × | **missed** |",
+	} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("no %q in:\n%s", want, &out)
+		}
+	}
+	if got := r.verdicts(); len(got) != 3 {
+		t.Errorf("goals that were not measured have a verdict: %v", got)
+	}
+}
+
+func TestFlagsSelectSystemsAndWorkloads(t *testing.T) {
+	c, err := parseFlags(strings.Fields("-etcd path -systems stemedb,etcd -only failover,batches,writes-1"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := slices.Clone(c.systems)
+	for _, w := range c.workloads {
+		got = append(got, w.name)
+	}
+	if want := strings.Fields("etcd stemedb writes-1 batches-10 batches-100 failover"); !slices.Equal(got, want) {
+		t.Errorf("selected %v, want %v", got, want)
+	}
+	for _, bad := range []string{"-systems rqlite", "-only write", "-only reads writes", "-rounds 0", "-duration 1ms"} {
+		if _, err := parseFlags(strings.Fields(bad)); err == nil {
+			t.Errorf("%s was accepted", bad)
+		}
+	}
+}
+
+func TestAFailureWithStatus200IsNoAcknowledgement(t *testing.T) {
+	records := []record{{key: "a", value: "first"}, {key: "b", value: "second"}}
+	for answer, r := range map[string]request{
+		`{"hash":"` + records[1].hash.String() + `","status":"quarantined"}`: stemedb{}.write(records),
+		`{"results":[{"error":"no such table"}]}`:                            rqlite{}.write(records),
+		`{"header":{"revision":"7"}}`:                                        etcd{}.read(records[0]),
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, answer) }))
+		err := endpoint{server.Client(), server.URL}.send(t.Context(), r)
+		server.Close()
+		if err == nil || !strings.Contains(err.Error(), answer) {
+			t.Errorf("%s: got %v", answer, err)
+		}
+	}
+}
+
+func TestEveryWorkloadRunsAgainstStemeDB(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("processor time is read from /proc")
+	}
+	c, err := parseFlags([]string{"-systems=stemedb", "-rounds=1", "-duration=10ms", "-value=32", "-dir=" + t.TempDir()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	if err := run(t.Context(), c, &out, t.Output()); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{batchesOf100, p99Beside.label, failoverGap.label, tableProcessor, tableSearch} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("no %q in:\n%s", want, &out)
+		}
+	}
+}

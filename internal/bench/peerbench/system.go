@@ -1,0 +1,110 @@
+package main
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/internal/localcluster"
+)
+
+// system is a database under test.
+type system struct {
+	protocol
+	name, title string
+	binary      string
+	// Either arguments makes the command line, or it is StemeDB's with these settings.
+	arguments func(n *localcluster.Node, all []*localcluster.Node) []string
+	settings  map[string]string
+}
+
+// protocol is the HTTP API of a system.
+type protocol interface {
+	// schema is what a new cluster needs before the first write.
+	schema() []request
+	// write stores records. Sending it twice stores them once.
+	write(records []record) request
+	// read fetches one record, linearizably.
+	read(r record) request
+	// status asks a node about itself.
+	status(ctx context.Context, node endpoint) (status, error)
+}
+
+type status struct {
+	leader  bool
+	records int // that this node has applied
+
+	hasSearch, searchBehind bool
+}
+
+// request is a POST if it has a body, and a GET otherwise. Answers are searched
+// rather than decoded, because the client shares its processors with the nodes.
+type request struct {
+	path      string
+	body      []byte
+	mediaType string   // of the body; empty means JSON
+	want      string   // is in a good answer
+	faults    []string // are not
+}
+
+// endpoint is the HTTP port of a node.
+type endpoint struct {
+	client *http.Client
+	url    string
+}
+
+func (e endpoint) send(ctx context.Context, r request) error {
+	_, err := e.fetch(ctx, r)
+	return err
+}
+
+func (e endpoint) decode(ctx context.Context, r request, into any) error {
+	answer, err := e.fetch(ctx, r)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(answer, into)
+}
+
+func (e endpoint) fetch(ctx context.Context, r request) ([]byte, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, e.url+r.path, bytes.NewReader(r.body))
+	if err != nil {
+		return nil, err
+	}
+	if r.body != nil {
+		req.Method = http.MethodPost
+		req.Header.Set("Content-Type", cmp.Or(r.mediaType, "application/json"))
+	}
+	resp, err := e.client.Do(req)
+	if err != nil {
+		return nil, err
+	}
+	defer resp.Body.Close()
+	answer, err := io.ReadAll(resp.Body)
+	if err != nil {
+		return nil, err
+	}
+	has := func(text string) bool { return bytes.Contains(answer, []byte(text)) }
+	if resp.StatusCode >= http.StatusMultipleChoices || !has(r.want) || slices.ContainsFunc(r.faults, has) {
+		return nil, fmt.Errorf("%s %s: unexpected answer: %s %.500s", req.Method, req.URL, resp.Status, answer)
+	}
+	return answer, nil
+}
+
+var versionNumber = regexp.MustCompile(`\d+\.\d+\.\d+`)
+
+func titleWithVersion(ctx context.Context, name, binary string) (string, error) {
+	output, err := exec.CommandContext(ctx, binary, "--version").CombinedOutput()
+	if err != nil {
+		return "", fmt.Errorf("-%s: run %s --version: %w", name, binary, err)
+	}
+	return strings.TrimSpace(name + " " + string(versionNumber.Find(output))), nil
+}
