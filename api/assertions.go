@@ -20,7 +20,7 @@ func claimRoute() route {
 		description: "With signatures, votes, lifecycle, supersessions, source and place in the log, whatever its stage.",
 		params:      slices.Concat([]paramDoc{hashParamDoc(v1.HashOfClaim)}, pastParams()),
 		answers:     []answerDoc{{http.StatusOK, "The claim.", v1.MediaJSON, "AssertionDetail"}},
-		codes:       []string{assertion.CodeHashInvalid, v1.CodeAssertionNotFound},
+		codes:       []string{assertion.CodeHashInvalid, v1.CodeAssertionNotFound, v1.CodeErased},
 	})
 }
 

@@ -91,6 +91,7 @@ func kinds() []kind {
 		{v1.CodeUnknownLens, bad, "There is no such lens", 0},
 		{v1.CodeBadCursor, bad, "The cursor is not one of this query", 0},
 		{v1.CodeAssertionNotFound, notFound, "The claim does not exist", 0},
+		{v1.CodeErased, http.StatusGone, "The content was erased", 0},
 		{v1.CodeTargetNotFound, notFound, "What the entry is about does not exist", 0},
 		{v1.CodeNotFound, notFound, "What was asked for does not exist", 0},
 		{v1.CodeHashAmbiguous, conflict, "Several hashes begin with these digits", 0},

@@ -192,6 +192,8 @@ func (t *touched) event(e *assertion.Event) error {
 		}
 	case *assertion.Alias:
 		return errors.Join(t.claims(assertion.Filter{Subject: entry.Name}), t.claims(assertion.Filter{Subject: entry.Canonical}))
+	case *assertion.Tombstone:
+		return t.event(&assertion.Event{Entry: entry.StandIn()})
 	case *assertion.Epoch:
 		if entry.Supersedes != nil {
 			return t.claims(assertion.Filter{Epoch: entry.Supersedes})

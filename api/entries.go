@@ -23,7 +23,7 @@ func accept(limit int64, decode func(c *call, body []byte) (assertion.Entry, err
 		{http.StatusOK, "The entry changes nothing: it is there already.", v1.MediaJSON, "AssertResponse"},
 	}
 	r.codes = slices.Concat(r.codes, bodyCodes(), writeCodes(),
-		[]string{assertion.CodeMissingField, assertion.CodeNumberNotFinite, assertion.CodeTooManyCombiningMarks})
+		[]string{assertion.CodeMissingField, assertion.CodeNumberNotFinite, assertion.CodeTooManyCombiningMarks, v1.CodeErased})
 	r.handler = func(s *Server, c *call) error {
 		if err := c.ready(); err != nil {
 			return err

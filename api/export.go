@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/cluster"
 )
 
 func exportRoute() route {
@@ -173,8 +174,9 @@ func (x *exporting) run(to io.Writer, version string) (trailer *export.Trailer, 
 // log; all if keep is nil.
 func (x *exporting) each(page int, keep func(*assertion.Event) (bool, error), kinds ...assertion.Kind) error {
 	after := endOf(x.selection.Since)
+	wanted := append(slices.Clone(kinds), assertion.KindTombstone)
 	for {
-		events, err := x.view.Feed(after, page, kinds...)
+		events, err := x.view.Feed(after, page, wanted...)
 		if err != nil {
 			return err
 		}
@@ -182,10 +184,13 @@ func (x *exporting) each(page int, keep func(*assertion.Event) (bool, error), ki
 			e := &events[i]
 			after = e.Commit.Position
 			kept := true
-			if keep != nil {
-				if kept, err = keep(e); err != nil {
-					return err
-				}
+			if t, ok := e.Entry.(*assertion.Tombstone); ok {
+				kept, err = x.keepsTombstone(t, kinds)
+			} else if keep != nil {
+				kept, err = keep(e)
+			}
+			if err != nil {
+				return err
 			}
 			if kept {
 				if err := x.add(e); err != nil {
@@ -197,6 +202,19 @@ func (x *exporting) each(page int, keep func(*assertion.Event) (bool, error), ki
 			return nil
 		}
 	}
+}
+
+// keepsTombstone keeps those of some kinds. Where claims are chosen, only tombstones that
+// bear on them are needed.
+func (x *exporting) keepsTombstone(t *assertion.Tombstone, kinds []assertion.Kind) (bool, error) {
+	kind := t.ErasedKind()
+	switch {
+	case !slices.Contains(kinds, kind):
+		return false, nil
+	case kind == assertion.KindSupersession && t.Supersedes != nil:
+		return x.kept(*t.Supersedes)
+	}
+	return kind == assertion.KindEpoch || !x.narrowed(), nil
 }
 
 // add writes a record.
@@ -217,6 +235,9 @@ func (x *exporting) add(e *assertion.Event) error {
 // before.
 func (x *exporting) kept(h assertion.Hash) (bool, error) {
 	c, err := x.view.Get(h)
+	if errors.Is(err, cluster.ErrErased) { // an erasure is under way
+		return false, nil
+	}
 	if err != nil {
 		return false, err
 	}
@@ -264,6 +285,9 @@ func (x *exporting) keepsSupersession(e *assertion.Event) (bool, error) {
 		return kept, err
 	}
 	by, err := x.view.Get(*s.By) // may be about anything
+	if errors.Is(err, cluster.ErrErased) {
+		return true, nil
+	}
 	return err == nil && !by.Review.Hides() && !x.left[*s.By], err
 }
 

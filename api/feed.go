@@ -119,6 +119,10 @@ func fromEvent(e *assertion.Event) (v1.Event, error) {
 		out.Predicate = entry
 	case *assertion.Settlement:
 		out.Settlement = entry
+	case *assertion.Erasure:
+		out.Erasure = erasureEvent(entry)
+	case *assertion.Tombstone:
+		out.Tombstone = entry
 	case *assertion.Computed:
 		out.Computed = &v1.ComputedRef{Hash: blake3.Sum256(entry.Data), Index: entry.Index, Bytes: len(entry.Data)}
 	default:

@@ -2,6 +2,7 @@ package api
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/cluster"
 )
 
 const (
@@ -144,6 +146,9 @@ func occursInScope(v View, kind v1.HashKind, h assertion.Hash, scope string) (bo
 	switch kind {
 	case v1.HashOfClaim:
 		claim, err := v.Get(h)
+		if errors.Is(err, cluster.ErrErased) {
+			return false, nil
+		}
 		return err == nil && f.Match(claim), err
 	case v1.HashOfSource:
 		f.Source = &h

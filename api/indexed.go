@@ -81,7 +81,7 @@ func (r reader) addIndexed(f assertion.Filter, c *condition, found *claimed) (er
 // are too many, or if an entry may have changed which older claims match.
 func (r reader) addUnindexed(after uint64, prefix string, c *condition, found *claimed) (complete bool, err error) {
 	events, err := r.view.Feed(assertion.Position{Index: after, Offset: math.MaxUint16}, maxLag, assertion.KindAssertion,
-		assertion.KindSupersession, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindPredicate, assertion.KindSettlement)
+		assertion.KindSupersession, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure)
 	complete = len(events) < maxLag
 	for _, event := range events {
 		switch claim := event.Claim; {

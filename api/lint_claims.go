@@ -137,6 +137,8 @@ func (c claimChecker) orphaned(claim *assertion.Claim, _ *assertion.Predicate) (
 	for _, hash := range claim.DerivedFrom {
 		premise, err := c.view.Get(hash)
 		switch {
+		case errors.Is(err, cluster.ErrErased) && c.scope == "":
+			return fmt.Sprintf("derived from %s, which was erased", hash.Short()), nil
 		case errors.Is(err, cluster.ErrNotFound):
 			if c.scope == "" { // a restricted key must not learn which claims exist elsewhere
 				return fmt.Sprintf("derived from %s, which is not stored here", hash.Short()), nil

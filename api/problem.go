@@ -65,6 +65,7 @@ func storeFaults() []storeFault {
 		{search.ErrDisabled, v1.CodeSearchDisabled, "ask another node, or start this one with search-enabled=true", ""},
 		{search.ErrUnavailable, v1.CodeSearchUnavailable, "ask another node, or this one again in a moment", ""},
 		{cluster.ErrFutureState, v1.CodeInvalidParameter, "give a time that has passed at every node", "known_at"},
+		{cluster.ErrErased, v1.CodeErased, "it cannot be brought back; remove your own copies of it", ""},
 		{cluster.ErrNotFound, v1.CodeAssertionNotFound, "check the hash; a claim just written is found with min_index", ""},
 		{cluster.ErrBadCursor, v1.CodeBadCursor, "repeat the query without cursor, with the same filters on every page", "cursor"},
 	}
@@ -185,6 +186,9 @@ func refusal(o cluster.Outcome) *fault {
 	case cluster.ParentNotFound:
 		return &fault{code: v1.CodeParentNotFound, field: "parent_hash",
 			detail: "there is no claim of this hash", fix: "store the parent first, or remove parent_hash"}
+	case cluster.Erased:
+		return &fault{code: v1.CodeErased,
+			detail: "an administrator has erased this, or the claim that it is about", fix: "do not send it again, and remove your own copies of it"}
 	case cluster.V1Cosign:
 		return &fault{code: v1.CodeSignatureV1Cosign, field: "signatures",
 			detail: "the claim is there with signatures of version 2, which one of version 1 cannot join", fix: "sign with version 2"}

@@ -96,7 +96,7 @@ func decide(approved bool, r route) route {
 	r.body = &bodyDoc{description: "Why.", media: []string{v1.MediaJSON}, schemas: []string{"DecisionRequest"}, example: `{"reason":"read by two of us: an advertisement"}`}
 	r.answers = []answerDoc{{http.StatusOK, "The state of the review.", v1.MediaJSON, "DecisionResponse"}}
 	r.codes = slices.Concat(writeCodes(), bodyCodes(), []string{assertion.CodeInvalidJSON, assertion.CodeHashInvalid, assertion.CodeDecisionInvalid,
-		v1.CodeTargetNotFound})
+		v1.CodeTargetNotFound, v1.CodeErased})
 	r.handler = func(s *Server, c *call) error {
 		if err := c.ready(); err != nil {
 			return err

@@ -17,11 +17,11 @@ func restoreRoute() route {
 	return route{
 		method: http.MethodPost, path: "/v1/cluster/restore", access: auth.Admin, handler: (*Server).restore,
 		id: "restore", tag: tagCluster, summary: "Put records of a backup into the log",
-		description: "For `stemectl restore`, which reads them from a backup. Signatures are verified as always; quotas, proofs of work and the content defence do not apply, and what the defence had decided on a claim comes with its record. It only adds: where the newest entry counts (sources and their status, aliases, labels, seeds, decisions) one that the cluster has stays, and no API key that it has changes. An administrator's decisions count as those of the key that restores. Repeating it is safe.",
+		description: "For `stemectl restore`, which reads them from a backup. Signatures are verified as always; quotas, proofs of work and the content defence do not apply, and what the defence had decided on a claim comes with its record. It only adds: where the newest entry counts (sources and their status, aliases, labels, seeds, decisions) one that the cluster has stays, and no API key that it has changes. An administrator's decisions count as those of the key that restores. Erasures are the exception: those of the backup apply here too, and what this cluster has erased stays erased. Repeating it is safe.",
 		body:        &bodyDoc{description: fmt.Sprintf("Up to %d records as the log holds them, each with its length as a big-endian u32 before it.", v1.MaxBatchClaims), media: []string{v1.MediaBinary}, schemas: []string{""}},
 		answers:     []answerDoc{{http.StatusOK, "What became of them.", v1.MediaJSON, "RestoreResponse"}},
 		codes: append(bodyCodes(), assertion.CodeRecordInvalid, v1.CodeBatchTooLong, v1.CodeBatchEmpty, v1.CodeNoLeader, v1.CodeOutcomeUnknown, v1.CodeOverloaded, v1.CodeStopping,
-			v1.CodeRecovering, v1.CodeNodeRemoved, v1.CodeNodeDiverged, v1.CodeNodeFailed, v1.CodeTooStale, v1.CodeTimeout),
+			v1.CodeRecovering, v1.CodeNodeRemoved, v1.CodeNodeDiverged, v1.CodeNodeFailed, v1.CodeTooStale, v1.CodeTimeout, v1.CodeFormatTooLow),
 	}
 }
 
@@ -138,7 +138,7 @@ func decodeRecord(record []byte) (e assertion.Entry, admission assertion.Admissi
 		return a, admission, err
 	case assertion.KindVote, assertion.KindEpoch, assertion.KindSupersession, assertion.KindEndorsement, assertion.KindSource, assertion.KindSourceStatus,
 		assertion.KindAlias, assertion.KindLabel, assertion.KindSeeds, assertion.KindDecision, assertion.KindAPIKey,
-		assertion.KindPredicate, assertion.KindSettlement:
+		assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindTombstone:
 		e, err = assertion.DecodeEntry(kind, record)
 		return e, admission, err
 	}
@@ -170,7 +170,7 @@ func (s *Server) putBack(ctx context.Context, c *call, entries []assertion.Entry
 		}
 		f := entryRefusal(inner, r.Outcome)
 		switch {
-		case r.Outcome == cluster.Outdated: // an API key that the cluster knows better
+		case r.Outcome == cluster.Outdated, r.Outcome == cluster.Erased: // the cluster knows better
 			answer.Existing++
 		case f != nil:
 			answer.Refused = append(answer.Refused, v1.RestoreRefusal{Record: places[i], Code: f.code, Detail: f.detail})

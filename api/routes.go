@@ -57,6 +57,7 @@ func routes() []route {
 		describeSubjectRoute(), directoryRoute(), findRoute(), lintRoute(),
 		// History.
 		traceRoute(), feedRoute(), diffRoute(), watchRoute(), exportRoute(), auditQueriesRoute(), auditQueryRoute(),
+		erasuresRoute(), eraseRoute(),
 		// Agents and keys.
 		trustRoute(), endorseRoute(), seedsRoute(), goldRoute(), labelRoute(), admissionRoute(), listBreakersRoute(), resetBreakerRoute(),
 		listKeysRoute(), createKeyRoute(), updateKeyRoute(), revokeKeyRoute(), rotateKeyRoute(),

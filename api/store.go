@@ -60,6 +60,8 @@ type View interface {
 	Applied() cluster.Applied
 	Digest() assertion.Hash
 	ClusterID() string
+	// Format is the command format that the cluster writes.
+	Format() uint16
 	// Get returns the claim of a hash; ErrNotFound if there is none.
 	Get(h assertion.Hash) (*assertion.Claim, error)
 	// ClaimHashes and its likes return up to limit hashes that begin with a prefix, in order.
@@ -168,6 +170,10 @@ type History interface {
 	// Contested returns up to limit questions of several values, about the most
 	// contested first, and the cursor of the next page.
 	Contested(cursor string, limit int) (questions []assertion.Question, next string, err error)
+	// Records is Feed with what that conceals: hidden claims and API keys.
+	Records(after assertion.Position, limit int) ([]assertion.Event, error)
+	// Erasures returns every part of every erasure, in log order.
+	Erasures() ([]assertion.Recorded[*assertion.Erasure], error)
 	// PositionBefore is where the feed continues with what was committed at or after a time.
 	PositionBefore(at uint64) (assertion.Position, error)
 	// Feed returns up to limit events after a position of the log, of some kinds if

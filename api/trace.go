@@ -20,7 +20,7 @@ func traceRoute() route {
 			{in: inQuery, name: "depth", schema: `{"type":"integer","minimum":0,"maximum":64,"default":8}`, example: "8", description: "How far to follow the chain."}},
 			pastParams()),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "TraceResponse"}},
-		codes:   []string{assertion.CodeHashInvalid, v1.CodeAssertionNotFound},
+		codes:   []string{assertion.CodeHashInvalid, v1.CodeAssertionNotFound, v1.CodeErased},
 	})
 }
 

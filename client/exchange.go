@@ -32,6 +32,8 @@ type call struct {
 	// once says that doing it twice is not the same as doing it once: it is tried
 	// again only if it was certainly not done.
 	once bool
+	// slow says that the node may work on it for long before it answers.
+	slow bool
 }
 
 // opened is an answer that is read as it comes; its body is the caller's to close.

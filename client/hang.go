@@ -20,6 +20,8 @@ const (
 	// request by itself 5 s after the longer of its write-timeout and read-timeout: after
 	// 15 s unless that is set otherwise.
 	longestSilence = 30 * time.Second
+	// slowSilence is that for a request that reads the whole database.
+	slowSilence = 24 * time.Hour
 	// shortestSilence is how long it may be in any case. While a new leader is elected
 	// sound nodes keep requests waiting for about a second, and a busy one takes half a
 	// second for its slowest answers: with less, sound nodes would be left.
@@ -36,6 +38,9 @@ const (
 // answers, and only help where most nodes hang. A node that is known to hang needs no
 // share: where one of three does, the next gets all that is left.
 func (c *Client) patience(ctx context.Context, k call) time.Duration {
+	if k.slow {
+		return slowSilence
+	}
 	left := longestSilence
 	if end, bounded := ctx.Deadline(); bounded {
 		left = min(left, time.Until(end))

@@ -15,9 +15,13 @@ import (
 // The methods of this file expand short hashes. Each returns up to limit hashes
 // that begin with a prefix, in order, at the cost of one seek for each.
 
-// ClaimHashes finds claims, whatever their state.
+// ClaimHashes finds claims, whatever their state. Erased ones are found only if no other is.
 func (v *View) ClaimHashes(p assertion.HashPrefix, limit int) ([]assertion.Hash, error) {
-	return v.hashesIn(key(spaceHash), p, limit)
+	hashes, err := v.hashesIn(key(spaceHash), p, limit)
+	if err != nil || len(hashes) > 0 {
+		return hashes, err
+	}
+	return v.hashesIn(lookup(aboutErased), p, limit)
 }
 
 // AgentHashes finds the ids of agents that have signed a claim.

@@ -105,6 +105,14 @@ func Section(k assertion.Kind) int {
 	}, k)
 }
 
+// section is the Section of a record; a tombstone stays where the erased record was.
+func (r *Record) section() int {
+	if t, ok := r.Entry.(*assertion.Tombstone); ok {
+		return Section(t.ErasedKind())
+	}
+	return Section(r.Kind)
+}
+
 // encode is the JSON of a value as the format has it: without spaces, and without
 // escapes that only HTML needs.
 func encode(v any) ([]byte, error) {
@@ -122,6 +130,8 @@ func hashed(e assertion.Entry) (assertion.Hash, bool) {
 	switch e := e.(type) {
 	case *assertion.Assertion:
 		return e.ContentHash(), true
+	case *assertion.Tombstone:
+		return e.Hash, true
 	case interface{ Hash() assertion.Hash }:
 		return e.Hash(), true
 	}
@@ -171,15 +181,25 @@ func (c *content) add(x *lthash.Expander, r *Record, record json.RawMessage) err
 		signedBy(agent)
 		element(r.Kind.String(), r.Hash[:], signature[:])
 	}
-	switch e := r.Entry.(type) {
-	case *assertion.Assertion:
-		for i := range e.Signatures {
-			s := &e.Signatures[i]
+	claim := func(signatures []assertion.Signature) {
+		for i := range signatures {
+			s := &signatures[i]
 			signedBy(s.AgentID)
 			if s.Version == assertion.SignatureV1 {
 				c.legacy++
 			}
 			element("signature", r.Hash[:], s.AgentID[:], []byte{s.Version}, s.Signature[:])
+		}
+	}
+	switch e := r.Entry.(type) {
+	case *assertion.Assertion:
+		claim(e.Signatures)
+	case *assertion.Tombstone: // the same elements as before the erasure
+		if r.section() == Section(assertion.KindAssertion) {
+			claim(e.Signatures)
+		} else {
+			signedBy(e.Signatures[0].AgentID)
+			element(e.Of, r.Hash[:], e.Signatures[0].Signature[:])
 		}
 	case *assertion.Epoch:
 		signed(e.AgentID, &e.Signature)

@@ -237,7 +237,7 @@ func (r *reading) take(c *chunk) error {
 	faults := c.faults
 	for i := range c.records {
 		record := &c.records[i]
-		section := Section(record.Kind)
+		section := record.section()
 		for len(faults) > 0 && faults[0].Line < record.Line {
 			r.report.fault(faults[0].Line, faults[0].Err)
 			faults = faults[1:]
@@ -343,7 +343,7 @@ func readLine(raw []byte) (r Record, record json.RawMessage, err error) {
 	if err := strict(raw, &l); err != nil {
 		return r, nil, err
 	}
-	if r.Kind, err = assertion.ParseKind(l.Kind); err != nil || Section(r.Kind) < 0 {
+	if r.Kind, err = assertion.ParseKind(l.Kind); err != nil || Section(r.Kind) < 0 && r.Kind != assertion.KindTombstone {
 		return r, nil, fmt.Errorf("%.40q is no kind of record", l.Kind)
 	}
 	if r.Commit.Position, err = l.position(); err != nil {
@@ -411,6 +411,9 @@ func decodeRecord(k assertion.Kind, raw []byte) (assertion.Entry, error) {
 		return decoded(assertion.DecodePredicateJSON(raw))
 	case assertion.KindSettlement:
 		return decoded(assertion.DecodeSettlementJSON(raw))
+	case assertion.KindTombstone:
+		t := new(assertion.Tombstone)
+		return decoded(t, strict(append(bytes.Clone(raw), '\n'), t))
 	case assertion.KindDecision:
 		d := new(assertion.Decision)
 		return decoded(d, strict(append(bytes.Clone(raw), '\n'), d))

@@ -70,7 +70,7 @@ func (w *Writer) Add(e *assertion.Event) error {
 	} else if cosigned, ok := e.Entry.(*assertion.Cosignature); ok {
 		r.Entry = cosigned.Assertion
 	}
-	if Section(r.Kind) < 0 {
+	if r.section() < 0 {
 		return fmt.Errorf("an export has no place for a %s", r.Kind)
 	}
 	record, err := encode(r.Entry)

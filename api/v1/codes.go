@@ -23,6 +23,7 @@ const (
 	CodeSignersFull       = "signers_full"
 	CodeAssertionNotFound = "assertion_not_found"
 	CodeTargetNotFound    = "target_not_found"
+	CodeErased            = "erased"
 	CodeNotFound          = "not_found"
 	CodeHashAmbiguous     = "hash_ambiguous"
 	CodeRouteNotFound     = "route_not_found"

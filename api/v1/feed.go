@@ -49,6 +49,9 @@ type Event struct {
 	Computed     *ComputedRef            `json:"computed,omitempty"`
 	Predicate    *assertion.Predicate    `json:"predicate,omitempty"`
 	Settlement   *assertion.Settlement   `json:"settlement,omitempty"`
+	Erasure      *ErasureEvent           `json:"erasure,omitempty"`
+	// Tombstone stands where a signed entry was erased.
+	Tombstone *assertion.Tombstone `json:"tombstone,omitempty"`
 }
 
 // ComputedRef names what a leader has computed in the background.

@@ -57,6 +57,10 @@ func eventText(e *v1.Event) string {
 		return fmt.Sprintf("%s %s", e.Supersession.Type, brief(e.Supersession.Superseded))
 	case e.SourceStatus != nil:
 		return fmt.Sprintf("%s, retracted: %t", brief(e.SourceStatus.Source), e.SourceStatus.Retracted)
+	case e.Erasure != nil:
+		return fmt.Sprintf("%s, claims: %d", e.Erasure.ID, len(e.Erasure.Claims))
+	case e.Tombstone != nil:
+		return fmt.Sprintf("erased %s %s", e.Tombstone.Of, brief(e.Tombstone.Hash))
 	case e.Alias != nil:
 		return fmt.Sprintf("%s = %s", e.Alias.Name, e.Alias.Canonical)
 	}

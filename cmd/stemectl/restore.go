@@ -129,7 +129,12 @@ func (r *restoring) agreed(cmd *cobra.Command, state *fsm.FSM, into *v1.Cluster)
 	if r.yes {
 		return nil
 	}
-	fmt.Fprint(cmd.ErrOrStderr(), "Add what is missing? Type yes: ")
+	return confirm(cmd, "Add what is missing?")
+}
+
+// confirm asks a question, and fails unless the answer is yes.
+func confirm(cmd *cobra.Command, question string) error {
+	fmt.Fprint(cmd.ErrOrStderr(), question+" Type yes: ")
 	answer, err := bufio.NewReader(cmd.InOrStdin()).ReadString('\n')
 	if err != nil && !errors.Is(err, io.EOF) {
 		return err

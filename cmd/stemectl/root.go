@@ -66,7 +66,7 @@ Exit codes: 0 done, 1 error, 2 wrong usage, 3 no such claim, 4 refused by the se
 	root.AddCommand(
 		keysCommand(a), assertCommand(a), prepareCommand(a), importCommand(a), exportCommand(a), verifyCommand(a),
 		voteCommand(a), supersedeCommand(a), epochCommand(a), aliasCommand(a), sourceCommand(a), endorseCommand(a), goldCommand(a),
-		predicateCommand(a), settleCommand(a), reopenCommand(a), decisionsCommand(a),
+		predicateCommand(a), settleCommand(a), reopenCommand(a), decisionsCommand(a), eraseCommand(a),
 		getCommand(a), queryCommand(a), skepticCommand(a), layeredCommand(a), constraintsCommand(a), lensesCommand(a),
 		describeCommand(a), findCommand(a), lintCommand(a),
 		searchCommand(a), conflictsCommand(a), subjectsCommand(a), conceptCommand(a), trustCommand(a),

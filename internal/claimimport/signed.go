@@ -29,6 +29,7 @@ type Taker interface {
 	DescribePredicate(ctx context.Context, p *assertion.Predicate) (*v1.AssertResponse, error)
 	Settle(ctx context.Context, s *assertion.Settlement) (*v1.AssertResponse, error)
 	Get(ctx context.Context, h assertion.Hash, want client.Consistency) (*v1.AssertionDetail, error)
+	Restore(ctx context.Context, records [][]byte) (*v1.RestoreResponse, error)
 	ApproveClaim(ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)
 }
 
@@ -163,7 +164,11 @@ func (s *signedRun) send(ctx context.Context, p part) error {
 		for end < len(p.records) && p.records[end].Kind == r.Kind {
 			end++
 		}
-		if err := s.sideBySide(ctx, p.records[at:end]); err != nil {
+		send := s.sideBySide
+		if r.Kind == assertion.KindTombstone {
+			send = s.tombstones
+		}
+		if err := send(ctx, p.records[at:end]); err != nil {
 			return err
 		}
 		at = end

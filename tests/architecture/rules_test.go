@@ -28,6 +28,7 @@ var rooms = []room{
 	{"sync/gossip", []string{"assertion"}},
 	{"sync/convergence", []string{"assertion", "sync/gossip"}},
 	{"auth", []string{"assertion"}},
+	{"erasure", []string{"assertion", "cluster"}},
 	{"defense", []string{"assertion"}},
 	{"backup", []string{"assertion"}},
 	{"node/disk", []string{"cluster"}},
@@ -42,7 +43,7 @@ var rooms = []room{
 	{"client", []string{"assertion", "api/v1"}},
 	{"api/mcp", []string{"assertion", "api/v1", "client"}},
 	{"doctor", []string{"api/v1", "client"}},
-	{"api", []string{"assertion", "cluster", "lens", "lens/measure", "lens/trust", "lens/truth", "api/v1", "api/receipt", "api/export", "auth", "limits", "defense", "search"}},
+	{"api", []string{"assertion", "cluster", "lens", "lens/measure", "lens/trust", "lens/truth", "api/v1", "api/receipt", "api/export", "auth", "limits", "defense", "erasure", "search"}},
 	{"docs/runbooks", nil},
 	{"console", []string{"assertion", "lens", "lens/measure", "auth", "api/v1", "api/export", "client", "doctor", "docs/runbooks"}},
 }

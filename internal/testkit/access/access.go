@@ -62,6 +62,8 @@ func Expected() map[string]auth.Access {
 		"GET /v1/admin/circuit_breakers":                auth.Admin,
 		"POST /v1/admin/circuit_breakers/{agent}/reset": auth.Admin,
 		"GET /debug/pprof/{profile}":                    auth.Admin,
+		"GET /v1/erasures":                              auth.Admin,
+		"POST /v1/erasures":                             auth.Admin,
 		"GET /v1/admin/log_level":                       auth.Admin,
 		"POST /v1/admin/log_level":                      auth.Admin,
 		"GET /v1/admin/gold":                            auth.Admin,

@@ -1,0 +1,139 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+)
+
+type eraseFlags struct {
+	request   v1.EraseRequest
+	sources   []string
+	yes, list bool
+}
+
+func eraseCommand(a *app) *cobra.Command {
+	var f eraseFlags
+	cmd := &cobra.Command{
+		Use: "erase [HASH...]", Short: "Erase claims, or a person, from every node for good", Args: cobra.ArbitraryArgs,
+		Long: `Erase claims, or a person, from every node for good. It needs the role admin.
+
+It shows what will go and asks first. Hashes, signatures and times stay, so whoever guesses
+the content can confirm it. docs/runbooks/erasure.md has the whole procedure.`,
+		Example: `  stemectl erase --subject "Jane Doe" --dry-run
+  stemectl erase --subject "Jane Doe" --reason "GDPR Art. 17, ticket 4711"
+  stemectl erase 40b0e8ce4901 --reason "a password was stored by mistake"`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			named := len(args)+len(f.sources)+len(f.request.Subjects) > 0
+			if err := required(named != f.list, "name what to erase with HASH, --subject or --source, or use --list alone"); err != nil {
+				return err
+			}
+			if f.list {
+				return listErasures(a, cmd)
+			}
+			return f.erase(a, cmd, args)
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringArrayVar(&f.request.Subjects, "subject", nil, "name to erase, with its aliases and whatever mentions it; may be repeated")
+	flags.StringArrayVar(&f.sources, "source", nil, "source whose URI, title and text to erase, by hash or name; may be repeated")
+	flags.StringVar(&f.request.Reason, "reason", "", "legal ground or ticket number; it is kept, so leave the name out")
+	flags.BoolVar(&f.request.DryRun, "dry-run", false, "only show what would be erased")
+	flags.BoolVar(&f.yes, "yes", false, "do not ask")
+	flags.BoolVar(&f.list, "list", false, "list past erasures")
+	return cmd
+}
+
+func (f *eraseFlags) erase(a *app, cmd *cobra.Command, hashes []string) error {
+	if err := required(f.request.DryRun || f.request.Reason != "", "give the legal ground or a ticket number with --reason"); err != nil {
+		return err
+	}
+	for _, text := range hashes {
+		hash, err := a.expandHash(cmd, v1.HashOfClaim, text)
+		if err != nil {
+			return err
+		}
+		f.request.Hashes = append(f.request.Hashes, hash)
+	}
+	for _, text := range f.sources {
+		hash, err := a.sourceArg(cmd, text)
+		if err != nil {
+			return err
+		}
+		f.request.Sources = append(f.request.Sources, hash)
+	}
+	return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.EraseResponse, error) {
+		if !f.yes && !f.request.DryRun {
+			if err := confirmErasure(cmd, c, f.request); err != nil {
+				return nil, err
+			}
+		}
+		return c.Erase(ctx, f.request)
+	}, printErased)
+}
+
+func confirmErasure(cmd *cobra.Command, c *client.Client, request v1.EraseRequest) error {
+	request.DryRun = true
+	preview, err := c.Erase(cmd.Context(), request)
+	if err != nil {
+		return err
+	}
+	table := tabwriter.NewWriter(cmd.ErrOrStderr(), 0, 0, 2, ' ', 0)
+	printErased(table, preview)
+	if err := table.Flush(); err != nil {
+		return err
+	}
+	return confirm(cmd, "Erase this for good?")
+}
+
+func printErased(w io.Writer, e *v1.EraseResponse) {
+	switch {
+	case e.Claims == 0 && len(e.Entries) == 0:
+		row(w, "No stored record matches: it is erased already, or spelled differently.")
+	case e.DryRun:
+		row(w, "This would be erased:")
+	}
+	if e.ID != "" {
+		row(w, "erasure", e.ID)
+		row(w, "index", e.Index)
+	}
+	if e.Mentions > 0 {
+		row(w, "claims", fmt.Sprintf("%d, including %d on other subjects", e.Claims, e.Mentions))
+	} else {
+		row(w, "claims", e.Claims)
+	}
+	for _, kind := range slices.Sorted(maps.Keys(e.Entries)) {
+		row(w, kind+" entries", e.Entries[kind])
+	}
+	column := func(title string, names []string) {
+		for _, name := range names {
+			row(w, title, name)
+			title = ""
+		}
+	}
+	column("everything on", e.Subjects)
+	column("some claims on", e.Affected)
+	column("NOT erased", e.Kept)
+	if len(e.Kept) > 0 {
+		row(w, "If one of these names means the same person, add it with --subject.")
+	}
+}
+
+func listErasures(a *app, cmd *cobra.Command) error {
+	return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ErasuresResponse, error) {
+		return c.Erasures(ctx)
+	}, func(w io.Writer, got *v1.ErasuresResponse) {
+		row(w, "ID", "COMMITTED", "BY", "CLAIMS", "ENTRIES", "REASON")
+		for _, e := range got.Erasures {
+			row(w, e.ID, day(e.CommittedAt), e.By, e.Claims, e.Entries, e.Reason)
+		}
+	})
+}

@@ -1,0 +1,19 @@
+// Package erasure decides what an erasure removes. It reads a view and turns a request,
+// which names a person or some claims, into log entries that hold only hashes.
+//
+// # What it owns
+//
+//   - Which subjects a name stands for, and which texts mention it (names.go).
+//   - Which claims and entries go, whole or in part (planner.go, entries.go).
+//   - The order of the parts of an erasure (plan.go).
+//
+// # Invariants
+//
+//   - A plan's parts hold no name and no content.
+//   - A subject that merely contains the name may be somebody else. It is reported, and stays.
+//   - Repeating an interrupted erasure finds the rest of it.
+//
+// # What it must never do
+//
+// Write, log a name, or put one into an error.
+package erasure

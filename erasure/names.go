@@ -1,0 +1,84 @@
+package erasure
+
+import (
+	"math"
+	"strings"
+	"unicode"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/spelling"
+)
+
+// names are those of whoever is erased.
+type names struct {
+	hashes []assertion.NameHash
+	// keys are their loose spellings; nil if only the hashes are known.
+	keys map[string]bool
+	// inTexts finds the names unless they are part of a subject that stays. anywhere always does.
+	inTexts, anywhere *assertion.NameMatcher
+	// bare finds the last segments of names such as person:jane_doe. They are only reported,
+	// because one such as jane_doe:home_address ends in everybody's words.
+	bare map[string]*assertion.NameMatcher
+}
+
+// withAliases returns subjects and every name that aliases join with one of them.
+func withAliases(view View, subjects []string) ([]string, error) {
+	aliases, err := view.AliasPage(nil, math.MaxInt)
+	if err != nil {
+		return nil, err
+	}
+	joined := map[string][]string{}
+	for _, alias := range aliases {
+		a, b := alias.Entry.Name, alias.Entry.Canonical
+		joined[spelling.Loose(a)] = append(joined[spelling.Loose(a)], b)
+		joined[spelling.Loose(b)] = append(joined[spelling.Loose(b)], a)
+	}
+	var all []string
+	seen := map[string]bool{}
+	for queue := append([]string(nil), subjects...); len(queue) > 0; queue = queue[1:] {
+		if key := spelling.Loose(queue[0]); !seen[key] {
+			seen[key] = true
+			all, queue = append(all, queue[0]), append(queue, joined[key]...)
+		}
+	}
+	return all, nil
+}
+
+func newNames(subjects []string) *names {
+	n := &names{keys: map[string]bool{}, bare: map[string]*assertion.NameMatcher{}}
+	var searched []assertion.NameHash
+	for _, name := range subjects {
+		n.keys[spelling.Loose(name)] = true
+		n.hashes = append(n.hashes, assertion.HashName(name))
+		if distinctive(name) {
+			searched = append(searched, assertion.HashName(name))
+		}
+		if last := name[strings.LastIndexAny(name, ":/")+1:]; last != name && distinctive(last) {
+			n.bare[last] = assertion.NewNameMatcher(assertion.HashName(last))
+		}
+	}
+	n.inTexts, n.anywhere = assertion.NewNameMatcher(searched...), assertion.NewNameMatcher(searched...)
+	return n
+}
+
+// distinctive reports whether a text that has a name is likely to mean it. Erasing the
+// subject 42 must not erase everything that says 42.
+func distinctive(name string) bool {
+	const shortestWord, shortestNumber = 3, 6
+	length := assertion.HashName(name).Length
+	return length >= shortestNumber || length >= shortestWord && strings.ContainsFunc(name, unicode.IsLetter)
+}
+
+// cover reports whether a subject is one of the names, or below one as a:b and a/b are below a.
+func (n *names) cover(subject string) bool {
+	if n.keys == nil {
+		return n.anywhere.Mentions(subject)
+	}
+	key := spelling.Loose(subject)
+	for i := range len(key) {
+		if (key[i] == '/' || key[i] == ':' && !strings.HasPrefix(key[i:], "://")) && n.keys[key[:i]] {
+			return true
+		}
+	}
+	return n.keys[key]
+}

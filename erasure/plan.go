@@ -1,0 +1,56 @@
+package erasure
+
+import (
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// Plan is what one pass over a view has found.
+type Plan struct {
+	Names      []assertion.NameHash
+	Claims     []assertion.Hash
+	Redactions []assertion.Redaction
+}
+
+// Parts splits the plan into log entries, numbered from first. Claims go before
+// redactions: once an alias is gone, a second try would not find the claims behind it.
+func (p *Plan) Parts(id, reason string, first uint32) (parts []*assertion.Erasure) {
+	for rest := *p; len(rest.Names)+len(rest.Claims)+len(rest.Redactions) > 0; {
+		part := &assertion.Erasure{ID: id, Part: first + uint32(len(parts)), Reason: reason}
+		part.Names, part.Claims = take(&rest.Names), take(&rest.Claims)
+		if len(rest.Claims) == 0 {
+			part.Redactions = take(&rest.Redactions)
+		}
+		parts = append(parts, part)
+	}
+	return parts
+}
+
+// take removes as many items from the front of a list as fit into one part.
+func take[T any](list *[]T) (taken []T) {
+	n := min(len(*list), assertion.MaxErased)
+	taken, *list = (*list)[:n], (*list)[n:]
+	return taken
+}
+
+// MaxListed bounds the lists of a Summary.
+const MaxListed = 100
+
+// Summary describes the plans of a Planner, for the administrator to check.
+type Summary struct {
+	// Claims counts all claims, Mentions those of them that are about other subjects.
+	Claims, Mentions int
+	// Entries counts redactions by kind.
+	Entries map[string]int
+	// Subjects lose all their claims, Affected subjects only some.
+	Subjects, Affected []string
+	// Kept are names that stay although they may mean the same person.
+	Kept []string
+}
+
+func list(names *[]string, name string) {
+	if at, found := slices.BinarySearch(*names, name); !found && len(*names) < MaxListed {
+		*names = slices.Insert(*names, at, name)
+	}
+}
