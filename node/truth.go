@@ -6,8 +6,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/pace"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/truth"
 )
@@ -90,11 +94,17 @@ func (n *Node) learnTruth(l *learner) (*learner, error) {
 	if due, err := l.due(view); err != nil || !due {
 		return nil, err
 	}
-	model, err := learnFrom(view)
+	var pacer pace.Pacer
+	model, err := learnFrom(view, func() error {
+		if n.raft.State() != raft.Leader { // the view would hold up a snapshot from the next leader
+			return cluster.ErrNoLeader
+		}
+		return pacer.Step(n.ctx)
+	})
 	if err != nil {
 		return nil, err
 	}
-	return &learner{index: view.Applied().Index, claims: view.Count(), at: time.Now(), took: time.Since(began), model: model}, nil
+	return &learner{index: view.Applied().Index, claims: view.Count(), at: time.Now(), took: time.Since(began) - pacer.Paused, model: model}, nil
 }
 
 // due reports whether a new model may say something new.
@@ -123,8 +133,8 @@ func (l *learner) due(view *index.View) (bool, error) {
 	return labelled || grown || applied > l.index && time.Since(l.at) > truthAge, nil
 }
 
-// learnFrom learns from the newest claims that a view shows.
-func learnFrom(view *index.View) (model *truth.Model, err error) {
+// learnFrom learns from the newest claims that a view shows. It calls step after each.
+func learnFrom(view *index.View, step func() error) (model *truth.Model, err error) {
 	labels, err := view.Labels()
 	if err != nil {
 		return nil, err
@@ -142,6 +152,9 @@ func learnFrom(view *index.View) (model *truth.Model, err error) {
 	it := view.Scan(assertion.Filter{})
 	defer func() { err = errors.Join(err, it.Close()) }()
 	for it.Next() && builder.Add(it.Claim()) {
+		if err := step(); err != nil {
+			return nil, err
+		}
 	}
 	if err := cmp.Or(it.Err(), unread); err != nil {
 		return nil, err

@@ -1,6 +1,8 @@
 package truth
 
 import (
+	"slices"
+
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
 )
@@ -19,9 +21,9 @@ func (b *Builder) grouped() *problem {
 }
 
 // group renumbers the values of one question, and finds its gold label among them.
-func (b *Builder) group(at assertion.Question, q question, stated map[assertion.ObjectValue]int) question {
+func (b *Builder) group(at assertion.Question, q question, stated []assertion.ObjectValue) question {
 	values := make([]assertion.ValueTally, len(stated), len(stated)+1)
-	for object, i := range stated {
+	for i, object := range stated {
 		values[i].Object = object
 	}
 	for _, v := range q.voices { // learning knows no source classes: one tier stands for all
@@ -31,7 +33,7 @@ func (b *Builder) group(at assertion.Question, q question, stated map[assertion.
 	label, labelled := b.labels[at]
 	gold := len(values)
 	if labelled {
-		if i, ok := stated[label.Entry.Object]; ok {
+		if i := slices.Index(stated, label.Entry.Object); i >= 0 {
 			gold = i
 		} else {
 			values = append(values, assertion.ValueTally{Object: label.Entry.Object})

@@ -68,7 +68,8 @@ type Builder struct {
 	labelled  map[int]int // questions with a label, by predicate
 	sourceAt  map[assertion.Hash]int
 	questAt   map[assertion.Question]int
-	values    []map[assertion.ObjectValue]int
+	values    [][]assertion.ObjectValue // by question
+	valueAt   map[stated]int
 	heard     map[heard]struct{}
 	rules     map[string]lens.Rules
 }
@@ -76,12 +77,18 @@ type Builder struct {
 // heard names a voice on a question.
 type heard struct{ agent, source, question int }
 
+// stated names a value of a question.
+type stated struct {
+	question int
+	object   assertion.ObjectValue
+}
+
 // NewBuilder begins with the gold labels, in the order of the log: the newest
 // of a question counts.
 func NewBuilder(labels []assertion.Recorded[*assertion.Label]) *Builder {
 	b := &Builder{labels: map[assertion.Question]assertion.Recorded[*assertion.Label]{},
 		agentAt: map[assertion.AgentID]int{}, predAt: map[string]int{}, keyAt: map[key]int{}, labelled: map[int]int{}, sourceAt: map[assertion.Hash]int{},
-		questAt: map[assertion.Question]int{}, heard: map[heard]struct{}{}, rules: map[string]lens.Rules{}}
+		questAt: map[assertion.Question]int{}, valueAt: map[stated]int{}, heard: map[heard]struct{}{}, rules: map[string]lens.Rules{}}
 	for _, l := range labels {
 		b.labels[assertion.Question{Subject: l.Entry.Subject, Predicate: l.Entry.Predicate}] = l
 	}
@@ -105,7 +112,7 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 		place = len(b.questions)
 		b.questAt[at] = place
 		b.questions = append(b.questions, question{predicate: number(b.predAt, &b.predicates, c.Predicate), gold: unlabelled})
-		b.values = append(b.values, map[assertion.ObjectValue]int{})
+		b.values = append(b.values, nil)
 		if _, labelled := b.labels[at]; labelled {
 			q := &b.questions[place]
 			q.gold, q.fold = unstated, b.labelled[q.predicate]%2
@@ -130,11 +137,24 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 			continue
 		}
 		b.heard[name] = struct{}{}
-		value := number(b.values[place], nil, c.Object)
+		value := b.valueOf(place, c.Object)
 		v := voice{agent: agent, value: value, weight: c.Confidence, key: number(b.keyAt, &b.keys, key{agent, q.predicate})}
 		q.voices = append(q.voices, v)
 	}
 	return true
+}
+
+// valueOf numbers the values of a question. Most questions have one, which needs no map.
+func (b *Builder) valueOf(question int, object assertion.ObjectValue) int {
+	values := b.values[question]
+	if len(values) > 0 {
+		if known, ok := b.valueAt[stated{question, object}]; ok || object == values[0] {
+			return known
+		}
+		b.valueAt[stated{question, object}] = len(values)
+	}
+	b.values[question] = append(values, object)
+	return len(values)
 }
 
 // rulesOf asks Rules once for each predicate.
