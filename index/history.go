@@ -29,6 +29,9 @@ func (v *View) knew(c assertion.Commit) bool { return v.known == nil || c.At <= 
 // latest returns the newest entry below a prefix of keys that end in a
 // sequence, as was known.
 func (v *View) latest(prefix []byte) (e assertion.Recorded[assertion.Entry], found bool, err error) {
+	if v.unused(prefix) {
+		return e, false, nil
+	}
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
 		return e, false, v.db.explain(err)
@@ -52,6 +55,9 @@ func (v *View) latest(prefix []byte) (e assertion.Recorded[assertion.Entry], fou
 // all returns every entry below a prefix of keys that end in a sequence, as was
 // known, in log order within each group of keys.
 func all[E assertion.Entry](v *View, prefix []byte) (out []assertion.Recorded[E], err error) {
+	if v.unused(prefix) {
+		return nil, nil
+	}
 	err = v.db.groups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
 		s, err := seqAtEnd(k)
 		if err != nil {

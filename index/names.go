@@ -67,4 +67,10 @@ func (v *View) seekNames(prefix []byte, use func(spelling.Seek)) error {
 }
 
 // HasAliases reports whether any names were ever joined.
-func (v *View) HasAliases() (bool, error) { return v.db.any(v.snapshot, lookup(aboutAlias)) }
+func (v *View) HasAliases() (bool, error) {
+	prefix := lookup(aboutAlias)
+	if v.unused(prefix) {
+		return false, nil
+	}
+	return v.db.any(v.snapshot, prefix)
+}

@@ -21,6 +21,9 @@ func (v *View) Predicate(name string) (*assertion.Recorded[*assertion.Predicate]
 		return own, err
 	}
 	prefix := lookup(aboutOtherName, []byte(name), zero)
+	if v.unused(prefix) {
+		return nil, nil
+	}
 	var names []string
 	err = v.db.groups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
 		names = append(names, string(bytes.TrimSuffix(k[len(prefix):len(k)-seqLen], zero)))

@@ -16,7 +16,11 @@ func (v *View) isRetracted(source assertion.Hash) (bool, error) {
 	}
 	var retracted bool
 	if v.known == nil {
-		_, err := v.db.get(v.snapshot, lookup(aboutRetracted, source[:]))
+		key := lookup(aboutRetracted, source[:])
+		if v.unused(key) {
+			return false, nil
+		}
+		_, err := v.db.get(v.snapshot, key)
 		if err != nil && !errors.Is(err, pebble.ErrNotFound) {
 			return false, err
 		}

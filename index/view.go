@@ -22,6 +22,8 @@ type View struct {
 	unknown *boundary
 	// retracted remembers which sources are retracted.
 	retracted map[assertion.Hash]bool
+	// kinds has the kinds of lookups by their letter (unused.go).
+	kinds [26]kindUse
 }
 
 // View opens a view of the newest state. ErrClosed if the index was closed.
