@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/pace"
 )
 
 const (
@@ -21,6 +22,8 @@ const (
 	batchInterval = time.Second
 	restFactor    = 9
 	longestRest   = 10 * time.Second
+	// While writes keep the processors busy, it gets only one each longestYield.
+	longestYield = time.Minute
 
 	scrubInterval = 10 * time.Minute
 )
@@ -62,6 +65,9 @@ func (x *Index) follow(ctx context.Context) (err error) {
 		return err
 	}
 	if err := f.build(ctx); err != nil {
+		return err
+	}
+	if err := e.inspect(func(s *Snapshot) error { return s.sortSegments(ctx) }); err != nil {
 		return err
 	}
 	workers.Go(func() { f.scrub(ctx) })
@@ -139,7 +145,7 @@ func (f *follower) tail(ctx context.Context) error {
 			continue
 		}
 		if applied = c.applied; !batches.Allow() || restFactor*took > batchInterval {
-			f.rest(ctx, began.Add(took+min(max(restFactor*took, batchInterval), longestRest)))
+			f.yield(ctx, began.Add(took+min(max(restFactor*took, batchInterval), longestRest)), pace.NewGauge().Busy)
 		}
 	}
 }
@@ -175,12 +181,32 @@ func (f *follower) waitForEntry(ctx context.Context, logIndex uint64) error {
 	}
 }
 
-func (f *follower) rest(ctx context.Context, until time.Time) {
+// yield rests until a time, and beyond it while writes arrive at a busy machine.
+func (x *Index) yield(ctx context.Context, until time.Time, busy func() bool) {
+	for limit := time.Now().Add(longestYield); until.Before(limit); until = time.Now().Add(batchInterval) {
+		before := x.applied(ctx)
+		if x.rest(ctx, until); ctx.Err() != nil || x.awaited() || x.applied(ctx) == before || !busy() {
+			return
+		}
+	}
+}
+
+// applied is how far the store has come; 0 if it serves no reads.
+func (x *Index) applied(ctx context.Context) uint64 {
+	view, err := x.store.Read(ctx, cluster.Consistency{Level: cluster.Local})
+	if err != nil {
+		return 0
+	}
+	defer view.Close()
+	return view.Applied().Index
+}
+
+func (x *Index) rest(ctx context.Context, until time.Time) {
 	ctx, cancel := context.WithDeadline(ctx, until)
 	defer cancel()
-	for ctx.Err() == nil && !f.awaited() {
+	for ctx.Err() == nil && !x.awaited() {
 		select {
-		case <-f.hurry:
+		case <-x.hurry:
 		case <-ctx.Done():
 		}
 	}
