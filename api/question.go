@@ -30,6 +30,8 @@ type ask struct {
 	// scan is how many claims are read at most where sums do not answer, 0 for
 	// v1.MaxScannedClaims.
 	scan int
+	// claims, if not nil, are all that the filter selects, read already.
+	claims []*assertion.Claim
 	// explain lists the voices behind the answer.
 	explain bool
 	// receipt wants the node's signed statement of the answer.

@@ -86,20 +86,27 @@ func (r reader) input(a ask, needs lens.Needs) (lens.Input, error) {
 	if err != nil {
 		return lens.Input{}, err
 	}
-	var in lens.Input
-	summed := r.known == nil && len(questions) == 1 && !narrowed(a.filter) && !a.explain && !a.receipt &&
-		needs&^(lens.NeedsTally|lens.NeedsNewest) == 0
-	if summed {
-		in, summed, err = r.sums(a, questions[0], rules, needs)
-	}
-	if !summed && err == nil {
-		in, err = r.scan(a, questions, rules)
-	}
+	in, err := r.count(a, questions, rules, needs)
 	if err != nil {
 		return in, err
 	}
 	in.Subject, in.Index, in.Parameters, in.Aliases = a.filter.Subject, r.index(), parameters(a, r), aliasNames(names, joins)
 	return in, r.provide(&in, needs)
+}
+
+// count takes the cheapest way to the voices on some questions, which are one under several names.
+func (r reader) count(a ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) (lens.Input, error) {
+	a.grouping.Path = r.pathOf
+	switch {
+	case len(questions) > 1:
+	case a.claims != nil:
+		return lens.Read(a.filter.Subject, a.filter.Predicate, a.claims, r.at, a.grouping, rules), nil
+	case r.known == nil && !narrowed(a.filter) && !a.explain && !a.receipt && needs&^(lens.NeedsTally|lens.NeedsNewest) == 0:
+		if in, ok, err := r.sums(a, questions[0], rules, needs); ok || err != nil {
+			return in, err
+		}
+	}
+	return r.scan(a, questions, rules)
 }
 
 // entity is the names that a question's subject is read under.
@@ -164,13 +171,11 @@ func (r reader) read(a ask, names []string) (rules lens.Rules, questions []asser
 
 // sums reads the support of a question's values; false if the claims have to be read.
 func (r reader) sums(a ask, q assertion.Question, rules lens.Rules, needs lens.Needs) (in lens.Input, ok bool, err error) {
-	grouping := a.grouping
-	grouping.Path = r.pathOf
-	tally, ok, err := r.view.Support(q.Subject, q.Predicate, r.at, rules.Counting(q.Predicate, grouping))
+	tally, ok, err := r.view.Support(q.Subject, q.Predicate, r.at, rules.Counting(q.Predicate, a.grouping))
 	if err != nil || !ok {
 		return in, ok, err
 	}
-	in = lens.FromCount(tally, grouping, rules)
+	in = lens.FromCount(tally, a.grouping, rules)
 	if needs&lens.NeedsNewest != 0 {
 		f := a.filter
 		f.Subject, f.Predicate = q.Subject, q.Predicate
@@ -244,9 +249,8 @@ func (r reader) scan(a ask, questions []assertion.Question, rules lens.Rules) (i
 		claims = append(claims, more...)
 		scanned, truncated = scanned+read, truncated || cut
 	}
-	grouping := a.grouping
-	grouping.Path = r.pathOf
-	in = lens.Read(a.filter.Subject, questions[0].Predicate, claims, r.at, grouping, rules)
+	a.grouping.Path = r.pathOf
+	in = lens.Read(a.filter.Subject, questions[0].Predicate, claims, r.at, a.grouping, rules)
 	in.Scanned, in.Truncated = scanned, truncated
 	return in, nil
 }

@@ -15,8 +15,10 @@ import (
 const (
 	// maxConfirmed bounds the candidates that one request reads from the store.
 	maxConfirmed = 1000
-	spareRanks   = 100
+	spareRanks   = 20
 	topValues    = 5
+	// Counting fewClaims that were read anyway is cheaper than reading their sums.
+	fewClaims = 16
 )
 
 // searchCursor is a place in the ranking of one search.
@@ -55,8 +57,7 @@ func (p *searchPlan) run(r reader) (any, error) {
 		return nil, err
 	}
 	defer snapshot.Close()
-	// With room for the second names of questions, which take up ranks and are dropped.
-	p.query.Depth = 4*(p.from.rank+p.limit) + spareRanks
+	p.query.Depth = p.from.rank + p.limit + spareRanks // the store may not confirm them all
 	if p.statuses != nil || p.query.Filter != (search.Filter{}) {
 		p.query.Depth += maxConfirmed
 	}
@@ -112,11 +113,11 @@ func (p *searchPlan) confirm(r reader, result *search.Result, c search.Candidate
 	if err := r.ctx.Err(); err != nil {
 		return nil, err
 	}
-	reasons, ok, err := result.Confirm(c)
-	if err != nil || !ok {
+	confirmed, err := result.Confirm(c)
+	if err != nil || confirmed == nil {
 		return nil, err
 	}
-	hit, err := r.searchHit(c)
+	hit, err := r.searchHit(c, confirmed.Claims)
 	if err != nil {
 		return nil, err
 	}
@@ -124,14 +125,17 @@ func (p *searchPlan) confirm(r reader, result *search.Result, c search.Candidate
 	if p.statuses != nil && !slices.ContainsFunc(p.statuses, has) {
 		return nil, nil
 	}
-	for _, reason := range reasons {
+	for _, reason := range confirmed.Reasons {
 		hit.Matched = append(hit.Matched, v1.SearchMatch(reason))
 	}
 	return hit, nil
 }
 
-func (r reader) searchHit(c search.Candidate) (*v1.SearchHit, error) {
+func (r reader) searchHit(c search.Candidate, claims []*assertion.Claim) (*v1.SearchHit, error) {
 	a := ask{filter: assertion.Filter{Subject: c.Subject, Predicate: c.Predicate}, aliases: true, scan: scannedForBrief}
+	if len(claims) <= fewClaims {
+		a.claims = claims
+	}
 	in, err := r.input(a, lens.NeedsTally)
 	if err != nil {
 		return nil, err

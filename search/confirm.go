@@ -25,20 +25,37 @@ type Reason struct {
 	Claim      *assertion.Hash
 }
 
-// Confirm reads a candidate from the view. It reports whether what is visible there
-// matches the query and passes its filter, and why.
-func (r *Result) Confirm(c Candidate) (reasons []Reason, ok bool, err error) {
+// Hit is a candidate that the store has confirmed.
+type Hit struct {
+	Reasons []Reason
+	// Claims are all visible claims under the candidate's own names; nil if there are too many.
+	Claims []*assertion.Claim
+}
+
+// Confirm reads a candidate from the view. It returns nil unless what is visible there
+// matches the query and passes its filter.
+func (r *Result) Confirm(c Candidate) (*Hit, error) {
 	f, err := r.reader.read(c.Question)
 	if err != nil || f == nil {
-		return nil, false, err
+		return nil, err
 	}
 	if ok, err := r.passes(f); err != nil || !ok {
-		return nil, false, err
+		return nil, err
 	}
-	if len(r.matcher.words) == 0 && !HasDirection(r.query.Vector) {
-		return nil, true, nil
+	var hit Hit
+	if !f.partial {
+		hit.Claims = f.claims
 	}
-	reasons = r.matchedPassages(f)
+	if len(r.matcher.words) > 0 || HasDirection(r.query.Vector) {
+		if hit.Reasons = r.reasons(c, f); len(hit.Reasons) == 0 {
+			return nil, nil
+		}
+	}
+	return &hit, nil
+}
+
+func (r *Result) reasons(c Candidate, f *facts) []Reason {
+	reasons := r.matchedPassages(f)
 	switch n := r.neighbours[c.doc]; {
 	case n == nil:
 	case n.claim != nil:
@@ -46,7 +63,7 @@ func (r *Result) Confirm(c Candidate) (reasons []Reason, ok bool, err error) {
 	case n.embedded == hashOf(f.sentence()):
 		reasons = append(reasons, Reason{Field: "meaning", Text: excerpt(f.sentence(), nil), Similarity: &n.similarity})
 	}
-	return reasons, len(reasons) > 0, nil
+	return reasons
 }
 
 func (r *Result) passes(f *facts) (bool, error) {

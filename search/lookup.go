@@ -101,11 +101,8 @@ func (s *Snapshot) Count(predicate, prefix string) (count int, err error) {
 
 // questions returns up to limit of some documents, the same ones on every node.
 func (s *Snapshot) questions(docs *roaring.Bitmap, limit int) (questions []assertion.Question) {
-	first := newTop(s, limit)
-	for doc := range roaring.Values(docs) {
-		first.offer(doc, 0)
-	}
-	for _, hit := range first.sorted() {
+	withoutWords := matcher{snapshot: s}
+	for _, hit := range withoutWords.rank(docs, limit) {
 		questions = append(questions, questionOf(string(hit.id)))
 	}
 	return questions

@@ -3,6 +3,7 @@ package search
 import (
 	"bytes"
 	"cmp"
+	"iter"
 	"math"
 	"slices"
 	"sync"
@@ -32,8 +33,7 @@ type top struct {
 	limit    int
 	kept     []ranked
 	// bar is what a document has to beat.
-	bar  ranked
-	lost loser
+	bar ranked
 }
 
 func newTop(s *Snapshot, limit int) *top {
@@ -42,18 +42,19 @@ func newTop(s *Snapshot, limit int) *top {
 
 func (t *top) admits(score float64) bool { return score >= t.bar.score }
 
-func (t *top) offer(doc uint32, score float64) {
-	if !t.admits(score) || t.lost.beats(doc, score) {
-		return
+// offer returns false if the document is certainly not among the best.
+func (t *top) offer(doc uint32, score float64) bool {
+	if !t.admits(score) {
+		return false
 	}
 	r := ranked{doc, score, t.snapshot.id(doc)}
 	if bestFirst(r, t.bar) >= 0 {
-		t.lost = t.snapshot.loser(r)
-		return
+		return false
 	}
-	if t.kept = append(t.kept, r); len(t.kept) == 2*t.limit {
+	if t.kept = append(t.kept, r); len(t.kept)%t.limit == 0 {
 		t.bar = t.sorted()[t.limit-1]
 	}
+	return true
 }
 
 func (t *top) sorted() []ranked {
@@ -78,19 +79,30 @@ func (m *matcher) rank(docs *roaring.Bitmap, limit int) []ranked {
 		importance, left := m.importance(w), roaring.And(w.docs, docs)
 		for _, c := range w.clauses {
 			gain := float32(importance * c.weight)
-			for doc := range roaring.And(c.docs, left).Iterate {
-				scores[doc] += gain
+			for run := range runsOf(roaring.And(c.docs, left)) {
+				for _, doc := range run {
+					scores[doc] += gain
+				}
 			}
 			left.AndNot(c.docs)
 		}
 	}
 	best := newTop(m.snapshot, limit)
-	for doc := range docs.Iterate {
-		best.offer(doc, float64(scores[doc]))
-		scores[doc] = 0
-	}
+	best.drain(docs, scores)
 	accumulators.Put(pooled)
 	return best.sorted()
+}
+
+// runsOf yields documents in ascending order, many at a time, which spares a call for each.
+func runsOf(docs *roaring.Bitmap) iter.Seq[[]uint32] {
+	return func(yield func([]uint32) bool) {
+		run := make([]uint32, min(docs.GetCardinality(), 1024))
+		for many := docs.ManyIterator(); ; {
+			if n := many.NextMany(run); n == 0 || !yield(run[:n]) {
+				return
+			}
+		}
+	}
 }
 
 // importance is the inverse document frequency of BM25, raised by one so that matching

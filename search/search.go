@@ -11,6 +11,9 @@ import (
 // MaxDepth is how far down a ranking can be read.
 const MaxDepth = 10_000
 
+// spareRanks make room for the second names of questions, which take up ranks and are dropped.
+const spareRanks = 100
+
 // Query says what to look for. Without Text and Vector, all that passes the filter matches.
 type Query struct {
 	Text string
@@ -21,7 +24,7 @@ type Query struct {
 	// Scope is the prefix of the subjects that the reader may see.
 	Scope string
 	Filter
-	// Depth is how many candidates to rank, at most MaxDepth.
+	// Depth is how many candidates are wanted, at most MaxDepth. There may be more.
 	Depth int
 }
 
@@ -74,6 +77,9 @@ func (r *Result) find(s *Snapshot) error {
 	matches := allowed
 	if hasText || hasVector {
 		matches = roaring.And(r.matcher.matches(), allowed)
+	}
+	if hasVector || matches.Intersects(s.with(flagJoined)) {
+		depth = min(4*depth+spareRanks, MaxDepth)
 	}
 	if !hasVector {
 		r.list(s, r.matcher.rank(matches, depth), matches)

@@ -162,9 +162,9 @@ func (s *store) hits(snapshot *Snapshot, q Query) (hits []hit, total int) {
 	result, err := snapshot.Search(view, q)
 	check(s.t, err)
 	for _, c := range result.Candidates[:min(len(result.Candidates), q.Depth)] {
-		reasons, ok, err := result.Confirm(c)
-		if check(s.t, err); ok {
-			hits = append(hits, hit{c.Subject + "/" + c.Predicate, reasons})
+		confirmed, err := result.Confirm(c)
+		if check(s.t, err); confirmed != nil {
+			hits = append(hits, hit{c.Subject + "/" + c.Predicate, confirmed.Reasons})
 		}
 	}
 	return hits, result.Total

@@ -22,7 +22,6 @@ const (
 	loadBatch    = 500
 	steadyWrites = 200 // a second
 	searchRate   = 20  // a second, of all kinds together
-	writeRounds  = 3
 	writers      = 16
 )
 
@@ -30,6 +29,7 @@ type bench struct {
 	*node
 	questions uint64
 	duration  time.Duration
+	rounds    int
 	data      string
 }
 
@@ -38,6 +38,7 @@ func main() {
 	flag.Uint64Var(&b.questions, "questions", 1_000_000, "questions to store")
 	flag.DurationVar(&b.duration, "duration", 90*time.Second, "how long to search; each measurement of writes takes a tenth of it")
 	flag.StringVar(&b.data, "data", "", "keep the node's data in this folder, and use what an earlier run left there")
+	flag.IntVar(&b.rounds, "rounds", 3, "rounds of writes with search off and on; 0 leaves them out")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	err := b.run(ctx)
@@ -167,8 +168,11 @@ func (b *bench) write(ctx context.Context, _ int, _ uint64) error {
 
 // compareWrites writes as fast as it can, with search off and on in turn.
 func (b *bench) compareWrites(ctx context.Context) error {
+	if b.rounds < 1 {
+		return nil
+	}
 	rates, tails := map[bool][]float64{}, map[bool][]float64{}
-	for round := range 2 * writeRounds {
+	for round := range 2 * b.rounds {
 		on := round%2 == 1
 		if _, _, err := b.restart(ctx, on); err != nil {
 			return err
@@ -180,7 +184,7 @@ func (b *bench) compareWrites(ctx context.Context) error {
 		rates[on], tails[on] = append(rates[on], m.PerSecond), append(tails[on], m.P99)
 	}
 	median := func(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
-	fmt.Printf("\n| writes of %d clients, medians of %d rounds | a second | p99 |\n|---|---|---|\n", writers, writeRounds)
+	fmt.Printf("\n| writes of %d clients, medians of %d rounds | a second | p99 |\n|---|---|---|\n", writers, b.rounds)
 	for _, on := range []bool{false, true} {
 		fmt.Printf("| search-enabled=%t | %.0f | %.1f ms |\n", on, median(rates[on]), median(tails[on]))
 	}
