@@ -184,15 +184,15 @@ func (f *follower) waitForEntry(ctx context.Context, logIndex uint64) error {
 // yield rests until a time, and beyond it while writes arrive at a busy machine.
 func (x *Index) yield(ctx context.Context, until time.Time, busy func() bool) {
 	for limit := time.Now().Add(longestYield); until.Before(limit); until = time.Now().Add(batchInterval) {
-		before := x.applied(ctx)
-		if x.rest(ctx, until); ctx.Err() != nil || x.awaited() || x.applied(ctx) == before || !busy() {
+		before := x.storeIndex(ctx)
+		if x.rest(ctx, until); ctx.Err() != nil || x.awaited() || x.storeIndex(ctx) == before || !busy() {
 			return
 		}
 	}
 }
 
-// applied is how far the store has come; 0 if it serves no reads.
-func (x *Index) applied(ctx context.Context) uint64 {
+// storeIndex is how far the store has come; 0 if it serves no reads.
+func (x *Index) storeIndex(ctx context.Context) uint64 {
 	view, err := x.store.Read(ctx, cluster.Consistency{Level: cluster.Local})
 	if err != nil {
 		return 0
