@@ -23,6 +23,8 @@ type Batch struct {
 	recall, blind *pebble.Batch
 	// recollection is an iterator of recall, opened for the first key that seek wants.
 	recollection *pebble.Iterator
+	// observed is how many bytes of recall the filter and the cache have seen.
+	observed int
 	// sources are those of the batch's new claims, whose keys are in blind.
 	sources  map[assertion.Hash]struct{}
 	buckets  map[string]*bucket       // touched buckets by key; written at Commit
@@ -51,6 +53,8 @@ type writer struct {
 	supported bool
 	// owes says that there may be derived claims that have yet to be looked at.
 	owes bool
+	// support holds what recent batches wrote, and what the open one wrote to recall.
+	support *supportCache
 }
 
 // NewBatch begins a batch. Only one may be open at a time, and it must be closed
@@ -73,6 +77,9 @@ func (b *Batch) Close() error {
 		return nil
 	}
 	b.closed = true
+	if w := &b.db.writer; w.head != b.head { // not committed, but the cache may have seen its writes
+		w.support.reset(w.head.applied.Index)
+	}
 	var err error
 	if b.recollection != nil {
 		err = b.db.explain(b.recollection.Close())
@@ -125,19 +132,6 @@ func (b *Batch) Digest() assertion.Hash { return b.head.digest.Sum() }
 // Count is the number of claims as if the batch were committed now.
 func (b *Batch) Count() uint64 { return b.head.count }
 
-// seek is get for a key that is most likely not there.
-func (b *Batch) seek(key []byte) (value []byte, err error) {
-	if b.recollection == nil {
-		b.recollection, err = b.recall.NewIter(&unlikely)
-		if err != nil {
-			return nil, b.db.explain(err)
-		}
-	} else {
-		b.recollection.SetOptions(&unlikely) // shows what was written to recall meanwhile
-	}
-	return b.db.seek(b.recollection, key)
-}
-
 // Commit makes the batch visible at once. It does not wait for the disk. The
 // batch then only remains to be closed.
 func (b *Batch) Commit() error {
@@ -166,6 +160,10 @@ func (b *Batch) Commit() error {
 	if err := b.blind.Apply(b.recall, nil); err != nil {
 		return fmt.Errorf("commit to the index: %w", err)
 	}
+	if err := b.db.observe(b.blind.Reader()); err != nil {
+		return fmt.Errorf("commit to the index: %w", err)
+	}
+	claimsBefore := b.db.writer.head.count
 	b.db.head.Store(nil)
 	if err := b.blind.Commit(pebble.NoSync); err != nil {
 		return fmt.Errorf("commit to the index: %w", b.db.explain(err))
@@ -173,6 +171,10 @@ func (b *Batch) Commit() error {
 	b.db.writer.head = b.head
 	b.db.head.Store(b.head)
 	b.db.commits.Add(1)
+	b.db.writer.support.trim(b.head.applied.Index)
+	if err := b.db.hashes.load(b.db.db, claimsBefore, b.head.count); err != nil {
+		return fmt.Errorf("read the hashes of the index: %w", b.db.explain(err))
+	}
 	return b.db.flushFirst(b.blind.Len())
 }
 

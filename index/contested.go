@@ -114,7 +114,7 @@ func (b *Batch) conflict(q []byte, t *topic, touched []*sums) (score float64, co
 	for _, s := range touched {
 		add(s)
 	}
-	err = b.each(supportKey(supportSums, t.id[:]), func(k, value []byte) error {
+	err = b.eachSums(t.id, func(k, value []byte) error {
 		if b.sums[string(k)] != nil {
 			return nil
 		}

@@ -204,7 +204,7 @@ func TestABatchAsksTheFiltersOfTheLowestLevel(t *testing.T) {
 	before := db.Metrics().Filter
 	const absent = 200
 	for i := range absent {
-		if _, err := batch.seek(hashKey(blake3.Sum256([]byte{byte(i)}))); !errors.Is(err, pebble.ErrNotFound) {
+		if _, err := batch.seekStored(hashKey(blake3.Sum256([]byte{byte(i)}))); !errors.Is(err, pebble.ErrNotFound) {
 			t.Fatal(err)
 		}
 	}

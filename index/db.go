@@ -31,8 +31,8 @@ func (corruption) Unwrap() error { return cluster.ErrFailed }
 type Options struct {
 	// FS is the file system; nil is the machine's.
 	FS vfs.FS
-	// CacheBytes is the block cache, 128 MiB by default; memtables take their
-	// memory beside it.
+	// CacheBytes is the memory for caches, 128 MiB by default: an eighth for what
+	// was written recently, the rest for blocks. Memtables take their memory beside it.
 	CacheBytes int64
 	// MemTableBytes is how much is written before it is flushed to a sorted
 	// table, 64 MiB by default. It bounds what a restart replays from the log.
@@ -59,6 +59,7 @@ type DB struct {
 	once    sync.Once
 	writer  writer
 	erased  erasedFilter
+	hashes  hashFilter
 	commits atomic.Uint64
 	// head is the committed one, nil while a batch is being committed. A snapshot
 	// has it if it is the same, and not nil, before and after the snapshot is taken.
@@ -97,9 +98,10 @@ func Open(dir string, o Options) (*DB, error) {
 	if o.Logger == nil {
 		o.Logger = slog.Default()
 	}
+	supportBytes := o.CacheBytes / 8
 	// Pebble takes the memory of its memtables out of the block cache, and when there
 	// are fewer, blocks take it: the sum bounds the memory of both.
-	cache := o.CacheBytes + usualMemTables*int64(o.MemTableBytes)
+	cache := o.CacheBytes - supportBytes + usualMemTables*int64(o.MemTableBytes)
 	d := &DB{options: o, cache: pebble.NewCache(cache), files: &pacedFS{FS: o.FS}}
 	db, err := pebble.Open(dir, d.pebbleOptions())
 	if err != nil {
@@ -114,6 +116,7 @@ func Open(dir string, o Options) (*DB, error) {
 	if d.writer.head, err = d.readHead(db); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
+	d.writer.support = newSupportCache(supportBytes, d.writer.head.applied.Index)
 	if err := errors.Join(d.readDescribed(), d.readErased(), d.silence(), d.resum()); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}

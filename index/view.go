@@ -75,6 +75,9 @@ func (d *DB) Signers(e assertion.Entry) ([]assertion.AgentID, error) {
 
 // signersOf returns who has signed a claim.
 func (d *DB) signersOf(h assertion.Hash) ([]assertion.AgentID, error) {
+	if d.hashes.excludes(hashKey(h)) {
+		return nil, nil
+	}
 	it, err := d.db.NewIter(&unlikely)
 	if err != nil {
 		return nil, d.explain(err)

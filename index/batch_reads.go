@@ -1,0 +1,94 @@
+package index
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/batchrepr"
+)
+
+// A batch answers most of its lookups from memory: from the hashFilter and the supportCache.
+// Both are fed from the bytes of Pebble's batches, so code that writes need not know of them.
+
+// seek returns the value of a key as recall shows it, or pebble.ErrNotFound. It is fastest for
+// keys that are missing or were written recently. The value is valid until the next seek.
+func (b *Batch) seek(key []byte) (value []byte, err error) {
+	if err := b.observeRecall(); err != nil {
+		return nil, err
+	}
+	known := false
+	switch key[0] {
+	case spaceHash:
+		known = b.db.hashes.excludes(key)
+	case spaceSupport:
+		value, known = b.db.writer.support.get(key)
+	}
+	switch {
+	case !known:
+		return b.seekStored(key)
+	case len(value) == 0:
+		return nil, pebble.ErrNotFound
+	}
+	return value, nil
+}
+
+// seekStored is seek in Pebble.
+func (b *Batch) seekStored(key []byte) (value []byte, err error) {
+	if b.recollection == nil {
+		b.recollection, err = b.recall.NewIter(&unlikely)
+		if err != nil {
+			return nil, b.db.explain(err)
+		}
+	} else {
+		b.recollection.SetOptions(&unlikely) // shows what was written to recall meanwhile
+	}
+	return b.db.seek(b.recollection, key)
+}
+
+// eachSums visits the sums of a question's values as recall shows them, in the order of their keys.
+func (b *Batch) eachSums(question seq, visit func(k, value []byte) error) error {
+	if err := b.observeRecall(); err != nil {
+		return err
+	}
+	ids, known := b.db.writer.support.valueIDs(question)
+	if !known {
+		return b.each(supportKey(supportSums, question[:]), visit)
+	}
+	k := supportKey(supportSums, question[:])
+	for id := range slices.Chunk(ids, len(valueID{})) {
+		k = append(k[:questionPrefixLen], id...)
+		value, err := b.seek(k)
+		if err != nil {
+			return fmt.Errorf("read the support of value %x: %w", id, err)
+		}
+		if err := visit(k, value); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// observeRecall observes what was written to recall since the last call.
+func (b *Batch) observeRecall() error {
+	writes := b.recall.Reader()[b.observed:]
+	b.observed += len(writes)
+	return b.db.observe(writes)
+}
+
+// observe passes writes on to the filter and the cache. Observing them again does no harm.
+func (d *DB) observe(writes batchrepr.Reader) error {
+	for {
+		kind, k, value, ok, err := writes.Next()
+		switch {
+		case !ok:
+			return err
+		case kind != pebble.InternalKeyKindSet && kind != pebble.InternalKeyKindDelete: // a range is deleted
+			d.writer.support.reset(suspended)
+		case k[0] == spaceHash:
+			d.hashes.add(k)
+		case k[0] == spaceSupport:
+			d.writer.support.write(k, value, kind == pebble.InternalKeyKindDelete)
+		}
+	}
+}

@@ -1,0 +1,135 @@
+package index
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/cluster"
+)
+
+// Random writes go through a cache so small that it keeps dropping generations. Batches are
+// also abandoned, and delete ranges.
+func TestSupportCacheAgreesWithPebble(t *testing.T) {
+	db := stocked(t, 1)
+	db.writer.support = newSupportCache(16<<10, db.writer.head.applied.Index)
+	random := rand.New(rand.NewPCG(1, 2))
+	answers := map[string]int{}
+	for index := uint64(100); index < 600; index++ {
+		b, err := db.NewBatch()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for range 10 {
+			question := newSeq(assertion.Position{Index: index - random.Uint64N(1+random.Uint64N(30))})
+			if err := writeAtRandom(b, random, question); err != nil {
+				t.Fatal(err)
+			}
+			id := valueID{byte(random.IntN(4))}
+			k := supportKey(supportSums, question[:], id[:])
+			got, gotErr := b.seek(k)
+			if want, wantErr := b.seekStored(k); !bytes.Equal(got, want) || gotErr != wantErr {
+				t.Fatalf("entry %d, key %x: %x, %v; Pebble has %x, %v", index, k, got, gotErr, want, wantErr)
+			}
+			value, known := db.writer.support.get(k)
+			answers[fmt.Sprintf("known=%t found=%t", known, len(value) > 0)]++
+			checkEachSums(t, b, question)
+		}
+		b.SetApplied(cluster.Applied{Index: index, Term: 1})
+		if random.IntN(60) > 0 {
+			err = b.Commit()
+		}
+		if err := errors.Join(err, b.Close()); err != nil {
+			t.Fatal(err)
+		}
+		if c := db.writer.support; c.young.size() > c.limit {
+			t.Fatalf("a generation has %d bytes, the limit is %d", c.young.size(), c.limit)
+		}
+	}
+	if len(answers) != 3 {
+		t.Errorf("the cache should have found keys, ruled them out, and not known them: %v", answers)
+	}
+}
+
+// writeAtRandom sets or deletes values of a question.
+func writeAtRandom(b *Batch, random *rand.Rand, question seq) (err error) {
+	to := []*pebble.Batch{b.recall, b.blind}[random.IntN(2)]
+	set := func(id valueID) error {
+		value := bytes.Repeat([]byte{byte(random.Uint32())}, 1+random.IntN(20))
+		return errors.Join(to.Set(supportKey(supportSums, question[:], id[:]), value, nil),
+			to.Set(supportKey(supportValue, question[:], id[:]), nil, nil))
+	}
+	id := valueID{byte(random.IntN(4))}
+	sums, values := supportKey(supportSums, question[:]), supportKey(supportValue, question[:])
+	switch n := random.IntN(500); {
+	case n == 0:
+		return errors.Join(to.DeleteRange(sums, upperBound(sums), nil), to.DeleteRange(values, upperBound(values), nil))
+	case n == 1:
+		for i := range fewValues + 3 {
+			err = errors.Join(err, set(valueID{byte(i)}))
+		}
+		return err
+	case n < 150:
+		return errors.Join(to.Delete(append(sums, id[:]...), nil), to.Delete(append(values, id[:]...), nil))
+	}
+	return set(id)
+}
+
+func checkEachSums(t *testing.T, b *Batch, question seq) {
+	t.Helper()
+	collect := func(into *[]string) func(k, value []byte) error {
+		return func(k, value []byte) error {
+			*into = append(*into, string(k), string(value))
+			return nil
+		}
+	}
+	var got, want []string
+	err := errors.Join(b.eachSums(question, collect(&got)), b.each(supportKey(supportSums, question[:]), collect(&want)))
+	if err != nil || !slices.Equal(got, want) {
+		t.Fatalf("the sums of question %x: %x, %v; Pebble has %x", question, got, err, want)
+	}
+}
+
+func TestHashFilterNeverExcludesAStoredClaimWhileItLoads(t *testing.T) {
+	const before, step, steps = 1000, 10, 5
+	options := Options{FS: vfs.NewMem()}
+	db, err := Open("index", options)
+	if err != nil {
+		t.Fatal(err)
+	}
+	raiseFormat(t, db)
+	fill(t, db, 0, before, 500, plain)
+	if err := errors.Join(db.Flush(), db.Close()); err != nil {
+		t.Fatal(err)
+	}
+	if db, err = Open("index", options); err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	excluded := func(from, to int) (n int) {
+		for i := from; i < to; i++ {
+			if db.hashes.excludes(hashKey(plain(i).ContentHash())) {
+				n++
+			}
+		}
+		return n
+	}
+	var spared []int
+	for stored := before; stored < before+steps*step; stored += step {
+		fill(t, db, stored, step, step, plain)
+		if n := excluded(0, stored+step); n > 0 {
+			t.Fatalf("with %d shards loaded, %d stored claims are excluded", len(db.hashes.shards), n)
+		}
+		spared = append(spared, excluded(2*before, 2*before+100))
+	}
+	if spared[0] == 0 || spared[0] > 50 || spared[steps-1] != 100 {
+		t.Errorf("of 100 new claims, %v were excluded after each batch; want a gradual rise to all", spared)
+	}
+}
