@@ -176,12 +176,7 @@ func (f *FSM) write(batch *index.Batch, record []byte, c assertion.Commit) (r cl
 		return r, 0, err
 	}
 	if kind == assertion.KindAssertion {
-		a, hash, err := assertion.DecodeRecord(record)
-		if err != nil {
-			return r, 0, err
-		}
-		r.Hash = hash
-		r.Outcome, err = batch.Assert(a, hash, c, admission)
+		r.Outcome, r.Hash, err = batch.AssertRecord(record, c, admission)
 		return r, 1, err
 	}
 	if kind == 0 || kind == assertion.KindCosignature || kind == assertion.KindAdmitted || kind > assertion.KindTombstone {

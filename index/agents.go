@@ -1,9 +1,9 @@
 package index
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 )
@@ -24,7 +24,7 @@ type agentRecord struct {
 type sources struct{ one, many, was uint64 }
 
 func (r *agentRecord) encode() []byte {
-	return append(append(binary.AppendUvarint(nil, r.values), r.first[:]...), r.on.encode()...)
+	return r.on.append(append(binary.AppendUvarint(make([]byte, 0, 24), r.values), r.first[:]...))
 }
 
 func decodeAgent(b []byte) (r agentRecord, err error) {
@@ -36,8 +36,8 @@ func decodeAgent(b []byte) (r agentRecord, err error) {
 	return r, n.err
 }
 
-func (s sources) encode() []byte {
-	return binary.AppendUvarint(binary.AppendUvarint(nil, s.one), s.many)
+func (s sources) append(b []byte) []byte {
+	return binary.AppendUvarint(binary.AppendUvarint(b, s.one), s.many)
 }
 
 func decodeSources(b []byte) (s sources, err error) {
@@ -75,7 +75,7 @@ func (r *agentRecord) sourcesOf(b *Batch, k []byte, v valueID) (*sources, error)
 		return known, nil
 	}
 	s := new(sources)
-	raw, err := b.seek(append(bytes.Clone(k), v[:]...))
+	raw, err := b.seek(slices.Concat(k, v[:]))
 	if err == nil {
 		*s, err = decodeSources(raw)
 	}
@@ -151,7 +151,7 @@ func (b *Batch) writeAgents() error {
 			err = errors.Join(err, put(split(r.first), nil, splits))
 		}
 		for v, s := range r.others {
-			err = errors.Join(err, put(append(bytes.Clone(k), v[:]...), s.encode(), s.many > 0))
+			err = errors.Join(err, put(slices.Concat(k, v[:]), s.append(nil), s.many > 0))
 			if splits := s.many > 0; splits != (s.was > 0) {
 				err = errors.Join(err, put(split(v), nil, splits))
 			}

@@ -29,7 +29,7 @@ type Batch struct {
 	sources  map[assertion.Hash]struct{}
 	buckets  map[string]*bucket       // touched buckets by key; written at Commit
 	disputes map[string]*dispute      // touched questions by key; written at Commit
-	sums     map[string]*sums         // touched values by key; written at Commit
+	sums     map[sumsName]*sums       // touched values; written at Commit
 	topics   map[string]*topic        // touched questions by name; written at Commit
 	agents   map[string]*agentRecord  // agents on questions by key; written at Commit
 	awaited  map[assertion.Hash][]seq // new claims that are derived from ones that are not there
@@ -55,6 +55,8 @@ type writer struct {
 	owes bool
 	// support holds what recent batches wrote, and what the open one wrote to recall.
 	support *supportCache
+	// scratch is where large values are encoded, before a Pebble batch copies them.
+	scratch []byte
 }
 
 // NewBatch begins a batch. Only one may be open at a time, and it must be closed
@@ -67,7 +69,7 @@ func (d *DB) NewBatch() (*Batch, error) {
 	return &Batch{
 		db: d, recall: d.db.NewIndexedBatch(), blind: d.db.NewBatch(),
 		sources: map[assertion.Hash]struct{}{}, buckets: map[string]*bucket{}, disputes: map[string]*dispute{},
-		sums: map[string]*sums{}, topics: map[string]*topic{}, agents: map[string]*agentRecord{}, awaited: map[assertion.Hash][]seq{}, head: &next,
+		sums: map[sumsName]*sums{}, topics: map[string]*topic{}, agents: map[string]*agentRecord{}, awaited: map[assertion.Hash][]seq{}, head: &next,
 	}, nil
 }
 
@@ -195,6 +197,20 @@ func (d *DB) flushFirst(written int) error {
 // admission is what the node that took it in decided on it. An error means that
 // the index can no longer be trusted.
 func (b *Batch) Assert(a *assertion.Assertion, h assertion.Hash, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
+	return b.assert(a, h, nil, c, admission)
+}
+
+// AssertRecord is Assert for a claim as the log has it, and saves encoding it again.
+func (b *Batch) AssertRecord(record []byte, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, assertion.Hash, error) {
+	a, h, err := assertion.DecodeRecord(record)
+	if err != nil {
+		return 0, h, err
+	}
+	outcome, err := b.assert(a, h, record, c, admission)
+	return outcome, h, err
+}
+
+func (b *Batch) assert(a *assertion.Assertion, h assertion.Hash, record []byte, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
 	raw, err := b.seek(hashKey(h))
 	if err == nil {
 		at, err := b.db.place(h, raw)
@@ -230,12 +246,11 @@ func (b *Batch) Assert(a *assertion.Assertion, h assertion.Hash, c assertion.Com
 	if outcome, err := b.spend(&admission, c.At); err != nil || outcome != cluster.Created {
 		return outcome, err
 	}
-	s := &storedClaim{seq: newSeq(c.Position)}
+	s := &storedClaim{seq: newSeq(c.Position), record: record}
 	s.claim = assertion.Claim{Assertion: *a, Hash: h, Commit: c, Stage: a.Lifecycle, Findings: admission.Findings, Authority: ruling}
 	if admission.Quarantine {
 		s.claim.Review = assertion.ReviewPending
 	}
-	s.claim.Signatures = slices.Clone(a.Signatures)
 	for range a.Signatures {
 		s.claim.SignatureCommits = append(s.claim.SignatureCommits, c)
 	}
@@ -344,10 +359,11 @@ func (b *Batch) forget(s *storedClaim) { b.head.digest.Remove(b.db.writer.elemen
 // save writes a stored claim and puts it into the digest.
 func (b *Batch) save(s *storedClaim) error {
 	b.head.digest.Add(b.db.writer.elements.claim(&s.claim))
-	raw, err := s.encode()
+	raw, err := s.append(b.db.writer.scratch[:0])
 	if err != nil {
 		return err
 	}
+	b.db.writer.scratch = raw
 	return b.recall.Set(claimKey(s.seq), raw, nil)
 }
 

@@ -91,8 +91,10 @@ func (b *Batch) conflict(q []byte, t *topic, touched []*sums) (score float64, co
 	_, name, _ := bytes.Cut(q[:len(q)-1], zero)
 	predicate := string(name)
 	many := b.db.writer.many(predicate)
+	described := b.db.writer.described[predicate]
+	joins := described != nil && described.join != nil
 	places := map[uint64]int{}
-	var values []sides
+	values := make([]sides, 0, min(t.values, fewValues))
 	of := func(alike uint64, object assertion.ObjectValue) *sides {
 		place, ok := places[alike]
 		if !ok {
@@ -101,28 +103,36 @@ func (b *Batch) conflict(q []byte, t *topic, touched []*sums) (score float64, co
 		}
 		return &values[place]
 	}
-	add := func(s *sums) {
+	add := func(s *sums) (err error) {
 		support := &s.one
 		if many {
 			support = s.all()
 		}
-		if !support.empty() {
-			v := of(s.alike, s.object)
-			v.pro, v.stated = v.pro+support.support(), true
-		}
-	}
-	for _, s := range touched {
-		add(s)
-	}
-	err = b.eachSums(t.id, func(k, value []byte) error {
-		if b.sums[string(k)] != nil {
+		if support.empty() {
 			return nil
 		}
-		s, err := decodeSums(value)
-		if err == nil {
-			add(s)
+		var object assertion.ObjectValue
+		if joins { // nothing else looks at the value itself
+			object, err = s.object()
 		}
-		return err
+		v := of(s.alike, object)
+		v.pro, v.stated = v.pro+support.support(), true
+		return b.db.explain(err)
+	}
+	for _, s := range touched {
+		if err := add(s); err != nil {
+			return 0, false, err
+		}
+	}
+	var stored sums
+	err = b.eachSums(t.id, func(k, value []byte) error {
+		if b.sums[sumsName{t.id, valueID(k[questionPrefixLen:])}] != nil {
+			return nil
+		}
+		if err := stored.decode(value); err != nil {
+			return b.db.explain(err)
+		}
+		return add(&stored)
 	})
 	if err == nil && t.qualified > 0 {
 		err = b.qualified(t, func(c *assertion.Claim, denies bool) {
@@ -137,10 +147,10 @@ func (b *Batch) conflict(q []byte, t *topic, touched []*sums) (score float64, co
 	if err != nil {
 		return 0, false, err
 	}
-	if d := b.db.writer.described[predicate]; d != nil && d.join != nil {
-		values = joined(values, d.join)
+	if joins {
+		values = joined(values, described.join)
 	}
-	var all []float64
+	all := make([]float64, 0, len(values))
 	for _, v := range values {
 		if many {
 			if v.stated && v.opposed {

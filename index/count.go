@@ -142,11 +142,14 @@ func (c *counter) read() error {
 			err = errors.Join(it.Error(), fmt.Errorf("%w: value %x has no support", ErrCorrupt, id))
 			break
 		}
-		var s *sums
-		if s, err = decodeSums(it.Value()); err != nil {
+		s := new(sums)
+		if err = s.decode(it.Value()); err != nil {
 			break
 		}
-		one := &counted{id: id, object: s.object, tally: c.of(s)}
+		one := &counted{id: id, tally: c.of(s)}
+		if one.object, err = s.object(); err != nil {
+			break
+		}
 		c.byID[id] = one
 		if !one.tally.empty() {
 			c.values = append(c.values, one)

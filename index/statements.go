@@ -71,10 +71,11 @@ func (b *Batch) say(q seq, s *storedClaim, agent assertion.AgentID) error {
 	if err != nil {
 		return err
 	}
-	raw, err := b.seek(who.sourceKey())
+	k := who.sourceKey()
+	raw, err := b.seek(k)
 	if errors.Is(err, pebble.ErrNotFound) {
 		return errors.Join(
-			b.recall.Set(who.sourceKey(), (&sourceRecord{agent: agent, only: st}).encode(), nil),
+			b.recall.Set(k, (&sourceRecord{agent: agent, only: st}).encode(), nil),
 			b.weigh(&who, st.value, &standing{}, standingOf(&st), &s.claim),
 			b.count(&who, &st, layerCurrent, true))
 	}
@@ -525,7 +526,7 @@ func (b *Batch) countMember(who *speaker, st *statement, l layer, there bool) er
 	if err != nil {
 		return err
 	}
-	member := memberOf(who.question, st.value, l, st.class, st.order[:], who.agent[:])
+	member := append(append(memberOf(who.question, st.value, l, st.class), st.order[:]...), who.agent[:]...)
 	if there {
 		err = b.recall.Set(member, who.source[:], nil)
 	} else {
@@ -551,8 +552,11 @@ func (b *Batch) countMember(who *speaker, st *statement, l layer, there bool) er
 	return err
 }
 
-func memberOf(q seq, v valueID, l layer, class assertion.SourceClass, more ...[]byte) []byte {
-	return supportKey(supportMember, append([][]byte{q[:], v[:], {byte(l), byte(class)}}, more...)...)
+// memberOf is the prefix of the members of a value, with room for an order and an agent.
+func memberOf(q seq, v valueID, l layer, class assertion.SourceClass) []byte {
+	k := make([]byte, 0, questionPrefixLen+len(v)+2+orderLen+len(assertion.AgentID{}))
+	k = append(append(append(k, spaceSupport, supportMember), q[:]...), v[:]...)
+	return append(k, byte(l), byte(class))
 }
 
 // newestOf is the newest timestamp among the members of a value in a class, 0 if

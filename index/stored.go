@@ -26,6 +26,8 @@ type storedClaim struct {
 	// releasedBy is the number of the signature, from 0, that ended the quarantine;
 	// 0, which is that of the first signer, if none did.
 	releasedBy int
+	// record is the encoded assertion of a new claim, if the log has supplied it.
+	record []byte
 }
 
 // The flags of a stored claim.
@@ -66,12 +68,13 @@ func (s *storedClaim) flags() (f byte) {
 
 func (s *storedClaim) order() order { return newOrder(s.claim.Timestamp, s.seq) }
 
-func (s *storedClaim) encode() ([]byte, error) {
-	record, err := s.claim.Assertion.MarshalBinary()
-	if err != nil {
-		return nil, fmt.Errorf("encode claim %s: %w", s.claim.Hash, err)
+func (s *storedClaim) append(b []byte) (_ []byte, err error) {
+	record := s.record
+	if record == nil {
+		if record, err = s.claim.Assertion.MarshalBinary(); err != nil {
+			return nil, fmt.Errorf("encode claim %s: %w", s.claim.Hash, err)
+		}
 	}
-	b := make([]byte, 0, storedHead+18*len(s.claim.SignatureCommits)+len(record))
 	b = append(b, storedVersion, byte(s.claim.Stage), s.flags())
 	b = binary.BigEndian.AppendUint64(b, s.claim.Commit.At)
 	b = append(b, byte(len(s.claim.SignatureCommits)))

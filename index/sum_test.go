@@ -113,7 +113,7 @@ func FuzzDecodeStored(f *testing.F) {
 	s := &storedClaim{}
 	s.claim.Assertion = *plain(1)
 	s.claim.SignatureCommits = make([]assertion.Commit, 1)
-	raw, err := s.encode()
+	raw, err := s.append(nil)
 	if err != nil {
 		f.Fatal(err)
 	}

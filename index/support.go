@@ -1,6 +1,7 @@
 package index
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -189,9 +190,9 @@ func decodeStanding(b []byte) (s standing, err error) {
 // sums are the support of one value: one where values exclude each other, many where
 // they do not, nil while that is the same.
 type sums struct {
-	object assertion.ObjectValue
-	one    tally
-	many   *tally
+	canonical []byte // the value; the writer hardly ever needs it decoded
+	one       tally
+	many      *tally
 	// alike names what the value says by itself: values of a question with the same name
 	// are one answer, but for what a reader or aliases join.
 	alike uint64
@@ -302,11 +303,10 @@ func (t *tally) at(object assertion.ObjectValue, decay assertion.Decay, at uint6
 	return v
 }
 
-// encode writes the value, what it is like, and its support: that of values that exclude
+// append writes the value, what it is like, and its support: that of values that exclude
 // each other, then, if it differs, that of values that do not.
-func (s *sums) encode() []byte {
-	object := s.object.Canonical()
-	b := append(binary.AppendUvarint(make([]byte, 0, 96+len(object)), uint64(len(object))), object...)
+func (s *sums) append(b []byte) []byte {
+	b = append(binary.AppendUvarint(b, uint64(len(s.canonical))), s.canonical...)
 	b = s.one.append(binary.BigEndian.AppendUint64(b, s.alike))
 	if s.many != nil {
 		b = s.many.append(b)
@@ -314,21 +314,30 @@ func (s *sums) encode() []byte {
 	return b
 }
 
-func decodeSums(raw []byte) (*sums, error) {
-	s, n := new(sums), numbers{b: raw}
-	object, err := assertion.DecodeObject(n.take(n.uvarint()))
-	if alike := n.take(8); err == nil && alike != nil {
-		s.object, s.alike = object, binary.BigEndian.Uint64(alike)
-		s.one.decode(&n)
+// decode overwrites s with what append wrote. s.canonical is then a part of raw.
+func (s *sums) decode(raw []byte) error {
+	n := numbers{b: raw}
+	s.canonical, s.many = n.take(n.uvarint()), nil
+	if alike := n.take(8); alike != nil {
+		s.alike = binary.BigEndian.Uint64(alike)
 	}
+	s.one.decode(&n)
 	if len(n.b) > 0 {
 		s.many = new(tally)
 		s.many.decode(&n)
 	}
-	if err := errors.Join(err, n.err); err != nil || len(n.b) > 0 {
-		return nil, fmt.Errorf("%w: the support of a value has no known form: %w", ErrCorrupt, err)
+	if n.err != nil || len(n.b) > 0 {
+		return fmt.Errorf("%w: the support of a value has no known form", ErrCorrupt)
 	}
-	return s, nil
+	return nil
+}
+
+func (s *sums) object() (assertion.ObjectValue, error) {
+	object, err := assertion.DecodeObject(s.canonical)
+	if err != nil {
+		return object, fmt.Errorf("%w: a supported value has no known form: %w", ErrCorrupt, err)
+	}
+	return object, nil
 }
 
 // append writes the keys, a mask of the tiers that have something, and those.
@@ -352,6 +361,7 @@ func (t *tally) decode(r *numbers) {
 	mask := r.byte()
 	for i := range t.tiers {
 		if mask&(1<<i) == 0 {
+			t.tiers[i] = tier{}
 			continue
 		}
 		tier := &t.tiers[i]
@@ -407,28 +417,37 @@ func (c *confidences) decode(r *numbers) {
 	}
 }
 
+// sumsName names one value of one question.
+type sumsName struct {
+	question seq
+	value    valueID
+}
+
+func (n *sumsName) key(what byte) []byte { return supportKey(what, n.question[:], n.value[:]) }
+
 // sumsOf returns the support of a value of a question, as the batch leaves it. first is a
 // claim that states the value, where there may be no support yet.
 func (b *Batch) sumsOf(question seq, id valueID, first *assertion.Claim) (*sums, error) {
-	k := supportKey(supportSums, question[:], id[:])
-	if known := b.sums[string(k)]; known != nil {
+	name := sumsName{question, id}
+	if known := b.sums[name]; known != nil {
 		return known, nil
 	}
-	raw, err := b.seek(k)
+	raw, err := b.seek(name.key(supportSums))
 	var read *sums
 	switch {
 	case errors.Is(err, pebble.ErrNotFound) && first != nil:
-		read = &sums{object: first.Object, alike: b.alike(first.Predicate, first.Object), fresh: true}
+		read = &sums{canonical: first.Object.Canonical(), alike: b.alike(first.Predicate, first.Object), fresh: true}
 	case errors.Is(err, pebble.ErrNotFound):
 		return nil, b.db.explain(fmt.Errorf("%w: value %x has no support", ErrCorrupt, id))
 	case err != nil:
 		return nil, err
 	default:
-		if read, err = decodeSums(raw); err != nil {
+		read = new(sums)
+		if err := read.decode(bytes.Clone(raw)); err != nil {
 			return nil, b.db.explain(err)
 		}
 		read.was = read.one.support()
 	}
-	b.sums[string(k)] = read
+	b.sums[name] = read
 	return read, nil
 }

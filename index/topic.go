@@ -36,7 +36,7 @@ type topic struct {
 func topicKey(q []byte) []byte { return supportKey(supportTopic, q) }
 
 func (t *topic) encode() []byte {
-	b := append(make([]byte, 0, seqLen+8), t.id[:]...)
+	b := append(make([]byte, 0, seqLen+32), t.id[:]...)
 	weighed := uint64(0)
 	if t.weighed {
 		weighed = 1
@@ -184,13 +184,12 @@ func (b *Batch) writeSupport() error {
 		touched      []*sums
 		moved, total float64
 	}
-	changes := map[seq]*change{}
-	for k, s := range b.sums {
-		id := seq([]byte(k[2 : 2+seqLen]))
-		c := changes[id]
+	changes := make(map[seq]*change, len(b.topics))
+	for name, s := range b.sums {
+		c := changes[name.question]
 		if c == nil {
 			c = new(change)
-			changes[id] = c
+			changes[name.question] = c
 		}
 		by := s.one.support() - s.was
 		c.touched, c.moved, c.total = append(c.touched, s), c.moved+math.Abs(by), c.total+by
@@ -201,7 +200,7 @@ func (b *Batch) writeSupport() error {
 		case !empty && s.fresh:
 			c.values++
 		}
-		if err := b.writeSums([]byte(k), s, empty); err != nil {
+		if err := b.writeSums(name, s, empty); err != nil {
 			return err
 		}
 	}
@@ -226,17 +225,19 @@ func (b *Batch) writeSupport() error {
 }
 
 // writeSums stores the support of a value, or removes it with the value.
-func (b *Batch) writeSums(k []byte, s *sums, empty bool) error {
-	value := append([]byte{k[0], supportValue}, k[2:]...)
+func (b *Batch) writeSums(name sumsName, s *sums, empty bool) error {
 	switch {
-	case !empty && s.fresh:
-		return errors.Join(b.blind.Set(k, s.encode(), nil), b.blind.Set(value, nil, nil))
-	case !empty:
-		return b.blind.Set(k, s.encode(), nil)
-	case s.fresh:
+	case empty && s.fresh:
 		return nil
+	case empty:
+		return errors.Join(b.blind.Delete(name.key(supportSums), nil), b.blind.Delete(name.key(supportValue), nil))
 	}
-	return errors.Join(b.blind.Delete(k, nil), b.blind.Delete(value, nil))
+	w := &b.db.writer
+	w.scratch = s.append(w.scratch[:0])
+	if err := b.blind.Set(name.key(supportSums), w.scratch, nil); err != nil || !s.fresh {
+		return err
+	}
+	return b.blind.Set(name.key(supportValue), nil, nil)
 }
 
 // Outline says how many values the visible claims on a question give, and how many of

@@ -54,16 +54,16 @@ func budgets() []Budget {
 		{"a request of 1,000 claims", Syncs, 4},
 
 		// fsm: each of another voice, on one of seven questions.
-		{"apply one claim", Allocations, 78},
-		{"apply one claim", Bytes, 9600},
+		{"apply one claim", Allocations, 61.4},
+		{"apply one claim", Bytes, 8893},
 		{"apply one entry", Batches, 1},
 		{"apply one entry", Syncs, 0},
-		{"apply a claim of 64 entries of 1", Allocations, 66.3},
-		{"apply a claim of 64 entries of 1", Bytes, 5758},
+		{"apply a claim of 64 entries of 1", Allocations, 45.9},
+		{"apply a claim of 64 entries of 1", Bytes, 4032},
 		{"apply 64 entries at once", Batches, 1},
 		{"apply 64 entries at once", Syncs, 0},
-		{"apply a claim of an entry of 100", Allocations, 56.8},
-		{"apply a claim of an entry of 100", Bytes, 4853},
+		{"apply a claim of an entry of 100", Allocations, 39},
+		{"apply a claim of an entry of 100", Bytes, 3352},
 
 		// index: whatever number of claims is stored; opening a view takes none.
 		{"point read", KeysRead, 3},
