@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"github.com/stemedb/stemedb/internal/fsync"
 )
 
 // pemType: a key file is an Ed25519 private key in PKCS #8, PEM encoded,
@@ -58,11 +60,7 @@ func saveKey(path string, key ed25519.PrivateKey, remark string) error {
 }
 
 func syncFolder(dir string) error {
-	f, err := os.Open(dir)
-	if err != nil {
-		return fmt.Errorf("write the key: %w", err)
-	}
-	if err := errors.Join(f.Sync(), f.Close()); err != nil {
+	if err := fsync.Path(dir); err != nil {
 		return fmt.Errorf("write the key: %w", err)
 	}
 	return nil
