@@ -17,6 +17,13 @@ FAULTS   ?= 30
 STORE    ?= boltdb,wal
 KINDS    ?=
 
+# What make dist builds: see docs/install.md.
+PLATFORMS   ?= all
+DIST        ?= dist
+SIGNING_KEY ?=
+MAINTAINER  ?= The StemeDB authors
+SOURCE_DATE_EPOCH ?= $(shell git log -1 --no-show-signature --format=%ct 2>/dev/null || echo 0)
+
 # Pinned, so that a new release of the linter cannot turn an old commit red.
 GOLANGCI_VERSION := v2.15.0
 GOLANGCI         := .cache/golangci-lint-$(GOLANGCI_VERSION)/golangci-lint
@@ -44,7 +51,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .PHONY: help build up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-race test-cluster test-docker storm fuzz
 .PHONY: bench bench-all bench-peers load-test readiness bench-reads bench-console screenshots bench-search bench-limits costs
-.PHONY: lens-bench compat lint vuln fmt docs rules image clean
+.PHONY: lens-bench compat lint vuln fmt docs rules image dist test-dist clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -158,6 +165,7 @@ compat: ## Check that programs written against the released version go on: its G
 lint: $(GOLANGCI) ## Run go vet and golangci-lint
 	$(GO) vet ./...
 	$(GOLANGCI) run ./...
+	cd packaging && $(GO) mod tidy -diff && ../$(GOLANGCI) run ./...
 
 vuln: ## Look for known vulnerabilities that the code reaches
 	scripts/govulncheck.sh
@@ -176,8 +184,16 @@ image: build ## Build the container image from the static binaries
 	@mkdir -p bin/data
 	docker build -f deploy/Dockerfile -t $(IMAGE) .
 
+dist: ## Build a release into dist/: archives, .deb, .rpm, images, SBOMs; VERSION= PLATFORMS= SIGNING_KEY=
+	$(GO) -C packaging build -o ../.cache/packaging .
+	.cache/packaging -source . -output "$(DIST)" -version '$(VERSION)' -commit '$(COMMIT)' -time '$(SOURCE_DATE_EPOCH)' \
+		-platforms '$(PLATFORMS)' -maintainer "$(MAINTAINER)" -signing-key "$(SIGNING_KEY)"
+
+test-dist: ## Build a release for this machine and install each part of it in a container; needs a Docker engine
+	scripts/test-dist.sh
+
 clean: ## Remove what was built and cached here
-	rm -rf bin .cache
+	rm -rf bin dist .cache
 
 $(GOLANGCI):
 	GOBIN=$(CURDIR)/$(dir $(GOLANGCI)) $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(GOLANGCI_VERSION)

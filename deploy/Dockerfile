@@ -2,7 +2,8 @@
 # certificate authorities with them.
 #
 # Build it with `make image`, which builds the binaries first. It needs no
-# registry and no BuildKit: the context holds all that goes in.
+# registry and no BuildKit: the context holds all that goes in. The image of a
+# release (packaging/image.go) must run in the same way.
 FROM scratch
 
 COPY bin/stemedb bin/stemectl /

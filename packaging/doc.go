@@ -1,0 +1,13 @@
+// Command packaging builds a release: `make dist` runs it, and docs/install.md
+// describes the result. It is a separate module so that its libraries stay out of
+// the product's go.mod. It needs only Go, and gpg to sign.
+//
+// The same sources, version and Go toolchain must give the same bytes. So files
+// carry the time of the commit and fixed owners and modes, lists are sorted, and
+// nothing in the output names the machine, its user or a folder on it.
+//
+// release.go has the steps in order. The folder linux has the settings and scripts
+// of the .deb and .rpm; their systemd units are those of deploy/systemd.
+//
+// `make test-dist` installs a release in containers, with the scripts in testdata.
+package main

@@ -1,0 +1,31 @@
+package main
+
+import (
+	"reflect"
+	"testing"
+)
+
+func TestManPage(t *testing.T) {
+	const help = `Reads tables, also
+.xlsx with \n or µ.
+
+Usage:
+  tool read [command]
+
+Available Commands:
+  help        Help about any command
+  sheet       Read one sheet
+
+Flags:
+  -o, --output string   where to write
+`
+	page, subcommands := new(release).manPage(command{[]string{"tool", "read"}, "Read tables"}, help)
+	expect(t, page,
+		"tool-read \\- Read tables\n.SH SYNOPSIS\n.nf\ntool read [command]\n",
+		`\&.xlsx with \en or \[u00B5].`,
+		".TP\n\\fB\\-o, \\-\\-output string\\fR\nwhere to write\n",
+		".SH SEE ALSO\n.BR tool (1)\n")
+	if want := []command{{[]string{"tool", "read", "sheet"}, "Read one sheet"}}; !reflect.DeepEqual(subcommands, want) {
+		t.Errorf("subcommands %v, want %v", subcommands, want)
+	}
+}
