@@ -426,6 +426,16 @@ func calls(t *testing.T) map[string][]call {
 		"GET /v1/feed":     {{target: "/v1/feed", prepare: everyKind}, {target: "/v1/feed?after=x"}},
 		"GET /v1/watch":    {{target: "/v1/watch?after=0&limit=1"}, {target: "/v1/watch?after=0", prepare: func(f *fixture) { f.store.readErr = api503 }}},
 		"GET /v1/export":   {{target: "/v1/export?subject=x*", prepare: everyKind}, {target: "/v1/export?since=x"}, {target: "/v1/export", prepare: func(f *fixture) { f.store.readErr = api503 }}},
+		"GET /v1/erasures": {
+			{target: "/v1/erasures?x"}, {target: "/v1/erasures", prepare: func(f *fixture) {
+				erasable(f)
+				f.erase(erasePerson)
+			}},
+		},
+		"POST /v1/erasures": {
+			{target: "/v1/erasures", body: eraseHash(claim().ContentHash()), headers: bearer, prepare: erasable},
+			{target: "/v1/erasures", body: erasePerson, headers: bearer}, {target: "/v1/erasures", body: `{}`, headers: bearer},
+		},
 		"GET /v1/audit/queries": {
 			{target: "/v1/audit/queries", prepare: func(f *fixture) {
 				f.do(http.MethodGet, "/v1/skeptic?"+question, "", "X-Agent-Id: "+strings.Repeat("ab", 32))

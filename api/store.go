@@ -174,6 +174,8 @@ type History interface {
 	Records(after assertion.Position, limit int) ([]assertion.Event, error)
 	// Erasures returns every part of every erasure, in log order.
 	Erasures() ([]assertion.Recorded[*assertion.Erasure], error)
+	// PurgeIndex rises with every erasure.
+	PurgeIndex() (uint64, error)
 	// PositionBefore is where the feed continues with what was committed at or after a time.
 	PositionBefore(at uint64) (assertion.Position, error)
 	// Feed returns up to limit events after a position of the log, of some kinds if

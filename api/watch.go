@@ -122,6 +122,7 @@ type watch struct {
 	lens       lens.Lens
 	ask        ask
 	last       *v1.Outcome
+	purged     uint64 // the PurgeIndex of the last answer
 	names      map[string]bool
 	predicates []string
 	buf        bytes.Buffer
@@ -361,11 +362,20 @@ func (w *watch) resolve(first bool) (err error) {
 		return err
 	}
 	w.after = endOf(r.index())
+	purged, err := view.PurgeIndex()
+	if err != nil {
+		return err
+	}
+	erased := purged != w.purged
+	w.purged = purged
 	if !first && w.last != nil && w.last.SameAnswer(outcome) {
 		return nil
 	}
 	change := v1.ResolutionChange{Position: v1.FormatPosition(w.after), Subject: w.ask.filter.Subject, Predicate: w.ask.filter.Predicate,
 		First: first, Lens: w.lens.Name(), Before: w.last, After: *outcome}
+	if erased && w.last != nil { // the last answer may hold what was erased
+		change.Before = new(v1.Outcome)
+	}
 	if first && outcome.Winner == nil {
 		near, err := r.suggest(w.ask)
 		if err != nil {

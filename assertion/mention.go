@@ -126,9 +126,12 @@ func (s *nameSet) find(folded []byte, words []wordSpan) (found []wordSpan) {
 func foldWords(text string) (folded []byte, words []wordSpan) {
 	folded = make([]byte, 0, len(text))
 	inWord, previous := false, rune(0)
-	for _, r := range norm.NFKD.String(text) {
+	for _, r := range norm.NFKC.String(text) {
 		mark, alone := false, false
 		if r >= utf8.RuneSelf {
+			if unicode.Is(unicode.Latin, r) {
+				r, _ = utf8.DecodeRuneInString(norm.NFD.String(string(r)))
+			}
 			mark = unicode.IsMark(r)
 			// No space marks the end of a name in these scripts, so each character is a word.
 			alone = unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul,

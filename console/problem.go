@@ -49,6 +49,8 @@ func problemPage(v *visit, err error) *page {
 	switch view.Status {
 	case http.StatusNotFound:
 		title = "Not found"
+	case http.StatusGone:
+		title = "Erased"
 	case http.StatusForbidden:
 		title = "Not allowed"
 	case http.StatusServiceUnavailable:

@@ -36,6 +36,8 @@ func (t tool) nextStep(err error) string {
 	case !refused:
 	case refusal.Code == v1.CodeSearchDisabled, refusal.Code == v1.CodeSearchUnavailable:
 		return "describe {} lists the predicates; find and ask work without the search index"
+	case refusal.Code == v1.CodeErased:
+		return "do not store it again in any form; tell the user that an administrator has erased it"
 	case refusal.Code == v1.CodeOutOfScope:
 		return "describe {} shows what this API key can see"
 	case refusal.Code == v1.CodeBadCursor:

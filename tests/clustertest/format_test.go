@@ -1,13 +1,17 @@
 package clustertest
 
 import (
+	"errors"
 	"os"
 	"strings"
 	"testing"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/fsm"
 )
+
+const newestFormat = int(fsm.FormatVersion)
 
 // become starts a node with another program and its old data.
 func (c *Cluster) become(n *Node, program string) {
@@ -61,7 +65,7 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 			c.waitFormat(n, 1, 1)
 		}
 	}
-	if got := c.waitFormat(c.Nodes[0], 1, 3); got.RaisedAt == 0 {
+	if got := c.waitFormat(c.Nodes[0], 1, newestFormat); got.RaisedAt == 0 {
 		t.Errorf("the cluster waits for %+v, and says no time", got)
 	}
 
@@ -86,14 +90,14 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	c.WaitReady()
 	load.more(c, 50)
 
-	c.waitFormat(c.Leader(), 1, 3)
+	c.waitFormat(c.Leader(), 1, newestFormat)
 	for _, want := range []string{v1.ChangeDone, v1.ChangeUnchanged} {
 		if output, exit := stemectl(c, "cluster", "raise-format"); exit != 0 || !strings.Contains(output, want) {
 			t.Errorf("raising the format: exit code %d, %s; want %s", exit, output, want)
 		}
 	}
 	for _, n := range c.Nodes {
-		c.waitFormat(n, 3, 3)
+		c.waitFormat(n, newestFormat, newestFormat)
 	}
 	empty(back)
 	c.WaitReady()
@@ -125,13 +129,58 @@ func TestDataOfFormat2Opens(t *testing.T) {
 	c.WaitReady()
 	hashes := c.Write(0, 50)
 	c.become(n, today)
-	c.waitFormat(n, 2, 3)
+	c.waitFormat(n, 2, newestFormat)
 	c.MustHold(n, client.Consistency{}, hashes)
 	if _, err := c.Client().RaiseFormat(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	c.waitFormat(n, 3, 3)
+	c.waitFormat(n, newestFormat, newestFormat)
 	c.MustHold(n, client.Consistency{}, append(hashes, c.Write(50, 10)...))
+}
+
+// beforeFormat4 is the released commit that writes command format 3.
+const beforeFormat4 = "af56e73c3b6dc9405ec40ffe4c3825bfad6d6109"
+
+// Until the format is raised, a node can go back and refuses erasures. Then it erases what
+// the older version wrote.
+func TestDataOfFormat3Opens(t *testing.T) {
+	t.Parallel()
+	before := BinaryOf(t, beforeFormat4, "stemedb")
+	c := New(t, Options{Nodes: 1})
+	n := c.Nodes[0]
+	today := n.Binary
+	n.Binary = before
+	c.do(c.Cluster.Start())
+	c.WaitReady()
+	db, hashes := c.Client(), c.Write(0, 50)
+	erase := v1.EraseRequest{Hashes: hashes[:1], Reason: "ticket 1"}
+
+	c.become(n, today)
+	c.waitFormat(n, 3, newestFormat)
+	if _, err := db.Erase(t.Context(), erase); !errors.Is(err, client.Code(v1.CodeFormatTooLow)) {
+		t.Errorf("an erasure in format 3: %v", err)
+	}
+	hashes = append(hashes, c.Write(50, 10)...)
+	c.become(n, before)
+	c.MustHold(n, client.Consistency{}, hashes)
+
+	c.become(n, today)
+	_, err := db.RaiseFormat(t.Context())
+	c.do(err)
+	_, err = db.Erase(t.Context(), erase)
+	c.do(err)
+	c.become(n, today)
+	c.MustHold(n, client.Consistency{}, hashes[1:])
+	if _, err := db.Get(t.Context(), hashes[0], client.Consistency{}); !errors.Is(err, client.Code(v1.CodeErased)) {
+		t.Errorf("the erased claim: %v", err)
+	}
+
+	c.Stop(n)
+	n.Binary = before
+	from := len(c.Log(n))
+	c.do(n.Start())
+	c.WaitLog(n, from, "upgrade this node")
+	c.WaitFor(n.Name+" ends", func() bool { return !n.Running() })
 }
 
 func TestTheFormatIsRaisedAfterAStatedTime(t *testing.T) {
@@ -145,12 +194,12 @@ func TestTheFormatIsRaisedAfterAStatedTime(t *testing.T) {
 	c.WaitReady()
 	n.Settings["format-raise-after"] = "0"
 	c.become(n, today)
-	if got := c.waitFormat(n, 1, 3); got.RaisedAt != 0 {
+	if got := c.waitFormat(n, 1, newestFormat); got.RaisedAt != 0 {
 		t.Errorf("a cluster that waits for its operator says that it raises the format by itself: %+v", got)
 	}
 	n.Settings["format-raise-after"] = "2s"
 	c.become(n, today)
-	c.waitFormat(n, 3, 3)
+	c.waitFormat(n, newestFormat, newestFormat)
 }
 
 // A cluster is founded by nodes of both versions, whichever of them comes first by name.

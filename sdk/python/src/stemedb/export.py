@@ -30,6 +30,7 @@ _SECTIONS = (
     "predicate",
     "settlement",
 )
+_TOMBSTONE_SIGNERS = {"assertion": 16, "cosignature": 16, "vote": 1, "supersession": 1, "epoch": 1}
 
 
 @dataclass(frozen=True)
@@ -127,11 +128,14 @@ class _Verifier:
         required = ("kind", "position", "committed_at", "record")
         line = _normalize.members(data, required, ("hash", "authority"))
         kind, record = line["kind"], line["record"]
-        self._check_order("assertion" if kind == "cosignature" else kind, line["position"])
+        section = record["of"] if kind == "tombstone" else kind
+        self._check_order("assertion" if section == "cosignature" else section, line["position"])
         self._records[kind] += 1
         content_hash = None
         if kind in ("assertion", "cosignature"):
             content_hash = self._check_claim(record)
+        elif kind == "tombstone":
+            content_hash = self._check_tombstone(record)
         elif kind in ENTRY_TYPES:
             content_hash = self._check_entry(kind, record)
         elif kind != "decision":
@@ -170,6 +174,31 @@ class _Verifier:
             verify_signature(entry.agent_id, bytes.fromhex(content_hash), entry.signature)
         self._digest.add(kind, bytes.fromhex(content_hash + entry.signature))
         return content_hash
+
+    def _check_tombstone(self, data: object) -> str:
+        """Adds the same elements to the digest as the record did before it was erased."""
+        required = ("of", "hash", "timestamp", "signatures")
+        record = _normalize.members(data, required, ("supersedes", "type"))
+        kind, content_hash = record["of"], _normalize.binary(record["hash"], "hash")
+        of_claim = kind in ("assertion", "cosignature")
+        if not 0 < len(record["signatures"]) <= _TOMBSTONE_SIGNERS.get(kind, 0):
+            raise ValueError("the signatures do not fit a tombstone of this kind")
+        for each in record["signatures"]:
+            agent, version = _normalize.binary(each["agent_id"], "agent_id"), each["version"]
+            signature = _normalize.binary(each["signature"], "signature", 64)
+            legacy, ownerless = of_claim and version == 1, _zip215.is_ownerless(agent)
+            if version != 2 and not legacy:
+                raise ValueError("a signature has an unknown version")
+            if not legacy and not ownerless:  # version 1 signed the erased names
+                verify_signature(each["agent_id"], content_hash, each["signature"])
+            self._signatures += 1
+            self._legacy += legacy
+            self._ownerless += ownerless
+            if of_claim:
+                self._digest.add("signature", content_hash + agent + bytes([version]) + signature)
+            else:
+                self._digest.add(kind, content_hash + signature)
+        return content_hash.hex()
 
     def _check_trailer(self, raw: bytes, checksum: str) -> None:
         trailer = {

@@ -8,7 +8,7 @@ import { members } from "../signing/fields.js";
 import { canonicalJson, parseJson } from "../signing/json.js";
 import { type ByteSource, linesOf } from "../streams.js";
 import type { Schemas } from "../types.js";
-import { countSignature, type SignatureCounts, STORED, verifyEntry, verifySubmission } from "./signatures.js";
+import { countSignature, type SignatureCounts, STORED, verifyEntry, verifySubmission, verifyTombstone } from "./signatures.js";
 
 interface Records {
   source: Schemas["SourceContent"];
@@ -25,6 +25,7 @@ interface Records {
   decision: Schemas["DecisionContent"];
   predicate: Schemas["PredicateContent"];
   settlement: Schemas["SettlementContent"];
+  tombstone: Schemas["Tombstone"];
 }
 
 /** One line between the header and the trailer. Only signed records have a `hash`. */
@@ -141,8 +142,9 @@ class Verifier {
     return line;
   }
 
-  #checkOrder({ kind, position }: ExportRecord): void {
-    const section = SECTIONS.indexOf(kind === "cosignature" ? "assertion" : kind);
+  #checkOrder(line: ExportRecord): void {
+    const { position } = line;
+    const section = SECTIONS.indexOf(sectionOf(line));
     if (section < 0) throw new Error("unknown kind of record; a newer SDK may know it");
     if (!/^\d{1,15}\.\d{1,5}$/.test(position)) throw new Error("the position is not of the form INDEX.OFFSET");
     const [index = 0, offset = 0] = position.split(".").map(Number);
@@ -154,12 +156,18 @@ class Verifier {
   }
 
   /** Verifies a record and adds it to the digest. Returns its hash if it is signed. */
-  async #verifyContent({ kind, record }: ExportRecord): Promise<string | undefined> {
-    if (kind === "assertion" || kind === "cosignature") {
-      const hash = await verifySubmission(record, STORED);
+  async #verifyContent(line: ExportRecord): Promise<string | undefined> {
+    const { kind, record } = line;
+    if (kind === "assertion" || kind === "cosignature" || kind === "tombstone") {
+      const hash = await (kind === "tombstone" ? verifyTombstone(record) : verifySubmission(record, STORED));
+      const section = sectionOf(line);
       for (const { agent_id, version, signature } of record.signatures) {
         countSignature(this.#counts, { agent_id, version: version ?? 2 });
+if (section === "assertion") {
         this.#addToDigest("signature", hexToBytes(hash + agent_id), Uint8Array.of(version ?? 2), hexToBytes(signature));
+} else {
+this.#addToDigest(section, hexToBytes(hash + signature));
+}
       }
       return hash;
     }
@@ -202,6 +210,12 @@ class Verifier {
     if (text !== `${expected}\n`) throw new Error(`the trailer does not match the lines, which give ${expected}`);
     return { ...this.#counts, records, digest };
   }
+}
+
+/** A tombstone stays where the erased record was. */
+function sectionOf({ kind, record }: ExportRecord): string {
+  const original = kind === "tombstone" ? record.of : kind;
+  return original === "cosignature" ? "assertion" : original;
 }
 
 function readHeader(text: string): ExportHeader {

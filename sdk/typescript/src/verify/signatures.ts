@@ -101,6 +101,23 @@ export async function verifySubmission(input: unknown, options: VerifyOptions = 
   return hash;
 }
 
+/** Verifies the signatures that remain of an erased record, and returns its hash. */
+export async function verifyTombstone(input: unknown): Promise<string> {
+  const tombstone = fields.members(input, ["of", "hash", "timestamp", "signatures"], ["supersedes", "type"]);
+  const hash = fields.hex(tombstone.hash, "hash");
+  const kind = fields.string(tombstone.of, "of");
+  const ofClaim = kind === "assertion" || kind === "cosignature";
+  const signatures = readSignatures(tombstone.signatures, { acceptLegacy: ofClaim });
+  if (!ofClaim && (signatures.length > 1 || !["vote", "supersession", "epoch"].includes(kind))) {
+    fields.refuse("invalid_field", "of", "the signatures do not fit a tombstone of this kind");
+  }
+  for (const { agent_id, signature, version } of signatures) {
+    // Version 1 signed the erased names.
+    if (version === 2 && !isOwnerless(agent_id)) await verifySignature(agent_id, hexToBytes(hash), signature);
+  }
+  return hash;
+}
+
 function readSignatures(input: unknown, options: VerifyOptions) {
   const refuse = (code: string, detail: string) => fields.refuse(code, "signatures", detail);
   const signatures = fields.list(input, "signatures", "too_many_signatures", MAX_SIGNATURES).map((item) => {

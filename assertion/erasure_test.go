@@ -1,0 +1,55 @@
+package assertion
+
+import (
+	"reflect"
+	"testing"
+)
+
+func TestNamesAreFoundAsWholeWords(t *testing.T) {
+	for _, c := range []struct {
+		name, text string
+		want       bool
+	}{
+		{"jane_doe", "see Jane Doe's file", true},
+		{"Jane Doe", "jane.doe@example.org", true},
+		{"Jane Doe", "JANEDOE", true},
+		{"Jane Doe", "Jane Doerr", false},
+		{"Jane Doe", "Maryjane Doe", false},
+		{"Jane Doe", "Jane Doe-Smith", false}, // the exception
+		{"Jane Doe", "Jane Doe-Smith met Jane Doe", true},
+		{"Jane Doe", `{"note":"100%\nJane\tDoe"}`, true},
+		{"José Müller", "https://example.org/Jos%C3%A9%20M%C3%BCller", true},
+		{"José Müller", "Jose\u0301 Muller", true},
+		{"Νίκος", "ΝΊΚΟΣ", true},
+		{"王小明", "患者王小明的病历", true},
+		{"김민수", "김민수는", true},
+		{"김민수", "김민숙", false},
+		{"patient:1", "patient:12", false},
+		{"item_1_11", "item_11_1", false},
+		{"---", "---", false},
+	} {
+		m := NewNameMatcher(HashName(c.name))
+		m.Except(HashName("Jane Doe-Smith"))
+		if got := m.Mentions(c.text); got != c.want {
+			t.Errorf("%q in %q: %t, want %t", c.name, c.text, got, c.want)
+		}
+	}
+}
+
+func TestRecordsOfErasures(t *testing.T) {
+	for _, e := range []Entry{
+		&Erasure{ID: "a", Part: 7, Reason: "r", Names: []NameHash{HashName("n")}, Claims: []Hash{{1}},
+			Redactions: []Redaction{{Position{3, 4}, Hash{2}, 5}}},
+		TombstoneOf(&Supersession{Superseded: Hash{1}, Type: Retracts, Timestamp: 9}),
+	} {
+		record, _ := e.MarshalBinary()
+		if got, err := DecodeEntry(e.Kind(), record); err != nil || !reflect.DeepEqual(got, e) || FormatOf(e) != ErasureFormat {
+			t.Errorf("%+v came back as %+v, %v", e, got, err)
+		}
+		for end := range record {
+			if _, err := DecodeEntry(e.Kind(), record[:end]); err == nil {
+				t.Errorf("the first %d bytes of a %s were accepted", end, e.Kind())
+			}
+		}
+	}
+}
