@@ -93,7 +93,7 @@ func TestNoRouteShowsWhatWasErased(t *testing.T) {
 		t.Errorf("the watch sent %s", data)
 	}
 	for _, target := range []string{
-		"/v1/feed", "/v1/export", "/v1/subjects", "/v1/sources", "/v1/conflicts", "/v1/lint", "/v1/erasures", "/v1/watch?after=0&limit=5",
+		"/v1/feed", "/v1/export", "/v1/subjects", "/v1/sources", "/v1/conflicts", "/v1/lint", "/v1/erasures",
 		"/v1/trace/" + hex(derived.ContentHash()), fmt.Sprint("/v1/query?subject=Bob&known_at=", now-5), fmt.Sprint("/v1/query?subject=Bob&as_of=", now),
 		fmt.Sprintf("/v1/diff?subject=Bob&from=%d&to=%d", now-20, now-1),
 	} {
@@ -170,6 +170,20 @@ func TestErasingByHashTakesCopiesOfTheValue(t *testing.T) {
 		prints(t, "erased", fmt.Sprint(got.Claims, got.Entries), want)
 	}
 	if feed := f.get("/v1/feed").Body.String(); strings.Contains(feed, "hunter2") || !strings.Contains(feed, "rotated") {
+		t.Error(feed)
+	}
+}
+
+func TestErasingASubjectTakesItsOwnSourcesAndModels(t *testing.T) {
+	f := newFixture(t)
+	erasable(f)
+	own := note("person:eva_roth", "a")
+	f.record(own, signed(claim(func(a *assertion.Assertion) { a.Predicate = "owes person:eva_roth" }), "x"),
+		&assertion.Source{Hash: own.SourceHash, Title: "Interview with Eva Roth"}, &assertion.Source{Hash: assertion.Hash{7}, Title: "Poems by Eva Roth"},
+		&assertion.Computed{Of: assertion.KindTruth, Data: []byte("towes person:eva_rothd")})
+	got := read[v1.EraseResponse](t, f.erase(`{"subjects":["person:eva_roth"],"reason":"r"}`), http.StatusOK)
+	prints(t, "erased", fmt.Sprint(got.Claims, got.Entries, got.Kept), "2 map[source:1 truth:1] [eva_roth]")
+	if feed := f.get("/v1/feed").Body.String(); strings.Contains(feed, "Interview") || strings.Contains(feed, "computed") {
 		t.Error(feed)
 	}
 }

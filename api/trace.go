@@ -80,9 +80,6 @@ func (r reader) trace(root assertion.Hash, depth int, until uint64) (*v1.TraceRe
 func (r reader) traceNode(h assertion.Hash, until uint64, root bool) (*v1.TraceNode, []v1.TraceEdge, error) {
 	node := &v1.TraceNode{Hash: h, Votes: []v1.Vote{}, Transitions: []v1.Transition{}, Supersessions: []v1.Supersession{}}
 	claim, err := r.claim(h, until)
-	if root && errors.Is(err, cluster.ErrErased) {
-		return nil, nil, err
-	}
 	if errors.Is(err, cluster.ErrNotFound) {
 		return node, nil, nil
 	}

@@ -18,7 +18,8 @@ type Epoch struct {
 	Timestamp uint64         `json:"timestamp"`
 	Signature SignatureBytes `json:"signature"`
 
-	erased *Hash // the original hash, in the stand-in of a Tombstone
+	// ErasedHash is set only by Tombstone.StandIn: the hash from before the erasure.
+	ErasedHash *Hash `json:"-"`
 }
 
 // DecodeEpochJSON reads the JSON form as strictly as DecodeJSON and normalises
@@ -87,8 +88,8 @@ func (e *Epoch) ContentBytes() []byte {
 
 // Hash returns the identity of the epoch.
 func (e *Epoch) Hash() Hash {
-	if e.erased != nil {
-		return *e.erased
+	if e.ErasedHash != nil {
+		return *e.ErasedHash
 	}
 	return hashContent(epochContext, e.ContentBytes())
 }

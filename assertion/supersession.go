@@ -21,7 +21,8 @@ type Supersession struct {
 	Timestamp uint64         `json:"timestamp"`
 	Signature SignatureBytes `json:"signature"`
 
-	erased *Hash // the original hash, in the stand-in of a Tombstone
+	// ErasedHash is set only by Tombstone.StandIn: the hash from before the erasure.
+	ErasedHash *Hash `json:"-"`
 }
 
 // DecodeSupersessionJSON reads the JSON form as strictly as DecodeJSON and
@@ -94,8 +95,8 @@ func (s *Supersession) ContentBytes() []byte {
 
 // Hash returns the identity of the supersession.
 func (s *Supersession) Hash() Hash {
-	if s.erased != nil {
-		return *s.erased
+	if s.ErasedHash != nil {
+		return *s.ErasedHash
 	}
 	return hashContent(supersessionContext, s.ContentBytes())
 }

@@ -53,10 +53,10 @@ func (t *Tombstone) StandIn() Entry {
 	switch kind := t.ErasedKind(); {
 	case kind == KindEpoch:
 		return &Epoch{Name: ErasedText, Supersedes: t.Supersedes, SupersessionType: t.Type,
-			AgentID: signer.AgentID, Timestamp: t.Timestamp, Signature: signer.Signature, erased: &t.Hash}
+			AgentID: signer.AgentID, Timestamp: t.Timestamp, Signature: signer.Signature, ErasedHash: &t.Hash}
 	case kind == KindSupersession && t.Supersedes != nil:
 		return &Supersession{Superseded: *t.Supersedes, Type: t.Type, Reason: ErasedText,
-			AgentID: signer.AgentID, Timestamp: t.Timestamp, Signature: signer.Signature, erased: &t.Hash}
+			AgentID: signer.AgentID, Timestamp: t.Timestamp, Signature: signer.Signature, ErasedHash: &t.Hash}
 	}
 	return nil
 }

@@ -50,10 +50,9 @@ func (p *Planner) takesWhole(entry assertion.Entry) bool {
 
 // fieldsOf selects the texts to blank in an entry that stays.
 func (p *Planner) fieldsOf(view View, entry assertion.Entry) (fields uint64, err error) {
-	requested := false
 	switch e := entry.(type) {
 	case *assertion.Source:
-		requested = slices.Contains(p.request.Sources, e.Hash)
+		fields, err = p.sourceFields(view, e)
 	case *assertion.Label:
 		fields, err = p.valueFields(view, statement{e.Subject, e.Predicate, e.Object})
 	case *assertion.Settlement:
@@ -66,11 +65,44 @@ func (p *Planner) fieldsOf(view View, entry assertion.Entry) (fields uint64, err
 		}
 	}
 	for i, text := range assertion.Texts(entry) {
-		if text != "" && text != assertion.ErasedText && (requested || p.takesText(text)) {
+		if fields>>i&1 == 0 && text != assertion.ErasedText && p.takesText(text) {
 			fields |= 1 << i
 		}
 	}
 	return fields, err
+}
+
+// sourceFields selects all texts of a requested source, and those with a bare name if a
+// claim on the person rests on the source.
+func (p *Planner) sourceFields(view View, source *assertion.Source) (fields uint64, err error) {
+	requested := slices.Contains(p.request.Sources, source.Hash)
+	for i, text := range assertion.Texts(source) {
+		selected := requested
+		for _, bare := range p.names.bare {
+			selected = selected || bare.Mentions(text)
+		}
+		if selected && text != "" && text != assertion.ErasedText {
+			fields |= 1 << i
+		}
+	}
+	if requested || fields == 0 {
+		return fields, nil
+	}
+	cited, err := anyClaim(view, assertion.Filter{Source: &source.Hash}, func(c *assertion.Claim) bool { return p.names.cover(c.Subject) })
+	if !cited {
+		return 0, err
+	}
+	return fields, err
+}
+
+// anyClaim reports whether one of the claims that f selects, in whatever state, matches.
+func anyClaim(view View, f assertion.Filter, matches func(*assertion.Claim) bool) (found bool, err error) {
+	f.Lifecycles, f.Superseded, f.Retracted, f.Quarantined = assertion.Lifecycles(), true, true, true
+	_, err = view.Walk(f, math.MaxInt, func(c *assertion.Claim) bool {
+		found = matches(c)
+		return !found
+	})
+	return found, err
 }
 
 // valueFields selects the value of a label or settlement if it names the person, or if only
@@ -82,12 +114,8 @@ func (p *Planner) valueFields(view View, s statement) (uint64, error) {
 	if !p.values[s] {
 		return 0, nil
 	}
-	question := assertion.Filter{Subject: s.subject, Predicate: s.predicate, Lifecycles: assertion.Lifecycles(),
-		Superseded: true, Retracted: true, Quarantined: true}
-	stated := false
-	_, err := view.Walk(question, math.MaxInt, func(c *assertion.Claim) bool {
-		stated = c.Object == s.value && !p.claims[c.Hash]
-		return !stated
+	stated, err := anyClaim(view, assertion.Filter{Subject: s.subject, Predicate: s.predicate}, func(c *assertion.Claim) bool {
+		return c.Object == s.value && !p.claims[c.Hash]
 	})
 	if stated {
 		return 0, err

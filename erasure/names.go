@@ -16,8 +16,8 @@ type names struct {
 	keys map[string]bool
 	// inTexts finds the names unless they are part of a subject that stays. anywhere always does.
 	inTexts, anywhere *assertion.NameMatcher
-	// bare finds the last segments of names such as person:jane_doe. They are only reported,
-	// because one such as jane_doe:home_address ends in everybody's words.
+	// bare finds the last segments of names such as person:jane_doe. They count only in the
+	// person's own sources, because a name such as jane_doe:home_address ends in common words.
 	bare map[string]*assertion.NameMatcher
 }
 

@@ -179,7 +179,6 @@ func (p *Planner) noteBare(text string) {
 	for name, matcher := range p.names.bare {
 		if matcher.Mentions(text) {
 			list(&p.Summary.Kept, name)
-			delete(p.names.bare, name)
 		}
 	}
 }
