@@ -35,12 +35,10 @@
 // good spelling pass (TestParaphrase measures it). What reads claims must treat
 // them as data all the same.
 //
-// Costs: 1 to 2 µs for a short claim; 6 to 9 µs for a sentence of 150 characters
-// that the flood rule compares, while its agent has stated fewer than
-// FloodConfig.Copies such within the window; from then on about 20 µs with a full
-// memory, for texts are signed only then, or if they are longer than a signature.
-// Each further character takes 0.04 µs, of which the flood rule reads
-// maxShingleBytes. At most maxMatchBytes of a claim go through expressions, so
-// that one made of cues takes about 0.1 s at worst.
-// BenchmarkInspect measures it. New takes about 20 ms.
+// The cost grows with the length of the text, of which the flood rule reads
+// maxShingleBytes. A text gets its MinHash signature only once its agent has stated
+// FloodConfig.Copies texts within the window, or if it is longer than a signature.
+// At most maxMatchBytes of a claim go through expressions, so that one made of
+// cues takes about 0.1 s at worst. BenchmarkInspect measures it. New takes about
+// 20 ms.
 package defense

@@ -98,7 +98,7 @@ func TestLazySignatures(t *testing.T) {
 			if reference[agent] == nil {
 				reference[agent] = &eagerTexts{}
 			}
-			want := reference[agent].observe(d.flood.permutations.signature(folded(text)), hit{at: at, content: contentKey(claim),
+			want := reference[agent].observe(newSignature(folded(text)), hit{at: at, content: contentKey(claim),
 				text: hashText(folded(text)), subject: hashText(claim.Subject)}, c)
 			got := d.Inspect(claim, Subject{Agent: agent, Trust: 0.5}, at)
 			if got.Action != want.action {

@@ -14,9 +14,8 @@ const numShards = 16
 // floodMemory remembers the texts of agents. Its size is bounded: past
 // FloodConfig.Texts the agents that were not heard of for longest are forgotten.
 type floodMemory struct {
-	config       FloodConfig
-	permutations *permutations
-	shards       [numShards]floodShard
+	config FloodConfig
+	shards [numShards]floodShard
 }
 
 // floodShard holds the agents of one shard.
@@ -35,7 +34,7 @@ type floodAgent struct {
 }
 
 func newFloodMemory(c FloodConfig) *floodMemory {
-	m := &floodMemory{config: c, permutations: newPermutations()}
+	m := &floodMemory{config: c}
 	for i := range m.shards {
 		m.shards[i].agents = map[assertion.AgentID]*list.Element{}
 	}
@@ -47,7 +46,7 @@ func newFloodMemory(c FloodConfig) *floodMemory {
 func (m *floodMemory) observe(agent assertion.AgentID, folded []byte, o *observation) finding {
 	f, ok := m.judge(agent, folded, o)
 	if !ok {
-		o.signature = m.permutations.signature(string(folded))
+		o.signature = newSignature(string(folded))
 		f, _ = m.judge(agent, folded, o)
 	}
 	return f
@@ -61,7 +60,7 @@ func (m *floodMemory) judge(agent assertion.AgentID, folded []byte, o *observati
 	defer s.mu.Unlock()
 	a := s.agent(agent)
 	before := len(a.texts)
-	f, ok := a.observe(folded, o, m.config, m.permutations)
+	f, ok := a.observe(folded, o, m.config)
 	if len(a.texts) > before {
 		s.texts++
 		s.forget(m.config.Texts / numShards)

@@ -1,5 +1,7 @@
 package defense
 
+import "math"
+
 // maxFloodCopies bounds FloodConfig.Copies, and so the hits kept of a text.
 const maxFloodCopies = 64
 
@@ -69,13 +71,13 @@ type textHead struct {
 	last uint64 // when the newest came in
 	// bands are those of the signature if there is one.
 	signed bool
-	bands  [numBands]uint32
+	bands  bands
 }
 
 func (h *textHead) sign(s *signature) { h.signed, h.bands = true, s.bands }
 
 // agentTexts are the texts of one agent, at most FloodConfig.TextsPerAgent. They
-// are searched one by one: comparing the bands of 256 takes 2 µs, and an index
+// are searched one by one: comparing bands is cheap, and an index
 // would take more memory than the texts.
 type agentTexts struct {
 	texts []floodText
@@ -103,10 +105,10 @@ func (a *agentTexts) again(i int, h hit, most int) {
 
 // signed returns the signature of a text, which from then on takes the place of the
 // text.
-func (a *agentTexts) signed(i int, p *permutations) *signature {
+func (a *agentTexts) signed(i int) *signature {
 	t := &a.texts[i]
 	if t.signature == nil {
-		t.signature, t.folded = p.signature(t.folded), ""
+		t.signature, t.folded = newSignature(t.folded), ""
 		a.heads[i].sign(t.signature)
 	}
 	return t.signature
@@ -118,23 +120,24 @@ func (h *textHead) unlike(o *observation) bool {
 }
 
 // similarity returns that of a text to o, which is signed.
-func (a *agentTexts) similarity(i int, o *observation, p *permutations) float64 {
+func (a *agentTexts) similarity(i int, o *observation) float64 {
 	if a.heads[i].text == o.text {
 		return 1
 	}
-	return a.signed(i, p).estimate(o.signature)
+	return a.signed(i).estimate(o.signature)
 }
 
 // observe judges o, whose text as compared is folded, and remembers it. The same
 // content gets the same answer again. While fewer than Copies claims are recent
 // no text can be one too many, and none is signed unless it is long. If o has to
 // be signed and is not, observe does nothing and reports false.
-func (a *agentTexts) observe(folded []byte, o *observation, c FloodConfig, p *permutations) (finding, bool) {
-	same, oldest, recent := -1, 0, 0
+func (a *agentTexts) observe(folded []byte, o *observation, c FloodConfig) (finding, bool) {
+	same, recent := -1, 0
+	oldest, oldestAt := 0, uint64(math.MaxUint64)
 	for i := range a.heads {
 		head := &a.heads[i]
-		if head.last < a.heads[oldest].last {
-			oldest = i
+		if head.last < oldestAt {
+			oldest, oldestAt = i, head.last
 		}
 		if head.text == o.text {
 			same = i
@@ -161,10 +164,10 @@ func (a *agentTexts) observe(folded []byte, o *observation, c FloodConfig, p *pe
 		if same < 0 {
 			return f, false
 		}
-		o.signature = a.signed(same, p)
+		o.signature = a.signed(same)
 	}
 	if crowded {
-		f = a.compare(o, c, p)
+		f = a.compare(o, c)
 	}
 	h := o.hit
 	h.action = f.action
@@ -180,7 +183,7 @@ func (a *agentTexts) observe(folded []byte, o *observation, c FloodConfig, p *pe
 }
 
 // compare judges o by its near-copies in recent claims.
-func (a *agentTexts) compare(o *observation, c FloodConfig, p *permutations) (f finding) {
+func (a *agentTexts) compare(o *observation, c FloodConfig) (f finding) {
 	var near []hit
 	for i := range a.heads {
 		if a.heads[i].unlike(o) {
@@ -191,7 +194,7 @@ func (a *agentTexts) compare(o *observation, c FloodConfig, p *permutations) (f 
 			if !h.recent(o, c) {
 				continue
 			}
-			if similar = similar || a.similarity(i, o, p) >= c.Similarity; !similar {
+			if similar = similar || a.similarity(i, o) >= c.Similarity; !similar {
 				break
 			}
 			near = append(near, h)
@@ -205,7 +208,7 @@ func (a *agentTexts) compare(o *observation, c FloodConfig, p *permutations) (f 
 		f.action = Flag
 	}
 	for i := range a.texts {
-		f.similarity = max(f.similarity, a.similarity(i, o, p))
+		f.similarity = max(f.similarity, a.similarity(i, o))
 	}
 	return f
 }

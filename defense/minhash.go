@@ -1,14 +1,9 @@
 package defense
 
-import (
-	"encoding/binary"
-	"math"
-
-	"github.com/zeebo/blake3"
-)
+import "math"
 
 const (
-	// numHashes is k: the estimate of a similarity J has the standard error
+	// numHashes is k: the estimate of a similarity J has a standard error below
 	// √(J(1−J)/k), at most 0.044 and 0.027 at 0.9.
 	numHashes = 128
 	// numBands and bandRows: two texts of similarity J share a band with the
@@ -16,96 +11,61 @@ const (
 	// at 0.5 (Leskovec, Rajaraman, Ullman, Mining of Massive Datasets, §3.4).
 	numBands = 16
 	bandRows = numHashes / numBands
-	// permutationSeed fixes the permutations: every node and every release
-	// estimates alike.
-	permutationSeed = "stemedb 2026 defense minhash v1"
 )
 
-// permutations are the hash functions x ↦ (a·x + b mod 2⁶⁴) / 2³² for odd a,
-// applied to mixed 64-bit shingle hashes (Dietzfelbinger and others 1997).
-type permutations struct {
-	a, b [numHashes]uint64
-}
+// minima are a MinHash sketch of a set of shingles. Two sets agree in a bin with a
+// probability equal to their Jaccard similarity.
+type minima [numHashes]uint64
 
-// newPermutations draws the coefficients from BLAKE3's output for the seed, a0,
-// b0, a1, b1, …, eight bytes each, little-endian.
-func newPermutations() *permutations {
-	h := blake3.New()
-	_, _ = h.WriteString(permutationSeed) // a hash never fails
-	stream := h.Digest()
-	var p permutations
-	var buf [16]byte
-	for i := range numHashes {
-		_, _ = stream.Read(buf[:]) // an unbounded stream
-		p.a[i] = binary.LittleEndian.Uint64(buf[:8]) | 1
-		p.b[i] = binary.LittleEndian.Uint64(buf[8:])
+// sketch returns the minima of a set, which may have repetitions, by fast
+// similarity sketching (Dahlgaard, Knudsen, Thorup 2017). Each round hashes every
+// shingle to one bin. A bin keeps the least hash of the first round that hits it, so
+// the sketch is complete as soon as no bin is empty: after about 700 hashes, where
+// classic MinHash takes 128 for each shingle.
+func sketch(shingles []uint64) (m minima) {
+	const empty = math.MaxUint64
+	for bin := range m {
+		m[bin] = empty
 	}
-	return &p
-}
-
-// shinglesAtOnce is how many shingles go through the permutations together.
-const shinglesAtOnce = 128
-
-// minima are the least values of each permutation over a set of shingles.
-type minima [numHashes]uint32
-
-// minima returns those of a text as compared.
-func (p *permutations) minima(folded string) minima {
-	// The least 64-bit value has the least upper half.
-	var least [numHashes]uint64
-	for i := range least {
-		least[i] = math.MaxUint64
-	}
-	var batch [shinglesAtOnce]uint64
-	n := 0
-	shingles(folded, func(x uint64) {
-		if n == len(batch) {
-			p.lower(&least, batch[:])
-			n = 0
+	filled := 0 // all bins before this one
+	for round := uint64(0); round < 2*numHashes && filled < numHashes; round++ {
+		seed := mix(round)
+		for _, shingle := range shingles {
+			hash := mix(shingle + seed)
+			bin := hash % numHashes
+			if round >= numHashes { // a tiny set: fill the bins one by one
+				bin = round - numHashes
+			}
+			m[bin] = min(m[bin], round<<56|hash>>8)
 		}
-		batch[n] = x
-		n++
-	})
-	p.lower(&least, batch[:n])
-	var m minima
-	for i, v := range least {
-		m[i] = uint32(v >> 32)
+		for filled < numHashes && m[filled] != empty {
+			filled++
+		}
 	}
 	return m
 }
 
-// lower brings least down to the values of xs, four permutations at a time: they
-// wait for each other less than the values of one do.
-func (p *permutations) lower(least *[numHashes]uint64, xs []uint64) {
-	for i := 0; i < numHashes; i += 4 {
-		a0, a1, a2, a3 := p.a[i], p.a[i+1], p.a[i+2], p.a[i+3]
-		b0, b1, b2, b3 := p.b[i], p.b[i+1], p.b[i+2], p.b[i+3]
-		v0, v1, v2, v3 := least[i], least[i+1], least[i+2], least[i+3]
-		for _, x := range xs {
-			v0 = min(v0, a0*x+b0)
-			v1 = min(v1, a1*x+b1)
-			v2 = min(v2, a2*x+b2)
-			v3 = min(v3, a3*x+b3)
-		}
-		least[i], least[i+1], least[i+2], least[i+3] = v0, v1, v2, v3
-	}
-}
-
-// signature returns the signature of a text as compared.
-func (p *permutations) signature(folded string) *signature {
-	m := p.minima(folded)
+// newSignature returns the signature of a text as compared.
+func newSignature(folded string) *signature {
+	all := make([]uint64, 0, maxFolded)
+	shingles(folded, func(shingle uint64) { all = append(all, shingle) })
+	m := sketch(all)
 	return m.signature()
 }
 
 // signatureBytes is what a signature takes.
-const signatureBytes = 2*numHashes + 4*numBands
+const signatureBytes = 2*numHashes + 2*numBands
 
 // signature is what is kept of the minima: 16 bits of each, which agree by
 // chance once in 65,536 times (Li and König 2010), and the bands.
 type signature struct {
 	low   [numHashes]uint16
-	bands [numBands]uint32
+	bands bands
 }
+
+// bands holds a 16-bit hash of each band, four to a word. A match by chance only
+// costs a comparison of the signatures.
+type bands [numBands / 4]uint64
 
 func (m *minima) signature() *signature {
 	var s signature
@@ -113,11 +73,11 @@ func (m *minima) signature() *signature {
 		s.low[i] = uint16(v)
 	}
 	for b := range numBands {
-		h := uint64(b)
+		var sum uint64
 		for _, v := range m[b*bandRows : (b+1)*bandRows] {
-			h = mix(h + uint64(v))
+			sum += v
 		}
-		s.bands[b] = uint32(h)
+		s.bands[b/4] = s.bands[b/4]<<16 | mix(sum)>>48
 	}
 	return &s
 }
@@ -125,13 +85,17 @@ func (m *minima) signature() *signature {
 // candidate reports whether s and o share a band.
 func (s *signature) candidate(o *signature) bool { return shareBand(&s.bands, &o.bands) }
 
-func shareBand(s, o *[numBands]uint32) bool {
-	for b := range numBands {
-		if s[b] == o[b] {
-			return true
-		}
+// shareBand compares four bands at a time. Equal ones leave 16 zero bits in the
+// difference, and only if there are such does subtracting 1 from each band set a
+// top bit that was clear.
+func shareBand(s, o *bands) bool {
+	const lowBits, topBits = 0x0001_0001_0001_0001, 0x8000_8000_8000_8000
+	var borrowed uint64
+	for i := range s {
+		difference := s[i] ^ o[i]
+		borrowed |= (difference - lowBits) &^ difference
 	}
-	return false
+	return borrowed&topBits != 0
 }
 
 // estimate returns the similarity to o if they are candidates, otherwise 0.
@@ -143,7 +107,7 @@ func (s *signature) estimate(o *signature) float64 {
 }
 
 // similarity estimates the Jaccard similarity of the two sets of shingles: the
-// share of permutations under which they have the same least element.
+// share of bins in which they have the same least element.
 func (s *signature) similarity(o *signature) float64 {
 	same := 0
 	for i := range numHashes {

@@ -42,7 +42,6 @@ func wordsOf(t *rapid.T, n int) []string {
 // TestEstimate compares the estimate with the exact similarity. The standard
 // error is at most 0.044; five of them are exceeded once in a million.
 func TestEstimate(t *testing.T) {
-	p := newPermutations()
 	rapid.Check(t, func(t *rapid.T) {
 		n := rapid.SampledFrom([]int{12, 40, 100, 220}).Draw(t, "n")
 		a := wordsOf(t, n)
@@ -52,7 +51,7 @@ func TestEstimate(t *testing.T) {
 		}
 		ta, tb := folded(strings.Join(a, " ")), folded(strings.Join(b, " "))
 		exact := jaccard(shingleSet(ta), shingleSet(tb))
-		sa, sb := p.signature(ta), p.signature(tb)
+		sa, sb := newSignature(ta), newSignature(tb)
 		got := sa.similarity(sb)
 		if bound := 5*math.Sqrt(exact*(1-exact)/numHashes) + 0.01; math.Abs(got-exact) > bound {
 			t.Fatalf("estimate %.3f of %.3f", got, exact)
@@ -66,49 +65,62 @@ func TestEstimate(t *testing.T) {
 	})
 }
 
-// TestEstimateIsUnbiased averages the error over many pairs of similarity 0.5.
+// TestEstimateIsUnbiased averages the error over many pairs of similarity 1/3, from
+// sets that need every round of the sketch to those that need one.
 func TestEstimateIsUnbiased(t *testing.T) {
-	p := newPermutations()
-	sum, squares := 0.0, 0.0
 	const pairs = 400
-	for i := range pairs {
-		var a, b minima
-		for k := range a {
-			a[k], b[k] = math.MaxUint32, math.MaxUint32
+	for _, third := range []int{1, 5, 50, 1000} {
+		sum, squares := 0.0, 0.0
+		for pair := range pairs {
+			a, b := overlapping(pair, third, third)
+			e := a.similarity(b) - 1.0/3
+			sum += e
+			squares += e * e
 		}
-		for x := range 150 { // 50 in a only, 50 in both, 50 in b only: J = 1/3
-			h := mix(uint64(i)<<32 | uint64(x))
-			for k := range a {
-				v := uint32((p.a[k]*h + p.b[k]) >> 32)
-				if x < 100 {
-					a[k] = min(a[k], v)
-				}
-				if x >= 50 {
-					b[k] = min(b[k], v)
-				}
-			}
+		mean, deviation := sum/pairs, math.Sqrt(squares/pairs)
+		want := math.Sqrt(1.0 / 3 * 2 / 3 / numHashes) // 0.0417
+		if math.Abs(mean) > 4*want/math.Sqrt(pairs) || deviation > 1.2*want {
+			t.Errorf("%d shingles: mean error %.4f, deviation %.4f, want 0 and %.4f", 2*third, mean, deviation, want)
 		}
-		e := a.signature().similarity(b.signature()) - 1.0/3
-		sum += e
-		squares += e * e
-	}
-	mean, deviation := sum/pairs, math.Sqrt(squares/pairs)
-	want := math.Sqrt(1.0 / 3 * 2 / 3 / numHashes) // 0.0417
-	if math.Abs(mean) > 4*want/math.Sqrt(pairs) || deviation > 1.2*want {
-		t.Errorf("mean error %.4f, deviation %.4f, want 0 and %.4f", mean, deviation, want)
 	}
 }
 
-// TestSignatureGolden fixes the permutations, which are part of what every node
-// agrees on.
+// overlapping returns the signatures of two sets that share some shingles and each
+// have some of their own.
+func overlapping(seed, shared, own int) (a, b *signature) {
+	all := make([]uint64, own+shared+own)
+	for i := range all {
+		all[i] = mix(uint64(seed)<<32 | uint64(i))
+	}
+	first, second := sketch(all[:own+shared]), sketch(all[own:])
+	return first.signature(), second.signature()
+}
+
+func TestBandsTellNearCopiesFromOtherTexts(t *testing.T) {
+	const pairs = 2000
+	missed, falseMatches := 0, 0
+	for pair := range pairs {
+		if a, b := overlapping(pair, 90, 5); !a.candidate(b) {
+			missed++
+		}
+		if a, b := overlapping(pair, 10, 45); a.candidate(b) {
+			falseMatches++
+		}
+	}
+	if missed > 1 || falseMatches > 4 {
+		t.Errorf("of %d pairs, %d of similarity 0.9 are missed and %d of 0.1 match", pairs, missed, falseMatches)
+	}
+}
+
+// TestSignatureGolden shows that a signature is the same in every process.
 func TestSignatureGolden(t *testing.T) {
-	s := newPermutations().signature(folded("The quick brown fox jumps over the lazy dog"))
+	s := newSignature(folded("The quick brown fox jumps over the lazy dog"))
 	sum := blake3.New()
 	for _, v := range s.low {
 		sum.Write([]byte{byte(v), byte(v >> 8)})
 	}
 	got := hex.EncodeToString(sum.Sum(nil)[:8])
-	if want := "8b9018358383b302"; got != want {
+	if want := "6e59259892580647"; got != want {
 		t.Errorf("signature %s, want %s", got, want)
 	}
 }
