@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/zeebo/blake3"
 )
 
 // nearCopy applies the rule on floods: too many earlier claims of the same agent
@@ -39,6 +38,6 @@ func (d *Defense) nearCopy(a *assertion.Assertion, t claimText, s Subject, now u
 
 // contentKey identifies the content of a claim within the memory of one agent.
 func contentKey(a *assertion.Assertion) uint64 {
-	sum := blake3.Sum256(a.ContentBytes())
+	sum := a.ContentHash()
 	return binary.LittleEndian.Uint64(sum[:])
 }

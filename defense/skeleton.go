@@ -34,6 +34,8 @@ func appendSkeleton(out, folded []byte) []byte {
 		r, size := utf8.DecodeRune(folded[i:])
 		i += size
 		switch {
+		case r == ' ':
+			s.endWord()
 		case unicode.Is(unicode.Mn, r):
 			if r >= utf8.RuneSelf && !s.latin {
 				s.out = utf8.AppendRune(s.out, r)

@@ -39,7 +39,7 @@ type tokenScan struct {
 
 // add measures s, which starts a new token.
 func (s *tokenScan) add(text string) {
-	symbols := 0
+	symbols, ascii := 0, isASCII(text)
 	for i := 0; i < len(text); {
 		r, size := rune(text[i]), 1
 		if r >= utf8.RuneSelf {
@@ -50,7 +50,7 @@ func (s *tokenScan) add(text string) {
 			s.endSymbols(symbols)
 			symbols = 0
 			size = tokenLen(text[i:])
-			s.token(text[i : i+size])
+			s.token(text[i:i+size], ascii)
 		case isSpace(r):
 			s.endSymbols(symbols)
 			symbols = 0
@@ -71,8 +71,13 @@ func (s *tokenScan) endSymbols(n int) {
 	}
 }
 
-func (s *tokenScan) token(token string) {
-	w := readWord(token)
+func (s *tokenScan) token(token string, ascii bool) {
+	var w word
+	if ascii {
+		w.readASCII(token)
+	} else {
+		w.readUnicode(token)
+	}
 	s.chars += w.runes
 	s.bulk += w.runes + 2*w.wide
 	s.letters += w.cased

@@ -52,8 +52,44 @@ type word struct {
 	hash uint64
 }
 
-func readWord(token string) word {
-	w := word{latin: true, cyrillic: true, hash: fnvOffset}
+// readASCII is readUnicode for a token of ASCII letters and digits, at a fraction of
+// the cost.
+func (w *word) readASCII(token string) {
+	*w = word{latin: true, hash: fnvOffset, runes: len(token), n: min(len(token), judgedBytes)}
+	var last byte
+	run, consonants := 0, 0
+	for i := range len(token) {
+		c := tokenByte[token[i]]
+		if i < judgedBytes {
+			w.lower[i] = c
+		}
+		w.hash = (w.hash ^ uint64(c)) * fnvPrime
+		if run++; c != last {
+			run = 1
+		}
+		last = c
+		if c != token[i] {
+			w.upper++
+		}
+		if isLower(c) {
+			w.run = max(w.run, run)
+		} else {
+			w.digits++
+		}
+		vowel := int(asciiVowels[c]) // a number, because a branch on it cannot be predicted
+		w.vowels += vowel
+		consonants = (consonants + 1) * (1 - vowel)
+		w.consonants = max(w.consonants, consonants)
+	}
+	w.cased = w.runes - w.digits
+	w.cyrillic = w.cased == 0
+}
+
+var asciiVowels = [256]uint8{'a': 1, 'e': 1, 'i': 1, 'o': 1, 'u': 1, 'y': 1}
+
+// readUnicode makes w describe a token in any script.
+func (w *word) readUnicode(token string) {
+	*w = word{latin: true, cyrillic: true, hash: fnvOffset}
 	var last rune
 	run, consonants := 0, 0
 	for _, r := range token {
@@ -74,7 +110,6 @@ func readWord(token string) word {
 			w.consonants = max(w.consonants, consonants)
 		}
 	}
-	return w
 }
 
 // read counts r and returns its lower case.
@@ -164,8 +199,7 @@ unit:
 // vowels, and the rest is not held against its language.
 func isVowel(r rune) bool {
 	if r < utf8.RuneSelf {
-		const vowels = 1 | 1<<('e'-'a') | 1<<('i'-'a') | 1<<('o'-'a') | 1<<('u'-'a') | 1<<('y'-'a')
-		return r >= 'a' && vowels>>(r-'a')&1 == 1
+		return asciiVowels[r] == 1
 	}
 	return unicode.Is(unicode.Latin, r) || strings.ContainsRune("аеёиоуыэюяіїє", r)
 }
