@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"math"
+	"sync"
 )
 
 // contentContext separates assertion content from everything else that is
@@ -23,8 +24,16 @@ func (a *Assertion) ContentBytes() []byte {
 // ContentHash returns the identity of the assertion: BLAKE3 in derive-key mode
 // of ContentBytes.
 func (a *Assertion) ContentHash() Hash {
-	return hashContent(contentContext, a.ContentBytes())
+	buffer := contentBuffers.Get().(*[usualContentBytes]byte)
+	defer contentBuffers.Put(buffer)
+	return hashContent(contentContext, a.appendContent(buffer[:0]))
 }
+
+// usualContentBytes is room for most claims; longer ones are encoded on the heap.
+const usualContentBytes = 1024
+
+// contentBuffers holds buffers for content that is encoded only to be hashed.
+var contentBuffers = sync.Pool{New: func() any { return new([usualContentBytes]byte) }}
 
 func (a *Assertion) contentSizeHint() int {
 	const fixedParts = 192 // heads, numbers and the fixed-size hashes

@@ -1,6 +1,7 @@
 package assertion
 
 import (
+	"encoding/hex"
 	"encoding/json"
 	"io"
 	"net/http"
@@ -115,7 +116,7 @@ func TestSigningScriptSigns(t *testing.T) {
 			return
 		}
 		hash := a.ContentHash()
-		reply(w, map[string]string{"hash": hash.String(), "content": string(appendHex(nil, a.ContentBytes())), "sign": hash.String()})
+		reply(w, map[string]string{"hash": hash.String(), "content": hex.EncodeToString(a.ContentBytes()), "sign": hash.String()})
 	})
 	mux.HandleFunc("POST /v1/assert", func(w http.ResponseWriter, r *http.Request) {
 		a := decodeRequest(w, r)

@@ -1,7 +1,9 @@
 package assertion
 
 import (
+	"encoding/hex"
 	"fmt"
+	"strings"
 	"sync"
 
 	"github.com/zeebo/blake3"
@@ -39,44 +41,44 @@ func ParseAgentID(s string) (AgentID, error) {
 	return a, decodeHex(a[:], s)
 }
 
-func (h Hash) String() string { return encodeHex(h[:]) }
+func (h Hash) String() string { return hex.EncodeToString(h[:]) }
 
 // IsZero reports whether every byte is zero, which no BLAKE3 hash of a known
 // input is.
 func (h Hash) IsZero() bool { return h == Hash{} }
 
 // MarshalText returns the text form.
-func (h Hash) MarshalText() ([]byte, error) { return appendHex(nil, h[:]), nil }
+func (h Hash) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, h[:]), nil }
 
 // UnmarshalText reads the text form.
-func (h *Hash) UnmarshalText(text []byte) error { return decodeHex(h[:], string(text)) }
+func (h *Hash) UnmarshalText(text []byte) error { return decodeHex(h[:], text) }
 
-func (a AgentID) String() string { return encodeHex(a[:]) }
+func (a AgentID) String() string { return hex.EncodeToString(a[:]) }
 
 // IsZero reports whether every byte is zero.
 func (a AgentID) IsZero() bool { return a == AgentID{} }
 
 // MarshalText returns the text form.
-func (a AgentID) MarshalText() ([]byte, error) { return appendHex(nil, a[:]), nil }
+func (a AgentID) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, a[:]), nil }
 
 // UnmarshalText reads the text form.
-func (a *AgentID) UnmarshalText(text []byte) error { return decodeHex(a[:], string(text)) }
+func (a *AgentID) UnmarshalText(text []byte) error { return decodeHex(a[:], text) }
 
-func (v VisualHash) String() string { return encodeHex(v[:]) }
+func (v VisualHash) String() string { return hex.EncodeToString(v[:]) }
 
 // MarshalText returns the text form.
-func (v VisualHash) MarshalText() ([]byte, error) { return appendHex(nil, v[:]), nil }
+func (v VisualHash) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, v[:]), nil }
 
 // UnmarshalText reads the text form.
-func (v *VisualHash) UnmarshalText(text []byte) error { return decodeHex(v[:], string(text)) }
+func (v *VisualHash) UnmarshalText(text []byte) error { return decodeHex(v[:], text) }
 
-func (s SignatureBytes) String() string { return encodeHex(s[:]) }
+func (s SignatureBytes) String() string { return hex.EncodeToString(s[:]) }
 
 // MarshalText returns the text form.
-func (s SignatureBytes) MarshalText() ([]byte, error) { return appendHex(nil, s[:]), nil }
+func (s SignatureBytes) MarshalText() ([]byte, error) { return hex.AppendEncode(nil, s[:]), nil }
 
 // UnmarshalText reads the text form.
-func (s *SignatureBytes) UnmarshalText(text []byte) error { return decodeHex(s[:], string(text)) }
+func (s *SignatureBytes) UnmarshalText(text []byte) error { return decodeHex(s[:], text) }
 
 // contentHashers keeps hashers by context: making one costs 11 kB of memory and
 // more time than hashing an ordinary claim.
@@ -101,28 +103,17 @@ func hashContent(context string, content []byte) (h Hash) {
 
 const lowerHex = "0123456789abcdef"
 
-func appendHex(dst, src []byte) []byte {
-	for _, c := range src {
-		dst = append(dst, lowerHex[c>>4], lowerHex[c&15])
-	}
-	return dst
-}
-
-func encodeHex(src []byte) string {
-	return string(appendHex(make([]byte, 0, 2*len(src)), src))
-}
-
 // decodeHex fills dst from exactly twice as many lower-case digits. Upper case
 // is refused so that a value has one text form: text is compared, sorted and
 // used in URLs.
-func decodeHex(dst []byte, s string) error {
+func decodeHex[T string | []byte](dst []byte, s T) error {
 	if len(s) != 2*len(dst) {
 		return &Error{Code: CodeHashInvalid,
 			Detail: fmt.Sprintf("%d characters where %d hexadecimal digits are wanted", len(s), 2*len(dst)),
 			Fix:    fmt.Sprintf("send %d bytes as lower-case hexadecimal", len(dst))}
 	}
 	for i := range dst {
-		hi, lo := hexDigit(s[2*i]), hexDigit(s[2*i+1])
+		hi, lo := hexValues[s[2*i]], hexValues[s[2*i+1]]
 		if hi|lo > 15 {
 			return &Error{Code: CodeHashInvalid,
 				Detail: fmt.Sprintf("the characters %q at position %d are no lower-case hexadecimal digits", s[2*i:2*i+2], 2*i),
@@ -133,12 +124,10 @@ func decodeHex(dst []byte, s string) error {
 	return nil
 }
 
-func hexDigit(c byte) byte {
-	switch {
-	case '0' <= c && c <= '9':
-		return c - '0'
-	case 'a' <= c && c <= 'f':
-		return c - 'a' + 10
+// hexValues maps a lower-case digit to its value, and any other byte to 0xff.
+var hexValues = func() (values [256]byte) {
+	for c := range values {
+		values[c] = byte(strings.IndexByte(lowerHex, byte(c)))
 	}
-	return 0xff
-}
+	return values
+}()

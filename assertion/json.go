@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/zeebo/blake3"
 )
@@ -20,6 +21,8 @@ type jsonField struct {
 // fields reads an object of known fields: unknown, repeated and missing ones
 // are refused, faults are named by their path. A null stands for an absent
 // optional field. kind names the object in messages.
+//
+// Errors hold copies of the names, so that the caller's list stays on its stack.
 func (r *jsonReader) fields(kind string, fields []jsonField) error {
 	var seen uint32
 	err := r.object(func(name []byte) error {
@@ -29,7 +32,7 @@ func (r *jsonReader) fields(kind string, fields []jsonField) error {
 				continue
 			}
 			if seen&(1<<i) != 0 {
-				return &Error{Code: CodeDuplicateField, Field: field.name, Detail: "given twice", Fix: "send it once"}
+				return &Error{Code: CodeDuplicateField, Field: string(name), Detail: "given twice", Fix: "send it once"}
 			}
 			seen |= 1 << i
 			if !field.required && r.null() {
@@ -37,7 +40,10 @@ func (r *jsonReader) fields(kind string, fields []jsonField) error {
 			}
 			r.space()
 			start := r.i
-			return r.fieldFault(field.name, start, field.read(r))
+			if err := field.read(r); err != nil {
+				return r.fieldFault(string(name), start, err)
+			}
+			return nil
 		}
 		return &Error{Code: CodeUnknownField, Field: string(name)[:min(len(name), MaxNameBytes)],
 			Detail: "no field of " + kind, Fix: "remove it"}
@@ -47,7 +53,7 @@ func (r *jsonReader) fields(kind string, fields []jsonField) error {
 	}
 	for i := range fields {
 		if fields[i].required && seen&(1<<i) == 0 {
-			return &Error{Code: CodeMissingField, Field: fields[i].name, Detail: "missing in " + kind, Fix: "send it"}
+			return &Error{Code: CodeMissingField, Field: strings.Clone(fields[i].name), Detail: "missing in " + kind, Fix: "send it"}
 		}
 	}
 	return nil
@@ -75,8 +81,7 @@ func InField(name string, err error) error { return inField(name, err) }
 
 // inField puts an error below a field or an element.
 func inField(name string, err error) error {
-	var fault *Error
-	if errors.As(err, &fault) {
+	if fault, ok := errors.AsType[*Error](err); ok {
 		return fault.under(name)
 	}
 	return err
@@ -131,7 +136,7 @@ func CheckPlainJSON(b []byte) error {
 // CheckTimestamp and Verify before trusting it.
 func DecodeJSON(b []byte) (*Assertion, error) {
 	a := &Assertion{SourceClass: Anecdotal}
-	err := decodeWhole(b, func(r *jsonReader) error { return a.readJSON(r) })
+	err := decodeWhole(b, func(r *jsonReader) error { return a.readJSON(r, nil) })
 	if err != nil {
 		return nil, err
 	}
@@ -151,7 +156,7 @@ func DecodeStatementJSON(b []byte) (*Assertion, []*Supersession, error) {
 	}
 	a := &Assertion{SourceClass: Anecdotal}
 	var all []*Supersession
-	also := jsonField{"supersessions", false, func(r *jsonReader) error {
+	readSupersessions := func(r *jsonReader) error {
 		return r.array(func(i int) error {
 			s := new(Supersession)
 			if err := s.readJSON(r); err != nil {
@@ -160,8 +165,8 @@ func DecodeStatementJSON(b []byte) (*Assertion, []*Supersession, error) {
 			all = append(all, s)
 			return nil
 		})
-	}}
-	err := decodeWhole(b, func(r *jsonReader) error { return a.readJSON(r, also) })
+	}
+	err := decodeWhole(b, func(r *jsonReader) error { return a.readJSON(r, readSupersessions) })
 	if err != nil {
 		return nil, nil, err
 	}
@@ -176,10 +181,10 @@ func DecodeStatementJSON(b []byte) (*Assertion, []*Supersession, error) {
 	return a, all, nil
 }
 
-// readJSON reads the fields of an assertion, and any others that may come with them.
-func (a *Assertion) readJSON(r *jsonReader, others ...jsonField) error {
+// readJSON reads the fields of an assertion, and supersessions unless their reader is nil.
+func (a *Assertion) readJSON(r *jsonReader, readSupersessions func(*jsonReader) error) error {
 	var source sourceFields
-	err := r.fields("an assertion", append([]jsonField{
+	fields := []jsonField{
 		{"subject", true, readString(&a.Subject)},
 		{"predicate", true, readString(&a.Predicate)},
 		{"object", true, a.Object.readJSON},
@@ -196,7 +201,12 @@ func (a *Assertion) readJSON(r *jsonReader, others ...jsonField) error {
 		{"derived_from", false, a.readDerivedFrom},
 		{"timestamp", true, readUint(&a.Timestamp)},
 		{"signatures", false, a.readSignatures},
-	}, others...))
+		{"supersessions", false, readSupersessions},
+	}
+	if readSupersessions == nil {
+		fields = fields[:len(fields)-1]
+	}
+	err := r.fields("an assertion", fields)
 	if err == nil && !source.given {
 		return &Error{Code: CodeMissingField, Field: "source_hash", Detail: "missing in an assertion",
 			Fix: "send it, or the name or URI of the source as source"}

@@ -145,22 +145,31 @@ func (r *jsonReader) str() ([]byte, error) {
 		return nil, err
 	}
 	start := r.i
-	for ; r.i < len(r.b); r.i++ {
-		switch c := r.b[r.i]; {
-		case c == '"':
-			s := r.b[start:r.i]
-			r.i++
-			if !utf8.Valid(s) {
-				return nil, r.fault("a string is not valid UTF-8")
-			}
-			return s, nil
-		case c == '\\':
-			return r.escapedStr(start)
-		case c < ' ':
-			return nil, r.fault("a control character in a string")
+	r.i += plainLen(r.b[start:])
+	switch {
+	case r.i == len(r.b):
+		return nil, r.fault("a string does not end")
+	case r.b[r.i] == '\\':
+		return r.escapedStr(start)
+	case r.b[r.i] != '"':
+		return nil, r.fault("a control character in a string")
+	}
+	s := r.b[start:r.i]
+	r.i++
+	if !utf8.Valid(s) {
+		return nil, r.fault("a string is not valid UTF-8")
+	}
+	return s, nil
+}
+
+// plainLen counts the bytes at the start of b that stand for themselves in a string.
+func plainLen(b []byte) int {
+	for i, c := range b {
+		if c == '"' || c == '\\' || c < ' ' {
+			return i
 		}
 	}
-	return nil, r.fault("a string does not end")
+	return len(b)
 }
 
 // escapedStr finishes a string in which the reader has met an escape.

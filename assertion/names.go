@@ -64,7 +64,7 @@ func checkNormal(s, code, field string) error {
 	if !utf8.ValidString(s) {
 		return &Error{Code: code, Field: field, Detail: "not valid UTF-8", Fix: "send it as UTF-8"}
 	}
-	if !norm.NFC.IsNormalString(s) {
+	if norm.NFC.QuickSpanString(s) < len(s) && !norm.NFC.IsNormalString(s) { // the quick check allocates nothing
 		return &Error{Code: code, Field: field, Detail: "not in Unicode normalisation form C", Fix: "normalise it before signing"}
 	}
 	return nil

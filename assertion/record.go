@@ -19,7 +19,7 @@ const (
 // gets the hash without encoding again. It assumes a normalised, valid
 // assertion; the error is always nil.
 func (a *Assertion) MarshalBinary() ([]byte, error) {
-	content := a.ContentBytes()
+	content := a.appendContent(make([]byte, 0, usualContentBytes))
 	b := make([]byte, 0, recordHead+len(content)+signatureRecord*len(a.Signatures))
 	b = append(b, recordVersion)
 	b = appendArray(b, 2)

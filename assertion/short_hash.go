@@ -1,6 +1,7 @@
 package assertion
 
 import (
+	"encoding/hex"
 	"fmt"
 	"strings"
 )
@@ -15,7 +16,7 @@ const (
 
 // Short returns the first ShortHashDigits digits, for display. What is signed or
 // stored always names the full hash.
-func (h Hash) Short() string { return encodeHex(h[:ShortHashDigits/2]) }
+func (h Hash) Short() string { return hex.EncodeToString(h[:ShortHashDigits/2]) }
 
 // Short returns the first ShortHashDigits digits, for display.
 func (a AgentID) Short() string { return Hash(a).Short() }
