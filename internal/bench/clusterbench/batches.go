@@ -18,7 +18,7 @@ var batches = []int{10, 100}
 // measureBatches measures batches at the leader beside what the machine's
 // processors can verify if they do nothing else.
 func measureBatches(ctx context.Context, c *config, t *table) error {
-	return eachRound(ctx, c, t, batchesOf, c.logStores(raftlog.Bolt))
+	return eachRound(ctx, c, t, batchesOf, c.logStores(raftlog.WAL))
 }
 
 func batchesOf(ctx context.Context, c *config, t *table, store string) error {

@@ -24,7 +24,7 @@ const (
 // measureGaps measures for how long nothing is acknowledged when the leader is
 // killed, and when it is stopped in good order. It starts again before the next.
 func measureGaps(ctx context.Context, c *config, t *table) error {
-	return eachStore(ctx, c, t, gapsOf, c.logStores(raftlog.Bolt))
+	return eachStore(ctx, c, t, gapsOf, c.logStores(raftlog.WAL))
 }
 
 func gapsOf(ctx context.Context, c *config, t *table, store string) error {

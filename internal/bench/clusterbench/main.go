@@ -55,7 +55,7 @@ func main() {
 	flag.IntVar(&c.rounds, "rounds", 1, "how often; the table has medians")
 	flag.DurationVar(&c.duration, "duration", 5*time.Second, "length of each measurement")
 	flag.StringVar(&levels, "concurrency", "1,16,100", "clients of writes")
-	flag.StringVar(&stores, "log-store", "", "log stores, separated by commas: boltdb, wal; default: of writes both, else boltdb")
+	flag.StringVar(&stores, "log-store", "", "log stores, separated by commas: boltdb, wal; default: of writes both, else wal")
 	flag.IntVar(&c.valueBytes, "value", 256, "bytes of each claim's value")
 	flag.IntVar(&c.claims, "claims", 5_000_000, "claims of stored")
 	flag.IntVar(&c.hot, "hot", 1_000_000, "of them, those on one question")

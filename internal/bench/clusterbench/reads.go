@@ -20,7 +20,7 @@ const readable = 10_000
 // measureReads measures reads of one claim by its hash, and the same client at a
 // server that does nothing but send such an answer.
 func measureReads(ctx context.Context, c *config, t *table) error {
-	n, err := startNodes(ctx, c, c.logStores(raftlog.Bolt)[0])
+	n, err := startNodes(ctx, c, c.logStores(raftlog.WAL)[0])
 	if err != nil {
 		return err
 	}

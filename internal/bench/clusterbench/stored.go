@@ -39,7 +39,7 @@ var storedLevels = []int{clients, 100}
 
 // measureStored measures what becomes of a cluster with millions of claims.
 func measureStored(ctx context.Context, c *config, t *table) error {
-	return eachStore(ctx, c, t, storedOf, c.logStores(raftlog.Bolt))
+	return eachStore(ctx, c, t, storedOf, c.logStores(raftlog.WAL))
 }
 
 func storedOf(ctx context.Context, c *config, t *table, store string) error {
