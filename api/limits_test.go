@@ -371,7 +371,8 @@ func TestWorkIsDatedByTheLog(t *testing.T) {
 		t.Errorf("demand %+v, want the log's time", p.Work)
 	}
 	headers := proof(t, first)
-	if p := refused(t, post(headers[0], "X-PoW-Timestamp: "+strconv.FormatUint(now, 10)), http.StatusPreconditionRequired, v1.CodeWorkStale); p.Work.Time != now+3600 {
+	if p := refused(t, post(headers[0], "X-PoW-Timestamp: "+strconv.FormatUint(now, 10)), http.StatusPreconditionRequired, v1.CodeWorkStale); p.Work.Time != now+3600 ||
+		!strings.Contains(p.Detail, "3600 seconds ahead") {
 		t.Errorf("demand %+v, want the log's time", p.Work)
 	}
 	read[v1.AssertResponse](t, post(headers...), http.StatusCreated)

@@ -134,12 +134,22 @@ func (l *Limits) proved(demand *Demand, nonce, timestamp string) (*assertion.Wor
 		return nil, refuse(v1.CodeWorkInvalid, v1.HeaderPoWTimestamp, "not unix seconds")
 	}
 	if !work.Timely(now) {
-		return nil, refuse(v1.CodeWorkStale, v1.HeaderPoWTimestamp, fmt.Sprintf("more than %d seconds from the cluster's time, %d", assertion.WorkWindowSeconds, now))
+		return nil, refuse(v1.CodeWorkStale, v1.HeaderPoWTimestamp, staleDetail(work.Timestamp, now))
 	}
 	if got := work.Bits(); got < difficulty {
 		return nil, refuse(v1.CodeWorkInvalid, v1.HeaderPoWNonce, fmt.Sprintf("the proof has %d leading zero bits, %d are needed", got, difficulty))
 	}
 	return work, nil
+}
+
+// staleDetail says how a proof misses the cluster's time. Either clock may be the wrong one.
+func staleDetail(proof, now uint64) string {
+	if proof > now {
+		return fmt.Sprintf("the cluster's time, %d, is %d seconds behind the proof's, and %d are allowed",
+			now, proof-now, assertion.WorkWindowSeconds)
+	}
+	return fmt.Sprintf("the cluster's time, %d, is %d seconds ahead of the proof's, and %d are allowed; "+
+		"if the proof is new and your clock is right, a leader's clock is or was ahead", now, now-proof, assertion.WorkWindowSeconds)
 }
 
 // maxEstablished bounds the agents that are known to need no further proof.
