@@ -12,8 +12,13 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 )
+
+// built holds the paths of the programs that this process has built. Even finding out that
+// a program is up to date takes go build longer than a node needs to start.
+var built sync.Map
 
 // Build builds a main package of this module, given by its path below the
 // module's root, and returns the path of the program. The program has one place
@@ -35,7 +40,10 @@ func Build(ctx context.Context, mainPackage string, flags ...string) (string, er
 	}
 	defer func() { _ = unlock() }()
 	program := filepath.Join(dir, filepath.Base(mainPackage))
-	args := append([]string{"build"}, flags...)
+	if _, done := built.Load(program); done {
+		return program, nil
+	}
+	args := append([]string{"build", "-ldflags=-w"}, flags...) // links much faster without DWARF
 	cmd := exec.CommandContext(ctx, "go", append(args, "-o", program+".built", "./"+mainPackage)...)
 	cmd.Dir = root
 	if output, err := cmd.CombinedOutput(); err != nil {
@@ -46,6 +54,7 @@ func Build(ctx context.Context, mainPackage string, flags ...string) (string, er
 	if err := errors.Join(os.RemoveAll(next), os.Link(program+".built", next), os.Rename(next, program)); err != nil {
 		return "", fmt.Errorf("build %s: %w", mainPackage, err)
 	}
+	built.Store(program, true)
 	return program, nil
 }
 

@@ -53,7 +53,7 @@ func BuildCommit(ctx context.Context, commit, mainPackage string) (string, error
 		return fail(err)
 	}
 	archive := filepath.Join(source, ".tar")
-	build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-o", program+".new", "./"+mainPackage)
+	build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-ldflags=-w", "-o", program+".new", "./"+mainPackage)
 	build.Dir, build.Env = source, append(os.Environ(), "GOWORK=off")
 	for _, cmd := range []*exec.Cmd{
 		git("archive", "--output="+archive, commit),

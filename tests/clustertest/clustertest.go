@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -82,20 +81,13 @@ var calm = map[string]string{
 // not wait for long when it starts again.
 var single = map[string]string{"raft-heartbeat-timeout": "200ms", "raft-election-timeout": "200ms", "raft-leader-lease": "200ms"}
 
-// programs are built once in the life of a test binary, by main package and
-// flags.
-var programs sync.Map
-
 // Binary is a built program of this module, the server if name is "stemedb".
 func Binary(t testing.TB, name string, flags ...string) string {
 	t.Helper()
 	if os.Getenv("STEMEDB_TEST_RACE") != "" {
 		flags = append(flags, "-race")
 	}
-	build, _ := programs.LoadOrStore(fmt.Sprint(name, flags), sync.OnceValues(func() (string, error) {
-		return localcluster.Build(context.Background(), "cmd/"+name, flags...)
-	}))
-	path, err := build.(func() (string, error))()
+	path, err := localcluster.Build(context.Background(), "cmd/"+name, flags...)
 	if err != nil {
 		t.Fatal(err)
 	}

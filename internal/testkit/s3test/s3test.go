@@ -193,7 +193,7 @@ func build(ctx context.Context) (string, error) {
 	if _, err := os.Stat(program); err == nil {
 		return program, nil
 	}
-	cmd := exec.CommandContext(ctx, "go", "install", "github.com/versity/versitygw/cmd/versitygw@"+version)
+	cmd := exec.CommandContext(ctx, "go", "install", "-ldflags=-w", "github.com/versity/versitygw/cmd/versitygw@"+version)
 	cmd.Env = append(os.Environ(), "GOBIN="+dir, "GOFLAGS=-trimpath", "CGO_ENABLED=0")
 	if output, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build versitygw: %w\n%s", err, output)
