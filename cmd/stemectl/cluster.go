@@ -25,7 +25,7 @@ func clusterCommand(a *app) *cobra.Command {
 			return a.show(cmd, answer, func(w io.Writer) { clusterTable(w, answer) })
 		},
 	})
-	cmd.AddCommand(nodeKeysCommand(a))
+	cmd.AddCommand(nodeKeysCommand(a), clusterWaitCommand(a))
 	cmd.AddCommand(membershipCommands(a)...)
 	return cmd
 }
