@@ -1,0 +1,90 @@
+package operations
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stemedb/stemedb/tests/clustertest"
+)
+
+var (
+	headingOrBlock = regexp.MustCompile("(?ms)^#+ ([^\n]+)|^```\\w*\n(.*?)^```")
+	absolutePath   = regexp.MustCompile(`[\s='"<>]/\w\S*`)
+)
+
+// script turns a page into the commands of its sections, each between begin and end.
+func script(page string) string {
+	var out strings.Builder
+	var section, commands string
+	flush := func() {
+		if commands != "" {
+			fmt.Fprintf(&out, "begin %[1]s\n%[2]send %[1]s $?\n", section, commands)
+		}
+	}
+	for _, match := range headingOrBlock.FindAllStringSubmatch(page, -1) {
+		if heading := match[1]; heading != "" {
+			flush()
+			section, commands = strings.ReplaceAll(strings.ToLower(heading), " ", "_"), ""
+		}
+		commands += match[2]
+	}
+	flush()
+	return out.String()
+}
+
+func read(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func TestThePageCanBeFollowed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("whole clusters are not run with -short")
+	}
+	// Linux answers on all of 127.0.0.0/8, so the nodes can keep the ports of the page.
+	network := fmt.Sprintf("127.%d.%d.", 1+rand.IntN(254), rand.IntN(256))
+	local := strings.NewReplacer("10.0.0.", network, "/etc/", "etc/", "/var/", "var/")
+	commands := local.Replace(script(read(t, "../../docs/operations.md")))
+	if path := absolutePath.FindString(commands); path != "" {
+		t.Fatalf("the page uses %s, which is outside the test's folder", path)
+	}
+	dir := t.TempDir()
+	env := []string{
+		"PATH=" + filepath.Dir(clustertest.Binary(t, "stemectl")) + ":" + os.Getenv("PATH"),
+		"HOME=" + dir, "NETWORK=" + network,
+		"THIS_VERSION=" + clustertest.Binary(t, "stemedb"),
+		"NEXT_VERSION=" + clustertest.Binary(t, "stemedb", "-tags=stemedb_next_format"),
+	}
+	session := read(t, "testdata/machines.sh") + read(t, "testdata/checks.sh") + commands + "finish\n"
+
+	ctx, cancel := context.WithTimeout(t.Context(), 12*time.Minute)
+	defer cancel()
+	shell := exec.CommandContext(ctx, "bash", "-Eeuo", "pipefail", "-c", session)
+	shell.Dir, shell.Env, shell.Stdout, shell.Stderr = dir, env, t.Output(), t.Output()
+	shell.SysProcAttr, shell.WaitDelay = &syscall.SysProcAttr{Setpgid: true}, time.Second
+	if err := shell.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer syscall.Kill(-shell.Process.Pid, syscall.SIGKILL) // the nodes that a failure leaves running
+	if err := shell.Wait(); err != nil {
+		t.Errorf("following the page: %v", err)
+		journals, _ := filepath.Glob(filepath.Join(dir, "machines/*/journal"))
+		for _, path := range journals {
+			journal := read(t, path)
+			t.Logf("the end of %s:\n%s", path, journal[max(0, len(journal)-4000):])
+		}
+	}
+}
