@@ -5,6 +5,7 @@ COMMIT   ?= $(shell git rev-parse --short=12 HEAD 2>/dev/null || echo unknown)
 GO       ?= go
 IMAGE    ?= stemedb:$(VERSION)
 FUZZTIME ?= 5s
+FUZZGUIDE ?= all
 QUESTIONS ?= 1000000
 
 # Programs, tests and tools are built alike, so that each dependency is compiled once.
@@ -37,8 +38,10 @@ MODULE   := github.com/stemedb/stemedb
 COMMANDS := stemedb stemectl pharma-ingest load-test
 LDFLAGS  := -s -w -X $(MODULE)/internal/version.number=$(VERSION) -X $(MODULE)/internal/version.commit=$(COMMIT)
 
-# Packages with goroutines of their own: what the race detector is for.
-CONCURRENT := ./search ./api/... ./auth/... ./client/... ./fsm/... ./index/... ./limits/... ./node/... ./sync/... ./transport/...
+# Packages with goroutines of their own: what the race detector is for. The longest first.
+CONCURRENT := ./node/... ./api ./search ./api/mcp ./api/export ./auth/... ./client/... ./fsm/... ./index/... ./limits/... ./sync/... ./transport/...
+# Long tests that mostly wait. They start first, so that the others run beside them.
+LONG       := ./tests/clustertest ./node
 # Whole clusters: real ports, real disks, real processes.
 CLUSTER    := ./node/... ./tests/clustertest/... ./cmd/...
 
@@ -48,7 +51,7 @@ LIMITS := api[.].*[.](authorize|admit|admitWrite|inspect|settle)$$|stemedb/(auth
 BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 
 .DEFAULT_GOAL := help
-.PHONY: help build up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
+.PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-race test-cluster test-docker storm fuzz
 .PHONY: bench bench-all bench-peers load-test readiness bench-reads bench-console screenshots bench-search bench-limits costs
 .PHONY: lens-bench compat lint vuln fmt docs rules image dist test-dist clean
@@ -70,10 +73,11 @@ up-docker: image ## Run docker-compose.yml: three nodes, HAProxy, Prometheus (ht
 demo: build ## Real claims into a real cluster: answers, a killed leader, nothing lost
 	scripts/demo.sh
 
+# -vet=off: go test's own, smaller set of checks would analyse every dependency once more.
 test: ## Run the whole test suite
 	$(GO) vet ./...
-	$(GO) test -timeout 20m -parallel 3 ./tests/clustertest ./... # the longest first; its clusters mostly wait
-	$(GO) test -tags stemedb_next_format ./fsm
+	$(GO) test -vet=off -timeout 20m -p 3 -parallel 3 $(LONG) ./...
+	$(GO) test -vet=off -tags stemedb_next_format ./fsm
 
 test-sdk: test-sdk-python test-sdk-typescript test-sdk-openapi ## Lint, type-check and test the SDKs against real nodes; needs Python 3.11+ and Node 20+
 
@@ -104,7 +108,10 @@ sdk-python-types: $(PYTHON_TOOLS)/installed ## Generate the Python SDK's types f
 	$(WITH_PYTHON) scripts/python-types.sh
 
 test-race: ## Run the tests of concurrent packages under the race detector
-	CGO_ENABLED=1 $(GO) test -race -timeout 30m $(CONCURRENT)
+	CGO_ENABLED=1 $(GO) test -vet=off -race -timeout 30m $(CONCURRENT)
+
+build-race: ## Compile for test-race ahead of time
+	CGO_ENABLED=1 $(GO) build -race $(CONCURRENT)
 
 test-cluster: ## Run the whole-cluster tests alone
 	$(GO) test -count=1 -timeout 20m -parallel 3 $(CLUSTER)
@@ -116,7 +123,7 @@ storm: ## Break a cluster in random ways under load: SEED= FAULTS= STORE=boltdb,
 	$(GO) run ./tests/storm/cmd -seed '$(SEED)' -faults '$(FAULTS)' -store '$(STORE)' -kinds '$(KINDS)'
 
 fuzz: ## Run every fuzz target for FUZZTIME (5s)
-	scripts/fuzz.sh $(FUZZTIME)
+	scripts/fuzz.sh $(FUZZTIME) $(FUZZGUIDE)
 
 bench: ## Measure writes against three nodes with each log store, beside raft and that log store alone
 	$(GO) run ./internal/bench/clusterbench
@@ -174,7 +181,7 @@ fmt: $(GOLANGCI) ## Format the code
 	$(GOLANGCI) fmt ./...
 
 docs: ## Check the documentation: links, settings, targets, and the examples by running them
-	$(GO) test ./tests/docs ./tests/tutorials
+	$(GO) test ./tests/docs ./tests/tutorials ./tests/operations
 	$(GO) test -run 'Doc|Page|OpenSSL' ./api ./assertion ./internal/settings
 
 rules: ## Check the alert rules by their unit tests, and the configurations of Prometheus, Alertmanager and HAProxy

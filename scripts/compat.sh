@@ -18,5 +18,5 @@ for package in assertion lens client api/v1 api/export api/receipt; do
     status=1
   fi
 done
-go test -run '^TestReleasedRoutes$' ./api || status=1
+go test -vet=off -run '^TestReleasedRoutes$' ./api || status=1
 exit "$status"

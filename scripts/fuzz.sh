@@ -10,10 +10,18 @@ trap 'rm -rf "$work"' EXIT
 output=$work/output
 corpus=$(go env GOCACHE)/fuzz/$(go list -m)
 
+# Whose coverage guides the search. Instrumenting the dependencies takes minutes, which a
+# short search does not repay.
+case ${2:-all} in
+  all) instrument=-fuzz=. ;;
+  module) instrument=-gcflags=$(go list -m)/...=-d=libfuzzer ;;
+  *) echo "usage: fuzz.sh [TIME [all|module]]" >&2; exit 2 ;;
+esac
+
 targets=0
 while read -r package; do
   # Built once for all targets of a package: linking takes longer than a short search.
-  go test -c -vet=off -ldflags=-w -fuzz . -o "$work/fuzz.test" "./$package"
+  go test -c -vet=off -ldflags=-w "$instrument" -o "$work/fuzz.test" "./$package"
   while read -r target; do
     echo "--- $package $target"
     # On a busy machine go test sometimes fails because the time is over, without

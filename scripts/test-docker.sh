@@ -27,7 +27,7 @@ fi
 scripts/debian-images.sh
 # What a later release will be, and a build that breaks its word on reads.
 variant() { # suffix, build tags
-  CGO_ENABLED=0 go build -trimpath -tags "$2" -o "bin/$1/bin/" ./cmd/stemedb ./cmd/stemectl
+  CGO_ENABLED=0 go build -trimpath -ldflags=-s -tags "$2" -o "bin/$1/bin/" ./cmd/stemedb ./cmd/stemectl
   mkdir -p "bin/$1/bin/data"
   docker build -q -f deploy/Dockerfile -t "stemedb-test/node-$1" "bin/$1" >/dev/null
   rm -r "bin/$1"
@@ -35,7 +35,7 @@ variant() { # suffix, build tags
 variant next stemedb_next_format
 variant unsafe stemedb_next_format,stemedb_unsafe_reads
 # Not go run: the shell must be able to wait for it, and to end it.
-go build -o bin/ ./internal/bench/writegap ./tests/dashboards/cmd/panelcheck
+go build -ldflags=-s -o bin/ ./internal/bench/writegap ./tests/dashboards/cmd/panelcheck
 
 work=$(mktemp -d)
 # Ports, a network and secrets of its own, so that a cluster on the usual ones
@@ -192,7 +192,7 @@ echo "lag 0, converged 1, $count claims on each node"
 
 echo "--- every fault of every node, a rolling restart, a rolling upgrade"
 STEMEDB_TEST_COMPOSE="${compose[*]}" STEMEDB_TEST_FRONT=$front STEMEDB_TEST_CA=$ca STEMEDB_TEST_NODES="$(url 1) $(url 2) $(url 3)" \
-  STEMEDB_TEST_IMAGES="stemedb-test/node-next stemedb-test/node-unsafe" go test -count=1 -v -timeout 15m ./tests/containers
+  STEMEDB_TEST_IMAGES="stemedb-test/node-next stemedb-test/node-unsafe" go test -vet=off -count=1 -v -timeout 15m ./tests/containers
 echo "--- every panel's query"
 bin/panelcheck --prometheus "$prometheus" docs/grafana/*.json
 echo "--- passed"
