@@ -341,6 +341,8 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/cluster/keys", prepare: func(f *fixture) { f.record(&assertion.NodeKey{NodeID: "n1", Key: assertion.AgentID{1}}) }}, {target: "/v1/cluster/keys?x"},
 		},
 		"GET /v1/cluster/autopilot": {{target: "/v1/cluster/autopilot"}, {target: "/v1/cluster/autopilot?x"}, {target: "/v1/cluster/autopilot", prepare: membersErr(cluster.ErrRemoved)}},
+		"GET /v1/cluster/purge":     {{target: "/v1/cluster/purge"}, {target: "/v1/cluster/purge?x"}, {target: "/v1/cluster/purge", prepare: membersErr(cluster.ErrRemoved)}},
+		"POST /v1/cluster/purge":    {{target: "/v1/cluster/purge"}, {target: "/v1/cluster/purge?x"}, {target: "/v1/cluster/purge", prepare: membersErr(cluster.ErrRemoved)}},
 		"POST /v1/cluster/restore": {
 			{target: "/v1/cluster/restore", body: restoreBody(t, true, claim()), headers: []string{"Content-Type: " + v1.MediaBinary}},
 			{target: "/v1/cluster/restore", body: restoreBody(t, false, claim()), headers: []string{"Content-Type: " + v1.MediaBinary}},

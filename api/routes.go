@@ -64,6 +64,7 @@ func routes() []route {
 		quarantineRoute(), approveRoute(), rejectRoute(),
 		// The cluster.
 		clusterRoute(), nodeKeysRoute(), autopilotRoute(), joinRoute(), removeRoute(), promoteRoute(), demoteRoute(), transferRoute(), snapshotRoute(),
+		purgeStatusRoute(), purgeRoute(),
 		raiseFormatRoute(), backupRoute(), restoreRoute(),
 		// This node.
 		livezRoute(), readyzRoute(), healthRoute(), metricsRoute(), openAPIRoute(), docsRoute(), settingsRoute(), logLevelRoute(), setLogLevelRoute(),

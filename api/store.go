@@ -37,6 +37,9 @@ type Store interface {
 	// Autopilot is the leader's judgement of the members. Errors: ErrNoLeader,
 	// ErrStopping, ErrRemoved.
 	Autopilot(ctx context.Context) (v1.Autopilot, error)
+	// PurgeStatus says where erased content may still be. With again, the members check
+	// their files once more. Errors: those of Read.
+	PurgeStatus(ctx context.Context, again bool) (v1.PurgeStatus, error)
 	// Backup prepares a backup of the node; the caller closes it.
 	//
 	// Errors: those of Read, ErrOverloaded while another one is sent, ErrLogGap,

@@ -201,6 +201,13 @@ func (b sent) WriteTo(_ context.Context, w io.Writer) error {
 	return errors.Join(err, b.store.cut)
 }
 
+func (s *store) PurgeStatus(context.Context, bool) (v1.PurgeStatus, error) {
+	return v1.PurgeStatus{
+		ClusterID: "c", Index: 7, ErasedAt: 1, Backups: []v1.HeldBackup{{Path: "backups/old", GoneAt: 2}},
+		Nodes: []v1.PurgeNode{{Node: "n1", State: v1.PurgePending, Remaining: []string{"log"}}},
+	}, s.membersErr
+}
+
 func (s *store) Autopilot(context.Context) (v1.Autopilot, error) {
 	return v1.Autopilot{Healthy: true, Leader: "n1", Servers: []v1.AutopilotServer{{Node: "n1", Suffrage: "voter", State: "alive", Healthy: true}}, MinQuorum: 3}, s.membersErr
 }

@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/stemedb/stemedb/internal/fsync"
 )
 
 // DefaultFolder is the folder of backups where none is named.
@@ -77,18 +79,18 @@ func (d *Dir) Put(_ context.Context, name string, content []byte) error {
 // Commit implements Sink.
 func (d *Dir) Commit(context.Context) error {
 	for _, name := range d.files {
-		if err := syncFile(filepath.Join(d.temporary, name)); err != nil {
+		if err := fsync.Path(filepath.Join(d.temporary, name)); err != nil {
 			return fmt.Errorf("sync %s: %w", name, err)
 		}
 	}
-	if err := syncFile(d.temporary); err != nil {
+	if err := fsync.Path(d.temporary); err != nil {
 		return err
 	}
 	if err := os.Rename(d.temporary, d.final); err != nil {
 		return fmt.Errorf("finish the backup: %w", err)
 	}
 	d.committed = true
-	return syncFile(d.parent)
+	return fsync.Path(d.parent)
 }
 
 // Close removes what was written, unless it was committed.
@@ -97,13 +99,4 @@ func (d *Dir) Close() error {
 		return nil
 	}
 	return os.RemoveAll(d.temporary)
-}
-
-// syncFile makes a file or a folder durable.
-func syncFile(path string) error {
-	f, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(f.Sync(), f.Close())
 }

@@ -14,6 +14,7 @@
 //   - Stores of backups, folders and buckets that speak S3: which backups there
 //     are, which follow each other without a gap, which nothing needs any more.
 //   - Encryption of segments, by age, between the format and a store.
+//   - Which backups may hold erased content, and when pruning will have removed them.
 //
 // # Invariants
 //

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/stemedb/stemedb/internal/fsync"
 )
 
 // ErrGap means that there are not all the backups that are needed to reach a
@@ -80,7 +82,7 @@ func (f Folder) Remove(_ context.Context, name string) error {
 	if err != nil {
 		return fmt.Errorf("remove the backup: %w", err)
 	}
-	return errors.Join(syncFile(string(f)), os.RemoveAll(path))
+	return errors.Join(fsync.Path(string(f)), os.RemoveAll(path))
 }
 
 // hide gives a backup, or a leftover, a name under which it is neither taken for a

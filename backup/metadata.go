@@ -15,9 +15,11 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// FormatVersion is the version of the format that this package writes, and the
-// only one that it reads.
+// FormatVersion is the version of the format of segments, and of manifests without erasures.
 const FormatVersion = 1
+
+// erasuresVersion is that of manifests with erasures, which older software must not ignore.
+const erasuresVersion = 2
 
 // MetadataName is the file name of the manifest.
 const MetadataName = "backup-metadata.json"
@@ -66,6 +68,11 @@ type Metadata struct {
 	AssertionCount  uint64         `json:"assertion_count"`
 	Digest          assertion.Hash `json:"digest"`
 	SoftwareVersion string         `json:"software_version"`
+	// Erasures are the records of the erasures that the backup holds, so that a restore of
+	// an older one can apply them. They name content by hashes only.
+	Erasures [][]byte `json:"erasures,omitempty"`
+	// PurgedIndex is the log index up to which a full backup is free of erased content.
+	PurgedIndex uint64 `json:"purged_index,omitempty"`
 	// ContentBytes is the size of the content before compression.
 	ContentBytes int64 `json:"content_bytes"`
 	// FileCount and TotalBytes are of Files, which are the segments in order.
@@ -108,13 +115,15 @@ func (m *Metadata) plain() ([]byte, error) {
 // Errors: ErrVersion, ErrDamaged.
 func DecodeMetadata(raw []byte) (*Metadata, error) {
 	var version struct {
-		FormatVersion int `json:"format_version"`
+		FormatVersion int             `json:"format_version"`
+		Erasures      json.RawMessage `json:"erasures"`
+		PurgedIndex   json.RawMessage `json:"purged_index"`
 	}
 	if err := json.Unmarshal(raw, &version); err != nil {
 		return nil, fmt.Errorf("%w: %s is no JSON: %w", ErrDamaged, MetadataName, err)
 	}
-	if version.FormatVersion != FormatVersion {
-		return nil, fmt.Errorf("%w: %d, this software reads %d: use the version of StemeDB that wrote it, or a newer one", ErrVersion, version.FormatVersion, FormatVersion)
+	if known := manifestVersion(version.Erasures != nil || version.PurgedIndex != nil); version.FormatVersion != known {
+		return nil, fmt.Errorf("%w: %d, this software reads %d: use the version of StemeDB that wrote it, or a newer one", ErrVersion, version.FormatVersion, known)
 	}
 	m := new(Metadata)
 	if err := json.Unmarshal(raw, m); err != nil {
@@ -129,6 +138,13 @@ func DecodeMetadata(raw []byte) (*Metadata, error) {
 		return nil, fmt.Errorf("%w: %s does not match its own checksum", ErrDamaged, MetadataName)
 	}
 	return m, m.check()
+}
+
+func manifestVersion(erasures bool) int {
+	if erasures {
+		return erasuresVersion
+	}
+	return FormatVersion
 }
 
 // check refuses a manifest that contradicts itself.

@@ -39,7 +39,8 @@ func Write(ctx context.Context, sink Sink, m Metadata, content func(io.Writer) e
 	if o.Rate > 0 {
 		w.pace = rate.NewLimiter(rate.Limit(o.Rate), frameBytes)
 	}
-	m.FormatVersion, m.Files, m.TotalBytes, m.ContentBytes = FormatVersion, []File{}, 0, 0
+	m.FormatVersion = manifestVersion(len(m.Erasures) > 0 || m.PurgedIndex > 0)
+	m.Files, m.TotalBytes, m.ContentBytes = []File{}, 0, 0
 	if err := content(w); err != nil {
 		return nil, errors.Join(w.failed, err)
 	}

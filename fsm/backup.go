@@ -19,6 +19,9 @@ type Copy struct {
 	ClusterID string
 	Digest    assertion.Hash
 	Count     uint64
+	// Erasures and PurgedIndex are those of index.View.
+	Erasures    []assertion.Recorded[*assertion.Erasure]
+	PurgedIndex uint64
 
 	checkpoint checkpoint
 	files      []snapshotFile
@@ -42,7 +45,10 @@ func (f *FSM) Copy(bytesPerSecond int64) (*Copy, error) {
 		return nil, errors.Join(err, c.remove())
 	}
 	out := &Copy{Applied: view.Applied(), ClusterID: view.ClusterID(), Digest: view.Digest(), Count: view.Count(), checkpoint: *c}
-	err = view.Close()
+	if out.Erasures, err = view.Erasures(); err == nil {
+		out.PurgedIndex, err = view.PurgedIndex()
+	}
+	err = errors.Join(err, view.Close())
 	if err == nil {
 		out.files, err = listFiles(c.fs, c.dir)
 	}
@@ -64,7 +70,10 @@ func (f *FSM) FlushAhead(bytesPerSecond int64) error {
 	if db == nil {
 		return index.ErrClosed
 	}
-	return db.FlushAhead(bytesPerSecond)
+	if err := db.FlushAhead(bytesPerSecond); !errors.Is(err, index.ErrClosed) {
+		return err
+	}
+	return f.usable() // the database may just have been replaced by one that is flushed
 }
 
 // Size is the length of the stream in bytes.

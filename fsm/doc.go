@@ -53,6 +53,9 @@
 //   - A restore builds the new database beside the old one and swaps them by
 //     renaming one small file. A crash at any point leaves the one or the other.
 //
+//   - A rewrite, which purges erased content from the files, swaps databases the same
+//     way. It changes no key of the state, and entries are applied while it runs.
+//
 //   - The first error in applying is final: the FSM refuses reads and further
 //     entries. Diverging from the other nodes is worse than stopping.
 //

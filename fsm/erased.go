@@ -9,8 +9,8 @@ import (
 // place among the entries. A node that cannot read its state knows of none.
 func (f *FSM) Barred(entries []assertion.Entry) map[int]cluster.Result {
 	f.mu.RLock()
+	defer f.mu.RUnlock() // a rewrite must not close the database meanwhile
 	db := f.db
-	f.mu.RUnlock()
 	if db == nil {
 		return nil
 	}

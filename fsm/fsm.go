@@ -97,6 +97,7 @@ type FSM struct {
 	failed   chan struct{}
 	replay   replay
 	seq      uint64 // of checkpoint folders; guarded by applying
+	switched uint64 // seq when the database was last replaced; guarded by applying
 	members  atomic.Pointer[configuration]
 	live     atomic.Uint64 // number of the database that is served, 0 while opening
 	lacking  atomic.Bool   // the state lacks what the log builds upon
@@ -274,12 +275,11 @@ func (f *FSM) Signers(e assertion.Entry) ([]assertion.AgentID, error) {
 		return nil, err
 	}
 	f.mu.RLock()
-	db := f.db
-	f.mu.RUnlock()
-	if db == nil {
+	defer f.mu.RUnlock()
+	if f.db == nil {
 		return nil, index.ErrClosed
 	}
-	return db.Signers(e)
+	return f.db.Signers(e)
 }
 
 // AppliedIndex is the log index up to which entries have taken effect.
@@ -479,14 +479,29 @@ func (f *FSM) Restore(source io.ReadCloser) error {
 		f.fail(err) // the node cannot take part any more; its old state is whole
 		return errors.Join(fmt.Errorf("restore a snapshot: %w", err), fresh.Close(), f.options.FS.RemoveAll(dir))
 	}
+	if err := f.switchTo(fresh, number); err != nil {
+		return fmt.Errorf("restore a snapshot: %w", err)
+	}
+	if err := f.publishStored(); err != nil {
+		f.fail(err)
+		return err
+	}
+	f.handed.Store(label)
+	f.log.Info("restored a snapshot", "snapshot", label, "applied", f.AppliedIndex())
+	return nil
+}
+
+// switchTo makes an open database the live one, or closes it. The old one is removed when
+// its last view is closed. The caller holds f.applying.
+func (f *FSM) switchTo(fresh *index.DB, number uint64) error {
 	if err := f.databases.writeCurrent(number); err != nil {
 		if live, found, unknown := f.databases.readCurrent(); unknown != nil || !found || live != f.databases.number {
 			f.fail(err) // which of the two is live is not known any more
 			return errors.Join(err, fresh.Close())
 		}
-		return errors.Join(fmt.Errorf("restore a snapshot: %w", err), fresh.Close(), f.options.FS.RemoveAll(dir))
+		return errors.Join(err, fresh.Close(), f.options.FS.RemoveAll(f.databases.path(number)))
 	}
-	f.databases.number = number
+	f.databases.number, f.switched = number, f.seq
 	f.lacking.Store(false)
 	f.mu.Lock()
 	old := f.db
@@ -502,12 +517,6 @@ func (f *FSM) Restore(source io.ReadCloser) error {
 			f.log.Warn("the replaced database was not removed", "error", err)
 		}
 	})
-	if err := f.publishStored(); err != nil {
-		f.fail(err)
-		return err
-	}
-	f.handed.Store(label)
-	f.log.Info("restored a snapshot", "snapshot", label, "applied", f.AppliedIndex())
 	return nil
 }
 

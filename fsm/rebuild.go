@@ -19,9 +19,9 @@ import (
 
 const (
 	condemnedName = "DAMAGED"
-	// damagedPrefix begins the name of a database that was replaced. It stays until the
+	// DamagedPrefix begins the name of a database that was replaced. It stays until the
 	// next snapshot is taken: until then it may be the last that has something.
-	damagedPrefix = "damaged-"
+	DamagedPrefix = "damaged-"
 )
 
 // ErrIncomplete means that the disk has damaged the state and every snapshot that the log
@@ -153,12 +153,12 @@ func (d *databases) replaceDamaged() (last uint64, err error) {
 	for _, name := range names {
 		kind, number, _ := strings.Cut(name, "-")
 		n, err := strconv.ParseUint(number, 10, 64)
-		if kind += "-"; err != nil || kind != databasePrefix && kind != damagedPrefix {
+		if kind += "-"; err != nil || kind != databasePrefix && kind != DamagedPrefix {
 			continue
 		}
 		last = max(last, n)
 		if kind == databasePrefix {
-			if err := d.fs.Rename(d.path(n), d.fs.PathJoin(d.dir, damagedPrefix+number)); err != nil {
+			if err := d.fs.Rename(d.path(n), d.fs.PathJoin(d.dir, DamagedPrefix+number)); err != nil {
 				return 0, fmt.Errorf("set the damaged database aside: %w", err)
 			}
 		}
@@ -173,7 +173,7 @@ func (d *databases) removeDamaged() error {
 		return fmt.Errorf("list %s: %w", d.dir, err)
 	}
 	for _, name := range names {
-		if strings.HasPrefix(name, damagedPrefix) {
+		if strings.HasPrefix(name, DamagedPrefix) {
 			err = errors.Join(err, d.fs.RemoveAll(d.fs.PathJoin(d.dir, name)))
 		}
 	}

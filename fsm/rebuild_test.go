@@ -112,7 +112,7 @@ func TestADamagedStateIsBuiltAnew(t *testing.T) {
 				t.Errorf("the log leads to %+v", got)
 			}
 			kept := func() []string {
-				found, _ := filepath.Glob(filepath.Join(dir, damagedPrefix+"*"))
+				found, _ := filepath.Glob(filepath.Join(dir, DamagedPrefix+"*"))
 				return found
 			}
 			if len(kept()) == 0 && !strings.Contains(name, "folder missing") {

@@ -166,6 +166,7 @@ func (b *Batch) Commit() error {
 		return fmt.Errorf("commit to the index: %w", err)
 	}
 	claimsBefore := b.db.writer.head.count
+	b.db.journal.Load().record(b.blind)
 	b.db.head.Store(nil)
 	if err := b.blind.Commit(pebble.NoSync); err != nil {
 		return fmt.Errorf("commit to the index: %w", b.db.explain(err))

@@ -61,6 +61,7 @@ type DB struct {
 	erased  erasedFilter
 	hashes  hashFilter
 	commits atomic.Uint64
+	journal atomic.Pointer[journal] // nil unless a Rewrite is under way
 	// head is the committed one, nil while a batch is being committed. A snapshot
 	// has it if it is the same, and not nil, before and after the snapshot is taken.
 	head atomic.Pointer[head]

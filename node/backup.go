@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -59,6 +60,9 @@ func (n *Node) backupContent(ctx context.Context, r BackupRequest) (*recovery.Co
 	}
 	if r.Kind == backup.Log {
 		return recovery.OfLog(n.logs, view, r.After, r.AfterTerm)
+	}
+	if err := errors.Join(view.Close(), n.awaitRewrite(ctx)); err != nil {
+		return nil, err
 	}
 	state, err := n.fsm.Copy(n.cfg.BackupRate) // at the view's index, or after it
 	if err != nil {

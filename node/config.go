@@ -164,6 +164,8 @@ type Config struct {
 	// Shared is what this node holds together with the others and tells them by
 	// gossip, by a number that is the same on all nodes.
 	Shared map[byte]gossip.Shared
+	// Derived, if not nil, takes part in the purge after an erasure.
+	Derived Derived
 
 	// DiskTimeout is how long a write to the disk may take until the disk counts as
 	// hung: the node then refuses writes and cuts itself off from the others, so

@@ -45,6 +45,7 @@ func (n *Node) discover() {
 	for {
 		var unheard error
 		peers := n.greet(n.ctx, n.candidates(), complaints, func(p peer) {
+			n.hearErasure(p)
 			if err := n.recall(p); err != nil {
 				unheard = errors.Join(unheard, err)
 			} else {

@@ -12,6 +12,7 @@
 //   - Lead: leader.go begins a term; succession.go, handover.go and autopilot.go say who leads
 //     and who votes, membership.go does what an operator wants.
 //   - Write: write.go, propose.go. Read: read.go, readindex.go, leadershipcheck.go.
+//   - Purge erased content from the files: purge.go, purge_status.go.
 //   - Stop: stop.go, or failure.go.
 //
 // The disk, the log on it, whose the data is and what is done with it while the node does not
@@ -107,6 +108,8 @@
 //   - An entry that was served stays in the log, and a node with another history than
 //     the cluster answers nothing. Its data may be the last copy: it is set aside, never
 //     removed, and only when a majority has the history of the leader.
+//   - A purge drops log entries only once a snapshot covers them, and the node votes and
+//     serves throughout. A node that has heard of an erasure answers no read from before it.
 //   - A promise is on disk before it is heard: raft hears nobody before this node is
 //     a member or has promised itself to the founding of a cluster, and before it
 //     has asked the others once what they remember of it.

@@ -103,6 +103,8 @@ func (n *Node) act(ctx context.Context, req MemberRequest) (response MemberRespo
 	switch req.Action {
 	case transport.ActionSnapshot:
 		return n.snapshot(ctx)
+	case transport.ActionPurge:
+		return n.answerPurge(req.Force), nil
 	case transport.ActionHold, transport.ActionRelease:
 		return n.hold(req.Action == transport.ActionHold)
 	}

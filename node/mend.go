@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/node/recovery"
 )
 
 // Entries that the disk has damaged are no shorter log: the member has acknowledged them.
@@ -165,7 +166,7 @@ func (n *Node) votesAlone(members raft.Configuration) (bool, error) {
 
 // cutLog cuts the log off where it is damaged. What it was is kept.
 func (n *Node) cutLog(e *examined) error {
-	kept := filepath.Join(n.cfg.DataDir, "damaged-log-"+time.Now().UTC().Format("20060102T150405.000Z"))
+	kept := filepath.Join(n.cfg.DataDir, recovery.DamagedLogPrefix+time.Now().UTC().Format("20060102T150405.000Z"))
 	if err := n.logs.CopyTo(kept); err != nil {
 		return err
 	}

@@ -130,7 +130,7 @@ var (
 func (n *Node) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{descAssertions, descPending, descNodes, descIsLeader, descApplied, descCommit, descTerm, descFormat,
 		descVoters, descVotersAlive, descDigestAgrees, descDiskFree, descDiskSize, descDiskLow, descDiskWritesRefused, descDiskMinFree, descDiskUnavailable, descDiskWaiting, descAside,
-		descBackupInterval, descBackupSuccess, descBackupAge, descBackupSize, descBackupFailures, descClockAhead, descClockFar} {
+		descBackupInterval, descBackupSuccess, descBackupAge, descBackupSize, descBackupFailures, descClockAhead, descClockFar, descPurgePending} {
 		ch <- d
 	}
 	n.logs.Describe(ch)
@@ -191,6 +191,7 @@ func (n *Node) Collect(ch chan<- prometheus.Metric) {
 	if space.Trouble == nil { // a look at the files may hang like the disk
 		n.logs.Collect(ch)
 		n.collectIndex(ch)
+		gauge(descPurgePending, indicator(len(n.purgeReport().Remaining) > 0))
 	}
 }
 

@@ -95,6 +95,9 @@ type Node struct {
 	noRoom         atomic.Pointer[error] // what writes are refused with for want of space
 	scrubNow       chan struct{}         // has something when a snapshot is damaged
 
+	purging      purgeProgress
+	heardErasure atomic.Uint64 // the highest PurgeIndex that another member has told of
+
 	backups   backupState
 	backingUp atomic.Bool
 	stopping  atomic.Bool
@@ -331,6 +334,7 @@ func (n *Node) run() {
 	n.loops.Go(n.watchClock)
 	n.loops.Go(n.takeSnapshots)
 	n.loops.Go(n.scrub)
+	n.loops.Go(n.keepPurged)
 	n.loops.Go(n.succeedLeader)
 	n.loops.Go(n.discover)
 	n.loops.Go(n.report)

@@ -42,7 +42,7 @@ func (n *Node) readAt(ctx context.Context, c cluster.Consistency) (*index.View, 
 	if err != nil {
 		return nil, err
 	}
-	view, err := n.viewAt(ctx, max(want, c.MinIndex))
+	view, err := n.viewAt(ctx, max(want, c.MinIndex, n.heardErasure.Load()))
 	if err != nil || c.KnownAt == nil {
 		return view, err
 	}

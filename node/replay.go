@@ -76,7 +76,7 @@ func (n *Node) recovering() error {
 	if !surveyed {
 		return fmt.Errorf("%w: %w", cluster.ErrRecovering, errUnsurveyed)
 	}
-	return nil
+	return n.missedErasure()
 }
 
 // owing wraps ErrRecovering while this member has no state, or less than it promised: then

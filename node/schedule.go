@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"slices"
 	"sync"
 	"time"
 
@@ -93,14 +94,8 @@ func (n *Node) scheduleBackups(ctx context.Context) {
 		return
 	}
 	retry, wait := backupRetry, time.Duration(0)
-	for {
-		next := time.NewTimer(wait)
-		select {
-		case <-next.C:
-		case <-ctx.Done():
-			next.Stop()
-			return
-		}
+	var seen erasureMark
+	for n.awaitBackup(ctx, wait, &seen) {
 		err := n.backupIfDue(ctx, plan)
 		switch {
 		case err == nil:
@@ -114,6 +109,23 @@ func (n *Node) scheduleBackups(ctx context.Context) {
 			n.log.Error("the scheduled backup failed: the last one grows old", "retry_in", wait.String(), "error", err)
 		}
 	}
+}
+
+// erasureMark changes when something is erased, and when the files are free of it.
+type erasureMark struct{ due, purged uint64 }
+
+func (n *Node) erasureMark() (m erasureMark) {
+	m.due, m.purged, _ = n.fsm.PurgeIndexes() // without a state no backup can be taken anyway
+	return m
+}
+
+// awaitBackup waits for a time, or less if the mark changes. It returns false if ctx ends.
+func (n *Node) awaitBackup(ctx context.Context, wait time.Duration, seen *erasureMark) bool {
+	waiting, cancel := context.WithTimeout(ctx, wait)
+	defer cancel()
+	n.waitUntil(waiting, func() bool { return n.erasureMark() != *seen })
+	*seen = n.erasureMark()
+	return ctx.Err() == nil
 }
 
 // untilBackup is the time until the next backup is due, 0 if it is.
@@ -149,6 +161,10 @@ func (n *Node) backupIfDue(ctx context.Context, plan BackupSchedule) error {
 	if newest != nil {
 		n.backups.set(began, newest.Metadata.Timestamp, newest.Metadata.TotalBytes)
 	}
+	mark := n.erasureMark()
+	if newest != nil && (newest.Metadata.Index < mark.due || newest.Metadata.PurgedIndex < mark.purged) {
+		newest = nil // a new backup follows an erasure at once
+	}
 	if newest != nil && n.untilBackup(plan.Interval) > 0 {
 		return nil
 	}
@@ -160,7 +176,11 @@ func (n *Node) backupIfDue(ctx context.Context, plan BackupSchedule) error {
 	if err := view.Close(); err != nil {
 		return err
 	}
-	if newest != nil && newest.Metadata.Digest == digest && newest.Metadata.AssertionCount == count {
+	// Only new backups push out those with erased content, by the date that was promised.
+	held := slices.ContainsFunc(all, func(f backup.Found) bool {
+		return f.MayHold(backup.Erased{ClusterID: n.ClusterID(), Index: mark.due})
+	})
+	if newest != nil && !held && newest.Metadata.Digest == digest && newest.Metadata.AssertionCount == count {
 		n.log.Info("no backup is due: nothing has changed since the last one", "index", newest.Metadata.Index)
 		n.backups.set(n.cfg.Now(), began, newest.Metadata.TotalBytes)
 		return n.tidyBackups(ctx, plan, all)

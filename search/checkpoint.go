@@ -54,6 +54,9 @@ func decodeCheckpoint(raw []byte) (c checkpoint, err error) {
 // observe notes a state that documents are about to be read from. It fails with
 // errUnusable unless that state continues the one seen before.
 func (c *checkpoint) observe(view *index.View) error {
+	if err := c.observeErasures(view); err != nil {
+		return err
+	}
 	continues, err := c.continuedBy(view)
 	if err != nil {
 		return err

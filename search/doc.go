@@ -22,6 +22,7 @@
 //     batch that reached the disk.
 //   - The index yields candidates. Result.Confirm reads each from the caller's view, so a
 //     lagging index can miss a hit but cannot show a hidden claim.
+//   - An index from before an erasure is never searched, and is rebuilt (erasure.go).
 //
 // # What it must never do
 //

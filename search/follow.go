@@ -31,7 +31,8 @@ const (
 // follower keeps one open engine current.
 type follower struct {
 	*Index
-	open *engine
+	open  *engine
+	donor *Snapshot // see buildFromDonor
 	// writing guards at, and makes the follower and the embedding worker take turns.
 	writing sync.Mutex
 	at      checkpoint
@@ -64,7 +65,7 @@ func (x *Index) follow(ctx context.Context) (err error) {
 	if err := e.inspect(func(s *Snapshot) error { return f.resume(ctx, s) }); err != nil {
 		return err
 	}
-	if err := f.build(ctx); err != nil {
+	if err := f.buildFromDonor(ctx); err != nil {
 		return err
 	}
 	if err := e.inspect(func(s *Snapshot) error { return s.sortSegments(ctx) }); err != nil {

@@ -36,7 +36,9 @@ type Config struct {
 	Dir string
 	// Embedder, if it has a URL, lets plain text find questions by meaning.
 	Embedder Embedder
-	Logger   *slog.Logger
+	// PurgeIndex, if not nil, returns that of the store's newest state.
+	PurgeIndex func() uint64
+	Logger     *slog.Logger
 }
 
 // Index is the search index of one node. A nil Index is one that is switched off.
@@ -88,9 +90,10 @@ func (x *Index) Snapshot() (*Snapshot, error) {
 	if x == nil {
 		return nil, ErrDisabled
 	}
+	erased := x.purgeIndex()
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.engine == nil {
+	if x.engine == nil || x.reached < erased {
 		return nil, fmt.Errorf("%w: it is being opened or rebuilt", ErrUnavailable)
 	}
 	s, err := x.engine.snapshot()
@@ -105,6 +108,7 @@ func (x *Index) Snapshot() (*Snapshot, error) {
 // ctx ends. Either way it returns what Snapshot returns then.
 func (x *Index) Await(ctx context.Context, logIndex uint64) (*Snapshot, error) {
 	for x != nil && ctx.Err() == nil {
+		logIndex = max(logIndex, x.purgeIndex())
 		x.mu.Lock()
 		reached, changed := x.engine != nil && x.reached >= logIndex, x.changed
 		x.wanted = max(x.wanted, logIndex)
@@ -153,6 +157,12 @@ func (x *Index) run(ctx context.Context) {
 		err := x.follow(ctx)
 		if ctx.Err() != nil {
 			return
+		}
+		if errors.Is(err, errErased) {
+			if err = x.retire(); err == nil {
+				pause = firstRetry
+				continue
+			}
 		}
 		if time.Since(began) > lastRetry {
 			pause = firstRetry

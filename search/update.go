@@ -30,7 +30,7 @@ func (f *follower) update(ctx context.Context, questions []assertion.Question, f
 			return err
 		}
 		err := f.open.inspect(func(before *Snapshot) error {
-			u := revision{batch: newBatch(), before: before, embeds: f.Embeds(), fresh: fresh}
+			u := revision{batch: newBatch(), before: before, embeds: f.Embeds(), fresh: fresh, donor: f.donor}
 			err := f.withView(ctx, func(view *index.View) (err error) {
 				u.at, u.reader = f.at, newFactReader(view)
 				questions, err = u.fill(ctx, questions)
@@ -60,6 +60,7 @@ type revision struct {
 	batch  *batch
 	at     checkpoint
 	before *Snapshot
+	donor  *Snapshot
 	reader *factReader
 	embeds bool
 	fresh  embeddings
@@ -96,6 +97,8 @@ func (u *revision) revise(q assertion.Question) error {
 			d.Embedded, d.Embedding = text, vector
 		} else if old.Embedded == text {
 			d.Embedded, d.Embedding = text, old.Embedding
+		} else if u.donor != nil {
+			d.inherit(u.donor, text)
 		}
 		d.flag(flagUnembedded, d.Embedded == 0)
 		d.addVector(nil, d.Embedding)

@@ -103,6 +103,8 @@ type HelloResponse struct {
 	Twin string `cbor:"22,keyasint,omitempty"`
 	// Clock is what its clock says, unix milliseconds; 0 from an older node.
 	Clock int64 `cbor:"30,keyasint,omitempty"`
+	// PurgeIndex is the log index of the newest erasure that it has applied.
+	PurgeIndex uint64 `cbor:"40,keyasint,omitempty"`
 }
 
 // Of is the answering node's id among the members.
@@ -202,6 +204,7 @@ const (
 	ActionSnapshot = "snapshot"
 	ActionHold     = "hold"    // stay a non-voter until released
 	ActionRelease  = "release" // may become a voter
+	ActionPurge    = "purge"   // report on erased content; with Force, check the files again
 )
 
 // MemberRequest asks for an action on the membership.
@@ -221,9 +224,19 @@ type MemberResponse struct {
 	Changed bool   `cbor:"3,keyasint,omitempty"`
 	// Refusal is the code of a refusal, Detail its reason; nothing was done then. Handler
 	// and Client have an error in their place, which older versions know no code for.
-	Refusal   string     `cbor:"4,keyasint,omitempty"`
-	Detail    string     `cbor:"5,keyasint,omitempty"`
-	Autopilot *Autopilot `cbor:"6,keyasint,omitempty"`
+	Refusal   string       `cbor:"4,keyasint,omitempty"`
+	Detail    string       `cbor:"5,keyasint,omitempty"`
+	Autopilot *Autopilot   `cbor:"6,keyasint,omitempty"`
+	Purge     *PurgeReport `cbor:"7,keyasint,omitempty"`
+}
+
+// PurgeReport says how far a node has removed erased content from its files.
+type PurgeReport struct {
+	// Index is the log index of the newest erasure that the node knows of.
+	Index uint64 `cbor:"1,keyasint,omitempty"`
+	// Remaining is what may still hold content; Blocked says that some of it keeps failing.
+	Remaining []string `cbor:"2,keyasint,omitempty"`
+	Blocked   bool     `cbor:"3,keyasint,omitempty"`
 }
 
 // refuse puts an error into the response if it is a refusal.

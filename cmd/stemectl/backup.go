@@ -108,6 +108,10 @@ func (a *app) createBackup(cmd *cobra.Command, into *place, logOnly bool, want c
 	}
 	began := time.Now()
 	stream, err := c.Backup(cmd.Context(), options)
+	if cutByErasure(cmd.Context(), c, options.After, err) {
+		fmt.Fprintln(cmd.ErrOrStderr(), "an erasure has cut the log since then: taking a full backup instead")
+		stream, err = c.Backup(cmd.Context(), client.BackupOptions{Consistency: want})
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -18,6 +18,7 @@ type eraseFlags struct {
 	request   v1.EraseRequest
 	sources   []string
 	yes, list bool
+	files     eraseStatus
 }
 
 func eraseCommand(a *app) *cobra.Command {
@@ -30,16 +31,26 @@ It shows what will go and asks first. Hashes, signatures and times stay, so whoe
 the content can confirm it. docs/runbooks/erasure.md has the whole procedure.`,
 		Example: `  stemectl erase --subject "Jane Doe" --dry-run
   stemectl erase --subject "Jane Doe" --reason "GDPR Art. 17, ticket 4711"
-  stemectl erase 40b0e8ce4901 --reason "a password was stored by mistake"`,
+  stemectl erase 40b0e8ce4901 --reason "a password was stored by mistake"
+  stemectl erase --status`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			named := len(args)+len(f.sources)+len(f.request.Subjects) > 0
-			if err := required(named != f.list, "name what to erase with HASH, --subject or --source, or use --list alone"); err != nil {
+			if f.files.wanted() {
+				if err := required(!named && !f.list && !f.request.DryRun, "--status and --rewrite cover all erasures: use them without HASH, --subject, --source, --list and --dry-run"); err != nil {
+					return err
+				}
+				return f.files.run(a, cmd)
+			}
+			if err := required(named != f.list, "name what to erase with HASH, --subject or --source, or use --list or --status alone"); err != nil {
 				return err
 			}
 			if f.list {
 				return listErasures(a, cmd)
 			}
-			return f.erase(a, cmd, args)
+			if err := f.erase(a, cmd, args); err != nil || f.request.DryRun {
+				return err
+			}
+			return f.files.afterErasure(a, cmd)
 		},
 	}
 	flags := cmd.Flags()
@@ -49,6 +60,7 @@ the content can confirm it. docs/runbooks/erasure.md has the whole procedure.`,
 	flags.BoolVar(&f.request.DryRun, "dry-run", false, "only show what would be erased")
 	flags.BoolVar(&f.yes, "yes", false, "do not ask")
 	flags.BoolVar(&f.list, "list", false, "list past erasures")
+	f.files.addFlags(cmd)
 	return cmd
 }
 

@@ -43,6 +43,7 @@ func restoreCommand(a *app) *cobra.Command {
 		Long: `Put what a backup holds into the log of the running cluster. Needs a key with the role admin. It only adds: claims, signatures, votes and the like that
 are missing; where the newest entry counts (sources and their status, aliases, labels, seeds, reviews), what the cluster has stays. API keys are left out unless --with-keys, and no
 key that the cluster knows changes. What is added is committed now, and past states do not show it earlier.
+Erasures in the backup, and in later backups of its cluster beside it, are applied to the running cluster too.
 
 A new cluster is made of a backup by 'stemedb restore' on stopped nodes instead. Exit code 6: some records were refused.`,
 		Args: cobra.ExactArgs(1),

@@ -6,7 +6,8 @@
 //   - The others work on the data directory of a stopped node: backup saves it, restore
 //     makes one of a backup, export writes its claims to a file that any cluster can
 //     import, recover makes a cluster of the one node that is left, compact shrinks the
-//     raft log, convert-log moves it to the other log store.
+//     raft log, convert-log moves it to the other log store, and purge applies
+//     erasures to a retired data directory.
 //
 // # What it owns
 //

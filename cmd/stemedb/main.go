@@ -44,7 +44,7 @@ func rootCommand() *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.AddCommand(serveCommand(), devCommand(), configCommand(), certsCommand(), backupCommand(), exportCommand(), restoreCommand(), recoverCommand(), compactCommand(), convertLogCommand(), versionCommand())
+	root.AddCommand(serveCommand(), devCommand(), configCommand(), certsCommand(), backupCommand(), exportCommand(), restoreCommand(), recoverCommand(), purgeCommand(), compactCommand(), convertLogCommand(), versionCommand())
 	return root
 }
 

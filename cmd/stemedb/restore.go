@@ -22,6 +22,7 @@ import (
 func restoreCommand() *cobra.Command {
 	var r recovery.RestoreRequest
 	var toTime string
+	var erasuresFrom []string
 	cmd := &cobra.Command{
 		Use:   "restore BACKUP",
 		Short: "Make the data directory of one stopped node of a backup: a new cluster, which others join",
@@ -30,7 +31,9 @@ func restoreCommand() *cobra.Command {
 
 BACKUP is the folder of a backup, or s3://BUCKET/PREFIX/NAME; an encrypted one needs --backup-age-identity-file. With --to-index or --to-time the log backups beside it are applied up to that point; of a log backup, the full
 one that it builds on is found beside it. Everything is read and checked before anything is written. The data directory must be empty; --force renames it. An
-interrupted restore leaves what was there before, or is recognised and must be run again.`,
+interrupted restore leaves what was there before, or is recognised and must be run again.
+
+Later erasures are applied: those that the backups beside BACKUP list, those of the data directory that is replaced, and those of --erasures-from.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			_, s, err := readSettings(cmd)
@@ -46,6 +49,9 @@ interrupted restore leaves what was there before, or is recognised and must be r
 			r.Progress = func(what string) { fmt.Fprintln(cmd.ErrOrStderr(), what) }
 			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 			defer stop()
+			if r.Erasures, err = recovery.FindErasures(ctx, erasuresFrom); err != nil {
+				return &exitcode.Error{Code: exitError, Err: err}
+			}
 			out, err := recovery.Restore(ctx, offline(cmd, s), r)
 			if err != nil {
 				return &exitcode.Error{Code: exitError, Err: err}
@@ -57,6 +63,7 @@ interrupted restore leaves what was there before, or is recognised and must be r
 	cmd.Flags().BoolVar(&r.Replace, "force", false, "rename a data directory that is not empty")
 	cmd.Flags().Uint64Var(&r.Target.Index, "to-index", 0, "the last log index to restore")
 	cmd.Flags().StringVar(&toTime, "to-time", "", "the last time of commit to restore: unix seconds or RFC 3339")
+	addErasuresFrom(cmd, &erasuresFrom)
 	cmd.MarkFlagsMutuallyExclusive("to-index", "to-time")
 	return cmd
 }
@@ -83,6 +90,9 @@ func printRestored(cmd *cobra.Command, r recovery.Restored) error {
 		if err == nil {
 			_, err = fmt.Fprintf(out, "API key     %s (%s, %q) is good, also if it was revoked after the backup\n", k.ID, k.Role, k.Name)
 		}
+	}
+	if err == nil && r.Erasures > 0 {
+		_, err = fmt.Fprintf(out, "erasures    %d applied that came after the backup\n", r.Erasures)
 	}
 	if err == nil && r.Replaced != "" {
 		_, err = fmt.Fprintf(out, "replaced    %s\n", r.Replaced)

@@ -22,7 +22,7 @@ func (p *process) startSearch(n *node.Node, registry prometheus.Registerer) {
 		return
 	}
 	p.search = search.Start(n, search.Config{
-		Dir: filepath.Join(p.settings.Node.DataDir, datadir.SearchFolder), Logger: p.log,
+		Dir: filepath.Join(p.settings.Node.DataDir, datadir.SearchFolder), Logger: p.log, PurgeIndex: n.PurgeIndex,
 		Embedder: search.Embedder{URL: s.EmbeddingURL, Model: s.EmbeddingModel, APIKey: s.EmbeddingAPIKey},
 	})
 	registry.MustRegister(p.search)

@@ -139,6 +139,8 @@ func (p *process) serve(ctx context.Context) error {
 	config.NoFsync = noFsync
 	config.NoReadIndex = noReadIndex
 	config.Shared = shared
+	files := &derived{dir: config.DataDir, log: p.log, opened: make(chan struct{})}
+	config.Derived = files
 	config.Tracer = traces.tracer
 
 	n, signalled, err := p.start(ctx, config)
@@ -162,6 +164,8 @@ func (p *process) serve(ctx context.Context) error {
 	if audit != nil {
 		server.KeepAudit(audit)
 	}
+	files.audit, files.search = audit, p.search
+	close(files.opened)
 	if failure == nil && !signalled {
 		failure = p.wait(n)
 	}
@@ -191,7 +195,7 @@ func (p *process) openAudit(n *node.Node) (*auditlog.Log, error) {
 	if !p.settings.AuditEnabled {
 		return nil, nil //nolint:nilnil // no audit is what the operator wants
 	}
-	dir := filepath.Join(p.settings.Node.DataDir, "audit")
+	dir := filepath.Join(p.settings.Node.DataDir, auditFolder)
 	audit, err := auditlog.Open(dir, auditlog.Options{
 		MaxEntries: p.settings.AuditMaxEntries, Logger: p.log, Paused: func() bool { return n.DiskTrouble() != nil },
 	})

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/stemedb/stemedb/api"
@@ -99,6 +101,46 @@ func (s store) Autopilot(ctx context.Context) (v1.Autopilot, error) {
 		})
 	}
 	return out, nil
+}
+
+// PurgeStatus implements api.Store.
+func (s store) PurgeStatus(ctx context.Context, again bool) (v1.PurgeStatus, error) {
+	status, err := s.Node.PurgeStatus(ctx, again)
+	if err != nil {
+		return v1.PurgeStatus{}, err
+	}
+	out := v1.PurgeStatus{
+		ClusterID: status.Erased.ClusterID, Index: status.Erased.Index, ErasedAt: uint64(max(status.Erased.At.Unix(), 0)),
+		Done: true, BackupStore: status.Store, Backups: []v1.HeldBackup{},
+	}
+	for _, name := range slices.Sorted(maps.Keys(status.Nodes)) {
+		state, remaining := purgeState(status.Nodes[name], out.Index)
+		out.Nodes = append(out.Nodes, v1.PurgeNode{Node: name, State: state, Remaining: remaining})
+		out.Done = out.Done && state == v1.PurgeDone
+	}
+	if status.StoreErr != nil {
+		out.BackupError = status.StoreErr.Error()
+	}
+	for _, held := range status.Backups {
+		out.Backups = append(out.Backups, v1.HeldBackup{Path: held.Path, GoneAt: uint64(max(held.Gone.Unix(), 0))})
+	}
+	return out, nil
+}
+
+func purgeState(report *transport.PurgeReport, index uint64) (state string, remaining []string) {
+	switch {
+	case index == 0:
+		return v1.PurgeDone, nil
+	case report == nil:
+		return v1.PurgeUnknown, []string{"the node does not answer"}
+	case report.Blocked:
+		return v1.PurgeBlocked, report.Remaining
+	case report.Index < index:
+		return v1.PurgePending, []string{"all files: the erasure has not arrived yet"}
+	case len(report.Remaining) > 0:
+		return v1.PurgePending, report.Remaining
+	}
+	return v1.PurgeDone, nil
 }
 
 // Backup implements api.Store.

@@ -55,6 +55,14 @@ groups:
           summary: "{{ $labels.instance }} has set data aside, in which there may be claims that the cluster lacks"
           runbook: docs/runbooks/divergence.md
 
+      - alert: StemedbPurgePending
+        expr: stemedb_purge_pending{job="stemedb"} == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} still has erased content in its files"
+          runbook: docs/runbooks/purge.md
+
       - alert: StemedbDiskSpaceLow
         expr: |
           stemedb_disk_free_bytes{job="stemedb"} / stemedb_disk_size_bytes{job="stemedb"} < 0.15

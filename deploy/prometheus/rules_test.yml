@@ -154,6 +154,20 @@ tests:
             exp_annotations:
               summary: "a has set data aside, in which there may be claims that the cluster lacks"
               runbook: docs/runbooks/divergence.md
+  - name: one node does not finish its purge
+    interval: 1m
+    input_series:
+      - {series: 'stemedb_purge_pending{instance="a", job="stemedb"}', values: '1x70'}
+      - {series: 'stemedb_purge_pending{instance="b", job="stemedb"}', values: '1x10 0x60'}
+    alert_rule_test:
+      - {eval_time: 50m, alertname: StemedbPurgePending}
+      - eval_time: 65m
+        alertname: StemedbPurgePending
+        exp_alerts:
+          - exp_labels: {instance: a, job: stemedb, severity: warning}
+            exp_annotations:
+              summary: "a still has erased content in its files"
+              runbook: docs/runbooks/purge.md
   - name: a tenth of the disk is free
     interval: 1m
     input_series:

@@ -54,7 +54,13 @@ type Entry struct {
 
 // Log is an open log. One process at a time may have it open.
 type Log struct {
+	// db is replaced under both locks, and nil once it is closed.
 	db      *pebble.DB
+	files   sync.RWMutex // held by readers
+	writing sync.Mutex   // held by writers; guards redact too
+	redact  Redactor
+
+	dir     string
 	options Options
 	queue   chan Entry
 	done    sync.WaitGroup
@@ -99,7 +105,10 @@ func Open(dir string, o Options) (*Log, error) {
 	if o.Logger == nil {
 		o.Logger = slog.Default()
 	}
-	l := &Log{options: o, queue: make(chan Entry, o.Queue), closeWithin: closeLimit}
+	l := &Log{dir: dir, options: o, queue: make(chan Entry, o.Queue), closeWithin: closeLimit}
+	if err := l.settle(); err != nil {
+		return nil, fmt.Errorf("open the audit log in %s: %w", dir, err)
+	}
 	if err := l.load(dir); err != nil {
 		if err := l.beginAnew(dir, err); err != nil {
 			return nil, err
@@ -109,11 +118,15 @@ func Open(dir string, o Options) (*Log, error) {
 	return l, nil
 }
 
-// load opens the files, and learns which entries there are.
-func (l *Log) load(dir string) (err error) {
-	l.db, err = pebble.Open(dir, &pebble.Options{
+func (l *Log) openFiles(dir string) (*pebble.DB, error) {
+	return pebble.Open(dir, &pebble.Options{
 		FS: l.options.FS, MemTableSize: 4 << 20, CacheSize: 4 << 20, FormatMajorVersion: pebble.FormatValueSeparation, Logger: quiet{},
 	})
+}
+
+// load opens the files, and learns which entries there are.
+func (l *Log) load(dir string) (err error) {
+	l.db, err = l.openFiles(dir)
 	if err != nil {
 		return fmt.Errorf("open the audit log in %s: %w", dir, err)
 	}
@@ -133,7 +146,7 @@ func (l *Log) load(dir string) (err error) {
 // node down. If a new one cannot be opened either, the reason lies elsewhere, and the
 // old one stays.
 func (l *Log) beginAnew(dir string, damage error) error {
-	aside := dir + l.options.Now().UTC().Format("-damaged-20060102T150405Z")
+	aside := dir + damagedInfix + l.options.Now().UTC().Format("20060102T150405Z")
 	if err := l.options.FS.Rename(dir, aside); err != nil {
 		return damage
 	}
@@ -185,22 +198,33 @@ func (l *Log) Dropped() uint64 { return l.dropped.Load() }
 func (l *Log) write() {
 	for first := range l.queue {
 		entries := append([]Entry{first}, l.waiting()...)
-		if l.paused() {
-			l.dropped.Add(uint64(len(entries)))
-			continue
-		}
-		batch := l.db.NewBatch()
-		var err error
-		for _, e := range entries {
-			value := append(binary.AppendUvarint(nil, uint64(len(e.Agent))), e.Agent...)
-			err = errors.Join(err, batch.Set(entryKey(e.ID), append(value, e.Data...), nil), batch.Set(agentKey(e.Agent, e.ID), nil, nil))
-		}
-		l.count += len(entries)
-		err = errors.Join(err, l.trim(batch), batch.Commit(pebble.NoSync), batch.Close())
-		if err != nil {
+		if err := l.store(entries); err != nil {
 			l.options.Logger.Error("audit entries were lost", "entries", len(entries), "error", err)
 		}
 	}
+}
+
+func (l *Log) store(entries []Entry) (err error) {
+	l.writing.Lock()
+	defer l.writing.Unlock()
+	if l.db == nil || l.paused() {
+		l.dropped.Add(uint64(len(entries)))
+		return nil
+	}
+	batch := l.db.NewBatch()
+	for _, e := range entries {
+		err = errors.Join(err, l.put(batch, e))
+	}
+	l.count += len(entries)
+	return errors.Join(err, l.trim(batch), batch.Commit(pebble.NoSync), batch.Close())
+}
+
+func (l *Log) put(to pebble.Writer, e Entry) error {
+	if l.redact != nil {
+		e.Data = l.redact(e.Data)
+	}
+	value := append(binary.AppendUvarint(nil, uint64(len(e.Agent))), e.Agent...)
+	return errors.Join(to.Set(entryKey(e.ID), append(value, e.Data...), pebble.NoSync), to.Set(agentKey(e.Agent, e.ID), nil, pebble.NoSync))
 }
 
 // waiting takes what else is queued, so that it is written together.
@@ -253,6 +277,15 @@ func decode(key, value []byte) (Entry, error) {
 
 // Get returns the entry of an id, or ErrNotFound.
 func (l *Log) Get(id uint64) (Entry, error) {
+	l.files.RLock()
+	defer l.files.RUnlock()
+	if l.db == nil {
+		return Entry{}, errUnavailable
+	}
+	return l.get(id)
+}
+
+func (l *Log) get(id uint64) (Entry, error) {
 	value, closer, err := l.db.Get(entryKey(id))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return Entry{}, ErrNotFound
@@ -267,6 +300,11 @@ func (l *Log) Get(id uint64) (Entry, error) {
 // Page returns up to limit entries, of one agent if it is not "", newest first,
 // beginning with those older than before; 0 is no bound.
 func (l *Log) Page(agent string, before uint64, limit int) (entries []Entry, err error) {
+	l.files.RLock()
+	defer l.files.RUnlock()
+	if l.db == nil {
+		return nil, errUnavailable
+	}
 	prefix := []byte{spaceEntry}
 	if agent != "" {
 		prefix = append(append([]byte{spaceAgent}, agent...), 0)
@@ -283,7 +321,7 @@ func (l *Log) Page(agent string, before uint64, limit int) (entries []Entry, err
 		var e Entry
 		if agent == "" {
 			e, failed = decode(key, value)
-		} else if e, failed = l.Get(idOf(key)); errors.Is(failed, ErrNotFound) { // removed meanwhile
+		} else if e, failed = l.get(idOf(key)); errors.Is(failed, ErrNotFound) { // removed meanwhile
 			failed = nil
 			return true
 		}
@@ -335,7 +373,7 @@ func (l *Log) Close() error {
 	closed := make(chan error, 1)
 	go func() {
 		l.done.Wait()
-		closed <- errors.Join(l.db.Flush(), l.db.Close())
+		closed <- l.closeFiles()
 	}()
 	select {
 	case err := <-closed:
@@ -346,6 +384,18 @@ func (l *Log) Close() error {
 	case <-time.After(l.closeWithin):
 		return fmt.Errorf("close the audit log: the disk has not completed that within %v, the newest entries may be lost", l.closeWithin)
 	}
+}
+
+func (l *Log) closeFiles() error {
+	l.writing.Lock()
+	defer l.writing.Unlock()
+	l.files.Lock()
+	defer l.files.Unlock()
+	db := l.db
+	if l.db = nil; db == nil {
+		return nil
+	}
+	return errors.Join(db.Flush(), db.Close())
 }
 
 // quiet drops Pebble's chatter; its errors are returned.

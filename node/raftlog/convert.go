@@ -2,6 +2,7 @@ package raftlog
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -94,7 +95,7 @@ func copyLogAs(dir string, from, to Options) (err error) {
 	if err != nil {
 		return err
 	}
-	err = copyEntries(source, target)
+	err = errors.Join(appendMissing(context.Background(), source, target), copyStable(source, target))
 	if err = errors.Join(err, target.Close()); err != nil {
 		return err
 	}
@@ -116,25 +117,8 @@ func copyLogAs(dir string, from, to Options) (err error) {
 	return datadir.Sync(dir)
 }
 
-// copyEntries copies all entries and the stable store.
-func copyEntries(source, target *Store) error {
-	var batch []*raft.Log
-	size := 0
-	err := Each(source, 1, func(entry *raft.Log) error {
-		batch, size = append(batch, entry), size+len(entry.Data)
-		if size < convertBytes {
-			return nil
-		}
-		err := target.StoreLogs(batch)
-		batch, size = nil, 0
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	if err := target.StoreLogs(batch); err != nil {
-		return err
-	}
+// copyStable copies the stable store.
+func copyStable(source, target *Store) error {
 	numbers, texts, err := source.stable()
 	for _, key := range numberKeys { // first: a vote is sealed with its term
 		if err == nil && numbers[key] > 0 {

@@ -38,7 +38,7 @@ type Past struct {
 // Past reads what is known about earlier entries.
 func (s *Store) Past() (Past, error) {
 	past := Past{Behind: s.behind}
-	if segments, ok := s.engine.(*walStore); ok {
+	if segments, ok := s.engine.current().(*walStore); ok {
 		past.Last, past.Torn = segments.end.reach, segments.end.torn
 	}
 	was, says, err := readCommitted(s.dir)

@@ -4,7 +4,7 @@
 // Open returns a Store of one of two kinds: Bolt, a single bbolt file (raft.db,
 // hashicorp/raft-boltdb), or WAL, a folder of segments (raft-wal, hashicorp/raft-wal).
 // New logs are WAL logs unless the options say otherwise.
-// Compact and Convert work on the log of a stopped node.
+// Compact and Convert work on the log of a stopped node, Purge on one that is in use.
 //
 // # What it owns
 //
@@ -26,6 +26,8 @@
 //     (TestADamagedVoteIsNeverAnotherOne).
 //   - An interrupted compaction or conversion leaves a complete log
 //     (TestCompactionThatFailsLeavesTheLog, TestAConversionIsEndedByTheNext).
+//   - A purge loses no append and no vote, and leaves no byte of what it removes
+//     (TestPurgeBesideAppends, TestInterruptedPurgeLeavesTheLog).
 //
 // # Hazards of both libraries
 //

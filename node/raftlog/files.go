@@ -77,7 +77,7 @@ func (s *Store) used() (uint64, error) {
 	if bolt := s.bolt(); bolt != nil {
 		size -= int64(bolt.Stats().FreeAlloc)
 	}
-	if wal, ok := s.engine.(*walStore); ok {
+	if wal, ok := s.engine.current().(*walStore); ok {
 		size -= wal.end.unused
 	}
 	return uint64(max(size, 0)), err

@@ -18,11 +18,12 @@ const (
 	KeyPromise    = "StemeDBPromise" // the founder of a cluster that it has promised to follow
 	KeyOwes       = "StemeDBOwes"    // entries that it acknowledged and no longer has
 	KeyRestoredBy = "RestoredBy"     // the restore that created the log
+	keyPurged     = "StemeDBPurged"  // the files hold no trace of entries up to this one
 )
 
 // The two stores encode numbers differently.
 var (
-	numberKeys = []string{KeyTerm, KeyVoteTerm, KeyStarts}
+	numberKeys = []string{KeyTerm, KeyVoteTerm, KeyStarts, keyPurged}
 	textKeys   = []string{KeyVote, KeyMember, KeyPromise, KeyOwes, KeyRestoredBy}
 )
 

@@ -35,7 +35,7 @@ type engine interface {
 
 // Store is the raft log of one node and its stable store (term, vote).
 type Store struct {
-	engine
+	engine swappable
 	dir    string
 	o      Options
 	sizes  sizes
@@ -62,6 +62,8 @@ type Options struct {
 	SegmentBytes int
 	// files replaces the file system below the segments in tests.
 	files types.VFS
+	// firstSegment is the id of the first segment of a new WAL log.
+	firstSegment uint64
 }
 
 // Open opens or creates the log in a data directory, which must be locked, and removes
@@ -111,14 +113,7 @@ func openKind(dir string, o Options) (store *Store, err error) {
 	if store.behind, err = checkBolt(pages); err != nil {
 		return nil, err
 	}
-	err = opening(func() (err error) {
-		if o.Kind == WAL {
-			store.engine, err = openWAL(walPath(dir), o)
-		} else {
-			store.engine, err = openBolt(boltPath(dir), o)
-		}
-		return err
-	})
+	store.engine.inner, err = openEngine(dir, o)
 	if err != nil {
 		return nil, err
 	}
@@ -127,6 +122,27 @@ func openKind(dir string, o Options) (store *Store, err error) {
 	}
 	return store, nil
 }
+
+func openEngine(dir string, o Options) (opened engine, err error) {
+	err = opening(func() (err error) {
+		if o.Kind == WAL {
+			opened, err = openWAL(walPath(dir), o)
+		} else {
+			opened, err = openBolt(boltPath(dir), o)
+		}
+		return err
+	})
+	return opened, err
+}
+
+// FirstIndex implements raft.LogStore.
+func (s *Store) FirstIndex() (uint64, error) { return s.engine.FirstIndex() }
+
+// LastIndex implements raft.LogStore.
+func (s *Store) LastIndex() (uint64, error) { return s.engine.LastIndex() }
+
+// Close closes the files.
+func (s *Store) Close() error { return s.engine.Close() }
 
 // seedSizes assumes the mean size for each entry that is there.
 func (s *Store) seedSizes() error {
@@ -167,7 +183,7 @@ func openBolt(path string, o Options) (*raftboltdb.BoltStore, error) {
 
 // bolt returns the engine of a Bolt log, nil for a WAL log.
 func (s *Store) bolt() *raftboltdb.BoltStore {
-	store, _ := s.engine.(*raftboltdb.BoltStore)
+	store, _ := s.engine.current().(*raftboltdb.BoltStore)
 	return store
 }
 

@@ -27,7 +27,7 @@ func TestAnEntryIsStoredWithAChecksum(t *testing.T) {
 		defer logs.Close()
 		given := logtest.Entry(1, 1)
 		given.Type, given.AppendedAt = raft.LogConfiguration, time.Unix(1700000000, 5)
-		if err := errors.Join(logs.StoreLog(given), logs.engine.StoreLog(logtest.Entry(2, 1))); err != nil {
+		if err := errors.Join(logs.StoreLog(given), logs.engine.inner.StoreLog(logtest.Entry(2, 1))); err != nil {
 			t.Fatal(err)
 		}
 		if given.Extensions != nil {

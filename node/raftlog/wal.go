@@ -69,7 +69,7 @@ func openWAL(dir string, o Options) (*walStore, error) {
 
 func (s *walStore) open() (*walMeta, error) {
 	filer := segment.NewFiler(s.dir, walFiles{VFS: s.o.files, noSync: s.o.NoSync})
-	meta := &walMeta{filer: filer}
+	meta := &walMeta{filer: filer, firstSegment: s.o.firstSegment}
 	log, err := wal.Open(s.dir, wal.WithSegmentFiler(filer), wal.WithMetaStore(meta), wal.WithSegmentSize(s.o.SegmentBytes), wal.WithLogger(s.o.Logger))
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("open the raft log %s: %w", s.dir, err), meta.Close())

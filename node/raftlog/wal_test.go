@@ -135,7 +135,7 @@ func TestALogIsThatOfAPlainListWhateverTheDiskRefuses(t *testing.T) {
 					batch := logtest.Entries(next, next+rapid.Uint64Range(0, 9).Draw(r, "more"), term)
 					until(func() error {
 						err := logs.StoreLogs(batch)
-						if wal, ok := logs.engine.(*walStore); ok && err != nil && rapid.Bool().Draw(r, "doubt") {
+						if wal, ok := logs.engine.inner.(*walStore); ok && err != nil && rapid.Bool().Draw(r, "doubt") {
 							wal.doubt = true // a removal beside it has failed
 						}
 						return err

@@ -73,8 +73,9 @@ func (f *walFile) Sync() error {
 // walMeta is raft-wal's list of segments and its stable store.
 type walMeta struct {
 	metadb.BoltMetaDB
-	filer *segment.Filer
-	end   logEnd
+	filer        *segment.Filer
+	end          logEnd
+	firstSegment uint64
 }
 
 // walMetaPath is its file, which exists if there is a log.
@@ -87,6 +88,7 @@ func walMetaPath(dir string) string { return filepath.Join(dir, metadb.FileName)
 func (m *walMeta) Load(dir string) (types.PersistentState, error) {
 	state, err := m.BoltMetaDB.Load(dir)
 	if err != nil || len(state.Segments) == 0 {
+		state.NextSegmentID = max(state.NextSegmentID, m.firstSegment)
 		return state, err
 	}
 	tail := &state.Segments[len(state.Segments)-1]

@@ -32,6 +32,7 @@ func OfState(state *fsm.Copy) *Content {
 		Head: backup.Metadata{
 			Kind: backup.Full, ClusterID: state.ClusterID, Digest: state.Digest, AssertionCount: state.Count,
 			Index: state.Applied.Index, Term: state.Applied.Term, CommittedAt: state.Applied.CommittedAt,
+			Erasures: copyErasures(state.Erasures, 0).records(), PurgedIndex: state.PurgedIndex,
 		},
 		size: state.Size(), write: state.Stream, close: state.Close,
 	}
@@ -57,10 +58,12 @@ func headOf(state *fsm.FSM) (backup.Metadata, error) {
 //
 // Errors: ErrLogGap, ErrLogUnchanged.
 func OfLog(logs raft.LogStore, state *index.View, after, term uint64) (*Content, error) {
-	return ofLog(logs, head(state), after, term)
-}
-
-func ofLog(logs raft.LogStore, head backup.Metadata, after, term uint64) (*Content, error) {
+	head := head(state)
+	erasures, err := ErasuresOf(state, after+1)
+	if err != nil {
+		return nil, err
+	}
+	head.Erasures = erasures.records()
 	first, err := logs.FirstIndex()
 	if err != nil {
 		return nil, fmt.Errorf("read the raft log: %w", err)
@@ -74,20 +77,34 @@ func ofLog(logs raft.LogStore, head backup.Metadata, after, term uint64) (*Conte
 		return nil, fmt.Errorf("%w: this node has applied the log up to index %d only, the backup before ends with %d: it is one of another cluster, or this node is behind", cluster.ErrLogGap, head.Index, after)
 	case after == head.Index:
 		return nil, fmt.Errorf("%w: the backup before ends with log index %d, as the log does", cluster.ErrLogUnchanged, after)
-	case first == 0 || after < first && after != 0:
-		return nil, fmt.Errorf("%w: it begins with entry %d, and the backup before ends with %d, which must still be there to be compared: take a full backup, and log backups more often (trailing-logs says how many entries stay)", cluster.ErrLogGap, first, after)
+	case first == 0 || after+1 < first && after != 0:
+		return nil, fmt.Errorf("%w: it begins with entry %d, and the backup before ends with %d: take a full backup, and log backups more often (trailing-logs says how many entries stay)", cluster.ErrLogGap, first, after)
 	}
 	if after != 0 {
-		var entry raft.Log
-		if err := logs.GetLog(after, &entry); err != nil {
-			return nil, fmt.Errorf("read entry %d of the raft log: %w", after, err)
+		if head.PreviousTerm, err = termAt(logs, state, after); err != nil {
+			return nil, err
 		}
-		if term != 0 && entry.Term != term {
-			return nil, fmt.Errorf("%w: entry %d is of term %d here, and of term %d in the backup before: that one is of another history; take a full backup", cluster.ErrLogGap, after, entry.Term, term)
+		if term != 0 && head.PreviousTerm != term {
+			return nil, fmt.Errorf("%w: entry %d is of term %d here, and of term %d in the backup before: that one is of another history; take a full backup", cluster.ErrLogGap, after, head.PreviousTerm, term)
 		}
-		head.PreviousTerm = entry.Term
 	}
 	return &Content{Head: head, write: func(w io.Writer) error { return writeEntries(w, logs, head.FirstIndex, head.Index) }}, nil
+}
+
+// termAt is the term of an applied entry. The state knows it if the log begins right after
+// it, as it does after an erasure.
+func termAt(logs raft.LogStore, state *index.View, at uint64) (uint64, error) {
+	var entry raft.Log
+	if err := logs.GetLog(at, &entry); err == nil {
+		return entry.Term, nil
+	} else if !errors.Is(err, raft.ErrLogNotFound) {
+		return 0, fmt.Errorf("read entry %d of the raft log: %w", at, err)
+	}
+	lowest, highest, err := state.TermsAt(at)
+	if err == nil && lowest != highest {
+		err = fmt.Errorf("%w: entry %d, with which the backup before ends, is no longer there to be compared: take a full backup", cluster.ErrLogGap, at)
+	}
+	return lowest, err
 }
 
 func writeEntries(w io.Writer, logs raft.LogStore, from, to uint64) error {
@@ -166,23 +183,27 @@ func Backup(ctx context.Context, cfg Config, store backup.Store, logOnly bool) (
 // a store.
 func (f *fork) content(ctx context.Context, logs raft.LogStore, store backup.Store, logOnly bool) (*Content, error) {
 	if !logOnly {
+		if err := f.Rewrite(ctx); err != nil {
+			return nil, fmt.Errorf("purge erased content: %w", err)
+		}
 		state, err := f.Copy(0)
 		if err != nil {
 			return nil, err
 		}
 		return OfState(state), nil
 	}
-	at, err := headOf(f.FSM)
+	view, err := f.View()
 	if err != nil {
 		return nil, err
 	}
+	defer view.Close()
 	all, err := backup.List(ctx, store)
 	if err != nil {
 		return nil, err
 	}
 	after, term := uint64(0), uint64(0)
-	if tip := backup.Tip(all, at.ClusterID); tip != nil {
+	if tip := backup.Tip(all, view.ClusterID()); tip != nil {
 		after, term = tip.Metadata.Index, tip.Metadata.Term
 	}
-	return ofLog(logs, at, after, term)
+	return OfLog(logs, view, after, term)
 }

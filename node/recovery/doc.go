@@ -11,6 +11,8 @@
 //     a node has when the others are lost for good. Both are for a command or the node's
 //     own first start, and lock the data directory.
 //   - Read and BackupState, which hand out what a data directory or a backup holds.
+//   - Erasures outside their cluster: restores apply later ones, and Purge applies them
+//     within data that was set aside or replaced.
 //
 // # Invariants
 //
@@ -37,5 +39,6 @@
 //
 // # What it must never do
 //
-// Remove data of a node: what is replaced is renamed. Touch a data directory that is in use.
+// Remove data of a node that was not erased: what is replaced is renamed.
+// Touch a data directory that is in use.
 package recovery

@@ -151,7 +151,7 @@ func (p *place) commit() (replaced string, err error) {
 // folder has by then the name that the old data is to have, so that this is never left
 // in a place where nobody looks for it.
 func (p *place) exchange() (replaced string, err error) {
-	replaced = fmt.Sprintf("%s.before-restore-%s", p.dataDir, time.Now().UTC().Format("20060102-150405.000"))
+	replaced = p.dataDir + replacedInfix + time.Now().UTC().Format("20060102-150405.000")
 	if err := os.Rename(p.staging, replaced); err != nil {
 		return "", fmt.Errorf("name the place of the old data: %w", err)
 	}

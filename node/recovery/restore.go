@@ -40,6 +40,8 @@ type RestoreRequest struct {
 	Target backup.Target
 	// Replace renames a data directory that is not empty instead of refusing it.
 	Replace bool
+	// Erasures are applied in addition to those that the restore finds by itself.
+	Erasures Erasures
 	// Progress, if not nil, is told what is being done.
 	Progress func(what string)
 }
@@ -61,6 +63,9 @@ type Restored struct {
 	Keys []*assertion.APIKey
 	// Replaced is where the data is that was there before, "" if there was none.
 	Replaced string
+	// Erasures counts the later erasures that were applied; Index, Assertions and Digest
+	// include their effect.
+	Erasures int
 }
 
 // Restore makes the data directory of one node of a backup: a new cluster of
@@ -157,6 +162,13 @@ func (p *place) build(ctx context.Context, cfg *Config, plan []backup.Found, r R
 		return err
 	}
 	defer func() { err = errors.Join(err, state.Close()) }()
+	// Any cluster with backups in the same store may descend from this backup.
+	if out.Erasures, err = r.applyErasures(ctx, state, "", cfg.DataDir); err != nil {
+		return err
+	}
+	if err := state.Rewrite(ctx); err != nil {
+		return fmt.Errorf("purge erased content: %w", err)
+	}
 	at, err := headOf(state)
 	if err != nil {
 		return err
@@ -276,7 +288,15 @@ func BackupState(ctx context.Context, dir string, r RestoreRequest) (*fsm.FSM, e
 	if err != nil {
 		return nil, err
 	}
-	return restoreState(ctx, &Config{DataDir: dir, State: fsm.Options{Logger: slog.New(slog.DiscardHandler)}}, plan, r)
+	state, err := restoreState(ctx, &Config{DataDir: dir, State: fsm.Options{Logger: slog.New(slog.DiscardHandler)}}, plan, r)
+	if err != nil {
+		return nil, err
+	}
+	// Only its own cluster's: these erasures may go on into a running cluster.
+	if _, err := r.applyErasures(ctx, state, plan[0].Metadata.ClusterID, ""); err != nil {
+		return nil, errors.Join(err, state.Close())
+	}
+	return state, nil
 }
 
 // checkedPlan is the plan of a restore, of which every byte was checked.

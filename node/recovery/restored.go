@@ -16,6 +16,9 @@ func (r *RestoreRequest) mark(cfg *Config, plan []backup.Found) string {
 	for _, f := range plan {
 		mark += " " + f.Metadata.Seal.String()
 	}
+	if len(r.Erasures) > 0 {
+		mark += " without " + r.Erasures.Version()
+	}
 	return mark
 }
 

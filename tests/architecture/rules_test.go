@@ -34,7 +34,7 @@ var rooms = []room{
 	{"node/disk", []string{"cluster"}},
 	{"node/raftlog", nil},
 	{"node/identity", []string{"node/raftlog"}},
-	{"node/recovery", []string{"assertion", "cluster", "index", "fsm", "transport", "backup", "node/raftlog", "node/identity"}},
+	{"node/recovery", []string{"assertion", "cluster", "erasure", "index", "fsm", "transport", "backup", "node/raftlog", "node/identity"}},
 	{"node", []string{"assertion", "cluster", "lens", "lens/trust", "lens/truth", "index", "fsm", "transport", "sync/gossip", "sync/convergence", "backup", "node/disk", "node/raftlog", "node/identity", "node/recovery"}},
 	{"api/v1", []string{"assertion"}},
 	{"limits", []string{"assertion", "cluster", "api/v1"}},

@@ -39,6 +39,7 @@ var constants = map[string]string{
 	"stemedb_build_info":      "one build",
 	"stemedb_disk_size_bytes": "one file system",
 	"stemedb_command_format":  "every node understands the same from the start",
+	"stemedb_purge_pending":   "nothing is erased; TestErasureWithinReplacedData moves it",
 
 	"stemedb_backup_interval_seconds":               "a setting",
 	"stemedb_backup_last_success_timestamp_seconds": "one backup is taken, which may be before the first scrape; TestScheduledBackups moves it",

@@ -72,6 +72,8 @@ func Expected() map[string]auth.Access {
 		"GET /v1/audit/queries":                         auth.Admin,
 		"GET /v1/audit/query/{id}":                      auth.Admin,
 		"GET /v1/cluster/autopilot":                     auth.Admin,
+		"GET /v1/cluster/purge":                         auth.Admin,
+		"POST /v1/cluster/purge":                        auth.Admin,
 		"GET /v1/cluster/backup":                        auth.Admin, // holds everything, hashes of keys included
 		"GET /v1/export":                                auth.Admin, // of everything, at the cost of one read
 		"GET /v1/keys":                                  auth.Admin,

@@ -1,0 +1,73 @@
+package api
+
+import (
+	"encoding/json"
+	"net/http"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/internal/auditlog"
+)
+
+func purgeStatusRoute() route {
+	return route{
+		method: http.MethodGet, path: "/v1/cluster/purge", access: auth.Admin, handler: (*Server).purge,
+		id: "purgeStatus", tag: tagCluster, summary: "Where erased content may still be",
+		description: "After an erasure every node rewrites its files. This asks each member how far it is, and lists the scheduled backups from before.",
+		answers:     []answerDoc{{http.StatusOK, "The state of each member, and the backups.", v1.MediaJSON, "PurgeStatus"}},
+		codes:       readCodes(),
+	}
+}
+
+func purgeRoute() route {
+	r := purgeStatusRoute()
+	r.method, r.id, r.summary = http.MethodPost, "purge", "Rewrite files that may hold erased content"
+	r.description = "Every member that answers checks its files again, and repeats at once what has failed. The answer does not wait for that. Repeating it is safe."
+	return r
+}
+
+func (s *Server) purge(c *call) error {
+	if err := c.ready(); err != nil {
+		return err
+	}
+	status, err := c.store.PurgeStatus(c.bounded(), c.Request().Method == http.MethodPost)
+	if err != nil {
+		return err
+	}
+	return s.ok(c, status)
+}
+
+// erasedText replaces a text of an audit record.
+const erasedText = "[erased]"
+
+// AuditRedactor blanks what was asked in audit records that mention an erased name or cite
+// an erased claim. Who asked, when, and the hashes of the claims stay.
+func AuditRedactor(erasures []*assertion.Erasure) auditlog.Redactor {
+	var names []assertion.NameHash
+	claims := map[assertion.Hash]bool{}
+	for _, e := range erasures {
+		names = append(names, e.Names...)
+		for _, claim := range e.Claims {
+			claims[claim] = true
+		}
+	}
+	matcher := assertion.NewNameMatcher(names...)
+	return func(data []byte) []byte {
+		var record v1.AuditRecord
+		changed := json.Unmarshal(data, &record) != nil // what cannot be read is not kept
+		if slices.ContainsFunc(record.Claims, func(h assertion.Hash) bool { return claims[h] }) {
+			record.Query, changed = erasedText, true
+		}
+		for _, text := range []*string{&record.Path, &record.Query, &record.RequestID} {
+			if matcher.Mentions(*text) {
+				*text, changed = erasedText, true
+			}
+		}
+		if changed {
+			data, _ = json.Marshal(record) // texts, numbers and hashes always encode
+		}
+		return data
+	}
+}

@@ -1,0 +1,41 @@
+package v1
+
+// The states of a PurgeNode.
+const (
+	PurgeDone    = "done"    // no file of the node holds erased content
+	PurgePending = "pending" // the node is working on it
+	PurgeBlocked = "blocked" // it keeps failing, and needs an operator
+	PurgeUnknown = "unknown" // the node does not answer
+)
+
+// PurgeStatus answers GET and POST /v1/cluster/purge: where erased content may still be.
+type PurgeStatus struct {
+	ClusterID string `json:"cluster_id"`
+	// Index is the last log index that may hold erased content, 0 if nothing was ever erased.
+	Index uint64 `json:"index"`
+	// ErasedAt is the time of the newest erasure, in unix seconds.
+	ErasedAt uint64 `json:"erased_at,omitempty"`
+	// Done says that every member is done. Backups do not count.
+	Done  bool        `json:"done"`
+	Nodes []PurgeNode `json:"nodes"`
+	// BackupStore is where the cluster's scheduled backups go; BackupError says why it
+	// could not be read.
+	BackupStore string       `json:"backup_store,omitempty"`
+	BackupError string       `json:"backup_error,omitempty"`
+	Backups     []HeldBackup `json:"backups"`
+}
+
+// PurgeNode is how far one member has come.
+type PurgeNode struct {
+	Node  string `json:"node"`
+	State string `json:"state"`
+	// Remaining names what may still hold erased content, and why.
+	Remaining []string `json:"remaining,omitempty"`
+}
+
+// HeldBackup is a backup that may hold erased content.
+type HeldBackup struct {
+	Path string `json:"path"`
+	// GoneAt is when the schedule will remove it, in unix seconds; absent if it never will.
+	GoneAt uint64 `json:"gone_at,omitempty"`
+}

@@ -1,0 +1,135 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"syscall"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/api"
+	"github.com/stemedb/stemedb/internal/auditlog"
+	"github.com/stemedb/stemedb/internal/datadir"
+	"github.com/stemedb/stemedb/internal/exitcode"
+	"github.com/stemedb/stemedb/internal/settings"
+	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/node/recovery"
+	"github.com/stemedb/stemedb/search"
+)
+
+// auditFolder holds the audit of reads in a data directory.
+const auditFolder = "audit"
+
+func purgeCommand() *cobra.Command {
+	var from []string
+	cmd := &cobra.Command{
+		Use:   "purge DIR",
+		Short: "Apply a cluster's erasures to a retired data directory; members purge theirs by themselves",
+		Long: `Apply a cluster's erasures to a retired data directory: that of a removed node, one that a restore has replaced, or a folder aside-*
+that was moved elsewhere. All other claims stay, and can be exported or recovered. Its raft log is merged into its state, so do not run
+this on a member that is only stopped: start that instead. It may be interrupted and repeated.`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := cmd.Flags().Set("data-dir", args[0]); err != nil {
+				return err
+			}
+			_, s, err := readSettings(cmd)
+			if err != nil {
+				return err
+			}
+			if len(from) == 0 {
+				return errors.New("--erasures-from is missing: name the data directory of a member, or a folder or bucket of backups")
+			}
+			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
+			defer stop()
+			if err := purgeRetired(ctx, offline(cmd, s), from); err != nil {
+				return &exitcode.Error{Code: exitError, Err: err}
+			}
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s holds no erased content\n", args[0])
+			return err
+		},
+	}
+	settings.AddFlags(cmd.Flags())
+	addErasuresFrom(cmd, &from)
+	return cmd
+}
+
+func addErasuresFrom(cmd *cobra.Command, locations *[]string) {
+	cmd.Flags().StringArrayVar(locations, "erasures-from", nil, "a data directory, or a folder or bucket of backups, whose erasures to apply; may be repeated")
+}
+
+func purgeRetired(ctx context.Context, config recovery.Config, from []string) error {
+	if _, err := os.Stat(filepath.Join(config.DataDir, identity.FileName)); err != nil {
+		return fmt.Errorf("%s holds no node's data: %w", config.DataDir, err)
+	}
+	erasures, err := recovery.FindErasures(ctx, from)
+	if err != nil {
+		return err
+	}
+	files := &derived{log: config.Logger}
+	return recovery.Purge(ctx, config, recovery.PurgeRequest{Erasures: erasures, Derived: files.PurgeRetired})
+}
+
+// derived lets a node purge the audit and the search index, which it does not know.
+type derived struct {
+	dir string
+	log *slog.Logger
+	// opened is closed once audit and search are set. One that is switched off is nil, and
+	// may have left files.
+	opened chan struct{}
+	audit  *auditlog.Log
+	search *search.Index
+}
+
+func (d *derived) await(ctx context.Context) error {
+	select {
+	case <-d.opened:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// PurgeAudit implements node.Derived.
+func (d *derived) PurgeAudit(ctx context.Context, erasures recovery.Erasures) error {
+	if err := d.await(ctx); err != nil {
+		return err
+	}
+	if d.audit == nil {
+		return d.purgeClosedAudit(ctx, d.dir, erasures)
+	}
+	return d.audit.Redact(ctx, erasures.Version(), api.AuditRedactor(erasures))
+}
+
+// PurgeSearch implements node.Derived.
+func (d *derived) PurgeSearch(ctx context.Context) error {
+	if err := d.await(ctx); err != nil {
+		return err
+	}
+	if d.search == nil {
+		return search.Remove(filepath.Join(d.dir, datadir.SearchFolder))
+	}
+	return d.search.AwaitPurged(ctx)
+}
+
+// PurgeRetired implements node.Derived.
+func (d *derived) PurgeRetired(ctx context.Context, dir string, erasures recovery.Erasures) error {
+	return errors.Join(search.Remove(filepath.Join(dir, datadir.SearchFolder)), d.purgeClosedAudit(ctx, dir, erasures))
+}
+
+func (d *derived) purgeClosedAudit(ctx context.Context, dir string, erasures recovery.Erasures) error {
+	if found, err := fs.Glob(os.DirFS(dir), auditFolder+"*"); len(found) == 0 {
+		return err
+	}
+	audit, err := auditlog.Open(filepath.Join(dir, auditFolder), auditlog.Options{Logger: d.log})
+	if err != nil {
+		return err
+	}
+	return errors.Join(audit.Redact(ctx, erasures.Version(), api.AuditRedactor(erasures)), audit.Close())
+}

@@ -1,0 +1,304 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/node/recovery"
+)
+
+// An erasure removes content from the state, but files keep what was deleted. So each node
+// then purges: it replaces those files, while it goes on voting and serving.
+
+// Derived is what the layers above keep in a data directory, and have to purge too.
+type Derived interface {
+	// PurgeAudit rewrites the running node's audit of reads.
+	PurgeAudit(ctx context.Context, erasures recovery.Erasures) error
+	// PurgeSearch returns once the running node's search index is free of erased content.
+	PurgeSearch(ctx context.Context) error
+	// PurgeRetired does both in a directory that no node uses.
+	PurgeRetired(ctx context.Context, dir string, erasures recovery.Erasures) error
+}
+
+const (
+	// purgePatience is how long a step waits for others before the next one has its turn.
+	purgePatience = 2 * time.Second
+	// longestPurgePause bounds the pause before a step that failed is repeated.
+	longestPurgePause = time.Minute
+
+	stepState = "state"
+)
+
+var errPurgeWaits = errors.New("waiting")
+
+// purgeStep is one kind of file. Each can be repeated, and costs little once it is done.
+type purgeStep struct {
+	name string
+	run  func(context.Context) error
+	// failures counts the attempts in a row that failed; err is the last outcome.
+	failures int
+	err      error
+	retryAt  time.Time
+}
+
+// purge is the work that one erasure, or several in a row, leave to this node.
+type purge struct {
+	*Node
+	index    uint64
+	erasures recovery.Erasures
+	// generation is that of the rewritten database, 0 before there is one.
+	generation uint64
+	// snapshotted says that the newest snapshot is one of that database.
+	snapshotted bool
+}
+
+// keepPurged purges after each erasure, at each start, and after a snapshot was installed,
+// which may come from a leader that had not purged yet.
+func (n *Node) keepPurged() {
+	current, seen := &purge{}, uint64(0)
+	for n.tick(n.ctx) {
+		if n.disk.Err() != nil {
+			continue
+		}
+		before := seen
+		if seen = n.PurgeIndex(); seen == 0 || seen != before { // the parts of an erasure share one purge
+			continue
+		}
+		if !n.purging.isFor(seen, n.fsm.Generation()) {
+			next, err := n.newPurge()
+			if err != nil {
+				n.log.Warn("the erasures cannot be read", "error", err)
+				continue
+			}
+			current = next
+			n.purging.begin(current.index, current.steps())
+		}
+		current.advance()
+	}
+}
+
+func (n *Node) newPurge() (*purge, error) {
+	view, err := n.fsm.View()
+	if err != nil {
+		return nil, err
+	}
+	index, indexErr := view.PurgeIndex()
+	erasures, err := recovery.ErasuresOf(view, 0)
+	return &purge{Node: n, index: index, erasures: erasures}, errors.Join(indexErr, err, view.Close())
+}
+
+func (p *purge) steps() []purgeStep {
+	return []purgeStep{
+		{name: "list of erasures", run: func(context.Context) error { return p.erasures.Save(p.cfg.DataDir) }},
+		{name: "audit", run: p.rewriteAudit},
+		{name: stepState, run: p.rewriteState},
+		{name: "snapshots", run: p.replaceSnapshots},
+		{name: "log", run: p.rewriteLog},
+		{name: "data set aside", run: p.rewriteSetAside},
+		{name: "search index", run: p.awaitSearch},
+	}
+}
+
+// advance tries each step that is due, once.
+func (p *purge) advance() {
+	for _, step := range p.purging.due() {
+		err := step.run(p.ctx)
+		if p.ctx.Err() != nil {
+			return
+		}
+		switch failures, left := p.purging.note(step.name, err, p.generation); {
+		case failures == blockedAfter:
+			p.log.Error("erased content cannot be removed from the disk; the node keeps trying", "part", step.name, "error", err)
+		case left == 0:
+			p.log.Info("erased content is gone from this node's files", "index", p.index)
+		}
+	}
+}
+
+func (p *purge) rewriteAudit(ctx context.Context) error {
+	if p.cfg.Derived == nil {
+		return nil
+	}
+	return p.cfg.Derived.PurgeAudit(ctx, p.erasures)
+}
+
+func (p *purge) rewriteState(ctx context.Context) error {
+	ctx, stop := p.whileDiskIsFine(ctx)
+	defer stop()
+	for {
+		generation := p.fsm.Generation()
+		_, purged, err := p.fsm.PurgeIndexes()
+		if err != nil {
+			return err
+		}
+		if purged >= p.index {
+			p.generation = generation
+			return nil
+		}
+		if err := p.roomForCopy(p.fsm); err != nil {
+			return err
+		}
+		if err := p.fsm.Rewrite(ctx); err != nil {
+			return err
+		}
+	}
+}
+
+// whileDiskIsFine ends a copy, and so frees its space, when the disk runs low or fails.
+func (p *purge) whileDiskIsFine(ctx context.Context) (context.Context, func()) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	p.loops.Go(func() {
+		if p.waitUntil(ctx, func() bool { return p.DiskTrouble() != nil }) {
+			cancel(p.DiskTrouble())
+		}
+	})
+	return ctx, func() { cancel(nil) }
+}
+
+// roomForCopy keeps a purge from filling the disks of all nodes at once.
+func (p *purge) roomForCopy(state *fsm.FSM) error {
+	space, needed := p.disk.View(), p.cfg.MinFreeDisk
+	if metrics := state.Metrics(); metrics != nil {
+		needed += metrics.DiskSpaceUsage()
+	}
+	if space.Size > 0 && space.Free < needed {
+		return fmt.Errorf("%w: a copy of the index needs %d free bytes, and there are %d", cluster.ErrDiskSpace, needed, space.Free)
+	}
+	return nil
+}
+
+func (p *purge) replaceSnapshots(ctx context.Context) error {
+	if p.generation == 0 {
+		return errPurgeWaits
+	}
+	if !p.snapshotted && !p.fsm.Purged() {
+		err := p.takeSnapshot(ctx)
+		if errors.Is(err, raft.ErrNothingNewToSnapshot) {
+			err = p.fsm.RenewSnapshot()
+		}
+		if errors.Is(err, fsm.ErrReplaying) {
+			return fmt.Errorf("%w for a leader", errPurgeWaits)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	p.snapshotted = true
+	if p.fsm.Purged() {
+		return nil
+	}
+	err := p.fsm.RemoveSuperseded(p.generation)
+	if errors.Is(err, fsm.ErrInUse) {
+		return fmt.Errorf("%w: %w", errPurgeWaits, fsm.ErrInUse)
+	}
+	return err
+}
+
+func (p *purge) rewriteLog(ctx context.Context) error {
+	if p.logs.Purged(p.index) {
+		return nil
+	}
+	if !p.snapshotted || errors.Join(p.owing(), p.history.err()) != nil {
+		return errPurgeWaits
+	}
+	covered, err := p.newestSnapshot()
+	if err != nil || covered < p.index {
+		return errors.Join(err, errors.New("no snapshot covers the erasure"))
+	}
+	p.awaitFollowers(ctx, covered)
+	// A member that owes nothing has every committed entry of the logs that it once cut off.
+	damaged, err := recovery.DamagedLogs(p.cfg.DataDir)
+	for _, folder := range damaged {
+		p.log.Warn("removing a damaged raft log that may hold erased content", "folder", folder)
+		err = errors.Join(err, os.RemoveAll(folder))
+	}
+	if err = errors.Join(err, p.DiskTrouble()); err != nil {
+		return err
+	}
+	if err = p.logs.Purge(ctx, p.index); errors.Is(err, raftlog.ErrReopen) {
+		p.startOver(err)
+	}
+	return err
+}
+
+// awaitFollowers gives live followers a moment to fetch entries that are about to go, which
+// spares them a whole snapshot.
+func (p *purge) awaitFollowers(ctx context.Context, index uint64) {
+	ctx, cancel := context.WithTimeout(ctx, purgePatience)
+	defer cancel()
+	p.waitUntil(ctx, func() bool {
+		for _, r := range p.reports() {
+			if r.index < index && r.age < purgePatience {
+				return !p.leads()
+			}
+		}
+		return true
+	})
+}
+
+func (p *purge) rewriteSetAside(ctx context.Context) error {
+	if err := p.DiskTrouble(); err != nil {
+		return err
+	}
+	request := recovery.PurgeRequest{Erasures: p.erasures, Room: p.roomForCopy}
+	if p.cfg.Derived != nil {
+		request.Derived = p.cfg.Derived.PurgeRetired
+	}
+	ctx, stop := p.whileDiskIsFine(ctx)
+	defer stop()
+	return recovery.PurgeSetAside(ctx, p.cfg.Offline(), request)
+}
+
+func (p *purge) awaitSearch(ctx context.Context) error {
+	if p.cfg.Derived == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, purgePatience)
+	defer cancel()
+	err := p.cfg.Derived.PurgeSearch(ctx)
+	if err != nil && ctx.Err() != nil {
+		return fmt.Errorf("%w for its rebuild", errPurgeWaits)
+	}
+	return err
+}
+
+// awaitRewrite lets a full backup wait for files without erased content. If the rewrite is
+// blocked, a backup with that content is better than none; its manifest says so.
+func (n *Node) awaitRewrite(ctx context.Context) error {
+	due := n.PurgeIndex()
+	if n.waitUntil(ctx, func() bool {
+		_, purged, err := n.fsm.PurgeIndexes()
+		return err != nil || purged >= due || n.purging.blocked(stepState)
+	}) {
+		return nil
+	}
+	return fmt.Errorf("%w: this node is still rewriting its files after an erasure", cluster.ErrOverloaded)
+}
+
+// waitUntil polls a condition; false means that ctx ended first.
+func (n *Node) waitUntil(ctx context.Context, condition func() bool) bool {
+	for !condition() {
+		if !n.tick(ctx) {
+			return false
+		}
+	}
+	return true
+}
+
+// tick waits for one SyncInterval; false means that ctx ended first.
+func (n *Node) tick(ctx context.Context) bool {
+	select {
+	case <-time.After(n.cfg.SyncInterval):
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}

@@ -1,0 +1,199 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/stemedb/stemedb/backup"
+	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/transport"
+)
+
+// blockedAfter is how many failures in a row make a step count as blocked.
+const blockedAfter = 3
+
+var descPurgePending = prometheus.NewDesc("stemedb_purge_pending",
+	"1 while this node's files may still hold erased content, else 0.", nil, nil)
+
+// purgeProgress is how far the current purge has come.
+type purgeProgress struct {
+	mu                sync.Mutex
+	index, generation uint64
+	left              []purgeStep
+}
+
+func (p *purgeProgress) begin(index uint64, steps []purgeStep) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.index, p.generation, p.left = index, 0, steps
+}
+
+func (p *purgeProgress) due() []purgeStep {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(p.left), func(s purgeStep) bool { return time.Now().Before(s.retryAt) })
+}
+
+// note records the outcome of a step, and returns its failures and the steps that are left.
+func (p *purgeProgress) note(name string, err error, generation uint64) (failures, left int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.generation = generation
+	i := slices.IndexFunc(p.left, func(s purgeStep) bool { return s.name == name })
+	if i < 0 { // reset meanwhile
+		return 0, 1
+	}
+	switch step := &p.left[i]; {
+	case err == nil:
+		p.left = slices.Delete(p.left, i, i+1)
+	case errors.Is(err, errPurgeWaits):
+		step.err, step.failures = err, 0
+	default:
+		step.retryAt = time.Now().Add(min(time.Second<<min(step.failures, 8), longestPurgePause))
+		failures = step.failures + 1
+		step.err, step.failures = err, failures
+	}
+	return failures, len(p.left)
+}
+
+func (p *purgeProgress) blocked(name string) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return slices.ContainsFunc(p.left, func(s purgeStep) bool { return s.name == name && s.failures >= blockedAfter })
+}
+
+// isFor reports whether the progress is that of a purge index and of the live database.
+func (p *purgeProgress) isFor(index, generation uint64) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.index == index && (p.generation == 0 || p.generation == generation)
+}
+
+// PurgeIndex is the last applied log entry that calls for a purge; 0 if there is none, or
+// no state to tell.
+func (n *Node) PurgeIndex() uint64 {
+	due, _, _ := n.fsm.PurgeIndexes()
+	return due
+}
+
+// purgeReport is this node's own progress.
+func (n *Node) purgeReport() *transport.PurgeReport {
+	report := &transport.PurgeReport{Index: max(n.PurgeIndex(), n.heardErasure.Load())}
+	p := &n.purging
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, step := range p.left {
+		report.Blocked = report.Blocked || step.failures >= blockedAfter
+		if step.err == nil {
+			report.Remaining = append(report.Remaining, step.name)
+			continue
+		}
+		for reason := range strings.SplitSeq(step.err.Error(), "\n") {
+			report.Remaining = append(report.Remaining, step.name+": "+reason)
+		}
+	}
+	if report.Index > 0 && len(p.left) == 0 && (p.index != report.Index || p.generation != n.fsm.Generation()) {
+		report.Remaining = []string{"all files: not checked yet"}
+	}
+	return report
+}
+
+// answerPurge reports the progress, after starting the purge over if again is set.
+func (n *Node) answerPurge(again bool) MemberResponse {
+	if again {
+		n.purging.begin(0, nil)
+	}
+	return MemberResponse{NodeID: n.id, Purge: n.purgeReport()}
+}
+
+// hearErasure notes the newest erasure that another member has applied. No read is
+// answered from a state before it. Only the discovery calls it.
+func (n *Node) hearErasure(p peer) {
+	if p.ClusterID == n.ClusterID() && p.PurgeIndex > n.heardErasure.Load() {
+		n.heardErasure.Store(p.PurgeIndex)
+	}
+}
+
+// announcedErasure is what this node tells the others for hearErasure.
+func (n *Node) announcedErasure() uint64 {
+	if n.history.err() != nil {
+		return 0
+	}
+	return n.PurgeIndex()
+}
+
+// missedErasure wraps ErrRecovering while a node that has just started lacks an erasure.
+func (n *Node) missedErasure() error {
+	if at := n.heardErasure.Load(); !n.recovered.Load() && at > n.fsm.AppliedIndex() {
+		return fmt.Errorf("%w: it has yet to apply the erasure at log index %d", cluster.ErrRecovering, at)
+	}
+	return nil
+}
+
+// PurgeStatus says where erased content may still be.
+type PurgeStatus struct {
+	Erased backup.Erased
+	// Nodes has the report of each member by name; nil for one that does not answer.
+	Nodes map[string]*transport.PurgeReport
+	// Store is where scheduled backups go, "" if there are none; StoreErr why it cannot be read.
+	Store    string
+	StoreErr error
+	Backups  []backup.Held
+}
+
+// PurgeStatus asks every member and the store of scheduled backups. With again, the members
+// check all their files once more, and repeat at once what has failed. Errors: those of Read.
+func (n *Node) PurgeStatus(ctx context.Context, again bool) (PurgeStatus, error) {
+	erased, err := n.lastErasure(ctx)
+	if err != nil {
+		return PurgeStatus{}, err
+	}
+	status := PurgeStatus{Erased: erased, Nodes: map[string]*transport.PurgeReport{}}
+	var asking sync.WaitGroup
+	var mu sync.Mutex
+	for _, server := range n.servers() {
+		asking.Go(func() {
+			ctx, cancel := context.WithTimeout(ctx, helloTimeout)
+			defer cancel()
+			name := identity.NameOf(server.ID)
+			answer, err := n.atMember(ctx, MemberRequest{ClusterID: erased.ClusterID, Action: transport.ActionPurge, NodeID: name, Force: again})
+			if err != nil || answer.NodeID != name {
+				answer.Purge = nil
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			status.Nodes[name] = answer.Purge
+		})
+	}
+	if plan := n.cfg.Backups; plan.Store != nil {
+		ctx, cancel := context.WithTimeout(ctx, n.cfg.ReadTimeout)
+		defer cancel()
+		all, err := backup.List(ctx, plan.Store)
+		retention := backup.Retention{Interval: plan.Interval, Full: plan.Keep, Within: plan.KeepWithin}
+		status.Store, status.StoreErr, status.Backups = plan.Store.Path(""), err, backup.Holding(all, erased, retention, n.cfg.Now())
+	}
+	asking.Wait()
+	return status, nil
+}
+
+func (n *Node) lastErasure(ctx context.Context) (backup.Erased, error) {
+	view, err := n.Read(ctx, cluster.Consistency{})
+	if err != nil {
+		return backup.Erased{}, err
+	}
+	index, indexErr := view.PurgeIndex()
+	erased := backup.Erased{ClusterID: view.ClusterID(), Index: index}
+	all, err := view.Erasures()
+	if len(all) > 0 {
+		erased.At = time.Unix(int64(all[len(all)-1].Commit.At), 0)
+	}
+	return erased, errors.Join(indexErr, err, view.Close())
+}

@@ -1,0 +1,170 @@
+package raftlog
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/stemedb/stemedb/internal/datadir"
+)
+
+// ErrReopen means that Purge failed while it replaced the files. They hold a complete log,
+// but the Store is closed.
+var ErrReopen = errors.New("the raft log must be opened again")
+
+var errTruncated = errors.New("entries were removed while the log was copied")
+
+// segmentGap separates the ids of a copy's segments from those that the log takes meanwhile.
+const segmentGap = 1 << 20
+
+// Purge removes the entries up to an index, which a snapshot must cover, and every trace
+// of them. Removed entries stay readable in free pages and in partly used segments, so the
+// rest is copied into new files. The log stays in use: appends wait only for the last few
+// entries and the swap. An interruption leaves the old files or the new ones.
+func (s *Store) Purge(ctx context.Context, through uint64) (err error) {
+	first, last, err := s.Bounds()
+	if err == nil && first > 0 && first <= through {
+		err = s.DeleteRange(first, min(through, last))
+	}
+	if err = errors.Join(err, removeConversion(s.dir)); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, removeConversion(s.dir)) }()
+	if err := s.rewrite(ctx); err != nil {
+		return fmt.Errorf("rewrite the raft log: %w", err)
+	}
+	return s.SetUint64([]byte(keyPurged), through)
+}
+
+// Purged reports whether a Purge up to an index has succeeded.
+func (s *Store) Purged(through uint64) bool {
+	done, err := s.GetUint64([]byte(keyPurged))
+	return err == nil && done >= through
+}
+
+// Remove deletes the log of a directory that no node will use again.
+func Remove(dir string) error {
+	kind, err := KindOf(dir)
+	if err != nil {
+		return err
+	}
+	return errors.Join(os.RemoveAll(committedPath(dir)), removeLog(dir, kind))
+}
+
+func (s *Store) rewrite(ctx context.Context) error {
+	s.engine.writes.Lock()
+	removals := s.engine.removals
+	s.engine.writes.Unlock()
+	target, err := s.openCopy()
+	if err != nil {
+		return err
+	}
+	for range 2 { // the second round copies what was appended during the first
+		if err := appendMissing(ctx, s, target); err != nil {
+			return errors.Join(err, target.Close())
+		}
+	}
+	s.engine.writes.Lock()
+	defer s.engine.writes.Unlock()
+	if s.engine.removals != removals {
+		return errors.Join(errTruncated, target.Close())
+	}
+	if err := errors.Join(appendMissing(ctx, s, target), copyStable(s, target), target.Close()); err != nil {
+		return err
+	}
+	return s.adopt(target.dir)
+}
+
+// openCopy creates an empty log of the same kind in a folder that Open removes.
+func (s *Store) openCopy() (*Store, error) {
+	o := s.o
+	o.Write, o.AppendSeconds = nil, nil // a copy that fails is no trouble of the log
+	if o.Kind == WAL {
+		segments, err := segmentFiles(s.dir)
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range segments {
+			o.firstSegment = max(o.firstSegment, id+segmentGap)
+		}
+	}
+	if err := os.Mkdir(convertPath(s.dir), 0o700); err != nil {
+		return nil, err
+	}
+	return openKind(convertPath(s.dir), o)
+}
+
+// segmentFiles returns the ids of a WAL log's segments by file name.
+func segmentFiles(dir string) (map[string]uint64, error) {
+	files, err := os.ReadDir(walPath(dir))
+	ids := map[string]uint64{}
+	for _, file := range files {
+		var base, id uint64
+		if _, err := fmt.Sscanf(file.Name(), "%d-%x.wal", &base, &id); err == nil {
+			ids[file.Name()] = id
+		}
+	}
+	return ids, err
+}
+
+// adopt replaces the log by a closed copy. One rename decides: that of the Bolt file, or of
+// the list of segments. raft-wal deletes unlisted segments when it opens a folder.
+func (s *Store) adopt(staging string) error {
+	from, to := boltPath(staging), boltPath(s.dir)
+	if s.o.Kind == WAL {
+		from, to = walMetaPath(walPath(staging)), walMetaPath(walPath(s.dir))
+		segments, err := segmentFiles(staging)
+		for name := range segments {
+			err = errors.Join(err, os.Rename(filepath.Join(walPath(staging), name), filepath.Join(walPath(s.dir), name)))
+		}
+		if err = errors.Join(err, datadir.Sync(walPath(s.dir))); err != nil {
+			return err
+		}
+	}
+	to, err := filepath.EvalSymlinks(to) // replacing a link would leave the content behind
+	if err != nil {
+		return err
+	}
+	s.engine.mu.Lock()
+	defer s.engine.mu.Unlock()
+	if err := s.engine.inner.Close(); err != nil {
+		return fmt.Errorf("%w: %w", ErrReopen, err)
+	}
+	renameErr := os.Rename(from, to) // if it fails, the old log is opened again
+	if err := datadir.Sync(filepath.Dir(to)); err != nil {
+		return fmt.Errorf("%w: %w", ErrReopen, err)
+	}
+	fresh, err := openEngine(s.dir, s.o)
+	if err != nil {
+		return fmt.Errorf("%w: %w", ErrReopen, err)
+	}
+	s.engine.inner = fresh
+	return renameErr
+}
+
+// appendMissing copies the entries of source that follow the last one of target.
+func appendMissing(ctx context.Context, source, target *Store) error {
+	last, err := target.LastIndex()
+	if err != nil {
+		return err
+	}
+	var batch []*raft.Log
+	size := 0
+	err = Each(source, last+1, func(entry *raft.Log) error {
+		batch, size = append(batch, entry), size+len(entry.Data)
+		if size < convertBytes {
+			return ctx.Err()
+		}
+		err := target.StoreLogs(batch)
+		batch, size = nil, 0
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return target.StoreLogs(batch)
+}

@@ -1,0 +1,243 @@
+package recovery
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/hashicorp/raft"
+	"github.com/zeebo/blake3"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/backup"
+	"github.com/stemedb/stemedb/erasure"
+	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/datadir"
+)
+
+// erasuresFile lists a node's erasures in its data directory, where a restore can read them
+// even if the state is damaged or in use.
+const erasuresFile = "erasures.json"
+
+// copiedReason stands for the reason of an erasure outside its cluster.
+const copiedReason = "erased in the cluster that this data comes from"
+
+// Erasures are parts of erasures, in the order in which they were made.
+type Erasures []*assertion.Erasure
+
+// ErasuresOf returns the erasures of a state from a log index on.
+func ErasuresOf(view *index.View, from uint64) (Erasures, error) {
+	recorded, err := view.Erasures()
+	return copyErasures(recorded, from), err
+}
+
+// copyErasures leaves out the reasons, which a later erasure could not reach in a copy.
+func copyErasures(recorded []assertion.Recorded[*assertion.Erasure], from uint64) (all Erasures) {
+	for _, r := range recorded {
+		if r.Commit.Index >= from {
+			e := *r.Entry
+			e.Reason = copiedReason
+			all = append(all, &e)
+		}
+	}
+	return all
+}
+
+func (all Erasures) records() (records [][]byte) {
+	for _, e := range all {
+		record, _ := e.MarshalBinary() // never fails
+		records = append(records, record)
+	}
+	return records
+}
+
+func decodeErasures(records [][]byte) (Erasures, error) {
+	all := make(Erasures, len(records))
+	for i, record := range records {
+		all[i] = new(assertion.Erasure)
+		if err := all[i].UnmarshalBinary(record); err != nil {
+			return nil, fmt.Errorf("erasure %d: %w", i, err)
+		}
+	}
+	return all, nil
+}
+
+// Version is a short text that differs for different lists.
+func (all Erasures) Version() string {
+	sum := blake3.Sum256(slices.Concat(all.records()...))
+	return fmt.Sprintf("%x", sum[:8])
+}
+
+// without returns each erasure that is not among the known ones, once.
+func (all Erasures) without(known Erasures) (rest Erasures) {
+	type part struct {
+		id     string
+		number uint32
+	}
+	seen := map[part]bool{}
+	for i, e := range slices.Concat(known, all) {
+		if i >= len(known) && !seen[part{e.ID, e.Part}] {
+			rest = append(rest, e)
+		}
+		seen[part{e.ID, e.Part}] = true
+	}
+	return rest
+}
+
+// Save writes the list into a data directory, for FindErasures.
+func (all Erasures) Save(dir string) error {
+	content, err := json.Marshal(all.records())
+	if err != nil {
+		return err
+	}
+	return datadir.WriteFile(filepath.Join(dir, erasuresFile), content)
+}
+
+// savedErasures returns what Save has written, nothing if it never has.
+func savedErasures(dir string) (Erasures, error) {
+	path := filepath.Join(dir, erasuresFile)
+	content, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	var records [][]byte
+	if err == nil {
+		err = json.Unmarshal(content, &records)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", path, err)
+	}
+	return decodeErasures(records)
+}
+
+// storedErasures returns the erasures that the manifests in a store list, of one cluster
+// or, for "", of all. With an error it still returns those that could be read.
+func storedErasures(ctx context.Context, store backup.Store, clusterID string) (all Erasures, err error) {
+	found, err := backup.List(ctx, store)
+	for _, f := range found {
+		if f.Err == nil && (clusterID == "" || f.Metadata.ClusterID == clusterID) {
+			var listed Erasures
+			listed, f.Err = decodeErasures(f.Metadata.Erasures)
+			all = append(all, listed.without(all)...)
+		}
+		if f.Err != nil {
+			err = errors.Join(err, fmt.Errorf("%s: %w", f.Path, f.Err))
+		}
+	}
+	return all, err
+}
+
+// FindErasures reads the erasures in data directories and stores of backups. A location
+// without any is an error.
+func FindErasures(ctx context.Context, locations []string) (all Erasures, err error) {
+	for _, location := range locations {
+		store, err := backup.OpenStore(location, backup.Keys{})
+		if err != nil {
+			return nil, err
+		}
+		saved, savedErr := savedErasures(location)
+		stored, storedErr := storedErasures(ctx, store, "")
+		if err := errors.Join(savedErr, storedErr); err != nil {
+			return nil, err
+		}
+		if len(saved)+len(stored) == 0 {
+			return nil, fmt.Errorf("%s lists no erasure: name a node's data directory, or a folder or bucket with a backup from after the erasure", location)
+		}
+		all = slices.Concat(all, saved, stored)
+	}
+	return all, nil
+}
+
+// applyErasures erases from a restored state what the request, the backups beside the
+// restored one and the data directory, if one is named, know to be erased. It returns the
+// number of erasures that were new. Damage in those places must not prevent a restore.
+func (r *RestoreRequest) applyErasures(ctx context.Context, state *fsm.FSM, clusterID, dataDir string) (int, error) {
+	store, _, err := backup.Locate(r.Path, r.Keys)
+	if err != nil {
+		return 0, err
+	}
+	all, err := storedErasures(ctx, store, clusterID)
+	if dataDir != "" {
+		saved, savedErr := savedErasures(dataDir)
+		all, err = append(all, saved...), errors.Join(err, savedErr)
+	}
+	if err != nil {
+		r.Progress(fmt.Sprintf("warning: later erasures may be missing, so check them afterwards: %v", err))
+	}
+	missing, err := append(all, r.Erasures...).missingIn(state)
+	if err != nil {
+		return 0, err
+	}
+	ids := map[string]bool{}
+	for _, e := range missing {
+		ids[e.ID] = true
+	}
+	return len(ids), errors.Join(missing.applyTo(state), ctx.Err())
+}
+
+func (all Erasures) missingIn(state *fsm.FSM) (Erasures, error) {
+	view, err := state.View()
+	if err != nil {
+		return nil, err
+	}
+	known, err := ErasuresOf(view, 0)
+	return all.without(known), errors.Join(err, view.Close())
+}
+
+// applyTo appends the erasures to the history of a state that no log will continue.
+func (all Erasures) applyTo(state *fsm.FSM) error {
+	at, err := headOf(state)
+	if err != nil || len(all) == 0 {
+		return err
+	}
+	now := uint64(time.Now().Unix()) // backups of the old cluster up to now may hold the content
+	apply := func(command []byte) error {
+		at.Index++
+		state.ApplyBatch([]*raft.Log{{Index: at.Index, Term: at.Term, Type: raft.LogCommand, Data: command}})
+		return state.Failed()
+	}
+	if state.Format() < assertion.ErasureFormat {
+		if err := apply(fsm.EncodeFormat(now, assertion.ErasureFormat)); err != nil {
+			return err
+		}
+	}
+	for _, e := range all {
+		record, err := assertion.AppendEntry(nil, e)
+		if err == nil {
+			err = apply(fsm.EncodeWrite(state.Format(), now, [][]byte{record}))
+		}
+		if err != nil {
+			return fmt.Errorf("apply the erasure %q: %w", e.ID, err)
+		}
+	}
+	return nil
+}
+
+// applyByName erases what mentions the erased names. Retired data may have claims that the
+// cluster never saw, and so never listed.
+func (all Erasures) applyByName(ctx context.Context, state *fsm.FSM) error {
+	var names []assertion.NameHash
+	for _, e := range all {
+		names = append(names, e.Names...)
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	view, err := state.View()
+	if err != nil {
+		return err
+	}
+	plan, err := erasure.ByNames(ctx, view, names)
+	if err = errors.Join(err, view.Close()); err != nil {
+		return err
+	}
+	return Erasures(plan.Parts(rand.Text(), copiedReason, 0)).applyTo(state)
+}

@@ -1,0 +1,200 @@
+package recovery
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/stemedb/stemedb/backup"
+	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/internal/datadir"
+	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/node/raftlog"
+)
+
+const (
+	// DamagedLogPrefix begins the name of a folder with a raft log that could not be used.
+	DamagedLogPrefix = "damaged-log-"
+	// replacedInfix follows the name of a data directory that a restore has replaced.
+	replacedInfix = ".before-restore-"
+	// purgedFile holds the Version of the erasures that a retired directory is free of.
+	purgedFile = "PURGED"
+)
+
+// PurgeRequest says what to erase from data that no node uses.
+type PurgeRequest struct {
+	Erasures Erasures
+	// Room, if not nil, refuses a state for whose copy the disk has no room.
+	Room func(*fsm.FSM) error
+	// Derived, if not nil, purges the audit and the search index in such a directory.
+	Derived func(ctx context.Context, dir string, erasures Erasures) error
+}
+
+// PurgeSetAside purges what repairs and restores have left in and beside a data directory,
+// which the caller has locked. The error names each folder that may still hold content.
+func PurgeSetAside(ctx context.Context, cfg Config, r PurgeRequest) error {
+	dir, err := filepath.Abs(cfg.DataDir)
+	if err != nil {
+		return err
+	}
+	parent, name := filepath.Split(dir)
+	folders, err := withPrefix(parent, name+replacedInfix)
+	if errors.Is(err, fs.ErrPermission) { // as below a parent with the mode 711
+		cfg.Logger.Warn("data directories that a restore has replaced cannot be looked for", "error", err)
+		err = nil
+	}
+	staging := filepath.Join(parent, stagingPrefix+name) // of an interrupted restore
+	if _, missing := os.Lstat(staging); missing == nil {
+		err = errors.Join(err, os.RemoveAll(staging))
+	}
+	asides, listErr := identity.Asides(dir)
+	for _, aside := range asides {
+		folders = append(folders, filepath.Join(dir, aside))
+	}
+	for _, cfg.DataDir = range folders {
+		err = errors.Join(err, Purge(ctx, cfg, r))
+	}
+	return errors.Join(err, listErr)
+}
+
+// Purge erases within a retired data directory, and keeps all its other claims. The log is
+// merged into the state: the directory can still be exported, backed up or recovered, but
+// is no longer a member of its cluster. It may be interrupted and repeated.
+//
+// Errors: datadir.ErrInUse while a server uses the directory.
+func Purge(ctx context.Context, cfg Config, r PurgeRequest) error {
+	marker, version := filepath.Join(cfg.DataDir, purgedFile), r.Erasures.Version()
+	if done, err := os.ReadFile(marker); err == nil && string(done) == version {
+		return nil
+	}
+	if _, err := os.Stat(cfg.DataDir); err != nil {
+		return err
+	}
+	lock, err := datadir.LockStopped(cfg.DataDir)
+	if err != nil {
+		return fmt.Errorf("%s cannot be purged now; `stemedb purge` does it as a user who may write there: %w", cfg.DataDir, err)
+	}
+	if err = purgeData(ctx, &cfg, r); err != nil {
+		err = fmt.Errorf("%s: %w", cfg.DataDir, err)
+	}
+	if r.Derived != nil {
+		err = errors.Join(err, r.Derived(ctx, cfg.DataDir, r.Erasures))
+	}
+	if err = errors.Join(err, PurgeSetAside(ctx, cfg, r), unreadable(&cfg)); err == nil {
+		err = datadir.WriteFile(marker, []byte(version))
+	}
+	return errors.Join(err, lock.Close())
+}
+
+func purgeData(ctx context.Context, cfg *Config, r PurgeRequest) (err error) {
+	cfg.State.CacheBytes, cfg.State.MemTableBytes = 8<<20, 8<<20 // a node may run in this process
+	state, err := cfg.openState()
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, state.Close()) }()
+	if isPurged(cfg, state, r.Erasures) {
+		return nil
+	}
+	if r.Room != nil {
+		if err := r.Room(state); err != nil {
+			return err
+		}
+	}
+	if err := mergeLog(cfg, state); err != nil {
+		return err
+	}
+	missing, err := r.Erasures.missingIn(state)
+	if err != nil {
+		return err
+	}
+	if err := missing.applyByName(ctx, state); err != nil {
+		return err
+	}
+	if err := missing.applyTo(state); err != nil {
+		return err
+	}
+	if err := state.Rewrite(ctx); err != nil {
+		return err
+	}
+	return state.RemoveSnapshots()
+}
+
+// isPurged reports whether the node of a directory had purged all erasures itself.
+func isPurged(cfg *Config, state *fsm.FSM, erasures Erasures) bool {
+	missing, listErr := erasures.missingIn(state)
+	due, purged, err := state.PurgeIndexes()
+	if listErr != nil || err != nil || len(missing) > 0 || purged < due || !state.Purged() {
+		return false
+	}
+	logs, err := cfg.openLog()
+	if err != nil {
+		return false
+	}
+	defer logs.Close()
+	return logs.Purged(due)
+}
+
+// mergeLog applies the log to the state and removes it. A log that is damaged, or does not
+// continue the state, may hold more than could be applied, and is kept in a folder.
+func mergeLog(cfg *Config, state *fsm.FSM) error {
+	replay, err := newReplay(state, backup.Target{})
+	if err != nil {
+		return err
+	}
+	logs, unusable := cfg.openLog()
+	if unusable == nil {
+		unusable = errors.Join(replay.addAll(logs), replay.flush())
+		if past, err := logs.Past(); err != nil || past.Last > replay.last {
+			unusable = errors.Join(unusable, err, raftlog.ErrDamaged)
+		}
+		unusable = errors.Join(unusable, logs.Close())
+	} else if !errors.Is(unusable, raftlog.ErrDamaged) {
+		return unusable
+	}
+	if err := state.FlushAhead(0); err != nil {
+		return err
+	}
+	if unusable == nil {
+		return raftlog.Remove(cfg.DataDir)
+	}
+	kept, err := os.MkdirTemp(cfg.DataDir, DamagedLogPrefix)
+	if err != nil {
+		return err
+	}
+	cfg.Logger.Warn("a raft log that was set aside cannot be purged", "kept", kept, "error", unusable)
+	for _, name := range raftlog.Files() {
+		err := os.Rename(filepath.Join(cfg.DataDir, name), filepath.Join(kept, name))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return datadir.Sync(cfg.DataDir)
+}
+
+// unreadable names the damaged parts of a retired directory, which nothing can rewrite.
+func unreadable(cfg *Config) error {
+	logs, logsErr := DamagedLogs(cfg.DataDir)
+	states, err := withPrefix(cfg.statePath(), fsm.DamagedPrefix)
+	for _, folder := range append(logs, states...) {
+		err = errors.Join(err, fmt.Errorf("%s cannot be rewritten and may hold the last copy of other claims: delete it once you can do without it", folder))
+	}
+	return errors.Join(err, logsErr)
+}
+
+// DamagedLogs returns the paths of the unusable logs that a data directory keeps.
+func DamagedLogs(dir string) ([]string, error) { return withPrefix(dir, DamagedLogPrefix) }
+
+func withPrefix(dir, prefix string) (folders []string, err error) {
+	entries, err := os.ReadDir(dir)
+	for _, e := range entries {
+		if e.IsDir() && strings.HasPrefix(e.Name(), prefix) {
+			folders = append(folders, filepath.Join(dir, e.Name()))
+		}
+	}
+	return folders, err
+}
