@@ -19,7 +19,7 @@ BEYOND_SCHEMAS = [
     r"(unsigned|agent_ownerless|duplicate_signer|signature_\w+|timestamp_in_future) .*",
     r"(subject|predicate|object|vector|source|source_metadata|alias|epoch)_invalid .*",
     r"(supersession|endorsement|decision|api_key)_invalid .*",
-    r"invalid_field (agents\[\d+\]|reason|by|evidence.*)",
+    r"invalid_field ((agents|subjects)\[\d+\]|reason|by|evidence.*)",
     # Strings with a syntax of their own.
     r"(bad_cursor|unknown_lens|batch_empty) .*|invalid_field decay",
     r"invalid_parameter (as_of|known_at|from|to|since|until|after|cursor|id|agent|name|subject)",
@@ -27,7 +27,7 @@ BEYOND_SCHEMAS = [
     # Fields and parameters that need or exclude each other.
     r"invalid_parameter (max_stale|tolerance|hierarchy|explain|receipt|source|after_term)",
     r"missing_parameter (max_stale|subject|predicate|where|agent_id)",
-    r"missing_field (hash|source_hash)|unknown_field supersessions",
+    r"missing_field (hash|hashes|source_hash)|unknown_field supersessions",
 ]
 
 # JSON Schema takes 1.0 and 1e30 for integers; the API wants digits, within 64 bits.
@@ -49,6 +49,10 @@ def before_call(context: HookContext, case: Case[Any], **kwargs: object) -> None
                 del claim["source_hash"]  # it would have to be the hash of source
                 if claim.get("supersessions") == []:
                     del claim["supersessions"]
+    # An erasure could take away what other requests rely on.
+    if case.path == "/v1/erasures" and isinstance(case.body, dict):
+        dry_run = case.body.get("dry_run")
+        case.body["dry_run"] = True if dry_run is None or dry_run is False else dry_run
     # A log index that does not exist yet is waited for, and then rightly answered with 503.
     if re.fullmatch(r"[0-9]{2,}", str(case.query.get("min_index"))):
         case.query["min_index"] = 1
