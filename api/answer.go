@@ -10,22 +10,30 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 )
 
-// maxPooledBuffer keeps a few large answers from pinning their memory.
+// maxPooledBuffer keeps a few large bodies from pinning their memory.
 const maxPooledBuffer = 256 << 10
+
+// buffer returns an empty buffer for the body of a request or an answer.
+func (s *Server) buffer() *bytes.Buffer {
+	if buffer, ok := s.buffers.Get().(*bytes.Buffer); ok {
+		return buffer
+	}
+	return new(bytes.Buffer)
+}
+
+// release takes a buffer back. Nothing may refer to its bytes any more.
+func (s *Server) release(buffer *bytes.Buffer) {
+	if buffer.Cap() <= maxPooledBuffer {
+		buffer.Reset()
+		s.buffers.Put(buffer)
+	}
+}
 
 // answer writes a JSON body. It is encoded whole first, so that an answer that
 // cannot be encoded becomes a problem and not half a body.
 func (s *Server) answer(c *call, status int, media string, body any) error {
-	buffer, ok := s.buffers.Get().(*bytes.Buffer)
-	if !ok {
-		buffer = new(bytes.Buffer)
-	}
-	defer func() {
-		if buffer.Cap() <= maxPooledBuffer {
-			buffer.Reset()
-			s.buffers.Put(buffer)
-		}
-	}()
+	buffer := s.buffer()
+	defer s.release(buffer)
 	encoder := json.NewEncoder(buffer)
 	encoder.SetEscapeHTML(false)
 	if err := encoder.Encode(body); err != nil {

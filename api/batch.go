@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"net/http"
@@ -29,7 +30,9 @@ func (s *Server) batch(c *call) error {
 	if err := c.ready(); err != nil {
 		return err
 	}
-	lines, err := batchLines(c)
+	buffer := s.buffer()
+	defer s.release(buffer) // decoded claims share no memory with it
+	lines, err := batchLines(c, buffer)
 	if err != nil {
 		return err
 	}
@@ -93,12 +96,12 @@ type batchLine struct {
 }
 
 // batchLines reads the body and takes it apart by its media type.
-func batchLines(c *call) ([]batchLine, error) {
+func batchLines(c *call, buffer *bytes.Buffer) ([]batchLine, error) {
 	media, err := mediaType(c.Request(), v1.MediaNDJSON, v1.MediaJSON)
 	if err != nil {
 		return nil, err
 	}
-	body, err := readBody(c, v1.MaxBatchBytes)
+	body, err := readBodyInto(buffer, c, v1.MaxBatchBytes)
 	if err != nil {
 		return nil, err
 	}

@@ -43,12 +43,15 @@ func mediaType(r *http.Request, accepted ...string) (string, error) {
 const firstRead = 64 << 10
 
 // readBody reads the whole body, at most limit bytes.
-func readBody(c *call, limit int64) (_ []byte, err error) {
+func readBody(c *call, limit int64) ([]byte, error) { return readBodyInto(new(bytes.Buffer), c, limit) }
+
+// readBodyInto is readBody with an empty buffer of the caller's.
+func readBodyInto(body *bytes.Buffer, c *call, limit int64) (_ []byte, err error) {
 	r := c.Request()
 	if r.ContentLength > limit {
 		return nil, tooLarge(limit)
 	}
-	body := bytes.NewBuffer(make([]byte, 0, min(max(r.ContentLength, 0), firstRead)+bytes.MinRead))
+	body.Grow(int(min(max(r.ContentLength, 0), firstRead)) + bytes.MinRead)
 	c.read, err = body.ReadFrom(http.MaxBytesReader(c.Response().Writer, r.Body, limit))
 	var over *http.MaxBytesError
 	switch {

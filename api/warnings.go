@@ -21,14 +21,25 @@ const maxWarnedSpellings = 5
 
 // recentNames remembers the hashes of names that this node has written, so that a write
 // with familiar names reads nothing. A name that was pushed out is simply checked again.
-type recentNames [1 << 14]atomic.Uint64
+// Each name has a set of slots, because two busy names that shared a single one would
+// push each other out for ever.
+type recentNames [1 << 11][8]atomic.Uint64
 
 var recentSeed = maphash.MakeSeed()
 
 // add records a name for a key's scope, and reports whether it was absent.
 func (n *recentNames) add(scope, field, name string) bool {
 	hash := maphash.Comparable(recentSeed, [...]string{scope, field, name})
-	return n[hash%uint64(len(n))].Swap(hash) != hash
+	set := &n[hash%uint64(len(n))]
+	for i := range set {
+		if set[i].Load() == hash {
+			return false
+		}
+	}
+	for i := range set { // the oldest drops out at the end
+		hash = set[i].Swap(hash)
+	}
+	return true
 }
 
 // afterWrite calls look with this node's current state, to add hints to the response to a
