@@ -179,8 +179,13 @@ func (d *DB) entryAt(r pebble.Reader, s seq) (e assertion.Recorded[assertion.Ent
 // groups walks the keys below a prefix. Those that are alike but for their last
 // tail bytes form a group, of which visit sees keys in order until it says
 // that it is done with the group; the rest of the group is skipped.
-func (d *DB) groups(r pebble.Reader, prefix []byte, tail int, visit func(key, value []byte) (done bool, err error)) (err error) {
-	it, err := r.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
+func (d *DB) groups(r pebble.Reader, prefix []byte, tail int, visit func(key, value []byte) (done bool, err error)) error {
+	return d.groupsFrom(r, prefix, prefix, tail, visit)
+}
+
+// groupsFrom is groups, starting at a key that has the prefix.
+func (d *DB) groupsFrom(r pebble.Reader, prefix, start []byte, tail int, visit func(key, value []byte) (done bool, err error)) (err error) {
+	it, err := r.NewIter(&pebble.IterOptions{LowerBound: start, UpperBound: upperBound(prefix)})
 	if err != nil {
 		return d.explain(err)
 	}

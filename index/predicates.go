@@ -62,11 +62,9 @@ func (v *View) described(name string) (*assertion.Recorded[*assertion.Predicate]
 // after one.
 func (v *View) DescribedPredicates(after string, limit int) (out []assertion.Recorded[*assertion.Predicate], err error) {
 	prefix := lookup(aboutPredicate)
-	err = v.db.groups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
+	start := upperBound(lookup(aboutPredicate, []byte(after), zero))
+	err = v.db.groupsFrom(v.snapshot, prefix, start, seqLen, func(k, _ []byte) (bool, error) {
 		name := string(bytes.TrimSuffix(k[len(prefix):len(k)-seqLen], zero))
-		if name <= after {
-			return true, nil
-		}
 		p, err := v.described(name)
 		if p != nil {
 			out = append(out, *p)
@@ -145,13 +143,11 @@ func (v *View) Settlement(subject, predicate string) (*assertion.Recorded[*asser
 
 // Settlements returns up to limit questions that are settled, in their order, after one.
 func (v *View) Settlements(after assertion.Question, limit int) (out []assertion.Recorded[*assertion.Settlement], err error) {
-	prefix, past := lookup(aboutSettlement), question(after.Subject, after.Predicate)
-	err = v.db.groups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
+	prefix := lookup(aboutSettlement)
+	start := upperBound(lookup(aboutSettlement, question(after.Subject, after.Predicate)))
+	err = v.db.groupsFrom(v.snapshot, prefix, start, seqLen, func(k, _ []byte) (bool, error) {
 		q := k[len(prefix) : len(k)-seqLen]
 		subject, predicate, _ := bytes.Cut(q[:len(q)-1], zero)
-		if after.Subject != "" && bytes.Compare(q, past) <= 0 {
-			return true, nil
-		}
 		held, err := v.Settlement(string(subject), string(predicate))
 		if held != nil {
 			out = append(out, *held)
