@@ -251,3 +251,37 @@ func TestReplayIsCounted(t *testing.T) {
 		t.Errorf("the replay counts on after recovery: %+v", got)
 	}
 }
+
+// The test holds all that a running ApplyBatch holds, so a reader that waited would deadlock.
+func TestReadersDoNotWaitForABatch(t *testing.T) {
+	f := mustOpen(t, "state", small(vfs.NewMem()))
+	defer mustClose(t, f)
+	f.ApplyBatch([]*raft.Log{assertEntry(t, 1, claim(1))})
+	f.applying.Lock()
+	defer f.applying.Unlock()
+	batch, err := f.db.NewBatch()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer batch.Close()
+	if err := f.applyEntry(batch, assertEntry(t, 2, claim(2)), new(Response)); err != nil {
+		t.Fatal(err)
+	}
+
+	if err := f.WaitApplied(t.Context(), 1); err != nil {
+		t.Fatal(err)
+	}
+	v, err := f.View()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer v.Close()
+	for n, committed := range map[int]bool{1: true, 2: false} {
+		if _, err := v.Get(claim(n).ContentHash()); (err == nil) != committed {
+			t.Errorf("get claim %d: %v", n, err)
+		}
+		if signers, err := f.Signers(claim(n)); err != nil || (len(signers) > 0) != committed {
+			t.Errorf("signers of claim %d: %v, %v", n, signers, err)
+		}
+	}
+}
