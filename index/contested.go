@@ -94,8 +94,17 @@ func (b *Batch) conflict(q []byte, t *topic, touched []*sums) (score float64, co
 	described := b.db.writer.described[predicate]
 	joins := described != nil && described.join != nil
 	places := map[uint64]int{}
+	alikes := map[assertion.ObjectValue]uint64{}
 	values := make([]sides, 0, min(t.values, fewValues))
 	of := func(alike uint64, object assertion.ObjectValue) *sides {
+		if joins {
+			// A value that was stated before its predicate was described, and denied since,
+			// has two names. It must be listed once, or it would be joined to itself.
+			if first, ok := alikes[object]; ok {
+				alike = first
+			}
+			alikes[object] = alike
+		}
 		place, ok := places[alike]
 		if !ok {
 			place = len(values)

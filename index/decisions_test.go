@@ -267,6 +267,21 @@ func TestContestedByDenial(t *testing.T) {
 	})
 }
 
+// A description changes how a value reads. Weighing the question must still see one value.
+func TestAValueIsDeniedAfterItsPredicateGotATolerance(t *testing.T) {
+	s := newLedger(t)
+	s.put(claimOf(0, 1), "")
+	s.put(&assertion.Predicate{Name: "state", Type: assertion.TypeNumber, Tolerance: "1", Values: assertion.ValuesOne}, "")
+	denial := claimOf(1, 1)
+	denial.SourceMetadata = []byte(`{"denies":true}`)
+	s.put(denial, "")
+	s.view(func(v *View) {
+		if contested, _, err := v.Contested("", 10); err != nil || len(contested) != 1 {
+			t.Errorf("contested: %v, %v", contested, err)
+		}
+	})
+}
+
 func TestPredicatesAndSettlements(t *testing.T) {
 	s := newLedger(t)
 	described := func(name string, at *uint64) (found string) {
