@@ -569,6 +569,30 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/cluster/purge": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Where erased content may still be
+         * @description After an erasure every node rewrites its files. This asks each member how far it is, and lists the scheduled backups from before. With authentication on: the role admin.
+         */
+        get: operations["purgeStatus"];
+        put?: never;
+        /**
+         * Rewrite files that may hold erased content
+         * @description Every member that answers checks its files again, and repeats at once what has failed. The answer does not wait for that. Repeating it is safe. With authentication on: the role admin.
+         */
+        post: operations["purge"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/cluster/raise_format": {
         parameters: {
             query?: never;
@@ -620,7 +644,7 @@ export interface paths {
         put?: never;
         /**
          * Put records of a backup into the log
-         * @description For `stemectl restore`, which reads them from a backup. Signatures are verified as always; quotas, proofs of work and the content defence do not apply, and what the defence had decided on a claim comes with its record. It only adds: where the newest entry counts (sources and their status, aliases, labels, seeds, decisions) one that the cluster has stays, and no API key that it has changes. An administrator's decisions count as those of the key that restores. Repeating it is safe. With authentication on: the role admin.
+         * @description For `stemectl restore`, which reads them from a backup. Signatures are verified as always; quotas, proofs of work and the content defence do not apply, and what the defence had decided on a claim comes with its record. It only adds: where the newest entry counts (sources and their status, aliases, labels, seeds, decisions) one that the cluster has stays, and no API key that it has changes. An administrator's decisions count as those of the key that restores. Erasures are the exception: those of the backup apply here too, and what this cluster has erased stays erased. Repeating it is safe. With authentication on: the role admin.
          */
         post: operations["restore"];
         delete?: never;
@@ -851,6 +875,30 @@ export interface paths {
         get: operations["readEpoch"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/erasures": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Who erased how much, when and why
+         * @description With authentication on: the role admin.
+         */
+        get: operations["erasures"];
+        put?: never;
+        /**
+         * Erase claims, or a person, for good
+         * @description Cannot be undone: try `dry_run` first. Hashes, signatures and times stay. Erasing a subject reads every record, and the request has no time limit. Repeating it is safe, and finishes an erasure that was interrupted. docs/runbooks/erasure.md says what goes. With authentication on: the role admin.
+         */
+        post: operations["erase"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2124,6 +2172,63 @@ export interface components {
             /** @description Timestamp is when the epoch was declared, unix seconds. */
             timestamp: number;
         };
+        /** @description What to erase: 1 to 500 hashes, sources and subjects in all. */
+        EraseRequest: {
+            /** @description Only report what would be erased. */
+            dry_run?: boolean;
+            /** @description Claims to erase. */
+            hashes?: components["schemas"]["Hash"][];
+            /** @description Kept for good, so it must not contain a name. Required unless dry_run is set. */
+            reason?: string;
+            /** @description Sources that lose their URI, title and text; their claims stay. */
+            sources?: components["schemas"]["Hash"][];
+            /** @description Names to erase, with their aliases and whatever mentions them. */
+            subjects?: string[];
+        };
+        /** @description What was erased, or would be. Each list has at most 100 names. */
+        EraseResponse: {
+            /** @description Subjects that lose some claims. */
+            affected?: string[];
+            claims: number;
+            dry_run?: boolean;
+            /** @description Other entries that are removed or blanked, by kind. */
+            entries: {
+                [key: string]: number;
+            };
+            /** @description Absent if nothing was written. */
+            id?: string;
+            /** @description A log index at which the erasure is complete. */
+            index: number;
+            /** @description Names that stay although they may mean the same person. */
+            kept?: string[];
+            /** @description How many of the claims are on other subjects and mention a name. */
+            mentions: number;
+            /** @description Subjects that lose all their claims. */
+            subjects?: string[];
+        };
+        /** @description The record of one erasure. */
+        Erasure: {
+            /** @description The id of the admin API key, or operator on a cluster without keys. */
+            by: string;
+            claims: number;
+            committed_at: number;
+            entries: number;
+            id: string;
+            log_index: number;
+            reason: string;
+        };
+        /** @description Tells readers of the feed which of their copies to erase. */
+        ErasureEvent: {
+            claims?: components["schemas"]["Hash"][];
+            id: string;
+            /** @description Positions of other events that were removed or blanked. */
+            positions?: string[];
+        };
+        /** @description All erasures, oldest first. */
+        ErasuresResponse: {
+            erasures: components["schemas"]["Erasure"][];
+            index: number;
+        };
         /** @description Event is one change, in the order of the log. Exactly one of the pointers is set, as Kind says. */
         Event: {
             alias?: components["schemas"]["AliasContent"];
@@ -2136,6 +2241,7 @@ export interface components {
             decision?: components["schemas"]["DecisionContent"];
             endorsement?: components["schemas"]["EndorsementContent"];
             epoch?: components["schemas"]["EpochContent"];
+            erasure?: components["schemas"]["ErasureEvent"];
             kind: string;
             label?: components["schemas"]["LabelContent"];
             node_key?: components["schemas"]["NodeKeyContent"];
@@ -2150,6 +2256,7 @@ export interface components {
             source?: components["schemas"]["SourceContent"];
             source_status?: components["schemas"]["SourceStatusContent"];
             supersession?: components["schemas"]["SupersessionContent"];
+            tombstone?: components["schemas"]["Tombstone"];
             vote?: components["schemas"]["VoteContent"];
         };
         /** @description Example is a subject with its leading value for a predicate. */
@@ -2276,6 +2383,11 @@ export interface components {
             role: "" | "leader" | "follower" | "candidate" | "non-voter" | "outsider";
             /** @enum {string} */
             status: "ok" | "recovering" | "no_leader" | "stopping" | "failed" | "removed" | "diverged";
+        };
+        HeldBackup: {
+            /** @description When the schedule will remove it, in unix seconds; absent if it never will. */
+            gone_at?: number;
+            path: string;
         };
         /** @description ImpactResponse answers GET /v1/sources/{hash}/impact: what rests on a source. */
         ImpactResponse: {
@@ -2724,6 +2836,25 @@ export interface components {
             type: string;
             /** @description The proof of work that the request needs. */
             work?: components["schemas"]["WorkDemand"];
+        };
+        PurgeNode: {
+            node: string;
+            remaining?: string[];
+            /** @enum {string} */
+            state: "done" | "pending" | "blocked" | "unknown";
+        };
+        PurgeStatus: {
+            backup_error?: string;
+            backup_store?: string;
+            backups: components["schemas"]["HeldBackup"][];
+            cluster_id: string;
+            /** @description Every member is done. Backups do not count. */
+            done: boolean;
+            /** @description Time of the newest erasure, in unix seconds. */
+            erased_at?: number;
+            /** @description The last log index that may hold erased content; 0 if nothing was erased. */
+            index: number;
+            nodes: components["schemas"]["PurgeNode"][];
         };
         QuarantineResponse: {
             claims: components["schemas"]["QuarantinedClaim"][];
@@ -3352,6 +3483,18 @@ export interface components {
             tier: number;
             voices: number;
             weight: number;
+        };
+        /** @description What remains of a signed entry after its erasure. */
+        Tombstone: {
+            hash: components["schemas"]["Hash"];
+            /** @description assertion, cosignature, vote, supersession or epoch. */
+            of: string;
+            signatures: components["schemas"]["SignatureInput"][];
+            /** @description What an erased epoch or supersession still supersedes. */
+            supersedes?: components["schemas"]["Hash"];
+            timestamp: number;
+            /** @description How it does: Replaces, Refines, Retracts or Restores. */
+            type?: string;
         };
         /** @description TraceEdge joins two claims of a chain. */
         TraceEdge: {
@@ -4430,6 +4573,46 @@ export interface operations {
             };
         };
     };
+    purgeStatus: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The state of each member, and the backups. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PurgeStatus"];
+                };
+            };
+        };
+    };
+    purge: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The state of each member, and the backups. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PurgeStatus"];
+                };
+            };
+        };
+    };
     raiseFormat: {
         parameters: {
             query?: never;
@@ -5113,6 +5296,70 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Epoch"];
+                };
+            };
+        };
+    };
+    erasures: {
+        parameters: {
+            query?: {
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The erasures, oldest first. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ErasuresResponse"];
+                };
+            };
+        };
+    };
+    erase: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description What to erase, and why. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "subjects": [
+                 *         "Jane Doe"
+                 *       ],
+                 *       "reason": "GDPR Art. 17, ticket 4711",
+                 *       "dry_run": true
+                 *     }
+                 */
+                "application/json": components["schemas"]["EraseRequest"];
+            };
+        };
+        responses: {
+            /** @description What was erased, or would be. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["EraseResponse"];
                 };
             };
         };

@@ -203,6 +203,17 @@ class ClusterChanged(TypedDict):
     detail: NotRequired[str]
 
 
+class PurgeNode(TypedDict):
+    node: str
+    state: Literal["done", "pending", "blocked", "unknown"]
+    remaining: NotRequired[list[str]]
+
+
+class HeldBackup(TypedDict):
+    path: str
+    gone_at: NotRequired[int]
+
+
 class AutopilotServer(TypedDict):
     node: str
     suffrage: Literal["voter", "nonvoter"]
@@ -402,6 +413,51 @@ class ComputedRef(TypedDict):
     hash: Hash
     index: int
     bytes: int
+
+
+class EraseRequest(TypedDict):
+    hashes: NotRequired[list[Hash]]
+    sources: NotRequired[list[Hash]]
+    subjects: NotRequired[list[str]]
+    reason: NotRequired[str]
+    dry_run: NotRequired[bool]
+
+
+class EraseResponse(TypedDict):
+    id: NotRequired[str]
+    dry_run: NotRequired[bool]
+    claims: int
+    mentions: int
+    entries: dict[str, int]
+    subjects: NotRequired[list[str]]
+    affected: NotRequired[list[str]]
+    kept: NotRequired[list[str]]
+    index: int
+
+
+class Erasure(TypedDict):
+    id: str
+    reason: str
+    by: str
+    claims: int
+    entries: int
+    log_index: int
+    committed_at: int
+
+
+class ErasureEvent(TypedDict):
+    id: str
+    claims: NotRequired[list[Hash]]
+    positions: NotRequired[list[str]]
+
+
+class Tombstone(TypedDict):
+    of: str
+    hash: Hash
+    timestamp: int
+    signatures: list[SignatureInput]
+    supersedes: NotRequired[Hash]
+    type: NotRequired[str]
 
 
 class JoinedValues(TypedDict):
@@ -1088,6 +1144,17 @@ class Cluster(TypedDict):
     command_format: NotRequired[CommandFormat]
 
 
+class PurgeStatus(TypedDict):
+    cluster_id: str
+    index: int
+    erased_at: NotRequired[int]
+    done: bool
+    nodes: list[PurgeNode]
+    backup_store: NotRequired[str]
+    backup_error: NotRequired[str]
+    backups: list[HeldBackup]
+
+
 class Autopilot(TypedDict):
     healthy: bool
     failure_tolerance: int
@@ -1304,6 +1371,13 @@ class Event(TypedDict):
     authority: NotRequired[str]
     predicate: NotRequired[PredicateContent]
     settlement: NotRequired[SettlementContent]
+    erasure: NotRequired[ErasureEvent]
+    tombstone: NotRequired[Tombstone]
+
+
+class ErasuresResponse(TypedDict):
+    erasures: list[Erasure]
+    index: int
 
 
 class Constraint(TypedDict):

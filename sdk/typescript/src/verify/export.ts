@@ -8,7 +8,14 @@ import { members } from "../signing/fields.js";
 import { canonicalJson, parseJson } from "../signing/json.js";
 import { type ByteSource, linesOf } from "../streams.js";
 import type { Schemas } from "../types.js";
-import { countSignature, type SignatureCounts, STORED, verifyEntry, verifySubmission, verifyTombstone } from "./signatures.js";
+import {
+  countSignature,
+  type SignatureCounts,
+  STORED,
+  verifyEntry,
+  verifySubmission,
+  verifyTombstone,
+} from "./signatures.js";
 
 interface Records {
   source: Schemas["SourceContent"];
@@ -163,11 +170,16 @@ class Verifier {
       const section = sectionOf(line);
       for (const { agent_id, version, signature } of record.signatures) {
         countSignature(this.#counts, { agent_id, version: version ?? 2 });
-if (section === "assertion") {
-        this.#addToDigest("signature", hexToBytes(hash + agent_id), Uint8Array.of(version ?? 2), hexToBytes(signature));
-} else {
-this.#addToDigest(section, hexToBytes(hash + signature));
-}
+        if (section === "assertion") {
+          this.#addToDigest(
+            "signature",
+            hexToBytes(hash + agent_id),
+            Uint8Array.of(version ?? 2),
+            hexToBytes(signature),
+          );
+        } else {
+          this.#addToDigest(section, hexToBytes(hash + signature));
+        }
       }
       return hash;
     }
