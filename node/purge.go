@@ -68,6 +68,7 @@ func (n *Node) keepPurged() {
 		if n.disk.Err() != nil {
 			continue
 		}
+		n.settleHeardErasure()
 		before := seen
 		if seen = n.PurgeIndex(); seen == 0 || seen != before { // the parts of an erasure share one purge
 			continue

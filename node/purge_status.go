@@ -122,6 +122,21 @@ func (n *Node) hearErasure(p peer) {
 	}
 }
 
+// settleHeardErasure forgets what was heard once a leader proves that this node has all
+// that was committed by then. A member with another history may have told of an erasure
+// that will never come.
+func (n *Node) settleHeardErasure() {
+	heard := n.heardErasure.Load()
+	if heard == 0 || heard <= n.PurgeIndex() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(n.ctx, purgePatience)
+	defer cancel()
+	if committed, err := n.reads.wait(ctx); err == nil && n.fsm.WaitApplied(ctx, committed) == nil {
+		n.heardErasure.CompareAndSwap(heard, 0)
+	}
+}
+
 // announcedErasure is what this node tells the others for hearErasure.
 func (n *Node) announcedErasure() uint64 {
 	if n.history.err() != nil {
