@@ -89,6 +89,8 @@ func (d *DB) observe(writes batchrepr.Reader) error {
 			d.hashes.add(k)
 		case k[0] == spaceSupport:
 			d.writer.support.write(k, value, kind == pebble.InternalKeyKindDelete)
+		default:
+			d.used.add(k)
 		}
 	}
 }

@@ -60,6 +60,7 @@ type DB struct {
 	writer  writer
 	erased  erasedFilter
 	hashes  hashFilter
+	used    usedKinds
 	commits atomic.Uint64
 	journal atomic.Pointer[journal] // nil unless a Rewrite is under way
 	// head is the committed one, nil while a batch is being committed. A snapshot
@@ -118,7 +119,7 @@ func Open(dir string, o Options) (*DB, error) {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
 	d.writer.support = newSupportCache(supportBytes, d.writer.head.applied.Index)
-	if err := errors.Join(d.readDescribed(), d.readErased(), d.silence(), d.resum()); err != nil {
+	if err := errors.Join(d.readUsedKinds(), d.readDescribed(), d.readErased(), d.silence(), d.resum()); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
 	d.head.Store(d.writer.head)

@@ -88,6 +88,9 @@ func entryOf[E assertion.Entry](v *View, s seq) (r assertion.Recorded[E], ok boo
 // newestOfEach returns the newest entry, by timestamp and not later than until,
 // of each group of keys that end in an order, as was known.
 func newestOfEach[E assertion.Entry](v *View, prefix []byte, until uint64) (out []assertion.Recorded[E], err error) {
+	if v.unused(prefix) {
+		return nil, nil
+	}
 	err = v.db.groups(v.snapshot, prefix, orderLen, func(k, _ []byte) (bool, error) {
 		o, err := orderAtEnd(k)
 		if err != nil || o.timestamp() > until {
@@ -169,6 +172,9 @@ func (v *View) Derived(claim assertion.Hash, limit int) ([]*assertion.Claim, err
 // claimsBelow returns up to limit claims that keys ending in a sequence point
 // to.
 func (v *View) claimsBelow(prefix []byte, limit int) (out []*assertion.Claim, err error) {
+	if v.unused(prefix) {
+		return nil, nil
+	}
 	err = v.db.groups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
 		if len(out) == limit {
 			return false, errStop

@@ -140,7 +140,19 @@ func (it *Iterator) read(s seq) (*assertion.Claim, error) {
 	if known, err := it.view.knewClaim(s); err != nil || !known {
 		return nil, err
 	}
-	c, err := it.view.load(s)
+	var signer []byte
+	if it.filter.Agent != nil && it.view.known == nil {
+		signer = it.filter.Agent[:]
+	}
+	stored, err := it.view.db.loadContaining(it.view.snapshot, s, signer)
+	if err != nil {
+		return nil, err
+	}
+	if stored == nil { // another agent's claim: it counts as read, but is not worth decoding
+		it.scanned++
+		return nil, nil
+	}
+	c, err := it.view.asKnown(stored)
 	if err != nil || c == nil || it.bySigner && !c.HasSigner(*it.filter.Agent) {
 		return nil, err
 	}

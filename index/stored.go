@@ -1,6 +1,7 @@
 package index
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -104,7 +105,10 @@ func (d *DB) place(h assertion.Hash, raw []byte) (at seq, err error) {
 }
 
 // load reads a stored claim that must exist.
-func (d *DB) load(r pebble.Reader, s seq) (*storedClaim, error) {
+func (d *DB) load(r pebble.Reader, s seq) (*storedClaim, error) { return d.loadContaining(r, s, nil) }
+
+// loadContaining is load, but returns nil without decoding if the stored form lacks part.
+func (d *DB) loadContaining(r pebble.Reader, s seq, part []byte) (*storedClaim, error) {
 	raw, closer, err := r.Get(claimKey(s))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, d.explain(fmt.Errorf("%w: claim %x is missing", ErrCorrupt, s))
@@ -113,6 +117,9 @@ func (d *DB) load(r pebble.Reader, s seq) (*storedClaim, error) {
 		return nil, d.explain(err)
 	}
 	defer closer.Close()
+	if !bytes.Contains(raw, part) {
+		return nil, nil
+	}
 	stored, err := decodeStored(s, raw)
 	return stored, d.explain(err)
 }

@@ -1,30 +1,58 @@
 package index
 
-// Most stores have no entries at all of most kinds, yet each question that is read asks for
-// aliases, descriptions, decisions and more. A view that keeps asking for a kind finds out once
-// whether there is any.
+import (
+	"sync/atomic"
 
-// probeAfter is how many lookups of a kind a view makes before that is worth another read.
-const probeAfter = 3
+	"github.com/cockroachdb/pebble/v2"
+)
 
-// kindUse is what a view knows of one kind of lookup.
-type kindUse struct {
-	asked  uint8
-	unused bool
+// usedKinds knows which kinds of keys the index has. Most stores have no entries at all of
+// most kinds, yet each read asks for votes, aliases, descriptions, decisions and more.
+//
+// A kind is marked before its first key is committed, and stays marked while the index is
+// open, so a kind without a mark is absent from every view.
+type usedKinds struct {
+	lookups  [256]atomic.Bool // by their letter
+	children atomic.Bool
 }
 
-// unused reports that there certainly is no key of the kind of a lookup.
-func (v *View) unused(lookup []byte) bool {
-	kind := int(lookup[1]) - 'a'
-	if lookup[0] != spaceLookup || kind < 0 || kind >= len(v.kinds) {
-		return false
+// mark returns the mark for the kind of a key or prefix, nil if it has none.
+func (u *usedKinds) mark(k []byte) *atomic.Bool {
+	switch k[0] {
+	case spaceLookup:
+		return &u.lookups[k[1]]
+	case spaceChild:
+		return &u.children
 	}
-	use := &v.kinds[kind]
-	if use.asked <= probeAfter {
-		if use.asked++; use.asked > probeAfter {
-			found, err := v.db.any(v.snapshot, lookup[:2])
-			use.unused = !found && err == nil // the lookup itself reports an error
-		}
+	return nil
+}
+
+// add notes a key that is stored or about to be.
+func (u *usedKinds) add(k []byte) {
+	if mark := u.mark(k); mark != nil {
+		mark.Store(true)
 	}
-	return use.unused
+}
+
+// readUsedKinds marks the kinds that are stored, with one seek for each.
+func (d *DB) readUsedKinds() error {
+	it, err := d.db.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceLookup}, UpperBound: []byte{spaceLookup + 1}})
+	if err != nil {
+		return d.explain(err)
+	}
+	for ok := it.First(); ok; ok = it.SeekGE(upperBound(it.Key()[:2])) {
+		d.used.add(it.Key())
+	}
+	if err := it.Close(); err != nil {
+		return d.explain(err)
+	}
+	found, err := d.any(d.db, []byte{spaceChild})
+	d.used.children.Store(found)
+	return err
+}
+
+// unused reports that there certainly is no key of the kind of a key or prefix.
+func (v *View) unused(k []byte) bool {
+	mark := v.db.used.mark(k)
+	return mark != nil && !mark.Load()
 }

@@ -22,8 +22,6 @@ type View struct {
 	unknown *boundary
 	// retracted remembers which sources are retracted.
 	retracted map[assertion.Hash]bool
-	// kinds has the kinds of lookups by their letter (unused.go).
-	kinds [26]kindUse
 }
 
 // View opens a view of the newest state. ErrClosed if the index was closed.
@@ -163,6 +161,11 @@ func (v *View) load(s seq) (*assertion.Claim, error) {
 	if err != nil {
 		return nil, err
 	}
+	return v.asKnown(stored)
+}
+
+// asKnown returns a stored claim as it was known; nil if it was not.
+func (v *View) asKnown(stored *storedClaim) (_ *assertion.Claim, err error) {
 	if v.known != nil {
 		if known, err := v.rewind(stored); err != nil || !known {
 			return nil, err
