@@ -2,7 +2,6 @@ package assertion
 
 import (
 	"crypto"
-	"slices"
 
 	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519/extra/cache"
@@ -37,24 +36,21 @@ func (a *Assertion) Verify(o VerifyOptions) error {
 // batchedSignature says where a signature in a batch came from.
 type batchedSignature struct{ assertion, signature int }
 
-// VerifyBatch verifies many assertions at once, at half the cost or less of one
+// VerifyBatch verifies many assertions at once, at about half the cost of one
 // by one, with exactly the verdicts of Verify. The result holds one error, nil
 // if good, per assertion in order.
 func VerifyBatch(as []*Assertion, o VerifyOptions) []error {
 	verdicts := make([]error, len(as))
 	origins := make([]batchedSignature, 0, len(as))
-	signed := make([]signedMessage, 0, len(as))
 	for i, a := range as {
 		if verdicts[i] = a.checkSignatures(o); verdicts[i] != nil {
 			continue
 		}
-		message := a.messageOf(a.Signatures[0].Version) // all are of one version
 		for j := range a.Signatures {
 			origins = append(origins, batchedSignature{i, j})
-			signed = append(signed, signedMessage{&a.Signatures[j].AgentID, message, &a.Signatures[j].Signature})
 		}
 	}
-	valid := verifyAll(signed)
+	valid := verifyAll(as, origins)
 	for n, origin := range origins {
 		if !valid[n] && verdicts[origin.assertion] == nil {
 			verdicts[origin.assertion] = badSignature(origin.signature)
@@ -63,28 +59,26 @@ func VerifyBatch(as []*Assertion, o VerifyOptions) []error {
 	return verdicts
 }
 
-// signedMessage is what one verification needs.
-type signedMessage struct {
-	agent     *AgentID
-	message   []byte
-	signature *SignatureBytes
-}
-
 // verifyAll returns the verdict on each signature.
-func verifyAll(signed []signedMessage) []bool {
-	switch len(signed) {
-	case 0:
+func verifyAll(as []*Assertion, origins []batchedSignature) []bool {
+	if len(origins) == 0 {
 		return nil
-	case 1:
-		return []bool{verifySignature(signed[0].agent, signed[0].message, signed[0].signature)}
 	}
-	if hasFewSigners(signed) && allValid(signed) {
-		return slices.Repeat([]bool{true}, len(signed))
+	if len(origins) == 1 {
+		a := as[origins[0].assertion]
+		s := &a.Signatures[origins[0].signature]
+		return []bool{verifySignature(&s.AgentID, a.messageOf(s.Version), &s.Signature)}
 	}
 	options := zip215()
-	batch := ed25519.NewBatchVerifierWithCapacity(len(signed))
-	for _, s := range signed {
-		agentKeys.AddWithOptions(batch, s.agent[:], s.message, s.signature[:], options)
+	batch := ed25519.NewBatchVerifierWithCapacity(len(origins))
+	var message []byte
+	for _, origin := range origins {
+		a := as[origin.assertion]
+		s := &a.Signatures[origin.signature]
+		if origin.signature == 0 { // one version, so one message, per assertion
+			message = a.messageOf(s.Version)
+		}
+		agentKeys.AddWithOptions(batch, s.AgentID[:], message, s.Signature[:], options)
 	}
 	_, valid := batch.Verify(nil)
 	return valid
