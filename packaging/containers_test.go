@@ -103,12 +103,13 @@ func statefulSetContainer(t *testing.T, manifests string) podContainer {
 // testKustomizeBase gives three containers the image, settings, names and secrets that pods would get.
 func (d debian) testKustomizeBase(t *testing.T) {
 	pod := statefulSetContainer(t, d.shell(t, "tar -xzf /dist/*_kustomize.tar.gz; kubectl kustomize stemedb"))
-	secrets, key := t.TempDir(), strings.Repeat("0123456789abcdef", 4)
+	secrets, key := t.TempDir(), randomKey()
 	d.shell(t, `dpkg-deb -x /dist/*.deb package
 		package/usr/bin/stemedb certs ca --out ca
 		package/usr/bin/stemedb certs node --ca ca --name node --host=stemedb-{0,1,2}.stemedb --out /secrets
-		echo "$KEY" | tee /secrets/{root-api-key,gossip-key}
-		chmod -R a+rX /secrets`, "-v", secrets+":/secrets", "-e", "KEY="+key)
+		echo "$ROOT_KEY" >/secrets/root-api-key
+		echo "$GOSSIP_KEY" >/secrets/gossip-key
+		chmod -R a+rX /secrets`, "-v", secrets+":/secrets", "-e", "ROOT_KEY="+key, "-e", "GOSSIP_KEY="+randomKey())
 	network := run(t, "docker", "network", "create", "--internal", "stemedb-test-"+rand.Text())
 	t.Cleanup(func() { run(t, "docker", "network", "rm", network) })
 
@@ -131,6 +132,12 @@ func (d debian) testKustomizeBase(t *testing.T) {
 		waitForRootKey(t, node)
 	}
 	importAndAsk(t, nodes[0], nodes[2])
+}
+
+func randomKey() string {
+	key := make([]byte, 32)
+	rand.Read(key)
+	return fmt.Sprintf("%x", key)
 }
 
 func waitForRootKey(t *testing.T, node string) {

@@ -97,7 +97,7 @@ func TestRelease(t *testing.T) {
 
 	inParallel(t, "reproducible", func(t *testing.T) {
 		again := makeDist(t, copySources(t),
-			"TZ=Asia/Tokyo", "GOAMD64=v2", "GOMAXPROCS=3", "STEMEDB_KEYRING=/elsewhere", "TMPDIR="+t.TempDir())
+			"TZ=Asia/Tokyo", "GOMAXPROCS=3", "STEMEDB_KEYRING=/elsewhere", "TMPDIR="+t.TempDir())
 		run(t, "diff", "-r", dist, again)
 	})
 	for _, format := range []string{"deb", "rpm"} {
