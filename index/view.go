@@ -76,7 +76,9 @@ func (d *DB) signersOf(h assertion.Hash) ([]assertion.AgentID, error) {
 	if d.hashes.excludes(hashKey(h)) {
 		return nil, nil
 	}
-	it, err := d.db.NewIter(&unlikely)
+	snapshot := d.db.NewSnapshot() // an erasure between the two reads would look like damage
+	defer snapshot.Close()
+	it, err := snapshot.NewIter(&unlikely)
 	if err != nil {
 		return nil, d.explain(err)
 	}
@@ -94,7 +96,7 @@ func (d *DB) signersOf(h assertion.Hash) ([]assertion.AgentID, error) {
 	if err != nil {
 		return nil, err
 	}
-	stored, err := d.load(d.db, at)
+	stored, err := d.load(snapshot, at)
 	if err != nil {
 		return nil, err
 	}
