@@ -39,6 +39,8 @@
 //     × 2^(−T / half-life).
 //   - Only an erasure changes what is stored (erase.go). No live key or value holds the
 //     content afterwards, for views of the past too, and it is never stored again (erased.go).
+//   - After Open, every write goes through a Batch. What is answered from memory
+//     (batch_reads.go, unused.go) and the journal of a Rewrite would miss any other.
 //   - Keys that nobody owns are nobody's voice.
 //   - A node can go back to a version that writes command format 2: until the format is
 //     raised, what such a version reads is kept too (former.go).

@@ -17,4 +17,11 @@
 //   - After each load every live node must hold exactly as many records as were
 //     acknowledged, and a sample is read back. A failed request fails the run,
 //     except while the leader is being replaced.
+//
+// What the rates leave out:
+//
+//   - etcd is reached through its JSON gateway, an extra hop that its gRPC clients avoid.
+//   - On a busy machine StemeDB puts off search indexing until the load has ended.
+//   - Loads are short and clusters are new, so there are few compactions or snapshots, and
+//     StemeDB's writer finds recent questions in its cache.
 package main
