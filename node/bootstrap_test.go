@@ -63,6 +63,7 @@ func TestAPromiseHoldsUntilItsProposerHasFoundedNothing(t *testing.T) {
 // A node whose data was set aside knows that there was a cluster: an empty one in its
 // place would answer that nothing was ever written.
 func TestANodeWithoutItsDataFoundsNoOtherCluster(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 1, nil)
 	write(t, c.leader(), 0, 1)
 	c.halt(0)
@@ -123,6 +124,7 @@ func TestAPromiseIsMadeToAMemberAndNotToItsName(t *testing.T) {
 
 // The promise reaches the others with the proposer's id.
 func TestANodeIsPromisedToTheMemberThatAsks(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	founder := c.nodes[0].member
 	for _, n := range c.nodes {

@@ -14,7 +14,6 @@ import (
 
 	"github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
-	"go.etcd.io/bbolt"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cluster"
@@ -430,21 +429,10 @@ func TestALeaderWhoseDiskHangsPreparesItsStopAllTheSame(t *testing.T) {
 // holdLog makes writes to a node's raft log wait until the returned function.
 func holdLog(t *testing.T, n *Node) (let func()) {
 	t.Helper()
-	engine := reflect.ValueOf(n.logs).Elem().FieldByName("engine").Elem().Elem()
-	if writes := engine.FieldByName("writes"); writes.IsValid() { // of a log in segments
-		lock := (*sync.Mutex)(unsafe.Pointer(writes.UnsafeAddr()))
-		lock.Lock()
-		return sync.OnceFunc(lock.Unlock)
-	}
-	held, err := (*bbolt.DB)(engine.FieldByName("conn").UnsafePointer()).Begin(true)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return sync.OnceFunc(func() {
-		if err := held.Rollback(); err != nil {
-			t.Error(err)
-		}
-	})
+	writes := reflect.ValueOf(n.logs).Elem().FieldByName("engine").FieldByName("writes")
+	lock := (*sync.Mutex)(unsafe.Pointer(writes.UnsafeAddr()))
+	lock.Lock()
+	return sync.OnceFunc(lock.Unlock)
 }
 
 // waitsForLog tells whether a write to the raft log is held up: the probes of a disk

@@ -109,6 +109,7 @@ func (c *testCluster) mustBeRebuilt(i int, only assertion.Hash) {
 // A node whose applied entries the cluster does not have notices it by their term, at the
 // first entry that is to be cut.
 func TestAHistoryThatWasCutIsNoticedByTerm(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	hashes := write(t, c.leader(), 0, 20)
 	c.waitEqual()
@@ -125,6 +126,7 @@ func TestAHistoryThatWasCutIsNoticedByTerm(t *testing.T) {
 
 // Where the terms are the same, as when two nodes led in one, the states tell.
 func TestAHistoryThatWasCutIsNoticedByItsDigest(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	write(t, c.leader(), 0, 20)
 	c.waitEqual()
@@ -142,6 +144,7 @@ func TestAHistoryThatWasCutIsNoticedByItsDigest(t *testing.T) {
 // Where the others are no majority without it, it neither answers nor gives up what it
 // has: it says who has what, and waits.
 func TestAHistoryThatWasCutIsKeptUntilAMajorityHasAnother(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	write(t, c.leader(), 0, 20)
 	c.waitEqual()
@@ -177,6 +180,7 @@ func TestAHistoryThatWasCutIsKeptUntilAMajorityHasAnother(t *testing.T) {
 // A leader that has another state than the others is told to stop. If the next leader
 // says that nothing is wrong, it serves again.
 func TestALeaderWithAnotherHistoryHandsOver(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	hashes := write(t, c.leader(), 0, 20)
 	c.waitEqual()
@@ -190,6 +194,7 @@ func TestALeaderWithAnotherHistoryHandsOver(t *testing.T) {
 
 // Of two voters neither is a majority: an operator says which of them counts.
 func TestOfTwoHistoriesAnOperatorChooses(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 2, nil)
 	write(t, c.leader(), 0, 20)
 	c.waitEqual()

@@ -90,6 +90,7 @@ func TestWithoutQuorumNothingHangsAndNothingIsInvented(t *testing.T) {
 }
 
 func TestANewLeaderServesNoReadBeforeItsFirstEntryIsApplied(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	leader := c.leader()
 	term := leader.appliedTerm.Swap(0) // as if the entry were still on its way
@@ -106,6 +107,7 @@ func TestANewLeaderServesNoReadBeforeItsFirstEntryIsApplied(t *testing.T) {
 }
 
 func TestReadsWaitForTheStateNotForTheQueue(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	for i := range 30 { // raft.AppliedIndex runs ahead of the FSM; a read must not
 		hashes := write(t, c.follower(), 10*i, 3)

@@ -37,6 +37,7 @@ func computed[T any](t *testing.T, n *Node, kind assertion.Kind, decode func([]b
 
 // A gold label reaches the trust in agents on every node, by way of the log.
 func TestGoldLabelsBecomeTrust(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	right := claimtest.Claim(1)
 	write(t, c.leader(), 1, 1)
@@ -57,6 +58,7 @@ func TestGoldLabelsBecomeTrust(t *testing.T) {
 // What is claimed becomes a model of the truth lens on every node, by way of
 // the log; the same claims are not learnt twice.
 func TestClaimsBecomeAModel(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.TruthInterval = 50 * time.Millisecond })
 	for signer := range 3 {
 		for i := range 6 {
@@ -88,6 +90,7 @@ func TestClaimsBecomeAModel(t *testing.T) {
 // The key that a node signs with is in the log of every node, and stays the
 // same when the node comes back.
 func TestNodesRegisterTheirKeys(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	waitFor(t, func() bool {
 		view, err := c.leader().Read(t.Context(), cluster.Consistency{})
@@ -116,6 +119,7 @@ func TestNodesRegisterTheirKeys(t *testing.T) {
 // What was known at a time does not change when more becomes known, also in a
 // cluster where nothing is written between; a time that has not come is refused.
 func TestKnownAtIsFinal(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	write(t, c.leader(), 0, 5)
 	then := uint64(time.Now().Unix())

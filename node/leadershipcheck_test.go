@@ -193,6 +193,7 @@ func TestTheVotersThatAnswerSoonestAreAsked(t *testing.T) {
 
 // In a cluster of three the question of a follower needs no round.
 func TestAFollowerWitnessesItsOwnReadIndex(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	leader, follower := c.leader(), c.follower()
 	written := write(t, follower, 0, 5)
@@ -231,6 +232,7 @@ func TestAFollowerWitnessesItsOwnReadIndex(t *testing.T) {
 // A voter that could not be asked once is asked again while another is silent:
 // their leader has its majority.
 func TestOneFaultBesideASilentVoterFailsNoRead(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	leader, follower := c.leader(), c.follower()
 	written := write(t, leader, 0, 5)
@@ -253,6 +255,7 @@ func TestOneFaultBesideASilentVoterFailsNoRead(t *testing.T) {
 
 // Voters of a version that cannot tell its term store an entry instead.
 func TestAnOlderVoterConfirmsByAnEntry(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	leader := c.leader()
 	written := write(t, leader, 0, 5)
@@ -270,6 +273,7 @@ func TestAnOlderVoterConfirmsByAnEntry(t *testing.T) {
 
 // With five voters a follower and the leader are no majority.
 func TestAWitnessOfFiveVotersIsNotEnough(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 5, nil)
 	leader, follower := c.leader(), c.follower()
 	written := write(t, leader, 0, 5)
@@ -280,6 +284,7 @@ func TestAWitnessOfFiveVotersIsNotEnough(t *testing.T) {
 }
 
 func TestATermIsToldOnlyToThoseWhoMeanThisNode(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 1, nil)
 	n := c.nodes[0]
 	for name, test := range map[string]struct {

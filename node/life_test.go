@@ -20,6 +20,7 @@ import (
 )
 
 func TestThreeNodesFormOneClusterAndShareWrites(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	id := c.leader().ClusterID()
 	for i, n := range c.nodes {
@@ -49,6 +50,7 @@ func TestANewClusterElectsItsFirstLeaderAtOnce(t *testing.T) {
 }
 
 func TestLosingTheLeaderLosesNothing(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	hashes := write(t, c.leader(), 0, 50)
 	lost := c.number(c.leader())
@@ -64,6 +66,7 @@ func TestLosingTheLeaderLosesNothing(t *testing.T) {
 }
 
 func TestAFourthNodeJoinsAsVoter(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	hashes := write(t, c.leader(), 0, 30)
 	c.add(func(cfg *Config) { cfg.BootstrapExpect = 3 }) // the settings of the others
@@ -76,6 +79,7 @@ func TestAFourthNodeJoinsAsVoter(t *testing.T) {
 }
 
 func TestANodeAwayPastTruncationCatchesUpFromASnapshot(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, func(_ int, cfg *Config) {
 		cfg.SnapshotInterval, cfg.SnapshotThreshold, cfg.TrailingLogs = 20*time.Millisecond, 16, 4
 	})
@@ -104,6 +108,7 @@ func TestANodeAwayPastTruncationCatchesUpFromASnapshot(t *testing.T) {
 }
 
 func TestStopHandsLeadershipOver(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	leader := c.leader()
 	term := leader.raft.CurrentTerm()
@@ -130,6 +135,7 @@ func TestStopHandsLeadershipOver(t *testing.T) {
 }
 
 func TestOneNodeIsAClusterAndResumes(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 1, nil)
 	hashes := write(t, c.nodes[0], 0, 10)
 	id, before := c.nodes[0].ClusterID(), c.waitEqual()
@@ -146,6 +152,7 @@ func TestOneNodeIsAClusterAndResumes(t *testing.T) {
 }
 
 func TestNodesOfAnotherClusterAreRefused(t *testing.T) {
+	t.Parallel()
 	a := startCluster(t, 1, nil)
 	b := startCluster(t, 1, nil)
 	own := b.nodes[0]
@@ -173,6 +180,7 @@ func TestNodesOfAnotherClusterAreRefused(t *testing.T) {
 }
 
 func TestJoinThroughAnHTTPAddressIsExplained(t *testing.T) {
+	t.Parallel()
 	web := httptest.NewServer(http.NotFoundHandler())
 	defer web.Close()
 	c := startCluster(t, 1, nil)
@@ -183,6 +191,7 @@ func TestJoinThroughAnHTTPAddressIsExplained(t *testing.T) {
 }
 
 func TestDataDirectoryIsLockedAndKeepsItsName(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 1, nil)
 	second := c.configs[0]
 	second.ClusterAddr = strings.Replace(second.ClusterAddr, portOf(second.ClusterAddr), strconv.Itoa(reservePorts(t).ClusterPort()), 1)

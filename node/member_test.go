@@ -70,6 +70,7 @@ func mustAllHold(c *testCluster, hashes []assertion.Hash) {
 }
 
 func TestANodeThatLostItsDiskComesBackByItself(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	hashes := write(t, c.leader(), 0, 10)
 	lost := c.number(c.follower())
@@ -95,6 +96,7 @@ func TestANodeThatLostItsDiskComesBackByItself(t *testing.T) {
 // One node is away, another loses its disk, the third, which alone has what was
 // acknowledged meanwhile, goes away as well: the two that are there must not go on.
 func TestANodeThatLostItsDiskDoesNotElect(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	keeper := c.number(c.leader())
 	away, lost := (keeper+1)%3, (keeper+2)%3
@@ -112,6 +114,7 @@ func TestANodeThatLostItsDiskDoesNotElect(t *testing.T) {
 }
 
 func TestAnOlderCopyOfADiskDoesNotElect(t *testing.T) {
+	t.Parallel()
 	t.Run("that starts first", func(t *testing.T) { // and has spoken with nobody when it is asked for its vote
 		olderCopyDoesNotElect(t, func(c *testCluster, older, away int) {
 			c.start(older)
@@ -159,6 +162,7 @@ func olderCopyDoesNotElect(t *testing.T, start func(c *testCluster, older, away 
 // The limit of what others remember (docs/safety.md): the only one who heard of what an
 // older copy lacks is away too. The rest goes on without it, and it keeps what it has.
 func TestAnOlderCopyThatNobodyRemembersIsNotRecognised(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	keeper := c.number(c.leader())
 	away, older := (keeper+1)%3, (keeper+2)%3
@@ -190,6 +194,7 @@ func TestAnOlderCopyThatNobodyRemembersIsNotRecognised(t *testing.T) {
 }
 
 func TestALogThatIsLostAloneIsNoMember(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	hashes := write(t, c.leader(), 0, 10)
 	lost := c.number(c.follower())
@@ -207,6 +212,7 @@ func TestALogThatIsLostAloneIsNoMember(t *testing.T) {
 }
 
 func TestAllNodesComeBackAtOtherAddresses(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	hashes := write(t, c.leader(), 0, 10)
 	for i := range c.nodes {
@@ -229,6 +235,7 @@ func TestAllNodesComeBackAtOtherAddresses(t *testing.T) {
 }
 
 func TestOfTwoProcessesOfOneMemberTheLaterStops(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	i := c.number(c.follower())
 	cfg := c.configs[i]
@@ -261,6 +268,7 @@ func TestOfTwoProcessesOfOneMemberTheLaterStops(t *testing.T) {
 
 // The autopilot decides by a picture that is some seconds old.
 func TestAMemberThatWasRemovedIsNotPromoted(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	leader, gone := c.leader(), c.follower()
 	server, err := leader.memberNamed(gone.id)

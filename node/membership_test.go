@@ -49,6 +49,7 @@ func change(t *testing.T, n *Node, action, id string) MemberResponse {
 }
 
 func TestAReadReplicaIsNeverPromoted(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 1, nil)
 	hashes := write(t, c.leader(), 0, 10)
 	replica := c.add(func(cfg *Config) { cfg.NonVoter = true })
@@ -73,6 +74,7 @@ func TestAReadReplicaIsNeverPromoted(t *testing.T) {
 }
 
 func TestADemotedNodeStaysANonVoterUntilItIsPromoted(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	leader, follower := c.leader(), c.follower()
 	i := c.number(follower)
@@ -106,6 +108,7 @@ func TestADemotedNodeStaysANonVoterUntilItIsPromoted(t *testing.T) {
 }
 
 func TestARemovedNodeServesNothingAndDoesNotComeBack(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	hashes := write(t, c.leader(), 0, 10)
 	gone := c.follower()
@@ -150,6 +153,7 @@ func TestARemovedNodeServesNothingAndDoesNotComeBack(t *testing.T) {
 }
 
 func TestTheGuardsOfALeader(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	leader := c.leader()
 	refused := func(req MemberRequest, want error) {
@@ -186,6 +190,7 @@ func TestTheGuardsOfALeader(t *testing.T) {
 // A transfer that raft has not begun is told as such: the request goes on to the
 // leader.
 func TestATransferIsBegunByTheLeaderAlone(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	leader := c.leader()
 	for _, n := range c.up() {
@@ -204,6 +209,7 @@ func TestATransferIsBegunByTheLeaderAlone(t *testing.T) {
 }
 
 func TestADeadNodeIsRemovedInTimeAndNotBelowTheSmallestQuorum(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.DeadAfter = 300 * time.Millisecond })
 	fourth := c.add(func(cfg *Config) { cfg.DeadAfter = 300 * time.Millisecond })
 	waitFor(t, func() bool { return c.suffrageOf(fourth.id) == "voter" })

@@ -294,6 +294,7 @@ func TestAMendedLogHasWhatTheStateLacks(t *testing.T) {
 
 // The only voter has nobody who could send what its log has lost: it does not go on.
 func TestTheOnlyVoterDoesNotGoOnWithoutWhatItAcknowledged(t *testing.T) {
+	t.Parallel()
 	logtest.EachKind(t, func(t *testing.T, kind string) {
 		c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.LogStore, cfg.logSegmentBytes = kind, logtest.SmallSegment })
 		write(t, c.leader(), 0, 1)
@@ -339,6 +340,7 @@ func flipAfter(text string, bytesOn int) func([]byte) []byte {
 // A node whose disk has damaged its log while it was down comes back with everything: as
 // the member that it was, or as another one if nothing of the log can be read.
 func TestANodeWithADamagedLogComesBack(t *testing.T) {
+	t.Parallel()
 	logtest.EachKind(t, func(t *testing.T, kind string) {
 		c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.LogStore, cfg.logSegmentBytes = kind, logtest.SmallSegment })
 		var hashes []assertion.Hash
@@ -375,6 +377,7 @@ func TestANodeWithADamagedLogComesBack(t *testing.T) {
 // A leader that meets a damaged entry which its snapshot holds sends the snapshot instead.
 // For another one it starts over.
 func TestADamagedEntryIsNeverSent(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 1, nil)
 	write(t, c.leader(), 0, 10)
 	n := c.nodes[0]

@@ -31,6 +31,7 @@ func giveAway(t *testing.T, tree string) {
 // What root does with the data of a stopped node leaves files that the node's own user
 // can open.
 func TestTheDataStaysItsOwners(t *testing.T) {
+	t.Parallel()
 	if os.Geteuid() != 0 {
 		t.Skip("only root can make files for others")
 	}

@@ -22,6 +22,7 @@ import (
 // A recovery keeps the member and what it promised. What it owes, and only the lost ones
 // had, does not keep it from leading once an operator has given them up.
 func TestARecoveredNodeWaitsForNobody(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	hashes := write(t, c.leader(), 0, 5)
 	left := c.nodes[0]
@@ -59,6 +60,7 @@ func TestARecoveredNodeWaitsForNobody(t *testing.T) {
 
 // Without being told to go ahead, a recovery says how far the logs of the others reached.
 func TestARecoverySaysWhatTheOthersHold(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	write(t, c.leader(), 0, 5)
 	c.waitEqual()
@@ -89,6 +91,7 @@ func TestARecoverySaysWhatTheOthersHold(t *testing.T) {
 // A node that was alone and has lost its log, or has an older copy of it, has nobody to take
 // its data from. A new cluster can be made of the state.
 func TestAStateWithoutItsLogIsRecovered(t *testing.T) {
+	t.Parallel()
 	for name, started := range map[string]bool{"set aside": true, "before a start": false} {
 		for _, older := range []bool{true, false} {
 			t.Run(fmt.Sprintf("%s, older copy %v", name, older), func(t *testing.T) {
@@ -146,6 +149,7 @@ func TestAStateWithoutItsLogIsRecovered(t *testing.T) {
 // found done, until the node was started. The node is another member than those that the
 // backup or an earlier restore knew by its name.
 func TestARestoreIsRepeated(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 1, nil)
 	write(t, c.leader(), 0, 5)
 	c.halt(0)
@@ -195,6 +199,7 @@ func TestARestoreIsRepeated(t *testing.T) {
 // A state and a log that went on otherwise are not mixed: the state is read alone, and no
 // backup claims to be one history.
 func TestAStateIsNotContinuedByAnotherHistory(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 1, nil)
 	hashes := write(t, c.leader(), 0, 5)
 	c.halt(0)

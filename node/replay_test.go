@@ -63,6 +63,7 @@ func (c *testCluster) answersNothing(i int, why string) {
 }
 
 func TestAKilledNodeServesWhatItServedWithoutALeader(t *testing.T) {
+	t.Parallel()
 	c, hashes := crashed(t)
 	c.start(0)
 	waitFor(t, func() bool {
@@ -85,6 +86,7 @@ func TestAKilledNodeServesWhatItServedWithoutALeader(t *testing.T) {
 // What a killed node had served is in its log alone until it is applied again. A leader with
 // another history neither cuts it off nor replaces it by a snapshot.
 func TestAKilledNodeKeepsWhatItServedBeforeItIsApplied(t *testing.T) {
+	t.Parallel()
 	c, _ := crashed(t)
 	m, err := newMetrics(nil)
 	if err != nil {
@@ -115,6 +117,7 @@ func TestAKilledNodeKeepsWhatItServedBeforeItIsApplied(t *testing.T) {
 }
 
 func TestANodeThatCannotKnowWhatItServedWaitsForALeader(t *testing.T) {
+	t.Parallel()
 	c, hashes := crashed(t)
 	if err := os.Remove(filepath.Join(c.configs[0].DataDir, "committed")); err != nil {
 		t.Fatal(err)
@@ -140,6 +143,7 @@ func TestANodeThatCannotKnowWhatItServedWaitsForALeader(t *testing.T) {
 // An earlier version goes on with the log and leaves the file committed as it is: what that
 // says is too little afterwards.
 func TestANodeThatAnEarlierVersionServedWaitsForALeader(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.LogStore = raftlog.Bolt })
 	hashes := write(t, c.leader(), 0, 5)
 	c.waitEqual()

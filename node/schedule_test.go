@@ -26,6 +26,7 @@ func (c *listing) Names(ctx context.Context) ([]string, error) {
 // A backup that says it was taken in the future, by a node whose clock was ahead,
 // does not keep the next one away; and each run reads the store once.
 func TestABackupOfTheFutureIsNotTheLastSuccess(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 1, nil)
 	defer c.stop()
 	n, dir := c.nodes[0], t.TempDir()
@@ -76,6 +77,7 @@ func TestABackupOfTheFutureIsNotTheLastSuccess(t *testing.T) {
 // A newest backup that lost something does not keep the next one away: neither
 // because the state is the same, nor because it is young.
 func TestAnIncompleteBackupIsReplaced(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 1, nil)
 	defer c.stop()
 	n, dir := c.nodes[0], t.TempDir()

@@ -16,6 +16,7 @@ import (
 // A leader whose snapshot is damaged, and whose state is not, takes another one for the
 // node that needs it.
 func TestADamagedSnapshotIsReplaced(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.TrailingLogs = 5 })
 	hashes := write(t, c.leader(), 0, 10)
 	behind := c.number(c.follower())
@@ -52,6 +53,7 @@ func TestADamagedSnapshotIsReplaced(t *testing.T) {
 
 // The look at everything that a node takes now and then finds what nobody reads.
 func TestAScrubFindsWhatNobodyReads(t *testing.T) {
+	t.Parallel()
 	for part, damage := range map[string]func(t *testing.T, cfg *Config){
 		damagedLog: func(t *testing.T, cfg *Config) {
 			changeFiles(t, logtest.Files(t, cfg.DataDir), flipAfter("subject-", 0))

@@ -15,6 +15,7 @@ import (
 // The settings that count entries allow the whole log here; only its bytes make
 // snapshots due.
 func TestTheLogStaysWithinItsBytes(t *testing.T) {
+	t.Parallel()
 	logtest.EachKind(t, func(t *testing.T, kind string) {
 		const bytes = 256 << 10
 		c := startCluster(t, 1, func(_ int, cfg *Config) {
@@ -56,6 +57,7 @@ func logBytes(t *testing.T, n *Node) (used float64) {
 }
 
 func TestASnapshotIsInstalledOnlyIfItBringsSomething(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 1, nil)
 	n := c.nodes[0]
 	write(t, n, 0, 10)
@@ -80,6 +82,7 @@ func TestASnapshotIsInstalledOnlyIfItBringsSomething(t *testing.T) {
 
 // A snapshot that was long under way reaches a follower that has more by now.
 func TestALateSnapshotUndoesNothing(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, nil)
 	leader := c.leader()
 	hashes := write(t, leader, 0, 10)
@@ -104,6 +107,7 @@ func TestALateSnapshotUndoesNothing(t *testing.T) {
 // A follower whose log begins after the snapshot that it is sent cannot go on from
 // there. The leader notices and takes a newer one.
 func TestALeaderTakesANewerSnapshotForAFollowerThatHasMore(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.TrailingLogs, cfg.SnapshotInterval = 1, time.Hour })
 	leader, f := c.leader(), c.follower()
 	write(t, leader, 0, 10)

@@ -52,6 +52,7 @@ func half(content []byte) []byte { return content[:len(content)/2] }
 // A member whose state alone is damaged keeps its vote, wherever the state comes from:
 // the others elect a leader that needs it.
 func TestADamagedStateDoesNotCostTheVote(t *testing.T) {
+	t.Parallel()
 	for name, damage := range map[string]func(t *testing.T, state string){
 		"the state": func(t *testing.T, state string) {
 			for _, path := range globbed(t, filepath.Join(state, "db-*", "*.sst")) {
@@ -128,6 +129,7 @@ func TestADamagedStateDoesNotCostTheVote(t *testing.T) {
 
 // Damage that a reader meets ends the node, and the next start builds the state anew.
 func TestARunningNodeThatMeetsADamagedStateStartsOver(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 1, nil)
 	hashes := write(t, c.leader(), 0, 100)
 	n := c.nodes[0]
@@ -162,6 +164,7 @@ func TestARunningNodeThatMeetsADamagedStateStartsOver(t *testing.T) {
 
 // The small files beside the log and the state cost nothing but what they say.
 func TestDamagedSmallFilesCostNothing(t *testing.T) {
+	t.Parallel()
 	c := startCluster(t, 1, nil)
 	hashes := write(t, c.leader(), 0, 10)
 	member := c.nodes[0].member
