@@ -109,6 +109,19 @@ after_the_gossip_key() {
   expect voters "$(voters)" "db1 db2 db3"
 }
 
+# Raft logs are not compressed, so grep finds a name there. tests/clustertest searches the other files.
+nodes_that_hold() { { grep -rl "$1" machines/db[123]/var || true; } | cut -d/ -f2 | sort -u | xargs; }
+before_erasure() {
+  claim "Jane Doe" 42
+  for i in 1 2 3; do expect "the claims on db$i" "$(values "Jane Doe" --url "https://$NETWORK$i:18180")" 42; done
+  expect "nodes with the name" "$(nodes_that_hold "Jane Doe")" "db1 db2 db3"
+}
+after_erasure() {
+  expect "nodes with the name" "$(nodes_that_hold "Jane Doe")" ""
+  expect "erased claims" "$(values "Jane Doe")" ""
+  expect backups "$(compgen -G 'backups/stemedb-backup-*' | wc -l)" 2
+}
+
 after_which_log_store() {
   expect "the logs" "$(basename -a machines/db[123]/var/lib/stemedb/raft* | xargs)" "raft-wal raft.db raft-wal"
 }
