@@ -75,10 +75,15 @@
 //
 // # Cost
 //
-// On two cores of a shared EPYC, real disk: applying takes 45-60 µs a claim,
-// decoding and hashing included, whether entries hold 1 claim or 100 (BenchmarkApplyBatch);
-// a snapshot takes 8-12 ms at 1,000, 10,000 and 100,000 claims alike
-// (BenchmarkSnapshot).
+// BenchmarkIngest measures the processor time of a claim, from decoding to compaction:
+//
+//	GOGC=50 go test ./fsm -run '^$' -bench Ingest -benchtime 200000x
+//
+// In batches of 100, flushes and compactions take a third of it, and inserts into Pebble's
+// memtable a quarter. Both grow with the number of keys that a claim writes.
+//
+// On two cores of a shared EPYC with a real disk, a snapshot takes 8-12 ms at 1,000, 10,000
+// and 100,000 claims alike (BenchmarkSnapshot).
 //
 // # What it must never do
 //

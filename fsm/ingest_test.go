@@ -14,7 +14,7 @@ import (
 )
 
 // loadClaim is claim i of a load like that of load-test: 1,000 subjects take turns, and each
-// question gets 20 claims from as many sources and agents, with 5 different texts of 256 bytes.
+// question gets 20 claims from as many sources and 8 agents, with 5 different texts of 256 bytes.
 // Nothing here verifies signatures, so they are only noise of the right size.
 func loadClaim(i uint64) *assertion.Assertion {
 	const subjects, perQuestion, texts, agents = 1000, 20, 5, 8

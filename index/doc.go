@@ -20,12 +20,16 @@
 //   - Where the terms of the log's entries changed, as far as it was applied: by them
 //     two histories are told apart.
 //   - Batches (one writer), views (any number of readers), iterators, cursors,
-//     checkpoints.
+//     checkpoints. Readers do not wait for an open batch.
+//   - What spares the writer most of its reads (batch_reads.go): a filter of the stored
+//     hashes, at two bytes a claim, and a cache of recently written support.
 //
 // # Invariants
 //
 //   - A batch is all or nothing, and the applied log entry is in the same
 //     batch: after any crash the index is exactly that of some log entry.
+//   - Once the index is open, every write goes through a Batch: the filter and the cache
+//     take a key that they have not seen for missing. No result depends on what they hold.
 //   - The write-ahead log is off. The raft log is one, and what a crash takes
 //     from the memtable is applied again from there. Flush makes everything
 //     applied durable.
@@ -57,13 +61,12 @@
 //
 // Measured by
 //
-//	go test ./index -run xxx -bench 'Assert$|Read$|Tally|View' -million
+//	go test ./index -run xxx -bench 'Read$|Tally|View' -million
 //
 // on 2 cores (AMD EPYC), with one signer a claim, small values and 128 MiB of
 // cache. The figures of reads at a million claims include reading blocks that the
-// cache does not hold.
+// cache does not hold. Package fsm has the cost of writes.
 //
-//	applying a claim, batches of 1 / 16 / 100      41 / 42 / 43 µs of processor time
 //	disk for each claim, compacted, at 10 k / 100 k / 1 M   319 / 383 / 267 B
 //	Get by hash, random, at 10 k / 100 k / 1 M     4.6 / 5.4 / 8.2 µs
 //	first page of 100 claims of a subject          0.23 / 0.24 / 0.24 ms
