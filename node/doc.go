@@ -108,8 +108,9 @@
 //   - An entry that was served stays in the log, and a node with another history than
 //     the cluster answers nothing. Its data may be the last copy: it is set aside, never
 //     removed, and only when a majority has the history of the leader.
-//   - A purge drops log entries only once a snapshot covers them, and the node votes and
-//     serves throughout. A node that has heard of an erasure answers no read from before it.
+//   - A purge drops log entries only once a snapshot covers them and a later one is
+//     committed, and the node votes and serves throughout. A node that has heard of an
+//     erasure answers no read from before it.
 //   - A promise is on disk before it is heard: raft hears nobody before this node is
 //     a member or has promised itself to the founding of a cluster, and before it
 //     has asked the others once what they remember of it.

@@ -207,6 +207,9 @@ func (p *purge) rewriteLog(ctx context.Context) error {
 	if p.logs.Purged(p.index) {
 		return nil
 	}
+	if err := p.commitSuccessor(ctx); err != nil {
+		return err
+	}
 	if !p.snapshotted || errors.Join(p.owing(), p.history.err()) != nil {
 		return errPurgeWaits
 	}
@@ -227,6 +230,22 @@ func (p *purge) rewriteLog(ctx context.Context) error {
 	if err = p.logs.Purge(ctx, p.index); errors.Is(err, raftlog.ErrReopen) {
 		p.startOver(err)
 	}
+	return err
+}
+
+// commitSuccessor makes sure that a committed entry stays in the log. Raft compares logs by their
+// entries, not by snapshots: a follower with only uncommitted ones refuses appends until it gets a
+// newer snapshot, and a leader that needs it for the quorum could never take one.
+func (p *purge) commitSuccessor(ctx context.Context) error {
+	if p.fsm.AppliedIndex() > p.index {
+		return nil
+	}
+	if !p.leads() {
+		return fmt.Errorf("%w for the leader", errPurgeWaits)
+	}
+	ctx, cancel := context.WithTimeout(ctx, p.cfg.WriteTimeout)
+	defer cancel()
+	_, err := p.propose(ctx, fsm.EncodeTermStart(p.unixNow(), p.id)) // it changes no record
 	return err
 }
 

@@ -169,6 +169,30 @@ func erasureLeavesNothing(t *testing.T, settings map[string]string) {
 	c.mustBeRidOfPerson()
 }
 
+// Without a committed entry, a follower could not compare its log with the leader's.
+func TestPurgingAnIdleClusterLeavesAnEntryInTheLog(t *testing.T) {
+	t.Parallel()
+	c := Start(t, Options{})
+	c.WaitNodeKeys()
+	c.writeAboutPerson(1)
+	c.WaitEqual()
+	erased, err := c.Client().Erase(t.Context(), v1.EraseRequest{Subjects: []string{person}, Reason: "ticket 17"})
+	c.do(err)
+	c.waitPurged()
+	leader := c.Leader()
+	for _, n := range append(c.Followers(), leader) { // no election adds an entry
+		c.Kill(n)
+	}
+	logs, err := raftlog.Open(leader.DataDir, raftlog.Options{})
+	c.do(err)
+	first, _, err := logs.Bounds()
+	c.do(errors.Join(err, logs.Close()))
+	if first == 0 {
+		t.Errorf("the log is empty after the erasure at %d", erased.Index)
+	}
+	c.mustBeRidOfPerson()
+}
+
 func TestRestoresApplyLaterErasures(t *testing.T) {
 	t.Parallel()
 	scheduled, own, apart := t.TempDir(), t.TempDir(), t.TempDir()
