@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cluster"
@@ -185,6 +186,20 @@ func TestErasingASubjectTakesItsOwnSourcesAndModels(t *testing.T) {
 	prints(t, "erased", fmt.Sprint(got.Claims, got.Entries, got.Kept), "2 map[source:1 truth:1] [eva_roth]")
 	if feed := f.get("/v1/feed").Body.String(); strings.Contains(feed, "Interview") || strings.Contains(feed, "computed") {
 		t.Error(feed)
+	}
+}
+
+func TestErasingAShortNameKeepsTheRestOfTheAudit(t *testing.T) {
+	redact := api.AuditRedactor([]*assertion.Erasure{{Names: []assertion.NameHash{assertion.HashName("100")}}})
+	for target, want := range map[string]bool{
+		"/v1/query?subject=100": true, "/v1/subjects/100": true,
+		"/v1/query?subject=Bob&limit=100": false, "/v1/subjects/order:100": false,
+	} {
+		path, query, _ := strings.Cut(target, "?")
+		got := string(redact([]byte(text(t, v1.AuditRecord{Path: path, Query: query}))))
+		if strings.Contains(got, "100") == want {
+			t.Errorf("%s became %s", target, got)
+		}
 	}
 }
 

@@ -26,6 +26,15 @@ func TestNamesAreFoundAsWholeWords(t *testing.T) {
 		{"김민수", "김민숙", false},
 		{"patient:1", "patient:12", false},
 		{"item_1_11", "item_11_1", false},
+		{"Ina", "ask Ina", true},
+		{"Ina", "lives in a house", false},
+		{"Isa", "is_a", false},
+		{"Li Na", "li_na won", true},
+		{"Li Na", "Lina won", false},
+		{"P-7731", "see P7731", true},
+		{"42", "42 years", false},
+		{"李", "行李", false},
+		{"李娜", "李娜的病历", true},
 		{"---", "---", false},
 	} {
 		m := NewNameMatcher(HashName(c.name))

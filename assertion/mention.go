@@ -1,6 +1,7 @@
 package assertion
 
 import (
+	"bytes"
 	"net/url"
 	"regexp"
 	"slices"
@@ -11,7 +12,11 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-const nameContext = "stemedb 2026 erased name v1"
+const (
+	nameContext = "stemedb 2026 erased name v1"
+	// longName is the folded length, in bytes, from which a name rarely occurs by chance.
+	longName = 6
+)
 
 // NameHash recognises a name without holding it. Whoever guesses the name can confirm it.
 type NameHash struct {
@@ -21,10 +26,37 @@ type NameHash struct {
 }
 
 // HashName returns the same hash for names that differ only in case, accents on Latin
-// letters, spaces and punctuation.
+// letters, spaces and punctuation. In a short name a gap between letters counts: Ina is not "in a".
 func HashName(name string) NameHash {
-	folded, _ := foldWords(name)
-	return NameHash{Hash: hashContent(nameContext, folded), Length: len(folded)}
+	folded, words := foldWords(name)
+	return NameHash{Hash: hashWords(folded, words), Length: len(folded)}
+}
+
+// hashWords hashes consecutive words of a folded text.
+func hashWords(folded []byte, words []wordSpan) Hash {
+	if len(words) == 0 {
+		return Hash{}
+	}
+	if run := folded[words[0].start:words[len(words)-1].end]; len(words) == 1 || len(run) >= longName {
+		return hashContent(nameContext, run)
+	}
+	var spaced []byte
+	for _, word := range words {
+		before, _ := utf8.DecodeLastRune(spaced)
+		after, _ := utf8.DecodeRune(folded[word.start:])
+		if len(spaced) > 0 && unicode.IsDigit(before) == unicode.IsDigit(after) { // P-7 is P7
+			spaced = append(spaced, ' ')
+		}
+		spaced = append(spaced, folded[word.start:word.end]...)
+	}
+	return hashContent(nameContext, spaced)
+}
+
+// distinctive reports whether a text that has a folded name is likely to mean it. Erasing the
+// subject 42 must not erase everything that says 42.
+func distinctive(name []byte) bool {
+	const shortestWord = 3
+	return len(name) >= longName || utf8.RuneCount(name) >= shortestWord && bytes.ContainsFunc(name, unicode.IsLetter)
 }
 
 // NameMatcher finds names in texts as whole words: jane_doe is in "Jane Doe's file" and
@@ -45,10 +77,17 @@ func NewNameMatcher(names ...NameHash) *NameMatcher {
 // Except makes the matcher ignore a name where it is a part of this longer one.
 func (m *NameMatcher) Except(longer NameHash) { m.exceptions.add(longer) }
 
+// Is reports whether a whole text is one of the names, however short.
+func (m *NameMatcher) Is(text string) bool {
+	name := HashName(text)
+	return name.Length > 0 && m.names.byLength[name.Length][name.Hash]
+}
+
 // escapes are those of URLs, and those of JSON whose letters would join the next word.
 var escapes = regexp.MustCompile(`%[[:xdigit:]]{2}|\\[bfnrt]|\\u00[01][[:xdigit:]]`)
 
-// Mentions reports whether a text has one of the names, as it stands or unescaped.
+// Mentions reports whether a text has one of the names, as it stands or unescaped. It ignores
+// names of one or two letters, and numbers of up to five digits.
 func (m *NameMatcher) Mentions(text string) bool {
 	if text == "" || m.names.longest == 0 {
 		return false
@@ -108,12 +147,12 @@ func (s *nameSet) add(name NameHash) {
 // find returns the runs of words that are in the set, ordered by their start.
 func (s *nameSet) find(folded []byte, words []wordSpan) (found []wordSpan) {
 	for i, first := range words {
-		for _, last := range words[i:] {
+		for more, last := range words[i:] {
 			run := folded[first.start:last.end]
 			if len(run) > s.longest {
 				break
 			}
-			if hashes := s.byLength[len(run)]; hashes != nil && hashes[hashContent(nameContext, run)] {
+			if hashes := s.byLength[len(run)]; hashes != nil && distinctive(run) && hashes[hashWords(folded, words[i:i+more+1])] {
 				found = append(found, wordSpan{first.start, last.end})
 			}
 		}

@@ -3,7 +3,6 @@ package erasure
 import (
 	"math"
 	"strings"
-	"unicode"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/spelling"
@@ -36,9 +35,9 @@ func withAliases(view View, subjects []string) ([]string, error) {
 	var all []string
 	seen := map[string]bool{}
 	for queue := append([]string(nil), subjects...); len(queue) > 0; queue = queue[1:] {
-		if key := spelling.Loose(queue[0]); !seen[key] {
-			seen[key] = true
-			all, queue = append(all, queue[0]), append(queue, joined[key]...)
+		if name := queue[0]; !seen[name] { // spellings of a short name may differ in their hashes
+			seen[name] = true
+			all, queue = append(all, name), append(queue, joined[spelling.Loose(name)]...)
 		}
 	}
 	return all, nil
@@ -46,39 +45,26 @@ func withAliases(view View, subjects []string) ([]string, error) {
 
 func newNames(subjects []string) *names {
 	n := &names{keys: map[string]bool{}, bare: map[string]*assertion.NameMatcher{}}
-	var searched []assertion.NameHash
 	for _, name := range subjects {
 		n.keys[spelling.Loose(name)] = true
 		n.hashes = append(n.hashes, assertion.HashName(name))
-		if distinctive(name) {
-			searched = append(searched, assertion.HashName(name))
-		}
-		if last := name[strings.LastIndexAny(name, ":/")+1:]; last != name && distinctive(last) {
+		if last := name[strings.LastIndexAny(name, ":/")+1:]; last != name {
 			n.bare[last] = assertion.NewNameMatcher(assertion.HashName(last))
 		}
 	}
-	n.inTexts, n.anywhere = assertion.NewNameMatcher(searched...), assertion.NewNameMatcher(searched...)
 	return n
-}
-
-// distinctive reports whether a text that has a name is likely to mean it. Erasing the
-// subject 42 must not erase everything that says 42.
-func distinctive(name string) bool {
-	const shortestWord, shortestNumber = 3, 6
-	length := assertion.HashName(name).Length
-	return length >= shortestNumber || length >= shortestWord && strings.ContainsFunc(name, unicode.IsLetter)
 }
 
 // cover reports whether a subject is one of the names, or below one as a:b and a/b are below a.
 func (n *names) cover(subject string) bool {
-	if n.keys == nil {
-		return n.anywhere.Mentions(subject)
+	key, isName := subject, n.anywhere.Is
+	if n.keys != nil {
+		key, isName = spelling.Loose(subject), func(loose string) bool { return n.keys[loose] }
 	}
-	key := spelling.Loose(subject)
 	for i := range len(key) {
-		if (key[i] == '/' || key[i] == ':' && !strings.HasPrefix(key[i:], "://")) && n.keys[key[:i]] {
+		if (key[i] == '/' || key[i] == ':' && !strings.HasPrefix(key[i:], "://")) && isName(key[:i]) {
 			return true
 		}
 	}
-	return n.keys[key]
+	return isName(key)
 }

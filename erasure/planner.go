@@ -56,23 +56,27 @@ type statement struct {
 	value              assertion.ObjectValue
 }
 
-func newPlanner(r Request, n *names) *Planner {
-	return &Planner{
-		Summary: Summary{Entries: map[string]int{}}, request: r, names: n, plan: Plan{Names: n.hashes},
-		claims: map[assertion.Hash]bool{}, values: map[statement]bool{}, predicates: map[string]bool{},
-	}
-}
-
 // NewPlanner works out which names a request stands for.
 func NewPlanner(ctx context.Context, view View, r Request) (*Planner, error) {
 	if len(r.Subjects) == 0 {
-		return newPlanner(r, newNames(nil)), nil
+		return newPlanner(ctx, view, r, newNames(nil))
 	}
 	all, err := withAliases(view, r.Subjects)
 	if err != nil {
 		return nil, err
 	}
-	p := newPlanner(r, newNames(all))
+	return newPlanner(ctx, view, r, newNames(all))
+}
+
+func newPlanner(ctx context.Context, view View, r Request, n *names) (*Planner, error) {
+	n.inTexts, n.anywhere = assertion.NewNameMatcher(n.hashes...), assertion.NewNameMatcher(n.hashes...)
+	p := &Planner{
+		Summary: Summary{Entries: map[string]int{}}, request: r, names: n, plan: Plan{Names: n.hashes},
+		claims: map[assertion.Hash]bool{}, values: map[statement]bool{}, predicates: map[string]bool{},
+	}
+	if len(n.hashes) == 0 {
+		return p, nil
+	}
 	// The subjects that stay must be known before any text is read.
 	for cursor := ""; ; {
 		subjects, next, err := view.Subjects("", cursor, page)
@@ -89,10 +93,12 @@ func NewPlanner(ctx context.Context, view View, r Request) (*Planner, error) {
 }
 
 // ByNames plans an erasure from the hashes of names, for data that the cluster never saw.
-// Hashes do not tell a longer name from a narrower subject, so it takes both.
 func ByNames(ctx context.Context, view View, hashes []assertion.NameHash) (*Plan, error) {
-	matcher := assertion.NewNameMatcher(hashes...)
-	return newPlanner(Request{}, &names{hashes: hashes, inTexts: matcher, anywhere: matcher}).Next(ctx, view)
+	p, err := newPlanner(ctx, view, Request{}, &names{hashes: hashes})
+	if err != nil {
+		return nil, err
+	}
+	return p.Next(ctx, view)
 }
 
 // Mentions reports whether a text has one of the names.

@@ -35,9 +35,14 @@ func TestPurgeKeepsAndNamesALogThatItCannotMerge(t *testing.T) {
 	state, stateErr := cfg.openState()
 	logs, logErr := cfg.openLog()
 	succeed(stateErr, logErr)
-	succeed(state.Replay(append(history(1), write(2, name), write(3, "other"))), state.Close(), logs.StoreLog(write(9, name)), logs.Close())
+	entries := history(1)
+	for i, subject := range []string{name, name + ":home", "42", "Ann Lee", "order:42", "Ann Lee Jr"} {
+		entries = append(entries, write(uint64(2+i), subject))
+	}
+	succeed(state.Replay(entries), state.Close(), logs.StoreLog(write(19, name)), logs.Close())
 
-	request := PurgeRequest{Erasures: Erasures{{ID: "e", Reason: "r", Names: []assertion.NameHash{assertion.HashName(name)}}}}
+	names := []assertion.NameHash{assertion.HashName(name), assertion.HashName("42"), assertion.HashName("ann_lee")}
+	request := PurgeRequest{Erasures: Erasures{{ID: "e", Reason: "r", Names: names}}}
 	var kept string
 	for range 2 {
 		err := Purge(t.Context(), cfg, request)
@@ -51,7 +56,7 @@ func TestPurgeKeepsAndNamesALogThatItCannotMerge(t *testing.T) {
 	state, err := cfg.openState()
 	succeed(err)
 	defer state.Close()
-	if _, _, count := state.Current(); count != 1 {
-		t.Errorf("%d claims are left, want the other one", count)
+	if _, _, count := state.Current(); count != 2 {
+		t.Errorf("%d claims are left, want the two on longer names", count)
 	}
 }
