@@ -47,13 +47,13 @@ type factReader struct {
 	names        map[string][]string
 	descriptions map[string]*assertion.Recorded[*assertion.Predicate]
 	titles       map[assertion.Hash]string
-	terms        map[passage][]string
+	terms, words map[passage][]string
 }
 
 func newFactReader(view View) *factReader {
 	return &factReader{
 		view: view, names: map[string][]string{}, titles: map[assertion.Hash]string{}, terms: map[passage][]string{},
-		descriptions: map[string]*assertion.Recorded[*assertion.Predicate]{},
+		descriptions: map[string]*assertion.Recorded[*assertion.Predicate]{}, words: map[passage][]string{},
 	}
 }
 
@@ -181,7 +181,7 @@ func (r *factReader) title(source assertion.Hash) (string, error) {
 func (r *factReader) termsOf(p passage) []string {
 	terms, ok := r.terms[p]
 	if !ok {
-		if terms = p.terms(); p.field != fieldValue {
+		if terms = p.terms(r.words); p.field != fieldValue {
 			r.terms[p] = terms
 		}
 	}

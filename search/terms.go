@@ -3,7 +3,6 @@ package search
 import (
 	"encoding/binary"
 	"math"
-	"slices"
 
 	"github.com/zeebo/blake3"
 
@@ -70,7 +69,11 @@ type passage struct {
 	text  string
 }
 
-func (p passage) terms() (terms []string) {
+// maxKnownWords bounds the tokens whose terms are remembered.
+const maxKnownWords = 20_000
+
+// terms analyses the text. Stemming is most of that work, so known keeps the terms of tokens.
+func (p passage) terms(known map[passage][]string) (terms []string) {
 	tokens := tokenize(p.text)
 	if p.field.keys != "" && len(tokens) > 0 {
 		terms = append(terms, p.field.keys+bounded(nameKey(tokens)))
@@ -82,16 +85,26 @@ func (p passage) terms() (terms []string) {
 		terms = append(terms, termPredicate+p.text)
 	}
 	for _, token := range tokens {
-		for _, word := range append(compoundParts(token), token) {
-			word = fold(word)
-			terms = append(terms, p.field.stems+bounded(stem(word)))
-			if allowedEdits(word) > 0 && alphabetic(word) && !stopWords[word] {
-				terms = append(terms, termVocabulary+word)
+		of, ok := known[passage{p.field, token}]
+		if !ok {
+			if of = p.field.termsOf(token); len(known) < maxKnownWords && len(token) <= maxCompound {
+				known[passage{p.field, token}] = of
 			}
 		}
+		terms = append(terms, of...)
 	}
-	slices.Sort(terms)
-	return slices.Compact(terms)
+	return terms
+}
+
+func (f *field) termsOf(token string) (terms []string) {
+	for _, word := range append(compoundParts(token), token) {
+		word = fold(word)
+		terms = append(terms, f.stems+bounded(stem(word)))
+		if allowedEdits(word) > 0 && alphabetic(word) && !stopWords[word] {
+			terms = append(terms, termVocabulary+word)
+		}
+	}
+	return terms
 }
 
 // bounded replaces the end of a long text by a hash.
