@@ -76,7 +76,11 @@ func (h rpcHandler) ReadIndex(ctx context.Context, req transport.ReadIndexReques
 		at, err = n.reads.wait(ctx)
 	}
 	endSpan(span, err)
-	return transport.ReadIndexResponse{Index: at}, err
+	response := transport.ReadIndexResponse{Index: at}
+	if at <= n.raft.CommitIndex() { // else it came from a successor
+		response.CommittedBy = n.raft.CurrentTerm()
+	}
+	return response, err
 }
 
 // Term implements transport.Handler.
