@@ -41,8 +41,9 @@ func openEngine(dir string) (*engine, error) {
 			"unsafe_batch":           true,
 			"scorchPersisterOptions": map[string]any{"PersisterNapTimeMSec": 500, "PersisterNapUnderNumFiles": 1000},
 			// A low floor keeps a trickle of writes from rewriting thousands of documents each
-			// time; the ceiling bounds the memory and the disk space of one merge.
-			"scorchMergePlanOptions": map[string]any{"FloorSegmentSize": 200, "MaxSegmentSize": 500_000},
+			// time; the ceiling bounds the memory and the disk space of one merge. A query looks
+			// up every term in every segment, so there are half as many as by default.
+			"scorchMergePlanOptions": map[string]any{"FloorSegmentSize": 200, "MaxSegmentSize": 500_000, "MaxSegmentsPerTier": 5},
 		}, e.queue)
 		if err != nil {
 			return err

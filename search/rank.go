@@ -3,10 +3,8 @@ package search
 import (
 	"bytes"
 	"cmp"
-	"iter"
 	"math"
 	"slices"
-	"sync"
 
 	"github.com/RoaringBitmap/roaring/v2"
 )
@@ -63,46 +61,109 @@ func (t *top) sorted() []ranked {
 	return t.kept
 }
 
-// accumulators are slices of zeros with a score for each document number.
-var accumulators = sync.Pool{New: func() any { return new([]float32) }}
+// fewWords is up to how many matching words documents are ranked in sets. The number of
+// sets can double with each word.
+const fewWords = 8
+
+// gain is what matching a word in one way adds to a score.
+type gain struct {
+	docs  *roaring.Bitmap
+	score float32
+}
 
 // rank returns the best of some documents. Each word adds its inverse document frequency
 // times the weight of the best way in which the document matches it.
 func (m *matcher) rank(docs *roaring.Bitmap, limit int) []ranked {
-	pooled, size := accumulators.Get().(*[]float32), int(m.snapshot.size)
-	if len(*pooled) < size {
-		*pooled = make([]float32, size+size/8)
-	}
-	scores := *pooled
-	for _, w := range m.words {
-		slices.SortStableFunc(w.clauses, func(a, b clause) int { return cmp.Compare(b.weight, a.weight) })
-		importance, left := m.importance(w), roaring.And(w.docs, docs)
-		for _, c := range w.clauses {
-			gain := float32(importance * c.weight)
-			for run := range runsOf(roaring.And(c.docs, left)) {
-				for _, doc := range run {
-					scores[doc] += gain
-				}
-			}
-			left.AndNot(c.docs)
-		}
-	}
 	best := newTop(m.snapshot, limit)
-	best.drain(docs, scores)
-	accumulators.Put(pooled)
+	if words := m.gains(); len(words) <= fewWords {
+		best.split(docs, words, 0)
+	} else {
+		best.accumulate(docs, words)
+	}
 	return best.sorted()
 }
 
-// runsOf yields documents in ascending order, many at a time, which spares a call for each.
-func runsOf(docs *roaring.Bitmap) iter.Seq[[]uint32] {
-	return func(yield func([]uint32) bool) {
-		run := make([]uint32, min(docs.GetCardinality(), 1024))
-		for many := docs.ManyIterator(); ; {
-			if n := many.NextMany(run); n == 0 || !yield(run[:n]) {
-				return
-			}
+// gains has those of each word that matches anything. Both are sorted, the highest first.
+func (m *matcher) gains() (words [][]gain) {
+	highestFirst := func(a, b gain) int { return cmp.Compare(b.score, a.score) }
+	for _, w := range m.words {
+		if len(w.clauses) == 0 {
+			continue
+		}
+		importance, gains := m.importance(w), make([]gain, len(w.clauses))
+		for i, c := range w.clauses {
+			gains[i] = gain{c.docs, float32(importance * c.weight)}
+		}
+		slices.SortFunc(gains, highestFirst)
+		words = append(words, gains)
+	}
+	slices.SortStableFunc(words, func(a, b []gain) int { return highestFirst(a[0], b[0]) })
+	return words
+}
+
+// split divides documents that have one score so far by how they match the next word, and
+// drops each set that the remaining words cannot lift among the best.
+func (t *top) split(docs *roaring.Bitmap, words [][]gain, score float32) {
+	if !t.admits(highest(score, words)) {
+		return
+	}
+	if len(words) == 0 {
+		t.offerTied(docs, float64(score))
+		return
+	}
+	for _, g := range words[0] {
+		if !t.admits(highest(score+g.score, words[1:])) {
+			return
+		}
+		switch docs.AndCardinality(g.docs) {
+		case 0:
+		case docs.GetCardinality():
+			t.split(docs, words[1:], score+g.score)
+			return
+		default:
+			t.split(roaring.And(docs, g.docs), words[1:], score+g.score)
+			docs = roaring.AndNot(docs, g.docs)
 		}
 	}
+	t.split(docs, words[1:], score)
+}
+
+// highest is the most that some words can make of a score.
+func highest(score float32, words [][]gain) float64 {
+	for _, gains := range words {
+		score += gains[0].score
+	}
+	return float64(score)
+}
+
+// accumulate scores every document, at a cost that is linear in the words.
+func (t *top) accumulate(docs *roaring.Bitmap, words [][]gain) {
+	scores := make([]float32, t.snapshot.size)
+	for _, gains := range words {
+		left := docs.Clone()
+		for _, g := range gains {
+			for doc := range roaring.And(g.docs, left).Iterate {
+				scores[doc] += g.score
+			}
+			left.AndNot(g.docs)
+		}
+	}
+	negated := least[float32]{limit: t.limit}
+	for doc := range docs.Iterate {
+		negated.add(-scores[doc])
+	}
+	if len(negated.kept) == 0 {
+		return
+	}
+	cutoff, tied := -slices.Max(negated.sorted()), roaring.New()
+	for doc := range docs.Iterate {
+		if score := scores[doc]; score > cutoff {
+			t.offer(doc, float64(score))
+		} else if score == cutoff {
+			tied.Add(doc)
+		}
+	}
+	t.offerTied(tied, float64(cutoff))
 }
 
 // importance is the inverse document frequency of BM25, raised by one so that matching

@@ -11,7 +11,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-func TestRankingBySegmentEqualsSortingEverything(t *testing.T) {
+func TestRankingEqualsSortingEverything(t *testing.T) {
 	random := rand.New(rand.NewPCG(24, 1))
 	r := newStore(t).start(Config{})
 	for _, size := range []int{largeSegment, 7, largeSegment + 100, 30} {
@@ -23,25 +23,38 @@ func TestRankingBySegmentEqualsSortingEverything(t *testing.T) {
 		check(t, r.current().sortSegments(t.Context()))
 	}
 	s := r.current()
-	scores := make([]float32, s.size)
-	for round := range 100 {
-		docs, limit, share := roaring.New(), 1+random.IntN(60), random.Float64()
-		var want []ranked
+	some := func() *roaring.Bitmap {
+		docs, share := roaring.New(), 1.2*random.Float64()
 		for doc := range s.all().Iterate {
-			if random.Float64() < share*share {
+			if random.Float64() < share*share*share {
 				docs.Add(doc)
-				scores[doc] = float32(random.IntN(1 + round))
-				want = append(want, ranked{doc, float64(scores[doc]), s.id(doc)})
 			}
 		}
-		slices.SortFunc(want, bestFirst)
-		best := newTop(s, limit)
-		best.drain(docs, scores)
-		if got := best.sorted(); slices.CompareFunc(got, want[:min(limit, len(want))], bestFirst) != 0 {
-			t.Fatalf("round %d: the best %d are not %v", round, limit, got)
+		return docs
+	}
+	for round := range 150 {
+		m := matcher{snapshot: s, scope: s.all()}
+		for range round % (fewWords + 4) {
+			w := &word{docs: s.all()}
+			for range 1 + random.IntN(3) {
+				w.clauses = append(w.clauses, clause{some(), float64(1+random.IntN(4)) / 3})
+			}
+			m.words = append(m.words, w)
 		}
-		if slices.Max(scores) != 0 {
-			t.Fatalf("round %d: scores are left over", round)
+		docs, limit, words := some(), 1+random.IntN(60), m.gains()
+		var want []ranked
+		for doc := range docs.Iterate {
+			var score float32
+			for _, gains := range words {
+				if i := slices.IndexFunc(gains, func(g gain) bool { return g.docs.Contains(doc) }); i >= 0 {
+					score += gains[i].score
+				}
+			}
+			want = append(want, ranked{doc, float64(score), s.id(doc)})
+		}
+		slices.SortFunc(want, bestFirst)
+		if got := m.rank(docs, limit); slices.CompareFunc(got, want[:min(limit, len(want))], bestFirst) != 0 {
+			t.Fatalf("round %d: the best %d are not %v", round, limit, got)
 		}
 	}
 }

@@ -127,7 +127,8 @@ func (s *Snapshot) addPostings(dictionary segment.TermDictionary, term []byte, i
 // all returns the live documents. It avoids AddRange, whose run containers become slow
 // once deletions have cut them up.
 func (s *Snapshot) all() *roaring.Bitmap {
-	dense := append(slices.Repeat([]uint64{math.MaxUint64}, int(s.size/64)), 1<<(s.size%64)-1)
+	dense := slices.Repeat([]uint64{math.MaxUint64}, int(s.size/64)+1)
+	dense[s.size/64] = 1<<(s.size%64) - 1
 	for _, p := range s.parts {
 		if deleted := p.Deleted(); deleted != nil {
 			for local := range roaring.Values(deleted) {
@@ -136,7 +137,7 @@ func (s *Snapshot) all() *roaring.Bitmap {
 			}
 		}
 	}
-	return roaring.FromDense(dense, true)
+	return roaring.FromDense(dense, false)
 }
 
 // with returns the documents that have any of the terms.

@@ -3,7 +3,6 @@ package search
 import (
 	"cmp"
 	"context"
-	"math"
 	"slices"
 	"time"
 
@@ -53,65 +52,57 @@ func (s *Snapshot) sortSegments(ctx context.Context) error {
 	return nil
 }
 
-// drain offers documents with their scores, which are not negative, and resets those to zero.
-func (t *top) drain(docs *roaring.Bitmap, scores []float32) {
-	lists := make([]shortlist, len(t.snapshot.parts))
+// offerTied offers documents of one score. Of a sorted segment it reads only the names that win.
+func (t *top) offerTied(docs *roaring.Bitmap, score float64) {
+	parts := t.snapshot.parts
+	first := slices.Repeat([]least[uint64]{{limit: t.limit}}, len(parts)) // of place and number
 	var unsorted []uint32
-	at := 0
-	for run := range runsOf(docs) {
-		for len(run) > 0 {
-			p := &t.snapshot.parts[at]
-			inside, _ := slices.BinarySearch(run, p.base+uint32(p.FullSize()))
-			if p.order == nil {
-				unsorted = append(unsorted, run[:inside]...)
-			} else {
-				lists[at].consider(p, run[:inside], scores, t.limit)
-			}
-			if run = run[inside:]; len(run) > 0 {
-				at++
+	buffer, at := make([]uint32, min(docs.GetCardinality(), 1024)), 0
+	many := docs.ManyIterator()
+	for run := buffer[:many.NextMany(buffer)]; len(run) > 0; {
+		p, list := &parts[at], &first[at]
+		inside, _ := slices.BinarySearch(run, p.base+uint32(p.FullSize()))
+		if p.order == nil {
+			unsorted = append(unsorted, run[:inside]...)
+		} else {
+			for _, doc := range run[:inside] {
+				list.add(uint64(p.order[doc-p.base])<<32 | uint64(doc))
 			}
 		}
+		if run = run[inside:]; len(run) > 0 {
+			at++
+		} else {
+			run = buffer[:many.NextMany(buffer)]
+		}
 	}
-	for _, list := range lists {
-		for _, c := range list.best(t.limit) {
-			if !t.offer(c.doc, float64(c.score)) {
+	for _, list := range first {
+		for _, placed := range list.sorted() {
+			if !t.offer(uint32(placed), score) {
 				break
 			}
 		}
 	}
 	for _, doc := range unsorted {
-		t.offer(doc, float64(scores[doc]))
-		scores[doc] = 0
+		t.offer(doc, score)
 	}
 }
 
-// shortlist keeps the best documents of one sorted segment, without reading their names.
-type shortlist struct {
-	kept []contender
-	bar  uint64 // the merit that a document has to beat
+// least keeps the smallest of many values.
+type least[T cmp.Ordered] struct {
+	limit int
+	kept  []T // once there are limit of them, those are sorted
 }
 
-type contender struct {
-	// merit is the score and then the inverted place among ties, as one number.
-	merit uint64
-	doc   uint32
-	score float32
-}
-
-func (l *shortlist) consider(p *part, docs []uint32, scores []float32, limit int) {
-	for _, doc := range docs {
-		score := scores[doc]
-		scores[doc] = 0
-		if merit := uint64(math.Float32bits(score))<<32 | uint64(^p.order[doc-p.base]); merit > l.bar {
-			if l.kept = append(l.kept, contender{merit, doc, score}); len(l.kept) == 2*limit {
-				l.bar = l.best(limit)[limit-1].merit
-			}
+func (l *least[T]) add(value T) {
+	if len(l.kept) < l.limit || value < l.kept[l.limit-1] {
+		if l.kept = append(l.kept, value); len(l.kept)%l.limit == 0 {
+			l.sorted()
 		}
 	}
 }
 
-func (l *shortlist) best(limit int) []contender {
-	slices.SortFunc(l.kept, func(a, b contender) int { return cmp.Compare(b.merit, a.merit) })
-	l.kept = l.kept[:min(len(l.kept), limit)]
+func (l *least[T]) sorted() []T {
+	slices.Sort(l.kept)
+	l.kept = l.kept[:min(len(l.kept), l.limit)]
 	return l.kept
 }

@@ -25,7 +25,7 @@ func TestOnlyLongWorkIsPaused(t *testing.T) {
 		if err := work(free); err != nil || p.Paused != 0 {
 			t.Errorf("short work was paused for %v, %v", p.Paused, err)
 		}
-		if err := work(time.Second); err != nil || p.Paused != 3*time.Second {
+		if err := work(time.Second); err != nil || p.Paused != 7*time.Second {
 			t.Errorf("a second of work was paused for %v, %v", p.Paused, err)
 		}
 		cancel()

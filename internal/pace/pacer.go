@@ -10,10 +10,10 @@ const (
 	free = 20 * time.Millisecond
 	// slice is how long it goes on between two pauses after that.
 	slice = time.Millisecond
-	pause = 3 * slice
+	pause = 7 * slice
 )
 
-// Pacer holds a long loop to about a quarter of a processor. The zero value is ready.
+// Pacer holds a long loop to about an eighth of a processor. The zero value is ready.
 type Pacer struct {
 	// Paused is the sum of the pauses so far.
 	Paused time.Duration
