@@ -145,8 +145,8 @@ func (f *follower) tail(ctx context.Context) error {
 		} else if c.applied == applied { // a backlog, and no writes to make way for
 			continue
 		}
-		if applied = c.applied; !batches.Allow() || restFactor*took > batchInterval {
-			f.yield(ctx, began.Add(took+min(max(restFactor*took, batchInterval), longestRest)), pace.NewGauge().Busy)
+		if applied = c.applied; !batches.Allow() || c.events > page || restFactor*took > batchInterval {
+			f.yield(ctx, began.Add(took+min(restFactor*took, longestRest)), pace.NewGauge().Busy)
 		}
 	}
 }
@@ -182,11 +182,12 @@ func (f *follower) waitForEntry(ctx context.Context, logIndex uint64) error {
 	}
 }
 
-// yield rests until a time, and beyond it while writes arrive at a busy machine.
+// yield rests while writes keep arriving: until a time, and beyond it if the machine is busy.
 func (x *Index) yield(ctx context.Context, until time.Time, busy func() bool) {
-	for limit := time.Now().Add(longestYield); until.Before(limit); until = time.Now().Add(batchInterval) {
+	for limit := time.Now().Add(longestYield); time.Now().Before(limit); {
 		before := x.storeIndex(ctx)
-		if x.rest(ctx, until); ctx.Err() != nil || x.awaited() || x.storeIndex(ctx) == before || !busy() {
+		x.rest(ctx, batchInterval)
+		if ctx.Err() != nil || x.awaited() || x.storeIndex(ctx) == before || !busy() && !time.Now().Before(until) {
 			return
 		}
 	}
@@ -202,8 +203,8 @@ func (x *Index) storeIndex(ctx context.Context) uint64 {
 	return view.Applied().Index
 }
 
-func (x *Index) rest(ctx context.Context, until time.Time) {
-	ctx, cancel := context.WithDeadline(ctx, until)
+func (x *Index) rest(ctx context.Context, d time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, d)
 	defer cancel()
 	for ctx.Err() == nil && !x.awaited() {
 		select {

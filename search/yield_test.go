@@ -16,7 +16,7 @@ func TestIndexingGivesWayOnlyToWritesOnABusyMachine(t *testing.T) {
 		"spare processors":  {false, 5, 0, batchInterval},
 		"no writes":         {true, 0, 0, batchInterval},
 		"a burst of writes": {true, 5, 0, 6 * batchInterval},
-		"endless writes":    {true, 100, 0, longestYield - batchInterval},
+		"endless writes":    {true, 100, 0, longestYield},
 		"a reader waits":    {true, 5, 1, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
