@@ -12,16 +12,17 @@ import (
 func (b *Builder) grouped() *problem {
 	out := b.problem
 	out.questions = make([]question, len(b.questions))
-	for at, i := range b.questAt {
-		if q := b.questions[i]; len(q.voices) > 1 {
-			out.questions[i] = b.group(at, q, b.values[i])
+	for i, q := range b.questions {
+		if len(q.voices) > 1 {
+			out.questions[i] = b.group(i)
 		}
 	}
 	return &out
 }
 
 // group renumbers the values of one question, and finds its gold label among them.
-func (b *Builder) group(at assertion.Question, q question, stated []assertion.ObjectValue) question {
+func (b *Builder) group(place int) question {
+	q, stated := b.questions[place], b.values[place]
 	values := make([]assertion.ValueTally, len(stated), len(stated)+1)
 	for i, object := range stated {
 		values[i].Object = object
@@ -30,17 +31,18 @@ func (b *Builder) group(at assertion.Question, q question, stated []assertion.Ob
 		values[v.value].Tiers[0].Voices++
 		values[v.value].Tiers[0].Confidence += v.weight
 	}
-	label, labelled := b.labels[at]
+	label, labelled := b.goldOf[place]
 	gold := len(values)
 	if labelled {
-		if i := slices.Index(stated, label.Entry.Object); i >= 0 {
+		if i := slices.Index(stated, label); i >= 0 {
 			gold = i
 		} else {
-			values = append(values, assertion.ValueTally{Object: label.Entry.Object})
+			values = append(values, assertion.ValueTally{Object: label})
 		}
 	}
-	rules := b.rulesOf(at.Predicate)
-	countsFor := rules.Counting(at.Predicate, lens.Grouping{}).Join(values)
+	predicate := b.predicates[q.predicate]
+	rules := b.rulesOf(predicate)
+	countsFor := rules.Counting(predicate, lens.Grouping{}).Join(values)
 
 	groups, leaders := map[int]int{}, []int(nil)
 	voices := make([]voice, len(q.voices))

@@ -67,11 +67,16 @@ type Builder struct {
 	keyAt     map[key]int
 	labelled  map[int]int // questions with a label, by predicate
 	sourceAt  map[assertion.Hash]int
-	questAt   map[assertion.Question]int
-	values    [][]assertion.ObjectValue // by question
+	questAt   map[assertion.Hash]int        // by a hash of the names, which holds no pointer
+	goldOf    map[int]assertion.ObjectValue // by question
+	values    [][]assertion.ObjectValue     // by question
 	valueAt   map[stated]int
 	heard     map[heard]struct{}
 	rules     map[string]lens.Rules
+
+	firstVoices slab[voice]
+	firstValues slab[assertion.ObjectValue]
+	texts       textSlab
 }
 
 // heard names a voice on a question.
@@ -88,7 +93,8 @@ type stated struct {
 func NewBuilder(labels []assertion.Recorded[*assertion.Label]) *Builder {
 	b := &Builder{labels: map[assertion.Question]assertion.Recorded[*assertion.Label]{},
 		agentAt: map[assertion.AgentID]int{}, predAt: map[string]int{}, keyAt: map[key]int{}, labelled: map[int]int{}, sourceAt: map[assertion.Hash]int{},
-		questAt: map[assertion.Question]int{}, valueAt: map[stated]int{}, heard: map[heard]struct{}{}, rules: map[string]lens.Rules{}}
+		questAt: map[assertion.Hash]int{}, goldOf: map[int]assertion.ObjectValue{}, valueAt: map[stated]int{},
+		heard: map[heard]struct{}{}, rules: map[string]lens.Rules{}}
 	for _, l := range labels {
 		b.labels[assertion.Question{Subject: l.Entry.Subject, Predicate: l.Entry.Predicate}] = l
 	}
@@ -107,13 +113,15 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 		return true // neither is a vote for one value against the others
 	}
 	at := assertion.Question{Subject: c.Subject, Predicate: c.Predicate}
-	place, known := b.questAt[at]
+	id := assertion.Text(c.Subject + "\x00" + c.Predicate).Key()
+	place, known := b.questAt[id]
 	if !known {
 		place = len(b.questions)
-		b.questAt[at] = place
-		b.questions = append(b.questions, question{predicate: number(b.predAt, &b.predicates, c.Predicate), gold: unlabelled})
-		b.values = append(b.values, nil)
-		if _, labelled := b.labels[at]; labelled {
+		b.questAt[id] = place
+		b.questions = append(b.questions, question{predicate: number(b.predAt, &b.predicates, c.Predicate), gold: unlabelled, voices: b.firstVoices.take()})
+		b.values = append(b.values, b.firstValues.take())
+		if label, labelled := b.labels[at]; labelled {
+			b.goldOf[place] = label.Entry.Object
 			q := &b.questions[place]
 			q.gold, q.fold = unstated, b.labelled[q.predicate]%2
 			b.labelled[q.predicate]++
@@ -151,6 +159,8 @@ func (b *Builder) valueOf(question int, object assertion.ObjectValue) int {
 		if known, ok := b.valueAt[stated{question, object}]; ok || object == values[0] {
 			return known
 		}
+	}
+	if object = b.texts.keep(object); len(values) > 0 {
 		b.valueAt[stated{question, object}] = len(values)
 	}
 	b.values[question] = append(values, object)
