@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"runtime/debug"
 	"sync/atomic"
 	"time"
 
@@ -74,18 +73,6 @@ type process struct {
 	// if a signal came while it stopped for that: it does not start again then.
 	again     error
 	signalled atomic.Bool
-}
-
-// garbagePercent is how much garbage there may be beside what is in use, unless
-// GOGC says otherwise. Most of what a node has in use are the index's blocks and
-// memtables, which the collector does not look into: it may come twice as often
-// as by default, for a node that takes less memory (docs/performance.md).
-const garbagePercent = 50
-
-func boundGarbage() {
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(garbagePercent)
-	}
 }
 
 // serve runs a node until a signal or a failure. Its error carries the exit
