@@ -148,14 +148,7 @@ func (t *top) accumulate(docs *roaring.Bitmap, words [][]gain) {
 			left.AndNot(g.docs)
 		}
 	}
-	negated := least[float32]{limit: t.limit}
-	for doc := range docs.Iterate {
-		negated.add(-scores[doc])
-	}
-	if len(negated.kept) == 0 {
-		return
-	}
-	cutoff, tied := -slices.Max(negated.sorted()), roaring.New()
+	cutoff, tied := nthHighest(docs, scores, t.limit), roaring.New()
 	for doc := range docs.Iterate {
 		if score := scores[doc]; score > cutoff {
 			t.offer(doc, float64(score))
@@ -164,6 +157,21 @@ func (t *top) accumulate(docs *roaring.Bitmap, words [][]gain) {
 		}
 	}
 	t.offerTied(tied, float64(cutoff))
+}
+
+// nthHighest is the nth highest score of some documents, 0 if there are fewer.
+func nthHighest(docs *roaring.Bitmap, scores []float32, n int) float32 {
+	kept := make([]float32, n, 2*n) // the first n are sorted
+	for doc := range docs.Iterate {
+		if scores[doc] > kept[0] {
+			if kept = append(kept, scores[doc]); len(kept) == 2*n {
+				slices.Sort(kept)
+				kept = slices.Delete(kept, 0, n)
+			}
+		}
+	}
+	slices.Sort(kept)
+	return kept[len(kept)-n]
 }
 
 // importance is the inverse document frequency of BM25, raised by one so that matching

@@ -92,19 +92,27 @@ func (s *Snapshot) ok(err error) bool {
 	return err == nil
 }
 
+// finder adds documents of one segment to a set, by their numbers in it.
+type finder func(p *part, into *roaring.Bitmap)
+
 // collect unites the live documents that find adds for each segment.
-func (s *Snapshot) collect(find func(p *part, into *roaring.Bitmap)) *roaring.Bitmap {
+func (s *Snapshot) collect(find finder) *roaring.Bitmap {
+	return s.unite(func(p *part, into *roaring.Bitmap) {
+		if find(p, into); !into.IsEmpty() && p.Deleted() != nil {
+			into.AndNot(p.Deleted())
+		}
+	})
+}
+
+// unite is collect with the deleted documents left in.
+func (s *Snapshot) unite(find finder) *roaring.Bitmap {
 	docs, local := roaring.New(), roaring.New()
 	for i := range s.parts {
 		p := &s.parts[i]
-		if find(p, local); local.IsEmpty() {
-			continue
+		if find(p, local); !local.IsEmpty() {
+			docs.Or(roaring.AddOffset(local, p.base))
+			local = roaring.New()
 		}
-		if deleted := p.Deleted(); deleted != nil {
-			local.AndNot(deleted)
-		}
-		docs.Or(roaring.AddOffset(local, p.base))
-		local = roaring.New()
 	}
 	return docs
 }
@@ -131,7 +139,7 @@ func (s *Snapshot) all() *roaring.Bitmap {
 	dense[s.size/64] = 1<<(s.size%64) - 1
 	for _, p := range s.parts {
 		if deleted := p.Deleted(); deleted != nil {
-			for local := range roaring.Values(deleted) {
+			for local := range deleted.Iterate {
 				doc := p.base + local
 				dense[doc/64] &^= 1 << (doc % 64)
 			}
@@ -141,14 +149,16 @@ func (s *Snapshot) all() *roaring.Bitmap {
 }
 
 // with returns the documents that have any of the terms.
-func (s *Snapshot) with(terms ...string) *roaring.Bitmap {
+func (s *Snapshot) with(terms ...string) *roaring.Bitmap { return s.collect(s.postings(terms)) }
+
+func (s *Snapshot) postings(terms []string) finder {
 	var key []byte
-	return s.collect(func(p *part, into *roaring.Bitmap) {
+	return func(p *part, into *roaring.Bitmap) {
 		for _, term := range terms {
 			key = append(key[:0], term...)
 			s.addPostings(p.terms, key, into)
 		}
-	})
+	}
 }
 
 // between returns the documents with a term from first to last, both included.

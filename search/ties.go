@@ -1,7 +1,6 @@
 package search
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -17,7 +16,7 @@ const (
 	sortInterval = time.Second
 )
 
-// tieOrders has, by segment, the place of each document among equal scores.
+// tieOrders has, by segment, the documents in the order that breaks ties.
 type tieOrders map[uint64][]uint32
 
 func (f *follower) keepSegmentsSorted(ctx context.Context) {
@@ -43,7 +42,7 @@ func (s *Snapshot) sortSegments(ctx context.Context) error {
 			slices.SortFunc(docs, bestFirst)
 			p.order = make([]uint32, len(docs))
 			for place, r := range docs {
-				p.order[r.doc] = uint32(place)
+				p.order[place] = r.doc
 			}
 		}
 		orders[p.Id()] = p.order
@@ -54,55 +53,28 @@ func (s *Snapshot) sortSegments(ctx context.Context) error {
 
 // offerTied offers documents of one score. Of a sorted segment it reads only the names that win.
 func (t *top) offerTied(docs *roaring.Bitmap, score float64) {
-	parts := t.snapshot.parts
-	first := slices.Repeat([]least[uint64]{{limit: t.limit}}, len(parts)) // of place and number
-	var unsorted []uint32
-	buffer, at := make([]uint32, min(docs.GetCardinality(), 1024)), 0
-	many := docs.ManyIterator()
-	for run := buffer[:many.NextMany(buffer)]; len(run) > 0; {
-		p, list := &parts[at], &first[at]
-		inside, _ := slices.BinarySearch(run, p.base+uint32(p.FullSize()))
-		if p.order == nil {
-			unsorted = append(unsorted, run[:inside]...)
-		} else {
-			for _, doc := range run[:inside] {
-				list.add(uint64(p.order[doc-p.base])<<32 | uint64(doc))
+	var dense []uint64
+	for tied := docs.Iterator(); tied.HasNext(); {
+		p, _ := t.snapshot.locate(tied.PeekNext())
+		end := p.base + uint32(p.FullSize())
+		if p.order == nil || docs.Rank(end-1)-docs.Rank(tied.PeekNext()) < 2*uint64(t.limit) {
+			for tied.HasNext() && tied.PeekNext() < end {
+				t.offer(tied.Next(), score)
+			}
+			continue
+		}
+		if dense == nil {
+			dense = make([]uint64, t.snapshot.size/64+1)
+			docs.WriteDenseTo(dense)
+		}
+		wanted := t.limit
+		for _, local := range p.order {
+			if doc := p.base + local; dense[doc/64]>>(doc%64)&1 == 1 {
+				if wanted--; !t.offer(doc, score) || wanted == 0 {
+					break
+				}
 			}
 		}
-		if run = run[inside:]; len(run) > 0 {
-			at++
-		} else {
-			run = buffer[:many.NextMany(buffer)]
-		}
+		tied.AdvanceIfNeeded(end)
 	}
-	for _, list := range first {
-		for _, placed := range list.sorted() {
-			if !t.offer(uint32(placed), score) {
-				break
-			}
-		}
-	}
-	for _, doc := range unsorted {
-		t.offer(doc, score)
-	}
-}
-
-// least keeps the smallest of many values.
-type least[T cmp.Ordered] struct {
-	limit int
-	kept  []T // once there are limit of them, those are sorted
-}
-
-func (l *least[T]) add(value T) {
-	if len(l.kept) < l.limit || value < l.kept[l.limit-1] {
-		if l.kept = append(l.kept, value); len(l.kept)%l.limit == 0 {
-			l.sorted()
-		}
-	}
-}
-
-func (l *least[T]) sorted() []T {
-	slices.Sort(l.kept)
-	l.kept = l.kept[:min(len(l.kept), l.limit)]
-	return l.kept
 }
