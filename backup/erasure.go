@@ -67,11 +67,11 @@ func (r Retention) forecast(all []Found, clusterID string, now time.Time) map[st
 	}
 	gone := map[string]time.Time{}
 	for i, f := range fulls {
-		runs := time.Duration(max(r.Full-(len(fulls)-i), 0)) // after the next one
+		runs := max(r.Full-(len(fulls)-i), 0) // after the next one
 		if young := f.Metadata.Timestamp.Add(r.Within).Sub(next); young >= 0 {
-			runs = max(runs, young/r.Interval+1)
+			runs = max(runs, int(young/r.Interval)+1)
 		}
-		gone[f.Name] = next.Add(runs * r.Interval)
+		gone[f.Name] = next.Add(time.Duration(runs) * r.Interval)
 	}
 	for _, f := range all {
 		if f.Metadata == nil || f.Metadata.ClusterID != clusterID || f.Metadata.Kind != Log {
