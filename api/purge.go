@@ -2,6 +2,7 @@ package api
 
 import (
 	"encoding/json"
+	"io"
 	"net/http"
 	"net/url"
 	"slices"
@@ -33,6 +34,10 @@ func purgeRoute() route {
 func (s *Server) purge(c *call) error {
 	if err := c.ready(); err != nil {
 		return err
+	}
+	// Whoever sends a name here must not take the answer for an erasure.
+	if n, _ := io.CopyN(io.Discard, c.Request().Body, 1); n > 0 {
+		return invalid("body", "this route takes none", "send no body; to erase something, use POST /v1/erasures")
 	}
 	status, err := c.store.PurgeStatus(c.bounded(), c.Request().Method == http.MethodPost)
 	if err != nil {
