@@ -17,8 +17,6 @@ const (
 	maxConfirmed = 1000
 	spareRanks   = 20
 	topValues    = 5
-	// Counting fewClaims that were read anyway is cheaper than reading their sums.
-	fewClaims = 16
 )
 
 // searchCursor is a place in the ranking of one search.
@@ -133,7 +131,7 @@ func (p *searchPlan) confirm(r reader, result *search.Result, c search.Candidate
 
 func (r reader) searchHit(c search.Candidate, claims []*assertion.Claim) (*v1.SearchHit, error) {
 	a := ask{filter: assertion.Filter{Subject: c.Subject, Predicate: c.Predicate}, aliases: true, scan: scannedForBrief}
-	if len(claims) <= fewClaims {
+	if len(claims) == 1 { // spares reading the sums; with more claims, shares could differ from theirs in the last digit
 		a.claims = claims
 	}
 	in, err := r.input(a, lens.NeedsTally)
