@@ -2,6 +2,8 @@ package storm
 
 import (
 	"context"
+	"errors"
+	"os/exec"
 	"syscall"
 )
 
@@ -19,7 +21,12 @@ func kill(_ context.Context, _ *storm, n *node, _ Event) error {
 
 func stop(_ context.Context, _ *storm, n *node, _ Event) error {
 	n.up = false
-	return n.Stop(stopTime)
+	err := n.Stop(stopTime)
+	// The event before may have started the process so recently that it handles no signal yet.
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.Sys().(syscall.WaitStatus).Signal() == syscall.SIGTERM {
+		return nil
+	}
+	return err
 }
 
 func pause(_ context.Context, _ *storm, n *node, _ Event) error { return n.Signal(syscall.SIGSTOP) }
