@@ -20,7 +20,8 @@ import (
 // Finding the conflict of a question costs as much as reading its values, and the claims
 // that hold for a time or deny a value. It is found anew when the number of a few values
 // changes, when a good part of the support does, and otherwise when the claims that came
-// have paid for it.
+// have paid for it. One of a few values that is not listed is looked at with every change:
+// the least support for a value that had been replaced makes it contested.
 const (
 	fewValues  = 64
 	someValues = 1024
@@ -35,7 +36,7 @@ func (t *topic) due(values uint64) bool {
 	switch {
 	case !t.weighed:
 		return true
-	case size <= fewValues && (t.values != values || t.turned), size <= someValues && t.moved*4 >= t.total:
+	case size <= fewValues && (t.values != values || t.turned || t.filed == 0), size <= someValues && t.moved*4 >= t.total:
 		return true
 	}
 	return t.moved*100 >= t.total && t.changes*paidBy >= size
