@@ -68,8 +68,8 @@ func TestSkeptic(t *testing.T) {
 	if tier := got.Claims[0].Tiers[0]; tier.SourceClass != assertion.Clinical || tier.Tier != 1 || tier.Weight != 0.85 || tier.Voices != 2 {
 		t.Errorf("tier %+v", tier)
 	}
-	if got.Explanation.Source != "aggregates" || got.Explanation.At != now || f.store.scanned != 0 {
-		t.Errorf("explanation %+v, %d claims scanned", got.Explanation, f.store.scanned)
+	if got.Explanation.Source != "aggregates" || got.Explanation.At != now || f.store.scanned.Load() != 0 {
+		t.Errorf("explanation %+v, %d claims scanned", got.Explanation, f.store.scanned.Load())
 	}
 	if w.Header().Get(v1.HeaderIndex) != "6" || w.Header().Get(v1.HeaderConsistency) != "linearizable" {
 		t.Errorf("headers %v", w.Header())

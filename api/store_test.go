@@ -12,6 +12,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -50,7 +51,7 @@ type store struct {
 	demands            []cluster.Consistency
 	unready            []v1.Check
 	panics             bool
-	scanned            int
+	scanned            atomic.Int64
 }
 
 func newStore(t testing.TB) *store {
@@ -247,7 +248,7 @@ func (v view) Feed(after assertion.Position, limit int, kinds ...assertion.Kind)
 
 func (v view) Claims(f assertion.Filter, most, scan int) ([]*assertion.Claim, int, bool, error) {
 	claims, scanned, truncated, err := v.View.Claims(f, most, scan)
-	v.store.scanned += scanned
+	v.store.scanned.Add(int64(scanned))
 	return claims, scanned, truncated, err
 }
 
@@ -256,7 +257,7 @@ type fixture struct {
 	t        testing.TB
 	store    *store
 	server   *api.Server
-	log      *bytes.Buffer
+	log      *logBuffer
 	registry *prometheus.Registry
 	audit    *auditlog.Log
 	now      uint64 // the server's clock
@@ -284,7 +285,7 @@ func newFixture(t testing.TB, options ...func(*api.Config)) *fixture {
 // unattached is a Server whose store is not there yet.
 func unattached(t testing.TB, options ...func(*api.Config)) *fixture {
 	t.Helper()
-	f := &fixture{t: t, log: new(bytes.Buffer), registry: prometheus.NewRegistry(), now: now}
+	f := &fixture{t: t, log: new(logBuffer), registry: prometheus.NewRegistry(), now: now}
 	config := api.Config{
 		Version: "test", Now: func() time.Time { return time.Unix(int64(f.now), 0) },
 		Logger: slog.New(slog.NewJSONHandler(f.log, nil)), Registerer: f.registry,
