@@ -39,7 +39,9 @@ COMMANDS := stemedb stemectl pharma-ingest load-test
 LDFLAGS  := -s -w -X $(MODULE)/internal/version.number=$(VERSION) -X $(MODULE)/internal/version.commit=$(COMMIT)
 
 # Packages with goroutines of their own: what the race detector is for. The longest first.
-CONCURRENT := ./node/... ./api ./search ./api/mcp ./api/export ./auth/... ./client/... ./fsm/... ./index/... ./limits/... ./sync/... ./transport/...
+CONCURRENT := ./node/... ./api ./search ./api/mcp ./api/export ./auth/... ./client/... ./fsm/... ./limits/... ./sync/... ./transport/...
+# The index starts no goroutine. These are its tests that read beside the writer.
+INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim
 # Long tests that mostly wait. They start first, so that the others run beside them.
 LONG       := ./tests/clustertest ./node
 # Whole clusters: real ports, real disks, real processes.
@@ -109,6 +111,7 @@ sdk-python-types: $(PYTHON_TOOLS)/installed ## Generate the Python SDK's types f
 
 test-race: ## Run the tests of concurrent packages under the race detector
 	CGO_ENABLED=1 $(GO) test -vet=off -race -timeout 30m $(CONCURRENT)
+	CGO_ENABLED=1 $(GO) test -vet=off -race -run '$(INDEX_READERS)' ./index
 
 build-race: ## Compile for test-race ahead of time
 	CGO_ENABLED=1 $(GO) build -race $(CONCURRENT)
