@@ -76,11 +76,7 @@ func (h rpcHandler) ReadIndex(ctx context.Context, req transport.ReadIndexReques
 		at, err = n.reads.wait(ctx)
 	}
 	endSpan(span, err)
-	response := transport.ReadIndexResponse{Index: at}
-	if at <= n.raft.CommitIndex() { // else it came from a successor
-		response.CommittedBy = n.raft.CurrentTerm()
-	}
-	return response, err
+	return transport.ReadIndexResponse{Index: at}, err
 }
 
 // Term implements transport.Handler.

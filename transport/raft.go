@@ -126,23 +126,6 @@ func (r *RaftTransport) EnterTerm(ctx context.Context, term uint64) error {
 	}
 }
 
-// NoteCommit tells this node's raft that an entry of a leader's term is committed, by the empty
-// append that the leader will send anyway. Raft checks the term and its own log as for any
-// append. If raft is busy, the note is dropped: it is probably storing a newer append.
-func (r *RaftTransport) NoteCommit(leader raft.Server, term, index uint64) {
-	call := raft.RPC{RespChan: make(chan raft.RPCResponse, 1), Command: &raft.AppendEntriesRequest{
-		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(leader.ID), Addr: r.EncodePeer(leader.ID, leader.Address)},
-		Term:      term, PrevLogEntry: index, PrevLogTerm: term, LeaderCommitIndex: index,
-	}}
-	if r.answered(call) {
-		return
-	}
-	select {
-	case r.requests <- call:
-	default:
-	}
-}
-
 // Consumer implements raft.Transport.
 func (r *RaftTransport) Consumer() <-chan raft.RPC { return r.requests }
 
