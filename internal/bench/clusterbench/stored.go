@@ -28,10 +28,11 @@ const (
 	asked = 1000
 	// quiet is for how long the disk may not have changed for compactions to count
 	// as finished; settleWithin bounds the wait.
-	quiet        = 15 * time.Second
-	settleWithin = 5 * time.Minute
-	readyWithin  = 2 * time.Minute
-	mebi         = 1 << 20
+	quiet          = 15 * time.Second
+	settleWithin   = 5 * time.Minute
+	readyWithin    = 2 * time.Minute
+	caughtUpWithin = 20 * time.Minute
+	mebi           = 1 << 20
 )
 
 // storedLevels are the clients of the writes that are compared.
@@ -75,7 +76,10 @@ func storedOf(ctx context.Context, c *config, t *table, store string) error {
 		return err
 	}
 	memory(t, n, "after the measurements")
-	return restarts(ctx, c, t, n)
+	if err := restarts(ctx, c, t, n); err != nil {
+		return err
+	}
+	return newcomer(ctx, t, n)
 }
 
 // compareWithEmpty measures writes to the cluster with the stored claims and to a new
@@ -205,6 +209,33 @@ func restarts(ctx context.Context, c *config, t *table, n *nodes) error {
 		}
 		t.fact("the %s, killed and started again, is ready after %.1f s (median of %.1f)", role, loadtest.Median(took), took)
 	}
+	return nil
+}
+
+// newcomer replaces a follower by an empty node, which gets a snapshot once the log is truncated.
+func newcomer(ctx context.Context, t *table, n *nodes) error {
+	ctx, cancel := context.WithTimeout(ctx, caughtUpWithin)
+	defer cancel()
+	_, follower, err := loadtest.Roles(ctx, n.URLs())
+	if err != nil {
+		return err
+	}
+	replaced := n.Nodes[follower]
+	if err := errors.Join(replaced.Kill(), os.RemoveAll(replaced.DataDir)); err != nil {
+		return err
+	}
+	start := time.Now()
+	if err := replaced.Start(); err != nil {
+		return err
+	}
+	if err := n.WaitReady(ctx, replaced); err != nil {
+		return fmt.Errorf("the newcomer: %w", err)
+	}
+	claims, err := n.agree(ctx)
+	if err != nil {
+		return err
+	}
+	t.fact("a newcomer has all %d claims after %.1f s", claims, time.Since(start).Seconds())
 	return nil
 }
 
