@@ -33,6 +33,10 @@ const (
 	// learnt after it: where claims grow fast, learning takes at most a twentieth of a
 	// processor.
 	truthRest = 19
+	// While the machine is busy and truthFlood claims arrive in each interval, learning waits
+	// for up to truthPatience: requests need the processors, and the model would soon be stale.
+	truthFlood    = 1000
+	truthPatience = time.Minute
 )
 
 // learner remembers what the last model was learnt from.
@@ -46,11 +50,30 @@ type learner struct {
 // resting reports whether it is too soon to learn again.
 func (l *learner) resting(now time.Time) bool { return now.Sub(l.at) < truthRest*l.took }
 
+// writeLoad decides whether learning gives way to writes.
+type writeLoad struct {
+	claims   uint64    // at the last look
+	released time.Time // when learning was last let through
+}
+
+func (w *writeLoad) postpones(claims uint64, busy bool, now time.Time) bool {
+	flood := claims >= w.claims+truthFlood
+	if w.claims = claims; flood && busy && now.Sub(w.released) < truthPatience {
+		return true
+	}
+	w.released = now
+	return false
+}
+
 // keepTruth is the loop behind that.
 func (n *Node) keepTruth() {
 	var l learner
 	forget := func() { l = learner{} } // another leader may learn meanwhile
+	load, gauge := writeLoad{released: time.Now()}, pace.NewGauge()
 	n.whileLeading(n.cfg.TruthInterval, forget, func() {
+		if _, _, claims := n.fsm.Current(); load.postpones(claims, gauge.Busy(), time.Now()) {
+			return
+		}
 		if err := n.refreshTruth(&l); err != nil && n.ctx.Err() == nil && !passes(err) {
 			n.log.Warn("the model of the truth lens was not learnt anew", "error", err)
 		}
