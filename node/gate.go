@@ -292,7 +292,15 @@ func (n *Node) judgeRepeated(r *raft.RequestVoteRequest) error {
 
 // rules are raft's.
 func (n *Node) rules() transport.RaftRules {
-	return transport.RaftRules{Address: n.reachedAt, Hear: n.answered, Say: func(to raft.ServerID, _ any) error {
+	return transport.RaftRules{Address: n.reachedAt, Hear: n.answered, CommitIndex: n.leaderCommitIndex, Say: func(to raft.ServerID, _ any) error {
 		return errors.Join(n.gate.passable(string(to)), n.mayVote(), n.fsm.Incomplete(), n.history.err())
 	}}
+}
+
+// leaderCommitIndex is 0 until this node has led: raft may call it before n.raft is set.
+func (n *Node) leaderCommitIndex() uint64 {
+	if n.appliedTerm.Load() == 0 {
+		return 0
+	}
+	return n.raft.CommitIndex()
 }

@@ -39,6 +39,14 @@ type logForRaft struct {
 	n *Node
 }
 
+// StoreLogs implements raft.LogStore. A leader's followers sync a command while it does itself.
+func (l logForRaft) StoreLogs(entries []*raft.Log) error {
+	if len(entries) == 1 && entries[0].Type == raft.LogCommand && entries[0].Term == l.n.appliedTerm.Load() && l.n.leads() {
+		l.n.raftNet.SendAhead(entries[0])
+	}
+	return l.Store.StoreLogs(entries)
+}
+
 // GetLog implements raft.LogStore. A damaged entry that a snapshot covers counts as removed:
 // raft sends the snapshot instead. For any other one the node starts over and mends its log.
 func (l logForRaft) GetLog(index uint64, entry *raft.Log) error {

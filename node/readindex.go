@@ -152,7 +152,21 @@ func (n *Node) tryReadIndex(ctx context.Context) (uint64, error) {
 	if err != nil {
 		return 0, fmt.Errorf("ask the leader %s: %w", identity.NameOf(id), err)
 	}
+	n.noteCommit(response.CommittedBy, response.Index)
 	return response.Index, nil
+}
+
+// noteCommit lets a follower apply a read index at once, instead of after the leader's next
+// append. The leader of a term has all that was committed in or before it, so an entry of that
+// term at the index is the committed one.
+func (n *Node) noteCommit(term, index uint64) {
+	if term != n.raft.CurrentTerm() || index <= n.raft.CommitIndex() || index > n.raft.LastIndex() {
+		return
+	}
+	address, id := n.raft.LeaderWithID()
+	if id != "" && string(id) != n.member { // raft ignores the note if the term has changed since
+		n.raftNet.NoteCommit(raft.Server{ID: id, Address: address}, term, index)
+	}
 }
 
 // witnessed is the term by which this node's question confirms the leader's: none

@@ -47,6 +47,7 @@ func (h rpcHandler) Forward(ctx context.Context, req transport.ForwardRequest) (
 	if n.raft.State() != raft.Leader {
 		return cluster.WriteResult{}, n.notLeader()
 	}
+	n.raftNet.Hurry()
 	var caller cluster.Caller
 	if len(req.Callers) > 0 {
 		caller = req.Callers[0]
@@ -69,6 +70,7 @@ func (h rpcHandler) ReadIndex(ctx context.Context, req transport.ReadIndexReques
 	if n.raft.State() != raft.Leader {
 		return transport.ReadIndexResponse{}, n.notLeader()
 	}
+	n.raftNet.Hurry()
 	ctx, span := n.serving(ctx, "serve read index", req.TraceParent)
 	at, witnessed := n.witnessedReadIndex(raft.ServerID(req.NodeID), req.Term)
 	var err error
@@ -76,7 +78,11 @@ func (h rpcHandler) ReadIndex(ctx context.Context, req transport.ReadIndexReques
 		at, err = n.reads.wait(ctx)
 	}
 	endSpan(span, err)
-	return transport.ReadIndexResponse{Index: at}, err
+	response := transport.ReadIndexResponse{Index: at}
+	if at <= n.raft.CommitIndex() { // else it came from a successor
+		response.CommittedBy = n.raft.CurrentTerm()
+	}
+	return response, err
 }
 
 // Term implements transport.Handler.

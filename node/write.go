@@ -134,8 +134,7 @@ func chunk(caller cluster.Caller, span trace.Span, records [][]byte) []*writeReq
 
 // batcher is the group commit: while one group is being committed, the
 // requests that arrive form the next. There is no timer, so a lone write waits
-// for nothing. raft's leader syncs its log before it sends anything to the others
-// (hashicorp/raft issue 414): a group pays for that once.
+// for nothing. A group shares one sync on each node.
 type batcher struct {
 	// commit proposes or forwards one group and returns when its outcome is
 	// known or known to be unknown. It is called by one goroutine at a time.

@@ -25,7 +25,8 @@
 //     of neighbouring versions understand each other.
 //   - raft's transport: RaftTransport embeds *raft.NetworkTransport, finds each
 //     member at its present address, and lets raft hear and ask only what RaftRules
-//     allow.
+//     allow. It sends an entry while the leader still syncs it (appender.go), and lets
+//     followers that nobody waits for work in batches (append_pace.go).
 //
 // # Invariants
 //

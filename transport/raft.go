@@ -15,14 +15,6 @@ import (
 // with the size for snapshots.
 const raftTimeout = 5 * time.Second
 
-const (
-	// pipelinePatience bounds the sending of a message to a peer, and the wait until
-	// it may be sent one more than are under way.
-	pipelinePatience = 2 * time.Second
-	// pipelineRate is how many bytes a second a message may take beside that.
-	pipelineRate = 1 << 20
-)
-
 // raftPool is how many idle connections raft keeps to each peer.
 const raftPool = 3
 
@@ -37,6 +29,8 @@ type RaftRules struct {
 	Hear func(call raft.RPC) (answered bool)
 	// Say judges a request for a vote before it is sent to a member.
 	Say func(to raft.ServerID, request any) error
+	// CommitIndex is the leader's commit index, or a lower one.
+	CommitIndex func() uint64
 }
 
 // RaftTransport is raft's transport over the node-to-node port. Embedding
@@ -48,7 +42,7 @@ type RaftTransport struct {
 	requests chan raft.RPC
 	done     chan struct{}
 	once     sync.Once
-	patience time.Duration // of a pipeline's calls
+	appends  appender
 }
 
 var (
@@ -60,9 +54,19 @@ var (
 // RaftTransport makes raft's transport; call it once. Close it after raft has
 // shut down and before the Transport.
 func (t *Transport) RaftTransport(logger hclog.Logger, rules RaftRules) *RaftTransport {
+	if rules.CommitIndex == nil {
+		rules.CommitIndex = func() uint64 { return 0 }
+	}
 	r := &RaftTransport{NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream: t.raft, MaxPool: raftPool, Timeout: raftTimeout, Logger: logger,
-	}), rules: rules, requests: make(chan raft.RPC), done: make(chan struct{}), patience: pipelinePatience}
+		// No pipeline: the group commit has one entry under way, and a pipeline can wait
+		// for ever after a refusal (hashicorp/raft issue 612).
+		MaxRPCsInFlight: 1,
+	}), rules: rules, requests: make(chan raft.RPC), done: make(chan struct{})}
+	r.appends = appender{
+		send: r.sendAppend, workers: newWorkers(&t.wg, r.done), pace: &appendPace{commitIndex: rules.CommitIndex},
+		next: map[raft.ServerID]*earlyAppend{},
+	}
 	t.wg.Go(r.relay)
 	return r
 }
@@ -126,6 +130,23 @@ func (r *RaftTransport) EnterTerm(ctx context.Context, term uint64) error {
 	}
 }
 
+// NoteCommit tells this node's raft that an entry of a leader's term is committed, by the empty
+// append that the leader will send anyway. Raft checks the term and its own log as for any
+// append. If raft is busy, the note is dropped: it is probably storing a newer append.
+func (r *RaftTransport) NoteCommit(leader raft.Server, term, index uint64) {
+	call := raft.RPC{RespChan: make(chan raft.RPCResponse, 1), Command: &raft.AppendEntriesRequest{
+		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(leader.ID), Addr: r.EncodePeer(leader.ID, leader.Address)},
+		Term:      term, PrevLogEntry: index, PrevLogTerm: term, LeaderCommitIndex: index,
+	}}
+	if r.answered(call) {
+		return
+	}
+	select {
+	case r.requests <- call:
+	default:
+	}
+}
+
 // Consumer implements raft.Transport.
 func (r *RaftTransport) Consumer() <-chan raft.RPC { return r.requests }
 
@@ -152,6 +173,18 @@ func (r *RaftTransport) to(id raft.ServerID, configured raft.ServerAddress) raft
 
 // AppendEntries implements raft.Transport.
 func (r *RaftTransport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	return r.appends.appendEntries(id, target, args, resp)
+}
+
+// SendAhead begins to replicate an entry that this node, as its leader, is about to store.
+// It does not wait. The entry must not change afterwards.
+func (r *RaftTransport) SendAhead(entry *raft.Log) { r.appends.sendAhead(entry) }
+
+// Hurry tells a leader's transport that a follower has clients. For a while, followers then
+// get every entry and commit index at once, instead of in batches.
+func (r *RaftTransport) Hurry() { r.appends.pace.hurry(time.Now()) }
+
+func (r *RaftTransport) sendAppend(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	return r.NetworkTransport.AppendEntries(id, r.to(id, target), args, resp)
 }
 
@@ -186,41 +219,6 @@ func (r *RaftTransport) InstallSnapshot(id raft.ServerID, target raft.ServerAddr
 // TimeoutNow implements raft.Transport.
 func (r *RaftTransport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, args *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
 	return r.NetworkTransport.TimeoutNow(id, r.to(id, target), args, resp)
-}
-
-// AppendEntriesPipeline implements raft.Transport: a pipeline of which a call waits
-// longer than pipelinePatience, and a second for each MiB, ends. raft stops reading
-// answers after the first that is no success, and may send again before it notices
-// (hashicorp/raft issue 612). With the embedded pipeline that waits until somebody
-// reads, which is for ever: the peer is sent no entry any more, while heartbeats
-// keep it quiet, and raft does not shut down.
-func (r *RaftTransport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
-	p, err := r.NetworkTransport.AppendEntriesPipeline(id, r.to(id, target))
-	if err != nil {
-		return nil, err
-	}
-	return boundedPipeline{p, r.patience}, nil
-}
-
-// boundedPipeline ends a pipeline of which a call waits longer than patience and
-// what its entries may take. That of a peer that is only slow ends too: raft then
-// sends it one message at a time until it answers. raft takes the end of a pipeline
-// for a sign of the peer, as it does with the embedded one: it counts for the
-// leader's lease once more.
-type boundedPipeline struct {
-	raft.AppendPipeline
-
-	patience time.Duration
-}
-
-func (p boundedPipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	size := 0
-	for _, entry := range args.Entries {
-		size += len(entry.Data)
-	}
-	stuck := time.AfterFunc(p.patience+time.Duration(size)*time.Second/pipelineRate, func() { _ = p.Close() }) // it never fails
-	defer stuck.Stop()
-	return p.AppendPipeline.AppendEntries(args, resp)
 }
 
 // Close implements raft.WithClose: unlike the embedded one it also closes the

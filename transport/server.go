@@ -16,7 +16,7 @@ type serverConn struct {
 	t      *Transport
 	conn   net.Conn
 	writer *frameWriter
-	calls  sync.WaitGroup
+	calls  *workers
 
 	mu     sync.Mutex
 	active map[uint64]context.CancelFunc
@@ -28,14 +28,15 @@ type serverConn struct {
 func (t *Transport) serveCalls(conn net.Conn) {
 	s := &serverConn{t: t, conn: conn, writer: newFrameWriter(conn), active: map[uint64]context.CancelFunc{}}
 	ctx, cancel := context.WithCancel(t.ctx)
-	var writing sync.WaitGroup
+	var writing, handling sync.WaitGroup
+	s.calls = newWorkers(&handling, ctx.Done())
 	writing.Go(func() { _ = s.writer.run() }) // the reader sees the closed connection
 
 	err := s.read(ctx)
 	cancel()
 	s.writer.stop()
 	_ = conn.Close()
-	s.calls.Wait()
+	handling.Wait()
 	writing.Wait()
 	if errors.Is(err, ErrProtocol) {
 		t.log.Warn("a node's connection was closed", "remote", conn.RemoteAddr().String(), "error", err)
@@ -90,7 +91,7 @@ func (s *serverConn) start(ctx context.Context, h header, r io.Reader) error {
 		}
 		return s.fail(ctx, h.id, err)
 	}
-	s.calls.Go(func() {
+	s.calls.run(func() {
 		answer, err := s.t.dispatch(callCtx, h.code, body)
 		s.t.codec.releaseBody(buf, body)
 		s.finish(h)

@@ -1,0 +1,40 @@
+package node
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/stemedb/stemedb/cluster"
+)
+
+func TestAFollowerReadsWithoutWaitingForTheNextAppend(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, 3, nil)
+	// This node, once it leads, does not tell of a commit by itself.
+	silent := c.number(c.follower())
+	c.halt(silent)
+	c.configs[silent].CommitInterval = time.Hour
+	c.start(silent)
+	c.waitReady()
+	leader := c.nodes[silent]
+	waitFor(t, func() bool {
+		if now := c.leader(); now != leader { // a transfer that fails is tried again
+			_ = now.raft.LeadershipTransferToServer(raft.ServerID(leader.member), raft.ServerAddress(leader.address)).Error()
+		}
+		return leader.leads()
+	})
+	follower := c.follower()
+	for i := range 5 {
+		hashes := write(t, leader, i, 1)
+		waitFor(t, func() bool { // the first read may come before the entry
+			ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+			defer cancel()
+			view, err := follower.Read(ctx, cluster.Consistency{Level: cluster.Linearizable})
+			return err == nil && view.Close() == nil
+		})
+		mustHold(t, follower, cluster.Consistency{Level: cluster.Local}, hashes)
+	}
+}
