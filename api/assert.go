@@ -31,6 +31,8 @@ func (s *Server) assert(c *call) error {
 	if err := c.ready(); err != nil {
 		return err
 	}
+	s.verifier.requests.Add(1)
+	defer s.verifier.requests.Add(-1)
 	body, err := jsonBody(c, v1.MaxAssertBytes)
 	if err != nil {
 		return err
@@ -45,7 +47,7 @@ func (s *Server) assert(c *call) error {
 	if err := mayStore(c, claim); err != nil {
 		return err
 	}
-	if err := s.traced(c, "verify", func() error { return claim.Verify(s.verification()) }); err != nil {
+	if err := s.traced(c, "verify", func() error { return s.verifier.verify(claim)[0] }); err != nil {
 		return err
 	}
 	c.noteSourceName(claim, body)

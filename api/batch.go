@@ -30,6 +30,8 @@ func (s *Server) batch(c *call) error {
 	if err := c.ready(); err != nil {
 		return err
 	}
+	s.verifier.requests.Add(1)
+	defer s.verifier.requests.Add(-1)
 	buffer := s.buffer()
 	defer s.release(buffer) // decoded claims share no memory with it
 	lines, err := batchLines(c, buffer)
@@ -131,7 +133,7 @@ func (s *Server) verifyLines(c *call, claims []*assertion.Assertion, places []in
 	_, span := s.span(c, "verify")
 	defer span.End()
 	kept := 0
-	for i, err := range assertion.VerifyBatch(claims, s.verification()) {
+	for i, err := range s.verifier.verify(claims...) {
 		if err != nil {
 			result := &results[places[i]]
 			hash := claims[i].ContentHash()

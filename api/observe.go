@@ -98,7 +98,9 @@ func (s *Server) account(c *call, code string, took time.Duration) {
 		attrs[n] = slog.String("code", code)
 		n++
 	}
-	s.config.Logger.LogAttrs(ctx, level, "request", attrs[:n]...)
+	line := slog.NewRecord(time.Now(), level, "request", 0) // Logger.LogAttrs would walk the stack
+	line.AddAttrs(attrs[:n]...)
+	_ = s.config.Logger.Handler().Handle(ctx, line)
 }
 
 // routeOf is the pattern of a request's route.

@@ -12,6 +12,7 @@ import (
 	"github.com/labstack/echo/v4"
 	"go.opentelemetry.io/otel/trace"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/auditlog"
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/lens/trust"
@@ -64,6 +65,7 @@ type Server struct {
 
 	connections *connections
 	written     recentNames
+	verifier    verifier
 
 	draining context.Context // ends when an http.Server of HTTPServer shuts down, and with it the watches
 	drain    context.CancelFunc
@@ -87,6 +89,7 @@ func New(config Config) (*Server, error) {
 		return nil, err
 	}
 	s := &Server{config: config, echo: echo.New(), kinds: byCode(), routes: routes(), patterns: map[string]struct{}{}, tracer: tracing.OrNone(config.Tracer), scans: make(chan struct{}, scanSlots), watches: make(chan struct{}, maxWatches), lingering: make(chan struct{}, lingerSlots), exports: make(chan struct{}, exportSlots)}
+	s.verifier.check = func(claims []*assertion.Assertion) []error { return assertion.VerifyBatch(claims, s.verification()) }
 	s.draining, s.drain = context.WithCancel(context.Background())
 	s.attached.Store(&attachment{node: config.NodeID})
 	if s.metrics, err = newMetrics(config); err != nil {
