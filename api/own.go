@@ -52,7 +52,7 @@ func ownClaims(view View, a *assertion.Assertion, index uint64, with *assertion.
 			reader = measure.NewReader(description)
 			stated = reader.Read(a.Object)
 		}
-		claims, _, _, err := view.Claims(assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Agent: &agent}, scannedForOwn, scannedForOwn)
+		claims, err := view.OtherClaims(a, agent, scannedForOwn)
 		if err != nil {
 			return nil, err
 		}

@@ -61,7 +61,7 @@ func (b *Batch) agentOf(k []byte, v valueID) (*agentRecord, error) {
 	if err != nil && !errors.Is(err, pebble.ErrNotFound) {
 		return nil, b.db.explain(err)
 	}
-	r.was, r.others = r.values, map[valueID]*sources{}
+	r.was = r.values
 	b.agents[string(k)] = &r
 	return &r, nil
 }
@@ -81,6 +81,9 @@ func (r *agentRecord) sourcesOf(b *Batch, k []byte, v valueID) (*sources, error)
 	}
 	if err != nil && !errors.Is(err, pebble.ErrNotFound) {
 		return nil, b.db.explain(err)
+	}
+	if r.others == nil {
+		r.others = map[valueID]*sources{}
 	}
 	r.others[v] = s
 	return s, nil

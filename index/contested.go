@@ -139,7 +139,7 @@ func (b *Batch) conflict(q []byte, t *topic, touched []*sums) (score float64, co
 		if b.sums[sumsName{t.id, valueID(k[questionPrefixLen:])}] != nil {
 			return nil
 		}
-		if err := stored.decode(value); err != nil {
+		if err := stored.read(numbers{b: value, skipSums: true}); err != nil {
 			return b.db.explain(err)
 		}
 		return add(&stored)

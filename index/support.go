@@ -315,8 +315,9 @@ func (s *sums) append(b []byte) []byte {
 }
 
 // decode overwrites s with what append wrote. s.canonical is then a part of raw.
-func (s *sums) decode(raw []byte) error {
-	n := numbers{b: raw}
+func (s *sums) decode(raw []byte) error { return s.read(numbers{b: raw}) }
+
+func (s *sums) read(n numbers) error {
 	s.canonical, s.many = n.take(n.uvarint()), nil
 	if alike := n.take(8); alike != nil {
 		s.alike = binary.BigEndian.Uint64(alike)
@@ -403,7 +404,7 @@ func (c *confidences) remove(f float64) {
 }
 
 func (c confidences) sum() float64 {
-	return math.Ldexp(float64(c.high), -32) + math.Ldexp(float64(c.low), -96)
+	return float64(c.high)*0x1p-32 + float64(c.low)*0x1p-96
 }
 
 func (c confidences) append(b []byte) []byte {

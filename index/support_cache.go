@@ -122,6 +122,9 @@ func (c *supportCache) store(k, value []byte) {
 		copy(g.data[s.offset+len(k):], value)
 	} else {
 		s.offset = len(g.data)
+		if len(k)+len(value) > cap(g.data)-len(g.data) { // append grows in small steps, and copies each time
+			g.data = slices.Grow(g.data, max(0, min(3*len(g.data), c.limit-len(g.data))))
+		}
 		g.data = append(append(g.data, k...), value...)
 	}
 	g.slots[hash] = slot{s.offset, int32(len(k)), int32(len(value))}

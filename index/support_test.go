@@ -144,6 +144,9 @@ func checkSupport(t *rapid.T, db *DB, now uint64, derived bool) {
 			if err := it.Close(); err != nil {
 				t.Fatal(err)
 			}
+			if len(visible) > 0 {
+				checkOtherClaims(t, v, &visible[0].Assertion)
+			}
 			at := now + rapid.Uint64Range(0, 100_000_000).Draw(t, "later")
 			for _, many := range []bool{false, true} {
 				for _, decay := range []assertion.Decay{{}, assertion.NoDecay()} {

@@ -2,7 +2,6 @@ package measure
 
 import (
 	"bytes"
-	"strings"
 	"unicode"
 	"unicode/utf8"
 
@@ -36,26 +35,29 @@ func foldText(s string) string {
 }
 
 func foldASCII(s string) string {
-	var b strings.Builder
-	b.Grow(len(s))
-	space := false
-	for i := range len(s) {
-		c := s[i]
-		if c == ' ' || '\t' <= c && c <= '\r' {
-			space = b.Len() > 0
-			continue
+	b := append(make([]byte, 0, 512), s...)
+	n, wasSpace := 0, 1 // a number, because a branch on spaces cannot be predicted
+	for _, c := range b {
+		c = foldedASCII[c]
+		isSpace := 0
+		if c == ' ' {
+			isSpace = 1
 		}
-		if space {
-			b.WriteByte(' ')
-			space = false
-		}
-		if 'A' <= c && c <= 'Z' {
-			c += 'a' - 'A'
-		}
-		b.WriteByte(c)
+		b[n] = c
+		n, wasSpace = n+1-isSpace&wasSpace, isSpace
 	}
-	return b.String()
+	return string(b[:max(0, n-wasSpace)])
 }
+
+// foldedASCII maps letters to lower case, and white space to a space.
+var foldedASCII = func() (table [256]byte) {
+	for c := range rune(utf8.RuneSelf) {
+		if table[c] = byte(unicode.ToLower(c)); unicode.IsSpace(c) {
+			table[c] = ' '
+		}
+	}
+	return table
+}()
 
 // foldUnicode folds until nothing changes: a folded letter may compose with the
 // mark that follows it. The second round, as a rule, is the last.
