@@ -6,12 +6,12 @@ import (
 	"time"
 
 	armonmetrics "github.com/armon/go-metrics"
-	armonprometheus "github.com/armon/go-metrics/prometheus"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/stemedb/stemedb/internal/certs"
+	"github.com/stemedb/stemedb/internal/raftmetrics"
 	"github.com/stemedb/stemedb/internal/version"
 )
 
@@ -48,10 +48,8 @@ func newRegistry() (*prometheus.Registry, http.Handler, error) {
 	// raft and memberlist report through hashicorp/go-metrics, whose compat layer
 	// is armon/go-metrics unless the build tag hashicorpmetrics is set. This program is
 	// built without that tag: with it, the metrics of both would be missing.
-	sink, err := armonprometheus.NewPrometheusSinkFrom(armonprometheus.PrometheusOpts{Registerer: registry})
-	if err != nil {
-		return nil, nil, fmt.Errorf("collect the metrics of raft: %w", err)
-	}
+	sink := raftmetrics.NewSink()
+	registry.MustRegister(sink)
 	config := armonmetrics.DefaultConfig("")
 	config.EnableHostname, config.EnableRuntimeMetrics = false, false
 	if _, err := armonmetrics.NewGlobal(config, sink); err != nil {
