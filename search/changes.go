@@ -3,6 +3,7 @@ package search
 import (
 	"context"
 	"math"
+	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
@@ -11,9 +12,14 @@ import (
 // page is how many events, claims or subjects are read at once. An event may hold a megabyte.
 const page = 64
 
+// maxEvents bounds a stretch of the feed. In a long one, many claims on a question lead to a
+// single update of its document.
+const maxEvents = 16 * batchQuestions
+
 // changes say which documents a stretch of the feed may have changed.
 type changes struct {
 	questions []assertion.Question
+	touched   map[assertion.Question]bool // those in questions
 	// terms select documents, and sources claims, of which there may be very many.
 	terms   []string
 	sources []assertion.Hash
@@ -22,6 +28,7 @@ type changes struct {
 	last   assertion.Position
 	// reached is the last log entry that the stretch covers in full, applied the store's last.
 	reached, applied uint64
+	stored           uint64 // claims in the store
 }
 
 func endOf(logIndex uint64) assertion.Position {
@@ -29,8 +36,8 @@ func endOf(logIndex uint64) assertion.Position {
 }
 
 func readChanges(view *index.View, after assertion.Position) (*changes, error) {
-	c := &changes{last: after, applied: view.Applied().Index}
-	for c.events+page <= batchQuestions {
+	c := &changes{last: after, applied: view.Applied().Index, stored: view.Count(), touched: map[assertion.Question]bool{}}
+	for began := time.Now(); c.size()+page <= batchQuestions && c.events < maxEvents && time.Since(began) < longestView; {
 		events, err := view.Feed(c.last, page,
 			assertion.KindAssertion, assertion.KindCosignature, assertion.KindSupersession, assertion.KindDecision,
 			assertion.KindSettlement, assertion.KindAlias, assertion.KindPredicate, assertion.KindSource, assertion.KindSourceStatus)
@@ -85,8 +92,12 @@ func (c *changes) note(view *index.View, event assertion.Event) (err error) {
 }
 
 func (c *changes) touch(subject, predicate string) {
-	c.questions = append(c.questions, assertion.Question{Subject: subject, Predicate: predicate})
+	if q := (assertion.Question{Subject: subject, Predicate: predicate}); !c.touched[q] {
+		c.questions, c.touched[q] = append(c.questions, q), true
+	}
 }
+
+func (c *changes) size() int { return len(c.questions) + len(c.terms) + len(c.sources) }
 
 // spread turns terms and sources into questions, and indexes each full batch of them.
 func (f *follower) spread(ctx context.Context, c *changes) error {
@@ -96,6 +107,7 @@ func (f *follower) spread(ctx context.Context, c *changes) error {
 		}
 		full := c.questions
 		c.questions = nil
+		clear(c.touched)
 		return f.update(ctx, full, nil, nil)
 	}
 	for _, source := range distinct(c.sources) {

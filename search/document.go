@@ -52,8 +52,13 @@ func questionOf(id string) assertion.Question {
 
 func (r *factReader) document(f *facts) *document {
 	d := &document{id: documentID(f.Question), terms: make([]string, 0, 32)}
+	seen := map[string]struct{}{} // values share most of their words, and sorting those costs more
 	for _, p := range f.passages {
-		d.add(r.termsOf(p)...)
+		for _, term := range r.termsOf(p) {
+			if seen[term] = struct{}{}; len(seen) > len(d.terms) {
+				d.add(term)
+			}
+		}
 	}
 	d.addNames(f)
 	d.addValues(f)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -16,13 +17,16 @@ import (
 )
 
 const (
-	// Occasional writes are indexed at once. After a burst of batches, a steady stream gets
-	// one batch each batchInterval and a tenth of the follower's time, unless a reader waits.
+	// Occasional writes are indexed after gatherFor. More than fewClaims in that time, or more
+	// than a burst of batches, are a stream: it gets one batch each batchInterval and a tenth
+	// of the follower's time. Nothing is delayed while a reader waits.
+	gatherFor     = 50 * time.Millisecond
 	batchBurst    = 10
+	fewClaims     = 16
 	batchInterval = time.Second
 	restFactor    = 9
 	longestRest   = 10 * time.Second
-	// While writes keep the processors busy, it gets only one each longestYield.
+	// While writes keep the processors busy, it rests for longestYield, and works in small slices.
 	longestYield = time.Minute
 
 	scrubInterval = 10 * time.Minute
@@ -36,6 +40,8 @@ type follower struct {
 	// writing guards at, and makes the follower and the embedding worker take turns.
 	writing sync.Mutex
 	at      checkpoint
+	// crowded says that the last rest ended although writes still keep the processors busy.
+	crowded atomic.Bool
 }
 
 // follow opens the index and keeps it current until something fails.
@@ -136,17 +142,21 @@ func (f *follower) tail(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		f.crowded.Store(false)
 		f.publish(f.open, c.reached)
 		took := time.Since(began)
 		if c.reached == c.applied {
 			if err := f.waitForEntry(ctx, c.applied+1); err != nil {
 				return err
 			}
+			f.rest(ctx, gatherFor)
 		} else if c.applied == applied { // a backlog, and no writes to make way for
 			continue
 		}
-		if applied = c.applied; !batches.Allow() || c.events > page || restFactor*took > batchInterval {
-			f.yield(ctx, began.Add(took+min(restFactor*took, longestRest)), pace.NewGauge().Busy)
+		applied = c.applied
+		streaming := !batches.Allow() || c.events > page || restFactor*took > batchInterval
+		if !f.awaited() && (streaming || f.claimsSince(ctx, c) > fewClaims) {
+			f.crowded.Store(f.yield(ctx, began.Add(took+min(restFactor*took, longestRest)), pace.NewGauge().Busy))
 		}
 	}
 }
@@ -183,13 +193,27 @@ func (f *follower) waitForEntry(ctx context.Context, logIndex uint64) error {
 }
 
 // yield rests while writes keep arriving: until a time, and beyond it if the machine is busy.
-func (x *Index) yield(ctx context.Context, until time.Time, busy func() bool) {
+// It reports whether it has given up waiting for a quiet moment.
+func (x *Index) yield(ctx context.Context, until time.Time, busy func() bool) (crowded bool) {
 	for limit := time.Now().Add(longestYield); time.Now().Before(limit); {
 		before := x.storeIndex(ctx)
 		x.rest(ctx, batchInterval)
 		if ctx.Err() != nil || x.awaited() || x.storeIndex(ctx) == before || !busy() && !time.Now().Before(until) {
-			return
+			return false
 		}
+	}
+	return true
+}
+
+// pacer returns what to call between two documents. It pauses on a crowded machine, unless a
+// search waits.
+func (f *follower) pacer(ctx context.Context) func() error {
+	var pacer pace.Pacer
+	return func() error {
+		if f.crowded.Load() && !f.awaited() {
+			return pacer.Step(ctx)
+		}
+		return ctx.Err()
 	}
 }
 
@@ -201,6 +225,16 @@ func (x *Index) storeIndex(ctx context.Context) uint64 {
 	}
 	defer view.Close()
 	return view.Applied().Index
+}
+
+// claimsSince is how many claims the store has gained since it showed some changes.
+func (x *Index) claimsSince(ctx context.Context, c *changes) uint64 {
+	view, err := x.store.Read(ctx, cluster.Consistency{Level: cluster.Local})
+	if err != nil {
+		return 0
+	}
+	defer view.Close()
+	return view.Count() - min(view.Count(), c.stored)
 }
 
 func (x *Index) rest(ctx context.Context, d time.Duration) {

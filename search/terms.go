@@ -3,6 +3,7 @@ package search
 import (
 	"encoding/binary"
 	"math"
+	"strings"
 
 	"github.com/zeebo/blake3"
 
@@ -75,6 +76,7 @@ const maxKnownWords = 20_000
 // terms analyses the text. Stemming is most of that work, so known keeps the terms of tokens.
 func (p passage) terms(known map[passage][]string) (terms []string) {
 	tokens := tokenize(p.text)
+	terms = make([]string, 0, 2*len(tokens)+2)
 	if p.field.keys != "" && len(tokens) > 0 {
 		terms = append(terms, p.field.keys+bounded(nameKey(tokens)))
 	}
@@ -88,7 +90,7 @@ func (p passage) terms(known map[passage][]string) (terms []string) {
 		of, ok := known[passage{p.field, token}]
 		if !ok {
 			if of = p.field.termsOf(token); len(known) < maxKnownWords && len(token) <= maxCompound {
-				known[passage{p.field, token}] = of
+				known[passage{p.field, strings.Clone(token)}] = of // the token may be part of a long text
 			}
 		}
 		terms = append(terms, of...)

@@ -31,17 +31,23 @@ var stopWords = func() map[string]bool {
 // is one word, and so is each character of a script that is written without spaces.
 func tokenize(text string) (tokens []string) {
 	runes := []rune(norm.NFKD.String(text))
+	ascii := !strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf })
 	var token []rune
-	end := func() {
-		if len(token) > 0 {
-			tokens, token = append(tokens, norm.NFC.String(string(token))), token[:0]
+	end := func(at int) {
+		switch {
+		case len(token) == 0:
+		case ascii: // saves a copy
+			tokens = append(tokens, text[at-len(token):at])
+		default:
+			tokens = append(tokens, norm.NFC.String(string(token)))
 		}
+		token = token[:0]
 	}
 	for i, r := range runes {
 		switch {
 		case r >= utf8.RuneSelf && unicode.In(r, unicode.Inherited, unicode.Cf): // accents and joiners
 		case r >= utf8.RuneSelf && unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Thai, unicode.So):
-			end()
+			end(i)
 			tokens = append(tokens, string(r))
 		case unicode.IsLetter(r), unicode.IsNumber(r), unicode.IsMark(r),
 			r == '.' && i > 0 && i+1 < len(runes) && unicode.IsDigit(runes[i-1]) && unicode.IsDigit(runes[i+1]):
@@ -50,10 +56,10 @@ func tokenize(text string) (tokens []string) {
 			(i+1 == len(runes) || !unicode.In(runes[i+1], unicode.Letter, unicode.Number)): // C++ and C# are not C
 			token = append(token, r)
 		default:
-			end()
+			end(i)
 		}
 	}
-	end()
+	end(len(runes))
 	return tokens
 }
 

@@ -25,6 +25,7 @@ func (f *follower) update(ctx context.Context, questions []assertion.Question, f
 	f.writing.Lock()
 	defer f.writing.Unlock()
 	questions = distinct(questions)
+	step := f.pacer(ctx)
 	for more := true; more; more = len(questions) > 0 {
 		if err := f.waitForDisk(ctx); err != nil {
 			return err
@@ -33,7 +34,7 @@ func (f *follower) update(ctx context.Context, questions []assertion.Question, f
 			u := revision{batch: newBatch(), before: before, embeds: f.Embeds(), fresh: fresh, donor: f.donor}
 			err := f.withView(ctx, func(view *index.View) (err error) {
 				u.at, u.reader = f.at, newFactReader(view)
-				questions, err = u.fill(ctx, questions)
+				questions, err = u.fill(questions, step)
 				return err
 			})
 			if err != nil {
@@ -67,15 +68,18 @@ type revision struct {
 }
 
 // fill revises questions until the batch is full, and returns the rest.
-func (u *revision) fill(ctx context.Context, questions []assertion.Question) ([]assertion.Question, error) {
+func (u *revision) fill(questions []assertion.Question, step func() error) ([]assertion.Question, error) {
 	began := time.Now()
-	for len(questions) > 0 && u.batch.terms < batchTerms && time.Since(began) < longestView && ctx.Err() == nil {
+	for len(questions) > 0 && u.batch.terms < batchTerms && time.Since(began) < longestView {
+		if err := step(); err != nil {
+			return nil, err
+		}
 		if err := u.revise(questions[0]); err != nil {
 			return nil, err
 		}
 		questions = questions[1:]
 	}
-	return questions, ctx.Err()
+	return questions, step()
 }
 
 func (u *revision) revise(q assertion.Question) error {

@@ -24,7 +24,9 @@ func TestIndexingGivesWayOnlyToWritesOnABusyMachine(t *testing.T) {
 			x, rested := &Index{store: s, wanted: c.awaited}, make(chan time.Duration)
 			go func() {
 				began := time.Now()
-				x.yield(t.Context(), began.Add(batchInterval), func() bool { return c.busy })
+				if crowded := x.yield(t.Context(), began.Add(batchInterval), func() bool { return c.busy }); crowded != (c.want == longestYield) {
+					t.Errorf("%s: crowded is %v", name, crowded)
+				}
 				rested <- time.Since(began)
 			}()
 			time.Sleep(batchInterval / 2)
