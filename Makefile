@@ -55,7 +55,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .DEFAULT_GOAL := help
 .PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-race test-cluster test-docker storm fuzz
-.PHONY: bench bench-all bench-peers load-test readiness bench-reads bench-console screenshots bench-search bench-limits costs
+.PHONY: bench bench-all bench-growth bench-peers load-test readiness bench-reads bench-console screenshots bench-search bench-limits costs
 .PHONY: lens-bench compat lint vuln fmt docs rules image dist test-dist clean
 
 help: ## List the targets
@@ -133,6 +133,9 @@ bench: ## Measure writes against three nodes with each log store, beside raft an
 
 bench-all: ## Writes, batches, reads, write gaps, and what 5,000,000 stored claims change: medians of 5 rounds, about an hour
 	$(GO) run ./internal/bench/clusterbench -only writes,batches,reads,gaps,stored -rounds 5
+
+bench-growth: ## Memory over an hour, then writes, restart and a newcomer at 5,000,000 claims; about 80 minutes
+	$(GO) run ./internal/bench/clusterbench -only stored -steady 1h -rounds 5 -duration 2s
 
 bench-peers: .cache/etcd ## Compare with etcd, the released version, and rqlite if RQLITE names rqlited; ARGS=-h lists options
 	$(GO) run ./internal/bench/peerbench -etcd .cache/etcd -rqlite '$(RQLITE)' $(ARGS)

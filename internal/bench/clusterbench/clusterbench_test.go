@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/loadtest"
@@ -104,6 +105,7 @@ func TestSettingsThatMeasureNothingAreRefused(t *testing.T) {
 		"rounds":      func(c *config) { c.rounds = 0 },
 		"duration":    func(c *config) { c.duration = 0 },
 		"concurrency": func(c *config) { c.concurrency = []int{16, 0} },
+		"steady":      func(c *config) { c.steady = time.Hour },
 		"too few":     func(c *config) { c.claims = c.hot + few },
 	} {
 		bad := good

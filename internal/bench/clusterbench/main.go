@@ -11,7 +11,7 @@
 //     when it is stopped in good order;
 //   - stored: writes to a cluster with some millions of claims and, in turn, to a new
 //     one; the answers to a question with a million claims, the memory, the disk, and
-//     how long a killed node takes to be ready again.
+//     how long a killed node and a newcomer take to be ready.
 //
 // Every node keeps fsync on and verifies each signature. Claims are signed before
 // the clock starts, and every acknowledged one is read back; of the millions a
@@ -42,6 +42,7 @@ type config struct {
 	valueBytes  int
 	claims      int
 	hot         int
+	steady      time.Duration
 	dir         string
 }
 
@@ -59,6 +60,7 @@ func main() {
 	flag.IntVar(&c.valueBytes, "value", 256, "bytes of each claim's value")
 	flag.IntVar(&c.claims, "claims", 5_000_000, "claims of stored")
 	flag.IntVar(&c.hot, "hot", 1_000_000, "of them, those on one question")
+	flag.DurationVar(&c.steady, "steady", 0, "for how long stored begins at 1,000 claims a second, and notes the memory")
 	flag.StringVar(&c.dir, "dir", "", "folder on the disk to be measured; default: that for temporary files")
 	flag.Parse()
 	c.sections = strings.Split(sections, ",")
@@ -98,6 +100,9 @@ func (c *config) check() error {
 	}
 	if c.hot < 1 || c.claims <= c.hot+few {
 		return fmt.Errorf("-claims is %d: more than -hot and %d are needed, and -hot must be positive", c.claims, few)
+	}
+	if c.steady < 0 || steadyParts*c.steadyClaims() >= c.claims {
+		return fmt.Errorf("-steady %v must not be negative, and store fewer than -claims at %d a second", c.steady, steadyRate)
 	}
 	return nil
 }

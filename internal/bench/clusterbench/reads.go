@@ -25,7 +25,7 @@ func measureReads(ctx context.Context, c *config, t *table) error {
 		return err
 	}
 	defer n.Close()
-	if err := n.source.store(ctx, n, readable); err != nil {
+	if err := n.source.store(ctx, n, 0, readable, inRequest, 0); err != nil {
 		return err
 	}
 	hashes := make([]assertion.Hash, readable)

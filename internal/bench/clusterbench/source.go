@@ -80,8 +80,9 @@ func (s *source) hash(i int) (assertion.Hash, error) {
 	return claim.ContentHash(), nil
 }
 
-// store stores the first claims, at least so many, through all nodes in turn.
-func (s *source) store(ctx context.Context, n *nodes, claims int) error {
+// store stores so many claims from first on through all nodes, in requests of a size. The rate
+// is in claims a second; 0 is as fast as possible.
+func (s *source) store(ctx context.Context, n *nodes, first, claims, size int, rate float64) error {
 	var dbs []*client.Client
 	for i := range n.Nodes {
 		db, err := client.New(n.URLs(), client.StartAt(i))
@@ -91,22 +92,25 @@ func (s *source) store(ctx context.Context, n *nodes, claims int) error {
 		defer db.Close()
 		dbs = append(dbs, db)
 	}
-	load := loadtest.Load{Workers: clients, Count: uint64((claims + inRequest - 1) / inRequest), Do: func(ctx context.Context, worker int, k uint64) error {
-		return s.send(ctx, dbs[worker%len(dbs)], int(k)*inRequest)
+	load := loadtest.Load{Workers: clients, Rate: rate / float64(size), Count: uint64((claims + size - 1) / size), Do: func(ctx context.Context, worker int, k uint64) error {
+		return s.send(ctx, dbs[worker%len(dbs)], first+int(k)*size, min(size, claims-int(k)*size))
 	}}
 	recorder := loadtest.NewRecorder(progressEvery)
 	load.Run(ctx, recorder)
-	m := recorder.Measured(loadtest.KindWrite, load, inRequest)
+	m := recorder.Measured(loadtest.KindWrite, load, size)
 	if m.Failed > 0 {
 		return fmt.Errorf("%d requests failed: %s", m.Failed, m.FirstFailure)
 	}
-	return nil
+	if sent := int(m.Operations) * size; sent < claims && ctx.Err() == nil { // an open loop that falls behind gives up
+		return s.store(ctx, n, first+sent, claims-sent, size, 0)
+	}
+	return ctx.Err()
 }
 
 // send sends one request, which starts with claim first.
-func (s *source) send(ctx context.Context, db *client.Client, first int) error {
+func (s *source) send(ctx context.Context, db *client.Client, first, size int) error {
 	var body bytes.Buffer
-	for i := first; i < first+inRequest; i++ {
+	for i := first; i < first+size; i++ {
 		claim, err := s.signed(i)
 		if err != nil {
 			return err
@@ -123,12 +127,12 @@ func (s *source) send(ctx context.Context, db *client.Client, first int) error {
 		return err
 	}
 	for _, r := range answer.Results {
-		if r.Status != v1.StatusCreated {
+		if r.Status != v1.StatusCreated && r.Status != v1.StatusExists { // the client may have retried
 			return fmt.Errorf("claim %d: %s: %s %s", first+r.Line-1, r.Status, r.Code, r.Detail)
 		}
 	}
-	if len(answer.Results) != inRequest {
-		return fmt.Errorf("%d results for %d claims", len(answer.Results), inRequest)
+	if len(answer.Results) != size {
+		return fmt.Errorf("%d results for %d claims", len(answer.Results), size)
 	}
 	return nil
 }

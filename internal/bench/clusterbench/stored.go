@@ -49,13 +49,9 @@ func storedOf(ctx context.Context, c *config, t *table, store string) error {
 		return err
 	}
 	defer n.Close()
-	start := time.Now()
-	if err := n.source.store(ctx, n, c.claims); err != nil {
-		return fmt.Errorf("store %d claims: %w", c.claims, err)
+	if err := fill(ctx, c, t, n); err != nil {
+		return err
 	}
-	took := time.Since(start)
-	t.fact("%d claims stored in %.0f s, in requests of %d, signed meanwhile: %.0f a second", c.claims, took.Seconds(), inRequest, float64(c.claims)/took.Seconds())
-	memory(t, n, "when they are stored")
 	if err := settle(ctx, n); err != nil {
 		return err
 	}

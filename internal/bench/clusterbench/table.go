@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 
 	"github.com/stemedb/stemedb/internal/loadtest"
@@ -47,6 +48,7 @@ func (r *row) add(m, to *loadtest.Measurement) {
 
 func (t *table) fact(format string, args ...any) {
 	t.facts = append(t.facts, fmt.Sprintf(format, args...))
+	fmt.Fprintln(os.Stderr, t.facts[len(t.facts)-1]) // progress: the table may be an hour away
 }
 
 func (t *table) print(w io.Writer) {

@@ -22,7 +22,9 @@ const (
 	// A cluster is idle when it takes less than idleShare of one processor. One
 	// that never gets there is given idleWithin.
 	idleShare  = 0.25
-	idleWithin = 3 * time.Second
+	idleWithin = 5 * time.Second
+	// searchPause is longer than a search index waits before it saves and merges its segments.
+	searchPause = 600 * time.Millisecond
 )
 
 // cluster is the running nodes of a system.
@@ -33,6 +35,9 @@ type cluster struct {
 	client    *http.Client
 	nodes     []endpoint
 	leader    int // as of the last waitFor
+	// indexed is how many records the search index had at the last waitFor, and since when.
+	indexed   int
+	indexedAt time.Time
 }
 
 // start runs the nodes with their data and logs in dir. Call close even if it fails.
@@ -91,6 +96,9 @@ func (c *cluster) waitFor(ctx context.Context, records int) (status, error) {
 	for {
 		leader, err := c.check(ctx, records)
 		if err == nil {
+			if leader.hasSearch && records != c.indexed {
+				c.indexed, c.indexedAt = records, time.Now()
+			}
 			return leader, nil
 		}
 		select {
@@ -142,6 +150,7 @@ func (c *cluster) processorSeconds() (total float64, err error) {
 
 // waitIdle lets compactions and the like finish, and returns processorSeconds.
 func (c *cluster) waitIdle() (float64, error) {
+	time.Sleep(searchPause - time.Since(c.indexedAt))
 	used, err := c.processorSeconds()
 	for began := time.Now(); err == nil && time.Since(began) < idleWithin; {
 		before := used
