@@ -111,8 +111,8 @@ type Config struct {
 	// At most HeartbeatTimeout.
 	LeaderLease time.Duration
 	// CommitInterval is how soon followers learn of the last commit when no
-	// further writes come. It bounds the wait of reads that follow a write on
-	// another node; each tick is one message per follower.
+	// further writes come; each tick is one message per follower. It also bounds how
+	// long small entries are gathered for a follower (see longestBatchWindow).
 	CommitInterval time.Duration
 
 	// SnapshotInterval is how often the node looks whether a snapshot is due;
@@ -196,6 +196,8 @@ type Config struct {
 	disk disk.Disk
 	// logSegmentBytes is the size of a WAL log's segments in tests; see raftlog.Options.
 	logSegmentBytes int
+	// beforeAppend lets tests stall or fail an append to the log.
+	beforeAppend func() error
 }
 
 // DefaultConfig returns the settings of a one-node cluster on loopback.

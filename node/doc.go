@@ -126,8 +126,8 @@
 // # Hazards of hashicorp/raft designed around in the transport
 //
 // A replication that is told of a failure may wait for ever (hashicorp/raft issue
-// 612): transport.RaftTransport has no pipeline. A leader sends an entry only after its own
-// sync (issue 414): the transport sends it ahead.
+// 612): transport.RaftTransport bounds its pipeline's calls. A leader sends an entry only
+// after its own sync (issue 414): the transport sends it ahead.
 //
 // # Hazards of hashicorp/raft designed around without a test
 //

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strconv"
 	"sync"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -290,11 +291,18 @@ func (n *Node) judgeRepeated(r *raft.RequestVoteRequest) error {
 	return nil
 }
 
+// longestBatchWindow bounds what batching can add to a write, when the faster follower stalls.
+const longestBatchWindow = 10 * time.Millisecond
+
 // rules are raft's.
 func (n *Node) rules() transport.RaftRules {
-	return transport.RaftRules{Address: n.reachedAt, Hear: n.answered, CommitIndex: n.leaderCommitIndex, Say: func(to raft.ServerID, _ any) error {
-		return errors.Join(n.gate.passable(string(to)), n.mayVote(), n.fsm.Incomplete(), n.history.err())
-	}}
+	return transport.RaftRules{
+		Address: n.reachedAt, Hear: n.answered, CommitIndex: n.leaderCommitIndex,
+		BatchWindow: min(n.cfg.CommitInterval, longestBatchWindow),
+		Say: func(to raft.ServerID, _ any) error {
+			return errors.Join(n.gate.passable(string(to)), n.mayVote(), n.fsm.Incomplete(), n.history.err())
+		},
+	}
 }
 
 // leaderCommitIndex is 0 until this node has led: raft may call it before n.raft is set.

@@ -44,6 +44,11 @@ func (l logForRaft) StoreLogs(entries []*raft.Log) error {
 	if len(entries) == 1 && entries[0].Type == raft.LogCommand && entries[0].Term == l.n.appliedTerm.Load() && l.n.leads() {
 		l.n.raftNet.SendAhead(entries[0])
 	}
+	if fault := l.n.cfg.beforeAppend; fault != nil {
+		if err := fault(); err != nil {
+			return err
+		}
+	}
 	return l.Store.StoreLogs(entries)
 }
 

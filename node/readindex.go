@@ -152,7 +152,7 @@ func (n *Node) tryReadIndex(ctx context.Context) (uint64, error) {
 	if err != nil {
 		return 0, fmt.Errorf("ask the leader %s: %w", identity.NameOf(id), err)
 	}
-	n.noteCommit(response.CommittedBy, response.Index)
+	n.noteCommit(response.CommitTerm, response.Index)
 	return response.Index, nil
 }
 

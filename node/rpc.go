@@ -80,7 +80,7 @@ func (h rpcHandler) ReadIndex(ctx context.Context, req transport.ReadIndexReques
 	endSpan(span, err)
 	response := transport.ReadIndexResponse{Index: at}
 	if at <= n.raft.CommitIndex() { // else it came from a successor
-		response.CommittedBy = n.raft.CurrentTerm()
+		response.CommitTerm = n.raft.CurrentTerm()
 	}
 	return response, err
 }

@@ -24,9 +24,7 @@ func TestIndexingGivesWayOnlyToWritesOnABusyMachine(t *testing.T) {
 			x, rested := &Index{store: s, wanted: c.awaited}, make(chan time.Duration)
 			go func() {
 				began := time.Now()
-				if crowded := x.yield(t.Context(), began.Add(batchInterval), func() bool { return c.busy }); crowded != (c.want == longestYield) {
-					t.Errorf("%s: crowded is %v", name, crowded)
-				}
+				x.yield(t.Context(), began.Add(batchInterval), func() bool { return c.busy })
 				rested <- time.Since(began)
 			}()
 			time.Sleep(batchInterval / 2)

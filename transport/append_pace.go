@@ -8,19 +8,18 @@ import (
 )
 
 const (
-	// batchWindow is how long small entries are gathered for a follower.
-	batchWindow = 10 * time.Millisecond
 	// An append with more entries or bytes than these is a batch already, or catches up.
 	fewEntries, fewBytes = 32, 32 << 10
-	// hurryFor is how long nothing is gathered after a follower has served a client.
+	// hurryFor is how long nothing is gathered after a follower has asked the leader for a client.
 	hurryFor = time.Second
 )
 
-// appendPace lets followers take a stream of small entries in batches, where nobody waits for
-// them. Storing or applying ten such entries at once costs little more than one. It only delays
-// what a follower learns, which is always safe in Raft.
+// appendPace lets followers take a stream of small entries in batches, while all writes and
+// linearizable reads go to the leader. Storing or applying ten such entries at once costs little
+// more than one. It only delays what a follower learns, which is always safe in Raft.
 type appendPace struct {
 	commitIndex func() uint64
+	window      time.Duration
 
 	mu                   sync.Mutex
 	announced            uint64
@@ -38,7 +37,7 @@ func (p *appendPace) hurry(now time.Time) {
 func (p *appendPace) announce(now time.Time) uint64 {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if now.Sub(p.announcedAt) >= batchWindow || now.Sub(p.hurried) < hurryFor {
+	if now.Sub(p.announcedAt) >= p.window || now.Sub(p.hurried) < hurryFor {
 		p.announced, p.announcedAt = p.commitIndex(), now
 	}
 	return p.announced
@@ -57,5 +56,5 @@ func (p *appendPace) restAfter(entries []*raft.Log, now time.Time) time.Duration
 	if len(entries) > fewEntries || size > fewBytes || now.Sub(p.hurried) < hurryFor || p.commitIndex() < entries[len(entries)-1].Index {
 		return 0
 	}
-	return batchWindow
+	return p.window
 }

@@ -53,11 +53,8 @@ func (a *appender) sendAhead(entry *raft.Log) {
 	}
 }
 
-// appendEntries sends an append of raft's, unless that was done ahead.
+// appendEntries sends an append of raft's that has entries, unless that was done ahead.
 func (a *appender) appendEntries(id raft.ServerID, target raft.ServerAddress, request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse) (err error) {
-	if len(request.Entries) == 0 {
-		return a.send(id, target, request, response)
-	}
 	if e := a.take(id); e != nil && e.target == target && sameEntries(&e.request, request) {
 		<-e.answered
 		*response, err = e.response, e.err

@@ -12,6 +12,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
+const batchWindow = 10 * time.Millisecond
+
 // appendOf is the append of a term's entries from first to last.
 func appendOf(term, first, last uint64) *raft.AppendEntriesRequest {
 	r := &raft.AppendEntriesRequest{Term: term, PrevLogEntry: first - 1, PrevLogTerm: term}
@@ -95,7 +97,7 @@ func TestOnlyAFollowerThatNobodyWaitsForRests(t *testing.T) {
 		"has clients":          {entries: appendOf(1, 99, 100).Entries, hurried: now},
 		"had clients":          {entries: appendOf(1, 99, 100).Entries, hurried: now.Add(-hurryFor), want: batchWindow},
 	} {
-		p := appendPace{commitIndex: func() uint64 { return 100 }}
+		p := appendPace{window: batchWindow, commitIndex: func() uint64 { return 100 }}
 		p.hurry(c.hurried)
 		if got := p.restAfter(c.entries, now); got != c.want {
 			t.Errorf("%s: rests for %v, want %v", name, got, c.want)
@@ -106,7 +108,7 @@ func TestOnlyAFollowerThatNobodyWaitsForRests(t *testing.T) {
 func TestCommitsAreAnnouncedOnceInAWindow(t *testing.T) {
 	var committed uint64
 	var got []uint64
-	p, now := appendPace{commitIndex: func() uint64 { return committed }}, time.Now()
+	p, now := appendPace{window: batchWindow, commitIndex: func() uint64 { return committed }}, time.Now()
 	for committed = 1; committed <= 8; committed++ {
 		if now = now.Add(batchWindow / 4); committed == 7 {
 			p.hurry(now)

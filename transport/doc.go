@@ -26,14 +26,14 @@
 //   - raft's transport: RaftTransport embeds *raft.NetworkTransport, finds each
 //     member at its present address, and lets raft hear and ask only what RaftRules
 //     allow. It sends an entry while the leader still syncs it (appender.go), and lets
-//     followers that nobody waits for work in batches (append_pace.go).
+//     followers work in batches (append_pace.go). Distant ones get raft's pipeline instead.
 //
 // # Invariants
 //
 //   - A call that fails says what is certain: ErrUnreachable means that the
 //     handler has not seen the request; cluster.ErrOutcomeUnknown that it may have.
 //     Only the first may be repeated blindly.
-//   - A request is sent at most once. The only repetition is the one redial
+//   - A call is sent at most once. The only repetition is the one redial
 //     when a pooled connection turns out to be dead before a single byte of the
 //     request was handed to it.
 //   - A handler's errors cross the wire as stable codes, for which errors.Is finds the

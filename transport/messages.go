@@ -132,8 +132,8 @@ type ReadIndexRequest struct {
 // unused.
 type ReadIndexResponse struct {
 	Index uint64 `cbor:"2,keyasint,omitempty"`
-	// CommittedBy, if not 0, is a term in or before which Index was committed.
-	CommittedBy uint64 `cbor:"3,keyasint,omitempty"`
+	// CommitTerm, if not 0, is a term in or before which Index was committed.
+	CommitTerm uint64 `cbor:"3,keyasint,omitempty"`
 }
 
 // TermRequest asks a node of a cluster, and no other at its address, for its term.

@@ -31,6 +31,8 @@ type RaftRules struct {
 	Say func(to raft.ServerID, request any) error
 	// CommitIndex is the leader's commit index, or a lower one.
 	CommitIndex func() uint64
+	// BatchWindow is for how long a leader may gather small entries for a follower.
+	BatchWindow time.Duration
 }
 
 // RaftTransport is raft's transport over the node-to-node port. Embedding
@@ -42,7 +44,10 @@ type RaftTransport struct {
 	requests chan raft.RPC
 	done     chan struct{}
 	once     sync.Once
-	appends  appender
+	patience time.Duration // of a pipeline's calls
+
+	appends   appender
+	distances distances
 }
 
 var (
@@ -59,12 +64,10 @@ func (t *Transport) RaftTransport(logger hclog.Logger, rules RaftRules) *RaftTra
 	}
 	r := &RaftTransport{NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream: t.raft, MaxPool: raftPool, Timeout: raftTimeout, Logger: logger,
-		// No pipeline: the group commit has one entry under way, and a pipeline can wait
-		// for ever after a refusal (hashicorp/raft issue 612).
-		MaxRPCsInFlight: 1,
-	}), rules: rules, requests: make(chan raft.RPC), done: make(chan struct{})}
+	}), rules: rules, requests: make(chan raft.RPC), done: make(chan struct{}), patience: pipelinePatience}
+	r.distances.slow = map[raft.ServerID]int{}
 	r.appends = appender{
-		send: r.sendAppend, workers: newWorkers(&t.wg, r.done), pace: &appendPace{commitIndex: rules.CommitIndex},
+		send: r.sendAppend, workers: newWorkers(&t.wg, r.done), pace: &appendPace{commitIndex: rules.CommitIndex, window: rules.BatchWindow},
 		next: map[raft.ServerID]*earlyAppend{},
 	}
 	t.wg.Go(r.relay)
@@ -173,7 +176,15 @@ func (r *RaftTransport) to(id raft.ServerID, configured raft.ServerAddress) raft
 
 // AppendEntries implements raft.Transport.
 func (r *RaftTransport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	return r.appends.appendEntries(id, target, args, resp)
+	if len(args.Entries) > 0 {
+		return r.appends.appendEntries(id, target, args, resp)
+	}
+	began := time.Now()
+	err := r.sendAppend(id, target, args, resp)
+	if err == nil {
+		r.distances.note(id, time.Since(began))
+	}
+	return err
 }
 
 // SendAhead begins to replicate an entry that this node, as its leader, is about to store.

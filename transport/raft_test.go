@@ -2,12 +2,16 @@ package transport
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -100,6 +104,115 @@ func TestRaftRunsOverThePortBesideCalls(t *testing.T) {
 		})
 	}
 }
+
+// raft may send on a pipeline once more after it has stopped reading answers.
+func TestAPipelineThatNobodyReadsEnds(t *testing.T) {
+	server, client := listen(t, Config{}, nil), listen(t, Config{}, nil)
+	peer, network := server.RaftTransport(hclog.NewNullLogger(), RaftRules{}), client.RaftTransport(hclog.NewNullLogger(), RaftRules{})
+	network.patience = time.Second
+	ctx, cancel := context.WithCancel(t.Context())
+	var answering sync.WaitGroup
+	answering.Go(func() {
+		for {
+			select {
+			case rpc := <-peer.Consumer():
+				rpc.Respond(&raft.AppendEntriesResponse{Success: true}, nil)
+			case <-ctx.Done():
+				return
+			}
+		}
+	})
+	t.Cleanup(func() {
+		cancel()
+		answering.Wait()
+		network.Close()
+		peer.Close()
+	})
+	network.distances.note("n1", time.Second)
+	network.distances.note("n1", nearWithin) // starts the count again
+	for range distantAfter {
+		if _, err := network.AppendEntriesPipeline("n1", raft.ServerAddress(server.Addr())); !errors.Is(err, raft.ErrPipelineReplicationNotSupported) {
+			t.Fatalf("a pipeline to a follower that may be near: %v", err)
+		}
+		network.distances.note("n1", time.Second)
+	}
+	open := func() raft.AppendPipeline {
+		pipeline, err := network.AppendEntriesPipeline("n1", raft.ServerAddress(server.Addr()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { pipeline.Close() })
+		return pipeline
+	}
+	send := func(p raft.AppendPipeline) error {
+		_, err := p.AppendEntries(&raft.AppendEntriesRequest{}, new(raft.AppendEntriesResponse))
+		return err
+	}
+	unread := open()
+	sent, err := 0, error(nil)
+	for ; err == nil && sent < 100; sent++ {
+		err = send(unread)
+	}
+	if !errors.Is(err, raft.ErrPipelineShutdown) || sent < 2 {
+		t.Errorf("call %d without a reader: %v, want %v after the first", sent, err, raft.ErrPipelineShutdown)
+	}
+	network.patience = 10 * time.Second // one whose answers are read goes on
+	read := open()
+	for range 100 {
+		if err := send(read); err != nil {
+			t.Fatal(err)
+		}
+		if answer := <-read.Consumer(); !answer.Response().Success {
+			t.Fatal("no success")
+		}
+	}
+}
+
+// The timer of a call ends with the call, and is longer for large entries.
+func TestAPipelineOutlivesItsCalls(t *testing.T) {
+	const large = 2 * pipelineRate
+	for name, test := range map[string]struct {
+		takes time.Duration
+		size  int
+		ends  bool
+	}{
+		"quick":           {0, 0, false},
+		"slow":            {2 * time.Second, 0, true},
+		"slow, and large": {2 * time.Second, large, false},
+		"slower":          {4 * time.Second, large, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				inner := &timedPipeline{takes: test.takes}
+				pipeline := boundedPipeline{inner, time.Second}
+				for range 3 {
+					if _, err := pipeline.AppendEntries(&raft.AppendEntriesRequest{Entries: []*raft.Log{{Data: make([]byte, test.size)}}}, nil); err != nil {
+						t.Fatal(err)
+					}
+					time.Sleep(time.Minute)
+				}
+				if inner.closed.Load() != test.ends {
+					t.Errorf("the pipeline ended: %v, want %v", inner.closed.Load(), test.ends)
+				}
+			})
+		})
+	}
+}
+
+// timedPipeline is one whose calls take a while.
+type timedPipeline struct {
+	raft.AppendPipeline
+
+	takes  time.Duration
+	closed atomic.Bool
+}
+
+func (p *timedPipeline) AppendEntries(*raft.AppendEntriesRequest, *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+	time.Sleep(p.takes)
+	return nil, nil
+}
+
+func (p *timedPipeline) Close() error { p.closed.Store(true); return nil }
 
 // withoutPreVote is what a transport looks like that wraps raft's without
 // embedding it.
