@@ -62,6 +62,9 @@ func (s *Server) answerRead(c *call, body any, index uint64, level cluster.Level
 // body holds nothing of it any more. For an audited read it names the claims behind
 // the answer.
 func (s *Server) runPlan(c *call, endpoint string, r reader, plan readPlan) (body any, index uint64, claims []assertion.Hash, err error) {
+	if x := s.search.Load(); x != nil {
+		x.NoteRead()
+	}
 	ctx, span := s.span(c, "resolve")
 	defer func() {
 		err = errors.Join(err, r.view.Close())

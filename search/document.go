@@ -52,10 +52,11 @@ func questionOf(id string) assertion.Question {
 
 func (r *factReader) document(f *facts) *document {
 	d := &document{id: documentID(f.Question), terms: make([]string, 0, 32)}
-	seen := map[string]struct{}{} // values share most of their words, and sorting those costs more
+	seen := map[string]bool{} // values share most of their words, and sorting those costs more
 	for _, p := range f.passages {
 		for _, term := range r.termsOf(p) {
-			if seen[term] = struct{}{}; len(seen) > len(d.terms) {
+			if !seen[term] {
+				seen[term] = true
 				d.add(term)
 			}
 		}

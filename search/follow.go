@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -26,7 +25,7 @@ const (
 	batchInterval = time.Second
 	restFactor    = 9
 	longestRest   = 10 * time.Second
-	// While writes keep the processors busy, it rests for longestYield, and works in small slices.
+	// While writes keep the processors busy, it gets only one each longestYield.
 	longestYield = time.Minute
 
 	scrubInterval = 10 * time.Minute
@@ -40,8 +39,6 @@ type follower struct {
 	// writing guards at, and makes the follower and the embedding worker take turns.
 	writing sync.Mutex
 	at      checkpoint
-	// crowded says that the last rest ended although writes still keep the processors busy.
-	crowded atomic.Bool
 }
 
 // follow opens the index and keeps it current until something fails.
@@ -142,7 +139,6 @@ func (f *follower) tail(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		f.crowded.Store(false)
 		f.publish(f.open, c.reached)
 		took := time.Since(began)
 		if c.reached == c.applied {
@@ -155,8 +151,8 @@ func (f *follower) tail(ctx context.Context) error {
 		}
 		applied = c.applied
 		streaming := !batches.Allow() || c.events > page || restFactor*took > batchInterval
-		if !f.awaited() && (streaming || f.claimsSince(ctx, c) > fewClaims) {
-			f.crowded.Store(f.yield(ctx, began.Add(took+min(restFactor*took, longestRest)), pace.NewGauge().Busy))
+		if !f.awaited() && (streaming || f.storedClaims(ctx) > c.stored+fewClaims) {
+			f.yield(ctx, began.Add(took+min(restFactor*took, longestRest)), pace.NewGauge().Busy)
 		}
 	}
 }
@@ -193,27 +189,13 @@ func (f *follower) waitForEntry(ctx context.Context, logIndex uint64) error {
 }
 
 // yield rests while writes keep arriving: until a time, and beyond it if the machine is busy.
-// It reports whether it has given up waiting for a quiet moment.
-func (x *Index) yield(ctx context.Context, until time.Time, busy func() bool) (crowded bool) {
+func (x *Index) yield(ctx context.Context, until time.Time, busy func() bool) {
 	for limit := time.Now().Add(longestYield); time.Now().Before(limit); {
 		before := x.storeIndex(ctx)
 		x.rest(ctx, batchInterval)
 		if ctx.Err() != nil || x.awaited() || x.storeIndex(ctx) == before || !busy() && !time.Now().Before(until) {
-			return false
+			return
 		}
-	}
-	return true
-}
-
-// pacer returns what to call between two documents. It pauses on a crowded machine, unless a
-// search waits.
-func (f *follower) pacer(ctx context.Context) func() error {
-	var pacer pace.Pacer
-	return func() error {
-		if f.crowded.Load() && !f.awaited() {
-			return pacer.Step(ctx)
-		}
-		return ctx.Err()
 	}
 }
 
@@ -227,14 +209,14 @@ func (x *Index) storeIndex(ctx context.Context) uint64 {
 	return view.Applied().Index
 }
 
-// claimsSince is how many claims the store has gained since it showed some changes.
-func (x *Index) claimsSince(ctx context.Context, c *changes) uint64 {
+// storedClaims is how many claims the store has; 0 if it serves no reads.
+func (x *Index) storedClaims(ctx context.Context) uint64 {
 	view, err := x.store.Read(ctx, cluster.Consistency{Level: cluster.Local})
 	if err != nil {
 		return 0
 	}
 	defer view.Close()
-	return view.Count() - min(view.Count(), c.stored)
+	return view.Count()
 }
 
 func (x *Index) rest(ctx context.Context, d time.Duration) {

@@ -52,6 +52,8 @@ type Index struct {
 
 	rebuilds, failures, embeddingFailures atomic.Uint64
 
+	reads atomic.Uint64 // by clients of the node
+
 	mu      sync.Mutex
 	engine  *engine       // nil while it cannot be searched
 	reached uint64        // the log index that the engine reflects

@@ -25,7 +25,7 @@ func (f *follower) update(ctx context.Context, questions []assertion.Question, f
 	f.writing.Lock()
 	defer f.writing.Unlock()
 	questions = distinct(questions)
-	step := f.pacer(ctx)
+	throttle := f.newThrottle(ctx)
 	for more := true; more; more = len(questions) > 0 {
 		if err := f.waitForDisk(ctx); err != nil {
 			return err
@@ -34,7 +34,7 @@ func (f *follower) update(ctx context.Context, questions []assertion.Question, f
 			u := revision{batch: newBatch(), before: before, embeds: f.Embeds(), fresh: fresh, donor: f.donor}
 			err := f.withView(ctx, func(view *index.View) (err error) {
 				u.at, u.reader = f.at, newFactReader(view)
-				questions, err = u.fill(questions, step)
+				questions, err = u.fill(ctx, questions, throttle)
 				return err
 			})
 			if err != nil {
@@ -68,10 +68,10 @@ type revision struct {
 }
 
 // fill revises questions until the batch is full, and returns the rest.
-func (u *revision) fill(questions []assertion.Question, step func() error) ([]assertion.Question, error) {
+func (u *revision) fill(ctx context.Context, questions []assertion.Question, t *throttle) ([]assertion.Question, error) {
 	began := time.Now()
 	for len(questions) > 0 && u.batch.terms < batchTerms && time.Since(began) < longestView {
-		if err := step(); err != nil {
+		if err := t.step(ctx); err != nil {
 			return nil, err
 		}
 		if err := u.revise(questions[0]); err != nil {
@@ -79,7 +79,7 @@ func (u *revision) fill(questions []assertion.Question, step func() error) ([]as
 		}
 		questions = questions[1:]
 	}
-	return questions, step()
+	return questions, ctx.Err()
 }
 
 func (u *revision) revise(q assertion.Question) error {

@@ -5,7 +5,7 @@ import "github.com/prometheus/procfs"
 // busyShare is the use of the processors above which further work delays requests.
 const busyShare = 0.6
 
-// Gauge measures the use of all the machine's processors.
+// Gauge measures the use of all the machine's processors. The zero value starts at boot.
 type Gauge struct{ last procfs.CPUStat }
 
 // NewGauge starts to measure.
