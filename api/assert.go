@@ -31,8 +31,8 @@ func (s *Server) assert(c *call) error {
 	if err := c.ready(); err != nil {
 		return err
 	}
-	s.verifier.requests.Add(1)
-	defer s.verifier.requests.Add(-1)
+	s.verifier.enter()
+	defer s.verifier.leave()
 	body, err := jsonBody(c, v1.MaxAssertBytes)
 	if err != nil {
 		return err

@@ -30,8 +30,8 @@ func (s *Server) batch(c *call) error {
 	if err := c.ready(); err != nil {
 		return err
 	}
-	s.verifier.requests.Add(1)
-	defer s.verifier.requests.Add(-1)
+	s.verifier.enter()
+	defer s.verifier.leave()
 	buffer := s.buffer()
 	defer s.release(buffer) // decoded claims share no memory with it
 	lines, err := batchLines(c, buffer)

@@ -52,19 +52,16 @@ func ownClaims(view View, a *assertion.Assertion, index uint64, with *assertion.
 			reader = measure.NewReader(description)
 			stated = reader.Read(a.Object)
 		}
-		claims, err := view.OtherClaims(a, agent, scannedForOwn)
-		if err != nil {
-			return nil, err
-		}
-		for _, other := range claims {
+		err := view.WalkOthers(a, agent, scannedForOwn, func(other *assertion.Claim) bool {
 			replaced := other.SourceHash == a.SourceHash && other.Timestamp <= a.Timestamp
 			corrected := with != nil && slices.ContainsFunc(with.Supersessions, func(s *assertion.Supersession) bool { return s.Superseded == other.Hash })
-			if replaced || corrected || reader.Read(other.Object) == stated {
-				continue
+			if !replaced && !corrected && reader.Read(other.Object) != stated {
+				own = append(own, v1.OwnClaim{Hash: other.Hash, Object: other.Object, Timestamp: other.Timestamp})
 			}
-			if own = append(own, v1.OwnClaim{Hash: other.Hash, Object: other.Object, Timestamp: other.Timestamp}); len(own) == maxOwnClaims {
-				return own, nil
-			}
+			return len(own) < maxOwnClaims
+		})
+		if err != nil || len(own) == maxOwnClaims {
+			return own, err
 		}
 	}
 	return own, nil

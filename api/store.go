@@ -95,8 +95,8 @@ type View interface {
 	Settlements(after assertion.Question, limit int) ([]assertion.Recorded[*assertion.Settlement], error)
 	// Opinions is how many values an agent gives on a question.
 	Opinions(subject, predicate string, agent assertion.AgentID) (values uint64, err error)
-	// OtherClaims are the visible claims of an agent on the question of a that state another value.
-	OtherClaims(a *assertion.Assertion, agent assertion.AgentID, scan int) ([]*assertion.Claim, error)
+	// WalkOthers visits the visible claims of an agent on the question of a that state another value.
+	WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) error
 	// Since counts the claims on a question that came after a place in the log, up to most.
 	Since(subject, predicate string, after assertion.Position, most int) (int, error)
 	// Claims returns up to most claims that f selects, newest first, and reads up

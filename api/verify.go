@@ -26,9 +26,13 @@ type verifier struct {
 
 type sharedBatch struct {
 	claims   []*assertion.Assertion
-	verdicts func() []error
+	verdicts func() []error // runs once; a panic reaches every request
 	closed   chan struct{}
 }
+
+// enter and leave surround each request that writes claims.
+func (v *verifier) enter() { v.requests.Add(1) }
+func (v *verifier) leave() { v.requests.Add(-1) }
 
 // verify returns one error for each claim, nil if its signatures are good.
 func (v *verifier) verify(claims ...*assertion.Assertion) []error {
@@ -41,14 +45,14 @@ func (v *verifier) verify(claims ...*assertion.Assertion) []error {
 		v.finish(batch)
 	}
 	<-batch.closed
-	return batch.verdicts()[at:][:len(claims)]
+	return batch.verdicts()[at:][:len(claims):len(claims)]
 }
 
 func (v *verifier) join(claims []*assertion.Assertion) (batch *sharedBatch, at int, first bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	batch = v.open
-	if first = batch == nil || len(batch.claims) >= maxSharedClaims; first {
+	if first = batch == nil || len(batch.claims)+len(claims) > maxSharedClaims; first {
 		batch = &sharedBatch{closed: make(chan struct{})}
 		batch.verdicts = sync.OnceValue(func() []error { return v.check(batch.claims) })
 		v.open = batch

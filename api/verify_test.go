@@ -41,10 +41,11 @@ func TestRequestsInASharedBatchGetTheirOwnVerdicts(t *testing.T) {
 		if synctest.Wait(); batches != 1 {
 			t.Errorf("%d batches, want one", batches)
 		}
-		if _, _, first := v.join(make([]*assertion.Assertion, maxSharedClaims)); !first {
+		if _, _, first := v.join(make([]*assertion.Assertion, 1)); !first {
 			t.Error("a request has joined a batch that was verified")
 		}
-		if _, _, first := v.join(nil); !first {
+		v.join(make([]*assertion.Assertion, maxSharedClaims-1))
+		if _, _, first := v.join(make([]*assertion.Assertion, 1)); !first {
 			t.Error("a request has joined a full batch")
 		}
 	})

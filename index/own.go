@@ -13,17 +13,17 @@ import (
 // fewSources is up to how many sources of a question are cheaper to read than its claims.
 const fewSources = 64
 
-// OtherClaims returns the visible claims of an agent on the question of a claim that state
-// another value, newest first. It reads at most scan claims.
-func (v *View) OtherClaims(a *assertion.Assertion, agent assertion.AgentID, scan int) (claims []*assertion.Claim, err error) {
+// WalkOthers visits the visible claims of an agent on the question of a that state another
+// value, newest first, until visit returns false. It reads at most scan claims.
+func (v *View) WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) error {
 	filter := assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Agent: &agent}
 	said, complete, err := v.statementsOf(question(a.Subject, a.Predicate), agent)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if !complete || len(said) > scan {
-		claims, _, _, err = v.Claims(filter, scan, scan)
-		return slices.DeleteFunc(claims, func(c *assertion.Claim) bool { return c.Object == a.Object }), err
+		_, err = v.Walk(filter, scan, func(c *assertion.Claim) bool { return c.Object == a.Object || visit(c) })
+		return err
 	}
 	slices.SortFunc(said, func(x, y statement) int { return bytes.Compare(x.order[:], y.order[:]) })
 	stated := idOf(a.Object)
@@ -31,15 +31,11 @@ func (v *View) OtherClaims(a *assertion.Assertion, agent assertion.AgentID, scan
 		if said[i].value == stated {
 			continue
 		}
-		c, err := v.load(said[i].order.seq())
-		if err != nil {
-			return nil, err
-		}
-		if filter.Match(c) {
-			claims = append(claims, c)
+		if c, err := v.load(said[i].order.seq()); err != nil || filter.Match(c) && !visit(c) {
+			return err
 		}
 	}
-	return claims, nil
+	return nil
 }
 
 // statementsOf reads what an agent says on a question from the records of its sources. That is
@@ -52,8 +48,8 @@ func (v *View) statementsOf(q []byte, agent assertion.AgentID) (said []statement
 	if err != nil {
 		return nil, false, err
 	}
-	t, err := decodeTopic(raw)
-	if err != nil || t.qualified > 0 || v.known != nil || agent.Ownerless() {
+	t, err := decodeTopic(raw) // a source adds about 1 at most to the total
+	if err != nil || t.qualified > 0 || t.total > fewSources || v.known != nil || agent.Ownerless() {
 		return nil, false, v.db.explain(err)
 	}
 	sources, repeated := supportKey(supportSource, t.id[:]), supportKey(supportEarlier, t.id[:])

@@ -10,7 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// checkOtherClaims holds OtherClaims against a scan, for each signer of a claim.
+// checkOtherClaims holds WalkOthers against a scan, for each signer of a claim.
 func checkOtherClaims(t rapid.TB, v *View, a *assertion.Assertion) {
 	hashes := func(claims []*assertion.Claim, err error) (all []assertion.Hash) {
 		if err != nil {
@@ -24,7 +24,13 @@ func checkOtherClaims(t rapid.TB, v *View, a *assertion.Assertion) {
 	for _, signature := range a.Signatures {
 		scanned, _, _, err := v.Claims(assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Agent: &signature.AgentID}, 1000, 1000)
 		want := hashes(slices.DeleteFunc(scanned, func(c *assertion.Claim) bool { return c.Object == a.Object }), err)
-		if diff := cmp.Diff(want, hashes(v.OtherClaims(a, signature.AgentID, 1000))); diff != "" {
+		const enough = 12
+		var walked []*assertion.Claim
+		err = v.WalkOthers(a, signature.AgentID, 1000, func(c *assertion.Claim) bool {
+			walked = append(walked, c)
+			return len(walked) < enough
+		})
+		if diff := cmp.Diff(want[:min(len(want), enough)], hashes(walked, err)); diff != "" {
 			t.Fatalf("other claims of %s: %s", signature.AgentID, diff)
 		}
 	}

@@ -44,7 +44,7 @@ func foldASCII(s string) string {
 			isSpace = 1
 		}
 		b[n] = c
-		n, wasSpace = n+1-isSpace&wasSpace, isSpace
+		n, wasSpace = n+1-(isSpace&wasSpace), isSpace
 	}
 	return string(b[:max(0, n-wasSpace)])
 }
