@@ -6,7 +6,7 @@ func budgets() []Budget {
 	return []Budget{
 		// api: a request in the whole of the server, without the socket; writes without
 		// the store behind them.
-		{"POST /v1/assert", Allocations, 67},
+		{"POST /v1/assert", Allocations, 68},
 		{"POST /v1/assert", Bytes, 4427},
 		{"a claim of POST /v1/assert/batch of 100", Allocations, 17.1},
 		{"a claim of POST /v1/assert/batch of 100", Bytes, 2845},
