@@ -297,7 +297,7 @@ const longestBatchWindow = 10 * time.Millisecond
 // rules are raft's.
 func (n *Node) rules() transport.RaftRules {
 	return transport.RaftRules{
-		Address: n.reachedAt, Hear: n.answered, CommitIndex: n.leaderCommitIndex,
+		Address: n.reachedAt, Moved: n.moved, Hear: n.answered, CommitIndex: n.commitIndex,
 		BatchWindow: min(n.cfg.CommitInterval, longestBatchWindow),
 		Say: func(to raft.ServerID, _ any) error {
 			return errors.Join(n.gate.passable(string(to)), n.mayVote(), n.fsm.Incomplete(), n.history.err())
@@ -305,10 +305,10 @@ func (n *Node) rules() transport.RaftRules {
 	}
 }
 
-// leaderCommitIndex is 0 until this node has led: raft may call it before n.raft is set.
-func (n *Node) leaderCommitIndex() uint64 {
-	if n.appliedTerm.Load() == 0 {
-		return 0
+// commitIndex is transport.RaftRules.CommitIndex.
+func (n *Node) commitIndex() uint64 {
+	if r := n.running.Load(); r != nil {
+		return r.CommitIndex()
 	}
-	return n.raft.CommitIndex()
+	return 0
 }

@@ -57,6 +57,7 @@ type Node struct {
 	raftNet   *transport.RaftTransport
 	installs  *installs
 	raft      *raft.Raft
+	running   atomic.Pointer[raft.Raft] // the same, for callbacks, which raft may make before it is set
 	gossip    *gossip.Gossip
 	tracker   *convergence.Tracker
 
@@ -265,6 +266,7 @@ func (n *Node) startRaft() error {
 	if err != nil {
 		return fmt.Errorf("start raft: %w", err)
 	}
+	n.running.Store(n.raft)
 	return n.recollect()
 }
 

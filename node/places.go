@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -42,6 +43,14 @@ func (n *Node) reachedAt(id raft.ServerID, configured raft.ServerAddress) raft.S
 		return raft.ServerAddress(at)
 	}
 	return configured
+}
+
+// moved is transport.RaftRules.Moved.
+func (n *Node) moved(id raft.ServerID, from raft.ServerAddress) bool {
+	r := n.running.Load()
+	return r != nil && slices.ContainsFunc(r.GetConfiguration().Configuration().Servers, func(s raft.Server) bool {
+		return s.ID == id && s.Address != from
+	})
 }
 
 // placeOf is where a server is reached.

@@ -24,6 +24,8 @@ type RaftRules struct {
 	// Address is where a member is reached now, given the address that raft's
 	// configuration has.
 	Address func(member raft.ServerID, configured raft.ServerAddress) raft.ServerAddress
+	// Moved reports whether the leader's configuration now has another address for a member.
+	Moved func(member raft.ServerID, from raft.ServerAddress) bool
 	// Hear looks at a request of another member before raft does, and reports whether
 	// it has answered it in raft's place (see RefuseRaft). It must not block.
 	Hear func(call raft.RPC) (answered bool)
@@ -177,7 +179,13 @@ func (r *RaftTransport) to(id raft.ServerID, configured raft.ServerAddress) raft
 // AppendEntries implements raft.Transport.
 func (r *RaftTransport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	if len(args.Entries) > 0 {
-		return r.appends.appendEntries(id, target, args, resp)
+		err := r.appends.appendEntries(id, target, args, resp)
+		// After a success raft 1.7.3 reads its record of the member without the lock under which
+		// it changes the address. After a failure it takes the lock, and repeats the append.
+		if err == nil && r.rules.Moved != nil && r.rules.Moved(id, target) {
+			return fmt.Errorf("%s has moved from %s meanwhile; the entries are sent again", id, target)
+		}
+		return err
 	}
 	began := time.Now()
 	err := r.sendAppend(id, target, args, resp)

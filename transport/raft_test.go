@@ -105,11 +105,11 @@ func TestRaftRunsOverThePortBesideCalls(t *testing.T) {
 	}
 }
 
-// raft may send on a pipeline once more after it has stopped reading answers.
-func TestAPipelineThatNobodyReadsEnds(t *testing.T) {
+// withFollower returns a leader's transport and the address of a follower that accepts every append.
+func withFollower(t *testing.T, rules RaftRules) (*RaftTransport, raft.ServerAddress) {
+	t.Helper()
 	server, client := listen(t, Config{}, nil), listen(t, Config{}, nil)
-	peer, network := server.RaftTransport(hclog.NewNullLogger(), RaftRules{}), client.RaftTransport(hclog.NewNullLogger(), RaftRules{})
-	network.patience = time.Second
+	peer, network := server.RaftTransport(hclog.NewNullLogger(), RaftRules{}), client.RaftTransport(hclog.NewNullLogger(), rules)
 	ctx, cancel := context.WithCancel(t.Context())
 	var answering sync.WaitGroup
 	answering.Go(func() {
@@ -128,16 +128,32 @@ func TestAPipelineThatNobodyReadsEnds(t *testing.T) {
 		network.Close()
 		peer.Close()
 	})
+	return network, raft.ServerAddress(server.Addr())
+}
+
+func TestAnAppendToAMemberThatMovedMeanwhileFails(t *testing.T) {
+	for _, moved := range []bool{false, true} {
+		network, follower := withFollower(t, RaftRules{Moved: func(raft.ServerID, raft.ServerAddress) bool { return moved }})
+		if err := network.AppendEntries("n1", follower, appendOf(1, 1, 1), new(raft.AppendEntriesResponse)); (err != nil) != moved {
+			t.Errorf("moved: %t, error: %v", moved, err)
+		}
+	}
+}
+
+// raft may send on a pipeline once more after it has stopped reading answers.
+func TestAPipelineThatNobodyReadsEnds(t *testing.T) {
+	network, follower := withFollower(t, RaftRules{})
+	network.patience = time.Second
 	network.distances.note("n1", time.Second)
 	network.distances.note("n1", nearWithin) // starts the count again
 	for range distantAfter {
-		if _, err := network.AppendEntriesPipeline("n1", raft.ServerAddress(server.Addr())); !errors.Is(err, raft.ErrPipelineReplicationNotSupported) {
+		if _, err := network.AppendEntriesPipeline("n1", follower); !errors.Is(err, raft.ErrPipelineReplicationNotSupported) {
 			t.Fatalf("a pipeline to a follower that may be near: %v", err)
 		}
 		network.distances.note("n1", time.Second)
 	}
 	open := func() raft.AppendPipeline {
-		pipeline, err := network.AppendEntriesPipeline("n1", raft.ServerAddress(server.Addr()))
+		pipeline, err := network.AppendEntriesPipeline("n1", follower)
 		if err != nil {
 			t.Fatal(err)
 		}
