@@ -123,9 +123,13 @@ func TestALeaderWhoseClockTurnsWrongHandsOver(t *testing.T) {
 		waitFor(t, func() bool { return wrong.raft.ReloadableConfig().HeartbeatTimeout == want })
 	}
 	patience(clockDeference * wrong.cfg.HeartbeatTimeout)
-	c.halt(c.number(c.leader()))
+	// A voter whose log is shorter cannot be elected, and the leader also writes by itself.
+	leader := c.leader()
+	last := leader.raft.LastIndex()
+	c.waitEqual()
+	c.halt(c.number(leader))
 	write(t, wrong, 200, 2)
-	if c.leader() == wrong {
+	if c.leader() == wrong && leader.raft.LastIndex() == last {
 		t.Error("the node whose clock is wrong leads, and another could")
 	}
 	c.mustKeepTime(300)
