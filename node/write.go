@@ -142,12 +142,13 @@ type batcher struct {
 	// maxClaims bounds the queue.
 	maxClaims int
 
-	mu     sync.Mutex
-	queue  []*writeRequest
-	claims int
-	closed bool
-	wake   chan struct{}
-	idle   sync.WaitGroup
+	mu       sync.Mutex
+	queue    []*writeRequest
+	claims   int
+	previous int // requests in the last group, 0 after a pause
+	closed   bool
+	wake     chan struct{}
+	idle     sync.WaitGroup
 }
 
 func newBatcher(maxClaims int, commit func([]*writeRequest) writeReply) *batcher {
@@ -227,7 +228,7 @@ func (b *batcher) next() (group []*writeRequest, closed bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	claims, bytes := 0, 0
-	for len(group) < len(b.queue) {
+	for most := evenShare(len(b.queue), b.previous); len(group) < most; {
 		req := b.queue[len(group)]
 		if len(group) > 0 && (claims+len(req.records) > maxGroupClaims || bytes+req.bytes > maxGroupBytes || req.exempt != group[0].exempt) {
 			break
@@ -237,12 +238,24 @@ func (b *batcher) next() (group []*writeRequest, closed bool) {
 		bytes += req.bytes
 		group = b.queue[:len(group)+1]
 	}
-	if len(group) > 0 {
+	if b.previous = len(group); len(group) > 0 {
 		group = append([]*writeRequest(nil), group...)
 		b.queue = append(b.queue[:0], b.queue[len(group):]...)
 		b.claims -= claims
 	}
 	return group, b.closed
+}
+
+// evenShare is how many of the queued requests the next group may take. Clients that wait for their
+// answers fall into two groups that take turns: one is committed while the processors read the
+// requests of the other. If one is much larger, the processors idle while it is committed, and
+// nothing would ever even that out.
+func evenShare(queued, previous int) int {
+	const fewRequests = 8
+	if previous == 0 || queued < fewRequests || queued <= 2*previous {
+		return queued
+	}
+	return (queued + previous + 1) / 2
 }
 
 func (b *batcher) run() {

@@ -88,6 +88,25 @@ func TestBatcherGroupsWhatArrivesWhileOneIsInFlight(t *testing.T) {
 	b.close()
 }
 
+func TestBatcherEvensOutGroupsThatTakeTurns(t *testing.T) {
+	for name, c := range map[string]struct{ previous, queued, want int }{
+		"after a pause":            {0, 100, 100},
+		"few":                      {1, 7, 7},
+		"about even":               {34, 66, 66},
+		"the smaller one":          {90, 10, 10},
+		"all but one have arrived": {1, 99, 50},
+	} {
+		b := &batcher{previous: c.previous}
+		for range c.queued {
+			b.queue = append(b.queue, request(0, 1, 10))
+		}
+		group, _ := b.next()
+		if rest, _ := b.next(); len(group) != c.want || len(rest) != c.queued-c.want {
+			t.Errorf("%s: groups of %d and %d, want %d and the rest", name, len(group), len(rest), c.want)
+		}
+	}
+}
+
 func TestBatcherRespectsTheBoundsOfAnEntry(t *testing.T) {
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
 	for _, tc := range []struct {
