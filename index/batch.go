@@ -45,7 +45,6 @@ type writer struct {
 	head     *head       // as committed
 	elements *expander   // of claims
 	entries  *expander   // of the rest
-	written  uint64      // bytes committed since the index was opened
 	// described are the descriptions of predicates.
 	described   map[string]*description
 	undescribed *measure.Reader
@@ -57,6 +56,9 @@ type writer struct {
 	support *supportCache
 	// scratch is where large values are encoded, before a Pebble batch copies them.
 	scratch []byte
+	sorter  sorter
+	// questions is how many the last batch touched: the next one makes room for as many.
+	questions int
 }
 
 // NewBatch begins a batch. Only one may be open at a time, and it must be closed
@@ -65,11 +67,12 @@ func (d *DB) NewBatch() (*Batch, error) {
 	if !d.writer.busy.CompareAndSwap(false, true) {
 		return nil, errors.New("begin a batch: another one is open, and the index has one writer")
 	}
-	next := *d.writer.head
+	next, questions := *d.writer.head, d.writer.questions
 	return &Batch{
 		db: d, recall: d.db.NewIndexedBatch(), blind: d.db.NewBatch(),
 		sources: map[assertion.Hash]struct{}{}, buckets: map[string]*bucket{}, disputes: map[string]*dispute{},
-		sums: map[sumsName]*sums{}, topics: map[string]*topic{}, agents: map[string]*agentRecord{}, awaited: map[assertion.Hash][]seq{}, head: &next,
+		sums: make(map[sumsName]*sums, questions), topics: make(map[string]*topic, questions), agents: make(map[string]*agentRecord, questions),
+		awaited: map[assertion.Hash][]seq{}, head: &next,
 	}, nil
 }
 
@@ -80,7 +83,7 @@ func (b *Batch) Close() error {
 	}
 	b.closed = true
 	if w := &b.db.writer; w.head != b.head { // not committed, but the cache may have seen its writes
-		w.support.reset(w.head.applied.Index)
+		w.support.discard(w.head.applied.Index)
 	}
 	var err error
 	if b.recollection != nil {
@@ -159,32 +162,36 @@ func (b *Batch) Commit() error {
 	if err := b.head.write(b.blind); err != nil {
 		return err
 	}
-	if err := b.blind.Apply(b.recall, nil); err != nil {
+	return b.publish()
+}
+
+// publish hands the writes to Pebble, and the head to the views.
+func (b *Batch) publish() error {
+	all := b.db.db.NewBatch()
+	defer all.Close()
+	if err := errors.Join(b.db.writer.sorter.merge(all, b.blind, b.recall), b.observeRecall(), b.db.observe(all.Reader())); err != nil {
 		return fmt.Errorf("commit to the index: %w", err)
 	}
-	if err := b.db.observe(b.blind.Reader()); err != nil {
-		return fmt.Errorf("commit to the index: %w", err)
-	}
-	claimsBefore := b.db.writer.head.count
-	b.db.journal.Load().record(b.blind)
+	claimsBefore, size := b.db.writer.head.count, all.Len()
+	b.db.journal.Load().record(all)
 	b.db.head.Store(nil)
-	if err := b.blind.Commit(pebble.NoSync); err != nil {
+	if err := all.Commit(pebble.NoSync); err != nil {
 		return fmt.Errorf("commit to the index: %w", b.db.explain(err))
 	}
-	b.db.writer.head = b.head
+	b.db.writer.head, b.db.writer.questions = b.head, len(b.topics)
 	b.db.head.Store(b.head)
 	b.db.commits.Add(1)
 	b.db.writer.support.trim(b.head.applied.Index)
 	if err := b.db.hashes.load(b.db.db, claimsBefore, b.head.count); err != nil {
 		return fmt.Errorf("read the hashes of the index: %w", b.db.explain(err))
 	}
-	return b.db.flushFirst(b.blind.Len())
+	return b.db.flushFirst(size)
 }
 
 // flushFirst begins the flush of FirstFlushBytes.
 func (d *DB) flushFirst(written int) error {
-	before := d.writer.written
-	if d.writer.written += uint64(written); before >= d.options.FirstFlushBytes || d.writer.written < d.options.FirstFlushBytes {
+	after := d.files.background.written.Add(uint64(written))
+	if before := after - uint64(written); before >= d.options.FirstFlushBytes || after < d.options.FirstFlushBytes {
 		return nil
 	}
 	if _, err := d.db.AsyncFlush(); err != nil {
@@ -303,28 +310,30 @@ func (b *Batch) find(h assertion.Hash) (*storedClaim, error) {
 
 func (b *Batch) load(s seq) (*storedClaim, error) { return b.db.load(b.recall, s) }
 
-func (b *Batch) create(s *storedClaim) error {
-	c := &s.claim
-	o := s.order()
-	keys := [][]byte{
-		key(spaceQuestion, question(c.Subject, c.Predicate), o[:]),
-		key(spacePredicate, []byte(c.Predicate), zero, o[:]),
-		key(spaceSource, c.SourceHash[:], o[:]),
-		key(spaceAll, o[:]),
-	}
+// list writes the keys that find a new claim by what it says, and by whom.
+func (b *Batch) list(s *storedClaim) error {
+	c, o := &s.claim, s.order()
+	err := errors.Join(
+		b.blind.Set(key(spaceQuestion, question(c.Subject, c.Predicate), o[:]), nil, nil),
+		b.blind.Set(key(spacePredicate, []byte(c.Predicate), zero, o[:]), nil, nil),
+		b.blind.Set(key(spaceSource, c.SourceHash[:], o[:]), nil, nil),
+		b.blind.Set(key(spaceAll, o[:]), nil, nil))
 	for i := range c.Signatures {
-		keys = append(keys, key(spaceAgent, c.Signatures[i].AgentID[:], o[:]))
+		err = errors.Join(err, b.blind.Set(key(spaceAgent, c.Signatures[i].AgentID[:], o[:]), nil, nil))
 	}
 	if c.ParentHash != nil {
-		keys = append(keys, childKey(*c.ParentHash, s.seq))
+		err = errors.Join(err, b.blind.Set(childKey(*c.ParentHash, s.seq), nil, nil))
 	}
 	for _, from := range c.DerivedFrom {
-		keys = append(keys, derivedKey(from, s.seq))
+		err = errors.Join(err, b.blind.Set(derivedKey(from, s.seq), nil, nil))
 	}
-	for _, k := range keys {
-		if err := b.blind.Set(k, nil, nil); err != nil {
-			return err
-		}
+	return err
+}
+
+func (b *Batch) create(s *storedClaim) error {
+	c := &s.claim
+	if err := b.list(s); err != nil {
+		return err
 	}
 	if err := b.noteReview(s, assertion.NotQuarantined); err != nil {
 		return err

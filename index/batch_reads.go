@@ -72,12 +72,17 @@ func (b *Batch) eachSums(question seq, visit func(k, value []byte) error) error 
 // observeRecall observes what was written to recall since the last call.
 func (b *Batch) observeRecall() error {
 	writes := b.recall.Reader()[b.observed:]
+	if len(writes) == 0 {
+		return nil
+	}
 	b.observed += len(writes)
 	return b.db.observe(writes)
 }
 
 // observe passes writes on to the filter and the cache. Observing them again does no harm.
 func (d *DB) observe(writes batchrepr.Reader) error {
+	d.writer.support.mu.Lock()
+	defer d.writer.support.mu.Unlock()
 	for {
 		kind, k, value, ok, err := writes.Next()
 		switch {

@@ -219,7 +219,7 @@ func TestCostOfWrites(t *testing.T) {
 			if err := batch.Commit(); err != nil {
 				t.Fatal(err)
 			}
-			costs.Hold(t, c.operation, costs.KeysWritten, float64(batch.blind.Count())/float64(c.n))
+			costs.Hold(t, c.operation, costs.KeysWritten, float64(batch.blind.Count()+batch.recall.Count())/float64(c.n))
 		})
 	}
 }

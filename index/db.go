@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/pace"
 )
 
 // ErrClosed means that the index has been closed.
@@ -84,6 +85,8 @@ const (
 	memTables = 4
 	// usualMemTables is how many there are while flushes keep up.
 	usualMemTables = 2
+	// blockBytes is four times Pebble's default: tables are cheaper to write, and compress better.
+	blockBytes = 16 << 10
 )
 
 // Open opens or makes the index in dir.
@@ -105,6 +108,7 @@ func Open(dir string, o Options) (*DB, error) {
 	// are fewer, blocks take it: the sum bounds the memory of both.
 	cache := o.CacheBytes - supportBytes + usualMemTables*int64(o.MemTableBytes)
 	d := &DB{options: o, cache: pebble.NewCache(cache), files: &pacedFS{FS: o.FS}}
+	d.files.background.busy, d.files.background.behind = pace.NewGauge().Busy, d.behind
 	db, err := pebble.Open(dir, d.pebbleOptions())
 	if err != nil {
 		d.cache.Unref()
@@ -135,7 +139,7 @@ func (d *DB) pebbleOptions() *pebble.Options {
 		DisableWAL:                  true,
 		MemTableSize:                d.options.MemTableBytes,
 		MemTableStopWritesThreshold: memTables,
-		L0CompactionThreshold:       4,
+		L0CompactionThreshold:       8, // at 4 sublevels: Pebble counts each twice
 		L0StopWritesThreshold:       24,
 		LBaseMaxBytes:               64 << 20,
 		// Fixed, so that a snapshot of a newer build can be opened by an older one
@@ -148,6 +152,7 @@ func (d *DB) pebbleOptions() *pebble.Options {
 		},
 	}
 	for i := range po.Levels {
+		po.Levels[i].BlockSize = blockBytes
 		po.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
 		po.Levels[i].FilterType = pebble.TableFilter
 	}
@@ -179,6 +184,7 @@ func (d *DB) Close() error {
 	d.mu.Lock()
 	d.closed = true
 	d.mu.Unlock()
+	defer d.files.background.hurry()()
 	d.views.Wait()
 	err := d.db.Close()
 	d.cache.Unref()
@@ -190,6 +196,7 @@ func (d *DB) Close() error {
 
 // Flush makes everything applied durable.
 func (d *DB) Flush() error {
+	defer d.files.background.hurry()()
 	if err := d.db.Flush(); err != nil {
 		return fmt.Errorf("flush the index: %w", d.explain(err))
 	}

@@ -22,14 +22,17 @@
 //   - Batches (one writer), views (any number of readers), iterators, cursors,
 //     checkpoints. Readers do not wait for an open batch.
 //   - What spares the writer most of its reads (batch_reads.go): a filter of the stored
-//     hashes, at two bytes a claim, and a cache of recently written support.
+//     hashes, at two bytes a claim, and a cache of recently written support. The hints in
+//     the answer to a write come from that cache too (own_cache.go).
+//   - How fast flushes and compactions run beside requests (pace.go, pace_background.go).
 //
 // # Invariants
 //
 //   - A batch is all or nothing, and the applied log entry is in the same
 //     batch: after any crash the index is exactly that of some log entry.
-//   - Once the index is open, every write goes through a Batch: the filter and the cache
-//     take a key that they have not seen for missing. No result depends on what they hold.
+//   - Once the index is open, every write goes through a Batch: what is answered from memory
+//     (batch_reads.go, unused.go) and the journal of a Rewrite would miss any other. Nothing
+//     that is stored depends on what the filter and the cache hold.
 //   - The write-ahead log is off. The raft log is one, and what a crash takes
 //     from the memtable is applied again from there. Flush makes everything
 //     applied durable.
@@ -43,8 +46,6 @@
 //     × 2^(−T / half-life).
 //   - Only an erasure changes what is stored (erase.go). No live key or value holds the
 //     content afterwards, for views of the past too, and it is never stored again (erased.go).
-//   - After Open, every write goes through a Batch. What is answered from memory
-//     (batch_reads.go, unused.go) and the journal of a Rewrite would miss any other.
 //   - Keys that nobody owns are nobody's voice.
 //   - A node can go back to a version that writes command format 2: until the format is
 //     raised, what such a version reads is kept too (former.go).
@@ -55,7 +56,7 @@
 //
 // # What it must never do
 //
-// Read a clock, verify a signature, decide an answer, or know raft.
+// Let a clock decide what is stored, verify a signature, decide an answer, or know raft.
 //
 // # Sizes and costs
 //

@@ -109,12 +109,12 @@ func orderAtEnd(key []byte) (o order, err error) {
 	return o, nil
 }
 
+// keyRoom is enough for most keys. It is a constant so that a key which is only written, and
+// so copied by Pebble, can stay on the stack.
+const keyRoom = 80
+
 func key(space byte, parts ...[]byte) []byte {
-	n := 1
-	for _, p := range parts {
-		n += len(p)
-	}
-	k := append(make([]byte, 0, n), space)
+	k := append(make([]byte, 0, keyRoom), space)
 	for _, p := range parts {
 		k = append(k, p...)
 	}
@@ -135,8 +135,7 @@ func namePrefix(space byte, name string) []byte {
 
 // question is the part of a key that names a subject and a predicate.
 func question(subject, predicate string) []byte {
-	q := make([]byte, 0, len(subject)+len(predicate)+2)
-	q = append(append(q, subject...), 0)
+	q := append(append(make([]byte, 0, keyRoom), subject...), 0)
 	return append(append(q, predicate...), 0)
 }
 

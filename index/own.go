@@ -13,6 +13,35 @@ import (
 // fewSources is up to how many sources of a question are cheaper to read than its claims.
 const fewSources = 64
 
+// Opinions is how many values an agent gives on a question. It is for hints: the answer may be
+// that of a newer state than the view's.
+func (v *View) Opinions(subject, predicate string, agent assertion.AgentID) (values uint64, err error) {
+	q := question(subject, predicate)
+	if values, known := v.db.writer.support.opinions(q, agent); known {
+		return values, nil
+	}
+	raw, err := v.db.get(v.snapshot, topicKey(q))
+	if errors.Is(err, pebble.ErrNotFound) {
+		return 0, nil
+	}
+	if err != nil {
+		return 0, err
+	}
+	t, err := decodeTopic(raw)
+	if err != nil {
+		return 0, v.db.explain(err)
+	}
+	raw, err = v.db.get(v.snapshot, supportKey(supportAgent, t.id[:], agent[:]))
+	if errors.Is(err, pebble.ErrNotFound) {
+		return 0, nil
+	}
+	if err != nil {
+		return 0, err
+	}
+	r, err := decodeAgent(raw)
+	return r.values, v.db.explain(err)
+}
+
 // WalkOthers visits the visible claims of an agent on the question of a that state another
 // value, newest first, until visit returns false. It reads at most scan claims.
 func (v *View) WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) error {
@@ -38,9 +67,20 @@ func (v *View) WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan 
 	return nil
 }
 
-// statementsOf reads what an agent says on a question from the records of its sources. That is
-// complete in the common case, in which each source has one plain claim with one signer.
+// statementsOf returns what an agent says on a question. That is complete in the common case, in
+// which each source has one plain claim with one signer.
 func (v *View) statementsOf(q []byte, agent assertion.AgentID) (said []statement, complete bool, err error) {
+	if v.known != nil || agent.Ownerless() {
+		return nil, false, nil
+	}
+	if said, complete = v.db.writer.support.statementsOf(q, agent, v.head.applied.Index); complete {
+		return said, true, nil
+	}
+	return v.readStatements(q, agent)
+}
+
+// readStatements is statementsOf from the records of the question's sources.
+func (v *View) readStatements(q []byte, agent assertion.AgentID) (said []statement, complete bool, err error) {
 	raw, err := v.db.get(v.snapshot, topicKey(q))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, false, nil
@@ -49,7 +89,7 @@ func (v *View) statementsOf(q []byte, agent assertion.AgentID) (said []statement
 		return nil, false, err
 	}
 	t, err := decodeTopic(raw) // a source adds about 1 at most to the total
-	if err != nil || t.qualified > 0 || t.total > fewSources || v.known != nil || agent.Ownerless() {
+	if err != nil || t.qualified > 0 || t.total > fewSources {
 		return nil, false, v.db.explain(err)
 	}
 	sources, repeated := supportKey(supportSource, t.id[:]), supportKey(supportEarlier, t.id[:])

@@ -3,7 +3,9 @@ package index
 import (
 	"context"
 	"strings"
+	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"golang.org/x/time/rate"
@@ -14,7 +16,9 @@ import (
 // write claims meanwhile wait for both.
 type pacedFS struct {
 	vfs.FS
-	pace atomic.Pointer[rate.Limiter] // nil: none
+	pace       atomic.Pointer[rate.Limiter] // nil: none
+	background backgroundPace
+	jobs       sync.Map // of a vfs.DiskWriteCategory, its *job
 }
 
 // paceBurst is how much of a table is written at once while there is a pace.
@@ -26,7 +30,8 @@ func (p *pacedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File,
 	if err != nil || !strings.HasSuffix(name, ".sst") {
 		return f, err
 	}
-	return &pacedFile{File: f, fs: p}, nil
+	kind, _ := p.jobs.LoadOrStore(category, new(job))
+	return &pacedFile{File: f, fs: p, job: kind.(*job)}, nil
 }
 
 // Unwrap implements vfs.FS.
@@ -40,11 +45,15 @@ func (p *pacedFS) slow(bytesPerSecond int64) (fast func()) {
 
 type pacedFile struct {
 	vfs.File
-	fs *pacedFS
+	fs  *pacedFS
+	job *job
 }
 
 // Write implements vfs.File.
 func (f *pacedFile) Write(b []byte) (int, error) {
+	if f.fs.background.yields(time.Now()) {
+		f.job.step()
+	}
 	written := 0
 	for {
 		part := b[written:min(len(b), written+paceBurst)]

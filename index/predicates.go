@@ -187,27 +187,3 @@ func (v *View) PredicateNames(after string, limit int) (names []string, err erro
 	names = slices.Compact(names)
 	return names[:min(len(names), limit)], nil
 }
-
-// Opinions is how many values an agent gives on a question.
-func (v *View) Opinions(subject, predicate string, agent assertion.AgentID) (values uint64, err error) {
-	raw, err := v.db.get(v.snapshot, topicKey(question(subject, predicate)))
-	if errors.Is(err, pebble.ErrNotFound) {
-		return 0, nil
-	}
-	if err != nil {
-		return 0, err
-	}
-	t, err := decodeTopic(raw)
-	if err != nil {
-		return 0, v.db.explain(err)
-	}
-	raw, err = v.db.get(v.snapshot, supportKey(supportAgent, t.id[:], agent[:]))
-	if errors.Is(err, pebble.ErrNotFound) {
-		return 0, nil
-	}
-	if err != nil {
-		return 0, err
-	}
-	r, err := decodeAgent(raw)
-	return r.values, v.db.explain(err)
-}

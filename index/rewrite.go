@@ -64,7 +64,8 @@ func (d *DB) BeginRewrite(scratch string) (*Rewrite, error) {
 // Copy builds the new index in dir, and brings it close to the old one.
 func (r *Rewrite) Copy(ctx context.Context, dir string) error {
 	options := r.source.pebbleOptions()
-	options.EventListener = nil // trouble with the copy is no damage of the index
+	options.EventListener = nil      // trouble with the copy is no damage of the index
+	options.FS = r.source.options.FS // nor is its work paced with that of the index
 	tables, err := r.writeTables(ctx, options.MakeWriterOptions(len(options.Levels)-1, options.FormatMajorVersion.MaxTableFormat()))
 	if err != nil {
 		return err

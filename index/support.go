@@ -38,11 +38,7 @@ const (
 )
 
 func supportKey(what byte, parts ...[]byte) []byte {
-	n := 2
-	for _, p := range parts {
-		n += len(p)
-	}
-	k := append(make([]byte, 0, n), spaceSupport, what)
+	k := append(make([]byte, 0, keyRoom), spaceSupport, what)
 	for _, p := range parts {
 		k = append(k, p...)
 	}

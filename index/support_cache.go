@@ -5,6 +5,7 @@ import (
 	"hash/maphash"
 	"math"
 	"slices"
+	"sync"
 )
 
 // supportCache mirrors the recently written keys of spaceSupport that the writer looks up.
@@ -17,6 +18,8 @@ import (
 //
 // There are two generations; the older one is dropped when the younger one is full.
 type supportCache struct {
+	// mu is for the readers of own_cache.go. The writer holds it while it changes the cache.
+	mu         sync.Mutex
 	limit      int // bytes in a generation
 	seed       maphash.Seed
 	young, old generation
@@ -50,6 +53,13 @@ func newSupportCache(size int64, applied uint64) *supportCache {
 	return c
 }
 
+// discard empties the cache after a batch that was not committed.
+func (c *supportCache) discard(applied uint64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.reset(applied)
+}
+
 // reset empties the cache, which will see all writes after a log index.
 func (c *supportCache) reset(since uint64) {
 	c.young = generation{since: since, slots: map[uint64]slot{}}
@@ -58,6 +68,8 @@ func (c *supportCache) reset(since uint64) {
 
 // trim keeps the cache within its size. It is called between batches.
 func (c *supportCache) trim(applied uint64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	switch {
 	case c.young.since == suspended, c.young.size() > 2*c.limit: // one huge batch must not keep its memory
 		c.reset(applied)
@@ -80,8 +92,11 @@ func cacheable(k []byte) bool {
 }
 
 // complete reports whether the cache has seen every write to the question of a key.
-func (c *supportCache) complete(k []byte) bool {
-	return k[1] != supportTopic && seq(k[2:questionPrefixLen]).position().Index > c.old.since
+func (c *supportCache) complete(k []byte) bool { return c.old.precedes(k) }
+
+// precedes reports whether the generation began before the question of a key.
+func (g *generation) precedes(k []byte) bool {
+	return k[1] != supportTopic && seq(k[2:questionPrefixLen]).position().Index > g.since
 }
 
 // get returns the value of a key of spaceSupport, which is empty if the key does not exist.
@@ -95,11 +110,16 @@ func (c *supportCache) get(k []byte) (value []byte, known bool) {
 
 // write records that a key of spaceSupport was set or deleted.
 func (c *supportCache) write(k, value []byte, deleted bool) {
-	switch {
-	case cacheable(k):
+	if cacheable(k) {
 		c.store(k, value)
-	case k[1] == supportValue:
-		c.listValue(seq(k[2:questionPrefixLen]), k[questionPrefixLen:], deleted)
+	}
+	switch k[1] {
+	case supportValue:
+		c.listValue(seq(k[2:]), k[questionPrefixLen:], deleted)
+	case supportSource:
+		c.noteSource(seq(k[2:]), value)
+	case supportEarlier, supportQualified:
+		c.noteIrregular(seq(k[2:]))
 	}
 }
 
@@ -110,8 +130,11 @@ func (c *supportCache) load(k []byte) (value []byte, known bool) {
 			pair := g.data[s.offset:][:s.keyLen+s.valueLen]
 			return slices.Clip(pair[s.keyLen:]), bytes.Equal(pair[:s.keyLen], k) // another key may have taken the slot
 		}
+		if g.precedes(k) {
+			return nil, true
+		}
 	}
-	return nil, c.complete(k)
+	return nil, false
 }
 
 func (c *supportCache) store(k, value []byte) {
@@ -134,12 +157,17 @@ func (c *supportCache) store(k, value []byte) {
 // all of them. The list is kept under the prefix of their keys, and given up once it has
 // grown beyond fewValues.
 func (c *supportCache) valueIDs(question seq) (ids []byte, known bool) {
-	k := supportKey(supportValue, question[:])
+	return c.list(supportKey(supportValue, question[:]), fewValues*len(valueID{}))
+}
+
+// list returns a value that the cache builds up from all writes to a question, unless it has
+// missed some or the value has more than limit bytes.
+func (c *supportCache) list(k []byte, limit int) (value []byte, known bool) {
 	if !c.complete(k) {
 		return nil, false
 	}
-	ids, known = c.load(k)
-	return ids, known && len(ids) <= fewValues*len(valueID{})
+	value, known = c.load(k)
+	return value, known && len(value) <= limit
 }
 
 func (c *supportCache) listValue(question seq, id []byte, deleted bool) {

@@ -1,0 +1,93 @@
+package index
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// The answer to a write names the other claims of its agent on the question. The writer has just
+// had that question in its cache, so readers ask there before they search Pebble. These kinds of
+// keys exist only in the cache.
+const (
+	cachedSaid      = 'S' // question, agent → order and value of each of its statements
+	cachedIrregular = 'I' // question: those lists are not all that agents say on it
+)
+
+const (
+	saidLen = orderLen + len(valueID{})
+	// fewSaid is the length beyond which an agent's list is given up.
+	fewSaid = 12
+)
+
+// noteSource adds the statement of a source to the list of its agent. The lists of a question
+// hold as long as each of its sources has one plain claim with one signer.
+func (c *supportCache) noteSource(question seq, record []byte) {
+	const agentLen = len(assertion.AgentID{})
+	if len(record) != agentLen+statementLen { // deleted, or several statements
+		c.noteIrregular(question)
+		return
+	}
+	k := supportKey(cachedSaid, question[:], record[:agentLen])
+	list, known := c.list(k, fewSaid*saidLen)
+	said := record[agentLen:][:saidLen]
+	if known && !bytes.Contains(list, said) {
+		c.store(k, slices.Concat(list, said))
+	}
+}
+
+func (c *supportCache) noteIrregular(question seq) {
+	if k := supportKey(cachedIrregular, question[:]); c.complete(k) {
+		c.store(k, []byte{1})
+	}
+}
+
+// topicID returns the number of a question, if the cache has it.
+func (c *supportCache) topicID(q []byte) (id seq, known bool) {
+	raw, known := c.load(topicKey(q))
+	if !known || len(raw) < seqLen {
+		return id, false
+	}
+	return seq(raw), true
+}
+
+// opinions is View.Opinions for the newest state that the writer has seen.
+func (c *supportCache) opinions(q []byte, agent assertion.AgentID) (values uint64, known bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	id, known := c.topicID(q)
+	if !known {
+		return 0, false
+	}
+	raw, known := c.load(supportKey(supportAgent, id[:], agent[:]))
+	if !known || len(raw) == 0 {
+		return 0, known
+	}
+	record, err := decodeAgent(raw)
+	return record.values, err == nil
+}
+
+// statementsOf is View.statementsOf for a view at a log index. The statements have only their
+// order and value, and may include claims that became visible after the view.
+func (c *supportCache) statementsOf(q []byte, agent assertion.AgentID, applied uint64) (said []statement, complete bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	id, known := c.topicID(q)
+	if !known || id.position().Index > applied {
+		return nil, false
+	}
+	if _, regular := c.list(supportKey(cachedIrregular, id[:]), 0); !regular {
+		return nil, false
+	}
+	list, known := c.list(supportKey(cachedSaid, id[:], agent[:]), fewSaid*saidLen)
+	if !known {
+		return nil, false
+	}
+	for one := range slices.Chunk(list, saidLen) {
+		if o := order(one); o.seq().position().Index <= applied {
+			said = append(said, statement{order: o, value: valueID(one[orderLen:])})
+		}
+	}
+	return said, true
+}

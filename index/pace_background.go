@@ -1,0 +1,74 @@
+package index
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/stemedb/stemedb/internal/pace"
+)
+
+const (
+	// lightWrites is up to how many bytes a second, about 2,000 claims, paced flushes keep up with.
+	lightWrites = 4 << 20
+	// backlogLevels is from how many sublevels of level 0 compactions are behind. They begin at 4.
+	backlogLevels = 8
+	// paceWindow is how often the load is looked at while tables are written.
+	paceWindow = 200 * time.Millisecond
+)
+
+// backgroundPace cuts flushes and compactions into small slices while requests keep the machine
+// busy. At full speed each takes a processor for hundreds of milliseconds, and requests queue.
+// It never lets them fall behind, nor delays anybody who waits for them.
+type backgroundPace struct {
+	written atomic.Uint64 // bytes committed since the index was opened
+	awaited atomic.Int32  // by how many callers
+	// busy reports whether the machine was since the last call, behind whether work has piled up.
+	busy, behind func() bool
+
+	mu       sync.Mutex
+	lookedAt time.Time
+	seen     uint64 // written at that time
+	slow     bool
+}
+
+// hurry ends the pacing until done is called.
+func (p *backgroundPace) hurry() (done func()) {
+	p.awaited.Add(1)
+	return func() { p.awaited.Add(-1) }
+}
+
+// yields reports whether background work has to give way now.
+func (p *backgroundPace) yields(now time.Time) bool {
+	if p.awaited.Load() > 0 {
+		return false
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if since := now.Sub(p.lookedAt); since >= paceWindow {
+		written := p.written.Load()
+		light := written > p.seen && float64(written-p.seen) <= lightWrites*since.Seconds()
+		p.slow = light && p.busy() && !p.behind()
+		p.lookedAt, p.seen = now, written
+	}
+	return p.slow
+}
+
+// behind reports whether flushes or compactions have piled up.
+func (d *DB) behind() bool {
+	m := d.db.Metrics()
+	return m.Levels[0].Sublevels >= backlogLevels || m.MemTable.Size >= (usualMemTables+1)*d.options.MemTableBytes
+}
+
+// job is a kind of background work. Its tables share a pacer, since each alone is a short job.
+type job struct {
+	mu    sync.Mutex
+	pacer pace.Pacer
+}
+
+func (j *job) step() {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	_ = j.pacer.Step(context.Background()) // fails only if the context ends
+}

@@ -1,0 +1,63 @@
+package index
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+)
+
+func TestBackgroundWorkGivesWayOnlyWhileItCanKeepUp(t *testing.T) {
+	for name, c := range map[string]struct {
+		written                  uint64 // bytes in a second
+		idle, behind, awaitedNow bool
+		paced                    bool
+	}{
+		"light writes on a busy machine": {written: lightWrites, paced: true},
+		"heavy writes":                   {written: lightWrites + 1},
+		"no writes":                      {},
+		"processors to spare":            {written: 1, idle: true},
+		"a backlog":                      {written: 1, behind: true},
+		"somebody waits for a flush":     {written: 1, awaitedNow: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				fs := &pacedFS{FS: vfs.NewMem()}
+				p := &fs.background
+				p.busy, p.behind = func() bool { return !c.idle }, func() bool { return c.behind }
+				p.yields(time.Now())
+				time.Sleep(time.Second)
+				p.written.Add(c.written)
+				if c.awaitedNow {
+					defer p.hurry()()
+				}
+				// Each table alone is too short a job to be paused.
+				const tables, work = 10, 10 * time.Millisecond
+				began := time.Now()
+				for range tables {
+					writeTable(t, fs, work)
+				}
+				if paused := time.Since(began) - tables*work; (paused > 0) != c.paced {
+					t.Errorf("paused for %v", paused)
+				}
+			})
+		})
+	}
+}
+
+// writeTable writes a table that takes so long to compute.
+func writeTable(t *testing.T, fs vfs.FS, work time.Duration) {
+	t.Helper()
+	f, err := fs.Create("000001.sst", vfs.WriteCategoryUnspecified)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	for range work / time.Millisecond {
+		if _, err := f.Write([]byte{0}); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Millisecond)
+	}
+}
