@@ -41,7 +41,7 @@ LDFLAGS  := -s -w -X $(MODULE)/internal/version.number=$(VERSION) -X $(MODULE)/i
 # Packages with goroutines of their own: what the race detector is for. The longest first.
 CONCURRENT := ./node/... ./api ./search ./api/mcp ./api/export ./auth/... ./client/... ./fsm/... ./limits/... ./sync/... ./transport/...
 # The index starts no goroutine. These are its tests that read beside the writer.
-INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim
+INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim|TestOwnClaimsBesideTheWriter
 # Long tests that mostly wait. They start first, so that the others run beside them.
 LONG       := ./tests/clustertest ./node
 # Whole clusters: real ports, real disks, real processes.

@@ -60,7 +60,7 @@ func (s *sorter) merge(into *pebble.Batch, parts ...*pebble.Batch) error {
 	return nil
 }
 
-// emit makes the last write to each key of sorted places.
+// emit takes sorted places, and passes on only the last write to each key.
 func (s *sorter) emit(into *pebble.Batch, places []sortPlace) (err error) {
 	for i, place := range places {
 		switch w := &s.writes[place.write]; {

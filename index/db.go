@@ -109,6 +109,7 @@ func Open(dir string, o Options) (*DB, error) {
 	cache := o.CacheBytes - supportBytes + usualMemTables*int64(o.MemTableBytes)
 	d := &DB{options: o, cache: pebble.NewCache(cache), files: &pacedFS{FS: o.FS}}
 	d.files.background.busy, d.files.background.behind = pace.NewGauge().Busy, d.behind
+	defer d.files.background.hurry()() // Pebble may compact before there is a d.db to ask
 	db, err := pebble.Open(dir, d.pebbleOptions())
 	if err != nil {
 		d.cache.Unref()
@@ -205,7 +206,8 @@ func (d *DB) Flush() error {
 
 // FlushAhead is Flush while others go on writing, so that a Checkpoint right after
 // it has little left to flush. Tables are written at so many bytes a second
-// meanwhile; 0 is no bound. ErrClosed if the index was closed.
+// meanwhile; 0 is no bound. It does not give way to requests: the longer it takes, the more
+// is left for the Checkpoint, which holds up all writes. ErrClosed if the index was closed.
 func (d *DB) FlushAhead(bytesPerSecond int64) error {
 	if err := d.enter(); err != nil {
 		return err

@@ -61,10 +61,12 @@ func (s *ledger) view(look func(*View)) {
 	if err != nil {
 		s.t.Fatal(err)
 	}
+	defer func() { // also after a Fatal: closing the index waits for its views
+		if err := v.Close(); err != nil {
+			s.t.Error(err)
+		}
+	}()
 	look(v)
-	if err := v.Close(); err != nil {
-		s.t.Error(err)
-	}
 }
 
 func claimOf(k int, value float64) *assertion.Assertion {

@@ -20,7 +20,7 @@
 //   - Where the terms of the log's entries changed, as far as it was applied: by them
 //     two histories are told apart.
 //   - Batches (one writer), views (any number of readers), iterators, cursors,
-//     checkpoints. Readers do not wait for an open batch.
+//     checkpoints. Readers do not wait for an open batch, only hints for an update of the cache.
 //   - What spares the writer most of its reads (batch_reads.go): a filter of the stored
 //     hashes, at two bytes a claim, and a cache of recently written support. The hints in
 //     the answer to a write come from that cache too (own_cache.go).

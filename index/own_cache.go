@@ -12,7 +12,7 @@ import (
 // keys exist only in the cache.
 const (
 	cachedSaid      = 'S' // question, agent → order and value of each of its statements
-	cachedIrregular = 'I' // question: those lists are not all that agents say on it
+	cachedIrregular = 'I' // question: its lists are incomplete
 )
 
 const (

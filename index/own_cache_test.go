@@ -1,6 +1,7 @@
 package index
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -26,6 +27,7 @@ func TestAnOldViewFindsItsOwnClaimsWhateverFollows(t *testing.T) {
 		"another source":    {onSource(0, 3), true},
 		"a repetition":      {repeated, false},
 		"a second signer":   {cosigned, false},
+		"a claim erased":    {&assertion.Erasure{ID: "1", Reason: "r", Claims: []assertion.Hash{onSource(0, 1).ContentHash()}}, false},
 		"a denial":          {denial, false},
 		"a claim retracted": {supersede(0, onSource(0, 1), assertion.Retracts, shelfTime), false},
 	} {
@@ -47,6 +49,67 @@ func TestAnOldViewFindsItsOwnClaimsWhateverFollows(t *testing.T) {
 					t.Errorf("answered from the cache: %v", cached)
 				}
 			})
+		})
+	}
+}
+
+func TestOwnClaimsAreFoundAfterTheCacheHasLostThem(t *testing.T) {
+	for name, lose := range map[string]func(*testing.T, *ledger){
+		"a batch is abandoned": func(t *testing.T, s *ledger) {
+			b, err := s.db.NewBatch()
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer b.Close()
+			// It has the place in the log that the next claim will get.
+			a, at := onSource(0, 7), assertion.Position{Index: b.Applied().Index + 1, Offset: 1}
+			if _, err := b.Assert(a, a.ContentHash(), assertion.Commit{Position: at}, assertion.Admission{}); err != nil {
+				t.Fatal(err)
+			}
+		},
+		"generations pass": func(_ *testing.T, s *ledger) {
+			s.db.writer.support.limit = 2 << 10
+			for i := range 20 {
+				other := onSource(0, i)
+				other.Subject = fmt.Sprint("valve ", i)
+				s.put(other, "")
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newLedger(t)
+			s.put(onSource(0, 0), "")
+			s.put(onSource(0, 1), "")
+			lose(t, s)
+			s.put(onSource(0, 2), "")
+			s.view(func(v *View) { checkOtherClaims(t, v, onSource(0, 2)) })
+		})
+	}
+}
+
+func TestOwnClaimsBesideTheWriter(t *testing.T) {
+	s, first := newLedger(t), onSource(0, 0)
+	s.db.writer.support.limit = 8 << 10 // so that generations pass
+	s.put(first, "")
+	written := make(chan struct{})
+	defer func() { <-written }()
+	go func() {
+		defer close(written)
+		for source := 1; source < 60; source++ {
+			s.put(onSource(source%3, source), "")
+		}
+	}()
+	for done := false; !done; {
+		select {
+		case <-written:
+			done = true
+		default:
+		}
+		s.view(func(v *View) {
+			checkOtherClaims(t, v, first)
+			if values, err := v.Opinions(first.Subject, first.Predicate, first.Signatures[0].AgentID); values == 0 || err != nil {
+				t.Errorf("the agent gives %d values, %v", values, err)
+			}
 		})
 	}
 }

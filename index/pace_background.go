@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	// lightWrites is up to how many bytes a second, about 2,000 claims, paced flushes keep up with.
+	// lightWrites is the highest rate that paced flushes sustain, in bytes a second: about 2,000 claims.
 	lightWrites = 4 << 20
-	// backlogLevels is from how many sublevels of level 0 compactions are behind. They begin at 4.
+	// backlogLevels is the number of sublevels of level 0 at which compactions, which begin at 4, are behind.
 	backlogLevels = 8
 	// paceWindow is how often the load is looked at while tables are written.
 	paceWindow = 200 * time.Millisecond
@@ -20,11 +20,12 @@ const (
 
 // backgroundPace cuts flushes and compactions into small slices while requests keep the machine
 // busy. At full speed each takes a processor for hundreds of milliseconds, and requests queue.
-// It never lets them fall behind, nor delays anybody who waits for them.
+// They return to full speed when work piles up, well before writes would stall, or when somebody
+// waits for them.
 type backgroundPace struct {
 	written atomic.Uint64 // bytes committed since the index was opened
 	awaited atomic.Int32  // by how many callers
-	// busy reports whether the machine was since the last call, behind whether work has piled up.
+	// busy reports whether the machine has been busy since the last call, behind whether work has piled up.
 	busy, behind func() bool
 
 	mu       sync.Mutex
@@ -49,7 +50,7 @@ func (p *backgroundPace) yields(now time.Time) bool {
 	if since := now.Sub(p.lookedAt); since >= paceWindow {
 		written := p.written.Load()
 		light := written > p.seen && float64(written-p.seen) <= lightWrites*since.Seconds()
-		p.slow = light && p.busy() && !p.behind()
+		p.slow = p.busy() && light && !p.behind()
 		p.lookedAt, p.seen = now, written
 	}
 	return p.slow

@@ -78,6 +78,7 @@ func TestTheFirstFlush(t *testing.T) {
 // While there is a pace every byte of a table takes its tokens, and other files none.
 func TestPacedFiles(t *testing.T) {
 	paced := &pacedFS{FS: vfs.NewMem()}
+	defer paced.background.hurry()()
 	fast := paced.slow(1) // a byte a second: the burst is all there is
 	content := make([]byte, paceBurst)
 	for _, name := range []string{"000001.log", "000002.sst"} {

@@ -136,6 +136,7 @@ func olderCopyDoesNotElect(t *testing.T, start func(c *testCluster, older, away 
 	keeper := c.number(c.leader())
 	away, older := (keeper+1)%3, (keeper+2)%3
 	write(t, c.nodes[keeper], 0, 5)
+	c.waitEqual()
 	c.halt(older)
 	restore := c.copyData(older)
 	c.start(older)
@@ -296,6 +297,7 @@ func TestANewcomerWhoseLeaderDiesWhileItJoinsAsksAgain(t *testing.T) {
 	}
 	c := startCluster(t, 3, tweak)
 	write(t, c.leader(), 0, 5)
+	c.waitEqual()
 	leader := c.number(c.leader())
 	followers := []int{(leader + 1) % 3, (leader + 2) % 3}
 	for _, i := range followers {

@@ -133,7 +133,7 @@ func chunk(caller cluster.Caller, span trace.Span, records [][]byte) []*writeReq
 }
 
 // batcher is the group commit: while one group is being committed, the
-// requests that arrive form the next. There is no timer, so a lone write waits
+// requests that arrive queue for the next. There is no timer, so a lone write waits
 // for nothing. A group shares one sync on each node.
 type batcher struct {
 	// commit proposes or forwards one group and returns when its outcome is
@@ -221,9 +221,9 @@ func (b *batcher) signal() {
 	}
 }
 
-// next takes the longest prefix of the queue that fits into one log entry. What is
-// written even if little space is free goes by itself: a leader that refuses the
-// rest of a group refuses the group.
+// next takes the longest prefix of the queue that fits into one log entry and into
+// evenShare. What is written even if little space is free goes by itself: a leader
+// that refuses the rest of a group refuses the group.
 func (b *batcher) next() (group []*writeRequest, closed bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
