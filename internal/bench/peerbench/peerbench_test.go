@@ -95,3 +95,15 @@ func TestEveryWorkloadRunsAgainstStemeDB(t *testing.T) {
 		}
 	}
 }
+
+func TestTheVersionIsThatOfTheServer(t *testing.T) {
+	for output, want := range map[string]string{
+		"etcd Version: 3.7.5\nGo Version: go1.26.8":         "3.7.5",
+		"rqlited v10.2.1 linux amd64 go1.26.8 sqlite3.53.3": "v10.2.1",
+		"rqlited 10 linux amd64 go1.26.8 sqlite3.53.3":      "10",
+	} {
+		if got := versionNumber.FindString(output); got != want {
+			t.Errorf("%q: %q, want %q", output, got, want)
+		}
+	}
+}

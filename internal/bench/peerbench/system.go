@@ -99,7 +99,8 @@ func (e endpoint) fetch(ctx context.Context, r request) ([]byte, error) {
 	return answer, nil
 }
 
-var versionNumber = regexp.MustCompile(`\d+\.\d+\.\d+`)
+// versionNumber is a whole word, so that it does not match the version of Go that rqlited prints.
+var versionNumber = regexp.MustCompile(`\bv?\d+(\.\d+)*\b`)
 
 func titleWithVersion(ctx context.Context, name, binary string) (string, error) {
 	output, err := exec.CommandContext(ctx, binary, "--version").CombinedOutput()
