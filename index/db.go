@@ -85,8 +85,6 @@ const (
 	memTables = 4
 	// usualMemTables is how many there are while flushes keep up.
 	usualMemTables = 2
-	// blockBytes is four times Pebble's default: tables are cheaper to write, and compress better.
-	blockBytes = 16 << 10
 )
 
 // Open opens or makes the index in dir.
@@ -140,7 +138,7 @@ func (d *DB) pebbleOptions() *pebble.Options {
 		DisableWAL:                  true,
 		MemTableSize:                d.options.MemTableBytes,
 		MemTableStopWritesThreshold: memTables,
-		L0CompactionThreshold:       8, // at 4 sublevels: Pebble counts each twice
+		L0CompactionThreshold:       4,
 		L0StopWritesThreshold:       24,
 		LBaseMaxBytes:               64 << 20,
 		// Fixed, so that a snapshot of a newer build can be opened by an older one
@@ -153,7 +151,6 @@ func (d *DB) pebbleOptions() *pebble.Options {
 		},
 	}
 	for i := range po.Levels {
-		po.Levels[i].BlockSize = blockBytes
 		po.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
 		po.Levels[i].FilterType = pebble.TableFilter
 	}

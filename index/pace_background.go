@@ -12,7 +12,7 @@ import (
 const (
 	// lightWrites is the highest rate that paced flushes sustain, in bytes a second: about 2,000 claims.
 	lightWrites = 4 << 20
-	// backlogLevels is the number of sublevels of level 0 at which compactions, which begin at 4, are behind.
+	// backlogLevels is the number of sublevels of level 0 at which compactions, which begin at 2, are behind.
 	backlogLevels = 8
 	// paceWindow is how often the load is looked at while tables are written.
 	paceWindow = 200 * time.Millisecond
