@@ -63,11 +63,7 @@ func (s *Server) authorize(c *call, r *route) error {
 	if secret == "" {
 		return &fault{code: v1.CodeAPIKeyMissing, field: v1.HeaderAPIKey, detail: "the request has no API key", fix: "send one in " + v1.HeaderAPIKey + ", or as Authorization: Bearer"}
 	}
-	standing, err := s.standing(c.Request().Context())
-	if err != nil {
-		return err
-	}
-	key, err := standing.ring.Identify(secret, s.now())
+	key, err := s.Identify(c.Request().Context(), secret)
 	if err != nil {
 		return keyFault(err)
 	}
@@ -90,11 +86,7 @@ func (s *Server) stillAllowed(c *call) error {
 	if c.key == nil {
 		return nil
 	}
-	standing, err := s.standing(c.Request().Context())
-	if err != nil {
-		return err
-	}
-	if _, err := standing.ring.Identify(presented(c.Request()), s.now()); err != nil {
+	if _, err := s.Identify(c.Request().Context(), presented(c.Request())); err != nil {
 		return keyFault(err)
 	}
 	return nil
@@ -112,6 +104,7 @@ func presented(r *http.Request) string {
 	return ""
 }
 
+// keyFault is the refusal of a secret. An error that says nothing about the secret stays as it is.
 func keyFault(err error) error {
 	f := &fault{code: v1.CodeAPIKeyUnknown, field: v1.HeaderAPIKey, detail: err.Error(), fix: "check the key; `stemectl keys list` shows those of the cluster"}
 	switch {
@@ -119,6 +112,8 @@ func keyFault(err error) error {
 		f.code, f.fix = v1.CodeAPIKeyRevoked, "ask an administrator for a new key"
 	case errors.Is(err, auth.ErrExpiredKey):
 		f.code, f.fix = v1.CodeAPIKeyExpired, "use the newer secret, or ask an administrator for a new key"
+	case !errors.Is(err, auth.ErrUnknownKey):
+		return err
 	}
 	return f
 }

@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/internal/testkit/access"
 	"github.com/stemedb/stemedb/internal/testkit/claimtest"
 )
@@ -112,6 +114,51 @@ func TestRouteWithoutAccessIsClosed(t *testing.T) {
 	f := guarded(t)
 	f.server.AddForgetful("/v1/forgetful")
 	refused(t, f.do(http.MethodGet, "/v1/forgetful", "", "X-API-Key: "+rootSecret), http.StatusForbidden, v1.CodeForbidden)
+}
+
+// A secret that another node has just issued is accepted while this one still holds the keys from before.
+func TestANewSecretWorksAtOnce(t *testing.T) {
+	f := guarded(t)
+	secret, err := auth.NewSecret("elsewhere")
+	if err != nil {
+		t.Fatal(err)
+	}
+	session, err := auth.SealSession(secret, now+60)
+	if err != nil {
+		t.Fatal(err)
+	}
+	refused(t, f.do(http.MethodGet, "/v1/lenses", "", "X-API-Key: "+secret), http.StatusUnauthorized, v1.CodeAPIKeyUnknown)
+	if last := f.store.demands[len(f.store.demands)-1]; last.Level != cluster.Linearizable {
+		t.Errorf("the secret was refused after a %s read", last.Level)
+	}
+	f.record(&assertion.APIKey{ID: "elsewhere", Revision: 1, Role: assertion.RoleReadOnly, Secret: auth.HashSecret(secret)})
+	if w := f.do(http.MethodGet, "/v1/lenses", "", "X-API-Key: "+secret); w.Code != http.StatusOK {
+		t.Errorf("the new secret: %d %s", w.Code, w.Body)
+	}
+	if got, err := f.server.OpenSession(t.Context(), session); err != nil || got != secret {
+		t.Errorf("a session of the new secret: %v", err)
+	}
+	wrong := "stemedb_elsewhere_" + strings.Repeat("0", 64)
+	refused(t, f.do(http.MethodGet, "/v1/lenses", "", "X-API-Key: "+wrong), http.StatusUnauthorized, v1.CodeAPIKeyUnknown)
+}
+
+// leaderless is a store that can only answer local reads.
+type leaderless struct{ *store }
+
+func (s leaderless) Read(ctx context.Context, c cluster.Consistency) (api.View, error) {
+	if c.Level != cluster.Local {
+		return nil, cluster.ErrNoLeader
+	}
+	return s.store.Read(ctx, c)
+}
+
+func TestWithoutALeaderKeysAreJudgedLocally(t *testing.T) {
+	f := guarded(t)
+	f.server.Attach("n1", leaderless{f.store})
+	if w := f.do(http.MethodGet, "/v1/lenses", "", "X-API-Key: "+rootSecret); w.Code != http.StatusOK {
+		t.Errorf("a known secret: %d %s", w.Code, w.Body)
+	}
+	refused(t, f.do(http.MethodGet, "/v1/lenses", "", "X-API-Key: not-a-key"), http.StatusUnauthorized, v1.CodeAPIKeyUnknown)
 }
 
 func TestBearerIsAKey(t *testing.T) {

@@ -44,7 +44,7 @@ func (r *Keyring) Identify(secret string, now uint64) (*assertion.APIKey, error)
 		return nil, ErrUnknownKey
 	}
 	presented := HashSecret(secret)
-	key, known := r.keys[idOf(secret)]
+	key, known := r.keys[IDOf(secret)]
 	if !known {
 		key = new(assertion.APIKey) // compared all the same: what it costs tells nothing
 	}
@@ -130,9 +130,9 @@ func HashSecret(secret string) assertion.Hash {
 // hashers keeps hashing memory, which costs more than hashing a secret.
 var hashers sync.Pool
 
-// idOf is the id of the key that a secret belongs to. One that this package did
+// IDOf is the id of the key that a secret belongs to. One that this package did
 // not make can only be that of the root key.
-func idOf(secret string) string {
+func IDOf(secret string) string {
 	rest, made := strings.CutPrefix(secret, secretPrefix)
 	if id, _, ok := strings.Cut(rest, "_"); made && ok {
 		return id
@@ -157,7 +157,7 @@ func CheckRootSecret(secret string) error {
 		}
 		count[c]++
 	}
-	if strings.HasPrefix(secret, secretPrefix) && idOf(secret) != RootID {
+	if strings.HasPrefix(secret, secretPrefix) && IDOf(secret) != RootID {
 		return fmt.Errorf("%w: it looks like the secret of another key: %s", ErrWeakSecret, fix)
 	}
 	for length := 1; length <= len(secret)/2; length++ {

@@ -29,7 +29,13 @@ func SealSession(secret string, until uint64) (string, error) {
 		return "", err
 	}
 	plain := append(binary.BigEndian.AppendUint64(nil, until), secret...)
-	return idOf(secret) + "." + base64.RawURLEncoding.EncodeToString(aead.Seal(nil, nil, plain, nil)), nil
+	return IDOf(secret) + "." + base64.RawURLEncoding.EncodeToString(aead.Seal(nil, nil, plain, nil)), nil
+}
+
+// IDOfSession is the id of the API key that a token of SealSession names.
+func IDOfSession(token string) string {
+	id, _, _ := strings.Cut(token, ".")
+	return id
 }
 
 // OpenSession returns the secret in a token of SealSession, or ErrNoSession. Whether

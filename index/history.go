@@ -375,10 +375,24 @@ func (v *View) NewestTrustChange() (p assertion.Position, err error) {
 
 // APIKeys returns the newest state of every API key, by id. Keys are not a
 // matter of what was known: it is the state of now.
-func (v *View) APIKeys() (out []*assertion.APIKey, err error) {
+func (v *View) APIKeys() ([]*assertion.APIKey, error) { return v.apiKeys(lookup(aboutAPIKey)) }
+
+// APIKey returns the newest state of one API key, or cluster.ErrNotFound.
+func (v *View) APIKey(id string) (*assertion.APIKey, error) {
+	keys, err := v.apiKeys(lookup(aboutAPIKey, []byte(id), zero))
+	if err != nil {
+		return nil, err
+	}
+	if len(keys) == 0 {
+		return nil, cluster.ErrNotFound
+	}
+	return keys[0], nil
+}
+
+func (v *View) apiKeys(prefix []byte) (out []*assertion.APIKey, err error) {
 	present := *v
 	present.known = nil
-	states, err := all[*assertion.APIKey](&present, lookup(aboutAPIKey))
+	states, err := all[*assertion.APIKey](&present, prefix)
 	for i, state := range states {
 		if i+1 == len(states) || states[i+1].Entry.ID != state.Entry.ID {
 			out = append(out, state.Entry)

@@ -53,7 +53,7 @@ func code(t *testing.T, err error) string {
 }
 
 // Three nodes that start at once make one root key; a key made through one is
-// good on all, through leader and followers, and revoked through another it is
+// good on all at once, through leader and followers, and revoked through another it is
 // refused by every node soon after; all of it outlives a restart of the whole
 // cluster with another root secret in the settings, which changes nothing.
 func TestKeysOnEveryNode(t *testing.T) {
@@ -72,10 +72,11 @@ func TestKeysOnEveryNode(t *testing.T) {
 	follower := others(c, leader)[0]
 	made := c.newKey(as(t, rootSecret, follower), v1.KeyRequest{Name: "writer", Role: assertion.RoleWrite})
 	unused := c.newKey(as(t, rootSecret, leader), v1.KeyRequest{Name: "used once, on one node", Role: assertion.RoleReadOnly})
-	c.WaitFor("one node knows the key that is used once", func() bool { _, err := as(t, unused.Secret, leader).Lenses(t.Context()); return err == nil })
+	if _, err := as(t, unused.Secret, leader).Lenses(t.Context()); err != nil {
+		t.Errorf("the key that is used once: %v", err)
+	}
 	for i, n := range c.Nodes {
 		db := as(t, made.Secret, n)
-		c.WaitFor(n.Name+" knows the key", func() bool { _, err := db.Lenses(t.Context()); return err == nil })
 		if _, err := db.Assert(t.Context(), claimtest.Claim(i)); err != nil {
 			t.Errorf("a write through %s: %v", n.Name, err)
 		}
@@ -107,7 +108,9 @@ func TestKeysOnEveryNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, n := range c.Nodes {
-		c.WaitFor(n.Name+" knows the new secret", func() bool { _, err := as(t, rotated.Secret, n).Lenses(t.Context()); return err == nil })
+		if _, err := as(t, rotated.Secret, n).Lenses(t.Context()); err != nil {
+			t.Errorf("%s refuses the new secret: %v", n.Name, err)
+		}
 		if _, err := as(t, made.Secret, n).Lenses(t.Context()); err != nil {
 			t.Errorf("%s refuses the old secret within the overlap: %v", n.Name, err)
 		}

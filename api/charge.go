@@ -5,29 +5,8 @@ import (
 	"net/http"
 	"sync/atomic"
 
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/auth"
 )
-
-// Identify returns the API key of a secret, for a front end in the same process. Its
-// errors are those of auth.Keyring.Identify, or say that the node cannot tell yet.
-func (s *Server) Identify(ctx context.Context, secret string) (*assertion.APIKey, error) {
-	standing, err := s.standing(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return standing.ring.Identify(secret, s.now())
-}
-
-// OpenSession returns the secret in a token of auth.SealSession. No route of the API
-// accepts such a token.
-func (s *Server) OpenSession(ctx context.Context, token string) (string, error) {
-	standing, err := s.standing(ctx)
-	if err != nil {
-		return "", err
-	}
-	return standing.ring.OpenSession(token, s.now())
-}
 
 type chargedKey struct{}
 
