@@ -169,6 +169,8 @@ func (b *Batch) Commit() error {
 func (b *Batch) publish() error {
 	all := b.db.db.NewBatch()
 	defer all.Close()
+	// The cache sees recall by itself first: merging keeps only the last write to a key, and the
+	// cache must know of a source that was deleted and written again.
 	if err := errors.Join(b.db.writer.sorter.merge(all, b.blind, b.recall), b.observeRecall(), b.db.observe(all.Reader())); err != nil {
 		return fmt.Errorf("commit to the index: %w", err)
 	}

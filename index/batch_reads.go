@@ -1,11 +1,14 @@
 package index
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/batchrepr"
+
+	"github.com/stemedb/stemedb/assertion"
 )
 
 // A batch answers most of its lookups from memory: from the hashFilter and the supportCache.
@@ -26,7 +29,7 @@ func (b *Batch) seek(key []byte) (value []byte, err error) {
 	}
 	switch {
 	case !known:
-		return b.seekStored(key)
+		return b.seekStored(bytes.Clone(key)) // so that callers can keep the key on their stack
 	case len(value) == 0:
 		return nil, pebble.ErrNotFound
 	}
@@ -46,23 +49,40 @@ func (b *Batch) seekStored(key []byte) (value []byte, err error) {
 	return b.db.seek(b.recollection, key)
 }
 
-// eachSums visits the sums of a question's values as recall shows them, in the order of their keys.
-func (b *Batch) eachSums(question seq, visit func(k, value []byte) error) error {
+// eachWeight visits the values of a question as recall shows them, in the order of their ids. The
+// values themselves are read only with objects.
+func (b *Batch) eachWeight(question seq, objects bool, visit func(valueID, weight, assertion.ObjectValue)) error {
 	if err := b.observeRecall(); err != nil {
 		return err
 	}
-	ids, known := b.db.writer.support.valueIDs(question)
-	if !known {
-		return b.each(supportKey(supportSums, question[:]), visit)
-	}
-	k := supportKey(supportSums, question[:])
-	for id := range slices.Chunk(ids, len(valueID{})) {
-		k = append(k[:questionPrefixLen], id...)
-		value, err := b.seek(k)
-		if err != nil {
-			return fmt.Errorf("read the support of value %x: %w", id, err)
+	var stored sums
+	visitStored := func(k, raw []byte) error {
+		var object assertion.ObjectValue
+		err := stored.read(numbers{b: raw, skipSums: true})
+		if err == nil && objects {
+			object, err = stored.object()
 		}
-		if err := visit(k, value); err != nil {
+		if err == nil {
+			visit(valueID(k[questionPrefixLen:]), stored.weight(), object)
+		}
+		return b.db.explain(err)
+	}
+	list, known := b.db.writer.support.weights(question)
+	if !known {
+		return b.each(supportKey(supportSums, question[:]), visitStored)
+	}
+	for listed := range slices.Chunk(list, listedLen) {
+		id, w := decodeListed(listed)
+		if !objects {
+			visit(id, w, assertion.ObjectValue{})
+			continue
+		}
+		k := supportKey(supportSums, question[:], id[:])
+		raw, err := b.seek(k)
+		if err != nil {
+			return fmt.Errorf("read the support of value %x: %w", string(id[:]), err)
+		}
+		if err := visitStored(k, raw); err != nil {
 			return err
 		}
 	}
@@ -93,7 +113,9 @@ func (d *DB) observe(writes batchrepr.Reader) error {
 		case k[0] == spaceHash:
 			d.hashes.add(k)
 		case k[0] == spaceSupport:
-			d.writer.support.write(k, value, kind == pebble.InternalKeyKindDelete)
+			if err := d.writer.support.write(k, value); err != nil {
+				return d.explain(err)
+			}
 		default:
 			d.used.add(k)
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -40,7 +41,7 @@ func TestSupportCacheAgreesWithPebble(t *testing.T) {
 			}
 			value, known := db.writer.support.get(k)
 			answers[fmt.Sprintf("known=%t found=%t", known, len(value) > 0)]++
-			checkEachSums(t, b, question)
+			checkWeights(t, b, question)
 		}
 		b.SetApplied(cluster.Applied{Index: index, Term: 1})
 		if random.IntN(60) > 0 {
@@ -62,38 +63,85 @@ func TestSupportCacheAgreesWithPebble(t *testing.T) {
 func writeAtRandom(b *Batch, random *rand.Rand, question seq) (err error) {
 	to := []*pebble.Batch{b.recall, b.blind}[random.IntN(2)]
 	set := func(id valueID) error {
-		value := bytes.Repeat([]byte{byte(random.Uint32())}, 1+random.IntN(20))
-		return errors.Join(to.Set(supportKey(supportSums, question[:], id[:]), value, nil),
-			to.Set(supportKey(supportValue, question[:], id[:]), nil, nil))
+		s := sums{canonical: assertion.Text(strings.Repeat("x", 1+random.IntN(20))).Canonical(), alike: random.Uint64()}
+		s.one.keys, s.one.tiers[0].voices = random.Uint64N(2), 1
+		s.one.tiers[0].stated.add(random.Float64())
+		if random.IntN(2) == 0 {
+			s.part()
+			s.many.keys++
+		}
+		return to.Set(supportKey(supportSums, question[:], id[:]), s.append(nil), nil)
 	}
 	id := valueID{byte(random.IntN(4))}
-	sums, values := supportKey(supportSums, question[:]), supportKey(supportValue, question[:])
+	prefix := supportKey(supportSums, question[:])
 	switch n := random.IntN(500); {
 	case n == 0:
-		return errors.Join(to.DeleteRange(sums, upperBound(sums), nil), to.DeleteRange(values, upperBound(values), nil))
+		return to.DeleteRange(prefix, upperBound(prefix), nil)
 	case n == 1:
 		for i := range fewValues + 3 {
 			err = errors.Join(err, set(valueID{byte(i)}))
 		}
 		return err
 	case n < 150:
-		return errors.Join(to.Delete(append(sums, id[:]...), nil), to.Delete(append(values, id[:]...), nil))
+		return to.Delete(append(prefix, id[:]...), nil)
 	}
 	return set(id)
 }
 
-func checkEachSums(t *testing.T, b *Batch, question seq) {
+func checkWeights(t *testing.T, b *Batch, question seq) {
 	t.Helper()
-	collect := func(into *[]string) func(k, value []byte) error {
-		return func(k, value []byte) error {
-			*into = append(*into, string(k), string(value))
-			return nil
+	type value struct {
+		id     valueID
+		weight weight
+		object assertion.ObjectValue
+	}
+	for _, objects := range []bool{false, true} {
+		var got, want []value
+		gotErr := b.eachWeight(question, objects, func(id valueID, w weight, object assertion.ObjectValue) {
+			got = append(got, value{id, w, object})
+		})
+		wantErr := b.each(supportKey(supportSums, question[:]), func(k, raw []byte) error {
+			var s sums
+			var object assertion.ObjectValue
+			err := s.decode(raw)
+			if err == nil && objects {
+				object, err = s.object()
+			}
+			want = append(want, value{valueID(k[questionPrefixLen:]), s.weight(), object})
+			return err
+		})
+		if err := errors.Join(gotErr, wantErr); err != nil || !slices.Equal(got, want) {
+			t.Fatalf("the values of question %x: %v, %v; Pebble has %v", question, got, err, want)
 		}
 	}
-	var got, want []string
-	err := errors.Join(b.eachSums(question, collect(&got)), b.each(supportKey(supportSums, question[:]), collect(&want)))
-	if err != nil || !slices.Equal(got, want) {
-		t.Fatalf("the sums of question %x: %x, %v; Pebble has %x", question, got, err, want)
+}
+
+// A key whose slot another one has taken is unknown for as long as its question could be complete:
+// never absent, and never with an older value.
+func TestKeysWithOneHashAreNotMixedUp(t *testing.T) {
+	c := newSupportCache(1<<20, 0)
+	question := newSeq(assertion.Position{Index: 1})
+	var first, second []byte
+	for seen, i := map[uint32][]byte{}, 0; first == nil; i++ {
+		second = supportKey(supportCurrent, question[:], fmt.Append(nil, i))
+		first, seen[c.hash(second)] = seen[c.hash(second)], second
+	}
+	age := func(applied uint64) { c.young, c.old = c.old.reuse(applied), c.young }
+	c.store(first, []byte("stale"))
+	if value, known := c.get(second); known {
+		t.Errorf("the second key has the value %q of the first", value)
+	}
+	age(1)
+	c.store(first, []byte("newer"))
+	c.store(second, []byte("other"))
+	if value, known := c.get(second); !known || string(value) != "other" {
+		t.Errorf("the second key has %q, known: %t", value, known)
+	}
+	for applied := range uint64(3) {
+		if value, known := c.get(first); known {
+			t.Errorf("after %d generations the first key has %q", applied, value)
+		}
+		age(2 + applied)
 	}
 }
 

@@ -113,36 +113,29 @@ func (b *Batch) conflict(q []byte, t *topic, touched []*sums) (score float64, co
 		}
 		return &values[place]
 	}
-	add := func(s *sums) (err error) {
-		support := &s.one
+	add := func(w weight, object assertion.ObjectValue) {
+		support := w.one
 		if many {
-			support = s.all()
+			support = w.many
 		}
-		if support.empty() {
-			return nil
+		if support != unstated {
+			v := of(w.alike, object)
+			v.pro, v.stated = v.pro+support, true
 		}
-		var object assertion.ObjectValue
-		if joins { // nothing else looks at the value itself
-			object, err = s.object()
-		}
-		v := of(s.alike, object)
-		v.pro, v.stated = v.pro+support.support(), true
-		return b.db.explain(err)
 	}
 	for _, s := range touched {
-		if err := add(s); err != nil {
-			return 0, false, err
+		var object assertion.ObjectValue
+		if joins { // nothing else looks at the value itself
+			if object, err = s.object(); err != nil {
+				return 0, false, b.db.explain(err)
+			}
 		}
+		add(s.weight(), object)
 	}
-	var stored sums
-	err = b.eachSums(t.id, func(k, value []byte) error {
-		if b.sums[sumsName{t.id, valueID(k[questionPrefixLen:])}] != nil {
-			return nil
+	err = b.eachWeight(t.id, joins, func(id valueID, w weight, object assertion.ObjectValue) {
+		if b.sums[sumsName{t.id, id}] == nil {
+			add(w, object)
 		}
-		if err := stored.read(numbers{b: value, skipSums: true}); err != nil {
-			return b.db.explain(err)
-		}
-		return add(&stored)
 	})
 	if err == nil && t.qualified > 0 {
 		err = b.qualified(t, func(c *assertion.Claim, denies bool) {

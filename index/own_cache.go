@@ -23,18 +23,23 @@ const (
 
 // noteSource adds the statement of a source to the list of its agent. The lists of a question
 // hold as long as each of its sources has one plain claim with one signer.
-func (c *supportCache) noteSource(question seq, record []byte) {
-	const agentLen = len(assertion.AgentID{})
-	if len(record) != agentLen+statementLen { // deleted, or several statements
+func (c *supportCache) noteSource(question seq, raw []byte) (err error) {
+	var record sourceRecord
+	if len(raw) > 0 {
+		if record, err = decodeSource(raw); err != nil {
+			return err
+		}
+	}
+	if len(raw) == 0 || record.kept > 0 {
 		c.noteIrregular(question)
-		return
+		return nil
 	}
-	k := supportKey(cachedSaid, question[:], record[:agentLen])
-	list, known := c.list(k, fewSaid*saidLen)
-	said := record[agentLen:][:saidLen]
-	if known && !bytes.Contains(list, said) {
-		c.store(k, slices.Concat(list, said))
+	k := supportKey(cachedSaid, question[:], record.agent[:])
+	if list, known := c.list(k, fewSaid*saidLen); known && !bytes.Contains(list, record.only.order[:]) {
+		c.scratch = append(append(append(c.scratch[:0], list...), record.only.order[:]...), record.only.value[:]...)
+		c.store(k, c.scratch)
 	}
+	return nil
 }
 
 func (c *supportCache) noteIrregular(question seq) {
