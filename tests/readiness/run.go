@@ -70,7 +70,8 @@ func (r *runner) run(ctx context.Context, row *Row) *Outcome {
 	if ctx.Err() != nil {
 		err = errors.Join(context.Cause(ctx), err)
 	}
-	o.whole = output.Bytes()
+	// Reports are published, so their paths do not say where the checkout was.
+	o.whole = bytes.ReplaceAll(output.Bytes(), []byte(r.dir+"/"), nil)
 	if err == nil && len(row.Tests) > 0 {
 		err = allPassed(o.whole, row.Tests)
 	}
