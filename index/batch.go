@@ -192,7 +192,7 @@ func (b *Batch) publish() error {
 
 // flushFirst begins the flush of FirstFlushBytes.
 func (d *DB) flushFirst(written int) error {
-	after := d.files.background.written.Add(uint64(written))
+	after := d.written.Add(uint64(written))
 	if before := after - uint64(written); before >= d.options.FirstFlushBytes || after < d.options.FirstFlushBytes {
 		return nil
 	}

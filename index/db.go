@@ -63,6 +63,7 @@ type DB struct {
 	hashes  hashFilter
 	used    usedKinds
 	commits atomic.Uint64
+	written atomic.Uint64           // bytes committed since the index was opened
 	journal atomic.Pointer[journal] // nil unless a Rewrite is under way
 	// head is the committed one, nil while a batch is being committed. A snapshot
 	// has it if it is the same, and not nil, before and after the snapshot is taken.
@@ -106,7 +107,7 @@ func Open(dir string, o Options) (*DB, error) {
 	// are fewer, blocks take it: the sum bounds the memory of both.
 	cache := o.CacheBytes - supportBytes + usualMemTables*int64(o.MemTableBytes)
 	d := &DB{options: o, cache: pebble.NewCache(cache), files: &pacedFS{FS: o.FS}}
-	d.files.background.busy, d.files.background.behind = pace.NewGauge().Busy, d.behind
+	d.files.background = backgroundPace{written: d.written.Load, busy: pace.NewGauge().Busy, behind: d.behind}
 	defer d.files.background.hurry()() // Pebble may compact before there is a d.db to ask
 	db, err := pebble.Open(dir, d.pebbleOptions())
 	if err != nil {

@@ -22,8 +22,8 @@
 //   - Batches (one writer), views (any number of readers), iterators, cursors,
 //     checkpoints. Readers do not wait for an open batch, only hints for an update of the cache.
 //   - What spares the writer most of its reads (batch_reads.go): a filter of the stored
-//     hashes, at two bytes a claim, and a cache of recently written support. The hints in
-//     the answer to a write come from that cache too (own_cache.go).
+//     hashes, at two bytes a claim, and a cache of recently written support. Conflict scores
+//     (weights.go) and the hints in the answer to a write (own_cache.go) come from that cache too.
 //   - How fast flushes and compactions run beside requests (pace.go, pace_background.go).
 //
 // # Invariants

@@ -23,8 +23,8 @@ const (
 // They return to full speed when work piles up, well before writes would stall, or when somebody
 // waits for them.
 type backgroundPace struct {
-	written atomic.Uint64 // bytes committed since the index was opened
 	awaited atomic.Int32  // by how many callers
+	written func() uint64 // bytes committed so far
 	// busy reports whether the machine has been busy since the last call, behind whether work has piled up.
 	busy, behind func() bool
 
@@ -48,7 +48,7 @@ func (p *backgroundPace) yields(now time.Time) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if since := now.Sub(p.lookedAt); since >= paceWindow {
-		written := p.written.Load()
+		written := p.written()
 		light := written > p.seen && float64(written-p.seen) <= lightWrites*since.Seconds()
 		p.slow = p.busy() && light && !p.behind()
 		p.lookedAt, p.seen = now, written

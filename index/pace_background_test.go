@@ -26,9 +26,11 @@ func TestBackgroundWorkGivesWayOnlyWhileItCanKeepUp(t *testing.T) {
 				fs := &pacedFS{FS: vfs.NewMem()}
 				p := &fs.background
 				p.busy, p.behind = func() bool { return !c.idle }, func() bool { return c.behind }
+				var written uint64
+				p.written = func() uint64 { return written }
 				p.yields(time.Now())
 				time.Sleep(time.Second)
-				p.written.Add(c.written)
+				written = c.written
 				if c.awaitedNow {
 					defer p.hurry()()
 				}

@@ -55,15 +55,15 @@ func TestTheFirstFlush(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer db.Close()
-		for written := 0; db.files.background.written.Load() < memTable/4; written++ {
+		for written := 0; db.written.Load() < memTable/4; written++ {
 			fill(t, db, written, 1, 1, plain)
-			for deadline := time.Now().Add(10 * time.Second); after > 0 && db.files.background.written.Load() >= after && db.Metrics().Flush.Count == 0; time.Sleep(time.Millisecond) {
+			for deadline := time.Now().Add(10 * time.Second); after > 0 && db.written.Load() >= after && db.Metrics().Flush.Count == 0; time.Sleep(time.Millisecond) {
 				if time.Now().After(deadline) {
-					t.Fatalf("no flush after %d bytes", db.files.background.written.Load())
+					t.Fatalf("no flush after %d bytes", db.written.Load())
 				}
 			}
-			if got := db.Metrics().Flush.Count; db.files.background.written.Load() < after && got != 0 {
-				t.Fatalf("flushed after %d bytes, before %d", db.files.background.written.Load(), after)
+			if got := db.Metrics().Flush.Count; db.written.Load() < after && got != 0 {
+				t.Fatalf("flushed after %d bytes, before %d", db.written.Load(), after)
 			}
 		}
 		if err := db.Flush(); err != nil {
