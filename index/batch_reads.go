@@ -50,7 +50,7 @@ func (b *Batch) seekStored(key []byte) (value []byte, err error) {
 }
 
 // eachWeight visits the values of a question as recall shows them, in the order of their ids. The
-// values themselves are read only with objects.
+// values themselves are read only if objects is true.
 func (b *Batch) eachWeight(question seq, objects bool, visit func(valueID, weight, assertion.ObjectValue)) error {
 	if err := b.observeRecall(); err != nil {
 		return err
@@ -80,7 +80,7 @@ func (b *Batch) eachWeight(question seq, objects bool, visit func(valueID, weigh
 		k := supportKey(supportSums, question[:], id[:])
 		raw, err := b.seek(k)
 		if err != nil {
-			return fmt.Errorf("read the support of value %x: %w", string(id[:]), err)
+			return fmt.Errorf("read the support of value %x: %w", listed[:len(id)], err)
 		}
 		if err := visitStored(k, raw); err != nil {
 			return err

@@ -17,10 +17,18 @@ import (
 )
 
 // Random writes go through a cache so small that it keeps dropping generations. Batches are
-// also abandoned, and delete ranges.
+// also abandoned, and delete ranges. With few bits of hash, keys keep taking each other's slots.
 func TestSupportCacheAgreesWithPebble(t *testing.T) {
+	for _, bits := range []int{32, 8} {
+		t.Run(fmt.Sprint(bits, " bits"), func(t *testing.T) { checkSupportCache(t, 1<<bits-1) })
+	}
+}
+
+func checkSupportCache(t *testing.T, hashMask uint32) {
+	t.Helper()
 	db := stocked(t, 1)
 	db.writer.support = newSupportCache(16<<10, db.writer.head.applied.Index)
+	db.writer.support.hashMask = hashMask
 	random := rand.New(rand.NewPCG(1, 2))
 	answers := map[string]int{}
 	for index := uint64(100); index < 600; index++ {
@@ -121,11 +129,8 @@ func checkWeights(t *testing.T, b *Batch, question seq) {
 func TestKeysWithOneHashAreNotMixedUp(t *testing.T) {
 	c := newSupportCache(1<<20, 0)
 	question := newSeq(assertion.Position{Index: 1})
-	var first, second []byte
-	for seen, i := map[uint32][]byte{}, 0; first == nil; i++ {
-		second = supportKey(supportCurrent, question[:], fmt.Append(nil, i))
-		first, seen[c.hash(second)] = seen[c.hash(second)], second
-	}
+	first, second := supportKey(supportCurrent, question[:], []byte{1}), supportKey(supportCurrent, question[:], []byte{2})
+	c.hashMask = 0
 	age := func(applied uint64) { c.young, c.old = c.old.reuse(applied), c.young }
 	c.store(first, []byte("stale"))
 	if value, known := c.get(second); known {

@@ -32,8 +32,8 @@ func (corruption) Unwrap() error { return cluster.ErrFailed }
 type Options struct {
 	// FS is the file system; nil is the machine's.
 	FS vfs.FS
-	// CacheBytes is the memory for caches, 128 MiB by default: an eighth for what
-	// was written recently, the rest for blocks. Memtables take their memory beside it.
+	// CacheBytes is the memory for caches, 128 MiB by default: an eighth, up to 1 GiB,
+	// for what was written recently, the rest for blocks. Memtables take their memory beside it.
 	CacheBytes int64
 	// MemTableBytes is how much is written before it is flushed to a sorted
 	// table, 64 MiB by default. It bounds what a restart replays from the log.
@@ -102,7 +102,7 @@ func Open(dir string, o Options) (*DB, error) {
 	if o.Logger == nil {
 		o.Logger = slog.Default()
 	}
-	supportBytes := o.CacheBytes / 8
+	supportBytes := min(o.CacheBytes/8, maxGenerationBytes)
 	// Pebble takes the memory of its memtables out of the block cache, and when there
 	// are fewer, blocks take it: the sum bounds the memory of both.
 	cache := o.CacheBytes - supportBytes + usualMemTables*int64(o.MemTableBytes)

@@ -10,7 +10,7 @@ import (
 // A key takes the slot of another one with the same hash.
 type generation struct {
 	since uint64            // the log index after which it began
-	slots map[uint32]uint32 // of a hash, where its pair begins in pairs
+	slots map[uint32]uint32 // hash → offset in pairs
 	pairs []byte            // each is the lengths of key and value, then both
 }
 
@@ -18,7 +18,7 @@ const (
 	pairHead = 8
 	// slotBytes is roughly what a slot takes in its map.
 	slotBytes = 16
-	// maxGenerationBytes keeps the places of pairs within 32 bits.
+	// maxGenerationBytes keeps the offsets within 32 bits.
 	maxGenerationBytes = 1 << 30
 )
 
@@ -50,7 +50,7 @@ func (g *generation) pair(at uint32) (k, value []byte) {
 func (g *generation) put(hash uint32, k, value []byte, limit int) {
 	if at, ok := g.slots[hash]; ok {
 		if heldKey, held := g.pair(at); len(k)+len(value) <= len(heldKey)+len(held) {
-			appendPair(g.pairs[:at], k, value)
+			appendPair(g.pairs[:at], k, value) // overwrites in place
 			return
 		}
 	}

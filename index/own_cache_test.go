@@ -87,6 +87,18 @@ func TestOwnClaimsAreFoundAfterTheCacheHasLostThem(t *testing.T) {
 	}
 }
 
+func TestOwnClaimsAreFoundWhenKeysCollide(t *testing.T) {
+	for bits := range 8 {
+		s := newLedger(t)
+		s.db.writer.support.hashMask = 1<<bits - 1
+		for source := range 10 {
+			a := onSource(source%3, source)
+			s.put(a, "")
+			s.view(func(v *View) { checkOtherClaims(t, v, a) })
+		}
+	}
+}
+
 func TestOwnClaimsBesideTheWriter(t *testing.T) {
 	s, first := newLedger(t), onSource(0, 0)
 	s.db.writer.support.limit = 8 << 10 // so that generations pass

@@ -21,6 +21,7 @@ type supportCache struct {
 	mu         sync.Mutex
 	limit      int // bytes in a generation
 	seed       maphash.Seed
+	hashMask   uint32 // tests narrow it to make keys collide
 	young, old generation
 	scratch    []byte // where lists are put together
 }
@@ -32,7 +33,7 @@ const suspended = math.MaxUint64
 const questionPrefixLen = 2 + seqLen
 
 func newSupportCache(size int64, applied uint64) *supportCache {
-	c := &supportCache{limit: int(min(size/2, maxGenerationBytes/2)), seed: maphash.MakeSeed()}
+	c := &supportCache{limit: int(size / 2), hashMask: math.MaxUint32, seed: maphash.MakeSeed()}
 	c.reset(applied)
 	return c
 }
@@ -102,14 +103,16 @@ func (c *supportCache) write(k, value []byte) error {
 	return nil
 }
 
-func (c *supportCache) hash(k []byte) uint32 { return uint32(maphash.Bytes(c.seed, k)) }
+func (c *supportCache) hash(k []byte) uint32 { return uint32(maphash.Bytes(c.seed, k)) & c.hashMask }
 
 func (c *supportCache) load(k []byte) (value []byte, known bool) {
 	hash := c.hash(k)
 	for _, g := range [...]*generation{&c.young, &c.old} {
 		if at, ok := g.slots[hash]; ok {
-			heldKey, value := g.pair(at)
-			return value, bytes.Equal(heldKey, k) // another key may have taken the slot
+			if heldKey, value := g.pair(at); bytes.Equal(heldKey, k) {
+				return value, true
+			}
+			return nil, false // another key has taken the slot
 		}
 		if g.precedes(k) {
 			return nil, true

@@ -10,8 +10,10 @@ import (
 // moves that conflict, so the supportCache lists the weights of a question under one key, and the
 // writer need not read the sums of each value.
 type weight struct {
-	alike     uint64
-	one, many float64 // the support without decay for each way of counting, or unstated
+	alike uint64 // as in sums
+	// one and many are the support without decay where values exclude each other and where they
+	// do not, or unstated.
+	one, many float64
 }
 
 // unstated is the support of a value that no statement counts for.
@@ -30,7 +32,7 @@ func (s *sums) weight() weight {
 		}
 		return t.support()
 	}
-	return weight{s.alike, support(&s.one), support(s.all())}
+	return weight{alike: s.alike, one: support(&s.one), many: support(s.all())}
 }
 
 func (w weight) append(b []byte) []byte {
@@ -39,7 +41,7 @@ func (w weight) append(b []byte) []byte {
 
 func decodeListed(b []byte) (valueID, weight) {
 	w := b[len(valueID{}):]
-	return valueID(b), weight{binary.BigEndian.Uint64(w), float(w[8:]), float(w[16:])}
+	return valueID(b), weight{alike: binary.BigEndian.Uint64(w), one: float(w[8:]), many: float(w[16:])}
 }
 
 // weights returns the list of a question, if the cache has all of it. It is given up once it has

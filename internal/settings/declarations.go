@@ -294,7 +294,7 @@ func limitSettings(d node.Config) []Setting {
 				s.Node.CacheBytes, err = strconv.ParseInt(v, 10, 64)
 				return err
 			},
-			Help: "Memory for the caches of the index: an eighth for recently written keys, the rest for blocks."},
+			Help: "Memory for the caches of the index: an eighth, up to 1 GiB, for recently written keys, the rest for blocks."},
 		{Name: "memtable-bytes", Default: strconv.FormatUint(d.MemTableBytes, 10), Kind: Bytes, set: unsigned(func(s *Server) *uint64 { return &s.Node.MemTableBytes }),
 			Help: "Data that the index collects in memory before it writes it to disk. This bounds what a restart replays from the log."},
 		{Name: "disk-timeout", Default: d.DiskTimeout.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.DiskTimeout }),
