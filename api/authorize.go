@@ -235,6 +235,13 @@ func (s *Server) standing(ctx context.Context) (*standing, error) {
 	return now, nil
 }
 
+// forgetStanding makes the next request read the keys anew.
+func (s *Server) forgetStanding() {
+	s.gate.reading.Lock() // a reading that is under way may have an older view
+	defer s.gate.reading.Unlock()
+	s.gate.held.Store(nil)
+}
+
 // viewing opens a view for as long as look takes.
 func (s *Server) viewing(ctx context.Context, want cluster.Consistency, look func(View) error) error {
 	store, err := s.store()

@@ -3,8 +3,10 @@ package api_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
@@ -128,8 +130,8 @@ func TestANewSecretWorksAtOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	refused(t, f.do(http.MethodGet, "/v1/lenses", "", "X-API-Key: "+secret), http.StatusUnauthorized, v1.CodeAPIKeyUnknown)
-	if last := f.store.demands[len(f.store.demands)-1]; last.Level != cluster.Linearizable {
-		t.Errorf("the secret was refused after a %s read", last.Level)
+	if !slices.Contains(f.store.demands, cluster.Consistency{Level: cluster.Linearizable}) {
+		t.Errorf("the secret was refused after the reads %v", f.store.demands)
 	}
 	f.record(&assertion.APIKey{ID: "elsewhere", Revision: 1, Role: assertion.RoleReadOnly, Secret: auth.HashSecret(secret)})
 	if w := f.do(http.MethodGet, "/v1/lenses", "", "X-API-Key: "+secret); w.Code != http.StatusOK {
@@ -140,6 +142,39 @@ func TestANewSecretWorksAtOnce(t *testing.T) {
 	}
 	wrong := "stemedb_elsewhere_" + strings.Repeat("0", 64)
 	refused(t, f.do(http.MethodGet, "/v1/lenses", "", "X-API-Key: "+wrong), http.StatusUnauthorized, v1.CodeAPIKeyUnknown)
+}
+
+func TestASecretThatWasReplacedEndsWhenTheNewOneIsUsed(t *testing.T) {
+	f := guarded(t)
+	answers := func(secret string) int { return f.do(http.MethodGet, "/v1/lenses", "", "X-API-Key: "+secret).Code }
+	if got := answers(rootSecret); got != http.StatusOK {
+		t.Fatal(got)
+	}
+	secret, err := auth.NewSecret(auth.RootID)
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.record(&assertion.APIKey{ID: auth.RootID, Revision: 2, Role: assertion.RoleAdmin, Secret: auth.HashSecret(secret)})
+	if fresh, old := answers(secret), answers(rootSecret); fresh != http.StatusOK || old != http.StatusUnauthorized {
+		t.Errorf("the new secret gets %d, and then the old one %d", fresh, old)
+	}
+}
+
+func TestAnImpossibleKeyIDIsNotLookedUp(t *testing.T) {
+	f := guarded(t)
+	for _, id := range []string{"", "root\x00", "ro\x00ot", "Root", strings.Repeat("a", 33)} {
+		if _, err := f.server.Identify(t.Context(), "stemedb_"+id+"_x"); !errors.Is(err, auth.ErrUnknownKey) {
+			t.Errorf("a secret of %q: %v", id, err)
+		}
+		if _, err := f.server.OpenSession(t.Context(), id+".x"); !errors.Is(err, auth.ErrNoSession) {
+			t.Errorf("a session of %q: %v", id, err)
+		}
+	}
+	for _, demand := range f.store.demands {
+		if demand.Level != cluster.Local {
+			t.Fatalf("a %s read was made", demand.Level)
+		}
+	}
 }
 
 // leaderless is a store that can only answer local reads.

@@ -10,50 +10,71 @@ import (
 	"github.com/stemedb/stemedb/cluster"
 )
 
-// latestKeyTimeout bounds how long the refusal of an unknown secret waits for a leader.
-const latestKeyTimeout = time.Second
+// catchUpTimeout bounds how long the refusal of an unknown secret waits for a leader.
+const catchUpTimeout = time.Second
 
 // Identify returns the API key of a secret. Its errors are those of auth.Keyring.Identify,
 // or say that the node cannot tell yet.
-func (s *Server) Identify(ctx context.Context, secret string) (*assertion.APIKey, error) {
-	standing, err := s.standing(ctx)
-	if err != nil {
-		return nil, err
-	}
-	key, err := standing.ring.Identify(secret, s.now())
-	if errors.Is(err, auth.ErrUnknownKey) {
-		return s.latestKey(ctx, auth.IDOf(secret)).Identify(secret, s.now())
-	}
+func (s *Server) Identify(ctx context.Context, secret string) (key *assertion.APIKey, err error) {
+	err = s.askKeys(ctx, auth.IDOf(secret), func(ring *auth.Keyring) (err error) {
+		key, err = ring.Identify(secret, s.now())
+		return err
+	})
 	return key, err
 }
 
 // OpenSession returns the secret in a token of auth.SealSession. No route of the API
 // accepts such a token.
-func (s *Server) OpenSession(ctx context.Context, token string) (string, error) {
-	standing, err := s.standing(ctx)
-	if err != nil {
-		return "", err
-	}
-	secret, err := standing.ring.OpenSession(token, s.now())
-	if id := auth.IDOfSession(token); errors.Is(err, auth.ErrNoSession) && id != "" {
-		return s.latestKey(ctx, id).OpenSession(token, s.now())
-	}
+func (s *Server) OpenSession(ctx context.Context, token string) (secret string, err error) {
+	err = s.askKeys(ctx, auth.IDOfSession(token), func(ring *auth.Keyring) (err error) {
+		secret, err = ring.OpenSession(token, s.now())
+		return err
+	})
 	return secret, err
 }
 
-// latestKey returns a keyring of one key, from a linearizable read: clients use a secret as soon as
-// they have it, and this node may not have heard of it yet. Anybody can cause this read, so it does
-// not read all keys. The ring is empty if there is no such key, or no answer in time.
-func (s *Server) latestKey(ctx context.Context, id string) *auth.Keyring {
-	ctx, cancel := context.WithTimeout(ctx, latestKeyTimeout)
-	defer cancel()
-	var key *assertion.APIKey
-	err := s.viewing(ctx, cluster.Consistency{Level: cluster.Linearizable}, func(v View) (err error) {
-		key, err = v.APIKey(id)
-		return err
-	})
+// askKeys asks the keyring about a secret of the key id. Clients use a secret as soon as they have
+// it, which may be before this node has heard of it, so an unknown one gets a second chance.
+func (s *Server) askKeys(ctx context.Context, id string, ask func(*auth.Keyring) error) error {
+	standing, err := s.standing(ctx)
 	if err != nil {
-		return auth.NewKeyring(nil)
+		return err
 	}
-	return auth.NewKeyring([]*assertion.APIKey{key})
+	err = ask(standing.ring)
+	if unknown := errors.Is(err, auth.ErrUnknownKey) || errors.Is(err, auth.ErrNoSession); !unknown || !auth.PossibleID(id) {
+		return err
+	}
+	if err := s.catchUp(ctx, id, standing.ring.Revision(id)); err != nil {
+		return err
+	}
+	if standing, err = s.standing(ctx); err != nil {
+		return err
+	}
+	return ask(standing.ring)
+}
+
+// catchUp drops the keys that this node holds if a linearizable read finds a later revision of one
+// of them. Anybody can cause that read, so it does not read all keys.
+func (s *Server) catchUp(ctx context.Context, id string, revision uint64) error {
+	store, err := s.store()
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
+	defer cancel()
+	view, err := store.Read(ctx, cluster.Consistency{Level: cluster.Linearizable})
+	if err != nil {
+		return nil // a node that is cut off goes by the keys that it has
+	}
+	key, err := view.APIKey(id)
+	if err := view.Close(); err != nil {
+		return err
+	}
+	switch {
+	case errors.Is(err, cluster.ErrNotFound):
+		return nil
+	case err == nil && key.Revision > revision:
+		s.forgetStanding()
+	}
+	return err
 }

@@ -251,7 +251,7 @@ func (s *Server) storeKey(c *call, key *assertion.APIKey) (index uint64, err err
 	if err := c.store.WaitApplied(c.bounded(), result.Index); err != nil {
 		return 0, err
 	}
-	s.gate.held.Store(nil) // the next request here meets the change
+	s.forgetStanding() // the next request here meets the change
 	setIndex(c, result.Index)
 	return result.Index, nil
 }

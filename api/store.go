@@ -168,7 +168,7 @@ type History interface {
 	// APIKeys returns the newest state of every API key, by id, whatever time the
 	// view is of.
 	APIKeys() ([]*assertion.APIKey, error)
-	// APIKey returns that of one key, or cluster.ErrNotFound.
+	// APIKey returns the newest state of one key, or cluster.ErrNotFound.
 	APIKey(id string) (*assertion.APIKey, error)
 	// Subjects returns up to limit subjects that begin with a prefix, and the
 	// cursor of the next page; Predicates those of one subject.

@@ -13,8 +13,7 @@
 //
 //   - A secret is never stored, logged or part of an error: only its hash is in
 //     the log, and the key's id is what logs and answers name.
-//   - Secrets are compared in constant time, and an unknown id costs as much as
-//     a wrong secret.
+//   - Secrets are compared in constant time. Ids are not secret.
 //   - A route that demands nothing in particular is served to nobody.
 //   - Everything here is a function of the keys, the request and the time handed
 //     in. Keys change only through the replicated log, so that each node decides

@@ -36,6 +36,14 @@ func NewKeyring(keys []*assertion.APIKey) *Keyring {
 	return r
 }
 
+// Revision is that of the key with an id, 0 if there is none.
+func (r *Keyring) Revision(id string) uint64 {
+	if key, known := r.keys[id]; known {
+		return key.Revision
+	}
+	return 0
+}
+
 // Identify returns the key that a secret belongs to. now is unix seconds.
 //
 // Errors: ErrUnknownKey, ErrRevokedKey, ErrExpiredKey.
@@ -138,6 +146,11 @@ func IDOf(secret string) string {
 		return id
 	}
 	return RootID
+}
+
+// PossibleID reports whether a key can have an id.
+func PossibleID(id string) bool {
+	return (&assertion.APIKey{ID: id, Role: assertion.RoleReadOnly}).Validate() == nil
 }
 
 // CheckRootSecret refuses a root key that could be guessed: fewer than 32

@@ -123,9 +123,8 @@ gateway=${STEMEDB_SUBNET%.*}.1 # what connections from this machine come from
 echo "--- ingest through HAProxy with a write key, and ask"
 write_key=$(bin/stemectl --url "$front" --ca "$ca" keys create --name ingest --role write -o json | sed -n 's/.*"secret": *"\([^"]*\)".*/\1/p')
 [ -n "$write_key" ] || fail "no key was made"
-knows_key() { [ "$(code -H "X-API-Key: $write_key" "$(url "$1")/v1/lenses")" = 200 ]; }
 for n in 1 2 3; do
-  until_ok 30 knows_key "$n" || fail "node$n does not know the new key"
+  [ "$(code -H "X-API-Key: $write_key" "$(url "$n")/v1/lenses")" = 200 ] || fail "node$n does not know the new key"
 done
 STEMEDB_API_KEY=$write_key SSL_CERT_FILE=$ca bin/pharma-ingest --with-conflicts --api-url "$front" --keyring "$work/keys" | tail -1
 answer=$(keyed "$front/v1/skeptic?subject=Metformin:Type2Diabetes&predicate=mortality_relative_risk")

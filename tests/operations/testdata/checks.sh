@@ -56,7 +56,10 @@ after_first_start() {
   STEMEDB_API_KEY=$(secret app-key.txt) write_claim
 }
 
-after_adding_nodes() { expect voters "$(voters)" "db1 db2 db3 db4 db5"; }
+after_adding_nodes() {
+  stemectl cluster wait # the page has only asked the new nodes
+  expect voters "$(voters)" "db1 db2 db3 db4 db5"
+}
 
 before_removing_nodes() { stemectl cluster transfer db5; }
 after_removing_nodes() { expect voters "$(voters)" "db1 db2 db3"; }
@@ -82,11 +85,11 @@ after_restore() {
 after_api_keys() {
   [ "$STEMEDB_API_KEY" != "$(cat old-root-keys.txt)" ]
   STEMEDB_API_KEY=$(cat old-root-keys.txt) write_claim
-  for i in 1 2 3; do # cluster wait retries until the node knows the key, and then finds that it is no admin key
-    refused forbidden stemectl --api-key "$(secret new-app-key.txt)" --url "https://$NETWORK$i:18180" cluster wait
+  for i in 1 2 3; do # a node that accepts the new secret refuses the old one
+    stemectl --api-key "$(secret new-app-key.txt)" --url "https://$NETWORK$i:18180" subjects > /dev/null
+    refused api_key_ stemectl --api-key "$(secret app-key.txt)" --url "https://$NETWORK$i:18180" subjects
   done
   STEMEDB_API_KEY=$(secret new-app-key.txt) write_claim
-  refused api_key_ stemectl --api-key "$(secret app-key.txt)" subjects
 }
 
 served_certificate() { openssl s_client -connect "$NETWORK$1:18180" < /dev/null 2> /dev/null | sed -n '/BEGIN CERT/,/END CERT/p'; }
