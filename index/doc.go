@@ -24,7 +24,8 @@
 //   - What spares the writer most of its reads (batch_reads.go): a filter of the stored
 //     hashes, at two bytes a claim, and a cache of recently written support. Conflict scores
 //     (weights.go) and the hints in the answer to a write (own_cache.go) come from that cache too.
-//   - How fast flushes and compactions run beside requests (pace.go, pace_background.go).
+//   - How flushes and compactions write (table_buffer.go), and how fast they run beside
+//     requests (pace.go, pace_background.go).
 //
 // # Invariants
 //

@@ -31,7 +31,7 @@ func (p *pacedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File,
 		return f, err
 	}
 	kind, _ := p.jobs.LoadOrStore(category, new(job))
-	return &pacedFile{File: f, fs: p, job: kind.(*job)}, nil
+	return &pacedFile{File: newBufferedTable(f), fs: p, job: kind.(*job)}, nil
 }
 
 // Unwrap implements vfs.FS.
