@@ -125,10 +125,6 @@ func TestANewSecretWorksAtOnce(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	session, err := auth.SealSession(secret, now+60)
-	if err != nil {
-		t.Fatal(err)
-	}
 	refused(t, f.do(http.MethodGet, "/v1/lenses", "", "X-API-Key: "+secret), http.StatusUnauthorized, v1.CodeAPIKeyUnknown)
 	if !slices.Contains(f.store.demands, cluster.Consistency{Level: cluster.Linearizable}) {
 		t.Errorf("the secret was refused after the reads %v", f.store.demands)
@@ -137,11 +133,27 @@ func TestANewSecretWorksAtOnce(t *testing.T) {
 	if w := f.do(http.MethodGet, "/v1/lenses", "", "X-API-Key: "+secret); w.Code != http.StatusOK {
 		t.Errorf("the new secret: %d %s", w.Code, w.Body)
 	}
+	wrong := "stemedb_elsewhere_" + strings.Repeat("0", 64)
+	refused(t, f.do(http.MethodGet, "/v1/lenses", "", "X-API-Key: "+wrong), http.StatusUnauthorized, v1.CodeAPIKeyUnknown)
+}
+
+func TestASessionOfANewSecretOpensAtOnce(t *testing.T) {
+	f := guarded(t)
+	secret, err := auth.NewSecret("elsewhere")
+	if err != nil {
+		t.Fatal(err)
+	}
+	session, err := auth.SealSession(secret, now+60)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := f.server.OpenSession(t.Context(), session); !errors.Is(err, auth.ErrNoSession) {
+		t.Fatalf("before the key exists: %v", err)
+	}
+	f.record(&assertion.APIKey{ID: "elsewhere", Revision: 1, Role: assertion.RoleReadOnly, Secret: auth.HashSecret(secret)})
 	if got, err := f.server.OpenSession(t.Context(), session); err != nil || got != secret {
 		t.Errorf("a session of the new secret: %v", err)
 	}
-	wrong := "stemedb_elsewhere_" + strings.Repeat("0", 64)
-	refused(t, f.do(http.MethodGet, "/v1/lenses", "", "X-API-Key: "+wrong), http.StatusUnauthorized, v1.CodeAPIKeyUnknown)
 }
 
 func TestASecretThatWasReplacedEndsWhenTheNewOneIsUsed(t *testing.T) {

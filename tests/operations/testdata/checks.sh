@@ -87,6 +87,7 @@ after_api_keys() {
   STEMEDB_API_KEY=$(cat old-root-keys.txt) write_claim
   for i in 1 2 3; do # a node that accepts the new secret refuses the old one
     stemectl --api-key "$(secret new-app-key.txt)" --url "https://$NETWORK$i:18180" subjects > /dev/null
+    refused forbidden stemectl --api-key "$(secret new-app-key.txt)" --url "https://$NETWORK$i:18180" cluster wait
     refused api_key_ stemectl --api-key "$(secret app-key.txt)" --url "https://$NETWORK$i:18180" subjects
   done
   STEMEDB_API_KEY=$(secret new-app-key.txt) write_claim
