@@ -321,6 +321,7 @@ func TestConsistencyReachesTheStore(t *testing.T) {
 		{"?consistency=bounded&max_stale=0.25", cluster.Consistency{Level: cluster.Bounded, MaxStale: 250 * time.Millisecond}, "bounded"},
 		{"?consistency=bounded&max_stale=500ms", cluster.Consistency{Level: cluster.Bounded, MaxStale: 500 * time.Millisecond}, "bounded"},
 		{"?consistency=local", cluster.Consistency{Level: cluster.Local}, "local"},
+		{"?subject=a&predicate=b&lens=recency&receipt=true", cluster.Consistency{Receipt: true}, "linearizable"},
 	} {
 		w := f.get("/v1/query" + test.query)
 		read[v1.QueryResponse](t, w, http.StatusOK)

@@ -120,6 +120,7 @@ func (q *query) consistency() (c cluster.Consistency) {
 		}
 	}
 	c.KnownAt = q.instant("known_at")
+	c.Receipt = q.flag("receipt", false)
 	return c
 }
 

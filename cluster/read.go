@@ -38,6 +38,8 @@ type Consistency struct {
 	// KnownAt, if not nil, asks for the state as it was committed at that time,
 	// unix seconds. It never changes later, whatever Level.
 	KnownAt *uint64
+	// Receipt asks for a state that lists the key with which the node will sign the answer.
+	Receipt bool
 }
 
 // Applied is the last log entry that a state holds the effect of.

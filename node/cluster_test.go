@@ -130,8 +130,7 @@ func (c *testCluster) up() []*Node {
 }
 
 // waitReady waits until every running node is ready, they agree on a leader that
-// has begun its term, and what comes to the log by itself after a start is there:
-// each node's key for receipts, and the newest command format.
+// has begun its term, and the cluster writes the newest command format.
 func (c *testCluster) waitReady() {
 	c.t.Helper()
 	waitFor(c.t, func() bool {
@@ -144,7 +143,7 @@ func (c *testCluster) waitReady() {
 			if !n.Ready(c.t.Context()).Ready || n.Health().Leader != leader.id || !member || self.Suffrage != 0 {
 				return false
 			}
-			if registered, err := n.keyRegistered(); err != nil || !registered || n.fsm.Format() != fsm.FormatVersion {
+			if n.fsm.Format() != fsm.FormatVersion {
 				return false
 			}
 		}

@@ -87,35 +87,6 @@ func TestClaimsBecomeAModel(t *testing.T) {
 	}
 }
 
-// The key that a node signs with is in the log of every node, and stays the
-// same when the node comes back.
-func TestNodesRegisterTheirKeys(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	waitFor(t, func() bool {
-		view, err := c.leader().Read(t.Context(), cluster.Consistency{})
-		if err != nil {
-			return false
-		}
-		defer view.Close()
-		keys, err := view.NodeKeys()
-		if err != nil {
-			t.Fatal(err)
-		}
-		registered := map[string]assertion.AgentID{}
-		for _, k := range keys {
-			registered[k.Entry.NodeID] = k.Entry.Key
-		}
-		for _, n := range c.up() {
-			key, _ := n.Sign([]byte("message"))
-			if registered[n.id] != key {
-				return false
-			}
-		}
-		return len(registered) == len(c.up())
-	})
-}
-
 // What was known at a time does not change when more becomes known, also in a
 // cluster where nothing is written between; a time that has not come is refused.
 func TestKnownAtIsFinal(t *testing.T) {

@@ -84,6 +84,7 @@ type Node struct {
 	replaying      atomic.Bool           // entries up to served are being applied
 	lacking        atomic.Pointer[error] // why less may be applied than they have served
 	recovered      atomic.Bool
+	keyRegistered  atomic.Bool // the log has the node's key for receipts
 	announced      gossip.Meta // what gossip says of this node; only the report loop uses it
 	clusterID      atomic.Pointer[string]
 	who            *identity.File

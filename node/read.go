@@ -20,7 +20,7 @@ import (
 // ErrRecovering if a Local one may be older than what this node has served, or if it has
 // less than it promised, ErrDisk if this node is cut off for its disk, ErrMinIndex if the wanted
 // index was not applied in time, ErrFutureState if KnownAt lies ahead, ErrRemoved,
-// ErrDiverged, ErrFailed if the state is damaged.
+// ErrDiverged, ErrFailed if the state is damaged; those of Write if KnownAt or Receipt needs an entry.
 func (n *Node) Read(ctx context.Context, c cluster.Consistency) (*index.View, error) {
 	if err := n.barred(); err != nil {
 		return nil, err
@@ -42,7 +42,11 @@ func (n *Node) readAt(ctx context.Context, c cluster.Consistency) (*index.View, 
 	if err != nil {
 		return nil, err
 	}
-	view, err := n.viewAt(ctx, max(want, c.MinIndex, n.heardErasure.Load()))
+	open := n.viewAt
+	if c.Receipt {
+		open = n.viewWithOwnKey
+	}
+	view, err := open(ctx, max(want, c.MinIndex, n.heardErasure.Load()))
 	if err != nil || c.KnownAt == nil {
 		return view, err
 	}

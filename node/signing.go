@@ -9,11 +9,13 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/datadir"
 	"github.com/stemedb/stemedb/node/identity"
 )
@@ -54,24 +56,24 @@ func (n *Node) Sign(message []byte) (key assertion.AgentID, signature assertion.
 	return assertion.AgentOf(n.key), assertion.SignatureBytes(ed25519.Sign(n.key, message))
 }
 
-// registerKey writes the node's public key to the log, unless it is there.
+// registerKey writes the node's public key to the log, unless it is there. The node is
+// not ready until then, so that the list of a ready cluster is complete.
 func (n *Node) registerKey() {
-	own := n.nodeKey()
-	for pause := routeRetry; ; pause = min(2*pause, time.Second) {
-		registered, err := n.keyRegistered()
-		if err == nil && registered {
+	for !n.recovered.Load() || n.ClusterID() == "" {
+		if !leaderNews(n.ctx, n.leaderWatch.changed()) {
 			return
 		}
-		if err == nil && n.recovered.Load() && n.ClusterID() != "" {
-			ctx, cancel := context.WithTimeout(n.ctx, n.cfg.WriteTimeout)
-			_, err = n.Write(ctx, cluster.Caller{}, own)
-			cancel()
-			if err == nil {
-				n.log.Info("registered the key for receipts", "key", own.Key)
-				return
-			}
+	}
+	for pause := routeRetry; ; pause = min(2*pause, time.Second) {
+		view, err := n.viewWithOwnKey(n.ctx, 0)
+		if err == nil {
+			err = view.Close()
 		}
-		if err != nil && !errors.Is(err, cluster.ErrNoLeader) && n.ctx.Err() == nil {
+		if err == nil {
+			n.keyRegistered.Store(true)
+			return
+		}
+		if !errors.Is(err, cluster.ErrNoLeader) && n.ctx.Err() == nil {
 			n.log.Warn("the key for receipts is not registered yet", "error", err)
 		}
 		select {
@@ -82,24 +84,26 @@ func (n *Node) registerKey() {
 	}
 }
 
-// nodeKey is the entry that registers the node's key.
-func (n *Node) nodeKey() *assertion.NodeKey {
-	return &assertion.NodeKey{NodeID: n.id, Key: assertion.AgentOf(n.key)}
-}
-
-// keyRegistered reports whether the node's key is the newest of its name in the log.
-func (n *Node) keyRegistered() (bool, error) {
-	view, err := n.fsm.View()
+// viewWithOwnKey is viewAt for a state that lists the node's key. It writes the key if it
+// has to: a node answers reads before it is ready, and a receipt by a key that the
+// cluster does not list looks forged.
+func (n *Node) viewWithOwnKey(ctx context.Context, want uint64) (*index.View, error) {
+	view, err := n.viewAt(ctx, want)
 	if err != nil {
-		return false, err
+		return nil, err
 	}
-	defer view.Close()
+	own := assertion.NodeKey{NodeID: n.id, Key: assertion.AgentOf(n.key)}
 	keys, err := view.NodeKeys()
-	own, registered := n.nodeKey(), false
-	for _, k := range keys {
-		if k.Entry.NodeID == own.NodeID { // the newest of a node comes last
-			registered = *k.Entry == *own
-		}
+	if slices.ContainsFunc(keys, func(k assertion.Recorded[*assertion.NodeKey]) bool { return *k.Entry == own }) {
+		return view, nil
 	}
-	return registered, err
+	if err := errors.Join(err, view.Close()); err != nil {
+		return nil, err
+	}
+	result, err := n.Write(ctx, cluster.Caller{}, &own)
+	if err != nil {
+		return nil, fmt.Errorf("register this node's key for receipts: %w", err)
+	}
+	n.log.Info("registered the key for receipts", "key", own.Key)
+	return n.viewAt(ctx, result.Index)
 }

@@ -77,8 +77,8 @@ type Cluster struct {
 
 // Ready tells whether this node should receive requests: its state is sound,
 // it has caught up once since it started, its disk is not in trouble, it is a member
-// of a cluster, its history is the cluster's and it is not far behind. A node
-// that was ready stays so without a leader.
+// of a cluster that lists its key, its history is the cluster's and it is not far behind.
+// A node that was ready stays so without a leader.
 func (n *Node) Ready(context.Context) Readiness {
 	var r Readiness
 	add := func(name string, ok bool, format string, args ...any) {
@@ -102,6 +102,7 @@ func (n *Node) Ready(context.Context) Readiness {
 	add("in the cluster", removed == nil, "%v", removed)
 	_, member := n.server(n.member)
 	add("member", member && n.ClusterID() != "", "%v", cmp.Or(n.bereft(), errors.New("the node is not part of a cluster yet")))
+	add("node key", n.keyRegistered.Load(), "the node's key for receipts is not in the log yet")
 	r.Checks = append(r.Checks, Check{Name: "clock", OK: true, Detail: n.judgeClock(n.cfg.Now()).trouble()}) // it serves all the same
 	status := n.tracker.Status()
 	diverged := n.history.err()

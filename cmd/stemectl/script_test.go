@@ -8,12 +8,10 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/spf13/cobra"
 
-	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
 )
 
@@ -39,33 +37,11 @@ func TestScripts(t *testing.T) {
 					t.Errorf("stop the node: %v", err)
 				}
 			})
-			if err := keyRegistered(cluster.URLs()); err != nil {
-				return err
-			}
 			env.Setenv("STEMEDB_URL", cluster.URLs()[0])
 			env.Setenv("STEMEDB_KEYRING", env.WorkDir+"/keys")
 			return nil
 		},
 	})
-}
-
-// keyRegistered waits until the node has written its key for receipts to the log,
-// which it does by itself soon after the start.
-func keyRegistered(urls []string) error {
-	c, err := client.New(urls)
-	if err != nil {
-		return err
-	}
-	defer c.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
-	defer cancel()
-	for {
-		keys, err := c.NodeKeys(ctx, client.Consistency{})
-		if err != nil || len(keys.Keys) > 0 {
-			return err
-		}
-		time.Sleep(10 * time.Millisecond)
-	}
 }
 
 // shortOf sets a variable to the short form of a hash in the last output.

@@ -354,8 +354,8 @@ type Content struct {
 	Digest assertion.Hash
 }
 
-// WaitNodeKeys waits until a key of every running node is in the log, which the node
-// writes by itself some time after it is ready. Where keys are asked for and the test
+// WaitNodeKeys waits until a key of every running node is in the log, which nodes of
+// earlier versions write some time after they are ready. Where keys are asked for and the test
 // knows none, it cannot see that, and does not wait.
 func (c *Cluster) WaitNodeKeys() {
 	c.t.Helper()

@@ -173,7 +173,6 @@ func erasureLeavesNothing(t *testing.T, settings map[string]string) {
 func TestPurgingAnIdleClusterLeavesAnEntryInTheLog(t *testing.T) {
 	t.Parallel()
 	c := Start(t, Options{})
-	c.WaitNodeKeys()
 	c.writeAboutPerson(1)
 	c.WaitEqual()
 	erased, err := c.Client().Erase(t.Context(), v1.EraseRequest{Subjects: []string{person}, Reason: "ticket 17"})
