@@ -74,8 +74,6 @@ func secured(t *testing.T) (c *clustertest.Cluster, ca, dir string, roots *x509.
 		t.Fatal(err)
 	}
 	c.WaitReady()
-	c.WaitFor("the root key is there", func() bool { _, err := c.Client().APIKeys(t.Context()); return err == nil })
-	c.WaitNodeKeys()
 	return c, ca, dir, roots
 }
 

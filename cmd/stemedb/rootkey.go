@@ -4,8 +4,11 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/stemedb/stemedb/api"
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/auth"
 	"github.com/stemedb/stemedb/cluster"
@@ -14,22 +17,40 @@ import (
 
 // rootKeyRetry is the pause before the root key is tried again, for example
 // while there is no leader.
-const rootKeyRetry = 250 * time.Millisecond
+const rootKeyRetry = 50 * time.Millisecond
+
+// awaitingRootKey is a store that is not ready before the cluster has its root key: whoever
+// waits for a new cluster uses that key next.
+type awaitingRootKey struct {
+	store
+	there *atomic.Bool
+}
+
+// Ready implements api.Store.
+func (s awaitingRootKey) Ready(ctx context.Context) v1.Readiness {
+	r, check := s.store.Ready(ctx), v1.Check{Name: "root key", OK: s.there.Load()}
+	if !check.OK {
+		check.Detail = "the root API key is not in the log yet"
+	}
+	return v1.Readiness{Ready: r.Ready && check.OK, Checks: append(r.Checks, check)}
+}
 
 // ensureRootKey makes the cluster's first admin key in the background, if the
 // settings give its secret and the cluster has no key named root. Of nodes that
-// try at once, one makes it: the log takes one first revision of an id. The
-// function that it returns ends the attempt.
-func (p *process) ensureRootKey(ctx context.Context, n *node.Node) (stop func()) {
+// try at once, one makes it: the log takes one first revision of an id. It returns
+// the node as the API is to see it, and a function that ends the attempt.
+func (p *process) ensureRootKey(ctx context.Context, n *node.Node) (_ api.Store, stop func()) {
 	if p.settings.RootAPIKey == "" {
-		return func() {}
+		return store{n}, func() {}
 	}
+	var there atomic.Bool
 	ctx, cancel := context.WithCancel(ctx)
 	var done sync.WaitGroup
 	done.Go(func() {
 		for {
 			made, err := makeRootKey(ctx, n, p.settings.RootAPIKey)
 			if err == nil {
+				there.Store(true)
 				p.log.Info("the root API key is there", "key", auth.RootID, "made_here", made)
 				return
 			}
@@ -43,7 +64,7 @@ func (p *process) ensureRootKey(ctx context.Context, n *node.Node) (stop func())
 			}
 		}
 	})
-	return func() { cancel(); done.Wait() }
+	return awaitingRootKey{store{n}, &there}, func() { cancel(); done.Wait() }
 }
 
 func makeRootKey(ctx context.Context, n *node.Node, secret string) (made bool, err error) {

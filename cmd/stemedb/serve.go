@@ -144,9 +144,9 @@ func (p *process) serve(ctx context.Context) error {
 	}
 	p.startSearch(n, registry)
 	server.UseSearch(p.search)
-	server.Attach(n.ID(), store{n})
-	root := p.ensureRootKey(ctx, n)
-	defer root()
+	served, endRootKey := p.ensureRootKey(ctx, n)
+	defer endRootKey()
+	server.Attach(n.ID(), served)
 	audit, failure := p.openAudit(n) // behind the node's lock of the data directory
 	if audit != nil {
 		server.KeepAudit(audit)

@@ -59,12 +59,10 @@ func code(t *testing.T, err error) string {
 func TestKeysOnEveryNode(t *testing.T) {
 	t.Parallel()
 	c := Start(t, Options{Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret}})
-	var keys *v1.KeysResponse
-	c.WaitFor("the root key is there", func() (ok bool) {
-		var err error
-		keys, err = as(t, rootSecret, c.Nodes[0]).APIKeys(t.Context())
-		return err == nil
-	})
+	keys, err := as(t, rootSecret, c.Nodes[0]).APIKeys(t.Context())
+	if err != nil {
+		t.Fatalf("the root key of a cluster that is ready: %v", err)
+	}
 	if len(keys.Keys) != 1 || keys.Keys[0].Revision != 1 {
 		t.Fatalf("the root keys: %+v", keys.Keys)
 	}
@@ -183,7 +181,6 @@ func TestAKilledNodeKnowsItsKeysWithoutALeader(t *testing.T) {
 	known := func(k *v1.KeySecret) {
 		c.WaitFor("the key is known", func() bool { _, err := as(t, k.Secret, alone).Lenses(t.Context()); return err == nil })
 	}
-	c.WaitFor("the root key is there", func() bool { _, err := root.APIKeys(t.Context()); return err == nil })
 	revoked := c.newKey(root, v1.KeyRequest{Name: "revoked", Role: assertion.RoleReadOnly})
 	known(revoked)
 	c.Stop(alone) // which flushes

@@ -42,7 +42,6 @@ func TestAFloodIsHeldOff(t *testing.T) {
 	t.Parallel()
 	c := Start(t, Options{Settings: map[string]string{"auth-enabled": "true", "auth-open-metrics": "true", "root-api-key": rootSecret, "trust-interval": "200ms"}})
 	root := as(t, rootSecret, c.Nodes[0])
-	c.WaitFor("the root key is there", func() bool { _, err := root.APIKeys(t.Context()); return err == nil })
 	bad, good := claimtest.Key(1), claimtest.Key(2)
 	secrets := map[byte]string{}
 	for b, key := range map[byte]ed25519.PrivateKey{1: bad, 2: good} {

@@ -68,7 +68,6 @@ func TestEveryRouteByEveryKindOfKey(t *testing.T) {
 	c := Start(t, Options{Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret,
 		"meter-enabled": "false", "breakers-enabled": "false", "admission-enabled": "false"}})
 	root := as(t, rootSecret, c.Nodes[0])
-	c.WaitFor("the root key is there", func() bool { _, err := root.APIKeys(t.Context()); return err == nil })
 	secrets := map[string]string{"no key": "", "bad key": "stemedb_0123456789abcdef_" + strings.Repeat("0", 64), "admin": rootSecret}
 	for kind, want := range map[string]v1.KeyRequest{
 		"read-only": {Role: assertion.RoleReadOnly}, "write": {Role: assertion.RoleWrite}, "revoked": {Role: assertion.RoleAdmin},

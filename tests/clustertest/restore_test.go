@@ -43,7 +43,6 @@ func TestRestoreIntoARunningCluster(t *testing.T) {
 	}
 	c := Start(t, Options{Nodes: 1, Settings: settings()})
 	db := c.Client()
-	c.WaitFor("the root key is there", func() bool { _, err := db.APIKeys(t.Context()); return err == nil })
 	hashes := c.Write(0, 1500)
 	// A co-signature, junk that was approved and junk that was rejected, a transition by
 	// an administrator, a vote, a source that is retracted, a key that is not revoked yet.
@@ -116,7 +115,6 @@ func TestRestoreIntoARunningCluster(t *testing.T) {
 
 	other := Start(t, Options{Nodes: 1, Name: "other", Settings: settings()})
 	to := other.Client()
-	other.WaitFor("the root key is there", func() bool { _, err := to.APIKeys(t.Context()); return err == nil })
 	theirs := other.Write(5000, 20)
 	if did := putBack(other, full); did["refused"] != 0 || did["left_out"] != 2 {
 		t.Errorf("into another cluster: %v", did)
