@@ -1,8 +1,10 @@
 package defense
 
 import (
+	"encoding/hex"
 	"encoding/json"
 	"math"
+	"math/rand/v2"
 	"strings"
 	"testing"
 
@@ -50,16 +52,33 @@ func TestQualityGolden(t *testing.T) {
 
 func TestNoise(t *testing.T) {
 	for _, sound := range strings.Fields(`Semaglutide nausea_rate AA-1234-ORD B12 7:10 CYP3A4 rhythm Strč prst skrz krk sulfamethoxazole ETANERCEPT
-		xylophone Szczebrzeszyn Llanfairpwllgwyngyll NASA mg 東京 الرياض взгляд Angstschweiß e3b0c44298fc1c149afb`) {
+		xylophone Szczebrzeszyn Llanfairpwllgwyngyll NASA mg 東京 الرياض взгляд Angstschweiß e3b0c44298fc1c149afb 3ffff09a1c2e`) {
 		var s tokenScan
 		if s.add(sound); s.sound != s.chars {
 			t.Errorf("%q is noise", sound)
 		}
 	}
-	for _, noise := range strings.Fields(`asdkjfh zxmcnbv qwrtpsdfghkl aaaa 哈哈哈哈 asdasdasd lolololol ыыыы !!!! вкпрлтмс`) {
+	for _, noise := range strings.Fields(`asdkjfh zxmcnbv qwrtpsdfghkl aaaa aaaaaaa1 哈哈哈哈 asdasdasd lolololol ыыыы !!!! вкпрлтмс`) {
 		var s tokenScan
 		if s.add(noise); s.sound != 0 || s.chars == 0 {
 			t.Errorf("%q is sound", noise)
+		}
+	}
+}
+
+// People name subjects by ids and commit hashes, of which one in some hundreds repeats a letter four times.
+func TestRandomIDsAreGoodSubjects(t *testing.T) {
+	random := rand.NewChaCha8([32]byte{})
+	for _, size := range []int{8, 20, 32} {
+		id := make([]byte, size)
+		for range 5000 {
+			if _, err := random.Read(id); err != nil {
+				t.Fatal(err)
+			}
+			a := assertion.Assertion{Subject: hex.EncodeToString(id), Predicate: "is", Object: assertion.Number(1)}
+			if q := readText(&a).quality(0); q.Score < 0.5 {
+				t.Fatalf("%s: %+v", a.Subject, q)
+			}
 		}
 	}
 }

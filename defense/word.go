@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// sameRun is how often a letter may follow itself: 4 in a row is noise.
+	// sameRun is how often a letter may follow itself: 4 in a row is noise, except in a code.
 	sameRun = 4
 	// longestUnit and leastPeriodic bound the test for a word made of one short
 	// unit ("asdasdasd"): units of up to 4 letters, words from 9, at least 3
@@ -154,13 +154,10 @@ func (w *word) keep(c byte) {
 
 // noise reports whether the token is no word, name, number or code.
 func (w *word) noise() bool {
-	if w.run >= sameRun {
-		return true
+	if w.digits > 0 { // a digest has runs by chance, but hardly one of half its length
+		return w.runes > maxCode || w.run >= sameRun && 2*w.run > w.runes
 	}
-	if w.digits > 0 {
-		return w.runes > maxCode
-	}
-	if w.periodic() {
+	if w.run >= sameRun || w.periodic() {
 		return true
 	}
 	switch {
