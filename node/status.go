@@ -102,7 +102,7 @@ func (n *Node) Ready(context.Context) Readiness {
 	add("in the cluster", removed == nil, "%v", removed)
 	_, member := n.server(n.member)
 	add("member", member && n.ClusterID() != "", "%v", cmp.Or(n.bereft(), errors.New("the node is not part of a cluster yet")))
-	add("node key", n.keyRegistered.Load(), "the node's key for receipts is not in the log yet")
+	add("node key", n.keyRegistered.Load(), "the node has not seen its key for receipts in the log yet: that takes a leader")
 	r.Checks = append(r.Checks, Check{Name: "clock", OK: true, Detail: n.judgeClock(n.cfg.Now()).trouble()}) // it serves all the same
 	status := n.tracker.Status()
 	diverged := n.history.err()

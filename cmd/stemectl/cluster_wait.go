@@ -33,8 +33,8 @@ Standard error says what is missing. Fails after --timeout, ten minutes by defau
 	}
 }
 
-// awaitHealth retries even if the API key is unknown: a new cluster creates
-// its root key only after it has become ready.
+// awaitHealth retries even if the API key is unknown: a new cluster of an earlier
+// version creates its root key only after it has become ready.
 func (a *app) awaitHealth(ctx context.Context, c *client.Client) (*v1.Autopilot, error) {
 	if _, limited := ctx.Deadline(); !limited {
 		var cancel context.CancelFunc

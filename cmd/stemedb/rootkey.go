@@ -2,7 +2,7 @@ package main
 
 import (
 	"context"
-	"slices"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -30,7 +30,7 @@ type awaitingRootKey struct {
 func (s awaitingRootKey) Ready(ctx context.Context) v1.Readiness {
 	r, check := s.store.Ready(ctx), v1.Check{Name: "root key", OK: s.there.Load()}
 	if !check.OK {
-		check.Detail = "the root API key is not in the log yet"
+		check.Detail = "the node has not seen the root API key in the log yet: that takes a leader"
 	}
 	return v1.Readiness{Ready: r.Ready && check.OK, Checks: append(r.Checks, check)}
 }
@@ -67,21 +67,32 @@ func (p *process) ensureRootKey(ctx context.Context, n *node.Node) (_ api.Store,
 	return awaitingRootKey{store{n}, &there}, func() { cancel(); done.Wait() }
 }
 
+// makeRootKey returns once this node's state has the root key.
 func makeRootKey(ctx context.Context, n *node.Node, secret string) (made bool, err error) {
-	view, err := n.Read(ctx, cluster.Consistency{})
-	if err != nil {
-		return false, err
-	}
-	keys, err := view.APIKeys()
-	if closing := view.Close(); err == nil {
-		err = closing
-	}
-	if err != nil || slices.ContainsFunc(keys, func(k *assertion.APIKey) bool { return k.ID == auth.RootID }) {
-		return false, err
+	// The local state first: after a restart it has the key, and no leader is needed.
+	for _, level := range []cluster.Level{cluster.Local, cluster.Linearizable} {
+		if found, err := hasRootKey(ctx, n, level); found || err != nil {
+			return false, err
+		}
 	}
 	result, err := n.Write(ctx, cluster.Caller{}, &assertion.APIKey{
 		ID: auth.RootID, Revision: 1, Name: "made from STEMEDB_ROOT_API_KEY", Role: assertion.RoleAdmin,
 		Secret: auth.HashSecret(secret), CreatedAt: uint64(max(time.Now().Unix(), 0)),
 	})
-	return err == nil && result.Results[0].Outcome == cluster.Created, err
+	if err != nil {
+		return false, err
+	}
+	return result.Results[0].Outcome == cluster.Created, n.WaitApplied(ctx, result.Index)
+}
+
+func hasRootKey(ctx context.Context, n *node.Node, level cluster.Level) (bool, error) {
+	view, err := n.Read(ctx, cluster.Consistency{Level: level})
+	if err != nil {
+		return false, err
+	}
+	_, err = view.APIKey(auth.RootID)
+	if errors.Is(err, cluster.ErrNotFound) {
+		return false, view.Close()
+	}
+	return err == nil, errors.Join(err, view.Close())
 }

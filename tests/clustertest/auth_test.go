@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"testing"
 	"time"
 
@@ -50,6 +51,32 @@ func code(t *testing.T, err error) string {
 		return ""
 	}
 	return problem.Code
+}
+
+// A script waits for /readyz, and then uses the root key or saves the nodes' keys.
+func TestAReadyClusterHasItsKeys(t *testing.T) {
+	t.Parallel()
+	c := New(t, Options{Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret}})
+	c.do(c.Nodes[0].Start())
+	first := as(t, rootSecret, c.Nodes[0])
+	c.WaitFor("a node without a quorum misses both keys", func() bool {
+		_, err := first.Ready(t.Context(), 0)
+		refusal, ok := errors.AsType[*client.Error](err)
+		misses := func(name string) bool {
+			return slices.ContainsFunc(refusal.Checks, func(check v1.Check) bool { return check.Name == name && !check.OK })
+		}
+		return ok && misses("root key") && misses("node key")
+	})
+	for _, n := range c.Nodes[1:] {
+		c.do(n.Start())
+	}
+	c.WaitReady()
+	for _, n := range c.Nodes {
+		keys, err := as(t, rootSecret, n).NodeKeys(t.Context(), client.Consistency{})
+		if err != nil || len(keys.Keys) != len(c.Nodes) {
+			t.Errorf("%s lists %+v: %v", n.Name, keys, err)
+		}
+	}
 }
 
 // Three nodes that start at once make one root key; a key made through one is

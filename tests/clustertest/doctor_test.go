@@ -44,9 +44,6 @@ func TestDoctorAndSupportBundle(t *testing.T) {
 	c := Start(t, Options{Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret, "gossip-key": gossipKey}})
 	root := as(t, rootSecret, c.Nodes[0])
 	made := c.newKey(root, v1.KeyRequest{Role: assertion.RoleWrite})
-	for _, n := range c.Nodes {
-		c.WaitFor(n.Name+" knows the root key", func() bool { _, err := as(t, rootSecret, n).APIKeys(t.Context()); return err == nil })
-	}
 	c.Write(0, 20)
 	c.WaitFor("doctor finds nothing that fails", func() bool { _, exit := stemectl(c, "doctor"); return exit == 0 })
 	output, exit := stemectl(c, "doctor")

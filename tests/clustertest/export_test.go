@@ -127,11 +127,6 @@ func TestExportIntoAnotherCluster(t *testing.T) {
 	t.Parallel()
 	settings := map[string]string{"auth-enabled": "true", "root-api-key": rootSecret, "meter-enabled": "false", "admission-enabled": "false"} // the last import is a writer's
 	from, to := Start(t, Options{Settings: settings}), Start(t, Options{Nodes: 1, Name: "other", Settings: settings})
-	for _, c := range []*Cluster{from, to} {
-		for _, n := range c.Nodes {
-			c.WaitFor(n.Name+" knows the root key", func() bool { _, err := as(t, rootSecret, n).APIKeys(t.Context()); return err == nil })
-		}
-	}
 	source, target := from.Client(from.Nodes...), to.Client(to.Nodes...)
 	questions := story(t, source)
 	const bulk = 1500
@@ -254,7 +249,6 @@ func TestExportOfAStoppedNode(t *testing.T) {
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1, Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret}})
 	n := c.Nodes[0]
-	c.WaitFor("the root key is known", func() bool { _, err := as(t, rootSecret, n).APIKeys(t.Context()); return err == nil })
 	story(t, c.Client(n))
 	running, stopped := filepath.Join(t.TempDir(), "running.ndjson"), filepath.Join(t.TempDir(), "stopped.ndjson")
 	if output, exit := stemectl(c, "export", running); exit != 0 {

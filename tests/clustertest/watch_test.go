@@ -129,8 +129,6 @@ func TestWatchAndFeedOutliveTheLeader(t *testing.T) {
 	c.WaitEqual()
 	var positions []string
 	var claims map[assertion.Hash]int
-	// A node that was killed before the log had its key for receipts registers
-	// it now: an event more, between the reading of one feed and the next.
 	c.WaitFor("every node has the same feed", func() bool {
 		positions, claims = feed(t, c.Client(c.Nodes[0]))
 		return !slices.ContainsFunc(c.Nodes[1:], func(n *Node) bool {

@@ -110,7 +110,7 @@ export interface paths {
         };
         /**
          * Should the node receive requests
-         * @description Recovered, a member, digest in agreement, not far behind. Needs no leader. When not ready, the problem's `checks` say why.
+         * @description Recovered, a member, digest in agreement, not far behind, its own key and the root key in the log. A ready node needs no leader. When not ready, the problem's `checks` say why.
          */
         get: operations["readyz"];
         put?: never;
