@@ -123,7 +123,7 @@ func (x *erasable) draw() assertion.Entry {
 	}
 	return rapid.SampledFrom([]assertion.Entry{
 		derived, derived,
-		&assertion.Alias{Name: or("c"), Canonical: "ZQ", Removed: rapid.Bool().Draw(t, "removed")},
+		&assertion.Alias{Name: or("unrelated"), Canonical: "ZQ", Removed: rapid.Bool().Draw(t, "removed")}, // no name of drawEntry
 		&assertion.Label{Subject: or("s"), Predicate: or("p"), Object: value},
 		&assertion.Settlement{Subject: or("s"), Predicate: "p", Value: &value, Reason: or("r"), By: or("b")},
 		&assertion.Source{Hash: assertion.Hash{1}, URI: or("u"), Title: or("t"), Content: or("c")},
