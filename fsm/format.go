@@ -8,10 +8,9 @@ package fsm
 // later it is raised when every member understands a higher one and nobody wants to
 // go back. A build that is older than the cluster's format stops.
 //
-// Formats: 1, that of commit a51182b; 2, with the ids of members; 3, with descriptions of predicates,
-// settlements, corrections and restored claims; 4, with erasures and tombstones
-// (docs/operations.md lists them).
-const FormatVersion uint16 = 4
+// Version 0.1 writes format 1, and version 0.2 writes format 4. docs/operations.md lists
+// what each format brings.
+const FormatVersion uint16 = 5
 
 // writeVersion is the version of the command of writes in a format.
 func writeVersion(uint16) byte { return 1 }
