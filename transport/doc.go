@@ -30,6 +30,8 @@
 //
 // # Invariants
 //
+//   - Only raft's main loop changes the term or the state: raft's heartbeat handler is
+//     never called. An append commits nothing beyond its own last entry (inbound.go).
 //   - A call that fails says what is certain: ErrUnreachable means that the
 //     handler has not seen the request; cluster.ErrOutcomeUnknown that it may have.
 //     Only the first may be repeated blindly.

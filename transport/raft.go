@@ -1,7 +1,6 @@
 package transport
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"sync"
@@ -31,6 +30,8 @@ type RaftRules struct {
 	Hear func(call raft.RPC) (answered bool)
 	// Say judges a request for a vote before it is sent to a member.
 	Say func(to raft.ServerID, request any) error
+	// Term is this node's current term. Without it, every heartbeat waits for raft's main loop.
+	Term func() uint64
 	// CommitIndex is the leader's commit index, or a lower one.
 	CommitIndex func() uint64
 	// BatchWindow is for how long a leader may gather small entries for a follower.
@@ -48,8 +49,9 @@ type RaftTransport struct {
 	once     sync.Once
 	patience time.Duration // of a pipeline's calls
 
-	appends   appender
-	distances distances
+	heartbeats heartbeats
+	appends    appender
+	distances  distances
 }
 
 var (
@@ -72,100 +74,11 @@ func (t *Transport) RaftTransport(logger hclog.Logger, rules RaftRules) *RaftTra
 		send: r.sendAppend, workers: newWorkers(&t.wg, r.done), pace: &appendPace{commitIndex: rules.CommitIndex, window: rules.BatchWindow},
 		next: map[raft.ServerID]*earlyAppend{},
 	}
+	r.heartbeats.kept = make(chan raft.RPC, 1)
+	r.NetworkTransport.SetHeartbeatHandler(r.hearHeartbeat)
 	t.wg.Go(r.relay)
+	t.wg.Go(r.relayKeptHeartbeats)
 	return r
-}
-
-// relay hands on the requests that may be heard.
-func (r *RaftTransport) relay() {
-	for {
-		select {
-		case call := <-r.NetworkTransport.Consumer():
-			if r.answered(call) {
-				continue
-			}
-			select {
-			case r.requests <- call:
-			case <-r.done:
-				return
-			}
-		case <-r.done:
-			return
-		}
-	}
-}
-
-func (r *RaftTransport) answered(call raft.RPC) bool {
-	return r.rules.Hear != nil && r.rules.Hear(call)
-}
-
-// RefuseRaft answers a request with an error.
-func RefuseRaft(call raft.RPC, err error) {
-	if call.Reader == nil {
-		call.Respond(nil, err)
-		return
-	}
-	go func() { // a snapshot must be read to its end, or the connection is out of step
-		_, _ = io.Copy(io.Discard, call.Reader)
-		call.Respond(nil, err)
-	}()
-}
-
-// EnterTerm makes this node's raft enter a term, if it is in a lower one, without a
-// vote in it. Nothing of raft's does that but a message of somebody in that term: a
-// candidate with an empty log, who gets no vote of a member that has entries.
-func (r *RaftTransport) EnterTerm(ctx context.Context, term uint64) error {
-	answer := make(chan raft.RPCResponse, 1)
-	ask := raft.RPC{RespChan: answer, Command: &raft.RequestVoteRequest{
-		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}, Term: term, LeadershipTransfer: true,
-	}}
-	select {
-	case r.requests <- ask:
-	case <-ctx.Done():
-		return fmt.Errorf("enter term %d: %w", term, context.Cause(ctx))
-	}
-	select {
-	case got := <-answer:
-		if vote, ok := got.Response.(*raft.RequestVoteResponse); got.Error != nil || !ok || vote.Term < term {
-			return fmt.Errorf("enter term %d: raft answers %+v (%w)", term, got.Response, got.Error)
-		}
-		return nil
-	case <-ctx.Done():
-		return fmt.Errorf("enter term %d: %w", term, context.Cause(ctx))
-	}
-}
-
-// NoteCommit tells this node's raft that an entry of a leader's term is committed, by the empty
-// append that the leader will send anyway. Raft checks the term and its own log as for any
-// append. If raft is busy, the note is dropped: it is probably storing a newer append.
-func (r *RaftTransport) NoteCommit(leader raft.Server, term, index uint64) {
-	call := raft.RPC{RespChan: make(chan raft.RPCResponse, 1), Command: &raft.AppendEntriesRequest{
-		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(leader.ID), Addr: r.EncodePeer(leader.ID, leader.Address)},
-		Term:      term, PrevLogEntry: index, PrevLogTerm: term, LeaderCommitIndex: index,
-	}}
-	if r.answered(call) {
-		return
-	}
-	select {
-	case r.requests <- call:
-	default:
-	}
-}
-
-// Consumer implements raft.Transport.
-func (r *RaftTransport) Consumer() <-chan raft.RPC { return r.requests }
-
-// SetHeartbeatHandler implements raft.Transport.
-func (r *RaftTransport) SetHeartbeatHandler(handle func(raft.RPC)) {
-	if handle == nil {
-		r.NetworkTransport.SetHeartbeatHandler(nil)
-		return
-	}
-	r.NetworkTransport.SetHeartbeatHandler(func(call raft.RPC) {
-		if !r.answered(call) {
-			handle(call)
-		}
-	})
 }
 
 // to is the address of a member with its name, for Dial.
