@@ -218,7 +218,7 @@ func (h rpcHandler) History(_ context.Context, req transport.HistoryRequest) (re
 	return resp, nil
 }
 
-// sharesHistory tells whether this leader has what another node has at an index, if that
+// sharesHistory tells whether this node has what another node has at an index, if that
 // is known.
 func (n *Node) sharesHistory(other transport.HistoryRequest) (same, known bool, err error) {
 	if n.fsm.AppliedIndex() < other.Index {

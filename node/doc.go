@@ -10,7 +10,7 @@
 //   - Join: discovery.go finds the others, bootstrap.go founds a cluster with them, gate.go
 //     keeps a member that has forgotten something out of elections.
 //   - Lead: leader.go begins a term; succession.go, handover.go and autopilot.go say who leads
-//     and who votes, membership.go does what an operator wants.
+//     and who votes; membership.go and suffrage.go make the changes, one at a time.
 //   - Write: write.go, propose.go. Read: read.go, readindex.go, leadershipcheck.go.
 //   - Purge erased content from the files: purge.go, purge_status.go.
 //   - Stop: stop.go, or failure.go.
@@ -90,7 +90,7 @@
 //   - Every raft future is awaited together with a context, since it may never
 //     resolve while there is no quorum.
 //   - A disk that hangs does not cause a failover by itself (hashicorp/raft issue
-//     503): raft's heartbeats do not touch it, and the main loop, which could hand
+//     503): heartbeats are sent and answered without it, and the main loop, which could hand
 //     the leadership over, waits for it. So a node whose disk is in trouble must
 //     not be heard: it neither votes, nor stands for election, nor acknowledges
 //     an entry. What it refuses with ErrDisk or ErrDiskSpace was certainly not
@@ -119,27 +119,14 @@
 //     member owing the rest.
 //   - A snapshot that a leader sends is installed only if it brings something:
 //     raft would replace the state by an older one and empty the log, with what the
-//     node has acknowledged. If the log holds the snapshot's last entry, the leader
+//     node has acknowledged. If it has the snapshot's last entry, the leader
 //     is told that it can go on after it. If more is applied than the snapshot holds
 //     but the log lacks that entry, it is refused, and the leader takes a newer one.
 //
-// # Hazards of hashicorp/raft designed around in the transport
+// # Hazards of hashicorp/raft
 //
-// A replication that is told of a failure may wait for ever (hashicorp/raft issue
-// 612): transport.RaftTransport bounds its pipeline's calls. A leader sends an entry only
-// after its own sync (issue 414): the transport sends it ahead.
-//
-// # Hazards of hashicorp/raft designed around without a test
-//
-// A failed leadership transfer can wedge a later leader (hashicorp/raft issue
-// 696): the flag that refuses proposals during a transfer may survive the
-// transfer's failure. It needs a transfer that times out while the target wins
-// an election at the same instant, which cannot be brought about from outside
-// the library. The node hands leadership over while it stops, so that a flag
-// left behind dies with the process, and when an operator asks for it, to a voter
-// that answers and has caught up. A leader whose first entry of the term is
-// refused for longer than WriteTimeout, or which refuses proposals for as long
-// after a transfer that failed, fails the node.
+// docs/safety.md lists the library's open reports, each with the test that guards against
+// it. The guards are in transport/inbound.go, gate.go, snapshots.go, log.go and leader.go.
 //
 // # What it must never do
 //

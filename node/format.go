@@ -107,12 +107,12 @@ func (n *Node) raiseDueFormat() error {
 // raiseFormat makes the cluster write the highest command format that every member
 // understands.
 func (n *Node) raiseFormat(ctx context.Context) (MemberResponse, error) {
-	unlock, floor, err := n.lockFormat(ctx)
+	unlock, err := n.lockMembers(ctx)
 	if err != nil {
 		return MemberResponse{}, err
 	}
 	defer unlock()
-	servers, members := n.servers(), n.gossip.Members()
+	floor, servers, members := n.formatFloor(), n.servers(), n.gossip.Members()
 	response, to := MemberResponse{NodeID: n.id, Index: n.fsm.AppliedIndex()}, commonFormat(servers, members)
 	switch {
 	case to > n.fsm.Format():
@@ -155,21 +155,9 @@ func (n *Node) foundingFormat(ctx context.Context) uint16 {
 	}
 }
 
-// lockFormat keeps the command format from being raised while a newcomer is judged
-// by it, and the reverse. floor is the highest format that may be in the log: what
-// this leader's predecessors committed has been applied, and what it proposed
-// itself is remembered.
-func (n *Node) lockFormat(ctx context.Context) (unlock func(), floor uint16, err error) {
-	if _, err := n.waitTermApplied(ctx); err != nil {
-		return nil, 0, fmt.Errorf("%w: %w", cluster.ErrNoLeader, err)
-	}
-	select {
-	case n.formatLock <- struct{}{}:
-	case <-ctx.Done():
-		return nil, 0, fmt.Errorf("%w: another change of the membership takes too long (%w)", cluster.ErrNoLeader, context.Cause(ctx))
-	}
-	return func() { <-n.formatLock }, max(n.fsm.Format(), uint16(n.proposedFormat.Load())), nil
-}
+// formatFloor is the highest command format that may be in the log. The members are locked, so
+// what this leader's predecessors committed has been applied; what it proposed itself is remembered.
+func (n *Node) formatFloor() uint16 { return max(n.fsm.Format(), uint16(n.proposedFormat.Load())) }
 
 // commonFormat is the highest command format that every server of a configuration
 // is known to understand, whether it is up or not; 0 if one is not known.

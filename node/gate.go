@@ -1,6 +1,7 @@
 package node
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -206,16 +207,21 @@ func (n *Node) termAt(index uint64) uint64 {
 
 // tip is that of this node's log, snapshots included.
 func (n *Node) tip() tip {
+	log, snapshot := n.tips()
+	if log.Index < snapshot.Index {
+		return snapshot
+	}
+	return log
+}
+
+// tips are the ends of the log and of the newest snapshot, as raft knows them.
+func (n *Node) tips() (log, snapshot tip) {
 	stats := n.raft.Stats()
 	number := func(key string) uint64 {
 		v, _ := strconv.ParseUint(stats[key], 10, 64) // raft wrote it
 		return v
 	}
-	log, snapshot := tip{number("last_log_term"), number("last_log_index")}, tip{number("last_snapshot_term"), number("last_snapshot_index")}
-	if log.Index < snapshot.Index {
-		return snapshot
-	}
-	return log
+	return tip{number("last_log_term"), number("last_log_index")}, tip{number("last_snapshot_term"), number("last_snapshot_index")}
 }
 
 // answered answers in raft's place what others may not ask of it.
@@ -244,6 +250,12 @@ func (n *Node) hear(request any) error {
 			return err
 		}
 		return n.judgeRepeated(r)
+	case *raft.TimeoutNowRequest:
+		// The request has no term, so a late one looks like a new one. It would depose a
+		// leader, and make a candidate ignore the leader of its term.
+		if state := n.raft.State(); state != raft.Follower {
+			return fmt.Errorf("only a follower can be told to stand for election, and this node is in the state %v", state)
+		}
 	}
 	return n.mayVote()
 }
@@ -278,17 +290,20 @@ func (n *Node) mayVote() error {
 // a higher one.
 func (n *Node) certain() error { return errors.Join(n.gate.passable(""), n.mayVote()) }
 
-// judgeRepeated judges a candidate that asks again in a term by its log, as the first
-// time. raft grants it unseen: it takes it for granted that nobody forgets.
+// judgeRepeated refuses a candidate whom raft would grant the vote unseen, because it seems to have
+// it already. A candidate asks only once in a term, so this is another one: raft remembers the
+// vote by an address, which may have passed to another member, and in two writes, between which
+// a crash leaves an earlier candidate under the new term (hashicorp/raft issue 661).
 func (n *Node) judgeRepeated(r *raft.RequestVoteRequest) error {
 	voted, err := n.logs.GetUint64([]byte(raftlog.KeyVoteTerm))
 	if err != nil || voted != r.Term {
 		return err
 	}
-	if own, its := n.tip(), (tip{r.LastLogTerm, r.LastLogIndex}); its.less(own) {
-		return fmt.Errorf("the candidate's log ends at %v, this member's at %v", its, own)
+	candidate, err := n.logs.Get([]byte(raftlog.KeyVote))
+	if err == nil && bytes.Equal(candidate, r.Addr) {
+		err = fmt.Errorf("this member has voted in term %d already", voted)
 	}
-	return nil
+	return err
 }
 
 // longestBatchWindow bounds what batching can add to a write, when the faster follower stalls.
@@ -297,12 +312,20 @@ const longestBatchWindow = 10 * time.Millisecond
 // rules are raft's.
 func (n *Node) rules() transport.RaftRules {
 	return transport.RaftRules{
-		Address: n.reachedAt, Moved: n.moved, Hear: n.answered, CommitIndex: n.commitIndex,
+		Address: n.reachedAt, Moved: n.moved, Hear: n.answered, Term: n.currentTerm, CommitIndex: n.commitIndex,
 		BatchWindow: min(n.cfg.CommitInterval, longestBatchWindow),
 		Say: func(to raft.ServerID, _ any) error {
 			return errors.Join(n.gate.passable(string(to)), n.mayVote(), n.fsm.Incomplete(), n.history.err())
 		},
 	}
+}
+
+// currentTerm is transport.RaftRules.Term.
+func (n *Node) currentTerm() uint64 {
+	if r := n.running.Load(); r != nil {
+		return r.CurrentTerm()
+	}
+	return 0
 }
 
 // commitIndex is transport.RaftRules.CommitIndex.

@@ -19,6 +19,14 @@ func (n *Node) transfer(ctx context.Context, req MemberRequest) (MemberResponse,
 	if req.NodeID == n.id {
 		return MemberResponse{NodeID: n.id, Index: n.raft.CommitIndex()}, nil
 	}
+	unlock, err := n.changes.acquire(ctx) // the target must not be demoted or removed meanwhile
+	if err != nil {
+		return MemberResponse{}, err
+	}
+	defer unlock()
+	if n.raft.State() != raft.Leader {
+		return MemberResponse{}, fmt.Errorf("%w: %w", cluster.ErrNoLeader, n.notLeader())
+	}
 	target, err := n.successor(req)
 	if err != nil {
 		return MemberResponse{}, err
@@ -31,7 +39,7 @@ func (n *Node) transfer(ctx context.Context, req MemberRequest) (MemberResponse,
 	}
 	if err != nil && leads() {
 		// The flag that refuses proposals during a transfer must not outlive it
-		// (hashicorp/raft issue 696): this ends the node if it does.
+		// (hashicorp/raft issue 696): the node starts over if it does.
 		n.beginTerm(ctx)
 		if leads() { // raft gives up after an election timeout: the target may have won since
 			return MemberResponse{}, fmt.Errorf("%w: the leadership was not handed to %s: %w", cluster.ErrMembership, identity.NameOf(target.ID), err)

@@ -144,8 +144,8 @@ func (n *Node) noteLeader(id string) {
 // beginTerm makes the new leader usable: it writes a first command of its
 // own, so that everything committed in earlier terms is known to be applied
 // here before the first linearizable read, and names a new cluster. A leader
-// whose first command is refused for long shuts raft down (see the package's
-// comment on hashicorp/raft issue 696).
+// whose first command is refused for long starts over: raft's flag for a transfer can
+// outlive the term in which the transfer failed (hashicorp/raft issue 696).
 func (n *Node) beginTerm(ctx context.Context) {
 	term := n.raft.CurrentTerm()
 	refusedSince := time.Now()
@@ -161,7 +161,7 @@ func (n *Node) beginTerm(ctx context.Context) {
 			return
 		}
 		if errors.Is(err, raft.ErrLeadershipTransferInProgress) && !n.stopping.Load() && time.Since(refusedSince) > n.cfg.WriteTimeout {
-			n.fail(fmt.Errorf("this leader refuses proposals for a leadership transfer that it never began (term %d): restart the node", term))
+			n.startOver(fmt.Errorf("this leader refuses proposals because of a leadership transfer that has long ended (term %d)", term))
 			return
 		}
 		select {

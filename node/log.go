@@ -78,7 +78,25 @@ func (l logForRaft) DeleteRange(minimum, maximum uint64) error {
 			return err
 		}
 	}
-	return l.Store.DeleteRange(minimum, maximum)
+	outlived := minimum <= first && maximum >= last && l.n.outlivesSnapshot(first, last)
+	if err := l.Store.DeleteRange(minimum, maximum); err != nil {
+		return err
+	}
+	if outlived {
+		l.n.startOver(fmt.Errorf("a snapshot has replaced entries up to %d that were never committed, and raft still counts on them", last))
+	}
+	return nil
+}
+
+// outlivesSnapshot tells whether a log that raft is about to empty has been replaced by a snapshot
+// which does not go beyond its last entry. Raft then still counts on that entry, and refuses
+// every append until it starts again (hashicorp/raft issue 697).
+func (n *Node) outlivesSnapshot(first, last uint64) bool {
+	if n.running.Load() == nil {
+		return false
+	}
+	log, snapshot := n.tips()
+	return first <= snapshot.Index && (snapshot.Index < last || snapshot.Index == log.Index && snapshot.Term != log.Term)
 }
 
 // Set implements raft.StableStore.

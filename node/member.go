@@ -188,7 +188,7 @@ func (n *Node) succeed(ctx context.Context, newcomer transport.JoinRequest) erro
 		if err := quorumGuard(without(n.standings(), string(s.ID)), "replacing "+newcomer.NodeID+", whose data is gone,", false); err != nil {
 			return fmt.Errorf("%w: %w", transport.ErrRefused, err)
 		}
-		index, err := n.settle(ctx, n.raft.RemoveServer(s.ID, 0, n.cfg.WriteTimeout))
+		index, err := n.reconfigure(ctx, func() raft.IndexFuture { return n.raft.RemoveServer(s.ID, 0, timeLeft(ctx)) })
 		if err != nil {
 			return err
 		}
@@ -199,8 +199,17 @@ func (n *Node) succeed(ctx context.Context, newcomer transport.JoinRequest) erro
 
 // lives tells whether a member answers at an address.
 func (n *Node) lives(ctx context.Context, s raft.Server, at string) bool {
+	_, err := n.greetMember(ctx, s, at)
+	return err == nil
+}
+
+// greetMember says hello to a member at an address, and makes sure that it is that member which answers.
+func (n *Node) greetMember(ctx context.Context, s raft.Server, at string) (transport.HelloResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, goneTimeout)
 	defer cancel()
 	hello, err := n.client.Hello(ctx, at, n.greeting())
-	return err == nil && hello.Of() == string(s.ID)
+	if err == nil && hello.Of() != string(s.ID) {
+		err = fmt.Errorf("the node at %s is %s, not %s", at, hello.Of(), s.ID)
+	}
+	return hello, err
 }

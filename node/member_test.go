@@ -277,10 +277,10 @@ func TestAMemberThatWasRemovedIsNotPromoted(t *testing.T) {
 		t.Fatal(err)
 	}
 	change(t, leader, transport.ActionRemove, gone.id)
-	if err := (steadyRaft{leader.raft}).AddVoter(server.ID, server.Address, 0, 0).Error(); err == nil {
+	if err := (steadyRaft{leader.raft, leader}).AddVoter(server.ID, server.Address, 0, 0).Error(); err == nil {
 		t.Error("a member that was removed became a voter")
 	}
-	if err := (steadyRaft{leader.raft}).DemoteVoter(server.ID, 0, 0).Error(); err == nil {
+	if err := (steadyRaft{leader.raft, leader}).DemoteVoter(server.ID, 0, 0).Error(); err == nil {
 		t.Error("a member that was removed became a non-voter")
 	}
 	if _, err := leader.memberNamed(gone.id); !errors.Is(err, cluster.ErrNoMember) {

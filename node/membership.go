@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/sync/gossip"
 	"github.com/stemedb/stemedb/transport"
@@ -106,7 +106,7 @@ func (n *Node) act(ctx context.Context, req MemberRequest) (response MemberRespo
 	case transport.ActionPurge:
 		return n.answerPurge(req.Force), nil
 	case transport.ActionHold, transport.ActionRelease:
-		return n.hold(req.Action == transport.ActionHold)
+		return n.hold(req)
 	}
 	if !n.leads() {
 		return MemberResponse{}, fmt.Errorf("%w: %w", cluster.ErrNoLeader, n.notLeader())
@@ -150,8 +150,72 @@ func (n *Node) names() (names []string) {
 	return names
 }
 
-// settle waits for a change of the configuration.
-func (n *Node) settle(ctx context.Context, future raft.IndexFuture) (index uint64, err error) {
+// memberChanges lets a leader make one change at a time to the members, the leadership or the
+// command format, so that what a change was checked against still holds when it is made. Raft
+// has a parameter for that, but it needs the configuration's index, which GetConfiguration
+// always reports as 0.
+type memberChanges struct {
+	lock chan struct{}
+	// term is the one in which the lock was last taken for a change.
+	term uint64
+	// untold are the members that were demoted in that term and have not heard of it, with the
+	// log index of the demotion.
+	untold map[raft.ServerID]uint64
+}
+
+func (c *memberChanges) acquire(ctx context.Context) (unlock func(), err error) {
+	select {
+	case c.lock <- struct{}{}:
+		return func() { <-c.lock }, nil
+	case <-ctx.Done():
+		return nil, fmt.Errorf("%w: another change of the membership takes too long (%w)", cluster.ErrNoLeader, context.Cause(ctx))
+	}
+}
+
+// lockMembers waits until this node, as leader, has applied what its predecessors committed, and
+// no other change is under way.
+func (n *Node) lockMembers(ctx context.Context) (unlock func(), err error) {
+	term, err := n.waitTermApplied(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", cluster.ErrNoLeader, err)
+	}
+	if unlock, err = n.changes.acquire(ctx); err != nil {
+		return nil, err
+	}
+	if err := n.leadsIn(term); err != nil {
+		unlock()
+		return nil, err
+	}
+	if n.changes.term != term {
+		n.changes.term, n.changes.untold = term, map[raft.ServerID]uint64{}
+	}
+	return unlock, nil
+}
+
+// leadsIn returns ErrNoLeader unless this node is the leader of a term.
+func (n *Node) leadsIn(term uint64) error {
+	if n.raft.State() != raft.Leader || n.raft.CurrentTerm() != term {
+		return fmt.Errorf("%w: node %s is no longer the leader of term %d", cluster.ErrNoLeader, n.id, term)
+	}
+	return nil
+}
+
+// confirmMembers commits an entry that changes nothing. That proves that the configuration which
+// this node has is committed and is the newest, as an answer of "unchanged" claims.
+func (n *Node) confirmMembers(ctx context.Context) (index uint64, err error) {
+	response, err := n.propose(ctx, fsm.EncodeTermStart(n.unixNow(), n.id))
+	if err != nil {
+		return 0, err
+	}
+	return response.Index, nil
+}
+
+// reconfigure begins a change of the configuration and waits for it. The members are locked.
+func (n *Node) reconfigure(ctx context.Context, begin func() raft.IndexFuture) (index uint64, err error) {
+	if err := n.leadsIn(n.changes.term); err != nil {
+		return 0, err
+	}
+	future := begin()
 	switch err := await(ctx, future); {
 	case err == nil:
 		return future.Index(), nil
@@ -180,7 +244,7 @@ func (n *Node) addServer(ctx context.Context, id, address string) (index uint64,
 		add = n.raft.AddVoter
 	}
 	n.contact.resumed(id)
-	index, err = n.settle(ctx, add(raft.ServerID(id), raft.ServerAddress(address), 0, n.cfg.WriteTimeout))
+	index, err = n.reconfigure(ctx, func() raft.IndexFuture { return add(raft.ServerID(id), raft.ServerAddress(address), 0, timeLeft(ctx)) })
 	if err == nil {
 		n.log.Info("node joined", "node", identity.NameOf(id), "address", address, "voter", member && known.Suffrage == raft.Voter)
 	}
@@ -202,17 +266,17 @@ func (n *Node) admit(ctx context.Context, req MemberRequest) (MemberResponse, er
 		}
 		understands = hello.CommandFormat
 	}
-	unlock, format, err := n.lockFormat(ctx)
+	id := req.NodeID // of a node that does not answer this is a guess
+	if err == nil && hello.NodeID == req.NodeID {
+		id = hello.Of()
+	}
+	unlock, err := n.lockMembers(ctx)
 	if err != nil {
 		return MemberResponse{}, err
 	}
 	defer unlock()
-	if !req.Force && understands < format {
+	if format := n.formatFloor(); !req.Force && understands < format {
 		return MemberResponse{}, fmt.Errorf("%w: the node at %s understands command format %d, this cluster writes %d: start it with a newer version", cluster.ErrMembership, req.ClusterAddr, understands, format)
-	}
-	id := req.NodeID // of a node that does not answer this is a guess
-	if err == nil && hello.NodeID == req.NodeID {
-		id = hello.Of()
 	}
 	index, changed, err := n.addServer(ctx, id, req.ClusterAddr)
 	return MemberResponse{NodeID: req.NodeID, Index: index, Changed: changed, Detail: "the leader makes it a voter when it has been healthy for a while, unless it is a read replica"}, err
@@ -229,15 +293,20 @@ func (n *Node) remove(ctx context.Context, req MemberRequest) (MemberResponse, e
 
 // removeMember removes a member, and not another one that has its name by now.
 func (n *Node) removeMember(ctx context.Context, id raft.ServerID, req MemberRequest) (MemberResponse, error) {
+	unlock, err := n.lockMembers(ctx)
+	if err != nil {
+		return MemberResponse{}, err
+	}
+	defer unlock()
 	if err := quorumGuard(without(n.standings(), string(id)), "removing "+req.NodeID, req.Force); err != nil {
 		return MemberResponse{}, err
 	}
 	if err := n.sparesItself(req); err != nil {
 		return MemberResponse{}, err
 	}
-	index, err := n.settle(ctx, n.raft.RemoveServer(id, 0, n.cfg.WriteTimeout))
+	index, err := n.reconfigure(ctx, func() raft.IndexFuture { return n.raft.RemoveServer(id, 0, timeLeft(ctx)) })
 	if err == nil {
-		n.holds.set(string(id), false)
+		delete(n.changes.untold, id)
 	}
 	return MemberResponse{NodeID: req.NodeID, Index: index, Changed: err == nil, Detail: "it serves nothing any more until `stemectl cluster join` adds it again"}, err
 }
@@ -248,33 +317,6 @@ func (n *Node) sparesItself(req MemberRequest) error {
 		return fmt.Errorf("%w: %s leads: transfer the leadership first", cluster.ErrMembership, n.id)
 	}
 	return nil
-}
-
-// promote makes a non-voter a voter now.
-func (n *Node) promote(ctx context.Context, req MemberRequest) (MemberResponse, error) {
-	server, err := n.memberNamed(req.NodeID)
-	if err != nil {
-		return MemberResponse{}, err
-	}
-	if server.Suffrage == raft.Voter {
-		return MemberResponse{NodeID: req.NodeID, Index: n.raft.CommitIndex()}, nil
-	}
-	if err := n.caughtUp(string(server.ID), promotionLag); err != nil && !req.Force {
-		return MemberResponse{}, err
-	}
-	if err := n.roomyDisk(string(server.ID)); err != nil && !req.Force {
-		return MemberResponse{}, err
-	}
-	if err := quorumGuard(voting(n.standings(), string(server.ID), true), "promoting "+req.NodeID, req.Force); err != nil {
-		return MemberResponse{}, err
-	}
-	release := MemberRequest{ClusterID: req.ClusterID, Action: transport.ActionRelease, NodeID: req.NodeID, RequestID: req.RequestID}
-	if _, err := n.ask(ctx, n.placeOf(server), release); err != nil && !req.Force {
-		return MemberResponse{}, fmt.Errorf("%w: %s was not told that it may vote: %w", cluster.ErrMembership, req.NodeID, err)
-	}
-	n.holds.set(string(server.ID), false)
-	index, err := n.settle(ctx, n.raft.AddVoter(server.ID, server.Address, 0, n.cfg.WriteTimeout))
-	return MemberResponse{NodeID: req.NodeID, Index: index, Changed: err == nil}, err
 }
 
 // roomyDisk says why a member's disk is not fit for a part in commits, if so.
@@ -296,89 +338,4 @@ func (n *Node) caughtUp(id string, most uint64) error {
 		return fmt.Errorf("%w: %s is %d entries behind, %d are possible: wait until it has caught up", cluster.ErrMembership, identity.NameOf(id), heard[id].lag, most)
 	}
 	return nil
-}
-
-// demote makes a voter a non-voter that stays one until it is promoted.
-func (n *Node) demote(ctx context.Context, req MemberRequest) (MemberResponse, error) {
-	server, err := n.memberNamed(req.NodeID)
-	if err != nil {
-		return MemberResponse{}, err
-	}
-	if err := quorumGuard(voting(n.standings(), string(server.ID), false), "demoting "+req.NodeID, req.Force); err != nil {
-		return MemberResponse{}, err
-	}
-	if err := n.sparesItself(req); err != nil {
-		return MemberResponse{}, err
-	}
-	response := MemberResponse{NodeID: req.NodeID, Index: n.raft.CommitIndex()}
-	if server.Suffrage == raft.Voter {
-		// Until the node has the word itself, this keeps it from being promoted again.
-		n.holds.set(string(server.ID), true)
-		response.Index, err = n.settle(ctx, n.raft.DemoteVoter(server.ID, 0, n.cfg.WriteTimeout))
-		if err != nil {
-			if !errors.Is(err, cluster.ErrOutcomeUnknown) {
-				n.holds.set(string(server.ID), false)
-			}
-			return MemberResponse{}, err
-		}
-		response.Changed = true
-	}
-	// The node itself keeps that it was demoted, so that no later leader makes it a
-	// voter again. It learns so only now: a demotion that was refused must not be
-	// carried out by somebody who finds the word of it.
-	hold := MemberRequest{ClusterID: req.ClusterID, Action: transport.ActionHold, NodeID: req.NodeID, RequestID: req.RequestID}
-	if req.NodeID == n.id {
-		_, err = n.hold(true)
-	} else {
-		_, err = n.ask(ctx, n.placeOf(server), hold)
-	}
-	n.holds.set(string(server.ID), true)
-	if err != nil && !req.Force {
-		return MemberResponse{}, fmt.Errorf("%w: %s is a non-voter now, but was not told to stay one: repeat this when it answers; a node that is gone is removed, not demoted: %w", cluster.ErrOutcomeUnknown, req.NodeID, err)
-	}
-	return response, nil
-}
-
-// hold keeps on this node's disk whether it stays a non-voter.
-func (n *Node) hold(on bool) (MemberResponse, error) {
-	if !on && n.cfg.NonVoter {
-		return MemberResponse{}, fmt.Errorf("%w: %s is a read replica by its setting non-voter: start it without", cluster.ErrMembership, n.id)
-	}
-	if err := n.who.Change(func(i *identity.Identity) { i.Held = on }); err != nil {
-		return MemberResponse{}, fmt.Errorf("%w: %w", cluster.ErrMembership, err)
-	}
-	return MemberResponse{NodeID: n.id, Changed: true}, nil
-}
-
-// nonVoter tells whether this node is not to become a voter.
-func (n *Node) nonVoter() bool { return n.cfg.NonVoter || n.who.Get().Held }
-
-// holds are the nodes that this leader has demoted: until their own word arrives
-// by gossip, this keeps them from being promoted again.
-type holds struct {
-	mu    sync.Mutex
-	nodes map[string]bool
-}
-
-func (h *holds) set(id string, on bool) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.nodes == nil {
-		h.nodes = map[string]bool{}
-	}
-	h.nodes[id] = on
-}
-
-// override returns what this leader has decided on a node lately, else what the
-// node says.
-func (h *holds) override(id string, says bool) bool {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if on, decided := h.nodes[id]; decided {
-		if on == says {
-			delete(h.nodes, id) // the word has arrived
-		}
-		return on
-	}
-	return says
 }

@@ -61,23 +61,22 @@ type Node struct {
 	gossip    *gossip.Gossip
 	tracker   *convergence.Tracker
 
-	batcher     *batcher
-	reads       *readIndexer
-	confirmer   *leadershipCheck
-	leadership  chan bool // from raft: this node gained or lost leadership
-	leaderWatch *broadcast
-	appliedTerm atomic.Uint64 // newest term that this node leads or led and whose first entry it applied
-	lastLeader  atomic.Pointer[string]
-	promised    promise
-	founding    atomic.Bool // this node is writing the configuration of a new cluster
-	joined      atomic.Bool // the leader has added this node since it started
-	gate        raftGate
-	began       beginning
-	memories    memories
-	processes   processes
-	places      places
-	// formatLock is held while the command format is raised or a newcomer admitted.
-	formatLock     chan struct{}
+	batcher        *batcher
+	reads          *readIndexer
+	confirmer      *leadershipCheck
+	leadership     chan bool // from raft: this node gained or lost leadership
+	leaderWatch    *broadcast
+	appliedTerm    atomic.Uint64 // newest term that this node leads or led and whose first entry it applied
+	lastLeader     atomic.Pointer[string]
+	promised       promise
+	founding       atomic.Bool // this node is writing the configuration of a new cluster
+	joined         atomic.Bool // the leader has added this node since it started
+	gate           raftGate
+	began          beginning
+	memories       memories
+	processes      processes
+	places         places
+	changes        memberChanges
 	proposedFormat atomic.Uint32 // highest that this node proposed as leader
 	formatWait     formatWait
 	served         uint64                // the last entry that earlier processes are known to have served, 0 if all up to it was applied
@@ -91,7 +90,6 @@ type Node struct {
 	contact        contact
 	clocks         clocks
 	pilot          atomic.Pointer[pilot] // while this node leads
-	holds          holds
 	removal        removal
 	history        ownHistory
 	noRoom         atomic.Pointer[error] // what writes are refused with for want of space
@@ -151,7 +149,7 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 func begin(ctx context.Context, cfg Config, m *metrics) (*Node, error) {
 	n := &Node{
 		cfg: cfg, metrics: m, tracer: tracing.OrNone(cfg.Tracer), started: time.Now(), process: rand.Uint64(),
-		leadership: make(chan bool, 16), gate: raftGate{strangers: make(chan struct{}, 1)}, formatLock: make(chan struct{}, 1), leaderWatch: newBroadcast(), failed: make(chan struct{}), scrubNow: make(chan struct{}, 1),
+		leadership: make(chan bool, 16), gate: raftGate{strangers: make(chan struct{}, 1)}, changes: memberChanges{lock: make(chan struct{}, 1)}, leaderWatch: newBroadcast(), failed: make(chan struct{}), scrubNow: make(chan struct{}, 1),
 	}
 	n.ctx, n.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	if err := n.open(); err != nil {

@@ -54,7 +54,10 @@ func (n *Node) reportOnce() {
 // identity, as soon as either changes.
 func (n *Node) announce() {
 	_, member := n.committedConfig(n.member)
-	if err := n.who.Change(func(i *identity.Identity) { i.ClusterID, i.Newcomer = n.ClusterID(), i.Newcomer && !member }); err != nil {
+	if err := n.who.Change(func(i *identity.Identity) {
+		i.ClusterID, i.Newcomer = n.ClusterID(), i.Newcomer && !member
+		n.reviewHold(i)
+	}); err != nil {
 		n.log.Warn("the cluster's id was not kept beside the node's", "error", err)
 	}
 	meta := n.meta()

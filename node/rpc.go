@@ -29,7 +29,7 @@ func (h rpcHandler) Hello(_ context.Context, req transport.HelloRequest) (transp
 		NodeID: n.id, ClusterID: n.ClusterID(), ClusterAddr: n.address, GossipAddr: n.gossip.Addr(),
 		HTTPAddr: n.cfg.HTTPAdvertise, HasState: n.hasState() || n.founding.Load(), LeaderAddr: string(leader), LeaderID: string(id),
 		RaftState: n.raft.State().String(), CommandFormat: fsm.FormatVersion, Version: n.cfg.Version,
-		NonVoter: n.nonVoter(), ConfigIndex: config, Member: member,
+		NonVoter: n.nonVoter(), ReadReplica: n.cfg.NonVoter, ConfigIndex: config, Member: member,
 		LastLog: n.raft.LastIndex(), LeaderSilence: uint32(min(n.leaderSilence().Milliseconds(), math.MaxUint32)),
 		MemberID: n.memberID(), MemberIDs: n.hasMemberIDs(), Remembers: n.memories.of(req.Of()),
 		Process: n.process, Uptime: uint64(time.Since(n.started).Milliseconds()), Twin: n.processes.note(req, time.Now()),
@@ -110,12 +110,12 @@ func (h rpcHandler) Join(ctx context.Context, req transport.JoinRequest) (transp
 	if n.raft.State() != raft.Leader {
 		return transport.JoinResponse{}, n.notLeader()
 	}
-	unlock, format, err := n.lockFormat(ctx)
+	unlock, err := n.lockMembers(ctx)
 	if err != nil {
 		return transport.JoinResponse{}, err
 	}
 	defer unlock()
-	if req.CommandFormat < format {
+	if format := n.formatFloor(); req.CommandFormat < format {
 		return transport.JoinResponse{}, fmt.Errorf("%w: node %s understands command format %d, this cluster writes %d: start it with a newer version", transport.ErrRefused, req.NodeID, req.CommandFormat, format)
 	}
 	known, member := n.server(req.Of())

@@ -132,7 +132,11 @@ type installs struct {
 func (t *installs) answered(call raft.RPC) bool {
 	request, ok := call.Command.(*raft.InstallSnapshotRequest)
 	if !ok {
-		return t.n.wantsSnapshot(call)
+		if t.n.wantsSnapshot(call) {
+			return true
+		}
+		t.n.skipSnapshotted(call)
+		return false
 	}
 	verdict := t.n.judgeInstall(request)
 	switch verdict {
@@ -154,13 +158,40 @@ func (t *installs) answered(call raft.RPC) bool {
 	return true
 }
 
+// skipSnapshotted removes from an append what this node's snapshot holds already. Raft would look
+// for those entries in the log, which may have let them go, and refuse the append and all earlier
+// ones (hashicorp/raft issue 86). That can stall a leader which needs this node for its majority.
+// The last of the entries is compared here instead, and the rest goes on without a previous entry.
+func (n *Node) skipSnapshotted(call raft.RPC) {
+	r, ok := call.Command.(*raft.AppendEntriesRequest)
+	if !ok || r.PrevLogEntry == 0 && len(r.Entries) == 0 || r.PrevLogEntry >= n.raft.LastIndex() {
+		return
+	}
+	_, snapshot := n.tips()
+	if snapshot.Index == 0 || r.PrevLogEntry > snapshot.Index {
+		return
+	}
+	held := min(uint64(len(r.Entries)), snapshot.Index-r.PrevLogEntry)
+	last := tip{r.PrevLogTerm, r.PrevLogEntry}
+	if held > 0 {
+		last = tip{r.Entries[held-1].Term, r.Entries[held-1].Index}
+	}
+	same := last == snapshot
+	if last.Index < snapshot.Index {
+		same, _, _ = n.sharesHistory(transport.HistoryRequest{Index: last.Index, Term: last.Term}) // in doubt, raft decides
+	}
+	if same {
+		r.PrevLogEntry, r.PrevLogTerm, r.Entries = 0, 0, r.Entries[held:]
+	}
+}
+
 // installVerdict is what becomes of a snapshot.
 type installVerdict int
 
 const (
 	installIt installVerdict = iota
-	// haveIt: the log holds its last entry, and so everything before. The leader
-	// goes on after it.
+	// haveIt: the log holds its last entry, and so everything before, or this node has the
+	// same snapshot. The leader goes on after it.
 	haveIt
 	// tooOld: more is there, or is being applied, and raft could not go on after that
 	// entry, which the log lacks. The leader takes and sends a newer one.
@@ -184,6 +215,9 @@ func (n *Node) judgeInstall(request *raft.InstallSnapshotRequest) installVerdict
 	if first <= applied+1 { // else entries are missing between the two, which a snapshot mends
 		var entry raft.Log
 		if err := n.logs.GetLog(request.LastLogIndex, &entry); err == nil && entry.Term == request.LastLogTerm {
+			return haveIt
+		}
+		if _, own := n.tips(); own == (tip{request.LastLogTerm, request.LastLogIndex}) && own.Index <= applied {
 			return haveIt
 		}
 	}

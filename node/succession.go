@@ -75,7 +75,7 @@ func (n *Node) leaderSilence() time.Duration {
 	if n.leads() {
 		return 0
 	}
-	return time.Since(n.raft.LastContact())
+	return min(time.Since(n.raft.LastContact()), time.Since(n.raftNet.LastHeartbeat()))
 }
 
 // candidate is what a voter says when the leader has ended.

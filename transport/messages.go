@@ -101,6 +101,8 @@ type HelloResponse struct {
 	// Twin is where another process with the asking node's member id has been heard
 	// from lately, if one has.
 	Twin string `cbor:"22,keyasint,omitempty"`
+	// ReadReplica says that NonVoter is the node's setting, and not the result of a demotion.
+	ReadReplica bool `cbor:"23,keyasint,omitempty"`
 	// Clock is what its clock says, unix milliseconds; 0 from an older node.
 	Clock int64 `cbor:"30,keyasint,omitempty"`
 	// PurgeIndex is the log index of the newest erasure that it has applied.
@@ -204,8 +206,8 @@ const (
 	ActionRaiseFormat = "raise_format"
 
 	ActionSnapshot = "snapshot"
-	ActionHold     = "hold"    // stay a non-voter until released
-	ActionRelease  = "release" // may become a voter
+	ActionHold     = "hold"    // stay a non-voter until promoted
+	ActionRelease  = "release" // may become a voter; only for and from nodes of version 0.2
 	ActionPurge    = "purge"   // report on erased content; with Force, check the files again
 )
 
@@ -217,6 +219,7 @@ type MemberRequest struct {
 	ClusterAddr string `cbor:"4,keyasint,omitempty"` // of a node that joins
 	Force       bool   `cbor:"5,keyasint,omitempty"` // skip the guards
 	RequestID   string `cbor:"6,keyasint,omitempty"` // names the request in logs
+	Index       uint64 `cbor:"7,keyasint,omitempty"` // of the demotion that a hold follows
 }
 
 // MemberResponse is what became of a MemberRequest.

@@ -67,7 +67,9 @@ func (f *File) finishMove(log *slog.Logger) error {
 	if err := moveAside(f.dir, folder, was); err != nil {
 		return fmt.Errorf("set the data in %s aside in %s: %w", f.dir, folder, err)
 	}
-	if err := f.Change(func(i *Identity) { *i = Identity{NodeID: i.NodeID, ClusterID: i.ClusterID, Held: i.Held} }); err != nil {
+	if err := f.Change(func(i *Identity) {
+		*i = Identity{NodeID: i.NodeID, ClusterID: i.ClusterID, Held: i.Held, HeldAt: i.HeldAt}
+	}); err != nil {
 		return err
 	}
 	log.Warn("the data of this node was set aside; nothing removes it but you", "folder", folder, "reason", was.Aside.Reason)

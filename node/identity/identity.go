@@ -30,8 +30,9 @@ type Identity struct {
 	// the name when the process is killed.
 	ClusterID string `json:"cluster_id,omitempty"`
 	// Held says that an operator demoted the node: it stays a non-voter until it
-	// is promoted.
-	Held bool `json:"held,omitempty"`
+	// is promoted. HeldAt is the log index of the demotion, 0 if that is not known.
+	Held   bool   `json:"held,omitempty"`
+	HeldAt uint64 `json:"held_at,omitempty"`
 	// Newcomer says that the node has not seen itself among the committed members yet.
 	Newcomer bool `json:"newcomer,omitempty"`
 	// Diverged is where the node's history is not that of the cluster, as far as it knows.

@@ -156,7 +156,7 @@ func (r *Report) makeNew(data *stopped) error {
 		return err
 	}
 	return data.who.Change(func(i *identity.Identity) {
-		i.ClusterID, i.Held, i.Diverged = r.NewClusterID, false, identity.Divergence{}
+		i.ClusterID, i.Held, i.HeldAt, i.Diverged = r.NewClusterID, false, 0, identity.Divergence{}
 	})
 }
 

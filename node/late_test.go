@@ -1,0 +1,243 @@
+package node
+
+import (
+	"errors"
+	"path/filepath"
+	"reflect"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+)
+
+// Both followers' main loops wait for their disks for several leases. The leader stays, since the
+// transports answer its heartbeats, and the write is committed once the disks are done.
+func TestSlowFollowersDoNotCostTheLeaderItsLease(t *testing.T) {
+	t.Parallel()
+	const lease = time.Second
+	var stalls [3]atomic.Bool
+	released := make(chan struct{})
+	release := sync.OnceFunc(func() { close(released) })
+	defer release()
+	c := startCluster(t, 3, func(i int, cfg *Config) {
+		cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLease = lease, lease, lease
+		cfg.beforeAppend = func() error {
+			if stalls[i].Load() {
+				<-released
+			}
+			return nil
+		}
+	})
+	leader, follower := c.leader(), c.follower()
+	term := leader.raft.CurrentTerm()
+	for i, n := range c.nodes {
+		stalls[i].Store(n != leader)
+	}
+	written := make(chan error, 1)
+	go func() {
+		_, err := leader.Write(t.Context(), cluster.Caller{}, claimtest.Claim(1))
+		written <- err
+	}()
+	waitFor(t, func() bool {
+		return !leader.leads() || follower.raftNet.LastHeartbeat().Sub(follower.raft.LastContact()) > 2*lease
+	})
+	release()
+	if err := <-written; err != nil || !leader.leads() || leader.raft.CurrentTerm() != term {
+		t.Errorf("the write: %v; the leader of term %d is a %v in term %d", err, term, leader.raft.State(), leader.raft.CurrentTerm())
+	}
+}
+
+func TestALateOrderToStandForElectionDeposesNoLeader(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, 3, nil)
+	leader, earlier := c.leader(), c.follower()
+	order := &raft.TimeoutNowRequest{RPCHeader: headerOf(earlier)}
+	err := earlier.raftNet.TimeoutNow(raft.ServerID(leader.member), raft.ServerAddress(leader.address), order, new(raft.TimeoutNowResponse))
+	if err == nil || !leader.leads() {
+		t.Errorf("the order was answered with %v, and the leader is a %v", err, leader.raft.State())
+	}
+}
+
+// A leader ends with an entry that nobody else has, and with a damaged state. It comes back, takes
+// a snapshot of its successor and keeps its log. The first append after the snapshot ends long
+// before that entry, and carries a commit index beyond it.
+func TestARebuiltNodeAppliesNoEntryThatWasNeverCommitted(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.TrailingLogs = 4 })
+	var hashes []assertion.Hash
+	more := func(entries int) {
+		for range entries {
+			hashes = append(hashes, write(t, c.leader(), len(hashes), 1)...)
+		}
+		c.waitEqual()
+	}
+	more(10)
+	for _, n := range c.nodes {
+		if err := n.takeSnapshot(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	more(raft.DefaultConfig().MaxAppendEntries + 10)
+	old := c.deposeWith(1)
+	changeFiles(t, globbed(t, filepath.Join(c.configs[old].statePath(), "db-*", "*.sst")), half)
+	more(3)
+	c.catchUp(old)
+	mustAllHold(c, hashes)
+}
+
+func headerOf(n *Node) raft.RPCHeader {
+	return raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.member), Addr: []byte(n.address)}
+}
+
+// Raft would take a second member that asks from the first one's address for the same candidate.
+func TestAVoteIsGivenOnceInATerm(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, 3, nil)
+	c.waitEqual()
+	first, second, voter := c.nodes[0], c.nodes[1], c.nodes[2]
+	own := voter.tip()
+	request := raft.RequestVoteRequest{RPCHeader: headerOf(first), Term: own.Term + 10, LastLogIndex: own.Index + 100, LastLogTerm: own.Term, LeadershipTransfer: true}
+	for _, candidate := range []*Node{first, second} {
+		request.ID = []byte(candidate.member)
+		var vote raft.RequestVoteResponse
+		err := candidate.raftNet.RequestVote(raft.ServerID(voter.member), raft.ServerAddress(voter.address), &request, &vote)
+		if vote.Granted != (candidate == first) {
+			t.Errorf("%s asks for the vote: %+v, %v", candidate.id, vote, err)
+		}
+	}
+}
+
+// A follower's log begins right after its snapshot, and the leader repeats appends from before
+// that, because the answers were lost.
+func TestAppendsThatASnapshotCoversCanBeRepeated(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.TrailingLogs = 0 })
+	leader, follower := c.leader(), c.follower()
+	write(t, leader, 0, 1)
+	c.waitEqual()
+	if err := follower.takeSnapshot(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	_, snapshot := follower.tips()
+	write(t, leader, 1, 1)
+	c.waitEqual()
+	entries := make([]*raft.Log, snapshot.Index+2)
+	for i := range entries[1:] {
+		entries[i+1] = new(raft.Log)
+		if err := leader.logs.GetLog(uint64(i+1), entries[i+1]); err != nil {
+			t.Fatal(err)
+		}
+	}
+	again := &raft.InstallSnapshotRequest{Term: snapshot.Term, LastLogIndex: snapshot.Index, LastLogTerm: snapshot.Term}
+	if verdict := follower.judgeInstall(again); verdict != haveIt {
+		t.Errorf("the leader sends the same snapshot, and the verdict is %d", verdict)
+	}
+	at := snapshot.Index
+	for name, test := range map[string]struct {
+		previous tip
+		entries  []*raft.Log
+		want     bool
+	}{
+		"right after the snapshot":  {snapshot, entries[at+1:], true},
+		"across the snapshot's end": {tip{}, entries[1:], true},
+		"before the snapshot's end": {tip{}, entries[1:at], true},
+		"after another entry":       {tip{snapshot.Term + 1, at}, entries[at+1:], false},
+		"with another history":      {tip{snapshot.Term + 1, at - 1}, nil, false},
+	} {
+		request := &raft.AppendEntriesRequest{RPCHeader: headerOf(leader), Term: snapshot.Term, PrevLogEntry: test.previous.Index, PrevLogTerm: test.previous.Term, Entries: test.entries}
+		var response raft.AppendEntriesResponse
+		err := leader.raftNet.NetworkTransport.AppendEntries(raft.ServerID(follower.member), raft.ServerAddress(follower.member+"@"+follower.address), request, &response)
+		if err != nil || response.Success != test.want {
+			t.Errorf("an append %s: %+v, %v", name, response, err)
+		}
+	}
+}
+
+// A deposed leader has a long tail that was never committed, and its successor has only a
+// snapshot for it, which ends within that tail.
+func TestASnapshotThatEndsWithinAnUncommittedTailIsFollowedByAppends(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.TrailingLogs = 0 })
+	hashes := write(t, c.leader(), 0, 5)
+	c.waitEqual()
+	old := c.deposeWith(50)
+	hashes = append(hashes, write(t, c.leader(), 5, 5)...)
+	c.waitEqual()
+	for _, n := range c.up() {
+		if err := n.takeSnapshot(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	hashes = append(hashes, write(t, c.leader(), 10, 5)...)
+	c.catchUp(old)
+	mustAllHold(c, hashes)
+}
+
+// Raft's flag for a transfer cannot be left set from outside in a repeatable way, so the test sets it.
+func TestALeaderThatIsStuckInATransferStartsOver(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.WriteTimeout = time.Second })
+	leader, stuck := c.leader(), c.follower()
+	flag := reflect.ValueOf(stuck.raft).Elem().FieldByName("leaderState").FieldByName("leadershipTransferInProgress")
+	atomic.StoreInt32((*int32)(flag.Addr().UnsafePointer()), 1)
+	waitFor(t, func() bool {
+		if leader.leads() {
+			_ = leader.raft.LeadershipTransferToServer(raft.ServerID(stuck.member), raft.ServerAddress(stuck.address)).Error()
+		}
+		return errors.Is(stuck.Err(), ErrStartOver)
+	})
+}
+
+// deposeWith ends the leader with entries that no other node has, and lets the others go on.
+func (c *testCluster) deposeWith(uncommitted int) (old int) {
+	c.t.Helper()
+	leader := c.leader()
+	old = c.number(leader)
+	others := []int{(old + 1) % 3, (old + 2) % 3}
+	for _, i := range others {
+		_ = c.nodes[i].raft.Shutdown().Error()
+	}
+	record, err := assertion.AppendEntry(nil, claimtest.Claim(1000))
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	last := leader.raft.LastIndex()
+	var proposals sync.WaitGroup
+	for range uncommitted {
+		proposals.Go(func() { leader.raft.Apply(fsm.EncodeWrite(fsm.FormatVersion, leader.unixNow(), [][]byte{record}), 0) })
+	}
+	proposals.Wait()
+	waitFor(c.t, func() bool { return leader.raft.LastIndex() >= last+uint64(uncommitted) })
+	for i := range c.nodes {
+		c.halt(i)
+	}
+	for _, i := range others {
+		c.start(i)
+	}
+	return old
+}
+
+// catchUp starts a node, and again whenever it starts over, until it has applied what the leader has.
+func (c *testCluster) catchUp(i int) {
+	c.t.Helper()
+	c.start(i)
+	waitFor(c.t, func() bool {
+		n := c.nodes[i]
+		if err := n.history.err(); err != nil {
+			c.t.Fatal(err)
+		}
+		if errors.Is(n.Err(), ErrStartOver) {
+			c.halt(i)
+			c.start(i)
+			return false
+		}
+		return n.fsm.AppliedIndex() >= c.leader().fsm.AppliedIndex() && n.Ready(c.t.Context()).Ready
+	})
+}

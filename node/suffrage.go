@@ -1,0 +1,238 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/transport"
+)
+
+// This file promotes and demotes members. Raft's configuration alone says who votes. A demoted
+// node also keeps a hold on its disk, so that no leader's autopilot promotes it again. The hold
+// names the log entry of the demotion, and ends when a later configuration makes the node a
+// voter. It never causes a demotion, so a request that was refused leaves nothing behind that a
+// later leader could act on.
+
+// endsOwnHold is the command format of the first version whose nodes end their holds by
+// themselves. Older ones have to be released before they are promoted.
+const endsOwnHold = 5
+
+// promote makes a non-voter a voter now.
+func (n *Node) promote(ctx context.Context, req MemberRequest) (MemberResponse, error) {
+	unlock, err := n.lockMembers(ctx)
+	if err != nil {
+		return MemberResponse{}, err
+	}
+	defer unlock()
+	server, err := n.memberNamed(req.NodeID)
+	if err != nil {
+		return MemberResponse{}, err
+	}
+	if server.Suffrage == raft.Voter {
+		index, err := n.confirmMembers(ctx)
+		return MemberResponse{NodeID: req.NodeID, Index: index}, err
+	}
+	if err := n.caughtUp(string(server.ID), promotionLag); err != nil && !req.Force {
+		return MemberResponse{}, err
+	}
+	if err := n.roomyDisk(string(server.ID)); err != nil && !req.Force {
+		return MemberResponse{}, err
+	}
+	if err := quorumGuard(voting(n.standings(), string(server.ID), true), "promoting "+req.NodeID, req.Force); err != nil {
+		return MemberResponse{}, err
+	}
+	if err := n.mayBePromoted(ctx, server); err != nil && !req.Force {
+		return MemberResponse{}, fmt.Errorf("%w: %s cannot become a voter: %s", cluster.ErrMembership, req.NodeID, err.Error())
+	}
+	index, err := n.reconfigure(ctx, func() raft.IndexFuture { return n.raft.AddVoter(server.ID, server.Address, 0, timeLeft(ctx)) })
+	if err == nil {
+		delete(n.changes.untold, server.ID)
+	}
+	return MemberResponse{NodeID: req.NodeID, Index: index, Changed: err == nil}, err
+}
+
+var errReadReplica = errors.New("it is a read replica by its setting non-voter: start it without")
+
+// mayBePromoted asks a member whether its settings let it vote.
+func (n *Node) mayBePromoted(ctx context.Context, server raft.Server) error {
+	says, err := n.askSuffrage(ctx, server)
+	switch {
+	case err != nil:
+		return err
+	case says.CommandFormat < endsOwnHold:
+		_, err = n.ask(ctx, n.placeOf(server), MemberRequest{ClusterID: n.ClusterID(), Action: transport.ActionRelease})
+		return err
+	case says.ReadReplica:
+		return errReadReplica
+	}
+	return nil
+}
+
+// askSuffrage asks a member now whether it is to vote. What gossip says of that may be out of date.
+func (n *Node) askSuffrage(ctx context.Context, server raft.Server) (transport.HelloResponse, error) {
+	if string(server.ID) == n.member {
+		return transport.HelloResponse{CommandFormat: fsm.FormatVersion, NonVoter: n.nonVoter(), ReadReplica: n.cfg.NonVoter}, nil
+	}
+	return n.greetMember(ctx, server, n.placeOf(server))
+}
+
+// demote makes a voter a non-voter that stays one until it is promoted.
+func (n *Node) demote(ctx context.Context, req MemberRequest) (MemberResponse, error) {
+	unlock, err := n.lockMembers(ctx)
+	if err != nil {
+		return MemberResponse{}, err
+	}
+	defer unlock()
+	server, err := n.memberNamed(req.NodeID)
+	if err != nil {
+		return MemberResponse{}, err
+	}
+	if err := quorumGuard(voting(n.standings(), string(server.ID), false), "demoting "+req.NodeID, req.Force); err != nil {
+		return MemberResponse{}, err
+	}
+	if err := n.sparesItself(req); err != nil {
+		return MemberResponse{}, err
+	}
+	response := MemberResponse{NodeID: req.NodeID, Changed: server.Suffrage == raft.Voter}
+	if response.Changed {
+		response.Index, err = n.reconfigure(ctx, func() raft.IndexFuture { return n.raft.DemoteVoter(server.ID, 0, timeLeft(ctx)) })
+	} else {
+		response.Index, err = n.confirmMembers(ctx)
+	}
+	if err != nil {
+		return MemberResponse{}, err
+	}
+	if err := n.tellHold(ctx, server, response.Index); err != nil && !req.Force {
+		// The cause is not wrapped: it must not make this look like a request that changed nothing.
+		return MemberResponse{}, fmt.Errorf("%w: %s is a non-voter now, but was not told to stay one: repeat this when it answers; a node that is gone is removed, not demoted: %s", cluster.ErrOutcomeUnknown, req.NodeID, err.Error())
+	}
+	return response, nil
+}
+
+// tellHold tells a member that it was demoted at a log index. If that fails, this leader's
+// autopilot tells it later, instead of promoting it. The members are locked.
+func (n *Node) tellHold(ctx context.Context, server raft.Server, index uint64) (err error) {
+	req := MemberRequest{ClusterID: n.ClusterID(), Action: transport.ActionHold, NodeID: identity.NameOf(server.ID), Index: index}
+	if string(server.ID) == n.member {
+		_, err = n.hold(req)
+	} else {
+		_, err = n.ask(ctx, n.placeOf(server), req)
+	}
+	if delete(n.changes.untold, server.ID); err != nil {
+		n.changes.untold[server.ID] = index
+	}
+	return err
+}
+
+// hold records on this node's disk that it was demoted. Leaders of version 0.2 name no index, and
+// release the hold themselves.
+func (n *Node) hold(req MemberRequest) (MemberResponse, error) {
+	on := req.Action == transport.ActionHold
+	if !on && n.cfg.NonVoter {
+		return MemberResponse{}, fmt.Errorf("%w: %s: %w", cluster.ErrMembership, n.id, errReadReplica)
+	}
+	err := n.who.Change(func(i *identity.Identity) {
+		if i.Held = on; on && req.Index > 0 {
+			i.HeldAt = max(i.HeldAt, req.Index) // an earlier hold may arrive late
+		} else {
+			i.HeldAt = 0
+		}
+		n.reviewHold(i)
+	})
+	if err != nil {
+		return MemberResponse{}, fmt.Errorf("%w: %w", cluster.ErrMembership, err)
+	}
+	return MemberResponse{NodeID: n.id, Changed: true}, nil
+}
+
+// reviewHold ends a hold once this node has been promoted after its demotion. A hold without an
+// index gets one as soon as the node has seen the demotion.
+func (n *Node) reviewHold(i *identity.Identity) {
+	if !i.Held {
+		return
+	}
+	committed := n.raft.CommitIndex() // read first, so that the configuration is at least as new
+	self, member := n.server(n.member)
+	switch {
+	case !member:
+	case i.HeldAt == 0 && self.Suffrage != raft.Voter:
+		i.HeldAt = n.raft.LastIndex()
+	case i.HeldAt > 0 && i.HeldAt <= committed && self.Suffrage == raft.Voter:
+		i.Held, i.HeldAt = false, 0
+	}
+}
+
+// nonVoter tells whether this node is not to become a voter.
+func (n *Node) nonVoter() bool { return n.cfg.NonVoter || n.who.Get().Held }
+
+// steadyRaft is raft as the autopilot may change it. The autopilot decides by gossip and by a
+// picture of the members that may be some seconds old. Here each change is checked again, with
+// the members locked, against the current configuration and against what the member says now.
+type steadyRaft struct {
+	*raft.Raft
+
+	n *Node
+}
+
+// AddVoter makes a non-voter a voter, unless it is a read replica or was demoted.
+func (r steadyRaft) AddVoter(id raft.ServerID, _ raft.ServerAddress, _ uint64, _ time.Duration) raft.IndexFuture {
+	return r.change(id, raft.Nonvoter, func(ctx context.Context, s raft.Server, says transport.HelloResponse) (uint64, error) {
+		if index, untold := r.n.changes.untold[id]; untold {
+			return 0, errors.Join(fmt.Errorf("%s was demoted while it was away", identity.NameOf(id)), r.n.tellHold(ctx, s, index))
+		}
+		if says.NonVoter {
+			return 0, fmt.Errorf("%s stays a non-voter: it has just been demoted, or started as a read replica", identity.NameOf(id))
+		}
+		return r.n.reconfigure(ctx, func() raft.IndexFuture { return r.Raft.AddVoter(id, s.Address, 0, timeLeft(ctx)) })
+	})
+}
+
+// DemoteVoter makes a voter a non-voter, if it was started as a read replica.
+func (r steadyRaft) DemoteVoter(id raft.ServerID, _ uint64, _ time.Duration) raft.IndexFuture {
+	return r.change(id, raft.Voter, func(ctx context.Context, _ raft.Server, says transport.HelloResponse) (uint64, error) {
+		if replica := says.ReadReplica || says.NonVoter && says.CommandFormat < endsOwnHold; !replica {
+			return 0, fmt.Errorf("%s stays a voter: it has just been promoted", identity.NameOf(id))
+		}
+		if err := quorumGuard(voting(r.n.standings(), string(id), false), "demoting "+identity.NameOf(id), false); err != nil {
+			return 0, err
+		}
+		return r.n.reconfigure(ctx, func() raft.IndexFuture { return r.Raft.DemoteVoter(id, 0, timeLeft(ctx)) })
+	})
+}
+
+func (r steadyRaft) change(id raft.ServerID, from raft.ServerSuffrage, do func(context.Context, raft.Server, transport.HelloResponse) (uint64, error)) raft.IndexFuture {
+	ctx, cancel := context.WithTimeout(r.n.ctx, r.n.cfg.WriteTimeout)
+	defer cancel()
+	unlock, err := r.n.lockMembers(ctx)
+	if err != nil {
+		return finished{err: err}
+	}
+	defer unlock()
+	server, member := r.n.server(string(id))
+	if !member || server.Suffrage != from {
+		return finished{err: fmt.Errorf("%s is no %v any more: the members have changed", identity.NameOf(id), from)}
+	}
+	says, err := r.n.askSuffrage(ctx, server)
+	if err != nil {
+		return finished{err: err}
+	}
+	index, err := do(ctx, server, says)
+	return finished{index, err}
+}
+
+// finished is a future whose result is known.
+type finished struct {
+	index uint64
+	err   error
+}
+
+func (f finished) Error() error { return f.err }
+
+func (f finished) Index() uint64 { return f.index }
