@@ -37,6 +37,8 @@ type call struct {
 	corrected *assertion.Correction
 	// sourceNames are the sources that claims of the request give as text.
 	sourceNames map[assertion.Hash]string
+	// after is the log index that a read continues from, 0 if it does not.
+	after uint64
 	// read is how much of the body was read, -1 before that, and lines how many
 	// claims it holds.
 	read, lines int64

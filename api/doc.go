@@ -28,6 +28,8 @@
 //     Store's own outcome.
 //   - A parameter that is not understood is an error, never ignored: a filter
 //     with a typing mistake must not widen an answer.
+//   - A read that names another cluster is refused, because its positions mean
+//     nothing in this one's log.
 //   - An answer of status 500 tells the client nothing but its request id; the
 //     log has the rest. Bodies are never logged.
 //   - No label of a metric has a value that a client chooses.

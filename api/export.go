@@ -64,6 +64,7 @@ func (s *Server) export(c *call) error {
 	defer func() { <-s.exports }()
 	s.metrics.queries.WithLabelValues("export").Inc()
 	var err error
+	demand.After = x.selection.Since
 	if x.view, err = c.store.Read(c.bounded(), demand); err != nil {
 		return err
 	}

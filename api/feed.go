@@ -27,6 +27,7 @@ func planFeed(c *call) readPlan {
 	var after assertion.Position // the beginning of the log
 	if c.query.Has("after") {
 		after = c.query.position(c.query.Get("after"))
+		c.after = after.Index
 	}
 	return func(r reader) (_ any, err error) {
 		if since != nil {
@@ -38,7 +39,7 @@ func planFeed(c *call) readPlan {
 		if err != nil {
 			return nil, err
 		}
-		out := v1.FeedResponse{Events: make([]v1.Event, len(events)), Next: v1.FormatPosition(after), Index: r.index()}
+		out := v1.FeedResponse{Events: make([]v1.Event, len(events)), Next: v1.FormatPosition(after), Index: r.index(), ClusterID: r.view.ClusterID()}
 		for i := range events {
 			if out.Events[i], err = fromEvent(&events[i]); err != nil {
 				return nil, err

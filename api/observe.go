@@ -44,6 +44,7 @@ func (s *Server) observe(next echo.HandlerFunc) echo.HandlerFunc {
 		if node := s.node(); node != "" {
 			header[v1.HeaderNode] = []string{node}
 		}
+		s.nameCluster(header)
 		code := ""
 		span := s.startTrace(c)
 		err := s.guard(c, next)

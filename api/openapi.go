@@ -246,6 +246,7 @@ func answerHeaders() object {
 		"Cache-Control":      object{"description": "Always no-store.", "required": true, "schema": object{"const": "no-store"}},
 		v1.HeaderRequestID:   object{"description": "Names the request in logs.", "schema": text},
 		v1.HeaderNode:        object{"description": "The node that answered.", "schema": text},
+		v1.HeaderCluster:     object{"description": "The id of the cluster that answered.", "schema": text},
 		v1.HeaderIndex:       object{"description": "The log index that the answer rests on.", "schema": text},
 		v1.HeaderConsistency: object{"description": "The consistency of a read.", "schema": text},
 	}

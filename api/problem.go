@@ -61,7 +61,8 @@ func storeFaults() []storeFault {
 		{cluster.ErrNoLeader, v1.CodeNoLeader, "try again in a moment; reads work with consistency=local", ""},
 		{cluster.ErrOverloaded, v1.CodeOverloaded, "wait for Retry-After, then send the same request again", ""},
 		{cluster.ErrStopping, v1.CodeStopping, "send the request to another node", ""},
-		{cluster.ErrMinIndex, v1.CodeMinIndexNotReached, "ask again, or ask another node; check that min_index came from this cluster", ""},
+		{cluster.ErrMinIndex, v1.CodeMinIndexNotReached, "ask again, or ask another node; check that min_index came from this cluster, and not from before a restore", ""},
+		{cluster.ErrBeyondLog, v1.CodeHistoryMismatch, startAnew, ""},
 		{search.ErrDisabled, v1.CodeSearchDisabled, "ask another node, or start this one with search-enabled=true", ""},
 		{search.ErrUnavailable, v1.CodeSearchUnavailable, "ask another node, or this one again in a moment", ""},
 		{cluster.ErrFutureState, v1.CodeInvalidParameter, "give a time that has passed at every node", "known_at"},
@@ -85,6 +86,10 @@ func faultOf(err error) *fault {
 	var refused *assertion.Error
 	if errors.As(err, &refused) {
 		return &fault{code: refused.Code, field: refused.Field, detail: refused.Detail, fix: refused.Fix}
+	}
+	if errors.Is(err, cluster.ErrMinIndexBeyondLog) {
+		return &fault{code: v1.CodeMinIndexNotReached, field: "min_index", detail: err.Error(), retryAfter: beyondLogRetryAfter,
+			fix: "min_index may be from another cluster, or from before a restore: leave it out, or restart the client that remembers it"}
 	}
 	for _, known := range storeFaults() {
 		if !errors.Is(err, known.err) {

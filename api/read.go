@@ -34,6 +34,7 @@ func read(plan func(c *call) readPlan, r route) route {
 		if err := c.ready(); err != nil {
 			return err
 		}
+		demand.After = c.after
 		view, err := c.store.Read(c.bounded(), demand)
 		if err != nil {
 			return err
@@ -151,6 +152,7 @@ func consistencyParams() []paramDoc {
 			description: "With bounded: seconds, or a duration such as 500ms; at most an hour."},
 		{in: inQuery, name: "min_index", schema: `{"type":"integer","minimum":0}`,
 			description: "Waits until the node has applied this log index; send the index of your write to read it back."},
+		clusterIDParam(),
 	}
 }
 

@@ -129,6 +129,11 @@ func (s *Server) handle(c *call, r *route) error {
 			return err
 		}
 	}
+	if r.knows("cluster_id") {
+		if err := s.checkCluster(c); err != nil {
+			return err
+		}
+	}
 	if r.endpoint != "" {
 		defer s.metrics.asked(r.endpoint, time.Now())
 	}
@@ -155,6 +160,9 @@ func (r *route) refusals() (codes []string) {
 	}
 	if r.body != nil && slices.Contains(r.body.media, v1.MediaJSON) {
 		codes = append(codes, jsonCodes()...)
+	}
+	if r.knows("cluster_id") {
+		codes = append(append(codes, readCodes()...), v1.CodeHistoryMismatch)
 	}
 	if r.knows("decay") { // read as the field of a description is
 		codes = append(codes, assertion.CodeInvalidField)

@@ -79,6 +79,8 @@ type Server struct {
 type attachment struct {
 	node  string
 	store Store
+	// cluster is the value of v1.HeaderCluster once it is known, shared by all answers.
+	cluster atomic.Pointer[[]string]
 }
 
 // New makes a Server. The error says which part of the Config is wrong, or is

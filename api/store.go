@@ -18,12 +18,15 @@ type Store interface {
 	Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error)
 	// Read returns a view of the state that satisfies c; the caller closes it.
 	//
-	// Errors: ErrNoLeader, ErrTooStale, ErrMinIndex, ErrFutureState,
+	// Errors: ErrNoLeader, ErrTooStale, ErrMinIndex, ErrBeyondLog, ErrFutureState,
 	// ErrStopping, ErrRecovering, ErrDisk, ErrFailed.
 	Read(ctx context.Context, c cluster.Consistency) (View, error)
 	// Signers returns who has signed an entry, as far as this node has applied the
 	// log; nobody if it is not there. Errors: ErrRecovering, ErrFailed.
 	Signers(e assertion.Entry) ([]assertion.AgentID, error)
+	// ClusterID names the cluster of the node, "" until it is in one. It does not
+	// change after that.
+	ClusterID() string
 	// Health, Ready and Cluster tell of the node; they do not wait.
 	Health(ctx context.Context) v1.Health
 	Ready(ctx context.Context) v1.Readiness

@@ -174,6 +174,8 @@ func (s *store) Read(_ context.Context, c cluster.Consistency) (api.View, error)
 
 func (s *store) Signers(e assertion.Entry) ([]assertion.AgentID, error) { return s.db.Signers(e) }
 
+func (s *store) ClusterID() string { return "c" }
+
 func (s *store) Health(context.Context) v1.Health {
 	count, _ := s.state()
 	return v1.Health{Status: "ok", AssertionsCount: count, Node: "n1", Leader: "n1", Role: "leader", Index: s.entries}

@@ -27,7 +27,7 @@ func watchRoute() route {
 		description: "Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated. Filters select claims, and subject and predicate decisions too; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A comment is sent after 15 s of silence.",
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "after", schema: positionSchema, example: "0", description: "The position to continue after; by default now."},
-			sinceParam(),
+			sinceParam(), clusterIDParam(),
 			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Claims on this subject, or prefix with `*`; with `lens` the question's."},
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "Claims on this predicate."},
 			{in: inQuery, name: "lens", schema: `{"type":"string"}`, example: "consensus", description: "Tell of changed answers only, under this lens."},
@@ -141,8 +141,15 @@ func (s *Server) newWatch(c *call) (*watch, error) {
 	}
 	w.choose(&c.query)
 	since := c.query.since()
-	if c.query.err != nil || since == nil || after != "" {
-		return w, c.query.err
+	switch {
+	case c.query.err != nil:
+		return nil, c.query.err
+	case c.Response().Header().Get(v1.HeaderCluster) == "":
+		return nil, recovering() // the client could not tell whose positions it gets
+	case after != "" && w.after.Index > 0:
+		return w, s.viewing(c.bounded(), cluster.Consistency{Level: cluster.Local, After: w.after.Index}, func(View) error { return nil })
+	case since == nil || after != "":
+		return w, nil
 	}
 	return w, s.viewing(w.ctx, cluster.Consistency{Level: cluster.Local}, func(v View) (err error) {
 		w.after, err = v.PositionBefore(*since)

@@ -20,7 +20,7 @@ func (c *Client) Changes(ctx context.Context, q Query, since uint64) (*v1.DiffRe
 func (c *Client) FeedSince(ctx context.Context, since uint64, limit int, want Consistency) (*v1.FeedResponse, error) {
 	v := c.values(Query{Limit: limit, Consistency: want})
 	v.Set("since", strconv.FormatUint(since, 10))
-	return get[v1.FeedResponse](ctx, c, "/v1/feed", v)
+	return c.feed(ctx, v)
 }
 
 // PositionBefore returns the position to give Watch so that it starts at a time, in unix seconds.

@@ -30,7 +30,8 @@ type Client struct {
 
 	preferred atomic.Uint32 // endpoint that answered last; at first, any of them
 	hangs     hangs
-	seen      atomic.Uint64 // highest log index in an answer
+	seen      seen
+	origins   origins
 
 	namesRefused atomic.Bool // a node did not know the field source in a batch
 }
@@ -97,7 +98,7 @@ func New(endpoints []string, options ...Option) (*Client, error) {
 		c.endpoints = append(c.endpoints, base)
 	}
 	c.preferred.Store(rand.Uint32N(uint32(len(endpoints))))
-	c.hangs = newHangs(len(endpoints))
+	c.hangs, c.seen.indexes = newHangs(len(endpoints)), map[string]uint64{}
 	for _, o := range options {
 		o(c)
 	}
@@ -142,8 +143,9 @@ func transport(roots *x509.CertPool) *http.Transport {
 // Endpoints are the base URLs of the nodes.
 func (c *Client) Endpoints() []string { return append([]string(nil), c.endpoints...) }
 
-// SeenIndex is the highest log index in any answer to this client.
-func (c *Client) SeenIndex() uint64 { return c.seen.Load() }
+// SeenIndex is the highest log index in any answer to this client. After a restore it is
+// that of the restored cluster, from its first write or linearizable read on.
+func (c *Client) SeenIndex() uint64 { return c.seen.in("").index }
 
 // Close gives idle connections back.
 func (c *Client) Close() { c.http.CloseIdleConnections() }

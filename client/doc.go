@@ -32,4 +32,10 @@
 // With the option ReadYourWrites the client remembers the highest log index
 // that it has seen in an answer and sends it as min_index, so that even a local
 // read on another node sees what it wrote.
+//
+// # Restores
+//
+// A restored cluster has a new id and a shorter log. The client notices that, and
+// carries on with the indexes of the new log. A watch or feed cannot carry on without
+// missing changes, so it ends with v1.CodeHistoryMismatch.
 package client

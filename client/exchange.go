@@ -27,6 +27,8 @@ type call struct {
 	method, path, contentType string
 	query                     url.Values
 	body                      []byte
+	// cluster, unless it is empty, is the only cluster that may answer.
+	cluster string
 	// work is the proof of work that the node has asked for.
 	work *assertion.Work
 	// once says that doing it twice is not the same as doing it once: it is tried
@@ -46,8 +48,8 @@ type opened struct {
 // answer has moved for as long as patience says.
 func (c *Client) try(ctx context.Context, endpoint string, patience time.Duration, k call, out any) error {
 	target := endpoint + k.path
-	if len(k.query) > 0 {
-		target += "?" + k.query.Encode()
+	if query := k.query.Encode(); query != "" {
+		target += "?" + query
 	}
 	ctx, pulse := listen(ctx, patience)
 	defer pulse.end()
@@ -62,17 +64,21 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 	if c.apiKey != "" {
 		req.Header.Set("X-API-Key", c.apiKey)
 	}
+	if k.cluster != "" {
+		req.Header.Set(v1.HeaderCluster, k.cluster)
+	}
 	if k.work != nil {
 		req.Header.Set(v1.HeaderPoWNonce, strconv.FormatUint(k.work.Nonce, 10))
 		req.Header.Set(v1.HeaderPoWTimestamp, strconv.FormatUint(k.work.Timestamp, 10))
 	}
 	passTrace(req)
+	current := c.seen.in("").cluster
 	resp, err := c.http.Do(req)
 	if err != nil {
 		return noAnswer(endpoint, pulse.why(err))
 	}
+	c.seen.note(current, k.method, resp.Header)
 	if stream, ok := out.(*opened); ok && resp.StatusCode/100 == 2 {
-		c.noteIndex(resp.Header.Get(v1.HeaderIndex))
 		resp.Body = pulse.leave(resp.Body)
 		*stream = opened{endpoint, resp}
 		return nil
@@ -86,7 +92,6 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 	if err != nil {
 		return noAnswer(endpoint, fmt.Errorf("it broke off: %w", pulse.why(err)))
 	}
-	c.noteIndex(resp.Header.Get(v1.HeaderIndex))
 	if resp.StatusCode/100 != 2 {
 		return problemOf(endpoint, resp, body)
 	}
@@ -147,19 +152,6 @@ func retryAfter(header string) time.Duration {
 		return 0
 	}
 	return time.Duration(seconds) * time.Second
-}
-
-func (c *Client) noteIndex(header string) {
-	index, err := strconv.ParseUint(header, 10, 64)
-	if err != nil {
-		return
-	}
-	for {
-		seen := c.seen.Load()
-		if index <= seen || c.seen.CompareAndSwap(seen, index) {
-			return
-		}
-	}
 }
 
 // sendJSON sends a body as JSON, none if it is nil, and reads the answer.

@@ -2,6 +2,7 @@ package client
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -197,19 +198,34 @@ func (c *Client) NodeKeys(ctx context.Context, want Consistency) (*v1.NodeKeysRe
 }
 
 // Feed returns one page of changes after a position of the log, "" for its
-// beginning.
+// beginning. A position from before a restore is refused, as in Watch.
 func (c *Client) Feed(ctx context.Context, after string, limit int, want Consistency) (*v1.FeedResponse, error) {
 	v := c.values(Query{Limit: limit, Consistency: want})
 	if after != "" {
 		v.Set("after", after)
 	}
-	return get[v1.FeedResponse](ctx, c, "/v1/feed", v)
+	return c.feed(ctx, v)
+}
+
+func (c *Client) feed(ctx context.Context, v url.Values) (*v1.FeedResponse, error) {
+	k := call{method: http.MethodGet, path: "/v1/feed", query: v}
+	if !v.Has("cluster_id") {
+		k.cluster = c.origins.of(v.Get("after"))
+	}
+	page, err := exchange[v1.FeedResponse](ctx, c, k, nil)
+	if err == nil {
+		c.origins.remember(page.Next, page.ClusterID)
+	}
+	return page, err
 }
 
 // Change is one event of a watch; Event or Resolution is set.
 type Change struct {
 	// Position is the place in the log to resume after.
-	Position   string
+	Position string
+	// ClusterID is the cluster that Position belongs to. Keep the two together. It is
+	// empty as long as only nodes of version 0.2 have answered.
+	ClusterID  string
 	Event      *v1.Event
 	Resolution *v1.ResolutionChange
 }
@@ -219,25 +235,30 @@ type Change struct {
 // repeats nothing. With q.Lens it yields the answer to the question and then
 // its changes only; else the claims that q selects, or without a selection every
 // change. An error that another try would not mend ends it.
+//
+// After a restore it ends with v1.CodeHistoryMismatch, because its position means nothing
+// in the new log. With a position that an earlier process has saved, give q.ClusterID too.
 func (c *Client) Watch(ctx context.Context, after string, q Query) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
+		after, cluster := after, cmp.Or(q.ClusterID, c.origins.of(after))
 		if after == "" { // a node that is asked after a failure must not begin later
 			health, err := get[v1.Health](ctx, c, "/v1/health", nil)
 			if err != nil {
 				yield(Change{}, err)
 				return
 			}
-			after = strconv.FormatUint(health.Index, 10)
+			after, cluster = strconv.FormatUint(health.Index, 10), cmp.Or(cluster, health.ClusterID)
 		}
 		v := c.values(q)
-		for _, name := range []string{"consistency", "max_stale", "min_index", "limit", "cursor", "explain", "receipt", "as_of", "known_at"} {
+		for _, name := range []string{"consistency", "max_stale", "min_index", "cluster_id", "limit", "cursor", "explain", "receipt", "as_of", "known_at"} {
 			v.Del(name) // a watch has no use for them
 		}
 		if q.Lens == "" { // claims are told under the name that they state
 			v.Del("aliases")
 		}
-		w := &watch{client: c, query: v, after: after, yield: yield}
+		w := &watch{client: c, query: v, after: after, cluster: cluster, yield: yield}
 		w.run(ctx)
+		c.origins.remember(w.after, w.cluster)
 	}
 }
 
@@ -281,6 +302,7 @@ type watch struct {
 	client  *Client
 	query   url.Values
 	after   string
+	cluster string // that after belongs to, "" if that is not known yet
 	last    *v1.Outcome
 	yield   func(Change, error) bool
 	stopped bool
@@ -303,6 +325,9 @@ func (w *watch) stream(ctx context.Context, endpoint string) error {
 	if w.client.apiKey != "" {
 		r.Header.Set("X-API-Key", w.client.apiKey)
 	}
+	if w.cluster != "" {
+		r.Header.Set(v1.HeaderCluster, w.cluster)
+	}
 	passTrace(r)
 	resp, err := w.client.http.Do(r)
 	if err != nil {
@@ -316,6 +341,7 @@ func (w *watch) stream(ctx context.Context, endpoint string) error {
 		}
 		return problemOf(endpoint, resp, body)
 	}
+	w.cluster = cmp.Or(w.cluster, resp.Header.Get(v1.HeaderCluster))
 	idle := time.AfterFunc(silence, cancel)
 	defer idle.Stop()
 	return readEvents(resp.Body, func() { idle.Reset(silence) }, w.take)
@@ -324,7 +350,7 @@ func (w *watch) stream(ctx context.Context, endpoint string) error {
 // take hands on a change. The answer that a new connection begins with is one
 // only if it differs from the last.
 func (w *watch) take(change Change) bool {
-	w.after = change.Position
+	w.after, change.ClusterID = change.Position, w.cluster
 	if r := change.Resolution; r != nil {
 		if r.First && w.last != nil {
 			if w.last.SameAnswer(&r.After) {

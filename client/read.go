@@ -22,6 +22,9 @@ type Consistency struct {
 	MaxStale time.Duration
 	// MinIndex makes the node wait until it has applied that log index.
 	MinIndex uint64
+	// ClusterID is the cluster that MinIndex or a position is from. Any other cluster,
+	// such as a restored one, refuses the read with v1.CodeHistoryMismatch.
+	ClusterID string
 }
 
 // Query selects claims and says how they are read. The zero value selects all.
@@ -136,12 +139,12 @@ func (c *Client) freshness(v url.Values, want Consistency) {
 	if want.MaxStale > 0 {
 		v.Set("max_stale", want.MaxStale.String())
 	}
-	index := want.MinIndex
-	if c.readYourWrites {
-		index = max(index, c.seen.Load())
+	if want.ClusterID != "" {
+		v.Set("cluster_id", want.ClusterID)
 	}
-	if index > 0 {
-		v.Set("min_index", strconv.FormatUint(index, 10))
+	v["min_index"] = nil // not sent, but tells afterSeen that the route takes one
+	if want.MinIndex > 0 {
+		v.Set("min_index", strconv.FormatUint(want.MinIndex, 10))
 	}
 }
 

@@ -30,7 +30,7 @@ func (c *Client) do(ctx context.Context, k call, out any) error {
 	began := time.Now()
 	for attempt := 1; ; attempt++ {
 		answered := c.explainSilence(ctx, c.endpoints[at])
-		err := c.try(ctx, c.endpoints[at], c.patience(ctx, k), k, out)
+		err := c.attempt(ctx, c.endpoints[at], k, out)
 		answered()
 		c.learn(at, err)
 		if err == nil {

@@ -1,6 +1,9 @@
 package cluster
 
-import "errors"
+import (
+	"errors"
+	"fmt"
+)
 
 // Why a write was not stored, or may not have been. Except after
 // ErrOutcomeUnknown, nothing was.
@@ -44,6 +47,12 @@ var (
 	ErrTooStale = errors.New("the node cannot prove that its data is fresh enough")
 	// ErrMinIndex means that the node did not apply the wanted log index in time.
 	ErrMinIndex = errors.New("the node has not applied the wanted log index yet")
+	// ErrMinIndexBeyondLog is an ErrMinIndex for an index that no node has, because
+	// the cluster's log is shorter.
+	ErrMinIndexBeyondLog = fmt.Errorf("%w, and neither has any other node", ErrMinIndex)
+	// ErrBeyondLog means that the read continues from a position that this cluster
+	// cannot have handed out.
+	ErrBeyondLog = errors.New("the position lies beyond the end of the log, so it is from another cluster, or from before a restore")
 	// ErrFutureState means that the read asks for a state that lies ahead.
 	ErrFutureState = errors.New("that state lies in the future")
 	// ErrNotFound means that what is asked for is not there.

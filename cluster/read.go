@@ -35,6 +35,9 @@ type Consistency struct {
 	MaxStale time.Duration
 	// MinIndex makes the read wait until the node has applied that log index.
 	MinIndex uint64
+	// After is the log index that the read continues from. The read does not wait
+	// for it, but fails with ErrBeyondLog if the cluster has not committed it.
+	After uint64
 	// KnownAt, if not nil, asks for the state as it was committed at that time,
 	// unix seconds. It never changes later, whatever Level.
 	KnownAt *uint64

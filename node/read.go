@@ -19,7 +19,7 @@ import (
 // Errors: ErrNoLeader or ErrTooStale if freshness could not be proved in time,
 // ErrRecovering if a Local one may be older than what this node has served, or if it has
 // less than it promised, ErrDisk if this node is cut off for its disk, ErrMinIndex if the wanted
-// index was not applied in time, ErrFutureState if KnownAt lies ahead, ErrRemoved,
+// index was not applied in time, ErrBeyondLog if After is not committed, ErrFutureState if KnownAt lies ahead, ErrRemoved,
 // ErrDiverged, ErrFailed if the state is damaged; those of Write if KnownAt or Receipt needs an entry.
 func (n *Node) Read(ctx context.Context, c cluster.Consistency) (*index.View, error) {
 	if err := n.barred(); err != nil {
@@ -42,11 +42,20 @@ func (n *Node) readAt(ctx context.Context, c cluster.Consistency) (*index.View, 
 	if err != nil {
 		return nil, err
 	}
+	if err := n.checkCommitted(ctx, c.After, want); err != nil {
+		return nil, err
+	}
 	open := n.viewAt
 	if c.Receipt {
 		open = n.viewWithOwnKey
 	}
 	view, err := open(ctx, max(want, c.MinIndex, n.heardErasure.Load()))
+	if errors.Is(err, cluster.ErrMinIndex) && c.Level == cluster.Linearizable {
+		// A reader may be waiting for the next entry, whose index it can know.
+		if end := n.fsm.AppliedIndex(); end >= want && c.MinIndex > end+1 {
+			return nil, fmt.Errorf("%w: the log ends at %d, the read wants %d", cluster.ErrMinIndexBeyondLog, end, c.MinIndex)
+		}
+	}
 	if err != nil || c.KnownAt == nil {
 		return view, err
 	}
@@ -54,6 +63,19 @@ func (n *Node) readAt(ctx context.Context, c cluster.Consistency) (*index.View, 
 	view, err = n.readKnown(ctx, view, *c.KnownAt)
 	endSpan(span, err)
 	return view, err
+}
+
+// checkCommitted tells a log index that this node has yet to apply from one that the
+// cluster does not have. It asks the leader only about an index above a known one.
+func (n *Node) checkCommitted(ctx context.Context, index, known uint64) error {
+	if index <= max(known, n.fsm.AppliedIndex()) {
+		return nil
+	}
+	end, err := n.freshIndex(ctx, cluster.Consistency{})
+	if err == nil && index > end {
+		return fmt.Errorf("%w: it has the index %d, and the log ends at %d", cluster.ErrBeyondLog, index, end)
+	}
+	return err
 }
 
 // viewAt opens a view once this node has applied a log index.

@@ -19,6 +19,8 @@ type Health struct {
 	Role string `json:"role"`
 	// Index is the log index that this node has applied.
 	Index uint64 `json:"index"`
+	// ClusterID is the cluster that Index belongs to; empty until the node is in one.
+	ClusterID string `json:"cluster_id,omitempty"`
 }
 
 // Readiness answers GET /readyz.

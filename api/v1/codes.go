@@ -15,6 +15,9 @@ const (
 	CodeMissingParameter = "missing_parameter"
 	CodeUnknownLens      = "unknown_lens"
 	CodeBadCursor        = "bad_cursor"
+	// CodeHistoryMismatch: a position or log index is from another cluster, or from
+	// before a restore.
+	CodeHistoryMismatch = "history_mismatch"
 
 	CodeNotOwner          = "not_owner"
 	CodeParentNotFound    = "parent_not_found"

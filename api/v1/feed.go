@@ -16,6 +16,8 @@ type FeedResponse struct {
 	Next string `json:"next"`
 	// Index is the log index of the state that answered.
 	Index uint64 `json:"index"`
+	// ClusterID is the cluster that the positions belong to: send it as cluster_id.
+	ClusterID string `json:"cluster_id,omitempty"`
 }
 
 // Event is one change, in the order of the log. Exactly one of the pointers is

@@ -30,7 +30,11 @@ func feedCommand(a *app) *cobra.Command {
 					e := &got.Events[i]
 					row(w, e.Position, day(e.CommittedAt), e.Kind, eventText(e))
 				}
-				row(w, "next: --after "+got.Next)
+				next := "next: --after " + got.Next
+				if got.ClusterID != "" {
+					next += " --cluster-id " + got.ClusterID
+				}
+				row(w, next)
 			})
 		},
 	}

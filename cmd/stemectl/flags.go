@@ -17,16 +17,20 @@ type readFlags struct {
 	level    string
 	maxStale time.Duration
 	minIndex uint64
+	cluster  string
 }
+
+const clusterIDUsage = "the cluster that a position or log index is from; fail on any other, such as a restored one"
 
 func (f *readFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.level, "consistency", "", "linearizable (default), bounded or local")
 	cmd.Flags().DurationVar(&f.maxStale, "max-stale", 0, "how stale a bounded read may be")
 	cmd.Flags().Uint64Var(&f.minIndex, "min-index", 0, "wait until the node has applied this log index")
+	cmd.Flags().StringVar(&f.cluster, "cluster-id", "", clusterIDUsage)
 }
 
 func (f *readFlags) consistency() client.Consistency {
-	return client.Consistency{Level: f.level, MaxStale: f.maxStale, MinIndex: f.minIndex}
+	return client.Consistency{Level: f.level, MaxStale: f.maxStale, MinIndex: f.minIndex, ClusterID: f.cluster}
 }
 
 // selectFlags select claims.

@@ -87,6 +87,7 @@ func (a *app) expandHash(cmd *cobra.Command, kind v1.HashKind, text string) (ass
 	want.Level, _ = cmd.Flags().GetString("consistency")
 	want.MaxStale, _ = cmd.Flags().GetDuration("max-stale")
 	want.MinIndex, _ = cmd.Flags().GetUint64("min-index")
+	want.ClusterID, _ = cmd.Flags().GetString("cluster-id")
 	hash, err := c.ExpandHashAt(cmd.Context(), kind, text, want)
 	if malformed := new(assertion.Error); errors.As(err, &malformed) {
 		return hash, &usageError{err}

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"net/url"
@@ -21,7 +20,8 @@ func watchCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "watch", Short: "Follow changes, one JSON object a line, or post changed answers to a webhook", Args: cobra.NoArgs,
 		Long: `Follow changes as they are committed, one JSON object a line, until interrupted. When a node is lost
-the watch goes on at the next of --url, and misses and repeats nothing.
+the watch goes on at the next of --url, and misses and repeats nothing. If the cluster is restored
+from a backup, the watch ends with the error history_mismatch.
 
 With --webhook, each change of an answer is posted as JSON: of one question, a subject, a prefix or
 everything. The same command, started again, resumes where it stopped.`,
@@ -45,13 +45,14 @@ everything. The same command, started again, resumes where it stopped.`,
 				return printChanges(cmd, c, start, q)
 			}
 			relay.Cluster, relay.Query, relay.Out, relay.Log = c, q, cmd.OutOrStdout(), cmd.ErrOrStderr()
-			return a.postChanges(cmd, &relay, start)
+			return postChanges(cmd, &relay, start)
 		},
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&q.Subject, "subject", "", "claims on this subject, or prefix with *")
 	flags.StringVar(&q.Predicate, "predicate", "", "claims on this predicate")
 	flags.StringVar(&after, "after", "", "position to continue after (default: now)")
+	flags.StringVar(&q.ClusterID, "cluster-id", "", clusterIDUsage)
 	flags.StringVar(&since, "since", "", "time to start at: "+pastTimes)
 	flags.StringVar(&q.Lens, "lens", "", "tell of changes of the answer under this lens only (with --webhook, default consensus)")
 	flags.StringVar(&relay.URL, "webhook", "", "post each change of an answer to this URL")
@@ -76,31 +77,17 @@ func printChanges(cmd *cobra.Command, c *client.Client, after string, q client.Q
 	return nil
 }
 
-func (a *app) postChanges(cmd *cobra.Command, relay *webhook.Relay, after string) error {
+func postChanges(cmd *cobra.Command, relay *webhook.Relay, after string) error {
 	target, err := url.Parse(relay.URL)
 	if err := required(err == nil && target.Host != "" && (target.Scheme == "http" || target.Scheme == "https"), "--webhook takes an http:// or https:// URL"); err != nil {
 		return err
 	}
 	if relay.StateFile == "" {
-		if relay.StateFile, err = a.webhookState(cmd, relay); err != nil {
-			return err
+		config, err := os.UserConfigDir()
+		if err != nil {
+			return fmt.Errorf("no folder for the webhook's progress (%w): give --state", err)
 		}
+		relay.StateDir = filepath.Join(config, "stemedb", "webhooks")
 	}
 	return relay.Run(cmd.Context(), after)
-}
-
-// webhookState names a state file for each cluster, webhook and selection.
-func (a *app) webhookState(cmd *cobra.Command, relay *webhook.Relay) (string, error) {
-	cluster, err := a.cluster(cmd)
-	if err != nil {
-		return "", err
-	}
-	config, err := os.UserConfigDir()
-	if err != nil {
-		return "", fmt.Errorf("no folder for the webhook's progress (%w): give --state", err)
-	}
-	q := &relay.Query
-	name := sha256.Sum256(fmt.Appendf(nil, "%q", []string{cluster.ClusterID, relay.URL, q.Subject, q.Predicate, q.Lens}))
-	folder := filepath.Join(config, "stemedb", "webhooks")
-	return filepath.Join(folder, fmt.Sprintf("%x.json", name[:8])), os.MkdirAll(folder, 0o700)
 }

@@ -33,7 +33,7 @@ func (s store) Read(ctx context.Context, c cluster.Consistency) (api.View, error
 // Health implements api.Store.
 func (s store) Health(context.Context) v1.Health {
 	h := s.Node.Health()
-	return v1.Health{Status: h.Status, AssertionsCount: h.Assertions, Node: h.NodeID, Leader: h.Leader, Role: h.Role, Index: h.Index}
+	return v1.Health{Status: h.Status, AssertionsCount: h.Assertions, Node: h.NodeID, Leader: h.Leader, Role: h.Role, Index: h.Index, ClusterID: s.ClusterID()}
 }
 
 // Ready implements api.Store.

@@ -3,4 +3,5 @@
 // A Relay follows the log. For every second in which something was committed it asks for the
 // diff of that second. What was known at a past second never changes, so a relay that starts
 // again from its state file computes the same changes, and skips those it has posted.
+// It never continues in another cluster, such as a restored one, unless it is told where.
 package webhook

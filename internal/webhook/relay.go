@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"strconv"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -17,8 +18,9 @@ type Relay struct {
 	// Query selects the questions, and names the lens.
 	Query client.Query
 	URL   string
-	// StateFile is where the relay remembers how far it has come.
-	StateFile string
+	// StateFile is where the relay remembers how far it has come. If it is empty, the relay
+	// uses a file in StateDir that is named after the cluster, URL and Query.
+	StateFile, StateDir string
 	// Out receives each change that was delivered, a line of JSON; Log tells of retries.
 	Out, Log io.Writer
 
@@ -41,7 +43,7 @@ func (r *Relay) Run(ctx context.Context, after string) error {
 		return err
 	}
 	fmt.Fprintf(r.Log, "posting changes after position %s; progress is kept in %s\n", r.state.Position, r.StateFile)
-	for change, err := range r.Cluster.Watch(ctx, r.state.Position, client.Query{}) {
+	for change, err := range r.Cluster.Watch(ctx, r.state.Position, client.Query{Consistency: client.Consistency{ClusterID: r.state.ClusterID}}) {
 		if err == nil && change.Event != nil && change.Event.CommittedAt > r.state.Through {
 			err = r.second(ctx, change.Event)
 		}
@@ -55,18 +57,25 @@ func (r *Relay) Run(ctx context.Context, after string) error {
 // begin checks the query, which would otherwise fail only at the first change, and settles
 // where to start.
 func (r *Relay) begin(ctx context.Context, after string) error {
-	now, err := r.Cluster.Diff(ctx, r.Query, 0, 0, true)
+	if _, err := r.Cluster.Diff(ctx, r.Query, 0, 0, true); err != nil {
+		return err
+	}
+	now, err := r.Cluster.NodeKeys(ctx, r.Query.Consistency)
 	if err != nil {
 		return err
 	}
-	if after == "" {
-		if r.state, err = load(r.StateFile); err != nil {
+	if r.StateFile == "" {
+		if err := os.MkdirAll(r.StateDir, 0o700); err != nil {
 			return err
 		}
-		if at, err := v1.ParsePosition(r.state.Position); err == nil && at.Index > now.Index {
-			return fmt.Errorf("%s stands at position %s, beyond this cluster's log: remove it, or give a time to start at", r.StateFile, r.state.Position)
+		r.StateFile = r.fileFor(now.ClusterID)
+	}
+	if after == "" {
+		if err := r.resume(now.ClusterID, now.Index); err != nil {
+			return err
 		}
 	}
+	r.state.ClusterID = now.ClusterID
 	r.state.Position = cmp.Or(after, r.state.Position, strconv.FormatUint(now.Index, 10))
 	if _, err := v1.ParsePosition(r.state.Position); err != nil {
 		return err
@@ -106,6 +115,6 @@ func (r *Relay) second(ctx context.Context, first *v1.Event) error {
 		}
 		q.Cursor = diff.NextCursor
 	}
-	r.state = state{Position: first.Position, Through: at}
+	r.state = state{ClusterID: r.state.ClusterID, Position: first.Position, Through: at}
 	return r.state.save(r.StateFile)
 }

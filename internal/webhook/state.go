@@ -1,13 +1,17 @@
 package webhook
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
+	"time"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/internal/atomicfile"
 )
 
@@ -15,9 +19,56 @@ import (
 type state struct {
 	// Position is the place in the log to watch from.
 	Position string `json:"position"`
+	// ClusterID is the cluster that Position belongs to. Version 0.2 did not record it.
+	ClusterID string `json:"cluster_id,omitempty"`
 	// Through is the last second whose changes are all posted; Posted counts those of the next.
 	Through uint64 `json:"through"`
 	Posted  int    `json:"posted"`
+}
+
+// fileFor is the relay's file in StateDir for a cluster.
+func (r *Relay) fileFor(cluster string) string {
+	q := &r.Query
+	name := sha256.Sum256(fmt.Appendf(nil, "%q", []string{cluster, r.URL, q.Subject, q.Predicate, q.Lens}))
+	return filepath.Join(r.StateDir, fmt.Sprintf("%x.json", name[:8]))
+}
+
+// resume loads the saved state, and refuses one that does not belong to a cluster whose log
+// ends at an index. To start from now instead would skip all changes since a restore.
+func (r *Relay) resume(cluster string, end uint64) (err error) {
+	file := r.StateFile
+	if r.state, err = load(file); err != nil {
+		return err
+	}
+	if r.state.Position == "" && r.StateDir != "" {
+		if file, r.state, err = r.stateElsewhere(); err != nil {
+			return err
+		}
+	}
+	fix := "give --since with the time of the backup to post what has changed since then, or --since now"
+	if r.state.Through > 0 {
+		fix += "; changes were posted up to " + time.Unix(int64(r.state.Through), 0).UTC().Format(time.RFC3339)
+	}
+	if r.state.ClusterID != "" && r.state.ClusterID != cluster {
+		return fmt.Errorf("%s has this webhook's progress in the cluster %s, but this is %s, which was restored since or is another cluster: %s", file, r.state.ClusterID, cluster, fix)
+	}
+	if at, err := v1.ParsePosition(r.state.Position); err == nil && at.Index > end {
+		return fmt.Errorf("%s stands at position %s, beyond this cluster's log, which may have been restored: %s", file, r.state.Position, fix)
+	}
+	return nil
+}
+
+// stateElsewhere finds the state of the same relay for another cluster in StateDir, or
+// returns the zero state.
+func (r *Relay) stateElsewhere() (file string, s state, err error) {
+	entries, err := os.ReadDir(r.StateDir)
+	for _, entry := range entries {
+		file := filepath.Join(r.StateDir, entry.Name())
+		if s, err := load(file); err == nil && file == r.fileFor(s.ClusterID) { // other files are not this relay's concern
+			return file, s, nil
+		}
+	}
+	return "", state{}, err
 }
 
 // load reads a state file; a missing one is the zero state.

@@ -11,7 +11,16 @@ from schemathesis.specs.openapi.checks import negative_data_rejection, positive_
 
 # The coverage phase varies one parameter and fills in all others. These have no value that
 # goes with the rest, so they would have every request refused for the same reason.
-ONLY_WHEN_VARIED = {"max_stale", "cursor", "as_of", "known_at", "since", "until", "source"}
+ONLY_WHEN_VARIED = {
+    "max_stale",
+    "cursor",
+    "cluster_id",
+    "as_of",
+    "known_at",
+    "since",
+    "until",
+    "source",
+}
 
 # Refusals, as "code field", by rules that the schemas do not express.
 BEYOND_SCHEMAS = [

@@ -2308,6 +2308,8 @@ export interface components {
         };
         /** @description FeedResponse answers GET /v1/feed. */
         FeedResponse: {
+            /** @description The cluster that the positions belong to: send it as cluster_id. */
+            cluster_id?: string;
             events: components["schemas"]["Event"][];
             /** @description Index is the log index of the state that answered. */
             index: number;
@@ -2375,6 +2377,8 @@ export interface components {
         };
         Health: {
             assertions_count: number;
+            /** @description The cluster that index belongs to; absent until the node is in one. */
+            cluster_id?: string;
             index: number;
             /** @description Node id; empty while there is none. */
             leader: string;
@@ -3842,6 +3846,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -3978,6 +3984,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -4105,6 +4113,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -4296,6 +4306,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path: {
@@ -4434,6 +4446,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -4525,6 +4539,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -4771,6 +4787,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -4843,6 +4861,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path: {
@@ -4886,6 +4906,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -4958,6 +4980,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -5003,6 +5027,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -5158,6 +5184,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -5200,6 +5228,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -5276,6 +5306,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path: {
@@ -5312,6 +5344,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -5391,6 +5425,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -5433,6 +5469,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -5551,6 +5589,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -5586,6 +5626,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path: {
@@ -5869,6 +5911,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -5936,6 +5980,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -5981,6 +6027,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -6146,6 +6194,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -6211,6 +6261,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -6271,6 +6323,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -6397,6 +6451,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -6436,6 +6492,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -6510,6 +6568,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path: {
@@ -6556,6 +6616,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path: {
@@ -6694,6 +6756,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path?: never;
@@ -6793,6 +6857,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path: {
@@ -6882,6 +6948,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path: {
@@ -7009,6 +7077,8 @@ export interface operations {
                 max_stale?: string;
                 /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
                 min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
             };
             header?: never;
             path: {
@@ -7086,6 +7156,8 @@ export interface operations {
                 after?: string;
                 /** @description Unix seconds or RFC 3339: starts with what was committed at or after then. Instead of `after`. */
                 since?: string;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
                 /**
                  * @description Claims on this subject, or prefix with `*`; with `lens` the question's.
                  * @example Semaglutide

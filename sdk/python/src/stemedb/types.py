@@ -149,6 +149,7 @@ class Health(TypedDict):
     leader: str
     role: Literal["", "leader", "follower", "candidate", "non-voter", "outsider"]
     index: int
+    cluster_id: NotRequired[str]
 
 
 class Liveness(TypedDict):
@@ -1569,6 +1570,7 @@ class FeedResponse(TypedDict):
     events: list[Event]
     next: str
     index: int
+    cluster_id: NotRequired[str]
 
 
 class ConstraintsResponse(TypedDict):
