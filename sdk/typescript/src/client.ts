@@ -1,5 +1,5 @@
 import { assertBatch, type Claims } from "./http/batch.js";
-import { type CallOptions, Transport, type TransportOptions } from "./http/transport.js";
+import { type Call, type CallOptions, Transport, type TransportOptions } from "./http/transport.js";
 import { type Change, watch } from "./http/watch.js";
 import { encodeClaim, type SignedClaim } from "./signing/claim.js";
 import { refuse, string } from "./signing/fields.js";
@@ -173,7 +173,7 @@ export class Client {
     options?: CallOptions,
   ): Promise<Answer<"/v1/search">> {
     const body = JSON.stringify({ q, vector: Array.from(vector) });
-    return this.#transport.json({ ...options, method: "POST", path: "/v1/search", query: this.#fresh(query), body });
+    return this.#transport.json({ ...options, method: "POST", path: "/v1/search", ...this.#fresh(query), body });
   }
 
   /** Subjects whose answers meet conditions, such as `where: ["treats:obesity", "nausea_rate<20"]`. */
@@ -256,9 +256,14 @@ export class Client {
     return this.#read("/v1/diff", query, options);
   }
 
-  /** One page of changes in the order of the log. */
-  feed(query?: Query<"/v1/feed">, options?: CallOptions): Promise<Answer<"/v1/feed">> {
-    return this.#read("/v1/feed", query, options);
+  /** One page of changes in the order of the log. A position from before a restore is refused, as in `watch`. */
+  async feed(query?: Query<"/v1/feed">, options?: CallOptions): Promise<Answer<"/v1/feed">> {
+    const { seen } = this.#transport;
+    const cluster = query?.cluster_id ? undefined : seen.origin(query?.after);
+    const call = { ...options, path: "/v1/feed", cluster, ...this.#fresh(query) };
+    const page = await this.#transport.json<Answer<"/v1/feed">>(call);
+    seen.remember(page.next, page.cluster_id);
+    return page;
   }
 
   /** The keys that nodes sign receipts with. */
@@ -276,6 +281,9 @@ export class Client {
    * Follows changes from `after`, `since` or now, until the loop is left or the signal is aborted. It resumes on
    * another node when one is lost, and misses and repeats nothing. With a `lens` it yields the current answer to a
    * question, and then each different one.
+   *
+   * After a restore it throws an `ApiError` with the code `history_mismatch`. With a position that an earlier process
+   * has saved, give its `cluster_id` too.
    */
   watch(query: Query<"/v1/watch"> = {}, options?: CallOptions): AsyncGenerator<Change> {
     return watch(this.#transport, query, options);
@@ -283,7 +291,7 @@ export class Client {
 
   /** The bytes of an export, to save or to pass to `verifyExport` or `readExport`. Needs an admin key. */
   export(query?: Query<"/v1/export">, options?: CallOptions): AsyncGenerator<Uint8Array> {
-    return this.#transport.stream({ ...options, path: "/v1/export", query: this.#fresh(query) });
+    return this.#transport.stream({ ...options, path: "/v1/export", ...this.#fresh(query) });
   }
 
   /**
@@ -296,13 +304,13 @@ export class Client {
     { param, query, body, ...options }: CallOptions & { param?: string; query?: Query<P, M>; body?: Body<P, M> } = {},
   ): Promise<Answer<P, M>> {
     const route: string = path;
-    const parameters: { consistency?: string; min_index?: number } = query ?? {};
+    const parameters: { consistency?: string } = query ?? {};
     return this.#transport.json({
       ...options,
       method: method.toUpperCase(),
       path: fill(route, param),
       // Without `consistency`, a read is linearizable or its route takes no `min_index`.
-      query: parameters.consistency ? this.#fresh(parameters) : parameters,
+      ...(parameters.consistency ? this.#fresh(parameters) : { query: parameters }),
       body: JSON.stringify(body),
       once: method === "post" && route.startsWith("/v1/keys"), // a repeat would make a second secret
     });
@@ -327,17 +335,16 @@ export class Client {
   }
 
   #read<T>(path: string, query?: object, options?: CallOptions): Promise<T> {
-    return this.#transport.json({ ...options, path, query: this.#fresh(query) });
+    return this.#transport.json({ ...options, path, ...this.#fresh(query) });
   }
 
   #write(path: Route<"post">, body: object, options?: CallOptions): Promise<Stored> {
     return this.#transport.json({ ...options, method: "POST", path, body: JSON.stringify(body) });
   }
 
-  #fresh(query: { min_index?: number } = {}): object {
+  #fresh(query: object = {}): Pick<Call, "query" | "fresh"> {
     if (typeof query !== "object") refuse("invalid_parameter", "query", "pass the parameters as an object");
-    const seen = this.#readYourWrites ? this.#transport.seenIndex : 0;
-    return seen > (query.min_index ?? 0) ? { ...query, min_index: seen } : query;
+    return { query, fresh: this.#readYourWrites };
   }
 }
 

@@ -1,4 +1,4 @@
-import { ApiError, messageOf, StemeDBError } from "../errors.js";
+import { ApiError, messageOf, StemeDBError, UnreachableError } from "../errors.js";
 import { refuse } from "../signing/fields.js";
 import { unixSeconds } from "../signing/sign.js";
 import { solveWork, type Work } from "../signing/work.js";
@@ -6,6 +6,7 @@ import { sleep } from "../sleep.js";
 import { Endpoints } from "./endpoints.js";
 import { Exchange } from "./exchange.js";
 import { hadNoEffect, isTransient, pauseMs } from "./retry.js";
+import { CLUSTER_HEADER, placeOf, Seen } from "./seen.js";
 
 export interface CallOptions {
   /** Cancels the call, which then rejects with the signal's reason. */
@@ -34,6 +35,10 @@ export interface Call extends CallOptions {
   body?: string;
   /** Not idempotent: repeat it only if it certainly had no effect. */
   once?: boolean;
+  /** Makes a read wait for all that the client has seen. Its route must take `min_index`. */
+  fresh?: boolean;
+  /** The only cluster that may answer. */
+  cluster?: string;
 }
 
 export const MAX_PROOFS = 5;
@@ -45,12 +50,14 @@ const SHORTEST_SILENCE_MS = 1000;
 /** fetch does not report the progress of an upload, so large bodies get extra time at this rate. */
 const UPLOAD_BYTES_PER_MS = 128;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
+const DOUBTS = ["history_mismatch", "min_index_not_reached"];
 
 /** Gets a request answered by some node: failover, retries, deadlines and proofs of work. */
 export class Transport {
   readonly endpoints: Endpoints;
-  /** The highest log index in any answer so far. */
-  seenIndex = 0;
+  readonly seen = new Seen();
+  /** The nodes whose last answer named their cluster. */
+  readonly #naming = new Set<string>();
   readonly #options: TransportOptions;
   readonly #attempts: number;
 
@@ -68,8 +75,15 @@ export class Transport {
   }
 
   /** Yields an answer as it arrives. Once it has begun, a failure is not retried. */
-  async *stream(call: Call, patienceMs = LONGEST_SILENCE_MS): AsyncGenerator<Uint8Array> {
-    const exchange = await this.#run(call, async (opened) => opened);
+  async *stream(
+    call: Call,
+    patienceMs = LONGEST_SILENCE_MS,
+    onOpen?: (headers: Headers) => void,
+  ): AsyncGenerator<Uint8Array> {
+    const exchange = await this.#run(call, async (opened, headers) => {
+      onOpen?.(headers);
+      return opened;
+    });
     call.signal?.addEventListener("abort", exchange.close);
     try {
       call.signal?.throwIfAborted();
@@ -85,7 +99,7 @@ export class Transport {
   }
 
   /** Runs the attempts of a call under one signal, which the caller's signal or the deadline aborts. */
-  async #run<T>(call: Call, read: (exchange: Exchange) => Promise<T>): Promise<T> {
+  async #run<T>(call: Call, read: Reader<T>): Promise<T> {
     call.signal?.throwIfAborted();
     const timeoutMs = Math.min(call.timeoutMs ?? this.#options.timeoutMs ?? LONGEST_TIMER_MS, LONGEST_TIMER_MS);
     const controller = new AbortController();
@@ -105,7 +119,7 @@ export class Transport {
     }
   }
 
-  async #retry<T>(call: Call, progress: Progress, read: (exchange: Exchange) => Promise<T>): Promise<T> {
+  async #retry<T>(call: Call, progress: Progress, read: Reader<T>): Promise<T> {
     let endpoint = this.endpoints.preferred;
     let [failures, pauses, proofs, askedMs] = [0, 0, 0, 0];
     for (;;) {
@@ -130,22 +144,58 @@ export class Transport {
     }
   }
 
-  async #attempt<T>(
-    endpoint: string,
-    call: Call,
-    progress: Progress,
-    read: (exchange: Exchange) => Promise<T>,
-  ): Promise<T> {
+  /**
+   * Asks one node, and starts over if it doubts the index that this client has added. A linearizable read then shows
+   * where the cluster really stands, since it sees every acknowledged write.
+   */
+  async #attempt<T>(endpoint: string, call: Call, progress: Progress, read: Reader<T>): Promise<T> {
+    const [fresh, added] = this.#afterSeen(call);
+    try {
+      return await this.#exchange(endpoint, fresh, progress, read);
+    } catch (error) {
+      if (!added || !(error instanceof ApiError && DOUBTS.includes(error.code))) throw error;
+    }
+    const query = { ...call.query, consistency: undefined, max_stale: undefined, min_index: undefined };
+    this.seen.lower(added, placeOf(await this.#exchange(endpoint, { ...call, query }, progress, headersOnly)));
+    return this.#exchange(endpoint, this.#afterSeen(call)[0], progress, read);
+  }
+
+  /** Makes a fresh read wait for all that this client has seen. Also returns the index that it has added, or 0. */
+  #afterSeen(call: Call): [Call, number] {
+    const query: { cluster_id?: string; min_index?: number } = call.query ?? {};
+    const { cluster, index } = this.seen.highest(call.cluster || query.cluster_id);
+    if (!call.fresh || index <= (query.min_index ?? 0)) return [call, 0];
+    return [{ ...call, cluster, query: { ...query, min_index: index } }, index];
+  }
+
+  /**
+   * Nodes of version 0.2 ignore the header that names a cluster, but a browser only sends it to another origin
+   * that allows it, which they do not.
+   */
+  async #maySendCluster(endpoint: string, progress: Progress): Promise<boolean> {
+    if (!("origin" in globalThis) || this.#naming.has(endpoint)) return true;
+    await this.#exchange(endpoint, { path: "/v1/health" }, progress, headersOnly);
+    return this.#naming.has(endpoint);
+  }
+
+  async #exchange<T>(endpoint: string, call: Call, progress: Progress, read: Reader<T>): Promise<T> {
     const init = { method: call.method, body: call.body, headers: this.#headers(call, progress.work) };
+    if (call.cluster && (await this.#maySendCluster(endpoint, progress))) {
+      init.headers.set(CLUSTER_HEADER, call.cluster);
+    }
     const exchange = new Exchange(endpoint, this.#patienceMs(call, progress.deadline), progress.signal);
+    const { current } = this.seen;
     try {
       const headers = await exchange.send(this.#options.fetch ?? fetch, call.path + queryString(call.query), init);
-      const answer = await read(exchange);
-      this.seenIndex = Math.max(this.seenIndex, Number(headers.get("X-Stemedb-Index")) || 0);
+      const answer = await read(exchange, headers);
+      this.seen.note(current, call.method ?? "GET", headers);
+      if (headers.has(CLUSTER_HEADER)) this.#naming.add(endpoint);
+      else this.#naming.delete(endpoint);
       this.endpoints.answered(endpoint);
       return answer;
     } catch (error) {
       exchange.close();
+      if (error instanceof UnreachableError) this.#naming.delete(endpoint); // it may have gone back to 0.2
       if (exchange.hung || progress.signal.reason?.code === "deadline_exceeded") this.endpoints.hung(endpoint);
       else if (isTransient(error)) this.endpoints.leave(endpoint);
       throw error;
@@ -183,6 +233,13 @@ export class Transport {
     }
     return solveWork(demand.agent_id, demand.time || unixSeconds(), demand.bits, signal);
   }
+}
+
+type Reader<T> = (exchange: Exchange, headers: Headers) => Promise<T>;
+
+async function headersOnly(exchange: Exchange, headers: Headers): Promise<Headers> {
+  exchange.close();
+  return headers;
 }
 
 /** What the attempts of one call share. */

@@ -3,11 +3,14 @@ import { ApiError, StemeDBError } from "../errors.js";
 import { sleep } from "../sleep.js";
 import type { Query, Schemas } from "../types.js";
 import { isTransient, pauseMs } from "./retry.js";
+import { CLUSTER_HEADER } from "./seen.js";
 import type { Call, CallOptions, Transport } from "./transport.js";
 
 /** One change. To resume later, pass its `position` as `after`. */
 export interface Change {
   position: string;
+  /** The cluster that `position` belongs to; pass it as `cluster_id`. Nodes of version 0.2 do not tell it. */
+  clusterId?: string;
   /** An entry of the log, if the watch has no lens. */
   event?: Schemas["Event"];
   /** The new answer, if the watch has a lens. */
@@ -25,8 +28,9 @@ export async function* watch(
 ): AsyncGenerator<Change> {
   let last: Schemas["Outcome"] | undefined;
   try {
-    for await (const { id: position = "", event, data } of follow(transport, query, options)) {
-      if (event === "change") yield { position, event: JSON.parse(data) };
+    for await (const { id: position = "", event, data, cluster } of follow(transport, query, options)) {
+      const place = cluster ? { position, clusterId: cluster } : { position };
+      if (event === "change") yield { ...place, event: JSON.parse(data) };
       if (event !== "resolution") continue;
       const resolution: Schemas["ResolutionChange"] = JSON.parse(data);
       if (resolution.first && last) {
@@ -36,7 +40,7 @@ export async function* watch(
         resolution.before = last;
       }
       last = resolution.after;
-      yield { position, resolution };
+      yield { ...place, resolution };
     }
   } catch (error) {
     if (!options.signal?.aborted) throw error;
@@ -44,21 +48,27 @@ export async function* watch(
 }
 
 /** The events of as many connections as it takes, each resuming where the last one ended. */
-async function* follow(transport: Transport, query: Query<"/v1/watch">, options: CallOptions) {
+async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v1/watch">, options: CallOptions) {
   let resume = query;
+  let cluster = cluster_id || transport.seen.origin(query.after);
+  const learnCluster = (headers: Headers) => {
+    cluster ||= headers.get(CLUSTER_HEADER) ?? undefined;
+  };
   if (!query.after && query.since === undefined) {
     // Pin "now", or a connection that breaks before its first event would resume later and miss changes.
-    const { index } = await transport.json<Schemas["Health"]>({ ...options, path: "/v1/health" });
-    resume = { ...query, after: String(Math.max(index, transport.seenIndex)) };
+    const health = await transport.json<Schemas["Health"]>({ ...options, path: "/v1/health" });
+    cluster ||= health.cluster_id;
+    resume = { ...query, after: String(Math.max(health.index, transport.seen.highest(cluster).index)) };
   }
   for (let pauses = 0; ; pauses++) {
     let askedMs = 0;
     try {
-      for await (const message of connect(transport, { ...options, path: "/v1/watch", query: resume })) {
+      const call = { ...options, path: "/v1/watch", query: resume, cluster };
+      for await (const message of connect(transport, call, learnCluster)) {
         if (message.event === "problem") throw new ApiError(JSON.parse(message.data), transport.endpoints.preferred);
         if (message.id) resume = { ...query, since: undefined, after: message.id };
         pauses = 0;
-        yield message;
+        yield { ...message, cluster };
       }
     } catch (error) {
       const failure = error instanceof StemeDBError && error.code === "deadline_exceeded" ? error.cause : error;
@@ -67,12 +77,18 @@ async function* follow(transport: Transport, query: Query<"/v1/watch">, options:
         askedMs = failure.retryAfterMs;
         transport.endpoints.leave(failure.endpoint);
       }
+    } finally {
+      transport.seen.remember(resume.after, cluster);
     }
     await sleep(pauseMs(pauses, askedMs), options.signal);
   }
 }
 
-async function* connect(transport: Transport, call: Call): AsyncGenerator<EventSourceMessage> {
+async function* connect(
+  transport: Transport,
+  call: Call,
+  onOpen: (headers: Headers) => void,
+): AsyncGenerator<EventSourceMessage> {
   const messages: EventSourceMessage[] = [];
   const parser = createParser({
     maxBufferSize: MAX_EVENT_LENGTH,
@@ -82,7 +98,7 @@ async function* connect(transport: Transport, call: Call): AsyncGenerator<EventS
     },
   });
   const decoder = new TextDecoder();
-  for await (const chunk of transport.stream(call, SILENCE_MS)) {
+  for await (const chunk of transport.stream(call, SILENCE_MS, onOpen)) {
     parser.feed(decoder.decode(chunk, { stream: true }));
     yield* messages.splice(0);
   }

@@ -1,0 +1,73 @@
+export const CLUSTER_HEADER = "X-Stemedb-Cluster";
+const MAX_ORIGINS = 256;
+
+/** A log index with the cluster whose log it is in. Nodes of version 0.2 do not name their cluster. */
+export interface Place {
+  cluster: string;
+  index: number;
+}
+
+export function placeOf(answer: Headers): Place {
+  return { cluster: answer.get(CLUSTER_HEADER) ?? "", index: Number(answer.get("X-Stemedb-Index")) || 0 };
+}
+
+/**
+ * The highest log index seen in each cluster, and the clusters that positions came from. A restore starts a new
+ * cluster with a shorter log, and answers of the old one may still arrive.
+ */
+export class Seen {
+  /** The cluster that reads are meant for. */
+  current = "";
+  readonly #indexes = new Map<string, number>();
+  /** The oldest first. */
+  readonly #origins = new Map<string, string>();
+
+  /** The highest index seen in a cluster, by default in the current one. */
+  highest(meant?: string): Place {
+    const cluster = meant || this.current;
+    return { cluster, index: this.#indexes.get(cluster) ?? 0 };
+  }
+
+  /**
+   * Records the answer to a request that was sent while a cluster was current. Another cluster takes over only by an
+   * answer that needs a quorum: a node that is left over from before a restore must not win the client back, and
+   * neither must a late answer.
+   */
+  note(wasCurrent: string, method: string, answer: Headers): void {
+    const { cluster, index } = placeOf(answer);
+    if (!index) return;
+    const level = answer.get("X-Stemedb-Consistency");
+    const neededQuorum = level ? level === "linearizable" : method !== "GET";
+    if (cluster && !this.current) {
+      this.#indexes.set(cluster, this.highest().index);
+      this.current = cluster;
+    } else if (cluster && neededQuorum && this.current === wasCurrent) {
+      this.current = cluster;
+    }
+    const last = this.highest(cluster);
+    this.#indexes.set(last.cluster, Math.max(last.index, index));
+  }
+
+  /**
+   * Replaces an index that turned out to lie beyond the end of the log. That happens when it came from a node that
+   * did not name its cluster.
+   */
+  lower(doubted: number, end: Place): void {
+    const last = this.highest(end.cluster);
+    if (last.index === doubted) this.#indexes.set(last.cluster, end.index);
+  }
+
+  /** Records where a feed or watch ended, so that continuing from there notices a restore. */
+  remember(position?: string, cluster?: string): void {
+    if (!cluster || !position || Number.parseInt(position, 10) === 0) return; // every log has the same beginning
+    this.#origins.delete(position);
+    this.#origins.set(position, cluster);
+    const [oldest = ""] = this.#origins.keys();
+    if (this.#origins.size > MAX_ORIGINS) this.#origins.delete(oldest);
+  }
+
+  /** The cluster of a position, if it is known. */
+  origin(position = ""): string | undefined {
+    return this.#origins.get(position);
+  }
+}
