@@ -3,6 +3,7 @@
 import json
 import ssl
 import threading
+from collections.abc import Callable
 from contextlib import ExitStack
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -13,6 +14,7 @@ class Answer:
     body: object  # text, or anything else as JSON
     status: int = 200
     headers: dict[str, str] = field(default_factory=dict)
+    meanwhile: Callable[[], object] = lambda: None  # runs while the request waits
 
 
 @dataclass
@@ -61,6 +63,7 @@ class FakeNodes(ExitStack):
 
 
 def _respond(handler: BaseHTTPRequestHandler, answer: Answer) -> None:
+    answer.meanwhile()
     if answer is HANG:
         handler.rfile.read()  # until the client gives up
     elif answer is not DROP:

@@ -4,27 +4,31 @@ import os
 import random
 import secrets
 import ssl
-import threading
 import time
 from collections.abc import AsyncGenerator, Awaitable, Callable, Mapping, Sequence
 from contextlib import asynccontextmanager
+from dataclasses import replace
 from typing import Any, TypeAlias, TypeVar
 
 import httpx2
 
-from ._http import Call, base_url, encode_json, header_number, read_json
+from ._http import Call, base_url, encode_json, read_json
 from ._io import IO, Reply
+from ._seen import Place, Seen
 from .errors import APIError, UnreachableError
 from .options import Connection
 from .work import find_nonce
 
 T = TypeVar("T")
+U = TypeVar("U")
 Reader: TypeAlias = Callable[[str, Reply], Awaitable[T]]
 
 DEFAULT_URL = "http://localhost:18180"
 MAX_PROOFS = 5  # for one request
 WORK_CODES = frozenset({"work_required", "work_invalid", "work_stale", "work_reused"})
 
+_DOUBTS = frozenset({"history_mismatch", "min_index_not_reached"})
+_NO_CONSISTENCY = dict.fromkeys(("consistency", "max_stale", "min_index"))
 _NONCES_PER_TURN = 2048  # a few milliseconds, after which other tasks get to run
 _ATTEMPTS_PER_NODE = 12
 
@@ -57,25 +61,18 @@ class Cluster:
         self._max_work = options.get("max_work", 26)
         self._read_your_writes = options.get("read_your_writes", True)
         self._hung_until = dict.fromkeys(self._nodes, 0.0)
-        self._index_lock = threading.Lock()
-        self.index = 0  # the highest log index seen
+        self.seen = Seen()
         self.preferred = random.choice(self._nodes)  # so that many clients spread out
         self.io = make_io(verify=_authorities(options))
 
     async def read(self, path: str, /, **parameters: Any) -> Any:
         """GET a route that reads the replicated state."""
-        return await self.send(Call("GET", path, self.fresh(parameters)), read_json)
+        return await self.send(Call("GET", path, parameters, fresh=True), read_json)
 
     async def write(self, path: str, body: Mapping[str, object]) -> Any:
         """POST the members of a body that are not None."""
         given = {name: value for name, value in body.items() if value is not None}
         return await self.send(Call("POST", path, body=encode_json(given)), read_json)
-
-    def fresh(self, parameters: Mapping[str, Any]) -> Mapping[str, Any]:
-        """Make a read wait for everything that this client has seen."""
-        if self._read_your_writes and self.index > (parameters.get("min_index") or 0):
-            return {**parameters, "min_index": self.index}
-        return parameters
 
     async def send(self, call: Call, read: Reader[T]) -> T:
         """Go round the nodes, pausing after each round, until one answers."""
@@ -104,10 +101,10 @@ class Cluster:
     @asynccontextmanager
     async def open(self, node: str, call: Call, silence: float) -> AsyncGenerator[Reply, None]:
         """Send a request to one node, once, and yield its reply if that is a success."""
+        current = self.seen.current
         try:
             async with self.io.send(call.request(node, self._api_key, silence)) as reply:
-                with self._index_lock:
-                    self.index = max(self.index, header_number(reply, "X-Stemedb-Index"))
+                self.seen.note(current, call.method, reply)
                 if reply.status // 100 != 2:
                     await read_json(node, reply)  # raises the problem
                 self.preferred, self._hung_until[node] = node, 0.0
@@ -143,13 +140,42 @@ class Cluster:
         proofs = 0
         while True:
             try:
-                async with self.open(node, call, self._patience(call, deadline)) as reply:
-                    return await read(node, reply)
+                return await self._exchange(node, call, read, deadline)
             except APIError as refusal:
                 if refusal.code not in WORK_CODES or proofs == MAX_PROOFS:
                     raise
                 call.proof = await self._prove(refusal, deadline)
                 proofs += 1
+
+    async def _exchange(self, node: str, call: Call, read: Reader[T], deadline: float) -> T:
+        """Ask one node, and start over if it doubts the index that this client has added.
+
+        A linearizable read then shows where the cluster really stands, since it sees every
+        acknowledged write.
+        """
+
+        async def ask(call: Call, read: Reader[U]) -> U:
+            async with self.open(node, call, self._patience(call, deadline)) as reply:
+                return await read(node, reply)
+
+        fresh = self._after_seen(call)
+        try:
+            return await ask(fresh, read)
+        except APIError as refusal:
+            if fresh is call or refusal.code not in _DOUBTS:
+                raise
+        linearizable = replace(call, parameters={**call.parameters, **_NO_CONSISTENCY})
+        self.seen.lower(fresh.parameters["min_index"], await ask(linearizable, _place_of))
+        return await ask(self._after_seen(call), read)
+
+    def _after_seen(self, call: Call) -> Call:
+        """Make a read wait for everything that this client has seen."""
+        if not (call.fresh and self._read_your_writes):
+            return call
+        cluster, index = self.seen.highest(call.cluster or call.parameters.get("cluster_id", ""))
+        if index <= (call.parameters.get("min_index") or 0):
+            return call
+        return replace(call, parameters={**call.parameters, "min_index": index}, cluster=cluster)
 
     async def _prove(self, refusal: APIError, deadline: float) -> dict[str, str]:
         demand = refusal.problem.get("work")
@@ -183,6 +209,10 @@ def backoff(pauses: int, asked: float) -> float:
     """The next pause: exponential with jitter, and never shorter than a node asked."""
     longest = min(_FIRST_PAUSE * (1 << min(pauses, 10)), _LONGEST_PAUSE)
     return max(longest * random.uniform(0.5, 1), asked * random.uniform(1, 1.25))
+
+
+async def _place_of(_node: str, reply: Reply) -> Place:
+    return Place.of(reply)
 
 
 def _had_no_effect(error: APIError | UnreachableError) -> bool:

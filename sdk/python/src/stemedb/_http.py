@@ -20,6 +20,8 @@ except ImportError:
 else:
     _TRACING = True
 
+CLUSTER_HEADER = "X-Stemedb-Cluster"
+
 _MAX_ANSWER_BYTES = 256 << 20
 _REPEATED_PARAMETERS = frozenset({"where", "show"})  # other lists are joined by commas
 
@@ -30,10 +32,12 @@ class Call:
 
     method: str
     path: str
-    parameters: Mapping[str, object] = field(default_factory=dict)
+    parameters: Mapping[str, Any] = field(default_factory=dict)
     body: bytes | None = None
     content_type: str = "application/json"
     proof: Mapping[str, str] = field(default_factory=dict)  # the headers of a proof of work
+    fresh: bool = False  # the route takes min_index, and may wait for all that the client has seen
+    cluster: str = ""  # unless it is empty, the only cluster that may answer
 
     @property
     def idempotent(self) -> bool:
@@ -47,6 +51,8 @@ class Call:
             headers["Content-Type"] = self.content_type
         if api_key:
             headers["X-API-Key"] = api_key
+        if self.cluster:
+            headers[CLUSTER_HEADER] = self.cluster
         if _TRACING:
             tracecontext.TraceContextTextMapPropagator().inject(headers)
         query = _query_string(self.parameters)

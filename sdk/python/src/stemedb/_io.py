@@ -7,12 +7,15 @@ running loop, as in Jupyter.
 
 import asyncio
 import functools
+import os
 import time
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Generator
-from contextlib import AbstractAsyncContextManager, aclosing, asynccontextmanager, closing
-from typing import Any, Concatenate, NamedTuple, ParamSpec, Protocol, TypeVar, cast
+from contextlib import AbstractAsyncContextManager, asynccontextmanager
+from typing import Any, ClassVar, Concatenate, NamedTuple, ParamSpec, Protocol, Self, TypeVar, cast
 
 import httpx2
+
+from ._process import PerProcess
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -36,29 +39,36 @@ class IO(Protocol):
 
 class AsyncIO:
     def __init__(self, **options: Any) -> None:
-        self._http = httpx2.AsyncClient(**options)
+        self._http = PerProcess(lambda: httpx2.AsyncClient(**options))
 
     @asynccontextmanager
     async def send(self, request: httpx2.Request) -> AsyncGenerator[Reply, None]:
-        async with aclosing(await self._http.send(request, stream=True)) as response:
-            yield Reply(response.status_code, response.headers, response.aiter_bytes())
+        response = await self._http.get().send(request, stream=True)
+        async with _Body(response.aiter_bytes(), response.aclose) as body:
+            yield Reply(response.status_code, response.headers, body)
 
     async def sleep(self, seconds: float) -> None:
         await asyncio.sleep(seconds)
 
     async def close(self) -> None:
-        await self._http.aclose()
+        await self._http.get().aclose()
 
 
 class BlockingIO:
     def __init__(self, **options: Any) -> None:
-        self._http = httpx2.Client(**options)
+        self._http = PerProcess(lambda: httpx2.Client(**options))
 
     @asynccontextmanager
     async def send(self, request: httpx2.Request) -> AsyncGenerator[Reply, None]:
-        with closing(self._http.send(request, stream=True)) as response:
-            async with aclosing(self._chunks(response)) as chunks:
-                yield Reply(response.status_code, response.headers, chunks)
+        response = self._http.get().send(request, stream=True)
+        chunks = self._chunks(response)
+
+        async def close() -> None:
+            await chunks.aclose()
+            response.close()
+
+        async with _Body(chunks, close) as body:
+            yield Reply(response.status_code, response.headers, body)
 
     @staticmethod
     async def _chunks(response: httpx2.Response) -> AsyncGenerator[bytes, None]:
@@ -69,7 +79,36 @@ class BlockingIO:
         time.sleep(seconds)
 
     async def close(self) -> None:
-        self._http.close()
+        self._http.get().close()
+
+
+class _Body:
+    """The body of a response, which only the process that asked for it may read or close.
+
+    A forked child sees a broken connection, so that a watch resumes on a connection of its own.
+    """
+
+    _inherited: ClassVar[list["_Body"]] = []  # kept from the garbage collector, which closes them
+
+    def __init__(self, chunks: AsyncIterator[bytes], close: Callable[[], Awaitable[None]]) -> None:
+        self._chunks, self._close, self._owner = chunks, close, os.getpid()
+
+    def __aiter__(self) -> Self:
+        return self
+
+    async def __anext__(self) -> bytes:
+        if os.getpid() != self._owner:
+            raise httpx2.ReadError("the connection belongs to the parent process")
+        return await anext(self._chunks)
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        if os.getpid() == self._owner:
+            await self._close()
+        else:
+            self._inherited.append(self)
 
 
 def _run(awaitable: Awaitable[T]) -> T:

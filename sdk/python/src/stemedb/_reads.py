@@ -98,7 +98,7 @@ class Reads:
         if vector is None:
             return await self._get(types.SearchResponse, "/v1/search", options, q=words or None)
         body = encode_json({"q": words, "vector": _normalize.vector(vector)})
-        call = Call("POST", "/v1/search", self._cluster.fresh(options), body)
+        call = Call("POST", "/v1/search", options, body, fresh=True)
         return cast(types.SearchResponse, await self._cluster.send(call, read_json))
 
     async def describe(
@@ -226,10 +226,16 @@ class Reads:
         limit: int | None = None,
         **options: Unpack[Consistency],
     ) -> types.FeedResponse:
-        """Return a page of changes after a log position or since a time; continue after `next`."""
-        return await self._get(
-            types.FeedResponse, "/v1/feed", options, after=after, since=since, limit=limit
-        )
+        """Return a page of changes after a log position or since a time; continue after `next`.
+
+        A position from before a restore is refused, as in `watch`.
+        """
+        query = {"after": after, "since": since, "limit": limit, **options}
+        origin = "" if options.get("cluster_id") else self._cluster.seen.origin(after)
+        call = Call("GET", "/v1/feed", query, fresh=True, cluster=origin)
+        page: types.FeedResponse = await self._cluster.send(call, read_json)
+        self._cluster.seen.remember(page["next"], page.get("cluster_id", ""))
+        return page
 
     def watch(
         self,
@@ -238,14 +244,17 @@ class Reads:
         *,
         after: str | int | None = None,
         since: Time | None = None,
+        cluster_id: str | None = None,
         **filters: Unpack[Filters],
     ) -> AsyncGenerator[types.Event, None]:
         """Yield changes after a log position, since a time, or from the first iteration on.
 
-        The watch moves to another node when one is lost, and misses and repeats nothing.
+        The watch moves to another node when one is lost, and misses and repeats nothing. After a
+        restore it raises an APIError with the code history_mismatch. With a position that an
+        earlier process has saved, give the `cluster_id` that `health` or `feed` returned then.
         """
         query = {"subject": subject, "predicate": predicate, "after": after, "since": since}
-        return _watch.follow(self._cluster, {**query, **filters})
+        return _watch.follow(self._cluster, {**query, **filters}, cluster_id)
 
     def watch_answer(
         self, subject: str, predicate: str, lens: str = "consensus", **filters: Unpack[Filters]
@@ -265,7 +274,7 @@ class Reads:
     ) -> None:
         """Write an export to a file, which appears once it is complete. Needs an admin key."""
         query = {"subject": subject, "predicate": predicate, "since": since, **options}
-        call = Call("GET", "/v1/export", self._cluster.fresh(query))
+        call = Call("GET", "/v1/export", query, fresh=True)
         with tempfile.TemporaryDirectory(dir=Path(path).parent, prefix=".export-") as folder:
             partial = Path(folder, "partial")
             await self._cluster.send(call, lambda node, reply: _save_export(node, reply, partial))

@@ -6,7 +6,7 @@ from contextlib import aclosing
 from typing import Any
 
 from ._cluster import Cluster, backoff, is_transient, retry_after
-from ._http import Call, read_json
+from ._http import CLUSTER_HEADER, Call, read_json
 from .errors import APIError, StemeDBError, UnreachableError
 from .types import Outcome, ResolutionChange
 
@@ -14,21 +14,27 @@ _SILENCE = 45  # seconds; a node sends a comment every 15
 _MAX_LINE_BYTES = 1 << 20
 
 
-async def follow(cluster: Cluster, parameters: Mapping[str, object]) -> AsyncGenerator[Any, None]:
+async def follow(
+    cluster: Cluster, parameters: Mapping[str, object], cluster_id: str | None = None
+) -> AsyncGenerator[Any, None]:
     """Yield the data of each event, until an error comes that retrying would not mend."""
     query = dict(parameters)
+    call = Call("GET", "/v1/watch", query)
+    call.cluster = cluster_id or cluster.seen.origin(query.get("after"))
     if query.get("after") is None and query.get("since") is None:
         # Pin "now", or a second connection would start later than the first.
         health = await cluster.send(Call("GET", "/v1/health"), read_json)
-        query["after"] = max(health["index"], cluster.index)
+        call.cluster = call.cluster or health.get("cluster_id", "")
+        query["after"] = max(health["index"], cluster.seen.highest(call.cluster).log_index)
     node, pauses = cluster.preferred, 0
     while True:
         asked = 0.0
         try:
             async with (
-                cluster.open(node, Call("GET", "/v1/watch", query), _SILENCE) as reply,
+                cluster.open(node, call, _SILENCE) as reply,
                 aclosing(_events(reply.chunks)) as events,
             ):
+                call.cluster = call.cluster or reply.headers.get(CLUSTER_HEADER, "")
                 async for event in events:
                     if event["event"] == "problem":
                         raise APIError(json.loads(event["data"]), node)
@@ -40,6 +46,8 @@ async def follow(cluster: Cluster, parameters: Mapping[str, object]) -> AsyncGen
             if not is_transient(error):
                 raise
             asked = retry_after(error)
+        finally:
+            cluster.seen.remember(str(query.get("after") or 0), call.cluster)
         await cluster.io.sleep(backoff(pauses, asked))
         node, pauses = cluster.leave(node), pauses + 1
 

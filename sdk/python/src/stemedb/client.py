@@ -58,7 +58,7 @@ class _BlockingCore(AsyncClient):
 
 
 class Client:
-    """A blocking client of one cluster, which threads can share.
+    """A blocking client of one cluster, which threads and forked processes can share.
 
     `url` names one node or several. The default is $STEMEDB_URL, or http://localhost:18180.
     """

@@ -2,7 +2,6 @@
 
 import time
 from collections.abc import Mapping, Sequence
-from functools import cached_property
 from typing import Any, ClassVar, Self, Unpack
 
 from . import _normalize, types
@@ -38,7 +37,7 @@ class AsyncMemory:
         self._prefix = "" if scope is None else _scope_prefix(scope)
         # An alias could lead out of the scope.
         self._reading: Read = {"aliases": False} if self._prefix else {}
-        self._agent, self._given_key = agent, key
+        self._agent, self._key = agent, key
         self.client = self._client_type(url, **options)
 
     async def __aenter__(self) -> Self:
@@ -51,10 +50,16 @@ class AsyncMemory:
         """Close the connections."""
         await self.client.close()
 
-    @cached_property
+    @property
     def key(self) -> Key:
         """The key that signs, which is created when it is first needed."""
-        return self._given_key or Keyring().key(self._agent)
+        if self._key is None:  # cached_property has a lock in Python 3.11, which a fork may inherit
+            self._key = Keyring().key(self._agent)
+        return self._key
+
+    @key.setter
+    def key(self, key: Key) -> None:
+        self._key = key
 
     async def remember(
         self,

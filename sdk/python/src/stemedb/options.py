@@ -26,6 +26,7 @@ class Consistency(TypedDict, total=False):
     consistency: Literal["linearizable", "bounded", "local"]
     max_stale: float | str
     min_index: int
+    cluster_id: str  # the cluster that min_index or a position is from; any other refuses the read
 
 
 class Page(Consistency, total=False):

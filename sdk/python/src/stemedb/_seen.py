@@ -1,0 +1,85 @@
+"""How far a client has seen the log, also across restores."""
+
+import threading
+from typing import NamedTuple
+
+from ._http import CLUSTER_HEADER, header_number
+from ._io import Reply
+from ._process import PerProcess
+
+_MAX_ORIGINS = 256
+
+
+class Place(NamedTuple):
+    """A log index with the cluster whose log it is in. Nodes of 0.2 do not name their cluster."""
+
+    cluster: str
+    log_index: int
+
+    @classmethod
+    def of(cls, reply: Reply) -> "Place":
+        return cls(reply.headers.get(CLUSTER_HEADER, ""), header_number(reply, "X-Stemedb-Index"))
+
+
+class Seen:
+    """The highest log index seen in each cluster, and the clusters that positions came from.
+
+    A restore starts a new cluster with a shorter log, and answers of the old one may still arrive.
+    """
+
+    def __init__(self) -> None:
+        self.current = ""  # the cluster that reads are meant for
+        self._indexes: dict[str, int] = {}
+        self._origins: dict[str, str] = {}  # the oldest first
+        self._lock = PerProcess(threading.Lock)
+
+    def highest(self, cluster: str = "") -> Place:
+        """Return the highest index seen in a cluster, by default in the current one."""
+        with self._lock.get():
+            cluster = cluster or self.current
+            return Place(cluster, self._indexes.get(cluster, 0))
+
+    def note(self, was_current: str, method: str, reply: Reply) -> None:
+        """Record the answer to a request that was sent while a cluster was current.
+
+        Another cluster takes over only by an answer that needs a quorum: a node that is left over
+        from before a restore must not win the client back, and neither must a late answer.
+        """
+        cluster, index = Place.of(reply)
+        if not index:
+            return
+        level = reply.headers.get("X-Stemedb-Consistency")
+        needed_quorum = level == "linearizable" if level else method != "GET"
+        with self._lock.get():
+            if not cluster:
+                cluster = self.current
+            elif not self.current:
+                self._indexes[cluster] = self._indexes.get("", 0)
+                self.current = cluster
+            elif needed_quorum and self.current == was_current:
+                self.current = cluster
+            self._indexes[cluster] = max(self._indexes.get(cluster, 0), index)
+
+    def lower(self, doubted: int, end: Place) -> None:
+        """Replace an index that turned out to lie beyond the end of the log.
+
+        That happens when it came from a node that did not name its cluster.
+        """
+        with self._lock.get():
+            cluster = end.cluster or self.current
+            if self._indexes.get(cluster) == doubted:
+                self._indexes[cluster] = end.log_index
+
+    def remember(self, position: str, cluster: str) -> None:
+        """Record where a feed or watch ended, so that continuing from there notices a restore."""
+        if not cluster or position.partition(".")[0] == "0":  # every log has the same beginning
+            return
+        with self._lock.get():
+            self._origins.pop(position, None)
+            self._origins[position] = cluster
+            if len(self._origins) > _MAX_ORIGINS:
+                del self._origins[next(iter(self._origins))]
+
+    def origin(self, position: object) -> str:
+        """Return the cluster of a position, or "" if it is not known."""
+        return self._origins.get(str(position), "")
