@@ -8,40 +8,50 @@ import (
 	"io"
 	"os"
 	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 )
 
-// corrected are changes that stay although programs may notice, each with its
-// reason: what the released version did was wrong.
-var corrected = map[string]string{
+// corrected are, for each released version, the changes that stay although programs may
+// notice, each with its reason: what that version did was wrong.
+var corrected = map[string]map[string]string{"0.1": {
 	"GET /openapi.json, answer 200 as application/json is of type object, not string": "it has always been an object",
 	"ReceiptStatement.version is <nil>, not 1":                                        "receipts say by which rules their claims are counted, and version 1 counted keys instead of sources",
-}
+}}
 
 // widened are schemas that have become the first of several choices. Only a program
 // that sends another choice is answered with another: prepare takes batches.
 var widened = map[string]bool{"AssertionInput": true, "PrepareResponse": true}
 
-// Programs written against the released version go on: every route, parameter,
+// Programs written against a released version go on: every route, parameter,
 // field and code of its OpenAPI document is there and of the same type, and a
 // request needs no more than it did.
 func TestReleasedRoutes(t *testing.T) {
-	file, err := os.Open("testdata/released/openapi.json.gz")
-	if err != nil {
-		t.Fatal(err)
+	documents, err := filepath.Glob("testdata/released/*/openapi.json.gz")
+	if err != nil || len(documents) == 0 {
+		t.Fatalf("no released document: %v", err)
 	}
-	defer file.Close()
-	released, err := gzip.NewReader(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, change := range breaks(t, released, newFixture(t).get("/openapi.json").Body) {
-		if corrected[change] == "" {
-			t.Error(change)
-		}
+	for _, document := range documents {
+		version := filepath.Base(filepath.Dir(document))
+		t.Run(version, func(t *testing.T) {
+			file, err := os.Open(document)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer file.Close()
+			released, err := gzip.NewReader(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, change := range breaks(t, released, newFixture(t).get("/openapi.json").Body) {
+				if corrected[version][change] == "" {
+					t.Error(change)
+				}
+			}
+		})
 	}
 }
 

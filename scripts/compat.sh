@@ -1,22 +1,23 @@
 #!/usr/bin/env bash
-# Holds today's code to what the newest released version offers to other programs
-# (api/testdata/released): the exported names of its Go packages, by apidiff at a
-# pinned version, and its HTTP API. Fails on whatever would break a program.
+# Holds today's code to what each released version offers to other programs
+# (api/testdata/released): the exported names of its Go packages, its HTTP API, and the names of
+# its commands, flags, settings, MCP tools and metrics. Fails on whatever would break a program.
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
-version=v0.0.0-20261211212107-2c960c75c82f
-tool=$PWD/.cache/apidiff-$version/apidiff
-[ -x "$tool" ] || GOBIN=$(dirname "$tool") go install "golang.org/x/exp/cmd/apidiff@$version"
+# shellcheck source=scripts/apidiff.sh
+. scripts/apidiff.sh
 
 status=0
-for package in assertion lens client api/v1 api/export api/receipt; do
-  # apidiff ends with 0 whatever it finds.
-  changes=$("$tool" -incompatible "api/testdata/released/${package//\//-}.export" "github.com/stemedb/stemedb/$package")
-  if [ -n "$changes" ]; then
-    printf '%s is not what was released:\n%s\n' "$package" "$changes" >&2
-    status=1
-  fi
+for release in api/testdata/released/*/; do
+  for package in $released_packages; do
+    # apidiff ends with 0 whatever it finds.
+    changes=$("$apidiff" -incompatible "$release${package//\//-}.export" "github.com/stemedb/stemedb/$package")
+    if [ -n "$changes" ]; then
+      printf '%s is not what was released in %s:\n%s\n' "$package" "$(basename "$release")" "$changes" >&2
+      status=1
+    fi
+  done
 done
-go test -vet=off -run '^TestReleasedRoutes$' ./api || status=1
+go test -vet=off -run '^TestReleased(Routes|Names)$' ./api ./tests/compat || status=1
 exit "$status"

@@ -3,6 +3,7 @@ package clustertest
 import (
 	"errors"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -11,7 +12,10 @@ import (
 	"github.com/stemedb/stemedb/fsm"
 )
 
-const newestFormat = int(fsm.FormatVersion)
+const (
+	newestFormat   = int(fsm.FormatVersion)
+	releasedFormat = 4
+)
 
 // become starts a node with another program and its old data.
 func (c *Cluster) become(n *Node, program string) {
@@ -38,8 +42,7 @@ func (c *Cluster) waitFormat(n *Node, current, possible int) v1.CommandFormat {
 
 // Nodes of the released version are upgraded one by one while clients write, each leads
 // nodes of the other version, and one goes back. The cluster goes on writing the old
-// format until an administrator says otherwise. From then on a node that lost its disk
-// comes back by itself; before that, the member that it was has to be removed.
+// format until an administrator says otherwise.
 func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	t.Parallel()
 	released := ReleasedBinary(t, "stemedb")
@@ -62,35 +65,23 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	for i, n := range c.Nodes {
 		change(n, today)
 		if i < 2 {
-			c.waitFormat(n, 1, 1)
+			c.waitFormat(n, releasedFormat, releasedFormat)
 		}
 	}
-	if got := c.waitFormat(c.Nodes[0], 1, newestFormat); got.RaisedAt == 0 {
+	if got := c.waitFormat(c.Nodes[0], releasedFormat, newestFormat); got.RaisedAt == 0 {
 		t.Errorf("the cluster waits for %+v, and says no time", got)
 	}
 
 	back := c.Nodes[0]
 	change(back, released)
-	c.waitFormat(c.Nodes[1], 1, 1)
+	c.waitFormat(c.Nodes[1], releasedFormat, releasedFormat)
+	must(c, back, "transfer", c.Nodes[1].Name)
 	if _, err := db.RaiseFormat(t.Context()); err == nil {
 		t.Error("the format is raised with a member that does not understand it")
 	}
 	change(back, today)
 
-	empty := func(n *Node) (from int) {
-		t.Helper()
-		c.Kill(n)
-		c.do(os.RemoveAll(n.DataDir))
-		from = len(c.Log(n))
-		c.do(n.Start())
-		return from
-	}
-	c.WaitLog(back, empty(back), "cluster remove "+back.Name)
-	must(c, c.Nodes[1], "remove", back.Name)
-	c.WaitReady()
-	load.more(c, 50)
-
-	c.waitFormat(c.Leader(), 1, newestFormat)
+	c.waitFormat(c.Leader(), releasedFormat, newestFormat)
 	for _, want := range []string{v1.ChangeDone, v1.ChangeUnchanged} {
 		if output, exit := stemectl(c, "cluster", "raise-format"); exit != 0 || !strings.Contains(output, want) {
 			t.Errorf("raising the format: exit code %d, %s; want %s", exit, output, want)
@@ -99,20 +90,61 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	for _, n := range c.Nodes {
 		c.waitFormat(n, newestFormat, newestFormat)
 	}
-	empty(back)
-	c.WaitReady()
-	c.waitVoters(c.Nodes[1], 3)
 
 	hashes := load.end()
 	t.Logf("%d claims acknowledged", len(hashes))
 	c.WaitEqual()
 	c.MustHold(back, client.Consistency{}, hashes) // and so do the others
 	c.Stop(back)
-	back.Binary, back.Settings["log-store"] = released, "wal" // its data directory is a new one
+	back.Binary = released
 	from := len(c.Log(back))
 	c.do(back.Start())
-	c.WaitLog(back, from, "start the version that wrote it")
+	c.WaitLog(back, from, "upgrade this node")
 	c.WaitFor(back.Name+" ends", func() bool { return !back.Running() })
+}
+
+// A cluster of version 0.1 knows its members by their names. Until its format is raised, a node
+// that lost its disk joins only after the member that it was has been removed.
+func TestALostDiskInAClusterOfTheFirstVersion(t *testing.T) {
+	t.Parallel()
+	first := BinaryOf(t, FirstReleased, "stemedb")
+	c := New(t, Options{})
+	today, lost := c.Nodes[0].Binary, c.Nodes[0]
+	for _, n := range c.Nodes {
+		n.Binary = first
+	}
+	c.do(c.Cluster.Start())
+	c.WaitReady()
+	hashes := c.Write(0, 20)
+	c.KillAll()
+	for _, n := range c.Nodes {
+		n.Binary = today
+		c.do(n.Start())
+	}
+	c.WaitReady()
+	empty := func() (from int) {
+		t.Helper()
+		c.Kill(lost)
+		c.do(os.RemoveAll(lost.DataDir))
+		from = len(c.Log(lost))
+		c.do(lost.Start())
+		return from
+	}
+	c.WaitEqual()
+	c.WaitLog(lost, empty(), "cluster remove "+lost.Name)
+	must(c, c.Nodes[1], "remove", lost.Name)
+	c.WaitReady()
+
+	c.waitFormat(c.Leader(), 1, newestFormat)
+	_, err := c.Client().RaiseFormat(t.Context())
+	c.do(err)
+	for _, n := range c.Nodes {
+		c.waitFormat(n, newestFormat, newestFormat)
+	}
+	empty()
+	c.WaitReady()
+	c.waitVoters(c.Nodes[1], 3)
+	c.MustHold(lost, client.Consistency{}, hashes)
 }
 
 // beforeFormat3 is the last commit that writes command format 2.
@@ -138,7 +170,7 @@ func TestDataOfFormat2Opens(t *testing.T) {
 	c.MustHold(n, client.Consistency{}, append(hashes, c.Write(50, 10)...))
 }
 
-// beforeFormat4 is the released commit that writes command format 3.
+// beforeFormat4 is the last commit that writes command format 3.
 const beforeFormat4 = "af56e73c3b6dc9405ec40ffe4c3825bfad6d6109"
 
 // Until the format is raised, a node can go back and refuses erasures. Then it erases what
@@ -194,12 +226,40 @@ func TestTheFormatIsRaisedAfterAStatedTime(t *testing.T) {
 	c.WaitReady()
 	n.Settings["format-raise-after"] = "0"
 	c.become(n, today)
-	if got := c.waitFormat(n, 1, newestFormat); got.RaisedAt != 0 {
+	if got := c.waitFormat(n, releasedFormat, newestFormat); got.RaisedAt != 0 {
 		t.Errorf("a cluster that waits for its operator says that it raises the format by itself: %+v", got)
 	}
 	n.Settings["format-raise-after"] = "2s"
 	c.become(n, today)
 	c.waitFormat(n, newestFormat, newestFormat)
+}
+
+// A node of either version is demoted and promoted by a leader of the other.
+func TestNodesOfTwoVersionsDemoteAndPromoteEachOther(t *testing.T) {
+	t.Parallel()
+	c := New(t, Options{})
+	old, today := c.Nodes[0], c.Nodes[1]
+	old.Binary = ReleasedBinary(t, "stemedb")
+	c.do(c.Cluster.Start())
+	c.WaitReady()
+	for leader, follower := range map[*Node]*Node{old: today, today: old} {
+		succeeds := func(action string, n *Node) {
+			c.WaitFor(action+" "+n.Name, func() bool { _, err := act(c, leader, action, v1.ClusterChange{Node: n.Name}); return err == nil })
+		}
+		held := func() bool {
+			identity, err := os.ReadFile(filepath.Join(follower.DataDir, "node.json"))
+			c.do(err)
+			return strings.Contains(string(identity), `"held":true`)
+		}
+		succeeds("transfer", leader)
+		succeeds("demote", follower)
+		if c.waitVoters(leader, 2); !held() {
+			t.Errorf("%s does not know that %s has demoted it", follower.Name, leader.Name)
+		}
+		succeeds("promote", follower)
+		c.WaitFor(follower.Name+" knows that it is promoted", func() bool { return !held() })
+		c.waitVoters(leader, 3)
+	}
 }
 
 // A cluster is founded by nodes of both versions, whichever of them comes first by name.

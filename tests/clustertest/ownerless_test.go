@@ -17,9 +17,6 @@ import (
 	"github.com/stemedb/stemedb/internal/testkit/claimtest"
 )
 
-// tookAnyKey is a commit whose nodes took in claims by keys that nobody owns.
-const tookAnyKey = "a51182b0af422a025ef2e88e26f53dc7682dbcc6"
-
 // byNobody sends a claim with an agent id and a signature of zeros, and returns the
 // status and the body of the answer.
 func (c *Cluster) byNobody(n *Node, value int) (status int, body string) {
@@ -70,7 +67,7 @@ func (c *Cluster) checkOldWord(n *Node) {
 func TestClaimsOfNobodyThroughAnUpgrade(t *testing.T) {
 	t.Parallel()
 	c := New(t, Options{})
-	before, err := localcluster.BuildCommit(t.Context(), tookAnyKey, "cmd/stemedb")
+	before, err := localcluster.BuildCommit(t.Context(), FirstReleased, "cmd/stemedb")
 	if errors.Is(err, localcluster.ErrNoHistory) {
 		t.Skip(err)
 	}

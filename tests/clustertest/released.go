@@ -7,11 +7,15 @@ import (
 	"github.com/stemedb/stemedb/internal/localcluster"
 )
 
-// Released is the commit of the newest released version: today's nodes run beside
-// its nodes while a cluster is upgraded, and open its data.
-const Released = "a51182b0af422a025ef2e88e26f53dc7682dbcc6"
+const (
+	// Released is the commit of the newest released version, 0.2. Today's nodes run beside
+	// its nodes while a cluster is upgraded, and open its data.
+	Released = "7ca6a8089b82a9a0b3d62bffe98b4fb8c904b6da"
+	// FirstReleased is the commit of version 0.1, whose data today's nodes open too.
+	FirstReleased = "a51182b0af422a025ef2e88e26f53dc7682dbcc6"
+)
 
-// ReleasedBinary is a program of the released version, built from the checkout's
+// ReleasedBinary is a program of the newest released version, built from the checkout's
 // history. Where that is not there, the test is skipped.
 func ReleasedBinary(t testing.TB, name string) string {
 	t.Helper()

@@ -1,0 +1,49 @@
+"""The public names of each released version still exist. Run as a program, this lists them."""
+
+import importlib
+import inspect
+import pkgutil
+from collections.abc import Iterator
+from pathlib import Path
+
+import stemedb
+
+RELEASED = Path(__file__).parents[3] / "api" / "testdata" / "released"
+
+
+def described(name: str, value: object) -> Iterator[str]:
+    """Yield a name, and its parameters or public members."""
+    yield name
+    if inspect.isfunction(value) or inspect.ismethod(value):
+        yield from (f"{name}({parameter})" for parameter in inspect.signature(value).parameters)
+    elif inspect.isclass(value):
+        for owner in value.__mro__:
+            if not owner.__module__.startswith("stemedb"):
+                continue
+            for member in {*vars(owner), *inspect.get_annotations(owner)}:
+                if member == "__init__" or not member.startswith("_"):
+                    yield from described(f"{name}.{member}", getattr(value, member, None))
+
+
+def public_names() -> set[str]:
+    names: set[str] = set()
+    for name in stemedb.__all__:
+        names.update(described(f"stemedb.{name}", getattr(stemedb, name)))
+    for found in pkgutil.iter_modules(stemedb.__path__, "stemedb."):
+        if "._" in found.name:
+            continue
+        for name, value in vars(importlib.import_module(found.name)).items():
+            if not name.startswith("_") and getattr(value, "__module__", None) == found.name:
+                names.update(described(f"{found.name}.{name}", value))
+    return names
+
+
+def test_released_names_exist() -> None:
+    lists = list(RELEASED.glob("*/python.txt"))
+    assert lists
+    for released in lists:
+        assert set(released.read_text().split()) - public_names() == set()
+
+
+if __name__ == "__main__":
+    print(*sorted(public_names()), sep="\n")
