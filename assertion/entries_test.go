@@ -272,7 +272,8 @@ func TestGoldenConflictScore(t *testing.T) {
 func FuzzDecodeEntry(f *testing.F) {
 	for _, e := range []Entry{&Source{Hash: Hash{1}, Title: "t"}, &SourceStatus{Reason: "r"}, &Alias{Name: "a", Canonical: "b"},
 		&Label{Subject: "s", Predicate: "p", Object: Number(1)}, &Seeds{Agents: []AgentID{{1}}}, &NodeKey{NodeID: "n"},
-		&Computed{Of: KindTrust, Data: []byte{1}}, &Clock{}, &APIKey{ID: "root", Role: RoleAdmin}, &Predicate{Name: "p", Aliases: []string{"a", "b"}, Values: ValuesOne}} {
+		&Computed{Of: KindTrust, Data: []byte{1}}, &Clock{}, &APIKey{ID: "root", Role: RoleAdmin}, &Predicate{Name: "p", Aliases: []string{"a", "b"}, Values: ValuesOne},
+		&SignOut{Identity: "root", Through: 1, Sessions: []SessionRef{{ExpiresAt: 2}}}} {
 		record, err := e.MarshalBinary()
 		if err != nil {
 			f.Fatal(err)

@@ -35,12 +35,13 @@ const (
 	KindCorrection // Correction: a claim with supersessions, all or nothing; it exists in the log's commands only
 	KindErasure    // Erasure
 	KindTombstone  // Tombstone
+	KindSignOut    // SignOut
 )
 
 func (k Kind) String() string {
 	names := [...]string{"", "assertion", "vote", "epoch", "supersession", "endorsement", "source", "source_status",
 		"alias", "label", "seeds", "node_key", "trust", "truth", "clock", "cosignature", "api_key", "decision", "admitted", "predicate", "settlement", "correction",
-		"erasure", "tombstone"}
+		"erasure", "tombstone", "sign_out"}
 	if k > 0 && int(k) < len(names) {
 		return names[k]
 	}
@@ -50,7 +51,7 @@ func (k Kind) String() string {
 // ParseKind reads a kind by its name, as String writes it. The error is an
 // *Error with the code invalid_field.
 func ParseKind(s string) (Kind, error) {
-	for k := KindAssertion; k <= KindTombstone; k++ {
+	for k := KindAssertion; k <= KindSignOut; k++ {
 		if k != KindAdmitted && k != KindCorrection && k.String() == s {
 			return k, nil
 		}
@@ -62,6 +63,8 @@ func ParseKind(s string) (Kind, error) {
 // cluster that writes a lower one may not understand it.
 func FormatOf(e Entry) uint16 {
 	switch e := e.(type) {
+	case *SignOut:
+		return SignOutFormat
 	case *Erasure, *Tombstone:
 		return ErasureFormat
 	case *Predicate, *Settlement, *Correction:
@@ -181,6 +184,8 @@ func DecodeEntry(k Kind, record []byte) (Entry, error) {
 		e = new(Erasure)
 	case KindTombstone:
 		e = new(Tombstone)
+	case KindSignOut:
+		e = new(SignOut)
 	default:
 		return nil, &Error{Code: CodeRecordInvalid, Detail: fmt.Sprintf("no entry has the kind %s", k)}
 	}

@@ -14,6 +14,7 @@
 //     supersessions, sources, aliases, labels and the rest, found through one
 //     space of lookups (lookups.go). So a view can show what was known at any
 //     committed_at (history.go, rewind.go), and the feed is a walk.
+//   - The console sessions that were signed out, in one bounded record for each identity (signouts.go).
 //   - The list of contested questions, a hint that each node keeps for itself.
 //   - The running count, and a set digest (LtHash) of all records that does not
 //     depend on the order or the log they came through.

@@ -21,6 +21,10 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 	if e.Kind() == assertion.KindClock {
 		return cluster.Created, hash, nil // its commit time is all that it is
 	}
+	if ended, ok := e.(*assertion.SignOut); ok {
+		outcome, err := b.signOut(ended, c.At)
+		return outcome, hash, err
+	}
 	if refused, err := b.refuses(e, c); err != nil || refused {
 		return cluster.Erased, hash, err
 	}

@@ -375,30 +375,42 @@ func (v *View) NewestTrustChange() (p assertion.Position, err error) {
 
 // APIKeys returns the newest state of every API key, by id. Keys are not a
 // matter of what was known: it is the state of now.
-func (v *View) APIKeys() ([]*assertion.APIKey, error) { return v.apiKeys(lookup(aboutAPIKey)) }
+func (v *View) APIKeys() (newest []*assertion.APIKey, err error) {
+	states, err := v.APIKeyStates()
+	for i, state := range states {
+		if i+1 == len(states) || states[i+1].ID != state.ID {
+			newest = append(newest, state)
+		}
+	}
+	return newest, err
+}
+
+// APIKeyStates returns every state that an API key has had, by id and then by revision.
+func (v *View) APIKeyStates() ([]*assertion.APIKey, error) {
+	return v.apiKeyStates(lookup(aboutAPIKey))
+}
 
 // APIKey returns the newest state of one API key, or cluster.ErrNotFound.
 func (v *View) APIKey(id string) (*assertion.APIKey, error) {
-	keys, err := v.apiKeys(lookup(aboutAPIKey, []byte(id), zero))
+	states, err := v.apiKeyStates(lookup(aboutAPIKey, []byte(id), zero))
 	if err != nil {
 		return nil, err
 	}
-	if len(keys) == 0 {
+	if len(states) == 0 {
 		return nil, cluster.ErrNotFound
 	}
-	return keys[0], nil
+	return states[len(states)-1], nil
 }
 
-func (v *View) apiKeys(prefix []byte) (out []*assertion.APIKey, err error) {
+func (v *View) apiKeyStates(prefix []byte) ([]*assertion.APIKey, error) {
 	present := *v
 	present.known = nil
-	states, err := all[*assertion.APIKey](&present, prefix)
-	for i, state := range states {
-		if i+1 == len(states) || states[i+1].Entry.ID != state.Entry.ID {
-			out = append(out, state.Entry)
-		}
+	recorded, err := all[*assertion.APIKey](&present, prefix)
+	states := make([]*assertion.APIKey, len(recorded))
+	for i := range recorded {
+		states[i] = recorded[i].Entry
 	}
-	return out, err
+	return states, err
 }
 
 // NodeKeys returns every key that a node ever signed receipts with, by node and

@@ -33,6 +33,7 @@ const (
 	spaceDispute   = 'q' // question → its place in spaceContested
 	spaceWork      = 'u' // time, agent, nonce of a proof of work → tag of the request that used it
 	spaceTurn      = 'l' // log index of the first entry of a term → the term, and the entry before (terms.go)
+	spaceSignOut   = 'z' // identity → its console sessions that have ended (signouts.go)
 	spaceMeta      = 'x' // name → singleton
 )
 

@@ -186,7 +186,7 @@ func (n *Node) room(records [][]byte) error {
 
 // exempt tells whether all records are such as are written even if little space is
 // free, for they take little and are needed all the same: API keys (one may have
-// to be revoked), the status of sources and the decisions of reviewers (answers may
+// to be revoked) and sign-outs, the status of sources and the decisions of reviewers (answers may
 // have to leave something out), node keys, and the time that past states need.
 func exempt(records [][]byte) bool {
 	for _, record := range records {
@@ -198,7 +198,8 @@ func exempt(records [][]byte) bool {
 			return false
 		}
 		switch kind {
-		case assertion.KindAPIKey, assertion.KindNodeKey, assertion.KindClock, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindErasure:
+		case assertion.KindAPIKey, assertion.KindNodeKey, assertion.KindClock, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindErasure,
+			assertion.KindSignOut:
 		default:
 			return false
 		}
