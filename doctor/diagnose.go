@@ -380,12 +380,15 @@ func (d *Diagnosis) agreement(c *v1.Cluster) {
 	}
 }
 
+// NotExamined is the detail of the finding on a live member of which there is no Sighting.
+const NotExamined = "it was not examined itself"
+
 // unseen names the live members that nobody asked.
 func (d *Diagnosis) unseen(seen []Sighting, c *v1.Cluster) {
 	for _, m := range c.Members {
 		asked := slices.ContainsFunc(seen, func(s Sighting) bool { return s.Health != nil && s.Health.Node == m.Node })
 		if m.State == "alive" && m.Suffrage != "none" && !asked {
-			d.add("members", m.Node, Warn, "give its --url too, such as that of "+m.HTTPAddr, "it was not examined itself")
+			d.add("members", m.Node, Warn, "give its --url too, such as that of "+m.HTTPAddr, NotExamined)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -166,6 +167,8 @@ type Config struct {
 	Shared map[byte]gossip.Shared
 	// Derived, if not nil, takes part in the purge after an erasure.
 	Derived Derived
+	// Examine, if not nil, makes the report that Node.Examine fetches from this node.
+	Examine func(context.Context, *Node) ([]byte, error)
 
 	// DiskTimeout is how long a write to the disk may take until the disk counts as
 	// hung: the node then refuses writes and cuts itself off from the others, so

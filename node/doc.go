@@ -13,6 +13,8 @@
 //     and who votes; membership.go and suffrage.go make the changes, one at a time.
 //   - Write: write.go, propose.go. Read: read.go, readindex.go, leadershipcheck.go.
 //   - Purge erased content from the files: purge.go, purge_status.go.
+//   - Serve the console: signouts.go keeps sign-outs until the log takes them, and examine.go
+//     fetches the reports of other members.
 //   - Stop: stop.go, or failure.go.
 //
 // The disk, the log on it, whose the data is and what is done with it while the node does not

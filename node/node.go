@@ -74,6 +74,7 @@ type Node struct {
 	gate           raftGate
 	began          beginning
 	memories       memories
+	signOuts       signOuts
 	processes      processes
 	places         places
 	changes        memberChanges
@@ -183,6 +184,9 @@ func (n *Node) open() (err error) {
 	}
 	n.log = cfg.Logger.With("node", n.id)
 	if n.key, err = signingKey(cfg); err != nil {
+		return err
+	}
+	if err := n.loadSignOuts(); err != nil {
 		return err
 	}
 	n.disk = n.watchDisk()
@@ -342,6 +346,7 @@ func (n *Node) run() {
 	n.loops.Go(n.remember)
 	n.loops.Go(n.keepHistory)
 	n.loops.Go(n.registerKey)
+	n.loops.Go(n.keepPublishingSignOuts)
 	n.loops.Go(n.keepTrust)
 	n.loops.Go(n.keepTruth)
 	n.transport.Serve(rpcHandler{n})

@@ -20,8 +20,8 @@ import (
 	"github.com/stemedb/stemedb/node/identity"
 )
 
-// A node signs receipts with a key of its own. The seed lies in the data
-// directory and never leaves it; the public key is written to the log when the
+// A node signs receipts and console sessions with a key of its own. The seed lies in the
+// data directory and never leaves it; the public key is written to the log when the
 // node has joined, so that whoever holds the cluster's list of keys can check a
 // receipt without any node.
 

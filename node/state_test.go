@@ -170,8 +170,13 @@ func TestDamagedSmallFilesCostNothing(t *testing.T) {
 	member := c.nodes[0].member
 	cfg := &c.configs[0]
 	cfg.NodeID = "" // the data tells it
+	session := assertion.SessionRef{ExpiresAt: 1 << 40}
+	if err := c.nodes[0].SignOut(t.Context(), "ada", session); err != nil {
+		t.Fatal(err)
+	}
 	c.halt(0)
-	changeFiles(t, []string{filepath.Join(cfg.DataDir, identity.FileName), cfg.keyPath(), filepath.Join(cfg.DataDir, "committed")}, func(content []byte) []byte {
+	small := []string{filepath.Join(cfg.DataDir, identity.FileName), cfg.keyPath(), filepath.Join(cfg.DataDir, "committed"), filepath.Join(cfg.DataDir, signOutsFile)}
+	changeFiles(t, small, func(content []byte) []byte {
 		for i := range content {
 			content[i] ^= 0x95
 		}
@@ -184,6 +189,9 @@ func TestDamagedSmallFilesCostNothing(t *testing.T) {
 	c.start(0)
 	c.waitReady()
 	mustHold(t, c.nodes[0], cluster.Consistency{Level: cluster.Linearizable}, hashes)
+	if ended, err := c.nodes[0].SignedOut("ada", session); !ended || err != nil {
+		t.Errorf("a sign-out that was in the log is lost: %v", err)
+	}
 	if got := c.nodes[0]; got.member != member || got.id != "n0" {
 		t.Errorf("the member %s has become %s of the node %s", member, got.member, got.id)
 	}

@@ -72,6 +72,11 @@ func (c *Client) History(ctx context.Context, addr string, req HistoryRequest) (
 	return call[HistoryResponse](ctx, c, addr, methodHistory, &req)
 }
 
+// Examine asks the node at addr how it is doing.
+func (c *Client) Examine(ctx context.Context, addr string, req ExamineRequest) (ExamineResponse, error) {
+	return call[ExamineResponse](ctx, c, addr, methodExamine, &req)
+}
+
 // Join asks the leader at addr to make a node a member.
 func (c *Client) Join(ctx context.Context, addr string, req JoinRequest) (JoinResponse, error) {
 	return call[JoinResponse](ctx, c, addr, methodJoin, &req)

@@ -36,6 +36,8 @@ func (t *Transport) dispatch(ctx context.Context, method uint8, body []byte) (*b
 		return answer(ctx, t.codec, body, h.Term)
 	case methodHistory:
 		return answer(ctx, t.codec, body, h.History)
+	case methodExamine:
+		return answer(ctx, t.codec, body, h.Examine)
 	default:
 		return nil, &RemoteError{Code: CodeUnknownMethod, Message: fmt.Sprintf("this node does not know method %d: upgrade it", method)}
 	}

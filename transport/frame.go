@@ -30,6 +30,7 @@ const (
 	methodMember    uint8 = 6
 	methodTerm      uint8 = 7
 	methodHistory   uint8 = 8
+	methodExamine   uint8 = 9
 )
 
 // The code of a response is its status.

@@ -33,6 +33,8 @@ type Handler interface {
 	Term(ctx context.Context, req TermRequest) (TermResponse, error)
 	// History tells whether a node has the cluster's history; leader only.
 	History(ctx context.Context, req HistoryRequest) (HistoryResponse, error)
+	// Examine reports how this node is doing, for the console's cluster page.
+	Examine(ctx context.Context, req ExamineRequest) (ExamineResponse, error)
 	// Grant promises this node to one proposer of a new cluster.
 	Grant(ctx context.Context, req GrantRequest) (GrantResponse, error)
 }
@@ -167,6 +169,17 @@ type HistoryResponse struct {
 	// Wait says for what the asking node has to wait, "" if the cluster goes on without
 	// its history.
 	Wait string `cbor:"2,keyasint,omitempty"`
+}
+
+// ExamineRequest asks the node of a name, and no other at its address, for its report.
+type ExamineRequest struct {
+	ClusterID string `cbor:"1,keyasint,omitempty"`
+	NodeID    string `cbor:"2,keyasint,omitempty"`
+}
+
+// ExamineResponse carries the report, which is opaque to this package.
+type ExamineResponse struct {
+	Report []byte `cbor:"1,keyasint,omitempty"`
 }
 
 // JoinRequest asks the leader to make a node a member at an address. A newcomer

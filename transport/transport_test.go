@@ -34,6 +34,7 @@ type node struct {
 	grant     func(context.Context, GrantRequest) (GrantResponse, error)
 	member    func(context.Context, MemberRequest) (MemberResponse, error)
 	history   func(context.Context, HistoryRequest) (HistoryResponse, error)
+	examine   func(context.Context, ExamineRequest) (ExamineResponse, error)
 }
 
 func serve[Q, A any](ctx context.Context, req Q, f func(context.Context, Q) (A, error)) (A, error) {
@@ -58,6 +59,9 @@ func (n *node) Term(ctx context.Context, q TermRequest) (TermResponse, error) {
 }
 func (n *node) History(ctx context.Context, q HistoryRequest) (HistoryResponse, error) {
 	return serve(ctx, q, n.history)
+}
+func (n *node) Examine(ctx context.Context, q ExamineRequest) (ExamineResponse, error) {
+	return serve(ctx, q, n.examine)
 }
 func (n *node) Join(ctx context.Context, q JoinRequest) (JoinResponse, error) {
 	return serve(ctx, q, n.join)
@@ -102,6 +106,7 @@ func TestEveryMethodCarriesItsMessages(t *testing.T) {
 	}
 	forwarded := cluster.WriteResult{Index: 1 << 60, Results: []cluster.Result{{Outcome: 1, Hash: assertion.Hash{1, 2}}, {Outcome: 4, Hash: assertion.Hash{31: 9}}}}
 	history := HistoryResponse{Same: true, Wait: "for b"}
+	examined := ExamineResponse{Report: []byte("well")}
 	var got []any
 	keep := func(v any) { got = append(got, v) }
 	server := listen(t, Config{}, &node{
@@ -128,6 +133,7 @@ func TestEveryMethodCarriesItsMessages(t *testing.T) {
 			keep(q)
 			return judged, nil
 		},
+		examine: func(_ context.Context, q ExamineRequest) (ExamineResponse, error) { keep(q); return examined, nil },
 	})
 	client, ctx := listen(t, Config{}, nil).Client(), t.Context()
 	sent := []any{
@@ -139,8 +145,9 @@ func TestEveryMethodCarriesItsMessages(t *testing.T) {
 		JoinRequest{NodeID: "a", ClusterAddr: "h:9", ClusterID: "c1", CommandFormat: 2},
 		GrantRequest{Proposer: "a", Member: "b"},
 		MemberRequest{ClusterID: "c1", Action: ActionRemove, NodeID: "b", ClusterAddr: "h:9", Force: true, RequestID: "r"},
+		ExamineRequest{ClusterID: "c1", NodeID: "b"},
 	}
-	want := []any{hello, forwarded, ReadIndexResponse{Index: 9}, TermResponse{Term: 3}, history, JoinResponse{ClusterID: "c1", Index: 12}, GrantResponse{}, judged}
+	want := []any{hello, forwarded, ReadIndexResponse{Index: 9}, TermResponse{Term: 3}, history, JoinResponse{ClusterID: "c1", Index: 12}, GrantResponse{}, judged, examined}
 	for i := range sent {
 		var answer any
 		var err error
@@ -155,6 +162,8 @@ func TestEveryMethodCarriesItsMessages(t *testing.T) {
 			answer, err = client.Term(ctx, server.Addr(), req)
 		case HistoryRequest:
 			answer, err = client.History(ctx, server.Addr(), req)
+		case ExamineRequest:
+			answer, err = client.Examine(ctx, server.Addr(), req)
 		case JoinRequest:
 			answer, err = client.Join(ctx, server.Addr(), req)
 		case GrantRequest:
