@@ -39,7 +39,7 @@ func (s *Server) cors(next echo.HandlerFunc) echo.HandlerFunc {
 		}
 		origin := request.Header.Get("Origin")
 		switch {
-		case origin == "", !every && !slices.Contains(s.config.AllowedOrigins, origin):
+		case origin == "", !s.allowsOrigin(origin):
 			return next(c)
 		case every:
 			origin = "*"

@@ -133,6 +133,8 @@ func trustSettings() []Setting {
 			Help: "Certificate (PEM, with its chain) for HTTPS. Needs http-tls-key. `stemedb certs` makes one. Without it, HTTP is not encrypted. Changed files take effect without a restart."},
 		{Name: "http-tls-key", Kind: Path, set: text(func(s *Server) *string { return &s.HTTPTLSKey }),
 			Help: "Private key of http-tls-cert (PEM)."},
+		{Name: "allowed-hosts", Kind: List, set: list(func(s *Server) *[]string { return &s.AllowedHosts }),
+			Help: "Comma-separated host names (stemedb.test), without ports, that the node answers to besides localhost and loopback addresses. `*`: any. Health probes accept any name. Default: none for a node on loopback without authentication, and any for other nodes."},
 		{Name: "allowed-origins", Kind: List, set: list(func(s *Server) *[]string { return &s.AllowedOrigins }),
 			Help: "Comma-separated origins (https://app.example.com) whose pages may use the API from a browser. `*`: any. Default: none."},
 		{Name: "trusted-proxies", Kind: List, set: setTrustedProxies,

@@ -13,6 +13,7 @@ import (
 	"net/netip"
 	"net/url"
 	"os"
+	"regexp"
 	"strings"
 	"time"
 
@@ -46,6 +47,7 @@ type Server struct {
 	HTTPCertificate *certs.Pair
 	// NodeCertificate is that of Node.TLS, nil without.
 	NodeCertificate *certs.Pair
+	AllowedHosts    []string
 	AllowedOrigins  []string
 	TrustedProxies  []netip.Prefix
 	MaxConnections  int
@@ -145,6 +147,7 @@ func (s *Server) finish() error {
 	s.Node.TLS, err = s.loadTLS()
 	add(err)
 	add(s.loadHTTPCertificate())
+	add(s.checkHosts())
 	add(s.checkOrigins())
 	add(s.loadGossipKeys())
 	add(s.loadRootAPIKey())
@@ -199,6 +202,39 @@ func (s *Server) HTTPTLS() *tls.Config {
 		return nil
 	}
 	return &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: s.HTTPCertificate.GetCertificate}
+}
+
+// checkHosts refuses what can never be the name in a request's Host, and a "*" that hides
+// among others.
+func (s *Server) checkHosts() error {
+	var errs []error
+	for _, host := range s.AllowedHosts {
+		_, err := netip.ParseAddr(host)
+		switch {
+		case host == "*" && len(s.AllowedHosts) > 1:
+			errs = append(errs, errors.New(`allowed-hosts: "*" allows every name, which makes the others meaningless: give one or the other`))
+		case host != "*" && err != nil && !hostName.MatchString(host):
+			errs = append(errs, fmt.Errorf("allowed-hosts: %q is not a host name: give a name or an IP address without scheme, port or wildcard, as in stemedb.test", host))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+var hostName = regexp.MustCompile(`^[\w-]+(\.[\w-]+)*\.?$`)
+
+// HostNames are the names besides those of loopback that a node answers to, given the address
+// that it listens on; nil if it answers to any. A node without authentication on loopback is
+// protected by nothing but being hard to reach, so it always checks the name.
+func (s *Server) HostNames(listening net.Addr) []string {
+	ip, _, _ := net.SplitHostPort(listening.String())
+	if len(s.AllowedHosts) == 0 && (s.AuthEnabled || !isLoopback(ip)) {
+		return nil
+	}
+	names := append([]string{}, s.AllowedHosts...)
+	if own, _, _ := net.SplitHostPort(s.HTTPAddr); own != "" && !net.ParseIP(own).IsUnspecified() {
+		names = append(names, own)
+	}
+	return names
 }
 
 // checkOrigins refuses what no browser sends as an origin, and a "*" that hides

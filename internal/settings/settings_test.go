@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/netip"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -248,6 +250,34 @@ func TestGossipKeyForms(t *testing.T) {
 	}
 	if _, _, err := resolve(t, []string{"--data-dir=x", "--gossip-key-file=" + writeFile(t, "empty", " \n")}, nil); err == nil {
 		t.Error("an empty key file leaves gossip unprotected without a word")
+	}
+}
+
+func TestWhichNodesCheckTheHostName(t *testing.T) {
+	for _, tc := range []struct {
+		flags     []string
+		listening string
+		want      []string // nil: any name is answered
+	}{
+		{nil, "127.0.0.1:1", []string{"127.0.0.1"}},
+		{[]string{"--allowed-hosts=a.test,::2"}, "127.0.0.1:1", []string{"a.test", "::2", "127.0.0.1"}},
+		{[]string{"--allow-insecure", "--http-addr=laptop:1"}, "127.0.1.1:1", []string{"laptop"}},
+		{[]string{"--auth-enabled"}, "127.0.0.1:1", nil},
+		{[]string{"--allow-insecure", "--http-addr=0.0.0.0:1"}, "[::]:1", nil},
+		{[]string{"--allow-insecure", "--http-addr=0.0.0.0:1", "--allowed-hosts=a.test"}, "[::]:1", []string{"a.test"}},
+	} {
+		_, s, err := resolve(t, append(tc.flags, "--data-dir=x"), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := s.HostNames(net.TCPAddrFromAddrPort(netip.MustParseAddrPort(tc.listening))); !reflect.DeepEqual(got, tc.want) {
+			t.Errorf("%q: %q, want %q", tc.flags, got, tc.want)
+		}
+	}
+	for _, hosts := range []string{"a.test:80", "http://a.test", "*.test", "*,a.test", "a.test/"} {
+		if _, _, err := resolve(t, []string{"--data-dir=x", "--allowed-hosts=" + hosts}, nil); err == nil || !strings.Contains(err.Error(), "allowed-hosts") {
+			t.Errorf("%s: %v", hosts, err)
+		}
 	}
 }
 
