@@ -59,13 +59,9 @@ func (s *Server) authorize(c *call, r *route) error {
 	if s.config.Auth.open(r.access) {
 		return nil
 	}
-	secret := presented(c.Request())
-	if secret == "" {
-		return &fault{code: v1.CodeAPIKeyMissing, field: v1.HeaderAPIKey, detail: "the request has no API key", fix: "send one in " + v1.HeaderAPIKey + ", or as Authorization: Bearer"}
-	}
-	key, err := s.Identify(c.Request().Context(), secret)
+	key, err := s.identify(c.Request())
 	if err != nil {
-		return keyFault(err)
+		return err
 	}
 	c.key = key
 	s.config.LastUsed.Use(key.ID, s.config.Now())
@@ -86,10 +82,8 @@ func (s *Server) stillAllowed(c *call) error {
 	if c.key == nil {
 		return nil
 	}
-	if _, err := s.Identify(c.Request().Context(), presented(c.Request())); err != nil {
-		return keyFault(err)
-	}
-	return nil
+	_, err := s.identify(c.Request())
+	return err
 }
 
 // presented is the secret that a request brings, "" if none.
@@ -112,6 +106,8 @@ func keyFault(err error) error {
 		f.code, f.fix = v1.CodeAPIKeyRevoked, "ask an administrator for a new key"
 	case errors.Is(err, auth.ErrExpiredKey):
 		f.code, f.fix = v1.CodeAPIKeyExpired, "use the newer secret, or ask an administrator for a new key"
+	case errors.Is(err, auth.ErrNoSession):
+		f.code, f.field, f.fix = v1.CodeAPIKeyMissing, "", "sign in again"
 	case !errors.Is(err, auth.ErrUnknownKey):
 		return err
 	}
@@ -220,7 +216,7 @@ func (s *Server) standing(ctx context.Context) (*standing, error) {
 	}
 	now := &standing{at: time.Now()} // before the view, which may be older than the time after it
 	err := s.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
-		keys, err := v.APIKeys()
+		keys, err := v.APIKeyStates()
 		if err != nil {
 			return err
 		}

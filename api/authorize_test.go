@@ -137,25 +137,6 @@ func TestANewSecretWorksAtOnce(t *testing.T) {
 	refused(t, f.do(http.MethodGet, "/v1/lenses", "", "X-API-Key: "+wrong), http.StatusUnauthorized, v1.CodeAPIKeyUnknown)
 }
 
-func TestASessionOfANewSecretOpensAtOnce(t *testing.T) {
-	f := guarded(t)
-	secret, err := auth.NewSecret("elsewhere")
-	if err != nil {
-		t.Fatal(err)
-	}
-	session, err := auth.SealSession(secret, now+60)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := f.server.OpenSession(t.Context(), session); !errors.Is(err, auth.ErrNoSession) {
-		t.Fatalf("before the key exists: %v", err)
-	}
-	f.record(&assertion.APIKey{ID: "elsewhere", Revision: 1, Role: assertion.RoleReadOnly, Secret: auth.HashSecret(secret)})
-	if got, err := f.server.OpenSession(t.Context(), session); err != nil || got != secret {
-		t.Errorf("a session of the new secret: %v", err)
-	}
-}
-
 func TestASecretThatWasReplacedEndsWhenTheNewOneIsUsed(t *testing.T) {
 	f := guarded(t)
 	answers := func(secret string) int { return f.do(http.MethodGet, "/v1/lenses", "", "X-API-Key: "+secret).Code }
@@ -178,7 +159,7 @@ func TestAnImpossibleKeyIDIsNotLookedUp(t *testing.T) {
 		if _, err := f.server.Identify(t.Context(), "stemedb_"+id+"_x"); !errors.Is(err, auth.ErrUnknownKey) {
 			t.Errorf("a secret of %q: %v", id, err)
 		}
-		if _, err := f.server.OpenSession(t.Context(), id+".x"); !errors.Is(err, auth.ErrNoSession) {
+		if _, _, err := f.server.OpenSession(t.Context(), id+".x"); !errors.Is(err, auth.ErrNoSession) {
 			t.Errorf("a session of %q: %v", id, err)
 		}
 	}

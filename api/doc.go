@@ -17,7 +17,9 @@
 //   - Problems: each error becomes an HTTP answer in one place, by one table of
 //     codes.
 //   - The bounds of the port: time-outs, sizes, and how many connections may be
-//     open. Which pages of other origins may use the API.
+//     open. Which pages of other origins may use the API, and which host names and
+//     origins reach anything on the port (guard.go).
+//   - Which console sessions are valid (sessions.go). Their requests act as an API key.
 //   - Request ids, the access log and the metrics of HTTP and queries.
 //
 // # Invariants

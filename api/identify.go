@@ -3,8 +3,10 @@ package api
 import (
 	"context"
 	"errors"
+	"net/http"
 	"time"
 
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/auth"
 	"github.com/stemedb/stemedb/cluster"
@@ -23,14 +25,20 @@ func (s *Server) Identify(ctx context.Context, secret string) (key *assertion.AP
 	return key, err
 }
 
-// OpenSession returns the secret in a token of auth.SealSession. No route of the API
-// accepts such a token.
-func (s *Server) OpenSession(ctx context.Context, token string) (secret string, err error) {
-	err = s.askKeys(ctx, auth.IDOfSession(token), func(ring *auth.Keyring) (err error) {
-		secret, err = ring.OpenSession(token, s.now())
-		return err
-	})
-	return secret, err
+// identify returns the API key that a request acts as: that of its console session, or of the
+// secret that it brings.
+func (s *Server) identify(r *http.Request) (key *assertion.APIKey, err error) {
+	if session, ok := r.Context().Value(sessionKey{}).(*auth.Session); ok {
+		key, err = s.resume(r.Context(), session)
+	} else if secret := presented(r); secret != "" {
+		key, err = s.Identify(r.Context(), secret)
+	} else {
+		return nil, &fault{code: v1.CodeAPIKeyMissing, field: v1.HeaderAPIKey, detail: "the request has no API key", fix: "send one in " + v1.HeaderAPIKey + ", or as Authorization: Bearer"}
+	}
+	if err != nil {
+		return nil, keyFault(err)
+	}
+	return key, nil
 }
 
 // askKeys asks the keyring about a secret of the key id. Clients use a secret as soon as they have
@@ -41,7 +49,7 @@ func (s *Server) askKeys(ctx context.Context, id string, ask func(*auth.Keyring)
 		return err
 	}
 	err = ask(standing.ring)
-	if unknown := errors.Is(err, auth.ErrUnknownKey) || errors.Is(err, auth.ErrNoSession); !unknown || !auth.PossibleID(id) {
+	if !errors.Is(err, auth.ErrUnknownKey) || !auth.PossibleID(id) {
 		return err
 	}
 	if err := s.catchUp(ctx, id, standing.ring.Revision(id)); err != nil {

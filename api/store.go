@@ -55,6 +55,11 @@ type Store interface {
 	//
 	// Errors: ErrMinIndex if ctx ends first, ErrFailed.
 	WaitApplied(ctx context.Context, index uint64) error
+	// SignOut ends a console session of an identity: on this node at once, and on the others
+	// as soon as the log can take it. It needs no leader.
+	SignOut(ctx context.Context, identity string, session assertion.SessionRef) error
+	// SignedOut reports whether a session has ended so. Errors: ErrFailed.
+	SignedOut(identity string, session assertion.SessionRef) (bool, error)
 	// Sign signs a message with the node's key, and names the key.
 	Sign(message []byte) (key assertion.AgentID, signature assertion.SignatureBytes)
 }
@@ -171,6 +176,8 @@ type History interface {
 	// APIKeys returns the newest state of every API key, by id, whatever time the
 	// view is of.
 	APIKeys() ([]*assertion.APIKey, error)
+	// APIKeyStates returns every state that an API key has had, by id and then by revision.
+	APIKeyStates() ([]*assertion.APIKey, error)
 	// APIKey returns the newest state of one key, or cluster.ErrNotFound.
 	APIKey(id string) (*assertion.APIKey, error)
 	// Subjects returns up to limit subjects that begin with a prefix, and the

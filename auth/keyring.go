@@ -25,20 +25,32 @@ var (
 
 // Keyring identifies requests by the keys of one state of the cluster. It does
 // not change.
-type Keyring struct{ keys map[string]*assertion.APIKey }
+type Keyring struct {
+	// states are those of each key, the newest last. Sessions refer to earlier ones.
+	states map[string][]*assertion.APIKey
+}
 
-// NewKeyring makes the ring of the newest states of all keys.
-func NewKeyring(keys []*assertion.APIKey) *Keyring {
-	r := &Keyring{keys: make(map[string]*assertion.APIKey, len(keys))}
-	for _, k := range keys {
-		r.keys[k.ID] = k
+// NewKeyring makes the ring of the states of all keys. Those of one key are in the order of
+// their revisions.
+func NewKeyring(states []*assertion.APIKey) *Keyring {
+	r := &Keyring{states: make(map[string][]*assertion.APIKey, len(states))}
+	for _, k := range states {
+		r.states[k.ID] = append(r.states[k.ID], k)
 	}
 	return r
 }
 
+func (r *Keyring) newest(id string) (key *assertion.APIKey, known bool) {
+	states := r.states[id]
+	if len(states) == 0 {
+		return nil, false
+	}
+	return states[len(states)-1], true
+}
+
 // Revision is that of the key with an id, 0 if there is none.
 func (r *Keyring) Revision(id string) uint64 {
-	if key, known := r.keys[id]; known {
+	if key, known := r.newest(id); known {
 		return key.Revision
 	}
 	return 0
@@ -51,8 +63,12 @@ func (r *Keyring) Identify(secret string, now uint64) (*assertion.APIKey, error)
 	if len(secret) > maxSecret {
 		return nil, ErrUnknownKey
 	}
-	presented := HashSecret(secret)
-	key, known := r.keys[IDOf(secret)]
+	return r.identify(IDOf(secret), HashSecret(secret), now)
+}
+
+// identify is Identify for the hash of a secret.
+func (r *Keyring) identify(id string, presented assertion.Hash, now uint64) (*assertion.APIKey, error) {
+	key, known := r.newest(id)
 	if !known {
 		key = new(assertion.APIKey) // compared all the same: what it costs tells nothing
 	}

@@ -1,74 +1,116 @@
 package auth
 
 import (
-	"crypto/aes"
-	"crypto/cipher"
+	"crypto/ed25519"
+	"crypto/rand"
 	"encoding/base64"
-	"encoding/binary"
 	"errors"
-	"strings"
+	"fmt"
+	"slices"
 
-	"github.com/zeebo/blake3"
+	"github.com/fxamacker/cbor/v2"
 
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// ErrNoSession means that a session token has expired, or is not one of this cluster.
+// ErrNoSession means that a session has expired, was signed out, or is not one of this cluster.
 var ErrNoSession = errors.New("the session has ended")
 
-const sessionContext = "stemedb 2026 console session v1"
+// sessionContext keeps the signature of a session apart from all else that a node signs.
+const sessionContext = "stemedb 2026 console session v2"
 
-// SealSession makes a token that stands for an API key until a time, unix seconds.
-//
-// The token is the secret, encrypted under a key derived from its hash. Every node has
-// that hash, so sessions need no shared state. The token alone does not reveal the
-// secret, and the hash alone, as found in a backup, cannot make a token.
-func SealSession(secret string, until uint64) (string, error) {
-	aead, err := sessionCipher(HashSecret(secret))
-	if err != nil {
-		return "", err
-	}
-	plain := append(binary.BigEndian.AppendUint64(nil, until), secret...)
-	return IDOf(secret) + "." + base64.RawURLEncoding.EncodeToString(aead.Seal(nil, nil, plain, nil)), nil
+// Session says who has signed in to the console, and what they may do until when. Nothing
+// in it is derived from a secret, so its token need not be encrypted.
+type Session struct {
+	Ref assertion.SessionRef `cbor:"1,keyasint"`
+	// Identity is who has signed in. After a sign-in with an API key it is the key's id.
+	Identity      string         `cbor:"2,keyasint"`
+	Role          assertion.Role `cbor:"3,keyasint"`
+	SubjectPrefix string         `cbor:"4,keyasint,omitempty"`
+	// KeyRevision is the revision that the API key had at the sign-in, or 0 if the session
+	// rests on no key. PreviousSecret says that the older of its two secrets was given.
+	KeyRevision    uint64 `cbor:"5,keyasint,omitempty"`
+	PreviousSecret bool   `cbor:"6,keyasint,omitempty"`
 }
 
-// IDOfSession is the id of the API key that a token of SealSession names.
-func IDOfSession(token string) string {
-	id, _, _ := strings.Cut(token, ".")
-	return id
-}
-
-// OpenSession returns the secret in a token of SealSession, or ErrNoSession. Whether
-// that secret is still valid is for Identify to say.
-func (r *Keyring) OpenSession(token string, now uint64) (string, error) {
-	id, encoded, _ := strings.Cut(token, ".")
-	sealed, err := base64.RawURLEncoding.DecodeString(encoded)
-	key, known := r.keys[id]
-	if err != nil || !known {
-		return "", ErrNoSession
-	}
-	for _, hash := range []*assertion.Hash{&key.Secret, key.Previous} {
-		if hash == nil {
-			continue
-		}
-		aead, err := sessionCipher(*hash)
-		if err != nil {
-			return "", err
-		}
-		plain, err := aead.Open(nil, nil, sealed, nil)
-		if err == nil && len(plain) > 8 && now < binary.BigEndian.Uint64(plain) {
-			return string(plain[8:]), nil
-		}
-	}
-	return "", ErrNoSession
-}
-
-func sessionCipher(hash assertion.Hash) (cipher.AEAD, error) {
-	var key [32]byte
-	blake3.DeriveKey(sessionContext, hash[:], key[:])
-	block, err := aes.NewCipher(key[:])
+// SignIn makes a session for the holder of a secret. Times are unix seconds, and the errors
+// are those of Identify.
+func (r *Keyring) SignIn(secret string, now, until uint64) (*Session, error) {
+	key, err := r.Identify(secret, now)
 	if err != nil {
 		return nil, err
 	}
-	return cipher.NewGCMWithRandomNonce(block)
+	s := &Session{
+		Ref: assertion.SessionRef{ExpiresAt: until}, Identity: key.ID, Role: key.Role, SubjectPrefix: key.SubjectPrefix,
+		KeyRevision: key.Revision, PreviousSecret: HashSecret(secret) != key.Secret,
+	}
+	if _, err := rand.Read(s.Ref.ID[:]); err != nil {
+		return nil, fmt.Errorf("make the id of a session: %w", err)
+	}
+	return s, nil
+}
+
+// Resume returns the API key that the requests of a session act as. A session that rests on
+// a key lasts as long as the secret that it was opened with is valid, and has the lower of
+// its own role and the key's present one.
+//
+// Errors: ErrNoSession, and those of Identify.
+func (r *Keyring) Resume(s *Session, now uint64) (*assertion.APIKey, error) {
+	if now >= s.Ref.ExpiresAt {
+		return nil, ErrNoSession
+	}
+	if s.KeyRevision == 0 {
+		return &assertion.APIKey{ID: s.Identity, Name: s.Identity, Role: s.Role, SubjectPrefix: s.SubjectPrefix}, nil
+	}
+	states := r.states[s.Identity]
+	at := slices.IndexFunc(states, func(k *assertion.APIKey) bool { return k.Revision == s.KeyRevision })
+	if at < 0 {
+		return nil, ErrUnknownKey
+	}
+	given := &states[at].Secret
+	if s.PreviousSecret {
+		given = states[at].Previous
+	}
+	if given == nil {
+		return nil, ErrNoSession
+	}
+	key, err := r.identify(s.Identity, *given, now)
+	if err != nil {
+		return nil, err
+	}
+	acting := *key
+	acting.Role = min(key.Role, s.Role)
+	return &acting, nil
+}
+
+// Token returns what a browser keeps of a session: the public key of the node that vouches
+// for it, that node's signature, and the session. It is valid in one cluster only. A backup
+// holds no private key of a node, so it does not help to make a token.
+func (s *Session) Token(clusterID string, sign func([]byte) (assertion.AgentID, assertion.SignatureBytes)) (string, error) {
+	payload, err := cbor.Marshal(s)
+	if err != nil {
+		return "", fmt.Errorf("encode a session: %w", err)
+	}
+	signer, signature := sign(sessionMessage(clusterID, payload))
+	return base64.RawURLEncoding.EncodeToString(slices.Concat(signer[:], signature[:], payload)), nil
+}
+
+// ReadToken returns the session in a token and the key that has signed it, or ErrNoSession.
+// Anybody can sign a token, so the caller must check that the signer is a node of the cluster.
+func ReadToken(token, clusterID string) (_ *Session, signer assertion.AgentID, _ error) {
+	const head = ed25519.PublicKeySize + ed25519.SignatureSize
+	raw, err := base64.RawURLEncoding.Strict().DecodeString(token)
+	if err != nil || len(raw) < head {
+		return nil, signer, ErrNoSession
+	}
+	signer = assertion.AgentID(raw)
+	signature, payload, s := raw[len(signer):head], raw[head:], new(Session)
+	if !ed25519.Verify(signer[:], sessionMessage(clusterID, payload), signature) || cbor.Unmarshal(payload, s) != nil {
+		return nil, signer, ErrNoSession
+	}
+	return s, signer, nil
+}
+
+func sessionMessage(clusterID string, payload []byte) []byte {
+	return append([]byte(sessionContext+"\x00"+clusterID+"\x00"), payload...)
 }

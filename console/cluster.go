@@ -8,9 +8,7 @@ import (
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/doctor"
-	"github.com/stemedb/stemedb/internal/inprocess"
 )
 
 const (
@@ -49,10 +47,18 @@ func (c *Console) clusterPage(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	seen := c.examine(v, cluster)
+	seen, failed := c.examine(v, cluster)
+	if err := failed[cluster.Node]; err != nil {
+		return nil, err
+	}
 	ctx, cancel := context.WithTimeout(v.ctx, peerTimeout)
 	defer cancel()
 	diagnosis := doctor.Diagnose(ctx, seen)
+	for i := range diagnosis {
+		if f := &diagnosis[i]; f.Detail == doctor.NotExamined && failed[f.About] != nil {
+			f.Detail, f.Fix = fmt.Sprintf("%s: %v", f.Detail, failed[f.About]), "open this page on that node, or run `stemectl doctor` with its --url"
+		}
+	}
 
 	view := clusterView{Cluster: cluster, Worst: diagnosis.Worst(), Backups: backupsOf(seen, v.now)}
 	byVerdict := map[string]doctor.Diagnosis{}
@@ -70,49 +76,39 @@ func (c *Console) clusterPage(v *visit) (*page, error) {
 	return p, nil
 }
 
-// examine looks at this node in process, and at the other live members over HTTP with the
-// visitor's key. Nodes need not reach each other's HTTP ports, so one that does not
-// answer is left out, and doctor reports it as not examined.
-func (c *Console) examine(v *visit, cluster *v1.Cluster) []doctor.Sighting {
-	own := doctor.Look(v.ctx, v.api, 0, inprocess.Client(c.config.API, v.r))
-	own.URL = scheme(v.encrypted()) + v.r.Host // how exposed it is depends on how it is reached
-
+// examine asks this node and the other live members for their reports, this node's first. It
+// also returns why a member gave none, by name.
+func (c *Console) examine(v *visit, cluster *v1.Cluster) (seen []doctor.Sighting, failed map[string]error) {
+	names := []string{cluster.Node}
+	for _, member := range cluster.Members {
+		if member.Node != cluster.Node && member.State == "alive" && member.Suffrage != "none" {
+			names = append(names, member.Node)
+		}
+	}
 	ctx, cancel := context.WithTimeout(v.ctx, peerTimeout)
 	defer cancel()
-	peers := make([]doctor.Sighting, len(cluster.Members))
-	var looking sync.WaitGroup
-	for i, member := range cluster.Members {
-		if member.Node == cluster.Node || member.State != "alive" || member.Suffrage == "none" {
-			continue
+	sightings, errs := make([]doctor.Sighting, len(names)), make([]error, len(names))
+	var asking sync.WaitGroup
+	for i, name := range names {
+		asking.Go(func() {
+			asked := time.Now()
+			var report *doctor.Report
+			if report, errs[i] = c.config.Examine(ctx, name); errs[i] == nil {
+				sightings[i] = report.Sighting(asked, time.Now())
+			}
+		})
+	}
+	asking.Wait()
+	sightings[0].URL = scheme(v.encrypted()) + v.r.Host // how exposed it is depends on how it is reached
+	failed = map[string]error{}
+	for i, name := range names {
+		if errs[i] != nil {
+			failed[name] = errs[i]
+		} else {
+			seen = append(seen, sightings[i])
 		}
-		looking.Go(func() { peers[i] = c.examinePeer(ctx, v, member) })
 	}
-	looking.Wait()
-	seen := []doctor.Sighting{own}
-	for _, peer := range peers {
-		if peer.Health != nil {
-			seen = append(seen, peer)
-		}
-	}
-	return seen
-}
-
-// examinePeer sends the visitor's key only once the address has answered with the member's
-// name: from this machine, an advertised address may lead to some other service.
-func (c *Console) examinePeer(ctx context.Context, v *visit, member v1.Member) doctor.Sighting {
-	endpoint := scheme(v.r.TLS != nil) + member.HTTPAddr
-	anonymous, err := client.New([]string{endpoint}, client.WithHTTPClient(c.config.Peers), client.WithAttempts(1))
-	if err != nil {
-		return doctor.Sighting{}
-	}
-	if health, err := anonymous.Health(ctx, 0); err != nil || health.Node != member.Node {
-		return doctor.Sighting{}
-	}
-	peer, err := v.client(endpoint, c.config.Peers)
-	if err != nil {
-		return doctor.Sighting{}
-	}
-	return doctor.Look(ctx, peer, 0, c.config.Peers)
+	return seen, failed
 }
 
 // merged joins findings that differ only in their node.

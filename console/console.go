@@ -6,20 +6,25 @@ import (
 	"log/slog"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/klauspost/compress/gzhttp"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/doctor"
 )
 
 // API is the node's HTTP API, with what the console needs to sign people in.
 type API interface {
 	http.Handler
-	// Identify returns the API key that a secret belongs to.
-	Identify(ctx context.Context, secret string) (*assertion.APIKey, error)
-	// OpenSession returns the secret in a token of auth.SealSession.
-	OpenSession(ctx context.Context, token string) (string, error)
+	// SignIn returns the token of a new session for the holder of an API key's secret.
+	SignIn(ctx context.Context, secret string, lifetime time.Duration) (token string, err error)
+	// OpenSession returns the API key that a token stands for, and the API as that session
+	// may use it.
+	OpenSession(ctx context.Context, token string) (*assertion.APIKey, http.Handler, error)
+	// SignOut ends the session of a token, if there is one.
+	SignOut(ctx context.Context, token string) error
 	// ChargeOnce makes all reads under a context count as one against the limits.
 	ChargeOnce(ctx context.Context) context.Context
 	// HandOver makes a query under a context store its answer instead of sending it.
@@ -31,9 +36,9 @@ type Config struct {
 	API API
 	// AuthEnabled says that the API demands keys, so visitors must sign in.
 	AuthEnabled bool
-	// Peers reaches the HTTP ports of the other members, for the cluster page.
-	Peers  *http.Client
-	Logger *slog.Logger
+	// Examine asks a member, which may be this node, for its report over the node port.
+	Examine func(ctx context.Context, node string) (*doctor.Report, error)
+	Logger  *slog.Logger
 	// TempDir is where uploaded files are unpacked; empty for the system's folder.
 	TempDir string
 }
@@ -64,6 +69,7 @@ func New(config Config) (*Console, error) {
 		method, path, _ := strings.Cut(route, " ")
 		mux.Handle(method+" "+scriptAPI+path, http.StripPrefix(scriptAPI, http.HandlerFunc(c.forward)))
 	}
+	// Browsers add the cookie by themselves, so not even the origins that may use the API may post here.
 	protection := http.NewCrossOriginProtection()
 	protection.SetDenyHandler(c.public(refuse(http.StatusForbidden,
 		"The request came from another site, so nothing was changed. Open the console and try again there.")))
@@ -108,7 +114,7 @@ func (c *Console) routes() map[string]http.Handler {
 
 		"GET /console/sign-in":       c.public(c.signInPage),
 		"POST /console/sign-in":      c.public(c.signIn),
-		"POST /console/sign-out":     c.public(signOut),
+		"POST /console/sign-out":     c.public(c.signOut),
 		"GET /console/static/{name}": http.HandlerFunc(serveStatic),
 		"GET /console/{$}":           http.RedirectHandler("/", http.StatusSeeOther),
 		"/console/":                  c.public(refuse(http.StatusNotFound, "The console has no page at this address.")),

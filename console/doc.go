@@ -1,9 +1,11 @@
 // Package console serves the web pages for people who check claims, at / and below
 // /console/. docs/console.md describes them.
 //
-// The console is a client of the API. It calls the API's handler in process with the
-// visitor's key, so it cannot show or change anything that the key could not. It holds no
-// state: sessions and the time of the last visit are cookies that any node can read.
+// The console is a client of the API. It calls the API's handler in process, in the
+// visitor's session, so it cannot show or change anything that the visitor's key could not.
+// The cluster page also asks the members for their reports, once the API has shown the visitor
+// the cluster. The console holds no state: sessions and the time of the last visit are cookies
+// that any node can read.
 //
 // A page is a function from a [visit] to a [page], in a file named like its template.
 // console.go lists the routes, actions.go has the plain forms, and script.go the routes
@@ -14,5 +16,6 @@
 //     inside an element that isolates its direction.
 //   - There is no inline script or style. Pictures are SVG, placed by attributes.
 //   - A page makes a bounded number of reads, because they are charged as one.
+//   - The secret of an API key is used to sign in, and is neither kept nor passed on.
 //   - A signing key must never reach the server.
 package console

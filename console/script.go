@@ -25,13 +25,11 @@ var scriptRoutes = []string{
 	"GET /v1/watch",
 }
 
-// forward hands a request of the script to the API, with the session's key.
+// forward hands a request of the script to the API, in the visitor's session.
 func (c *Console) forward(w http.ResponseWriter, r *http.Request) {
-	secret, _, err := c.session(r)
+	_, api, err := c.session(r)
 	if err == nil {
-		r = r.Clone(r.Context())
-		r.Header.Set(v1.HeaderAPIKey, secret)
-		c.config.API.ServeHTTP(w, r)
+		api.ServeHTTP(w, r)
 		return
 	}
 	problem := v1.Problem{Status: http.StatusServiceUnavailable, Code: v1.CodeRecovering, Fix: "try again in a moment"}

@@ -1,7 +1,9 @@
 package console
 
 import (
+	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/url"
 	"path"
@@ -17,17 +19,13 @@ const (
 	sessionLifetime = 12 * time.Hour
 )
 
-// session returns the API key that a request is signed in with, and its secret.
-func (c *Console) session(r *http.Request) (string, *assertion.APIKey, error) {
+// session returns the API key that a request is signed in as, nil if the node demands none,
+// and the API as that visitor may use it.
+func (c *Console) session(r *http.Request) (*assertion.APIKey, http.Handler, error) {
 	if !c.config.AuthEnabled {
-		return "", nil, nil
+		return nil, c.config.API, nil
 	}
-	secret, err := c.config.API.OpenSession(r.Context(), cookie(r, sessionCookie))
-	if err != nil {
-		return "", nil, err
-	}
-	key, err := c.config.API.Identify(r.Context(), secret)
-	return secret, key, err
+	return c.config.API.OpenSession(r.Context(), cookie(r, sessionCookie))
 }
 
 // signedOut tells a missing or invalid key from a node that cannot check keys yet.
@@ -51,8 +49,7 @@ func (c *Console) signIn(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	secret := strings.TrimSpace(form.Get("key"))
-	_, err = c.config.API.Identify(v.ctx, secret)
+	token, err := c.config.API.SignIn(v.ctx, strings.TrimSpace(form.Get("key")), sessionLifetime)
 	if signedOut(err) {
 		c.config.Logger.InfoContext(v.ctx, "a sign-in to the console was refused", "remote", v.r.RemoteAddr, "error", err)
 		view := signInView{Back: v.Here(), Problem: sentence(err.Error())}
@@ -61,15 +58,16 @@ func (c *Console) signIn(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	token, err := auth.SealSession(secret, uint64(v.now.Add(sessionLifetime).Unix()))
-	if err != nil {
-		return nil, err
-	}
 	v.setCookie(sessionCookie, token, sessionLifetime)
 	return v.redirect(v.Here())
 }
 
-func signOut(v *visit) (*page, error) {
+// signOut keeps the cookie if the session could not be ended, so that the visitor can try again.
+func (c *Console) signOut(v *visit) (*page, error) {
+	// The session is to end even if the visitor closes the browser at once.
+	if err := c.config.API.SignOut(context.WithoutCancel(v.ctx), cookie(v.r, sessionCookie)); err != nil {
+		return nil, fmt.Errorf("you are not signed out yet: %w", err)
+	}
 	v.deleteCookie(sessionCookie)
 	return v.redirect("/console/sign-in")
 }

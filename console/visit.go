@@ -29,7 +29,6 @@ type visit struct {
 
 	server API
 	api    *client.Client // nil unless the visitor is let in
-	secret string
 	// Key is the visitor's API key, nil if the node demands none.
 	Key *assertion.APIKey
 	// Leaderless says that the page shows this node's own state, which may be behind.
@@ -73,15 +72,17 @@ func (c *Console) public(build pageFunc) http.Handler {
 
 // page serves a page to those who are signed in, and sends others to do so.
 func (c *Console) page(build pageFunc) http.Handler {
-	return c.public(func(v *visit) (_ *page, err error) {
-		v.secret, v.Key, err = c.session(v.r)
+	return c.public(func(v *visit) (*page, error) {
+		key, api, err := c.session(v.r)
 		if signedOut(err) {
 			return v.redirect(address("/console/sign-in", "back", v.Here()))
 		}
 		if err != nil {
 			return nil, err
 		}
-		if v.api, err = v.client(inprocess.URL, inprocess.Client(c.config.API, v.r)); err != nil {
+		v.Key = key
+		v.api, err = client.New([]string{inprocess.URL}, client.WithHTTPClient(inprocess.Client(api, v.r)), client.WithAttempts(attempts))
+		if err != nil {
 			return nil, err
 		}
 		health, err := v.api.Health(v.ctx, 0)
@@ -95,11 +96,6 @@ func (c *Console) page(build pageFunc) http.Handler {
 		}
 		return p, err
 	})
-}
-
-func (v *visit) client(endpoint string, via *http.Client) (*client.Client, error) {
-	return client.New([]string{endpoint},
-		client.WithHTTPClient(via), client.WithAPIKey(v.secret), client.WithAttempts(attempts))
 }
 
 // consistency is linearizable for the first read of a page. That brings this node up to

@@ -1,41 +1,68 @@
 package main
 
 import (
-	"crypto/x509"
+	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
-	"os"
+	"strings"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/common/expfmt"
 
 	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/console"
 	"github.com/stemedb/stemedb/doctor"
+	"github.com/stemedb/stemedb/node"
 )
 
 // console makes the web pages.
 func (p *process) console(server *api.Server) (*console.Console, error) {
-	roots, err := p.peerAuthorities()
-	if err != nil {
-		return nil, err
-	}
 	return console.New(console.Config{
-		API: server, AuthEnabled: p.settings.AuthEnabled, Peers: doctor.HTTPClient(roots), Logger: p.log,
+		API: server, AuthEnabled: p.settings.AuthEnabled, Examine: p.examine, Logger: p.log,
 		TempDir: p.settings.Node.DataDir, // the only writable folder in a container
 	})
 }
 
-// peerAuthorities may have signed the HTTP certificates of the other members: those of
-// the system, and the cluster's own. nil means those of the system alone.
-func (p *process) peerAuthorities() (*x509.CertPool, error) {
-	if p.settings.HTTPCertificate == nil || p.settings.TLSCA == "" {
-		return nil, nil
+// examine asks a member for its report, for the cluster page.
+func (p *process) examine(ctx context.Context, name string) (*doctor.Report, error) {
+	n := p.node.Load()
+	if n == nil {
+		return nil, errors.New("this node is still opening its state")
 	}
-	own, err := os.ReadFile(p.settings.TLSCA)
+	raw, err := n.Examine(ctx, name)
 	if err != nil {
-		return nil, fmt.Errorf("read tls-ca: %w", err)
+		return nil, err
 	}
-	roots, err := x509.SystemCertPool()
-	if err != nil {
-		roots = x509.NewCertPool()
+	report := new(doctor.Report)
+	if err := json.Unmarshal(raw, report); err != nil {
+		return nil, fmt.Errorf("read the report of %s: %w", name, err)
 	}
-	roots.AppendCertsFromPEM(own)
-	return roots, nil
+	return report, nil
+}
+
+// reporter returns the function by which this node answers examine.
+func (p *process) reporter(httpAddr string, metrics prometheus.Gatherer) func(context.Context, *node.Node) ([]byte, error) {
+	url := "http://" + httpAddr
+	if p.settings.HTTPCertificate != nil {
+		url = "https://" + httpAddr
+	}
+	return func(ctx context.Context, n *node.Node) ([]byte, error) {
+		families, err := metrics.Gather()
+		if err != nil {
+			return nil, fmt.Errorf("gather the metrics: %w", err)
+		}
+		var text strings.Builder
+		for _, family := range families {
+			if _, err := expfmt.MetricFamilyToText(&text, family); err != nil {
+				return nil, fmt.Errorf("write the metrics: %w", err)
+			}
+		}
+		s := store{n}
+		return json.Marshal(doctor.Report{
+			URL: url, Health: s.Health(ctx), Ready: s.Ready(ctx), Cluster: s.Cluster(ctx),
+			Metrics: text.String(), Open: !p.settings.AuthEnabled, Clock: time.Now(),
+		})
+	}
 }

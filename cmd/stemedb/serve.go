@@ -67,6 +67,7 @@ type process struct {
 	log      *slog.Logger
 	web      *http.Server
 	webEnded chan error
+	node     atomic.Pointer[node.Node] // nil until it has started
 	search   *search.Index
 	signals  chan os.Signal
 	// again is why the node has to start over, nil while it has not. signalled is true
@@ -126,6 +127,7 @@ func (p *process) serve(ctx context.Context) error {
 	config.NoFsync = noFsync
 	config.NoReadIndex = noReadIndex
 	config.Shared = shared
+	config.Examine = p.reporter(config.HTTPAdvertise, registry)
 	files := &derived{dir: config.DataDir, log: p.log, opened: make(chan struct{})}
 	config.Derived = files
 	config.Tracer = traces.tracer
@@ -142,6 +144,7 @@ func (p *process) serve(ctx context.Context) error {
 		}
 		return &exitcode.Error{Code: code, Err: errors.Join(err, p.web.Close())}
 	}
+	p.node.Store(n)
 	p.startSearch(n, registry)
 	server.UseSearch(p.search)
 	served, endRootKey := p.ensureRootKey(ctx, n)
@@ -204,7 +207,7 @@ func (p *process) listen(server *api.Server) (net.Addr, error) {
 		return nil, fmt.Errorf("listen for HTTP: %w: stop what uses the port, or give another --http-addr", err)
 	}
 	p.web = server.HTTPServer(p.settings.HTTPAddr)
-	p.web.Handler = handler
+	p.web.Handler = server.Guard(handler, p.settings.HostNames(listener.Addr()))
 	p.webEnded = make(chan error, 1)
 	serve := p.web.Serve
 	if p.web.TLSConfig = p.settings.HTTPTLS(); p.web.TLSConfig != nil {

@@ -101,6 +101,14 @@ func TestTheClusterPageAsNodesFail(t *testing.T) {
 	}
 	await("/console/cluster", "3 of 3 voters answer").shows("Runbook: certificate-expiry")
 	await("/console/cluster", "held everything on").in("nodes").shows("leader", "follower", "agrees", "free")
+	for _, node := range s.Nodes {
+		if strings.Contains(s.Log(node), `"route":"/metrics"`) {
+			t.Errorf("the page has asked %s at its HTTP port", node.Name)
+		}
+	}
+	if nodes := text(b.open("/console/cluster").in("nodes").root); strings.Count(nodes, " free") != 3 {
+		t.Errorf("the disks of all nodes should be shown: %s", nodes)
+	}
 
 	s.Kill(leader)
 	await("/console/cluster", "2 of 3 voters answer").click("Runbook: node-down").status(http.StatusOK).shows("stemectl")

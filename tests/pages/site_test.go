@@ -33,6 +33,21 @@ type site struct {
 
 func start(t testing.TB, nodes int, settings ...string) *site {
 	t.Helper()
+	s := prepare(t, nodes, settings...)
+	s.run()
+	return s
+}
+
+func (s *site) run() {
+	s.t.Helper()
+	s.must(nil, s.Cluster.Cluster.Start())
+	s.WaitReady()
+	s.WaitNodeKeys()
+}
+
+// prepare makes a site whose nodes do not run yet.
+func prepare(t testing.TB, nodes int, settings ...string) *site {
+	t.Helper()
 	all := map[string]string{"auth-enabled": "true", "root-api-key": rootKey}
 	for pair := range slices.Chunk(settings, 2) {
 		all[pair[0]] = pair[1]
@@ -43,7 +58,7 @@ func start(t testing.TB, nodes int, settings ...string) *site {
 		s.roots, err = client.ReadRootCAs(all["tls-ca"])
 		s.must(nil, err)
 	}
-	s.Cluster = clustertest.Start(t, clustertest.Options{Nodes: nodes, Settings: all, RootCAs: s.roots})
+	s.Cluster = clustertest.New(t, clustertest.Options{Nodes: nodes, Settings: all, RootCAs: s.roots})
 	s.api, err = client.New(s.URLs(), client.WithAPIKey(rootKey), client.WithRootCAs(s.roots))
 	s.must(nil, err)
 	t.Cleanup(s.api.Close)
@@ -124,6 +139,7 @@ func (b *browser) send(method, path, body string, headers ...string) *page {
 	for pair := range slices.Chunk(headers, 2) {
 		request.Header.Set(pair[0], pair[1])
 	}
+	request.Host = request.Header.Get("Host")
 	response, err := b.http.Do(request)
 	b.must(nil, err)
 	defer response.Body.Close()

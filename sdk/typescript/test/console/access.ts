@@ -37,6 +37,13 @@ export const access: Scenarios = {
     await visitor.follow("Sign out");
     await visitor.open("/");
     await visitor.sees("h1", "Sign in");
+
+    await page.context().addCookies(cookies); // as somebody would who had copied them
+    for (const node of site.cluster.nodes) {
+      visitor.origin = node.url;
+      await visitor.open("/console/work");
+      await visitor.sees("h1", "Sign in");
+    }
   },
 
   async "a form on another origin changes nothing"(t, site) {
@@ -53,6 +60,15 @@ export const access: Scenarios = {
     const [response] = await Promise.all([visitor.page.waitForResponse(/settle/), visitor.click("Go")]);
     assert.equal(response.status(), 403);
     assert.equal((await site.db.skeptic(question)).settled, undefined);
+
+    // The API refuses the origin too, before it asks for a key.
+    await visitor.page.goto(elsewhere);
+    await visitor.page.evaluate(
+      (url) => document.forms[0]?.setAttribute("action", url),
+      `${site.cluster.url}/v1/cluster/purge`,
+    );
+    const [purge] = await Promise.all([visitor.page.waitForResponse(/purge/), visitor.click("Go")]);
+    assert.equal(purge.status(), 403);
   },
 
   async "roles and scopes hold"(t, site) {

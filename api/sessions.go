@@ -1,0 +1,146 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/cluster"
+)
+
+// No route accepts the token of a session. The console calls the methods in this file, and
+// its requests reach the routes in process, with the session in their context.
+type sessionKey struct{}
+
+// errUnknownSigner is the refusal of a token that no member is known to have signed.
+var errUnknownSigner = fmt.Errorf("%w: the node that opened it is no member of the cluster", auth.ErrNoSession)
+
+// SignIn returns the token of a new session for the holder of a secret. It writes nothing,
+// so it needs no leader. Its errors are those of Identify.
+func (s *Server) SignIn(ctx context.Context, secret string, lifetime time.Duration) (token string, err error) {
+	var session *auth.Session
+	err = s.askKeys(ctx, auth.IDOf(secret), func(ring *auth.Keyring) (err error) {
+		session, err = ring.SignIn(secret, s.now(), s.now()+uint64(lifetime.Seconds()))
+		return err
+	})
+	if err != nil {
+		return "", err
+	}
+	store, err := s.store()
+	if err != nil {
+		return "", err
+	}
+	return session.Token(store.Cluster(ctx).ClusterID, store.Sign)
+}
+
+// OpenSession returns the API key that a token stands for, and the API as that session may
+// use it. Its errors are those of auth.Keyring.Resume, or say that the node cannot tell yet.
+func (s *Server) OpenSession(ctx context.Context, token string) (*assertion.APIKey, http.Handler, error) {
+	store, err := s.store()
+	if err != nil {
+		return nil, nil, err
+	}
+	session, err := s.verifyToken(ctx, store, token)
+	if err != nil {
+		return nil, nil, err
+	}
+	key, err := s.resume(ctx, session)
+	if err != nil {
+		return nil, nil, err
+	}
+	return key, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		s.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), sessionKey{}, session)))
+	}), nil
+}
+
+// SignOut ends the session of a token, if there is one. After an error the session may
+// still be valid.
+func (s *Server) SignOut(ctx context.Context, token string) error {
+	store, err := s.store()
+	if err != nil {
+		return err
+	}
+	session, err := s.verifyToken(ctx, store, token)
+	switch {
+	case errors.Is(err, errUnknownSigner) && store.Health(ctx).Leader == "":
+		return fmt.Errorf("%w: this node does not know the node that opened the session", cluster.ErrNoLeader)
+	case errors.Is(err, auth.ErrNoSession):
+		return nil
+	case err != nil:
+		return err
+	}
+	return store.SignOut(ctx, session.Identity, session.Ref)
+}
+
+// verifyToken returns the session in a token that a member of the cluster has signed. If there
+// is a leader, this node first catches up with it, so that a sign-in, a sign-out or a change
+// of the key that another node has just answered counts here too.
+func (s *Server) verifyToken(ctx context.Context, store Store, token string) (*auth.Session, error) {
+	standing, err := s.standing(ctx)
+	if err != nil {
+		return nil, err
+	}
+	status := store.Cluster(ctx)
+	session, signer, err := auth.ReadToken(token, status.ClusterID)
+	if err != nil {
+		return nil, err
+	}
+	if status.Leader != "" {
+		if err := s.catchUp(ctx, session.Identity, standing.ring.Revision(session.Identity)); err != nil {
+			return nil, err
+		}
+	}
+	return session, s.checkSigner(ctx, store, signer)
+}
+
+// checkSigner accepts the newest key of each member. The log also lists the keys of nodes that
+// were removed or replaced, but their disks may be anywhere by now.
+func (s *Server) checkSigner(ctx context.Context, store Store, signer assertion.AgentID) error {
+	newest := map[string]assertion.AgentID{}
+	err := s.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
+		keys, err := v.NodeKeys()
+		for _, k := range keys {
+			newest[k.Entry.NodeID] = k.Entry.Key
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	signed := func(m v1.Member) bool {
+		key, known := newest[m.Node]
+		return known && key == signer && m.Suffrage != "none"
+	}
+	if slices.ContainsFunc(store.Cluster(ctx).Members, signed) {
+		return nil
+	}
+	if own, _ := store.Sign(nil); own == signer { // it is not in the log before there was a leader
+		return nil
+	}
+	return errUnknownSigner
+}
+
+// resume returns the API key that a verified session acts as now.
+func (s *Server) resume(ctx context.Context, session *auth.Session) (*assertion.APIKey, error) {
+	standing, err := s.standing(ctx)
+	if err != nil {
+		return nil, err
+	}
+	store, err := s.store()
+	if err != nil {
+		return nil, err
+	}
+	switch ended, err := store.SignedOut(session.Identity, session.Ref); {
+	case err != nil:
+		return nil, err
+	case ended:
+		return nil, auth.ErrNoSession
+	}
+	return standing.ring.Resume(session, s.now())
+}

@@ -1,0 +1,97 @@
+package api_test
+
+import (
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+)
+
+func (s *store) SignOut(ctx context.Context, identity string, session assertion.SessionRef) error {
+	_, err := s.Write(ctx, cluster.Caller{}, &assertion.SignOut{Identity: identity, Sessions: []assertion.SessionRef{session}})
+	return err
+}
+
+func (s *store) SignedOut(identity string, session assertion.SessionRef) (bool, error) {
+	v, err := s.db.View()
+	if err != nil {
+		return false, err
+	}
+	defer v.Close()
+	return v.SignedOut(identity, session)
+}
+
+// Whoever has a backup knows everything that goes into a token but a member's private key.
+func TestOnlyMembersVouchForSessions(t *testing.T) {
+	f := guarded(t)
+	status := f.store.Cluster(t.Context())
+	member := status.Members[0].Node
+	f.record(&assertion.NodeKey{NodeID: member, Key: claimtest.Agent("replaced disk")},
+		&assertion.NodeKey{NodeID: member, Key: claimtest.Agent("member")}, &assertion.NodeKey{NodeID: "gone", Key: claimtest.Agent("removed node")})
+	session := auth.Session{Ref: assertion.SessionRef{ExpiresAt: now + 60}, Identity: auth.RootID, Role: assertion.RoleAdmin, KeyRevision: 1}
+	for signer, want := range map[string]error{"member": nil, "stranger": auth.ErrNoSession, "replaced disk": auth.ErrNoSession, "removed node": auth.ErrNoSession} {
+		token, err := session.Token(status.ClusterID, func(message []byte) (assertion.AgentID, assertion.SignatureBytes) {
+			return claimtest.Agent(signer), assertion.SignatureBytes(ed25519.Sign(claimtest.Key(signer), message))
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, _, err := f.server.OpenSession(t.Context(), token); !errors.Is(err, want) {
+			t.Errorf("signed by a %s: %v, want %v", signer, err, want)
+		}
+	}
+}
+
+// Another node has just made a key and a session, while this one still holds the keys from before.
+func TestASessionOfANewKeyOpensAtOnce(t *testing.T) {
+	f := guarded(t)
+	session := auth.Session{Ref: assertion.SessionRef{ExpiresAt: now + 60}, Identity: "elsewhere", Role: assertion.RoleReadOnly, KeyRevision: 1}
+	token, err := session.Token(f.store.Cluster(t.Context()).ClusterID, f.store.Sign)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err := f.server.OpenSession(t.Context(), token); !errors.Is(err, auth.ErrUnknownKey) {
+		t.Fatalf("before the key exists: %v", err)
+	}
+	f.record(&assertion.APIKey{ID: "elsewhere", Revision: 1, Role: assertion.RoleReadOnly})
+	if _, _, err := f.server.OpenSession(t.Context(), token); err != nil {
+		t.Errorf("once it exists: %v", err)
+	}
+}
+
+func TestEveryRequestOfASessionIsChecked(t *testing.T) {
+	f := guarded(t)
+	made := f.newKey(v1.KeyRequest{Name: "Ada", Role: assertion.RoleAdmin})
+	token, err := f.server.SignIn(t.Context(), made.Secret, time.Hour)
+	if err != nil {
+		t.Fatal(err)
+	}
+	key, handler, err := f.server.OpenSession(t.Context(), token)
+	if err != nil || key.ID != made.ID || key.Name != "Ada" {
+		t.Fatalf("the session acts as %+v, %v", key, err)
+	}
+	listKeys := func(when string, want int) {
+		t.Helper()
+		w := httptest.NewRecorder()
+		handler.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/v1/keys", nil))
+		if w.Code != want {
+			t.Errorf("%s: status %d, want %d", when, w.Code, want)
+		}
+	}
+	listKeys("signed in", http.StatusOK)
+	read[v1.KeyResponse](t, f.do(http.MethodPatch, "/v1/keys/"+made.ID, `{"role":"write"}`, jsonType, "X-API-Key: "+rootSecret), http.StatusOK)
+	listKeys("with a lowered role", http.StatusForbidden)
+	if err := f.server.SignOut(t.Context(), token); err != nil {
+		t.Fatal(err)
+	}
+	listKeys("signed out", http.StatusUnauthorized)
+}

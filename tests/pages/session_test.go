@@ -1,0 +1,148 @@
+package pages
+
+import (
+	"bytes"
+	"encoding/hex"
+	"io"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/tests/clustertest"
+)
+
+// copied returns another browser with the same session, as somebody has who stole the cookie.
+func (b *browser) copied() *browser {
+	address, err := url.Parse(b.node)
+	b.must(nil, err)
+	other := b.visitor()
+	other.http.Jar.SetCookies(address, b.http.Jar.Cookies(address))
+	return other
+}
+
+func (b *browser) at(n *clustertest.Node) *browser {
+	b.node = n.URL
+	return b
+}
+
+// answer is the status of a read in the browser's session.
+func (b *browser) answer() int { return b.open("/console/api/v1/query?consistency=local").StatusCode }
+
+func (b *browser) signOut() { b.open("/console/key").press("Sign out").shows("Sign in") }
+
+func TestSigningOutEndsEveryCopyOfASession(t *testing.T) {
+	t.Parallel()
+	s := start(t, 3)
+	b, colleague := s.signIn(rootKey), s.signIn(rootKey)
+	thief := b.copied()
+	for _, n := range s.Nodes {
+		thief.at(n).open("/console/work").shows("Work to do")
+	}
+	watch, err := thief.http.Get(thief.node + "/console/api/v1/watch")
+	s.must(nil, err)
+	defer watch.Body.Close()
+
+	b.at(s.Followers()[0]).signOut()
+	for _, n := range s.Nodes { // without waiting
+		if got, other := thief.at(n).answer(), colleague.at(n).answer(); got != http.StatusUnauthorized || other != http.StatusOK {
+			t.Errorf("%s answers the ended session with %d, and another one of the same key with %d", n.Name, got, other)
+		}
+	}
+	s.dispute("afterwards")
+	if sent, _ := io.ReadAll(watch.Body); watch.StatusCode != http.StatusOK || bytes.Contains(sent, []byte("afterwards")) {
+		t.Errorf("the watch of the ended session: %s, %s", watch.Status, sent)
+	}
+}
+
+// Sessions can be made with the private key of a node, so it must not be in the state, which is
+// what snapshots and backups hold.
+func TestTheKeyThatSignsSessionsStaysInItsFile(t *testing.T) {
+	t.Parallel()
+	s := start(t, 1)
+	s.signIn(rootKey).signOut()
+	s.Stop(s.Nodes[0])
+	keyFile := filepath.Join(s.Nodes[0].DataDir, "node.key")
+	text, err := os.ReadFile(keyFile)
+	s.must(nil, err)
+	text = bytes.TrimSpace(text)
+	seed, err := hex.DecodeString(string(text))
+	s.must(nil, err)
+	s.must(nil, filepath.WalkDir(s.Dir, func(path string, file os.DirEntry, err error) error {
+		if err != nil || file.IsDir() || path == keyFile {
+			return err
+		}
+		content, err := os.ReadFile(path)
+		if bytes.Contains(content, seed) || bytes.Contains(content, text) || bytes.Contains(content, []byte(rootKey)) {
+			t.Errorf("%s holds the node's key or the API key", path)
+		}
+		return err
+	}))
+}
+
+func TestSessionsDuringAnUpgradeAndWithoutALeader(t *testing.T) {
+	t.Parallel()
+	s := prepare(t, 3, "raft-heartbeat-timeout", "1s", "raft-election-timeout", "1s", "raft-leader-lease", "800ms")
+	first, second, old := s.Nodes[0], s.Nodes[1], s.Nodes[2]
+	old.Binary = clustertest.ReleasedBinary(t, "stemedb")
+	s.run()
+
+	// The log cannot take a sign-out yet.
+	b := s.signIn(rootKey)
+	early := b.copied()
+	s.WaitFor("the page to tell of the old node", func() bool { return b.open("/console/cluster").has("it runs an older version") })
+	if nodes := text(b.open("/console/cluster").in("nodes").root); strings.Count(nodes, " free") != 2 {
+		t.Errorf("the disks of two nodes should be shown: %s", nodes)
+	}
+	b.signOut()
+	if here, there := early.at(first).answer(), early.at(second).answer(); here != http.StatusUnauthorized || there != http.StatusOK {
+		t.Errorf("before the format is raised, the node of the sign-out answers %d and the other one %d", here, there)
+	}
+
+	// The node restarts alone.
+	s.KillAll()
+	s.must(nil, first.Start())
+	s.WaitFor("the node to show its sign-in page", func() bool {
+		response, err := b.http.Get(first.URL + "/console/key")
+		return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
+	})
+	b, staying := s.signIn(rootKey), s.signIn(rootKey)
+	b.open("/console/cluster").shows("This node has no leader").in("nodes").shows(" free")
+	leaderless := b.copied()
+	b.signOut()
+	for name, ended := range map[string]*browser{"before the restart": early, "without a leader": leaderless} {
+		if got := ended.at(first).answer(); got != http.StatusUnauthorized {
+			t.Errorf("a session that was signed out %s is answered with %d", name, got)
+		}
+	}
+
+	old.Binary = first.Binary
+	s.must(nil, second.Start())
+	s.must(nil, old.Start())
+	s.WaitReady()
+	s.WaitFor("the format to be raised", func() bool { _, err := s.api.RaiseFormat(t.Context()); return err == nil })
+	for _, n := range s.Nodes {
+		s.WaitFor("the sign-outs to reach "+n.Name, func() bool {
+			return early.at(n).answer() == http.StatusUnauthorized && leaderless.at(n).answer() == http.StatusUnauthorized &&
+				staying.at(n).answer() == http.StatusOK
+		})
+	}
+}
+
+func TestANodeWithoutKeysObeysNoOtherSite(t *testing.T) {
+	t.Parallel()
+	s := start(t, 1, "auth-enabled", "false", "allowed-hosts", "notes.test")
+	s.dispute("diary")
+	b := s.visitor()
+	for _, path := range []string{"/", "/console/work", "/console/api/v1/query", "/v1/export", "/mcp", "/metrics"} {
+		b.send(http.MethodGet, path, "", "Host", "rebound.example").status(http.StatusForbidden).shows("STEMEDB_ALLOWED_HOSTS").lacks("diary")
+	}
+	b.send(http.MethodGet, "/readyz", "", "Host", "rebound.example").status(http.StatusOK)
+	b.send(http.MethodGet, "/", "", "Host", "notes.test:8443").status(http.StatusOK).shows("diary")
+	for _, path := range []string{"/v1/cluster/purge", "/v1/erasures", "/console/settle", "/console/api/v1/vote", "/mcp"} {
+		b.send(http.MethodPost, path, "", "Origin", "https://other.example").status(http.StatusForbidden).shows("STEMEDB_ALLOWED_ORIGINS")
+	}
+	b.send(http.MethodPost, "/v1/cluster/purge", "", "Origin", b.node).status(http.StatusOK)
+}
