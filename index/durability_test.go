@@ -36,17 +36,18 @@ func reference(t *testing.T, claims int) *View {
 }
 
 func TestACrashLeavesAConsistentPrefix(t *testing.T) {
+	const flushed, later = 500, 1200 // the later claims fill several memtables
 	for seed := range uint64(5) {
 		fs := vfs.NewCrashableMem()
 		db, err := Open("db", Options{FS: fs, MemTableBytes: 256 << 10})
 		if err != nil {
 			t.Fatal(err)
 		}
-		fill(t, db, 0, 3000, 100, plain)
+		fill(t, db, 0, flushed, 100, plain)
 		if err := db.Flush(); err != nil {
 			t.Fatal(err)
 		}
-		fill(t, db, 3000, 2000, 100, plain)
+		fill(t, db, flushed, later, 100, plain)
 		after := fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50, RNG: rand.New(rand.NewPCG(seed, 1))})
 		if err := db.Close(); err != nil {
 			t.Fatal(err)
@@ -61,8 +62,8 @@ func TestACrashLeavesAConsistentPrefix(t *testing.T) {
 		}
 		// The batches hold 100 claims each, and the k-th has the log index 100(k-1)+1.
 		held := int(v.Applied().Index) + 99
-		if v.Count() != uint64(held) || held < 3000 {
-			t.Errorf("seed %d: applied %d with %d claims, at least the flushed 3000 were promised", seed, v.Applied().Index, v.Count())
+		if v.Count() != uint64(held) || held < flushed {
+			t.Errorf("seed %d: applied %d with %d claims, at least the flushed %d were promised", seed, v.Applied().Index, v.Count(), flushed)
 		}
 		want := reference(t, held)
 		if v.Digest() != want.Digest() {

@@ -59,6 +59,7 @@ func (c *testCluster) config(i, expect int, tweak func(int, *Config)) Config {
 	// A standstill of the machine is to elect no other leader.
 	cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLease = 2*time.Second, 2*time.Second, 2*time.Second
 	cfg.Stabilization = 200 * time.Millisecond
+	cfg.CommitInterval = 25 * time.Millisecond // an idle cluster takes less processor time than with the default
 	cfg.SyncInterval = 50 * time.Millisecond
 	cfg.TrustInterval = 50 * time.Millisecond
 	cfg.TruthInterval = time.Hour // tests that learn say so

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -95,7 +96,9 @@ func TestAStateWithoutItsLogIsRecovered(t *testing.T) {
 	for name, started := range map[string]bool{"set aside": true, "before a start": false} {
 		for _, older := range []bool{true, false} {
 			t.Run(fmt.Sprintf("%s, older copy %v", name, older), func(t *testing.T) {
-				c := startCluster(t, 1, nil)
+				c := startCluster(t, 1, func(_ int, cfg *Config) { // each start waits for an election, which a single node cannot lose
+					cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLease = 200*time.Millisecond, 200*time.Millisecond, 200*time.Millisecond
+				})
 				hashes := write(t, c.leader(), 0, 5)
 				cfg := &c.configs[0]
 				c.halt(0)

@@ -31,6 +31,8 @@ const (
 	stopTime = 30 * time.Second
 	// shownLines is how much of each node's output a failed test shows.
 	shownLines = 80
+	// fetchedClaims is how many claims MustHold always fetches one by one.
+	fetchedClaims = 50
 )
 
 // Node is a node of a cluster; see localcluster.Node.
@@ -71,10 +73,13 @@ type Cluster struct {
 // calm are settings with which nothing happens to a cluster but what the test does:
 // no score and no model is learnt from what it writes, and a machine that stands
 // still for two seconds elects no other leader. Newcomers become voters soon.
+// The leader repeats its commit index less often than by default, because those messages
+// take about half of the processor time of an idle cluster.
 var calm = map[string]string{
 	"autopilot-stabilization-time": "1s",
 	"trust-interval":               "1h", "truth-interval": "1h",
 	"raft-heartbeat-timeout": "3s", "raft-election-timeout": "3s", "raft-leader-lease": "2400ms",
+	"raft-commit-interval": "25ms",
 }
 
 // single are settings of one node alone, which has nobody to elect but itself: it need
@@ -404,8 +409,28 @@ func (c *Cluster) WaitEqual() State {
 }
 
 // MustHold fails the test unless a node serves every claim at the given
-// consistency.
+// consistency. It first fetches the last claims, which a node that is behind would lack.
+// A request for each of the others would take longer than most tests, so it looks for
+// them in the list of all claims, and fetches only those that are not listed.
 func (c *Cluster) MustHold(n *Node, want client.Consistency, hashes []assertion.Hash) {
+	c.t.Helper()
+	split := max(0, len(hashes)-fetchedClaims)
+	c.mustFetch(n, want, hashes[split:])
+	if split == 0 {
+		return
+	}
+	listed := map[assertion.Hash]bool{}
+	for claim, err := range c.Client(n).All(c.t.Context(), client.Query{Limit: v1.MaxLimit, Consistency: want}) {
+		if err != nil {
+			c.t.Fatalf("%s does not list its claims: %v", n.Name, err)
+		}
+		listed[claim.Hash] = true
+	}
+	c.mustFetch(n, want, slices.DeleteFunc(slices.Clone(hashes[:split]), func(h assertion.Hash) bool { return listed[h] }))
+}
+
+// mustFetch asks a node for each of the claims, and fails the test if one is missing.
+func (c *Cluster) mustFetch(n *Node, want client.Consistency, hashes []assertion.Hash) {
 	c.t.Helper()
 	db := c.Client(n)
 	missing := 0

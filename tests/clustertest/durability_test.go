@@ -100,8 +100,12 @@ var canTrace = sync.OnceValue(func() bool { return exec.Command("strace", "-o", 
 
 // traceSyncs is put before a node's command line to write its syncs to its
 // tracePath. -D keeps the node the process that is started; -y names the files.
+//
+// The seccomp filter lets all other system calls pass at full speed, but strace only relies
+// on it once a thread has made a traced call. So sigaltstack, with which every thread of a
+// Go program begins, is traced too.
 func traceSyncs(dir string, n *Node) []string {
-	return []string{"strace", "-D", "-f", "-y", "-e", "trace=fdatasync,fsync", "-o", tracePath(dir, n)}
+	return []string{"strace", "-D", "-f", "--seccomp-bpf", "-y", "-e", "trace=fdatasync,fsync,sigaltstack", "-o", tracePath(dir, n)}
 }
 
 func tracePath(dir string, n *Node) string { return filepath.Join(dir, n.Name+".strace") }

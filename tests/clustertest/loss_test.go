@@ -39,12 +39,13 @@ func leaderKilledDuringIngestion(t *testing.T, settings map[string]string) {
 	c := Start(t, Options{Settings: settings})
 	leader := c.Leader()
 	killed := sync.OnceFunc(func() { c.Kill(leader) })
-	hashes := c.Load(c.Client(), 0, 1500, 8, func(n int) {
-		if n == 400 {
+	const claims = 500
+	hashes := c.Load(c.Client(), 0, claims, 8, func(n int) {
+		if n == claims/2 {
 			killed()
 		}
 	})
-	if leader.Running() || len(hashes) != 1500 {
+	if leader.Running() || len(hashes) != claims {
 		t.Fatalf("%d acknowledged, the leader runs: %v", len(hashes), leader.Running())
 	}
 	for _, n := range c.Running() {
@@ -52,8 +53,8 @@ func leaderKilledDuringIngestion(t *testing.T, settings map[string]string) {
 	}
 	c.Restart(leader)
 	c.MustHold(leader, client.Consistency{}, hashes)
-	if s := c.WaitEqual(); s.Count != 1500 {
-		t.Errorf("%d claims, want 1500", s.Count)
+	if s := c.WaitEqual(); s.Count != claims {
+		t.Errorf("%d claims, want %d", s.Count, claims)
 	}
 }
 
@@ -62,8 +63,9 @@ func TestAStoppingLeaderFailsNoRequest(t *testing.T) {
 	c := Start(t, Options{})
 	leader := c.Leader()
 	var stopped sync.WaitGroup
-	hashes := c.Load(c.Client(), 0, 1200, 8, func(n int) {
-		if n == 300 {
+	const claims = 800
+	hashes := c.Load(c.Client(), 0, claims, 8, func(n int) {
+		if n == 100 {
 			stopped.Go(func() {
 				if err := leader.Stop(stopTime); err != nil {
 					t.Error(err)
@@ -83,8 +85,8 @@ func TestAStoppingLeaderFailsNoRequest(t *testing.T) {
 		c.MustHold(n, client.Consistency{}, hashes)
 	}
 	c.Restart(leader)
-	if s := c.WaitEqual(); s.Count != 1200 {
-		t.Errorf("%d claims, want 1200", s.Count)
+	if s := c.WaitEqual(); s.Count != claims {
+		t.Errorf("%d claims, want %d", s.Count, claims)
 	}
 }
 

@@ -81,7 +81,7 @@ func TestScaleFromThreeToFiveToThreeUnderLoad(t *testing.T) {
 	var mu sync.Mutex
 	for w := range 3 {
 		stop.Go(func() {
-			for i := 0; ctx.Err() == nil; i++ {
+			for i := 0; pace(ctx); i++ {
 				answer, err := db.Assert(context.WithoutCancel(ctx), claimtest.Claim(1000+100_000*w+i))
 				if err != nil {
 					t.Errorf("a write while the cluster changed: %v", err)

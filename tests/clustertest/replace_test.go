@@ -23,7 +23,7 @@ func TestALostMachineIsReplacedWhileClientsWrite(t *testing.T) {
 	var hashes []assertion.Hash
 	db := c.Client(c.Nodes...)
 	all.Go(func() {
-		for i := 0; ctx.Err() == nil; i++ {
+		for i := 0; pace(ctx); i++ {
 			answer, err := db.Assert(context.WithoutCancel(ctx), claimtest.Claim(i))
 			if err != nil {
 				t.Errorf("a write while a machine was replaced: %v", err)

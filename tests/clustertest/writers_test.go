@@ -3,10 +3,22 @@ package clustertest
 import (
 	"context"
 	"sync"
+	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/testkit/claimtest"
 )
+
+// pace makes a writer in the background pause before its next write, and reports whether
+// it should go on. Writers that never pause take all the processor time there is, for as
+// long as their test waits for something else.
+func pace(ctx context.Context) bool {
+	select {
+	case <-time.After(25 * time.Millisecond):
+	case <-ctx.Done():
+	}
+	return ctx.Err() == nil
+}
 
 // writers write claims through all nodes until they are stopped.
 type writers struct {
@@ -23,7 +35,7 @@ func startWriters(c *Cluster, count, from int) *writers {
 	for range count {
 		db := c.Client()
 		w.wg.Go(func() {
-			for ctx.Err() == nil {
+			for pace(ctx) {
 				w.mu.Lock()
 				claim := claimtest.Claim(w.next)
 				w.next++

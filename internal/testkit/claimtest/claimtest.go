@@ -5,16 +5,26 @@ import (
 	"crypto/ed25519"
 	"encoding/binary"
 	"fmt"
+	"sync"
 
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Key is the signing key of somebody, by a name or a number.
+// keys holds the keys that were derived, by name. Deriving a key, and preparing it for its
+// first signature, costs more than signing with it.
+var keys sync.Map
+
+// Key is the signing key of somebody, by a name or a number. Callers must not change it.
 func Key(who any) ed25519.PrivateKey {
-	seed := blake3.Sum256([]byte(fmt.Sprint(who)))
-	return ed25519.NewKeyFromSeed(seed[:])
+	name := fmt.Sprint(who)
+	key, found := keys.Load(name)
+	if !found {
+		seed := blake3.Sum256([]byte(name))
+		key, _ = keys.LoadOrStore(name, ed25519.NewKeyFromSeed(seed[:]))
+	}
+	return key.(ed25519.PrivateKey)
 }
 
 // Agent is who signs with the Key of the same name or number.
