@@ -7,10 +7,14 @@ IMAGE    ?= stemedb:$(VERSION)
 FUZZTIME ?= 5s
 FUZZGUIDE ?= all
 QUESTIONS ?= 1000000
+CHECKS   ?= 100
 
 # Programs, tests and tools are built alike, so that each dependency is compiled once.
 export CGO_ENABLED := 0
 export GOFLAGS     := $(shell $(GO) env GOFLAGS) -trimpath
+
+# Property tests try the same inputs in every run. make test-random tries others.
+export RAPID_SEED := 1
 
 # What make storm runs: SEED 0 is any seed, no KINDS are all.
 SEED     ?= 0
@@ -42,8 +46,12 @@ LDFLAGS  := -s -w -X $(MODULE)/internal/version.number=$(VERSION) -X $(MODULE)/i
 CONCURRENT := ./node/... ./api ./search ./api/mcp ./api/export ./auth/... ./client/... ./fsm/... ./limits/... ./sync/... ./transport/...
 # The index starts no goroutine. These are its tests that read beside the writer.
 INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim|TestOwnClaimsBesideTheWriter
-# Long tests that mostly wait. They start first, so that the others run beside them.
-LONG       := ./tests/clustertest ./node
+# go test starts packages in this order. Long tests that mostly wait come first, beside the longest
+# of those that compute, so that the processor has work from the start and none is left alone at the end.
+LONG       := ./tests/clustertest ./node ./tests/operations ./fsm ./tests/storm ./index ./tests/pages ./sync/gossip
+# The build with the next command format differs only in how commands are written. These slow
+# tests of fsm are about its files, so the ordinary build is enough for them.
+FSM_FILES  := Crash|Damaged|Torn|PowerFailure|TestRaft|TestCost
 # Whole clusters: real ports, real disks, real processes.
 CLUSTER    := ./node/... ./tests/clustertest/... ./cmd/...
 
@@ -54,7 +62,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 
 .DEFAULT_GOAL := help
 .PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
-.PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-race test-cluster test-docker storm fuzz
+.PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
 .PHONY: bench bench-all bench-growth bench-peers load-test readiness bench-reads bench-console screenshots bench-search bench-limits costs
 .PHONY: lens-bench compat lint vuln fmt docs rules image dist test-dist clean
 
@@ -76,10 +84,15 @@ demo: build ## Real claims into a real cluster: answers, a killed leader, nothin
 	scripts/demo.sh
 
 # -vet=off: go test's own, smaller set of checks would analyse every dependency once more.
+# GOGC: the linker and the tests have small heaps, which Go would collect many times a second.
+test: export GOGC := 300
 test: ## Run the whole test suite
 	$(GO) vet ./...
-	$(GO) test -vet=off -timeout 20m -p 3 -parallel 3 $(LONG) ./...
-	$(GO) test -vet=off -tags stemedb_next_format ./fsm
+	$(GO) test -vet=off -timeout 20m -p 4 -parallel 3 $(LONG) ./...
+	$(GO) test -vet=off -tags stemedb_next_format -skip '$(FSM_FILES)' ./fsm
+
+test-random: ## Run the property tests and a storm with a new seed, which it prints: SEED= CHECKS=100
+	scripts/test-random.sh '$(SEED)' '$(CHECKS)'
 
 test-sdk: test-sdk-python test-sdk-typescript test-sdk-openapi ## Lint, type-check and test the SDKs against real nodes; needs Python 3.11+ and Node 20+
 

@@ -80,11 +80,11 @@ func lockFile(path string) (unlock func() error, err error) {
 }
 
 // CleanEnv is the environment of this process without what would change the
-// settings of a node.
+// settings of a node, or the way in which it paces its garbage collector.
 func CleanEnv() []string {
 	var env []string
 	for _, pair := range os.Environ() {
-		if !strings.HasPrefix(pair, "STEMEDB_") {
+		if !strings.HasPrefix(pair, "STEMEDB_") && !strings.HasPrefix(pair, "GOGC=") {
 			env = append(env, pair)
 		}
 	}
