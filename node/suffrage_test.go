@@ -31,7 +31,8 @@ func TestARefusedDemotionNeverHappensLater(t *testing.T) {
 	for round := range 24 {
 		c.waitReady()
 		leader, target := c.leader(), c.follower()
-		waitFor(t, func() bool { return leader.caughtUp(target.member, readyLag) == nil })
+		// A node that was promoted in an earlier round ends its hold with its next report.
+		waitFor(t, func() bool { return leader.caughtUp(target.member, readyLag) == nil && !target.nonVoter() })
 		var transfer sync.WaitGroup
 		transfer.Go(func() {
 			_, _ = leader.ChangeMembers(t.Context(), MemberRequest{Action: transport.ActionTransfer, NodeID: target.id})
