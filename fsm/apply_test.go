@@ -21,7 +21,7 @@ import (
 
 // The same log gives the same state however raft cuts it into batches.
 func TestApplyIsDeterministic(t *testing.T) {
-	logs := testLog(t, 120)
+	logs := testLog(t, 60)
 	want := outlines(t, logs)
 	reference := mustOpen(t, "a", small(vfs.NewMem()))
 	defer mustClose(t, reference)

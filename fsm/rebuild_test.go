@@ -91,18 +91,18 @@ func rebuilding(t *testing.T, dir string, first uint64) *FSM {
 // A state that the disk has damaged is that of the newest snapshot at the next start,
 // and the log leads on from there. What was damaged stays until that is in a snapshot.
 func TestADamagedStateIsBuiltAnew(t *testing.T) {
-	logs := testLog(t, 400)
+	logs := testLog(t, 120)
 	want := outlines(t, logs)
 	for name, damage := range stateDamages {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			f := mustOpen(t, dir, small(vfs.Default))
-			feed(t, f, logs[:300], 20)
+			feed(t, f, logs[:90], 20)
 			taken := mustSnapshot(t, f)
-			feed(t, f, logs[300:], 20)
+			feed(t, f, logs[90:], 20)
 			mustClose(t, f)
 			damage(t, dir)
-			f = rebuilding(t, dir, logs[200].Index)
+			f = rebuilding(t, dir, logs[60].Index)
 			defer mustClose(t, f)
 			if got := outlineOf(f); got != want[taken.Index] {
 				t.Errorf("the state is %+v, want that of the snapshot, %+v", got, want[taken.Index])

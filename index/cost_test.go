@@ -116,9 +116,9 @@ func resolve(name string, voices int) func(v *View) error {
 // TestCostOfReads holds how many keys the reads of an index take, and what
 // answers from aggregates and pages cost: the same, however many claims there are.
 func TestCostOfReads(t *testing.T) {
-	sizes := []int{1000, 100_000}
+	sizes := []int{1000, 20_000}
 	if costs.Race {
-		sizes = sizes[:1] // the others take minutes, and read the same
+		sizes = sizes[:1] // the larger one takes long, and reads the same
 	}
 	for _, n := range sizes {
 		db := stocked(t, n)

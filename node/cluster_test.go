@@ -60,7 +60,7 @@ func (c *testCluster) config(i, expect int, tweak func(int, *Config)) Config {
 	cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLease = 2*time.Second, 2*time.Second, 2*time.Second
 	cfg.Stabilization = 200 * time.Millisecond
 	cfg.CommitInterval = 25 * time.Millisecond // an idle cluster takes less processor time than with the default
-	cfg.SyncInterval = 50 * time.Millisecond
+	cfg.SyncInterval = 100 * time.Millisecond
 	cfg.TrustInterval = 50 * time.Millisecond
 	cfg.TruthInterval = time.Hour // tests that learn say so
 	cfg.Logger = slog.New(slog.NewTextHandler(testLog{c.t}, &slog.HandlerOptions{Level: slog.LevelWarn})).With("test", c.t.Name())

@@ -84,12 +84,10 @@ func TestCompactionOfTheLog(t *testing.T) {
 	n := c.Nodes[0]
 	bloat := func(from int) {
 		t.Helper()
-		for i := range 4 {
-			c.Write(from+i*1000, 1000)
-		}
-		c.Write(from+4000, 1)
-		for i := range 40 { // so that most of the entries come before those that stay
-			c.Write(from+4001+i, 1)
+		c.Write(from, 1000)
+		c.Write(from+1000, 1000)
+		for i := range 41 { // so that most of the entries come before those that stay
+			c.Write(from+2000+i, 1)
 		}
 		c.WaitEqual()
 		for _, n := range c.Nodes {

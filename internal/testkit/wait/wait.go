@@ -20,6 +20,7 @@ func For(t testing.TB, what string, condition func() bool) {
 		if waited > patience {
 			t.Fatalf("waited %v in vain: %s", patience, what)
 		}
-		time.Sleep(min(max(waited/50, time.Millisecond), 20*time.Millisecond)) // often at first: some states pass
+		// Often at first, because some states pass. Later less often, because most conditions send requests.
+		time.Sleep(min(max(waited/20, time.Millisecond), 50*time.Millisecond))
 	}
 }
