@@ -86,7 +86,9 @@ func TestARebuiltNodeAppliesNoEntryThatWasNeverCommitted(t *testing.T) {
 	}
 	more(raft.DefaultConfig().MaxAppendEntries + 10)
 	old := c.deposeWith(1)
-	changeFiles(t, globbed(t, filepath.Join(c.configs[old].statePath(), "db-*", "*.sst")), half)
+	for _, tables := range []string{"db-*/*.sst", "snapshots/*/*.sst"} {
+		changeFiles(t, globbed(t, filepath.Join(c.configs[old].statePath(), tables)), half)
+	}
 	more(3)
 	c.catchUp(old)
 	mustAllHold(c, hashes)
