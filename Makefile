@@ -16,11 +16,13 @@ export GOFLAGS     := $(shell $(GO) env GOFLAGS) -trimpath
 # Property tests try the same inputs in every run. make test-random tries others.
 export RAPID_SEED := 1
 
-# What make storm runs: SEED 0 is any seed, no KINDS are all.
+# What make storm runs: SEED 0 draws a new seed, no KINDS are all, and no BINARY is the server of this checkout.
 SEED     ?= 0
 FAULTS   ?= 30
+NODES    ?= 3,5
 STORE    ?= boltdb,wal
 KINDS    ?=
+BINARY   ?=
 
 # What make dist builds: see docs/install.md.
 PLATFORMS   ?= all
@@ -135,8 +137,8 @@ test-cluster: ## Run the whole-cluster tests alone
 test-docker: image ## docker-compose.yml with images made here: ingest, ask, every fault of every node, upgrades; needs a Docker engine
 	STEMEDB_IMAGE=$(IMAGE) scripts/test-docker.sh
 
-storm: ## Break a cluster in random ways under load: SEED= FAULTS= STORE=boltdb,wal KINDS=kill,power-cut,…
-	$(GO) run ./tests/storm/cmd -seed '$(SEED)' -faults '$(FAULTS)' -store '$(STORE)' -kinds '$(KINDS)'
+storm: ## Break a cluster in random ways under load: SEED= FAULTS= NODES=3,5 STORE=boltdb,wal KINDS=kill,loss,… BINARY=
+	$(GO) run ./tests/storm/cmd -seed '$(SEED)' -faults '$(FAULTS)' -nodes '$(NODES)' -store '$(STORE)' -kinds '$(KINDS)' -binary '$(BINARY)'
 
 fuzz: ## Run every fuzz target for FUZZTIME (5s)
 	scripts/fuzz.sh $(FUZZTIME) $(FUZZGUIDE)

@@ -105,7 +105,7 @@ func (s *storm) verify(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	errs := []error{s.load.failures(), s.load.h.Check(judgeTime)}
+	errs := []error{s.net.err(), s.load.failures(), s.load.h.Check(judgeTime)}
 	for _, n := range s.members() {
 		errs = append(errs, s.holdsAll(ctx, n, s.acked(math.MaxUint64), count))
 	}

@@ -3,7 +3,6 @@ package storm
 import (
 	"context"
 	"errors"
-	"os"
 	"path/filepath"
 
 	"github.com/stemedb/stemedb/internal/testkit/disk"
@@ -48,25 +47,3 @@ func free(_ context.Context, _ *storm, n *node, _ Event) error { return n.disk.F
 func hang(_ context.Context, _ *storm, n *node, _ Event) error { return n.disk.Freeze() }
 
 func thaw(_ context.Context, _ *storm, n *node, _ Event) error { return n.disk.Thaw() }
-
-// AbleKinds are the kinds of faults that this machine can make.
-func AbleKinds() (kinds []string, err error) {
-	dir, err := os.MkdirTemp("", "stemedb-storm-")
-	if err != nil {
-		return nil, err
-	}
-	defer os.RemoveAll(dir)
-	trial, err := disk.Mount(dir, "trial", 16)
-	if err == nil {
-		return Kinds(), trial.Unmount()
-	}
-	if !errors.Is(err, disk.ErrUnable) {
-		return nil, err
-	}
-	for _, f := range faults {
-		if !f.disk {
-			kinds = append(kinds, f.name)
-		}
-	}
-	return kinds, nil
-}

@@ -2,8 +2,8 @@
 // survive, in an order drawn from a seed, while clients write and read, and holds
 // what the clients were told against what is there.
 //
-//	make storm                         # some seed, 30 faults with each log store
-//	make storm SEED=7 FAULTS=100       # STORE=wal KINDS=kill,power-cut
+//	make storm                         # a new seed; 3 and 5 nodes with each log store, 30 faults each
+//	make storm SEED=7 FAULTS=100       # NODES=5 STORE=wal KINDS=kill,loss BINARY=bin/stemedb
 //
 // A failure names the command that repeats the schedule, and a folder with the
 // schedule, the history and the nodes' logs. The schedule is the same each time;
@@ -11,13 +11,22 @@
 //
 // # The fault model
 //
-// Three to five nodes. A node may be away (killed, stopped, paused, without power,
+// A cluster begins with three to five nodes, and grows to five or by one.
+// A node may be away (killed, stopped, paused, without power,
 // its disk full or hanging) and come back with all that it had synced; or it may
 // come back with less than it had acknowledged. Of the voters, never more than a
 // minority is one or the other at once, until the last of them has caught up; a node
 // that was away while the members changed has to catch up too. One
 // exception: where nobody has forgotten anything, any number may be away, all of
 // them too. Then no write succeeds, and none that did is lost.
+//
+// Half of the faults are in the network, which is a relay (internal/testkit/relay). They
+// cut, delay, lose or reorder some kinds of messages on some links (links.go), or aim at an
+// election, a transfer or a snapshot (aimed.go). Any number of links may be hit, so the
+// cluster need not make progress meanwhile. Each of these faults ends by itself within
+// seconds; the next event either overlaps it or waits for its end. The network is left alone
+// where docs/safety.md assumes that members hear of each other: while a node returns with an
+// older copy of its disk, and before a node is taken away during a change of the members.
 //
 // The planner (Plan) is pure, knows the model, and draws nothing outside it.
 //
@@ -31,10 +40,12 @@
 //     shows it.
 //   - Nothing is doubled: a claim that is sent again, or restored from a backup, is
 //     there once.
+//   - No term has two leaders: the relay sees the term and the sender of every heartbeat,
+//     append and snapshot.
 //   - Nothing diverges: all nodes have one digest at one log index, are ready, and
 //     `stemectl cluster status` and `stemectl doctor` find nothing that fails.
-//   - The cluster heals: writes go on wherever a majority is well, and who comes back
-//     catches up, within a bound and without a hand.
+//   - The cluster heals: once the network has healed and a majority is well, writes go on
+//     and every node that is back catches up, within a bound and without an operator.
 //
 // # Adding a fault
 //

@@ -23,11 +23,11 @@ import (
 
 const (
 	writers = 4
-	readers = 4
+	readers = 3
 	// perClient is how often one of them asks in a second.
-	perClient = 20
+	perClient = 12
 	// tryTime is how long a client waits for an answer.
-	tryTime = 2 * time.Second
+	tryTime = time.Second
 	// tries is how often a client sends a claim whose outcome it does not know.
 	tries = 3
 

@@ -19,7 +19,7 @@ const answerTime = 5 * time.Second
 func (s *storm) seen(ctx context.Context, but *node) (*v1.Cluster, *node, error) {
 	var errs []error
 	for _, n := range s.nodes {
-		if n == but || s.now[n.number] != well {
+		if n == but || s.now.of[n.number] != well {
 			continue
 		}
 		ask, cancel := context.WithTimeout(ctx, answerTime)
@@ -76,7 +76,7 @@ func snapshot(ctx context.Context, s *storm, n *node, _ Event) error {
 
 // dismiss takes a node out of the cluster.
 func (s *storm) dismiss(ctx context.Context, n *node) error {
-	return s.until(ctx, "remove "+n.Name, func(ctx context.Context) error {
+	return s.confirmed(ctx, "remove "+n.Name, func(ctx context.Context) error {
 		c, through, err := s.seen(ctx, n)
 		if err != nil || suffrage(c, n) == "" {
 			return err
@@ -109,7 +109,7 @@ func replace(ctx context.Context, s *storm, n *node, e Event) error {
 // joined waits until a node that is new, or has lost what it had, is a voter that
 // has caught up.
 func joined(ctx context.Context, s *storm, n *node, _ Event) error {
-	return s.until(ctx, n.Name+" joins", func(ctx context.Context) error {
+	return s.confirmed(ctx, n.Name+" joins", func(ctx context.Context) error {
 		c, _, err := s.seen(ctx, n)
 		if err != nil {
 			return err

@@ -27,7 +27,7 @@ func age(ctx context.Context, s *storm, n *node, e Event) error {
 		return err
 	}
 	// Up to several times as many entries as stay in the log after a snapshot.
-	if err := s.writes(ctx, 10+int(e.Chance%500)); err != nil {
+	if err := s.writes(ctx, 10+int(e.Chance%manyWrites)); err != nil {
 		return err
 	}
 	err := errors.Join(kill(ctx, s, n, e), os.RemoveAll(n.DataDir), os.CopyFS(n.DataDir, os.DirFS(older)), os.RemoveAll(older))

@@ -2,18 +2,20 @@ package storm
 
 import "slices"
 
-// places is how many nodes there may be; the first founders of them form the
-// cluster.
+// A cluster is founded by fewestNodes to mostNodes, and never has fewer voters than founders.
 const (
-	places   = 5
-	founders = 3
+	fewestNodes = 3
+	mostNodes   = 5
 )
+
+// placesFor returns how many nodes a cluster with so many founders may grow to.
+func placesFor(founders int) int { return max(founders+1, mostNodes) }
 
 // effect is what a fault makes of its node until it is mended.
 type effect int
 
 const (
-	// passes: the node takes part all the time, or is back at once.
+	// passes: the node takes part all the time, or is back without anybody's help.
 	passes effect = iota
 	// away: the node takes no part, and comes back with all that it had.
 	away
@@ -44,17 +46,21 @@ const (
 // model is what a schedule has made of the cluster, as far as its promises depend on
 // it. A node that joins may be a voter already; it does not matter, since it is up: where
 // the others are a majority without it, they are one with it.
-type model [places + 1]condition // by number, from 1
+type model struct {
+	founders int
+	of       [mostNodes + 2]condition // by number, from 1
+}
 
-func newModel() (m model) {
+func newModel(founders int) model {
+	m := model{founders: founders}
 	for n := 1; n <= founders; n++ {
-		m[n] = well
+		m.of[n] = well
 	}
 	return m
 }
 
 func (m *model) count(of ...condition) (count int) {
-	for _, c := range m[1:] {
+	for _, c := range m.of[1:] {
 		if slices.Contains(of, c) {
 			count++
 		}
@@ -70,23 +76,23 @@ func (m *model) writable() bool { return 2*m.count(well) > m.voters() }
 // after is the model once a fault has struck a node, or once it is mended.
 func (m model) after(what effect, node int, mended bool) model {
 	if what != passes && what != away {
-		for n, c := range m {
+		for n, c := range m.of {
 			if c == absent && n != node {
-				m[n] = outdated
+				m.of[n] = outdated
 			}
 		}
 	}
 	switch {
 	case what == leaves:
-		m[node] = vacant
+		m.of[node] = vacant
 	case what == passes, mended:
-		m[node] = well
+		m.of[node] = well
 	case what == away:
-		m[node] = absent
+		m.of[node] = absent
 	case what == forgets, what == rejoins:
-		m[node] = forgetful
+		m.of[node] = forgetful
 	default:
-		m[node] = joining
+		m.of[node] = joining
 	}
 	return m
 }
@@ -94,7 +100,7 @@ func (m model) after(what effect, node int, mended bool) model {
 // admits tells whether the cluster must survive a fault of a node now. outage
 // allows that more than a minority is away, until it is back.
 func (m model) admits(what effect, node int, outage bool) bool {
-	if (what == joins) != (m[node] == vacant) || what != joins && m[node] != well {
+	if (what == joins) != (m.of[node] == vacant) || what != joins && m.of[node] != well {
 		return false
 	}
 	after := m.after(what, node, false)
@@ -102,7 +108,7 @@ func (m model) admits(what effect, node int, outage bool) bool {
 	case away:
 		return after.writable() || outage && m.count(outdated, forgetful, joining) == 0
 	case leaves:
-		return m.writable() && after.writable() && after.voters() >= founders
+		return m.writable() && after.writable() && after.voters() >= m.founders
 	default:
 		return m.writable() && after.writable()
 	}
@@ -111,5 +117,5 @@ func (m model) admits(what effect, node int, outage bool) bool {
 // mends tells whether the fault of a node can end now: who comes back with less than
 // it had, or new, needs the others.
 func (m model) mends(node int) bool {
-	return m[node] == absent || slices.Contains([]condition{outdated, forgetful, joining}, m[node]) && m.writable()
+	return m.of[node] == absent || slices.Contains([]condition{outdated, forgetful, joining}, m.of[node]) && m.writable()
 }

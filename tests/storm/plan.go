@@ -19,8 +19,12 @@ type Event struct {
 	Node int
 	// Leads says that the node is made the leader before.
 	Leads bool
+	// Lasts is how long a network fault lasts at most.
+	Lasts time.Duration
+	// Overlaps says that the next event does not wait for a network fault to end.
+	Overlaps bool
 	// Writes are to be acknowledged before the next event: those that begin after
-	// this one.
+	// this one, or after the network has healed.
 	Writes int
 	// Hold is how long an outage lasts before the next event; no write can end it.
 	Hold time.Duration
@@ -34,6 +38,12 @@ func (e Event) String() string {
 	if e.Leads {
 		s.WriteString(", which leads")
 	}
+	if e.Lasts > 0 {
+		fmt.Fprintf(&s, ", for up to %v", e.Lasts)
+	}
+	if e.Overlaps {
+		s.WriteString("; meanwhile the next event")
+	}
 	if e.Writes > 0 {
 		fmt.Fprintf(&s, "; then %d writes", e.Writes)
 	}
@@ -45,49 +55,67 @@ func (e Event) String() string {
 
 // The numbers that plans draw from.
 const (
-	someWrites  = 40              // at most, mostly, between two events
-	manyWrites  = 400             // at most, now and then: more than stay in the log after a snapshot
+	someWrites  = 12              // at most, mostly, between two events
+	manyWrites  = 60              // at most, now and then: more than stay in the log after a snapshot
 	longestHold = 2 * time.Second // of an outage, enough for several elections
+
+	// A network fault may end before a leader's lease does, or outlast several elections.
+	shortestFault = 300 * time.Millisecond
+	longestFault  = 2500 * time.Millisecond
+	// aimedFault is how long an aimed fault waits for its moment.
+	aimedFault = 4 * time.Second
 )
+
+// randomTime draws whole milliseconds between two bounds.
+func randomTime(rng *rand.Rand, least, most time.Duration) time.Duration {
+	return (least + time.Duration(rng.Int64N(int64(most-least)))).Round(time.Millisecond)
+}
 
 // planner draws a schedule.
 type planner struct {
 	rng    *rand.Rand
-	kinds  []fault
-	deck   []fault // kinds that are still to come before any comes again
 	now    model
 	struck map[int]fault // what is not mended yet, by node
 	plan   []Event
 }
 
-// Plan draws a schedule with so many faults of the given kinds. It begins and ends
-// with a cluster that is well, and never leaves the model. The same arguments
-// always give the same one.
-func Plan(seed uint64, count int, kinds []string) ([]Event, error) {
-	p := &planner{rng: rand.New(rand.NewPCG(seed, uint64(founders))), now: newModel(), struck: map[int]fault{}}
-	for _, name := range kinds {
-		at := slices.IndexFunc(faults, func(f fault) bool { return f.name == name })
-		if at < 0 {
-			return nil, fmt.Errorf("%q is no kind of fault: there are %s", name, strings.Join(Kinds(), ", "))
-		}
-		p.kinds = append(p.kinds, faults[at])
+// deck deals kinds of faults, each once before any comes again.
+type deck struct {
+	kinds []fault
+	left  []fault // still to come in this round
+	due   int     // how many faults it has yet to deal
+}
+
+// Plan draws a schedule with so many faults of the given kinds, for a cluster that so many
+// nodes found. If the kinds allow it, half of the faults are in the network. The schedule begins
+// and ends with a cluster that is well, and never leaves the model. The same arguments always
+// give the same one.
+func Plan(seed uint64, count, nodes int, kinds []string) ([]Event, error) {
+	if nodes < fewestNodes || nodes > mostNodes {
+		return nil, fmt.Errorf("a storm cannot begin with %d nodes: choose %d to %d", nodes, fewestNodes, mostNodes)
 	}
-	if len(p.kinds) == 0 {
-		return nil, fmt.Errorf("no kind of fault is given: there are %s", strings.Join(Kinds(), ", "))
+	ofNetwork, ofNodes, err := decks(count, kinds)
+	if err != nil {
+		return nil, err
 	}
-	for drawn := 0; drawn < count; {
+	p := &planner{rng: rand.New(rand.NewPCG(seed, uint64(nodes))), now: newModel(nodes), struck: map[int]fault{}}
+	for ofNetwork.due+ofNodes.due > 0 {
 		if len(p.struck) > 0 && p.rng.IntN(3) == 0 {
 			p.mend()
 			continue
 		}
+		d := ofNodes
+		if p.rng.IntN(ofNetwork.due+ofNodes.due) < ofNetwork.due {
+			d = ofNetwork
+		}
 		switch {
-		case p.strike():
-			drawn++
+		case p.strike(d):
+			d.due--
 		case p.mend():
-		case len(p.deck) < len(p.kinds):
-			p.deck = nil // what is left in it cannot happen any more, such as one node more
+		case len(d.left) < len(d.kinds):
+			d.left = nil // what is left in it cannot happen any more, such as one node more
 		default:
-			return nil, fmt.Errorf("a cluster that is well bears none of the faults %s", strings.Join(kinds, ", "))
+			return nil, fmt.Errorf("a cluster that is well does not bear so many of the faults %s", strings.Join(kinds, ", "))
 		}
 	}
 	for p.mend() {
@@ -95,34 +123,82 @@ func Plan(seed uint64, count int, kinds []string) ([]Event, error) {
 	return p.plan, nil
 }
 
-// strike draws the next fault that the cluster must survive now.
-func (p *planner) strike() bool {
-	if len(p.deck) == 0 {
-		p.deck = slices.Clone(p.kinds)
-		p.rng.Shuffle(len(p.deck), func(i, j int) { p.deck[i], p.deck[j] = p.deck[j], p.deck[i] })
+// decks sorts kinds into faults of the network and faults of nodes, and shares the count between them.
+func decks(count int, kinds []string) (ofNetwork, ofNodes *deck, err error) {
+	ofNetwork, ofNodes = &deck{}, &deck{}
+	for _, name := range kinds {
+		if !slices.Contains(Kinds(), name) {
+			return nil, nil, fmt.Errorf("%q is no kind of fault: there are %s", name, strings.Join(Kinds(), ", "))
+		}
+		if f := kindOf(name); f.network {
+			ofNetwork.kinds = append(ofNetwork.kinds, *f)
+		} else {
+			ofNodes.kinds = append(ofNodes.kinds, *f)
+		}
+	}
+	switch {
+	case len(kinds) == 0:
+		return nil, nil, fmt.Errorf("no kind of fault is given: there are %s", strings.Join(Kinds(), ", "))
+	case ofNetwork.kinds == nil:
+		ofNodes.due = count
+	case ofNodes.kinds != nil:
+		ofNodes.due = count / 2
+	}
+	ofNetwork.due = count - ofNodes.due
+	return ofNetwork, ofNodes, nil
+}
+
+// strike draws the next fault of a deck that the cluster must survive now.
+func (p *planner) strike(d *deck) bool {
+	if len(d.left) == 0 {
+		d.left = slices.Clone(d.kinds)
+		p.rng.Shuffle(len(d.left), func(i, j int) { d.left[i], d.left[j] = d.left[j], d.left[i] })
 	}
 	outage := p.rng.IntN(4) == 0
-	for i, f := range p.deck {
-		for _, at := range p.rng.Perm(places) {
+	for i, f := range d.left {
+		for _, at := range p.rng.Perm(placesFor(p.now.founders)) {
 			node := at + 1
-			if !p.now.admits(f.effect, node, outage) {
+			if !p.admits(f, node, outage) {
 				continue
 			}
-			leads := f.canLead() && p.now.writable() && p.rng.IntN(2) == 0
 			if f.effect != passes && f.effect != leaves {
 				p.struck[node] = f
 			}
-			p.deck = slices.Delete(p.deck, i, i+1)
-			p.add(Event{Fault: f.name, Node: node, Leads: leads}, f.effect, false)
+			d.left = slices.Delete(d.left, i, i+1)
+			p.add(p.event(f, node), f.effect, false)
 			return true
 		}
 	}
 	return false
 }
 
+// admits tells whether a fault may strike a node now.
+func (p *planner) admits(f fault, node int, outage bool) bool {
+	for _, other := range p.struck {
+		if other.alone && f.network {
+			return false
+		}
+	}
+	return p.now.admits(f.effect, node, outage) && (!f.aimed || p.now.admits(away, node, false))
+}
+
+// event draws how a fault strikes a node.
+func (p *planner) event(f fault, node int) Event {
+	// Making a node the leader would wait for the end of a network fault that this one is to meet.
+	overlapped := len(p.plan) > 0 && p.plan[len(p.plan)-1].Overlaps
+	e := Event{Fault: f.name, Node: node, Leads: f.canLead() && p.now.writable() && !overlapped && p.rng.IntN(2) == 0}
+	switch {
+	case f.aimed:
+		e.Lasts, e.Overlaps = aimedFault, p.rng.IntN(4) == 0
+	case f.network:
+		e.Lasts, e.Overlaps = randomTime(p.rng, shortestFault, longestFault), p.rng.IntN(2) == 0
+	}
+	return e
+}
+
 // mend ends one of the faults that can end now.
 func (p *planner) mend() bool {
-	for _, at := range p.rng.Perm(places) {
+	for _, at := range p.rng.Perm(placesFor(p.now.founders)) {
 		node := at + 1
 		if f, struck := p.struck[node]; struck && p.now.mends(node) {
 			delete(p.struck, node)
@@ -136,13 +212,17 @@ func (p *planner) mend() bool {
 func (p *planner) add(e Event, what effect, mended bool) {
 	p.now = p.now.after(what, e.Node, mended)
 	e.Chance = p.rng.Uint64()
-	if p.now.writable() {
+	switch {
+	case e.Overlaps:
+	case e.Lasts > 0:
+		e.Writes = 1 + p.rng.IntN(someWrites)
+	case p.now.writable():
 		e.Writes = p.rng.IntN(someWrites + 1)
 		if p.rng.IntN(5) == 0 {
 			e.Writes = p.rng.IntN(manyWrites + 1)
 		}
-	} else if p.rng.IntN(2) == 0 {
-		e.Hold = time.Duration(p.rng.Int64N(int64(longestHold))).Round(time.Millisecond)
+	case p.rng.IntN(2) == 0:
+		e.Hold = randomTime(p.rng, 0, longestHold)
 	}
 	p.plan = append(p.plan, e)
 }

@@ -2,15 +2,14 @@ package storm
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
 )
 
 // cast draws what a plan is made from.
-func cast(t *rapid.T) (seed uint64, count int, kinds []string) {
-	kinds = slices.Clone(Kinds())
-	kinds = kinds[:0:0]
+func cast(t *rapid.T) (seed uint64, count, nodes int, kinds []string) {
 	for _, name := range Kinds() {
 		if rapid.Bool().Draw(t, name) {
 			kinds = append(kinds, name)
@@ -19,14 +18,14 @@ func cast(t *rapid.T) (seed uint64, count int, kinds []string) {
 	if len(kinds) == 0 {
 		kinds = []string{"kill"}
 	}
-	return rapid.Uint64().Draw(t, "seed"), rapid.IntRange(0, 60).Draw(t, "count"), kinds
+	return rapid.Uint64().Draw(t, "seed"), rapid.IntRange(0, 60).Draw(t, "count"), rapid.IntRange(fewestNodes, mostNodes).Draw(t, "nodes"), kinds
 }
 
 func TestASeedAlwaysGivesTheSamePlan(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		seed, count, kinds := cast(t)
-		one, err := Plan(seed, count, kinds)
-		other, otherErr := Plan(seed, count, kinds)
+		seed, count, nodes, kinds := cast(t)
+		one, err := Plan(seed, count, nodes, kinds)
+		other, otherErr := Plan(seed, count, nodes, kinds)
 		if (err == nil) != (otherErr == nil) || !slices.Equal(one, other) {
 			t.Fatalf("%v, %v\n%v, %v", one, err, other, otherErr)
 		}
@@ -36,12 +35,16 @@ func TestASeedAlwaysGivesTheSamePlan(t *testing.T) {
 // TestNoPlanLeavesTheModel counts by itself who takes part.
 func TestNoPlanLeavesTheModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		seed, count, kinds := cast(t)
-		plan, err := Plan(seed, count, kinds)
+		seed, count, nodes, kinds := cast(t)
+		plan, err := Plan(seed, count, nodes, kinds)
 		if err != nil {
 			return // such as one removal after the other
 		}
-		member := map[int]bool{1: true, 2: true, 3: true}
+		member := map[int]bool{}
+		for n := range nodes {
+			member[n+1] = true
+		}
+		aged := map[int]bool{} // has an older copy of its disk
 		struck := map[int]effect{}
 		drawn := 0
 		for i, e := range plan {
@@ -51,10 +54,17 @@ func TestNoPlanLeavesTheModel(t *testing.T) {
 					t.Fatalf("event %d mends a node that nothing is wrong with: %v", i, plan)
 				}
 				delete(struck, e.Node)
+				delete(aged, e.Node)
 			} else {
 				drawn++
 				if known {
 					t.Fatalf("event %d strikes a node that is not mended: %v", i, plan)
+				}
+				if e.Fault == "older-copy" {
+					aged[e.Node] = true
+				}
+				if kindOf(e.Fault).network && len(aged) > 0 {
+					t.Fatalf("event %d disturbs the network while a node has an older copy: %v", i, plan)
 				}
 				of := kindOf(e.Fault).effect
 				if member[e.Node] == (of == joins) {
@@ -81,7 +91,7 @@ func TestNoPlanLeavesTheModel(t *testing.T) {
 					lessThanBefore++
 				}
 			}
-			if voters < founders {
+			if voters < nodes {
 				t.Fatalf("event %d leaves %d voters: %v", i, voters, plan)
 			}
 			if minority := (voters - 1) / 2; lessThanBefore > minority || lost > minority && lessThanBefore > 0 {
@@ -94,4 +104,45 @@ func TestNoPlanLeavesTheModel(t *testing.T) {
 			t.Fatalf("%d faults, want %d; not mended: %v", drawn, count, struck)
 		}
 	})
+}
+
+func TestHalfOfTheFaultsAreInTheNetworkAndProgressIsCheckedAfterThem(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		seed, count, nodes, _ := cast(t)
+		plan, err := Plan(seed, count, nodes, Kinds())
+		if err != nil {
+			t.Fatal(err)
+		}
+		inNetwork := 0
+		for _, e := range plan {
+			if e.Fault == mend || !kindOf(e.Fault).network {
+				continue
+			}
+			inNetwork++
+			if e.Lasts <= 0 || e.Overlaps == (e.Writes > 0) {
+				t.Fatalf("%v: a network fault must end, and be followed by writes unless the next event overlaps it", e)
+			}
+		}
+		if want := (count + 1) / 2; inNetwork != want {
+			t.Fatalf("%d of %d faults are in the network, want %d", inNetwork, count, want)
+		}
+	})
+}
+
+func TestPlanRefusesWhatItCannotDraw(t *testing.T) {
+	for _, c := range []struct {
+		nodes int
+		kinds []string
+		want  string
+	}{
+		{2, Kinds(), "choose 3 to 5"},
+		{6, Kinds(), "choose 3 to 5"},
+		{3, nil, "no kind of fault is given"},
+		{3, []string{"kill", "flood"}, `"flood" is no kind of fault`},
+		{3, []string{"loss", "remove"}, "does not bear"},
+	} {
+		if _, err := Plan(1, 10, c.nodes, c.kinds); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%d nodes, %v: %v, want %q", c.nodes, c.kinds, err, c.want)
+		}
+	}
 }

@@ -11,7 +11,25 @@ import (
 func start(_ context.Context, _ *storm, n *node, _ Event) error {
 	n.member.Store(true)
 	n.up = true
-	return n.Start()
+	return n.launch()
+}
+
+// launch starts the process, and notes its id for the relay.
+func (n *node) launch() error {
+	n.starting.Lock()
+	defer n.starting.Unlock()
+	if err := n.Start(); err != nil {
+		return err
+	}
+	n.pid = n.PID()
+	return nil
+}
+
+// process returns the id of the node's newest process. Any goroutine may call it.
+func (n *node) process() int {
+	n.starting.Lock()
+	defer n.starting.Unlock()
+	return n.pid
 }
 
 func kill(_ context.Context, _ *storm, n *node, _ Event) error {

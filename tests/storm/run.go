@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
+	"math/bits"
 	"os"
 	"path/filepath"
 	"slices"
@@ -22,7 +24,7 @@ func Run(ctx context.Context, o Options) error {
 		}
 		o.Kinds = able
 	}
-	plan, err := Plan(o.Seed, o.Faults, o.Kinds)
+	plan, err := Plan(o.Seed, o.Faults, o.Nodes, o.Kinds)
 	if err != nil {
 		return err
 	}
@@ -30,7 +32,9 @@ func Run(ctx context.Context, o Options) error {
 	if err != nil {
 		return err
 	}
+	s.say("%s", o.Repeat())
 	err = errors.Join(s.weather(ctx, plan), s.close())
+	s.summarize(err)
 	if err == nil && !o.Keep {
 		return os.RemoveAll(s.dir)
 	}
@@ -43,13 +47,44 @@ func Run(ctx context.Context, o Options) error {
 
 // Repeat is the command that runs the same storm again.
 func (o Options) Repeat() string {
-	return fmt.Sprintf("make storm SEED=%d FAULTS=%d STORE=%s KINDS=%s", o.Seed, o.Faults, o.LogStore, strings.Join(o.Kinds, ","))
+	command := fmt.Sprintf("make storm SEED=%d FAULTS=%d NODES=%d STORE=%s", o.Seed, o.Faults, o.Nodes, o.LogStore)
+	if !slices.Equal(o.Kinds, Kinds()) {
+		command += " KINDS=" + strings.Join(o.Kinds, ",")
+	}
+	if o.Binary != "" {
+		command += " BINARY=" + o.Binary
+	}
+	return command
+}
+
+// summarize says what the storm has done, and how it has ended.
+func (s *storm) summarize(failure error) {
+	verdict, inNetwork, claims, reads := "passed", 0, 0, 0
+	if failure != nil {
+		verdict = "FAILED"
+	}
+	for _, e := range s.faults {
+		if kindOf(e.Fault).network {
+			inNetwork++
+		}
+	}
+	if s.load != nil {
+		for _, set := range s.acked(math.MaxUint64) {
+			claims += bits.OnesCount64(uint64(set))
+		}
+		_, reads = s.load.h.Counts()
+	}
+	if s.net.Network != nil {
+		s.say("messages that were delayed or lost: %s", s.net.disturbed())
+	}
+	s.say("%s: seed %d, %d nodes, %s: %d faults, %d of them in the network; %d acknowledged claims, %d linearizable reads",
+		verdict, s.Seed, s.Nodes, s.LogStore, len(s.faults), inNetwork, claims, reads)
 }
 
 // weather starts the cluster, goes through the plan under load, and judges.
 func (s *storm) weather(ctx context.Context, plan []Event) (err error) {
-	s.now = newModel()
-	for _, n := range s.nodes[:founders] {
+	s.now = newModel(s.Nodes)
+	for _, n := range s.nodes[:s.Nodes] {
 		if err := start(ctx, s, n, Event{}); err != nil {
 			return err
 		}
@@ -66,9 +101,10 @@ func (s *storm) weather(ctx context.Context, plan []Event) (err error) {
 			return fmt.Errorf("event %d of %d, %v: %w", i+1, len(plan), e, err)
 		}
 	}
+	if err := s.catchUp(ctx); err != nil {
+		return err
+	}
 	s.load.stop()
-	writes, reads := s.load.h.Counts()
-	s.say("%d writes and %d linearizable reads are to be judged", writes, reads)
 	return s.verify(ctx)
 }
 
@@ -76,7 +112,7 @@ func (s *storm) weather(ctx context.Context, plan []Event) (err error) {
 func (s *storm) step(ctx context.Context, e Event) error {
 	n := s.node(e.Node)
 	f := n.fault
-	var do func(context.Context, *storm, *node, Event) error
+	var do action
 	if e.Fault == mend {
 		do, n.fault = f.mend, nil
 	} else {
@@ -85,13 +121,22 @@ func (s *storm) step(ctx context.Context, e Event) error {
 		if f.mend != nil {
 			n.fault = f
 		}
+		// A node that the network keeps from hearing of a new member does not vote for it, so it
+		// must catch up before another node is taken away.
+		changing := f.effect != passes && s.now.count(joining, forgetful) > 0 && s.now.writable()
+		if f.alone || changing {
+			if err := s.catchUp(ctx); err != nil {
+				return err
+			}
+		}
+		s.faults = append(s.faults, e)
 	}
 	if e.Leads {
 		if err := s.lead(ctx, n); err != nil {
 			return err
 		}
 	}
-	behind := s.now[e.Node] == outdated
+	behind := s.now.of[e.Node] == outdated
 	// While it happens, the node is not one to act through.
 	s.now = s.now.after(f.effect, e.Node, false)
 	if err := do(ctx, s, n, e); err != nil {
@@ -103,6 +148,11 @@ func (s *storm) step(ctx context.Context, e Event) error {
 		}
 	}
 	s.now = s.now.after(f.effect, e.Node, e.Fault == mend)
+	if f.network && !e.Overlaps {
+		if err := s.healed(ctx); err != nil {
+			return err
+		}
+	}
 	if e.Hold > 0 {
 		select {
 		case <-time.After(e.Hold):

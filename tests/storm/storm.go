@@ -6,8 +6,11 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -21,7 +24,7 @@ const (
 	patience = 90 * time.Second
 	// lookTime bounds one look at a condition, lookAgain is the time between two.
 	lookTime  = 20 * time.Second
-	lookAgain = 25 * time.Millisecond
+	lookAgain = 40 * time.Millisecond
 	// restartAfter is how long a node that ended by itself stays down, as by the
 	// unit of deploy/systemd.
 	restartAfter = 2 * time.Second
@@ -34,6 +37,10 @@ type Options struct {
 	// Seed and Faults choose the schedule.
 	Seed   uint64
 	Faults int
+	// Nodes is how many nodes found the cluster, 3 to 5. Faults add more, and remove as many.
+	Nodes int
+	// Binary is the server program; empty builds that of this checkout.
+	Binary string
 	// Kinds are the faults to draw from; nil are all that this machine can make.
 	Kinds []string
 	// LogStore is that of all nodes, boltdb or wal.
@@ -58,8 +65,11 @@ type storm struct {
 	nodes   []*node
 	cluster *localcluster.Cluster
 	blocks  []*localcluster.Block
+	net     network
 	load    *load
+	faults  []Event // those that have begun
 	work    work
+	saying  sync.Mutex
 }
 
 // node is a place in the cluster.
@@ -72,15 +82,22 @@ type node struct {
 	fault  *fault         // what has struck it and is not mended
 	db     *client.Client // of this node alone; tries once
 	disk   *disk.Disk     // nil: its data lies in a folder
+
+	starting sync.Mutex // guards pid
+	pid      int
 }
 
+// trailingLogs is how many entries stay in the log after a snapshot.
+const trailingLogs = 16
+
 // settings of every node: newcomers soon vote, logs are short, so that who was away
-// needs a snapshot, and a hung disk is soon given up.
+// needs a snapshot, and a hung disk is soon given up. Fewer log lines and empty appends
+// leave the processors to other storms.
 var settings = map[string]string{
 	"autopilot-stabilization-time": "1s",
-	"snapshot-interval":            "2s", "snapshot-threshold": "400", "trailing-logs": "200",
+	"snapshot-interval":            "2s", "snapshot-threshold": "150", "trailing-logs": strconv.Itoa(trailingLogs),
 	"disk-timeout": "2s", "min-free-disk": "33554432",
-	"write-timeout":  "5s",
+	"write-timeout": "5s", "access-log": "false", "raft-commit-interval": "40ms",
 	"trust-interval": "1h", "truth-interval": "1h",
 }
 
@@ -93,7 +110,12 @@ func newStorm(ctx context.Context, o Options) (s *storm, err error) {
 			err = errors.Join(err, s.close())
 		}
 	}()
-	if s.server, err = localcluster.Build(ctx, "cmd/stemedb"); err != nil {
+	if o.Binary == "" {
+		s.server, err = localcluster.Build(ctx, "cmd/stemedb")
+	} else {
+		s.server, err = exec.LookPath(o.Binary)
+	}
+	if err != nil {
 		return s, err
 	}
 	if s.tool, err = localcluster.Build(ctx, "cmd/stemectl"); err != nil {
@@ -102,7 +124,7 @@ func newStorm(ctx context.Context, o Options) (s *storm, err error) {
 	if s.dir, err = os.MkdirTemp(o.Dir, "stemedb-storm-"); err != nil {
 		return s, err
 	}
-	if s.blocks, err = localcluster.ReserveBlocks(places); err != nil {
+	if s.blocks, err = localcluster.ReserveBlocks(placesFor(o.Nodes)); err != nil {
 		return s, err
 	}
 	all := map[string]string{"log-store": o.LogStore}
@@ -114,12 +136,12 @@ func newStorm(ctx context.Context, o Options) (s *storm, err error) {
 		ports = append(ports, b.Port)
 	}
 	s.cluster, err = localcluster.New(localcluster.Options{
-		Binary: s.server, Dir: s.dir, Ports: ports[:founders], Settings: all, Env: s.env, Output: s.output,
+		Binary: s.server, Dir: s.dir, Ports: ports[:o.Nodes], Settings: all, Env: s.env, Output: s.output,
 	})
 	if err != nil {
 		return s, err
 	}
-	for _, port := range ports[founders:] {
+	for _, port := range ports[o.Nodes:] {
 		s.cluster.Add(port)
 	}
 	join := ""
@@ -133,6 +155,11 @@ func newStorm(ctx context.Context, o Options) (s *storm, err error) {
 			return s, err
 		}
 		s.nodes = append(s.nodes, &node{Node: n, number: i + 1, db: db})
+	}
+	if slices.ContainsFunc(o.Kinds, func(name string) bool { return kindOf(name).network }) {
+		if err := s.connect(); err != nil {
+			return s, err
+		}
 	}
 	if slices.ContainsFunc(o.Kinds, func(name string) bool { return kindOf(name).disk }) {
 		return s, s.mountDisks()
@@ -155,8 +182,10 @@ type nowhere struct{}
 func (nowhere) Write(p []byte) (int, error) { return len(p), nil }
 func (nowhere) Close() error                { return nil }
 
-// say writes a line to the log, with the seconds since the storm began.
+// say writes a line to the log, with the seconds since the storm began. Any goroutine may call it.
 func (s *storm) say(format string, args ...any) {
+	s.saying.Lock()
+	defer s.saying.Unlock()
 	fmt.Fprintf(s.Log, "%7.1fs  %s\n", time.Since(s.began).Seconds(), fmt.Sprintf(format, args...))
 }
 
@@ -189,6 +218,9 @@ func (s *storm) close() error {
 	if s.cluster != nil {
 		errs = append(errs, s.cluster.Close())
 	}
+	if s.net.Network != nil {
+		s.net.Close()
+	}
 	for _, n := range s.nodes {
 		if n.disk != nil {
 			errs = append(errs, n.disk.Unmount())
@@ -205,6 +237,9 @@ func (s *storm) close() error {
 // that makes the faults.
 func (s *storm) until(ctx context.Context, what string, condition func(ctx context.Context) error) error {
 	return eventually(ctx, what, func(ctx context.Context) error {
+		if err := s.net.err(); err != nil {
+			return &finalError{err}
+		}
 		if err := s.tend(); err != nil {
 			return err
 		}
@@ -261,7 +296,7 @@ func (s *storm) tend() error {
 				return &finalError{fmt.Errorf("%s ended by itself with exit code %d, after which nobody starts it again: its log says why", n.Name, code)}
 			}
 		case time.Since(n.ended) > restartAfter:
-			if err := n.Start(); err != nil {
+			if err := n.launch(); err != nil {
 				return err
 			}
 		}

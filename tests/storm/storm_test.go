@@ -3,6 +3,7 @@ package storm
 import (
 	"errors"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -13,25 +14,56 @@ import (
 // that has survived them.
 func inCI() bool { return os.Getenv("CI") != "" }
 
-// TestStorm runs a short storm with each log store, the same one each time.
-// `make storm` runs others.
+// shortStorms are the storms of `make test`. Their seeds are fixed, and together they have
+// every kind of fault. `make storm` draws new seeds.
+var shortStorms = []Options{
+	{Seed: 1, Faults: 16, Nodes: 3, LogStore: "boltdb", Kinds: []string{
+		"kill", "stop", "add", "remove", "backup", "power-cut", "hung-disk", "damaged-blocks",
+		"isolation", "one-way-cut", "partial-cut", "delay", "loss", "late-transfer", "late-votes", "bad-snapshot",
+	}},
+	{Seed: 2, Faults: 18, Nodes: 5, LogStore: "wal", Kinds: []string{
+		"pause", "transfer", "snapshot", "replace", "restore", "power-cut", "full-disk", "emptied-disk", "older-copy",
+		"partition", "partial-cut", "stall", "reordering", "bad-election", "late-votes",
+	}},
+}
+
 func TestStorm(t *testing.T) {
 	if testing.Short() {
 		t.Skip("whole clusters are not run with -short")
 	}
-	kinds, err := AbleKinds()
+	able, err := AbleKinds()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if inCI() && len(kinds) < len(Kinds()) {
-		t.Fatalf("this machine can only make the faults %v", kinds)
+	if inCI() && len(able) < len(Kinds()) {
+		t.Fatalf("this machine can only make the faults %v", able)
 	}
-	for seed, store := range []string{"boltdb", "wal"} {
-		t.Run(store, func(t *testing.T) {
-			if err := Run(t.Context(), Options{Seed: uint64(seed) + 1, Faults: 16, Kinds: kinds, LogStore: store, Log: t.Output()}); err != nil {
+	t.Parallel()
+	for _, o := range shortStorms {
+		t.Run(o.LogStore, func(t *testing.T) {
+			t.Parallel()
+			o.Kinds = slices.DeleteFunc(slices.Clone(o.Kinds), func(kind string) bool { return !slices.Contains(able, kind) })
+			o.Log = t.Output()
+			if err := Run(t.Context(), o); err != nil {
 				t.Fatal(err)
 			}
 		})
+	}
+}
+
+func TestTheShortStormsHaveEveryKindOfFault(t *testing.T) {
+	missing := Kinds()
+	for _, o := range shortStorms {
+		plan, err := Plan(o.Seed, o.Faults, o.Nodes, o.Kinds)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, e := range plan {
+			missing = slices.DeleteFunc(missing, func(kind string) bool { return kind == e.Fault })
+		}
+	}
+	if len(missing) > 0 {
+		t.Errorf("no short storm has the faults %v: add them to one, or choose another seed", missing)
 	}
 }
 
@@ -40,12 +72,13 @@ func TestTheStormNoticesWhatIsLost(t *testing.T) {
 	if testing.Short() {
 		t.Skip("whole clusters are not run with -short")
 	}
-	s, err := newStorm(t.Context(), Options{LogStore: "boltdb", Dir: t.TempDir(), Log: t.Output()})
+	t.Parallel()
+	s, err := newStorm(t.Context(), Options{Nodes: 3, LogStore: "boltdb", Dir: t.TempDir(), Log: t.Output()})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer s.close()
-	if err := s.weather(t.Context(), []Event{{Fault: "transfer", Node: 1, Writes: 50}}); err != nil {
+	if err := s.weather(t.Context(), []Event{{Fault: "transfer", Node: 1, Writes: 10}}); err != nil {
 		t.Fatal(err)
 	}
 	last, _ := s.load.h.Last()
