@@ -68,7 +68,7 @@ func putBack(_ context.Context, s *storm, n *node, _ Event) error {
 		if err != nil {
 			return err
 		}
-		return eventually(ctx, "restore "+b.Path, func(ctx context.Context) error {
+		return persistently(ctx, "restore "+b.Path, func(ctx context.Context) error {
 			_, err := s.stemectl(ctx, s.nodes, "restore", b.Path, "--yes")
 			return err
 		})
@@ -79,7 +79,7 @@ func putBack(_ context.Context, s *storm, n *node, _ Event) error {
 // backup takes a backup from a node, or from any if that is struck meanwhile.
 func (s *storm) backup(ctx context.Context, n *node) (b taken, err error) {
 	from := []*node{n}
-	err = eventually(ctx, "take a backup", func(ctx context.Context) error {
+	err = persistently(ctx, "take a backup", func(ctx context.Context) error {
 		output, err := s.stemectl(ctx, from, "backup", "create", "--dir", filepath.Join(s.dir, "backups"), "--output", "json")
 		from = s.nodes
 		if err != nil {

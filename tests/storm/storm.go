@@ -25,6 +25,9 @@ const (
 	// lookTime bounds one look at a condition, lookAgain is the time between two.
 	lookTime  = 20 * time.Second
 	lookAgain = 40 * time.Millisecond
+	// toolFactor multiplies patience and lookTime for backups and restores, which start
+	// afresh at each try and go on through many faults.
+	toolFactor = 4
 	// restartAfter is how long a node that ended by itself stays down, as by the
 	// unit of deploy/systemd.
 	restartAfter = 2 * time.Second
@@ -249,9 +252,19 @@ func (s *storm) until(ctx context.Context, what string, condition func(ctx conte
 
 // eventually waits for a condition, which says what is missing.
 func eventually(ctx context.Context, what string, condition func(ctx context.Context) error) error {
-	deadline := time.Now().Add(patience)
+	return within(ctx, patience, lookTime, what, condition)
+}
+
+// persistently is eventually for a backup or a restore.
+func persistently(ctx context.Context, what string, try func(ctx context.Context) error) error {
+	return within(ctx, toolFactor*patience, toolFactor*lookTime, what, try)
+}
+
+// within waits for a condition for a total time, and bounds each look at it.
+func within(ctx context.Context, total, each time.Duration, what string, condition func(ctx context.Context) error) error {
+	deadline := time.Now().Add(total)
 	for {
-		look, cancel := context.WithTimeout(ctx, lookTime)
+		look, cancel := context.WithTimeout(ctx, each)
 		err := condition(look)
 		cancel()
 		if err == nil {
@@ -261,7 +274,7 @@ func eventually(ctx context.Context, what string, condition func(ctx context.Con
 			return fmt.Errorf("%s: %w", what, err)
 		}
 		if time.Now().After(deadline) {
-			return fmt.Errorf("%s: not within %v: %w", what, patience, err)
+			return fmt.Errorf("%s: not within %v: %w", what, total, err)
 		}
 		select {
 		case <-ctx.Done():
