@@ -161,7 +161,7 @@ func badSnapshot(ctx context.Context, s *storm, n *node, e Event) error {
 	if err != nil {
 		return err
 	}
-	starved, feed := context.WithTimeout(ctx, e.Lasts)
+	starved, feed := context.WithTimeout(ctx, 3*e.Lasts) // in case the writes cannot do without the follower
 	defer feed()
 	s.net.Impose(starved, func(m relay.Message) relay.Fate {
 		if m.Kind == relay.Append && !m.Answer && m.To == follower.number {
