@@ -28,6 +28,8 @@
 //     not known is an error of its own, never guessed at.
 //   - A file of a backup is in memory as a whole and is handed to a Sink as a
 //     whole, so that a Sink can be a folder, a stream, or a store of objects.
+//   - A store from OpenStore that holds an encrypted backup takes no unencrypted one,
+//     unless its Keys allow that.
 //   - Reading checks each byte again, also of a backup that Verify has accepted.
 //
 // # What it must never do

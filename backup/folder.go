@@ -64,6 +64,24 @@ func (f Folder) Names(context.Context) ([]string, error) {
 	return f.names(func(e fs.DirEntry) bool { return namePattern.MatchString(e.Name()) })
 }
 
+// Encrypted implements Store.
+func (f Folder) Encrypted(ctx context.Context) (encrypted []string, err error) {
+	names, err := f.Names(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range names {
+		files, err := os.ReadDir(f.Path(name))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) { // it may have been pruned meanwhile
+			return nil, err
+		}
+		if slices.ContainsFunc(files, func(e fs.DirEntry) bool { return strings.HasSuffix(e.Name(), sealedSuffix) }) {
+			encrypted = append(encrypted, name)
+		}
+	}
+	return encrypted, nil
+}
+
 // Leftovers implements Store.
 func (f Folder) Leftovers(_ context.Context, since time.Time) ([]string, error) {
 	return f.names(func(e fs.DirEntry) bool {

@@ -109,8 +109,8 @@ func (b *bucket) files(ctx context.Context, prefix string) ([]minio.ObjectInfo, 
 
 // state is what there is of a backup.
 type state struct {
-	counts bool
-	newest time.Time
+	counts, encrypted bool
+	newest            time.Time
 }
 
 // scan finds every backup, whether it counts or not.
@@ -127,6 +127,7 @@ func (b *bucket) scan(ctx context.Context) (map[string]state, error) {
 		}
 		s := found[name]
 		s.counts = s.counts || file == MetadataName
+		s.encrypted = s.encrypted || strings.HasSuffix(file, sealedSuffix)
 		if o.LastModified.After(s.newest) {
 			s.newest = o.LastModified
 		}
@@ -139,6 +140,13 @@ func (b *bucket) scan(ctx context.Context) (map[string]state, error) {
 func (b *bucket) Names(ctx context.Context) ([]string, error) {
 	found, err := b.scan(ctx)
 	maps.DeleteFunc(found, func(_ string, s state) bool { return !s.counts })
+	return slices.Collect(maps.Keys(found)), err
+}
+
+// Encrypted implements Store.
+func (b *bucket) Encrypted(ctx context.Context) ([]string, error) {
+	found, err := b.scan(ctx)
+	maps.DeleteFunc(found, func(_ string, s state) bool { return !s.counts || !s.encrypted })
 	return slices.Collect(maps.Keys(found)), err
 }
 

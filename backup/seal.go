@@ -20,6 +20,9 @@ var (
 	ErrEncrypted = errors.New("the backup is encrypted")
 	// ErrWrongKey means that no given identity opens a backup.
 	ErrWrongKey = errors.New("the backup is encrypted for another key")
+	// ErrUnencrypted means that a backup would be written without encryption into a store
+	// that holds encrypted ones.
+	ErrUnencrypted = errors.New("an unencrypted backup would join encrypted ones")
 )
 
 // sealedSuffix ends the names of encrypted files.
@@ -28,6 +31,10 @@ const sealedSuffix = ".age"
 // Keys are what segments are encrypted for and opened with, both by age. Manifests
 // are never encrypted: who keeps backups in order need not be able to read them.
 type Keys struct {
+	// AllowUnencrypted permits a backup without recipients in a store that holds
+	// encrypted ones.
+	AllowUnencrypted bool
+
 	recipients []age.Recipient
 	identities []age.Identity
 }
@@ -64,8 +71,30 @@ type sealed struct {
 	keys Keys
 }
 
+// CheckEncryption returns ErrUnencrypted if a store from OpenStore would refuse a new
+// backup: it has no recipients, and any backup in it, of whatever cluster, is encrypted.
+// Create checks the same; call this before work that would be wasted or cannot be undone.
+func CheckEncryption(ctx context.Context, store Store) error {
+	s, ok := store.(sealed)
+	if !ok || len(s.keys.recipients) > 0 || s.keys.AllowUnencrypted {
+		return nil
+	}
+	names, err := s.Encrypted(ctx)
+	if err != nil {
+		return fmt.Errorf("look for encrypted backups: %w", err)
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%w, such as %s: name the recipient (stemectl: --recipient, stemedb: --backup-age-recipients), "+
+		"or ask for an unencrypted backup (stemectl: --allow-unencrypted, stemedb: --backup-allow-unencrypted)", ErrUnencrypted, s.Path(slices.Max(names)))
+}
+
 // Create implements Store.
 func (s sealed) Create(ctx context.Context, at time.Time) (Place, error) {
+	if err := CheckEncryption(ctx, s); err != nil {
+		return nil, err
+	}
 	place, err := s.Store.Create(ctx, at)
 	if err != nil || len(s.keys.recipients) == 0 {
 		return place, err

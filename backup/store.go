@@ -17,6 +17,8 @@ type Store interface {
 	Path(name string) string
 	// Names returns the names of the backups that count, in no order.
 	Names(ctx context.Context) ([]string, error)
+	// Encrypted returns those of the Names whose backups have encrypted files.
+	Encrypted(ctx context.Context) ([]string, error)
 	// Open returns the files of a backup; they are read with ctx.
 	Open(ctx context.Context, name string) fs.FS
 	// Create begins a backup that began at a time. Its name is that of a later

@@ -466,3 +466,27 @@ func TestRecipientsOfTwoKindsAreRefused(t *testing.T) {
 		t.Error("recipients that age cannot combine are accepted")
 	}
 }
+
+// A store that holds an encrypted backup takes an unencrypted one only when asked to, also
+// if its newest backup is unencrypted already.
+func TestUnencryptedBackupsDoNotJoinEncryptedOnes(t *testing.T) {
+	_, recipient := identity(t)
+	for kind, at := range kinds(t) {
+		plain := openStore(t, at.location, Keys{})
+		take(t, plain, 1e9, full(5), noise(1, 100))
+		encrypted := take(t, openStore(t, at.location, parseKeys(t, []string{recipient}, "")), 1e9+1, full(10), noise(2, 100))
+		take(t, openStore(t, at.location, Keys{AllowUnencrypted: true}), 1e9+2, logOf(11, 20), entries(11, 20))
+
+		if _, err := plain.Create(t.Context(), time.Unix(1e9+3, 0)); !errors.Is(err, ErrUnencrypted) || !strings.Contains(err.Error(), encrypted) {
+			t.Errorf("%s: beside %s: %v", kind, encrypted, err)
+		}
+		if there, err := os.ReadDir(at.dir); err != nil || len(there) != 3 {
+			t.Errorf("%s: after the refusal there is %v, %v", kind, there, err)
+		}
+		take(t, openStore(t, at.location+"-other", Keys{}), 1e9, full(5), noise(1, 100))
+		if err := plain.Remove(t.Context(), filepath.Base(encrypted)); err != nil {
+			t.Fatal(err)
+		}
+		take(t, plain, 1e9+3, full(20), noise(3, 100))
+	}
+}

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Takes a backup into a new folder stemedb-backup-YYYYMMDD-HHMMSS (UTC):
 #
-#   scripts/backup-stemedb.sh [--output DIR] [--wal-only] [--url URL] [--api-key KEY] [--ca FILE] [--data-dir DIR]
+#   scripts/backup-stemedb.sh [--output DIR] [--wal-only] [--recipient AGE] [--allow-unencrypted]
+#                             [--url URL] [--api-key KEY] [--ca FILE] [--data-dir DIR]
 #
 # A running cluster is backed up through the API of the node at --url (STEMEDB_URL,
 # default http://localhost:18180) with an admin key (STEMEDB_API_KEY). Where no node
@@ -13,6 +14,8 @@
 #                  the log does not reach back that far. Without a full backup
 #                  there: all that the log still holds. With nothing new in the
 #                  log: says so, and exits with 0
+#   --recipient AGE      encrypt the backup for this age recipient; may be repeated
+#   --allow-unencrypted  without --recipient, write it even beside encrypted backups
 #
 # docs/backup.md has the rest. The exit codes are those of stemectl, or of stemedb.
 set -euo pipefail
@@ -30,28 +33,37 @@ usage() { sed -n '2,/^set /{/^set /d;s/^# \{0,1\}//;p}' "$0"; }
 output=./backups
 log=()
 api=()
+online=()
+offline=()
+recipients=
 data=${STEMEDB_DATA_DIR:-}
 while [ $# -gt 0 ]; do
   case $1 in
     --wal-only) log=(--log-only); shift; continue ;;
+    --allow-unencrypted) online+=("$1"); offline+=(--backup-allow-unencrypted); shift; continue ;;
     -h|--help) usage; exit 0 ;;
-    --output|--url|--api-key|--ca|--data-dir) ;;
+    --output|--recipient|--url|--api-key|--ca|--data-dir) ;;
     *) echo "$0: $1 is not known" >&2; usage >&2; exit 2 ;;
   esac
   [ $# -gt 1 ] || { echo "$0: $1 needs a value" >&2; exit 2; }
   case $1 in
     --output) output=$2 ;;
+    --recipient) recipients=${recipients:+$recipients,}$2 ;;
     --data-dir) data=$2 ;;
     *) api+=("$1" "$2") ;;
   esac
   shift 2
 done
+if [ -n "$recipients" ]; then
+  online+=(--recipient "$recipients")
+  offline+=(--backup-age-recipients "$recipients")
+fi
 
 stemectl=$(tool stemectl)
 # A node that answers at all is asked, also one that is not ready: it says why.
 if [ -z "$data" ] || "$stemectl" live "${api[@]}" >/dev/null 2>&1; then
-  exec "$stemectl" backup create --dir "$output" "${log[@]}" "${api[@]}"
+  exec "$stemectl" backup create --dir "$output" "${log[@]}" "${online[@]}" "${api[@]}"
 fi
 stemedb=$(tool stemedb)
 echo "no node answers: backing up the files of the stopped node in $data" >&2
-exec "$stemedb" backup --data-dir "$data" --output "$output" "${log[@]}"
+exec "$stemedb" backup --data-dir "$data" --output "$output" "${log[@]}" "${offline[@]}"

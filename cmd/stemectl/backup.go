@@ -23,8 +23,9 @@ func backupCommand(a *app) *cobra.Command {
 
 // place is where backups are, by the flags of a command.
 type place struct {
-	dir, identity string
-	recipients    []string
+	dir, identity    string
+	recipients       []string
+	allowUnencrypted bool
 }
 
 func (p *place) add(cmd *cobra.Command) {
@@ -36,7 +37,17 @@ func (p *place) addIdentity(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&p.identity, "identity", "", "file with the age identities that open encrypted backups")
 }
 
-func (p *place) keys() (backup.Keys, error) { return backup.ParseKeys(p.recipients, p.identity) }
+// addEncryption adds the flags of commands that write a backup.
+func (p *place) addEncryption(cmd *cobra.Command) {
+	cmd.Flags().StringSliceVar(&p.recipients, "recipient", nil, "age recipient (age1…) to encrypt the new backup for; several are possible")
+	cmd.Flags().BoolVar(&p.allowUnencrypted, "allow-unencrypted", false, "without --recipient, write the backup even if others in the same place are encrypted")
+}
+
+func (p *place) keys() (backup.Keys, error) {
+	keys, err := backup.ParseKeys(p.recipients, p.identity)
+	keys.AllowUnencrypted = p.allowUnencrypted
+	return keys, err
+}
 
 func (p *place) open() (backup.Store, error) {
 	keys, err := p.keys()
@@ -44,6 +55,15 @@ func (p *place) open() (backup.Store, error) {
 		return nil, err
 	}
 	return backup.OpenStore(p.dir, keys)
+}
+
+// openForWriting opens the store, and fails at once if it would refuse a new backup.
+func (p *place) openForWriting(ctx context.Context) (backup.Store, error) {
+	store, err := p.open()
+	if err != nil {
+		return nil, err
+	}
+	return store, backup.CheckEncryption(ctx, store)
 }
 
 // list returns the backups there.
@@ -84,14 +104,14 @@ backup there, everything that the log still holds; where there are none, nothing
 		},
 	}
 	p.add(cmd)
-	cmd.Flags().StringSliceVar(&p.recipients, "recipient", nil, "age recipient (age1…) to encrypt it for; several are possible")
+	p.addEncryption(cmd)
 	cmd.Flags().BoolVar(&logOnly, "log-only", false, "only the log after the last backup")
 	f.add(cmd)
 	return cmd
 }
 
 func (a *app) createBackup(cmd *cobra.Command, into *place, logOnly bool, want client.Consistency) (*backupDone, error) {
-	store, err := into.open()
+	store, err := into.openForWriting(cmd.Context())
 	if err != nil {
 		return nil, err
 	}

@@ -47,6 +47,9 @@ the content can confirm it. docs/runbooks/erasure.md has the whole procedure.`,
 			if f.list {
 				return listErasures(a, cmd)
 			}
+			if err := f.files.beforeErasure(cmd.Context()); err != nil {
+				return err
+			}
 			if err := f.erase(a, cmd, args); err != nil || f.request.DryRun {
 				return err
 			}

@@ -33,7 +33,7 @@ func (s *eraseStatus) addFlags(cmd *cobra.Command) {
 	flags.BoolVar(&s.rewrite, "rewrite", false, "make every node check its files again, and repeat now what has failed")
 	flags.BoolVar(&s.wait, "wait", false, "wait until no node is pending; fail if one is blocked or does not answer")
 	flags.StringVar(&s.backups.dir, "backup-dir", "", "folder or s3://BUCKET/PREFIX of the backups that you take yourself: an erasure adds a new one, --status lists the old ones")
-	flags.StringSliceVar(&s.backups.recipients, "recipient", nil, "age recipient (age1…) to encrypt the new backup for")
+	s.backups.addEncryption(cmd)
 	// The defaults are those of the supplied timer.
 	flags.DurationVar(&s.retention.Interval, "backup-interval", 24*time.Hour, "how often you take a full backup into --backup-dir and prune it")
 	flags.IntVar(&s.retention.Full, "keep", 7, "the --keep with which you prune --backup-dir")
@@ -62,6 +62,17 @@ func (s *eraseStatus) run(a *app, cmd *cobra.Command) error {
 		return errNotPurged
 	}
 	return err
+}
+
+// beforeErasure fails if the backup that is to follow the erasure would be refused.
+func (s *eraseStatus) beforeErasure(ctx context.Context) error {
+	if s.backups.dir == "" {
+		return nil
+	}
+	if _, err := s.backups.openForWriting(ctx); err != nil {
+		return fmt.Errorf("nothing was erased: %w", err)
+	}
+	return nil
 }
 
 // afterErasure waits for the nodes and takes a backup, as far as the flags ask for it.

@@ -265,6 +265,8 @@ func backupSettings(d node.Config) []Setting {
 			Help: "Also keeps all backups that are younger than this."},
 		{Name: "backup-age-recipients", Kind: List, set: list(func(s *Server) *[]string { return &s.backupRecipients }),
 			Help: "Comma-separated age recipients (age1…) that can decrypt scheduled backups. The nodes cannot. Default: no encryption."},
+		{Name: "backup-allow-unencrypted", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.backupAllowUnencrypted }),
+			Help: "Without backup-age-recipients, writes backups even into a folder or bucket that holds encrypted ones. By default such backups fail."},
 		{Name: "backup-age-identity-file", Kind: Path, set: text(func(s *Server) *string { return &s.backupIdentityFile }),
 			Help: "File with the age identities (AGE-SECRET-KEY-1…) that decrypt a backup, for restore-from and `stemedb restore`."},
 		{Name: "backup-rate", Default: strconv.FormatInt(d.BackupRate, 10), Kind: Bytes,

@@ -96,6 +96,7 @@ type Server struct {
 	otlpHeaders, otlpHeadersFile string
 	backupRecipients             []string
 	backupIdentityFile           string
+	backupAllowUnencrypted       bool
 
 	bootstrapByJoin            bool
 	meter, admission, breakers *bool
@@ -156,6 +157,7 @@ func (s *Server) finish() error {
 	add(s.Search.loadAPIKey())
 	s.BackupKeys, err = backup.ParseKeys(s.backupRecipients, s.backupIdentityFile)
 	add(err)
+	s.BackupKeys.AllowUnencrypted = s.backupAllowUnencrypted
 	s.Node.RestoreKeys = s.BackupKeys
 	if _, _, err := net.SplitHostPort(s.HTTPAddr); err != nil {
 		add(fmt.Errorf("http-addr %q is not host:port: %w", s.HTTPAddr, err))
