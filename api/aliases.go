@@ -48,15 +48,16 @@ func planAliases(c *call) readPlan {
 			return nil, err
 		}
 		out := v1.AliasesResponse{Index: r.index()}
-		if len(held) > limit {
-			held = held[:limit]
-			raw, err := json.Marshal(held[limit-1].Entry)
+		if out.Aliases, err = fillPage(fromAliases(held), limit, func(a v1.Alias) (v1.Alias, error) { return a, nil }); err != nil {
+			return nil, err
+		}
+		if listed := len(out.Aliases); listed < len(held) {
+			raw, err := json.Marshal(held[listed-1].Entry)
 			if err != nil {
 				return nil, err
 			}
 			out.NextCursor = base64.RawURLEncoding.EncodeToString(raw)
 		}
-		out.Aliases = fromAliases(held)
 		return out, nil
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/internal/auditlog"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
 func auditQueriesRoute() route {
@@ -46,23 +47,37 @@ func (s *Server) auditQueries(c *call) error {
 	if q.err != nil {
 		return q.err
 	}
-	entries, err := s.audit.Load().Page(agent, before, limit+1)
+	out, err := s.auditPage(agent, before, limit)
 	if err != nil {
 		return err
 	}
-	out := v1.AuditResponse{Queries: []v1.AuditRecord{}, Dropped: s.audit.Load().Dropped()}
-	for i, e := range entries {
-		if i == limit {
-			out.NextCursor = strconv.FormatUint(entries[i-1].ID, 10)
-			break
-		}
-		record, err := s.auditRecord(e)
-		if err != nil {
-			return err
-		}
-		out.Queries = append(out.Queries, record)
-	}
 	return s.ok(c, out)
+}
+
+// auditStep is how many records are read from the audit at a time, since each may be large.
+const auditStep = 32
+
+// auditPage reads a page of the records that are older than one, of all if before is 0.
+func (s *Server) auditPage(agent string, before uint64, limit int) (*v1.AuditResponse, error) {
+	out := &v1.AuditResponse{Queries: []v1.AuditRecord{}, Dropped: s.audit.Load().Dropped()}
+	for budget := paging.NewBudget(limit); ; {
+		entries, err := s.audit.Load().Page(agent, before, auditStep)
+		if err != nil || len(entries) == 0 {
+			return out, err
+		}
+		for _, e := range entries {
+			if budget.Full() {
+				out.NextCursor = strconv.FormatUint(before, 10)
+				return out, nil
+			}
+			record, err := s.auditRecord(e)
+			if err != nil {
+				return nil, err
+			}
+			out.Queries, before = append(out.Queries, record), e.ID
+			budget.Add(len(e.Data))
+		}
+	}
 }
 
 func auditQueryRoute() route {

@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/auth"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
 func conflictsRoute() route {
@@ -32,25 +33,40 @@ func planConflicts(c *call) readPlan {
 	limit := c.query.limit()
 	return func(r reader) (any, error) {
 		out := v1.ConflictsResponse{Questions: []v1.ContestedQuestion{}, NextCursor: c.query.Get("cursor"), Index: r.index()}
-		for page := 0; page == 0 || page < pagesOfConflicts && len(out.Questions) < limit && out.NextCursor != ""; page++ {
-			questions, next, err := r.view.Contested(out.NextCursor, limit-len(out.Questions))
-			if err != nil {
+		budget := paging.NewBudget(limit)
+		for page := 0; page == 0 || page < pagesOfConflicts && !budget.Full() && out.NextCursor != ""; page++ {
+			if err := r.addContested(&out, &budget); err != nil {
 				return nil, err
-			}
-			out.NextCursor = next
-			for _, question := range questions {
-				contested, err := r.contested(question)
-				if err != nil {
-					return nil, err
-				}
-				if contested != nil {
-					out.Questions = append(out.Questions, *contested)
-				}
 			}
 		}
 		slices.SortStableFunc(out.Questions, func(a, b v1.ContestedQuestion) int { return cmp.Compare(b.ConflictScore, a.ConflictScore) })
 		return out, nil
 	}
+}
+
+// addContested looks at the questions after the cursor of out, adds those that are contested
+// while there is room, and moves the cursor behind the last one that it looked at.
+func (r reader) addContested(out *v1.ConflictsResponse, budget *paging.Budget) error {
+	questions, next, err := r.view.Contested(out.NextCursor, budget.Items())
+	if err != nil {
+		return err
+	}
+	for i, question := range questions {
+		if budget.Full() {
+			_, out.NextCursor, err = r.view.Contested(out.NextCursor, i)
+			return err
+		}
+		contested, err := r.contested(question)
+		if err != nil {
+			return err
+		}
+		if contested != nil {
+			out.Questions = append(out.Questions, *contested)
+			budget.Add(jsonSize(contested))
+		}
+	}
+	out.NextCursor = next
+	return nil
 }
 
 // contested says how contested a question is, nil if nobody contests it.

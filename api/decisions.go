@@ -1,13 +1,16 @@
 package api
 
 import (
+	"encoding/base64"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/auth"
 	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
 func settleRoute() route {
@@ -81,32 +84,50 @@ func decisionsRoute() route {
 		params: slices.Concat(listParams(), []paramDoc{
 			{in: inQuery, name: "after_subject", schema: `{"type":"string"}`, example: "Semaglutide", description: "With after_predicate: lists those after this question."},
 			{in: inQuery, name: "after_predicate", schema: `{"type":"string"}`, example: "nausea_rate", description: "With after_subject."},
+			{in: inQuery, name: "cursor", schema: `{"type":"string"}`,
+				description: "`next_cursor` of the page before, or empty for the first page. With it, a page of large decisions is shorter than `limit`; without it, only the last page is."},
 		}),
 		answers: []answerDoc{{http.StatusOK, "The decisions in the order of their questions.", v1.MediaJSON, "DecisionsResponse"}},
+		codes:   []string{v1.CodeBadCursor},
 	})
 }
 
+// planDecisions is GET /v1/decisions. Version 0.2 had no cursor here, so its clients can only
+// take a short page for the last one. A page therefore ends early only if the request has a cursor.
 func planDecisions(c *call) readPlan {
-	limit := c.query.limit()
-	after := assertion.Question{Subject: c.query.Get("after_subject"), Predicate: c.query.Get("after_predicate")}
+	q := &c.query
+	limit, paged := q.limit(), q.Has("cursor")
+	after := assertion.Question{Subject: q.Get("after_subject"), Predicate: q.Get("after_predicate")}
+	if q.Get("cursor") != "" {
+		raw, err := base64.RawURLEncoding.DecodeString(q.Get("cursor"))
+		var whole bool
+		if after.Subject, after.Predicate, whole = strings.Cut(string(raw), "\x00"); err != nil || !whole {
+			q.refuse(cluster.ErrBadCursor)
+		}
+	}
 	return func(r reader) (any, error) {
-		held, err := r.view.Settlements(after, limit)
-		if err != nil {
-			return nil, err
-		}
-		out := v1.DecisionsResponse{Decisions: make([]v1.SettledQuestion, len(held)), Index: r.index()}
-		for i := range held {
-			names, err := subjectField.joined(r, held[i].Entry.Subject)
+		out := &v1.DecisionsResponse{Decisions: []v1.SettledQuestion{}, Index: r.index()}
+		for budget := paging.NewBudget(limit); ; {
+			held, err := r.view.Settlements(after, 1)
+			if err != nil || len(held) == 0 {
+				return out, err
+			}
+			if len(out.Decisions) == limit || paged && budget.Full() {
+				out.NextCursor = base64.RawURLEncoding.EncodeToString([]byte(after.Subject + "\x00" + after.Predicate))
+				return out, nil
+			}
+			after = assertion.Question{Subject: held[0].Entry.Subject, Predicate: held[0].Entry.Predicate}
+			names, err := subjectField.joined(r, after.Subject)
 			if err != nil {
 				return nil, err
 			}
-			settled, err := r.settled(&held[i], names)
+			settled, err := r.settled(&held[0], names)
 			if err != nil {
 				return nil, err
 			}
-			out.Decisions[i] = v1.SettledQuestion{Subject: held[i].Entry.Subject, Predicate: held[i].Entry.Predicate, Settled: *settled}
+			out.Decisions = append(out.Decisions, v1.SettledQuestion{Subject: after.Subject, Predicate: after.Predicate, Settled: *settled})
+			budget.Add(jsonSize(settled))
 		}
-		return out, nil
 	}
 }
 

@@ -66,14 +66,18 @@ func (r reader) describe(a ask, l lens.Lens, w window) (*v1.DescribeResponse, er
 	if err != nil {
 		return nil, err
 	}
+	answers, err := fillWindow(&w, predicates, func(predicate string) (*v1.Answer, error) { return r.brief(a.about(names[0], predicate), l) })
+	if err != nil {
+		return nil, err
+	}
 	out := &v1.DescribeResponse{
 		Subject: names[0], Canonical: canonicalName(names, joins), Aliases: names[1:], Lens: l.Name(),
-		Narrower: inWindow(w, narrower), ReferredBy: inWindow(w, referrers),
+		Answers: dereferenced(answers), Narrower: inWindow(w, narrower), ReferredBy: inWindow(w, referrers),
 		Totals:     v1.DescribeTotals{Answers: len(predicates), Narrower: len(narrower), ReferredBy: len(referrers)},
 		Truncated:  !allPredicates || !allNarrower || !allReferrers,
 		NextCursor: w.next(max(len(predicates), len(narrower), len(referrers))), Index: r.index(),
 	}
-	if out.Answers, err = r.briefs(a, l, names[0], inWindow(w, predicates)); err == nil && len(predicates) == 0 {
+	if len(predicates) == 0 {
 		out.DidYouMean, err = r.suggest(a)
 	}
 	if len(referrers)+len(narrower) > 0 { // the name is in use, so it is not a typing error

@@ -2,6 +2,7 @@ package api
 
 import (
 	"errors"
+	"math"
 	"net/http"
 	"slices"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/auth"
 	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
 func diffRoute() route {
@@ -53,6 +55,8 @@ type diffRequest struct {
 	// many is a diff of a prefix or of everything, which comes in pages.
 	many   bool
 	cursor diffCursor
+	// listed bounds the claims in a diff of one subject, which has no further pages.
+	listed paging.Budget
 }
 
 func (q *query) diff(now uint64) (d diffRequest) {
@@ -78,7 +82,7 @@ func (q *query) diff(now uint64) (d diffRequest) {
 	case d.axis != axisKnown && d.axis != axisAsOf:
 		q.refuse(invalid("axis", "neither known_at nor as_of", "use known_at or as_of"))
 	}
-	d.limit = q.limit()
+	d.limit, d.listed = q.limit(), paging.NewBudget(math.MaxInt)
 	return d
 }
 
@@ -142,11 +146,17 @@ func (d *diffRequest) compare(before, after reader) (*v1.DiffResponse, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, q := range questions {
+	budget := paging.NewBudget(d.limit)
+	for i, q := range questions {
+		if d.many && budget.Full() {
+			out.NextCursor = diffCursor{d.cursor.stretch, questions[i-1]}.String()
+			break
+		}
 		question, short, err := d.question(before, after, q)
 		if err != nil {
 			return nil, err
 		}
+		budget.Add(jsonSize(question))
 		out.Truncated = out.Truncated || short
 		if question.Before.SameAnswer(&question.After) && len(question.Added) == 0 && len(question.Removed) == 0 {
 			out.Unchanged++
@@ -230,14 +240,10 @@ func (d *diffRequest) question(before, after reader, q assertion.Question) (out 
 	}
 	short = had.Truncated || has.Truncated
 	out = &v1.QuestionDiff{Subject: q.Subject, Predicate: q.Predicate, Before: *then, After: *now, Changed: !then.SameWinner(now), Truncated: short}
-	listed := d.limit
-	if d.many {
-		listed = maxDiffClaims
-	}
 	var cut bool
-	out.Added, cut = missingFrom(had.Stated, has.Stated, listed)
+	out.Added, cut = d.missingFrom(had.Stated, has.Stated)
 	out.Truncated = out.Truncated || cut
-	out.Removed, cut = missingFrom(has.Stated, had.Stated, listed)
+	out.Removed, cut = d.missingFrom(has.Stated, had.Stated)
 	out.Truncated = out.Truncated || cut
 	return out, short, nil
 }
@@ -252,9 +258,13 @@ func (d *diffRequest) side(r reader, q assertion.Question) (lens.Input, *v1.Outc
 	return r.outcome(a, d.lens, lens.NeedsClaims)
 }
 
-// missingFrom are the newest claims of list that others lack, at most limit; cut
-// says that there are more.
-func missingFrom(others, list []*assertion.Claim, limit int) (missing []v1.Assertion, cut bool) {
+// missingFrom are the newest claims of list that others lack, and at least one if there
+// are any; cut says that there are more.
+func (d *diffRequest) missingFrom(others, list []*assertion.Claim) (missing []v1.Assertion, cut bool) {
+	limit := d.limit
+	if d.many {
+		limit = maxDiffClaims
+	}
 	there := make(map[assertion.Hash]bool, len(others))
 	for _, c := range others {
 		there[c.Hash] = true
@@ -264,10 +274,11 @@ func missingFrom(others, list []*assertion.Claim, limit int) (missing []v1.Asser
 		if there[c.Hash] {
 			continue
 		}
-		if len(missing) == limit {
+		if len(missing) == limit || len(missing) > 0 && !d.many && d.listed.Full() {
 			return missing, true
 		}
 		missing = append(missing, v1.FromClaim(c))
+		d.listed.Add(c.Size())
 	}
 	return missing, false
 }

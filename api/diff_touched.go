@@ -40,7 +40,8 @@ func byName(a, b assertion.Question) int {
 	return cmp.Or(cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.Predicate, b.Predicate))
 }
 
-// touchedPage returns the next questions to compare, and notes in out how to go on.
+// touchedPage returns the questions of a stretch that are still to be compared, and notes in
+// out where the next stretch begins.
 func (d *diffRequest) touchedPage(r reader, out *v1.DiffResponse) ([]assertion.Question, error) {
 	predicates, _, err := r.predicateNames(d.ask.filter.Predicate)
 	if err != nil {
@@ -62,10 +63,7 @@ func (d *diffRequest) touchedPage(r reader, out *v1.DiffResponse) ([]assertion.Q
 	questions := slices.DeleteFunc(slices.SortedFunc(maps.Keys(t.questions), byName), func(q assertion.Question) bool {
 		return byName(q, d.cursor.after) <= 0
 	})
-	if len(questions) > d.limit {
-		questions = questions[:d.limit]
-		out.NextCursor = diffCursor{d.cursor.stretch, questions[d.limit-1]}.String()
-	} else if next != "" {
+	if next != "" {
 		out.NextCursor = diffCursor{stretch: next}.String()
 	}
 	return questions, nil
@@ -145,7 +143,7 @@ func (t *touched) byCommit(start string) (string, error) {
 		}
 	}
 	for {
-		events, err := t.view.Feed(at, watchPage)
+		events, _, err := t.view.Feed(at, watchPage)
 		if err = cmp.Or(err, t.ctx.Err()); err != nil || len(events) == 0 {
 			return "", err
 		}

@@ -56,14 +56,12 @@ func planDirectory(c *call) readPlan {
 		if err != nil {
 			return nil, err
 		}
-		page := inWindow(w, names)
-		out := &v1.DirectoryResponse{Predicates: make([]v1.DirectoryEntry, len(page)), Total: len(names),
-			Truncated: !complete, NextCursor: w.next(len(names)), Index: r.index()}
-		for i, name := range page {
-			if out.Predicates[i], err = d.entry(name, v1.MaxScannedClaims/len(page)); err != nil {
-				return nil, err
-			}
+		scan := v1.MaxScannedClaims / max(len(inWindow(w, names)), 1)
+		entries, err := fillWindow(&w, names, func(name string) (v1.DirectoryEntry, error) { return d.entry(name, scan) })
+		if err != nil {
+			return nil, err
 		}
+		out := &v1.DirectoryResponse{Predicates: entries, Total: len(names), Truncated: !complete, NextCursor: w.next(len(names)), Index: r.index()}
 		if len(names) == 0 {
 			out.DidYouMean, err = r.suggest(ask{filter: under(prefix, "")})
 		}

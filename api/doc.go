@@ -34,6 +34,8 @@
 //     nothing in this one's log.
 //   - An answer of status 500 tells the client nothing but its request id; the
 //     log has the rest. Bodies are never logged.
+//   - A page is bounded by bytes as well as by its limit (package paging), and says by its
+//     cursor whether more follows. fillPage and fillWindow make such pages.
 //   - No label of a metric has a value that a client chooses.
 //   - Probes answer from the first moment, also while the Store is not there
 //     yet.

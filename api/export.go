@@ -40,9 +40,8 @@ const (
 	exportSlots = 2
 	// exportPiece is how much is written at once.
 	exportPiece = 64 << 10
-	// exportPage bounds the records that are in memory, exportSources those that
-	// may hold a source's text.
-	exportPage, exportSources = 256, 16
+	// exportPage bounds the records that are in memory.
+	exportPage = 256
 )
 
 // export is GET /v1/export: everything that is signed, and what else answers
@@ -150,19 +149,19 @@ func (x *exporting) run(to io.Writer, version string) (trailer *export.Trailer, 
 		x.to.Check()
 	}
 	for _, section := range []func() error{
-		func() error { return x.each(exportSources, x.keepsSource, assertion.KindSource) },
-		func() error { return x.each(exportPage, nil, assertion.KindEpoch) },
+		func() error { return x.each(x.keepsSource, assertion.KindSource) },
+		func() error { return x.each(nil, assertion.KindEpoch) },
 		x.aliases,
 		func() error {
-			return x.each(exportPage, x.keepsClaim, assertion.KindAssertion, assertion.KindCosignature)
+			return x.each(x.keepsClaim, assertion.KindAssertion, assertion.KindCosignature)
 		},
-		func() error { return x.each(exportPage, x.keepsStatus, assertion.KindSourceStatus) },
-		func() error { return x.each(exportPage, x.keepsSupersession, assertion.KindSupersession) },
-		func() error { return x.each(exportPage, x.keepsVote, assertion.KindVote) },
+		func() error { return x.each(x.keepsStatus, assertion.KindSourceStatus) },
+		func() error { return x.each(x.keepsSupersession, assertion.KindSupersession) },
+		func() error { return x.each(x.keepsVote, assertion.KindVote) },
 		x.trust,
-		func() error { return x.each(exportPage, x.keepsDecision, assertion.KindDecision) },
-		func() error { return x.each(exportPage, x.keepsDescription, assertion.KindPredicate) },
-		func() error { return x.each(exportPage, x.keepsSettlement, assertion.KindSettlement) },
+		func() error { return x.each(x.keepsDecision, assertion.KindDecision) },
+		func() error { return x.each(x.keepsDescription, assertion.KindPredicate) },
+		func() error { return x.each(x.keepsSettlement, assertion.KindSettlement) },
 	} {
 		if err := section(); err != nil {
 			return nil, err
@@ -173,11 +172,11 @@ func (x *exporting) run(to io.Writer, version string) (trailer *export.Trailer, 
 
 // each writes the events of some kinds that are to be kept, in the order of the
 // log; all if keep is nil.
-func (x *exporting) each(page int, keep func(*assertion.Event) (bool, error), kinds ...assertion.Kind) error {
+func (x *exporting) each(keep func(*assertion.Event) (bool, error), kinds ...assertion.Kind) error {
 	after := endOf(x.selection.Since)
 	wanted := append(slices.Clone(kinds), assertion.KindTombstone)
 	for {
-		events, err := x.view.Feed(after, page, wanted...)
+		events, more, err := x.view.Feed(after, exportPage, wanted...)
 		if err != nil {
 			return err
 		}
@@ -199,7 +198,7 @@ func (x *exporting) each(page int, keep func(*assertion.Event) (bool, error), ki
 				}
 			}
 		}
-		if len(events) < page {
+		if !more {
 			return nil
 		}
 	}
@@ -382,7 +381,7 @@ func (x *exporting) aliases() error {
 // the labels are about agents, and left out if claims are chosen.
 func (x *exporting) trust() error {
 	if !x.narrowed() {
-		if err := x.each(exportPage, nil, assertion.KindEndorsement); err != nil {
+		if err := x.each(nil, assertion.KindEndorsement); err != nil {
 			return err
 		}
 	}
@@ -394,7 +393,7 @@ func (x *exporting) trust() error {
 		return err
 	}
 	var newest *assertion.Event
-	err = x.each(exportPage, func(e *assertion.Event) (bool, error) { newest = e; return false, nil }, assertion.KindSeeds)
+	err = x.each(func(e *assertion.Event) (bool, error) { newest = e; return false, nil }, assertion.KindSeeds)
 	if err != nil || newest == nil {
 		return err
 	}

@@ -102,7 +102,7 @@ func (r reader) find(f findRequest) (*v1.FindResponse, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &v1.FindResponse{Matches: []v1.FindMatch{}, Lens: f.lens.Name(), Candidates: len(subjects), Truncated: !complete, Index: r.index()}
+	out := &v1.FindResponse{Lens: f.lens.Name(), Candidates: len(subjects), Truncated: !complete, Index: r.index()}
 	for _, c := range conditions {
 		if subjects, err = r.meeting(f, c, subjects, out); err != nil {
 			return nil, err
@@ -111,14 +111,14 @@ func (r reader) find(f findRequest) (*v1.FindResponse, error) {
 	if err := r.sortMatches(f, subjects); err != nil {
 		return nil, err
 	}
-	out.Total, out.NextCursor = len(subjects), f.window.next(len(subjects))
-	for _, subject := range inWindow(f.window, subjects) {
+	out.Matches, err = fillWindow(&f.window, subjects, func(subject string) (v1.FindMatch, error) {
 		answers, err := r.briefs(f.ask, f.lens, subject, columns)
-		if err != nil {
-			return nil, err
-		}
-		out.Matches = append(out.Matches, v1.FindMatch{Subject: subject, Answers: answers})
+		return v1.FindMatch{Subject: subject, Answers: answers}, err
+	})
+	if err != nil {
+		return nil, err
 	}
+	out.Total, out.NextCursor = len(subjects), f.window.next(len(subjects))
 	return out, r.addHints(f.ask, conditions, columns, out)
 }
 

@@ -80,18 +80,28 @@ func (r reader) addIndexed(f assertion.Filter, c *condition, found *claimed) (er
 // addUnindexed adds the questions of the claims after a log index. It returns false if there
 // are too many, or if an entry may have changed which older claims match.
 func (r reader) addUnindexed(after uint64, prefix string, c *condition, found *claimed) (complete bool, err error) {
-	events, err := r.view.Feed(assertion.Position{Index: after, Offset: math.MaxUint16}, maxLag, assertion.KindAssertion,
-		assertion.KindSupersession, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure)
-	complete = len(events) < maxLag
-	for _, event := range events {
-		switch claim := event.Claim; {
-		case claim == nil || claim.Transition():
-			complete = false
-		case strings.HasPrefix(claim.Subject, prefix) && c.concerns(claim.Predicate) && c.accepts(claim.Object):
-			found.questions[assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}] = true
+	at, changed := endOf(after), false
+	for left := maxLag; left > 0; {
+		events, more, err := r.view.Feed(at, left, assertion.KindAssertion,
+			assertion.KindSupersession, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure)
+		if err != nil {
+			return false, err
 		}
+		for _, event := range events {
+			switch claim := event.Claim; {
+			case claim == nil || claim.Transition():
+				changed = true
+			case strings.HasPrefix(claim.Subject, prefix) && c.concerns(claim.Predicate) && c.accepts(claim.Object):
+				found.questions[assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}] = true
+			}
+			at = event.Commit.Position
+		}
+		if !more {
+			return !changed, nil
+		}
+		left -= len(events)
 	}
-	return complete, err
+	return false, nil
 }
 
 // indexedExactly reports whether valueQuery selects hardly more than the condition accepts.

@@ -137,6 +137,7 @@ func (n limitsNode) Assertions(ctx context.Context, agent assertion.AgentID, mos
 // assertionsOf counts the assertions of an agent, up to most.
 func assertionsOf(v View, agent assertion.AgentID, most int) (int, error) {
 	everything := assertion.Filter{Agent: &agent, Lifecycles: assertion.Lifecycles(), Superseded: true, Retracted: true, Quarantined: true}
-	claims, _, err := v.Page(everything, "", most)
-	return len(claims), err
+	count := 0
+	_, err := v.Walk(everything, most, func(*assertion.Claim) bool { count++; return true })
+	return count, err
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
 var lintKinds = []string{v1.LintNearPredicates, v1.LintNearSubjects, v1.LintMisfit, v1.LintStale, v1.LintOrphaned}
@@ -73,14 +74,17 @@ func (l linter) run(cursor string, limit int) (*v1.LintResponse, error) {
 		return nil, err
 	}
 	out := &v1.LintResponse{Findings: []v1.LintFinding{}, Index: l.index()}
+	budget := paging.NewBudget(limit)
 	for range lintChunks {
 		findings, next, err := lintPasses[pass](l, chunk)
 		if err != nil {
 			return nil, err
 		}
-		taken := inWindow(window{returned, limit - len(out.Findings)}, findings)
-		out.Findings = append(out.Findings, taken...)
-		if returned += len(taken); returned < len(findings) {
+		for ; returned < len(findings) && !budget.Full(); returned++ {
+			out.Findings = append(out.Findings, findings[returned])
+			budget.Add(jsonSize(&findings[returned]))
+		}
+		if returned < len(findings) {
 			break
 		}
 		if returned, chunk = 0, next; next == "" {

@@ -57,7 +57,7 @@ func missing(name, fix string) error {
 func listParams() []paramDoc {
 	return []paramDoc{{in: inQuery, name: "limit", example: "100",
 		schema:      fmt.Sprintf(`{"type":"integer","minimum":1,"maximum":%d,"default":%d}`, v1.MaxLimit, v1.DefaultLimit),
-		description: "Most entries in a list of the answer; totals count beyond it."}}
+		description: "Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last."}}
 }
 
 // limit is how many entries a list may have.

@@ -62,17 +62,13 @@ func planPredicates(c *call) readPlan {
 		if only != "" {
 			names = []string{only}
 		}
-		out := v1.PredicatesResponse{Predicates: []v1.Predicate{}, Index: r.index()}
-		if len(names) > limit {
-			names = names[:limit]
-			out.Next = names[limit-1]
+		predicates, err := fillPage(names, limit, r.predicate)
+		if err != nil {
+			return nil, err
 		}
-		for _, name := range names {
-			p, err := r.predicate(name)
-			if err != nil {
-				return nil, err
-			}
-			out.Predicates = append(out.Predicates, *p)
+		out := v1.PredicatesResponse{Predicates: dereferenced(predicates), Index: r.index()}
+		if len(predicates) < len(names) {
+			out.Next = names[len(predicates)-1]
 		}
 		return out, nil
 	}

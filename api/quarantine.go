@@ -42,14 +42,13 @@ func planQuarantine(c *call) readPlan {
 		}
 	}
 	return func(r reader) (any, error) {
-		claims, err := r.view.Reviews(state, after, limit+1)
+		claims, more, err := r.view.Reviews(state, after, limit)
 		if err != nil {
 			return nil, err
 		}
 		out := &v1.QuarantineResponse{Claims: []v1.QuarantinedClaim{}, Pending: r.view.Pending(), Index: r.index()}
-		if len(claims) > limit {
-			claims = claims[:limit]
-			out.NextCursor = v1.FormatPosition(claims[limit-1].Commit.Position)
+		if more {
+			out.NextCursor = v1.FormatPosition(claims[len(claims)-1].Commit.Position)
 		}
 		for _, claim := range claims {
 			decisions, err := r.decisions(claim)

@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/auth"
 	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
 func queryRoute() route {
@@ -140,18 +141,19 @@ func (r reader) pageOf(a ask, predicates []string, cursor string, limit int) (*v
 		}
 	}
 	page := &v1.QueryResponse{Assertions: []v1.Assertion{}, Index: r.index()}
-	for ; at < lists; at++ {
+	for budget := paging.NewBudget(limit); at < lists; at++ {
 		f := a.filter
 		f.Subject, f.Predicate = names[at/len(predicates)], predicates[at%len(predicates)]
-		claims, next, err := r.view.Page(f, cursor, limit-len(page.Assertions))
+		claims, next, err := r.view.Page(f, cursor, budget.Items())
 		if err != nil {
 			return nil, err
 		}
 		for _, claim := range claims {
 			page.Assertions = append(page.Assertions, v1.FromClaim(claim))
+			budget.Add(claim.Size())
 		}
 		cursor = next
-		if next == "" && at+1 < lists && len(page.Assertions) < limit {
+		if next == "" && at+1 < lists && !budget.Full() {
 			continue
 		}
 		switch {

@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/search"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
 const (
@@ -82,8 +83,8 @@ func (p *searchPlan) run(r reader) (any, error) {
 func (p *searchPlan) fill(r reader, result *search.Result, out *v1.SearchResponse) error {
 	exact := result.Exact && p.statuses == nil
 	end := min(len(result.Candidates), p.from.rank+maxConfirmed)
-	at, next := p.from, p.from
-	for at.rank < end && (len(out.Hits) < p.limit || !exact) {
+	at, next, budget := p.from, p.from, paging.NewBudget(p.limit)
+	for at.rank < end && (!budget.Full() || !exact) {
 		hit, err := p.confirm(r, result, result.Candidates[at.rank])
 		if err != nil {
 			return err
@@ -91,9 +92,10 @@ func (p *searchPlan) fill(r reader, result *search.Result, out *v1.SearchRespons
 		if at.rank++; hit != nil {
 			at.hits++
 		}
-		if len(out.Hits) < p.limit {
+		if !budget.Full() {
 			if next = at; hit != nil {
 				out.Hits = append(out.Hits, *hit)
+				budget.Add(jsonSize(hit))
 			}
 		}
 	}

@@ -66,17 +66,13 @@ func planSources(c *call) readPlan {
 		if err != nil {
 			return nil, err
 		}
-		out := v1.SourcesResponse{Sources: []v1.Source{}, Index: r.index()}
-		for i, h := range hashes {
-			if i == limit {
-				out.NextCursor = hashes[i-1].String()
-				break
-			}
-			source, err := r.knownSource(h)
-			if err != nil {
-				return nil, err
-			}
-			out.Sources = append(out.Sources, *source)
+		sources, err := fillPage(hashes, limit, r.knownSource)
+		if err != nil {
+			return nil, err
+		}
+		out := v1.SourcesResponse{Sources: dereferenced(sources), Index: r.index()}
+		if len(sources) < len(hashes) {
+			out.NextCursor = hashes[len(sources)-1].String()
 		}
 		return out, nil
 	}

@@ -80,7 +80,7 @@ type View interface {
 	SourceHashes(p assertion.HashPrefix, limit int) ([]assertion.Hash, error)
 	EpochHashes(p assertion.HashPrefix, limit int) ([]assertion.Hash, error)
 	AgentHashes(p assertion.HashPrefix, limit int) ([]assertion.Hash, error)
-	// Page returns up to limit claims that f selects, newest first, from where
+	// Page returns a page of the claims that f selects, newest first, from where
 	// cursor continues; next is empty at the end. ErrBadCursor if the cursor is
 	// not one of this filter.
 	Page(f assertion.Filter, cursor string, limit int) (claims []*assertion.Claim, next string, err error)
@@ -157,10 +157,10 @@ type History interface {
 	Seeds() (*assertion.Seeds, bool, error)
 	// Computed returns the newest result of a background computation.
 	Computed(k assertion.Kind) (assertion.Recorded[*assertion.Computed], bool, error)
-	// Reviews returns up to limit claims in a state of review, in log order, after
+	// Reviews returns a page of the claims in a state of review, in log order, after
 	// a position; Pending is how many wait for a decision; Decisions are those on
 	// one claim, in log order.
-	Reviews(state assertion.Review, after assertion.Position, limit int) ([]*assertion.Claim, error)
+	Reviews(state assertion.Review, after assertion.Position, limit int) (claims []*assertion.Claim, more bool, err error)
 	Pending() uint64
 	Decisions(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error)
 	// Found returns visible claims on a question in which the content defence found
@@ -188,14 +188,14 @@ type History interface {
 	// contested first, and the cursor of the next page.
 	Contested(cursor string, limit int) (questions []assertion.Question, next string, err error)
 	// Records is Feed with what that conceals: hidden claims and API keys.
-	Records(after assertion.Position, limit int) ([]assertion.Event, error)
+	Records(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
 	// Erasures returns every part of every erasure, in log order.
 	Erasures() ([]assertion.Recorded[*assertion.Erasure], error)
 	// PurgeIndex rises with every erasure.
 	PurgeIndex() (uint64, error)
 	// PositionBefore is where the feed continues with what was committed at or after a time.
 	PositionBefore(at uint64) (assertion.Position, error)
-	// Feed returns up to limit events after a position of the log, of some kinds if
-	// any are named.
-	Feed(after assertion.Position, limit int, kinds ...assertion.Kind) ([]assertion.Event, error)
+	// Feed returns a page of the events after a position of the log, of some kinds if
+	// any are named, and whether more may follow.
+	Feed(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
 }

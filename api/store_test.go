@@ -238,9 +238,9 @@ type view struct {
 	store *store
 }
 
-func (v view) Feed(after assertion.Position, limit int, kinds ...assertion.Kind) ([]assertion.Event, error) {
+func (v view) Feed(after assertion.Position, limit int, kinds ...assertion.Kind) ([]assertion.Event, bool, error) {
 	if v.store.feedErr != nil {
-		return nil, v.store.feedErr
+		return nil, false, v.store.feedErr
 	}
 	if v.store.inFeed != nil {
 		v.store.inFeed()

@@ -31,15 +31,16 @@ func planSubjects(c *call) readPlan {
 		if err != nil {
 			return nil, err
 		}
-		out := v1.SubjectsResponse{Subjects: make([]v1.Subject, len(subjects)), NextCursor: next, Index: r.index()}
-		for i, s := range subjects {
+		out := v1.SubjectsResponse{NextCursor: next, Index: r.index()}
+		out.Subjects, err = fillPage(subjects, limit, func(s string) (v1.Subject, error) {
 			predicates, err := r.view.Predicates(s, v1.MaxLimit)
-			if err != nil {
-				return nil, err
-			}
-			out.Subjects[i] = v1.Subject{Subject: s, Predicates: append([]string{}, predicates...)}
-		}
-		if len(subjects) == 0 {
+			return v1.Subject{Subject: s, Predicates: append([]string{}, predicates...)}, err
+		})
+		switch {
+		case err != nil:
+		case len(out.Subjects) < len(subjects): // ask for the cursor of the shorter page
+			_, out.NextCursor, err = r.view.Subjects(begin, c.query.Get("cursor"), len(out.Subjects))
+		case len(subjects) == 0:
 			out.DidYouMean, err = r.suggest(ask{filter: under(begin, "")})
 		}
 		return out, err

@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/auth"
 	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
 func traceRoute() route {
@@ -52,7 +53,7 @@ func (r reader) trace(root assertion.Hash, depth int, until uint64) (*v1.TraceRe
 		depth int
 	}
 	queue, seen := []place{{root, 0}}, map[assertion.Hash]bool{root: true}
-	for len(queue) > 0 {
+	for budget := paging.NewBudget(maxTraceNodes); len(queue) > 0 && !budget.Full(); {
 		at := queue[0]
 		queue = queue[1:]
 		node, edges, err := r.traceNode(at.hash, until, at.depth == 0)
@@ -61,6 +62,7 @@ func (r reader) trace(root assertion.Hash, depth int, until uint64) (*v1.TraceRe
 		}
 		node.Depth = at.depth
 		out.Nodes = append(out.Nodes, *node)
+		budget.Add(jsonSize(node))
 		for _, edge := range edges {
 			switch {
 			case seen[edge.To]:
@@ -74,6 +76,10 @@ func (r reader) trace(root assertion.Hash, depth int, until uint64) (*v1.TraceRe
 			out.Edges = append(out.Edges, edge)
 		}
 	}
+	for _, left := range queue {
+		out.Truncated, seen[left.hash] = true, false
+	}
+	out.Edges = slices.DeleteFunc(out.Edges, func(e v1.TraceEdge) bool { return !seen[e.To] })
 	return out, nil
 }
 

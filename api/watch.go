@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/limits"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
 func watchRoute() route {
@@ -279,12 +280,15 @@ func (w *watch) page() (more, touched bool, err error) {
 		return false, false, err
 	}
 	defer func() { err = errors.Join(err, view.Close()) }()
-	events, err := view.Feed(w.after, watchPage)
+	events, more, err := view.Feed(w.after, watchPage)
 	if err != nil {
 		return false, false, err
 	}
 	applied := view.Applied().Index
 	for i := range events {
+		if w.buf.Len() >= paging.MaxBytes { // as JSON, events may be several times their stored size
+			return true, touched, nil
+		}
 		e := &events[i]
 		w.after = e.Commit.Position
 		if w.lens != nil {
@@ -302,7 +306,7 @@ func (w *watch) page() (more, touched bool, err error) {
 			return false, false, err
 		}
 	}
-	if more = len(events) == watchPage; !more && applied > w.after.Index {
+	if !more && applied > w.after.Index {
 		w.after = endOf(applied) // entries without an event
 	}
 	return more, touched, nil
@@ -406,8 +410,14 @@ func (w *watch) send(name, id string, data any) error {
 	return nil
 }
 
-// flush sends what is queued.
-func (w *watch) flush() error { return push(w.call, &w.buf) }
+// flush sends what is queued. A large buffer is not kept, since the watch may now be idle for long.
+func (w *watch) flush() error {
+	err := push(w.call, &w.buf)
+	if err == nil && w.buf.Cap() > maxPooledBuffer {
+		w.buf = bytes.Buffer{}
+	}
+	return err
+}
 
 // push sends a piece of a long answer and empties it. The server's time-out for
 // whole answers does not fit one that may take longer, so each piece has its own.

@@ -34,4 +34,15 @@ func inWindow[T any](w window, all []T) []T {
 	return append([]T{}, firstN(all[min(w.offset, len(all)):], w.limit)...)
 }
 
+// fillWindow makes the items of the page of a list, and shortens the window if the page is
+// full before its end.
+func fillWindow[K, T any](w *window, all []K, item func(K) (T, error)) ([]T, error) {
+	keys := inWindow(*w, all)
+	page, err := fillPage(keys, w.limit, item)
+	if len(page) < len(keys) {
+		w.limit = len(page)
+	}
+	return page, err
+}
+
 func firstN[T any](all []T, n int) []T { return all[:min(len(all), n)] }

@@ -72,3 +72,10 @@ func (a *Assertion) HasSigner(agent AgentID) bool {
 	}
 	return false
 }
+
+// Size estimates the bytes of the assertion's record, without encoding it.
+func (a *Assertion) Size() int {
+	const fixedFields, vectorComponent = 64, 4
+	return fixedFields + len(a.Subject) + len(a.Predicate) + len(a.Object.text) + len(a.SourceMetadata) +
+		vectorComponent*len(a.Vector) + len(Hash{})*len(a.DerivedFrom) + signatureRecord*len(a.Signatures)
+}

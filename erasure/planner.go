@@ -19,8 +19,8 @@ type View interface {
 	Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) bool) (complete bool, err error)
 	Subjects(begin, cursor string, limit int) (subjects []string, next string, err error)
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
-	Records(after assertion.Position, limit int) ([]assertion.Event, error)
-	Feed(after assertion.Position, limit int, kinds ...assertion.Kind) ([]assertion.Event, error)
+	Records(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
+	Feed(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
 }
 
 // page is how many records are read at a time; each may hold the text of a source.
@@ -112,8 +112,8 @@ func (p *Planner) Next(ctx context.Context, view View) (*Plan, error) {
 			return nil, err
 		}
 	}
-	for more := true; more; {
-		events, err := p.read(view)
+	for {
+		events, more, err := p.read(view)
 		if err = cmp.Or(err, ctx.Err()); err != nil {
 			return nil, err
 		}
@@ -123,7 +123,9 @@ func (p *Planner) Next(ctx context.Context, view View) (*Plan, error) {
 			}
 			p.scanned = events[i].Commit.Position
 		}
-		more = len(events) == page
+		if !more {
+			break
+		}
 	}
 	p.scanned = assertion.Position{Index: view.Applied().Index, Offset: math.MaxUint16}
 	plan := p.plan
@@ -134,7 +136,7 @@ func (p *Planner) Next(ctx context.Context, view View) (*Plan, error) {
 }
 
 // read returns the next records. Without names, old claims need not be read.
-func (p *Planner) read(view View) ([]assertion.Event, error) {
+func (p *Planner) read(view View) (events []assertion.Event, more bool, err error) {
 	if len(p.names.hashes) > 0 || p.again {
 		return view.Records(p.scanned, page)
 	}

@@ -152,9 +152,9 @@ func (x *erasable) check() (state string) {
 		if digest.Sum() != v.Digest() || pending != v.Pending() || claims != v.Count() {
 			t.Fatal("the digest or a count differs from that of the records")
 		}
-		_, err = v.Feed(assertion.Position{}, 1000)
+		_, _, err = v.Feed(assertion.Position{}, 1000)
 		x.must(err)
-		_, err = v.Reviews(assertion.ReviewPending, assertion.Position{}, 1000)
+		_, _, err = v.Reviews(assertion.ReviewPending, assertion.Position{}, 1000)
 		x.must(err)
 		state = remembered(t, v) + v.Digest().String()
 		for at := 0; at < len(x.log); at += 5 {

@@ -8,20 +8,21 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
-// Feed returns up to limit events after a position, in log order, of some kinds
-// if any are named. What was
+// Feed returns a page of up to limit events after a position, in log order, of some
+// kinds if any are named, and whether more may follow. What was
 // there before a position changes only by an erasure, so that a reader who continues from
 // the last event's position, on whatever node, misses and repeats nothing. A
 // claim that the content defence hides is no event; the decision that shows it
 // is one, and from then on it is also found at its own position.
-func (v *View) Feed(after assertion.Position, limit int, kinds ...assertion.Kind) ([]assertion.Event, error) {
+func (v *View) Feed(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error) {
 	return v.events(after, limit, false, kinds)
 }
 
 // events are those of Feed, or with all also what that conceals.
-func (v *View) events(after assertion.Position, limit int, all bool, kinds []assertion.Kind) (events []assertion.Event, err error) {
+func (v *View) events(after assertion.Position, limit int, all bool, kinds []assertion.Kind) (events []assertion.Event, more bool, err error) {
 	from := newSeq(after)
 	wanted := func(k assertion.Kind) bool { return len(kinds) == 0 || slices.Contains(kinds, k) }
 	first := from
@@ -30,16 +31,17 @@ func (v *View) events(after assertion.Position, limit int, all bool, kinds []ass
 	}
 	claims, err := v.after(spaceClaim, first)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	entries, err := v.after(spaceEntry, from)
 	if err != nil {
-		return nil, errors.Join(err, claims.Close())
+		return nil, false, errors.Join(err, claims.Close())
 	}
 	defer func() {
 		err = errors.Join(err, v.db.explain(errors.Join(claims.Error(), entries.Error(), claims.Close(), entries.Close())))
 	}()
-	for len(events) < limit && (claims.Valid() || entries.Valid()) {
+	budget := paging.NewBudget(limit)
+	for !budget.Full() && (claims.Valid() || entries.Valid()) {
 		claim := claims.Valid() && (!entries.Valid() || bytes.Compare(claims.Key()[1:], entries.Key()[1:]) < 0)
 		it := entries
 		if claim {
@@ -51,7 +53,7 @@ func (v *View) events(after assertion.Position, limit int, all bool, kinds []ass
 		}
 		s, err := seqAtEnd(append([]byte{0}, it.Key()...))
 		if err != nil {
-			return nil, v.db.explain(err)
+			return nil, false, v.db.explain(err)
 		}
 		var event assertion.Event
 		hidden := false
@@ -72,14 +74,15 @@ func (v *View) events(after assertion.Position, limit int, all bool, kinds []ass
 			}
 		}
 		if err != nil {
-			return nil, err
+			return nil, false, err
 		}
 		if !hidden {
 			events = append(events, event)
+			budget.Add(len(it.Value()))
 		}
 		it.Next()
 	}
-	return events, nil
+	return events, claims.Valid() || entries.Valid(), nil
 }
 
 // after opens an iterator of a log-ordered space at the first key behind a

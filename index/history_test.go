@@ -299,7 +299,7 @@ func TestTheFeedIsTheLog(t *testing.T) {
 		page := rapid.IntRange(1, 5).Draw(t, "page")
 		viewing(t, db, func(v *View) {
 			for after, more := (assertion.Position{}), true; more; {
-				events, err := v.Feed(after, page)
+				events, _, err := v.Feed(after, page)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -8,8 +8,8 @@ import (
 // order, as Feed does but with everything that Feed leaves out: claims that the
 // content defence hides, and API keys. Claims come with their findings and the
 // present state of their review.
-func (v *View) Records(after assertion.Position, limit int) ([]assertion.Event, error) {
-	return v.events(after, limit, true, nil)
+func (v *View) Records(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error) {
+	return v.events(after, limit, true, kinds)
 }
 
 // Decided reports whether there is an entry of the same kind on the same thing,

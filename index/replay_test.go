@@ -146,7 +146,7 @@ func TestReplaysLeadToTheSame(t *testing.T) {
 			viewing(t, db, func(v *View) {
 				checkTallies(t, v)
 				d, pending := digestOfRecords(t, v)
-				list, err := v.Reviews(assertion.ReviewPending, assertion.Position{}, 1000)
+				list, _, err := v.Reviews(assertion.ReviewPending, assertion.Position{}, 1000)
 				if err != nil || uint64(len(list)) != pending || v.Pending() != pending {
 					t.Fatalf("pending %d list %d counter %d", pending, len(list), v.Pending())
 				}

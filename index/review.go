@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/internal/lthash"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
 // judgeDecision wants a claim that was quarantined. The decision that counts
@@ -101,29 +102,31 @@ func reviewKey(r assertion.Review, s seq) []byte { return lookup(aboutReview, []
 // Pending is how many quarantined claims nobody has decided on.
 func (v *View) Pending() uint64 { return v.head.pending }
 
-// Reviews returns up to limit claims in a state of review, in log order, after
-// a position, as they are now.
-func (v *View) Reviews(state assertion.Review, after assertion.Position, limit int) (out []*assertion.Claim, err error) {
+// Reviews returns a page of up to limit claims in a state of review, in log order, after
+// a position, as they are now, and whether more may follow.
+func (v *View) Reviews(state assertion.Review, after assertion.Position, limit int) (out []*assertion.Claim, more bool, err error) {
 	prefix, past := lookup(aboutReview, []byte{byte(state)}), newSeq(after)
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: append(reviewKey(state, past), 0), UpperBound: upperBound(prefix)})
 	if err != nil {
-		return nil, v.db.explain(err)
+		return nil, false, v.db.explain(err)
 	}
 	defer func() { err = errors.Join(err, v.db.explain(errors.Join(it.Error(), it.Close()))) }()
-	for ok := it.First(); ok && len(out) < limit; ok = it.Next() {
+	budget := paging.NewBudget(limit)
+	for more = it.First(); more && !budget.Full(); more = it.Next() {
 		s, err := seqAtEnd(it.Key())
 		if err != nil {
-			return nil, v.db.explain(err)
+			return nil, false, v.db.explain(err)
 		}
 		c, err := v.load(s)
 		if err != nil {
-			return nil, err
+			return nil, false, err
 		}
 		if c != nil {
 			out = append(out, c)
+			budget.Add(c.Size())
 		}
 	}
-	return out, nil
+	return out, more, nil
 }
 
 // Decisions returns those on a claim, in log order.

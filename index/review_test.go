@@ -102,7 +102,7 @@ func (s *shelf) shown(subject string) string {
 		if err != nil {
 			s.t.Fatal(err)
 		}
-		events, err := v.Feed(assertion.Position{}, 100)
+		events, _, err := v.Feed(assertion.Position{}, 100)
 		if err != nil {
 			s.t.Fatal(err)
 		}
@@ -145,7 +145,7 @@ func TestQuarantineUntilReviewed(t *testing.T) {
 		if v.Pending() != 1 {
 			t.Errorf("%d are pending, want 1", v.Pending())
 		}
-		list, err := v.Reviews(assertion.ReviewPending, assertion.Position{}, 10)
+		list, _, err := v.Reviews(assertion.ReviewPending, assertion.Position{}, 10)
 		if err != nil || len(list) != 1 || list[0].Hash != a.ContentHash() || len(list[0].Findings) != 1 || len(list[0].Signatures) != 1 {
 			t.Errorf("pending: %+v, %v", list, err)
 		}
@@ -170,7 +170,7 @@ func TestQuarantineUntilReviewed(t *testing.T) {
 			t.Errorf("%d are pending, want none", v.Pending())
 		}
 		for state, want := range map[assertion.Review]int{assertion.ReviewPending: 0, assertion.ReviewApproved: 0, assertion.ReviewRejected: 1} {
-			if list, err := v.Reviews(state, assertion.Position{}, 10); err != nil || len(list) != want {
+			if list, _, err := v.Reviews(state, assertion.Position{}, 10); err != nil || len(list) != want {
 				t.Errorf("%s: %d claims, %v, want %d", state, len(list), err, want)
 			}
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
 // Iterator walks the claims that match a filter, newest first; with a subject
@@ -216,7 +217,8 @@ func fingerprint(f *assertion.Filter) ([]byte, error) {
 // the cursor of the next page, "" at the end. Claims that arrive between two
 // pages never make a later page repeat or skip a claim that was there. A page
 // reads a bounded number of claims: with a filter that selects few of them it
-// may hold less than limit, or nothing, and still have a next one.
+// may hold less than limit, or nothing, and still have a next one. A page of large
+// claims ends early too (package paging).
 func (v *View) Page(f assertion.Filter, cursor string, limit int) (claims []*assertion.Claim, next string, err error) {
 	return v.page(f, cursor, limit, maxPageScan)
 }
@@ -235,8 +237,8 @@ func (v *View) page(f assertion.Filter, cursor string, limit, most int) (claims 
 	defer func() { err = errors.Join(err, it.Close()) }()
 	it.StopAfter(most)
 	var last []byte
-	for it.Next() {
-		if len(claims) == limit {
+	for budget := paging.NewBudget(limit); it.Next(); budget.Add(it.Claim().Size()) {
+		if budget.Full() {
 			return claims, writeCursor(mark, last), nil
 		}
 		claims = append(claims, it.Claim())

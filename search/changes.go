@@ -38,7 +38,7 @@ func endOf(logIndex uint64) assertion.Position {
 func readChanges(view *index.View, after assertion.Position) (*changes, error) {
 	c := &changes{last: after, applied: view.Applied().Index, stored: view.Count(), touched: map[assertion.Question]bool{}}
 	for began := time.Now(); c.size()+page <= batchQuestions && c.events < maxEvents && time.Since(began) < longestView; {
-		events, err := view.Feed(c.last, page,
+		events, more, err := view.Feed(c.last, page,
 			assertion.KindAssertion, assertion.KindCosignature, assertion.KindSupersession, assertion.KindDecision,
 			assertion.KindSettlement, assertion.KindAlias, assertion.KindPredicate, assertion.KindSource, assertion.KindSourceStatus)
 		if err != nil {
@@ -50,7 +50,7 @@ func readChanges(view *index.View, after assertion.Position) (*changes, error) {
 			}
 			c.last, c.reached = event.Commit.Position, event.Commit.Index-1
 		}
-		if c.events += len(events); len(events) < page {
+		if c.events += len(events); !more {
 			c.last, c.reached = endOf(c.applied), c.applied
 			break
 		}

@@ -14,6 +14,9 @@ type FeedResponse struct {
 	// Next is the position after which the feed continues: send it as after. It
 	// is there at the end of the feed too, for asking again later.
 	Next string `json:"next"`
+	// More says that the page is full and further events may follow at once. A page of large
+	// events is full before it reaches the limit.
+	More bool `json:"more,omitempty"`
 	// Index is the log index of the state that answered.
 	Index uint64 `json:"index"`
 	// ClusterID is the cluster that the positions belong to: send it as cluster_id.

@@ -28,6 +28,8 @@ type Predicate struct {
 // DecisionsResponse answers GET /v1/decisions.
 type DecisionsResponse struct {
 	Decisions []SettledQuestion `json:"decisions"`
+	// NextCursor continues the list; absent at its end.
+	NextCursor string `json:"next_cursor,omitempty"`
 	Index     uint64            `json:"index"`
 }
 

@@ -16,7 +16,7 @@ func decisionsCommand(a *app) *cobra.Command {
 		Use: "decisions", Short: "List the settled questions", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionsResponse, error) {
-				return c.Decisions(ctx, assertion.Question{}, 0)
+				return allDecisions(ctx, c)
 			}, func(w io.Writer, answer *v1.DecisionsResponse) {
 				row(w, "SUBJECT", "PREDICATE", "VALUE", "BY", "DATE", "CLAIMS SINCE", "REASON")
 				for i := range answer.Decisions {
@@ -25,5 +25,23 @@ func decisionsCommand(a *app) *cobra.Command {
 				}
 			})
 		},
+	}
+}
+
+// allDecisions reads every page. It continues after the last question, which nodes of every
+// version understand.
+func allDecisions(ctx context.Context, c *client.Client) (*v1.DecisionsResponse, error) {
+	all := &v1.DecisionsResponse{Decisions: []v1.SettledQuestion{}}
+	for after := (assertion.Question{}); ; {
+		page, err := c.Decisions(ctx, after, 0)
+		if err != nil {
+			return nil, err
+		}
+		if all.Index = page.Index; len(page.Decisions) == 0 {
+			return all, nil
+		}
+		all.Decisions = append(all.Decisions, page.Decisions...)
+		last := page.Decisions[len(page.Decisions)-1]
+		after = assertion.Question{Subject: last.Subject, Predicate: last.Predicate}
 	}
 }

@@ -35,6 +35,9 @@ func feedCommand(a *app) *cobra.Command {
 					next += " --cluster-id " + got.ClusterID
 				}
 				row(w, next)
+				if got.More {
+					row(w, "the page is full: more changes may follow")
+				}
 			})
 		},
 	}

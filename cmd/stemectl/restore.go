@@ -151,7 +151,7 @@ func (r *restoring) walk(view *index.View, each func(assertion.Event) error) err
 	const page = 500
 	var after assertion.Position
 	for {
-		events, err := view.Records(after, page)
+		events, more, err := view.Records(after, page)
 		if err != nil {
 			return err
 		}
@@ -161,7 +161,7 @@ func (r *restoring) walk(view *index.View, each func(assertion.Event) error) err
 			}
 			after = e.Commit.Position
 		}
-		if len(events) < page {
+		if !more {
 			return nil
 		}
 	}
