@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"encoding/base64"
 	"net/http"
 	"slices"
@@ -17,7 +18,7 @@ func settleRoute() route {
 	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeSettlementJSON), route{
 		path: "/v1/decisions", access: auth.Admin,
 		id: "settle", tag: tagKnowledge, summary: "Settle a question, or reopen it",
-		description: "Every answer to the question shows the decision first, beside the lens's own winner. Without `value` the question is open again.",
+		description: "Every answer to the question shows the decision first, beside the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request beside it, as `authority`.",
 		body:        entryBody("SettlementContent", `{"subject": "Semaglutide", "predicate": "nausea_rate", "value": {"type": "Number", "value": 20.3}, "reason": "the label applies to the population that we treat"}`),
 		codes:       []string{assertion.CodeSubjectInvalid, assertion.CodePredicateInvalid, assertion.CodeObjectInvalid, assertion.CodeNumberNotFinite, v1.CodeFormatTooLow},
 	})
@@ -59,10 +60,7 @@ type settlement = *assertion.Recorded[*assertion.Settlement]
 
 // settlements are the decisions that stand on a question, under each name of its subject and predicate.
 func (r reader) settlements(subjects []string, predicate string, described *assertion.Predicate) (held []settlement, err error) {
-	predicates := []string{predicate}
-	if described != nil {
-		predicates = append([]string{described.Name}, described.Aliases...)
-	}
+	predicates := namesOf(predicate, described)
 	for _, subject := range subjects {
 		for _, predicate := range predicates {
 			one, err := r.view.Settlement(subject, predicate)
@@ -134,10 +132,7 @@ func planDecisions(c *call) readPlan {
 // settled is a decision as answers show it, given the names that its subject is read under.
 func (r reader) settled(held settlement, subjects []string) (*v1.Settled, error) {
 	s := held.Entry
-	out := &v1.Settled{Value: *s.Value, Reason: s.Reason, By: s.By, Evidence: s.Evidence, At: held.Commit.At}
-	if s.By == "" {
-		out.By = held.Authority
-	}
+	out := &v1.Settled{Value: *s.Value, Reason: s.Reason, By: cmp.Or(s.By, held.Authority), Authority: held.Authority, Evidence: s.Evidence, At: held.Commit.At}
 	predicates, _, err := r.predicateNames(s.Predicate)
 	if err != nil {
 		return nil, err

@@ -98,11 +98,15 @@ func (d *directory) predicates() (names []string, complete bool, err error) {
 
 // entry describes one predicate, reading up to scan claims for each of its names.
 func (d *directory) entry(predicate string, scan int) (v1.DirectoryEntry, error) {
-	names, description, err := d.predicateNames(predicate)
-	out := v1.DirectoryEntry{Name: predicate, Description: description, Examples: []v1.Example{}}
+	out := v1.DirectoryEntry{Name: predicate, Examples: []v1.Example{}}
+	described, err := d.view.Predicate(predicate)
 	if err != nil {
 		return out, err
 	}
+	if described != nil {
+		out.Description, out.Authority = described.Entry, described.Authority
+	}
+	names := namesOf(predicate, out.Description)
 	var subjects []string
 	for _, name := range names {
 		atLeast, exact, err := d.count(name, scan, len(names) == 1)

@@ -19,10 +19,12 @@ import (
 const erasePerson = `{"subjects":["Zelda Quimby"],"reason":"ticket 1"}`
 
 // erasable raises the command format.
-func erasable(f *fixture) {
+func erasable(f *fixture) { f.raiseFormat(assertion.ErasureFormat) }
+
+func (f *fixture) raiseFormat(format uint16) {
 	batch, err := f.store.db.NewBatch()
 	if err == nil {
-		err = errors.Join(batch.RaiseFormat(assertion.ErasureFormat), batch.Commit(), batch.Close())
+		err = errors.Join(batch.RaiseFormat(format), batch.Commit(), batch.Close())
 	}
 	if err != nil {
 		f.t.Fatal(err)

@@ -23,8 +23,9 @@ func (s *Server) inspect(ctx context.Context, c *call, entries []assertion.Entry
 	key := c.key
 	for i, e := range entries {
 		a := &admitted[i].Admission
-		if key != nil && key.Role == assertion.RoleAdmin && decides(e) {
-			a.Authority = key.ID
+		var err error
+		if a.Authority, err = s.authority(ctx, c, e); err != nil {
+			return err
 		}
 		claim, ok := e.(*assertion.Assertion)
 		if !ok || s.config.Inspector == nil || admitted[i].Refused != nil {
@@ -40,20 +41,6 @@ func (s *Server) inspect(ctx context.Context, c *call, entries []assertion.Entry
 		a.Findings, a.Quarantine = verdict.Findings(), verdict.Action == defense.Quarantine
 	}
 	return nil
-}
-
-// decides reports whether an entry decides on what somebody else owns or on what
-// nobody does.
-func decides(e assertion.Entry) bool {
-	switch e := e.(type) {
-	case *assertion.Assertion:
-		return e.ParentHash != nil
-	case *assertion.Epoch:
-		return e.Supersedes != nil
-	case *assertion.Supersession, *assertion.SourceStatus, *assertion.Alias, *assertion.Label, *assertion.Seeds:
-		return true
-	}
-	return false
 }
 
 // leastTrusted is the signer of a claim whom the cluster trusts least: each of

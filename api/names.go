@@ -112,7 +112,15 @@ func (r reader) predicateNames(name string) ([]string, *assertion.Predicate, err
 	if err != nil || described == nil {
 		return []string{name}, nil, err
 	}
-	return append([]string{described.Entry.Name}, described.Entry.Aliases...), described.Entry, nil
+	return namesOf(name, described.Entry), described.Entry, nil
+}
+
+// namesOf returns all names of a predicate, the main one first. Its description may be nil.
+func namesOf(predicate string, description *assertion.Predicate) []string {
+	if description == nil {
+		return []string{predicate}
+	}
+	return append([]string{description.Name}, description.Aliases...)
 }
 
 // statedPredicates returns, sorted, the predicates that any claim has under a name of the

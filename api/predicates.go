@@ -83,7 +83,7 @@ func (r reader) predicate(name string) (*v1.Predicate, error) {
 	}
 	var description *assertion.Predicate
 	if described != nil {
-		description, out.Description = described.Entry, described.Entry
+		description, out.Description, out.Authority = described.Entry, described.Entry, described.Authority
 	}
 	claims, _, more, err := r.view.Claims(assertion.Filter{Predicate: name}, sampledClaims, sampledClaims)
 	if err != nil {

@@ -111,7 +111,13 @@ func (s *Server) restorable(c *call, view View, records [][]byte, answer *v1.Res
 				continue
 			}
 		}
-		if admission.Authority != "" {
+		// Whatever key a record names, this cluster has verified only that of the request.
+		if review, ok := e.(*assertion.Decision); ok {
+			review.Reviewer = c.administrator()
+		}
+		if attributed(e) {
+			admission.Authority = attribution(c, view)
+		} else if admission.Authority != "" {
 			admission.Authority = c.administrator()
 		}
 		if !admission.Plain() {

@@ -59,6 +59,10 @@ func ParseKind(s string) (Kind, error) {
 	return 0, &Error{Code: CodeInvalidField, Detail: quoted(s) + " is no kind of entry", Fix: "use assertion, vote, source, …"}
 }
 
+// AttributionFormat is the command format from which on decisions on questions and
+// descriptions of predicates record the API key that made them.
+const AttributionFormat uint16 = 5
+
 // FormatOf is the command format from which on the log may hold an entry: members of a
 // cluster that writes a lower one may not understand it.
 func FormatOf(e Entry) uint16 {

@@ -16,7 +16,8 @@ type Settlement struct {
 	Reason string `json:"reason"`
 	// Evidence are the claims that decided, at most 32.
 	Evidence []Hash `json:"evidence,omitempty"`
-	// By is who decided, as the administrator writes it; nothing proves it.
+	// By is who decided, as the administrator writes it; nothing proves it. The API key
+	// that stored the decision is the Authority of its entry in the log.
 	By string `json:"by,omitempty"`
 }
 

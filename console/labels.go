@@ -75,14 +75,19 @@ func (v *visit) unit(predicate string) string {
 
 // description is that of a predicate, nil if it has none.
 func (v *visit) description(predicate string) *assertion.Predicate {
-	description, known := v.predicates[predicate]
+	return v.predicate(predicate).Description
+}
+
+// predicate is what is known of a predicate; nothing if the visitor may not ask.
+func (v *visit) predicate(name string) v1.Predicate {
+	predicate, known := v.predicates[name]
 	if !known && !v.Scoped() {
-		if p, err := v.api.Predicate(v.ctx, predicate, v.consistency()); err == nil {
-			description = p.Description
+		if p, err := v.api.Predicate(v.ctx, name, v.consistency()); err == nil {
+			predicate = *p
 		}
-		v.predicates[predicate] = description
+		v.predicates[name] = predicate
 	}
-	return description
+	return predicate
 }
 
 // agent is an author. Name is set by nameAgents, for all agents of a page at once.

@@ -44,6 +44,7 @@ var decayOptions = []option{
 type questionView struct {
 	Question    question
 	Description string
+	DescribedBy string // the id of an API key
 	Lens        string
 	Lenses      []string
 	Decays      []option
@@ -170,8 +171,8 @@ func (v *visit) questionView(q question, query client.Query, r *v1.Resolution) *
 	if !slices.ContainsFunc(decayOptions, func(o option) bool { return o.Value == query.Decay }) {
 		view.Decays = append(slices.Clone(decayOptions), option{query.Decay, "halves in " + query.Decay})
 	}
-	if d := v.description(q.Predicate); d != nil {
-		view.Description = d.Description
+	if p := v.predicate(q.Predicate); p.Description != nil {
+		view.Description, view.DescribedBy = p.Description.Description, p.Authority
 	}
 	for _, c := range first(shownValues, candidates(r)) {
 		x := v.value(q.Predicate, c.Object)

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 )
 
@@ -40,7 +41,7 @@ func parseTemplates() (map[string]*template.Template, error) {
 	shared, err := template.New("").Funcs(template.FuncMap{
 		"address": address, "clip": clip, "visible": visible, "sentence": sentence, "words": words,
 		"day": day, "moment": moment, "percent": percent, "count": count, "fixed": fixed,
-		"finding": findingText, "classes": assertion.SourceClasses,
+		"finding": findingText, "attribution": v1.Attribution, "classes": assertion.SourceClasses,
 		"list": func(items ...string) []string { return items },
 	}).ParseFS(files, "templates/shared/*.html")
 	if err != nil {

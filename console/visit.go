@@ -35,7 +35,7 @@ type visit struct {
 	Leaderless bool
 
 	caughtUp   bool
-	predicates map[string]*assertion.Predicate
+	predicates map[string]v1.Predicate
 	units      map[string]string // by predicate
 	sources    map[assertion.Hash]string
 	agents     map[assertion.AgentID]*agent
@@ -50,7 +50,7 @@ func (c *Console) public(build pageFunc) http.Handler {
 		v := &visit{
 			w: w, r: r, ctx: c.config.API.ChargeOnce(r.Context()), params: r.URL.Query(), now: time.Now(),
 			server:     c.config.API,
-			predicates: map[string]*assertion.Predicate{},
+			predicates: map[string]v1.Predicate{},
 			units:      map[string]string{},
 			sources:    map[assertion.Hash]string{},
 			agents:     map[assertion.AgentID]*agent{},

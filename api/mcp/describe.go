@@ -97,6 +97,9 @@ func (l layout) predicateText(entry *v1.DirectoryEntry) string {
 		if d.Values == assertion.ValuesMany {
 			notes = append(notes, "many values")
 		}
+		if entry.Authority != "" {
+			notes = append(notes, "described "+v1.Attribution("", entry.Authority))
+		}
 	}
 	if len(entry.Examples) > 0 {
 		example := entry.Examples[0]

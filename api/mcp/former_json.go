@@ -122,7 +122,7 @@ func ownClaimJSON(own *v1.OwnClaim) jsonObject {
 func conflictJSON(s *v1.SkepticResponse) jsonObject {
 	conflict := jsonObject{"status": s.Status, "score": s.ConflictScore, "disagreement": s.Disagreement, "values": s.Values, "voices": s.Voices}
 	if d := s.Settled; d != nil {
-		conflict["settled"] = jsonObject{"value": valueJSON(d.Value), "reason": d.Reason, "since": d.Since}.optional(jsonObject{"by": d.By})
+		conflict["settled"] = jsonObject{"value": valueJSON(d.Value), "reason": d.Reason, "since": d.Since}.optional(jsonObject{"by": d.By, "authority": d.Authority})
 	}
 	return conflict.optional(jsonObject{"aged": s.Aged, "narrower": jsonList(s.Narrower, narrowerJSON)})
 }

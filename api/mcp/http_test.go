@@ -121,7 +121,7 @@ func TestNodeEndpoint(t *testing.T) {
 			t.Errorf("a writer has %s, an administrator %s", toolNames(agent), toolNames(admin))
 		}
 		agent.Refused(settle, "forbidden")
-		admin.Call(settle, "flow = 5 (settled")
+		admin.Call(settle, "flow = 5 (settled", " by key ")
 		admin.Refused("state "+stateTool().example, "stemectl mcp --key")
 	})
 	t.Run("scope", func(t *testing.T) {

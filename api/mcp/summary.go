@@ -119,8 +119,8 @@ func (l layout) summaryCell(s summary) (r row) {
 
 func (l layout) decision(d *v1.Settled) string {
 	text := "settled " + dateText(d.At)
-	if d.By != "" {
-		text += " by " + excerpt(d.By, minValueWidth)
+	if who := v1.Attribution(d.By, d.Authority); who != "" {
+		text += " " + who
 	}
 	text += ": " + excerpt(d.Reason, l.valueWidth())
 	if d.Since > 0 {

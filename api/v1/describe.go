@@ -94,6 +94,8 @@ type DirectoryResponse struct {
 type DirectoryEntry struct {
 	Name        string               `json:"name"`
 	Description *assertion.Predicate `json:"description,omitempty"`
+	// Authority is the id of the API key that stored the description, if it is recorded.
+	Authority string `json:"authority,omitempty"`
 	// Subjects counts the subject names with a visible claim on the predicate.
 	Subjects int `json:"subjects"`
 	// Approximate says that there were too many claims to count Subjects exactly.

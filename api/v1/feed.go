@@ -31,7 +31,8 @@ type Event struct {
 	Kind        string `json:"kind"`
 	CommittedAt uint64 `json:"committed_at"`
 	// Authority is the id of the admin API key by which an entry that is no claim
-	// decides on what its signer does not own, or nobody does.
+	// decides on what its signer does not own, or nobody does. Decisions on questions
+	// and descriptions of predicates have it from command format 5 on.
 	Authority string `json:"authority,omitempty"`
 
 	// Assertion is a new claim, or for a cosignature the claim with its new

@@ -15,6 +15,8 @@ type PredicatesResponse struct {
 type Predicate struct {
 	Name        string               `json:"name"`
 	Description *assertion.Predicate `json:"description,omitempty"`
+	// Authority is the id of the API key that stored the description, if it is recorded.
+	Authority string `json:"authority,omitempty"`
 	// Claims were looked at, More says that there are others.
 	Claims int  `json:"claims"`
 	More   bool `json:"more,omitempty"`

@@ -56,7 +56,10 @@ type Settled struct {
 	Value  assertion.ObjectValue `json:"value"`
 	Reason string                `json:"reason"`
 	// By is who decided, as the administrator wrote it, or the id of the API key.
-	By       string           `json:"by,omitempty"`
+	By string `json:"by,omitempty"`
+	// Authority is the id of the API key that stored the decision in this cluster. Unlike By,
+	// it is verified. It is absent without authentication, and before command format 5.
+	Authority string           `json:"authority,omitempty"`
 	Evidence []assertion.Hash `json:"evidence,omitempty"`
 	// At is the time of the decision, unix seconds.
 	At uint64 `json:"at"`

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"io"
 
@@ -18,10 +19,10 @@ func decisionsCommand(a *app) *cobra.Command {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionsResponse, error) {
 				return allDecisions(ctx, c)
 			}, func(w io.Writer, answer *v1.DecisionsResponse) {
-				row(w, "SUBJECT", "PREDICATE", "VALUE", "BY", "DATE", "CLAIMS SINCE", "REASON")
+				row(w, "SUBJECT", "PREDICATE", "VALUE", "BY", "KEY", "DATE", "CLAIMS SINCE", "REASON")
 				for i := range answer.Decisions {
 					d := &answer.Decisions[i]
-					row(w, shorten(d.Subject, 40), shorten(d.Predicate, 40), shorten(d.Value.String(), 40), shorten(d.By, 30), day(d.At), d.Since, shorten(d.Reason, 60))
+					row(w, shorten(d.Subject, 40), shorten(d.Predicate, 40), shorten(d.Value.String(), 40), shorten(d.By, 30), cmp.Or(d.Authority, "-"), day(d.At), d.Since, shorten(d.Reason, 60))
 				}
 			})
 		},

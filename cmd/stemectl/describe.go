@@ -87,6 +87,9 @@ func directoryTable(w io.Writer, got *v1.DirectoryResponse) {
 		if assertion.ManyValued(p.Name, p.Description) {
 			kind = strings.TrimSpace(kind + " (many)")
 		}
+		if p.Authority != "" {
+			kind = strings.TrimSpace(kind + " (described " + v1.Attribution("", p.Authority) + ")")
+		}
 		var examples []string
 		for _, e := range p.Examples {
 			examples = append(examples, shorten(e.Subject, 40)+": "+shorten(e.Value.String(), 24))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -53,9 +54,12 @@ func eventText(e *v1.Event) string {
 	case e.Assertion != nil:
 		return shorten(fmt.Sprintf("%s %s %s", e.Assertion.Subject, e.Assertion.Predicate, e.Assertion.Object), 60)
 	case e.Settlement != nil && e.Settlement.Value == nil:
-		return fmt.Sprintf("%s %s reopened", e.Settlement.Subject, e.Settlement.Predicate)
+		return strings.TrimSpace(fmt.Sprintf("%s %s reopened %s", e.Settlement.Subject, e.Settlement.Predicate, v1.Attribution(e.Settlement.By, e.Authority)))
 	case e.Settlement != nil:
-		return fmt.Sprintf("%s %s settled: %s", e.Settlement.Subject, e.Settlement.Predicate, value(e.Settlement.Value))
+		settled := strings.TrimSpace("settled " + v1.Attribution(e.Settlement.By, e.Authority))
+		return fmt.Sprintf("%s %s %s: %s", e.Settlement.Subject, e.Settlement.Predicate, settled, value(e.Settlement.Value))
+	case e.Predicate != nil:
+		return strings.TrimSpace(e.Predicate.Name + " " + v1.Attribution("", e.Authority))
 	case e.Vote != nil:
 		return fmt.Sprintf("%g on %s", e.Vote.Weight, brief(e.Vote.AssertionHash))
 	case e.Restoration != nil:

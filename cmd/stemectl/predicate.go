@@ -31,7 +31,7 @@ func predicateListCommand(a *app) *cobra.Command {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.PredicatesResponse, error) {
 				return c.Predicates(ctx, after, limit)
 			}, func(w io.Writer, answer *v1.PredicatesResponse) {
-				row(w, "PREDICATE", "VALUES", "TYPE", "SUBJECTS", "SEEN", "DO NOT FIT")
+				row(w, "PREDICATE", "VALUES", "TYPE", "SUBJECTS", "SEEN", "DO NOT FIT", "DESCRIBED BY KEY")
 				for i := range answer.Predicates {
 					p := &answer.Predicates[i]
 					values, kind := assertion.ValuesOne, ""
@@ -42,7 +42,7 @@ func predicateListCommand(a *app) *cobra.Command {
 					for _, v := range p.Misfits {
 						misfits = append(misfits, shorten(v.String(), 20))
 					}
-					row(w, shorten(p.Name, 40), values, kind, p.Subjects, strings.Join(slices.Sorted(maps.Keys(p.Types)), " "), strings.Join(misfits, "; "))
+					row(w, shorten(p.Name, 40), values, kind, p.Subjects, strings.Join(slices.Sorted(maps.Keys(p.Types)), " "), strings.Join(misfits, "; "), p.Authority)
 				}
 				if answer.Next != "" {
 					row(w, "more: --after "+answer.Next)

@@ -50,7 +50,7 @@ func questionFlags(cmd *cobra.Command, s *assertion.Settlement) {
 	cmd.Flags().StringVar(&s.Subject, "subject", "", "subject")
 	cmd.Flags().StringVar(&s.Predicate, "predicate", "", "predicate")
 	cmd.Flags().StringVar(&s.Reason, "reason", "", "why, for those who read the answer")
-	cmd.Flags().StringVar(&s.By, "by", "", "who decided (default: the API key)")
+	cmd.Flags().StringVar(&s.By, "by", "", "who decided, as free text; the API key is recorded beside it")
 }
 
 func (a *app) decide(cmd *cobra.Command, s *assertion.Settlement) error {
@@ -66,7 +66,8 @@ func (a *app) decide(cmd *cobra.Command, s *assertion.Settlement) error {
 // beside shows what stands beside an answer: the decision first.
 func beside(w io.Writer, b *v1.Beside) {
 	if s := b.Settled; s != nil {
-		row(w, "settled", fmt.Sprintf("%s: %s (%s, %s; %d claims since)", shorten(s.Value.String(), 60), shorten(s.Reason, 80), shorten(s.By, 30), day(s.At), s.Since))
+		made := strings.TrimSpace(day(s.At) + " " + v1.Attribution(s.By, s.Authority))
+		row(w, "settled", fmt.Sprintf("%s: %s (%s; %d claims since)", shorten(s.Value.String(), 60), shorten(s.Reason, 80), made, s.Since))
 	}
 	if b.Aged {
 		row(w, "aged", "only old evidence keeps this contested")

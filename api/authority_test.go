@@ -1,0 +1,96 @@
+package api_test
+
+import (
+	"encoding/binary"
+	"net/http"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// authorities are the keys that the routes show for the decision on the fixture's question
+// and for the description of its predicate.
+func (f *fixture) authorities(key string) map[string]string {
+	f.t.Helper()
+	const ok = http.StatusOK
+	shown := map[string]string{
+		"skeptic":    read[v1.SkepticResponse](f.t, f.do(http.MethodGet, "/v1/skeptic?"+askNausea, "", key), ok).Settled.Authority,
+		"decisions":  read[v1.DecisionsResponse](f.t, f.do(http.MethodGet, "/v1/decisions", "", key), ok).Decisions[0].Authority,
+		"describe":   read[v1.DescribeResponse](f.t, f.do(http.MethodGet, "/v1/subjects/Semaglutide", "", key), ok).Answers[0].Settled.Authority,
+		"predicates": read[v1.PredicatesResponse](f.t, f.do(http.MethodGet, "/v1/predicates", "", key), ok).Predicates[0].Authority,
+		"directory":  read[v1.DirectoryResponse](f.t, f.do(http.MethodGet, "/v1/directory", "", key), ok).Predicates[0].Authority,
+	}
+	for _, e := range read[v1.FeedResponse](f.t, f.do(http.MethodGet, "/v1/feed", "", key), ok).Events {
+		if e.Settlement != nil || e.Predicate != nil {
+			shown["feed: "+e.Kind] = e.Authority
+		}
+	}
+	return shown
+}
+
+func (f *fixture) restoreRecord(key string, e assertion.Entry) {
+	f.t.Helper()
+	record, err := assertion.AppendEntry(nil, e)
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	body := append(binary.BigEndian.AppendUint32(nil, uint32(len(record))), record...)
+	if got := read[v1.RestoreResponse](f.t, f.do(http.MethodPost, "/v1/cluster/restore", string(body), "Content-Type: "+v1.MediaBinary, key), http.StatusOK); got.Added != 1 {
+		f.t.Fatalf("restore: %+v", got)
+	}
+}
+
+// However a decision or a description comes in and whomever it names, it shows the key of the
+// request from command format 5 on, and none before.
+func TestDecisionsAndDescriptionsRecordTheirKey(t *testing.T) {
+	decision := &assertion.Settlement{Subject: "Semaglutide", Predicate: "nausea_rate", Value: new(assertion.Number(31)), Reason: "pooled", By: "the board"}
+	description := &assertion.Predicate{Name: "nausea_rate", Values: assertion.ValuesOne}
+	restoring := func(named string) func(*fixture, string) {
+		return func(f *fixture, key string) {
+			for _, e := range []assertion.Entry{decision, description} {
+				f.restoreRecord(key, &assertion.Admitted{Entry: e, Admission: assertion.Admission{Authority: named}})
+			}
+		}
+	}
+	for way, store := range map[string]func(f *fixture, key string){
+		"posted": func(f *fixture, key string) {
+			read[v1.AssertResponse](t, f.do(http.MethodPost, "/v1/decisions", text(t, decision), jsonType, key), http.StatusCreated)
+			read[v1.AssertResponse](t, f.do(http.MethodPost, "/v1/predicates", text(t, description), jsonType, key), http.StatusCreated)
+		},
+		"restored with another key": restoring("root"),
+		"restored without a key":    restoring(""),
+	} {
+		for _, format := range []uint16{assertion.AttributionFormat - 1, assertion.AttributionFormat} {
+			f := guarded(t)
+			f.raiseFormat(format)
+			f.record(signed(claim(), "x"))
+			admin := f.newKey(v1.KeyRequest{Role: assertion.RoleAdmin})
+			key, want := "X-API-Key: "+admin.Secret, ""
+			if format == assertion.AttributionFormat {
+				want = admin.ID
+			}
+			store(f, key)
+			for route, got := range f.authorities(key) {
+				if got != want {
+					t.Errorf("%s in format %d: %s shows the key %q, want %q", way, format, route, got, want)
+				}
+			}
+			if by := read[v1.DecisionsResponse](t, f.do(http.MethodGet, "/v1/decisions", "", key), http.StatusOK).Decisions[0].By; by != decision.By {
+				t.Errorf("%s in format %d: by %q", way, format, by)
+			}
+		}
+	}
+}
+
+func TestARestoredReviewNamesTheKeyThatRestores(t *testing.T) {
+	f, held := guarded(t), signed(claim(), "x")
+	f.record(&assertion.Admitted{Entry: held, Admission: assertion.Admission{Quarantine: true}})
+	admin := f.newKey(v1.KeyRequest{Role: assertion.RoleAdmin})
+	key := "X-API-Key: " + admin.Secret
+	f.restoreRecord(key, &assertion.Decision{Claim: held.ContentHash(), Approved: true, Reviewer: "root", Reason: "harmless"})
+	got := read[v1.AssertionDetail](t, f.do(http.MethodGet, "/v1/assertions/"+held.ContentHash().String(), "", key), http.StatusOK)
+	if len(got.Decisions) != 1 || got.Decisions[0].Reviewer != admin.ID {
+		t.Errorf("reviews: %+v", got.Decisions)
+	}
+}
