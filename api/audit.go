@@ -14,8 +14,8 @@ import (
 	"github.com/stemedb/stemedb/auth"
 	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/internal/auditlog"
-	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/lens"
 )
 
 func auditQueriesRoute() route {

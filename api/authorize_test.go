@@ -22,7 +22,7 @@ import (
 const rootSecret = "0f5a6c1be2d94387a1c0de5b7f93e8126d4b0a97c3f1e85d2b6a7094fc31e8da"
 
 // guarded is a fixture that demands keys, and has the root key.
-func guarded(t *testing.T, options ...func(*api.Config)) *fixture {
+func guarded(t testing.TB, options ...func(*api.Config)) *fixture {
 	t.Helper()
 	f := newFixture(t, append(options, func(c *api.Config) { c.Auth.Enabled = true })...)
 	f.record(&assertion.APIKey{ID: auth.RootID, Revision: 1, Role: assertion.RoleAdmin, Secret: auth.HashSecret(rootSecret)})

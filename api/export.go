@@ -23,7 +23,7 @@ func exportRoute() route {
 	return route{
 		method: http.MethodGet, path: "/v1/export", access: auth.Admin, handler: (*Server).export, // of everything, at the cost of one read
 		id: "export", tag: tagHistory, summary: "Everything signed, as a file that verifies offline",
-		description: "Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that the content defence hides are left out. docs/export.md has the format.",
+		description: "Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that the content defence hides are left out, but not hidden transitions of exported claims, which are in effect. docs/export.md has the format.",
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Only claims on this subject, or prefix with `*`, and what bears on them."},
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "Only claims on this predicate, and what bears on them."},
@@ -176,7 +176,7 @@ func (x *exporting) each(keep func(*assertion.Event) (bool, error), kinds ...ass
 	after := endOf(x.selection.Since)
 	wanted := append(slices.Clone(kinds), assertion.KindTombstone)
 	for {
-		events, more, err := x.view.Feed(after, exportPage, wanted...)
+		events, more, err := x.view.Records(after, exportPage, wanted...)
 		if err != nil {
 			return err
 		}
@@ -241,17 +241,24 @@ func (x *exporting) kept(h assertion.Hash) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return x.about(c.Subject, c.Predicate) && !c.Review.Hides() && !x.left[h], nil
+	return x.about(c.Subject, c.Predicate) && !withheld(c) && !x.left[h], nil
 }
 
-// keepsClaim leaves out transitions of what is left out: they could not be
-// stored.
+// withheld reports whether the content defence keeps a claim out of exports. It never keeps a
+// transition out, which has changed the stage of its parent whatever a reviewer thinks of it.
+func withheld(c *assertion.Claim) bool { return c.Review.Hides() && !c.Transition() }
+
+// keepsClaim leaves out what is withheld, later signatures of what is hidden, and transitions
+// of what is left out: they could not be stored.
 func (x *exporting) keepsClaim(e *assertion.Event) (bool, error) {
 	var claim *assertion.Assertion
 	var hash assertion.Hash
-	if e.Claim != nil {
+	if e.Claim != nil && !withheld(e.Claim) {
 		claim, hash = &e.Claim.Assertion, e.Claim.Hash
 	} else if cosigned, ok := e.Entry.(*assertion.Cosignature); ok {
+		if c, err := x.view.Get(cosigned.Hash); err != nil || c.Review.Hides() {
+			return false, err
+		}
 		claim, hash = cosigned.Assertion, cosigned.Hash
 	}
 	if claim == nil || !x.about(claim.Subject, claim.Predicate) {
@@ -275,20 +282,14 @@ func (x *exporting) keepsVote(e *assertion.Event) (bool, error) {
 	return x.kept(v.AssertionHash)
 }
 
+// keepsSupersession keeps every supersession of an exported claim. It is in effect even if the
+// claim that it names as the replacement is left out.
 func (x *exporting) keepsSupersession(e *assertion.Event) (bool, error) {
 	s, ok := e.Entry.(*assertion.Supersession)
 	if !ok {
 		return false, nil
 	}
-	kept, err := x.kept(s.Superseded)
-	if err != nil || !kept || s.By == nil {
-		return kept, err
-	}
-	by, err := x.view.Get(*s.By) // may be about anything
-	if errors.Is(err, cluster.ErrErased) {
-		return true, nil
-	}
-	return err == nil && !by.Review.Hides() && !x.left[*s.By], err
+	return x.kept(s.Superseded)
 }
 
 // keepsDecision keeps the word that counts on a claim that it shows.

@@ -63,7 +63,9 @@ func TestPagesAreBoundedByBytes(t *testing.T) {
 	names := newFixture(t)
 	var claims []assertion.Entry
 	for i := range 2400 {
-		a := claim(func(a *assertion.Assertion) { a.Subject, a.Predicate = fmt.Sprint("s", i%8), fmt.Sprint(i, strings.Repeat("p", 500)) })
+		a := claim(func(a *assertion.Assertion) {
+			a.Subject, a.Predicate = fmt.Sprint("s", i%8), fmt.Sprint(i, strings.Repeat("p", 500))
+		})
 		a.Signatures = []assertion.Signature{{AgentID: assertion.AgentID{9}, Version: assertion.SignatureV2}} // the store does not verify it
 		claims = append(claims, a)
 	}
@@ -78,9 +80,9 @@ func TestPagesAreBoundedByBytes(t *testing.T) {
 	})
 
 	for _, list := range []struct {
-		f                      *fixture
+		f                       *fixture
 		target, items, next, to string
-		want                   int
+		want                    int
 	}{
 		{f, "/v1/query?subject=wide", "assertions", "next_cursor", "cursor", largeItems},
 		{f, "/v1/feed?", "events", "next", "after", 5*largeItems + 2000},

@@ -8,9 +8,9 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/search"
-	"github.com/stemedb/stemedb/internal/paging"
 )
 
 const (

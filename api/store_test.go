@@ -45,7 +45,7 @@ type store struct {
 
 	assertErr, readErr error
 	feedErr            error
-	inFeed             func() // called by each read of the feed
+	inFeed             func() // called by each read of an export
 	membersErr         error
 	cut                error // ends the stream of a backup
 	demands            []cluster.Consistency
@@ -232,20 +232,20 @@ func (s *store) state() (uint64, assertion.Hash) {
 	return v.Count(), v.Digest()
 }
 
-// view counts what is scanned, and has a feed that can fail.
+// view counts what is scanned, and has records that can fail.
 type view struct {
 	*index.View
 	store *store
 }
 
-func (v view) Feed(after assertion.Position, limit int, kinds ...assertion.Kind) ([]assertion.Event, bool, error) {
+func (v view) Records(after assertion.Position, limit int, kinds ...assertion.Kind) ([]assertion.Event, bool, error) {
 	if v.store.feedErr != nil {
 		return nil, false, v.store.feedErr
 	}
 	if v.store.inFeed != nil {
 		v.store.inFeed()
 	}
-	return v.View.Feed(after, limit, kinds...)
+	return v.View.Records(after, limit, kinds...)
 }
 
 func (v view) Claims(f assertion.Filter, most, scan int) ([]*assertion.Claim, int, bool, error) {

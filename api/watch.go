@@ -16,9 +16,9 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/auth"
 	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/limits"
-	"github.com/stemedb/stemedb/internal/paging"
 )
 
 func watchRoute() route {

@@ -32,7 +32,7 @@ type DecisionsResponse struct {
 	Decisions []SettledQuestion `json:"decisions"`
 	// NextCursor continues the list; absent at its end.
 	NextCursor string `json:"next_cursor,omitempty"`
-	Index     uint64            `json:"index"`
+	Index      uint64 `json:"index"`
 }
 
 // SettledQuestion is a question with what was decided on it.

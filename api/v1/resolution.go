@@ -60,7 +60,7 @@ type Settled struct {
 	// Authority is the id of the API key that stored the decision in this cluster. Unlike By,
 	// it is verified. It is absent without authentication, and before command format 5.
 	Authority string           `json:"authority,omitempty"`
-	Evidence []assertion.Hash `json:"evidence,omitempty"`
+	Evidence  []assertion.Hash `json:"evidence,omitempty"`
 	// At is the time of the decision, unix seconds.
 	At uint64 `json:"at"`
 	// Since counts the claims that have come after it, up to 1000.

@@ -57,6 +57,9 @@ func (f *importFlags) signed(a *app, cmd *cobra.Command, in *table.File) error {
 		row(w, "existed", summary.Exists)
 		row(w, "cosigned", summary.Cosigned)
 		row(w, "quarantined", summary.Quarantined)
+		if summary.Unreplaced > 0 {
+			row(w, "supersessions stored as tombstones, since their replacing claim is missing", summary.Unreplaced)
+		}
 		row(w, "skipped", summary.Skipped)
 		row(w, "refused", summary.Refused)
 		row(w, "content digest", summary.Digest)

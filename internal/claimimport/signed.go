@@ -53,7 +53,10 @@ type SignedSummary struct {
 	// Quarantined claims are stored and wait for a review here, whatever the cluster
 	// of the export thought of them.
 	Quarantined int `json:"quarantined"`
-	Refused     int `json:"refused"`
+	// Unreplaced counts those of Created that are supersessions whose replacing claim is neither
+	// in the file nor in the cluster. They are in effect, as tombstones.
+	Unreplaced int `json:"supersessions_without_replacement"`
+	Refused    int `json:"refused"`
 	// Digest is the content digest of the file.
 	Digest assertion.Hash `json:"content_digest"`
 }
@@ -63,7 +66,15 @@ type SignedSummary struct {
 // file, which decides ties, the rest side by side where the order does not
 // matter.
 func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (SignedSummary, error) {
-	report, err := export.Read(in, export.Options{})
+	approvals := map[assertion.Hash]*assertion.Decision{}
+	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
+		for i := range records {
+			if d, ok := records[i].Entry.(*assertion.Decision); ok {
+				approvals[d.Claim] = d
+			}
+		}
+		return nil
+	}})
 	if err == nil {
 		err = report.Err()
 	}
@@ -79,7 +90,7 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 		return SignedSummary{}, err
 	}
 	state.Input = whole
-	s := &signedRun{options: o, to: to, paced: newPacer(to), state: state}
+	s := &signedRun{options: o, to: to, paced: newPacer(to), state: state, approvals: approvals}
 	s.summary.Records, s.summary.Digest = report.Trailer.Lines-1, report.Trailer.Digest
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -113,6 +124,8 @@ type signedRun struct {
 	paced   *pacer
 	state   *state
 	claims  []export.Record // that wait to be sent
+	// approvals are those of the whole file, by claim.
+	approvals map[assertion.Hash]*assertion.Decision
 
 	mu      sync.Mutex
 	summary SignedSummary
@@ -150,7 +163,7 @@ func (s *signedRun) send(ctx context.Context, p part) error {
 		if export.Section(r.Kind) == export.Section(assertion.KindAssertion) {
 			s.claims = append(s.claims, r)
 			at++
-			if len(s.claims) >= s.options.BatchSize {
+			if len(s.claims) >= s.options.BatchSize || s.endsBatch(&r) {
 				if err := s.flush(ctx); err != nil {
 					return err
 				}
@@ -194,11 +207,18 @@ func (s *signedRun) flush(ctx context.Context) error {
 		return fmt.Errorf("lines %d to %d: %w", first, last, err)
 	}
 	for i, result := range results {
-		if result.Status == v1.StatusRefused {
-			s.refuse(s.claims[i].Line, fmt.Errorf("%s: %s", result.Code, result.Detail))
+		if result.Status != v1.StatusRefused {
+			s.stored(result.Status)
 			continue
 		}
-		s.stored(result.Status)
+		r := &s.claims[i]
+		stored, err := s.tryAgain(ctx, r, result.Code)
+		if err != nil {
+			return fmt.Errorf("line %d: %w", r.Line, err)
+		}
+		if !stored {
+			s.refuse(r.Line, fmt.Errorf("%s: %s", result.Code, result.Detail))
+		}
 	}
 	s.claims = s.claims[:0]
 	return s.acknowledge(last)
@@ -274,13 +294,28 @@ func (s *signedRun) put(ctx context.Context, r *export.Record) error {
 	case *assertion.Predicate:
 		answer, err = s.to.DescribePredicate(ctx, e)
 	case *assertion.Settlement:
-		answer, err = s.to.Settle(ctx, e)
+		answer, err = s.settle(ctx, e)
 	case *assertion.Decision:
 		return s.approve(ctx, r.Line, e)
 	default:
 		return fmt.Errorf("an import has no way to store a %s", r.Kind)
 	}
+	if refusal := refusalOf(err); refusal != nil {
+		if stored, err := s.tryAgain(ctx, r, refusal.Code); stored || err != nil {
+			return err
+		}
+	}
 	return s.outcome(r.Line, err, func() { s.stored(answer.Status) })
+}
+
+// settle stores a decision. Deciding in the usual way withdraws the decisions under the question's
+// other names, which the file may have as well. So it does that only to replace one of the cluster's.
+func (s *signedRun) settle(ctx context.Context, decision *assertion.Settlement) (*v1.AssertResponse, error) {
+	status, err := s.restore(ctx, decision, "")
+	if err != nil || status == v1.StatusCreated {
+		return &v1.AssertResponse{Status: status}, err
+	}
+	return s.to.Settle(ctx, decision)
 }
 
 // approve approves a claim again if this cluster has quarantined it too and
@@ -304,16 +339,24 @@ func (s *signedRun) approve(ctx context.Context, line int, d *assertion.Decision
 
 // outcome counts a refusal, and passes on what is none.
 func (s *signedRun) outcome(line int, err error, stored func()) error {
-	var refusal *client.Error
 	switch {
 	case err == nil:
 		stored()
 		return nil
-	case errors.As(err, &refusal) && refusal.Status/100 == 4 && refusal.Status != http.StatusUnauthorized && refusal.Status != http.StatusTooManyRequests && refusal.Status != http.StatusPreconditionRequired:
+	case refusalOf(err) != nil:
 		s.refuse(line, err)
 		return nil
 	}
 	return err
+}
+
+// refusalOf returns the cluster's refusal of one record, and nil for an error that stops the import.
+func refusalOf(err error) *client.Error {
+	var refusal *client.Error
+	if errors.As(err, &refusal) && refusal.Status/100 == 4 && refusal.Status != http.StatusUnauthorized && refusal.Status != http.StatusTooManyRequests && refusal.Status != http.StatusPreconditionRequired {
+		return refusal
+	}
+	return nil
 }
 
 func (s *signedRun) count(f func(*SignedSummary)) {

@@ -95,6 +95,11 @@ func (c *cluster) Settle(_ context.Context, s *assertion.Settlement) (*v1.Assert
 	return c.take("settlement of " + s.Subject)
 }
 
+// Restore adds nothing, like a cluster that has decided on every question.
+func (c *cluster) Restore(_ context.Context, records [][]byte) (*v1.RestoreResponse, error) {
+	return &v1.RestoreResponse{Existing: len(records)}, nil
+}
+
 func (c *cluster) Get(context.Context, assertion.Hash, client.Consistency) (*v1.AssertionDetail, error) {
 	return &v1.AssertionDetail{Assertion: v1.Assertion{Review: c.review}}, nil
 }

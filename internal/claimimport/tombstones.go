@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/stemedb/stemedb/api/export"
-	"github.com/stemedb/stemedb/assertion"
 )
 
 // tombstones sends what an export has left of erased records. They bar their content from
@@ -13,8 +12,7 @@ import (
 func (s *signedRun) tombstones(ctx context.Context, records []export.Record) (err error) {
 	encoded := make([][]byte, len(records))
 	for i := range records {
-		entry := &assertion.Admitted{Entry: records[i].Entry, Admission: assertion.Admission{Authority: records[i].Authority}}
-		if encoded[i], err = assertion.AppendEntry(nil, entry); err != nil {
+		if encoded[i], err = restorable(records[i].Entry, records[i].Authority); err != nil {
 			return err
 		}
 	}

@@ -1,0 +1,359 @@
+package api_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
+
+	"github.com/stemedb/stemedb/api"
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/defense"
+	"github.com/stemedb/stemedb/internal/claimimport"
+	"github.com/stemedb/stemedb/internal/inprocess"
+	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/lens"
+)
+
+const asRoot = "X-API-Key: " + rootSecret
+
+func isSpam(a *assertion.Assertion) bool { return bytes.Contains(a.SourceMetadata, []byte("spam")) }
+
+// wary quarantines what has spam in its metadata, unless an editor signs it.
+type wary struct{}
+
+func (wary) Inspect(a *assertion.Assertion, signer defense.Subject, _ uint64) defense.Verdict {
+	if isSpam(a) && signer.Agent != claimtest.Agent("editor") {
+		return defense.Verdict{Action: defense.Quarantine, Reasons: []defense.Reason{{Code: defense.CodePattern, Rule: "spam"}}}
+	}
+	return defense.Verdict{}
+}
+
+// waryNode is an empty node in the newest format.
+func waryNode(t testing.TB, authenticates bool) *fixture {
+	t.Helper()
+	inspecting := func(c *api.Config) { c.Inspector = wary{} }
+	var f *fixture
+	if authenticates {
+		f = guarded(t, inspecting)
+	} else {
+		f = newFixture(t, inspecting)
+	}
+	f.raiseFormat(assertion.AttributionFormat)
+	return f
+}
+
+// The few names of a history, so that its steps meet.
+var (
+	historySubjects   = []string{"Kiln", "Oven"}
+	historyPredicates = []string{"glaze", "coating"}
+	historyAgents     = []string{"ann", "ben", "editor"}
+	historyValues     = []assertion.ObjectValue{assertion.Text("matt"), assertion.Text("Matt"), assertion.Text("Oven"), assertion.Number(3)}
+	historySources    = []assertion.Hash{{1}, {2}, {3}}
+)
+
+// chronicle sends random requests to a node. Some are refused, which is part of a history too.
+type chronicle struct {
+	*rapid.T
+	node   *fixture
+	claims []assertion.Assertion // without signatures
+	epochs []assertion.Hash
+}
+
+func oneOf[T any](h *chronicle, label string, from ...T) T {
+	return rapid.SampledFrom(from).Draw(h.T, label)
+}
+
+func (h *chronicle) sometimes(label string) bool { return oneOf(h, label, false, false, true) }
+func (h *chronicle) agent() string               { return oneOf(h, "agent", historyAgents...) }
+func (h *chronicle) time() uint64                { return now - oneOf[uint64](h, "age", 100, 200, 9_000_000) }
+
+func (h *chronicle) earlier() assertion.Assertion {
+	return h.claims[rapid.IntRange(0, len(h.claims)-1).Draw(h.T, "claim")]
+}
+
+func (h *chronicle) earlierHash() *assertion.Hash {
+	a := h.earlier()
+	return new(a.ContentHash())
+}
+
+func (h *chronicle) post(path string, body any) (stored bool) {
+	answer := h.node.do(http.MethodPost, path, text(h.node.t, body), jsonType, asRoot)
+	h.Logf("%s %s: %d", path, text(h.node.t, body), answer.Code)
+	if answer.Code == http.StatusBadRequest || answer.Code >= http.StatusInternalServerError {
+		h.Fatalf("%s: %s", path, answer.Body)
+	}
+	return answer.Code < http.StatusMultipleChoices
+}
+
+func (h *chronicle) send(a assertion.Assertion) {
+	if unsigned := a; h.post("/v1/assert", signed(&a, h.agent())) {
+		h.claims = append(h.claims, unsigned)
+	}
+}
+
+func (h *chronicle) metadata() json.RawMessage {
+	spam := []byte(`{"note":"spam"}`)
+	return oneOf(h, "metadata", nil, spam, spam, []byte(`{"denies":true}`), []byte(`{"valid_until":1000}`))
+}
+
+func (h *chronicle) state() {
+	a := claim(func(a *assertion.Assertion) {
+		a.Subject, a.Predicate, a.Object = oneOf(h, "subject", historySubjects...), oneOf(h, "predicate", historyPredicates...), oneOf(h, "value", historyValues...)
+		a.SourceHash, a.SourceClass = oneOf(h, "source", historySources...), oneOf(h, "class", assertion.Regulatory, assertion.Anecdotal)
+		a.Timestamp, a.SourceMetadata = h.time(), h.metadata()
+	})
+	if len(h.claims) > 0 && h.sometimes("derived") {
+		a.DerivedFrom = []assertion.Hash{*h.earlierHash()}
+	}
+	if len(h.epochs) > 0 && h.sometimes("in an epoch") {
+		a.Epoch = new(oneOf(h, "epoch", h.epochs...))
+	}
+	h.send(*a)
+}
+
+func (h *chronicle) cosign() { h.send(h.earlier()) }
+
+func (h *chronicle) transition() {
+	a := h.earlier()
+	a.ParentHash = new(a.ContentHash())
+	a.Lifecycle, a.Timestamp, a.SourceMetadata = oneOf(h, "stage", assertion.Lifecycles()...), h.time(), h.metadata()
+	h.send(a)
+}
+
+func (h *chronicle) review() {
+	suspects := slices.DeleteFunc(slices.Clone(h.claims), func(a assertion.Assertion) bool { return !isSpam(&a) })
+	if len(suspects) == 0 {
+		return
+	}
+	suspect := oneOf(h, "suspect", suspects...)
+	h.post(fmt.Sprint("/v1/admin/quarantine/", suspect.ContentHash(), oneOf(h, "verdict", "/approve", "/approve", "/reject")), v1.DecisionRequest{Reason: "read"})
+}
+
+func (h *chronicle) supersede() {
+	s := &assertion.Supersession{Superseded: *h.earlierHash(), Reason: "checked", Timestamp: h.time(),
+		Type: oneOf(h, "type", assertion.Replaces, assertion.Replaces, assertion.Refines, assertion.Retracts, assertion.Restores)}
+	if s.Type == assertion.Replaces || s.Type == assertion.Refines {
+		if s.By = h.earlierHash(); *s.By == s.Superseded {
+			return
+		}
+	}
+	s.Sign(claimtest.Key(h.agent()))
+	h.post("/v1/supersede", s)
+}
+
+func (h *chronicle) vote() {
+	h.post("/v1/vote", vote(h.agent(), *h.earlierHash(), oneOf(h, "weight", 1, 0.25)))
+}
+
+func (h *chronicle) epoch() {
+	var older *assertion.Hash
+	if len(h.epochs) > 0 {
+		older = new(oneOf(h, "epoch", h.epochs...))
+	}
+	if e := epoch(h.agent(), fmt.Sprint("edition ", len(h.epochs)), older); h.post("/v1/epoch", e) {
+		h.epochs = append(h.epochs, e.Hash())
+	}
+}
+
+func (h *chronicle) source() {
+	hash := oneOf(h, "source", historySources...)
+	if action := oneOf(h, "action", "retract", "reinstate", "register"); action != "register" {
+		h.post(fmt.Sprint("/v1/sources/", hash, "/", action), map[string]string{"reason": "audited"})
+	} else {
+		h.post("/v1/sources", &assertion.Source{Hash: hash, Title: oneOf(h, "title", "first", "second"), SourceClass: assertion.Expert})
+	}
+}
+
+func (h *chronicle) alias() {
+	first := oneOf(h, "alias", 0, 1)
+	h.post("/v1/concepts/aliases", &assertion.Alias{Name: historySubjects[first], Canonical: historySubjects[1-first], Removed: h.sometimes("removed")})
+}
+
+func (h *chronicle) describe() {
+	first := oneOf(h, "predicate", 0, 1)
+	p := &assertion.Predicate{Name: historyPredicates[first], Values: oneOf(h, "values", assertion.ValuesOne, assertion.ValuesMany),
+		Type: oneOf(h, "type", "", assertion.TypeCode, assertion.TypeEntity), Removed: h.sometimes("removed")}
+	if h.sometimes("has another name") {
+		p.Aliases = []string{historyPredicates[1-first]}
+	}
+	h.post("/v1/predicates", p)
+}
+
+func (h *chronicle) decide() {
+	s := &assertion.Settlement{Subject: oneOf(h, "subject", historySubjects...), Predicate: oneOf(h, "predicate", historyPredicates...), Reason: "agreed", By: "the guild"}
+	if !h.sometimes("reopens") {
+		s.Value = new(oneOf(h, "value", historyValues...))
+	}
+	h.post("/v1/decisions", s)
+}
+
+func (h *chronicle) erase() {
+	h.post("/v1/erasures", v1.EraseRequest{Hashes: []assertion.Hash{*h.earlierHash()}, Reason: "ticket 7"})
+}
+
+// imported returns a fresh node that has imported an export of another one, without a refusal.
+func imported(t testing.TB, fail rapid.TB, from *fixture, selection string, authenticates bool, batch int) *fixture {
+	t.Helper()
+	fresh := waryNode(t, authenticates)
+	db, err := client.New([]string{"http://localhost"}, client.WithHTTPClient(inprocess.Client(fresh.server, nil)), client.WithAPIKey(rootSecret), client.WithAttempts(1))
+	if err != nil {
+		fail.Fatal(err)
+	}
+	defer db.Close()
+	file := from.do(http.MethodGet, "/v1/export"+selection, "", asRoot).Body.Bytes()
+	_, err = claimimport.Signed(t.Context(), bytes.NewReader(file), db, claimimport.SignedOptions{BatchSize: batch, Workers: 2,
+		Refused: func(line int, err error) { fail.Errorf("line %d was refused: %v", line, err) }})
+	if err != nil {
+		fail.Fatal(err)
+	}
+	return fresh
+}
+
+var logIndex = regexp.MustCompile(`log index \d+`)
+
+// answerOf is an answer without what only tells of the node's own log and keys.
+func answerOf(fail rapid.TB, f *fixture, target string) (answer any) {
+	w := f.do(http.MethodGet, target, "", asRoot)
+	if err := json.Unmarshal(logIndex.ReplaceAll(w.Body.Bytes(), nil), &answer); err != nil || w.Code != http.StatusOK {
+		fail.Fatalf("%s: %d %s\n%s", target, w.Code, w.Body, f.log)
+	}
+	var strip func(any)
+	strip = func(part any) {
+		switch part := part.(type) {
+		case map[string]any:
+			for _, own := range []string{"index", "log_index", "authority", "since", "scanned", "did_you_mean"} {
+				delete(part, own)
+			}
+			for _, inner := range part {
+				strip(inner)
+			}
+		case []any:
+			for _, inner := range part {
+				strip(inner)
+			}
+		}
+	}
+	strip(answer)
+	return answer
+}
+
+func sameAnswers(fail rapid.TB, origin, fresh *fixture, targets ...string) {
+	for _, target := range targets {
+		if want, got := answerOf(fail, origin, target), answerOf(fail, fresh, target); !reflect.DeepEqual(want, got) {
+			fail.Fatalf("%s (-origin +fresh):\n%s", target, cmp.Diff(want, got))
+		}
+	}
+}
+
+// everyQuestion asks all that a history can bear on, with one lens besides the skeptic and layered.
+func everyQuestion(lensName string) []string {
+	targets := []string{"/v1/decisions", "/v1/concepts/aliases", "/v1/directory", "/v1/query?include=superseded,retracted"}
+	for _, subject := range historySubjects {
+		targets = append(targets, "/v1/subjects/"+subject)
+		for _, predicate := range historyPredicates {
+			question := "?subject=" + subject + "&predicate=" + predicate
+			targets = append(targets, "/v1/skeptic"+question, "/v1/layered"+question+"&aliases=false", "/v1/query"+question+"&lens="+lensName)
+		}
+	}
+	return targets
+}
+
+// oneRun closes the nodes of one run of a property when that run ends.
+type oneRun struct {
+	testing.TB
+	run *rapid.T
+}
+
+func (o oneRun) Cleanup(f func()) { o.run.Cleanup(f) }
+
+// Whatever has happened in a cluster, a fresh one that imports its export answers the same.
+func TestAnExportGivesTheSameAnswers(t *testing.T) {
+	lenses := slices.DeleteFunc(lens.Names(), func(name string) bool { return name == "constraints" }) // it answers other predicates
+	rapid.Check(t, func(rt *rapid.T) {
+		scope := oneRun{t, rt}
+		h := &chronicle{T: rt, node: waryNode(scope, true)}
+		steps := []func(){h.state, h.state, h.state, h.cosign, h.cosign, h.transition, h.transition, h.review, h.review, h.supersede, h.supersede,
+			h.vote, h.epoch, h.source, h.alias, h.describe, h.decide, h.decide, h.erase}
+		h.state()
+		for range rapid.IntRange(10, 40).Draw(rt, "steps") {
+			steps[rapid.IntRange(0, len(steps)-1).Draw(rt, "step")]()
+		}
+		fresh := imported(scope, rt, h.node, "", !h.sometimes("without authentication"), oneOf(h, "batch", 500, 2))
+		sameAnswers(rt, h.node, fresh, everyQuestion(oneOf(h, "lens", lenses...))...)
+	})
+}
+
+// These histories once gave other answers after an import.
+func TestAnExportKeepsWhatIsInEffect(t *testing.T) {
+	spam := func(a *assertion.Assertion) { a.SourceMetadata = json.RawMessage(`{"note":"spam"}`) }
+	old := claim().ContentHash()
+	deprecating := func(a *assertion.Assertion) { a.ParentHash, a.Lifecycle = &old, assertion.Deprecated }
+	replacing := func(by *assertion.Assertion) *assertion.Supersession {
+		s := &assertion.Supersession{Superseded: old, By: new(by.ContentHash()), Type: assertion.Replaces, Timestamp: now}
+		s.Sign(claimtest.Key("ann"))
+		return s
+	}
+	deciding := func(subject string) *assertion.Settlement {
+		return &assertion.Settlement{Subject: subject, Predicate: "nausea_rate", Value: new(assertion.Text(subject)), Reason: "agreed", By: "the guild"}
+	}
+	type request struct {
+		path string
+		body any
+	}
+	elsewhere := claim(func(a *assertion.Assertion) { a.Subject = "Liraglutide" })
+	for name, requests := range map[string][]request{
+		"a quarantined transition":         {{"/v1/assert", signed(claim(spam, deprecating), "ann")}},
+		"an administrator's transition":    {{"/v1/assert", signed(claim(deprecating), "ben")}},
+		"an administrator's retraction":    {{"/v1/supersede", retraction("ben", old)}},
+		"a hidden replacement":             {{"/v1/assert", signed(claim(spam), "ann")}, {"/v1/supersede", replacing(claim(spam))}},
+		"a replacement on another subject": {{"/v1/assert", signed(elsewhere, "ann")}, {"/v1/supersede", replacing(elsewhere)}},
+		"a signature after an approval": {{"/v1/assert", signed(claim(spam), "ann")},
+			{fmt.Sprint("/v1/admin/quarantine/", claim(spam).ContentHash(), "/approve"), v1.DecisionRequest{Reason: "read"}}, {"/v1/assert", signed(claim(spam), "ben")}},
+		"decisions under names that were joined later": {{"/v1/decisions", deciding("Semaglutide")}, {"/v1/decisions", deciding("Semaglutid")},
+			{"/v1/concepts/aliases", &assertion.Alias{Name: "Semaglutid", Canonical: "Semaglutide"}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			origin := waryNode(t, true)
+			origin.record(signed(claim(), "ann"))
+			for _, r := range requests {
+				if w := origin.do(http.MethodPost, r.path, text(t, r.body), jsonType, asRoot); w.Code >= http.StatusMultipleChoices {
+					t.Fatalf("%s: %s", r.path, w.Body)
+				}
+			}
+			for _, authenticates := range []bool{true, false} {
+				fresh := imported(t, t, origin, "?subject=Sema*", authenticates, 500)
+				sameAnswers(t, origin, fresh, "/v1/query?lens=consensus&"+askNausea, "/v1/decisions")
+			}
+		})
+	}
+}
+
+// A key that a file names is not one that the importing cluster has verified.
+func TestAnImportRecordsItsOwnKey(t *testing.T) {
+	origin := waryNode(t, true)
+	theirs := assertion.Admission{Authority: "0123456789abcdef"}
+	origin.record(signed(claim(), "ann"),
+		&assertion.Admitted{Admission: theirs, Entry: &assertion.Predicate{Name: "nausea_rate", Values: assertion.ValuesOne}},
+		&assertion.Admitted{Admission: theirs, Entry: &assertion.Settlement{Subject: "Semaglutide", Predicate: "nausea_rate", Value: new(assertion.Number(1)), Reason: "agreed"}})
+	if file := origin.do(http.MethodGet, "/v1/export", "", asRoot).Body.String(); strings.Count(file, theirs.Authority) != 2 {
+		t.Errorf("the export does not name the key twice:\n%s", file)
+	}
+	for authenticates, want := range map[bool]string{true: "root", false: ""} {
+		for route, got := range imported(t, t, origin, "", authenticates, 500).authorities(asRoot) {
+			if got != want {
+				t.Errorf("%s shows the key %q, want %q", route, got, want)
+			}
+		}
+	}
+}
