@@ -91,3 +91,14 @@ func TestRecencyBehindHiddenClaims(t *testing.T) {
 		})
 	}
 }
+
+// A claim that has expired is not the newest one, even if it has the timestamp of the newest.
+func TestRecencyPassesOverAnExpiredClaim(t *testing.T) {
+	f := newFixture(t)
+	expired := saying("closed")
+	expired.SourceMetadata = []byte(`{"valid_until":"1999-12-31"}`)
+	f.put(signed(saying("open"), "x"), signed(expired, "y"))
+	if got := f.resolved("recency", "").Winner.Object; got != assertion.Text("open") {
+		t.Errorf("the winner is %s", got)
+	}
+}

@@ -187,7 +187,8 @@ func (r reader) sums(a ask, q assertion.Question, rules lens.Rules, needs lens.N
 // newestClaim reads the newest claim of a question whose support is known. It begins at
 // the newest timestamp that counts, since any number of hidden claims may be newer; those
 // of that very second it reads past, page by page, as well as claims that are nobody's
-// voice. False if the newest is derived from another one, and perhaps no voice.
+// voice. False if the newest is derived from another one or holds for a time only, and so
+// is perhaps no voice.
 func (r reader) newestClaim(f assertion.Filter, tally *assertion.Tally) (newest []*assertion.Claim, ok bool, err error) {
 	var at uint64
 	for i := range tally.Values {
@@ -205,7 +206,7 @@ func (r reader) newestClaim(f assertion.Filter, tally *assertion.Tally) (newest 
 		}
 		for i, claim := range claims {
 			if !claim.Ownerless() {
-				return claims[i : i+1], len(claim.DerivedFrom) == 0, nil
+				return claims[i : i+1], len(claim.DerivedFrom) == 0 && !claim.Qualified(), nil
 			}
 		}
 		cursor, limit = next, 100
