@@ -792,7 +792,7 @@ export interface paths {
         put?: never;
         /**
          * Settle a question, or reopen it
-         * @description Every answer to the question shows the decision first, beside the lens's own winner. Without `value` the question is open again. With authentication on: the role admin.
+         * @description Every answer to the question shows the decision first, beside the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request beside it, as `authority`. With authentication on: the role admin.
          */
         post: operations["settle"];
         delete?: never;
@@ -914,7 +914,7 @@ export interface paths {
         };
         /**
          * Everything signed, as a file that verifies offline
-         * @description Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that the content defence hides are left out. docs/export.md has the format. With authentication on: the role admin.
+         * @description Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that the content defence hides are left out, but not hidden transitions of exported claims, which are in effect. docs/export.md has the format. With authentication on: the role admin.
          */
         get: operations["export"];
         put?: never;
@@ -934,7 +934,7 @@ export interface paths {
         };
         /**
          * Every change, in the order of the log
-         * @description The feed is the same on every node: what continues from `next`, here or elsewhere, misses and repeats nothing. A claim that the content defence hides is not in it; its approval is, as a decision. With authentication on: the role read-only.
+         * @description The feed is the same on every node: what continues from `next`, here or elsewhere, misses and repeats nothing. A page of large events is shorter than `limit`; go on while it says `more`. A claim that the content defence hides is not in it; its approval is, as a decision. With authentication on: the role read-only.
          */
         get: operations["feed"];
         put?: never;
@@ -2023,6 +2023,8 @@ export interface components {
         DecisionsResponse: {
             decisions: components["schemas"]["SettledQuestion"][];
             index: number;
+            /** @description Continues the list; absent at its end. */
+            next_cursor?: string;
         };
         /** @description What those bring forward who say that a value is not the answer. */
         Denial: {
@@ -2082,6 +2084,8 @@ export interface components {
         DirectoryEntry: {
             /** @description Approximate says that there were too many claims to count Subjects exactly. */
             approximate?: boolean;
+            /** @description The id of the API key that stored the description, if it is recorded. */
+            authority?: string;
             description?: components["schemas"]["PredicateContent"];
             /** @description Examples are up to 3 subjects with their answers. */
             examples: components["schemas"]["Example"][];
@@ -2313,6 +2317,8 @@ export interface components {
             events: components["schemas"]["Event"][];
             /** @description Index is the log index of the state that answered. */
             index: number;
+            /** @description The page is full, and further events may follow at once. A page of large events is full before it reaches the limit. */
+            more?: boolean;
             /** @description Next is the position after which the feed continues: send it as after. It is there at the end of the feed too, for asking again later. */
             next: string;
         };
@@ -2719,6 +2725,8 @@ export interface components {
         };
         /** @description What is known of a predicate, from its description and its newest claims. */
         Predicate: {
+            /** @description The id of the API key that stored the description, if it is recorded. */
+            authority?: string;
             /** @description Claims that were looked at. */
             claims: number;
             description?: components["schemas"]["PredicateContent"];
@@ -3196,6 +3204,8 @@ export interface components {
         Settled: {
             /** @description Unix seconds. */
             at: number;
+            /** @description The id of the API key that stored the decision in this cluster. Unlike `by`, it is verified. Absent without authentication, and before command format 5. */
+            authority?: string;
             /** @description Who decided, as the administrator wrote it, or the id of the API key. */
             by?: string;
             evidence?: components["schemas"]["Hash"][];
@@ -3208,6 +3218,8 @@ export interface components {
         SettledQuestion: {
             /** @description Unix seconds. */
             at: number;
+            /** @description The id of the API key that stored the decision in this cluster. Unlike `by`, it is verified. Absent without authentication, and before command format 5. */
+            authority?: string;
             /** @description Who decided, as the administrator wrote it, or the id of the API key. */
             by?: string;
             evidence?: components["schemas"]["Hash"][];
@@ -3971,7 +3983,7 @@ export interface operations {
                 /** @description `next_cursor` of the page before. */
                 cursor?: string;
                 /**
-                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
                  */
                 limit?: number;
@@ -4338,7 +4350,7 @@ export interface operations {
                 /** @description Reads of this agent. */
                 agent_id?: string;
                 /**
-                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
                  */
                 limit?: number;
@@ -4770,7 +4782,7 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
                  */
                 limit?: number;
@@ -4891,7 +4903,7 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
                  */
                 limit?: number;
@@ -5004,7 +5016,7 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
                  */
                 limit?: number;
@@ -5018,6 +5030,8 @@ export interface operations {
                  * @example nausea_rate
                  */
                 after_predicate?: string;
+                /** @description `next_cursor` of the page before, or empty for the first page. With it, a page of large decisions is shorter than `limit`; without it, only the last page is. */
+                cursor?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
                  * @example linearizable
@@ -5171,7 +5185,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
                  */
                 limit?: number;
@@ -5208,7 +5222,7 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
                  */
                 limit?: number;
@@ -5456,7 +5470,7 @@ export interface operations {
                 /** @description Unix seconds or RFC 3339: starts with what was committed at or after then. Instead of `after`. */
                 since?: string;
                 /**
-                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
                  */
                 limit?: number;
@@ -5574,7 +5588,7 @@ export interface operations {
                 /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
                 known_at?: string;
                 /**
-                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
                  */
                 limit?: number;
@@ -5955,7 +5969,7 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
                  */
                 limit?: number;
@@ -6004,7 +6018,7 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
                  */
                 limit?: number;
@@ -6179,7 +6193,7 @@ export interface operations {
                 /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
                 known_at?: string;
                 /**
-                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
                  */
                 limit?: number;
@@ -6438,7 +6452,7 @@ export interface operations {
                 /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
                 known_at?: string;
                 /**
-                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
                  */
                 limit?: number;
@@ -6475,7 +6489,7 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
                  */
                 limit?: number;
@@ -6603,7 +6617,7 @@ export interface operations {
                  */
                 lens?: string;
                 /**
-                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
                  */
                 limit?: number;
@@ -6741,7 +6755,7 @@ export interface operations {
                  */
                 prefix?: string;
                 /**
-                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
                  */
                 limit?: number;
@@ -6842,7 +6856,7 @@ export interface operations {
                 /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
                 known_at?: string;
                 /**
-                 * @description Most entries in a list of the answer; totals count beyond it.
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
                  */
                 limit?: number;

@@ -841,6 +841,7 @@ class Settled(TypedDict):
     value: Object
     reason: str
     by: NotRequired[str]
+    authority: NotRequired[str]
     evidence: NotRequired[list[Hash]]
     at: int
     since: int
@@ -852,6 +853,7 @@ class SettledQuestion(TypedDict):
     value: Object
     reason: str
     by: NotRequired[str]
+    authority: NotRequired[str]
     evidence: NotRequired[list[Hash]]
     at: int
     since: int
@@ -859,6 +861,7 @@ class SettledQuestion(TypedDict):
 
 class DecisionsResponse(TypedDict):
     decisions: list[SettledQuestion]
+    next_cursor: NotRequired[str]
     index: int
 
 
@@ -899,6 +902,7 @@ class SettlementContent(TypedDict):
 class Predicate(TypedDict):
     name: str
     description: NotRequired[PredicateContent]
+    authority: NotRequired[str]
     claims: int
     more: NotRequired[bool]
     subjects: int
@@ -1321,6 +1325,7 @@ class DescribeResponse(TypedDict):
 class DirectoryEntry(TypedDict):
     name: str
     description: NotRequired[PredicateContent]
+    authority: NotRequired[str]
     subjects: int
     approximate: NotRequired[bool]
     examples: list[Example]
@@ -1569,6 +1574,7 @@ class LintResponse(TypedDict):
 class FeedResponse(TypedDict):
     events: list[Event]
     next: str
+    more: NotRequired[bool]
     index: int
     cluster_id: NotRequired[str]
 
