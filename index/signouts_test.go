@@ -30,7 +30,7 @@ func TestSignOutsAreStateWithoutHistory(t *testing.T) {
 				t.Errorf("%v: signed out %t, %v", tc, got, err)
 			}
 		}
-		if events, err := v.Records(assertion.Position{}, 10); len(events) > 0 || err != nil {
+		if events, _, err := v.Records(assertion.Position{}, 10); len(events) > 0 || err != nil {
 			t.Errorf("the history has %v, %v", events, err)
 		}
 	})
