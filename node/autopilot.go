@@ -120,7 +120,7 @@ func (p *pilot) GetNodeTypes(_ *autopilot.Config, s *autopilot.State) map[raft.S
 // CalculatePromotionsAndDemotions implements autopilot.Promoter: a non-voter that
 // has been healthy for the stabilization time, with space on its disk, becomes a voter, also right after
 // an election, where the library would not wait. A voter that was started as a
-// non-voter becomes one, if the rest keeps a quorum.
+// non-voter becomes one, if it answers and the rest keeps a quorum.
 func (p *pilot) CalculatePromotionsAndDemotions(c *autopilot.Config, s *autopilot.State) (changes autopilot.RaftChanges) {
 	now, members, seen := time.Now(), p.n.standings(), p.n.seen()
 	for id, server := range s.Servers {
@@ -128,7 +128,7 @@ func (p *pilot) CalculatePromotionsAndDemotions(c *autopilot.Config, s *autopilo
 		switch {
 		case server.State == autopilot.RaftNonVoter && !replica && seen[string(id)].Disk == gossip.DiskOK && server.Health.IsStable(now, c.ServerStabilizationTime):
 			changes.Promotions = append(changes.Promotions, id)
-		case server.State == autopilot.RaftVoter && replica && quorumGuard(voting(members, string(id), false), "demoting", false) == nil:
+		case server.State == autopilot.RaftVoter && replica && server.Health.Healthy && quorumGuard(voting(members, string(id), false), "demoting", false) == nil:
 			changes.Demotions = append(changes.Demotions, id)
 			members = voting(members, string(id), false)
 		}

@@ -38,8 +38,7 @@ func (n *Node) transfer(ctx context.Context, req MemberRequest) (MemberResponse,
 		return MemberResponse{}, fmt.Errorf("%w: %w", cluster.ErrNoLeader, err)
 	}
 	if err != nil && leads() {
-		// The flag that refuses proposals during a transfer must not outlive it
-		// (hashicorp/raft issue 696): the node starts over if it does.
+		// Raft refuses proposals for a moment longer. This waits until it takes one, or steps down.
 		n.beginTerm(ctx)
 		if leads() { // raft gives up after an election timeout: the target may have won since
 			return MemberResponse{}, fmt.Errorf("%w: the leadership was not handed to %s: %w", cluster.ErrMembership, identity.NameOf(target.ID), err)

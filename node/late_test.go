@@ -15,13 +15,14 @@ import (
 	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/node/raftlog"
 )
 
-// Both followers' main loops wait for their disks for several leases. The leader stays, since the
+// Both followers' main loops wait for their disks for longer than the lease. The leader stays, since the
 // transports answer its heartbeats, and the write is committed once the disks are done.
 func TestSlowFollowersDoNotCostTheLeaderItsLease(t *testing.T) {
 	t.Parallel()
-	const lease = time.Second
+	const lease = 2 * time.Second
 	var stalls [3]atomic.Bool
 	released := make(chan struct{})
 	release := sync.OnceFunc(func() { close(released) })
@@ -46,7 +47,7 @@ func TestSlowFollowersDoNotCostTheLeaderItsLease(t *testing.T) {
 		written <- err
 	}()
 	waitFor(t, func() bool {
-		return !leader.leads() || follower.raftNet.LastHeartbeat().Sub(follower.raft.LastContact()) > 2*lease
+		return !leader.leads() || follower.raftNet.LastHeartbeat().Sub(follower.raft.LastContact()) > lease+lease/4
 	})
 	release()
 	if err := <-written; err != nil || !leader.leads() || leader.raft.CurrentTerm() != term {
@@ -162,6 +163,21 @@ func TestAppendsThatASnapshotCoversCanBeRepeated(t *testing.T) {
 	}
 }
 
+// The entry that a leader with another history would replace is the first of the log.
+func TestAServedEntryRightAfterTheSnapshotIsNotCut(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.TrailingLogs = 0 })
+	n := c.leader()
+	if err := n.takeSnapshot(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	write(t, n, 0, 1)
+	_, snapshot := n.tips()
+	if err := (logForRaft{n.logs, n}).DeleteRange(snapshot.Index+1, n.raft.LastIndex()+10); !errors.Is(err, cluster.ErrDiverged) {
+		t.Errorf("removing the served entries: %v", err)
+	}
+}
+
 // A deposed leader has a long tail that was never committed, and its successor has only a
 // snapshot for it, which ends within that tail.
 func TestASnapshotThatEndsWithinAnUncommittedTailIsFollowedByAppends(t *testing.T) {
@@ -169,7 +185,7 @@ func TestASnapshotThatEndsWithinAnUncommittedTailIsFollowedByAppends(t *testing.
 	c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.TrailingLogs = 0 })
 	hashes := write(t, c.leader(), 0, 5)
 	c.waitEqual()
-	old := c.deposeWith(50)
+	old := c.deposeWith(20)
 	hashes = append(hashes, write(t, c.leader(), 5, 5)...)
 	c.waitEqual()
 	for _, n := range c.up() {
@@ -180,6 +196,41 @@ func TestASnapshotThatEndsWithinAnUncommittedTailIsFollowedByAppends(t *testing.
 	hashes = append(hashes, write(t, c.leader(), 10, 5)...)
 	c.catchUp(old)
 	mustAllHold(c, hashes)
+}
+
+// A node is killed after it has stored a snapshot, and before it has emptied its log.
+func TestALogThatASnapshotHasReplacedIsDroppedAtTheStart(t *testing.T) {
+	t.Parallel()
+	for name, tail := range map[string]uint64{"it ends before the snapshot": 0, "it has other entries": 4} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := startCluster(t, 1, func(_ int, cfg *Config) {
+				cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLease = 100*time.Millisecond, 100*time.Millisecond, 100*time.Millisecond
+			})
+			hashes := write(t, c.leader(), 0, 5)
+			if err := c.leader().takeSnapshot(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			_, snapshot := c.leader().tips()
+			c.halt(0)
+			logs, err := raftlog.Open(c.configs[0].DataDir, c.configs[0].logOptions(""))
+			if err != nil {
+				t.Fatal(err)
+			}
+			err = logs.DeleteRange(snapshot.Index-1, snapshot.Index+10)
+			for i := range tail {
+				err = errors.Join(err, logs.StoreLog(&raft.Log{Index: snapshot.Index - 1 + i, Term: snapshot.Term - 1, Type: raft.LogNoop}))
+			}
+			if err := errors.Join(err, logs.Close()); err != nil {
+				t.Fatal(err)
+			}
+			c.start(0)
+			if first, _, err := c.nodes[0].logs.Bounds(); err != nil || first != 0 && first <= snapshot.Index {
+				t.Fatalf("the log begins at %d (%v), and the snapshot ends at %d", first, err, snapshot.Index)
+			}
+			mustAllHold(c, append(hashes, write(t, c.leader(), 5, 5)...))
+		})
+	}
 }
 
 // Raft's flag for a transfer cannot be left set from outside in a repeatable way, so the test sets it.

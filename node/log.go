@@ -73,12 +73,19 @@ func (l logForRaft) DeleteRange(minimum, maximum uint64) error {
 	if err != nil {
 		return fmt.Errorf("remove entries from the raft log: %w", err)
 	}
-	if minimum > first && maximum >= last {
+	var log, snapshot tip
+	if l.n.running.Load() != nil {
+		log, snapshot = l.n.tips()
+	}
+	if maximum >= last && (minimum > first || snapshot.Index > 0 && minimum == snapshot.Index+1) {
 		if err := l.n.mayCut(minimum); err != nil {
 			return err
 		}
 	}
-	outlived := minimum <= first && maximum >= last && l.n.outlivesSnapshot(first, last)
+	// If a snapshot replaces a log that goes as far or further, raft still counts on that log's last
+	// entry, and refuses every append until it starts again (hashicorp/raft issue 697).
+	outlived := minimum <= first && maximum >= last && first <= snapshot.Index &&
+		(snapshot.Index < last || snapshot.Index == log.Index && snapshot.Term != log.Term)
 	if err := l.Store.DeleteRange(minimum, maximum); err != nil {
 		return err
 	}
@@ -88,15 +95,24 @@ func (l logForRaft) DeleteRange(minimum, maximum uint64) error {
 	return nil
 }
 
-// outlivesSnapshot tells whether a log that raft is about to empty has been replaced by a snapshot
-// which does not go beyond its last entry. Raft then still counts on that entry, and refuses
-// every append until it starts again (hashicorp/raft issue 697).
-func (n *Node) outlivesSnapshot(first, last uint64) bool {
-	if n.running.Load() == nil {
-		return false
+// dropReplacedLog empties a log that does not lead to the newest snapshot. Raft does that when it
+// installs a snapshot, but the process may have been killed before it got that far.
+func (n *Node) dropReplacedLog() error {
+	taken, err := n.fsm.SnapshotStore().List()
+	if err != nil || len(taken) == 0 {
+		return err
 	}
-	log, snapshot := n.tips()
-	return first <= snapshot.Index && (snapshot.Index < last || snapshot.Index == log.Index && snapshot.Term != log.Term)
+	first, last, err := n.logs.Bounds()
+	if err != nil || last == 0 {
+		return err
+	}
+	snapshot := taken[0]
+	var entry raft.Log
+	if last >= snapshot.Index && (n.logs.GetLog(snapshot.Index, &entry) != nil || entry.Term == snapshot.Term) {
+		return nil
+	}
+	n.log.Info("removing a raft log that a snapshot has replaced", "first", first, "last", last, "snapshot", snapshot.Index)
+	return n.logs.DeleteRange(first, last)
 }
 
 // Set implements raft.StableStore.

@@ -161,6 +161,8 @@ type memberChanges struct {
 	// untold are the members that were demoted in that term and have not heard of it, with the
 	// log index of the demotion.
 	untold map[raft.ServerID]uint64
+	// pending says that a change of that term may still be under way: its caller has stopped waiting.
+	pending bool
 }
 
 func (c *memberChanges) acquire(ctx context.Context) (unlock func(), err error) {
@@ -182,12 +184,19 @@ func (n *Node) lockMembers(ctx context.Context) (unlock func(), err error) {
 	if unlock, err = n.changes.acquire(ctx); err != nil {
 		return nil, err
 	}
-	if err := n.leadsIn(term); err != nil {
+	if n.changes.term != term {
+		n.changes.term, n.changes.untold, n.changes.pending = term, map[raft.ServerID]uint64{}, false
+	}
+	if n.changes.pending {
+		_, err := n.confirmMembers(ctx)
+		n.changes.pending = err != nil
+	}
+	if err = n.leadsIn(term); err == nil && n.changes.pending {
+		err = fmt.Errorf("%w: an earlier change of the membership is not committed yet", cluster.ErrNoLeader)
+	}
+	if err != nil {
 		unlock()
 		return nil, err
-	}
-	if n.changes.term != term {
-		n.changes.term, n.changes.untold = term, map[raft.ServerID]uint64{}
 	}
 	return unlock, nil
 }
@@ -222,6 +231,7 @@ func (n *Node) reconfigure(ctx context.Context, begin func() raft.IndexFuture) (
 	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipTransferInProgress), errors.Is(err, raft.ErrEnqueueTimeout):
 		return 0, fmt.Errorf("%w: %w", cluster.ErrNoLeader, err)
 	default:
+		n.changes.pending = true
 		return 0, fmt.Errorf("%w: %w: ask for the members to see whether it took effect", cluster.ErrOutcomeUnknown, err)
 	}
 }

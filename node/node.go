@@ -218,6 +218,9 @@ func (n *Node) open() (err error) {
 	if err := n.openCommitted(); err != nil {
 		return err
 	}
+	if err := n.dropReplacedLog(); err != nil {
+		return fmt.Errorf("finish the installation of a snapshot: %w", err)
+	}
 	if err := n.startRaft(); err != nil {
 		return err
 	}

@@ -178,7 +178,8 @@ func (n *Node) skipSnapshotted(call raft.RPC) {
 	}
 	same := last == snapshot
 	if last.Index < snapshot.Index {
-		same, _, _ = n.sharesHistory(transport.HistoryRequest{Index: last.Index, Term: last.Term}) // in doubt, raft decides
+		within, known, err := n.sharesHistory(transport.HistoryRequest{Index: last.Index, Term: last.Term})
+		same = within && known && err == nil // in doubt, raft decides
 	}
 	if same {
 		r.PrevLogEntry, r.PrevLogTerm, r.Entries = 0, 0, r.Entries[held:]

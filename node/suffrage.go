@@ -37,6 +37,9 @@ func (n *Node) promote(ctx context.Context, req MemberRequest) (MemberResponse, 
 	}
 	if server.Suffrage == raft.Voter {
 		index, err := n.confirmMembers(ctx)
+		if err == nil && n.seen()[string(server.ID)].NonVoter { // a hold of version 0.2 may be left over
+			_ = n.release(ctx, server, index) // it is a voter in any case
+		}
 		return MemberResponse{NodeID: req.NodeID, Index: index}, err
 	}
 	if err := n.caughtUp(string(server.ID), promotionLag); err != nil && !req.Force {
@@ -67,12 +70,17 @@ func (n *Node) mayBePromoted(ctx context.Context, server raft.Server) error {
 	case err != nil:
 		return err
 	case says.CommandFormat < endsOwnHold:
-		_, err = n.ask(ctx, n.placeOf(server), MemberRequest{ClusterID: n.ClusterID(), Action: transport.ActionRelease})
-		return err
+		return n.release(ctx, server, 0)
 	case says.ReadReplica:
 		return errReadReplica
 	}
 	return nil
+}
+
+// release ends a member's hold, unless that is from after a log index other than 0.
+func (n *Node) release(ctx context.Context, server raft.Server, index uint64) error {
+	_, err := n.ask(ctx, n.placeOf(server), MemberRequest{ClusterID: n.ClusterID(), Action: transport.ActionRelease, Index: index})
+	return err
 }
 
 // askSuffrage asks a member now whether it is to vote. What gossip says of that may be out of date.
@@ -131,18 +139,16 @@ func (n *Node) tellHold(ctx context.Context, server raft.Server, index uint64) (
 	return err
 }
 
-// hold records on this node's disk that it was demoted. Leaders of version 0.2 name no index, and
-// release the hold themselves.
+// hold records on this node's disk that it was demoted, or is released. Leaders of version 0.2
+// name no index.
 func (n *Node) hold(req MemberRequest) (MemberResponse, error) {
 	on := req.Action == transport.ActionHold
 	if !on && n.cfg.NonVoter {
 		return MemberResponse{}, fmt.Errorf("%w: %s: %w", cluster.ErrMembership, n.id, errReadReplica)
 	}
 	err := n.who.Change(func(i *identity.Identity) {
-		if i.Held = on; on && req.Index > 0 {
-			i.HeldAt = max(i.HeldAt, req.Index) // an earlier hold may arrive late
-		} else {
-			i.HeldAt = 0
+		if req.Index == 0 || req.Index >= i.HeldAt { // else the request has arrived late
+			i.Held, i.HeldAt = on, req.Index
 		}
 		n.reviewHold(i)
 	})

@@ -220,7 +220,7 @@ const (
 
 	ActionSnapshot = "snapshot"
 	ActionHold     = "hold"    // stay a non-voter until promoted
-	ActionRelease  = "release" // may become a voter; only for and from nodes of version 0.2
+	ActionRelease  = "release" // end a hold that does not end by itself, as those of version 0.2
 	ActionPurge    = "purge"   // report on erased content; with Force, check the files again
 )
 
@@ -232,7 +232,7 @@ type MemberRequest struct {
 	ClusterAddr string `cbor:"4,keyasint,omitempty"` // of a node that joins
 	Force       bool   `cbor:"5,keyasint,omitempty"` // skip the guards
 	RequestID   string `cbor:"6,keyasint,omitempty"` // names the request in logs
-	Index       uint64 `cbor:"7,keyasint,omitempty"` // of the demotion that a hold follows
+	Index       uint64 `cbor:"7,keyasint,omitempty"` // of the log entry that a hold or release follows
 }
 
 // MemberResponse is what became of a MemberRequest.
