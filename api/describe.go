@@ -93,18 +93,42 @@ func (r reader) answeredPredicates(a ask, l lens.Lens) (predicates []string, com
 	if predicates, complete, err = r.statedPredicates(a); err != nil {
 		return nil, false, err
 	}
-	for i, predicate := range predicates {
+	var mainNames []string
+	for _, predicate := range predicates {
 		names, _, err := r.predicateNames(predicate)
+		hidden := false
+		if err == nil && len(names) > 1 { // the claims under another name must not bring a hidden one to light
+			hidden, err = r.onlyHidden(a, predicate)
+		}
 		if err != nil {
 			return nil, false, err
 		}
-		predicates[i] = names[0]
+		if !hidden {
+			mainNames = append(mainNames, names[0])
+		}
 	}
-	predicates, err = keep(sortedSet(predicates), maxNames, func(predicate string) (bool, error) {
+	predicates, err = keep(sortedSet(mainNames), maxNames, func(predicate string) (bool, error) {
 		q, err := r.resolveOne(a.about(a.filter.Subject, predicate), l)
 		return err == nil && q.resolution.Winner != nil, err
 	})
 	return predicates, complete, err
+}
+
+// onlyHidden reports whether it is certain that the reader sees no claim on an entity under
+// exactly this name of a predicate.
+func (r reader) onlyHidden(a ask, predicate string) (bool, error) {
+	subjects, _, err := r.entity(a)
+	if err != nil {
+		return false, err
+	}
+	for _, subject := range subjects {
+		f := a.about(subject, predicate).filter
+		f.AsOf = nil // a claim that holds for a time may have been made later
+		if none, err := r.walk(f, shortScan, func(*assertion.Claim) bool { return false }); err != nil || !none {
+			return false, err
+		}
+	}
+	return true, nil
 }
 
 // narrowerSubjects returns the subjects with claims below any of an entity's names, sorted.

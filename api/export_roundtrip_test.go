@@ -235,7 +235,13 @@ func answerOf(fail rapid.TB, f *fixture, target string) (answer any) {
 			for _, own := range []string{"index", "log_index", "authority", "since", "scanned", "did_you_mean"} {
 				delete(part, own)
 			}
-			for _, inner := range part {
+			if explanation, ok := part["explanation"].(map[string]any); ok {
+				delete(explanation, "source") // whether it was read from sums or from claims
+			}
+			for name, inner := range part {
+				if number, ok := inner.(float64); ok { // those two ways differ in the last digits
+					part[name] = float32(number)
+				}
 				strip(inner)
 			}
 		case []any:
@@ -320,6 +326,8 @@ func TestAnExportKeepsWhatIsInEffect(t *testing.T) {
 		"a replacement on another subject": {{"/v1/assert", signed(elsewhere, "ann")}, {"/v1/supersede", replacing(elsewhere)}},
 		"a signature after an approval": {{"/v1/assert", signed(claim(spam), "ann")},
 			{fmt.Sprint("/v1/admin/quarantine/", claim(spam).ContentHash(), "/approve"), v1.DecisionRequest{Reason: "read"}}, {"/v1/assert", signed(claim(spam), "ben")}},
+		"a predicate that only a hidden claim has": {{"/v1/assert", signed(claim(spam, func(a *assertion.Assertion) { a.Predicate = "queasiness" }), "ann")},
+			{"/v1/predicates", &assertion.Predicate{Name: "queasiness", Aliases: []string{"nausea_rate"}}}, {"/v1/predicates", &assertion.Predicate{Name: "nausea_rate"}}},
 		"decisions under names that were joined later": {{"/v1/decisions", deciding("Semaglutide")}, {"/v1/decisions", deciding("Semaglutid")},
 			{"/v1/concepts/aliases", &assertion.Alias{Name: "Semaglutid", Canonical: "Semaglutide"}}},
 	} {
@@ -333,7 +341,7 @@ func TestAnExportKeepsWhatIsInEffect(t *testing.T) {
 			}
 			for _, authenticates := range []bool{true, false} {
 				fresh := imported(t, t, origin, "?subject=Sema*", authenticates, 500)
-				sameAnswers(t, origin, fresh, "/v1/query?lens=consensus&"+askNausea, "/v1/decisions")
+				sameAnswers(t, origin, fresh, "/v1/query?lens=consensus&"+askNausea, "/v1/decisions", "/v1/subjects/Semaglutide")
 			}
 		})
 	}
