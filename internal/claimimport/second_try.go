@@ -20,14 +20,15 @@ func (s *signedRun) tryAgain(ctx context.Context, r *export.Record, code string)
 		status, err = s.cosignApproved(ctx, r)
 	case code == v1.CodeNotOwner && r.Authority != "":
 		// A cluster without authentication has no admin key that could overrule an owner.
-		status, err = s.restore(ctx, r.Entry, r.Authority)
+		// Restoring skips the content defence, so an approval in the file says that it was quarantined.
+		status, err = s.restore(ctx, r.Entry, assertion.Admission{Authority: r.Authority, Quarantine: s.approvals[r.Hash] != nil})
 	case (code == v1.CodeTargetNotFound || code == v1.CodeErased) && supersession != nil && supersession.By != nil:
 		// The replacing claim is hidden, erased or not selected. A tombstone has the effect without it.
-		if status, err = s.restore(ctx, assertion.TombstoneOf(supersession), r.Authority); status == v1.StatusCreated {
+		if status, err = s.restore(ctx, assertion.TombstoneOf(supersession), assertion.Admission{Authority: r.Authority}); status == v1.StatusCreated {
 			s.count(func(sum *SignedSummary) { sum.Unreplaced++ })
 		}
 	}
-	if err != nil && refusalOf(err) == nil {
+	if _, refused := refusalOf(err); err != nil && !refused {
 		return false, err
 	}
 	if stored = err == nil && status != v1.StatusRefused; stored {
@@ -63,8 +64,8 @@ func (s *signedRun) cosignApproved(ctx context.Context, r *export.Record) (v1.St
 
 // restore stores one entry as the record of a backup is stored: as it is, and only if it adds
 // something. The cluster replaces the authority with the importing key.
-func (s *signedRun) restore(ctx context.Context, e assertion.Entry, authority string) (v1.Status, error) {
-	record, err := restorable(e, authority)
+func (s *signedRun) restore(ctx context.Context, e assertion.Entry, admission assertion.Admission) (v1.Status, error) {
+	record, err := restorable(e, admission)
 	if err != nil {
 		return v1.StatusRefused, err
 	}
@@ -79,6 +80,6 @@ func (s *signedRun) restore(ctx context.Context, e assertion.Entry, authority st
 }
 
 // restorable encodes an entry for Taker.Restore.
-func restorable(e assertion.Entry, authority string) ([]byte, error) {
-	return assertion.AppendEntry(nil, &assertion.Admitted{Entry: e, Admission: assertion.Admission{Authority: authority}})
+func restorable(e assertion.Entry, admission assertion.Admission) ([]byte, error) {
+	return assertion.AppendEntry(nil, &assertion.Admitted{Entry: e, Admission: admission})
 }

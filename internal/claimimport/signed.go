@@ -300,7 +300,7 @@ func (s *signedRun) put(ctx context.Context, r *export.Record) error {
 	default:
 		return fmt.Errorf("an import has no way to store a %s", r.Kind)
 	}
-	if refusal := refusalOf(err); refusal != nil {
+	if refusal, refused := refusalOf(err); refused {
 		if stored, err := s.tryAgain(ctx, r, refusal.Code); stored || err != nil {
 			return err
 		}
@@ -311,7 +311,7 @@ func (s *signedRun) put(ctx context.Context, r *export.Record) error {
 // settle stores a decision. Deciding in the usual way withdraws the decisions under the question's
 // other names, which the file may have as well. So it does that only to replace one of the cluster's.
 func (s *signedRun) settle(ctx context.Context, decision *assertion.Settlement) (*v1.AssertResponse, error) {
-	status, err := s.restore(ctx, decision, "")
+	status, err := s.restore(ctx, decision, assertion.Admission{})
 	if err != nil || status == v1.StatusCreated {
 		return &v1.AssertResponse{Status: status}, err
 	}
@@ -339,24 +339,20 @@ func (s *signedRun) approve(ctx context.Context, line int, d *assertion.Decision
 
 // outcome counts a refusal, and passes on what is none.
 func (s *signedRun) outcome(line int, err error, stored func()) error {
-	switch {
-	case err == nil:
-		stored()
-		return nil
-	case refusalOf(err) != nil:
+	if _, refused := refusalOf(err); refused {
 		s.refuse(line, err)
 		return nil
+	}
+	if err == nil {
+		stored()
 	}
 	return err
 }
 
-// refusalOf returns the cluster's refusal of one record, and nil for an error that stops the import.
-func refusalOf(err error) *client.Error {
-	var refusal *client.Error
-	if errors.As(err, &refusal) && refusal.Status/100 == 4 && refusal.Status != http.StatusUnauthorized && refusal.Status != http.StatusTooManyRequests && refusal.Status != http.StatusPreconditionRequired {
-		return refusal
-	}
-	return nil
+// refusalOf returns the cluster's refusal of one record, and false for an error that stops the import.
+func refusalOf(err error) (refusal *client.Error, refused bool) {
+	refused = errors.As(err, &refusal) && refusal.Status/100 == 4 && refusal.Status != http.StatusUnauthorized && refusal.Status != http.StatusTooManyRequests && refusal.Status != http.StatusPreconditionRequired
+	return refusal, refused
 }
 
 func (s *signedRun) count(f func(*SignedSummary)) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/stemedb/stemedb/api/export"
+	"github.com/stemedb/stemedb/assertion"
 )
 
 // tombstones sends what an export has left of erased records. They bar their content from
@@ -12,7 +13,7 @@ import (
 func (s *signedRun) tombstones(ctx context.Context, records []export.Record) (err error) {
 	encoded := make([][]byte, len(records))
 	for i := range records {
-		if encoded[i], err = restorable(records[i].Entry, records[i].Authority); err != nil {
+		if encoded[i], err = restorable(records[i].Entry, assertion.Admission{Authority: records[i].Authority}); err != nil {
 			return err
 		}
 	}
