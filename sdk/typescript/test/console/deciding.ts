@@ -32,7 +32,7 @@ export const deciding: Scenarios = {
     assert.equal(await settled(), undefined);
     await visitor.submit("Settle…", { value: "13.5", reason: "Measured again" });
     await visitor.sees(".settled", "Measured again");
-    await visitor.sees(".settled", /(by|with) key root/);
+    await visitor.sees(".settled", /(by|with) key [0-9a-f]{16}/);
     assert.equal(await settled(), 13.5);
 
     await site.contest("North sound");
