@@ -314,3 +314,12 @@ func TestComposeVariables(t *testing.T) {
 		}
 	}
 }
+
+// Unless each location says otherwise, nginx sends the name of the upstream as Host.
+func TestNginxKeepsTheHostHeader(t *testing.T) {
+	for _, location := range strings.Split(string(read(t, "deploy/nginx/stemedb.conf")), "\n    location ") {
+		if strings.Contains(location, "proxy_pass ") && !strings.Contains(location, "proxy_set_header Host $http_host;") {
+			t.Errorf("this location does not pass on Host with its port: %s", location)
+		}
+	}
+}
