@@ -69,7 +69,7 @@ func importAndAsk(t *testing.T, writer, reader string) {
 }
 
 func testImage(t *testing.T) {
-	node := start(t, "--network=none", testImageName, "serve", "--http-addr=0.0.0.0:18180", "--allow-insecure")
+	node := start(t, "--network=none", testImageName, "serve", "--http-addr=0.0.0.0:18180", "--allow-insecure", "--allowed-hosts=localhost")
 	importAndAsk(t, node, node)
 	roots := run(t, "docker", "cp", node+":/etc/ssl/certs/ca-certificates.crt", "-")
 	if n := strings.Count(roots, "BEGIN CERTIFICATE"); n < 50 {

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -311,6 +312,9 @@ func (p *process) exitAtOnce(sig os.Signal) {
 func (p *process) warnAboutExposure(listening net.Addr) {
 	if !p.settings.AuthEnabled {
 		p.log.Warn("authentication is off: whoever reaches the HTTP port may read and write", "http_addr", listening.String())
+	}
+	if !p.settings.AuthEnabled && (p.settings.HostNames(listening) == nil || slices.Contains(p.settings.AllowedHosts, "*")) {
+		p.log.Warn("the node answers to every host name without authentication, so a web page can reach it through a visitor's browser (DNS rebinding): list its names in allowed-hosts, such as localhost", "http_addr", listening.String())
 	}
 	if a, ok := listening.(*net.TCPAddr); ok && !a.IP.IsLoopback() && p.settings.HTTPCertificate == nil {
 		p.log.Warn("HTTP is not encrypted and can be reached from other machines: keys and claims can be read on the way, unless a proxy or tunnel in front encrypts (http-tls-cert, http-tls-key)", "http_addr", listening.String())
