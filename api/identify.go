@@ -52,7 +52,7 @@ func (s *Server) askKeys(ctx context.Context, id string, ask func(*auth.Keyring)
 	if !errors.Is(err, auth.ErrUnknownKey) || !auth.PossibleID(id) {
 		return err
 	}
-	if err := s.catchUp(ctx, id, standing.ring.Revision(id)); err != nil {
+	if _, err := s.catchUp(ctx, id, standing.ring.Revision(id)); err != nil {
 		return err
 	}
 	if standing, err = s.standing(ctx); err != nil {
@@ -62,27 +62,28 @@ func (s *Server) askKeys(ctx context.Context, id string, ask func(*auth.Keyring)
 }
 
 // catchUp drops the keys that this node holds if a linearizable read finds a later revision of one
-// of them. Anybody can cause that read, so it does not read all keys.
-func (s *Server) catchUp(ctx context.Context, id string, revision uint64) error {
+// of them. Anybody can cause that read, so it does not read all keys. It reports whether the read
+// succeeded.
+func (s *Server) catchUp(ctx context.Context, id string, revision uint64) (caughtUp bool, err error) {
 	store, err := s.store()
 	if err != nil {
-		return err
+		return false, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
 	view, err := store.Read(ctx, cluster.Consistency{Level: cluster.Linearizable})
 	if err != nil {
-		return nil // a node that is cut off goes by the keys that it has
+		return false, nil // a node that is cut off goes by the keys that it has
 	}
 	key, err := view.APIKey(id)
 	if err := view.Close(); err != nil {
-		return err
+		return false, err
 	}
 	switch {
 	case errors.Is(err, cluster.ErrNotFound):
-		return nil
+		return true, nil
 	case err == nil && key.Revision > revision:
 		s.forgetStanding()
 	}
-	return err
+	return err == nil, err
 }

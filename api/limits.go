@@ -36,15 +36,28 @@ func (s *Server) admit(c *call, demand auth.Access) (err error) {
 // sender is who pays for a request: the agent that its API key is bound to, else the
 // key, else the address.
 func (s *Server) sender(c *call) limits.Principal {
-	switch key := c.key; {
-	case key == nil:
+	if c.key == nil {
 		addr, _ := s.clientAddr(c.Request())
 		return limits.AddressPrincipal(addr)
-	case key.AgentID != nil:
-		return limits.AgentPrincipal(*key.AgentID)
-	default:
-		return limits.KeyPrincipal(key.ID)
 	}
+	return holderOf(c.key)
+}
+
+func holderOf(key *assertion.APIKey) limits.Principal {
+	if key.AgentID != nil {
+		return limits.AgentPrincipal(*key.AgentID)
+	}
+	return limits.KeyPrincipal(key.ID)
+}
+
+// admitSignIn holds a sign-in to the limits of its key, and charges it as a read.
+func (s *Server) admitSignIn(ctx context.Context, key *assertion.APIKey) error {
+	if err := s.limits.AdmitSignIn(key, s.liveMembers(ctx, key)); err != nil || key.Role == assertion.RoleAdmin {
+		return err
+	}
+	account, err := s.limits.Admit(ctx, holderOf(key), key, limits.QueryCost(1))
+	account.Settle(0, false)
+	return err
 }
 
 // admitWrite holds what a request wants to store to the limits.

@@ -21,15 +21,25 @@ type sessionKey struct{}
 // errUnknownSigner is the refusal of a token that no member is known to have signed.
 var errUnknownSigner = fmt.Errorf("%w: the node that opened it is no member of the cluster", auth.ErrNoSession)
 
+// errUnconfirmedSigner takes its place on a node that may not have heard of every member yet.
+var errUnconfirmedSigner = fmt.Errorf("%w: this node does not know the node that opened it", auth.ErrNoSession)
+
 // SignIn returns the token of a new session for the holder of a secret. It writes nothing,
-// so it needs no leader. Its errors are those of Identify.
+// so it needs no leader. Its errors are those of Identify, or a *limits.Refusal.
 func (s *Server) SignIn(ctx context.Context, secret string, lifetime time.Duration) (token string, err error) {
 	var session *auth.Session
+	var key *assertion.APIKey
 	err = s.askKeys(ctx, auth.IDOf(secret), func(ring *auth.Keyring) (err error) {
+		if key, err = ring.Identify(secret, s.now()); err != nil {
+			return err
+		}
 		session, err = ring.SignIn(secret, s.now(), s.now()+uint64(lifetime.Seconds()))
 		return err
 	})
 	if err != nil {
+		return "", err
+	}
+	if err := s.admitSignIn(ctx, key); err != nil {
 		return "", err
 	}
 	store, err := s.store()
@@ -68,12 +78,14 @@ func (s *Server) SignOut(ctx context.Context, token string) error {
 	}
 	session, err := s.verifyToken(ctx, store, token)
 	switch {
-	case errors.Is(err, errUnknownSigner) && store.Health(ctx).Leader == "":
+	case errors.Is(err, errUnconfirmedSigner):
 		return fmt.Errorf("%w: this node does not know the node that opened the session", cluster.ErrNoLeader)
 	case errors.Is(err, auth.ErrNoSession):
 		return nil
 	case err != nil:
 		return err
+	case s.now() >= session.Ref.ExpiresAt: // the state forgets these, so each repetition would be written again
+		return nil
 	}
 	return store.SignOut(ctx, session.Identity, session.Ref)
 }
@@ -91,12 +103,17 @@ func (s *Server) verifyToken(ctx context.Context, store Store, token string) (*a
 	if err != nil {
 		return nil, err
 	}
+	caughtUp := false
 	if status.Leader != "" {
-		if err := s.catchUp(ctx, session.Identity, standing.ring.Revision(session.Identity)); err != nil {
+		if caughtUp, err = s.catchUp(ctx, session.Identity, standing.ring.Revision(session.Identity)); err != nil {
 			return nil, err
 		}
 	}
-	return session, s.checkSigner(ctx, store, signer)
+	err = s.checkSigner(ctx, store, signer)
+	if errors.Is(err, errUnknownSigner) && !caughtUp {
+		return nil, errUnconfirmedSigner
+	}
+	return session, err
 }
 
 // checkSigner accepts the newest key of each member. The log also lists the keys of nodes that

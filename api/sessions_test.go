@@ -9,11 +9,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/auth"
 	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/limits"
 )
 
 func (s *store) SignOut(ctx context.Context, identity string, session assertion.SessionRef) error {
@@ -94,4 +96,75 @@ func TestEveryRequestOfASessionIsChecked(t *testing.T) {
 		t.Fatal(err)
 	}
 	listKeys("signed out", http.StatusUnauthorized)
+}
+
+func TestASignOutFailsWhileTheSignerCannotBeLookedUp(t *testing.T) {
+	f := guarded(t)
+	session := auth.Session{Ref: assertion.SessionRef{ExpiresAt: now + 60}, Identity: auth.RootID, Role: assertion.RoleAdmin, KeyRevision: 1}
+	token, err := session.Token(f.store.Cluster(t.Context()).ClusterID, func(message []byte) (assertion.AgentID, assertion.SignatureBytes) {
+		return claimtest.Agent("new node"), assertion.SignatureBytes(ed25519.Sign(claimtest.Key("new node"), message))
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.server.Attach("n1", cutOff{f.store})
+	if err := f.server.SignOut(t.Context(), token); !errors.Is(err, cluster.ErrNoLeader) {
+		t.Errorf("while the leader does not answer: %v", err)
+	}
+	f.server.Attach("n1", f.store)
+	if err := f.server.SignOut(t.Context(), token); err != nil {
+		t.Errorf("once the leader has confirmed that no member signed it: %v", err)
+	}
+}
+
+// cutOff is a node that still knows a leader but cannot reach it.
+type cutOff struct{ *store }
+
+func (s cutOff) Read(ctx context.Context, c cluster.Consistency) (api.View, error) {
+	if c.Level == cluster.Linearizable {
+		return nil, context.DeadlineExceeded
+	}
+	return s.store.Read(ctx, c)
+}
+
+func TestSigningOutOfAnExpiredSessionWritesNothing(t *testing.T) {
+	f := guarded(t)
+	token, err := f.server.SignIn(t.Context(), rootSecret, time.Minute)
+	if err != nil {
+		t.Fatal(err)
+	}
+	f.now += 60
+	before := f.store.entries
+	if err := f.server.SignOut(t.Context(), token); err != nil || f.store.entries != before {
+		t.Errorf("%d entries were written: %v", f.store.entries-before, err)
+	}
+}
+
+func TestSignInsAreLimited(t *testing.T) {
+	f := guarded(t, func(c *api.Config) { c.Limits.Meter = limits.NewMeter() })
+	for name, tc := range map[string]struct {
+		key      v1.KeyRequest
+		accepted uint64
+		code     string
+	}{
+		"a reader":         {v1.KeyRequest{Role: assertion.RoleReadOnly}, 300, v1.CodeRateLimited},
+		"an administrator": {v1.KeyRequest{Role: assertion.RoleAdmin}, 300, v1.CodeRateLimited},
+		"a low rate":       {v1.KeyRequest{Role: assertion.RoleReadOnly, RatePerSecond: 1}, 1, v1.CodeRateLimited},
+		"a low quota":      {v1.KeyRequest{Role: assertion.RoleReadOnly, QuotaPerHour: 2 * limits.QueryCost(1)}, 2, v1.CodeQuotaExceeded},
+	} {
+		secret := f.newKey(tc.key).Secret
+		for i := range tc.accepted {
+			if _, err := f.server.SignIn(t.Context(), secret, time.Hour); err != nil {
+				t.Fatalf("%s, sign-in %d: %v", name, i+1, err)
+			}
+		}
+		_, err := f.server.SignIn(t.Context(), secret, time.Hour)
+		if refusal, ok := errors.AsType[*limits.Refusal](err); !ok || refusal.Code != tc.code {
+			t.Errorf("%s, one sign-in too many: %v, want %s", name, err, tc.code)
+		}
+		f.now += 3600
+		if _, err := f.server.SignIn(t.Context(), secret, time.Hour); err != nil {
+			t.Errorf("%s, an hour later: %v", name, err)
+		}
+	}
 }

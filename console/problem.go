@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/limits"
 )
 
 // refusal is an error of the console's own, in words for the visitor.
@@ -37,6 +38,9 @@ func explain(err error) problemView {
 	}
 	if e, ok := errors.AsType[*assertion.Error](err); ok {
 		return problemView{Status: http.StatusBadRequest, Detail: e.Detail, Fix: e.Fix, Field: e.Field}
+	}
+	if e, ok := errors.AsType[*limits.Refusal](err); ok {
+		return problemView{Status: http.StatusTooManyRequests, Detail: e.Detail, Fix: e.Fix}
 	}
 	if e, ok := errors.AsType[*refusal](err); ok {
 		return problemView{Status: e.status, Detail: e.message}

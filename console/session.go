@@ -58,6 +58,12 @@ func (c *Console) signIn(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
+	// Once its cookie is replaced, the visitor can no longer sign out of the previous session.
+	if previous := cookie(v.r, sessionCookie); previous != "" {
+		if err := c.config.API.SignOut(context.WithoutCancel(v.ctx), previous); err != nil {
+			c.config.Logger.WarnContext(v.ctx, "the session that a sign-in replaces could not be ended", "remote", v.r.RemoteAddr, "error", err)
+		}
+	}
 	v.setCookie(sessionCookie, token, sessionLifetime)
 	return v.redirect(v.Here())
 }

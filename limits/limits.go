@@ -42,6 +42,8 @@ type Limits struct {
 	Config
 	node        Node
 	rates       Limiter
+	signInRates Limiter // see AdmitSignIn
+	signIns     Limiter
 	established established
 	refusals    *prometheus.CounterVec
 }
@@ -91,7 +93,31 @@ func (l *Limits) refuse(limit string, r Refusal) error {
 
 // AdmitKey holds an API key to its rate, of which this node grants its share.
 func (l *Limits) AdmitKey(key *assertion.APIKey, members int) error {
-	wait, ok := l.rates.Allow(key, members, l.node.Now())
+	return l.admitRate(&l.rates, key, members)
+}
+
+// How often a key may sign in to the console of one node.
+const (
+	signInsInARow    = 300
+	signInsPerSecond = 1
+)
+
+// AdmitSignIn bounds the sign-ins of every API key, because each can be followed by a sign-out,
+// which is written to the log. They are also held to the key's rate, but counted apart from
+// its requests, so that a key with a low rate can still load the page that follows.
+func (l *Limits) AdmitSignIn(key *assertion.APIKey, members int) error {
+	if err := l.admitRate(&l.signInRates, key, members); err != nil {
+		return err
+	}
+	if wait, ok := l.signIns.take(key.ID, signInsPerSecond, signInsInARow, l.node.Now()); !ok {
+		return l.refuse(byRate, Refusal{Code: v1.CodeRateLimited, Wait: wait,
+			Detail: fmt.Sprintf("the key %s has signed in too often", key.ID), Fix: "try again in a few seconds"})
+	}
+	return nil
+}
+
+func (l *Limits) admitRate(rates *Limiter, key *assertion.APIKey, members int) error {
+	wait, ok := rates.Allow(key, members, l.node.Now())
 	if ok {
 		return nil
 	}

@@ -27,16 +27,20 @@ func (l *Limiter) Allow(k *assertion.APIKey, members int, now time.Time) (wait t
 		return 0, true
 	}
 	share := rate.Limit(float64(k.RatePerSecond) / float64(max(members, 1)))
-	burst := max(1, int(share))
+	return l.take(k.ID, share, max(1, int(share)), now)
+}
+
+// take takes one token from the bucket of an id, or returns how long to wait for one.
+func (l *Limiter) take(id string, share rate.Limit, burst int, now time.Time) (wait time.Duration, ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	bucket := l.buckets[k.ID]
+	bucket := l.buckets[id]
 	if bucket == nil {
 		if l.buckets == nil {
 			l.buckets = map[string]*rate.Limiter{}
 		}
 		bucket = rate.NewLimiter(share, burst)
-		l.buckets[k.ID] = bucket
+		l.buckets[id] = bucket
 	}
 	if bucket.Limit() != share {
 		bucket.SetLimitAt(now, share)

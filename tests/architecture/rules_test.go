@@ -45,7 +45,7 @@ var rooms = []room{
 	{"doctor", []string{"api/v1", "client"}},
 	{"api", []string{"assertion", "cluster", "lens", "lens/measure", "lens/trust", "lens/truth", "api/v1", "api/receipt", "api/export", "auth", "limits", "defense", "erasure", "search"}},
 	{"docs/runbooks", nil},
-	{"console", []string{"assertion", "lens", "lens/measure", "auth", "api/v1", "api/export", "client", "doctor", "docs/runbooks"}},
+	{"console", []string{"assertion", "lens", "lens/measure", "auth", "limits", "api/v1", "api/export", "client", "doctor", "docs/runbooks"}},
 }
 
 // names that say nothing about what a package is for.

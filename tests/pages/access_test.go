@@ -74,8 +74,8 @@ func TestRolesScopesAndQuotasHold(t *testing.T) {
 	scoped.open("/?q=rate").shows("1 question", "drug").lacks("secret")
 	scoped.open(question("secret", "rate")).status(http.StatusForbidden)
 
-	// Five units are one read. The quota may be renewed once in between, on the hour.
-	metered := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly, QuotaPerHour: 5, RatePerSecond: 1}).Secret)
+	// Ten units are the sign-in and one read. The quota may be renewed once in between, on the hour.
+	metered := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly, QuotaPerHour: 10, RatePerSecond: 1}).Secret)
 	metered.open("/").status(http.StatusOK).shows("drug", "secret")
 	if first, second := metered.open("/"), metered.open("/"); first.StatusCode == http.StatusOK && second.StatusCode == http.StatusOK {
 		t.Error("pages are not charged")
