@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -59,14 +60,24 @@ func (r *Relay) resume(cluster string, end uint64) (err error) {
 }
 
 // stateElsewhere finds the state of the same relay for another cluster in StateDir, or
-// returns the zero state.
+// returns the zero state. A file of version 0.2 does not name its cluster, so it could just as
+// well belong to another webhook. Such files only cause a warning.
 func (r *Relay) stateElsewhere() (file string, s state, err error) {
 	entries, err := os.ReadDir(r.StateDir)
+	var unnamed []string
 	for _, entry := range entries {
 		file := filepath.Join(r.StateDir, entry.Name())
-		if s, err := load(file); err == nil && file == r.fileFor(s.ClusterID) { // other files are not this relay's concern
+		switch s, err := load(file); {
+		case err != nil: // other files are not this relay's concern
+		case s.ClusterID == "":
+			unnamed = append(unnamed, file)
+		case file == r.fileFor(s.ClusterID):
 			return file, s, nil
 		}
+	}
+	if len(unnamed) > 0 {
+		fmt.Fprintf(r.Log, "warning: this webhook has no progress in this cluster and starts from now, but version 0.2 left progress that may be its own in %s. "+
+			"If this webhook ran before the cluster was restored, changes since the restore are skipped: start it again with --since and the time of the backup\n", strings.Join(unnamed, ", "))
 	}
 	return "", state{}, err
 }
