@@ -46,6 +46,7 @@ func (s *Server) backup(c *call) error {
 	if err != nil {
 		return err
 	}
+	c.Response().Header()[v1.HeaderConsistency] = []string{want.Consistency.Level.String()}
 	began := time.Now()
 	err = s.stream(ctx, c, b)
 	log := s.config.Logger.With("index", b.Index(), "log_only", want.Log, "by", c.administrator())

@@ -3,6 +3,7 @@ package api_test
 import (
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -39,5 +40,38 @@ func TestLastEventIDBeyondTheLogIsRefused(t *testing.T) {
 	refused(t, f.do(http.MethodGet, "/v1/watch?after=1", "", "Last-Event-ID: 70.2"), http.StatusConflict, v1.CodeHistoryMismatch)
 	if got := f.store.demands[len(f.store.demands)-1].After; got != 70 {
 		t.Errorf("the store was asked about the index %d", got)
+	}
+}
+
+// An EventSource would take a 503 for the end.
+func TestAWatchWaitsForALeaderToCheckItsPosition(t *testing.T) {
+	for want, verdict := range map[string]error{`"position":"2`: nil, v1.CodeHistoryMismatch: cluster.ErrBeyondLog} {
+		f := newFixture(t)
+		f.put(valued("a", 1))
+		f.put(valued("b", 2))
+		f.store.readErr = cluster.ErrNoLeader
+		w := watching(t, f, "/v1/watch", "Last-Event-ID: 1")
+		f.awaitReads(2)
+		f.store.mu.Lock()
+		f.store.readErr = verdict
+		f.store.mu.Unlock()
+		if _, name, data := w.next(); !strings.Contains(data, want) {
+			t.Errorf("the event is %s %s, want %s", name, data, want)
+		}
+		f.store.mu.Lock()
+		if f.store.demands[2].After != 1 {
+			t.Errorf("the position was not checked again: %+v", f.store.demands)
+		}
+		f.store.mu.Unlock()
+	}
+}
+
+// Clients follow a restored cluster only after an answer that needed its quorum.
+func TestABackupStatesItsConsistency(t *testing.T) {
+	f := newFixture(t)
+	for _, level := range []string{"linearizable", "local"} {
+		if got := f.get("/v1/cluster/backup?consistency=" + level).Header().Get(v1.HeaderConsistency); got != level {
+			t.Errorf("a %s backup states %q", level, got)
+		}
 	}
 }

@@ -64,6 +64,8 @@ const (
 	// heartbeat is the longest silence of a watch; proxies and clients take a
 	// longer one for a dead connection.
 	heartbeat = 15 * time.Second
+	// leaderPause is the pause of a watch between two attempts to reach a leader.
+	leaderPause = 500 * time.Millisecond
 	// watchWrite bounds how long a client may take to accept a piece of what it is
 	// sent.
 	watchWrite = 20 * time.Second
@@ -114,6 +116,8 @@ type watch struct {
 	call   *call
 	ctx    context.Context
 	after  assertion.Position
+	// unchecked is set if the node could not tell yet whether the log reaches after.
+	unchecked bool
 	// filter selects the claims of interest, nil all events.
 	filter *assertion.Filter
 	// decisions selects those told beside them: none where it is asked who or what a claim rests on.
@@ -148,7 +152,12 @@ func (s *Server) newWatch(c *call) (*watch, error) {
 	case c.Response().Header().Get(v1.HeaderCluster) == "":
 		return nil, recovering() // the client could not tell whose positions it gets
 	case after != "" && w.after.Index > 0:
-		return w, s.viewing(c.bounded(), cluster.Consistency{Level: cluster.Local, After: w.after.Index}, func(View) error { return nil })
+		err := w.checkPosition(c.bounded())
+		if errors.Is(err, cluster.ErrBeyondLog) {
+			return nil, err
+		}
+		w.unchecked = err != nil // left to the stream, because an EventSource gives up after any status but 200
+		return w, nil
 	case since == nil || after != "":
 		return w, nil
 	}
@@ -156,6 +165,29 @@ func (s *Server) newWatch(c *call) (*watch, error) {
 		w.after, err = v.PositionBefore(*since)
 		return err
 	})
+}
+
+// checkPosition fails with cluster.ErrBeyondLog if the log does not reach the watch's position.
+func (w *watch) checkPosition(ctx context.Context) error {
+	return w.server.viewing(ctx, cluster.Consistency{Level: cluster.Local, After: w.after.Index}, func(View) error { return nil })
+}
+
+// awaitLeader checks the position as soon as there is a leader to ask, and sends comments until then.
+func (w *watch) awaitLeader() error {
+	for {
+		if err := w.checkPosition(w.ctx); !errors.Is(err, cluster.ErrNoLeader) {
+			return err
+		}
+		w.buf.WriteString(": waiting for a leader\n\n")
+		if err := w.flush(); err != nil {
+			return err
+		}
+		select {
+		case <-w.ctx.Done():
+			return w.ctx.Err()
+		case <-time.After(leaderPause):
+		}
+	}
 }
 
 // endOf is the position behind everything of a log index.
@@ -200,6 +232,11 @@ func (q *query) watched() *assertion.Filter {
 func (w *watch) run() error {
 	if err := w.flush(); err != nil { // the headers
 		return err
+	}
+	if w.unchecked {
+		if err := w.awaitLeader(); err != nil {
+			return err
+		}
 	}
 	if w.lens != nil {
 		if err := w.begin(); err != nil {
