@@ -12,6 +12,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 )
 
+const backupPath = "/v1/cluster/backup"
+
 // BackupOptions say what to back up.
 type BackupOptions struct {
 	// LogOnly asks for the log after an entry instead of the state.
@@ -48,7 +50,7 @@ func (c *Client) Backup(ctx context.Context, o BackupOptions) (*Backup, error) {
 		query.Set("after_term", strconv.FormatUint(o.AfterTerm, 10))
 	}
 	var answer opened
-	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/cluster/backup", query: query}, &answer); err != nil {
+	if err := c.do(ctx, call{method: http.MethodGet, path: backupPath, query: query}, &answer); err != nil {
 		return nil, err
 	}
 	b := &Backup{Endpoint: answer.endpoint, body: answer.Body}

@@ -33,5 +33,10 @@ func (c *Client) PositionBefore(ctx context.Context, since uint64) (string, erro
 		return page.Next, nil
 	}
 	first, err := v1.ParsePosition(page.Events[0].Position)
-	return strconv.FormatUint(first.Index-1, 10), err
+	if err != nil {
+		return "", err
+	}
+	position := strconv.FormatUint(first.Index-1, 10)
+	c.origins.remember(position, page.ClusterID) // the same position may be remembered from before a restore
+	return position, nil
 }

@@ -242,12 +242,12 @@ func (c *Client) Watch(ctx context.Context, after string, q Query) iter.Seq2[Cha
 	return func(yield func(Change, error) bool) {
 		after, cluster := after, cmp.Or(q.ClusterID, c.origins.of(after))
 		if after == "" { // a node that is asked after a failure must not begin later
-			health, err := get[v1.Health](ctx, c, "/v1/health", nil)
+			now, err := c.now(ctx, q.Subject)
 			if err != nil {
 				yield(Change{}, err)
 				return
 			}
-			after, cluster = strconv.FormatUint(health.Index, 10), cmp.Or(cluster, health.ClusterID)
+			after, cluster = strconv.FormatUint(now.index, 10), cmp.Or(cluster, now.cluster)
 		}
 		v := c.values(q)
 		for _, name := range []string{"consistency", "max_stale", "min_index", "cluster_id", "limit", "cursor", "explain", "receipt", "as_of", "known_at"} {
@@ -260,6 +260,30 @@ func (c *Client) Watch(ctx context.Context, after string, q Query) iter.Seq2[Cha
 		w.run(ctx)
 		c.origins.remember(w.after, w.cluster)
 	}
+}
+
+// now returns where a watch "from now" begins. That is the index of a node, which needs no
+// leader, unless the node is still starting or is behind what this client has seen. Then a
+// linearizable read decides. It names the watch's subject, as a key with a scope must.
+func (c *Client) now(ctx context.Context, subject string) (place, error) {
+	health, err := get[v1.Health](ctx, c, "/v1/health", nil)
+	if err != nil {
+		return place{}, err
+	}
+	behind := c.readYourWrites && c.seen.in(health.ClusterID).index > health.Index
+	if health.Index > 0 && health.Status != v1.HealthRecovering && !behind {
+		return place{health.ClusterID, health.Index}, nil
+	}
+	query := url.Values{"limit": {"1"}}
+	if subject != "" {
+		query.Set("subject", subject)
+	}
+	var answer opened
+	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/query", query: query}, &answer); err != nil {
+		return place{}, err
+	}
+	_ = answer.Body.Close() // only its headers matter
+	return placeOf(answer.Header), nil
 }
 
 // run connects again and again, at the pace of any other request that is retried.

@@ -95,17 +95,24 @@ func (c *Client) attempt(ctx context.Context, endpoint string, k call, out any) 
 	if added == 0 || !errors.Is(err, Code(v1.CodeHistoryMismatch)) && !errors.Is(err, Code(v1.CodeMinIndexNotReached)) {
 		return err
 	}
-	linearizable := k
-	linearizable.query = maps.Clone(k.query)
-	for _, name := range []string{"consistency", "max_stale", "min_index"} {
-		linearizable.query.Del(name)
-	}
 	var answer opened
-	if err := c.try(ctx, endpoint, c.patience(ctx, k), linearizable, &answer); err != nil {
+	if err := c.try(ctx, endpoint, c.patience(ctx, k), probeFor(k), &answer); err != nil {
 		return err
 	}
 	_ = answer.Body.Close() // only its headers matter
 	c.seen.lower(added, placeOf(answer.Header))
 	fresh, _ = c.afterSeen(k)
 	return c.try(ctx, endpoint, c.patience(ctx, k), fresh, out)
+}
+
+// probeFor returns a linearizable read that the key of a request is allowed to make.
+func probeFor(k call) call {
+	if k.path == backupPath { // too costly to start for its headers alone
+		return call{method: http.MethodGet, path: "/v1/cluster/keys"}
+	}
+	k.query = maps.Clone(k.query)
+	for _, name := range []string{"consistency", "max_stale", "min_index"} {
+		k.query.Del(name)
+	}
+	return k
 }

@@ -165,7 +165,7 @@ class Cluster:
             if fresh is call or refusal.code not in _DOUBTS:
                 raise
         linearizable = replace(call, parameters={**call.parameters, **_NO_CONSISTENCY})
-        self.seen.lower(fresh.parameters["min_index"], await ask(linearizable, _place_of))
+        self.seen.lower(fresh.parameters["min_index"], await ask(linearizable, place_of))
         return await ask(self._after_seen(call), read)
 
     def _after_seen(self, call: Call) -> Call:
@@ -211,7 +211,8 @@ def backoff(pauses: int, asked: float) -> float:
     return max(longest * random.uniform(0.5, 1), asked * random.uniform(1, 1.25))
 
 
-async def _place_of(_node: str, reply: Reply) -> Place:
+async def place_of(_node: str, reply: Reply) -> Place:
+    """Read only the cluster and the log index of an answer."""
     return Place.of(reply)
 
 

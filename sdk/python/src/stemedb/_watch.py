@@ -5,8 +5,9 @@ from collections.abc import AsyncGenerator, AsyncIterator, Mapping
 from contextlib import aclosing
 from typing import Any
 
-from ._cluster import Cluster, backoff, is_transient, retry_after
+from ._cluster import Cluster, backoff, is_transient, place_of, retry_after
 from ._http import CLUSTER_HEADER, Call, read_json
+from ._seen import Place
 from .errors import APIError, StemeDBError, UnreachableError
 from .types import Outcome, ResolutionChange
 
@@ -23,9 +24,8 @@ async def follow(
     call.cluster = cluster_id or cluster.seen.origin(query.get("after"))
     if query.get("after") is None and query.get("since") is None:
         # Pin "now", or a second connection would start later than the first.
-        health = await cluster.send(Call("GET", "/v1/health"), read_json)
-        call.cluster = call.cluster or health.get("cluster_id", "")
-        query["after"] = max(health["index"], cluster.seen.highest(call.cluster).log_index)
+        now = await _now(cluster, query.get("subject"))
+        call.cluster, query["after"] = call.cluster or now.cluster, now.log_index
     node, pauses = cluster.preferred, 0
     while True:
         asked = 0.0
@@ -50,6 +50,22 @@ async def follow(
             cluster.seen.remember(str(query.get("after") or 0), call.cluster)
         await cluster.io.sleep(backoff(pauses, asked))
         node, pauses = cluster.leave(node), pauses + 1
+
+
+async def _now(cluster: Cluster, subject: object) -> Place:
+    """Return where a watch "from now" begins.
+
+    That is the index of a node, which needs no leader, unless the node is still starting or is
+    behind what this client has seen. Then a linearizable read decides. It names the watch's
+    subject, as a key with a scope must.
+    """
+    health = await cluster.send(Call("GET", "/v1/health"), read_json)
+    node = Place(health.get("cluster_id", ""), health["index"])
+    starting = not node.log_index or health.get("status") == "recovering"
+    if starting or cluster.seen.highest(node.cluster).log_index > node.log_index:
+        read = Call("GET", "/v1/query", {"subject": subject, "limit": 1})
+        return await cluster.send(read, place_of)
+    return node
 
 
 async def without_repeats(

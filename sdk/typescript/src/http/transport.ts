@@ -6,7 +6,7 @@ import { sleep } from "../sleep.js";
 import { Endpoints } from "./endpoints.js";
 import { Exchange } from "./exchange.js";
 import { hadNoEffect, isTransient, pauseMs } from "./retry.js";
-import { CLUSTER_HEADER, placeOf, Seen } from "./seen.js";
+import { CLUSTER_HEADER, type Place, placeOf, Seen } from "./seen.js";
 
 export interface CallOptions {
   /** Cancels the call, which then rejects with the signal's reason. */
@@ -72,6 +72,11 @@ export class Transport {
 
   json<T>(call: Call): Promise<T> {
     return this.#run(call, (exchange) => exchange.json<T>());
+  }
+
+  /** Reads only the cluster and the log index of an answer. */
+  async place(call: Call): Promise<Place> {
+    return placeOf(await this.#run(call, headersOnly));
   }
 
   /** Yields an answer as it arrives. Once it has begun, a failure is not retried. */

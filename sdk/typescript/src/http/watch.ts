@@ -3,7 +3,7 @@ import { ApiError, StemeDBError } from "../errors.js";
 import { sleep } from "../sleep.js";
 import type { Query, Schemas } from "../types.js";
 import { isTransient, pauseMs } from "./retry.js";
-import { CLUSTER_HEADER } from "./seen.js";
+import { CLUSTER_HEADER, type Place } from "./seen.js";
 import type { Call, CallOptions, Transport } from "./transport.js";
 
 /** One change. To resume later, pass its `position` as `after`. */
@@ -56,9 +56,9 @@ async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v
   };
   if (!query.after && query.since === undefined) {
     // Pin "now", or a connection that breaks before its first event would resume later and miss changes.
-    const health = await transport.json<Schemas["Health"]>({ ...options, path: "/v1/health" });
-    cluster ||= health.cluster_id;
-    resume = { ...query, after: String(Math.max(health.index, transport.seen.highest(cluster).index)) };
+    const start = await now(transport, query.subject, options);
+    cluster ||= start.cluster || undefined;
+    resume = { ...query, after: String(start.index) };
   }
   for (let pauses = 0; ; pauses++) {
     let askedMs = 0;
@@ -82,6 +82,18 @@ async function* follow(transport: Transport, { cluster_id, ...query }: Query<"/v
     }
     await sleep(pauseMs(pauses, askedMs), options.signal);
   }
+}
+
+/**
+ * Where a watch "from now" begins. That is the index of a node, which needs no leader, unless the node is still
+ * starting or is behind what this client has seen. Then a linearizable read decides. It names the watch's subject, as a
+ * key with a scope must.
+ */
+async function now(transport: Transport, subject: string | undefined, options: CallOptions): Promise<Place> {
+  const health = await transport.json<Schemas["Health"]>({ ...options, path: "/v1/health" });
+  const { cluster_id: cluster = "", index, status } = health;
+  if (index && status !== "recovering" && transport.seen.highest(cluster).index <= index) return { cluster, index };
+  return transport.place({ ...options, path: "/v1/query", query: { subject, limit: 1 } });
 }
 
 async function* connect(
