@@ -114,7 +114,7 @@ func (w *workView) HasNew() bool {
 func (w *workView) challengedDecisions(cursor string) (string, error) {
 	const limit = 200
 	subject, predicate, _ := strings.Cut(cursor, "\x00")
-	found, err := w.v.api.Decisions(w.v.ctx, assertion.Question{Subject: subject, Predicate: predicate}, limit)
+	found, more, err := w.v.api.DecisionsPage(w.v.ctx, assertion.Question{Subject: subject, Predicate: predicate}, limit)
 	if err != nil {
 		return "", err
 	}
@@ -126,7 +126,7 @@ func (w *workView) challengedDecisions(cursor string) (string, error) {
 			}
 			examined++
 		}
-		if examined == tasksPerKind || i == limit-1 {
+		if examined == tasksPerKind || more && i == len(found.Decisions)-1 {
 			return d.Subject + "\x00" + d.Predicate, nil
 		}
 	}
@@ -141,6 +141,15 @@ func (w *workView) addChallenge(q question) error {
 	answer, err := v.largeQuery(query)
 	if err != nil || answer.Resolution.Settled == nil {
 		return err
+	}
+	// Large claims take several pages, and weigh needs them together.
+	for answer.NextCursor != "" && len(answer.Assertions) < v1.MaxLimit {
+		query.Cursor, query.Explain = answer.NextCursor, false
+		page, err := v.largeQuery(query)
+		if err != nil {
+			return err
+		}
+		answer.Assertions, answer.NextCursor = append(answer.Assertions, page.Assertions...), page.NextCursor
 	}
 	r := answer.Resolution
 	for _, c := range weigh(answer.Assertions, r, measure.NewReader(v.description(q.Predicate))) {

@@ -42,10 +42,7 @@ func (c *call) correct(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	own, err := c.resolve(ctx, client.Query{
-		Subject: d.claim.Subject, Predicate: d.claim.Predicate, Agent: new(assertion.AgentOf(c.Key)),
-		Lens: defaultLens, IncludeSuperseded: true, Limit: maxOwnClaims,
-	})
+	own, err := c.ownClaims(ctx, d.claim)
 	if err != nil {
 		return "", err
 	}
@@ -60,6 +57,28 @@ func (c *call) correct(ctx context.Context) (string, error) {
 		return "", err
 	}
 	return c.report(ctx, d, stored), nil
+}
+
+// ownClaims reads up to maxOwnClaims of the agent's claims on the question of a claim. Large
+// claims take several pages.
+func (c *call) ownClaims(ctx context.Context, claim *assertion.Assertion) (*v1.QueryResponse, error) {
+	q := client.Query{
+		Subject: claim.Subject, Predicate: claim.Predicate, Agent: new(assertion.AgentOf(c.Key)),
+		Lens: defaultLens, IncludeSuperseded: true, Limit: maxOwnClaims,
+	}
+	own, err := c.resolve(ctx, q)
+	if err != nil {
+		return nil, err
+	}
+	for own.NextCursor != "" && len(own.Assertions) < maxOwnClaims {
+		q.Cursor, q.Limit = own.NextCursor, maxOwnClaims-len(own.Assertions)
+		page, err := c.resolve(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		own.Assertions, own.NextCursor = append(own.Assertions, page.Assertions...), page.NextCursor
+	}
+	return own, nil
 }
 
 // outdated picks the agent's claims that state another value than the new one, or that it

@@ -257,3 +257,30 @@ func TestWithoutANodeToolsSaySo(t *testing.T) {
 		agent.Refused(tool.name+" "+tool.example, "cannot connect to a StemeDB node at "+stopped.URL, "stemedb serve")
 	}
 }
+
+// A correction also replaces the agent's claims that do not fit on the first page.
+func TestCorrectingLargeClaims(t *testing.T) {
+	c := clustertest.Start(t, clustertest.Options{Nodes: 1, Settings: map[string]string{"defense": "off"}}).Client()
+	value := assertion.Text(strings.Repeat("The tide rose over the old harbour wall. ", 1450))
+	for i := range 20 {
+		claim, err := client.NewClaim("logbook", "entry", value).Source(fmt.Sprint("copy ", i), assertion.Expert).Confidence(0.8).Sign(claimtest.Key(t.Name()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.Assert(t.Context(), claim); err != nil {
+			t.Fatal(err)
+		}
+	}
+	q := client.Query{Subject: "logbook", Predicate: "entry"}
+	if page, err := c.Query(t.Context(), q); err != nil || page.NextCursor == "" {
+		t.Fatalf("the claims should take more than a page (error: %v)", err)
+	}
+	signingAgent(t, c, "").Call(`correct {"subject":"logbook","predicate":"entry","value":"calm","source":"the original"}`)
+	page, err := c.Query(t.Context(), q)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(page.Assertions) != 1 {
+		t.Errorf("%d claims still count, want only the correction", len(page.Assertions))
+	}
+}

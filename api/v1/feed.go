@@ -15,7 +15,8 @@ type FeedResponse struct {
 	// is there at the end of the feed too, for asking again later.
 	Next string `json:"next"`
 	// More says that the page is full and further events may follow at once. A page of large
-	// events is full before it reaches the limit.
+	// events is full before it reaches the limit. Nodes of version 0.2 never set it, so continue
+	// until a page is empty.
 	More bool `json:"more,omitempty"`
 	// Index is the log index of the state that answered.
 	Index uint64 `json:"index"`

@@ -29,19 +29,18 @@ func decisionsCommand(a *app) *cobra.Command {
 	}
 }
 
-// allDecisions reads every page. It continues after the last question, which nodes of every
-// version understand.
+// allDecisions reads every page.
 func allDecisions(ctx context.Context, c *client.Client) (*v1.DecisionsResponse, error) {
 	all := &v1.DecisionsResponse{Decisions: []v1.SettledQuestion{}}
 	for after := (assertion.Question{}); ; {
-		page, err := c.Decisions(ctx, after, 0)
+		page, more, err := c.DecisionsPage(ctx, after, 0)
 		if err != nil {
 			return nil, err
 		}
-		if all.Index = page.Index; len(page.Decisions) == 0 {
+		all.Index, all.Decisions = page.Index, append(all.Decisions, page.Decisions...)
+		if !more {
 			return all, nil
 		}
-		all.Decisions = append(all.Decisions, page.Decisions...)
 		last := page.Decisions[len(page.Decisions)-1]
 		after = assertion.Question{Subject: last.Subject, Predicate: last.Predicate}
 	}

@@ -1,7 +1,9 @@
 package pages
 
 import (
+	"fmt"
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -62,4 +64,15 @@ func TestReviewingAndTidying(t *testing.T) {
 	if after := before.press("Different things"); len(elements(after.root, "li")) != len(elements(before.root, "li"))-1 {
 		t.Errorf("the names are still suggested: %s", text(after.root))
 	}
+}
+
+func TestAChallengeBehindAPageOfLargeClaims(t *testing.T) {
+	s := start(t, 1, "defense", "off")
+	value := assertion.Text(strings.Repeat("The tide rose over the old harbour wall. ", 1450))
+	s.must(s.api.Settle(t.Context(), &assertion.Settlement{Subject: "logbook", Predicate: "entry", Value: &value, Reason: "Read twice"}))
+	s.state("ben", draft("logbook", "entry", assertion.Text("calm"), "A diary"))
+	for i := range 20 {
+		s.state("ada", draft("logbook", "entry", value, fmt.Sprint("Copy ", i)))
+	}
+	s.signIn(rootKey).open("/console/work?kind=decision").shows("speaks against the decision", "calm stated since")
 }
