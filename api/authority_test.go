@@ -3,6 +3,7 @@ package api_test
 import (
 	"encoding/binary"
 	"net/http"
+	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -92,5 +93,43 @@ func TestARestoredReviewNamesTheKeyThatRestores(t *testing.T) {
 	got := read[v1.AssertionDetail](t, f.do(http.MethodGet, "/v1/assertions/"+held.ContentHash().String(), "", key), http.StatusOK)
 	if len(got.Decisions) != 1 || got.Decisions[0].Reviewer != admin.ID {
 		t.Errorf("reviews: %+v", got.Decisions)
+	}
+}
+
+// An import restores its decisions one by one, which must not fill the log with warnings.
+func TestRestoringOnlyADecisionLogsNoWarning(t *testing.T) {
+	const warning = "records of a backup were restored"
+	f := guarded(t)
+	key := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleAdmin}).Secret
+	f.restoreRecord(key, &assertion.Settlement{Subject: "a", Predicate: "b", Value: new(assertion.Number(1)), Reason: "measured"})
+	if strings.Contains(f.log.String(), warning) {
+		t.Error("a decision was logged as a restore")
+	}
+	f.restoreRecord(key, signed(claim(), "x"))
+	if !strings.Contains(f.log.String(), warning) {
+		t.Error("a restored claim was not logged")
+	}
+}
+
+// The revisions of one key may come in several requests, so a known key has to take the next one.
+func TestARestoredKeyOnlyMovesForward(t *testing.T) {
+	f := guarded(t)
+	admin := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleAdmin}).Secret
+	for i, step := range []struct {
+		revision uint64
+		revoked  bool
+		added    int
+	}{{1, false, 1}, {2, false, 1}, {1, false, 0}, {2, false, 0}, {3, true, 1}, {4, false, 0}} {
+		record, err := assertion.AppendEntry(nil, &assertion.APIKey{
+			ID: "restored", Revision: step.revision, Role: assertion.RoleAdmin, Secret: assertion.Hash{byte(i + 1)}, CreatedAt: 1, Revoked: step.revoked,
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		body := append(binary.BigEndian.AppendUint32(nil, uint32(len(record))), record...)
+		got := read[v1.RestoreResponse](t, f.do(http.MethodPost, "/v1/cluster/restore", string(body), "Content-Type: "+v1.MediaBinary, admin), http.StatusOK)
+		if got.Added != step.added || len(got.Refused) > 0 {
+			t.Errorf("step %d, %+v: %+v", i, step, got)
+		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"log/slog"
 	"net/http"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -17,7 +18,7 @@ func restoreRoute() route {
 	return route{
 		method: http.MethodPost, path: "/v1/cluster/restore", access: auth.Admin, handler: (*Server).restore,
 		id: "restore", tag: tagCluster, summary: "Put records of a backup into the log",
-		description: "For `stemectl restore`, which reads them from a backup. Signatures are verified as always; quotas, proofs of work and the content defence do not apply, and what the defence had decided on a claim comes with its record. It only adds: where the newest entry counts (sources and their status, aliases, labels, seeds, decisions) one that the cluster has stays, and no API key that it has changes. An administrator's decisions count as those of the key that restores. Erasures are the exception: those of the backup apply here too, and what this cluster has erased stays erased. Repeating it is safe.",
+		description: "For `stemectl restore`, which reads them from a backup. Signatures are verified as always; quotas, proofs of work and the content defence do not apply, and what the defence had decided on a claim comes with its record. It only adds: where the newest entry counts (sources and their status, aliases, labels, seeds, decisions) one that the cluster has stays. An API key that it has takes only the revisions that follow its own, and a revoked key stays revoked. An administrator's decisions count as those of the key that restores. Erasures are the exception: those of the backup apply here too, and what this cluster has erased stays erased. Repeating it is safe.",
 		body:        &bodyDoc{description: fmt.Sprintf("Up to %d records as the log holds them, each with its length as a big-endian u32 before it.", v1.MaxBatchClaims), media: []string{v1.MediaBinary}, schemas: []string{""}},
 		answers:     []answerDoc{{http.StatusOK, "What became of them.", v1.MediaJSON, "RestoreResponse"}},
 		codes: append(bodyCodes(), assertion.CodeRecordInvalid, v1.CodeBatchTooLong, v1.CodeBatchEmpty, v1.CodeNoLeader, v1.CodeOutcomeUnknown, v1.CodeOverloaded, v1.CodeStopping,
@@ -169,10 +170,15 @@ func (s *Server) putBack(ctx context.Context, c *call, entries []assertion.Entry
 		return err
 	}
 	answer.Index = result.Index
+	// Imports send decisions and descriptions one by one, and posting those logs no warning either.
+	level := slog.LevelDebug
 	for i, r := range result.Results {
 		inner := entries[i]
 		if admitted, ok := inner.(*assertion.Admitted); ok {
 			inner = admitted.Entry
+		}
+		if !attributed(inner) {
+			level = slog.LevelWarn
 		}
 		f := entryRefusal(inner, r.Outcome)
 		switch {
@@ -186,6 +192,6 @@ func (s *Server) putBack(ctx context.Context, c *call, entries []assertion.Entry
 			answer.Existing++
 		}
 	}
-	s.config.Logger.Warn("records of a backup were restored", "added", answer.Added, "existing", answer.Existing, "refused", len(answer.Refused), "index", answer.Index, "by", c.administrator())
+	s.config.Logger.Log(ctx, level, "records of a backup were restored", "added", answer.Added, "existing", answer.Existing, "refused", len(answer.Refused), "index", answer.Index, "by", c.administrator())
 	return nil
 }

@@ -41,8 +41,8 @@ func restoreCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "restore BACKUP", Short: "Put what a backup holds into the log of the running cluster; it only adds",
 		Long: `Put what a backup holds into the log of the running cluster. Needs a key with the role admin. It only adds: claims, signatures, votes and the like that
-are missing; where the newest entry counts (sources and their status, aliases, labels, seeds, reviews), what the cluster has stays. API keys are left out unless --with-keys, and no
-key that the cluster knows changes. What is added is committed now, and past states do not show it earlier.
+are missing; where the newest entry counts (sources and their status, aliases, labels, seeds, reviews), what the cluster has stays. API keys are left out unless --with-keys; a key
+that the cluster knows then takes only later revisions, and a revoked one stays revoked. What is added is committed now, and past states do not show it earlier.
 Erasures in the backup, and in later backups of its cluster beside it, are applied to the running cluster too.
 
 A new cluster is made of a backup by 'stemedb restore' on stopped nodes instead. Exit code 6: some records were refused.`,
@@ -63,7 +63,7 @@ A new cluster is made of a backup by 'stemedb restore' on stopped nodes instead.
 	}
 	from.addIdentity(cmd)
 	cmd.Flags().BoolVar(&r.yes, "yes", false, "do not ask")
-	cmd.Flags().BoolVar(&r.withKeys, "with-keys", false, "add the API keys of the backup that the cluster does not know")
+	cmd.Flags().BoolVar(&r.withKeys, "with-keys", false, "add the API keys of the backup that the cluster does not know, and later revisions of those that it knows")
 	cmd.Flags().Uint64Var(&r.request.Target.Index, "to-index", 0, "the last log index to restore")
 	cmd.Flags().StringVar(&toTime, "to-time", "", "the last time of commit to restore: unix seconds or RFC 3339")
 	cmd.MarkFlagsMutuallyExclusive("to-index", "to-time")

@@ -644,7 +644,7 @@ export interface paths {
         put?: never;
         /**
          * Put records of a backup into the log
-         * @description For `stemectl restore`, which reads them from a backup. Signatures are verified as always; quotas, proofs of work and the content defence do not apply, and what the defence had decided on a claim comes with its record. It only adds: where the newest entry counts (sources and their status, aliases, labels, seeds, decisions) one that the cluster has stays, and no API key that it has changes. An administrator's decisions count as those of the key that restores. Erasures are the exception: those of the backup apply here too, and what this cluster has erased stays erased. Repeating it is safe. With authentication on: the role admin.
+         * @description For `stemectl restore`, which reads them from a backup. Signatures are verified as always; quotas, proofs of work and the content defence do not apply, and what the defence had decided on a claim comes with its record. It only adds: where the newest entry counts (sources and their status, aliases, labels, seeds, decisions) one that the cluster has stays. An API key that it has takes only the revisions that follow its own, and a revoked key stays revoked. An administrator's decisions count as those of the key that restores. Erasures are the exception: those of the backup apply here too, and what this cluster has erased stays erased. Repeating it is safe. With authentication on: the role admin.
          */
         post: operations["restore"];
         delete?: never;
@@ -934,7 +934,7 @@ export interface paths {
         };
         /**
          * Every change, in the order of the log
-         * @description The feed is the same on every node: what continues from `next`, here or elsewhere, misses and repeats nothing. A page of large events is shorter than `limit`; go on while it says `more`. A claim that the content defence hides is not in it; its approval is, as a decision. With authentication on: the role read-only.
+         * @description The feed is the same on every node: what continues from `next`, here or elsewhere, misses and repeats nothing. A page of large events is shorter than `limit`; continue until a page is empty. A claim that the content defence hides is not in it; its approval is, as a decision. With authentication on: the role read-only.
          */
         get: operations["feed"];
         put?: never;
@@ -2317,7 +2317,7 @@ export interface components {
             events: components["schemas"]["Event"][];
             /** @description Index is the log index of the state that answered. */
             index: number;
-            /** @description The page is full, and further events may follow at once. A page of large events is full before it reaches the limit. */
+            /** @description The page is full, and further events may follow at once. A page of large events is full before it reaches the limit. Nodes of version 0.2 never set it, so continue until a page is empty. */
             more?: boolean;
             /** @description Next is the position after which the feed continues: send it as after. It is there at the end of the feed too, for asking again later. */
             next: string;
