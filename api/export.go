@@ -282,12 +282,17 @@ func (x *exporting) keepsVote(e *assertion.Event) (bool, error) {
 	return x.kept(v.AssertionHash)
 }
 
-// keepsSupersession keeps every supersession of an exported claim. It is in effect even if the
-// claim that it names as the replacement is left out.
+// keepsSupersession keeps the supersessions of an exported claim. A replacement is in effect even if
+// the replacing claim is left out. A refinement says nothing without the refining claim.
 func (x *exporting) keepsSupersession(e *assertion.Event) (bool, error) {
 	s, ok := e.Entry.(*assertion.Supersession)
 	if !ok {
 		return false, nil
+	}
+	if s.By != nil && !s.Type.Hides() {
+		if kept, err := x.kept(*s.By); err != nil || !kept {
+			return false, err
+		}
 	}
 	return x.kept(s.Superseded)
 }

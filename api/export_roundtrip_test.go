@@ -206,23 +206,38 @@ func (h *chronicle) erase() {
 func imported(t testing.TB, fail rapid.TB, from *fixture, selection string, authenticates bool, batch int) *fixture {
 	t.Helper()
 	fresh := waryNode(t, authenticates)
-	db, err := client.New([]string{"http://localhost"}, client.WithHTTPClient(inprocess.Client(fresh.server, nil)), client.WithAPIKey(rootSecret), client.WithAttempts(1))
+	importAll(t, fail, from, fresh, selection, batch)
+	return fresh
+}
+
+// importAll imports an export of one node into another, without a refusal.
+func importAll(t testing.TB, fail rapid.TB, from, to *fixture, selection string, batch int) {
+	t.Helper()
+	if refusals := importInto(t, fail, from, to, selection, batch); len(refusals) > 0 {
+		fail.Errorf("records were refused: %q", refusals)
+	}
+}
+
+func importInto(t testing.TB, fail rapid.TB, from, to *fixture, selection string, batch int) (refusals []string) {
+	t.Helper()
+	db, err := client.New([]string{"http://localhost"}, client.WithHTTPClient(inprocess.Client(to.server, nil)), client.WithAPIKey(rootSecret), client.WithAttempts(1))
 	if err != nil {
 		fail.Fatal(err)
 	}
 	defer db.Close()
 	file := from.do(http.MethodGet, "/v1/export"+selection, "", asRoot).Body.Bytes()
 	_, err = claimimport.Signed(t.Context(), bytes.NewReader(file), db, claimimport.SignedOptions{BatchSize: batch, Workers: 2,
-		Refused: func(line int, err error) { fail.Errorf("line %d was refused: %v", line, err) }})
+		Refused: func(line int, err error) { refusals = append(refusals, fmt.Sprintf("line %d: %v", line, err)) }})
 	if err != nil {
 		fail.Fatal(err)
 	}
-	return fresh
+	return refusals
 }
 
 var logIndex = regexp.MustCompile(`log index \d+`)
 
-// answerOf is an answer without what only tells of the node's own log and keys.
+// answerOf is an answer without what only tells of the node's own log and keys. That includes
+// the number of claims since a decision, which an import starts anew (see docs/export.md).
 func answerOf(fail rapid.TB, f *fixture, target string) (answer any) {
 	w := f.do(http.MethodGet, target, "", asRoot)
 	if err := json.Unmarshal(logIndex.ReplaceAll(w.Body.Bytes(), nil), &answer); err != nil || w.Code != http.StatusOK {
@@ -296,6 +311,9 @@ func TestAnExportGivesTheSameAnswers(t *testing.T) {
 			steps[rapid.IntRange(0, len(steps)-1).Draw(rt, "step")]()
 		}
 		fresh := imported(scope, rt, h.node, "", !h.sometimes("without authentication"), oneOf(h, "batch", 500, 2))
+		if h.sometimes("imports twice") {
+			importAll(scope, rt, h.node, fresh, "", 500)
+		}
 		sameAnswers(rt, h.node, fresh, everyQuestion(oneOf(h, "lens", lenses...))...)
 	})
 }
@@ -340,10 +358,76 @@ func TestAnExportKeepsWhatIsInEffect(t *testing.T) {
 				}
 			}
 			for _, authenticates := range []bool{true, false} {
-				fresh := imported(t, t, origin, "?subject=Sema*", authenticates, 500)
-				sameAnswers(t, origin, fresh, "/v1/query?lens=consensus&"+askNausea, "/v1/decisions", "/v1/subjects/Semaglutide")
+				fresh := waryNode(t, authenticates)
+				for range 2 {
+					importAll(t, t, origin, fresh, "", 500)
+					sameAnswers(t, origin, fresh, "/v1/query?lens=consensus&"+askNausea, "/v1/decisions", "/v1/subjects/Semaglutide")
+				}
 			}
 		})
+	}
+}
+
+func TestAnImportReplacesADifferentDecision(t *testing.T) {
+	origin, other := waryNode(t, true), waryNode(t, true)
+	for node, value := range map[*fixture]float64{origin: 1, other: 2} {
+		node.record(signed(claim(), "ann"), &assertion.Settlement{Subject: "Semaglutide", Predicate: "nausea_rate", Value: new(assertion.Number(value)), Reason: "agreed", By: "the guild"})
+	}
+	importAll(t, t, origin, other, "", 500)
+	sameAnswers(t, origin, other, "/v1/decisions")
+}
+
+func TestAnImportDoesNotPublishAHiddenTransition(t *testing.T) {
+	origin := waryNode(t, true)
+	origin.record(signed(claim(), "ann"))
+	hidden := signed(claim(func(a *assertion.Assertion) {
+		a.ParentHash, a.Lifecycle, a.SourceMetadata = new(claim().ContentHash()), assertion.Deprecated, json.RawMessage(`{"note":"spam"}`)
+	}), "ben")
+	if w := origin.do(http.MethodPost, "/v1/assert", text(t, hidden), jsonType, asRoot); w.Code >= http.StatusMultipleChoices {
+		t.Fatal(w.Body)
+	}
+	for _, authenticates := range []bool{true, false} {
+		queue := imported(t, t, origin, "", authenticates, 500).do(http.MethodGet, "/v1/admin/quarantine", "", asRoot).Body.String()
+		if !strings.Contains(queue, hidden.ContentHash().String()) {
+			t.Errorf("authentication %v: the transition does not wait for a review: %s", authenticates, queue)
+		}
+	}
+}
+
+// An import that lacks the replacing claim must leave room for one that has it.
+func TestAnImportDoesNotBarALiveSupersession(t *testing.T) {
+	for _, c := range []struct {
+		supersession assertion.Supersession
+		selection    string // without one, the replacing claim is from the future, and is refused
+		refusals     int
+	}{
+		{assertion.Supersession{Type: assertion.Replaces}, "?subject=Semaglutide", 1},
+		{assertion.Supersession{Type: assertion.Refines}, "?subject=Semaglutide", 0},
+		{assertion.Supersession{Type: assertion.Replaces}, "", 2},
+		{assertion.Supersession{Type: assertion.Refines}, "", 2},
+	} {
+		elsewhere := claim(func(a *assertion.Assertion) { a.Subject = "Liraglutide" })
+		if c.selection == "" {
+			elsewhere.Timestamp = now + 1_000_000
+		}
+		s := &c.supersession
+		s.Superseded, s.By, s.Reason, s.Timestamp = claim().ContentHash(), new(elsewhere.ContentHash()), "measured again", now
+		s.Sign(claimtest.Key("ann"))
+		origin, fresh := waryNode(t, true), waryNode(t, true)
+		origin.record(signed(claim(), "ann"), signed(elsewhere, "ann"), s)
+		if refusals := importInto(t, t, origin, fresh, c.selection, 500); len(refusals) != c.refusals {
+			t.Errorf("%v: refused %q, want %d refusals", s.Type, refusals, c.refusals)
+		}
+		if file := fresh.do(http.MethodGet, "/v1/export", "", asRoot).Body.String(); strings.Contains(file, "tombstone") {
+			t.Errorf("%v: the supersession is barred:\n%s", s.Type, file)
+		}
+		if c.selection == "" {
+			continue
+		}
+		importAll(t, t, origin, fresh, "", 500)
+		if file := fresh.do(http.MethodGet, "/v1/export", "", asRoot).Body.String(); !strings.Contains(file, s.Reason) {
+			t.Errorf("%v: the complete import did not bring the supersession:\n%s", s.Type, file)
+		}
 	}
 }
 

@@ -20,10 +20,14 @@ func (s *signedRun) tryAgain(ctx context.Context, r *export.Record, code string)
 		status, err = s.cosignApproved(ctx, r)
 	case code == v1.CodeNotOwner && r.Authority != "":
 		// A cluster without authentication has no admin key that could overrule an owner.
-		// Restoring skips the content defence, so an approval in the file says that it was quarantined.
-		status, err = s.restore(ctx, r.Entry, assertion.Admission{Authority: r.Authority, Quarantine: s.approvals[r.Hash] != nil})
-	case (code == v1.CodeTargetNotFound || code == v1.CodeErased) && supersession != nil && supersession.By != nil:
-		// The replacing claim is hidden, erased or not selected. A tombstone has the effect without it.
+		// Restoring skips the content defence, and the file does not say whether a transition was hidden.
+		// So it waits for a review, or for its approval later in the file. It takes effect either way.
+		quarantine := r.Kind == assertion.KindAssertion || s.approvals[r.Hash] != nil
+		if status, err = s.restore(ctx, r.Entry, assertion.Admission{Authority: r.Authority, Quarantine: quarantine}); quarantine && status == v1.StatusCreated {
+			status = v1.StatusQuarantined
+		}
+	case supersession != nil && s.needsTombstone(supersession, code):
+		// The replacing claim is hidden or erased. A tombstone has the effect without it.
 		if status, err = s.restore(ctx, assertion.TombstoneOf(supersession), assertion.Admission{Authority: r.Authority}); status == v1.StatusCreated {
 			s.count(func(sum *SignedSummary) { sum.Unreplaced++ })
 		}
@@ -35,6 +39,16 @@ func (s *signedRun) tryAgain(ctx context.Context, r *export.Record, code string)
 		s.stored(status)
 	}
 	return stored, nil
+}
+
+// needsTombstone reports whether a refused supersession can hide its claim only as a tombstone.
+// A tombstone bars the supersession for good, so it is not used if another import could bring
+// the replacing claim: one of this file again, or one of a complete export.
+func (s *signedRun) needsTombstone(e *assertion.Supersession, code string) bool {
+	if e.By == nil || !e.Type.Hides() {
+		return false
+	}
+	return code == v1.CodeErased || code == v1.CodeTargetNotFound && !s.partial && !s.replacements[*e.By]
 }
 
 // endsBatch reports whether a claim may need a second try, which later claims must not overtake.

@@ -1,11 +1,14 @@
 package claimimport
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
+	"reflect"
+	"slices"
 	"sync"
 
 	"github.com/stemedb/stemedb/api/export"
@@ -28,6 +31,7 @@ type Taker interface {
 	SetSeeds(ctx context.Context, s *assertion.Seeds) (*v1.AssertResponse, error)
 	DescribePredicate(ctx context.Context, p *assertion.Predicate) (*v1.AssertResponse, error)
 	Settle(ctx context.Context, s *assertion.Settlement) (*v1.AssertResponse, error)
+	Decisions(ctx context.Context, after assertion.Question, limit int) (*v1.DecisionsResponse, error)
 	Get(ctx context.Context, h assertion.Hash, want client.Consistency) (*v1.AssertionDetail, error)
 	Restore(ctx context.Context, records [][]byte) (*v1.RestoreResponse, error)
 	ApproveClaim(ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)
@@ -66,11 +70,14 @@ type SignedSummary struct {
 // file, which decides ties, the rest side by side where the order does not
 // matter.
 func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (SignedSummary, error) {
-	approvals := map[assertion.Hash]*assertion.Decision{}
+	approvals, replacements := map[assertion.Hash]*assertion.Decision{}, map[assertion.Hash]bool{}
 	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
 		for i := range records {
 			if d, ok := records[i].Entry.(*assertion.Decision); ok {
 				approvals[d.Claim] = d
+			}
+			if s, ok := records[i].Entry.(*assertion.Supersession); ok && s.By != nil {
+				replacements[*s.By] = false
 			}
 		}
 		return nil
@@ -90,7 +97,7 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 		return SignedSummary{}, err
 	}
 	state.Input = whole
-	s := &signedRun{options: o, to: to, paced: newPacer(to), state: state, approvals: approvals}
+	s := &signedRun{options: o, to: to, paced: newPacer(to), state: state, approvals: approvals, replacements: replacements, partial: report.Header.Selection != nil}
 	s.summary.Records, s.summary.Digest = report.Trailer.Lines-1, report.Trailer.Digest
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -126,6 +133,9 @@ type signedRun struct {
 	claims  []export.Record // that wait to be sent
 	// approvals are those of the whole file, by claim.
 	approvals map[assertion.Hash]*assertion.Decision
+	// replacements are the claims that supersessions name in By, and whether the file has them.
+	replacements map[assertion.Hash]bool
+	partial      bool // the file is a selection
 
 	mu      sync.Mutex
 	summary SignedSummary
@@ -149,6 +159,11 @@ func (s *signedRun) sendAll(ctx context.Context, cancel context.CancelFunc, part
 // send sends what is not done yet. Claims may wait for more of them, so that what
 // is done is what came before the first of those.
 func (s *signedRun) send(ctx context.Context, p part) error {
+	for _, r := range p.records {
+		if _, named := s.replacements[r.Hash]; named && r.Kind != assertion.KindTombstone {
+			s.replacements[r.Hash] = true
+		}
+	}
 	if p.through <= s.state.Rows {
 		s.count(func(sum *SignedSummary) { sum.Skipped += len(p.records) })
 		return nil
@@ -315,7 +330,29 @@ func (s *signedRun) settle(ctx context.Context, decision *assertion.Settlement) 
 	if err != nil || status == v1.StatusCreated {
 		return &v1.AssertResponse{Status: status}, err
 	}
+	if held, err := s.holds(ctx, decision); held || err != nil {
+		return &v1.AssertResponse{Status: v1.StatusExists}, err
+	}
 	return s.to.Settle(ctx, decision)
+}
+
+// holds reports whether the cluster has the same decision under exactly the same names.
+func (s *signedRun) holds(ctx context.Context, d *assertion.Settlement) (bool, error) {
+	const pageSize = 20
+	for after := (assertion.Question{Subject: d.Subject}); after.Subject == d.Subject; {
+		page, err := s.to.Decisions(ctx, after, pageSize)
+		if err != nil || len(page.Decisions) == 0 {
+			return false, err
+		}
+		for _, held := range page.Decisions {
+			if held.Subject == d.Subject && held.Predicate == d.Predicate {
+				return reflect.DeepEqual(&held.Value, d.Value) && held.Reason == d.Reason &&
+					held.By == cmp.Or(d.By, held.Authority) && slices.Equal(held.Evidence, d.Evidence), nil
+			}
+			after = assertion.Question{Subject: held.Subject, Predicate: held.Predicate}
+		}
+	}
+	return false, nil
 }
 
 // approve approves a claim again if this cluster has quarantined it too and

@@ -95,6 +95,10 @@ func (c *cluster) Settle(_ context.Context, s *assertion.Settlement) (*v1.Assert
 	return c.take("settlement of " + s.Subject)
 }
 
+func (c *cluster) Decisions(context.Context, assertion.Question, int) (*v1.DecisionsResponse, error) {
+	return &v1.DecisionsResponse{}, nil
+}
+
 // Restore adds nothing, like a cluster that has decided on every question.
 func (c *cluster) Restore(_ context.Context, records [][]byte) (*v1.RestoreResponse, error) {
 	return &v1.RestoreResponse{Existing: len(records)}, nil
