@@ -66,6 +66,11 @@ func printDiff(w io.Writer, got *v1.DiffResponse) {
 	for _, d := range got.Questions {
 		line(d.Subject, d.Predicate, outcomeText(&d.Before), outcomeText(&d.After), len(d.Added), len(d.Removed))
 	}
+	for _, d := range got.Questions {
+		if d.Truncated {
+			row(w, fmt.Sprintf("the counts for %s %s are lower bounds: more claims changed than one answer lists", d.Subject, d.Predicate))
+		}
+	}
 	if !many {
 		row(w, fmt.Sprintf("%d predicates unchanged", got.Unchanged))
 	}
