@@ -58,6 +58,8 @@ func eventText(e *v1.Event) string {
 	case e.Settlement != nil:
 		settled := strings.TrimSpace("settled " + v1.Attribution(e.Settlement.By, e.Authority))
 		return fmt.Sprintf("%s %s %s: %s", e.Settlement.Subject, e.Settlement.Predicate, settled, value(e.Settlement.Value))
+	case e.Predicate != nil && e.Predicate.Removed:
+		return strings.TrimSpace(e.Predicate.Name + " description removed " + v1.Attribution("", e.Authority))
 	case e.Predicate != nil:
 		return strings.TrimSpace(e.Predicate.Name + " " + v1.Attribution("", e.Authority))
 	case e.Vote != nil:
