@@ -108,7 +108,8 @@ func (n *Node) dropReplacedLog() error {
 	}
 	snapshot := taken[0]
 	var entry raft.Log
-	if last >= snapshot.Index && (n.logs.GetLog(snapshot.Index, &entry) != nil || entry.Term == snapshot.Term) {
+	differs := n.logs.GetLog(snapshot.Index, &entry) == nil && entry.Term != snapshot.Term
+	if last >= snapshot.Index && !differs {
 		return nil
 	}
 	n.log.Info("removing a raft log that a snapshot has replaced", "first", first, "last", last, "snapshot", snapshot.Index)
