@@ -152,7 +152,7 @@ bench-all: ## Writes, batches, reads, write gaps, and what 5,000,000 stored clai
 bench-growth: ## Memory over an hour, then writes, restart and a newcomer at 5,000,000 claims; about 80 minutes
 	$(GO) run ./internal/bench/clusterbench -only stored -steady 1h -rounds 5 -duration 2s
 
-bench-peers: .cache/etcd ## Compare with etcd, the released version, and rqlite if RQLITE names rqlited; ARGS=-h lists options
+bench-peers: .cache/etcd ## Compare with etcd, version 0.1, and rqlite if RQLITE names rqlited; ARGS=-h lists options
 	$(GO) run ./internal/bench/peerbench -etcd .cache/etcd -rqlite '$(RQLITE)' $(ARGS)
 
 .cache/etcd: $(wildcard internal/bench/etcd/*)
@@ -187,7 +187,7 @@ costs: ## Print what operations cost in allocations, bytes, keys, log entries an
 lens-bench: ## Hold every lens against claim sets with known answers (../shared/data)
 	$(GO) run ./internal/bench/lensbench/cmd
 
-compat: ## Check that programs written against the released version go on: its Go packages, its HTTP API
+compat: ## Check that programs written against the released versions keep working
 	scripts/compat.sh
 
 lint: $(GOLANGCI) ## Run go vet and golangci-lint
