@@ -45,7 +45,7 @@ COMMANDS := stemedb stemectl pharma-ingest load-test
 LDFLAGS  := -s -w -X $(MODULE)/internal/version.number=$(VERSION) -X $(MODULE)/internal/version.commit=$(COMMIT)
 
 # Packages with goroutines of their own: what the race detector is for. The longest first.
-CONCURRENT := ./node/... ./api ./search ./api/mcp ./api/export ./auth/... ./client/... ./fsm/... ./limits/... ./sync/... ./transport/...
+CONCURRENT := ./node/... ./api ./index/search ./frontend/mcp ./api/export ./guard/auth ./guard/limits ./client/... ./fsm/... ./sync/... ./transport/...
 # The index starts no goroutine. These are its tests that read beside the writer.
 INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim|TestOwnClaimsBesideTheWriter
 # go test starts packages in this order. Long tests that mostly wait come first, beside the longest
@@ -58,7 +58,7 @@ FSM_FILES  := Crash|Damaged|Torn|PowerFailure|TestRaft|TestCost
 CLUSTER    := ./node/... ./tests/clustertest/... ./cmd/...
 
 # What holds a write to limits, in a profile.
-LIMITS := api[.].*[.](authorize|admit|admitWrite|inspect|settle)$$|stemedb/(auth|limits|defense)[.]
+LIMITS := api[.].*[.](authorize|admit|admitWrite|inspect|settle)$$|stemedb/guard/(auth|limits|defense)[.]
 # The client's part of that profile.
 BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 
@@ -144,19 +144,19 @@ fuzz: ## Run every fuzz target for FUZZTIME (5s)
 	scripts/fuzz.sh $(FUZZTIME) $(FUZZGUIDE)
 
 bench: ## Measure writes against three nodes with each log store, beside raft and that log store alone
-	$(GO) run ./internal/bench/clusterbench
+	$(GO) run ./tests/bench/clusterbench
 
 bench-all: ## Writes, batches, reads, write gaps, and what 5,000,000 stored claims change: medians of 5 rounds, about an hour
-	$(GO) run ./internal/bench/clusterbench -only writes,batches,reads,gaps,stored -rounds 5
+	$(GO) run ./tests/bench/clusterbench -only writes,batches,reads,gaps,stored -rounds 5
 
 bench-growth: ## Memory over an hour, then writes, restart and a newcomer at 5,000,000 claims; about 80 minutes
-	$(GO) run ./internal/bench/clusterbench -only stored -steady 1h -rounds 5 -duration 2s
+	$(GO) run ./tests/bench/clusterbench -only stored -steady 1h -rounds 5 -duration 2s
 
 bench-peers: .cache/etcd ## Compare with etcd, version 0.1, and rqlite if RQLITE names rqlited; ARGS=-h lists options
-	$(GO) run ./internal/bench/peerbench -etcd .cache/etcd -rqlite '$(RQLITE)' $(ARGS)
+	$(GO) run ./tests/bench/peerbench -etcd .cache/etcd -rqlite '$(RQLITE)' $(ARGS)
 
-.cache/etcd: $(wildcard internal/bench/etcd/*)
-	$(GO) build -C internal/bench/etcd -o $(CURDIR)/$@ .
+.cache/etcd: $(wildcard tests/bench/etcd/*)
+	$(GO) build -C tests/bench/etcd -o $(CURDIR)/$@ .
 
 load-test: ## Load a three-node cluster for about 7 minutes; dated results in uat/production-readiness/results
 	scripts/run-load-test.sh
@@ -174,7 +174,7 @@ screenshots: build ## Take the pictures of the console in docs/images; needs Chr
 	$(GO) run ./tests/screenshots
 
 bench-search: ## Measure search among QUESTIONS questions: rebuild, size, latency beside writes, cost for writes
-	$(GO) run ./internal/bench/searchbench -questions $(QUESTIONS)
+	$(GO) run ./tests/bench/searchbench -questions $(QUESTIONS)
 
 bench-limits: ## Profile writes at 2,000 a second: what keys, quotas, breakers and the content defence take
 	$(GO) test -run '^$$' -bench '^BenchmarkWritesUnderLimits$$' -benchtime 40000x -o bin/limits.test ./cmd/stemedb -limits-profile $(CURDIR)/bin/limits.prof
@@ -185,7 +185,7 @@ costs: ## Print what operations cost in allocations, bytes, keys, log entries an
 	@$(GO) test -v -count=1 -run '^TestCost' ./api ./assertion ./node ./fsm ./index | grep -E 'cost: |budgets.go|^(ok|FAIL)'
 
 lens-bench: ## Hold every lens against claim sets with known answers (../shared/data)
-	$(GO) run ./internal/bench/lensbench/cmd
+	$(GO) run ./tests/bench/lensbench/cmd
 
 compat: ## Check that programs written against the released versions keep working
 	scripts/compat.sh
@@ -193,7 +193,7 @@ compat: ## Check that programs written against the released versions keep workin
 lint: $(GOLANGCI) ## Run go vet and golangci-lint
 	$(GO) vet ./...
 	$(GOLANGCI) run ./...
-	cd packaging && $(GO) mod tidy -diff && ../$(GOLANGCI) run ./...
+	cd deploy/packaging && $(GO) mod tidy -diff && ../../$(GOLANGCI) run ./...
 
 vuln: ## Look for known vulnerabilities that the code reaches
 	scripts/govulncheck.sh
@@ -203,7 +203,7 @@ fmt: $(GOLANGCI) ## Format the code
 
 docs: ## Check the documentation: links, settings, targets, and the examples by running them
 	$(GO) test ./tests/docs ./tests/tutorials ./tests/operations
-	$(GO) test -run 'Doc|Page|OpenSSL' ./api ./assertion ./internal/settings
+	$(GO) test -run 'Doc|Page|OpenSSL' ./api ./assertion ./cmd/stemedb/settings
 
 rules: ## Check the alert rules by their unit tests, and the configurations of Prometheus, Alertmanager and HAProxy
 	scripts/check-rules.sh
@@ -213,7 +213,7 @@ image: build ## Build the container image from the static binaries
 	docker build -f deploy/Dockerfile -t $(IMAGE) .
 
 dist: ## Build a release into dist/: archives, .deb, .rpm, images, SBOMs; VERSION= PLATFORMS= SIGNING_KEY=
-	$(GO) -C packaging build -o ../.cache/packaging .
+	$(GO) -C deploy/packaging build -o ../../.cache/packaging .
 	.cache/packaging -source . -output "$(DIST)" -version '$(VERSION)' -commit '$(COMMIT)' -time '$(SOURCE_DATE_EPOCH)' \
 		-platforms '$(PLATFORMS)' -maintainer "$(MAINTAINER)" -signing-key "$(SIGNING_KEY)"
 

@@ -5,8 +5,8 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/auth"
-	"github.com/stemedb/stemedb/limits"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/guard/limits"
 )
 
 func admissionRoute() route {

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // authority is the id of the admin key that the log records with an entry of a request, ""

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/auth"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 func backupRoute() route {

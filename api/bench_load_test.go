@@ -12,8 +12,8 @@ import (
 
 	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/defense"
-	"github.com/stemedb/stemedb/internal/loadtest"
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/guard/defense"
 )
 
 // BenchmarkLoad sends the claims of the load test to a server that has the content

@@ -8,8 +8,8 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/limits"
+	"github.com/stemedb/stemedb/guard/limits"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // call is one request while it is answered: what the server knows of it, for the

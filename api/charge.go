@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"sync/atomic"
 
-	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/guard/auth"
 )
 
 type chargedKey struct{}

@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // startAnew is what to do with a position of another history.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 func TestReadsForAnotherClusterAreRefused(t *testing.T) {

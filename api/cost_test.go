@@ -8,7 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/testkit/costs"
+	"github.com/stemedb/stemedb/tests/testkit/costs"
 )
 
 // TestCostOfRequests holds what requests cost in the whole of the server: writes

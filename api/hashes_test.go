@@ -7,7 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // claimsWithOnePrefix finds claims on two subjects whose hashes begin alike.

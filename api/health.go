@@ -4,7 +4,7 @@ import (
 	"net/http"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/guard/auth"
 )
 
 func healthRoute() route {

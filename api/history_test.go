@@ -17,12 +17,12 @@ import (
 	"github.com/stemedb/stemedb/api/receipt"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/internal/auditlog"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/guard/auditlog"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/trust"
 	"github.com/stemedb/stemedb/lens/truth"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 func vote(name string, claim assertion.Hash, weight float64) *assertion.Vote {

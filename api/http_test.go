@@ -11,7 +11,7 @@ import (
 	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/limits"
+	"github.com/stemedb/stemedb/guard/limits"
 )
 
 func TestPathsAreDecodedOnce(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/auth"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // catchUpTimeout bounds how long the refusal of an unknown secret waits for a leader.

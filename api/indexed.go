@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/lens/measure"
-	"github.com/stemedb/stemedb/search"
 )
 
 // maxLag bounds the events that are read to cover what the search index lacks.

@@ -5,9 +5,9 @@ import (
 	"math"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/defense"
+	"github.com/stemedb/stemedb/guard/defense"
+	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/lens/trust"
-	"github.com/stemedb/stemedb/limits"
 )
 
 // Inspector judges what a claim says before it is proposed: a defense.Defense. It is

@@ -10,9 +10,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
 	"github.com/stemedb/stemedb/lens/trust"
 	"github.com/stemedb/stemedb/lens/truth"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // history grows a fixture's history by entries of every kind that may change an

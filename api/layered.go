@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/lens"
 )
 

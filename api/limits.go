@@ -9,9 +9,9 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/auth"
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/limits"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/guard/limits"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // admit holds a request to the limits, unless an administrator sends it, and charges

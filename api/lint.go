@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/paging"
 )
 

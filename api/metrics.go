@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/guard/auth"
 )
 
 type metrics struct {

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/guard/auth"
 )
 
 // schemas are the components of the OpenAPI document: the bodies of api/v1 as

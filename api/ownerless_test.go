@@ -10,8 +10,8 @@ import (
 	"github.com/stemedb/stemedb/api/receipt"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // nobody is the agent id of zeros, a point of order 4: under the rules of ZIP 215 the

@@ -14,9 +14,9 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/limits"
-	"github.com/stemedb/stemedb/search"
+	"github.com/stemedb/stemedb/guard/limits"
+	"github.com/stemedb/stemedb/index/search"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // fault is a refusal by the API itself; Code names its kind.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/api"
-	"github.com/stemedb/stemedb/limits"
+	"github.com/stemedb/stemedb/guard/limits"
 )
 
 // Whom limits charge, what logs show and what goes to the store with a write is

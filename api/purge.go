@@ -10,8 +10,8 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/auth"
-	"github.com/stemedb/stemedb/internal/auditlog"
+	"github.com/stemedb/stemedb/guard/auditlog"
+	"github.com/stemedb/stemedb/guard/auth"
 )
 
 func purgeStatusRoute() route {

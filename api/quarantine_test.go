@@ -8,8 +8,8 @@ import (
 	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/defense"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/guard/defense"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // screen quarantines texts with the word poison and flags those with the word

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/search"
+	"github.com/stemedb/stemedb/index/search"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // How long a read waits for the search index to catch up: before it makes do with an older

@@ -14,10 +14,10 @@ import (
 	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/index"
-	"github.com/stemedb/stemedb/internal/testkit/wait"
-	"github.com/stemedb/stemedb/search"
+	"github.com/stemedb/stemedb/index/search"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 // followed lets a search index follow the store of a fixture.

@@ -13,12 +13,12 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/auditlog"
+	"github.com/stemedb/stemedb/guard/auditlog"
+	"github.com/stemedb/stemedb/guard/limits"
+	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/lens/trust"
 	"github.com/stemedb/stemedb/lens/truth"
-	"github.com/stemedb/stemedb/limits"
-	"github.com/stemedb/stemedb/search"
 )
 
 // The time-outs and bounds of HTTPServer. A client that is slower than these

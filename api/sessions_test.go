@@ -12,10 +12,10 @@ import (
 	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/auth"
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
-	"github.com/stemedb/stemedb/limits"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/guard/limits"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 func (s *store) SignOut(ctx context.Context, identity string, session assertion.SessionRef) error {

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/limits"
+	"github.com/stemedb/stemedb/guard/limits"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // noteSourceName remembers the source of a claim if its JSON gives it as text. The

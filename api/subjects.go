@@ -8,7 +8,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/guard/auth"
 )
 
 func subjectsRoute() route {

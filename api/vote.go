@@ -3,7 +3,7 @@ package api
 import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/guard/auth"
 )
 
 func voteRoute() route {

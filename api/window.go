@@ -3,7 +3,7 @@ package api
 import (
 	"strconv"
 
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // window is one page of a list that each request computes in full. Its cursor is an offset.

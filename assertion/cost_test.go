@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"testing"
 
-	"github.com/stemedb/stemedb/internal/testkit/costs"
+	"github.com/stemedb/stemedb/tests/testkit/costs"
 )
 
 // TestCost holds what the parts of a write cost that see the bytes of a claim.

@@ -3,7 +3,7 @@
 #
 # Build it with `make image`, which builds the binaries first. It needs no
 # registry and no BuildKit: the context holds all that goes in. The image of a
-# release (packaging/image.go) must run in the same way.
+# release (deploy/packaging/image.go) must run in the same way.
 FROM scratch
 
 COPY bin/stemedb bin/stemectl /

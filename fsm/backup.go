@@ -8,8 +8,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // Copy is the state at exactly one log index, to be read while the FSM goes on.

@@ -2,7 +2,7 @@ package fsm
 
 import (
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // Barred returns the results of the entries that this node knows to be erased, by their

@@ -10,7 +10,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/loadtest"
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 )
 
 // loadClaim is claim i of a load like that of load-test: 1,000 subjects take turns, and each

@@ -13,7 +13,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 func TestMain(m *testing.M) {

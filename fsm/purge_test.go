@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/testkit/remnants"
+	"github.com/stemedb/stemedb/tests/testkit/remnants"
 )
 
 // erasedSubject sorts last, so that it is also a bound of tables in the manifest.

@@ -11,9 +11,9 @@ import (
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/internal/testkit/costs"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/tests/testkit/costs"
 )
 
 // keyCounter counts the keys that are read through it: every key that an iterator

@@ -7,7 +7,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // Put records an entry that is no claim, or refuses it. The entry must be

@@ -13,8 +13,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/erasure"
+	"github.com/stemedb/stemedb/index/erasure"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 const person = "Zelda Quimby"

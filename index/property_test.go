@@ -13,9 +13,9 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/lthash"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 var testKeys = func() []ed25519.PrivateKey {

@@ -12,7 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 func TestEveryFilterFindsWhatAPlainScanFinds(t *testing.T) {

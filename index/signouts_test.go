@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 func TestSignOutsAreStateWithoutHistory(t *testing.T) {

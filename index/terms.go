@@ -6,7 +6,7 @@ import (
 	"math"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // The term of a log entry says which leader wrote it. Two logs that have entries of

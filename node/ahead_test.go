@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 func TestAnEntrySentAheadCountsOnlyAfterTheLeadersSync(t *testing.T) {

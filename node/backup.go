@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/stemedb/stemedb/backup"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/recovery"
 )
 

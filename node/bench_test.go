@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // BenchmarkAssert writes verified claims through the leader of three nodes in

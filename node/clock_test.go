@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/transport"
 )
 

@@ -14,8 +14,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/sync/gossip"
 	"github.com/stemedb/stemedb/transport"
 )

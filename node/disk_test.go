@@ -16,11 +16,11 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/internal/datadir"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/sync/gossip"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // testDisks are the disks of a cluster's nodes.

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // writeUnerased writes the entries that have no result in erased. Proposing the others

@@ -13,10 +13,10 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/fsm"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/sync/gossip"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // neverFuture is a raft future of a cluster that has lost its quorum: it does

@@ -12,10 +12,10 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/fsm"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // Both followers' main loops wait for their disks for longer than the lease. The leader stays, since the

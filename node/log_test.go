@@ -12,9 +12,9 @@ import (
 	"github.com/hashicorp/raft"
 	bolterrors "go.etcd.io/bbolt/errors"
 
-	"github.com/stemedb/stemedb/internal/testkit/logtest"
 	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/tests/testkit/logtest"
 )
 
 // Raft panics where its term cannot be saved: neither before nor in a stop may it

@@ -14,10 +14,10 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/fsm"
-	"github.com/stemedb/stemedb/internal/testkit/logtest"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/tests/testkit/logtest"
 )
 
 // longLog makes a log of 300 entries, some of them large, in appends of up to seven, with

@@ -17,8 +17,8 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/stemedb/stemedb/fsm"
-	"github.com/stemedb/stemedb/internal/datadir"
 	"github.com/stemedb/stemedb/internal/tracing"
+	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/raftlog"

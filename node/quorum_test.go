@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // members makes members from one letter each: V a voter that answers, v one that

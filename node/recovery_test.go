@@ -12,9 +12,9 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/backup"
-	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/recovery"
 	"github.com/stemedb/stemedb/transport"

@@ -11,8 +11,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/stemedb/stemedb/backup"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/backup"
 )
 
 // BackupSchedule says which backups the leader takes by itself, and where to.

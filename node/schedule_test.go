@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stemedb/stemedb/backup"
+	"github.com/stemedb/stemedb/node/backup"
 )
 
 // listing counts how often a store is listed.

@@ -9,8 +9,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/internal/testkit/logtest"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/logtest"
 )
 
 // A leader whose snapshot is damaged, and whose state is not, takes another one for the

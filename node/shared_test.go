@@ -7,7 +7,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/limits"
+	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/sync/gossip"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // listsOwnKey reads on a node, and reports whether the state has the key that the node signs with.

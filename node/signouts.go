@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/internal/datadir"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/identity"
 )
 

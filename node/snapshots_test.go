@@ -8,8 +8,8 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/internal/testkit/logtest"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/logtest"
 )
 
 // The settings that count entries allow the whole log here; only its bytes make

@@ -10,9 +10,9 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/internal/testkit/wait"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/tracing"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 // gate is a commit function that a test holds up and lets go group by group.

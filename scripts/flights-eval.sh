@@ -8,4 +8,4 @@
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
-exec go run ./internal/bench/flightseval/cmd --data "${1:-../shared/data/flights-small}"
+exec go run ./tests/bench/flightseval/cmd --data "${1:-../shared/data/flights-small}"

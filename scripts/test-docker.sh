@@ -35,7 +35,7 @@ variant() { # suffix, build tags
 variant next stemedb_next_format
 variant unsafe stemedb_next_format,stemedb_unsafe_reads
 # Not go run: the shell must be able to wait for it, and to end it.
-go build -ldflags=-s -o bin/ ./internal/bench/writegap ./tests/dashboards/cmd/panelcheck
+go build -ldflags=-s -o bin/ ./tests/bench/writegap ./tests/dashboards/cmd/panelcheck
 
 work=$(mktemp -d)
 # Ports, a network and secrets of its own, so that a cluster on the usual ones

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // BenchmarkReadIndex is the cost of an almost empty call over loopback, both

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // Client calls other nodes by their node-to-node address. Its methods may be

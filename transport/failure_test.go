@@ -16,8 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/internal/testkit/wait"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 func TestWhatCannotBeReachedWasNotSent(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // given is the accepting end of a connection on which a peer says data and then

@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/internal/testkit/wait"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 // link is the transports of a leader and a follower. The test plays the follower's main loop.

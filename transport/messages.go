@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // Handler answers the other nodes. Its methods are called from many goroutines

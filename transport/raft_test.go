@@ -17,7 +17,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/internal/testkit/wait"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 // counter is a raft FSM that counts entries.

@@ -13,7 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 const at = 1_800_000_000

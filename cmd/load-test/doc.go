@@ -4,7 +4,7 @@
 // # What it owns
 //
 // The command line, the exit codes, and where the report goes. What is measured,
-// and how, is internal/loadtest.
+// and how, is cmd/load-test/loadtest.
 //
 // # Invariants
 //

@@ -17,8 +17,8 @@ import (
 	"golang.org/x/term"
 
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 	"github.com/stemedb/stemedb/internal/exitcode"
-	"github.com/stemedb/stemedb/internal/loadtest"
 	"github.com/stemedb/stemedb/internal/version"
 )
 

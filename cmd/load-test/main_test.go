@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/loadtest"
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 )
 
 func TestExitCodes(t *testing.T) {

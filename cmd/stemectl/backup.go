@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/backup"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/node/backup"
 )
 
 func backupCommand(a *app) *cobra.Command {

@@ -10,7 +10,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/doctor"
+	"github.com/stemedb/stemedb/frontend/doctor"
 )
 
 func clusterCommand(a *app) *cobra.Command {

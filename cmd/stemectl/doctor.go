@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/doctor"
+	"github.com/stemedb/stemedb/frontend/doctor"
 )
 
 // errUnhealthy means that doctor found something that fails.

@@ -13,8 +13,8 @@ import (
 	"github.com/stemedb/stemedb/api/export"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/claimimport"
-	"github.com/stemedb/stemedb/internal/table"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 func importCommand(a *app) *cobra.Command {
@@ -95,27 +95,27 @@ func (f *importFlags) tempDir() string {
 }
 
 // plan reads the whole table. Claims without a time get that of the file.
-func (f *importFlags) plan(cmd *cobra.Command, file *table.File, m claimimport.Mapping, modified time.Time) (
-	plan *claimimport.Plan, err error,
+func (f *importFlags) plan(cmd *cobra.Command, file *table.File, m importer.Mapping, modified time.Time) (
+	plan *importer.Plan, err error,
 ) {
-	var fileTime claimimport.FileTime
+	var fileTime importer.FileTime
 	origin := "the file's modification time"
 	if m.Timestamp == "" && m.TimestampColumn == "" {
 		if modified.IsZero() || time.Until(modified) > assertion.MaxFutureSeconds*time.Second {
 			modified, origin = time.Now(), "the current time"
 		}
-		if fileTime, err = claimimport.LookUpFileTime(f.keyring, file, modified); err != nil {
+		if fileTime, err = importer.LookUpFileTime(f.keyring, file, modified); err != nil {
 			return nil, err
 		}
 		if m.Timestamp = fileTime.Timestamp; fileTime.Remembered {
 			origin = "remembered from the first import of this content"
 		}
 	}
-	mapper, err := claimimport.NewMapper(m)
+	mapper, err := importer.NewMapper(m)
 	if err != nil {
 		return nil, &usageError{err}
 	}
-	if plan, err = claimimport.NewPlan(cmd.Context(), file, mapper); err != nil {
+	if plan, err = importer.NewPlan(cmd.Context(), file, mapper); err != nil {
 		return nil, fmt.Errorf("nothing was stored: %w", err)
 	}
 	if fileTime.Timestamp == "" {
@@ -130,7 +130,7 @@ func (f *importFlags) plan(cmd *cobra.Command, file *table.File, m claimimport.M
 	return plan, nil
 }
 
-func (f *importFlags) send(a *app, cmd *cobra.Command, plan *claimimport.Plan, path string) error {
+func (f *importFlags) send(a *app, cmd *cobra.Command, plan *importer.Plan, path string) error {
 	keys, err := client.OpenKeyring(f.keyring)
 	if err != nil {
 		return err
@@ -146,10 +146,10 @@ func (f *importFlags) send(a *app, cmd *cobra.Command, plan *claimimport.Plan, p
 	stderr := cmd.ErrOrStderr()
 	printUnderstood(stderr, plan.Understood)
 	meter := newImportMeter(stderr, "rows")
-	summary, err := claimimport.Run(cmd.Context(), plan, keys, c, claimimport.Options{
+	summary, err := importer.Run(cmd.Context(), plan, keys, c, importer.Options{
 		BatchSize: f.batch, Workers: f.workers, StatePath: f.state,
-		Progress: func(s claimimport.Summary) { meter.show(s.Rows-s.Skipped, s.Skipped, plan.Rows) },
-		Refused: func(r claimimport.Refusal) error {
+		Progress: func(s importer.Summary) { meter.show(s.Rows-s.Skipped, s.Skipped, plan.Rows) },
+		Refused: func(r importer.Refusal) error {
 			if refusals.count < shownRefusals {
 				meter.endLine()
 				fmt.Fprintln(stderr, r)
@@ -162,7 +162,7 @@ func (f *importFlags) send(a *app, cmd *cobra.Command, plan *claimimport.Plan, p
 		return fmt.Errorf("%w (%d rows done, %d claims acknowledged; importing again adds only what is missing)", err, summary.Rows, summary.Claims)
 	}
 	result := struct {
-		claimimport.Summary
+		importer.Summary
 		Understood  []string `json:"understood"`
 		RefusedFile string   `json:"refused_file,omitempty"`
 	}{summary, plan.Understood, refusals.name()}

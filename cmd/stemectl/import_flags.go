@@ -6,11 +6,11 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/stemedb/stemedb/internal/claimimport"
+	"github.com/stemedb/stemedb/frontend/importer"
 )
 
 type importFlags struct {
-	mapping     claimimport.Mapping
+	mapping     importer.Mapping
 	mappingFile string
 	keyring     string
 	state       string
@@ -67,20 +67,20 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 }
 
 // resolveMapping puts the mapping file and the flags together.
-func (f *importFlags) resolveMapping(given *pflag.FlagSet) (claimimport.Mapping, error) {
+func (f *importFlags) resolveMapping(given *pflag.FlagSet) (importer.Mapping, error) {
 	m := f.mapping
 	m.ObjectType = "text"
 	if f.mappingFile != "" {
-		file, err := claimimport.LoadMapping(f.mappingFile)
+		file, err := importer.LoadMapping(f.mappingFile)
 		if err != nil {
 			return m, err
 		}
 		m = overlay(given, file, f.mapping)
 	}
 	// The options for all columns stand under the empty name for now.
-	columns := map[string]claimimport.ColumnOptions{"": {ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing}}
+	columns := map[string]importer.ColumnOptions{"": {ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing}}
 	maps.Copy(columns, m.Columns)
-	apply := func(arguments []string, set func(o *claimimport.ColumnOptions, value string)) {
+	apply := func(arguments []string, set func(o *importer.ColumnOptions, value string)) {
 		for _, argument := range arguments {
 			at := strings.LastIndexByte(argument, '=')
 			name := argument[:max(at, 0)]
@@ -89,10 +89,10 @@ func (f *importFlags) resolveMapping(given *pflag.FlagSet) (claimimport.Mapping,
 			columns[name] = o
 		}
 	}
-	apply(f.objectTypes, func(o *claimimport.ColumnOptions, value string) { o.ObjectType = value })
-	apply(f.decimalMarks, func(o *claimimport.ColumnOptions, value string) { o.DecimalMark = value })
-	apply(f.missing, func(o *claimimport.ColumnOptions, _ string) { o.Missing = nil })
-	apply(f.missing, func(o *claimimport.ColumnOptions, value string) { o.Missing = append(o.Missing, value) })
+	apply(f.objectTypes, func(o *importer.ColumnOptions, value string) { o.ObjectType = value })
+	apply(f.decimalMarks, func(o *importer.ColumnOptions, value string) { o.DecimalMark = value })
+	apply(f.missing, func(o *importer.ColumnOptions, _ string) { o.Missing = nil })
+	apply(f.missing, func(o *importer.ColumnOptions, value string) { o.Missing = append(o.Missing, value) })
 	all := columns[""]
 	delete(columns, "")
 	m.ObjectType, m.DecimalMark, m.Missing, m.Columns = all.ObjectType, all.DecimalMark, all.Missing, columns
@@ -100,7 +100,7 @@ func (f *importFlags) resolveMapping(given *pflag.FlagSet) (claimimport.Mapping,
 }
 
 // overlay replaces the parts of a mapping whose flags were given.
-func overlay(given *pflag.FlagSet, file, flags claimimport.Mapping) claimimport.Mapping {
+func overlay(given *pflag.FlagSet, file, flags importer.Mapping) importer.Mapping {
 	for name, set := range map[string]func(){
 		"subject-column":    func() { file.SubjectColumn = flags.SubjectColumn },
 		"value-columns":     func() { file.ValueColumns = flags.ValueColumns },

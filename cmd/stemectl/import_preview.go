@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/stemedb/stemedb/internal/claimimport"
-	"github.com/stemedb/stemedb/internal/table"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 func printUnderstood(w io.Writer, lines []string) {
@@ -31,7 +31,7 @@ func previewColumns(a *app, cmd *cobra.Command, file *table.File, o table.Option
 }
 
 // previewPlan is the dry run of a table. It ends as the import would.
-func previewPlan(a *app, cmd *cobra.Command, plan *claimimport.Plan) error {
+func previewPlan(a *app, cmd *cobra.Command, plan *importer.Plan) error {
 	err := a.show(cmd, plan, func(w io.Writer) {
 		printUnderstood(w, plan.Understood)
 		row(w)

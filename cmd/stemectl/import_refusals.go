@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/pflag"
 	"gopkg.in/yaml.v3"
 
-	"github.com/stemedb/stemedb/internal/claimimport"
+	"github.com/stemedb/stemedb/frontend/importer"
 )
 
 // shownRefusals is how many refusals are printed; the rest are counted.
@@ -21,15 +21,15 @@ const shownRefusals = 20
 
 // refusalFile collects what an import refuses. It is created at the first refusal.
 type refusalFile struct {
-	plan          *claimimport.Plan
+	plan          *importer.Plan
 	input, chosen string
 	file          *os.File
-	write         func(claimimport.Refusal) error
+	write         func(importer.Refusal) error
 	count         int
 }
 
 // newRefusalFile checks the path that the user chose, if any, before anything is sent.
-func newRefusalFile(plan *claimimport.Plan, input, chosen string) (*refusalFile, error) {
+func newRefusalFile(plan *importer.Plan, input, chosen string) (*refusalFile, error) {
 	if _, err := os.Stat(filepath.Dir(chosen)); chosen != "" && err != nil {
 		return nil, fmt.Errorf("--refused: %w", err)
 	}
@@ -40,7 +40,7 @@ func newRefusalFile(plan *claimimport.Plan, input, chosen string) (*refusalFile,
 	return &refusalFile{plan: plan, input: input, chosen: chosen}, nil
 }
 
-func (r *refusalFile) add(refusal claimimport.Refusal) (err error) {
+func (r *refusalFile) add(refusal importer.Refusal) (err error) {
 	if r.file == nil {
 		if r.file, err = r.create(); err != nil {
 			return fmt.Errorf("create the file for refusals (see --refused): %w", err)

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/stemedb/stemedb/api/export"
-	"github.com/stemedb/stemedb/internal/claimimport"
-	"github.com/stemedb/stemedb/internal/table"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 // signed takes in an export. It is verified as a whole before anything is sent.
@@ -38,9 +38,9 @@ func (f *importFlags) signed(a *app, cmd *cobra.Command, in *table.File) error {
 		return err
 	}
 	meter := newImportMeter(cmd.ErrOrStderr(), "records")
-	summary, err := claimimport.Signed(cmd.Context(), file, c, claimimport.SignedOptions{
+	summary, err := importer.Signed(cmd.Context(), file, c, importer.SignedOptions{
 		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Refused: showRefusals(cmd.ErrOrStderr()),
-		Progress: func(s claimimport.SignedSummary) {
+		Progress: func(s importer.SignedSummary) {
 			meter.show(s.Created+s.Exists+s.Cosigned+s.Quarantined+s.Refused, s.Skipped, s.Records)
 		},
 	})
@@ -80,7 +80,7 @@ func previewExport(a *app, cmd *cobra.Command, file io.Reader) error {
 	if err != nil {
 		return err
 	}
-	summary := claimimport.SignedSummary{Records: report.Trailer.Lines - 1, Digest: report.Trailer.Digest}
+	summary := importer.SignedSummary{Records: report.Trailer.Lines - 1, Digest: report.Trailer.Digest}
 	return a.show(cmd, summary, func(w io.Writer) {
 		row(w, "dry run, nothing was stored: a valid export of "+table.Count(summary.Records, "record"))
 	})

@@ -14,8 +14,8 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 	"github.com/spf13/cobra"
 
-	"github.com/stemedb/stemedb/api/mcp"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/mcp"
 )
 
 const (

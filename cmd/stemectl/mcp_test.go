@@ -14,7 +14,7 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/stemectl/mcphost"
 	"github.com/stemedb/stemedb/internal/localcluster"
-	"github.com/stemedb/stemedb/internal/testkit/mcptest"
+	"github.com/stemedb/stemedb/tests/testkit/mcptest"
 )
 
 // TestMCP starts the command as a host would, from the entry that install has written.

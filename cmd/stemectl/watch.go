@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/webhook"
+	"github.com/stemedb/stemedb/cmd/stemectl/webhook"
 )
 
 func watchCommand(a *app) *cobra.Command {

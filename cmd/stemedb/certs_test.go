@@ -20,10 +20,10 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/internal/certs"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/clustertest"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/transport"
 )
 

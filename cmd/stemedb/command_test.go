@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stemedb/stemedb/internal/settings"
+	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 )
 
 // command runs a command line in this process.

@@ -10,7 +10,7 @@ import (
 	"gopkg.in/yaml.v3"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/settings"
+	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 )
 
 // displayed are settings as others may see them.

@@ -12,8 +12,8 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"github.com/stemedb/stemedb/api"
-	"github.com/stemedb/stemedb/console"
-	"github.com/stemedb/stemedb/doctor"
+	"github.com/stemedb/stemedb/frontend/console"
+	"github.com/stemedb/stemedb/frontend/doctor"
 	"github.com/stemedb/stemedb/node"
 )
 

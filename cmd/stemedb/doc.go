@@ -28,5 +28,5 @@
 // # What it must never do
 //
 // Decide anything about claims, or read a setting of StemeDB from elsewhere than
-// internal/settings. Of the Go runtime's own it looks at GOGC.
+// cmd/stemedb/settings. Of the Go runtime's own it looks at GOGC.
 package main

@@ -9,9 +9,9 @@ import (
 
 	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/api/export"
+	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/exitcode"
-	"github.com/stemedb/stemedb/internal/settings"
 	"github.com/stemedb/stemedb/node/recovery"
 )
 

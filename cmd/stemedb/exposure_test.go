@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stemedb/stemedb/internal/settings"
+	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 )
 
 func TestANodeWarnsIfNeitherKeysNorHostNamesProtectIt(t *testing.T) {

@@ -1,8 +1,8 @@
 package main
 
 import (
-	"github.com/stemedb/stemedb/internal/settings"
-	"github.com/stemedb/stemedb/limits"
+	"github.com/stemedb/stemedb/cmd/stemedb/settings"
+	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/sync/gossip"
 )
 

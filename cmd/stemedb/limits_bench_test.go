@@ -24,13 +24,13 @@ import (
 	"github.com/stemedb/stemedb/api"
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/auth"
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/defense"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/guard/defense"
+	"github.com/stemedb/stemedb/guard/limits"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/lens/trust"
-	"github.com/stemedb/stemedb/limits"
 	"github.com/stemedb/stemedb/node"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // benchAgents is how many agents write; the cluster trusts each at 0.9 and more.

@@ -10,8 +10,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/stemedb/stemedb/cmd/stemedb/raftmetrics"
 	"github.com/stemedb/stemedb/internal/certs"
-	"github.com/stemedb/stemedb/internal/raftmetrics"
 	"github.com/stemedb/stemedb/internal/version"
 )
 

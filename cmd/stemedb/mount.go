@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/api"
-	"github.com/stemedb/stemedb/api/mcp"
+	"github.com/stemedb/stemedb/frontend/mcp"
 )
 
 // handler is everything that the HTTP port serves: the API, and the front ends

@@ -13,9 +13,9 @@ import (
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
-	"github.com/stemedb/stemedb/internal/testkit/wait"
 	"github.com/stemedb/stemedb/tests/clustertest"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 func TestMetricsOfEveryPartAreExposed(t *testing.T) {

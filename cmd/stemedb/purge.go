@@ -14,13 +14,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/api"
-	"github.com/stemedb/stemedb/internal/auditlog"
-	"github.com/stemedb/stemedb/internal/datadir"
+	"github.com/stemedb/stemedb/cmd/stemedb/settings"
+	"github.com/stemedb/stemedb/guard/auditlog"
+	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/internal/exitcode"
-	"github.com/stemedb/stemedb/internal/settings"
+	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/recovery"
-	"github.com/stemedb/stemedb/search"
 )
 
 // auditFolder holds the audit of reads in a data directory.

@@ -10,12 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/stemedb/stemedb/backup"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/cmd/stemedb/settings"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/exitcode"
-	"github.com/stemedb/stemedb/internal/settings"
 	"github.com/stemedb/stemedb/internal/unixtime"
 	"github.com/stemedb/stemedb/internal/version"
+	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/recovery"
 )
 

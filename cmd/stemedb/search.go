@@ -7,9 +7,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/stemedb/stemedb/internal/datadir"
+	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/node"
-	"github.com/stemedb/stemedb/search"
+	"github.com/stemedb/stemedb/node/datadir"
 )
 
 // searchStopTimeout is short because the search index loses nothing if it is abandoned.

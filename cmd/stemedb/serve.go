@@ -17,16 +17,16 @@ import (
 
 	"github.com/stemedb/stemedb/api"
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/backup"
-	"github.com/stemedb/stemedb/defense"
-	"github.com/stemedb/stemedb/internal/auditlog"
+	"github.com/stemedb/stemedb/cmd/stemedb/logdedup"
+	"github.com/stemedb/stemedb/cmd/stemedb/settings"
+	"github.com/stemedb/stemedb/guard/auditlog"
+	"github.com/stemedb/stemedb/guard/defense"
+	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/internal/exitcode"
-	"github.com/stemedb/stemedb/internal/logdedup"
-	"github.com/stemedb/stemedb/internal/settings"
 	"github.com/stemedb/stemedb/internal/version"
 	"github.com/stemedb/stemedb/node"
+	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/raftlog"
-	"github.com/stemedb/stemedb/search"
 )
 
 func serveCommand() *cobra.Command {

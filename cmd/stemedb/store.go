@@ -10,9 +10,9 @@ import (
 
 	"github.com/stemedb/stemedb/api"
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/backup"
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node"
+	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/transport"
 )
 

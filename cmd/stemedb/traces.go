@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/stemedb/stemedb/internal/otlp"
+	"github.com/stemedb/stemedb/cmd/stemedb/otlp"
 	"github.com/stemedb/stemedb/internal/version"
 )
 

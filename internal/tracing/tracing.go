@@ -1,6 +1,6 @@
 // Package tracing holds the little that rooms share about traces. It knows the
 // interface of OpenTelemetry only, not how spans leave the process (see
-// internal/otlp).
+// cmd/stemedb/otlp).
 package tracing
 
 import (

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // The example of docs/truth.md: weights 1, 3 and 1 give depths 1, 4 and 1.

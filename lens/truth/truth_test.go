@@ -15,8 +15,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 func near(t testing.TB, what string, got, want float64) {

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/stemedb/stemedb/cluster"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 const (

@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stemedb/stemedb/cluster"
-	"github.com/stemedb/stemedb/internal/testkit/wait"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 // fakeDisk is a watch over a disk and a clock that the test moves.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/datadir"
+	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/raftlog"
 )
 

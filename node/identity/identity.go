@@ -14,7 +14,7 @@ import (
 	"regexp"
 	"sync"
 
-	"github.com/stemedb/stemedb/internal/datadir"
+	"github.com/stemedb/stemedb/node/datadir"
 )
 
 // FileName is that of the identity in a data directory.

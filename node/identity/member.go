@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/stemedb/stemedb/internal/datadir"
+	"github.com/stemedb/stemedb/node/datadir"
 )
 
 // NewMember is an id for the member of a node whose log is new.

@@ -11,7 +11,7 @@ import (
 
 	"go.etcd.io/bbolt"
 
-	"github.com/stemedb/stemedb/internal/datadir"
+	"github.com/stemedb/stemedb/node/datadir"
 )
 
 const (

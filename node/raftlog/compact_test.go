@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 	"go.etcd.io/bbolt"
 
-	"github.com/stemedb/stemedb/internal/datadir"
+	"github.com/stemedb/stemedb/node/datadir"
 )
 
 // openTestLog opens a log of a data directory, a Bolt log if there is none,

@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/internal/datadir"
+	"github.com/stemedb/stemedb/node/datadir"
 )
 
 // convertBytes is how much a conversion appends at once.

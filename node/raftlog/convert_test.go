@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/stemedb/stemedb/internal/testkit/logtest"
+	"github.com/stemedb/stemedb/tests/testkit/logtest"
 )
 
 func TestALogIsConvertedThereAndBack(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 	"go.etcd.io/bbolt"
 
-	"github.com/stemedb/stemedb/internal/testkit/logtest"
+	"github.com/stemedb/stemedb/tests/testkit/logtest"
 )
 
 func TestWithoutAKindTheLogThatIsThereIsKept(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/internal/testkit/logtest"
+	"github.com/stemedb/stemedb/tests/testkit/logtest"
 )
 
 // The field for a checksum is the store's business: who appends an entry and who reads

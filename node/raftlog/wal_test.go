@@ -19,7 +19,7 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 	"pgregory.net/rapid"
 
-	"github.com/stemedb/stemedb/internal/testkit/logtest"
+	"github.com/stemedb/stemedb/tests/testkit/logtest"
 )
 
 // refusals are the operations that the property test has refused.

@@ -16,11 +16,11 @@ import (
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/backup"
-	"github.com/stemedb/stemedb/erasure"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
-	"github.com/stemedb/stemedb/internal/datadir"
+	"github.com/stemedb/stemedb/index/erasure"
+	"github.com/stemedb/stemedb/node/backup"
+	"github.com/stemedb/stemedb/node/datadir"
 )
 
 // erasuresFile lists a node's erasures in its data directory, where a restore can read them

@@ -5,9 +5,9 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/backup"
-	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/raftlog"
 )
 

@@ -8,11 +8,11 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/stemedb/stemedb/backup"
-	"github.com/stemedb/stemedb/cluster"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
-	"github.com/stemedb/stemedb/internal/datadir"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/backup"
+	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/raftlog"
 )

@@ -15,7 +15,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/testkit/wait"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 // peer is a gossiping node of a test with what it has heard.

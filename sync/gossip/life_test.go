@@ -16,7 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/testkit/wait"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 // memberlist does not wait for a probe that is under way when it shuts down. It

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/testkit/wait"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 // words is a set that nodes hold together: what a test shares.

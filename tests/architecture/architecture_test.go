@@ -1,7 +1,6 @@
 package architecture
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"io"
@@ -67,13 +66,11 @@ func ownImports(p pkg) []string {
 	return names
 }
 
-func TestImports(t *testing.T) {
-	own := ownPackages(t)
-	leaf := func(name string) bool { return len(ownImports(own[name])) == 0 }
-	for name, p := range own {
+func TestImportsRunDownwards(t *testing.T) {
+	for name, p := range ownPackages(t) {
 		for _, to := range ownImports(p) {
-			if !allowed(name, to, leaf) {
-				t.Errorf("%s imports %s, which the table in rules_test.go does not allow", name, to)
+			if err := checkImport(name, to); err != nil {
+				t.Errorf("%s may not import %s: %v", name, to, err)
 			}
 		}
 	}
@@ -81,80 +78,63 @@ func TestImports(t *testing.T) {
 
 func TestEveryPackageHasItsPlace(t *testing.T) {
 	for name, p := range ownPackages(t) {
-		listed := slices.ContainsFunc(rooms, func(r room) bool { return r.name == name })
-		if !listed && !isMain(name) && !isInternal(name) && !isTool(name) {
-			t.Errorf("%s has no row in rules_test.go: give it one, where it belongs", name)
+		if !within(name, layers...) && !slices.Contains(shared, name) {
+			t.Errorf("%s is in none of the layers of rules_test.go: move it into one", name)
 		}
-		if slices.Contains(bags, path.Base(name)) || slices.Contains(bags, p.Name) {
+		if slices.Contains(vagueNames, path.Base(name)) || slices.Contains(vagueNames, p.Name) {
 			t.Errorf("%s (package %s) is named for nothing in particular: name it for what it does", name, p.Name)
 		}
 	}
 }
 
-func TestTableStandsFromTheGroundUp(t *testing.T) {
-	own := ownPackages(t)
-	var above []string
-	for _, r := range rooms {
-		if _, exists := own[r.name]; !exists {
-			t.Errorf("the table lists %s, which is no package", r.name)
-		}
-		for _, i := range r.imports {
-			if !slices.Contains(above, i) {
-				t.Errorf("the row of %s lists %s, which does not stand above it", r.name, i)
-			}
-		}
-		above = append(above, r.name)
-	}
-}
-
-func TestEveryRoomStatesItsContract(t *testing.T) {
+func TestEveryPackageStatesItsContract(t *testing.T) {
 	for name, p := range ownPackages(t) {
 		if p.Doc == "" {
 			t.Errorf("%s has no package comment", name)
 		}
-		if !isMain(name) && !isInternal(name) && !isTool(name) && !slices.Contains(p.GoFiles, "doc.go") {
-			t.Errorf("%s has no doc.go: a room's contract stands there", name)
+		if !within(name, "cmd", "internal", "tests") && !slices.Contains(p.GoFiles, "doc.go") {
+			t.Errorf("%s has no doc.go, which is where a package states its contract", name)
 		}
 	}
 }
 
-func TestAllowed(t *testing.T) {
-	leaf := func(name string) bool { return strings.HasSuffix(name, "/leaf") }
+func TestCheckImport(t *testing.T) {
 	for _, c := range []struct {
 		from, to string
-		want     bool
+		allowed  bool
 	}{
 		{"assertion", "lens", false},
 		{"lens", "assertion", true},
 		{"lens", "index", false},
 		{"node", "index", true},
 		{"node", "api", false},
+		{"node", "api/v1", true},
 		{"api", "node", false},
+		{"api", "query", true},
+		{"query", "ingest", false},
+		{"query", "index", false},
+		{"query", "index/search", true},
 		{"client", "api", false},
 		{"client", "api/v1", true},
-		{"newroom", "assertion", false},
-		{"index", "internal/leaf", true},
-		{"index", "internal/settings", false},
-		{"internal/settings", "node", true},
+		{"api/receipt", "guard/auth", false},
+		{"frontend/console", "client", true},
+		{"frontend/console", "query", false},
+		{"frontend/console", "docs/runbooks", true},
+		{"index", "internal/pace", true},
+		{"internal/pace", "index", false},
 		{"cmd/stemedb", "node", true},
-		{"cmd/stemedb", "internal/settings", true},
 		{"cmd/pharma-ingest", "cmd/pharma-ingest/corpus", true},
 		{"cmd/stemedb", "cmd/pharma-ingest/corpus", false},
-		{"client", "cmd/pharma-ingest/corpus", false},
-		{"tests/storm", "internal/testkit/disk", true},
 		{"tests/storm", "node", true},
-		{"cmd/stemedb", "internal/testkit/disk", false},
-		{"internal/localcluster", "tests/storm", false},
-		{"index", "internal/bench/leaf", false},
+		{"cmd/stemedb", "tests/testkit/disk", false},
 	} {
-		if got := allowed(c.from, c.to, leaf); got != c.want {
-			t.Errorf("allowed(%s, %s) = %v, want %v", c.from, c.to, got, c.want)
+		if err := checkImport(c.from, c.to); (err == nil) != c.allowed {
+			t.Errorf("checkImport(%s, %s) = %v, want allowed = %v", c.from, c.to, err, c.allowed)
 		}
 	}
 }
 
-// Rooms know the interface of OpenTelemetry; how spans leave the process is the
-// matter of one package.
+// Any package may use the interface of OpenTelemetry, but only one knows how spans leave the process.
 func TestOnlyOnePackageExportsTraces(t *testing.T) {
 	found := false
 	for name, p := range ownPackages(t) {
@@ -162,8 +142,8 @@ func TestOnlyOnePackageExportsTraces(t *testing.T) {
 			if !strings.HasPrefix(i, "go.opentelemetry.io/otel/sdk") && !strings.HasPrefix(i, "go.opentelemetry.io/otel/exporters") {
 				continue
 			}
-			if found = true; name != "internal/otlp" {
-				t.Errorf("%s imports %s: it takes a trace.Tracer instead, which the main makes with internal/otlp", name, i)
+			if found = true; name != "cmd/stemedb/otlp" {
+				t.Errorf("%s imports %s: it takes a trace.Tracer instead, which the main makes with cmd/stemedb/otlp", name, i)
 			}
 		}
 	}
@@ -172,20 +152,17 @@ func TestOnlyOnePackageExportsTraces(t *testing.T) {
 	}
 }
 
-// The table of CONTRIBUTING.md is that of rules_test.go.
-func TestTheTableForContributors(t *testing.T) {
-	page, err := os.ReadFile("../../CONTRIBUTING.md")
+// The picture of the layers on the architecture page has the order of rules_test.go.
+func TestThePictureOfTheLayers(t *testing.T) {
+	page, err := os.ReadFile("../../docs/architecture.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var got, want []string
-	for _, row := range regexp.MustCompile("(?m)^\\| (`[a-z0-9/]+`) \\|[^|]+\\| ([^|]+) \\|$").FindAllStringSubmatch(string(page), -1) {
-		got = append(got, row[1]+" may import "+row[2])
+	var pictured []string
+	for _, row := range regexp.MustCompile(`(?m)^│ ([a-z]+)/ `).FindAllStringSubmatch(string(page), -1) {
+		pictured = append(pictured, row[1])
 	}
-	for _, r := range rooms {
-		want = append(want, "`"+r.name+"` may import "+cmp.Or(strings.Join(r.imports, ", "), "–"))
-	}
-	if !slices.Equal(got, want) {
-		t.Errorf("CONTRIBUTING.md says\n%s\nrules_test.go says\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	if !slices.Equal(pictured, layers) {
+		t.Errorf("the page shows the layers %v, rules_test.go has %v", pictured, layers)
 	}
 }

@@ -1,7 +1,6 @@
-// Package architecture holds the tests that keep the shape of the codebase: which
-// room may import which, that every room states its contract, and that no room
-// is a bag of leftovers. It has no code of its own.
+// Package architecture holds the tests that keep the shape of the codebase. They check that
+// imports run only downwards through the layers, that every package says what it is for, and
+// that no package keeps state in its variables. It has no code of its own.
 //
-// The table of imports is in rules_test.go. A new package needs a row there:
-// deciding where it stands is part of writing it.
+// The order of the layers is in rules_test.go.
 package architecture

@@ -12,8 +12,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/backup"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/node/backup"
 )
 
 // smallDisk mounts a file system of so many bytes in memory. Only root may; CI is.

@@ -9,9 +9,9 @@ import (
 
 	"filippo.io/age"
 
-	"github.com/stemedb/stemedb/backup"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/testkit/s3test"
+	"github.com/stemedb/stemedb/node/backup"
+	"github.com/stemedb/stemedb/tests/testkit/s3test"
 )
 
 // scheduled are settings with which the leader takes a backup each second.

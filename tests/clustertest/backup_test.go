@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/backup"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/node/backup"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // acks are acknowledged claims with the log index of each.

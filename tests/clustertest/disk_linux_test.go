@@ -11,8 +11,8 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
-	"github.com/stemedb/stemedb/internal/testkit/disk"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/disk"
 )
 
 // mountDisk makes a file system of the given size in MiB below dir.

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // TestNoAcknowledgementBeforeTwoNodesHaveSynced watches the system calls of

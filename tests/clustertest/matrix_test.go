@@ -12,9 +12,9 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/auth"
-	"github.com/stemedb/stemedb/internal/testkit/access"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/tests/testkit/access"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // routesOf reads the routes that a node documents: method and path.

@@ -22,9 +22,9 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/backup"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/node/backup"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // reportInterval is how often the nodes of this test report to each other.

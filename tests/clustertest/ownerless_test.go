@@ -14,7 +14,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // byNobody sends a claim with an agent id and a signature of zeros, and returns the

@@ -13,11 +13,11 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/backup"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
-	"github.com/stemedb/stemedb/internal/testkit/remnants"
+	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/remnants"
 )
 
 // The surname is in everything that is written about the person, and nowhere else.

@@ -12,8 +12,8 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
-	"github.com/stemedb/stemedb/internal/webhook"
+	"github.com/stemedb/stemedb/cmd/stemectl/webhook"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // firstOf returns the error that a watch begins with, nil if it begins with a change.

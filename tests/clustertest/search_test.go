@@ -11,8 +11,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/datadir"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/node/datadir"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // searched is what a node finds once its search index has caught up. Totals and scores

@@ -13,7 +13,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/internal/localcluster"
-	"github.com/stemedb/stemedb/internal/testkit/wait"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 // TestOneNodeWithADataDirAndNothingElse is the first command of a new user:

@@ -17,8 +17,8 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
-	"github.com/stemedb/stemedb/internal/testkit/otlptest"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/otlptest"
 )
 
 // begin is a context in which the client has begun a trace.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
-	"github.com/stemedb/stemedb/internal/webhook"
+	"github.com/stemedb/stemedb/cmd/stemectl/webhook"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // receiver answers posts with the statuses given, then with 200, and notes those it takes.

@@ -12,8 +12,8 @@ import (
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"github.com/stemedb/stemedb/internal/testkit/mcptest"
 	"github.com/stemedb/stemedb/tests/clustertest"
+	"github.com/stemedb/stemedb/tests/testkit/mcptest"
 )
 
 var (

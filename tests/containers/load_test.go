@@ -14,7 +14,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/testkit/history"
+	"github.com/stemedb/stemedb/tests/testkit/history"
 )
 
 // maxStale is the bound of the bounded reads.

@@ -10,7 +10,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/fsm"
-	"github.com/stemedb/stemedb/internal/testkit/history"
+	"github.com/stemedb/stemedb/tests/testkit/history"
 )
 
 // resumeWithin is how soon writes go on after any single fault: what the project

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/testkit/history"
+	"github.com/stemedb/stemedb/tests/testkit/history"
 )
 
 // record is what the clients of one run asked and were told, and how long they

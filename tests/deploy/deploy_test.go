@@ -22,7 +22,7 @@ import (
 	kyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/yaml"
 
-	"github.com/stemedb/stemedb/internal/settings"
+	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 )
 
 const root = "../.."

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"unicode"
 
-	"github.com/stemedb/stemedb/internal/settings"
+	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 )
 
 const root = "../.."

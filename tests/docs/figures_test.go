@@ -10,9 +10,9 @@ import (
 	"github.com/stemedb/stemedb/api/receipt"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/lens/trust"
 	"github.com/stemedb/stemedb/lens/truth"
-	"github.com/stemedb/stemedb/limits"
 )
 
 // Figures that pages give are those of the code.

@@ -11,10 +11,10 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/stemedb/stemedb/auth"
+	"github.com/stemedb/stemedb/cmd/stemedb/settings"
+	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/certs"
-	"github.com/stemedb/stemedb/internal/settings"
-	"github.com/stemedb/stemedb/internal/testkit/access"
+	"github.com/stemedb/stemedb/tests/testkit/access"
 )
 
 // What a page lists in full is what the code has. The first group of each expression

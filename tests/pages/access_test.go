@@ -10,8 +10,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/clustertest"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 const decision = "subject=drug&predicate=rate&value=1"

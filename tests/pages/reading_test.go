@@ -11,8 +11,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/doctor"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
+	"github.com/stemedb/stemedb/frontend/doctor"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 const year2020, year2022 = 1_577_836_800, 1_640_995_200

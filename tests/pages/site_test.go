@@ -17,8 +17,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/clustertest"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 const rootKey = "7c1f9a4e2b8d6035f1e7a9c3b5d20864ae97c1f3058b6d42"

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/loadtest"
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 )
 
 // RewritePage makes the generated parts of the page anew: the quick reference and

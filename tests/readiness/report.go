@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/loadtest"
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 )
 
 // Report is a run of the checklist.

@@ -120,7 +120,7 @@ func pipelineRows() []Row {
 		{Name: "port", Area: areaPipeline,
 			Shows:  "`stemedb serve` with a data folder alone answers on 127.0.0.1:18180",
 			Script: checks + "port.sh",
-			Fault:  fault{"another default port", []edit{{"internal/settings/declarations.go", `Default: "127.0.0.1:18180"`, `Default: "127.0.0.1:18170"`}}, "FAILED: nothing answers on 127.0.0.1:18180"}},
+			Fault:  fault{"another default port", []edit{{"cmd/stemedb/settings/declarations.go", `Default: "127.0.0.1:18180"`, `Default: "127.0.0.1:18170"`}}, "FAILED: nothing answers on 127.0.0.1:18180"}},
 		{Name: "ingest", Area: areaPipeline,
 			Shows:  "claims signed by stemectl and by OpenSSL are stored and read back by their hashes",
 			Script: checks + "ingest.sh",
@@ -152,8 +152,8 @@ func loadRows() []Row {
 			Shows:  "writes go on within 1.2 s of the leader's death under load, and every node has every claim",
 			Script: "LOAD_TEST_DURATION={others} scripts/run-load-test.sh --scenario failover",
 			Fault: fault{"followers take no notice that the leader has ended, and wait for 5 s", []edit{
-				{"internal/settings/declarations.go", `{Name: "raft-heartbeat-timeout", Default: d.HeartbeatTimeout.String()`, `{Name: "raft-heartbeat-timeout", Default: "5s"`},
-				{"internal/settings/declarations.go", `{Name: "raft-election-timeout", Default: d.ElectionTimeout.String()`, `{Name: "raft-election-timeout", Default: "5s"`},
+				{"cmd/stemedb/settings/declarations.go", `{Name: "raft-heartbeat-timeout", Default: d.HeartbeatTimeout.String()`, `{Name: "raft-heartbeat-timeout", Default: "5s"`},
+				{"cmd/stemedb/settings/declarations.go", `{Name: "raft-election-timeout", Default: d.ElectionTimeout.String()`, `{Name: "raft-election-timeout", Default: "5s"`},
 			}, "targets were missed"}},
 	}
 }
@@ -167,7 +167,7 @@ func securityRows() []Row {
 		{Name: "api-limits", Area: areaSecurity,
 			Shows: "quotas, rates, proofs of work and circuit breakers refuse what exceeds them",
 			Room:  "api", Tests: []string{"TestQuotaOfAnAgent", "TestKeyRate", "TestProofOfWork", "TestBreakerOfAKey"},
-			Fault: fault{"quotas are told and not kept", []edit{{"limits/limits.go", "l.Meter.Charge(p, units, limit, at); ok {", "l.Meter.Charge(p, units, limit, at); ok || limit > 0 {"}}, "--- FAIL: TestQuotaOfAnAgent"}},
+			Fault: fault{"quotas are told and not kept", []edit{{"guard/limits/limits.go", "l.Meter.Charge(p, units, limit, at); ok {", "l.Meter.Charge(p, units, limit, at); ok || limit > 0 {"}}, "--- FAIL: TestQuotaOfAnAgent"}},
 		{Name: "api-hardening", Area: areaSecurity,
 			Shows: "slow clients are disconnected; oversized, deeply nested and unknown requests are refused",
 			Room:  "api", Tests: []string{"TestSlowClientsAreCut", "TestLargeRequestsAreRefusedEarly", "TestDeepAndUnknownJSONIsRefused", "TestBodiesThatAreSentBeforeTheAnswerIsRead", "TestIdleConnectionsDoNotKeepOthersOut"},
@@ -191,10 +191,10 @@ func backupRows() []Row {
 				"binary.BigEndian.AppendUint64(nil, h.count), nil)", "binary.BigEndian.AppendUint64(nil, max(h.count, 1)-1), nil)"}}, "the backup counts"}},
 		{Name: "backup-damage", Area: areaBackup,
 			Shows: "every damaged, missing, foreign or unfinished file of a backup is found, and encrypted ones need the key",
-			Room:  "backup", Tests: []string{"TestEveryDamageIsFound", "TestEverySingleBitMatters", "TestNothingUnfinishedIsABackup", "TestEncryptedBackupsNeedTheKey"},
+			Room:  "node/backup", Tests: []string{"TestEveryDamageIsFound", "TestEverySingleBitMatters", "TestNothingUnfinishedIsABackup", "TestEncryptedBackupsNeedTheKey"},
 			Fault: fault{"checksums are not compared", []edit{
-				{"backup/segment.go", "if frameSum(head, frame, lengths, rest[:stored]) != sum {", "if frameSum(head, frame, lengths, rest[:stored]) != sum && frame < 0 {"},
-				{"backup/read.go", "|| blake3.Sum256(file) != listed.BLAKE3 {", "|| blake3.Sum256(nil) == listed.BLAKE3 {"},
+				{"node/backup/segment.go", "if frameSum(head, frame, lengths, rest[:stored]) != sum {", "if frameSum(head, frame, lengths, rest[:stored]) != sum && frame < 0 {"},
+				{"node/backup/read.go", "|| blake3.Sum256(file) != listed.BLAKE3 {", "|| blake3.Sum256(nil) == listed.BLAKE3 {"},
 			}, "--- FAIL: TestEverySingleBitMatters"}},
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/testkit/relay"
+	"github.com/stemedb/stemedb/tests/testkit/relay"
 )
 
 // The faults in this file aim at moments that a random fault would seldom meet: they bring about

@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 	"sync"
 
-	"github.com/stemedb/stemedb/backup"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/node/backup"
 )
 
 // work is what goes on in the background while faults come and go: backups, and

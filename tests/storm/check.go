@@ -9,7 +9,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/testkit/history"
+	"github.com/stemedb/stemedb/tests/testkit/history"
 )
 
 // judgeTime is how long porcupine may look at a history.

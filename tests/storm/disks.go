@@ -5,7 +5,7 @@ import (
 	"errors"
 	"path/filepath"
 
-	"github.com/stemedb/stemedb/internal/testkit/disk"
+	"github.com/stemedb/stemedb/tests/testkit/disk"
 )
 
 const (

@@ -20,7 +20,7 @@
 // exception: where nobody has forgotten anything, any number may be away, all of
 // them too. Then no write succeeds, and none that did is lost.
 //
-// Half of the faults are in the network, which is a relay (internal/testkit/relay). They
+// Half of the faults are in the network, which is a relay (tests/testkit/relay). They
 // cut, delay, lose or reorder some kinds of messages on some links (links.go), or aim at an
 // election, a transfer or a snapshot (aimed.go). Any number of links may be hit, so the
 // cluster need not make progress meanwhile. Each of these faults ends by itself within

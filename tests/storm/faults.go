@@ -5,8 +5,8 @@ import (
 	"errors"
 	"os"
 
-	"github.com/stemedb/stemedb/internal/testkit/disk"
-	"github.com/stemedb/stemedb/internal/testkit/relay"
+	"github.com/stemedb/stemedb/tests/testkit/disk"
+	"github.com/stemedb/stemedb/tests/testkit/relay"
 )
 
 // action causes or ends the fault of an event.

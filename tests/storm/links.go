@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/testkit/relay"
+	"github.com/stemedb/stemedb/tests/testkit/relay"
 )
 
 // longestDelay is above the leader's lease and the shortest election timeout.

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/testkit/relay"
+	"github.com/stemedb/stemedb/tests/testkit/relay"
 )
 
 // network is the relay between the nodes, and what the storm has done to it.

@@ -16,7 +16,7 @@ import (
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
-	"github.com/stemedb/stemedb/internal/testkit/disk"
+	"github.com/stemedb/stemedb/tests/testkit/disk"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stemedb/stemedb/internal/testkit/history"
+	"github.com/stemedb/stemedb/tests/testkit/history"
 )
 
 // inCI makes sure that a machine which cannot make all faults is not taken for one

@@ -9,13 +9,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stemedb/stemedb/api/mcp"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/testkit/claimtest"
-	"github.com/stemedb/stemedb/internal/testkit/mcptest"
-	"github.com/stemedb/stemedb/internal/testkit/wait"
+	"github.com/stemedb/stemedb/frontend/mcp"
 	"github.com/stemedb/stemedb/tests/clustertest"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/mcptest"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/stemedb/stemedb/internal/testkit/mcptest"
+	"github.com/stemedb/stemedb/tests/testkit/mcptest"
 )
 
 const unknown = "unknown"

@@ -6,7 +6,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/defense"
+	"github.com/stemedb/stemedb/guard/defense"
 )
 
 // Honest claims, in whatever order and from however new an agent, stay in the

@@ -26,4 +26,4 @@ for (const library of [...libraries].sort()) {
   const licence = await readFile(join(PACKAGE, "node_modules", library, "LICENSE"), "utf8");
   script += `/*! Includes ${library}:\n\n${licence.trim()}\n*/\n`;
 }
-await update("console/static/console.js", script, "console-script");
+await update("frontend/console/static/console.js", script, "console-script");

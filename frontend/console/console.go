@@ -1,0 +1,131 @@
+package console
+
+import (
+	"context"
+	"html/template"
+	"log/slog"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/klauspost/compress/gzhttp"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/doctor"
+)
+
+// API is the node's HTTP API, with what the console needs to sign people in.
+type API interface {
+	http.Handler
+	// SignIn returns the token of a new session for the holder of an API key's secret.
+	SignIn(ctx context.Context, secret string, lifetime time.Duration) (token string, err error)
+	// OpenSession returns the API key that a token stands for, and the API as that session
+	// may use it.
+	OpenSession(ctx context.Context, token string) (*assertion.APIKey, http.Handler, error)
+	// SignOut ends the session of a token, if there is one.
+	SignOut(ctx context.Context, token string) error
+	// ChargeOnce makes all reads under a context count as one against the limits.
+	ChargeOnce(ctx context.Context) context.Context
+	// HandOver makes a query under a context store its answer instead of sending it.
+	HandOver(ctx context.Context, into *v1.QueryResponse) context.Context
+}
+
+// Config is what a Console needs.
+type Config struct {
+	API API
+	// AuthEnabled says that the API demands keys, so visitors must sign in.
+	AuthEnabled bool
+	// Examine asks a member, which may be this node, for its report over the node port.
+	Examine func(ctx context.Context, node string) (*doctor.Report, error)
+	Logger  *slog.Logger
+	// TempDir is where uploaded files are unpacked; empty for the system's folder.
+	TempDir string
+}
+
+// Console is the http.Handler for / and everything below /console.
+type Console struct {
+	config    Config
+	templates map[string]*template.Template
+	handler   http.Handler
+	uploads   chan struct{} // a slot for each file that is being read
+}
+
+const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; " +
+	"connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
+
+// New makes a Console.
+func New(config Config) (*Console, error) {
+	templates, err := parseTemplates()
+	if err != nil {
+		return nil, err
+	}
+	c := &Console{config: config, templates: templates, uploads: make(chan struct{}, concurrentUploads)}
+	mux := http.NewServeMux()
+	for pattern, handler := range c.routes() {
+		mux.Handle(pattern, gzhttp.GzipHandler(handler))
+	}
+	for _, route := range scriptRoutes {
+		method, path, _ := strings.Cut(route, " ")
+		mux.Handle(method+" "+scriptAPI+path, http.StripPrefix(scriptAPI, http.HandlerFunc(c.forward)))
+	}
+	// Browsers add the cookie by themselves, so not even the origins that may use the API may post here.
+	protection := http.NewCrossOriginProtection()
+	protection.SetDenyHandler(c.public(refuse(http.StatusForbidden,
+		"The request came from another site, so nothing was changed. Open the console and try again there.")))
+	c.handler = protection.Handler(mux)
+	return c, nil
+}
+
+func (c *Console) routes() map[string]http.Handler {
+	return map[string]http.Handler{
+		"GET /{$}":                       c.page(findPage),
+		"GET /console/question":          c.page(questionPage),
+		"GET /console/receipt":           c.page(downloadReceipt),
+		"GET /console/work":              c.page(workPage),
+		"GET /console/entity":            c.page(entityPage),
+		"GET /console/predicate":         c.page(predicatePage),
+		"GET /console/claim/{hash}":      c.page(claimPage),
+		"GET /console/claim/{hash}/text": c.page(claimTextPage),
+		"GET /console/source/{hash}":     c.page(sourcePage),
+		"GET /console/agent/{hash}":      c.page(agentPage),
+		"GET /console/cluster":           c.page(c.clusterPage),
+		"GET /console/runbook/{name}":    c.page(runbookPage),
+		"GET /console/state":             c.page(statePage),
+		"GET /console/key":               c.page(keyPage),
+
+		"POST /console/settle":           c.action(settle),
+		"POST /console/keep":             c.action(keepDecision),
+		"POST /console/reopen":           c.action(reopen),
+		"POST /console/approve":          c.action(approve),
+		"POST /console/reject":           c.action(reject),
+		"POST /console/join":             c.action(joinNames),
+		"POST /console/separate":         c.action(separateNames),
+		"POST /console/describe":         c.action(describePredicate),
+		"POST /console/retract-source":   c.action(retractSource),
+		"POST /console/reinstate-source": c.action(reinstateSource),
+		"POST /console/dismiss":          c.action(dismissNames),
+		"POST /console/seen":             c.action(markSeen),
+
+		"GET /console/import":          c.page(importPage),
+		"POST /console/import":         c.upload(previewImport),
+		"POST /console/import/claims":  c.upload(downloadClaims),
+		"POST /console/import/refused": c.upload(downloadRefusals),
+
+		"GET /console/sign-in":       c.public(c.signInPage),
+		"POST /console/sign-in":      c.public(c.signIn),
+		"POST /console/sign-out":     c.public(c.signOut),
+		"GET /console/static/{name}": http.HandlerFunc(serveStatic),
+		"GET /console/{$}":           http.RedirectHandler("/", http.StatusSeeOther),
+		"/console/":                  c.public(refuse(http.StatusNotFound, "The console has no page at this address.")),
+	}
+}
+
+func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	header := w.Header()
+	header.Set("Content-Security-Policy", contentSecurityPolicy)
+	header.Set("X-Content-Type-Options", "nosniff")
+	header.Set("Referrer-Policy", "same-origin")
+	header.Set("Cache-Control", "no-store")
+	c.handler.ServeHTTP(w, r)
+}

@@ -1,0 +1,67 @@
+package console
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/guard/limits"
+)
+
+// refusal is an error of the console's own, in words for the visitor.
+type refusal struct {
+	status  int
+	message string
+}
+
+func (r *refusal) Error() string { return r.message }
+
+func badRequest(format string, args ...any) error {
+	return &refusal{http.StatusBadRequest, fmt.Sprintf(format, args...)}
+}
+
+func refuse(status int, message string) pageFunc {
+	return func(*visit) (*page, error) { return nil, &refusal{status, message} }
+}
+
+type problemView struct {
+	Status                        int
+	Detail, Fix, Field, RequestID string
+	Back                          string
+}
+
+func explain(err error) problemView {
+	if e, ok := errors.AsType[*client.Error](err); ok {
+		return problemView{Status: e.Status, Detail: e.Detail, Fix: e.Fix, Field: e.Field, RequestID: e.RequestID}
+	}
+	if e, ok := errors.AsType[*assertion.Error](err); ok {
+		return problemView{Status: http.StatusBadRequest, Detail: e.Detail, Fix: e.Fix, Field: e.Field}
+	}
+	if e, ok := errors.AsType[*limits.Refusal](err); ok {
+		return problemView{Status: http.StatusTooManyRequests, Detail: e.Detail, Fix: e.Fix}
+	}
+	if e, ok := errors.AsType[*refusal](err); ok {
+		return problemView{Status: e.status, Detail: e.message}
+	}
+	return problemView{Status: http.StatusServiceUnavailable, Detail: err.Error(), Fix: "try again in a moment, or on another node"}
+}
+
+func problemPage(v *visit, err error) *page {
+	view, title := explain(err), "That did not work"
+	switch view.Status {
+	case http.StatusNotFound:
+		title = "Not found"
+	case http.StatusGone:
+		title = "Erased"
+	case http.StatusForbidden:
+		title = "Not allowed"
+	case http.StatusServiceUnavailable:
+		title = "This node cannot answer now"
+	}
+	if v.r.Method == http.MethodPost {
+		view.Back = v.Here()
+	}
+	return &page{Template: "problem", Title: title, Status: view.Status, Data: view}
+}

@@ -1,0 +1,114 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"path"
+	"strings"
+	"time"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
+)
+
+const (
+	sessionCookie   = "stemedb_session"
+	sessionLifetime = 12 * time.Hour
+)
+
+// session returns the API key that a request is signed in as, nil if the node demands none,
+// and the API as that visitor may use it.
+func (c *Console) session(r *http.Request) (*assertion.APIKey, http.Handler, error) {
+	if !c.config.AuthEnabled {
+		return nil, c.config.API, nil
+	}
+	return c.config.API.OpenSession(r.Context(), cookie(r, sessionCookie))
+}
+
+// signedOut tells a missing or invalid key from a node that cannot check keys yet.
+func signedOut(err error) bool {
+	return errors.Is(err, auth.ErrNoSession) || errors.Is(err, auth.ErrUnknownKey) ||
+		errors.Is(err, auth.ErrRevokedKey) || errors.Is(err, auth.ErrExpiredKey)
+}
+
+type signInView struct{ Back, Problem string }
+
+func (c *Console) signInPage(v *visit) (*page, error) {
+	back := localAddress(v.Param("back"))
+	if !c.config.AuthEnabled {
+		return v.redirect(back)
+	}
+	return &page{Template: "sign-in", Title: "Sign in", Data: signInView{Back: back}}, nil
+}
+
+func (c *Console) signIn(v *visit) (*page, error) {
+	form, err := v.readForm()
+	if err != nil {
+		return nil, err
+	}
+	token, err := c.config.API.SignIn(v.ctx, strings.TrimSpace(form.Get("key")), sessionLifetime)
+	if signedOut(err) {
+		c.config.Logger.InfoContext(v.ctx, "a sign-in to the console was refused", "remote", v.r.RemoteAddr, "error", err)
+		view := signInView{Back: v.Here(), Problem: sentence(err.Error())}
+		return &page{Template: "sign-in", Title: "Sign in", Status: http.StatusForbidden, Data: view}, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	// Once its cookie is replaced, the visitor can no longer sign out of the previous session.
+	if previous := cookie(v.r, sessionCookie); previous != "" {
+		if err := c.config.API.SignOut(context.WithoutCancel(v.ctx), previous); err != nil {
+			c.config.Logger.WarnContext(v.ctx, "the session that a sign-in replaces could not be ended", "remote", v.r.RemoteAddr, "error", err)
+		}
+	}
+	v.setCookie(sessionCookie, token, sessionLifetime)
+	return v.redirect(v.Here())
+}
+
+// signOut keeps the cookie if the session could not be ended, so that the visitor can try again.
+func (c *Console) signOut(v *visit) (*page, error) {
+	// The session is to end even if the visitor closes the browser at once.
+	if err := c.config.API.SignOut(context.WithoutCancel(v.ctx), cookie(v.r, sessionCookie)); err != nil {
+		return nil, fmt.Errorf("you are not signed out yet: %w", err)
+	}
+	v.deleteCookie(sessionCookie)
+	return v.redirect("/console/sign-in")
+}
+
+// localAddress returns an address if it is one of the console, else that of the front page.
+func localAddress(address string) string {
+	u, err := url.Parse(address)
+	if err != nil || u.Scheme != "" || u.Host != "" || u.Path != path.Clean(u.Path) {
+		return "/"
+	}
+	if u.Path != "/" && !strings.HasPrefix(u.Path, "/console/") {
+		return "/"
+	}
+	return u.RequestURI()
+}
+
+func cookie(r *http.Request, name string) string {
+	if c, err := r.Cookie(name); err == nil {
+		return c.Value
+	}
+	return ""
+}
+
+// setCookie uses SameSite=Lax, so that a link from a colleague opens without signing in again.
+func (v *visit) setCookie(name, value string, lifetime time.Duration) {
+	http.SetCookie(v.w, &http.Cookie{
+		Name: name, Value: value, Path: "/", MaxAge: int(lifetime.Seconds()),
+		HttpOnly: true, SameSite: http.SameSiteLaxMode, Secure: v.encrypted(),
+	})
+}
+
+func (v *visit) deleteCookie(name string) { v.setCookie(name, "", -time.Second) }
+
+// encrypted reports whether the browser uses HTTPS, to this node or to a proxy in front of it.
+func (v *visit) encrypted() bool {
+	return v.r.TLS != nil || v.r.Header.Get("X-Forwarded-Proto") == "https" ||
+		strings.HasPrefix(v.r.Header.Get("Origin"), "https://")
+}

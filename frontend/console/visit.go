@@ -1,0 +1,200 @@
+package console
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"time"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/inprocess"
+)
+
+const (
+	// attempts rides out an election without keeping a person waiting for long.
+	attempts = 3
+	// pageTimeout leaves time to say what went wrong before the server cuts the connection.
+	pageTimeout = 40 * time.Second
+)
+
+// visit is one request by one person. Templates use its exported members.
+type visit struct {
+	w      http.ResponseWriter
+	r      *http.Request
+	ctx    context.Context
+	params url.Values
+	now    time.Time
+
+	server API
+	api    *client.Client // nil unless the visitor is let in
+	// Key is the visitor's API key, nil if the node demands none.
+	Key *assertion.APIKey
+	// Leaderless says that the page shows this node's own state, which may be behind.
+	Leaderless bool
+
+	caughtUp   bool
+	predicates map[string]v1.Predicate
+	units      map[string]string // by predicate
+	sources    map[assertion.Hash]string
+	agents     map[assertion.AgentID]*agent
+}
+
+// pageFunc builds a page. It returns neither page nor error if it has answered by itself.
+type pageFunc func(*visit) (*page, error)
+
+// public serves a page that needs no sign-in.
+func (c *Console) public(build pageFunc) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		v := &visit{
+			w: w, r: r, ctx: c.config.API.ChargeOnce(r.Context()), params: r.URL.Query(), now: time.Now(),
+			server:     c.config.API,
+			predicates: map[string]v1.Predicate{},
+			units:      map[string]string{},
+			sources:    map[assertion.Hash]string{},
+			agents:     map[assertion.AgentID]*agent{},
+		}
+		if r.Method != http.MethodPost {
+			ctx, cancel := context.WithTimeout(v.ctx, pageTimeout)
+			defer cancel()
+			v.ctx = ctx
+		}
+		p, err := build(v)
+		if err != nil {
+			p = problemPage(v, err)
+		}
+		if p != nil {
+			c.render(v, p)
+		}
+	})
+}
+
+// page serves a page to those who are signed in, and sends others to do so.
+func (c *Console) page(build pageFunc) http.Handler {
+	return c.public(func(v *visit) (*page, error) {
+		key, api, err := c.session(v.r)
+		if signedOut(err) {
+			return v.redirect(address("/console/sign-in", "back", v.Here()))
+		}
+		if err != nil {
+			return nil, err
+		}
+		v.Key = key
+		v.api, err = client.New([]string{inprocess.URL}, client.WithHTTPClient(inprocess.Client(api, v.r)), client.WithAttempts(attempts))
+		if err != nil {
+			return nil, err
+		}
+		health, err := v.api.Health(v.ctx, 0)
+		if err != nil {
+			return nil, err
+		}
+		v.Leaderless = health.Leader == ""
+		p, err := build(v)
+		if err == nil {
+			v.nameAgents()
+		}
+		return p, err
+	})
+}
+
+// consistency is linearizable for the first read of a page. That brings this node up to
+// date, so the following reads need not ask the leader.
+func (v *visit) consistency() client.Consistency {
+	if v.caughtUp || v.Leaderless {
+		return client.Consistency{Level: "local"}
+	}
+	v.caughtUp = true
+	return client.Consistency{}
+}
+
+// list is the query for up to limit entries, from the cursor in the page's address.
+func (v *visit) list(limit int) client.Query {
+	return client.Query{Limit: limit, Cursor: v.params.Get("cursor"), Consistency: v.consistency()}
+}
+
+// about is the query for up to limit values or claims of a question.
+func (v *visit) about(q question, limit int) client.Query {
+	return client.Query{
+		Subject: q.Subject, Predicate: q.Predicate, Limit: limit, NoAliases: v.Scoped(), Consistency: v.consistency(),
+	}
+}
+
+// largeQuery is api.Query without the cost of JSON, for up to v1.MaxLimit claims.
+func (v *visit) largeQuery(query client.Query) (*v1.QueryResponse, error) {
+	query.Limit = v1.MaxLimit
+	answer := new(v1.QueryResponse)
+	_, err := v.api.Query(v.server.HandOver(v.ctx, answer), query)
+	return answer, err
+}
+
+// hash is the full hash for the one in the page's path, which may be shortened.
+func (v *visit) hash(kind v1.HashKind) (assertion.Hash, error) {
+	return v.api.ExpandHash(v.ctx, kind, v.r.PathValue("hash"))
+}
+
+func (v *visit) redirect(to string) (*page, error) {
+	http.Redirect(v.w, v.r, to, http.StatusSeeOther)
+	return nil, nil
+}
+
+// SignedIn reports whether the visitor was let in, with a key or because none is needed.
+func (v *visit) SignedIn() bool { return v.api != nil }
+
+// Admin and Writer decide only which forms are shown; the API decides what is allowed.
+func (v *visit) Admin() bool { return v.Key == nil || v.Key.Role == assertion.RoleAdmin }
+
+func (v *visit) Writer() bool { return v.Admin() || v.Key.Role == assertion.RoleWrite }
+
+// Scoped reports whether the visitor's key is restricted to some subjects.
+func (v *visit) Scoped() bool { return v.Key != nil && v.Key.SubjectPrefix != "" }
+
+// scope is the subject pattern of a restricted key, "" for others.
+func (v *visit) scope() string {
+	if v.Scoped() {
+		return v.Key.SubjectPrefix + "*"
+	}
+	return ""
+}
+
+// Param is a parameter of the page's address.
+func (v *visit) Param(name string) string { return v.params.Get(name) }
+
+// Here is the address to come back to: the page's own, or that of the page a form was on.
+func (v *visit) Here() string {
+	if v.r.Method == http.MethodPost {
+		return localAddress(v.r.PostForm.Get("back"))
+	}
+	return v.r.URL.RequestURI()
+}
+
+// With is the page's address with parameters, given as names and values, replaced.
+func (v *visit) With(pairs ...string) string {
+	var all []string
+	for name := range v.params {
+		all = append(all, name, v.params.Get(name))
+	}
+	return address(v.r.URL.Path, append(all, pairs...)...)
+}
+
+// next is the address of the following page of a list, "" at its end.
+func (v *visit) next(cursor string) string {
+	if cursor == "" {
+		return ""
+	}
+	return v.With("cursor", cursor, "page", "")
+}
+
+// address adds parameters, given as names and values, to a path. Empty ones are left out.
+func address(path string, pairs ...string) string {
+	params := url.Values{}
+	for i := 0; i+1 < len(pairs); i += 2 {
+		if params.Del(pairs[i]); pairs[i+1] != "" {
+			params.Set(pairs[i], pairs[i+1])
+		}
+	}
+	if len(params) == 0 {
+		return path
+	}
+	return path + "?" + params.Encode()
+}

@@ -1,0 +1,156 @@
+package importer
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// Unsigned is a claim with the cell that it came from and the name of its source.
+type Unsigned struct {
+	Line   int                  `json:"line"`
+	Column string               `json:"column"`
+	Source string               `json:"source"`
+	Claim  *assertion.Assertion `json:"claim"`
+
+	field   field
+	typedBy *valueColumn
+	value   table.Value
+}
+
+// Value is the claim's object for a preview. Numbers are written as in JSON, where
+// a million has no exponent.
+func (u Unsigned) Value() string {
+	if number, err := json.Marshal(u.value.Number); err == nil && u.value.Type == table.Number {
+		return string(number)
+	}
+	return u.Claim.Object.String()
+}
+
+// MappedRow is a row with what the mapping makes of it.
+type MappedRow struct {
+	table.Row
+	Claims   []Unsigned
+	Refusals []Refusal
+	// Nulls counts cells without a value, Repeated claims that a later row makes too.
+	Nulls, Repeated int
+}
+
+func (p *Plan) mapRow(read table.Row) MappedRow {
+	row := MappedRow{Row: read}
+	if row.Problem != "" {
+		row.refuseRow("", row.Problem)
+		return row
+	}
+	shared, source := p.sharedParts(&row)
+	if len(row.Refusals) > 0 {
+		return row
+	}
+	for _, object := range p.objects {
+		column, cell := p.objectCell(read, object)
+		value, err := column.Read(cell)
+		if err != nil {
+			row.refuseCell(object, err.Error())
+			continue
+		}
+		if value.Type == "" {
+			row.Nulls++
+			continue
+		}
+		claim := shared
+		if claim.Object = column.object(value); p.mapper.mapping.ObjectColumn == "" {
+			claim.Predicate = object.name
+		}
+		if err = claim.Normalize(); err == nil {
+			err = claim.Validate()
+		}
+		switch invalid, _ := errors.AsType[*assertion.Error](err); {
+		case err == nil:
+			row.Claims = append(row.Claims, Unsigned{
+				Line: row.Line, Column: object.name, Source: source, Claim: &claim, field: object, typedBy: column, value: value,
+			})
+		case invalid != nil && invalid.Field == "subject":
+			row.refuseRow(p.subject.name, err.Error())
+			return row
+		case invalid != nil && invalid.Field == "predicate" && p.predicate.name != "":
+			row.refuseRow(p.predicate.name, err.Error())
+		default:
+			row.refuseCell(object, err.Error())
+		}
+	}
+	return row
+}
+
+// sharedParts reads what all claims of a row have in common, or refuses the row.
+func (p *Plan) sharedParts(row *MappedRow) (a assertion.Assertion, source string) {
+	m := p.mapper
+	a = assertion.Assertion{
+		Predicate: table.CleanName(m.mapping.Predicate), SourceClass: m.class, Confidence: m.mapping.Confidence, Timestamp: m.timestamp,
+	}
+	name := func(text string) (string, error) { return text, nil }
+	a.Subject = readField(row, p.subject, "", name)
+	source = readField(row, p.source, table.CleanName(m.mapping.Source), name)
+	if row.Cell(p.objects[0].index).Trimmed() != "" { // a row without a value needs no predicate
+		a.Predicate = readField(row, p.predicate, a.Predicate, name)
+	}
+	a.SourceClass = readField(row, p.class, a.SourceClass, parseClass)
+	a.Confidence = readField(row, p.confidence, a.Confidence, parseConfidence)
+	a.Timestamp = readField(row, p.timestamp, a.Timestamp, func(text string) (uint64, error) {
+		return m.parseTimestamp(text, p.dateFormat)
+	})
+	a.SourceHash = client.SourceHash(source)
+	return a, source
+}
+
+// readField parses a cell that a row cannot do without, or returns fixed if the
+// mapping has no such column.
+func readField[T any](row *MappedRow, f field, fixed T, parse func(string) (T, error)) T {
+	if f.name == "" || len(row.Refusals) > 0 {
+		return fixed
+	}
+	cell := row.Cell(f.index)
+	switch text := table.CleanName(cell.Text); {
+	case cell.Problem != "":
+		row.refuseRow(f.name, cell.Problem)
+	case cell.Kind == table.Absent && row.Raw != "":
+		row.refuseRow(f.name, fmt.Sprintf("there is no column %s in this row", table.Quote(f.name)))
+	case text == "" || text == table.SQLNull:
+		row.refuseRow(f.name, "it is empty, and the row's claims need it")
+	default:
+		value, err := parse(text)
+		if err != nil {
+			row.refuseRow(f.name, err.Error())
+		}
+		return value
+	}
+	return fixed
+}
+
+// objectCell returns a cell after the null pattern and the normalisations, with
+// the column that types it.
+func (p *Plan) objectCell(row table.Row, object field) (*valueColumn, table.Cell) {
+	name := object.name
+	if p.predicate.name != "" {
+		name = table.CleanName(row.Cell(p.predicate.index).Text)
+	}
+	column, cell := p.columns.named(name), row.Cell(object.index)
+	text := cell.Trimmed()
+	if text == "" || slices.Contains(column.Missing, text) {
+		return column, cell
+	}
+	if p.mapper.null != nil && p.mapper.null.MatchString(text) {
+		return column, table.Cell{}
+	}
+	for _, r := range p.mapper.rules {
+		text = r.apply(text)
+	}
+	if text != cell.Trimmed() {
+		cell.Text, cell.Kind = text, table.Untyped
+	}
+	return column, cell
+}

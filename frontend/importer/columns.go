@@ -1,0 +1,95 @@
+package importer
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// maxValueColumns bounds how many predicates of a long table get a type of their own.
+const maxValueColumns = 10_000
+
+// valueColumn is a set of cells that share a type: a column of a wide table, or
+// the rows with one predicate in a long table.
+type valueColumn struct {
+	table.Column
+	reference bool
+	counts    map[table.Type]int // of the claims, for the report
+}
+
+func (c *valueColumn) object(v table.Value) assertion.ObjectValue {
+	switch {
+	case v.Type == table.Number:
+		return assertion.Number(v.Number)
+	case v.Type == table.Boolean:
+		return assertion.Boolean(v.Boolean)
+	case c.reference:
+		return assertion.Reference(v.Text)
+	}
+	return assertion.Text(v.Text)
+}
+
+// valueColumns creates columns as their names turn up.
+type valueColumns struct {
+	mapping *Mapping
+	byName  map[string]*valueColumn
+	inOrder []*valueColumn
+}
+
+func newValueColumns(m *Mapping) *valueColumns {
+	return &valueColumns{mapping: m, byName: map[string]*valueColumn{}}
+}
+
+func (v *valueColumns) named(name string) *valueColumn {
+	if c := v.byName[name]; c != nil {
+		return c
+	}
+	m := v.mapping
+	if _, own := m.Columns[name]; !own && m.ObjectColumn != "" && name != m.ObjectColumn &&
+		(len(v.byName) >= maxValueColumns || len(name) > assertion.MaxNameBytes) {
+		return v.named(m.ObjectColumn)
+	}
+	o := m.columnDefaults()
+	for _, more := range []ColumnOptions{m.optionsOf(m.ObjectColumn), m.optionsOf(m.Predicate), m.optionsOf(name)} {
+		o.ObjectType, o.DecimalMark = cmp.Or(more.ObjectType, o.ObjectType), cmp.Or(more.DecimalMark, o.DecimalMark)
+		if more.Missing != nil {
+			o.Missing = more.Missing
+		}
+	}
+	c := &valueColumn{
+		Column: table.Column{
+			Name: strings.Clone(name), Type: objectTypes[o.ObjectType], DecimalMark: decimalMarks[o.DecimalMark], Missing: o.Missing,
+		},
+		reference: o.ObjectType == referenceType,
+		counts:    map[table.Type]int{},
+	}
+	v.byName[c.Name], v.inOrder = c, append(v.inOrder, c)
+	return c
+}
+
+// optionsOf returns what the mapping says about one column or predicate.
+func (m *Mapping) optionsOf(name string) ColumnOptions {
+	if o, ok := m.Columns[name]; ok || name == "" {
+		return o
+	}
+	for _, key := range slices.Sorted(maps.Keys(m.Columns)) {
+		if sameName(key, name) && !slices.Contains(m.ValueColumns, key) || table.CleanName(key) == name {
+			return m.Columns[key]
+		}
+	}
+	return ColumnOptions{}
+}
+
+func sameName(a, b string) bool { return strings.EqualFold(table.CleanName(a), table.CleanName(b)) }
+
+// unknownOptions returns the keys of Columns that are none of the given names.
+func (m *Mapping) unknownOptions(names []string) []string {
+	names = slices.Concat(names, []string{m.ObjectColumn, m.Predicate})
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(m.Columns)), func(key string) bool {
+		return slices.ContainsFunc(names, func(name string) bool { return sameName(key, name) })
+	})
+}

@@ -1,0 +1,19 @@
+// Package importer turns the rows of a table into signed claims and sends them
+// to a cluster. It also imports exports, whose records are signed already (Signed).
+//
+// NewPlan reads the whole table by a Mapping and reports what it understood. Run
+// then signs and sends the plan's claims; Plan.Each hands them to another signer.
+// Package table does the reading of files.
+//
+// Invariants
+//   - Nothing is sent before the whole input has been read without ambiguity.
+//   - A file and a mapping always give the same claims, so importing again adds nothing.
+//   - Claims with the same question, source and time reach the log in the order of
+//     their rows, so the last row counts.
+//   - A bad cell costs that cell and a bad row that row. A fault of the file, the
+//     keyring or the cluster stops the import.
+//   - An import is resumable: a state file keeps how many rows were answered without
+//     a gap, and what they were; rows are skipped only if they are those.
+//
+// It never makes up a part of a claim that neither the row nor the mapping gives.
+package importer

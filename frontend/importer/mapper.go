@@ -1,0 +1,141 @@
+package importer
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+	_ "time/tzdata" // for machines and images without a zone database
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// Mapper is a mapping that has been checked and compiled.
+type Mapper struct {
+	mapping   Mapping
+	null      *regexp.Regexp
+	rules     []rule
+	class     assertion.SourceClass
+	zone      *time.Location
+	timestamp uint64
+}
+
+// NewMapper checks a mapping. The error says which part is missing or wrong.
+func NewMapper(m Mapping) (*Mapper, error) {
+	err := m.validate()
+	if err != nil {
+		return nil, err
+	}
+	c := &Mapper{mapping: m}
+	if m.NullPattern != "" {
+		if c.null, err = regexp.Compile(m.NullPattern); err != nil {
+			return nil, fmt.Errorf("null pattern: %w", err)
+		}
+	}
+	for _, text := range m.Normalize {
+		r, err := parseRule(text)
+		if err != nil {
+			return nil, err
+		}
+		c.rules = append(c.rules, r)
+	}
+	if c.class, err = parseClass(cmp.Or(m.SourceClass, "Anecdotal")); err != nil {
+		return nil, err
+	}
+	if c.zone, err = time.LoadLocation(m.Timezone); err != nil {
+		return nil, fmt.Errorf("--timezone %q is unknown: use a name such as UTC or Europe/Berlin", m.Timezone)
+	}
+	if m.Timestamp != "" {
+		if c.timestamp, err = c.fixedTimestamp(); err != nil {
+			return nil, fmt.Errorf("--timestamp: %w", err)
+		}
+	}
+	return c, nil
+}
+
+// fixedTimestamp reads the time for all rows. As in every other flag, a number
+// that is not a date counts as unix seconds.
+func (c *Mapper) fixedTimestamp() (uint64, error) {
+	text := strings.TrimSpace(c.mapping.Timestamp)
+	var survey table.DateSurvey
+	survey.Add(1, text)
+	detected, _ := survey.Format() // if it is ambiguous, parsing fails below
+	timestamp, err := c.parseTimestamp(text, cmp.Or(c.mapping.DateFormat, detected))
+	if seconds, notSeconds := strconv.ParseUint(text, 10, 64); err != nil && notSeconds == nil {
+		return seconds, nil
+	}
+	return timestamp, err
+}
+
+func (c *Mapper) parseTimestamp(text string, format table.DateFormat) (uint64, error) {
+	moment, err := table.ParseTime(text, format, c.zone)
+	if err != nil {
+		return 0, err
+	}
+	if moment.Unix() < 0 {
+		return 0, fmt.Errorf("%s is before 1970, the earliest time of a claim", table.Quote(text))
+	}
+	return uint64(moment.Unix()), nil
+}
+
+// parseClass reads a source class in any letter case.
+func parseClass(text string) (assertion.SourceClass, error) {
+	for class := assertion.Regulatory; class <= assertion.Anecdotal; class++ {
+		if strings.EqualFold(text, class.String()) {
+			return class, nil
+		}
+	}
+	switch strings.ToLower(text) {
+	case "peerreviewed", "peer reviewed", "peer-reviewed":
+		text = "PeerReviewed"
+	}
+	return assertion.ParseSourceClass(text)
+}
+
+// parseConfidence reads 0.9, 0,9 or 90%. Up to 1, a comma can only be a decimal mark.
+func parseConfidence(text string) (float64, error) {
+	number := strings.Replace(text, ",", ".", 1)
+	if percent, ok := strings.CutSuffix(number, "%"); ok {
+		number = strings.TrimSpace(percent) + "e-2"
+	}
+	if confidence, err := strconv.ParseFloat(number, 64); err == nil && confidence >= 0 && confidence <= 1 {
+		return confidence, nil
+	}
+	return 0, fmt.Errorf("%s is not a confidence: write a number from 0 to 1", table.Quote(text))
+}
+
+// rule is a compiled normalisation.
+type rule struct {
+	pattern  *regexp.Regexp
+	template string
+}
+
+// parseRule splits PATTERN=TEMPLATE at the last '=' that leaves a valid
+// pattern.
+func parseRule(text string) (rule, error) {
+	pattern, template := text, ""
+	if at := strings.LastIndexByte(text, '='); at > 0 {
+		if _, err := regexp.Compile(text[:at]); err == nil {
+			pattern, template = text[:at], text[at+1:]
+		}
+	}
+	re, err := regexp.Compile(pattern)
+	if err != nil {
+		return rule{}, fmt.Errorf("normalisation %q: %w", text, err)
+	}
+	if template == "" {
+		template = "${0}"
+	}
+	return rule{re, template}, nil
+}
+
+func (r rule) apply(value string) string {
+	match := r.pattern.FindStringSubmatchIndex(value)
+	if match == nil {
+		return value
+	}
+	return string(r.pattern.ExpandString(nil, r.template, value, match))
+}

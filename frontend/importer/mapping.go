@@ -1,0 +1,153 @@
+package importer
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// Mapping says which column becomes what. A part that does not vary is given
+// itself instead of a column.
+type Mapping struct {
+	// SubjectColumn holds the subject.
+	SubjectColumn string `yaml:"subject_column,omitempty"`
+	// ValueColumns become one claim each: the predicate is the column's name,
+	// the object its value.
+	ValueColumns []string `yaml:"value_columns,omitempty"`
+	// PredicateColumn or Predicate with ObjectColumn make one claim a row
+	// instead.
+	PredicateColumn string `yaml:"predicate_column,omitempty"`
+	Predicate       string `yaml:"predicate,omitempty"`
+	ObjectColumn    string `yaml:"object_column,omitempty"`
+	// SourceColumn or Source names the source, which signs and whose BLAKE3
+	// hash is the source_hash.
+	SourceColumn string `yaml:"source_column,omitempty"`
+	Source       string `yaml:"source,omitempty"`
+	// SourceClassColumn or SourceClass.
+	SourceClassColumn string `yaml:"source_class_column,omitempty"`
+	SourceClass       string `yaml:"source_class,omitempty"`
+	// ConfidenceColumn or Confidence, 0 to 1.
+	ConfidenceColumn string  `yaml:"confidence_column,omitempty"`
+	Confidence       float64 `yaml:"confidence"`
+	// TimestampColumn or Timestamp: a date, with or without a time of day.
+	TimestampColumn string `yaml:"timestamp_column,omitempty"`
+	Timestamp       string `yaml:"timestamp,omitempty"`
+	// ObjectType is text, number, boolean, reference or auto.
+	ObjectType string `yaml:"object_type,omitempty"`
+	// NullPattern matches values that say nothing; empty ones never do.
+	NullPattern string `yaml:"null_pattern,omitempty"`
+	// Normalize rewrites values: PATTERN or PATTERN=TEMPLATE. The first match of
+	// the pattern in a value is expanded by the template, which replaces the whole
+	// value; without a template the match itself does. A value without a match
+	// stays.
+	Normalize []string `yaml:"normalize,omitempty"`
+
+	// The JSON form of a mapping identifies an import in its state file. The fields
+	// below are left out when unset, so that older state files stay valid.
+
+	// DecimalMark is point or comma; empty to detect it.
+	DecimalMark string `yaml:"decimal_mark,omitempty" json:",omitzero"`
+	// Missing are whole cells that stand for no value; nil to detect them.
+	Missing []string `yaml:"missing,omitempty" json:",omitzero"`
+	// Columns override the type, decimal mark and missing marks by column, or by
+	// predicate if there is a predicate column.
+	Columns map[string]ColumnOptions `yaml:"columns,omitempty" json:",omitempty"`
+	// DateFormat and Timezone say how to read timestamps; empty to detect the
+	// format and assume UTC.
+	DateFormat table.DateFormat `yaml:"date_format,omitempty" json:",omitzero"`
+	Timezone   string           `yaml:"timezone,omitempty" json:",omitzero"`
+	// File says how to read the file.
+	File table.Options `yaml:",inline" json:"-"`
+}
+
+// ColumnOptions are the fields of a Mapping that can differ between columns.
+type ColumnOptions struct {
+	ObjectType  string   `yaml:"object_type,omitempty"`
+	DecimalMark string   `yaml:"decimal_mark,omitempty"`
+	Missing     []string `yaml:"missing,omitempty"`
+}
+
+const referenceType = "reference"
+
+var (
+	objectTypes = map[string]table.Type{
+		"": table.Text, "text": table.Text, referenceType: table.Text,
+		"number": table.Number, "boolean": table.Boolean, "auto": table.Auto,
+	}
+	decimalMarks = map[string]string{"": "", "point": ".", ".": ".", "comma": ",", ",": ","}
+)
+
+// LoadMapping reads a mapping from a YAML file. Unknown keys are errors.
+func LoadMapping(path string) (Mapping, error) {
+	m := Mapping{Confidence: 1}
+	f, err := os.Open(path)
+	if err != nil {
+		return m, fmt.Errorf("read the mapping: %w", err)
+	}
+	defer f.Close()
+	d := yaml.NewDecoder(f)
+	d.KnownFields(true)
+	if err := d.Decode(&m); err != nil {
+		return m, fmt.Errorf("%s: %w", path, err)
+	}
+	return m, nil
+}
+
+func (m *Mapping) validate() error {
+	switch {
+	case m.SubjectColumn == "":
+		return errors.New("the mapping names no subject column: add --subject-column")
+	case len(m.ValueColumns) == 0 && m.ObjectColumn == "":
+		return errors.New("the mapping names neither value columns nor an object column: add --value-columns or --object-column")
+	case len(m.ValueColumns) > 0 && m.ObjectColumn != "":
+		return errors.New("the mapping names both value columns and an object column")
+	case m.ObjectColumn != "" && m.PredicateColumn == "" && m.Predicate == "":
+		return errors.New("an object column needs a predicate column, or a predicate for all")
+	case m.SourceColumn == "" && table.CleanName(m.Source) == "":
+		return errors.New("the mapping names neither a source column nor a source for all: add --source-column or --source")
+	case m.TimestampColumn == "" && m.Timestamp == "":
+		return errors.New("the mapping names neither a timestamp column nor a timestamp for all: without one the claims would differ at each import")
+	case m.ConfidenceColumn == "" && !(m.Confidence >= 0 && m.Confidence <= 1):
+		return fmt.Errorf("--confidence %v is not between 0 and 1", m.Confidence)
+	case m.DateFormat != "" && !slices.Contains(table.DateFormats(), m.DateFormat):
+		return fmt.Errorf("--date-format %q: use one of %v", m.DateFormat, table.DateFormats())
+	}
+	for _, o := range append(slices.Collect(maps.Values(m.Columns)), m.columnDefaults()) {
+		if _, ok := objectTypes[o.ObjectType]; !ok {
+			return fmt.Errorf("object type %q: text, number, boolean, reference or auto", o.ObjectType)
+		}
+		if _, ok := decimalMarks[o.DecimalMark]; !ok {
+			return fmt.Errorf("decimal mark %q: point or comma", o.DecimalMark)
+		}
+	}
+	if unknown := m.unknownOptions(m.ValueColumns); len(unknown) > 0 && m.PredicateColumn == "" {
+		return fmt.Errorf("there are options for %s, but the value columns are %s", table.List(unknown), table.List(m.objectColumns()))
+	}
+	return m.File.Validate()
+}
+
+func (m *Mapping) columnDefaults() ColumnOptions {
+	return ColumnOptions{ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing}
+}
+
+// objectColumns are the columns whose cells become the objects of claims.
+func (m *Mapping) objectColumns() []string {
+	if m.ObjectColumn != "" {
+		return []string{m.ObjectColumn}
+	}
+	return m.ValueColumns
+}
+
+// usedColumns are all columns that the mapping names.
+func (m *Mapping) usedColumns() []string {
+	all := slices.Concat(m.objectColumns(), []string{
+		m.SubjectColumn, m.PredicateColumn, m.SourceColumn, m.SourceClassColumn, m.ConfidenceColumn, m.TimestampColumn,
+	})
+	return slices.DeleteFunc(all, func(name string) bool { return name == "" })
+}

@@ -1,0 +1,101 @@
+package importer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+const (
+	minRequestBytes   = 2 << 10
+	firstRequestBytes = 16 << 10
+	maxRequestBytes   = 1 << 20
+	// targetLatency leaves a wide margin to the 30 s in which a node wants a whole request.
+	targetLatency = 4 * time.Second
+	// Requests shrink only beyond slowLatency: smaller ones do not help against a rate limit.
+	slowLatency = 10 * time.Second
+	// giveUpAfter is when a request is cut into smaller ones instead of repeated as it is.
+	giveUpAfter = 45 * time.Second
+)
+
+// pacer sizes requests to the line, like TCP's slow start: they begin small, grow
+// while answers come quickly, and shrink when they do not. It is safe for
+// concurrent use.
+type pacer struct {
+	to    Sender
+	bytes atomic.Int64
+}
+
+func newPacer(to Sender) *pacer {
+	p := &pacer{to: to}
+	p.setBudget(firstRequestBytes)
+	return p
+}
+
+// budget is the size that a request should have at present.
+func (p *pacer) budget() int { return int(p.bytes.Load()) }
+
+func (p *pacer) setBudget(bytes int) {
+	p.bytes.Store(int64(min(max(bytes, minRequestBytes), maxRequestBytes)))
+}
+
+// wireSize estimates the JSON of a signed claim.
+func wireSize(a *assertion.Assertion) int {
+	const fixedFields, vectorComponent = 500, 12
+	return fixedFields + len(a.Subject) + len(a.Predicate) + len(a.Object.String()) +
+		len(a.SourceMetadata) + vectorComponent*len(a.Vector)
+}
+
+// send stores claims in their order and returns one result for each.
+func (p *pacer) send(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (
+	results []v1.BatchResult, err error,
+) {
+	for len(claims) > 0 {
+		n, size := 0, 0
+		// Some slack, so that a batch just over the budget leaves no tiny remainder.
+		for limit := p.budget() * 3 / 2; n < len(claims) && size < limit; n++ {
+			size += wireSize(claims[n])
+		}
+		began := time.Now()
+		answer, tooSlow, err := p.request(ctx, claims[:n], sources)
+		switch {
+		case tooSlow:
+			p.setBudget(min(size, p.budget()) / 8)
+			continue
+		case err != nil:
+			return nil, err
+		case len(answer.Results) != n:
+			return nil, fmt.Errorf("%d results for %d claims", len(answer.Results), n)
+		}
+		p.learn(size, time.Since(began))
+		results, claims = append(results, answer.Results...), claims[n:]
+	}
+	return results, nil
+}
+
+func (p *pacer) request(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (
+	answer *v1.BatchResponse, tooSlow bool, err error,
+) {
+	if len(claims) == 1 || p.budget() == minRequestBytes { // it cannot get smaller
+		answer, err = p.to.AssertBatchWithSources(ctx, claims, sources)
+		return answer, false, err
+	}
+	bounded, cancel := context.WithTimeout(ctx, giveUpAfter)
+	defer cancel()
+	answer, err = p.to.AssertBatchWithSources(bounded, claims, sources)
+	tooSlow = err != nil && ctx.Err() == nil && (bounded.Err() != nil || errors.Is(err, client.Code(v1.CodeBodyUnreadable)))
+	return answer, tooSlow, err
+}
+
+func (p *pacer) learn(size int, took time.Duration) {
+	fitting := int(float64(size) * min(targetLatency.Seconds()/took.Seconds(), 2))
+	if took > slowLatency || fitting > p.budget() {
+		p.setBudget(fitting)
+	}
+}

@@ -1,0 +1,188 @@
+package importer
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/stemedb/stemedb/frontend/importer/spill"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// A plan shows this much of its outcome.
+const (
+	previewClaims   = 10
+	previewRefusals = 20
+)
+
+// Plan is a table that has been read in full and can be imported. It is not safe
+// for concurrent use.
+type Plan struct {
+	// Understood says in a few lines how the table is read.
+	Understood []string `json:"understood"`
+	Rows       int      `json:"rows"`
+	Claims     int      `json:"claims"`
+	Nulls      int      `json:"nulls"`
+	// Refused counts the rows and cells that cannot become claims.
+	Refused       int        `json:"refused"`
+	FirstClaims   []Unsigned `json:"first_claims"`
+	FirstRefusals []Refusal  `json:"first_refusals"`
+
+	mapper *Mapper
+	table  *table.Table
+
+	subject, predicate, source, class, confidence, timestamp field
+
+	objects    []field
+	columns    *valueColumns
+	dateFormat table.DateFormat
+	// repeated has a bit for each claim, set if the same claim comes again later.
+	repeated         []byte
+	earliest, latest uint64
+}
+
+// field is a column that the mapping names. Without a name it is not in use.
+type field struct {
+	name  string
+	index int
+}
+
+// NewPlan reads a whole file, which must stay open while the plan is used. It
+// fails if the file does not fit the mapping, or can be read in more than one way.
+func NewPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, error) {
+	m := &mapper.mapping
+	t, err := table.Open(ctx, file, m.File, m.usedColumns())
+	if err != nil {
+		return nil, err
+	}
+	locate := func(name string) field {
+		if name == "" {
+			return field{index: -1}
+		}
+		index, _ := t.Index(name) // Open has found it
+		return field{table.CleanName(name), index}
+	}
+	p := &Plan{
+		mapper: mapper, table: t, columns: newValueColumns(m), dateFormat: m.DateFormat,
+		subject: locate(m.SubjectColumn), source: locate(m.SourceColumn), class: locate(m.SourceClassColumn),
+		confidence: locate(m.ConfidenceColumn), timestamp: locate(m.TimestampColumn), predicate: locate(""),
+		FirstClaims: []Unsigned{}, FirstRefusals: []Refusal{},
+	}
+	if m.ObjectColumn != "" {
+		p.predicate = locate(m.PredicateColumn)
+	}
+	for _, name := range m.objectColumns() {
+		p.objects = append(p.objects, locate(name))
+	}
+	if err := p.infer(ctx); err != nil {
+		return nil, err
+	}
+	if err := p.rehearse(ctx, file.TempDir); err != nil {
+		return nil, err
+	}
+	p.Understood = p.report()
+	return p, nil
+}
+
+// infer settles the types of the columns and the format of the dates.
+func (p *Plan) infer(ctx context.Context) error {
+	var dates table.DateSurvey
+	detectDates := p.timestamp.name != "" && p.dateFormat == ""
+	err := p.table.InferColumns(ctx, func(row table.Row, to func(*table.Column, table.Cell)) {
+		if row.Problem != "" || row.Cell(p.subject.index).Trimmed() == "" {
+			return // a row of units or a footnote says nothing about the columns
+		}
+		if detectDates {
+			dates.Add(row.Line, row.Cell(p.timestamp.index).Trimmed())
+		}
+		for _, object := range p.objects {
+			column, cell := p.objectCell(row, object)
+			to(&column.Column, cell)
+		}
+	})
+	if err == nil && detectDates {
+		if p.dateFormat, err = dates.Format(); err != nil {
+			err = fmt.Errorf("column %s: %w", table.Name(p.timestamp.name), err)
+		}
+	}
+	return err
+}
+
+// rehearse makes all claims once, to count them and to find those that occur twice.
+// Only the last occurrence is sent: of the values A, B, A the cluster would ignore
+// the second A as known, and B would count.
+func (p *Plan) rehearse(ctx context.Context, tempDir string) error {
+	hashes := spill.New(tempDir)
+	defer hashes.Close()
+	err := p.table.Each(ctx, func(read table.Row) error {
+		row := p.mapRow(read)
+		p.Rows++
+		p.Nulls += row.Nulls
+		p.Refused += len(row.Refusals)
+		p.FirstRefusals = appendUpTo(previewRefusals, p.FirstRefusals, row.Refusals)
+		p.FirstClaims = appendUpTo(previewClaims, p.FirstClaims, row.Claims)
+		for _, u := range row.Claims {
+			if p.latest = max(p.latest, u.Claim.Timestamp); p.Claims == 0 || u.Claim.Timestamp < p.earliest {
+				p.earliest = u.Claim.Timestamp
+			}
+			hash := u.Claim.ContentHash()
+			if err := hashes.Add(hash[:16], binary.AppendUvarint(nil, uint64(p.Claims))); err != nil {
+				return err
+			}
+			p.Claims++
+			u.typedBy.counts[u.value.Type]++
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	p.repeated = make([]byte, p.Claims/8+1)
+	return hashes.Repeats(ctx, func(_, previous, _ string) {
+		n, _ := binary.Uvarint([]byte(previous))
+		p.repeated[n/8] |= 1 << (n % 8)
+	})
+}
+
+func appendUpTo[T any](limit int, list, more []T) []T {
+	return append(list, more[:min(len(more), limit-len(list))]...)
+}
+
+var errChanged = errors.New("the file changed while it was being imported: import it again")
+
+// Each calls visit with what each row gives. Claims must be stored in this order.
+func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
+	n := 0
+	err := p.table.Each(ctx, func(read table.Row) error {
+		row := p.mapRow(read)
+		if n+len(row.Claims) > p.Claims {
+			return errChanged
+		}
+		all := row.Claims
+		row.Claims = all[:0]
+		for _, u := range all {
+			if p.repeated[n/8]&(1<<(n%8)) != 0 {
+				row.Repeated++
+			} else {
+				row.Claims = append(row.Claims, u)
+			}
+			n++
+		}
+		return visit(row)
+	})
+	if err == nil && n != p.Claims {
+		return errChanged
+	}
+	return err
+}
+
+// sharedFields are the columns that all claims of a row draw on.
+func (p *Plan) sharedFields() []field {
+	return []field{p.subject, p.predicate, p.source, p.class, p.confidence, p.timestamp}
+}
+
+func hasColumn(fields []field, index int) bool {
+	return slices.ContainsFunc(fields, func(f field) bool { return f.index == index })
+}

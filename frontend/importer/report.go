@@ -1,0 +1,90 @@
+package importer
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+const reportedColumns = 30
+
+// report describes how the table is read, one subject to a line.
+func (p *Plan) report() []string {
+	lines := []string{p.table.Layout() + ", " + table.Count(p.Rows, "row")}
+	lines = slices.Concat(lines, p.reportValues(), p.reportHeader(), p.table.Notes())
+	if null := p.mapper.null; null != nil && null.String() == regexp.QuoteMeta(null.String()) {
+		lines = append(lines, fmt.Sprintf("--null-pattern %s also drops values that only contain it; "+
+			"--missing %[1]s drops that value alone", table.Quote(null.String())))
+	}
+	switch {
+	case p.timestamp.name == "":
+		lines = append(lines, "time of all claims: "+formatTime(p.mapper.timestamp))
+	case p.Claims > 0:
+		line := fmt.Sprintf("%s: times from %s to %s; %s where no zone is given",
+			table.Name(p.timestamp.name), formatTime(p.earliest), formatTime(p.latest), p.mapper.zone)
+		if p.dateFormat != "" {
+			line += "; date format " + string(p.dateFormat)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+func (p *Plan) reportValues() (lines []string) {
+	columns := slices.Clone(p.columns.inOrder)
+	if len(columns) > reportedColumns { // those with most to explain must not be cut off
+		slices.SortStableFunc(columns, func(a, b *valueColumn) int { return len(b.Remarks()) - len(a.Remarks()) })
+	}
+	for i, c := range columns {
+		if i == reportedColumns {
+			lines = append(lines, "and "+table.Count(len(columns)-i, "more predicate"))
+			break
+		}
+		var counts []string
+		for _, kind := range slices.Sorted(maps.Keys(c.counts)) {
+			noun := string(kind)
+			if c.reference {
+				noun = referenceType
+			}
+			counts = append(counts, table.Count(c.counts[kind], noun))
+		}
+		parts := append([]string{cmp.Or(strings.Join(counts, ", "), "no values")}, c.Remarks()...)
+		lines = append(lines, table.Name(c.Name)+": "+strings.Join(parts, "; "))
+	}
+	if unknown := p.mapper.mapping.unknownOptions(slices.Collect(maps.Keys(p.columns.byName))); len(unknown) > 0 {
+		lines = append(lines, "options that apply to no row: "+table.List(unknown))
+	}
+	return lines
+}
+
+func (p *Plan) reportHeader() (lines []string) {
+	fields := append(p.sharedFields(), p.objects...)
+	var renamed, unused []string
+	for _, f := range fields {
+		if f.name != "" && f.name != table.CleanName(p.table.Columns[f.index]) {
+			renamed = append(renamed, table.Quote(p.table.Columns[f.index])+" as "+table.Name(f.name))
+		}
+	}
+	for i, name := range p.table.Columns {
+		if name = table.CleanName(name); name != "" && !hasColumn(fields, i) {
+			unused = append(unused, name)
+		}
+	}
+	if len(renamed) > 0 {
+		lines = append(lines, "columns matched: "+strings.Join(renamed, ", "))
+	}
+	if len(unused) > 0 {
+		lines = append(lines, "columns not used: "+table.List(unused))
+	}
+	return lines
+}
+
+func formatTime(seconds uint64) string {
+	return time.Unix(int64(seconds), 0).UTC().Format(time.RFC3339)
+}

@@ -1,0 +1,249 @@
+package importer
+
+import (
+	"context"
+	"fmt"
+	"sync"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+// Sender is what an import needs of a client.
+type Sender interface {
+	AssertBatchWithSources(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (*v1.BatchResponse, error)
+}
+
+// Options control a run.
+type Options struct {
+	BatchSize int // most claims in a request, 1 to 1000
+	Workers   int // requests in flight
+	// StatePath, if set, is where the rows that are done are kept, and from where
+	// they are skipped when the same input is imported by the same mapping again.
+	// More rows may follow by then; other rows are an error.
+	StatePath string
+	// Progress, if set, hears of each acknowledged batch.
+	Progress func(Summary)
+	// Refused, if set, hears of each row or cell that was not taken, in the order
+	// of the rows; its error stops the import. Calls of the two never overlap.
+	Refused func(Refusal) error
+}
+
+// Summary counts what an import did.
+type Summary struct {
+	Rows     int `json:"rows"`
+	Skipped  int `json:"skipped_rows"` // done by an earlier run
+	Nulls    int `json:"nulls"`        // values that say nothing
+	Claims   int `json:"claims"`
+	Created  int `json:"created"`
+	Exists   int `json:"exists"`
+	Cosigned int `json:"cosigned"`
+	// Quarantined claims are stored and wait for a review.
+	Quarantined int `json:"quarantined"`
+	Refused     int `json:"refused"` // rows and cells
+}
+
+// A batch also ends at these sizes, which bound rows that give few claims or none.
+const (
+	maxBatchRows     = 2000
+	maxBatchRowBytes = 1 << 20
+)
+
+// batch is some consecutive rows.
+type batch struct {
+	rows                         []MappedRow
+	claims, claimBytes, rowBytes int
+	slots                        map[slot]bool
+	through                      mark
+
+	done    chan struct{} // closed once results and err are set
+	results []v1.BatchResult
+	err     error
+}
+
+// slot is what claims have in common if their order in the log decides between them.
+type slot struct {
+	subject, predicate, source string
+	timestamp                  uint64
+}
+
+func newBatch() *batch { return &batch{slots: map[slot]bool{}, done: make(chan struct{})} }
+
+func (b *batch) add(row MappedRow) {
+	const bytesPerCell = 40
+	b.rows = append(b.rows, row)
+	b.rowBytes += len(row.Raw)
+	for _, cell := range row.Cells {
+		b.rowBytes += bytesPerCell + len(cell.Text)
+	}
+	for _, u := range row.Claims {
+		b.claims++
+		b.claimBytes += wireSize(u.Claim)
+		b.slots[slot{u.Claim.Subject, u.Claim.Predicate, u.Source, u.Claim.Timestamp}] = true
+	}
+}
+
+func (b *batch) sharesSlot(other *batch) bool {
+	for s := range b.slots {
+		if other.slots[s] {
+			return true
+		}
+	}
+	return false
+}
+
+// Run signs and sends the claims of a plan. It returns when all are acknowledged,
+// or with the first error of the input, the keyring or the cluster.
+func Run(ctx context.Context, plan *Plan, keys *client.Keyring, to Sender, o Options) (Summary, error) {
+	state, err := openState(o.StatePath, plan.mapper.mapping)
+	if err != nil {
+		return Summary{}, err
+	}
+	r := &run{options: o, signers: newSigners(keys), paced: newPacer(to), state: state}
+	ctx, cancel := context.WithCancel(ctx)
+	defer r.senders.Wait()
+	defer cancel()
+	if err = r.read(ctx, plan); err == nil {
+		err = r.settle(len(r.inFlight))
+	}
+	return r.summary, err
+}
+
+// run is a sliding window of batches: they are sent concurrently and settled in order.
+type run struct {
+	options  Options
+	signers  *signers
+	paced    *pacer
+	state    *state
+	inFlight []*batch // the oldest first
+	senders  sync.WaitGroup
+	summary  Summary
+}
+
+func (r *run) read(ctx context.Context, plan *Plan) error {
+	earlier, position, b := mark{r.state.Rows, r.state.Input}, newCursor(plan.table), newBatch()
+	otherInput := fmt.Errorf("%s belongs to an import of another input: its first %d rows are not those of this one; "+
+		"remove the file to import from the beginning", r.options.StatePath, earlier.rows)
+	if plan.Rows < earlier.rows {
+		return otherInput
+	}
+	flush := func() error {
+		full := b
+		full.through, b = position.mark(), newBatch()
+		return r.start(ctx, full)
+	}
+	err := plan.Each(ctx, func(row MappedRow) error {
+		if position.advance(row.Row); position.rows <= earlier.rows {
+			if position.rows == earlier.rows && position.mark() != earlier {
+				return otherInput
+			}
+			r.summary.Rows++
+			r.summary.Skipped++
+			return nil
+		}
+		b.add(row)
+		if b.claims >= r.options.BatchSize || b.claimBytes >= r.paced.budget() ||
+			len(b.rows) >= maxBatchRows || b.rowBytes >= maxBatchRowBytes {
+			return flush()
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return flush()
+}
+
+// start sends a batch as soon as there is room, and no batch that it must follow
+// is still in flight.
+func (r *run) start(ctx context.Context, b *batch) error {
+	keys, err := r.signers.keysFor(ctx, b.rows)
+	if err != nil {
+		return err
+	}
+	wait := max(len(r.inFlight)+1-max(r.options.Workers, 1), 0)
+	if r.summary.Claims == 0 { // one at a time until the line and the node are known to work
+		wait = len(r.inFlight)
+	}
+	for i, earlier := range r.inFlight {
+		if i >= wait && b.sharesSlot(earlier) {
+			wait = i + 1
+		}
+	}
+	if err := r.settle(wait); err != nil {
+		return err
+	}
+	r.inFlight = append(r.inFlight, b)
+	r.senders.Go(func() {
+		defer close(b.done)
+		claims := make([]*assertion.Assertion, 0, b.claims)
+		sources := map[assertion.Hash]string{}
+		for _, row := range b.rows {
+			for _, u := range row.Claims {
+				u.Claim.Sign(keys[u.Source], u.Claim.Timestamp)
+				claims = append(claims, u.Claim)
+				sources[u.Claim.SourceHash] = u.Source
+			}
+		}
+		b.results, b.err = r.paced.send(ctx, claims, sources)
+	})
+	return nil
+}
+
+// settle waits for the n oldest batches and records their outcome.
+func (r *run) settle(n int) error {
+	for range n {
+		b := r.inFlight[0]
+		r.inFlight = r.inFlight[1:]
+		if <-b.done; b.err != nil {
+			return fmt.Errorf("lines %d to %d: %w", b.rows[0].Line, b.rows[len(b.rows)-1].Line, b.err)
+		}
+		for _, row := range b.rows {
+			if err := r.tally(row, b.results[:len(row.Claims)]); err != nil {
+				return err
+			}
+			b.results = b.results[len(row.Claims):]
+		}
+		if r.options.Progress != nil {
+			r.options.Progress(r.summary)
+		}
+		r.state.Rows, r.state.Input = b.through.rows, b.through.digest
+		if err := r.state.save(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *run) tally(row MappedRow, results []v1.BatchResult) error {
+	s := &r.summary
+	s.Rows++
+	s.Nulls += row.Nulls
+	s.Claims += row.Repeated
+	s.Exists += row.Repeated
+	for i, result := range results {
+		switch result.Status {
+		case v1.StatusRefused:
+			row.refuseCell(row.Claims[i].field, result.Code+": "+result.Detail)
+			continue
+		case v1.StatusCreated:
+			s.Created++
+		case v1.StatusExists:
+			s.Exists++
+		case v1.StatusCosigned:
+			s.Cosigned++
+		case v1.StatusQuarantined:
+			s.Quarantined++
+		}
+		s.Claims++
+	}
+	for _, refusal := range row.Refusals {
+		if s.Refused++; r.options.Refused != nil {
+			if err := r.options.Refused(refusal); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

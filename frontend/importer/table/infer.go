@@ -1,0 +1,258 @@
+package table
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/frontend/importer/spill"
+)
+
+// observations are what the cells of a column have shown.
+type observations struct {
+	cells          int
+	candidates     int // cells whose type depends on the column's
+	booleans       int // of those
+	point, comma   numberReading
+	ambiguous      tally // numbers whose value depends on the decimal mark
+	numericStrings tally
+	missing        tally
+	marks          []string // that usually mean missing
+	markCount      int
+}
+
+// numberReading is how a column reads with one decimal mark.
+type numberReading struct {
+	numbers                                  int
+	alone                                    tally // numbers that only this mark can read
+	invalid, prefixed, rounded, trailingZero tally
+	decimals                                 int
+	decimalsVary, decorated                  bool
+}
+
+func (o *observations) under(mark string) *numberReading {
+	if mark == "," {
+		return &o.comma
+	}
+	return &o.point
+}
+
+// InferColumns reads the whole table and completes the columns that assign hands
+// cells to. assign may see each row twice.
+func (t *Table) InferColumns(ctx context.Context, assign func(row Row, to func(*Column, Cell))) error {
+	var columns []*Column
+	err := t.Each(ctx, func(row Row) error {
+		assign(row, func(c *Column, cell Cell) {
+			if c.seen.cells++; c.seen.cells == 1 {
+				columns = append(columns, c)
+			}
+			c.observe(row.Line, cell)
+		})
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	var unsure []*Column
+	elsewhere := commonDecimalMark(columns)
+	for _, c := range columns {
+		if c.DecimalMark = cmp.Or(c.DecimalMark, c.seen.decimalMark(elsewhere, t.separator)); c.DecimalMark == "" {
+			c.DecimalMark, unsure = c.seen.commonerMark(), append(unsure, c)
+		}
+		if c.inferred = c.Type == Auto; c.inferred {
+			c.Type, c.whyText = c.seen.inferType(c.DecimalMark)
+		}
+	}
+	if err := t.keepSpellingsApart(ctx, columns, assign); err != nil {
+		return err
+	}
+	for _, c := range unsure {
+		if c.Type == Number {
+			return fmt.Errorf("column %s: %s is ambiguous, its mark may separate decimals or thousands: "+
+				"choose --decimal-mark point or --decimal-mark comma", Name(c.Name), c.seen.ambiguous.example())
+		}
+	}
+	for _, c := range columns {
+		if c.inferred && c.Type != Text && c.seen.markCount > 0 {
+			c.Missing = append([]string{SQLNull}, c.seen.marks...)
+		}
+	}
+	return nil
+}
+
+func (c *Column) observe(line int, cell Cell) {
+	seen := &c.seen
+	switch text := cell.Trimmed(); {
+	case text == "" || cell.Problem != "" || cell.Kind == BooleanCell:
+	case c.isMissing(cell):
+		seen.missing.add(line, text)
+	case c.Missing == nil && looksMissing(text):
+		if seen.markCount++; !slices.Contains(seen.marks, text) {
+			seen.marks = append(seen.marks, strings.Clone(text))
+		}
+	case c.Type == Auto && cell.Kind == StringCell:
+		if _, ok := parseNumber(text, "."); ok {
+			seen.numericStrings.add(line, text)
+		}
+	case c.Type == Auto || c.Type == Number:
+		if seen.candidates++; strings.EqualFold(text, "true") || strings.EqualFold(text, "false") {
+			seen.booleans++
+		}
+		seen.addNumber(line, text, cell.Kind == NumberCell)
+	}
+}
+
+func (o *observations) addNumber(line int, text string, typed bool) {
+	point, pointOK := parseNumber(text, ".")
+	if typed { // a number for certain, however it is spelled
+		point.decorated, point.trailingZero = false, false
+	}
+	comma, commaOK := point, pointOK
+	if !typed && strings.ContainsAny(text, ".,") {
+		comma, commaOK = parseNumber(text, ",")
+	}
+	o.point.add(line, text, point, pointOK)
+	o.comma.add(line, text, comma, commaOK)
+	switch {
+	case pointOK && !commaOK:
+		o.point.alone.add(line, text)
+	case commaOK && !pointOK:
+		o.comma.alone.add(line, text)
+	case point.value != comma.value:
+		o.ambiguous.add(line, text)
+	}
+}
+
+func (r *numberReading) add(line int, text string, n number, ok bool) {
+	switch {
+	case !ok:
+		r.invalid.add(line, text)
+		return
+	case n.prefixed:
+		r.prefixed.add(line, text)
+	case n.rounded:
+		r.rounded.add(line, text)
+	case n.trailingZero:
+		r.trailingZero.add(line, text)
+	}
+	r.decorated = r.decorated || n.decorated
+	r.decimalsVary = r.decimalsVary || r.numbers > 0 && n.decimals != r.decimals
+	r.decimals = n.decimals
+	r.numbers++
+}
+
+// commonDecimalMark is the mark of all numeric columns that show theirs, if they agree.
+func commonDecimalMark(columns []*Column) (common string) {
+	for _, mark := range []string{".", ","} {
+		if slices.ContainsFunc(columns, func(c *Column) bool {
+			return c.seen.under(mark).alone.count > 0 && c.seen.under(mark).invalid.count == 0
+		}) {
+			if common != "" {
+				return ""
+			}
+			common = mark
+		}
+	}
+	return common
+}
+
+// commonerMark is the decimal mark that reads more of the cells.
+func (o *observations) commonerMark() string {
+	if o.comma.alone.count > o.point.alone.count {
+		return ","
+	}
+	return "."
+}
+
+// decimalMark returns "" if the mark matters and nothing reveals it.
+func (o *observations) decimalMark(elsewhere, separator string) string {
+	// Semicolons are the separator of countries with a decimal comma.
+	usual, shown := ".", o.commonerMark()
+	if separator == ";" {
+		usual = ","
+	}
+	points, commas := o.point.alone.count, o.comma.alone.count
+	switch {
+	case o.ambiguous.count == 0:
+		return shown
+	case points > 0 && commas > 0:
+		return ""
+	case points+commas > 0:
+		// One mistyped 1,5 must not turn a column of 1.250s into thousands.
+		if shown != usual && !strings.Contains(o.ambiguous.text, shown) && points+commas < o.ambiguous.count {
+			return ""
+		}
+		return shown
+	}
+	// All marks stand before three digits, as in 1.250.
+	switch {
+	case elsewhere == usual, elsewhere != "" && strings.Contains(o.ambiguous.text, elsewhere):
+		return elsewhere
+	case elsewhere == "" && usual == "." && strings.Contains(o.ambiguous.text, "."):
+		return "."
+	}
+	return ""
+}
+
+func (o *observations) inferType(mark string) (inferred Type, whyText string) {
+	switch r := o.under(mark); {
+	case o.candidates == 0:
+		return Text, ""
+	case o.booleans == o.candidates:
+		return Boolean, ""
+	case r.invalid.count > 0:
+		return Text, fmt.Sprintf("%s is not a number (%d of %d cells are)", r.invalid.example(), r.numbers, o.candidates)
+	case r.prefixed.count > 0:
+		return Text, r.prefixed.example() + " would lose its leading zero or plus sign"
+	case r.rounded.count > 0:
+		return Text, r.rounded.example() + " would lose digits as a number"
+	}
+	return Number, ""
+}
+
+// keepSpellingsApart turns a column into text if two spellings in it, such as 3.1
+// and 3.10, would become one number. Only columns that mix styles need this pass.
+func (t *Table) keepSpellingsApart(ctx context.Context, columns []*Column, assign func(Row, func(*Column, Cell))) error {
+	suspects := map[*Column]uint32{}
+	for i, c := range columns {
+		r := c.seen.under(c.DecimalMark)
+		if c.inferred && c.Type == Number && (r.decorated || r.decimalsVary && r.trailingZero.count > 0) {
+			suspects[c] = uint32(i)
+		}
+	}
+	if len(suspects) == 0 {
+		return nil
+	}
+	spellings := spill.New(t.file.TempDir)
+	defer spellings.Close()
+	err := t.Each(ctx, func(row Row) (err error) {
+		assign(row, func(c *Column, cell Cell) {
+			i, suspect := suspects[c]
+			if !suspect {
+				return
+			}
+			if value, unfit := c.Read(cell); unfit == nil && value.Type == Number {
+				key := binary.BigEndian.AppendUint32(make([]byte, 0, 12), i)
+				key = binary.BigEndian.AppendUint64(key, math.Float64bits(value.Number))
+				err = errors.Join(err, spellings.Add(key, []byte(cell.Trimmed())))
+			}
+		})
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return spellings.Repeats(ctx, func(key, one, other string) {
+		if one == other {
+			return
+		}
+		c := columns[binary.BigEndian.Uint32([]byte(key))]
+		why := fmt.Sprintf("%s and %s would become the same number", Quote(one), Quote(other))
+		c.Type, c.whyText = Text, min(why, cmp.Or(c.whyText, why)) // the same example in every run
+	})
+}

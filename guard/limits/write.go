@@ -1,0 +1,154 @@
+package limits
+
+import (
+	"context"
+	"errors"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// Write is what a request wants to store.
+type Write struct {
+	Entries []assertion.Entry // valid and verified
+	// Bytes is the length of the body, Lines how many entries it held, of which some
+	// may not be valid.
+	Bytes, Lines int64
+	// Nonce and Timestamp are the proof of work that the request brings, in decimal.
+	Nonce, Timestamp string
+}
+
+// Entry is one entry of a write, from its admission to its outcome.
+type Entry struct {
+	// Refused is why it was not let in, nil if it was.
+	Refused error
+	// Admission is what the log entry must say beside it.
+	Admission assertion.Admission
+	// Result is what became of it, for SettleWrite. It is zero if it was refused.
+	cluster.Result
+
+	payer Principal // charged, with so many units at a time
+	units uint64
+	at    time.Time
+	work  bool // rests on the request's proof of work
+}
+
+// AdmitWrite decides which entries of a write are let in, and charges them. What an
+// agent's signature adds to the cluster is charged to the agent; what is stored
+// already anybody can send again, so that the sender pays for it. A sender with an
+// API key also pays for the first claims of new agents, in place of a proof of work.
+// An error refuses the whole request, of which the sender pays the body.
+func (a *Account) AdmitWrite(ctx context.Context, w Write) ([]Entry, error) {
+	out := make([]Entry, len(w.Entries))
+	if a == nil || a.limits.Config == (Config{}) {
+		return out, nil
+	}
+	var demand Demand
+	var work *assertion.Work
+	err := a.bill(ctx, w, out, &demand)
+	if err == nil && a.key == nil {
+		work, err = a.limits.proved(&demand, w.Nonce, w.Timestamp)
+	}
+	if err != nil {
+		_, _ = a.charge(ctx, a.sender, BodyCost(w.Bytes)) // refused in any case
+		return nil, err
+	}
+	tag := rand.Uint64()
+	for i := range out {
+		e := &out[i]
+		if e.Refused = a.admit(ctx, e); e.Refused == nil && e.work {
+			e.Admission.Work, e.Admission.Tag = work, tag
+		}
+	}
+	return out, nil
+}
+
+// bill finds out who pays for each entry, and sums up the proof of work that they
+// need.
+func (a *Account) bill(ctx context.Context, w Write, out []Entry, demand *Demand) error {
+	body := BodyCost(w.Bytes / w.Lines)
+	for i, e := range w.Entries {
+		o := &out[i]
+		o.payer, o.units = a.sender, cost(e)+body
+		signers, err := a.limits.newSigners(ctx, e)
+		if err != nil {
+			return err
+		}
+		if len(signers) == 0 {
+			continue
+		}
+		o.payer = AgentPrincipal(signers[0])
+		if !a.limits.Work || e.Kind() != assertion.KindAssertion {
+			continue
+		}
+		owed := demand.hashes
+		newcomer, err := a.limits.demand(ctx, signers, demand)
+		switch {
+		case err != nil:
+			return err
+		case a.key == nil:
+			o.work = newcomer
+		case demand.hashes > owed: // among the first claims of one of its signers
+			o.payer = a.sender
+		}
+	}
+	return nil
+}
+
+// newSigners are the agents whose signatures an entry would add to the cluster, as
+// far as this node knows. Of what needs no proof of work new agents count as none:
+// anybody can make them.
+func (l *Limits) newSigners(ctx context.Context, e assertion.Entry) ([]assertion.AgentID, error) {
+	signers := assertion.Signers(e)
+	if len(signers) == 0 {
+		return nil, nil
+	}
+	if e.Kind() != assertion.KindAssertion {
+		if known, err := l.known(ctx, signers[0]); err != nil || !known {
+			return nil, err
+		}
+	}
+	stored, err := l.node.Signers(e)
+	return slices.DeleteFunc(signers, func(agent assertion.AgentID) bool { return slices.Contains(stored, agent) }), err
+}
+
+// cost is what storing an entry costs, but for its body.
+func cost(e assertion.Entry) uint64 {
+	if e.Kind() == assertion.KindVote {
+		return CostVote
+	}
+	return CostAssert
+}
+
+// admit charges an entry, or says why it is not let in.
+func (a *Account) admit(ctx context.Context, e *Entry) (err error) {
+	if e.payer != a.sender { // whose breaker has let the request in
+		if state, wait := a.limits.Breakers.Of(e.payer, a.limits.node.Now()); state == Open {
+			return a.limits.keptOut(e.payer, wait)
+		}
+	}
+	e.at, err = a.charge(ctx, e.payer, e.units)
+	return err
+}
+
+// SettleWrite ends the charging of a write. What the cluster has decided on and not
+// stored is the sender's to pay. An error says that nothing was decided: the units
+// are given back, unless the outcome is unknown.
+func (a *Account) SettleWrite(entries []Entry, err error) {
+	if a == nil || a.limits.Meter == nil || errors.Is(err, cluster.ErrOutcomeUnknown) {
+		return
+	}
+	for _, e := range entries {
+		if e.Refused != nil || err == nil && (e.payer == a.sender || e.Outcome.Stored()) {
+			continue
+		}
+		a.limits.Meter.Refund(e.payer, e.units, e.at)
+		if err == nil {
+			a.limits.Meter.Charge(a.sender, e.units, math.MaxUint64, e.at) // also beyond its quota: it was served
+		}
+	}
+}

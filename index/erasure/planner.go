@@ -1,0 +1,248 @@
+package erasure
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// View is the newest state of the index; package index documents the methods.
+type View interface {
+	Applied() cluster.Applied
+	Get(h assertion.Hash) (*assertion.Claim, error)
+	Transitions(claim assertion.Hash) ([]*assertion.Claim, error)
+	Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) bool) (complete bool, err error)
+	Subjects(begin, cursor string, limit int) (subjects []string, next string, err error)
+	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
+	Records(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
+	Feed(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
+}
+
+// page is how many records are read at a time; each may hold the text of a source.
+const page = 64
+
+// Request says what to erase.
+type Request struct {
+	Claims []assertion.Hash
+	// Sources lose their URI, title and text.
+	Sources  []assertion.Hash
+	Subjects []string
+}
+
+// Planner finds what a request erases, in one view after another.
+type Planner struct {
+	// Summary covers all plans so far.
+	Summary Summary
+
+	request Request
+	names   *names
+	plan    Plan
+	scanned assertion.Position
+	again   bool                    // after the first pass
+	claims  map[assertion.Hash]bool // of all plans
+	// values are those of the requested claims.
+	values map[statement]bool
+	// predicates are those that mention a name.
+	predicates map[string]bool
+}
+
+type statement struct {
+	subject, predicate string
+	value              assertion.ObjectValue
+}
+
+// NewPlanner works out which names a request stands for.
+func NewPlanner(ctx context.Context, view View, r Request) (*Planner, error) {
+	if len(r.Subjects) == 0 {
+		return newPlanner(ctx, view, r, newNames(nil))
+	}
+	all, err := withAliases(view, r.Subjects)
+	if err != nil {
+		return nil, err
+	}
+	return newPlanner(ctx, view, r, newNames(all))
+}
+
+func newPlanner(ctx context.Context, view View, r Request, n *names) (*Planner, error) {
+	n.inTexts, n.anywhere = assertion.NewNameMatcher(n.hashes...), assertion.NewNameMatcher(n.hashes...)
+	p := &Planner{
+		Summary: Summary{Entries: map[string]int{}}, request: r, names: n, plan: Plan{Names: n.hashes},
+		claims: map[assertion.Hash]bool{}, values: map[statement]bool{}, predicates: map[string]bool{},
+	}
+	if len(n.hashes) == 0 {
+		return p, nil
+	}
+	// The subjects that stay must be known before any text is read.
+	for cursor := ""; ; {
+		subjects, next, err := view.Subjects("", cursor, page)
+		if err = cmp.Or(err, ctx.Err()); err != nil {
+			return nil, err
+		}
+		for _, subject := range subjects {
+			p.takesSubject(subject)
+		}
+		if cursor = next; cursor == "" {
+			return p, nil
+		}
+	}
+}
+
+// ByNames plans an erasure from the hashes of names, for data that the cluster never saw.
+func ByNames(ctx context.Context, view View, hashes []assertion.NameHash) (*Plan, error) {
+	p, err := newPlanner(ctx, view, Request{}, &names{hashes: hashes})
+	if err != nil {
+		return nil, err
+	}
+	return p.Next(ctx, view)
+}
+
+// Mentions reports whether a text has one of the names.
+func (p *Planner) Mentions(text string) bool { return p.names.anywhere.Mentions(text) }
+
+// Next plans what a view has beyond the views of earlier calls. A requested claim that
+// never existed is a cluster.ErrNotFound.
+func (p *Planner) Next(ctx context.Context, view View) (*Plan, error) {
+	for _, h := range p.request.Claims {
+		if err := p.takeRequested(view, h); err != nil {
+			return nil, err
+		}
+	}
+	for {
+		events, more, err := p.read(view)
+		if err = cmp.Or(err, ctx.Err()); err != nil {
+			return nil, err
+		}
+		for i := range events {
+			if err := p.examine(view, &events[i]); err != nil {
+				return nil, err
+			}
+			p.scanned = events[i].Commit.Position
+		}
+		if !more {
+			break
+		}
+	}
+	p.scanned = assertion.Position{Index: view.Applied().Index, Offset: math.MaxUint16}
+	plan := p.plan
+	p.plan, p.again = Plan{}, true
+	// Transitions go before their parents, by which a second try would find them.
+	slices.Reverse(plan.Claims)
+	return &plan, nil
+}
+
+// read returns the next records. Without names, old claims need not be read.
+func (p *Planner) read(view View) (events []assertion.Event, more bool, err error) {
+	if len(p.names.hashes) > 0 || p.again {
+		return view.Records(p.scanned, page)
+	}
+	return view.Feed(p.scanned, page, assertion.KindSupersession, assertion.KindLabel, assertion.KindSettlement, assertion.KindSource)
+}
+
+func (p *Planner) examine(view View, e *assertion.Event) error {
+	c := e.Claim
+	if c == nil {
+		return p.examineEntry(view, e)
+	}
+	inPredicate := p.takesText(c.Predicate)
+	if inPredicate {
+		p.predicates[c.Predicate] = true
+	}
+	if p.takesSubject(c.Subject) || inPredicate || p.takesValue(c.Object) || p.takesText(string(c.SourceMetadata)) ||
+		c.Transition() && p.claims[*c.ParentHash] {
+		return p.takeFamily(view, c)
+	}
+	return nil
+}
+
+// takesSubject reports whether everything about a subject goes, and notes one that stays
+// although it contains a name.
+func (p *Planner) takesSubject(subject string) bool {
+	if p.names.cover(subject) {
+		list(&p.Summary.Subjects, subject)
+		return true
+	}
+	if p.names.anywhere.Mentions(subject) {
+		p.names.inTexts.Except(assertion.HashName(subject))
+		list(&p.Summary.Kept, subject)
+	} else {
+		p.noteBare(subject)
+	}
+	return false
+}
+
+func (p *Planner) takesText(text string) bool {
+	if p.names.inTexts.Mentions(text) {
+		return true
+	}
+	p.noteBare(text)
+	return false
+}
+
+func (p *Planner) noteBare(text string) {
+	for name, matcher := range p.names.bare {
+		if matcher.Mentions(text) {
+			list(&p.Summary.Kept, name)
+		}
+	}
+}
+
+func (p *Planner) takesValue(v assertion.ObjectValue) bool {
+	if entity, ok := v.Reference(); ok {
+		return p.names.cover(entity) || p.takesText(entity)
+	}
+	text, ok := v.Text()
+	return ok && p.takesText(text)
+}
+
+func (p *Planner) takeRequested(view View, h assertion.Hash) error {
+	c, err := view.Get(h)
+	if errors.Is(err, cluster.ErrErased) {
+		p.claims[h] = true
+		return p.takeTransitions(view, h)
+	}
+	if err != nil {
+		return err
+	}
+	p.values[statement{c.Subject, c.Predicate, c.Object}] = true
+	return p.takeFamily(view, c)
+}
+
+// takeFamily takes a claim with its parents and transitions, which all say the same.
+func (p *Planner) takeFamily(view View, c *assertion.Claim) error {
+	for c.Transition() && !p.claims[*c.ParentHash] {
+		parent, err := view.Get(*c.ParentHash)
+		if errors.Is(err, cluster.ErrErased) {
+			break
+		}
+		if err != nil {
+			return err
+		}
+		c = parent
+	}
+	if p.claims[c.Hash] {
+		return nil
+	}
+	p.claims[c.Hash] = true
+	p.plan.Claims = append(p.plan.Claims, c.Hash)
+	p.Summary.Claims++
+	if !p.names.cover(c.Subject) {
+		list(&p.Summary.Affected, c.Subject)
+		if !p.values[statement{c.Subject, c.Predicate, c.Object}] {
+			p.Summary.Mentions++
+		}
+	}
+	return p.takeTransitions(view, c.Hash)
+}
+
+func (p *Planner) takeTransitions(view View, parent assertion.Hash) error {
+	transitions, err := view.Transitions(parent)
+	for i := 0; i < len(transitions) && err == nil; i++ {
+		err = p.takeFamily(view, transitions[i])
+	}
+	return err
+}

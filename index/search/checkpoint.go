@@ -1,0 +1,101 @@
+package search
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// formatVersion names the way documents are made, including how lens/measure reads
+// values. An index of another version is rebuilt.
+const formatVersion = 1
+
+// checkpoint says how far an index has come, and in which history.
+type checkpoint struct {
+	Format int
+	// Model identifies the embeddings; "" if there are none.
+	Model string
+	// Built says that the first walk over all subjects has ended; Cursor continues it.
+	Built  bool
+	Cursor string
+	// After is the last event of the feed that the documents reflect.
+	After assertion.Position
+	// Digest is the sum of the documents' hashes.
+	Digest uint64
+
+	// The rest describes the newest state that any document was read from.
+	Cluster     string
+	Seen        cluster.Applied
+	StoreDigest assertion.Hash
+	// Anchor is a recent claim. It tells histories apart whose terms happen to be equal.
+	Anchor   assertion.Hash
+	AnchorAt assertion.Commit
+}
+
+func (c *checkpoint) encode() ([]byte, error) {
+	body, err := json.Marshal(c)
+	if err != nil {
+		return nil, fmt.Errorf("encode the checkpoint: %w", err)
+	}
+	return append([]byte(sortableUint(hashOf(string(body)))), body...), nil
+}
+
+func decodeCheckpoint(raw []byte) (c checkpoint, err error) {
+	if len(raw) < 8 || string(raw[:8]) != sortableUint(hashOf(string(raw[8:]))) || json.Unmarshal(raw[8:], &c) != nil {
+		return c, fmt.Errorf("%w: its checkpoint is damaged", errUnusable)
+	}
+	return c, nil
+}
+
+// observe notes a state that documents are about to be read from. It fails with
+// errUnusable unless that state continues the one seen before.
+func (c *checkpoint) observe(view *index.View) error {
+	if err := c.observeErasures(view); err != nil {
+		return err
+	}
+	continues, err := c.continuedBy(view)
+	if err != nil {
+		return err
+	}
+	if !continues {
+		return fmt.Errorf("%w: it was built from other or newer data than the node has", errUnusable)
+	}
+	c.Cluster, c.Seen, c.StoreDigest = view.ClusterID(), view.Applied(), view.Digest()
+	return nil
+}
+
+func (c *checkpoint) continuedBy(view *index.View) (bool, error) {
+	switch applied := view.Applied(); {
+	case c.Seen.Index == 0:
+		return true, nil
+	case c.Cluster != "" && c.Cluster != view.ClusterID(), applied.Index < c.Seen.Index:
+		return false, nil
+	case applied.Index == c.Seen.Index:
+		return view.Digest() == c.StoreDigest, nil
+	}
+	lowest, highest, err := view.TermsAt(c.Seen.Index)
+	if err != nil || c.Seen.Term < lowest || c.Seen.Term > highest {
+		return false, err
+	}
+	if c.Anchor.IsZero() {
+		return true, nil
+	}
+	claim, err := view.Get(c.Anchor)
+	if errors.Is(err, cluster.ErrNotFound) {
+		return false, nil
+	}
+	return err == nil && claim.Commit == c.AnchorAt, err
+}
+
+// anchor keeps the claim that was committed last.
+func (c *checkpoint) anchor(claims []*assertion.Claim) {
+	for _, claim := range claims {
+		if claim.Commit.Compare(c.AnchorAt.Position) > 0 {
+			c.Anchor, c.AnchorAt = claim.Hash, claim.Commit
+		}
+	}
+}

@@ -1,0 +1,49 @@
+package search
+
+import (
+	"errors"
+	"net/http/httptest"
+	"path/filepath"
+	"sync/atomic"
+	"testing"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/tests/testkit/remnants"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
+)
+
+func TestErasureRebuildsAndKeepsOtherEmbeddings(t *testing.T) {
+	mock := new(service)
+	server := httptest.NewServer(mock)
+	t.Cleanup(server.Close)
+	// A value is in no stored field, only in the dictionary.
+	secret := claim("Ann", "owns", "poodle zyxwquorv")
+	s := newStore(t, secret, claim("Ann", "owns", "house"), claim("Bob", "owns", "sedan"))
+	var erased atomic.Uint64
+	r := s.start(Config{Embedder: Embedder{URL: server.URL, Model: "m", APIKey: "token"}, PurgeIndex: erased.Load})
+	filesWithSecret := func() []string {
+		wait.For(t, "everything is embedded", func() bool { return r.current().with(flagUnembedded).IsEmpty() })
+		r.saveAndStop()
+		return remnants.Find(t, filepath.Dir(r.config.Dir), "zyxwquorv")
+	}
+	if filesWithSecret() == nil {
+		t.Fatal("the value is not found before the erasure")
+	}
+
+	r = s.start(r.config)
+	r.mustFind(Query{Text: "poodle"}, "Ann/owns")
+	sent := mock.texts.Load()
+	erased.Store(s.applied.Load() + 1)
+	if _, err := r.Snapshot(); !errors.Is(err, ErrUnavailable) {
+		t.Fatalf("an index from before the erasure answers %v", err)
+	}
+	s.write(&assertion.Erasure{ID: "e", Reason: "r", Claims: []assertion.Hash{secret.ContentHash()}})
+	r.mustFind(Query{Text: "poodle"})
+	r.mustFind(Query{Text: "house"}, "Ann/owns")
+	if files := filesWithSecret(); files != nil {
+		t.Errorf("the value is still in %v", files)
+	}
+	if again := mock.texts.Load() - sent; again != 1 {
+		t.Errorf("%d texts were embedded again, want only the one that changed", again)
+	}
+}

@@ -1,0 +1,276 @@
+package search
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/pace"
+)
+
+const (
+	// Occasional writes are indexed after gatherFor. More than fewClaims in that time, or more
+	// than a burst of batches, are a stream: it gets one batch each batchInterval and a tenth
+	// of the follower's time. Nothing is delayed while a reader waits.
+	gatherFor     = 50 * time.Millisecond
+	batchBurst    = 10
+	fewClaims     = 16
+	batchInterval = time.Second
+	restFactor    = 9
+	longestRest   = 10 * time.Second
+	// While writes keep the processors busy, it gets only one each longestYield.
+	longestYield = time.Minute
+
+	scrubInterval = 10 * time.Minute
+)
+
+// follower keeps one open engine current.
+type follower struct {
+	*Index
+	open  *engine
+	donor *Snapshot // see buildFromDonor
+	// writing guards at, and makes the follower and the embedding worker take turns.
+	writing sync.Mutex
+	at      checkpoint
+}
+
+// follow opens the index and keeps it current until something fails.
+func (x *Index) follow(ctx context.Context) (err error) {
+	if err := x.waitForDisk(ctx); err != nil {
+		return err
+	}
+	if err := removeBrokenSegments(ctx, x.config.Dir); err != nil {
+		return err
+	}
+	e, err := openEngine(x.config.Dir)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	var workers sync.WaitGroup
+	defer func() {
+		cancel()
+		workers.Wait()
+		x.publish(nil, 0)
+		if damage := e.damage.Load(); damage != nil {
+			err = *damage
+		}
+		err = errors.Join(err, e.close())
+	}()
+	f := &follower{Index: x, open: e}
+	if err := e.inspect(func(s *Snapshot) error { return f.resume(ctx, s) }); err != nil {
+		return err
+	}
+	if err := f.buildFromDonor(ctx); err != nil {
+		return err
+	}
+	if err := e.inspect(func(s *Snapshot) error { return s.sortSegments(ctx) }); err != nil {
+		return err
+	}
+	workers.Go(func() { f.scrub(ctx) })
+	workers.Go(func() { f.keepSegmentsSorted(ctx) })
+	if x.Embeds() {
+		workers.Go(func() { f.embedQuestions(ctx) })
+	}
+	return f.tail(ctx)
+}
+
+// resume reads the checkpoint and holds the documents against it.
+func (f *follower) resume(ctx context.Context, s *Snapshot) (err error) {
+	model := f.config.Embedder.identity()
+	f.at = checkpoint{Format: formatVersion, Model: model}
+	if raw := s.reader.Internal()[checkpointKey]; raw != nil {
+		if f.at, err = decodeCheckpoint(raw); err != nil {
+			return err
+		}
+	}
+	if f.at.Format != formatVersion || f.at.Model != model {
+		return fmt.Errorf("%w: it was built by another version or with another embedding model", errUnusable)
+	}
+	if s.digest(ctx) != f.at.Digest && ctx.Err() == nil {
+		return fmt.Errorf("%w: its documents do not match its checkpoint", errUnusable)
+	}
+	return ctx.Err()
+}
+
+// build indexes every question, subject by subject. What changes meanwhile is in the feed.
+func (f *follower) build(ctx context.Context) error {
+	if f.at.Built {
+		return nil
+	}
+	began := time.Now()
+	f.rebuilds.Add(1)
+	f.config.Logger.Info("building the search index")
+	for !f.at.Built {
+		var questions []assertion.Question
+		var next string
+		err := f.viewing(ctx, func(view *index.View) (err error) {
+			if f.at.After == (assertion.Position{}) {
+				f.at.After = endOf(view.Applied().Index)
+			}
+			questions, next, err = questionsAfter(view, f.at.Cursor)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		if err := f.update(ctx, questions, nil, func(at *checkpoint) { at.Cursor, at.Built = next, next == "" }); err != nil {
+			return err
+		}
+	}
+	f.config.Logger.Info("the search index is built", "took", time.Since(began).String())
+	return nil
+}
+
+// tail follows the feed.
+func (f *follower) tail(ctx context.Context) error {
+	batches := rate.NewLimiter(rate.Every(batchInterval), batchBurst)
+	var applied uint64
+	for {
+		began := time.Now()
+		c, err := f.advance(ctx)
+		if err != nil {
+			return err
+		}
+		f.publish(f.open, c.reached)
+		took := time.Since(began)
+		if c.reached == c.applied {
+			if err := f.waitForEntry(ctx, c.applied+1); err != nil {
+				return err
+			}
+			f.rest(ctx, gatherFor)
+		} else if c.applied == applied { // a backlog, and no writes to make way for
+			continue
+		}
+		applied = c.applied
+		streaming := !batches.Allow() || c.events > page || restFactor*took > batchInterval
+		if !f.awaited() && (streaming || f.storedClaims(ctx) > c.stored+fewClaims) {
+			f.yield(ctx, began.Add(took+min(restFactor*took, longestRest)), pace.NewGauge().Busy)
+		}
+	}
+}
+
+// advance indexes what the next events of the feed have changed.
+func (f *follower) advance(ctx context.Context) (c *changes, err error) {
+	err = f.viewing(ctx, func(view *index.View) (err error) {
+		if c, err = readChanges(view, f.at.After); err == nil && c.events == 0 {
+			f.at.After = c.last // not worth a write
+		}
+		return err
+	})
+	if err != nil || c.events == 0 {
+		return c, err
+	}
+	if err := f.spread(ctx, c); err != nil {
+		return nil, err
+	}
+	return c, f.update(ctx, c.questions, nil, func(at *checkpoint) { at.After = c.last })
+}
+
+func (f *follower) waitForEntry(ctx context.Context, logIndex uint64) error {
+	for {
+		wait, cancel := context.WithTimeout(ctx, batchInterval)
+		applied := f.store.WaitApplied(wait, logIndex) == nil
+		if !applied {
+			<-wait.Done() // a failed store answers at once
+		}
+		cancel()
+		if err := errors.Join(ctx.Err(), f.open.health()); applied || err != nil {
+			return err
+		}
+	}
+}
+
+// yield rests while writes keep arriving: until a time, and beyond it if the machine is busy.
+func (x *Index) yield(ctx context.Context, until time.Time, busy func() bool) {
+	for limit := time.Now().Add(longestYield); time.Now().Before(limit); {
+		before := x.storeIndex(ctx)
+		x.rest(ctx, batchInterval)
+		if ctx.Err() != nil || x.awaited() || x.storeIndex(ctx) == before || !busy() && !time.Now().Before(until) {
+			return
+		}
+	}
+}
+
+// storeIndex is how far the store has come; 0 if it serves no reads.
+func (x *Index) storeIndex(ctx context.Context) uint64 {
+	view, err := x.store.Read(ctx, cluster.Consistency{Level: cluster.Local})
+	if err != nil {
+		return 0
+	}
+	defer view.Close()
+	return view.Applied().Index
+}
+
+// storedClaims is how many claims the store has; 0 if it serves no reads.
+func (x *Index) storedClaims(ctx context.Context) uint64 {
+	view, err := x.store.Read(ctx, cluster.Consistency{Level: cluster.Local})
+	if err != nil {
+		return 0
+	}
+	defer view.Close()
+	return view.Count()
+}
+
+func (x *Index) rest(ctx context.Context, d time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, d)
+	defer cancel()
+	for ctx.Err() == nil && !x.awaited() {
+		select {
+		case <-x.hurry:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// scrub looks for damage from time to time; a finding reaches the follower through health.
+func (f *follower) scrub(ctx context.Context) {
+	for sleep(ctx, scrubInterval) == nil {
+		if f.open.inspect((*Snapshot).scrub) != nil {
+			return
+		}
+	}
+}
+
+func (x *Index) waitForDisk(ctx context.Context) error {
+	for x.store.DiskTrouble() != nil {
+		if err := sleep(ctx, firstRetry); err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+// viewing is withView for a caller that does not hold the lock.
+func (f *follower) viewing(ctx context.Context, look func(*index.View) error) error {
+	f.writing.Lock()
+	defer f.writing.Unlock()
+	return f.withView(ctx, look)
+}
+
+// withView reads from the store, once that serves reads. A view must be brief and never
+// wait for the disk: the store can neither close nor take in a snapshot while one is open.
+func (f *follower) withView(ctx context.Context, look func(*index.View) error) error {
+	for {
+		if err := errors.Join(ctx.Err(), f.open.health()); err != nil {
+			return err
+		}
+		if view, err := f.store.Read(ctx, cluster.Consistency{Level: cluster.Local}); err == nil {
+			defer view.Close()
+			if err := f.at.observe(view); err != nil {
+				return err
+			}
+			return look(view)
+		}
+		if err := sleep(ctx, firstRetry); err != nil {
+			return err
+		}
+	}
+}

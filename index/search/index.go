@@ -1,0 +1,194 @@
+package search
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+var (
+	// ErrDisabled is what a nil Index answers.
+	ErrDisabled = errors.New("search is switched off on this node")
+	// ErrUnavailable means that the index is being opened or built.
+	ErrUnavailable = errors.New("the search index is not ready")
+)
+
+// Store is the node that an Index follows.
+type Store interface {
+	Read(ctx context.Context, c cluster.Consistency) (*index.View, error)
+	WaitApplied(ctx context.Context, index uint64) error
+	// DiskTrouble is not nil while the disk hangs or is nearly full. Indexing pauses then.
+	DiskTrouble() error
+}
+
+// Config sets up an Index.
+type Config struct {
+	// Dir is the index's own folder. A rebuild deletes it.
+	Dir string
+	// Embedder, if it has a URL, lets plain text find questions by meaning.
+	Embedder Embedder
+	// PurgeIndex, if not nil, returns that of the store's newest state.
+	PurgeIndex func() uint64
+	Logger     *slog.Logger
+}
+
+// Index is the search index of one node. A nil Index is one that is switched off.
+type Index struct {
+	store  Store
+	config Config
+	stop   context.CancelFunc
+	done   chan struct{}
+	// hurry wakes the follower when a reader waits for it.
+	hurry chan struct{}
+
+	rebuilds, failures, embeddingFailures atomic.Uint64
+
+	reads atomic.Uint64 // by clients of the node
+
+	mu      sync.Mutex
+	engine  *engine       // nil while it cannot be searched
+	reached uint64        // the log index that the engine reflects
+	wanted  uint64        // the highest one that a reader has waited for
+	changed chan struct{} // closed when engine or reached change
+}
+
+// Start returns at once. The index is opened, or built, in the background.
+func Start(store Store, config Config) *Index {
+	config.Logger = cmp.Or(config.Logger, slog.Default())
+	ctx, stop := context.WithCancel(context.Background())
+	x := &Index{
+		store: store, config: config, stop: stop,
+		done: make(chan struct{}), hurry: make(chan struct{}, 1), changed: make(chan struct{}),
+	}
+	go x.run(ctx)
+	return x
+}
+
+// Stop closes the index, and waits for that no longer than ctx allows, since the disk may
+// hang. What was not saved is indexed again after the next start.
+func (x *Index) Stop(ctx context.Context) {
+	if x == nil {
+		return
+	}
+	x.stop()
+	select {
+	case <-x.done:
+	case <-ctx.Done():
+		x.config.Logger.Warn("the search index did not close in time")
+	}
+}
+
+// Snapshot opens the index as it is now, without waiting. Errors: ErrDisabled, ErrUnavailable.
+func (x *Index) Snapshot() (*Snapshot, error) {
+	if x == nil {
+		return nil, ErrDisabled
+	}
+	erased := x.purgeIndex()
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if x.engine == nil || x.reached < erased {
+		return nil, fmt.Errorf("%w: it is being opened or rebuilt", ErrUnavailable)
+	}
+	s, err := x.engine.snapshot()
+	if err != nil {
+		return nil, err
+	}
+	s.index = x.reached
+	return s, nil
+}
+
+// Await waits until the index has reached a log index that the store has applied, or until
+// ctx ends. Either way it returns what Snapshot returns then.
+func (x *Index) Await(ctx context.Context, logIndex uint64) (*Snapshot, error) {
+	for x != nil && ctx.Err() == nil {
+		logIndex = max(logIndex, x.purgeIndex())
+		x.mu.Lock()
+		reached, changed := x.engine != nil && x.reached >= logIndex, x.changed
+		x.wanted = max(x.wanted, logIndex)
+		x.mu.Unlock()
+		if reached {
+			break
+		}
+		select {
+		case x.hurry <- struct{}{}:
+		default:
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+	}
+	return x.Snapshot()
+}
+
+func (x *Index) publish(e *engine, reached uint64) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.engine, x.reached = e, reached
+	close(x.changed)
+	x.changed = make(chan struct{})
+}
+
+// awaited reports whether a reader has asked for more than the index has.
+func (x *Index) awaited() bool {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return x.wanted > x.reached
+}
+
+// The pause after a failure doubles from firstRetry to lastRetry.
+const (
+	firstRetry = 100 * time.Millisecond
+	lastRetry  = 30 * time.Second
+)
+
+// run follows the store, and starts over after every failure.
+func (x *Index) run(ctx context.Context) {
+	defer close(x.done)
+	for pause := firstRetry; ; pause = min(2*pause, lastRetry) {
+		began := time.Now()
+		err := x.follow(ctx)
+		if ctx.Err() != nil {
+			return
+		}
+		if errors.Is(err, errErased) {
+			if err = x.retire(); err == nil {
+				pause = firstRetry
+				continue
+			}
+		}
+		if time.Since(began) > lastRetry {
+			pause = firstRetry
+		}
+		x.failures.Add(1)
+		// An index that fails to save again and again may have a damaged root file.
+		if errors.Is(err, errUnusable) || errors.Is(err, errNotSaved) && pause == lastRetry {
+			x.config.Logger.Warn("discarding the search index", "reason", err.Error())
+			err = os.RemoveAll(x.config.Dir)
+		}
+		if err != nil {
+			x.config.Logger.Warn("the search index failed and will be reopened", "error", err.Error())
+		}
+		if sleep(ctx, pause) != nil {
+			return
+		}
+	}
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}

@@ -1,0 +1,134 @@
+package search
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/RoaringBitmap/roaring/v2"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// rescored is how many questions with the nearest codes are compared exactly, and
+// rescoredEach how many vectors of each.
+const (
+	rescored     = 1000
+	rescoredEach = 32
+)
+
+// codeTable holds the codes of one length in one segment, ordered by document.
+type codeTable struct {
+	docs  []uint32
+	codes []uint64
+}
+
+// codeCache keeps the tables of each segment, by vector length, from their first use on.
+// Segments never change, so deletions and restarts need no care here.
+type codeCache struct {
+	mu       sync.Mutex
+	segments map[uint64]map[int]codeTable
+}
+
+// codeTables returns a table for each part, and forgets the segments that are gone.
+func (s *Snapshot) codeTables(length int) []codeTable {
+	cache := &s.engine.codes
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+	tables, live := make([]codeTable, len(s.parts)), map[uint64]map[int]codeTable{}
+	for i := range s.parts {
+		p := &s.parts[i]
+		byLength, ok := cache.segments[p.Id()]
+		if !ok {
+			byLength = s.loadCodes(p)
+		}
+		live[p.Id()], tables[i] = byLength, byLength[length]
+	}
+	cache.segments = live
+	return tables
+}
+
+func (s *Snapshot) loadCodes(p *part) map[int]codeTable {
+	byLength, docs := map[int]codeTable{}, roaring.New()
+	s.addPostings(p.terms, []byte(flagVectors), docs)
+	for doc := range roaring.Values(docs) {
+		for _, v := range s.record(p.base + doc).Vectors {
+			t := byLength[v.Len]
+			byLength[v.Len] = codeTable{append(t.docs, doc), append(t.codes, v.Code...)}
+		}
+	}
+	for length, t := range byLength { // without the spare capacity
+		byLength[length] = codeTable{slices.Clone(t.docs), slices.Clone(t.codes)}
+	}
+	return byLength
+}
+
+// neighbour is the vector of a question that is nearest to the query.
+type neighbour struct {
+	similarity float64
+	// claim carries it, with value. If claim is nil, it is the embedding of the text that
+	// has the hash embedded.
+	claim    *assertion.Hash
+	value    string
+	embedded uint64
+}
+
+// nearest ranks the allowed documents by cosine.
+func (r *Result) nearest(s *Snapshot, allowed *roaring.Bitmap) ([]ranked, error) {
+	code, shortlist, compared := encode(r.query.Vector), newTop(s, rescored), 0
+	for i, table := range s.codeTables(len(r.query.Vector)) {
+		for row := 0; row < len(table.docs); {
+			local, distance := table.docs[row], 64*len(code)
+			for ; row < len(table.docs) && table.docs[row] == local; row++ {
+				distance = min(distance, hamming(code, table.codes[row*len(code):]))
+			}
+			if doc := s.parts[i].base + local; shortlist.admits(-float64(distance)) && allowed.Contains(doc) {
+				shortlist.offer(doc, -float64(distance))
+				compared++
+			}
+		}
+	}
+	r.NoVectors = compared == 0
+	exact := newTop(s, rescored)
+	for _, candidate := range shortlist.sorted() {
+		best, err := r.rescore(s.record(candidate.doc), code)
+		if err != nil {
+			return nil, err
+		}
+		if best != nil && best.similarity >= r.query.MinSimilarity {
+			r.neighbours[candidate.doc] = best
+			exact.offer(candidate.doc, best.similarity)
+		}
+	}
+	return exact.sorted(), nil
+}
+
+// rescore compares the vectors of one question exactly; nil if none of them is visible.
+func (r *Result) rescore(stored record, code []uint64) (best *neighbour, err error) {
+	vectors := slices.DeleteFunc(stored.Vectors, func(v storedVector) bool { return v.Len != len(r.query.Vector) })
+	slices.SortStableFunc(vectors, func(a, b storedVector) int { return cmp.Compare(hamming(code, a.Code), hamming(code, b.Code)) })
+	for i, compared := 0, 0; i < len(vectors) && compared < rescoredEach; i++ {
+		n, vector := neighbour{embedded: stored.Embedded}, stored.Embedding
+		if len(vectors[i].Claim) > 0 {
+			hash := assertion.Hash(vectors[i].Claim)
+			claim, err := r.reader.view.Get(hash)
+			if errors.Is(err, cluster.ErrNotFound) { // the index is ahead of the view
+				continue
+			}
+			if err != nil {
+				return nil, err
+			}
+			if !r.query.selects(claim) {
+				continue
+			}
+			n, vector = neighbour{claim: &hash, value: excerpt(spell(claim.Object), nil)}, claim.Vector
+		}
+		compared++
+		if n.similarity = cosine(r.query.Vector, vector); best == nil || n.similarity > best.similarity {
+			best = &n
+		}
+	}
+	return best, nil
+}

@@ -1,0 +1,107 @@
+package datadir
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+)
+
+// ErrInUse means that another process holds the data directory.
+var ErrInUse = errors.New("data directory is in use by another process")
+
+const (
+	// LockFile is the name of the file that is locked.
+	LockFile = "LOCK"
+	// StateFolder is the name of the folder that has the state.
+	StateFolder = "state"
+	// SearchFolder holds the search index, which is derived from the state.
+	SearchFolder = "search"
+)
+
+// Lock makes the directory if needed and locks it against other processes until the
+// returned lock is closed or the process ends.
+//
+// Errors: ErrInUse.
+func Lock(dir string) (io.Closer, error) {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return nil, fmt.Errorf("make data directory: %w", err)
+	}
+	lock, err := vfs.Default.Lock(filepath.Join(dir, LockFile))
+	if errors.Is(err, fs.ErrPermission) {
+		return nil, fmt.Errorf("lock the data directory: %w", err)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w: %s (%w): stop that process or give another --data-dir", ErrInUse, dir, err)
+	}
+	return lock, nil
+}
+
+// stoppedLock is the lock of a data directory that a command works on.
+type stoppedLock struct {
+	io.Closer
+	dir string
+}
+
+// LockStopped locks the data directory of a node that does not run, for a command. What
+// is made there until the lock is closed is the directory owner's then, whoever runs
+// the command.
+//
+// Errors: ErrInUse.
+func LockStopped(dir string) (io.Closer, error) {
+	lock, err := Lock(dir)
+	if err != nil {
+		return nil, err
+	}
+	// The lock's file at once: the node opens it first, also after a kill.
+	if err := KeepOwners(dir, filepath.Join(dir, LockFile)); err != nil {
+		return nil, errors.Join(err, lock.Close())
+	}
+	return stoppedLock{lock, dir}, nil
+}
+
+// Close implements io.Closer.
+func (l stoppedLock) Close() error {
+	return errors.Join(KeepOwners(l.dir, l.dir), l.Closer.Close())
+}
+
+// WriteFile replaces a small file so that after a crash either the old or the new
+// content is there.
+func WriteFile(path string, content []byte) error {
+	tmp, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*")
+	if err != nil {
+		return fmt.Errorf("write %s: %w", path, err)
+	}
+	defer os.Remove(tmp.Name())
+	_, err = tmp.Write(content)
+	if err == nil {
+		err = tmp.Sync()
+	}
+	if cerr := tmp.Close(); err == nil {
+		err = cerr
+	}
+	if err == nil {
+		err = os.Rename(tmp.Name(), path)
+	}
+	if err == nil {
+		err = Sync(filepath.Dir(path))
+	}
+	if err != nil {
+		return fmt.Errorf("write %s: %w", path, err)
+	}
+	return nil
+}
+
+// Sync makes the names in a folder durable.
+func Sync(folder string) error {
+	d, err := os.Open(folder)
+	if err != nil {
+		return err
+	}
+	defer d.Close()
+	return d.Sync()
+}

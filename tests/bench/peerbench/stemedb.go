@@ -1,0 +1,49 @@
+package main
+
+import (
+	"context"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+)
+
+// stemedb stores each record as a signed claim, and reads it by its hash.
+type stemedb struct{}
+
+// notAccepted are the statuses of claims that no answer would count.
+var notAccepted = []string{`"status":"refused"`, `"status":"quarantined"`}
+
+func (stemedb) schema() []request { return nil }
+
+func (stemedb) write(records []record) request {
+	lastHash := records[len(records)-1].hash.String()
+	if len(records) == 1 {
+		return request{path: "/v1/assert", body: records[0].claim, want: lastHash, faults: notAccepted}
+	}
+	var lines []byte
+	for _, r := range records {
+		lines = append(append(lines, r.claim...), '\n')
+	}
+	return request{path: "/v1/assert/batch", body: lines, mediaType: v1.MediaNDJSON, want: lastHash, faults: notAccepted}
+}
+
+func (stemedb) read(r record) request {
+	return request{path: "/v1/assertions/" + r.hash.String() + "?consistency=linearizable", want: r.value}
+}
+
+func (stemedb) status(ctx context.Context, node endpoint) (status, error) {
+	var health v1.Health
+	if err := node.decode(ctx, request{path: "/v1/health"}, &health); err != nil {
+		return status{}, err
+	}
+	// The metrics are asked because a search would itself wait for the index.
+	metrics, err := node.fetch(ctx, request{path: "/metrics"})
+	if err != nil {
+		return status{}, err
+	}
+	s := status{leader: health.Role == "leader", records: int(health.AssertionsCount)}
+	if indexed, err := loadtest.MetricIn(metrics, "stemedb_search_applied_index"); err == nil {
+		s.hasSearch, s.searchBehind = true, uint64(indexed) < health.Index
+	}
+	return s, nil
+}

@@ -1,0 +1,154 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+)
+
+const (
+	// warmUpRecords are written first, so that connections are open and there is something to read.
+	warmUpRecords = 1000
+	// sampleSize is how many records are read back after a load.
+	sampleSize = 100
+	// stride is a large prime, which scatters consecutive reads over the records.
+	stride = 1_000_003
+)
+
+// turn is one system's part of a round: all workloads, on one new cluster.
+type turn struct {
+	config  *config
+	data    *dataset
+	note    func(metric, float64)
+	cluster *cluster
+	stored  int // the first so many records of the dataset were acknowledged
+}
+
+func (t *turn) run(ctx context.Context, s system) error {
+	dir, err := os.MkdirTemp(t.config.dir, "peerbench-")
+	if err != nil {
+		return err
+	}
+	t.cluster = &cluster{system: s}
+	if err = t.cluster.start(ctx, dir); err == nil {
+		err = t.runWorkloads(ctx)
+	}
+	if err = errors.Join(err, t.cluster.close()); err != nil && ctx.Err() == nil {
+		return fmt.Errorf("%w; the logs and data of the nodes are kept in %s", err, dir)
+	}
+	return errors.Join(err, os.RemoveAll(dir))
+}
+
+func (t *turn) runWorkloads(ctx context.Context) error {
+	for _, w := range append([]workload{{"warm-up", warmUp}}, t.config.workloads...) {
+		if _, err := t.cluster.waitIdle(); err != nil {
+			return err
+		}
+		if err := w.run(ctx, t); err != nil {
+			return fmt.Errorf("%s: %w", w.name, err)
+		}
+		if err := t.verify(ctx); err != nil {
+			return fmt.Errorf("check the records after %s: %w", w.name, err)
+		}
+	}
+	return nil
+}
+
+func (t *turn) verify(ctx context.Context) error {
+	if _, err := t.cluster.waitFor(ctx, t.stored); err != nil {
+		return err
+	}
+	sample := t.readLoad(t.toLeader)
+	sample.Count = sampleSize
+	_, err := t.measure(ctx, sample)
+	return err
+}
+
+// sender delivers a client's request to some node.
+type sender func(ctx context.Context, client int, r request) error
+
+func (t *turn) toLeader(ctx context.Context, _ int, r request) error {
+	return t.cluster.nodes[t.cluster.leader].send(ctx, r)
+}
+
+func (t *turn) toAllNodes(ctx context.Context, client int, r request) error {
+	return t.cluster.nodes[client%clusterSize].send(ctx, r)
+}
+
+// load is a stream of requests.
+type load struct {
+	loadtest.Load
+	batch int // records that each request writes; 0 for reads
+}
+
+// writeLoad prepares so many requests with the next records of the dataset.
+func (t *turn) writeLoad(count, batch int, send sender) (load, error) {
+	records, err := t.data.slice(t.stored, count*batch)
+	if err != nil {
+		return load{}, err
+	}
+	var requests []request
+	for chunk := range slices.Chunk(records, batch) {
+		requests = append(requests, t.cluster.write(chunk))
+	}
+	do := func(ctx context.Context, client int, k uint64) error { return send(ctx, client, requests[k]) }
+	return load{loadtest.Load{Workers: defaultClients, Count: uint64(count), Do: do}, batch}, nil
+}
+
+// readLoad reads the records that are stored by now. The caller bounds it.
+func (t *turn) readLoad(send sender) load {
+	records := t.data.records[:t.stored]
+	do := func(ctx context.Context, client int, k uint64) error {
+		return send(ctx, client, t.cluster.read(records[k*stride%uint64(len(records))]))
+	}
+	return load{Load: loadtest.Load{Workers: defaultClients, Do: do}}
+}
+
+// measure runs a load, in which no request may fail.
+func (t *turn) measure(ctx context.Context, l load) (*loadtest.Measurement, error) {
+	ctx, cancel := context.WithTimeout(ctx, l.Duration+patience)
+	defer cancel()
+	recorder := loadtest.NewRecorder(time.Second)
+	l.Run(ctx, recorder)
+	m := recorder.Measured("", l.Load, max(l.batch, 1))
+	if m.Failed > 0 {
+		return nil, fmt.Errorf("%d requests failed, the first with: %s", m.Failed, m.FirstFailure)
+	}
+	if l.batch > 0 {
+		t.stored += int(m.Operations) * l.batch
+	}
+	return m, ctx.Err()
+}
+
+// throughput runs a closed loop, and notes its rate and what it costs.
+func (t *turn) throughput(ctx context.Context, label string, l load) error {
+	before, err := t.cluster.processorSeconds()
+	if err != nil {
+		return err
+	}
+	l.Duration = t.config.duration
+	m, err := t.measure(ctx, l)
+	if err != nil {
+		return err
+	}
+	ended := time.Now()
+	leader, err := t.cluster.waitFor(ctx, t.stored)
+	if err != nil {
+		return err
+	}
+	if leader.hasSearch && l.batch > 0 {
+		t.note(metric{tableSearch, label}, time.Since(ended).Seconds())
+	}
+	after, err := t.cluster.waitIdle()
+	if err != nil {
+		return err
+	}
+	t.note(rateOf(label), m.PerSecond)
+	t.note(metric{tableProcessor, label}, (after-before)*1e6/float64(int(m.Operations)*m.ItemsPerOperation))
+	return nil
+}

@@ -1,0 +1,101 @@
+// Package access is the fixed expectation of who may call which route of the API.
+// The routes say it themselves; this table is what tests hold them to, so that no
+// change of a route opens it unseen.
+package access
+
+import "github.com/stemedb/stemedb/guard/auth"
+
+// Expected is what every route demands, by method and path as in OpenAPI.
+func Expected() map[string]auth.Access {
+	return map[string]auth.Access{
+		"GET /livez":     auth.Probe,
+		"GET /readyz":    auth.Probe,
+		"GET /v1/health": auth.Probe,
+
+		"GET /docs":         auth.Docs,
+		"GET /openapi.json": auth.Docs,
+		"GET /metrics":      auth.Metrics,
+
+		"GET /v1/admission/status":      auth.Read,
+		"GET /v1/assertions/{hash}":     auth.Read,
+		"GET /v1/cluster":               auth.Read,
+		"GET /v1/cluster/keys":          auth.Read,
+		"GET /v1/concepts/{path}":       auth.Read,
+		"GET /v1/concepts/aliases":      auth.Read,
+		"GET /v1/conflicts":             auth.Read,
+		"GET /v1/constraints":           auth.Read,
+		"GET /v1/diff":                  auth.Read,
+		"GET /v1/epochs/{hash}":         auth.Read,
+		"GET /v1/feed":                  auth.Read,
+		"GET /v1/hashes/{prefix}":       auth.Read,
+		"GET /v1/layered":               auth.Read,
+		"GET /v1/lenses":                auth.Read,
+		"GET /v1/predicates":            auth.Read,
+		"GET /v1/decisions":             auth.Read,
+		"GET /v1/query":                 auth.Read,
+		"GET /v1/search":                auth.Read,
+		"POST /v1/search":               auth.Read,
+		"GET /v1/skeptic":               auth.Read,
+		"GET /v1/sources":               auth.Read,
+		"GET /v1/sources/{hash}":        auth.Read,
+		"GET /v1/sources/{hash}/impact": auth.Read,
+		"GET /v1/subjects":              auth.Read,
+		"GET /v1/subjects/{name}":       auth.Read,
+		"GET /v1/directory":             auth.Read,
+		"GET /v1/find":                  auth.Read,
+		"GET /v1/lint":                  auth.Read,
+		"GET /v1/trace/{hash}":          auth.Read,
+		"GET /v1/trust/{agent}":         auth.Read,
+		"GET /v1/watch":                 auth.Read,
+		"POST /v1/assert/prepare":       auth.Read, // stores nothing
+
+		"POST /v1/assert":             auth.Write,
+		"POST /v1/assert/batch":       auth.Write,
+		"POST /v1/epoch":              auth.Write,
+		"POST /v1/sources":            auth.Write,
+		"POST /v1/supersede":          auth.Write,
+		"POST /v1/trust/endorsements": auth.Write,
+		"POST /v1/vote":               auth.Write,
+
+		// Unsigned, or about others: these change everybody's answers.
+		"DELETE /v1/keys/{id}":                          auth.Admin,
+		"GET /v1/admin/circuit_breakers":                auth.Admin,
+		"POST /v1/admin/circuit_breakers/{agent}/reset": auth.Admin,
+		"GET /debug/pprof/{profile}":                    auth.Admin,
+		"GET /v1/erasures":                              auth.Admin,
+		"POST /v1/erasures":                             auth.Admin,
+		"GET /v1/admin/log_level":                       auth.Admin,
+		"POST /v1/admin/log_level":                      auth.Admin,
+		"GET /v1/admin/gold":                            auth.Admin,
+		"GET /v1/admin/quarantine":                      auth.Admin,
+		"GET /v1/admin/settings":                        auth.Admin,
+		"GET /v1/audit/queries":                         auth.Admin,
+		"GET /v1/audit/query/{id}":                      auth.Admin,
+		"GET /v1/cluster/autopilot":                     auth.Admin,
+		"GET /v1/cluster/purge":                         auth.Admin,
+		"POST /v1/cluster/purge":                        auth.Admin,
+		"GET /v1/cluster/backup":                        auth.Admin, // holds everything, hashes of keys included
+		"GET /v1/export":                                auth.Admin, // of everything, at the cost of one read
+		"GET /v1/keys":                                  auth.Admin,
+		"PATCH /v1/keys/{id}":                           auth.Admin,
+		"POST /v1/admin/gold":                           auth.Admin,
+		"POST /v1/admin/quarantine/{hash}/approve":      auth.Admin,
+		"POST /v1/admin/quarantine/{hash}/reject":       auth.Admin,
+		"POST /v1/cluster/demote":                       auth.Admin,
+		"POST /v1/cluster/join":                         auth.Admin,
+		"POST /v1/cluster/promote":                      auth.Admin,
+		"POST /v1/cluster/remove":                       auth.Admin,
+		"POST /v1/cluster/restore":                      auth.Admin,
+		"POST /v1/cluster/snapshot":                     auth.Admin,
+		"POST /v1/cluster/transfer":                     auth.Admin,
+		"POST /v1/cluster/raise_format":                 auth.Admin,
+		"POST /v1/concepts/aliases":                     auth.Admin,
+		"POST /v1/predicates":                           auth.Admin,
+		"POST /v1/decisions":                            auth.Admin,
+		"POST /v1/keys":                                 auth.Admin,
+		"POST /v1/keys/{id}/rotate":                     auth.Admin,
+		"POST /v1/sources/{hash}/reinstate":             auth.Admin,
+		"POST /v1/sources/{hash}/retract":               auth.Admin,
+		"POST /v1/trust/seeds":                          auth.Admin,
+	}
+}
