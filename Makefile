@@ -24,7 +24,7 @@ STORE    ?= boltdb,wal
 KINDS    ?=
 BINARY   ?=
 
-# What make dist builds: see docs/install.md.
+# What make dist builds: see docs/operate/install.md.
 PLATFORMS   ?= all
 DIST        ?= dist
 SIGNING_KEY ?=

@@ -21,7 +21,7 @@ type kind struct {
 const clientClosed = 499
 
 // kinds is every problem that the API answers with, in the order of
-// docs/errors.md.
+// docs/reference/errors.md.
 func kinds() []kind {
 	const (
 		bad          = http.StatusBadRequest

@@ -48,10 +48,10 @@ func codesIn(t *testing.T, dir string) []string {
 	return codes
 }
 
-// docs/errors.md has a row for every code of the source, with the status that
+// docs/reference/errors.md has a row for every code of the source, with the status that
 // the server answers, and none for anything else.
 func TestEveryCodeIsInTheErrorsPage(t *testing.T) {
-	raw, err := os.ReadFile("../docs/errors.md")
+	raw, err := os.ReadFile("../docs/reference/errors.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +72,7 @@ func TestEveryCodeIsInTheErrorsPage(t *testing.T) {
 		known[code] = true
 		status, ok := rows[code]
 		if !ok {
-			t.Errorf("the code %s has no row in docs/errors.md", code)
+			t.Errorf("the code %s has no row in docs/reference/errors.md", code)
 			continue
 		}
 		// A code that no route answers with has a dash.
@@ -82,7 +82,7 @@ func TestEveryCodeIsInTheErrorsPage(t *testing.T) {
 	}
 	for code := range rows {
 		if !known[code] {
-			t.Errorf("docs/errors.md has a row for %s, which is no code", code)
+			t.Errorf("docs/reference/errors.md has a row for %s, which is no code", code)
 		}
 	}
 }

@@ -237,7 +237,7 @@ func importInto(t testing.TB, fail rapid.TB, from, to *fixture, selection string
 var logIndex = regexp.MustCompile(`log index \d+`)
 
 // answerOf is an answer without what only tells of the node's own log and keys. That includes
-// the number of claims since a decision, which an import starts anew (see docs/export.md).
+// the number of claims since a decision, which an import starts anew (see docs/use/export.md).
 func answerOf(fail rapid.TB, f *fixture, target string) (answer any) {
 	w := f.do(http.MethodGet, target, "", asRoot)
 	if err := json.Unmarshal(logIndex.ReplaceAll(w.Body.Bytes(), nil), &answer); err != nil || w.Code != http.StatusOK {

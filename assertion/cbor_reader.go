@@ -21,7 +21,7 @@ func (r *cborReader) fail(format string, args ...any) {
 	if r.err == nil {
 		r.err = &Error{Code: CodeRecordInvalid,
 			Detail: fmt.Sprintf("at byte %d: ", r.off) + fmt.Sprintf(format, args...),
-			Fix:    "send the deterministic CBOR of docs/signing.md"}
+			Fix:    "send the deterministic CBOR of docs/reference/signing.md"}
 		r.off = len(r.b)
 	}
 }

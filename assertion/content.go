@@ -15,7 +15,7 @@ const contentContext = "stemedb 2026 assertion content v2"
 const contentFields = 14
 
 // ContentBytes returns the deterministic CBOR array of the content fields, in
-// the order that docs/signing.md documents. Signatures are not in it. It
+// the order that docs/reference/signing.md documents. Signatures are not in it. It
 // assumes an assertion that Normalize and Validate have accepted.
 func (a *Assertion) ContentBytes() []byte {
 	return a.appendContent(make([]byte, 0, a.contentSizeHint()))

@@ -6,7 +6,7 @@
 //   - normalisation: the one form of a claim that is hashed and signed;
 //   - the canonical encoding (deterministic CBOR, RFC 8949 §4.2.1), the content
 //     hash (BLAKE3 in derive-key mode, one context per kind of content) and the
-//     signatures (Ed25519 under the rules of ZIP 215), as docs/signing.md
+//     signatures (Ed25519 under the rules of ZIP 215), as docs/reference/signing.md
 //     describes them for other languages;
 //   - the binary records that the log and the index keep;
 //   - what a voice is and how voices are counted (NewTally, the definition that

@@ -29,11 +29,11 @@ const signingScript = "examples/sign-with-openssl.sh"
 // TestSigningDocExample: the bytes of the worked example are those of its
 // vector.
 func TestSigningDocExample(t *testing.T) {
-	doc := readDoc(t, "signing.md")
+	doc := readDoc(t, "reference/signing.md")
 	_, rest, _ := strings.Cut(doc, "```cbor\n")
 	block, _, found := strings.Cut(rest, "```")
 	if !found {
-		t.Fatal("docs/signing.md has no cbor block")
+		t.Fatal("docs/reference/signing.md has no cbor block")
 	}
 	var content strings.Builder
 	for line := range strings.Lines(block) {
@@ -63,9 +63,9 @@ func TestSigningDocExample(t *testing.T) {
 // TestSigningDocOfKeysThatNobodyOwns: the page lists the ids of small order, and its
 // vector is refused for its key alone.
 func TestSigningDocOfKeysThatNobodyOwns(t *testing.T) {
-	_, section, found := strings.Cut(readDoc(t, "signing.md"), "### Keys that nobody owns\n")
+	_, section, found := strings.Cut(readDoc(t, "reference/signing.md"), "### Keys that nobody owns\n")
 	if !found {
-		t.Fatal("docs/signing.md has no section on keys that nobody owns")
+		t.Fatal("docs/reference/signing.md has no section on keys that nobody owns")
 	}
 	block := func(kind string) string {
 		_, rest, _ := strings.Cut(section, "```"+kind+"\n")
@@ -92,10 +92,10 @@ func TestSigningDocOfKeysThatNobodyOwns(t *testing.T) {
 
 // TestSigningDocIsComplete: the page has the contexts of the code.
 func TestSigningDocIsComplete(t *testing.T) {
-	doc := readDoc(t, "signing.md")
+	doc := readDoc(t, "reference/signing.md")
 	for _, context := range []string{contentContext, voteContext, epochContext, supersessionContext, endorsementContext} {
 		if !strings.Contains(doc, "| `"+context+"` |") {
-			t.Errorf("the context %q is not in docs/signing.md", context)
+			t.Errorf("the context %q is not in docs/reference/signing.md", context)
 		}
 	}
 }

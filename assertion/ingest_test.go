@@ -96,7 +96,7 @@ func TestIngestAssertionDefaults(t *testing.T) {
 }
 
 // TestIngestAssertionSignedBeforeNormalisation: a signer who normalises by
-// docs/signing.md may send the text as it was typed.
+// docs/reference/signing.md may send the text as it was typed.
 func TestIngestAssertionSignedBeforeNormalisation(t *testing.T) {
 	a := &Assertion{Subject: "Café", Predicate: "p", Object: Text("Å"), SourceClass: Expert, Timestamp: 1}
 	a.Sign(testKey(1), 1)
@@ -139,7 +139,7 @@ func TestIngestAssertionV1(t *testing.T) {
 	if err != nil || hash != a.ContentHash() || stored.Signatures[0].Version != SignatureV1 {
 		t.Errorf("v1 on: %+v %v", stored, err)
 	}
-	// The danger that docs/signing.md describes: the object is not covered.
+	// The danger that docs/reference/signing.md describes: the object is not covered.
 	forged := editedJSON(t, a, func(m map[string]any) { m["object"] = map[string]any{"Boolean": false} })
 	if _, _, err := ingest(forged, VerifyOptions{AcceptV1: true}); err != nil {
 		t.Errorf("v1 covers more than it says: %v", err)

@@ -60,7 +60,7 @@ type VerifyOptions struct {
 func (a *Assertion) checkSignatures(o VerifyOptions) error {
 	if len(a.Signatures) == 0 {
 		return &Error{Code: CodeUnsigned, Field: "signatures",
-			Detail: "no signature", Fix: "sign the content hash (docs/signing.md)"}
+			Detail: "no signature", Fix: "sign the content hash (docs/reference/signing.md)"}
 	}
 	if len(a.Signatures) > MaxSignatures {
 		return tooManySignatures(len(a.Signatures))

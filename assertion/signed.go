@@ -13,14 +13,14 @@ func signHash(key PrivateKey, hash Hash) SignatureBytes {
 func verifyHash(agent *AgentID, hash Hash, signature *SignatureBytes) error {
 	if *signature == (SignatureBytes{}) {
 		return &Error{Code: CodeUnsigned, Field: "signature", Detail: "no signature",
-			Fix: "sign the content hash (docs/signing.md)"}
+			Fix: "sign the content hash (docs/reference/signing.md)"}
 	}
 	if agent.Ownerless() {
 		return ownerless("agent_id")
 	}
 	if !verifySignature(agent, hash[:], signature) {
 		return &Error{Code: CodeSignatureInvalid, Field: "signature",
-			Detail: "not a signature of this agent over this content", Fix: "sign the bytes of docs/signing.md"}
+			Detail: "not a signature of this agent over this content", Fix: "sign the bytes of docs/reference/signing.md"}
 	}
 	return nil
 }

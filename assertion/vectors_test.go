@@ -15,7 +15,7 @@ import (
 // other implementations: a change of an existing one is a change of format.
 var update = flag.Bool("update", false, "rewrite sdk/conformance/vectors.json")
 
-// signingVector is one test vector of docs/signing.md.
+// signingVector is one test vector of docs/reference/signing.md.
 type signingVector struct {
 	Name string `json:"name"`
 	// Kind is assertion, vote, endorsement, epoch or supersession.
@@ -298,7 +298,7 @@ func TestVectors(t *testing.T) {
 }
 
 // TestVectorsByHand checks contents of the file against bytes written by hand
-// from docs/signing.md.
+// from docs/reference/signing.md.
 func TestVectorsByHand(t *testing.T) {
 	// s, p, [Number, the float], confidence 1, Anecdotal, source, no metadata,
 	// Proposed, four absent fields, no derivations, timestamp 0

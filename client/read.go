@@ -47,12 +47,12 @@ type Query struct {
 	// NoAliases reads a question under the one name only.
 	NoAliases bool
 	// Tolerance ("0.5", "1%") and Hierarchy count values as one that differ only
-	// so far (docs/lenses.md).
+	// so far (docs/use/lenses.md).
 	Tolerance string
 	Hierarchy bool
 	// Decay is how evidence ages: "class", "none", or a half-life as in "180d"; "" leaves
 	// it to the predicate's description. AgentVoices counts every signer on a source as a
-	// voice of its own (docs/agreement.md).
+	// voice of its own (docs/use/answers.md).
 	Decay       string
 	AgentVoices bool
 	// Explain asks for the voices behind the answer.

@@ -8,7 +8,7 @@ package fsm
 // later it is raised when every member understands a higher one and nobody wants to
 // go back. A build that is older than the cluster's format stops.
 //
-// Version 0.1 writes format 1, and version 0.2 writes format 4. docs/operations.md lists
+// Version 0.1 writes format 1, and version 0.2 writes format 4. docs/operate/operations.md lists
 // what each format brings.
 const FormatVersion uint16 = 5
 

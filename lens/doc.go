@@ -24,6 +24,6 @@
 //     anything was left out.
 //
 // The package never does I/O, reads no clock (Input.At is the time), keeps no
-// state, and knows nothing of HTTP. docs/lenses.md has the formulas with worked
+// state, and knows nothing of HTTP. docs/use/lenses.md has the formulas with worked
 // examples.
 package lens

@@ -13,9 +13,9 @@ import (
 	"github.com/stemedb/stemedb/lens"
 )
 
-// The examples in docs/agreement.md are what Read makes of them.
+// The examples in docs/use/answers.md are what Read makes of them.
 func TestAgreementPage(t *testing.T) {
-	page, err := os.ReadFile("../docs/agreement.md")
+	page, err := os.ReadFile("../docs/use/answers.md")
 	if err != nil {
 		t.Fatal(err)
 	}

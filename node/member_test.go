@@ -160,7 +160,7 @@ func olderCopyDoesNotElect(t *testing.T, start func(c *testCluster, older, away 
 	waitFor(t, func() bool { return c.nodes[older].debt() == nil })
 }
 
-// The limit of what others remember (docs/safety.md): the only one who heard of what an
+// The limit of what others remember (docs/design/guarantees.md): the only one who heard of what an
 // older copy lacks is away too. The rest goes on without it, and it keeps what it has.
 func TestAnOlderCopyThatNobodyRemembersIsNotRecognised(t *testing.T) {
 	t.Parallel()

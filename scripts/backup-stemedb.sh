@@ -17,7 +17,7 @@
 #   --recipient AGE      encrypt the backup for this age recipient; may be repeated
 #   --allow-unencrypted  without --recipient, write it even beside encrypted backups
 #
-# docs/backup.md has the rest. The exit codes are those of stemectl, or of stemedb.
+# docs/operate/backup.md has the rest. The exit codes are those of stemectl, or of stemedb.
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")/.." && pwd)

@@ -12,8 +12,8 @@
 # restore leaves what was there before, or is recognised and must be run again.
 #
 # Give the name and the node-to-node address that the node will have: --node-id,
-# --cluster-addr, --advertise-addr, or their variables (docs/settings.md).
-# docs/backup.md has the rest.
+# --cluster-addr, --advertise-addr, or their variables (docs/reference/settings.md).
+# docs/operate/backup.md has the rest.
 set -euo pipefail
 
 here=$(cd "$(dirname "$0")/.." && pwd)

@@ -19,7 +19,7 @@ type Problem struct {
 	Detail string `json:"detail"`
 	// Instance is the path of the request.
 	Instance string `json:"instance"`
-	// Code is stable: programs branch on it (docs/errors.md).
+	// Code is stable: programs branch on it (docs/reference/errors.md).
 	Code string `json:"code"`
 	// Field is the field or parameter at fault, a path such as
 	// signatures[2].signature.

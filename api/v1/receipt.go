@@ -3,7 +3,7 @@ package v1
 import "github.com/stemedb/stemedb/assertion"
 
 // Receipt is a node's signed word for an answer, with what it takes to resolve
-// the question again without any node (docs/receipts.md).
+// the question again without any node (docs/use/receipts.md).
 type Receipt struct {
 	Statement ReceiptStatement `json:"statement"`
 	// Evidence is what the statement's EvidenceHash names.

@@ -27,7 +27,7 @@ type Resolution struct {
 	Winner *Candidate `json:"winner,omitempty"`
 	// RunnersUp are the other values in the lens's order, at most limit of them.
 	RunnersUp []Candidate `json:"runners_up"`
-	// Confidence is the lens's own in its winner, 0 to 1 (docs/lenses.md).
+	// Confidence is the lens's own in its winner, 0 to 1 (docs/use/lenses.md).
 	Confidence float64 `json:"confidence"`
 	// ConflictScore, Disagreement and Status are those of the skeptic.
 	ConflictScore float64     `json:"conflict_score"`

@@ -7,7 +7,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-// The exit codes, documented in docs/cli.md.
+// The exit codes, documented in docs/reference/cli.md.
 const (
 	exitOK          = 0
 	exitError       = 1 // anything without a code of its own

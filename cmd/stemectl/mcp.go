@@ -29,7 +29,7 @@ func mcpCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "mcp", Short: "Offer the cluster to AI agents over the Model Context Protocol", Args: cobra.NoArgs,
 		Long: `Serves the Model Context Protocol on standard input and output, or with --listen
-over streamable HTTP. What the agent states is signed with --key (docs/mcp.md).
+over streamable HTTP. What the agent states is signed with --key (docs/use/mcp.md).
 
 Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 ` + mcpTokenVariable + `; otherwise one is made and printed at each start.`,

@@ -54,7 +54,7 @@ func queryCommand(a *app) *cobra.Command {
 		},
 	}
 	f.add(cmd)
-	cmd.Flags().StringVar(&lens, "lens", "", "resolve by this lens (docs/lenses.md); needs --subject and --predicate")
+	cmd.Flags().StringVar(&lens, "lens", "", "resolve by this lens (docs/use/lenses.md); needs --subject and --predicate")
 	cmd.Flags().StringVar(&cursor, "cursor", "", "continue where another page ended")
 	cmd.Flags().BoolVar(&all, "all", false, "fetch every page")
 	return cmd

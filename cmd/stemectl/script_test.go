@@ -86,16 +86,16 @@ func asStemectl(cmd *exec.Cmd) *exec.Cmd {
 	return cmd
 }
 
-// TestTheCLIPageListsEveryCommand keeps docs/cli.md whole.
+// TestTheCLIPageListsEveryCommand keeps docs/reference/cli.md whole.
 func TestTheCLIPageListsEveryCommand(t *testing.T) {
-	page, err := os.ReadFile("../../docs/cli.md")
+	page, err := os.ReadFile("../../docs/reference/cli.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	var walk func(cmd *cobra.Command)
 	walk = func(cmd *cobra.Command) {
 		if cmd.Runnable() && !strings.Contains(string(page), "`"+cmd.CommandPath()) {
-			t.Errorf("docs/cli.md does not list `%s`", cmd.CommandPath())
+			t.Errorf("docs/reference/cli.md does not list `%s`", cmd.CommandPath())
 		}
 		for _, sub := range cmd.Commands() {
 			walk(sub)

@@ -23,7 +23,7 @@ func certsCommand() *cobra.Command {
 		Use:   "certs",
 		Short: "Make an authority and the nodes' certificates for a cluster",
 		Long: `Make an authority and the nodes' certificates for a cluster. One certificate of a node serves for HTTPS (http-tls-cert), and for both
-sides of the connections between nodes (tls-cert, tls-ca). Keys are ECDSA P-256. docs/security.md shows the whole set-up.`,
+sides of the connections between nodes (tls-cert, tls-ca). Keys are ECDSA P-256. docs/operate/security.md shows the whole set-up.`,
 	}
 	cmd.AddCommand(certsCACommand(), certsNodeCommand())
 	return cmd

@@ -11,7 +11,7 @@ import (
 	"github.com/stemedb/stemedb/internal/version"
 )
 
-// The exit codes, documented in docs/settings.md. Those after which a restart is of
+// The exit codes, documented in docs/reference/settings.md. Those after which a restart is of
 // no use are none that Go's runtime ends a process with, as 2 after a panic: 78 is
 // EX_CONFIG of sysexits.h.
 const (

@@ -1,4 +1,4 @@
-# Three nodes. Create the secret first, and push the image to your registry: see docs/install.md.
+# Three nodes. Create the secret first, and push the image to your registry: see docs/operate/install.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,4 +1,4 @@
-// Command packaging builds a release: `make dist` runs it, and docs/install.md
+// Command packaging builds a release: `make dist` runs it, and docs/operate/install.md
 // describes the result. It is a separate module so that its libraries stay out of
 // the product's go.mod. It needs only Go, and gpg to sign.
 //

@@ -103,7 +103,7 @@ func (r *release) gather(ctx context.Context, p platform, manuals map[string][]f
 	for _, program := range p.programs() {
 		c.manuals = append(c.manuals, manuals[program]...)
 	}
-	if c.notices, err = readFiles(r.source, readable, "LICENSE", "CHANGELOG.md", "docs/install.md"); err != nil {
+	if c.notices, err = readFiles(r.source, readable, "LICENSE", "CHANGELOG.md", "docs/operate/install.md"); err != nil {
 		return nil, err
 	}
 	licenses, err := r.thirdPartyLicenses(ctx, p)

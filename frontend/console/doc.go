@@ -1,5 +1,5 @@
 // Package console serves the web pages for people who check claims, at / and below
-// /console/. docs/console.md describes them.
+// /console/. docs/use/console.md describes them.
 //
 // The console is a client of the API. It calls the API's handler in process, in the
 // visitor's session, so it cannot show or change anything that the visitor's key could not.

@@ -4,7 +4,7 @@
 //
 // It owns
 //   - the methods: PopAccu, Accu, PooledInvestment and CRH, one file each, as
-//     their authors published them but for the departures that docs/truth.md
+//     their authors published them but for the departures that docs/use/truth.md
 //     lists, and for the key: an agent's reliability is learnt over all
 //     predicates first and then on each predicate, held towards the whole as
 //     far as the predicate gives little evidence;
@@ -23,6 +23,6 @@
 //   - What a model says of a question rests on the voices given alone; a model
 //     never adds a value that nobody stated.
 //
-// The package does no I/O and reads no clock. docs/truth.md has the formulas,
+// The package does no I/O and reads no clock. docs/use/truth.md has the formulas,
 // their sources and worked examples.
 package truth

@@ -154,7 +154,7 @@ func TestOnlyOnePackageExportsTraces(t *testing.T) {
 
 // The picture of the layers on the architecture page has the order of rules_test.go.
 func TestThePictureOfTheLayers(t *testing.T) {
-	page, err := os.ReadFile("../../docs/architecture.md")
+	page, err := os.ReadFile("../../docs/design/architecture.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1015,9 +1015,9 @@ func (m *metering) forms() {
 
 var metricRow = regexp.MustCompile("(?m)^\\| `(stemedb_[a-z_]+)` \\| ([a-z]+) \\|([^|]+)\\|([^|]+)\\|[^|]+\\|$")
 
-// page compares docs/metrics.md with what the nodes have shown, both ways.
+// page compares docs/reference/metrics.md with what the nodes have shown, both ways.
 func (m *metering) page() {
-	text, err := os.ReadFile("../../docs/metrics.md")
+	text, err := os.ReadFile("../../docs/reference/metrics.md")
 	m.do(err)
 	listed := map[string]bool{}
 	for _, row := range metricRow.FindAllStringSubmatch(string(text), -1) {
@@ -1025,7 +1025,7 @@ func (m *metering) page() {
 		listed[name] = true
 		family, shown := m.families[name]
 		if !shown {
-			m.t.Errorf("docs/metrics.md lists %s, which no node has shown", name)
+			m.t.Errorf("docs/reference/metrics.md lists %s, which no node has shown", name)
 			continue
 		}
 		var labels []string
@@ -1034,18 +1034,18 @@ func (m *metering) page() {
 		}
 		slices.Sort(labels)
 		if family.Type != kind || !slices.Equal(labels, family.Labels) {
-			m.t.Errorf("docs/metrics.md says that %s is a %s with the labels %q, it is a %s with %q", name, kind, labels, family.Type, family.Labels)
+			m.t.Errorf("docs/reference/metrics.md says that %s is a %s with the labels %q, it is a %s with %q", name, kind, labels, family.Type, family.Labels)
 		}
 		unit := strings.TrimSpace(row[3])
 		for ending, of := range map[string]string{"_seconds": "seconds", "_bytes": "bytes"} {
 			if strings.HasSuffix(name, ending) != (unit == of) {
-				m.t.Errorf("docs/metrics.md gives %s the unit %q", name, unit)
+				m.t.Errorf("docs/reference/metrics.md gives %s the unit %q", name, unit)
 			}
 		}
 	}
 	for name := range m.families {
 		if strings.HasPrefix(name, "stemedb_") && !listed[name] {
-			m.t.Errorf("docs/metrics.md does not list %s", name)
+			m.t.Errorf("docs/reference/metrics.md does not list %s", name)
 		}
 	}
 	for name := range constants {

@@ -50,7 +50,7 @@ func names(t *testing.T, root string, program func(name string) string) (all []s
 	for _, name := range []string{"stemedb", "stemectl", "pharma-ingest", "load-test"} {
 		all = append(all, commands(t, program(name), []string{name}, nil)...)
 	}
-	for _, row := range metricRow.FindAllStringSubmatch(read(t, filepath.Join(root, "docs", "metrics.md")), -1) {
+	for _, row := range metricRow.FindAllStringSubmatch(read(t, filepath.Join(root, "docs", "reference", "metrics.md")), -1) {
 		all = append(all, "metric "+row[1])
 	}
 	all = append(all, tools(t, program("stemectl"))...)

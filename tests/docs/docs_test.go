@@ -125,8 +125,8 @@ func TestLinksResolve(t *testing.T) {
 
 func TestEveryPageIsInTheIndex(t *testing.T) {
 	index := read(t, "docs/README.md")
-	for _, page := range files(t, func(p string) bool { return isPage(p) && filepath.Dir(p) == "docs" && filepath.Base(p) != "README.md" }) {
-		if !strings.Contains(index, "]("+filepath.Base(page)+")") {
+	for _, page := range files(t, func(p string) bool { return isPage(p) && filepath.Dir(filepath.Dir(p)) == "docs" }) {
+		if filepath.Dir(page) != "docs/runbooks" && !strings.Contains(index, "]("+strings.TrimPrefix(page, "docs/")+")") {
 			t.Errorf("docs/README.md does not list %s", page)
 		}
 	}

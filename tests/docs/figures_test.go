@@ -19,22 +19,22 @@ import (
 func TestFigures(t *testing.T) {
 	write := message.NewPrinter(language.English).Sprintf // 10,000
 	figures := map[string][]string{
-		"docs/http-api.md": {write("at most %d claims", v1.MaxBatchClaims), write("(1 to %d, default %d)", v1.MaxLimit, v1.DefaultLimit)},
-		"docs/lenses.md":   {write("the newest %d claims", v1.MaxScannedClaims)},
-		"docs/limits.md": {
+		"docs/reference/http-api.md": {write("at most %d claims", v1.MaxBatchClaims), write("(1 to %d, default %d)", v1.MaxLimit, v1.DefaultLimit)},
+		"docs/use/lenses.md":   {write("the newest %d claims", v1.MaxScannedClaims)},
+		"docs/operate/quotas.md": {
 			write("%d units per clock hour", limits.BaseQuota), write("source | %d |", limits.CostAssert), write("a vote | %d |", limits.CostVote),
 			write("the first %d claims", limits.FreeAfter), write("is %.1f or more", limits.FreeTrust),
 		},
-		"docs/receipts.md": {write("at most %d claims", receipt.MaxClaims)},
-		"docs/trust.md":    {write("At most %d agents and %d pairs", trust.MaxAgents, trust.MaxRecords)},
-		"docs/truth.md":    {write("the newest %d claims", truth.MaxClaims), write("At most %d pairs", truth.MaxRecords)},
+		"docs/use/receipts.md": {write("at most %d claims", receipt.MaxClaims)},
+		"docs/use/trust.md":    {write("At most %d agents and %d pairs", trust.MaxAgents, trust.MaxRecords)},
+		"docs/use/truth.md":    {write("the newest %d claims", truth.MaxClaims), write("At most %d pairs", truth.MaxRecords)},
 	}
 	for class := range assertion.SourceClass(assertion.NumTiers) {
 		halfLife := "none"
 		if s := class.HalfLifeSeconds(); s > 0 {
 			halfLife = write("%.0f", s/86400)
 		}
-		figures["docs/lenses.md"] = append(figures["docs/lenses.md"], write("| %s | %d | %.2f | %s |", class, class.Tier(), class.Weight(), halfLife))
+		figures["docs/use/lenses.md"] = append(figures["docs/use/lenses.md"], write("| %s | %d | %.2f | %s |", class, class.Tier(), class.Weight(), halfLife))
 	}
 	for page, wanted := range figures {
 		text := strings.Join(strings.Fields(read(t, page)), " ")

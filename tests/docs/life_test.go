@@ -12,7 +12,7 @@ import (
 
 // lifeStep is a row of a page on the life of a request: where in the picture, a file, its
 // function, and what that does.
-var lifeStep = regexp.MustCompile("(?m)^\\| [WR\\d]* ?\\| \\[`([^`]+)`\\]\\(\\.\\./([^)]+)\\) \\| `([^`]+)` \\| .+\\. \\|$")
+var lifeStep = regexp.MustCompile("(?m)^\\| [WR\\d]* ?\\| \\[`([^`]+)`\\]\\(\\.\\./\\.\\./([^)]+)\\) \\| `([^`]+)` \\| .+\\. \\|$")
 
 // functions are those of a Go file, a method with its type as in Server.observe.
 func functions(t *testing.T, path string) map[string]bool {
@@ -43,7 +43,7 @@ func functions(t *testing.T, path string) map[string]bool {
 }
 
 func TestStepsOfARequestExist(t *testing.T) {
-	for _, page := range files(t, func(p string) bool { return strings.HasPrefix(p, "docs/life-of-") }) {
+	for _, page := range files(t, func(p string) bool { return strings.HasPrefix(p, "docs/design/life-of-") }) {
 		steps, seen := lifeStep.FindAllStringSubmatch(read(t, page), -1), map[string]bool{}
 		if len(steps) < 10 {
 			t.Errorf("%s has %d steps that can be read", page, len(steps))

@@ -23,9 +23,9 @@ func TestListsAreComplete(t *testing.T) {
 	for page, list := range map[string]struct{ code, names string }{
 		"README.md":          {"tests/clustertest/released.go", `Released = "([0-9a-f]{7})`},
 		"cmd/stemedb/doc.go": {"cmd/stemedb/*.go", `Use: +"([a-z-]+)`},
-		"docs/go-sdk.md":     {"api/v1/write.go", `Status = "([a-z]+)"`},
-		"docs/http-api.md":   {"node/status.go", `(?:h\.Status = |Health{Status: )"([a-z_]+)"`},
-		"docs/metrics.md":    {"api/*.go", `(?:endpoint: |queries\.WithLabelValues\()"([a-z_]+)"`},
+		"docs/use/go-sdk.md":     {"api/v1/write.go", `Status = "([a-z]+)"`},
+		"docs/reference/http-api.md":   {"node/status.go", `(?:h\.Status = |Health{Status: )"([a-z_]+)"`},
+		"docs/reference/metrics.md":    {"api/*.go", `(?:endpoint: |queries\.WithLabelValues\()"([a-z_]+)"`},
 	} {
 		text, found := read(t, page), 0
 		for _, file := range files(t, func(p string) bool {
@@ -63,13 +63,13 @@ func TestNamedRoutesExist(t *testing.T) {
 	}
 }
 
-// The table of docs/http-api.md has every route, with the role that it demands.
+// The table of docs/reference/http-api.md has every route, with the role that it demands.
 func TestTheTableOfRoutes(t *testing.T) {
 	role := map[auth.Access]string{
 		auth.Probe: "none", auth.Docs: "read-only", auth.Metrics: "read-only", auth.Read: "read-only", auth.Write: "write", auth.Admin: "admin",
 	}
 	listed := map[string]string{}
-	for line := range strings.Lines(read(t, "docs/http-api.md")) {
+	for line := range strings.Lines(read(t, "docs/reference/http-api.md")) {
 		if !strings.HasPrefix(line, "| `") {
 			continue
 		}
@@ -81,19 +81,19 @@ func TestTheTableOfRoutes(t *testing.T) {
 	}
 	for route, access := range access.Expected() {
 		if listed[route] != role[access] {
-			t.Errorf("docs/http-api.md says that %s needs the role %q, it is %q", route, listed[route], role[access])
+			t.Errorf("docs/reference/http-api.md says that %s needs the role %q, it is %q", route, listed[route], role[access])
 		}
 	}
 }
 
 // A status and a code, as in "503 `overloaded`", belong together.
 func TestNamedProblemsExist(t *testing.T) {
-	codes, found := read(t, "docs/errors.md"), 0 // which a test of the API holds to what is answered
+	codes, found := read(t, "docs/reference/errors.md"), 0 // which a test of the API holds to what is answered
 	for _, page := range files(t, isPage) {
 		for _, m := range regexp.MustCompile("\\b([45]\\d\\d) `([a-z_]+)`").FindAllStringSubmatch(read(t, page), -1) {
 			found++
 			if !strings.Contains(codes, "| `"+m[2]+"` | "+m[1]+" |") {
-				t.Errorf("%s has the problem %s, which docs/errors.md does not list", page, m[0])
+				t.Errorf("%s has the problem %s, which docs/reference/errors.md does not list", page, m[0])
 			}
 		}
 	}

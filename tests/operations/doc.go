@@ -1,4 +1,4 @@
-// Package operations follows docs/operations.md: it runs every code block of the page, in
+// Package operations follows docs/operate/operations.md: it runs every code block of the page, in
 // order and in one shell, against real nodes.
 //
 // A machine is a folder and a loopback address. The test changes only the page's addresses

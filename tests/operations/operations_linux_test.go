@@ -57,7 +57,7 @@ func TestThePageCanBeFollowed(t *testing.T) {
 	// Linux answers on all of 127.0.0.0/8, so the nodes can keep the ports of the page.
 	network := fmt.Sprintf("127.%d.%d.", 1+rand.IntN(254), rand.IntN(256))
 	local := strings.NewReplacer("10.0.0.", network, "/etc/", "etc/", "/var/", "var/")
-	commands := local.Replace(script(read(t, "../../docs/operations.md")))
+	commands := local.Replace(script(read(t, "../../docs/operate/operations.md")))
 	if path := absolutePath.FindString(commands); path != "" {
 		t.Fatalf("the page uses %s, which is outside the test's folder", path)
 	}

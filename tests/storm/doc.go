@@ -25,7 +25,7 @@
 // election, a transfer or a snapshot (aimed.go). Any number of links may be hit, so the
 // cluster need not make progress meanwhile. Each of these faults ends by itself within
 // seconds; the next event either overlaps it or waits for its end. The network is left alone
-// where docs/safety.md assumes that members hear of each other: while a node returns with an
+// where docs/design/guarantees.md assumes that members hear of each other: while a node returns with an
 // older copy of its disk, and before a node is taken away during a change of the members.
 //
 // The planner (Plan) is pure, knows the model, and draws nothing outside it.

@@ -19,9 +19,9 @@ import (
 	"github.com/stemedb/stemedb/tests/clustertest"
 )
 
-const searchPage = "../../docs/search.md"
+const searchPage = "../../docs/use/find.md"
 
-// Every row of the table in docs/search.md gives its answer by stemectl, HTTP and the SDK.
+// Every row of the table in docs/use/find.md gives its answer by stemectl, HTTP and the SDK.
 func TestSevenQuestions(t *testing.T) {
 	page, err := os.ReadFile(searchPage)
 	if err != nil {

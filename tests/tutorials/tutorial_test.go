@@ -21,7 +21,7 @@ import (
 
 var update = flag.Bool("update", false, "write what the commands print into the pages")
 
-const pages = "../../docs/tutorials"
+const tutorialPage = "../../docs/start/tutorial.md"
 
 // step is one command of a page with what it should print.
 type step struct {
@@ -143,11 +143,7 @@ func run(t *testing.T, steps []step, bin, url string) []string {
 
 func TestTutorials(t *testing.T) {
 	bin := filepath.Dir(clustertest.Binary(t, "stemectl"))
-	found, err := filepath.Glob(filepath.Join(pages, "*.md"))
-	if err != nil || len(found) == 0 {
-		t.Fatalf("no tutorials: %v", err)
-	}
-	for _, path := range append(found, searchPage) {
+	for _, path := range []string{tutorialPage, searchPage} {
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			raw, err := os.ReadFile(path)
 			if err != nil {

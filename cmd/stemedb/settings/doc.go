@@ -1,6 +1,6 @@
 // Package settings declares every setting of the server once. A declaration
 // feeds the command line flag, the environment variable, the key of the YAML
-// file, `stemedb config` and docs/settings.md.
+// file, `stemedb config` and docs/reference/settings.md.
 //
 // # Invariants
 //

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// Markdown is docs/settings.md.
+// Markdown is docs/reference/settings.md.
 func Markdown() string {
 	var b strings.Builder
 	b.WriteString(`# Settings

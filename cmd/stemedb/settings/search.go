@@ -18,7 +18,7 @@ type Search struct {
 func searchSettings() []Setting {
 	return []Setting{
 		{Name: "search-enabled", Default: "true", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.Search.Enabled }),
-			Help: "Keeps a search index in the data directory and serves /v1/search (docs/search-index.md)."},
+			Help: "Keeps a search index in the data directory and serves /v1/search (docs/use/search.md)."},
 		{Name: "embedding-url", Kind: URL, set: setEmbeddingURL,
 			Help: "Embedding service for search by meaning, such as `http://localhost:11434/v1/embeddings`. " +
 				"It receives names, descriptions, values and queries. Default: none, and nothing is sent."},

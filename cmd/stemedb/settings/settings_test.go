@@ -18,7 +18,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-var update = flag.Bool("update", false, "rewrite docs/settings.md")
+var update = flag.Bool("update", false, "rewrite docs/reference/settings.md")
 
 func resolve(t *testing.T, args, env []string) ([]Effective, *Server, error) {
 	t.Helper()
@@ -347,7 +347,7 @@ func TestEditDistance(t *testing.T) {
 }
 
 func TestTheSettingsPageIsCurrent(t *testing.T) {
-	const page = "../../../docs/settings.md"
+	const page = "../../../docs/reference/settings.md"
 	if *update {
 		if err := os.WriteFile(page, []byte(Markdown()), 0o644); err != nil {
 			t.Fatal(err)
@@ -355,7 +355,7 @@ func TestTheSettingsPageIsCurrent(t *testing.T) {
 	}
 	got, err := os.ReadFile(page)
 	if err != nil || string(got) != Markdown() {
-		t.Errorf("docs/settings.md is not what the declarations say (%v): run go test ./cmd/stemedb/settings -update", err)
+		t.Errorf("docs/reference/settings.md is not what the declarations say (%v): run go test ./cmd/stemedb/settings -update", err)
 	}
 }
 

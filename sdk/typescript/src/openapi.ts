@@ -478,7 +478,7 @@ export interface paths {
         };
         /**
          * A backup of this node, as one stream
-         * @description A tar archive of segments with the manifest as the last file; docs/backup.md gives the format. The state is that of exactly one log index, and holds every write that was acknowledged before the request unless `consistency` says otherwise. A stream without the manifest is none: it was cut off. A node sends one backup at a time. With authentication on: the role admin.
+         * @description A tar archive of segments with the manifest as the last file; docs/operate/backup.md gives the format. The state is that of exactly one log index, and holds every write that was acknowledged before the request unless `consistency` says otherwise. A stream without the manifest is none: it was cut off. A node sends one backup at a time. With authentication on: the role admin.
          */
         get: operations["backup"];
         put?: never;
@@ -914,7 +914,7 @@ export interface paths {
         };
         /**
          * Everything signed, as a file that verifies offline
-         * @description Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that the content defence hides are left out, but not hidden transitions of exported claims, which are in effect. docs/export.md has the format. With authentication on: the role admin.
+         * @description Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that the content defence hides are left out, but not hidden transitions of exported claims, which are in effect. docs/use/export.md has the format. With authentication on: the role admin.
          */
         get: operations["export"];
         put?: never;
@@ -1476,7 +1476,7 @@ export interface paths {
         put?: never;
         /**
          * Vote on a claim
-         * @description Signed (docs/signing.md). Of an agent's votes on a claim the newest counts. With authentication on: the role write.
+         * @description Signed (docs/reference/signing.md). Of an agent's votes on a claim the newest counts. With authentication on: the role write.
          */
         post: operations["vote"];
         delete?: never;
@@ -2974,7 +2974,7 @@ export interface components {
         Reason: {
             reason: string;
         };
-        /** @description A node's signed word for an answer, with what it takes to resolve the question again without any node (docs/receipts.md). */
+        /** @description A node's signed word for an answer, with what it takes to resolve the question again without any node (docs/use/receipts.md). */
         Receipt: {
             evidence: components["schemas"]["ReceiptEvidence"];
             /** @description The key that signed the statement. */

@@ -1,4 +1,4 @@
-# What happens before each section of docs/operations.md, and what must hold after it.
+# What happens before each section of docs/operate/operations.md, and what must hold after it.
 
 begin() {
   echo "=== $1 (${SECONDS}s)"

@@ -1,4 +1,4 @@
-# Stand-ins for the machines of docs/operations.md. A machine is a folder in ~/machines,
+# Stand-ins for the machines of docs/operate/operations.md. A machine is a folder in ~/machines,
 # and a package is a file that holds the path of the server.
 
 # fail ends the session, even from a subshell or a list in which bash ignores errors.

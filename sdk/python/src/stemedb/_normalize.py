@@ -1,4 +1,4 @@
-"""The normal form and the limits of signed fields, as docs/signing.md defines them.
+"""The normal form and the limits of signed fields, as docs/reference/signing.md defines them.
 
 Each function returns a field in its normal form, or raises InvalidError.
 """

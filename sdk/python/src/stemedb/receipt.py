@@ -1,4 +1,4 @@
-"""Offline verification of receipts (docs/receipts.md)."""
+"""Offline verification of receipts (docs/use/receipts.md)."""
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-"""The proof of work that a cluster may ask of new agents (docs/limits.md)."""
+"""The proof of work that a cluster may ask of new agents (docs/operate/quotas.md)."""
 
 from collections.abc import Iterable
 

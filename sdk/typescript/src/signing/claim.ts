@@ -1,4 +1,4 @@
-// The normal form, bytes and hash of a claim, as docs/signing.md defines them.
+// The normal form, bytes and hash of a claim, as docs/reference/signing.md defines them.
 import { blake3 } from "@noble/hashes/blake3.js";
 import { bytesToHex, utf8ToBytes } from "@noble/hashes/utils.js";
 import { messageOf } from "../errors.js";

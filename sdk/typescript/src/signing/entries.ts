@@ -1,4 +1,4 @@
-// The bytes and hashes of the signed entries other than claims, as docs/signing.md defines them.
+// The bytes and hashes of the signed entries other than claims, as docs/reference/signing.md defines them.
 import * as cbor from "./cbor.js";
 import * as fields from "./fields.js";
 

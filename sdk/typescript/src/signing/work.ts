@@ -1,4 +1,4 @@
-// Proofs of work, which a cluster may demand of new agents (docs/limits.md).
+// Proofs of work, which a cluster may demand of new agents (docs/operate/quotas.md).
 import { blake3 } from "@noble/hashes/blake3.js";
 import { hexToBytes } from "@noble/hashes/utils.js";
 import { sleep } from "../sleep.js";

@@ -1,4 +1,4 @@
-// Offline checks of a receipt (docs/receipts.md).
+// Offline checks of a receipt (docs/use/receipts.md).
 import { hexToBytes, utf8ToBytes } from "@noble/hashes/utils.js";
 import { messageOf, VerificationError } from "../errors.js";
 import { hashContent } from "../signing/cbor.js";
