@@ -168,6 +168,18 @@ func TestSecondRunAddsNothing(t *testing.T) {
 	}
 }
 
+func TestClaimsAreListedOnRequestOnly(t *testing.T) {
+	fake := &cluster{described: map[string]*assertion.Predicate{}}
+	args := []string{"--api-url", fake.start(t), "--keyring", t.TempDir()}
+	all := corpusSize(t, false)
+	if out, err := run(t, args...); err != nil || strings.Count(out, "\n") != 2 || !strings.Contains(out, fmt.Sprintf("%d created", all)) {
+		t.Errorf("want a summary of two lines, got %v:\n%s", err, out)
+	}
+	if out, err := run(t, append(args, "--verbose")...); err != nil || strings.Count(out, "\nexists ") != all {
+		t.Errorf("want %d rows, got %v:\n%s", all, err, out)
+	}
+}
+
 func TestPredicatesAreDescribedOnce(t *testing.T) {
 	own := &assertion.Predicate{Name: "nausea_rate", Description: "ours"}
 	fake := &cluster{described: map[string]*assertion.Predicate{own.Name: own}}

@@ -50,6 +50,7 @@ type options struct {
 	keyring       string
 	withConflicts bool
 	dryRun        bool
+	verbose       bool
 	format        string
 }
 
@@ -72,7 +73,7 @@ Exit codes: 0 done, 1 error, 2 wrong command line, 4 some claims refused,
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			write, err := reportWriter(o.format)
+			write, err := reportWriter(o.format, o.verbose || o.dryRun)
 			if err != nil {
 				return err
 			}
@@ -93,7 +94,8 @@ Exit codes: 0 done, 1 error, 2 wrong command line, 4 some claims refused,
 	f.StringVar(&o.apiKey, "api-key", "", "API key, sent as X-API-Key (default: the variable "+apiKeyVar+")")
 	f.StringVar(&o.keyring, "keyring", "", "folder of the signing keys, made at the first run (default: stemedb/pharma-keyring in the user's configuration folder)")
 	f.BoolVar(&o.withConflicts, "with-conflicts", false, "also send the claims that disagree with the others")
-	f.BoolVar(&o.dryRun, "dry-run", false, "show the claims, send nothing, make no keys")
+	f.BoolVar(&o.dryRun, "dry-run", false, "list the claims without sending them or creating signing keys")
+	f.BoolVar(&o.verbose, "verbose", false, "list every claim before the summary (refused claims are always listed)")
 	f.StringVar(&o.format, "format", formatTable, "form of the report: "+formatTable+" or "+formatJSON)
 	return cmd
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"text/tabwriter"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -96,11 +97,12 @@ func (r *report) add(l line) {
 	}
 }
 
-// reportWriter returns what writes a report in a format.
-func reportWriter(format string) (func(io.Writer, *report) error, error) {
+// reportWriter returns the function that writes a report in a format. A table
+// lists every claim if verbose is set, and otherwise only the refused ones.
+func reportWriter(format string, verbose bool) (func(io.Writer, *report) error, error) {
 	switch format {
 	case formatTable:
-		return writeTable, nil
+		return func(w io.Writer, r *report) error { return writeTable(w, r, verbose) }, nil
 	case formatJSON:
 		return writeJSON, nil
 	}
@@ -117,10 +119,13 @@ func writeJSON(w io.Writer, r *report) error {
 	return nil
 }
 
-func writeTable(w io.Writer, r *report) error {
+func writeTable(w io.Writer, r *report, verbose bool) error {
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(t, "STATUS\tHASH\tSUBJECT\tPREDICATE\tVALUE\tCLASS\tSOURCE")
-	for _, l := range r.Claims {
+	listed := slices.DeleteFunc(slices.Clone(r.Claims), func(l line) bool { return !verbose && l.Status != string(v1.StatusRefused) })
+	if len(listed) > 0 {
+		fmt.Fprintln(t, "STATUS\tHASH\tSUBJECT\tPREDICATE\tVALUE\tCLASS\tSOURCE")
+	}
+	for _, l := range listed {
 		const hashDigits = 12
 		source := l.Citation.Identifier
 		if l.Code != "" {
@@ -128,19 +133,21 @@ func writeTable(w io.Writer, r *report) error {
 		}
 		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", l.Status, l.Hash.String()[:hashDigits], l.Subject, l.Predicate, shortened(l.Object.String()), l.SourceClass, source)
 	}
-	fmt.Fprintln(t)
+	if len(listed) > 0 {
+		fmt.Fprintln(t)
+	}
 	if p := r.Predicates; p != nil {
-		fmt.Fprintf(t, "%d predicates described now, %d before\n", p.Described, p.Exist)
+		fmt.Fprintf(t, "%d predicates described, %d already had a description\n", p.Described, p.Exist)
 		if p.Problem != "" {
-			fmt.Fprintf(t, "the others have no description: %s\n", p.Problem)
+			fmt.Fprintf(t, "the other predicates could not be described: %s\n", p.Problem)
 		}
 	}
 	s := r.Summary
-	fmt.Fprintf(t, "%d claims, %d of them written to disagree: ", s.Claims, s.Conflicts)
+	fmt.Fprintf(t, "%d claims, of which %d contradict others: ", s.Claims, s.Conflicts)
 	if s.Planned > 0 {
 		fmt.Fprintf(t, "%d planned, nothing sent\n", s.Planned)
 	} else {
-		fmt.Fprintf(t, "%d created, %d exist, %d cosigned, %d quarantined, %d refused\n", s.Created, s.Exists, s.Cosigned, s.Quarantined, s.Refused)
+		fmt.Fprintf(t, "%d created, %d already stored, %d cosigned, %d quarantined, %d refused\n", s.Created, s.Exists, s.Cosigned, s.Quarantined, s.Refused)
 	}
 	if err := t.Flush(); err != nil {
 		return fmt.Errorf("write the report: %w", err)

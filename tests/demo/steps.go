@@ -71,15 +71,8 @@ func (d *demo) ingest(ctx context.Context) error {
 		args = append(args, "--api-url", url)
 	}
 	out, err := exec.CommandContext(ctx, filepath.Join(d.bin, "pharma-ingest"), args...).CombinedOutput()
-	const shown = 8
-	lines := strings.Split(strings.TrimSpace(string(out)), "\n")
-	for i, line := range lines {
-		switch {
-		case err != nil || i < shown || i == len(lines)-1:
-			say("%.160s", line)
-		case i == shown:
-			say("…")
-		}
+	for line := range strings.SplitSeq(strings.TrimSpace(string(out)), "\n") {
+		say("%.160s", line)
 	}
 	return err
 }
