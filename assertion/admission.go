@@ -29,11 +29,11 @@ func (f Finding) String() string {
 	return f.Code + "/" + f.Rule
 }
 
-// Admission is what the node that took in an entry decided on it, before it was
-// proposed: every node applies the same.
+// Admission is what the node that received an entry determined about it before proposing
+// it. It travels with the entry, so that every node applies the same.
 type Admission struct {
-	// Authority is the id of the admin API key by which the entry may decide on
-	// what its signers do not own; "" is none.
+	// Authority is the id of the admin API key that allows the entry to change
+	// claims that its signers do not own; "" is none.
 	Authority string
 	// Findings are those of the content defence on a claim; Quarantine says that
 	// they keep it out of answers until it is reviewed.
@@ -171,14 +171,14 @@ func DecodeAdmitted(b []byte) (a Admission, entry []byte, err error) {
 	return a, entry, nil
 }
 
-// Review says whether the content defence keeps a claim out of answers, and what
-// the reviewer decided.
+// Review says whether the content defence keeps a claim out of answers, and how
+// its review ended.
 type Review uint8
 
 // The states.
 const (
 	NotQuarantined Review = iota
-	ReviewPending         // nobody has decided yet
+	ReviewPending         // nobody has reviewed it yet
 	ReviewApproved        // answers show it
 	ReviewRejected        // a reviewer confirmed that answers leave it out
 )
@@ -209,12 +209,12 @@ func (r *Review) UnmarshalText(text []byte) error {
 	return &Error{Code: CodeInvalidField, Detail: quoted(string(text)) + " is no state of a review", Fix: "use pending, approved or rejected"}
 }
 
-// Decision is a reviewer's word on a claim that was quarantined. The newest of a
+// Decision is the review of a quarantined claim. The newest of a
 // claim counts.
 type Decision struct {
 	Claim    Hash `json:"assertion_hash"`
 	Approved bool `json:"approved"`
-	// Reviewer names who decided: the id of an admin API key, or what the
+	// Reviewer names who reviewed the claim: the id of an admin API key, or what the
 	// operator of a cluster without keys is called. 1 to 64 bytes.
 	Reviewer string `json:"reviewer"`
 	// Reason is for people: UTF-8 in NFC without NUL, 1 to MaxReasonBytes bytes.
@@ -224,7 +224,7 @@ type Decision struct {
 // Kind implements Entry.
 func (*Decision) Kind() Kind { return KindDecision }
 
-// Review is the state that the decision leads to.
+// Review is the state that the review leads to.
 func (d *Decision) Review() Review {
 	if d.Approved {
 		return ReviewApproved
@@ -232,13 +232,13 @@ func (d *Decision) Review() Review {
 	return ReviewRejected
 }
 
-// Validate refuses a decision without a reviewer or a reason, or with one that
+// Validate refuses a review without a reviewer or a reason, or with one that
 // is too long, with an *Error of the code decision_invalid.
 func (d *Decision) Validate() error {
 	check := func(field, text string, most int) error {
 		switch {
 		case strings.TrimSpace(text) == "":
-			return &Error{Code: CodeDecisionInvalid, Field: field, Detail: "it is empty", Fix: "say who decides and why: others will ask"}
+			return &Error{Code: CodeDecisionInvalid, Field: field, Detail: "it is empty", Fix: "say who reviewed the claim and why"}
 		case len(text) > most:
 			return &Error{Code: CodeDecisionInvalid, Field: field, Detail: fmt.Sprintf("%d bytes, more than %d", len(text), most), Fix: "shorten it"}
 		}

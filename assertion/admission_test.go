@@ -114,7 +114,7 @@ func TestWorkIsTimelyWithinItsWindow(t *testing.T) {
 	}
 }
 
-func TestDecisionsSayWhoAndWhy(t *testing.T) {
+func TestReviewsSayWhoAndWhy(t *testing.T) {
 	for name, d := range map[string]Decision{
 		"no reviewer": {Reason: "spam"},
 		"no reason":   {Reviewer: "ops"},

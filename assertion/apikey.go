@@ -89,7 +89,7 @@ func (*APIKey) Kind() Kind { return KindAPIKey }
 // seconds.
 func (k *APIKey) Expired(now uint64) bool { return k.ExpiresAt != 0 && now >= k.ExpiresAt }
 
-// Validate holds a key to the rules of its fields; the error is an *Error with
+// Validate checks a key against the rules of its fields; the error is an *Error with
 // the code api_key_invalid.
 func (k *APIKey) Validate() error {
 	refuse := func(field, detail, fix string) error {

@@ -14,7 +14,7 @@ import (
 )
 
 // libraryContent is the content array as values of the general CBOR library,
-// the independent encoder that ContentBytes is held to.
+// the independent encoder that ContentBytes is compared with.
 func libraryContent(a *Assertion) []any {
 	optional := func(h *Hash) any {
 		if h == nil {
@@ -60,7 +60,7 @@ func libraryObject(v ObjectValue) []any {
 	return []any{uint64(v.Kind()), s}
 }
 
-// TestContentBytesByHand holds the encoder to bytes that were written by hand
+// TestContentBytesByHand compares the encoder with bytes that were written by hand
 // from RFC 8949, so that encoder and library cannot be wrong together.
 func TestContentBytesByHand(t *testing.T) {
 	parent := Hash(bytes.Repeat([]byte{0xaa}, 32))
@@ -98,7 +98,7 @@ func TestContentBytesByHand(t *testing.T) {
 
 func repeat(s string, n int) string { return strings.Repeat(s, n) }
 
-// TestContentBytesMatchLibrary holds the hand-written encoder to the
+// TestContentBytesMatchLibrary compares the hand-written encoder with the
 // deterministic mode of a general CBOR library.
 func TestContentBytesMatchLibrary(t *testing.T) {
 	mode, err := cbor.CoreDetEncOptions().EncMode()

@@ -8,7 +8,7 @@ import (
 // The writer half of RFC 8949 core deterministic encoding (§4.2.1), for the few
 // types that content needs: shortest heads, definite lengths, shortest floats
 // that keep the value. It is written out because content is encoded, hashed and
-// decoded again on every node for every write; a test holds it byte-equal to a
+// decoded again on every node for every write; a test compares its bytes with those of a
 // general library.
 
 // Major types of RFC 8949 §3.1 in the high three bits of an initial byte.

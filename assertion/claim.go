@@ -50,16 +50,16 @@ type Claim struct {
 	// Review says whether they keep it out of answers.
 	Review Review
 	// Authority, if not "", is the id of the admin API key by which the claim, a
-	// transition, decided on its parent, whose owner none of its signers is.
+	// transition, changed its parent's stage although none of its signers owns the parent.
 	Authority string
-	// Ruled says that such a transition named the claim. Its owners no longer
-	// decide on its stage.
+	// Ruled says that such a transition named the claim. Its owners can no longer
+	// change its stage.
 	Ruled bool
 }
 
-// Transition reports whether the claim is a lifecycle transition. It decides on
-// its parent, which says the same, and is no statement beside that: it is no
-// voice, and answers leave it out.
+// Transition reports whether the claim is a lifecycle transition. A transition changes the
+// stage of its parent and repeats the parent's value, so it does not count as a voice,
+// and answers leave it out.
 func (c *Claim) Transition() bool { return c.ParentHash != nil }
 
 // Visible reports whether queries show the claim unless asked otherwise, as far
@@ -69,7 +69,7 @@ func (c *Claim) Visible() bool {
 }
 
 // Owner reports whether an agent signed the claim when it was first committed.
-// Only owners decide on it; whoever co-signs later agrees with it, no more.
+// Only owners can change it. An agent that co-signs later merely agrees with it.
 func (c *Claim) Owner(agent AgentID) bool {
 	for i := range c.SignatureCommits {
 		if c.Signatures[i].AgentID == agent && c.SignatureCommits[i].Position == c.Commit.Position {

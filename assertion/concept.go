@@ -67,7 +67,7 @@ type Alias struct {
 // it. alias and canonical must be there.
 func DecodeAliasJSON(b []byte) (*Alias, error) {
 	a := new(Alias)
-	err := decodeWhole(b, func(r *jsonReader) error {
+	err := decodeDocument(b, func(r *jsonReader) error {
 		return r.fields("an alias", []jsonField{
 			{"alias", true, readString(&a.Name)},
 			{"canonical", true, readString(&a.Canonical)},
@@ -89,7 +89,7 @@ func (a *Alias) Normalize() (err error) {
 	return err
 }
 
-// Validate holds a normalised alias to the rules of its fields; the error is an
+// Validate checks a normalised alias against the rules of its fields; the error is an
 // *Error with the code alias_invalid.
 func (a *Alias) Validate() error {
 	if err := checkName(a.Name, CodeAliasInvalid, "alias"); err != nil {

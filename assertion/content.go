@@ -29,7 +29,7 @@ func (a *Assertion) ContentHash() Hash {
 	return hashContent(contentContext, a.appendContent(buffer[:0]))
 }
 
-// usualContentBytes is room for most claims; longer ones are encoded on the heap.
+// usualContentBytes is enough for most claims; longer ones are encoded on the heap.
 const usualContentBytes = 1024
 
 // contentBuffers holds buffers for content that is encoded only to be hashed.

@@ -8,7 +8,7 @@ import (
 // MaxCorrected bounds the claims that one correction takes out of answers.
 const MaxCorrected = 16
 
-// Correction is a claim with the supersessions that make room for it: all of them take
+// Correction is a claim with the supersessions of the claims that it corrects: all of them take
 // effect, or none does.
 type Correction struct {
 	Claim *Assertion
@@ -33,7 +33,7 @@ func (c *Correction) Validate() error {
 		case s.By != nil && *s.By != hash:
 			return fault(field+".by", "another claim than the one sent with it", "name the claim "+hash.String()+", or leave it out of this request")
 		case !s.Type.Hides():
-			return fault(field+".type", s.Type.String()+" makes no room", "use Replaces or Retracts")
+			return fault(field+".type", s.Type.String()+" does not remove the corrected claim", "use Replaces or Retracts")
 		}
 		for _, o := range c.Supersessions[:i] {
 			if o.Superseded == s.Superseded {

@@ -10,7 +10,7 @@ import (
 // usual way: each source is one voice, the values exclude each other, and
 // confidence decays by source class.
 type Counting struct {
-	// Many lets values stand beside each other: what an agent states later on a
+	// Many allows several values at once: what an agent states later on a
 	// source replaces only what it has said of the same value.
 	Many bool
 	// Agents makes every signer on a source a voice of its own.
@@ -39,7 +39,7 @@ type statement struct {
 }
 
 // Count counts the claims on one question at the time at. It is the definition that
-// every faster way of counting is held to.
+// every faster way of counting is tested against.
 //
 // Of an agent on a source the newest claim counts, with Many the newest for each
 // value. If that is derived from another one of these claims and repeats its value, it
@@ -58,9 +58,9 @@ func Count(subject, predicate string, claims []*Claim, at uint64, how Counting) 
 		return t
 	}
 	stands := map[ObjectValue]ObjectValue{}
-	for i, place := range how.Join(t.Values) {
-		if place != i {
-			object := t.Values[place].Object
+	for i, position := range how.Join(t.Values) {
+		if position != i {
+			object := t.Values[position].Object
 			stands[t.Values[i].Object] = object
 			if t.Others == nil {
 				t.Others = map[ObjectValue][]ObjectValue{}
@@ -142,19 +142,19 @@ func (how Counting) weigh(said []statement, at uint64, stands func(ObjectValue) 
 	}
 	var values []ValueTally
 	var speakers []speaker // in the order in which they are met, for the sums
-	places, heard, agents := map[ObjectValue]int{}, map[speaker]*strongest{}, map[listener]struct{}{}
+	positions, heard, agents := map[ObjectValue]int{}, map[speaker]*strongest{}, map[listener]struct{}{}
 	for _, s := range said {
 		object := stands(s.claim.Object)
-		place, ok := places[object]
+		position, ok := positions[object]
 		if !ok {
-			place = len(values)
-			places[object] = place
+			position = len(values)
+			positions[object] = position
 			values = append(values, ValueTally{Object: object})
 		}
-		v, class := &values[place], s.claim.SourceClass
+		v, class := &values[position], s.claim.SourceClass
 		v.Tiers[class].Newest = max(v.Tiers[class].Newest, s.claim.Timestamp)
-		agents[listener{s.agent, place}] = struct{}{}
-		who := speaker{voice{source: s.source}, place}
+		agents[listener{s.agent, position}] = struct{}{}
+		who := speaker{voice{source: s.source}, position}
 		if how.Agents {
 			who.agent = s.agent
 		}
@@ -210,29 +210,29 @@ func Heard(claims []*Claim, at uint64, how Counting, stands func(ObjectValue) Ob
 		value ObjectValue
 	}
 	left := func(c *Claim) float64 { return how.Decay.Left(c.SourceClass, c.Confidence, c.EffectiveTime(), at) }
-	places := map[speaker]int{}
+	positions := map[speaker]int{}
 	var heard []Voice
 	for _, s := range how.statements(claims) {
 		who := speaker{voice{source: s.source}, stands(s.claim.Object)}
 		if how.Agents {
 			who.agent = s.agent
 		}
-		place, ok := places[who]
+		position, ok := positions[who]
 		if !ok {
-			places[who] = len(heard)
+			positions[who] = len(heard)
 			heard = append(heard, Voice{s.claim, s.agent})
 			continue
 		}
-		held := heard[place].Claim
+		held := heard[position].Claim
 		if cmp.Or(cmp.Compare(s.claim.SourceClass, held.SourceClass), cmp.Compare(left(held), left(s.claim)), NewestFirst(s.claim, held)) < 0 {
-			heard[place] = Voice{s.claim, s.agent}
+			heard[position] = Voice{s.claim, s.agent}
 		}
 	}
-	for who, place := range places {
-		if c := heard[place].Claim; c.Object != who.value {
+	for who, position := range positions {
+		if c := heard[position].Claim; c.Object != who.value {
 			same := *c
 			same.Object = who.value
-			heard[place].Claim = &same
+			heard[position].Claim = &same
 		}
 	}
 	slices.SortFunc(heard, func(a, b Voice) int {

@@ -56,7 +56,7 @@ func TestCount(t *testing.T) {
 		"what an agent says later on a source replaces what it said": {
 			claims: []*Claim{first, claimBy(2, 1, 2, 0.5, Regulatory, now+1, 1)},
 			want:   map[string]summary{"2": {1, 1, 0.5}}},
-		"but not where values stand beside each other": {
+		"but not where several values are allowed": {
 			claims: []*Claim{first, claimBy(2, 1, 2, 0.5, Regulatory, now+1, 1)},
 			how:    Counting{Many: true}, want: map[string]summary{"1": {1, 1, 0.9}, "2": {1, 1, 0.5}}},
 		"what is derived from another claim adds no voice": {

@@ -22,9 +22,9 @@
 //     than a small multiple of its length.
 //   - Every refusal of an input is an *Error with a stable code.
 //
-// The order of a write is DecodeJSON (which normalises), Validate,
-// CheckTimestamp, Verify or VerifyBatch, MarshalBinary. Records come from that
-// path only: DecodeRecord checks their form again, not their meaning.
+// A write calls, in this order, DecodeJSON (which normalises), Validate,
+// CheckTimestamp, Verify or VerifyBatch, MarshalBinary. Records come only from that
+// path, so DecodeRecord checks their form again but not their meaning.
 //
 // The package never does I/O, never reads a clock or randomness that changes a
 // result, holds no state, and never alters content after it was signed. A

@@ -101,7 +101,7 @@ func TestSigningDocIsComplete(t *testing.T) {
 }
 
 // TestSigningScriptSigns runs the script against a server that prepares and
-// verifies with this room.
+// verifies with this package.
 func TestSigningScriptSigns(t *testing.T) {
 	for _, tool := range []string{"bash", "curl", "openssl"} {
 		if _, err := exec.LookPath(tool); err != nil {
@@ -148,7 +148,7 @@ func TestSigningScriptSigns(t *testing.T) {
 	}
 }
 
-// decodeRequest answers 400 and returns nil on a claim that this room refuses.
+// decodeRequest answers 400 and returns nil on a claim that this package refuses.
 func decodeRequest(w http.ResponseWriter, r *http.Request) *Assertion {
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, MaxJSONBytes))
 	if err == nil {

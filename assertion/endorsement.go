@@ -24,7 +24,7 @@ type Endorsement struct {
 // reports.
 func DecodeEndorsementJSON(b []byte) (*Endorsement, error) {
 	e := new(Endorsement)
-	err := decodeWhole(b, func(r *jsonReader) error {
+	err := decodeDocument(b, func(r *jsonReader) error {
 		return r.fields("an endorsement", []jsonField{
 			{"agent_id", true, readText(&e.AgentID)},
 			{"endorsed", true, readText(&e.Endorsed)},

@@ -26,7 +26,7 @@ type Epoch struct {
 // it. name, agent_id and timestamp must be there.
 func DecodeEpochJSON(b []byte) (*Epoch, error) {
 	e := new(Epoch)
-	err := decodeWhole(b, func(r *jsonReader) error {
+	err := decodeDocument(b, func(r *jsonReader) error {
 		return r.fields("an epoch", []jsonField{
 			{"name", true, readString(&e.Name)},
 			{"supersedes", false, readOptionalHash(&e.Supersedes)},
@@ -52,7 +52,7 @@ func (e *Epoch) Normalize() error {
 	return nil
 }
 
-// Validate holds a normalised epoch to the rules of its fields; the error is an
+// Validate checks a normalised epoch against the rules of its fields; the error is an
 // *Error with the code epoch_invalid.
 func (e *Epoch) Validate() error {
 	if err := checkName(e.Name, CodeEpochInvalid, "name"); err != nil {
@@ -67,7 +67,7 @@ func (e *Epoch) Validate() error {
 	case e.Supersedes == nil && e.SupersessionType != 0:
 		return fault("given without supersedes", "name the epoch that is superseded")
 	case e.Supersedes != nil && e.SupersessionType == 0:
-		return fault("missing beside supersedes", "use Replaces, Refines or Retracts")
+		return fault("missing although supersedes is given", "use Replaces, Refines or Retracts")
 	}
 	return nil
 }

@@ -25,7 +25,7 @@ type Erasure struct {
 	Reason string `json:"reason"`
 	// Names lets nodes find the erased names in what they keep outside the log.
 	Names []NameHash `json:"names,omitempty"`
-	// Claims are erased with their votes, supersessions and review decisions.
+	// Claims are erased with their votes, supersessions and reviews.
 	Claims []Hash `json:"claims,omitempty"`
 	// Redactions are the other entries that are erased, whole or in part.
 	Redactions []Redaction `json:"redactions,omitempty"`

@@ -48,7 +48,7 @@ const (
 
 // Error says why an input was refused: the kind of fault, the field at fault
 // as a path in the JSON form ("signatures[2].signature"; empty when the fault
-// is in the whole), what was found, and what the caller can do about it.
+// is in the input), what was found, and what the caller can do about it.
 type Error struct {
 	Code   string
 	Field  string

@@ -24,7 +24,7 @@ func genHash() *rapid.Generator[Hash] {
 func genOptionalHash() *rapid.Generator[*Hash] { return rapid.Ptr(genHash(), true) }
 
 // genName draws names that normalisation changes (combining marks, Hangul,
-// compatibility signs) beside plain ones.
+// compatibility signs) as well as plain ones.
 func genName() *rapid.Generator[string] {
 	return rapid.StringOfN(rapid.SampledFrom([]rune("aZ09 :*/-ée\u0301\u030a\u0327ÅA\u212b\u2126ﬁ\u1100\u1161가日本😀\u0344")), 1, 40, 300)
 }

@@ -9,7 +9,7 @@ import (
 
 const testNow = 1700000000
 
-// ingest is the path of a write through this room, in its order.
+// ingest is the path of a write through this package, in its order.
 func ingest(text []byte, o VerifyOptions) (*Assertion, Hash, error) {
 	a, err := DecodeJSON(text)
 	if err != nil {
@@ -146,7 +146,7 @@ func TestIngestAssertionV1(t *testing.T) {
 	}
 	a.Sign(testKey(2), 1)
 	if _, _, err := ingest(editedJSON(t, a, func(map[string]any) {}), VerifyOptions{AcceptV1: true}); codeOf(t, err) != CodeSignatureVersionsMixed {
-		t.Errorf("v1 beside v2: %v", err)
+		t.Errorf("v1 together with v2: %v", err)
 	}
 }
 

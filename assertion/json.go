@@ -87,8 +87,8 @@ func inField(name string, err error) error {
 	return err
 }
 
-// decodeWhole reads one JSON text with read, bounded by MaxJSONBytes.
-func decodeWhole(b []byte, read func(r *jsonReader) error) error {
+// decodeDocument reads one JSON text with read, bounded by MaxJSONBytes.
+func decodeDocument(b []byte, read func(r *jsonReader) error) error {
 	return decodeWithin(b, MaxJSONBytes, read)
 }
 
@@ -110,7 +110,7 @@ func decodeWithin(b []byte, most int, read func(r *jsonReader) error) error {
 // several. The error is an *Error with the code invalid_json, duplicate_field,
 // unknown_field or too_large.
 func CheckPlainJSON(b []byte) error {
-	return decodeWhole(b, func(r *jsonReader) error {
+	return decodeDocument(b, func(r *jsonReader) error {
 		seen := map[string]bool{}
 		return r.object(func(name []byte) error {
 			field := string(name[:min(len(name), MaxNameBytes)])
@@ -136,7 +136,7 @@ func CheckPlainJSON(b []byte) error {
 // CheckTimestamp and Verify before trusting it.
 func DecodeJSON(b []byte) (*Assertion, error) {
 	a := &Assertion{SourceClass: Anecdotal}
-	err := decodeWhole(b, func(r *jsonReader) error { return a.readJSON(r, nil) })
+	err := decodeDocument(b, func(r *jsonReader) error { return a.readJSON(r, nil) })
 	if err != nil {
 		return nil, err
 	}
@@ -146,9 +146,9 @@ func DecodeJSON(b []byte) (*Assertion, error) {
 	return a, nil
 }
 
-// DecodeStatementJSON reads an assertion as DecodeJSON does, and beside its fields
-// supersessions, an array of those that the same request is to carry out; nil if there
-// are none.
+// DecodeStatementJSON reads an assertion as DecodeJSON does, and also its field
+// "supersessions", which lists those that the same request carries out. They are nil if
+// there are none.
 func DecodeStatementJSON(b []byte) (*Assertion, []*Supersession, error) {
 	if !bytes.Contains(b, []byte(`"supersessions"`)) {
 		a, err := DecodeJSON(b)
@@ -166,7 +166,7 @@ func DecodeStatementJSON(b []byte) (*Assertion, []*Supersession, error) {
 			return nil
 		})
 	}
-	err := decodeWhole(b, func(r *jsonReader) error { return a.readJSON(r, readSupersessions) })
+	err := decodeDocument(b, func(r *jsonReader) error { return a.readJSON(r, readSupersessions) })
 	if err != nil {
 		return nil, nil, err
 	}

@@ -310,7 +310,7 @@ func (r *jsonReader) notFinite() bool {
 	return false
 }
 
-// skipNotFinite passes over a bare NaN or infinity, which is no JSON, so that
+// skipNotFinite skips a bare NaN or infinity, which is no JSON, so that
 // whoever reads the number can say what is wrong with it.
 func (r *jsonReader) skipNotFinite() bool {
 	if r.peek() == '"' || !r.notFinite() {
@@ -351,7 +351,7 @@ func (r *jsonReader) uint(width int) (uint64, error) {
 	return n, nil
 }
 
-// skip passes over one value of at most depth nested arrays and objects, whose
+// skip skips one value of at most depth nested arrays and objects, whose
 // grammar it checks.
 func (r *jsonReader) skip(depth int) error {
 	switch r.peek() {

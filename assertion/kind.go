@@ -27,8 +27,8 @@ const (
 	KindCosignature
 	KindAPIKey   // APIKey
 	KindDecision // Decision
-	// KindAdmitted is an entry of another kind with what the node that took it in
-	// decided on it. It exists in the log's commands only.
+	// KindAdmitted is an entry of another kind together with its
+	// Admission. It exists in the log's commands only.
 	KindAdmitted
 	KindPredicate  // Predicate
 	KindSettlement // Settlement

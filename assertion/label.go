@@ -15,7 +15,7 @@ type Label struct {
 // it. subject, predicate and object must be there.
 func DecodeLabelJSON(b []byte) (*Label, error) {
 	l := new(Label)
-	err := decodeWhole(b, func(r *jsonReader) error {
+	err := decodeDocument(b, func(r *jsonReader) error {
 		return r.fields("a gold label", []jsonField{
 			{"subject", true, readString(&l.Subject)},
 			{"predicate", true, readString(&l.Predicate)},
@@ -45,7 +45,7 @@ func (l *Label) Normalize() error {
 	return nil
 }
 
-// Validate holds a normalised label to the rules that claims have for question
+// Validate checks a normalised label against the rules that claims have for question
 // and value, with their codes.
 func (l *Label) Validate() error { return l.asClaim().Validate() }
 

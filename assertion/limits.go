@@ -31,7 +31,7 @@ const (
 	MaxContentBytes = 62 << 10
 	// MaxJSONBytes bounds the JSON text of one assertion. It is wider than
 	// MaxRecordBytes because escapes, hexadecimal and decimal vectors take more
-	// room in text than in the record.
+	// space in text than in the record.
 	MaxJSONBytes = 256 << 10
 	// MaxReasonBytes bounds the reason of a supersession, in UTF-8 bytes after
 	// NFC.

@@ -26,7 +26,7 @@ func normalText(s, code, field string) (string, error) {
 	return normal, nil
 }
 
-// checkName holds a normalised subject, predicate, entity or epoch name to the
+// checkName checks a normalised subject, predicate, entity or epoch name against the
 // rule of names: 1 to MaxNameBytes bytes of NFC without control characters.
 func checkName(s, code, field string) error {
 	if s == "" {
@@ -47,7 +47,7 @@ func checkName(s, code, field string) error {
 	return nil
 }
 
-// checkText holds a normalised free text to its rule: NFC without NUL. How long
+// checkText checks a normalised free text against its rule: NFC without NUL. How long
 // it may be is the caller's to say.
 func checkText(s, code, field string) error {
 	if err := checkNormal(s, code, field); err != nil {

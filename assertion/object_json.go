@@ -50,7 +50,7 @@ func (v ObjectValue) jsonValue() ([]byte, error) {
 // they are; an assertion's Normalize brings them to NFC.
 func (v *ObjectValue) UnmarshalJSON(b []byte) error {
 	var decoded ObjectValue
-	if err := decodeWhole(b, decoded.readJSON); err != nil {
+	if err := decodeDocument(b, decoded.readJSON); err != nil {
 		return err
 	}
 	*v = decoded

@@ -10,7 +10,7 @@ import (
 
 // ownerlessByArithmetic is what Ownerless says, from the curve itself: the point is
 // of small order, or encoding it again gives other bytes. Bytes that are no point
-// are held to y < p alone.
+// are only checked for y < p.
 func ownerlessByArithmetic(a AgentID) bool {
 	var point curve.EdwardsPoint
 	encoded := curve.CompressedEdwardsY(a)

@@ -24,7 +24,7 @@ const (
 // What Predicate.Values and Predicate.DateOrder may be.
 const (
 	ValuesOne  = "one"  // values exclude each other
-	ValuesMany = "many" // each value is an answer beside the others
+	ValuesMany = "many" // each value is an answer of its own
 
 	DateOrderDMY = "dmy" // 05/03/2024 is in March
 	DateOrderMDY = "mdy" // 05/03/2024 is in May
@@ -37,7 +37,7 @@ const (
 	Requires  = "requires"
 )
 
-// ManyValued reports whether the values of a predicate stand beside each other. d is its
+// ManyValued reports whether a predicate can have several values at once. d is its
 // description, nil if there is none.
 func ManyValued(name string, d *Predicate) bool {
 	if d != nil && !d.Removed {
@@ -85,7 +85,7 @@ type Predicate struct {
 // normalises it. Only name must be there.
 func DecodePredicateJSON(b []byte) (*Predicate, error) {
 	p := new(Predicate)
-	err := decodeWhole(b, func(r *jsonReader) error {
+	err := decodeDocument(b, func(r *jsonReader) error {
 		return r.fields("a predicate", []jsonField{
 			{"name", true, readString(&p.Name)},
 			{"description", false, readString(&p.Description)},
@@ -139,7 +139,7 @@ func (p *Predicate) Normalize() (err error) {
 	return nil
 }
 
-// Validate holds a normalised description to the rules of its fields, but for
+// Validate checks a normalised description against the rules of its fields, but for
 // whether the unit is known; the error is an *Error with the code
 // predicate_invalid.
 func (p *Predicate) Validate() error {

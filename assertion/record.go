@@ -2,7 +2,7 @@ package assertion
 
 import "fmt"
 
-// recordVersion is the leading byte of every binary record of this room. A
+// recordVersion is the leading byte of every binary record of this package. A
 // reader that does not know the byte refuses the record.
 const recordVersion = 1
 

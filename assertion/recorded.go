@@ -4,8 +4,8 @@ package assertion
 type Recorded[E Entry] struct {
 	Entry  E
 	Commit Commit
-	// Authority, if not "", is the id of the admin API key by which the entry
-	// decides on what its signer does not own.
+	// Authority, if not "", is the id of the admin API key that allowed the entry
+	// to change a claim that its signer does not own.
 	Authority string
 }
 

@@ -18,7 +18,7 @@ type Seeds struct {
 // it.
 func DecodeSeedsJSON(b []byte) (*Seeds, error) {
 	s := &Seeds{Agents: []AgentID{}}
-	err := decodeWhole(b, func(r *jsonReader) error {
+	err := decodeDocument(b, func(r *jsonReader) error {
 		return r.fields("seeds", []jsonField{{"agents", true, func(r *jsonReader) error {
 			return r.array(func(i int) error {
 				var agent AgentID

@@ -14,7 +14,7 @@ type Settlement struct {
 	Value *ObjectValue `json:"value,omitempty"`
 	// Reason is for people: UTF-8 in NFC without NUL, at most MaxReasonBytes.
 	Reason string `json:"reason"`
-	// Evidence are the claims that decided, at most 32.
+	// Evidence are the claims that the decision rests on, at most 32.
 	Evidence []Hash `json:"evidence,omitempty"`
 	// By is who decided, as the administrator writes it; nothing proves it. The API key
 	// that stored the decision is the Authority of its entry in the log.
@@ -25,7 +25,7 @@ type Settlement struct {
 // it. subject, predicate and reason must be there.
 func DecodeSettlementJSON(b []byte) (*Settlement, error) {
 	s := new(Settlement)
-	err := decodeWhole(b, func(r *jsonReader) error {
+	err := decodeDocument(b, func(r *jsonReader) error {
 		return r.fields("a settlement", []jsonField{
 			{"subject", true, readString(&s.Subject)},
 			{"predicate", true, readString(&s.Predicate)},
@@ -79,7 +79,7 @@ func (s *Settlement) Normalize() (err error) {
 	return err
 }
 
-// Validate holds a normalised settlement to the rules of its fields. Question and value
+// Validate checks a normalised settlement against the rules of its fields. Question and value
 // have the codes of claims, the rest invalid_field.
 func (s *Settlement) Validate() error {
 	if err := s.asClaim().Validate(); err != nil {
@@ -96,7 +96,7 @@ func (s *Settlement) Validate() error {
 	case len(s.By) > MaxNameBytes:
 		return fault("by", fmt.Sprintf("%d bytes in NFC, more than %d", len(s.By), MaxNameBytes), "shorten it")
 	case len(s.Evidence) > maxEvidence:
-		return fault("evidence", fmt.Sprintf("%d claims, more than %d", len(s.Evidence), maxEvidence), "name those that decided")
+		return fault("evidence", fmt.Sprintf("%d claims, more than %d", len(s.Evidence), maxEvidence), "name the claims that the decision rests on")
 	}
 	if err := checkText(s.Reason, CodeInvalidField, "reason"); err != nil {
 		return err

@@ -80,7 +80,7 @@ func (a *Assertion) checkSignatures(o VerifyOptions) error {
 				Fix:    "sign with version 2, or let the operator set STEMEDB_ACCEPT_V1_SIGNATURES=true"}
 		case s.Version != a.Signatures[0].Version:
 			return &Error{Code: CodeSignatureVersionsMixed, Field: field("version"),
-				Detail: fmt.Sprintf("version %d beside version %d", s.Version, a.Signatures[0].Version),
+				Detail: fmt.Sprintf("version %d together with version %d", s.Version, a.Signatures[0].Version),
 				Fix:    "sign with version 2 only"}
 		}
 		for j := range i {

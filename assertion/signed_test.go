@@ -65,7 +65,7 @@ type signedContent interface {
 	CheckTimestamp(now uint64) error
 }
 
-// checkSigned holds one value to what every signed content must do.
+// checkSigned checks one value for the properties that all signed content must have.
 func checkSigned[T signedContent](t *rapid.T, value, empty T, decodeJSON func([]byte) (T, error), library []any) {
 	for _, err := range []error{value.Normalize(), value.Validate(), value.Verify()} {
 		if err != nil {

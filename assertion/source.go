@@ -64,7 +64,7 @@ func (s *Source) Normalize() (err error) {
 	return err
 }
 
-// Validate holds a normalised source to the rules of its fields; the error is
+// Validate checks a normalised source against the rules of its fields; the error is
 // an *Error with the code source_invalid or too_large.
 func (s *Source) Validate() error {
 	for _, field := range []struct {
@@ -137,7 +137,7 @@ type SourceStatus struct {
 // a source, the only field of its JSON form, as strictly as DecodeJSON.
 func DecodeSourceStatusJSON(b []byte, source Hash, retracted bool) (*SourceStatus, error) {
 	s := &SourceStatus{Source: source, Retracted: retracted}
-	err := decodeWhole(b, func(r *jsonReader) error {
+	err := decodeDocument(b, func(r *jsonReader) error {
 		return r.fields("a source's status", []jsonField{{"reason", true, readString(&s.Reason)}})
 	})
 	if err != nil {

@@ -17,7 +17,7 @@ type Supersession struct {
 	// Reason is for people: UTF-8 in NFC without NUL, at most MaxReasonBytes.
 	Reason  string  `json:"reason"`
 	AgentID AgentID `json:"agent_id"`
-	// Timestamp is when the agent decided, unix seconds.
+	// Timestamp is when the agent made it, in unix seconds.
 	Timestamp uint64         `json:"timestamp"`
 	Signature SignatureBytes `json:"signature"`
 
@@ -29,7 +29,7 @@ type Supersession struct {
 // normalises it. superseded, type, agent_id and timestamp must be there.
 func DecodeSupersessionJSON(b []byte) (*Supersession, error) {
 	s := new(Supersession)
-	if err := decodeWhole(b, s.readJSON); err != nil {
+	if err := decodeDocument(b, s.readJSON); err != nil {
 		return nil, err
 	}
 	return s, s.Normalize()
@@ -57,7 +57,7 @@ func (s *Supersession) Normalize() error {
 	return nil
 }
 
-// Validate holds a normalised supersession to the rules of its fields; the
+// Validate checks a normalised supersession against the rules of its fields; the
 // error is an *Error with the code supersession_invalid.
 func (s *Supersession) Validate() error {
 	fault := func(field, detail, fix string) error {

@@ -91,7 +91,7 @@ func (v voice) compare(o voice) int {
 }
 
 // NewTally counts claims on one question at the time at. It is the definition
-// that every faster way of counting is held to: each signer of a claim is a
+// that every faster way of counting is tested against: each signer of a claim is a
 // voice together with the claim's source, unless nobody owns its key; of a voice
 // only the newest claim counts, once. The caller has already chosen the claims: those of this
 // question, filtered. The order of claims does not change the result, to the
@@ -116,16 +116,16 @@ func NewTally(subject, predicate string, claims []*Claim, at uint64) *Tally {
 	slices.SortFunc(voices, voice.compare) // float sums depend on their order
 
 	t := &Tally{Subject: subject, Predicate: predicate, At: at}
-	places := make(map[ObjectValue]int)
+	positions := make(map[ObjectValue]int)
 	for _, v := range voices {
 		c := newest[v]
-		place, ok := places[c.Object]
+		position, ok := positions[c.Object]
 		if !ok {
-			place = len(t.Values)
-			places[c.Object] = place
+			position = len(t.Values)
+			positions[c.Object] = position
 			t.Values = append(t.Values, ValueTally{Object: c.Object})
 		}
-		tier := &t.Values[place].Tiers[c.SourceClass.Tier()]
+		tier := &t.Values[position].Tiers[c.SourceClass.Tier()]
 		tier.Voices++
 		tier.Confidence += c.SourceClass.EffectiveConfidence(c.Confidence, c.Timestamp, at)
 		tier.Newest = max(tier.Newest, c.Timestamp)

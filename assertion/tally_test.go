@@ -24,7 +24,7 @@ func tallyClaim(object ObjectValue, class SourceClass, confidence float64, times
 func TestTallyByHand(t *testing.T) {
 	const day, t0 = 86400, 1700000000
 	claims := []*Claim{
-		// What nobody signed counts for nothing, alone and beside others.
+		// What nobody signed counts for nothing, alone and among others.
 		tallyClaim(Number(20.3), Regulatory, 1, t0, 7, 1, 0),
 		tallyClaim(Number(15.8), Community, 1, t0-90*day, 8, 3, 0, 4),
 		// Agents 1 and 2 on source 1: two voices of 0.8, no decay in this tier.

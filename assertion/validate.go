@@ -6,7 +6,7 @@ import (
 	"math"
 )
 
-// Validate holds a normalised assertion to the limits of the format and returns
+// Validate checks a normalised assertion against the limits of the format and returns
 // an *Error for the first that it breaks. It does not look at the clock (see
 // CheckTimestamp) nor at the signatures (see Verify).
 func (a *Assertion) Validate() error {
@@ -63,7 +63,7 @@ func checkTimestamp(timestamp, now uint64) error {
 		Fix:    "send unix seconds and check the clocks of client and node"}
 }
 
-// checkUnit holds a confidence or a weight to 0..1.
+// checkUnit checks that a confidence or a weight is between 0 and 1.
 func checkUnit(f float64, field string) error {
 	if math.IsNaN(f) || math.IsInf(f, 0) {
 		return notFinite(field)
@@ -83,7 +83,7 @@ func notFinite(field string) *Error {
 func (v ObjectValue) validate() error {
 	switch v.kind {
 	case KindText:
-		return checkText(v.text, CodeObjectInvalid, "object.value") // its length counts in the whole
+		return checkText(v.text, CodeObjectInvalid, "object.value") // its length counts towards the claim's size
 	case KindReference:
 		return checkName(v.text, CodeObjectInvalid, "object.value")
 	case KindNumber:

@@ -251,7 +251,7 @@ func readVectors(t *testing.T) []signingVector {
 	return vectors
 }
 
-// TestVectors holds the code to the published vectors: every input gives the
+// TestVectors checks the code against the published vectors: every input gives the
 // content, the hash and the signatures of the file, and verifies.
 func TestVectors(t *testing.T) {
 	if *update {

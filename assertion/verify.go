@@ -26,9 +26,9 @@ func verifySignature(agent *AgentID, message []byte, signature *SignatureBytes) 
 }
 
 // Verify reports whether every signature is good under ZIP 215 rules: 1 to
-// MaxSignatures, no key that nobody owns, no signer twice, no version 1 beside
+// MaxSignatures, no key that nobody owns, no signer twice, no version 1 together with
 // version 2, no version 1 unless o admits it. The first fault is returned as an *Error; one bad
-// signature condemns the whole. The assertion must be normalised.
+// signature invalidates the assertion. The assertion must be normalised.
 func (a *Assertion) Verify(o VerifyOptions) error {
 	return VerifyBatch([]*Assertion{a}, o)[0]
 }

@@ -248,7 +248,7 @@ func TestOneChangedBitOfHashBreaksSignature(t *testing.T) {
 }
 
 // TestVerifyBatchEqualsVerify: the same verdict for every assertion, whatever
-// stands beside it.
+// else is in the batch.
 func TestVerifyBatchEqualsVerify(t *testing.T) {
 	options := VerifyOptions{}
 	kinds := []func(n byte) *Assertion{

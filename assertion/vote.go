@@ -19,7 +19,7 @@ type Vote struct {
 // it. All fields must be there but signature, whose absence Verify reports.
 func DecodeVoteJSON(b []byte) (*Vote, error) {
 	v := new(Vote)
-	err := decodeWhole(b, func(r *jsonReader) error {
+	err := decodeDocument(b, func(r *jsonReader) error {
 		return r.fields("a vote", []jsonField{
 			{"assertion_hash", true, readText(&v.AssertionHash)},
 			{"agent_id", true, readText(&v.AgentID)},

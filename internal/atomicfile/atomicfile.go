@@ -1,4 +1,4 @@
-// Package atomicfile writes files that are there whole or not at all.
+// Package atomicfile writes files so that they appear complete or not at all.
 package atomicfile
 
 import (
@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 )
 
-// Write fills a file beside path, readable by its owner only, and puts it in path's place once
+// Write fills a temporary file that only its owner can read, and renames it to path once
 // it is on disk. If fill fails, path stays as it was.
 func Write(path string, fill func(io.Writer) error) error {
 	file, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".partial-*")

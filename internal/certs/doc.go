@@ -4,7 +4,7 @@
 //
 // # Invariants
 //
-//   - What is served was whole and matched when it was read. While the files
+//   - The pair that is served was complete and matched when it was read. While the files
 //     cannot be read or do not match, the last good pair is served.
 //   - A private key is written with mode 0600, and over an existing file only
 //     if that was asked for. A file is replaced as a whole.

@@ -12,9 +12,9 @@ import (
 	"time"
 )
 
-// settled is the age from which a file's time of change is relied upon: a
+// stableAge is the age from which a file's time of change is relied upon: a
 // younger file may change again within the granularity of the time.
-const settled = 2 * time.Second
+const stableAge = 2 * time.Second
 
 // Pair is a certificate (with its chain) and key in two PEM files. Every use
 // looks whether the files have changed since; while they have not, that costs
@@ -95,7 +95,7 @@ func (p *Pair) look() error {
 		if err != nil {
 			return fmt.Errorf("read the certificate and key: %w", err)
 		}
-		stamps[i] = stamp{info, now.Sub(info.ModTime()) > settled}
+		stamps[i] = stamp{info, now.Sub(info.ModTime()) > stableAge}
 	}
 	if stamps[0].same(p.seen[0]) && stamps[1].same(p.seen[1]) {
 		return nil

@@ -1,21 +1,21 @@
-// Package cluster is the vocabulary between a cluster and whoever uses it. It is part
-// of the server, and no API for other programs.
+// Package cluster defines the results and errors that a cluster returns to the layers above
+// it. It is part of the server, not an API for other programs.
 //
 // # What it owns
 //
-//   - What a write answers: the outcome of each entry (write.go).
-//   - What a read may demand, and which state it was served from (read.go).
-//   - Why neither was possible: the errors, by which every package from the
-//     index to the HTTP server says the same (errors.go).
+//   - The outcome of each entry of a write (write.go).
+//   - The consistency that a read can ask for, and the state that it was served from (read.go).
+//   - The errors that say why a write or a read failed. Every package from the index to the
+//     HTTP server uses the same ones (errors.go).
 //
 // # Invariants
 //
-//   - The numbers of the outcomes travel between nodes of neighbouring
-//     versions: one that is in use never changes its meaning.
-//   - An error says what is certain. Where one wraps several, ErrOutcomeUnknown
-//     counts before all others.
+//   - Nodes of neighbouring versions send each other the numbers of the outcomes, so a number
+//     that is in use never changes its meaning.
+//   - An error claims only what is certain. If one wraps several, ErrOutcomeUnknown takes
+//     precedence over the others.
 //
 // # What it must never do
 //
-// Decide anything, or do I/O: it holds values and their names.
+// Contain logic or do I/O. It only defines values and their names.
 package cluster

@@ -23,7 +23,7 @@ type Caller struct {
 
 // WriteResult is what became of the entries of one write.
 type WriteResult struct {
-	// Index is the highest log index at which one of them was decided: a read with
+	// Index is the highest log index at which one of them was applied: a read with
 	// that MinIndex sees them all.
 	Index uint64
 	// Results are parallel to the entries.
@@ -36,8 +36,8 @@ type Result struct {
 	Hash    assertion.Hash
 }
 
-// Outcome is what became of one entry. It is decided as the entry is applied, and
-// so the same on every node.
+// Outcome is what became of one entry. It is determined when the entry is applied,
+// so it is the same on every node.
 type Outcome uint8
 
 // The outcomes. Only Created, Cosigned and Quarantined change anything; Exists and

@@ -11,11 +11,11 @@ import (
 )
 
 // ErrNoHistory says that a commit cannot be built because the checkout does not
-// hold it.
+// contain it.
 var ErrNoHistory = errors.New("not in the history of this checkout, which may be a shallow clone")
 
 // BuildCommit is Build for the module as it was at an earlier commit, so that
-// today's nodes can be run beside, and with the data of, older ones. The program
+// tests can run current nodes with older nodes and their data. The program
 // is kept in the checkout's folder .cache.
 func BuildCommit(ctx context.Context, commit, mainPackage string) (string, error) {
 	fail := func(err error) (string, error) {

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// TestBuildCommit builds a program as it was, beside a checkout that has gone on.
+// TestBuildCommit builds a program as it was at an earlier commit of the checkout.
 func TestBuildCommit(t *testing.T) {
 	root := t.TempDir()
 	t.Chdir(root)

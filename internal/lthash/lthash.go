@@ -4,8 +4,7 @@
 // its elements' expansions modulo 2^16, so that elements can be added and
 // removed in any order, and states of parts be summed.
 //
-// It never decides what an element is: whoever uses it says which bytes stand
-// for one.
+// The caller defines which bytes represent an element.
 package lthash
 
 import (

@@ -13,7 +13,7 @@ const (
 	pause = 7 * slice
 )
 
-// Pacer holds a long loop to about an eighth of a processor. The zero value is ready.
+// Pacer limits a long loop to about an eighth of a processor. The zero value is ready.
 type Pacer struct {
 	// Paused is the sum of the pauses so far.
 	Paused time.Duration

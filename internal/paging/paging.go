@@ -1,6 +1,6 @@
 // Package paging holds the rule for where a page of a list ends: after a number of items,
 // or with the item that brings it to MaxBytes, whichever comes first. So a page always has
-// room for one item, however large, and a reader who follows the cursors gets to the end.
+// space for one item, however large, and a reader who follows the cursors gets to the end.
 //
 // A page that is full may be shorter than its limit. Whoever returns one must therefore
 // say whether more follows, and no reader may conclude that from its length.
@@ -9,7 +9,7 @@ package paging
 // MaxBytes is the size at which a page ends. A thousand ordinary claims fit into it.
 const MaxBytes = 1 << 20
 
-// Budget is the room that is left on one page.
+// Budget is the space that is left on one page.
 type Budget struct{ items, bytes int }
 
 // NewBudget returns the budget of an empty page of at most limit items.

@@ -1,4 +1,4 @@
-// Package tracing holds the little that rooms share about traces. It knows the
+// Package tracing has the tracing helpers that packages share. It knows the
 // interface of OpenTelemetry only, not how spans leave the process (see
 // cmd/stemedb/otlp).
 package tracing
