@@ -1,6 +1,6 @@
 # `make` alone lists the targets.
 
-VERSION  ?= 0.1.0-dev
+VERSION  ?= $(shell sed -n 's/.*development = "\(.*\)"/\1/p' internal/version/version.go)
 COMMIT   ?= $(shell git rev-parse --short=12 HEAD 2>/dev/null || echo unknown)
 GO       ?= go
 IMAGE    ?= stemedb:$(VERSION)

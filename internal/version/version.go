@@ -15,13 +15,17 @@ import (
 const (
 	module       = "github.com/stemedb/stemedb"
 	commitDigits = 12
+
+	// development is the version of a build that has no other. The Makefile reads it from
+	// here, and tests/testkit/versions checks the files that have to repeat it.
+	development = "0.3.0-dev"
 )
 
 // Set by the linker.
 var number, commit string
 
 // Number is the software's version.
-func Number() string { return cmp.Or(number, recorded().number, "0.1.0-dev") }
+func Number() string { return cmp.Or(number, recorded().number, development) }
 
 // Commit is the commit that was built.
 func Commit() string { return cmp.Or(commit, recorded().commit, "unknown") }

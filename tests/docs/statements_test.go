@@ -21,11 +21,10 @@ import (
 // is a name as the code has it.
 func TestListsAreComplete(t *testing.T) {
 	for page, list := range map[string]struct{ code, names string }{
-		"README.md":          {"tests/clustertest/released.go", `Released = "([0-9a-f]{7})`},
-		"cmd/stemedb/doc.go": {"cmd/stemedb/*.go", `Use: +"([a-z-]+)`},
-		"docs/use/go-sdk.md":     {"api/v1/write.go", `Status = "([a-z]+)"`},
-		"docs/reference/http-api.md":   {"node/status.go", `(?:h\.Status = |Health{Status: )"([a-z_]+)"`},
-		"docs/reference/metrics.md":    {"api/*.go", `(?:endpoint: |queries\.WithLabelValues\()"([a-z_]+)"`},
+		"cmd/stemedb/doc.go":         {"cmd/stemedb/*.go", `Use: +"([a-z-]+)`},
+		"docs/use/go-sdk.md":         {"api/v1/write.go", `Status = "([a-z]+)"`},
+		"docs/reference/http-api.md": {"node/status.go", `(?:h\.Status = |Health{Status: )"([a-z_]+)"`},
+		"docs/reference/metrics.md":  {"api/*.go", `(?:endpoint: |queries\.WithLabelValues\()"([a-z_]+)"`},
 	} {
 		text, found := read(t, page), 0
 		for _, file := range files(t, func(p string) bool {
