@@ -127,7 +127,7 @@
 //
 // # Hazards of hashicorp/raft
 //
-// docs/design/guarantees.md lists the library's open reports, each with the test that guards against
+// HAZARDS.md lists the library's open reports, each with the test that guards against
 // it. The guards are in transport/inbound.go, gate.go, snapshots.go, log.go and leader.go.
 //
 // # What it must never do

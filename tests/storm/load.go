@@ -167,7 +167,7 @@ func refused(err error) bool {
 	return errors.As(err, &answer) && answer.Status < http.StatusInternalServerError
 }
 
-// untouched tells whether a write has certainly had no effect: docs/design/consistency.md
+// untouched tells whether a write has certainly had no effect: docs/design/guarantees.md
 // lists the codes that promise it.
 func untouched(err error) bool {
 	return errors.Is(err, client.Code(v1.CodeNoLeader)) || errors.Is(err, client.Code(v1.CodeOverloaded)) || errors.Is(err, client.Code(v1.CodeStopping)) ||
