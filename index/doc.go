@@ -2,7 +2,7 @@
 //
 // # What it owns
 //
-//   - The keyspace (keys.go): claims in log order, and for each way of looking
+//   - The keyspace (keyspace.go): claims in log order, and for each way of looking
 //     them up one key a claim: by hash; by question (subject, predicate) and
 //     time; by subject, and so by subject prefix; by predicate; by agent; by
 //     source; by time alone; by parent.
@@ -12,8 +12,8 @@
 //     as much as there are distinct values, not claims.
 //   - Everything else of the log, in log order: votes, epochs,
 //     supersessions, sources, aliases, labels and the rest, found through one
-//     space of lookups (lookups.go). So a view can show what was known at any
-//     committed_at (history.go, rewind.go), and the feed is a walk.
+//     space of lookups (entry_lookups.go). So a view can show what was known at any
+//     committed_at (entry_reads.go, known_at_rewind.go), and the feed is a walk.
 //   - The console sessions that were signed out, in one bounded record for each identity (signouts.go).
 //   - The list of contested questions, a hint that each node keeps for itself.
 //   - The running count, and a set digest (LtHash) of all records that does not
@@ -24,16 +24,16 @@
 //     checkpoints. Readers do not wait for an open batch, only hints for an update of the cache.
 //   - What spares the writer most of its reads (batch_reads.go): a filter of the stored
 //     hashes, at two bytes a claim, and a cache of recently written support. Conflict scores
-//     (weights.go) and the hints in the answer to a write (own_cache.go) come from that cache too.
+//     (support_weights.go) and the hints in the answer to a write (own_claims_cache.go) come from that cache too.
 //   - How flushes and compactions write (table_buffer.go), and how fast they run beside
-//     requests (pace.go, pace_background.go).
+//     requests (flush_pace.go, compaction_pace.go).
 //
 // # Invariants
 //
 //   - A batch is all or nothing, and the applied log entry is in the same
 //     batch: after any crash the index is exactly that of some log entry.
 //   - Once the index is open, every write goes through a Batch: what is answered from memory
-//     (batch_reads.go, unused.go) and the journal of a Rewrite would miss any other. Nothing
+//     (batch_reads.go, used_kinds.go) and the journal of a Rewrite would miss any other. Nothing
 //     that is stored depends on what the filter and the cache hold.
 //   - The write-ahead log is off. The raft log is one, and what a crash takes
 //     from the memtable is applied again from there. Flush makes everything
@@ -44,13 +44,13 @@
 //     contributions is exact integer arithmetic on their mantissas. Adding and
 //     removing commute, so a replaced, hidden or shown claim costs the same as a
 //     new one, and a removed claim leaves nothing behind. They are made anew only
-//     after an earlier version wrote to the index (resum.go). The time of the read comes in only when a sum is evaluated:
+//     after an earlier version wrote to the index (legacy_recount.go). The time of the read comes in only when a sum is evaluated:
 //     × 2^(−T / half-life).
 //   - Only an erasure changes what is stored (erase.go). No live key or value holds the
-//     content afterwards, for views of the past too, and it is never stored again (erased.go).
+//     content afterwards, for views of the past too, and it is never stored again (erase_tombstones.go).
 //   - Keys that nobody owns are nobody's voice.
 //   - A node can go back to a version that writes command format 2: until the format is
-//     raised, what such a version reads is kept too (former.go).
+//     raised, what such a version reads is kept too (legacy.go).
 //   - A retraction of a source changes nothing but a set: its voices are taken out
 //     of the aggregates as they are read.
 //   - Damage on disk is an error (ErrCorrupt), told once and remembered, and

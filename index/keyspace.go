@@ -27,12 +27,12 @@ const (
 	spaceBucket    = 'b' // question, value → bucket
 	spaceValue     = 'y' // question, value → canonical object
 	spaceEntry     = 'r' // sequence → entry that is no claim, in log order
-	spaceLookup    = 'i' // what an entry is about (lookups.go) → its sequence
+	spaceLookup    = 'i' // what an entry is about (entry_lookups.go) → its sequence
 	spaceSupport   = 'e' // what stands behind the values of questions (support.go)
 	spaceContested = 'n' // ^conflict score, question: questions of several values
 	spaceDispute   = 'q' // question → its place in spaceContested
 	spaceWork      = 'u' // time, agent, nonce of a proof of work → tag of the request that used it
-	spaceTurn      = 'l' // log index of the first entry of a term → the term, and the entry before (terms.go)
+	spaceTurn      = 'l' // log index of the first entry of a term → the term, and the entry before (raft_terms.go)
 	spaceSignOut   = 'z' // identity → its console sessions that have ended (signouts.go)
 	spaceMeta      = 'x' // name → singleton
 )
@@ -54,7 +54,7 @@ var (
 
 // layoutVersion is the version of this keyspace and of the values in it. An index has
 // formerLayout until the cluster's command format is raised to supportFormat, since a
-// node may go back to a version that reads no other (former.go). In layouts 1 and 2, from
+// node may go back to a version that reads no other (legacy.go). In layouts 1 and 2, from
 // before the first release, no current claim is missing in spaceVoice; layout 1 holds the
 // order alone in spaceCurrent. Both are read, and what is written to them is of layout 3.
 const (

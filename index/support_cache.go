@@ -17,7 +17,7 @@ import (
 //
 // There are two generations; the older one is dropped when the younger one is full.
 type supportCache struct {
-	// mu is for the readers of own_cache.go. The writer holds it while it changes the cache.
+	// mu is for the readers of own_claims_cache.go. The writer holds it while it changes the cache.
 	mu         sync.Mutex
 	limit      int // bytes in a generation
 	seed       maphash.Seed

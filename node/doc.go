@@ -4,18 +4,18 @@
 //
 // # Where to look
 //
-//   - Start: node.go opens the parts from the disk upwards, with the log (log.go, mend.go),
-//     the member that they belong to (member.go), the state (state.go) and what was served
-//     before (replay.go).
-//   - Join: discovery.go finds the others, bootstrap.go founds a cluster with them, gate.go
+//   - Start: node.go opens the parts from the disk upwards, with the log (disk_log.go, disk_log_repair.go),
+//     the member that they belong to (member_identity.go), the state (disk_state.go) and what was served
+//     before (disk_replay.go).
+//   - Join: member_join.go finds the others, member_bootstrap.go founds a cluster with them, member_vote_gate.go
 //     keeps a member that has forgotten something out of elections.
-//   - Lead: leader.go begins a term; succession.go, handover.go and autopilot.go say who leads
-//     and who votes; membership.go and suffrage.go make the changes, one at a time.
-//   - Write: write.go, propose.go. Read: read.go, readindex.go, leadershipcheck.go.
-//   - Purge erased content from the files: purge.go, purge_status.go.
-//   - Serve the console: signouts.go keeps sign-outs until the log takes them, and examine.go
+//   - Lead: leader_term.go begins a term; leader_election.go, leader_handover.go and member_autopilot.go say who leads
+//     and who votes; member_changes.go and member_promote_demote.go make the changes, one at a time.
+//   - Write: write.go, write_propose.go. Read: read.go, read_index.go, read_confirm_leader.go.
+//   - Purge erased content from the files: erasure_purge.go, erasure_purge_status.go.
+//   - Serve the console: console_signouts.go keeps sign-outs until the log takes them, and status_doctor.go
 //     fetches the reports of other members.
-//   - Stop: stop.go, or failure.go.
+//   - Stop: node_stop.go, or node_failure.go.
 //
 // The disk, the log on it, whose the data is and what is done with it while the node does not
 // run are packages below this one.
@@ -53,7 +53,7 @@
 //     was if that one does not answer and the others form a quorum. One that comes
 //     back with less than the others remember of it neither votes nor leads until it
 //     has caught up. Names are for people; raft and the nodes use ids.
-//   - The time: the voters tell each other what their clocks say (clock.go). A node
+//   - The time: the voters tell each other what their clocks say (clock_skew.go). A node
 //     whose clock is far from their median hands the leadership over, and leaves
 //     elections to the others.
 //   - The membership: newcomers join as non-voters, the leader's autopilot
@@ -127,8 +127,8 @@
 //
 // # Hazards of hashicorp/raft
 //
-// HAZARDS.md lists the library's open reports, each with the test that guards against
-// it. The guards are in transport/inbound.go, gate.go, snapshots.go, log.go and leader.go.
+// docs/design/guarantees.md lists the library's open reports, each with the test that guards against
+// it. The guards are in transport/raft_inbound.go, member_vote_gate.go, disk_snapshots.go, disk_log.go and leader_term.go.
 //
 // # What it must never do
 //

@@ -25,13 +25,13 @@
 //     of neighbouring versions understand each other.
 //   - raft's transport: RaftTransport embeds *raft.NetworkTransport, finds each
 //     member at its present address, and lets raft hear and ask only what RaftRules
-//     allow. It sends an entry while the leader still syncs it (appender.go), and lets
-//     followers work in batches (append_pace.go). Distant ones get raft's pipeline instead.
+//     allow. It sends an entry while the leader still syncs it (raft_send_ahead.go), and lets
+//     followers work in batches (raft_append_pace.go). Distant ones get raft's pipeline instead.
 //
 // # Invariants
 //
 //   - Only raft's main loop changes the term or the state: raft's heartbeat handler is
-//     never called. An append commits nothing beyond its own last entry (inbound.go).
+//     never called. An append commits nothing beyond its own last entry (raft_inbound.go).
 //   - A call that fails says what is certain: ErrUnreachable means that the
 //     handler has not seen the request; cluster.ErrOutcomeUnknown that it may have.
 //     Only the first may be repeated blindly.

@@ -11,16 +11,16 @@
 //   - Who may be charged: an agent, a key or an address (principal.go). The sender
 //     pays for what it asks; an agent for what its valid signature adds to the
 //     cluster. So nobody uses up another's quota by sending what is stored already.
-//   - The quota of each principal (meter.go), which depends on its tier of trust
+//   - The quota of each principal (quota_meter.go), which depends on its tier of trust
 //     (tiers.go).
 //   - The circuit breakers that keep out who keeps failing (breaker.go), and what
 //     their state follows from (breaker_state.go).
-//   - The proof of work that new agents owe (work.go), unless an API key pays for
+//   - The proof of work that new agents owe (proof_of_work.go), unless an API key pays for
 //     their first claims.
-//   - The rate of each API key (rate.go), and when it was last used on whatever
+//   - The rate of each API key (rate_limit.go), and when it was last used on whatever
 //     node (last_used.go).
-//   - The form in which the nodes report these to each other (shared.go,
-//     meter_shared.go, breaker_shared.go).
+//   - The form in which the nodes report these to each other (shared_encoding.go,
+//     quota_meter_shared.go, breaker_shared.go).
 //
 // # Invariants
 //

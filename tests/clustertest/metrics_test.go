@@ -906,7 +906,7 @@ func (m *metering) damage() {
 }
 
 // alterSignature changes a byte of a claim's signature in a closed index. The keys
-// are those of index/keys.go: h and the hash has the claim's place in the log, c and
+// are those of index/keyspace.go: h and the hash has the claim's place in the log, c and
 // that place the record.
 func alterSignature(t testing.TB, dir string, claim *assertion.Assertion) {
 	t.Helper()

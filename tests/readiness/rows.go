@@ -220,6 +220,6 @@ func observabilityRows() []Row {
 		{Name: "tracing", Area: areaObservability,
 			Shows: "one trace covers the way from the client through follower and leader; without a collector, requests go on",
 			Room:  "tests/clustertest", Tests: []string{"TestOneTraceThroughTheCluster", "TestRequestsGoOnWithoutACollector"},
-			Fault: fault{"a forwarded write does not name its trace", []edit{{"node/trace.go", `callers[0].TraceParent = `, `_ = `}}, "--- FAIL: TestOneTraceThroughTheCluster"}},
+			Fault: fault{"a forwarded write does not name its trace", []edit{{"node/tracing.go", `callers[0].TraceParent = `, `_ = `}}, "--- FAIL: TestOneTraceThroughTheCluster"}},
 	}
 }
