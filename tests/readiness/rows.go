@@ -146,7 +146,7 @@ func loadRows() []Row {
 		{Name: "load", Area: areaLoad,
 			Shows:  "every scenario but failover meets its targets, and every acknowledged claim is read back",
 			Script: run + "baseline,sustained,concurrent,mixed,hotspot --duration {others}",
-			Fault: fault{"the node stalls for 0.6 s of every 3 s", []edit{{"node/write.go", "\t\treply := b.commit(group)\n",
+			Fault: fault{"the node stalls for 0.6 s of every 3 s", []edit{{"node/write_group_commit.go", "\t\treply := b.commit(group)\n",
 				"\t\tfor time.Now().UnixMilli()%3000 < 600 {\n\t\t\ttime.Sleep(10 * time.Millisecond)\n\t\t}\n\t\treply := b.commit(group)\n"}}, "targets were missed"}},
 		{Name: "load-failover", Area: areaLoad,
 			Shows:  "writes go on within 1.2 s of the leader's death under load, and every node has every claim",
