@@ -18,8 +18,8 @@ import (
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/exitcode"
-	"github.com/stemedb/stemedb/internal/version"
 )
 
 // The exit codes.
@@ -36,7 +36,7 @@ const apiKeyVar = "STEMEDB_API_KEY"
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := rootCommand().ExecuteContext(ctx)
+	err := cli.Execute(ctx, rootCommand())
 	stop()
 	if err == nil {
 		return
@@ -81,28 +81,28 @@ func rootCommand() *cobra.Command {
 		Short: "Measure a StemeDB cluster under load, and check that it loses nothing",
 		Long: `Measure a StemeDB cluster under load, and check that it loses nothing.
 
-Without --api-url it starts three nodes of its own on this machine, with data in
-a new folder that it removes at the end.
+Without --api-url it starts three nodes on this machine, with their data in a
+new folder that it removes at the end.
 
-Scenarios, with what they choose themselves and are held to:
+The scenarios, with their default load and their targets:
   baseline    10,000 claims in a closed loop; p99 < 200 ms
   sustained   1,000 claims a second for 5 minutes; p99 < 200 ms throughout, the
-              rate held, memory flat, no 400 ms without an acknowledgement
+              rate kept up, memory flat, no gap of 400 ms in acknowledgements
   concurrent  1,000 claims a second, 100 readers with 1,000 reads a second, each
               alone and both together for 30 s; p99 of both less than doubles
   mixed       one write in five operations, closed loop, 30 s; p99 < 200 ms
   hotspot     every claim on one (subject, predicate), closed loop, 30 s; p99 < 200 ms
   failover    500 claims a second for 20 s, the leader killed after half of it;
-              acknowledged again within 1.2 s; only on a cluster of its own
-In each no request may fail, and every acknowledged claim is read back.
+              acknowledged again within 1.2 s; only without --api-url
+In every scenario, no request may fail, and every acknowledged claim is
+read back.
 
 Exit codes: 0 every target met, 1 error, 2 wrong command line, 3 a target
 missed, 4 an acknowledged claim is lost, 5 cluster unavailable, 6 sustained was
 asked for and quotas are on.`,
-		Version:       version.Number(),
-		Args:          cobra.NoArgs,
-		SilenceUsage:  true,
-		SilenceErrors: true,
+		Example: `  load-test --scenario baseline
+  load-test --scenario mixed --api-url http://localhost:18180 --output report.html`,
+		Version: cli.Version("load-test"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			write, err := openOutputs(outputs, cmd.OutOrStdout())
 			if err != nil {
@@ -144,34 +144,34 @@ asked for and quotas are on.`,
 	f := cmd.Flags()
 	f.StringArrayVar(&o.URLs, "api-url", nil, "base URL of a node; repeat it for several nodes of one cluster (default: start three nodes)")
 	f.StringVar(&o.APIKey, "api-key", "", "API key, sent as X-API-Key (default: the variable "+apiKeyVar+")")
-	f.StringVar(&ca, "ca", "", "PEM file of the only authorities that count for https nodes (default: those of the system)")
+	f.StringVar(&ca, "ca", "", "PEM file with the CA certificates to trust for https (default: the system's)")
 	f.StringSliceVar(&o.Scenarios, "scenario", o.Scenarios, "baseline, sustained, concurrent, mixed, hotspot, failover or all; several in a list")
 	chosen(f, func() {
 		f.StringSliceVar(&durations, "duration", nil, "how long each phase runs (baseline ends by --assertions); SCENARIO=DURATION for one of several")
 	})
 	chosen(f, func() {
-		f.Float64Var(&o.Rate, "rate", o.Rate, "claims a second of all writers together (open loop); 0: closed loop")
+		f.Float64Var(&o.Rate, "rate", o.Rate, "claims per second of all writers together (open loop); 0 means a closed loop")
 	})
 	chosen(f, func() {
-		f.Float64Var(&o.ReadRate, "read-rate", o.ReadRate, "reads a second of all readers together (open loop); 0: closed loop")
+		f.Float64Var(&o.ReadRate, "read-rate", o.ReadRate, "reads per second of all readers together (open loop); 0 means a closed loop")
 	})
 	chosen(f, func() {
-		f.IntVar(&o.Assertions, "assertions", o.Assertions, "end each phase after so many claims")
+		f.IntVar(&o.Assertions, "assertions", o.Assertions, "end each phase after this many claims")
 	})
-	chosen(f, func() { f.IntVar(&o.Readers, "readers", o.Readers, "readers beside the writers") })
-	f.IntVar(&o.Batch, "batch", o.Batch, "claims in a request")
+	chosen(f, func() { f.IntVar(&o.Readers, "readers", o.Readers, "number of readers that run alongside the writers") })
+	f.IntVar(&o.Batch, "batch", o.Batch, "number of claims per request")
 	chosen(f, func() {
-		f.IntVar(&o.Concurrency, "concurrency", o.Concurrency, "requests of writers under way at most; 16 in a closed loop, 256 in an open one")
+		f.IntVar(&o.Concurrency, "concurrency", o.Concurrency, "maximum number of concurrent write requests; 16 in a closed loop, 256 in an open one")
 	})
-	f.IntVar(&o.Agents, "agents", o.Agents, "agents that sign the claims in turn, each with a new key")
+	f.IntVar(&o.Agents, "agents", o.Agents, "number of agents that sign the claims in turn, each with a new signing key")
 	f.IntVar(&o.ValueBytes, "value-bytes", o.ValueBytes, "size of each claim's value")
-	f.StringVar(&o.Consistency, "consistency", o.Consistency, "of reads: linearizable, bounded or local")
+	f.StringVar(&o.Consistency, "consistency", o.Consistency, "consistency of reads: linearizable, bounded or local")
 	f.DurationVar(&o.MaxStale, "max-stale", o.MaxStale, "bound on the staleness of bounded reads")
-	f.BoolVar(&o.Metered, "metered", false, "run sustained although quotas are on; a cluster of its own then has them on")
+	f.BoolVar(&o.Metered, "metered", false, "run sustained even if quotas are on; nodes that load-test starts then have quotas")
 	f.StringArrayVar(&outputs, "output", []string{formTable}, "table, json (both to standard output), or a file FILE.json, FILE.html or FILE.md; repeat it for several")
-	f.DurationVar(&o.ProgressEvery, "progress", 30*time.Second, "how often a progress line is shown; 0: never; on a terminal each second")
-	f.StringVar(&o.Server, "server", serverBeside(), "program of the nodes of a cluster of its own")
-	f.StringVar(&o.Dir, "dir", "", "folder for the data of a cluster of its own (default: that for temporary files)")
+	f.DurationVar(&o.ProgressEvery, "progress", 30*time.Second, "how often to show progress; 0 means never (default on a terminal: every second)")
+	f.StringVar(&o.Server, "server", defaultServer(), "path of the stemedb program, for the nodes that load-test starts")
+	f.StringVar(&o.Dir, "dir", "", "folder for the data of the nodes that load-test starts (default: the temporary folder)")
 	return cmd
 }
 
@@ -190,8 +190,8 @@ func chosen(f *pflag.FlagSet, define func()) {
 	})
 }
 
-// serverBeside is the server's program in the folder of this one.
-func serverBeside() string {
+// defaultServer returns the path of stemedb in the folder of this program.
+func defaultServer() string {
 	self, err := os.Executable()
 	if err != nil {
 		return "stemedb"
@@ -199,7 +199,7 @@ func serverBeside() string {
 	return filepath.Join(filepath.Dir(self), "stemedb")
 }
 
-// settings are the flags as they were in effect, without secrets and places.
+// settings are the flags as they were in effect, without secrets and paths.
 func settings(f *pflag.FlagSet) map[string]string {
 	in := map[string]string{}
 	f.VisitAll(func(g *pflag.Flag) {

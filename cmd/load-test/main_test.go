@@ -12,7 +12,13 @@ import (
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/tests/testkit/clitest"
 )
+
+func TestCommandLine(t *testing.T) {
+	clitest.Program{Root: rootCommand, ExitCode: exitCode, ExitUsage: exitUsage}.Check(t)
+}
 
 func TestExitCodes(t *testing.T) {
 	met, missed := loadtest.Target{Met: true}, loadtest.Target{}
@@ -50,7 +56,7 @@ func execute(t *testing.T, args ...string) (string, error) {
 	cmd.SetOut(&out)
 	cmd.SetErr(&out)
 	cmd.SetArgs(args)
-	err := cmd.ExecuteContext(t.Context())
+	err := cli.Execute(t.Context(), cmd)
 	return out.String(), err
 }
 

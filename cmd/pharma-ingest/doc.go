@@ -18,5 +18,5 @@
 // # What it must never do
 //
 // Alter a claim of the corpus, or end with 0 while a claim was refused. The
-// corpus is a demonstration, unchecked, and no medical advice.
+// corpus is a demonstration, unchecked, and not medical advice.
 package main

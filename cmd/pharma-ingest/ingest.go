@@ -15,7 +15,7 @@ import (
 )
 
 // ingest signs the corpus and sends it. The report is nil if nothing was
-// answered; beside an error it holds what was answered before.
+// answered; with an error, it holds what was answered until then.
 func ingest(ctx context.Context, o options) (*report, error) {
 	entries, err := corpus.Load(o.withConflicts)
 	if err != nil {

@@ -20,7 +20,9 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/pharma-ingest/corpus"
+	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/exitcode"
+	"github.com/stemedb/stemedb/tests/testkit/clitest"
 )
 
 // cluster is a fake node: it verifies claims and keeps their signers by the
@@ -114,7 +116,7 @@ func run(t *testing.T, args ...string) (string, error) {
 	var out bytes.Buffer
 	cmd.SetOut(&out)
 	cmd.SetArgs(args)
-	err := cmd.ExecuteContext(t.Context())
+	err := cli.Execute(t.Context(), cmd)
 	return out.String(), err
 }
 
@@ -399,6 +401,10 @@ func TestUnusableKeyring(t *testing.T) {
 	if _, err := run(t, "--keyring", file); exitCode(err) != exitError {
 		t.Errorf("%v ends with %d, want %d", err, exitCode(err), exitError)
 	}
+}
+
+func TestCommandLine(t *testing.T) {
+	clitest.Program{Root: rootCommand, ExitCode: exitCode, ExitUsage: exitUsage}.Check(t)
 }
 
 func TestExitCodes(t *testing.T) {

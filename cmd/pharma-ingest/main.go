@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/exitcode"
-	"github.com/stemedb/stemedb/internal/version"
 )
 
 // The exit codes.
@@ -31,7 +31,7 @@ const (
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := rootCommand().ExecuteContext(ctx)
+	err := cli.Execute(ctx, rootCommand())
 	stop()
 	if err == nil {
 		return
@@ -61,17 +61,16 @@ func rootCommand() *cobra.Command {
 		Short: "Load a demonstration corpus of pharmacological claims into a StemeDB cluster",
 		Long: `Load a demonstration corpus of pharmacological claims into a StemeDB cluster.
 
-Every claim has its citation and is signed by the key of the organisation that
-stands behind the source. Running it twice adds nothing.
+Every claim has a citation and is signed with a signing key that represents the
+organisation behind the source. Running the command again adds nothing.
 
-The corpus is a demonstration. Nobody has checked it; it is no medical advice.
+The corpus is a demonstration. Nobody has checked it, and it is not medical advice.
 
 Exit codes: 0 done, 1 error, 2 wrong command line, 4 some claims refused,
 5 cluster unavailable.`,
-		Version:       version.Number(),
-		Args:          cobra.NoArgs,
-		SilenceUsage:  true,
-		SilenceErrors: true,
+		Example: `  pharma-ingest --with-conflicts
+  pharma-ingest --dry-run`,
+		Version: cli.Version("pharma-ingest"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			write, err := reportWriter(o.format, o.verbose || o.dryRun)
 			if err != nil {
@@ -96,7 +95,7 @@ Exit codes: 0 done, 1 error, 2 wrong command line, 4 some claims refused,
 	f.BoolVar(&o.withConflicts, "with-conflicts", false, "also send the claims that disagree with the others")
 	f.BoolVar(&o.dryRun, "dry-run", false, "list the claims without sending them or creating signing keys")
 	f.BoolVar(&o.verbose, "verbose", false, "list every claim before the summary (refused claims are always listed)")
-	f.StringVar(&o.format, "format", formatTable, "form of the report: "+formatTable+" or "+formatJSON)
+	f.StringVar(&o.format, "format", formatTable, "format of the report: "+formatTable+" or "+formatJSON)
 	return cmd
 }
 
@@ -109,7 +108,7 @@ func (o options) complete() (options, error) {
 	if o.keyring == "" {
 		base, err := os.UserConfigDir()
 		if err != nil {
-			return o, fmt.Errorf("there is no place for the keys: %w; give a folder with --keyring", err)
+			return o, fmt.Errorf("there is no default folder for the signing keys: %w; give a folder with --keyring", err)
 		}
 		o.keyring = filepath.Join(base, "stemedb", "pharma-keyring")
 	}

@@ -14,7 +14,8 @@ import (
 
 func admissionCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "admission AGENT", Short: "Show what an agent may do: trust, proof of work, quota, circuit breaker", Args: cobra.ExactArgs(1),
+		Use: "admission AGENT", Short: "Show an agent's quota, proof of work and circuit breaker", SuggestFor: []string{"quota"},
+		Example:     "  stemectl admission 7d3a91c04be2",
 		Annotations: hashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			agent, err := assertion.ParseAgentID(args[0])

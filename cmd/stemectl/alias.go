@@ -15,7 +15,9 @@ import (
 func aliasCommand(a *app) *cobra.Command {
 	var remove bool
 	cmd := &cobra.Command{
-		Use: "alias NAME CANONICAL", Short: "Join two names of one entity, or part them", Args: cobra.ExactArgs(2),
+		Use: "alias NAME CANONICAL", Short: "Join two names of the same entity, or separate them again",
+		Example: `  stemectl alias Ozempic Semaglutide
+  stemectl alias Ozempic Semaglutide --remove`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			alias := &assertion.Alias{Name: args[0], Canonical: args[1], Removed: remove}
 			// The spaces may be the very difference that the alias bridges.
@@ -25,6 +27,6 @@ func aliasCommand(a *app) *cobra.Command {
 			return a.store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) { return c.SetAlias(ctx, alias) })
 		},
 	}
-	cmd.Flags().BoolVar(&remove, "remove", false, "part the names again")
+	cmd.Flags().BoolVar(&remove, "remove", false, "separate the names again")
 	return cmd
 }

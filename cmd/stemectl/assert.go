@@ -17,11 +17,15 @@ func assertCommand(a *app) *cobra.Command {
 	var keyFiles, corrects []string
 	var reason string
 	cmd := &cobra.Command{
-		Use:   "assert",
-		Short: "Sign a claim and store it",
+		Use: "assert", Short: "Sign a claim and store it", SuggestFor: []string{"add", "put", "write"},
+		Long: `Sign a claim and store it. A claim needs a subject, a predicate, a source and one value: --text,
+--number, --boolean or --reference.
+
+To change the stage of a claim, repeat it with --parent HASH and the new --lifecycle. This needs a
+signing key that signed the original, or an admin API key.`,
 		Example: `  stemectl keys generate me.pem
-  stemectl assert --key me.pem --subject Semaglutide --predicate nausea_rate --number 15.8 --class Regulatory --source "Ozempic label" --confidence 0.95`,
-		Args: cobra.NoArgs,
+  stemectl assert --key me.pem --subject Semaglutide --predicate nausea_rate --number 15.8 \
+    --class Regulatory --source "Ozempic label" --confidence 0.95`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			claim, err := f.claim(cmd)
 			if err != nil {
@@ -50,10 +54,10 @@ func assertCommand(a *app) *cobra.Command {
 		},
 	}
 	f.add(cmd)
-	cmd.Flags().StringSliceVar(&corrects, "corrects", nil, "hashes of your claims that this one takes the place of")
+	cmd.Flags().StringSliceVar(&corrects, "corrects", nil, "hashes of your earlier claims that this one replaces")
 	hashFlag(cmd, v1.HashOfClaim, "corrects")
-	cmd.Flags().StringVar(&reason, "reason", "", "why, with --corrects")
-	cmd.Flags().StringSliceVar(&keyFiles, "key", nil, "signing key; several sign together")
+	cmd.Flags().StringVar(&reason, "reason", "", "why the earlier claims are replaced (with --corrects)")
+	cmd.Flags().StringSliceVar(&keyFiles, "key", nil, "file with the signing key; repeat it to sign with several")
 	return cmd
 }
 

@@ -16,40 +16,44 @@ import (
 )
 
 func backupCommand(a *app) *cobra.Command {
-	cmd := &cobra.Command{Use: "backup", Short: "Take backups of a cluster, and look after them"}
+	cmd := &cobra.Command{
+		Use: "backup", Short: "Create, list, verify and prune backups",
+		Example: `  stemectl backup create --dir backups
+  stemectl backup list --dir backups`,
+	}
 	cmd.AddCommand(backupCreateCommand(a), backupListCommand(a), backupVerifyCommand(a), backupPruneCommand(a))
 	return cmd
 }
 
-// place is where backups are, by the flags of a command.
-type place struct {
+// backupLocation holds the flags that say where backups are and how they are encrypted.
+type backupLocation struct {
 	dir, identity    string
 	recipients       []string
 	allowUnencrypted bool
 }
 
-func (p *place) add(cmd *cobra.Command) {
+func (p *backupLocation) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&p.dir, "dir", backup.DefaultFolder, "folder of backups, or s3://BUCKET/PREFIX; endpoint, region and credentials come from the AWS_… variables")
 }
 
 // addIdentity adds the flag of commands that read what is encrypted.
-func (p *place) addIdentity(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&p.identity, "identity", "", "file with the age identities that open encrypted backups")
+func (p *backupLocation) addIdentity(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&p.identity, "identity", "", "file with the age identities that decrypt backups")
 }
 
 // addEncryption adds the flags of commands that write a backup.
-func (p *place) addEncryption(cmd *cobra.Command) {
-	cmd.Flags().StringSliceVar(&p.recipients, "recipient", nil, "age recipient (age1…) to encrypt the new backup for; several are possible")
+func (p *backupLocation) addEncryption(cmd *cobra.Command) {
+	cmd.Flags().StringSliceVar(&p.recipients, "recipient", nil, "age recipient (age1…) for whom the new backup is encrypted; may be repeated")
 	cmd.Flags().BoolVar(&p.allowUnencrypted, "allow-unencrypted", false, "without --recipient, write the backup even if others in the same place are encrypted")
 }
 
-func (p *place) keys() (backup.Keys, error) {
+func (p *backupLocation) keys() (backup.Keys, error) {
 	keys, err := backup.ParseKeys(p.recipients, p.identity)
 	keys.AllowUnencrypted = p.allowUnencrypted
 	return keys, err
 }
 
-func (p *place) open() (backup.Store, error) {
+func (p *backupLocation) open() (backup.Store, error) {
 	keys, err := p.keys()
 	if err != nil {
 		return nil, err
@@ -58,7 +62,7 @@ func (p *place) open() (backup.Store, error) {
 }
 
 // openForWriting opens the store, and fails at once if it would refuse a new backup.
-func (p *place) openForWriting(ctx context.Context) (backup.Store, error) {
+func (p *backupLocation) openForWriting(ctx context.Context) (backup.Store, error) {
 	store, err := p.open()
 	if err != nil {
 		return nil, err
@@ -67,7 +71,7 @@ func (p *place) openForWriting(ctx context.Context) (backup.Store, error) {
 }
 
 // list returns the backups there.
-func (p *place) list(ctx context.Context) ([]backup.Found, error) {
+func (p *backupLocation) list(ctx context.Context) ([]backup.Found, error) {
 	store, err := p.open()
 	if err != nil {
 		return nil, err
@@ -82,15 +86,20 @@ type backupDone struct {
 }
 
 func backupCreateCommand(a *app) *cobra.Command {
-	var p place
+	var p backupLocation
 	var logOnly bool
 	var f readFlags
 	cmd := &cobra.Command{
-		Use: "create", Short: "Take a backup of the running cluster, from the first node that answers",
-		Long: `Take a backup of the running cluster, from the first node that answers. Needs a key with the role admin. The backup is a new folder
-in --dir, and is there only once it is whole, checked and stored. With --log-only: the log's entries after the last backup in --dir of this cluster; without a full
-backup there, everything that the log still holds; where there are none, nothing is written and the exit code is 0.`,
-		Args: cobra.NoArgs,
+		Use: "create", Short: "Back up the running cluster",
+		Long: `Back up the running cluster from the first node that answers. The backup is a new folder in --dir,
+which appears only after it has been stored and checked completely. This command needs an admin API
+key.
+
+With --log-only, the backup contains the log entries since this cluster's last backup in --dir. If
+there is no full backup there, it contains every entry that the log still has. If there are no new
+entries, nothing is written and the exit code is 0.`,
+		Example: `  stemectl backup create --dir backups
+  stemectl backup create --dir s3://my-bucket/stemedb --log-only`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			done, err := a.createBackup(cmd, &p, logOnly, f.consistency())
 			var refusal *client.Error
@@ -105,12 +114,12 @@ backup there, everything that the log still holds; where there are none, nothing
 	}
 	p.add(cmd)
 	p.addEncryption(cmd)
-	cmd.Flags().BoolVar(&logOnly, "log-only", false, "only the log after the last backup")
+	cmd.Flags().BoolVar(&logOnly, "log-only", false, "back up only the log entries since the last backup")
 	f.add(cmd)
 	return cmd
 }
 
-func (a *app) createBackup(cmd *cobra.Command, into *place, logOnly bool, want client.Consistency) (*backupDone, error) {
+func (a *app) createBackup(cmd *cobra.Command, into *backupLocation, logOnly bool, want client.Consistency) (*backupDone, error) {
 	store, err := into.openForWriting(cmd.Context())
 	if err != nil {
 		return nil, err
@@ -204,9 +213,12 @@ func showListed(a *app, cmd *cobra.Command, found []backup.Found) error {
 }
 
 func backupListCommand(a *app) *cobra.Command {
-	var p place
+	var p backupLocation
 	cmd := &cobra.Command{
-		Use: "list", Short: "List the backups in a folder or bucket by their manifests; their files are not read", Args: cobra.NoArgs,
+		Use: "list", Short: "List the backups in a folder or bucket",
+		Long: `List the backups in a folder or bucket. Only their manifests are read; "stemectl backup verify"
+checks their files.`,
+		Example: "  stemectl backup list --dir backups",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			all, err := p.list(cmd.Context())
 			if err != nil {
@@ -220,9 +232,13 @@ func backupListCommand(a *app) *cobra.Command {
 }
 
 func backupVerifyCommand(a *app) *cobra.Command {
-	var p place
+	var p backupLocation
 	cmd := &cobra.Command{
-		Use: "verify [BACKUP …]", Short: "Read whole backups and check every byte; all of --dir if none is named. Fails if one is not sound",
+		Use: "verify [BACKUP...]", Short: "Check every byte of some or all backups",
+		Long: `Check every byte of the named backups, or of all backups in --dir if none is named. The command
+fails if one of them is damaged.`,
+		Example: `  stemectl backup verify --dir backups
+  stemectl backup verify backups/stemedb-backup-20260102-030405`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			found, err := p.find(cmd.Context(), args)
 			if err != nil {
@@ -240,7 +256,7 @@ func backupVerifyCommand(a *app) *cobra.Command {
 }
 
 // find returns the backups that are named, or all if none is.
-func (p *place) find(ctx context.Context, locations []string) (found []backup.Found, err error) {
+func (p *backupLocation) find(ctx context.Context, locations []string) (found []backup.Found, err error) {
 	if len(locations) == 0 {
 		return p.list(ctx)
 	}
@@ -288,16 +304,19 @@ func verifyAll(ctx context.Context, a *app, cmd *cobra.Command, found []backup.F
 }
 
 func backupPruneCommand(a *app) *cobra.Command {
-	var p place
+	var p backupLocation
 	var keep int
 	var within time.Duration
 	var dry bool
 	cmd := &cobra.Command{
-		Use: "prune", Short: "Remove old backups; the newest full one, and what a kept one needs, always stay",
-		Long: `Remove the backups in a folder or bucket that are old. Of each cluster the newest --keep full backups stay, and those younger than
---keep-within; log backups stay as long as a full backup that they continue does. The newest full backup always stays. Unusable backups are not touched. What interrupted
-backups left behind goes too when it is older than a day.`,
-		Args: cobra.NoArgs,
+		Use: "prune", Short: "Remove old backups",
+		Long: `Remove old backups from a folder or bucket. For each cluster, the newest --keep full backups are
+kept, as are those younger than --keep-within. A log backup is kept as long as the full backup that
+it continues.
+
+The newest full backup is never removed, and unusable backups are not touched. The remains of
+interrupted backups are removed once they are a day old.`,
+		Example: "  stemectl backup prune --dir backups --keep 7 --keep-within 720h --dry-run",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := required(keep >= 1 && within >= 0, "--keep must be at least 1 and --keep-within not negative"); err != nil {
 				return err
@@ -330,8 +349,8 @@ backups left behind goes too when it is older than a day.`,
 		},
 	}
 	p.add(cmd)
-	cmd.Flags().IntVar(&keep, "keep", 7, "how many full backups of each cluster stay")
-	cmd.Flags().DurationVar(&within, "keep-within", 0, "keep all that are younger than this, too")
+	cmd.Flags().IntVar(&keep, "keep", 7, "number of full backups to keep for each cluster")
+	cmd.Flags().DurationVar(&within, "keep-within", 0, "also keep all backups that are younger than this")
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "only list what would be removed")
 	return cmd
 }

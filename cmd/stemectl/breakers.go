@@ -15,10 +15,14 @@ import (
 )
 
 func breakersCommand(a *app) *cobra.Command {
-	cmd := &cobra.Command{Use: "breakers", Short: "Circuit breakers: who is kept out for failing too often"}
+	cmd := &cobra.Command{
+		Use: "breakers", Short: "List and reset the circuit breakers that block failing callers",
+		Example: "  stemectl breakers list",
+	}
 	cmd.AddCommand(
 		&cobra.Command{
-			Use: "list", Short: "List the circuit breakers that a node knows", Args: cobra.NoArgs,
+			Use: "list", Short: "List the circuit breakers that a node knows",
+			Example: "  stemectl breakers list",
 			RunE: func(cmd *cobra.Command, _ []string) error {
 				return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.CircuitBreakersResponse, error) {
 					return c.CircuitBreakers(ctx)
@@ -36,8 +40,10 @@ func breakersCommand(a *app) *cobra.Command {
 			},
 		},
 		&cobra.Command{
-			Use: "reset WHO", Short: "Close a circuit breaker on every node", Args: cobra.ExactArgs(1),
-			Long: "Close a circuit breaker on every node. WHO is an agent id, or as the list has it: agent:HEX, key:ID, address:IP.",
+			Use: "reset WHO", Short: "Unblock a caller on every node",
+			Long: `Unblock a caller by closing its circuit breaker on every node. WHO is an agent id, or a name as
+"stemectl breakers list" shows it: agent:HEX, key:ID (an API key) or address:IP.`,
+			Example: "  stemectl breakers reset address:192.0.2.7",
 			RunE: func(cmd *cobra.Command, args []string) error {
 				return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.CircuitBreakerReset, error) {
 					return c.ResetCircuitBreaker(ctx, args[0])

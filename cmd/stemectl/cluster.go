@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -11,12 +12,24 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/doctor"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 func clusterCommand(a *app) *cobra.Command {
-	cmd := &cobra.Command{Use: "cluster", Short: "Look after the cluster"}
-	cmd.AddCommand(&cobra.Command{
-		Use: "status", Short: "Show the cluster as the first node that answers sees it", Args: cobra.NoArgs,
+	cmd := &cobra.Command{
+		Use: "cluster", Short: "Inspect the cluster and change its members", SuggestFor: []string{"node", "nodes"},
+		Example: `  stemectl cluster status
+  stemectl cluster transfer node2`,
+	}
+	cli.AddGroup(cmd, "Inspect the cluster", clusterStatusCommand(a), membersCommand(a), autopilotCommand(a), clusterWaitCommand(a), nodeKeysCommand(a))
+	cli.AddGroup(cmd, "Change the cluster", changeCommands(a)...)
+	return cmd
+}
+
+func clusterStatusCommand(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use: "status", Short: "Show the leader, the members and how far each has caught up",
+		Example: "  stemectl cluster status",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			answer, err := a.cluster(cmd)
 			if err != nil {
@@ -24,10 +37,7 @@ func clusterCommand(a *app) *cobra.Command {
 			}
 			return a.show(cmd, answer, func(w io.Writer) { clusterTable(w, answer) })
 		},
-	})
-	cmd.AddCommand(nodeKeysCommand(a), clusterWaitCommand(a))
-	cmd.AddCommand(membershipCommands(a)...)
-	return cmd
+	}
 }
 
 func clusterTable(w io.Writer, c *v1.Cluster) {
@@ -79,7 +89,8 @@ func memberTable(w io.Writer, c *v1.Cluster) {
 func nodeKeysCommand(a *app) *cobra.Command {
 	var f readFlags
 	cmd := &cobra.Command{
-		Use: "keys", Short: "List the keys that the nodes sign receipts with", Args: cobra.NoArgs,
+		Use: "keys", Short: "List the node keys, with which nodes sign receipts",
+		Example: "  stemectl cluster keys -o json > node-keys.json",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.NodeKeysResponse, error) {
 				return c.NodeKeys(ctx, f.consistency())
@@ -95,49 +106,43 @@ func nodeKeysCommand(a *app) *cobra.Command {
 	return cmd
 }
 
-// membershipCommands are the commands of stemectl cluster that change the
-// membership, and the one that shows what the leader thinks of it.
-func membershipCommands(a *app) []*cobra.Command {
-	join := changeCommand(a, "join", "join NODE", "Add a node that runs at --cluster-addr; one that is started with --join adds itself", cobra.ExactArgs(1))
-	join.cmd.Flags().StringVar(&join.change.ClusterAddr, "cluster-addr", "", "node-to-node address of the node (host:port)")
-	if err := join.cmd.MarkFlagRequired("cluster-addr"); err != nil {
-		panic(err) // a flag that was never declared
-	}
+func changeCommands(a *app) []*cobra.Command {
 	return []*cobra.Command{
-		membersCommand(a), join.cmd,
-		changeCommand(a, "remove", "remove NODE", "Remove a node for good; refused where it would cost the quorum", cobra.ExactArgs(1)).cmd,
-		changeCommand(a, "promote", "promote NODE", "Make a non-voter a voter now", cobra.ExactArgs(1)).cmd,
-		changeCommand(a, "demote", "demote NODE", "Make a voter a non-voter until it is promoted", cobra.ExactArgs(1)).cmd,
-		changeCommand(a, "transfer", "transfer [NODE]", "Hand the leadership to a voter, the best one if none is named", cobra.MaximumNArgs(1)).cmd,
+		changeCommand(a, "join NODE", "Add a running node that was started without --join", "node4 --cluster-addr 192.0.2.4:18182"),
+		changeCommand(a, "remove NODE", "Remove a node permanently, unless that would cost the quorum", "node4"),
+		changeCommand(a, "promote NODE", "Make a non-voter a voter now", "node4"),
+		changeCommand(a, "demote NODE", "Make a voter a non-voter until it is promoted", "node4"),
+		changeCommand(a, "transfer [NODE]", "Hand leadership to a voter, by default the most up-to-date one", "node2"),
+		changeCommand(a, "snapshot [NODE]", "Take a snapshot on a node, by default the one that answers", "node2"),
 		raiseFormatCommand(a),
-		changeCommand(a, "snapshot", "snapshot [NODE]", "Take a snapshot on a node, the answering one if none is named", cobra.MaximumNArgs(1)).cmd,
-		autopilotCommand(a),
 	}
 }
 
-// change is one of these commands with what its flags fill in.
-type change struct {
-	cmd    *cobra.Command
-	change v1.ClusterChange
-}
-
-func changeCommand(a *app, action, use, short string, args cobra.PositionalArgs) *change {
-	c := &change{}
-	c.cmd = &cobra.Command{
-		Use: use, Short: short, Args: args,
+// changeCommand makes a command that posts the cluster change of the same name.
+func changeCommand(a *app, use, short, exampleArguments string) *cobra.Command {
+	var change v1.ClusterChange
+	action, _, _ := strings.Cut(use, " ")
+	cmd := &cobra.Command{
+		Use: use, Short: short, Example: "  stemectl cluster " + action + " " + exampleArguments,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				c.change.Node = args[0]
+				change.Node = args[0]
 			}
 			return fetch(a, cmd, func(ctx context.Context, db *client.Client) (*v1.ClusterChanged, error) {
-				return db.ChangeCluster(ctx, action, c.change)
+				return db.ChangeCluster(ctx, action, change)
 			}, showChange)
 		},
 	}
-	if action != "snapshot" {
-		c.cmd.Flags().BoolVar(&c.change.Force, "force", false, "skip the guards, but for the one that keeps the last voter: this may cost the quorum")
+	if action == "join" {
+		cmd.Flags().StringVar(&change.ClusterAddr, "cluster-addr", "", "node-to-node address of the node (host:port)")
+		if err := cmd.MarkFlagRequired("cluster-addr"); err != nil {
+			panic(err) // a flag that was never declared
+		}
 	}
-	return c
+	if action != "snapshot" {
+		cmd.Flags().BoolVar(&change.Force, "force", false, "skip all safety checks except the one that keeps the last voter; this may cost the quorum")
+	}
+	return cmd
 }
 
 func showChange(w io.Writer, got *v1.ClusterChanged) {
@@ -149,7 +154,9 @@ func showChange(w io.Writer, got *v1.ClusterChanged) {
 
 func raiseFormatCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "raise-format", Short: "Let the cluster write the newest command format; no node can go back to an older version after that", Args: cobra.NoArgs,
+		Use: "raise-format", Short: "Switch to the newest command format, which rules out a downgrade",
+		Long:    "Let the cluster write the newest command format. Afterwards no node can go back to an older version.",
+		Example: "  stemectl cluster raise-format",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return fetch(a, cmd, func(ctx context.Context, db *client.Client) (*v1.ClusterChanged, error) { return db.RaiseFormat(ctx) }, showChange)
 		},
@@ -158,7 +165,8 @@ func raiseFormatCommand(a *app) *cobra.Command {
 
 func membersCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "members", Short: "List the members of the cluster", Args: cobra.NoArgs,
+		Use: "members", Short: "List the members of the cluster",
+		Example: "  stemectl cluster members",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			answer, err := a.cluster(cmd)
 			if err != nil {
@@ -171,7 +179,8 @@ func membersCommand(a *app) *cobra.Command {
 
 func autopilotCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "autopilot", Short: "Show what the leader thinks of the members: health, stability, how many may be lost", Args: cobra.NoArgs,
+		Use: "autopilot", Short: "Show the members' health and how many voters may fail",
+		Example: "  stemectl cluster autopilot",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.Autopilot, error) { return c.Autopilot(ctx) }, autopilotTable)
 		},

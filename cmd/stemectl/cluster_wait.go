@@ -21,10 +21,14 @@ const (
 
 func clusterWaitCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "wait", Short: "Wait until the cluster is healthy, as between the steps of a rolling restart", Args: cobra.NoArgs,
-		Long: `Wait until every node given by --url is ready and sees all members alive, the leader finds all members healthy,
-and new members have become voters. Name the node that you have just started in --url, not a load balancer.
-Standard error says what is missing. Fails after --timeout, ten minutes by default. Needs an admin key.`,
+		Use: "wait", Short: "Wait until the cluster is healthy, as during a rolling restart",
+		Long: `Wait until every node given by --url is ready and sees all members alive, the leader finds all
+members healthy, and new members have become voters. Name the node that you have just started in
+--url, not a load balancer.
+
+Standard error says what the command is waiting for. It fails after --timeout, which is ten minutes
+by default. This command needs an admin API key.`,
+		Example: "  stemectl cluster wait --timeout 2m",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return fetch(a, cmd, a.awaitHealth, func(w io.Writer, p *v1.Autopilot) {
 				row(w, fmt.Sprintf("healthy; members: %d, voters that may be lost: %d", len(p.Servers), p.FailureTolerance))

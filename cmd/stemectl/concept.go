@@ -13,7 +13,8 @@ import (
 
 func conceptCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "concept NAME", Short: "Show one entity: its names, predicates and place", Args: cobra.ExactArgs(1),
+		Use: "concept NAME", Short: "Show an entity's names, predicates, parent and children",
+		Example: "  stemectl concept Semaglutide",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ConceptResponse, error) {
 				return c.Concept(ctx, args[0], client.Query{})

@@ -14,7 +14,8 @@ import (
 func conflictsCommand(a *app) *cobra.Command {
 	var f pageFlags
 	cmd := &cobra.Command{
-		Use: "conflicts", Short: "List the most contested questions", Args: cobra.NoArgs,
+		Use: "conflicts", Short: "List the most contested questions",
+		Example: "  stemectl conflicts --limit 10",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ConflictsResponse, error) {
 				return c.Conflicts(ctx, f.query())

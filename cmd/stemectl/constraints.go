@@ -14,7 +14,8 @@ import (
 func constraintsCommand(a *app) *cobra.Command {
 	var f selectFlags
 	cmd := &cobra.Command{
-		Use: "constraints", Short: "Show what a subject must use, must not use and requires", Args: cobra.NoArgs,
+		Use: "constraints", Short: "Show what a subject must use, must not use and requires",
+		Example: "  stemectl constraints --subject payment-service",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q, err := f.query()
 			if err != nil {

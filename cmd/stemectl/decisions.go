@@ -14,7 +14,8 @@ import (
 
 func decisionsCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "decisions", Short: "List the settled questions", Args: cobra.NoArgs,
+		Use: "decisions", Short: "List the settled questions and their decisions",
+		Example: "  stemectl decisions",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionsResponse, error) {
 				return allDecisions(ctx, c)

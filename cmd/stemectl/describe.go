@@ -17,9 +17,8 @@ import (
 func describeCommand(a *app) *cobra.Command {
 	var f answerFlags
 	cmd := &cobra.Command{
-		Use: "describe [NAME]", Short: "Show everything known of an entity; without a name, the predicates in use",
+		Use: "describe [NAME]", Short: "Show everything known about an entity, or list the predicates",
 		Example: "  stemectl describe\n  stemectl describe Semaglutide --lens authority",
-		Args:    cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			q, err := f.query()
 			if err != nil {

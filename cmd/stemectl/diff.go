@@ -18,7 +18,7 @@ func diffCommand(a *app) *cobra.Command {
 	var subject, predicate, from, to, lens string
 	var asOf, noAliases bool
 	cmd := &cobra.Command{
-		Use: "diff", Short: "Show what changed since a time: on a subject, a prefix or everything", Args: cobra.NoArgs,
+		Use: "diff", Short: "Show which answers have changed since a given time",
 		Example: "  stemectl diff --from today\n  stemectl diff --subject 'Sema*' --from 2026-01-01 --to 2026-02-01",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q := f.query()
@@ -47,10 +47,10 @@ func diffCommand(a *app) *cobra.Command {
 	flags.StringVar(&subject, "subject", "", "subject, or prefix with * (default: all)")
 	flags.StringVar(&predicate, "predicate", "", "one predicate (default: all)")
 	flags.StringVar(&from, "from", "", pastTimes)
-	flags.StringVar(&to, "to", "", "as --from (default: now)")
-	flags.StringVar(&lens, "lens", "", "the lens that resolves (default consensus)")
-	flags.BoolVar(&asOf, "by-timestamp", false, "compare what was claimed by then, as known now, instead of what was known")
-	flags.BoolVar(&noAliases, "no-aliases", false, "read each question under the one name only")
+	flags.StringVar(&to, "to", "", "end of the period, in the same forms as --from (default: now)")
+	flags.StringVar(&lens, "lens", "", "lens that resolves the questions (default: consensus)")
+	flags.BoolVar(&asOf, "by-timestamp", false, "compare by the claims' own timestamps instead of when they were stored")
+	flags.BoolVar(&noAliases, "no-aliases", false, "do not include claims that were made under an alias")
 	return cmd
 }
 

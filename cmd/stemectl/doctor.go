@@ -17,9 +17,12 @@ var errUnhealthy = errors.New("something is wrong: see the findings that fail")
 
 func doctorCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "doctor", Short: "Examine the cluster and say what is wrong and what to do", Args: cobra.NoArgs,
-		Long: `Examine the cluster and say what is wrong and what to do: readiness, leader, quorum, digests, lag, clocks, versions, certificates,
-ports, exposure, disks. Give the --url of every node. Ends with exit code 7 if something fails; warnings do not count.`,
+		Use: "doctor", Short: "Check the cluster for problems and say how to fix them",
+		Long: `Check the cluster for problems and say how to fix them. The checks cover readiness, leader, quorum,
+digests, lag, clocks, versions, certificates, ports, exposure and disks.
+
+Give the --url of every node. The exit code is 7 if a check fails; warnings do not count.`,
+		Example: "  stemectl doctor --url http://localhost:18180,http://localhost:18190,http://localhost:18200",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			_, d, err := a.examine(cmd.Context())
 			if err != nil {

@@ -14,7 +14,8 @@ func endorseCommand(a *app) *cobra.Command {
 	var f signFlags
 	var weight float64
 	cmd := &cobra.Command{
-		Use: "endorse AGENT", Short: "Sign an endorsement of another agent and store it", Args: cobra.ExactArgs(1),
+		Use: "endorse AGENT", Short: "Endorse another agent, which passes some of your trust on to it",
+		Example:     "  stemectl endorse 7d3a91c04be2 --key me.pem --weight 0.8",
 		Annotations: hashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			agent, err := assertion.ParseAgentID(args[0])
@@ -31,6 +32,6 @@ func endorseCommand(a *app) *cobra.Command {
 		},
 	}
 	f.add(cmd)
-	cmd.Flags().Float64Var(&weight, "weight", 1, "0 to 1; 0 takes the endorsement back")
+	cmd.Flags().Float64Var(&weight, "weight", 1, "strength of the endorsement, 0 to 1; 0 withdraws it")
 	return cmd
 }

@@ -15,8 +15,9 @@ func epochCommand(a *app) *cobra.Command {
 	var f signFlags
 	var supersedes, kind string
 	cmd := &cobra.Command{
-		Use: "epoch NAME", Short: "Declare an epoch, which claims then name by its hash", Args: cobra.ExactArgs(1),
-		Example: `  stemectl epoch --key me.pem "guideline 2026" --supersedes OLD`,
+		Use: "epoch NAME", Short: "Declare an epoch, a named period to which claims can belong",
+		Example: `  stemectl epoch "guideline 2025" --key me.pem
+  stemectl epoch "guideline 2026" --key me.pem --supersedes 9c1f27d5a3e8`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			e := &assertion.Epoch{Name: args[0]}
 			if e.Supersedes, err = optionalHash("supersedes", supersedes); err != nil {
@@ -42,6 +43,6 @@ func epochCommand(a *app) *cobra.Command {
 	f.add(cmd)
 	cmd.Flags().StringVar(&supersedes, "supersedes", "", "hash of an earlier epoch of yours")
 	hashFlag(cmd, v1.HashOfEpoch, "supersedes")
-	cmd.Flags().StringVar(&kind, "type", "Replaces", "Replaces, Refines or Retracts")
+	cmd.Flags().StringVar(&kind, "type", "Replaces", "how it supersedes the earlier epoch: Replaces, Refines or Retracts")
 	return cmd
 }

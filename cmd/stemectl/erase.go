@@ -24,11 +24,13 @@ type eraseFlags struct {
 func eraseCommand(a *app) *cobra.Command {
 	var f eraseFlags
 	cmd := &cobra.Command{
-		Use: "erase [HASH...]", Short: "Erase claims, or a person, from every node for good", Args: cobra.ArbitraryArgs,
-		Long: `Erase claims, or a person, from every node for good. It needs the role admin.
+		Use: "erase [HASH...]", Short: "Erase claims, or all data about a person, permanently", SuggestFor: []string{"delete"},
+		Long: `Erase claims, or all data about a person, permanently from every node. This command needs an admin
+API key.
 
-It shows what will go and asks first. Hashes, signatures and times stay, so whoever guesses
-the content can confirm it. docs/runbooks/erasure.md has the whole procedure.`,
+It shows what will be erased and asks for confirmation. Hashes, signatures and times remain, so
+anyone who guesses the content can confirm the guess. The full procedure is in
+docs/runbooks/erasure.md.`,
 		Example: `  stemectl erase --subject "Jane Doe" --dry-run
   stemectl erase --subject "Jane Doe" --reason "GDPR Art. 17, ticket 4711"
   stemectl erase 40b0e8ce4901 --reason "a password was stored by mistake"
@@ -61,7 +63,7 @@ the content can confirm it. docs/runbooks/erasure.md has the whole procedure.`,
 	flags.StringArrayVar(&f.sources, "source", nil, "source whose URI, title and text to erase, by hash or name; may be repeated")
 	flags.StringVar(&f.request.Reason, "reason", "", "legal ground or ticket number; it is kept, so leave the name out")
 	flags.BoolVar(&f.request.DryRun, "dry-run", false, "only show what would be erased")
-	flags.BoolVar(&f.yes, "yes", false, "do not ask")
+	flags.BoolVar(&f.yes, "yes", false, "do not ask for confirmation")
 	flags.BoolVar(&f.list, "list", false, "list past erasures")
 	f.files.addFlags(cmd)
 	return cmd

@@ -23,14 +23,14 @@ var errNotPurged = errors.New("not every node is done: see docs/runbooks/purge.m
 // eraseStatus is the part of `erase` that deals with files and backups.
 type eraseStatus struct {
 	status, rewrite, wait bool
-	backups               place
+	backups               backupLocation
 	retention             backup.Retention
 }
 
 func (s *eraseStatus) addFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.BoolVar(&s.status, "status", false, "show which nodes and backups may still hold erased content")
-	flags.BoolVar(&s.rewrite, "rewrite", false, "make every node check its files again, and repeat now what has failed")
+	flags.BoolVar(&s.rewrite, "rewrite", false, "make every node check its files again and retry what has failed")
 	flags.BoolVar(&s.wait, "wait", false, "wait until no node is pending; fail if one is blocked or does not answer")
 	flags.StringVar(&s.backups.dir, "backup-dir", "", "folder or s3://BUCKET/PREFIX of the backups that you take yourself: an erasure adds a new one, --status lists the old ones")
 	s.backups.addEncryption(cmd)

@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 // The exit codes, documented in docs/reference/cli.md.
@@ -34,7 +35,7 @@ func exitCode(err error) int {
 	switch {
 	case err == nil:
 		return exitOK
-	case errors.As(err, &usage):
+	case errors.As(err, &usage), errors.As(err, new(cli.UsageError)):
 		return exitUsage
 	case errors.Is(err, errPartial):
 		return exitPartial

@@ -23,20 +23,20 @@ func exportCommand(a *app) *cobra.Command {
 	var format, lens string
 	var answers, noAliases bool
 	cmd := &cobra.Command{
-		Use: "export FILE", Short: "Write everything signed to a file that verifies offline, or claims or answers to a spreadsheet", Args: cobra.MaximumNArgs(1),
-		Long: `Writes the claims with all signatures, and what else answers rest on, to a
-file (- for standard output): NDJSON that "stemectl verify" checks without a node and
-"stemectl import" takes into another cluster. The file is there only once it is whole.
-It takes an admin key.
+		Use: "export [FILE]", Short: "Export signed data, or write claims or answers to a spreadsheet",
+		Long: `Export all claims with their signatures, and everything else that answers depend on. The result is
+NDJSON, which "stemectl verify" checks offline and "stemectl import" loads into another cluster. The
+file appears only once it is complete. FILE may be - for standard output, and may be left out with
+--format csv or ndjson. A signed export needs an admin API key.
 
-What is printed is the content digest: two clusters that hold the same have the
-same. To compare them without files, export to - and send that nowhere.
+The command prints the content digest, which is equal for two clusters with the same content. To
+compare clusters without keeping files, export to - and discard standard output.
 
-As csv or xlsx it writes a row for each claim that queries show, and with --answers,
-in any format, a row for each answer. These take only a key that may read.`,
+As csv or xlsx, the export has a row for each claim that queries show. With --answers, in any
+format, it has a row for each answer. A read-only API key is enough for both.`,
 		Example: "  stemectl export all.ndjson\n  stemectl export answers.xlsx --answers --lens authority",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := required(len(args) == 1 || format == "csv" || format == "ndjson", "name a file, or - for standard output"); err != nil {
+			if err := required(len(args) == 1 || format == "csv" || format == "ndjson", "FILE is missing: name a file, or - for standard output"); err != nil {
 				return err
 			}
 			path := "-"
@@ -69,13 +69,13 @@ in any format, a row for each answer. These take only a key that may read.`,
 	}
 	f.add(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&q.Subject, "subject", "", "only claims on this subject, or on those that begin with it if it ends in *, and what bears on them")
-	flags.StringVar(&q.Predicate, "predicate", "", "only claims on this predicate, and what bears on them")
+	flags.StringVar(&q.Subject, "subject", "", "only claims on this subject (a trailing * makes it a prefix), and related records")
+	flags.StringVar(&q.Predicate, "predicate", "", "only claims on this predicate, and related records")
 	flags.Uint64Var(&q.Since, "since", 0, "only what was committed after this log index, such as that of an earlier export")
 	flags.StringVar(&format, "format", "", "csv, ndjson or xlsx (default: by the file's extension, else ndjson)")
 	flags.BoolVar(&answers, "answers", false, "write resolved answers instead of claims")
-	flags.StringVar(&lens, "lens", "", "the lens that resolves (default consensus); implies --answers")
-	flags.BoolVar(&noAliases, "no-aliases", false, "in a table, read each question under the one name only")
+	flags.StringVar(&lens, "lens", "", "lens that resolves the questions (default: consensus); implies --answers")
+	flags.BoolVar(&noAliases, "no-aliases", false, "in a table, do not include claims that were made under an alias")
 	return cmd
 }
 

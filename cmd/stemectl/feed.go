@@ -17,7 +17,8 @@ func feedCommand(a *app) *cobra.Command {
 	var after, since string
 	var limit int
 	cmd := &cobra.Command{
-		Use: "feed", Short: "List changes in the order of the log", Args: cobra.NoArgs,
+		Use: "feed", Short: "List changes in the order in which they were committed", SuggestFor: []string{"log", "history"},
+		Example: "  stemectl feed --since 8h --limit 20",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.FeedResponse, error) {
 				start, err := startOfFeed(ctx, c, after, since)
@@ -45,7 +46,7 @@ func feedCommand(a *app) *cobra.Command {
 	f.add(cmd)
 	cmd.Flags().StringVar(&after, "after", "", "position to continue after (default: the beginning)")
 	cmd.Flags().StringVar(&since, "since", "", "time to start at: "+pastTimes)
-	cmd.Flags().IntVar(&limit, "limit", 0, "most changes in the answer (1 to 1000)")
+	cmd.Flags().IntVar(&limit, "limit", 0, "maximum number of changes (1 to 1000)")
 	return cmd
 }
 

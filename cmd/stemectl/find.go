@@ -21,7 +21,8 @@ func findCommand(a *app) *cobra.Command {
 
 A condition is a predicate, one of : = != < <= > >= ~ (contains), and a value.
 A predicate alone asks for any answer. Quote < and > for the shell.`,
-		Example: "  stemectl find treats:obesity 'nausea_rate<20' --sort nausea_rate --lens authority",
+		Example: `  stemectl find 'nausea_rate<20' --sort nausea_rate --lens authority
+  stemectl find treats:obesity --show nausea_rate`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			q.Where = append(q.Where, args...)
 			if err := required(len(q.Where) > 0 || q.Sort != "", "give a condition such as treats:obesity, or --sort"); err != nil {
@@ -38,7 +39,7 @@ A predicate alone asks for any answer. Quote < and > for the shell.`,
 	f.add(cmd)
 	cmd.Flags().StringArrayVar(&q.Where, "where", nil, "a condition, like an argument; may be repeated")
 	cmd.Flags().StringVar(&q.Sort, "sort", "", "predicate to sort by; a leading - puts the highest first")
-	cmd.Flags().StringArrayVar(&q.Show, "show", nil, "a further predicate to show; may be repeated")
+	cmd.Flags().StringArrayVar(&q.Show, "show", nil, "another predicate to show; may be repeated")
 	return cmd
 }
 

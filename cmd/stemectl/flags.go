@@ -2,10 +2,12 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -20,10 +22,10 @@ type readFlags struct {
 	cluster  string
 }
 
-const clusterIDUsage = "the cluster that a position or log index is from; fail on any other, such as a restored one"
+const clusterIDUsage = "id of the cluster that a position or log index came from; fail on another, such as a restored one"
 
 func (f *readFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.level, "consistency", "", "linearizable (default), bounded or local")
+	cmd.Flags().StringVar(&f.level, "consistency", "", "consistency of the read: linearizable (default), bounded or local")
 	cmd.Flags().DurationVar(&f.maxStale, "max-stale", 0, "how stale a bounded read may be")
 	cmd.Flags().Uint64Var(&f.minIndex, "min-index", 0, "wait until the node has applied this log index")
 	cmd.Flags().StringVar(&f.cluster, "cluster-id", "", clusterIDUsage)
@@ -46,31 +48,31 @@ type selectFlags struct {
 
 // past adds the flags that choose a past state.
 func (f *selectFlags) past(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.asOf, "as-of", "", "only what was claimed by then, decayed to then: unix seconds or RFC 3339")
-	cmd.Flags().StringVar(&f.knownAt, "known-at", "", "only what was committed by then: unix seconds or RFC 3339")
+	cmd.Flags().StringVar(&f.asOf, "as-of", "", "only claims with a timestamp up to this time, aged as of then: unix seconds or RFC 3339")
+	cmd.Flags().StringVar(&f.knownAt, "known-at", "", "only what was committed by this time: unix seconds or RFC 3339")
 }
 
 func (f *selectFlags) add(cmd *cobra.Command) {
 	f.readFlags.add(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&f.subject, "subject", "", "subject; a trailing * makes it a prefix where that is possible")
-	flags.StringVar(&f.predicate, "predicate", "", "predicate")
-	flags.StringVar(&f.lifecycle, "lifecycle", "", "stages, separated by commas (default: neither Deprecated nor Rejected)")
-	flags.StringVar(&f.epoch, "epoch", "", "hash of an epoch")
-	flags.StringVar(&f.class, "class", "", "source class")
-	flags.StringVar(&f.agent, "agent", "", "agent id of a signer")
-	flags.StringVar(&f.source, "source-hash", "", "source_hash")
-	flags.StringVar(&f.sourceText, "source", "", "the source as it was written, such as a URL")
+	flags.StringVar(&f.subject, "subject", "", "only this subject; when listing claims, a trailing * makes it a prefix")
+	flags.StringVar(&f.predicate, "predicate", "", "only this predicate")
+	flags.StringVar(&f.lifecycle, "lifecycle", "", "only these stages, separated by commas (default: all except Deprecated and Rejected)")
+	flags.StringVar(&f.epoch, "epoch", "", "only claims in the epoch with this hash")
+	flags.StringVar(&f.class, "class", "", "only claims of this source class")
+	flags.StringVar(&f.agent, "agent", "", "only claims signed by this agent id")
+	flags.StringVar(&f.source, "source-hash", "", "only claims from the source with this hash")
+	flags.StringVar(&f.sourceText, "source", "", "only claims from this source, given by name or URL")
 	cmd.MarkFlagsMutuallyExclusive("source", "source-hash")
-	flags.Float64Var(&f.minConfidence, "min-confidence", 0, "least confidence")
-	flags.IntVar(&f.limit, "limit", 0, "most claims or values in the answer (1 to 1000)")
+	flags.Float64Var(&f.minConfidence, "min-confidence", 0, "only claims with at least this confidence")
+	flags.IntVar(&f.limit, "limit", 0, "maximum number of claims or values (1 to 1000)")
 	f.past(cmd)
-	flags.StringVar(&f.include, "include", "", "superseded, retracted, or both separated by a comma")
-	flags.BoolVar(&f.noAliases, "no-aliases", false, "read the question under the one name only")
-	flags.StringVar(&f.tolerance, "tolerance", "", "numbers this far apart count as one value: 0.5 or 1%")
-	flags.BoolVar(&f.hierarchy, "hierarchy", false, "a concept path does not contradict the paths below it")
+	flags.StringVar(&f.include, "include", "", "also include claims that are superseded, retracted or both (separated by a comma)")
+	flags.BoolVar(&f.noAliases, "no-aliases", false, "do not include claims that were made under an alias")
+	flags.StringVar(&f.tolerance, "tolerance", "", "numbers within this distance count as the same value: 0.5 or 1%")
+	flags.BoolVar(&f.hierarchy, "hierarchy", false, "do not count a concept path as contradicting the paths below it")
 	flags.StringVar(&f.decay, "decay", "", "how evidence ages: class, none, or a half-life as in 180d (default: as the predicate is described)")
-	flags.BoolVar(&f.agentVoices, "agent-voices", false, "count every signer on a source as a voice, not the source")
+	flags.BoolVar(&f.agentVoices, "agent-voices", false, "count each signer of a source as a voice, instead of the source")
 	flags.BoolVar(&f.receipt, "receipt", false, "add the node's signed statement of the answer (with -o json; see verify-receipt)")
 	flags.BoolVar(&f.explain, "explain", false, "list the voices behind the answer (with -o json)")
 	hashFlag(cmd, v1.HashOfEpoch, "epoch")
@@ -153,24 +155,24 @@ type pageFlags struct {
 
 func (f *pageFlags) add(cmd *cobra.Command) {
 	f.readFlags.add(cmd)
-	cmd.Flags().StringVar(&f.cursor, "cursor", "", "continue where another page ended")
-	cmd.Flags().IntVar(&f.limit, "limit", 0, "most entries in the answer (1 to 1000)")
+	cmd.Flags().StringVar(&f.cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	cmd.Flags().IntVar(&f.limit, "limit", 0, "maximum number of entries (1 to 1000)")
 }
 
 func (f *pageFlags) query() client.Query {
 	return client.Query{Limit: f.limit, Cursor: f.cursor, Consistency: f.consistency()}
 }
 
-// signFlags are the key of what is signed by one agent, and its time.
+// signFlags are the signing key and the timestamp of a record that one agent signs.
 type signFlags struct{ key, timestamp string }
 
 func (f *signFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.key, "key", "", "signing key")
+	cmd.Flags().StringVar(&f.key, "key", "", "file with the signing key")
 	cmd.Flags().StringVar(&f.timestamp, "timestamp", "", "unix seconds or RFC 3339 (default: now)")
 }
 
 func (f *signFlags) read() (key assertion.PrivateKey, timestamp uint64, err error) {
-	if err := required(f.key != "", "this needs a signature: give --key"); err != nil {
+	if err := required(f.key != "", "this needs a signature: give a signing key with --key"); err != nil {
 		return nil, 0, err
 	}
 	timestamp = uint64(time.Now().Unix())
@@ -181,4 +183,31 @@ func (f *signFlags) read() (key assertion.PrivateKey, timestamp uint64, err erro
 	}
 	key, err = client.LoadKey(f.key)
 	return key, timestamp, err
+}
+
+// answerFlags are the flags of commands that resolve many questions at once.
+type answerFlags struct {
+	selectFlags
+	lens, cursor string
+}
+
+func (f *answerFlags) add(cmd *cobra.Command) {
+	var all cobra.Command
+	f.selectFlags.add(&all)
+	flags := cmd.Flags()
+	all.Flags().VisitAll(func(flag *pflag.Flag) {
+		if !slices.Contains([]string{"predicate", "receipt", "explain"}, flag.Name) {
+			flags.AddFlag(flag)
+		}
+	})
+	flags.Lookup("subject").Usage = "only subjects with this prefix"
+	flags.Lookup("limit").Usage = "maximum number of entries in a list (1 to 1000)"
+	flags.StringVar(&f.lens, "lens", "", "lens that resolves the questions (default: consensus)")
+	flags.StringVar(&f.cursor, "cursor", "", "continue from the cursor that the previous page printed")
+}
+
+func (f *answerFlags) query() (client.Query, error) {
+	q, err := f.selectFlags.query()
+	q.Lens, q.Cursor = f.lens, f.cursor
+	return q, err
 }

@@ -15,7 +15,8 @@ import (
 func getCommand(a *app) *cobra.Command {
 	var f readFlags
 	cmd := &cobra.Command{
-		Use: "get HASH", Short: "Print one claim", Args: cobra.ExactArgs(1),
+		Use: "get HASH", Short: "Show one claim by its hash", SuggestFor: []string{"show"},
+		Example:     "  stemectl get 40b0e8ce4901",
 		Annotations: hashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			h, err := assertion.ParseHash(args[0])

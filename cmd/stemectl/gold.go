@@ -16,7 +16,7 @@ func goldCommand(a *app) *cobra.Command {
 	var subject, predicate, object string
 	var remove bool
 	cmd := &cobra.Command{
-		Use: "gold", Short: "List the gold labels, or state the right answer to a question", Args: cobra.NoArgs,
+		Use: "gold", Short: "List or set gold labels: known answers that calibrate trust",
 		Example: `  stemectl gold
   stemectl gold --subject Semaglutide --predicate nausea_rate --object '{"Number":44.2}'`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -36,7 +36,7 @@ func goldCommand(a *app) *cobra.Command {
 	cmd.Flags().StringVar(&subject, "subject", "", "subject")
 	cmd.Flags().StringVar(&predicate, "predicate", "", "predicate")
 	cmd.Flags().StringVar(&object, "object", "", `the right value, as in '{"Number":44.2}'`)
-	cmd.Flags().BoolVar(&remove, "remove", false, "take the label back")
+	cmd.Flags().BoolVar(&remove, "remove", false, "remove the label")
 	return cmd
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 func healthCommand(a *app) *cobra.Command {
-	return perNode(a, "health", "Show the state of each node given by --url",
+	return perNode(a, "health", "Show the status and role of each node given by --url",
 		[]any{"NODE", "STATUS", "ROLE", "LEADER", "ASSERTIONS", "INDEX"},
 		(*client.Client).Health,
 		func(h *v1.Health) []any {

@@ -20,21 +20,21 @@ import (
 func importCommand(a *app) *cobra.Command {
 	var f importFlags
 	cmd := &cobra.Command{
-		Use:   "import FILE",
-		Short: "Turn the rows of a table into signed claims, or take in an export (- for standard input)",
-		Long: `Turn the rows of a table into signed claims: CSV, TSV, JSON, .xlsx or Parquet, plain or in .gz or .zip.
+		Use: "import FILE", Short: "Import a table as signed claims, or import an export", SuggestFor: []string{"load"},
+		Long: `Turn the rows of a table into signed claims. FILE is CSV, TSV, JSON, .xlsx or Parquet, optionally in
+.gz or .zip, or - for standard input.
 
-The whole file is read first, and the command says what it understood. If something is ambiguous, it stores
-nothing and names the flag that decides. Bad rows and cells go to a file that you can mend and import.
-Every source signs with its own key from the keyring. Importing a file again adds nothing.
+The command reads the whole file first and reports how it interprets it. If something is ambiguous,
+it stores nothing and names the flag that you need to give. Bad rows and cells are written to a file
+that you can correct and import. Each source signs with its own signing key from the keyring.
+Importing a file again adds nothing.
 
-An export, which "stemectl export" wrote, needs no mapping: it is verified as a whole, then its records are
-stored with their signatures.`,
+A file written by "stemectl export" needs no mapping. It is verified completely, and then its
+records are stored with their signatures.`,
 		Example: `  stemectl import trials.xlsx --dry-run
   stemectl import trials.xlsx --subject-column drug --source-column study --value-columns rate,lot \
     --object-type auto --object-type lot=text --timestamp-column published
   stemectl import claims.ndjson`,
-		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return f.run(a, cmd, args[0]) },
 	}
 	f.declare(cmd.Flags())

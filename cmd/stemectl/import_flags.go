@@ -25,18 +25,18 @@ type importFlags struct {
 func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.SortFlags = false
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show what was understood and the first claims, and store nothing")
-	flags.StringVar(&f.refused, "refused", "", "file for refused rows and cells (default: NAME.refused.csv beside the input)")
+	flags.StringVar(&f.refused, "refused", "", "file for refused rows and cells (default: NAME.refused.csv next to the input)")
 	m := &f.mapping
 	flags.StringVar(&f.mappingFile, "mapping", "", "YAML file with the mapping; the flags below replace parts of it")
 	flags.StringVar(&f.keyring, "keyring", defaultKeyring(), "folder with one signing key per source (STEMEDB_KEYRING)")
-	flags.StringVar(&f.state, "resume", "", "file that keeps how far the import has come")
-	flags.IntVar(&f.batch, "batch", 500, "most claims per request, 1 to 1000; fewer on a slow line")
-	flags.IntVar(&f.workers, "workers", 4, "requests in flight")
+	flags.StringVar(&f.state, "resume", "", "file that records the progress, so that an interrupted import can continue")
+	flags.IntVar(&f.batch, "batch", 500, "maximum number of claims per request, 1 to 1000; fewer on a slow connection")
+	flags.IntVar(&f.workers, "workers", 4, "number of concurrent requests")
 	flags.StringVar(&m.SubjectColumn, "subject-column", "", "column of the subject")
-	flags.StringSliceVar(&m.ValueColumns, "value-columns", nil, "columns that become one claim each, their name being the predicate")
-	flags.StringVar(&m.PredicateColumn, "predicate-column", "", "column of the predicate, for one claim a row")
+	flags.StringSliceVar(&m.ValueColumns, "value-columns", nil, "columns that become one claim each, with the column's name as the predicate")
+	flags.StringVar(&m.PredicateColumn, "predicate-column", "", "column of the predicate, if each row is one claim")
 	flags.StringVar(&m.Predicate, "predicate", "", "predicate of every row")
-	flags.StringVar(&m.ObjectColumn, "object-column", "", "column of the value, for one claim a row")
+	flags.StringVar(&m.ObjectColumn, "object-column", "", "column of the value, if each row is one claim")
 	flags.StringVar(&m.SourceColumn, "source-column", "", "column of the source's name")
 	flags.StringVar(&m.Source, "source", "", "source of every row")
 	flags.StringVar(&m.SourceClassColumn, "class-column", "", "column of the source class")
@@ -51,7 +51,7 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&f.decimalMarks, "decimal-mark", nil, "point or comma; COLUMN=MARK for one column (default: detected)")
 	flags.StringArrayVar(&f.missing, "missing", nil, "a whole cell that means no value, such as NA; COLUMN=TEXT for one column (default: detected)")
 	flags.StringVar((*string)(&m.DateFormat), "date-format", "", "dmy, mdy, ymd, year, unix, unix-ms or excel (default: detected)")
-	flags.StringVar(&m.Timezone, "timezone", "", "zone of times that name none, such as Europe/Berlin (default: UTC)")
+	flags.StringVar(&m.Timezone, "timezone", "", "time zone of times that have none, such as Europe/Berlin (default: UTC)")
 
 	file := &m.File
 	flags.StringVar((*string)(&file.Format), "format", "", "csv, tsv, json, ndjson, xlsx or parquet (default: detected)")

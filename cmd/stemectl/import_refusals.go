@@ -53,7 +53,7 @@ func (r *refusalFile) add(refusal importer.Refusal) (err error) {
 
 var importSuffixes = regexp.MustCompile(`(\.refused(-\d+)?)?\.\w+(\.gz|\.zip)?$`)
 
-// create overwrites no file unasked: somebody may be mending it.
+// create overwrites only a file that the user has named, since somebody may be correcting an earlier one.
 func (r *refusalFile) create() (*os.File, error) {
 	if r.chosen != "" {
 		return os.OpenFile(r.chosen, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
@@ -82,7 +82,7 @@ func (r *refusalFile) name() string {
 	return r.file.Name()
 }
 
-// finish writes the mapping for the file beside it, and says how to import it.
+// finish writes a mapping next to the file, and says how to import it.
 func (r *refusalFile) finish(w io.Writer, flags *pflag.FlagSet) error {
 	if r.file == nil {
 		return nil
@@ -108,7 +108,7 @@ func (r *refusalFile) finish(w io.Writer, flags *pflag.FlagSet) error {
 			command += " --" + name + " " + pathArgument(text)
 		}
 	}
-	fmt.Fprintf(w, "all refusals are in %s; mend them there, then run:\n  %s\n", r.name(), command)
+	fmt.Fprintf(w, "all refusals are in %s; correct them there, then run:\n  %s\n", r.name(), command)
 	return nil
 }
 

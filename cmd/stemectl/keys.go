@@ -11,13 +11,25 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 func keysCommand(a *app) *cobra.Command {
-	cmd := &cobra.Command{Use: "keys", Short: "Make and show signing keys, and manage the API keys of a cluster"}
-	cmd.AddCommand(
+	cmd := &cobra.Command{
+		Use: "keys", Short: "Create signing keys for agents, and manage API keys",
+		Long: `Create signing keys for agents, and manage API keys.
+
+A signing key is a local file with which an agent signs its claims. An API key is a secret with
+which the cluster admits a request; managing API keys needs an admin API key. The node keys, with
+which nodes sign receipts, are listed by "stemectl cluster keys".`,
+		Example: `  stemectl keys generate me.pem
+  stemectl keys create --name ingest --role write`,
+	}
+	cli.AddGroup(cmd, "Signing keys",
 		&cobra.Command{
-			Use: "generate FILE", Short: "Make a signing key (Ed25519, PKCS #8 PEM); an existing file is never overwritten", Args: cobra.ExactArgs(1),
+			Use: "generate FILE", Short: "Create a signing key in a new file",
+			Long:    "Create a signing key (Ed25519, PKCS #8 PEM, mode 0600). An existing file is never overwritten.",
+			Example: "  stemectl keys generate me.pem",
 			RunE: func(cmd *cobra.Command, args []string) error {
 				key, err := client.GenerateKey()
 				if err != nil {
@@ -26,33 +38,35 @@ func keysCommand(a *app) *cobra.Command {
 				if err := client.SaveKey(args[0], key); err != nil {
 					return err
 				}
-				return a.showKey(cmd, args[0], assertion.AgentOf(key))
+				return a.showSigningKey(cmd, args[0], assertion.AgentOf(key))
 			},
 		},
 		&cobra.Command{
-			Use: "show FILE", Short: "Print the agent id (public key) of a signing key", Args: cobra.ExactArgs(1),
+			Use: "show FILE", Short: "Print the agent id (public key) of a signing key",
+			Example: "  stemectl keys show me.pem",
 			RunE: func(cmd *cobra.Command, args []string) error {
 				key, err := client.LoadKey(args[0])
 				if err != nil {
 					return err
 				}
-				return a.showKey(cmd, args[0], assertion.AgentOf(key))
+				return a.showSigningKey(cmd, args[0], assertion.AgentOf(key))
 			},
 		},
-		apiKeysCommand(a), createKeyCommand(a), updateKeyCommand(a), rotateKeyCommand(a), revokeKeyCommand(a),
 	)
+	cli.AddGroup(cmd, "API keys", createAPIKeyCommand(a), listAPIKeysCommand(a), updateAPIKeyCommand(a), rotateAPIKeyCommand(a), revokeAPIKeyCommand(a))
 	return cmd
 }
 
-func (a *app) showKey(cmd *cobra.Command, file string, id assertion.AgentID) error {
+func (a *app) showSigningKey(cmd *cobra.Command, file string, id assertion.AgentID) error {
 	return a.show(cmd, map[string]string{"file": file, "agent_id": id.String()}, func(w io.Writer) {
 		fmt.Fprintf(w, "agent id\t%s\nfile\t%s\n", id, file)
 	})
 }
 
-func apiKeysCommand(a *app) *cobra.Command {
+func listAPIKeysCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "list", Short: "List the API keys of the cluster", Args: cobra.NoArgs,
+		Use: "list", Short: "List the API keys of the cluster",
+		Example: "  stemectl keys list",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeysResponse, error) { return c.APIKeys(ctx) },
 				func(w io.Writer, got *v1.KeysResponse) {
@@ -82,22 +96,22 @@ func keyRow(w io.Writer, k v1.Key) {
 	row(w, k.ID, k.Name, k.Role, state, agent, k.SubjectPrefix+"*", k.RatePerSecond, used)
 }
 
-// keyFlags are what a key may do.
-type keyFlags struct {
+// apiKeyFlags say what an API key may do.
+type apiKeyFlags struct {
 	name, role, agent, subjects string
 	expires                     time.Duration
 	rate, quota                 uint64
 }
 
-func (f *keyFlags) add(cmd *cobra.Command, role string) {
-	cmd.Flags().StringVar(&f.name, "name", "", "name for people")
-	cmd.Flags().StringVar(&f.role, "role", role, "read-only, write or admin")
-	cmd.Flags().DurationVar(&f.expires, "expires-in", 0, "how long the key is valid, as in 720h (default: for ever)")
-	cmd.Flags().Uint64Var(&f.quota, "quota", 0, "units an hour where requests are charged to the key (default: what everybody has)")
-	cmd.Flags().Uint64Var(&f.rate, "rate", 0, "requests a second over the whole cluster (default: no bound)")
+func (f *apiKeyFlags) add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.name, "name", "", "name that identifies the API key in lists")
+	cmd.Flags().StringVar(&f.role, "role", "", "read-only, write or admin")
+	cmd.Flags().DurationVar(&f.expires, "expires-in", 0, "how long the API key is valid, such as 720h (default: no expiry)")
+	cmd.Flags().Uint64Var(&f.quota, "quota", 0, "units per hour, where requests are charged to the API key (default: the cluster's quota)")
+	cmd.Flags().Uint64Var(&f.rate, "rate", 0, "requests per second across the cluster (default: unlimited)")
 }
 
-func (f *keyFlags) expiresAt() (uint64, error) {
+func (f *apiKeyFlags) expiresAt() (uint64, error) {
 	switch {
 	case f.expires < 0:
 		return 0, &usageError{fmt.Errorf("--expires-in %v is in the past", f.expires)}
@@ -107,10 +121,10 @@ func (f *keyFlags) expiresAt() (uint64, error) {
 	return uint64(time.Now().Add(f.expires).Unix()), nil
 }
 
-func createKeyCommand(a *app) *cobra.Command {
-	var f keyFlags
+func createAPIKeyCommand(a *app) *cobra.Command {
+	var f apiKeyFlags
 	cmd := &cobra.Command{
-		Use: "create", Short: "Make an API key and print its secret, once", Args: cobra.NoArgs,
+		Use: "create", Short: "Create an API key and print its secret once",
 		Example: "  stemectl keys create --name ingest --role write --subjects Semaglutide",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			expires, err := f.expiresAt()
@@ -131,10 +145,10 @@ func createKeyCommand(a *app) *cobra.Command {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeySecret, error) { return c.CreateAPIKey(ctx, want) }, secretTable)
 		},
 	}
-	f.add(cmd, "")
-	cmd.Flags().StringVar(&f.agent, "agent", "", "agent id that must sign what the key writes")
+	f.add(cmd)
+	cmd.Flags().StringVar(&f.agent, "agent", "", "id of the agent that must sign everything written with the API key")
 	hashFlag(cmd, v1.HashOfAgent, "agent")
-	cmd.Flags().StringVar(&f.subjects, "subjects", "", "restrict the key to subjects that begin with this")
+	cmd.Flags().StringVar(&f.subjects, "subjects", "", "restrict the API key to subjects with this prefix")
 	return cmd
 }
 
@@ -142,13 +156,14 @@ func secretTable(w io.Writer, k *v1.KeySecret) {
 	row(w, "id", k.ID)
 	row(w, "role", k.Role)
 	row(w, "secret", k.Secret)
-	row(w, "", "Keep it now: nobody can show it again.")
+	row(w, "", "Save the secret now. It cannot be shown again.")
 }
 
-func updateKeyCommand(a *app) *cobra.Command {
-	var f keyFlags
+func updateAPIKeyCommand(a *app) *cobra.Command {
+	var f apiKeyFlags
 	cmd := &cobra.Command{
-		Use: "update ID", Short: "Change the name, role, expiry, rate or quota of an API key", Args: cobra.ExactArgs(1),
+		Use: "update ID", Short: "Change the name, role, expiry, rate or quota of an API key",
+		Example: "  stemectl keys update 5f2c8e1a9b3d7c40 --role read-only --expires-in 720h",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var want v1.KeyUpdate
 			given := cmd.Flags().Changed
@@ -179,16 +194,17 @@ func updateKeyCommand(a *app) *cobra.Command {
 			}, keyTable)
 		},
 	}
-	f.add(cmd, "")
+	f.add(cmd)
 	return cmd
 }
 
 func keyTable(w io.Writer, k *v1.KeyResponse) { keyRow(w, k.Key) }
 
-func rotateKeyCommand(a *app) *cobra.Command {
+func rotateAPIKeyCommand(a *app) *cobra.Command {
 	var overlap time.Duration
 	cmd := &cobra.Command{
-		Use: "rotate ID", Short: "Give an API key a new secret and print it, once", Args: cobra.ExactArgs(1),
+		Use: "rotate ID", Short: "Give an API key a new secret and print it once",
+		Example: "  stemectl keys rotate 5f2c8e1a9b3d7c40 --overlap 10m",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if overlap < 0 {
 				return &usageError{fmt.Errorf("--overlap %v is negative", overlap)}
@@ -198,13 +214,14 @@ func rotateKeyCommand(a *app) *cobra.Command {
 			}, secretTable)
 		},
 	}
-	cmd.Flags().DurationVar(&overlap, "overlap", time.Hour, "how long the old secret is accepted beside the new one; 0 ends it at once, as after a leak. A second rotation ends the overlap of the first")
+	cmd.Flags().DurationVar(&overlap, "overlap", time.Hour, "how long the old secret remains valid; use 0 after a leak. Another rotation ends the overlap")
 	return cmd
 }
 
-func revokeKeyCommand(a *app) *cobra.Command {
+func revokeAPIKeyCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "revoke ID", Short: "Revoke an API key, for good", Args: cobra.ExactArgs(1),
+		Use: "revoke ID", Short: "Revoke an API key permanently",
+		Example: "  stemectl keys revoke 5f2c8e1a9b3d7c40",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeyResponse, error) {
 				return c.RevokeAPIKey(ctx, args[0])

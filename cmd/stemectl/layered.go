@@ -14,7 +14,8 @@ import (
 func layeredCommand(a *app) *cobra.Command {
 	var f selectFlags
 	cmd := &cobra.Command{
-		Use: "layered", Short: "Show the answer of each source class to one question", Args: cobra.NoArgs,
+		Use: "layered", Short: "Show each source class's answer to one question",
+		Example: "  stemectl layered --subject Semaglutide --predicate nausea_rate",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q, err := f.query()
 			if err != nil {
@@ -23,7 +24,7 @@ func layeredCommand(a *app) *cobra.Command {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.LayeredResponse, error) {
 				return c.Layered(ctx, q)
 			}, func(w io.Writer, answer *v1.LayeredResponse) {
-				beside(w, &answer.Beside)
+				printAnnotations(w, &answer.Beside)
 				if answer.Winner != nil {
 					row(w, "answer", answer.Winner.Object)
 				}

@@ -12,7 +12,8 @@ import (
 
 func lensesCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "lenses", Short: "List the lenses with their rules and formulas", Args: cobra.NoArgs,
+		Use: "lenses", Short: "List the lenses with their rules and formulas",
+		Example: "  stemectl lenses",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.LensesResponse, error) {
 				return c.Lenses(ctx)

@@ -32,7 +32,7 @@ type lintFlags struct {
 func lintCommand(a *app) *cobra.Command {
 	var f lintFlags
 	cmd := &cobra.Command{
-		Use: "lint", Short: "Find near names, values that do not fit, and stale or orphaned claims", Args: cobra.NoArgs,
+		Use: "lint", Short: "Report similar names, misfit values, and stale or orphaned claims",
 		Example: "  stemectl lint\n  stemectl lint --join",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := required(f.limit > 0, "--limit must be at least 1"); err != nil {
@@ -45,8 +45,8 @@ func lintCommand(a *app) *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&f.subject, "subject", "", "only subjects with this prefix")
 	flags.StringSliceVar(&f.kinds, "kind", nil, "near_subjects, near_predicates, misfit, stale, orphaned (default: all)")
-	flags.IntVar(&f.limit, "limit", 100, "most findings listed of each kind; the rest are counted")
-	flags.BoolVar(&f.join, "join", false, "join names that differ only in case, spaces or _ (needs the admin role)")
+	flags.IntVar(&f.limit, "limit", 100, "maximum number of findings to list of each kind; the rest are counted")
+	flags.BoolVar(&f.join, "join", false, "join names that differ only in case, spaces or _ (needs an admin API key)")
 	return cmd
 }
 

@@ -8,7 +8,7 @@ import (
 )
 
 func liveCommand(a *app) *cobra.Command {
-	return perNode(a, "live", "Show whether the process of each node given by --url answers",
+	return perNode(a, "live", "Check that the process of each node given by --url responds",
 		[]any{"ALIVE"},
 		(*client.Client).Live,
 		func(l *v1.Liveness) []any { return []any{l.Alive} })

@@ -12,9 +12,12 @@ import (
 
 func logLevelCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "log-level [LEVEL]", Short: "Show what a node logs, or change it until it starts again: debug, info, warn or error", Args: cobra.MaximumNArgs(1),
+		Use: "log-level [LEVEL]", Short: "Show a node's log level, or change it until the next restart",
+		Long: "Show a node's log level, or change it until the next restart. LEVEL is debug, info, warn or error.",
+		Example: `  stemectl log-level
+  stemectl log-level debug`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := required(len(a.urls) == 1, "name the one node that is meant with --url"); err != nil {
+			if err := required(len(a.urls) == 1, "the log level belongs to one node: give exactly one --url"); err != nil {
 				return err
 			}
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.LogLevel, error) {

@@ -27,12 +27,12 @@ func mcpCommand(a *app) *cobra.Command {
 	var keyFile, listen string
 	var readOnly bool
 	cmd := &cobra.Command{
-		Use: "mcp", Short: "Offer the cluster to AI agents over the Model Context Protocol", Args: cobra.NoArgs,
-		Long: `Serves the Model Context Protocol on standard input and output, or with --listen
-over streamable HTTP. What the agent states is signed with --key (docs/use/mcp.md).
+		Use: "mcp", Short: "Serve the cluster to AI agents over the Model Context Protocol",
+		Long: `Serve the Model Context Protocol on standard input and output, or with --listen over streamable
+HTTP. The agent's claims are signed with the signing key in --key (docs/use/mcp.md).
 
 Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
-` + mcpTokenVariable + `; otherwise one is made and printed at each start.`,
+` + mcpTokenVariable + `; otherwise a new one is generated and printed at each start.`,
 		Example: `  stemectl mcp --key agent.pem
   stemectl mcp --key agent.pem --listen 127.0.0.1:18190
   stemectl mcp --read-only`,

@@ -26,9 +26,10 @@ const maxMemoryFileBytes = 32 << 20
 func mcpImportCommand(a *app) *cobra.Command {
 	var keyFile, source string
 	cmd := &cobra.Command{
-		Use: "import FILE", Short: "Import the JSONL file of the MCP memory server (- for standard input)", Args: cobra.ExactArgs(1),
-		Long: `Turns entities, observations and relations into signed claims. Importing the file
-again adds only what is new. Give the agent's own --key so that it can correct them.`,
+		Use: "import FILE", Short: "Import the JSONL file of the MCP memory server",
+		Long: `Turn the entities, observations and relations of the MCP memory server into signed claims. FILE may
+be - for standard input. Importing the file again adds only what is new. Give the agent's own
+signing key with --key, so that the agent can correct these claims.`,
 		Example: "  stemectl mcp import memory.jsonl --key agent.pem",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			content, err := readInput(cmd, args[0], maxMemoryFileBytes)
@@ -130,7 +131,7 @@ func notYetStated(
 }
 
 // allowManyValues describes the new predicates, so that a second observation or relation
-// stands beside the first. Predicates in use are left alone: others' answers would change.
+// does not contradict the first. Predicates in use are left alone: others' answers would change.
 func allowManyValues(cmd *cobra.Command, c *client.Client, claims []*assertion.Assertion) error {
 	inUse, err := predicatesInUse(cmd.Context(), c)
 	if err != nil {

@@ -23,14 +23,15 @@ type mcpInstallFlags struct {
 func mcpInstallCommand(a *app) *cobra.Command {
 	var f mcpInstallFlags
 	cmd := &cobra.Command{
-		Use: "install HOST", Short: "Add StemeDB to the configuration of an MCP host", Args: cobra.ExactArgs(1), ValidArgs: mcphost.Names(),
-		Long: `Shows the entry that would be added to the host's configuration, and writes it
-with --write. The entry has the present --url, --ca and API key.
+		Use: "install HOST", Short: "Add StemeDB to the configuration of an MCP host",
+		Long: `Show the entry that would be added to the configuration of an MCP host, or add it with --write.
+The entry contains the current --url, --ca and API key.
 
 Hosts: ` + strings.Join(mcphost.Names(), ", "),
 		Example: `  stemectl mcp install cursor
   stemectl mcp install cursor --write
   stemectl mcp install claude-code --config .mcp.json --read-only --write`,
+		ValidArgs: mcphost.Names(),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			host, err := mcphost.Lookup(args[0])
 			if err != nil {

@@ -5,5 +5,5 @@ import (
 )
 
 func metricsCommand(a *app) *cobra.Command {
-	return document(a, "metrics", "Print a node's metrics in Prometheus' text format", "/metrics")
+	return document(a, "metrics", "Print a node's metrics in the Prometheus text format", "/metrics")
 }

@@ -17,7 +17,11 @@ import (
 )
 
 func predicateCommand(a *app) *cobra.Command {
-	cmd := &cobra.Command{Use: "predicate", Short: "List the predicates, or describe how their values are compared"}
+	cmd := &cobra.Command{
+		Use: "predicate", Short: "List the predicates, or describe how their values are compared",
+		Example: `  stemectl predicate list
+  stemectl predicate set nausea_rate --type number --unit %`,
+	}
 	cmd.AddCommand(predicateListCommand(a), predicateSetCommand(a), predicateImportCommand(a))
 	return cmd
 }
@@ -26,7 +30,8 @@ func predicateListCommand(a *app) *cobra.Command {
 	var after string
 	var limit int
 	cmd := &cobra.Command{
-		Use: "list", Short: "Show each predicate with its description and what the data say", Args: cobra.NoArgs,
+		Use: "list", Short: "List the predicates with their descriptions and the types in use",
+		Example: "  stemectl predicate list",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.PredicatesResponse, error) {
 				return c.Predicates(ctx, after, limit)
@@ -50,8 +55,8 @@ func predicateListCommand(a *app) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&after, "after", "", "list those after this name")
-	cmd.Flags().IntVar(&limit, "limit", 0, "most predicates in the answer (1 to 1000)")
+	cmd.Flags().StringVar(&after, "after", "", "list the predicates after this name")
+	cmd.Flags().IntVar(&limit, "limit", 0, "maximum number of predicates (1 to 1000)")
 	return cmd
 }
 
@@ -60,7 +65,7 @@ func predicateSetCommand(a *app) *cobra.Command {
 	var kind string
 	var many, remove bool
 	cmd := &cobra.Command{
-		Use: "set NAME", Short: "Describe a predicate", Args: cobra.ExactArgs(1),
+		Use: "set NAME", Short: "Describe a predicate's type, unit, tolerance and decay",
 		Example: `  stemectl predicate set nausea_rate --type number --unit % --alias "nausea incidence"
   stemectl predicate set treats --many --type entity`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -78,21 +83,23 @@ func predicateSetCommand(a *app) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&p.Description, "description", "", "what it means, in a sentence")
-	flags.StringSliceVar(&p.Aliases, "alias", nil, "another name that asks for it")
+	flags.StringSliceVar(&p.Aliases, "alias", nil, "another name for the predicate; may be repeated")
 	flags.StringVar(&kind, "type", "", "type of its values: text, number, boolean, entity, date, code")
 	flags.StringVar(&p.Unit, "unit", "", "unit of its numbers, a UCUM code such as mg, %, h")
-	flags.BoolVar(&many, "many", false, "its values do not exclude each other")
-	flags.StringVar(&p.Tolerance, "tolerance", "", "numbers this far apart are one value: 0.5 or 1%")
+	flags.BoolVar(&many, "many", false, "a subject can have several values that do not contradict each other")
+	flags.StringVar(&p.Tolerance, "tolerance", "", "numbers within this distance count as the same value: 0.5 or 1%")
 	flags.StringVar(&p.Decay, "decay", "", "how its evidence ages: class, none, or a half-life as in 180d")
-	flags.BoolVar(&p.DecimalComma, "decimal-comma", false, "read 1,234 as a little more than one")
+	flags.BoolVar(&p.DecimalComma, "decimal-comma", false, "treat a comma in a number as the decimal mark")
 	flags.StringVar(&p.DateOrder, "date-order", "", "order of day and month in 05/03/2024: dmy or mdy")
-	flags.BoolVar(&remove, "remove", false, "take the description back")
+	flags.BoolVar(&remove, "remove", false, "remove the description")
 	return cmd
 }
 
 func predicateImportCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "import FILE", Short: "Describe predicates from a file with one JSON object a line, - for standard input", Args: cobra.ExactArgs(1),
+		Use: "import FILE", Short: "Describe several predicates from a file",
+		Long: `Describe several predicates from a file with one JSON object per line. FILE may be - for standard
+input.`,
 		Example: `  echo '{"name":"treats","values":"many"}' | stemectl predicate import -`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			raw, err := readInput(cmd, args[0], assertion.MaxJSONBytes+1)

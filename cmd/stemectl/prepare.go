@@ -13,7 +13,8 @@ import (
 func prepareCommand(a *app) *cobra.Command {
 	var f claimFlags
 	cmd := &cobra.Command{
-		Use: "prepare", Short: "Print the canonical bytes and the hash of a claim, without storing it", Args: cobra.NoArgs,
+		Use: "prepare", Short: "Print the canonical bytes and hash of a claim without storing it",
+		Example: `  stemectl prepare --subject Semaglutide --predicate nausea_rate --number 15.8 --source "Ozempic label"`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			claim, err := f.claim(cmd)
 			if err != nil {

@@ -3,43 +3,11 @@ package main
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
-
-	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/client"
 )
-
-// answerFlags are the flags of commands that resolve many questions at once.
-type answerFlags struct {
-	selectFlags
-	lens, cursor string
-}
-
-func (f *answerFlags) add(cmd *cobra.Command) {
-	var all cobra.Command
-	f.selectFlags.add(&all)
-	flags := cmd.Flags()
-	all.Flags().VisitAll(func(flag *pflag.Flag) {
-		if !slices.Contains([]string{"predicate", "receipt", "explain"}, flag.Name) {
-			flags.AddFlag(flag)
-		}
-	})
-	flags.Lookup("subject").Usage = "only subjects with this prefix"
-	flags.Lookup("limit").Usage = "most entries in a list (1 to 1000)"
-	flags.StringVar(&f.lens, "lens", "", "resolve by this lens (default: consensus)")
-	flags.StringVar(&f.cursor, "cursor", "", "continue where another page ended")
-}
-
-func (f *answerFlags) query() (client.Query, error) {
-	q, err := f.selectFlags.query()
-	q.Lens, q.Cursor = f.lens, f.cursor
-	return q, err
-}
 
 // answerText is an answer in one table cell, with a decision first.
 func answerText(a v1.Answer) string {
@@ -76,5 +44,19 @@ func valueList(unit string, values ...assertion.ObjectValue) string {
 func didYouMean(w io.Writer, suggestions []v1.Suggestion) {
 	for _, s := range suggestions {
 		row(w, fmt.Sprintf("did you mean %q?", s))
+	}
+}
+
+// printAnnotations prints what accompanies an answer, beginning with the decision if there is one.
+func printAnnotations(w io.Writer, b *v1.Beside) {
+	if s := b.Settled; s != nil {
+		made := strings.TrimSpace(day(s.At) + " " + v1.Attribution(s.By, s.Authority))
+		row(w, "settled", fmt.Sprintf("%s: %s (%s; %d claims since)", shorten(s.Value.String(), 60), shorten(s.Reason, 80), made, s.Since))
+	}
+	if b.Aged {
+		row(w, "aged", "only old evidence keeps this contested")
+	}
+	for _, n := range b.Narrower {
+		row(w, "narrower", fmt.Sprintf("%s: %s (%s)", shorten(n.Subject, 60), shorten(n.Leading.String(), 40), n.Status))
 	}
 }

@@ -14,8 +14,14 @@ import (
 )
 
 func quarantineCommand(a *app) *cobra.Command {
-	cmd := &cobra.Command{Use: "quarantine", Short: "Review what the content defence keeps out of answers"}
-	cmd.AddCommand(quarantineListCommand(a), approveClaimCommand(a), rejectClaimCommand(a))
+	cmd := &cobra.Command{
+		Use: "quarantine", Short: "Review the claims that the content defence keeps out of answers", SuggestFor: []string{"review"},
+		Example: `  stemectl quarantine list
+  stemectl quarantine approve 40b0e8ce4901 --reason "quotes an attack, but is harmless"`,
+	}
+	cmd.AddCommand(quarantineListCommand(a),
+		reviewCommand(a, "approve", "Approve a quarantined claim, so that answers include it", (*client.Client).ApproveClaim),
+		reviewCommand(a, "reject", "Reject a quarantined claim, so that it stays out of answers", (*client.Client).RejectClaim))
 	return cmd
 }
 
@@ -23,7 +29,9 @@ func quarantineListCommand(a *app) *cobra.Command {
 	var state, cursor string
 	var limit int
 	cmd := &cobra.Command{
-		Use: "list", Short: "List the claims that the content defence keeps out of answers", Args: cobra.NoArgs,
+		Use: "list", Short: "List the quarantined claims",
+		Example: `  stemectl quarantine list
+  stemectl quarantine list --state rejected`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			var review assertion.Review
 			if err := review.UnmarshalText([]byte(state)); err != nil || review == assertion.NotQuarantined {
@@ -40,21 +48,21 @@ func quarantineListCommand(a *app) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&state, "state", "pending", "pending, approved or rejected")
-	cmd.Flags().StringVar(&cursor, "cursor", "", "continue after the page that printed this")
-	cmd.Flags().IntVar(&limit, "limit", 0, "most claims to list (default: the node's)")
+	cmd.Flags().StringVar(&state, "state", "pending", "state of the review: pending, approved or rejected")
+	cmd.Flags().StringVar(&cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	cmd.Flags().IntVar(&limit, "limit", 0, "maximum number of claims (default: the node's)")
 	return cmd
 }
 
 func quarantineTable(w io.Writer, got *v1.QuarantineResponse, names agentNames) {
-	row(w, "HASH", "SUBJECT", "PREDICATE", "VALUE", "SIGNERS", "FINDINGS", "DECIDED")
+	row(w, "HASH", "SUBJECT", "PREDICATE", "VALUE", "SIGNERS", "FINDINGS", "REVIEW")
 	for i := range got.Claims {
 		c := &got.Claims[i]
-		decided := "–"
+		review := "–"
 		if n := len(c.Decisions); n > 0 {
-			decided = c.Review + " by " + c.Decisions[n-1].Reviewer
+			review = c.Review + " by " + c.Decisions[n-1].Reviewer
 		}
-		row(w, c.Hash, c.Subject, c.Predicate, c.Object, names.signers(c.Signatures), findingList(c.Findings), decided)
+		row(w, c.Hash, c.Subject, c.Predicate, c.Object, names.signers(c.Signatures), findingList(c.Findings), review)
 	}
 	row(w, "pending in all", got.Pending)
 	if got.NextCursor != "" {
@@ -62,10 +70,11 @@ func quarantineTable(w io.Writer, got *v1.QuarantineResponse, names agentNames) 
 	}
 }
 
-func quarantineDecisionCommand(a *app, verb, short string, decide func(c *client.Client, ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)) *cobra.Command {
+func reviewCommand(a *app, verb, short string, review func(c *client.Client, ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
-		Use: verb + " HASH", Short: short, Args: cobra.ExactArgs(1),
+		Use: verb + " HASH", Short: short,
+		Example:     "  stemectl quarantine " + verb + ` 40b0e8ce4901 --reason "checked against the source"`,
 		Annotations: hashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			hash, err := assertion.ParseHash(args[0])
@@ -73,23 +82,15 @@ func quarantineDecisionCommand(a *app, verb, short string, decide func(c *client
 				return &usageError{fmt.Errorf("%q: %w", args[0], err)}
 			}
 			if reason == "" {
-				return &usageError{errors.New("--reason is missing: say why, for those who ask later")}
+				return &usageError{errors.New("--reason is missing: a review must record its reason")}
 			}
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionResponse, error) {
-				return decide(c, ctx, hash, reason)
+				return review(c, ctx, hash, reason)
 			}, func(w io.Writer, got *v1.DecisionResponse) {
 				row(w, got.Hash, got.Review)
 			})
 		},
 	}
-	cmd.Flags().StringVar(&reason, "reason", "", "why (required)")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason for the review (required)")
 	return cmd
-}
-
-func approveClaimCommand(a *app) *cobra.Command {
-	return quarantineDecisionCommand(a, "approve", "Let answers show a quarantined claim", (*client.Client).ApproveClaim)
-}
-
-func rejectClaimCommand(a *app) *cobra.Command {
-	return quarantineDecisionCommand(a, "reject", "Confirm that answers leave a quarantined claim out", (*client.Client).RejectClaim)
 }

@@ -15,7 +15,11 @@ func queryCommand(a *app) *cobra.Command {
 	var lens, cursor string
 	var all bool
 	cmd := &cobra.Command{
-		Use: "query", Short: "List claims, newest first; with a lens, resolve one question", Args: cobra.NoArgs,
+		Use: "query", Short: "List claims, or answer one question through a lens", SuggestFor: []string{"ask", "claims"},
+		Long: `List the claims that match the flags, newest first. With --lens, --subject and --predicate, also
+resolve that question to one answer and give the reason for it.`,
+		Example: `  stemectl query --subject Semaglutide
+  stemectl query --subject Semaglutide --predicate nausea_rate --lens authority`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q, err := f.query()
 			if err != nil {
@@ -54,14 +58,14 @@ func queryCommand(a *app) *cobra.Command {
 		},
 	}
 	f.add(cmd)
-	cmd.Flags().StringVar(&lens, "lens", "", "resolve by this lens (docs/use/lenses.md); needs --subject and --predicate")
-	cmd.Flags().StringVar(&cursor, "cursor", "", "continue where another page ended")
+	cmd.Flags().StringVar(&lens, "lens", "", "lens that resolves the question (see stemectl lenses); needs --subject and --predicate")
+	cmd.Flags().StringVar(&cursor, "cursor", "", "continue from the cursor that the previous page printed")
 	cmd.Flags().BoolVar(&all, "all", false, "fetch every page")
 	return cmd
 }
 
 func resolution(w io.Writer, r *v1.Resolution) {
-	beside(w, &r.Beside)
+	printAnnotations(w, &r.Beside)
 	row(w, "lens", r.Lens)
 	if r.Winner == nil {
 		row(w, "answer", "none: there is no claim")

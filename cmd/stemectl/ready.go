@@ -8,7 +8,7 @@ import (
 )
 
 func readyCommand(a *app) *cobra.Command {
-	return perNode(a, "ready", "Show whether each node given by --url should receive requests; fails if one should not",
+	return perNode(a, "ready", "Check that each node given by --url is ready for requests",
 		[]any{"READY", "CHECKS"},
 		(*client.Client).Ready,
 		func(r *v1.Readiness) []any { return []any{r.Ready, len(r.Checks)} })

@@ -9,8 +9,9 @@ import (
 func reopenCommand(a *app) *cobra.Command {
 	var s assertion.Settlement
 	cmd := &cobra.Command{
-		Use: "reopen", Short: "Open a settled question again", Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error { return a.decide(cmd, &s) },
+		Use: "reopen", Short: "Reopen a settled question, withdrawing its decision",
+		Example: `  stemectl reopen --subject Semaglutide --predicate nausea_rate --reason "a new trial was published"`,
+		RunE:    func(cmd *cobra.Command, _ []string) error { return a.storeDecision(cmd, &s) },
 	}
 	questionFlags(cmd, &s)
 	return cmd

@@ -63,7 +63,7 @@ func (a *app) cluster(cmd *cobra.Command) (answer *v1.Cluster, err error) {
 // for each. It fails with the last error if one did not answer well.
 func perNode[T any](a *app, use, short string, header []any, ask func(*client.Client, context.Context, int) (*T, error), cells func(*T) []any) *cobra.Command {
 	return &cobra.Command{
-		Use: use, Short: short, Args: cobra.NoArgs,
+		Use: use, Short: short, Example: "  stemectl " + use,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := a.client()
 			if err != nil {
@@ -99,7 +99,7 @@ func perNode[T any](a *app, use, short string, header []any, ask func(*client.Cl
 // answers.
 func document(a *app, use, short string, path string) *cobra.Command {
 	return &cobra.Command{
-		Use: use, Short: short, Args: cobra.NoArgs,
+		Use: use, Short: short, Example: "  stemectl " + use,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := a.client()
 			if err != nil {

@@ -36,17 +36,24 @@ const keptRefusals = 20
 
 func restoreCommand(a *app) *cobra.Command {
 	r := &restoring{app: a}
-	var from place
+	var from backupLocation
 	var toTime string
 	cmd := &cobra.Command{
-		Use: "restore BACKUP", Short: "Put what a backup holds into the log of the running cluster; it only adds",
-		Long: `Put what a backup holds into the log of the running cluster. Needs a key with the role admin. It only adds: claims, signatures, votes and the like that
-are missing; where the newest entry counts (sources and their status, aliases, labels, seeds, reviews), what the cluster has stays. API keys are left out unless --with-keys; a key
-that the cluster knows then takes only later revisions, and a revoked one stays revoked. What is added is committed now, and past states do not show it earlier.
-Erasures in the backup, and in later backups of its cluster beside it, are applied to the running cluster too.
+		Use: "restore BACKUP", Short: "Add the contents of a backup to the running cluster",
+		Long: `Add the claims, signatures, votes and other records of a backup that the running cluster lacks. This
+command needs an admin API key. To create a new cluster from a backup, use "stemedb restore" on a
+stopped node instead.
 
-A new cluster is made of a backup by 'stemedb restore' on stopped nodes instead. Exit code 6: some records were refused.`,
-		Args: cobra.ExactArgs(1),
+Where only the newest entry counts (sources and their status, aliases, gold labels, seeds, reviews),
+the cluster keeps its own. Added records are committed now, so queries about past states do not show
+them.
+
+API keys are left out unless you give --with-keys. An API key that the cluster already knows then
+takes only later revisions, and a revoked one stays revoked.
+
+Erasures in the backup, and in later backups of the same cluster in the same folder, are applied to
+the running cluster too. The exit code is 6 if some records were refused.`,
+		Example: "  stemectl restore backups/stemedb-backup-20260102-030405",
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if toTime != "" {
 				if r.request.Target.Time, err = unixtime.Parse(toTime); err != nil {
@@ -62,10 +69,10 @@ A new cluster is made of a backup by 'stemedb restore' on stopped nodes instead.
 		},
 	}
 	from.addIdentity(cmd)
-	cmd.Flags().BoolVar(&r.yes, "yes", false, "do not ask")
+	cmd.Flags().BoolVar(&r.yes, "yes", false, "do not ask for confirmation")
 	cmd.Flags().BoolVar(&r.withKeys, "with-keys", false, "add the API keys of the backup that the cluster does not know, and later revisions of those that it knows")
-	cmd.Flags().Uint64Var(&r.request.Target.Index, "to-index", 0, "the last log index to restore")
-	cmd.Flags().StringVar(&toTime, "to-time", "", "the last time of commit to restore: unix seconds or RFC 3339")
+	cmd.Flags().Uint64Var(&r.request.Target.Index, "to-index", 0, "restore up to this log index")
+	cmd.Flags().StringVar(&toTime, "to-time", "", "restore up to this commit time: unix seconds or RFC 3339")
 	cmd.MarkFlagsMutuallyExclusive("to-index", "to-time")
 	return cmd
 }
@@ -77,7 +84,7 @@ type restoring struct {
 	yes, withKeys bool
 
 	client  *client.Client
-	last    map[string]assertion.Position // of what the newest counts, its place
+	last    map[string]assertion.Position // position of the newest entry, where only that one counts
 	records [][]byte
 	bytes   int
 	done    restored
@@ -141,7 +148,7 @@ func confirm(cmd *cobra.Command, question string) error {
 		return err
 	}
 	if strings.TrimSpace(answer) != "yes" {
-		return errors.New("nothing was changed: --yes, or the answer yes, goes ahead")
+		return errors.New("nothing was changed: answer yes, or give --yes, to go ahead")
 	}
 	return nil
 }
@@ -183,14 +190,14 @@ func newestCounts(e assertion.Entry) (string, bool) {
 	case *assertion.Predicate:
 		return "predicate " + e.Name, true
 	case *assertion.Settlement:
-		return "settlement " + e.Subject + "\x00" + e.Predicate, true
+		return "decision " + e.Subject + "\x00" + e.Predicate, true
 	case *assertion.Decision:
-		return "decision " + e.Claim.String(), true
+		return "review " + e.Claim.String(), true
 	}
 	return "", false
 }
 
-// findLast notes the place of each newest entry.
+// findLast notes the position of each newest entry.
 func (r *restoring) findLast(view *index.View) error {
 	r.last = map[string]assertion.Position{}
 	return r.walk(view, func(e assertion.Event) error {

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 const defaultURL = "http://localhost:18180"
@@ -31,12 +32,14 @@ func rootCommand() *cobra.Command {
 	a := &app{}
 	root := &cobra.Command{
 		Use:   "stemectl",
-		Short: "Write to, ask and look after a StemeDB cluster",
-		Long: `Write to, ask and look after a StemeDB cluster.
+		Short: "Query, write to and administer a StemeDB cluster",
+		Long: `Query, write to and administer a StemeDB cluster.
 
-Exit codes: 0 done, 1 error, 2 wrong usage, 3 no such claim, 4 refused by the server, 5 no node could answer,
-6 an import or a restore left something out, 7 doctor found something that fails.`,
-		SilenceUsage: true, SilenceErrors: true,
+Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by the server,
+5 no node could answer, 6 an import or restore left something out, 7 a check of doctor failed.`,
+		Example: `  stemectl search semaglutide nausea
+  stemectl skeptic --subject Semaglutide --predicate nausea_rate`,
+		Version: cli.Version("stemectl"),
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
 			a.onWait = waitNotice(cmd.ErrOrStderr())
 			if a.timeout > 0 {
@@ -59,38 +62,26 @@ Exit codes: 0 done, 1 error, 2 wrong usage, 3 no such claim, 4 refused by the se
 	flags := root.PersistentFlags()
 	flags.StringSliceVar(&a.urls, "url", nil, "node to talk to; several are tried in turn (STEMEDB_URL, default "+defaultURL+")")
 	flags.StringVar(&a.apiKey, "api-key", os.Getenv("STEMEDB_API_KEY"), "API key (STEMEDB_API_KEY)")
-	flags.StringVar(&a.ca, "ca", os.Getenv("STEMECTL_CA"), "PEM file of the only authorities that count for https nodes (STEMECTL_CA, default: those of the system)")
-	flags.StringVarP(&a.output, "output", "o", "table", "table for people, json for programs")
-	flags.DurationVar(&a.timeout, "timeout", 0, "bound on the whole command (default: none)")
+	flags.StringVar(&a.ca, "ca", os.Getenv("STEMECTL_CA"), "PEM file with the CA certificates to trust for https (STEMECTL_CA, default: the system's)")
+	flags.StringVarP(&a.output, "output", "o", "table", "output format: table or json")
+	flags.DurationVar(&a.timeout, "timeout", 0, "time limit for the whole command (default: none)")
 	flags.Lookup("api-key").DefValue, flags.Lookup("ca").DefValue = "", ""
-	root.AddCommand(
-		keysCommand(a), assertCommand(a), prepareCommand(a), importCommand(a), exportCommand(a), verifyCommand(a),
-		voteCommand(a), supersedeCommand(a), epochCommand(a), aliasCommand(a), sourceCommand(a), endorseCommand(a), goldCommand(a),
-		predicateCommand(a), settleCommand(a), reopenCommand(a), decisionsCommand(a), eraseCommand(a),
-		getCommand(a), queryCommand(a), skepticCommand(a), layeredCommand(a), constraintsCommand(a), lensesCommand(a),
-		describeCommand(a), findCommand(a), lintCommand(a),
-		searchCommand(a), conflictsCommand(a), subjectsCommand(a), conceptCommand(a), trustCommand(a),
-		traceCommand(a), diffCommand(a), feedCommand(a), watchCommand(a),
-		verifyReceiptCommand(a), mcpCommand(a), admissionCommand(a), breakersCommand(a), workCommand(), logLevelCommand(a), quarantineCommand(a), clusterCommand(a), backupCommand(a), restoreCommand(a), doctorCommand(a), debugCommand(a), healthCommand(a), readyCommand(a), liveCommand(a), metricsCommand(a), openapiCommand(a),
-		versionCommand(),
-	)
-	usageErrors(root)
+	cli.AddGroup(root, "Most used commands",
+		assertCommand(a), importCommand(a), queryCommand(a), skepticCommand(a), describeCommand(a),
+		searchCommand(a), findCommand(a), getCommand(a), keysCommand(a), doctorCommand(a))
+	cli.AddGroup(root, "Explore answers",
+		conflictsCommand(a), layeredCommand(a), constraintsCommand(a), subjectsCommand(a), conceptCommand(a), lensesCommand(a))
+	cli.AddGroup(root, "Follow changes", diffCommand(a), traceCommand(a), feedCommand(a), watchCommand(a))
+	cli.AddGroup(root, "Work with claims and sources", supersedeCommand(a), voteCommand(a), sourceCommand(a), epochCommand(a), prepareCommand(a))
+	cli.AddGroup(root, "Curate the data",
+		settleCommand(a), reopenCommand(a), decisionsCommand(a), lintCommand(a), aliasCommand(a), predicateCommand(a), quarantineCommand(a), eraseCommand(a))
+	cli.AddGroup(root, "Manage agents and trust",
+		mcpCommand(a), trustCommand(a), endorseCommand(a), goldCommand(a), admissionCommand(a), breakersCommand(a), workCommand())
+	cli.AddGroup(root, "Back up, export and verify", backupCommand(a), restoreCommand(a), exportCommand(a), verifyCommand(a), verifyReceiptCommand(a))
+	cli.AddGroup(root, "Operate the cluster",
+		clusterCommand(a), healthCommand(a), readyCommand(a), liveCommand(a), metricsCommand(a), logLevelCommand(a), debugCommand(a))
+	cli.AddGroup(root, "Other commands", openapiCommand(a), cli.VersionCommand("stemectl"))
 	return root
-}
-
-// usageErrors marks what cobra says about arguments as faults of usage.
-func usageErrors(cmd *cobra.Command) {
-	if check := cmd.Args; check != nil {
-		cmd.Args = func(c *cobra.Command, args []string) error {
-			if err := check(c, args); err != nil {
-				return &usageError{err}
-			}
-			return nil
-		}
-	}
-	for _, sub := range cmd.Commands() {
-		usageErrors(sub)
-	}
 }
 
 func (a *app) check() error {

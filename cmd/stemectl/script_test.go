@@ -10,9 +10,10 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
-	"github.com/spf13/cobra"
 
+	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/testkit/clitest"
 )
 
 func TestMain(m *testing.M) {
@@ -86,27 +87,34 @@ func asStemectl(cmd *exec.Cmd) *exec.Cmd {
 	return cmd
 }
 
-// TestTheCLIPageListsEveryCommand keeps docs/reference/cli.md whole.
+func TestCommandLine(t *testing.T) {
+	clitest.Program{Root: rootCommand, ExitCode: exitCode, ExitUsage: exitUsage}.Check(t)
+}
+
+// TestTheCLIPageListsEveryCommand checks that docs/reference/cli.md has the groups of the help,
+// each with its commands and subcommands.
 func TestTheCLIPageListsEveryCommand(t *testing.T) {
 	page, err := os.ReadFile("../../docs/reference/cli.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var walk func(cmd *cobra.Command)
-	walk = func(cmd *cobra.Command) {
-		if cmd.Runnable() && !strings.Contains(string(page), "`"+cmd.CommandPath()) {
-			t.Errorf("docs/reference/cli.md does not list `%s`", cmd.CommandPath())
-		}
-		for _, sub := range cmd.Commands() {
-			walk(sub)
+	for _, cmd := range rootCommand().Commands() {
+		_, section, _ := strings.Cut(string(page), "\n### "+cmd.GroupID+"\n")
+		section, _, _ = strings.Cut(section, "\n#")
+		for _, sub := range cli.Tree(cmd) {
+			if name := strings.TrimPrefix(sub.CommandPath(), "stemectl "); !strings.Contains(section, "`"+name) {
+				t.Errorf("docs/reference/cli.md does not list `%s` under %q", name, cmd.GroupID)
+			}
 		}
 	}
-	walk(rootCommand())
 }
 
 // TestACommandIsInTheFileNamedLikeIt lets a reader find it.
 func TestACommandIsInTheFileNamedLikeIt(t *testing.T) {
 	for _, cmd := range rootCommand().Commands() {
+		if cmd.Name() == "version" { // shared by the programs, in internal/cli
+			continue
+		}
 		file := strings.ReplaceAll(cmd.Name(), "-", "_") + ".go"
 		source, err := os.ReadFile(file)
 		if err != nil || !strings.Contains(string(source), `"`+cmd.Use+`"`) {

@@ -24,10 +24,10 @@ type searchFlags struct {
 func searchCommand(a *app) *cobra.Command {
 	var f searchFlags
 	cmd := &cobra.Command{
-		Use: "search [WORDS...]", Short: "Find questions by words or by a vector, and answer them",
-		Long: `Find questions by names, descriptions, values and titles of sources, best first.
-Case, separators, accents, word endings and small typing errors do not matter.
-Without words, list the questions that pass the filters.`,
+		Use: "search [WORDS...]", Short: "Search for questions by words or by a vector, and answer them",
+		Long: `Search for questions by their names, descriptions, values and source titles, and list the best
+matches first. Case, separators, accents, word endings and small typing errors do not matter.
+Without words, list the questions that match the filters.`,
 		Example: "  stemectl search semaglutide nausea\n  stemectl search --status Contested --since 8h",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			s, err := f.search(cmd, strings.Join(args, " "))
@@ -43,17 +43,17 @@ Without words, list the questions that pass the filters.`,
 	flags := cmd.Flags()
 	flags.StringVar(&f.subject, "subject", "", "only this subject; a trailing * makes it a prefix")
 	flags.StringVar(&f.predicate, "predicate", "", "only this predicate")
-	flags.StringVar(&f.sourceText, "source", "", "only with a claim on this source, as it was written")
-	flags.StringVar(&f.source, "source-hash", "", "only with a claim on this source_hash")
-	flags.StringVar(&f.agent, "agent", "", "only with a claim by this agent id")
-	flags.StringVar(&f.class, "class", "", "only with a claim of this source class")
-	flags.StringVar(&f.since, "since", "", "only with a claim stored then or later: "+pastTimes)
-	flags.StringVar(&f.until, "until", "", "only with a claim stored then or earlier")
+	flags.StringVar(&f.sourceText, "source", "", "only questions with a claim from this source, given by name or URL")
+	flags.StringVar(&f.source, "source-hash", "", "only questions with a claim from the source with this hash")
+	flags.StringVar(&f.agent, "agent", "", "only questions with a claim by this agent id")
+	flags.StringVar(&f.class, "class", "", "only questions with a claim of this source class")
+	flags.StringVar(&f.since, "since", "", "only questions with a claim stored at this time or later: "+pastTimes)
+	flags.StringVar(&f.until, "until", "", "only questions with a claim stored at this time or earlier")
 	flags.StringSliceVar(&f.status, "status", nil, "any of Unanimous, Agreed, Contested and Settled")
 	flags.StringVar(&f.vector, "vector", "", "a JSON array of numbers, or a file with one (- is standard input)")
-	flags.Float64Var(&f.minSimilarity, "min-similarity", 0, "least cosine of a match by vector or by meaning")
-	flags.IntVar(&f.limit, "limit", 0, "most hits (1 to 1000, default 20)")
-	flags.StringVar(&f.cursor, "cursor", "", "continue where another page ended")
+	flags.Float64Var(&f.minSimilarity, "min-similarity", 0, "minimum cosine similarity of a match by vector or by meaning")
+	flags.IntVar(&f.limit, "limit", 0, "maximum number of hits (1 to 1000, default 20)")
+	flags.StringVar(&f.cursor, "cursor", "", "continue from the cursor that the previous page printed")
 	cmd.MarkFlagsMutuallyExclusive("source", "source-hash")
 	hashFlag(cmd, v1.HashOfSource, "source-hash")
 	hashFlag(cmd, v1.HashOfAgent, "agent")

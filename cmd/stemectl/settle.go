@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -18,9 +17,9 @@ func settleCommand(a *app) *cobra.Command {
 	var object string
 	var evidence []string
 	cmd := &cobra.Command{
-		Use: "settle", Short: "Settle a question: every answer shows the decision first", Args: cobra.NoArgs,
-		Example: `  stemectl settle --subject Semaglutide --predicate nausea_rate --object '{"Number":20.3}' --reason "the label applies to our patients"
-  stemectl decisions`,
+		Use: "settle", Short: "Settle a question with a decision that every answer shows first", SuggestFor: []string{"decide"},
+		Example: `  stemectl settle --subject Semaglutide --predicate nausea_rate --object '{"Number":20.3}' \
+    --reason "the label applies to our patients"`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := required(object != "", "a decision needs --object"); err != nil {
 				return err
@@ -36,12 +35,12 @@ func settleCommand(a *app) *cobra.Command {
 				}
 				s.Evidence = append(s.Evidence, h)
 			}
-			return a.decide(cmd, &s)
+			return a.storeDecision(cmd, &s)
 		},
 	}
 	questionFlags(cmd, &s)
 	cmd.Flags().StringVar(&object, "object", "", `the value, as in '{"Number":44.2}' or '{"Text":"yes"}'`)
-	cmd.Flags().StringSliceVar(&evidence, "evidence", nil, "hashes of the claims that decided")
+	cmd.Flags().StringSliceVar(&evidence, "evidence", nil, "hashes of the claims on which the decision is based")
 	hashFlag(cmd, v1.HashOfClaim, "evidence")
 	return cmd
 }
@@ -49,11 +48,11 @@ func settleCommand(a *app) *cobra.Command {
 func questionFlags(cmd *cobra.Command, s *assertion.Settlement) {
 	cmd.Flags().StringVar(&s.Subject, "subject", "", "subject")
 	cmd.Flags().StringVar(&s.Predicate, "predicate", "", "predicate")
-	cmd.Flags().StringVar(&s.Reason, "reason", "", "why, for those who read the answer")
-	cmd.Flags().StringVar(&s.By, "by", "", "who decided, as free text; the API key is recorded beside it")
+	cmd.Flags().StringVar(&s.Reason, "reason", "", "why the question is settled or reopened (required)")
+	cmd.Flags().StringVar(&s.By, "by", "", "name of the person responsible; the id of the API key is recorded as well")
 }
 
-func (a *app) decide(cmd *cobra.Command, s *assertion.Settlement) error {
+func (a *app) storeDecision(cmd *cobra.Command, s *assertion.Settlement) error {
 	if s.Value != nil { // reopening takes the exact names, as removing an alias does
 		s.Subject, s.Predicate = strings.TrimSpace(s.Subject), strings.TrimSpace(s.Predicate)
 	}
@@ -61,18 +60,4 @@ func (a *app) decide(cmd *cobra.Command, s *assertion.Settlement) error {
 		return err
 	}
 	return a.store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) { return c.Settle(ctx, s) })
-}
-
-// beside shows what stands beside an answer: the decision first.
-func beside(w io.Writer, b *v1.Beside) {
-	if s := b.Settled; s != nil {
-		made := strings.TrimSpace(day(s.At) + " " + v1.Attribution(s.By, s.Authority))
-		row(w, "settled", fmt.Sprintf("%s: %s (%s; %d claims since)", shorten(s.Value.String(), 60), shorten(s.Reason, 80), made, s.Since))
-	}
-	if b.Aged {
-		row(w, "aged", "only old evidence keeps this contested")
-	}
-	for _, n := range b.Narrower {
-		row(w, "narrower", fmt.Sprintf("%s: %s (%s)", shorten(n.Subject, 60), shorten(n.Leading.String(), 40), n.Status))
-	}
 }

@@ -15,7 +15,8 @@ import (
 func skepticCommand(a *app) *cobra.Command {
 	var f selectFlags
 	cmd := &cobra.Command{
-		Use: "skeptic", Short: "Show every value of one question and how contested it is", Args: cobra.NoArgs,
+		Use: "skeptic", Short: "Show all values claimed for one question, and how contested it is",
+		Example: "  stemectl skeptic --subject Semaglutide --predicate nausea_rate",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q, err := f.query()
 			if err != nil {
@@ -24,7 +25,7 @@ func skepticCommand(a *app) *cobra.Command {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SkepticResponse, error) {
 				return c.Skeptic(ctx, q)
 			}, func(w io.Writer, answer *v1.SkepticResponse) {
-				beside(w, &answer.Beside)
+				printAnnotations(w, &answer.Beside)
 				row(w, "status", answer.Status)
 				row(w, "conflict score", fmt.Sprintf("%.4f", answer.ConflictScore))
 				row(w, "disagreement", fmt.Sprintf("%.4f", answer.Disagreement))

@@ -14,16 +14,21 @@ import (
 )
 
 func sourceCommand(a *app) *cobra.Command {
-	cmd := &cobra.Command{Use: "source", Short: "Describe sources, retract and reinstate them, and see what rests on them",
-		Long: "Describe sources, retract and reinstate them, and see what rests on them.\nSOURCE is the name or URL that claims give as their source, or its hash, full or short."}
-	cmd.AddCommand(sourceRegisterCommand(a), sourceStatusCommand(a, true), sourceStatusCommand(a, false), sourceShowCommand(a), sourceImpactCommand(a))
+	cmd := &cobra.Command{
+		Use: "source", Short: "Register, inspect, retract and reinstate sources",
+		Long: `Register, inspect, retract and reinstate sources. SOURCE is the name or URL that claims give as
+their source, or its full or short hash.`,
+		Example: `  stemectl source show "Ozempic label"
+  stemectl source impact "Ozempic label"`,
+	}
+	cmd.AddCommand(sourceRegisterCommand(a), sourceShowCommand(a), sourceImpactCommand(a), sourceStatusCommand(a, true), sourceStatusCommand(a, false))
 	return cmd
 }
 
 func sourceRegisterCommand(a *app) *cobra.Command {
 	var hash, uri, title, class, file string
 	cmd := &cobra.Command{
-		Use: "register", Short: "Describe a source", Args: cobra.NoArgs,
+		Use: "register", Short: "Register a source's title, URI, class and text",
 		Example: `  stemectl source register --file label.txt --title "Prescribing information" --uri fda://label/215256`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			s := &assertion.Source{URI: uri, Title: title, SourceClass: assertion.Anecdotal}
@@ -58,10 +63,10 @@ func sourceRegisterCommand(a *app) *cobra.Command {
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVar(&hash, "source-hash", "", "source_hash of the claims (default: that of the content)")
+	flags.StringVar(&hash, "source-hash", "", "the source_hash that claims use (default: the hash of --file)")
 	hashFlag(cmd, v1.HashOfSource, "source-hash")
-	flags.StringVar(&uri, "uri", "", "where the source is")
-	flags.StringVar(&title, "title", "", "title")
+	flags.StringVar(&uri, "uri", "", "URI of the source")
+	flags.StringVar(&title, "title", "", "title of the source")
 	flags.StringVar(&class, "class", "", "source class (default: that of the URI's scheme)")
 	flags.StringVar(&file, "file", "", "file with the source's text")
 	return cmd
@@ -69,12 +74,13 @@ func sourceRegisterCommand(a *app) *cobra.Command {
 
 func sourceStatusCommand(a *app, retract bool) *cobra.Command {
 	var reason string
-	use, short := "reinstate SOURCE", "Take back the retraction of a source"
+	use, short := "reinstate", "Undo the retraction of a source"
 	if retract {
-		use, short = "retract SOURCE", "Retract a source: every claim on it leaves the answers"
+		use, short = "retract", "Retract a source, which takes its claims out of all answers"
 	}
 	cmd := &cobra.Command{
-		Use: use, Short: short, Args: cobra.ExactArgs(1),
+		Use: use + " SOURCE", Short: short,
+		Example: "  stemectl source " + use + ` "Ozempic label" --reason "notice from the publisher"`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			h, err := a.sourceArg(cmd, args[0])
 			if err != nil {
@@ -86,13 +92,14 @@ func sourceStatusCommand(a *app, retract bool) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&reason, "reason", "", "why, for people")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, which is recorded with the change")
 	return cmd
 }
 
 func sourceShowCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "show SOURCE", Short: "Print what is known of a source", Args: cobra.ExactArgs(1),
+		Use: "show SOURCE", Short: "Show what is known about a source",
+		Example: `  stemectl source show "Ozempic label"`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			h, err := a.sourceArg(cmd, args[0])
 			if err != nil {
@@ -116,7 +123,8 @@ func sourceShowCommand(a *app) *cobra.Command {
 func sourceImpactCommand(a *app) *cobra.Command {
 	var lens string
 	cmd := &cobra.Command{
-		Use: "impact SOURCE", Short: "Show what rests on a source, and which answers depend on it", Args: cobra.ExactArgs(1),
+		Use: "impact SOURCE", Short: "Show which claims and answers depend on a source",
+		Example: `  stemectl source impact "Ozempic label"`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			h, err := a.sourceArg(cmd, args[0])
 			if err != nil {
@@ -135,6 +143,6 @@ func sourceImpactCommand(a *app) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&lens, "lens", "", "the lens that resolves (default consensus)")
+	cmd.Flags().StringVar(&lens, "lens", "", "lens that resolves the questions (default: consensus)")
 	return cmd
 }

@@ -15,7 +15,8 @@ func subjectsCommand(a *app) *cobra.Command {
 	var f pageFlags
 	var prefix string
 	cmd := &cobra.Command{
-		Use: "subjects", Short: "List the subjects and their predicates", Args: cobra.NoArgs,
+		Use: "subjects", Short: "List the subjects and their predicates",
+		Example: "  stemectl subjects --prefix Sema",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SubjectsResponse, error) {
 				return c.Subjects(ctx, prefix, f.query())
@@ -30,6 +31,6 @@ func subjectsCommand(a *app) *cobra.Command {
 		},
 	}
 	f.add(cmd)
-	cmd.Flags().StringVar(&prefix, "prefix", "", "what the subjects begin with")
+	cmd.Flags().StringVar(&prefix, "prefix", "", "only subjects with this prefix")
 	return cmd
 }

@@ -16,11 +16,11 @@ func supersedeCommand(a *app) *cobra.Command {
 	var by, reason string
 	var refines, restore bool
 	cmd := &cobra.Command{
-		Use: "supersede HASH", Short: "Retract a claim of yours, replace or refine it by another, or restore it", Args: cobra.ExactArgs(1),
+		Use: "supersede HASH", Short: "Retract, replace, refine or restore one of your claims", SuggestFor: []string{"retract", "delete", "update"},
+		Example: `  stemectl supersede 40b0e8ce4901 --key me.pem --reason "typing error"
+  stemectl supersede 40b0e8ce4901 --key me.pem --restore --reason "it was right"
+  stemectl supersede 40b0e8ce4901 --key me.pem --by 9c1f27d5a3e8 --reason "new table"`,
 		Annotations: hashArgument(v1.HashOfClaim),
-		Example: `  stemectl supersede --key me.pem --reason "typing error" HASH
-  stemectl supersede --key me.pem --by BETTER --reason "new table" HASH
-  stemectl supersede --key me.pem --restore --reason "it was right" HASH`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			h, err := hashArg(args[0])
 			if err != nil {
@@ -69,12 +69,12 @@ func supersedeCommand(a *app) *cobra.Command {
 		},
 	}
 	f.add(cmd)
-	cmd.Flags().StringVar(&by, "by", "", "claim that takes its place")
+	cmd.Flags().StringVar(&by, "by", "", "hash of the claim that replaces it")
 	hashFlag(cmd, v1.HashOfClaim, "by")
-	cmd.Flags().BoolVar(&refines, "refines", false, "the other claim narrows this one, which stays")
-	cmd.Flags().BoolVar(&restore, "restore", false, "let a claim count again that was retracted or replaced")
+	cmd.Flags().BoolVar(&refines, "refines", false, "the claim in --by narrows this one, which remains valid")
+	cmd.Flags().BoolVar(&restore, "restore", false, "undo an earlier retraction or replacement")
 	cmd.MarkFlagsMutuallyExclusive("restore", "by")
 	cmd.MarkFlagsMutuallyExclusive("restore", "refines")
-	cmd.Flags().StringVar(&reason, "reason", "", "why, for people")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, which is recorded with the change")
 	return cmd
 }

@@ -15,7 +15,8 @@ import (
 func trustCommand(a *app) *cobra.Command {
 	var predicate string
 	cmd := &cobra.Command{
-		Use: "trust AGENT", Short: "Show how far an agent is trusted, and why", Args: cobra.ExactArgs(1),
+		Use: "trust AGENT", Short: "Show how far an agent is trusted, and why",
+		Example:     "  stemectl trust 7d3a91c04be2",
 		Annotations: hashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			agent, err := assertion.ParseAgentID(args[0])
@@ -35,6 +36,6 @@ func trustCommand(a *app) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&predicate, "predicate", "", "the predicate that the trust is for")
+	cmd.Flags().StringVar(&predicate, "predicate", "", "show the trust for this predicate")
 	return cmd
 }

@@ -8,11 +8,14 @@ import (
 
 func verifyCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "verify FILE", Short: "Check an export without any node: every hash, signature and line (- for standard input)", Args: cobra.ExactArgs(1),
-		Long: `Checks a file that "stemectl export" wrote without asking any node: the hash and
-signatures of every claim, vote, epoch, supersession and endorsement, the order of
-the lines, their number and the hash over them. It fails with the line of the
-first fault and the number of all.`,
+		Use: "verify FILE", Short: "Check the hashes and signatures of an export offline",
+		Long: `Check a file written by "stemectl export" without contacting a node. FILE may be - for standard
+input.
+
+The command checks the hash and signatures of every claim, vote, epoch, supersession and
+endorsement, as well as the order, number and overall hash of the lines. If it fails, it reports the
+line of the first error and the number of errors.`,
+		Example: "  stemectl verify all.ndjson",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			in, _, err := openInput(cmd, args[0])
 			if err != nil {

@@ -25,13 +25,15 @@ func verifyReceiptCommand(a *app) *cobra.Command {
 	var keysFile, nodeKey string
 	var anyKey bool
 	cmd := &cobra.Command{
-		Use: "verify-receipt FILE", Short: "Check a receipt without any node: signatures, claims, and the answer computed again", Args: cobra.ExactArgs(1),
-		Long: `Checks a receipt, or an answer that holds one, without asking any node: the
-node's signature, every claim's hash and signatures, and the answer, which is
-computed again from the claims. FILE - is the standard input.
+		Use: "verify-receipt FILE", Short: "Check a receipt offline and recompute its answer",
+		Long: `Check a receipt, or an answer that contains one, without contacting a node. The command checks the
+node's signature and the hash and signatures of every claim, and recomputes the answer from the
+claims. FILE may be - for standard input.
 
-The node's key is held against a list that was saved before with
-"stemectl cluster keys -o json", or against one key that you know.`,
+The node key that signed the receipt must be in the list given by --keys, or equal --node-key.`,
+		Example: `  stemectl cluster keys -o json > node-keys.json
+  stemectl skeptic --subject Semaglutide --predicate nausea_rate --receipt -o json > answer.json
+  stemectl verify-receipt answer.json --keys node-keys.json`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			known := 0
 			for _, given := range []bool{keysFile != "", nodeKey != "", anyKey} {
@@ -40,7 +42,7 @@ The node's key is held against a list that was saved before with
 				}
 			}
 			if known != 1 {
-				return &usageError{errors.New("say whose keys count: one of --keys FILE, --node-key KEY or --any-key")}
+				return &usageError{errors.New("say which node keys to trust: one of --keys FILE, --node-key KEY or --any-key")}
 			}
 			r, err := readReceipt(cmd, args[0])
 			if err != nil {
@@ -57,9 +59,9 @@ The node's key is held against a list that was saved before with
 			return a.show(cmd, receiptResult(r, report, node), func(w io.Writer) { receiptTable(w, r, report, node) })
 		},
 	}
-	cmd.Flags().StringVar(&keysFile, "keys", "", "the cluster's node keys, as stemectl cluster keys -o json prints them")
-	cmd.Flags().StringVar(&nodeKey, "node-key", "", "the key of the node, in hex")
-	cmd.Flags().BoolVar(&anyKey, "any-key", false, "whoever made the receipt: nothing shows that it was a node of your cluster")
+	cmd.Flags().StringVar(&keysFile, "keys", "", "file with the trusted node keys, as printed by stemectl cluster keys -o json")
+	cmd.Flags().StringVar(&nodeKey, "node-key", "", "the trusted node key, in hex")
+	cmd.Flags().BoolVar(&anyKey, "any-key", false, "accept any node key; this does not show that your cluster made the receipt")
 	return cmd
 }
 
@@ -76,7 +78,7 @@ func readReceipt(cmd *cobra.Command, path string) (*v1.Receipt, error) {
 		Receipt *v1.Receipt `json:"receipt"`
 	}
 	if err := json.Unmarshal(raw, &answer); err != nil {
-		return nil, fmt.Errorf("%s is no receipt: %w", path, err)
+		return nil, fmt.Errorf("%s is not a receipt: %w", path, err)
 	}
 	if answer.Receipt != nil {
 		return answer.Receipt, sameAnswer(raw, &answer.Receipt.Statement)
@@ -129,8 +131,8 @@ func sameAnswer(raw []byte, statement *v1.ReceiptStatement) error {
 	return nil
 }
 
-// nodeOf holds the receipt's key against those that count and names its node;
-// "" if any key does.
+// nodeOf checks that the receipt's node key is trusted and returns the name of its node,
+// or "" if any node key is accepted.
 func nodeOf(r *v1.Receipt, keysFile, nodeKey string) (string, error) {
 	if nodeKey != "" {
 		want, err := assertion.ParseAgentID(nodeKey)

@@ -14,9 +14,9 @@ func voteCommand(a *app) *cobra.Command {
 	var f signFlags
 	var weight float64
 	cmd := &cobra.Command{
-		Use: "vote HASH", Short: "Sign a vote on a claim and store it", Args: cobra.ExactArgs(1),
+		Use: "vote HASH", Short: "Vote for a claim",
+		Example:     "  stemectl vote 40b0e8ce4901 --key me.pem --weight 0.8",
 		Annotations: hashArgument(v1.HashOfClaim),
-		Example:     "  stemectl vote --key me.pem --weight 0.8 HASH",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			h, err := hashArg(args[0])
 			if err != nil {
@@ -32,6 +32,6 @@ func voteCommand(a *app) *cobra.Command {
 		},
 	}
 	f.add(cmd)
-	cmd.Flags().Float64Var(&weight, "weight", 1, "0 to 1")
+	cmd.Flags().Float64Var(&weight, "weight", 1, "strength of the vote, 0 to 1")
 	return cmd
 }

@@ -18,14 +18,15 @@ func watchCommand(a *app) *cobra.Command {
 	var after, since string
 	var relay webhook.Relay
 	cmd := &cobra.Command{
-		Use: "watch", Short: "Follow changes, one JSON object a line, or post changed answers to a webhook", Args: cobra.NoArgs,
-		Long: `Follow changes as they are committed, one JSON object a line, until interrupted. When a node is lost
-the watch goes on at the next of --url, and misses and repeats nothing. If the cluster is restored
-from a backup, the watch ends with the error history_mismatch.
+		Use: "watch", Short: "Follow changes as they happen, or post them to a webhook", SuggestFor: []string{"tail"},
+		Long: `Print changes as they are committed, one JSON object per line, until interrupted. If a node fails,
+the watch continues on the next --url without missing or repeating a change. If the cluster is
+restored from a backup, the watch ends with the error history_mismatch.
 
-With --webhook, each change of an answer is posted as JSON: of one question, a subject, a prefix or
-everything. The same command, started again, resumes where it stopped.`,
-		Example: "  stemectl watch --subject 'Semaglutide*' --webhook http://localhost:8080/changes",
+With --webhook, each change of an answer is posted as JSON. You can watch one question, a subject, a
+prefix or everything. When you run the same command again, it resumes where it stopped.`,
+		Example: `  stemectl watch --subject Semaglutide --predicate nausea_rate --lens consensus
+  stemectl watch --subject 'Semaglutide*' --webhook http://localhost:8080/changes`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := required(relay.URL != "" || q.Lens == "" || q.Subject != "" && q.Predicate != "", "--lens needs --subject and --predicate"); err != nil {
 				return err
@@ -54,7 +55,7 @@ everything. The same command, started again, resumes where it stopped.`,
 	flags.StringVar(&after, "after", "", "position to continue after (default: now)")
 	flags.StringVar(&q.ClusterID, "cluster-id", "", clusterIDUsage)
 	flags.StringVar(&since, "since", "", "time to start at: "+pastTimes)
-	flags.StringVar(&q.Lens, "lens", "", "tell of changes of the answer under this lens only (with --webhook, default consensus)")
+	flags.StringVar(&q.Lens, "lens", "", "report only changes of the answer under this lens (default with --webhook: consensus)")
 	flags.StringVar(&relay.URL, "webhook", "", "post each change of an answer to this URL")
 	flags.StringVar(&relay.StateFile, "state", "", "file that keeps the webhook's progress (default: one in the user's configuration folder)")
 	return cmd

@@ -15,8 +15,10 @@ func workCommand() *cobra.Command {
 	var bits int
 	var at uint64
 	cmd := &cobra.Command{
-		Use: "work", Short: "Make a proof of work and print it as HTTP headers", Args: cobra.NoArgs,
-		Long: "Make a proof of work and print it as HTTP headers, for clients without the SDK: assert and import make theirs by themselves. A proof is good for one request within 5 minutes.",
+		Use: "work", Short: "Compute a proof of work and print it as HTTP headers",
+		Long: `Compute a proof of work and print it as HTTP headers. This is for clients that do not use an SDK;
+assert and import compute their own. A proof is valid for one request within 5 minutes.`,
+		Example: "  stemectl work --agent 7d3a91c04be2 --bits 16",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			id, err := assertion.ParseAgentID(agent)
 			if err != nil {
@@ -36,9 +38,9 @@ func workCommand() *cobra.Command {
 			return nil
 		},
 	}
-	cmd.Flags().StringVar(&agent, "agent", "", "agent id that the refusal names in work.agent_id (required)")
+	cmd.Flags().StringVar(&agent, "agent", "", "agent id, from work.agent_id in the node's refusal (required)")
 	hashFlag(cmd, v1.HashOfAgent, "agent")
-	cmd.Flags().IntVar(&bits, "bits", 16, "leading zero bits, as the node's refusal says")
-	cmd.Flags().Uint64Var(&at, "time", 0, "the cluster's time, unix seconds, as the refusal says in work.time; by default this machine's")
+	cmd.Flags().IntVar(&bits, "bits", 16, "number of leading zero bits that the node's refusal asks for")
+	cmd.Flags().Uint64Var(&at, "time", 0, "the cluster's time in unix seconds, from work.time in the refusal (default: this machine's)")
 	return cmd
 }

@@ -20,10 +20,12 @@ const (
 
 func certsCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "certs",
-		Short: "Make an authority and the nodes' certificates for a cluster",
-		Long: `Make an authority and the nodes' certificates for a cluster. One certificate of a node serves for HTTPS (http-tls-cert), and for both
-sides of the connections between nodes (tls-cert, tls-ca). Keys are ECDSA P-256. docs/operate/security.md shows the whole set-up.`,
+		Use: "certs", Short: "Create a certificate authority and certificates for the nodes",
+		Long: `Create a certificate authority (CA) and certificates for the nodes. A node uses one certificate for
+HTTPS (--http-tls-cert) and for both ends of the connections between nodes (--tls-cert, --tls-ca).
+The private keys are ECDSA P-256. The full setup is in docs/operate/security.md.`,
+		Example: `  stemedb certs ca --out ca
+  stemedb certs node --ca ca --name node1 --host db1.example.com --out node1`,
 	}
 	cmd.AddCommand(certsCACommand(), certsNodeCommand())
 	return cmd
@@ -48,11 +50,11 @@ func certsCACommand() *cobra.Command {
 	var force bool
 	var days validity
 	cmd := &cobra.Command{
-		Use:   "ca --out DIR",
-		Short: "Make the authority of a cluster: " + certs.CAFile + " and " + certs.CAKeyFile,
-		Long: `Make the authority of a cluster: ` + certs.CAFile + `, which every node and client gets, and ` + certs.CAKeyFile + `, which no node needs. Whoever has
-the key can make a node that the cluster takes for its own: keep it off the nodes.`,
-		Args: cobra.NoArgs,
+		Use: "ca --out DIR", Short: "Create the cluster's certificate authority",
+		Long: `Create the cluster's certificate authority. Every node and client gets ca.pem. Keep its private key,
+ca-key.pem, off the nodes: they do not need it, and anyone who has it can create a node that the
+cluster accepts.`,
+		Example: "  stemedb certs ca --out ca",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			valid, err := days.duration()
 			if err != nil {
@@ -70,8 +72,8 @@ the key can make a node that the cluster takes for its own: keep it off the node
 		},
 	}
 	cmd.Flags().StringVar(&out, "out", "", "folder for the files")
-	cmd.Flags().StringVar(&name, "name", "StemeDB cluster CA", "the authority's name")
-	cmd.Flags().BoolVar(&force, "force", false, "replace an authority that is there: certificates that it signed become worthless")
+	cmd.Flags().StringVar(&name, "name", "StemeDB cluster CA", "name of the certificate authority")
+	cmd.Flags().BoolVar(&force, "force", false, "replace an existing authority; the new one does not vouch for the old certificates")
 	days.flag(cmd, defaultCA)
 	return requireFlags(cmd, "out")
 }
@@ -82,11 +84,12 @@ func certsNodeCommand() *cobra.Command {
 	var force bool
 	var days validity
 	cmd := &cobra.Command{
-		Use:   "node --ca DIR --name NAME --host HOST --out DIR",
-		Short: "Make a node's certificate: NAME.pem, NAME-key.pem and " + certs.CAFile,
-		Long: `Make a node's certificate: NAME.pem, NAME-key.pem (mode 0600) and ` + certs.CAFile + `. --host is repeated for every host name and IP address by which
-other nodes and clients reach the node. With --force it renews: a running node takes the new files without a restart.`,
-		Args: cobra.NoArgs,
+		Use: "node --ca DIR --name NAME --host HOST --out DIR", Short: "Create or renew the certificate of a node",
+		Long: `Create the certificate of a node. The command writes NAME.pem, NAME-key.pem (mode 0600) and ca.pem.
+Repeat --host for every host name and IP address at which other nodes and clients reach the node.
+
+Use --force to renew a certificate. A running node picks up the new files without a restart.`,
+		Example: "  stemedb certs node --ca ca --name node1 --host 192.0.2.1 --host db1.example.com --out node1",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			valid, err := days.duration()
 			if err != nil {
@@ -112,7 +115,7 @@ other nodes and clients reach the node. With --force it renews: a running node t
 	cmd.Flags().StringVar(&name, "name", "", "the node's name, which names the files")
 	cmd.Flags().StringSliceVar(&hosts, "host", nil, "host name or IP address of the node; repeat it for each")
 	cmd.Flags().StringVar(&out, "out", "", "folder for the files")
-	cmd.Flags().BoolVar(&force, "force", false, "replace a certificate and key that are there")
+	cmd.Flags().BoolVar(&force, "force", false, "replace an existing certificate and private key")
 	days.flag(cmd, defaultNode)
 	return requireFlags(cmd, "ca", "name", "host", "out")
 }

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
+	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/tests/testkit/clitest"
 )
 
 // command runs a command line in this process.
@@ -19,8 +21,12 @@ func command(t *testing.T, args ...string) (output string, code int, err error) 
 	root.SetArgs(args)
 	root.SetOut(&out)
 	root.SetErr(&out)
-	err = root.ExecuteContext(t.Context())
+	err = cli.Execute(t.Context(), root)
 	return out.String(), exitCode(err), err
+}
+
+func TestCommandLine(t *testing.T) {
+	clitest.Program{Root: rootCommand, ExitCode: exitCode, ExitUsage: exitUsage}.Check(t)
 }
 
 func TestWrongCommandLinesAreExplained(t *testing.T) {
@@ -31,11 +37,11 @@ func TestWrongCommandLinesAreExplained(t *testing.T) {
 		{[]string{"serve"}, "data directory is not set"},
 		{[]string{"serve", "--data-dir=x", "--shield"}, "unknown flag: --shield"},
 		{[]string{"serve", "--data-dir=x", "--http-addr=0.0.0.0:18180"}, "--allow-insecure"},
-		{[]string{"serve", "--data-dir=x", "again"}, "unknown command"},
+		{[]string{"serve", "--data-dir=x", "again"}, "expects no arguments"},
 		{[]string{"dev", "--nodes=0"}, "1 to 9"},
 		{[]string{"dev", "--base-port=65530"}, "65530"},
 		{[]string{"config", "--output=xml"}, "neither yaml nor json"},
-		{[]string{"sreve"}, "unknown command"},
+		{[]string{"sreve"}, "stemedb serve"},
 	} {
 		_, code, err := command(t, tc.args...)
 		if code != exitUsage || err == nil || !strings.Contains(err.Error(), tc.want) {

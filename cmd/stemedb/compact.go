@@ -12,15 +12,17 @@ import (
 
 func compactCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "compact",
-		Short: "Give the free space in a stopped node's raft log back to the file system",
-		Long: `Give the free space in a stopped node's raft log back to the file system. The log's file (raft.db) keeps the size that it once
-needed: entries that snapshots have let go leave room for later ones in it. Takes the flags of 'stemedb serve', of which it needs
-data-dir. It needs room on the disk for a copy of what is left. It may be interrupted at any point, and repeated.
+		Use: "compact", Short: "Return the free space in the Raft log to the file system",
+		Long: `Return the free space in a stopped node's Raft log to the file system. A boltdb log (raft.db) never
+shrinks by itself; it only reuses the space of entries that snapshots have replaced. A wal log frees
+its space by itself and is left unchanged.
 
-stemedb_log_store_size_bytes and stemedb_log_store_free_bytes say beforehand whether it is worth while. With log-compact-percent a
-node does the same when it starts. A wal log gives its space back by itself, and is left as it is.`,
-		Args: cobra.NoArgs,
+It takes the flags of "stemedb serve" and needs --data-dir. The disk must have space for a copy of
+the remaining entries. You can interrupt the command at any point and run it again.
+
+The metrics stemedb_log_store_size_bytes and stemedb_log_store_free_bytes show how much you would
+gain. With --log-compact-percent, a node compacts its log when it starts.`,
+		Example: "  stemedb compact --data-dir /var/lib/stemedb",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			_, s, err := readSettings(cmd)
 			if err != nil {

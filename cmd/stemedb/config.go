@@ -36,12 +36,13 @@ func readSettings(cmd *cobra.Command) ([]settings.Effective, *settings.Server, e
 func configCommand() *cobra.Command {
 	var output string
 	cmd := &cobra.Command{
-		Use:   "config",
-		Short: "Print the effective settings and where each comes from",
-		Long: `Print the effective settings and where each comes from: flag, environment, file or default. Takes the flags of 'stemedb serve'.
-Secrets are masked. The YAML form is itself a settings file, but for the secrets. Settings that contradict each other are printed
-all the same, then reported (exit code 78).`,
-		Args: cobra.NoArgs,
+		Use: "config", Short: "Print the effective settings and where each comes from",
+		Long: `Print the effective settings and where each comes from: a flag, the environment, a file or the
+default. It takes the flags of "stemedb serve".
+
+Secrets are masked; apart from that, the YAML output can be used as a settings file. Settings that
+contradict each other are still printed, and then reported with exit code 78.`,
+		Example: "  stemedb config --data-dir /var/lib/stemedb --output json",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			effective, err := settings.Resolve(cmd.Flags(), os.Environ())
 			if err != nil {

@@ -14,12 +14,14 @@ import (
 
 func convertLogCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "convert-log",
-		Short: "Convert a stopped node's raft log to the other log store",
-		Long: `Convert a stopped node's raft log to the log store that log-store names: wal, or boltdb, which is the default here.
-Takes the flags of 'stemedb serve'. It needs room on the disk for a copy of the log. The copy is compared with the log before
-that is removed. It may be interrupted at any point, and repeated; a log that is of that kind already stays as it is.`,
-		Args: cobra.NoArgs,
+		Use: "convert-log", Short: "Convert the Raft log to the other log store",
+		Long: `Convert a stopped node's Raft log to the store given by --log-store: wal, or boltdb, which is the
+default for this command. A log that is already in that store is left unchanged.
+
+It takes the flags of "stemedb serve" and needs --data-dir. The disk must have space for a copy of
+the log. The copy is compared with the original before the original is removed. You can interrupt
+the command at any point and run it again.`,
+		Example: "  stemedb convert-log --data-dir /var/lib/stemedb --log-store wal",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			_, s, err := readSettings(cmd)
 			if err != nil {

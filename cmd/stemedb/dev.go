@@ -37,12 +37,15 @@ type devCluster struct {
 func devCommand() *cobra.Command {
 	var d devCluster
 	cmd := &cobra.Command{
-		Use:   "dev",
-		Short: "Run a whole cluster on loopback, for development",
-		Long: `Run a whole cluster on loopback in one command: three processes with HTTP on 18180, 18190 and 18200, node-to-node and gossip on
-the ports +2 and +3 of each. Data goes to --data-dir, or to a temporary folder that is removed at the end. Other settings of
-'stemedb serve' are given as environment variables; HTTP is not encrypted. One line says when every node is ready.`,
-		Args: cobra.NoArgs,
+		Use: "dev", Short: "Run a local cluster for development",
+		Long: `Run a cluster on loopback for development. By default it has three processes, with HTTP on ports
+18180, 18190 and 18200. Each node's node-to-node and gossip ports are its HTTP port plus 2 and plus
+3. HTTP is not encrypted. A line is printed when all nodes are ready.
+
+Data is stored in --data-dir, or in a temporary folder that is removed at the end. Give other
+settings of "stemedb serve" as environment variables.`,
+		Example: `  stemedb dev
+  stemedb dev --nodes 1 --data-dir data`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			d.out = cmd.ErrOrStderr()
 			if err := d.validate(); err != nil {

@@ -4,7 +4,7 @@
 //   - config prints the effective settings, version says which build this is.
 //   - certs ca makes a certificate authority, certs node the certificate of a node.
 //   - The others work on the data directory of a stopped node: backup saves it, restore
-//     makes one of a backup, export writes its claims to a file that any cluster can
+//     creates one from a backup, export writes its claims to a file that any cluster can
 //     import, recover makes a cluster of the one node that is left, compact shrinks the
 //     raft log, convert-log moves it to the other log store, and purge applies
 //     erasures to a retired data directory.
@@ -27,6 +27,6 @@
 //
 // # What it must never do
 //
-// Decide anything about claims, or read a setting of StemeDB from elsewhere than
+// Apply any rule about claims, or read a setting of StemeDB from elsewhere than
 // cmd/stemedb/settings. Of the Go runtime's own it looks at GOGC.
 package main

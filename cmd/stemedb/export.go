@@ -17,13 +17,17 @@ import (
 
 func exportCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "export FILE",
-		Short: "Export the claims of a stopped node, or of data that was set aside; of a running one, stemectl does",
-		Long: `Write what a data directory that no server uses holds to a new file, which 'stemectl import' takes into any cluster. Takes the flags of
-'stemedb serve', of which it needs data-dir: that of a stopped node, or a folder aside-* in it, with data that the node has set aside. The
-file is as 'stemectl export' writes it. All entries in the node's log are in it, also those whose outcome no client has ever learnt.
-What the disk has damaged is left out, and named.`,
-		Args: cobra.ExactArgs(1),
+		Use: "export FILE", Short: "Export the claims to a file that any cluster can import",
+		Long: `Export the contents of a data directory that no server is using to a new file, which "stemectl
+import" loads into any cluster. To export from a running cluster, use "stemectl export", which
+writes the same format.
+
+It takes the flags of "stemedb serve" and needs --data-dir: the directory of a stopped node, or a
+folder aside-* in it with data that the node has set aside.
+
+The export includes every entry in the node's log, even those whose outcome no client has learnt.
+Damaged records are left out and reported.`,
+		Example: "  stemedb export all.ndjson --data-dir /var/lib/stemedb",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			_, s, err := readSettings(cmd)
 			if err != nil {
@@ -35,7 +39,7 @@ What the disk has damaged is left out, and named.`,
 			if err != nil {
 				return &exitcode.Error{Code: exitError, Err: err}
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "file            %s\nassertions      %d\ncontent digest  %s\n\ntake it into a cluster with `stemectl import %s`: what is there already stays as it is\n",
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "file            %s\nassertions      %d\ncontent digest  %s\n\nload it into a cluster with `stemectl import %s`, which changes nothing that the cluster already has\n",
 				args[0], trailer.Records["assertion"], trailer.Digest, args[0])
 			return err
 		},
@@ -44,7 +48,7 @@ What the disk has damaged is left out, and named.`,
 	return cmd
 }
 
-// exportStopped writes the export to a new file, which is there only if it is whole.
+// exportStopped writes the export to a new file, which appears only once it is complete.
 func exportStopped(config recovery.Config, path string, unsound func(*export.Unsound)) (trailer *export.Trailer, err error) {
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {

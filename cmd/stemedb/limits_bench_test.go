@@ -44,7 +44,7 @@ var (
 // BenchmarkWritesUnderLimits writes claims of 10,000 trusted agents over HTTP to
 // one node with API keys, quotas, breakers, admission and the content defence on.
 // With -limits-profile it shows what part of the processor these take: `make
-// bench-limits` prints it. A single node does the least for each write beside
+// bench-limits` prints it. A single node does the least for each write apart from
 // that, so the part is the largest that a cluster can have.
 func BenchmarkWritesUnderLimits(b *testing.B) {
 	secret, err := auth.NewSecret("bench")

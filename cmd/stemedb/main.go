@@ -1,14 +1,15 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/exitcode"
-	"github.com/stemedb/stemedb/internal/version"
 )
 
 // The exit codes, documented in docs/reference/settings.md. Those after which a restart is of
@@ -30,7 +31,7 @@ func exitCode(err error) int {
 }
 
 func main() {
-	err := rootCommand().Execute()
+	err := cli.Execute(context.Background(), rootCommand())
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "stemedb:", err)
 	}
@@ -39,24 +40,15 @@ func main() {
 
 func rootCommand() *cobra.Command {
 	root := &cobra.Command{
-		Use:           "stemedb",
-		Short:         "A replicated database of signed claims that may contradict each other",
-		SilenceUsage:  true,
-		SilenceErrors: true,
+		Use:     "stemedb",
+		Short:   "Run a node of StemeDB, a replicated database of signed claims that may contradict each other",
+		Example: "  stemedb dev\n  stemedb serve --data-dir data",
+		Version: cli.Version("stemedb", fmt.Sprintf("command format %d", fsm.FormatVersion)),
 	}
-	root.AddCommand(serveCommand(), devCommand(), configCommand(), certsCommand(), backupCommand(), exportCommand(), restoreCommand(), recoverCommand(), purgeCommand(), compactCommand(), convertLogCommand(), versionCommand())
+	cli.AddGroup(root, "Run nodes", serveCommand(), devCommand())
+	cli.AddGroup(root, "Set up a node", configCommand(), certsCommand())
+	cli.AddGroup(root, "Work on the data of a stopped node",
+		backupCommand(), restoreCommand(), exportCommand(), recoverCommand(), compactCommand(), convertLogCommand(), purgeCommand())
+	cli.AddGroup(root, "Other commands", cli.VersionCommand("stemedb"))
 	return root
-}
-
-func versionCommand() *cobra.Command {
-	return &cobra.Command{
-		Use:   "version",
-		Short: "Print version, commit, Go version and the highest command format understood",
-		Args:  cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "stemedb %s (commit %s, %s, command format %d)\n",
-				version.Number(), version.Commit(), version.Go(), fsm.FormatVersion)
-			return err
-		},
-	}
 }

@@ -29,12 +29,14 @@ const auditFolder = "audit"
 func purgeCommand() *cobra.Command {
 	var from []string
 	cmd := &cobra.Command{
-		Use:   "purge DIR",
-		Short: "Apply a cluster's erasures to a retired data directory; members purge theirs by themselves",
-		Long: `Apply a cluster's erasures to a retired data directory: that of a removed node, one that a restore has replaced, or a folder aside-*
-that was moved elsewhere. All other claims stay, and can be exported or recovered. Its raft log is merged into its state, so do not run
-this on a member that is only stopped: start that instead. It may be interrupted and repeated.`,
-		Args: cobra.ExactArgs(1),
+		Use: "purge DIR", Short: "Apply a cluster's erasures to a retired data directory",
+		Long: `Apply a cluster's erasures to a retired data directory: that of a removed node, one that a restore
+has replaced, or a folder aside-* that was moved elsewhere. All other claims remain and can be
+exported or recovered. You can interrupt the command and run it again.
+
+Do not run it on a member that is merely stopped, because it merges the Raft log into the state.
+Start the member instead; members purge their own files.`,
+		Example: "  stemedb purge /srv/old-node --erasures-from /srv/backups",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := cmd.Flags().Set("data-dir", args[0]); err != nil {
 				return err

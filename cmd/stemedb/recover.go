@@ -14,29 +14,29 @@ import (
 )
 
 // lossStatement is what an operator agrees to with --yes.
-const lossStatement = `This makes a NEW cluster of this node's data alone. It is for when the majority of the old one is lost for good.
+const lossStatement = `This creates a NEW cluster from this node's data alone. Use it only if the majority of the old
+cluster is permanently lost.
 
-  - Lost: whatever the other nodes acknowledged that this node's log does not hold. How far the log of each other node reached is
-    printed, as this node last heard it; what was written in the last seconds may be missing there.
-  - Kept: every entry in this node's log, also entries whose outcome no client has ever learnt.
-  - The cluster gets a new id and refuses the nodes of the old one. Each joins with a new data directory. Keep the old directories:
-    what only they hold can be taken in afterwards ('stemedb export', 'stemectl import').
-
-Of several nodes that are left, recover the one with the highest last term, among equals the highest last index: run this command
-without --yes on each.
-`
+  - Lost: writes that the other nodes acknowledged and that are not in this node's log. The command
+    prints how far their logs reached when this node last heard from them, which may miss the
+    last few seconds.
+  - Kept: every entry in this node's log, even those whose outcome no client has learnt.
+  - The cluster gets a new id and refuses the old nodes, which must join with new data directories.
+    Keep the old directories: you can bring over the claims that only they have with
+    "stemedb export" and "stemectl import".`
 
 func recoverCommand() *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
-		Use:   "recover",
-		Short: "Make a new cluster of one node that is left when the majority is lost for good",
-		Long: `Make a new cluster of one node that is left when the majority is lost for good. Takes the flags of 'stemedb serve', of which it
-needs data-dir and the addresses that the node will have. The node must not run. Without --yes it only prints what the directory
-holds. docs/runbooks/quorum-lost.md has the whole procedure.
+		Use: "recover", Short: "Start a new cluster from one node after losing the majority",
+		Long: `Start a new cluster from one surviving node. It takes the flags of "stemedb serve" and needs
+--data-dir and the addresses that the node will have. The node must be stopped. Without --yes, the
+command only prints what the directory contains. The full procedure is in
+docs/runbooks/quorum-lost.md.
 
 ` + lossStatement,
-		Args: cobra.NoArgs,
+		Example: `  stemedb recover --data-dir /var/lib/stemedb
+  stemedb recover --data-dir /var/lib/stemedb --yes`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			_, s, err := readSettings(cmd)
 			if err != nil {
@@ -51,7 +51,7 @@ holds. docs/runbooks/quorum-lost.md has the whole procedure.
 		},
 	}
 	settings.AddFlags(cmd.Flags())
-	cmd.Flags().BoolVar(&yes, "yes", false, "do it: what it says about loss is understood")
+	cmd.Flags().BoolVar(&yes, "yes", false, "go ahead, and accept the possible loss of writes")
 	return cmd
 }
 

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"log/slog"
 	"os/signal"
@@ -11,11 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
-	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/internal/unixtime"
 	"github.com/stemedb/stemedb/internal/version"
-	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/recovery"
 )
 
@@ -24,17 +21,23 @@ func restoreCommand() *cobra.Command {
 	var toTime string
 	var erasuresFrom []string
 	cmd := &cobra.Command{
-		Use:   "restore BACKUP",
-		Short: "Make the data directory of one stopped node of a backup: a new cluster, which others join",
-		Long: `Make the data directory of one stopped node of a backup: a new cluster of this node alone, with a new id. Takes the flags of
-'stemedb serve', of which it needs data-dir and the addresses that the node will have. The other nodes start with new data directories and join.
+		Use: "restore BACKUP", Short: "Restore a backup as the first node of a new cluster",
+		Long: `Restore a backup into the data directory of a stopped node. The result is a new cluster with a new
+id and this node as its only member. The other nodes start with new data directories and join it. It
+takes the flags of "stemedb serve" and needs --data-dir and the addresses that the node will have.
 
-BACKUP is the folder of a backup, or s3://BUCKET/PREFIX/NAME; an encrypted one needs --backup-age-identity-file. With --to-index or --to-time the log backups beside it are applied up to that point; of a log backup, the full
-one that it builds on is found beside it. Everything is read and checked before anything is written. The data directory must be empty; --force renames it. An
-interrupted restore leaves what was there before, or is recognised and must be run again.
+BACKUP is the folder of a backup, or s3://BUCKET/PREFIX/NAME. An encrypted backup needs
+--backup-age-identity-file. With --to-index or --to-time, the log backups in the same folder are
+applied up to that point. If BACKUP is a log backup, the full backup that it continues must be in
+the same folder.
 
-Later erasures are applied: those that the backups beside BACKUP list, those of the data directory that is replaced, and those of --erasures-from.`,
-		Args: cobra.ExactArgs(1),
+Everything is read and checked before anything is written. The data directory must be empty, unless
+--force is given, which renames it. An interrupted restore either leaves the previous state, or is
+recognised as incomplete and must be run again.
+
+Later erasures are applied too: those listed by the backups in the same folder, those of the
+replaced data directory, and those of --erasures-from.`,
+		Example: "  stemedb restore /srv/backups/stemedb-backup-20260102-030405 --data-dir /var/lib/stemedb",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			_, s, err := readSettings(cmd)
 			if err != nil {
@@ -61,8 +64,8 @@ Later erasures are applied: those that the backups beside BACKUP list, those of 
 	}
 	settings.AddFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&r.Replace, "force", false, "rename a data directory that is not empty")
-	cmd.Flags().Uint64Var(&r.Target.Index, "to-index", 0, "the last log index to restore")
-	cmd.Flags().StringVar(&toTime, "to-time", "", "the last time of commit to restore: unix seconds or RFC 3339")
+	cmd.Flags().Uint64Var(&r.Target.Index, "to-index", 0, "restore up to this log index")
+	cmd.Flags().StringVar(&toTime, "to-time", "", "restore up to this commit time: unix seconds or RFC 3339")
 	addErasuresFrom(cmd, &erasuresFrom)
 	cmd.MarkFlagsMutuallyExclusive("to-index", "to-time")
 	return cmd
@@ -101,44 +104,4 @@ func printRestored(cmd *cobra.Command, r recovery.Restored) error {
 		_, err = fmt.Fprintln(out, "\nstart this node first, then the others, each with a new data directory: they join it. Keep the old ones")
 	}
 	return err
-}
-
-func backupCommand() *cobra.Command {
-	var output string
-	var logOnly bool
-	cmd := &cobra.Command{
-		Use:   "backup",
-		Short: "Take a backup of the data directory of a stopped node; of a running one, stemectl does",
-		Long: `Take a backup of the data directory of a stopped node. Takes the flags of 'stemedb serve', of which it needs data-dir. A running cluster is backed
-up by 'stemectl backup create'. The backup holds all entries in the node's log, also those whose outcome no client has ever learnt; what other nodes acknowledged
-without this one is not in it. With --log-only: the log's entries after the last backup in --output of this cluster; where there are none, nothing is written and
-the exit code is 0.`,
-		Args: cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			_, s, err := readSettings(cmd)
-			if err != nil {
-				return err
-			}
-			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
-			defer stop()
-			store, err := backup.OpenStore(output, s.BackupKeys)
-			if err != nil {
-				return err
-			}
-			made, m, err := recovery.Backup(ctx, offline(cmd, s), store, logOnly)
-			if errors.Is(err, cluster.ErrLogUnchanged) {
-				_, err := fmt.Fprintln(cmd.OutOrStdout(), "nothing new in the log since the last backup")
-				return err
-			}
-			if err != nil {
-				return &exitcode.Error{Code: exitError, Err: err}
-			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s\n%s\n", made, m.Summary())
-			return err
-		},
-	}
-	settings.AddFlags(cmd.Flags())
-	cmd.Flags().StringVar(&output, "output", backup.DefaultFolder, "folder of backups, or s3://BUCKET/PREFIX")
-	cmd.Flags().BoolVar(&logOnly, "log-only", false, "only the log after the last backup in --output")
-	return cmd
 }

@@ -31,19 +31,22 @@ import (
 
 func serveCommand() *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "serve",
-		Short: "Run one node",
-		Long: `Run one node. The same command line serves the first start, a restart and scaling up: a node with data resumes; one without
-joins the cluster that it finds, and a new cluster is formed once bootstrap-expect nodes see each other.
+		Use: "serve", Short: "Run one node", SuggestFor: []string{"start", "run"},
+		Long: `Run one node. The same command line works for the first start, a restart and scaling up. A node with
+data resumes. A node without data joins the cluster that it finds, or forms a new one once
+--bootstrap-expect nodes see each other.
 
-SIGTERM or SIGINT: the node stops being ready, hands leadership over, finishes the requests under way and ends. A second signal
-ends it at once.
+On SIGTERM or SIGINT, the node stops being ready, hands leadership over, finishes the requests in
+progress and exits. A second signal ends it immediately.
 
-A node that has to begin again from its disk, as when its data is to be taken anew from the others, does that by itself: the
-process keeps its id and runs the same command line again. If that happens again and again, it waits longer and longer in between.
+If the node has to restart, for example to fetch its data again from the others, it does so by
+itself, with the same process id and command line. If that happens repeatedly, it waits longer each
+time.
 
-Exit codes: 0 stopped by a signal, 1 start or stop failed, 78 wrong settings, 79 the node failed while it ran.`,
-		Args: cobra.NoArgs,
+Exit codes: 0 stopped by a signal, 1 start or stop failed, 78 wrong settings, 79 the node failed
+while running.`,
+		Example: `  stemedb serve --data-dir data
+  stemedb serve --config /etc/stemedb/stemedb.yaml`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			effective, s, err := readSettings(cmd)
 			if err != nil {

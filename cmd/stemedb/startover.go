@@ -19,8 +19,8 @@ const (
 	// startedOverEnv is how often in a row the node has started over. It is no setting,
 	// so it does not begin like one.
 	startedOverEnv = "_STEMEDB_STARTED_OVER"
-	// startOverSettled is how long a node has run when what it did before counts no more.
-	startOverSettled = 10 * time.Minute
+	// startOverResetAfter is how long a node must run before its earlier restarts are forgotten.
+	startOverResetAfter = 10 * time.Minute
 	// startOversAtOnce is how many in a row are not held up: a node that is rebuilt may
 	// need more than one.
 	startOversAtOnce = 3
@@ -80,7 +80,7 @@ func (p *process) startOver(ran time.Duration) error {
 // started over.
 func startedOver(value string, ran time.Duration) int {
 	times, err := strconv.Atoi(value)
-	if err != nil || times < 0 || ran >= startOverSettled {
+	if err != nil || times < 0 || ran >= startOverResetAfter {
 		return 0
 	}
 	return times
@@ -110,7 +110,7 @@ func withStartedOver(environ []string, times int) []string {
 	return append(env, startedOverEnv+"="+strconv.Itoa(times))
 }
 
-// startsOver notes that an error means to start over, and tells whether it does.
+// startsOver notes that an error means to start over, and reports whether it does.
 func (p *process) startsOver(err error) bool {
 	if !errors.Is(err, node.ErrStartOver) {
 		return false

@@ -92,7 +92,7 @@ func TestTheWaitBeforeAStartGrows(t *testing.T) {
 			t.Errorf("%q after a minute: %d times, want %d", value, got, want)
 		}
 	}
-	if got := startedOver("7", startOverSettled); got != 0 {
+	if got := startedOver("7", startOverResetAfter); got != 0 {
 		t.Errorf("a node that ran for long counts %d starts", got)
 	}
 	if env := withStartedOver([]string{"A=1", startedOverEnv + "=3"}, 4); strings.Join(env, " ") != "A=1 "+startedOverEnv+"="+strconv.Itoa(4) {

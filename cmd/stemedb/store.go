@@ -16,7 +16,7 @@ import (
 	"github.com/stemedb/stemedb/transport"
 )
 
-// store lets the API use a node. What the node tells of itself becomes JSON here.
+// store lets the API use a node. The node's status is converted to JSON types here.
 type store struct{ *node.Node }
 
 var _ api.Store = store{}

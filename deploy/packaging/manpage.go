@@ -26,6 +26,7 @@ var (
 	sectionOrder = []string{"SYNOPSIS", "DESCRIPTION", "ALIASES", "COMMANDS", "OPTIONS", "GLOBAL OPTIONS", "EXAMPLES"}
 
 	flagLine    = regexp.MustCompile(`^ +(-.*?) {3,}(.*)$`)
+	groupLine   = regexp.MustCompile(`^\S.*:$`) // the heading of a group of commands
 	commandLine = regexp.MustCompile(`^ +(\S+) +(.*)$`)
 )
 
@@ -37,6 +38,9 @@ func (r *release) manPage(c command, help string) (page string, subcommands []co
 		switch {
 		case sectionTitles[line] != "":
 			title = sectionTitles[line]
+		case title != "DESCRIPTION" && groupLine.MatchString(line):
+			title = "COMMANDS"
+			sections[title] += ".SS " + roff(strings.TrimSuffix(line, ":")) + "\n"
 		case strings.HasSuffix(line, "for more information about a command."):
 		case line == "":
 			sections[title] += ".PP\n"

@@ -155,12 +155,12 @@ type supply struct {
 // requests that is small enough it returns when all are signed. close ends it.
 func newSupply(ctx context.Context, c *corpus, n int, requests uint64) *supply {
 	s := &supply{method: signedAhead}
-	room := uint64(aheadRequests)
+	capacity := uint64(aheadRequests)
 	before := requests > 0 && requests*uint64(n) <= mostSignedBefore
 	if before {
-		s.method, room = signedBefore, requests
+		s.method, capacity = signedBefore, requests
 	}
-	s.ready = make(chan request, room)
+	s.ready = make(chan request, capacity)
 	ctx, s.stop = context.WithCancel(ctx)
 	s.stopped = ctx.Done()
 	var next atomic.Uint64

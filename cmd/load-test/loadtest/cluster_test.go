@@ -22,9 +22,9 @@ func tiny(t *testing.T, server string, scenarios ...string) Options {
 	return o
 }
 
-// held fails the test unless a scenario lost nothing and no request failed. What
+// mustBeClean fails the test unless a scenario lost nothing and no request failed. What
 // it took in time is none of a test's business.
-func held(t *testing.T, r *Result) {
+func mustBeClean(t *testing.T, r *Result) {
 	t.Helper()
 	v := r.Verification
 	if v.Lost != 0 || v.Unread != 0 || v.Acknowledged == 0 || v.FirstFault != "" {
@@ -76,7 +76,7 @@ func runEveryScenario(t *testing.T, server string) {
 		if r.Scenario != Scenarios[i] {
 			t.Errorf("scenario %d is %s", i, r.Scenario)
 		}
-		held(t, r)
+		mustBeClean(t, r)
 		switch r.Scenario {
 		case Baseline:
 			if r.Verification.Acknowledged != 120 || r.Signing != signedBefore {
@@ -146,7 +146,7 @@ func runWithKeysAndQuotas(t *testing.T, server string) {
 		t.Fatal(err)
 	}
 	for _, r := range report.Results {
-		held(t, r)
+		mustBeClean(t, r)
 	}
 	o.APIKey, o.Scenarios = "", []string{Baseline}
 	if _, err := Run(ctx, o); !errors.Is(err, client.Code(v1.CodeAPIKeyMissing)) {

@@ -80,7 +80,7 @@ func (n *nodes) describe(ctx context.Context) (Cluster, error) {
 	return c, nil
 }
 
-// meters says whether a node holds agents to a quota: only then it tells what is
+// meters reports whether a node enforces quotas: only then does it say what is
 // left of one.
 func meters(ctx context.Context, c *client.Client) (bool, error) {
 	key, err := client.GenerateKey()
@@ -97,7 +97,7 @@ func meters(ctx context.Context, c *client.Client) (bool, error) {
 // rolesWithin is how long Roles waits for a leader and a follower.
 const rolesWithin = 30 * time.Second
 
-// Roles are the places of the leader and of a follower among the nodes, which it
+// Roles are the indexes of the leader and of a follower among the nodes, which it
 // waits for as long as an election may take. It sends no API key: health needs none.
 func Roles(ctx context.Context, urls []string) (leader, follower int, err error) {
 	c, err := client.New(urls)
@@ -123,7 +123,7 @@ func Roles(ctx context.Context, urls []string) (leader, follower int, err error)
 	}
 }
 
-// roles are the places of the leader and of a follower at this moment.
+// roles are the indexes of the leader and of a follower at this moment.
 func roles(ctx context.Context, c *client.Client, urls []string) (leader, follower int, err error) {
 	leader, follower = -1, -1
 	var faults []error

@@ -194,7 +194,7 @@ type Verification struct {
 	FirstFault string `json:"first_fault,omitempty"`
 }
 
-// Target is a bound that a scenario is held to.
+// Target is a bound that a scenario must meet.
 type Target struct {
 	Name string `json:"name"`
 	// Met says that the value is within the limit. A value that was not measured

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-func wholeReport() *Report {
+func fullReport() *Report {
 	r := &Report{
 		Program: Program{"1.2.3", "abc", "go1"}, Started: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC),
 		Machine:  Machine{OS: "linux", Arch: "amd64", CPUs: 2, Model: "A <fast> CPU", Memory: 8 << 30, Kernel: "6.1"},
@@ -29,7 +29,7 @@ func wholeReport() *Report {
 }
 
 func TestJSONHoldsTheWholeReport(t *testing.T) {
-	want := wholeReport()
+	want := fullReport()
 	var b strings.Builder
 	if err := want.WriteJSON(&b); err != nil {
 		t.Fatal(err)
@@ -47,7 +47,7 @@ func TestEveryFormTellsTheSame(t *testing.T) {
 	for name, write := range map[string]func(*Report, io.Writer) error{
 		"table": (*Report).WriteTable, "markdown": (*Report).WriteMarkdown, "page": (*Report).WritePage,
 	} {
-		r := wholeReport()
+		r := fullReport()
 		var b strings.Builder
 		if err := write(r, &b); err != nil {
 			t.Fatal(err)
@@ -76,7 +76,7 @@ func TestEveryFormTellsTheSame(t *testing.T) {
 
 func TestMarkdownTablesKeepTheirShape(t *testing.T) {
 	var b strings.Builder
-	if err := wholeReport().WriteMarkdown(&b); err != nil {
+	if err := fullReport().WriteMarkdown(&b); err != nil {
 		t.Fatal(err)
 	}
 	bar := regexp.MustCompile(`(^|[^\\])\|`)
@@ -101,7 +101,7 @@ var outside = regexp.MustCompile(`(?i)<script|<link|<img|<iframe|@import|url\(|s
 
 func TestThePageNeedsNothingElse(t *testing.T) {
 	var b strings.Builder
-	if err := wholeReport().WritePage(&b); err != nil {
+	if err := fullReport().WritePage(&b); err != nil {
 		t.Fatal(err)
 	}
 	page := b.String()
@@ -115,7 +115,7 @@ func TestThePageNeedsNothingElse(t *testing.T) {
 	// For each measurement one over time; for each phase throughput and
 	// percentiles; for each scenario memory and processors.
 	measurements, phases := 0, 0
-	for _, r := range wholeReport().Results {
+	for _, r := range fullReport().Results {
 		for _, p := range r.Phases {
 			phases++
 			measurements += len(p.measurements())

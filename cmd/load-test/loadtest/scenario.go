@@ -292,7 +292,7 @@ func (s *scenario) write(ctx context.Context, c *client.Client) error {
 		if err != nil {
 			return err
 		}
-		return s.settle(r, 0, &answer.Hash, answer.Status)
+		return s.acknowledge(r, 0, &answer.Hash, answer.Status)
 	}
 	answer, err := c.AssertNDJSON(ctx, r.body)
 	if err != nil {
@@ -307,13 +307,13 @@ func (s *scenario) write(ctx context.Context, c *client.Client) error {
 			faults = append(faults, fmt.Errorf("claim %d was refused: %s: %s", r.first+uint64(i), result.Code, result.Detail))
 			continue
 		}
-		faults = append(faults, s.settle(r, i, result.Hash, result.Status))
+		faults = append(faults, s.acknowledge(r, i, result.Hash, result.Status))
 	}
 	return errors.Join(faults...)
 }
 
-// settle notes that a claim is acknowledged.
-func (s *scenario) settle(r request, i int, hash *assertion.Hash, status v1.Status) error {
+// acknowledge notes that a claim is acknowledged.
+func (s *scenario) acknowledge(r request, i int, hash *assertion.Hash, status v1.Status) error {
 	if hash == nil || *hash != r.hashes[i] {
 		return fmt.Errorf("claim %s was answered with another hash, status %s", r.hashes[i], status)
 	}

@@ -5,12 +5,12 @@ import (
 	"slices"
 )
 
-// The bounds that scenarios are held to.
+// The bounds that scenarios must meet.
 const (
 	latencyLimitMS     = 200.0  // p99
 	stallLimitMS       = 400.0  // without an acknowledgement
 	failoverStallMS    = 1200.0 // the same while the leader is killed
-	degradationLimit   = 2.0    // p99 beside others over p99 alone
+	degradationLimit   = 2.0    // p99 under both loads divided by p99 alone
 	heldRate           = 0.99   // of the rate that was asked
 	memoryGrowthLimit  = 0.15   // of the second quarter of the time, in the fourth
 	memoryGrowthBytes  = 64 << 20
@@ -35,7 +35,7 @@ func judge(r *Result) []Target {
 	}
 	hidden := atMost("claims quarantined", float64(r.Quarantined), 0, "")
 	if !hidden.Met {
-		hidden.Note = "the content defence keeps them out of the answers, and so the figures are not those of claims that count; --value-bytes 64 or more are texts that it passes"
+		hidden.Note = "the content defence keeps them out of answers, so the figures are not representative; with --value-bytes 64 or more it accepts the texts"
 	}
 	targets = append(targets, hidden)
 	written := Target{Name: "claims acknowledged", Value: float64(r.Verification.Acknowledged), Limit: 1, AtLeast: true}
@@ -108,7 +108,7 @@ func judgeDegradation(phases []*Phase) []Target {
 	}
 	var targets []Target
 	for _, kind := range []string{KindRead, KindWrite} {
-		t := Target{Name: kind + " p99 beside the other over alone", Limit: degradationLimit, Unit: "x", Below: true, Note: "nothing was measured"}
+		t := Target{Name: kind + " p99 under both loads / alone", Limit: degradationLimit, Unit: "x", Below: true, Note: "nothing was measured"}
 		if together != nil {
 			for _, m := range together.measurements() {
 				if by := alone[kind]; m.Kind == kind && by != nil && by.P99 > 0 && m.Operations > 0 {

@@ -101,10 +101,10 @@ func TestEachFaultMissesItsTarget(t *testing.T) {
 		{"memory unknown", Sustained, func(r *Result) { r.Memory[0].Fault = "404" }, "memory growth of http://n1"},
 		{"few samples", Sustained, func(r *Result) { r.Memory[0].Samples = r.Memory[0].Samples[:memorySamplesLeast-1] }, "memory growth of http://n1"},
 		{"no nodes to ask", Sustained, func(r *Result) { r.Memory = nil }, "memory growth"},
-		{"reads degrade", Concurrent, func(r *Result) { last(r).Reads.P99 = 20 }, "read p99 beside"},
-		{"writes degrade", Concurrent, func(r *Result) { last(r).Writes.P99 = 20 }, "write p99 beside"},
+		{"reads degrade", Concurrent, func(r *Result) { last(r).Reads.P99 = 20 }, "read p99 under both"},
+		{"writes degrade", Concurrent, func(r *Result) { last(r).Writes.P99 = 20 }, "write p99 under both"},
 		{"writes almost double", Concurrent, func(r *Result) { last(r).Writes.P99 = 19.9 }, ""},
-		{"no reads alone", Concurrent, func(r *Result) { r.Phases[1].Reads.P99 = 0 }, "read p99 beside"},
+		{"no reads alone", Concurrent, func(r *Result) { r.Phases[1].Reads.P99 = 0 }, "read p99 under both"},
 		{"gap", Failover, func(r *Result) { last(r).Writes.LongestGapMS = 1200 }, "longest time without"},
 		{"gap just within", Failover, func(r *Result) { last(r).Writes.LongestGapMS = 1199 }, ""},
 	} {

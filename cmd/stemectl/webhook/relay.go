@@ -21,7 +21,7 @@ type Relay struct {
 	// StateFile is where the relay remembers how far it has come. If it is empty, the relay
 	// uses a file in StateDir that is named after the cluster, URL and Query.
 	StateFile, StateDir string
-	// Out receives each change that was delivered, a line of JSON; Log tells of retries.
+	// Out receives each change that was delivered, a line of JSON; Log reports retries.
 	Out, Log io.Writer
 
 	state state
@@ -54,7 +54,7 @@ func (r *Relay) Run(ctx context.Context, after string) error {
 	return nil
 }
 
-// begin checks the query, which would otherwise fail only at the first change, and settles
+// begin checks the query, which would otherwise fail only at the first change, and determines
 // where to start.
 func (r *Relay) begin(ctx context.Context, after string) error {
 	if _, err := r.Cluster.Diff(ctx, r.Query, 0, 0, true); err != nil {

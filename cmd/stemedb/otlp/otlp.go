@@ -40,7 +40,7 @@ const (
 	defaultTimeout = 10 * time.Second
 	// logEvery is the least time between two lines about a collector that fails.
 	logEvery = time.Minute
-	// maxLogged bounds what a line tells of a collector's answer.
+	// maxLogged bounds how much of a collector's answer is logged.
 	maxLogged = 300
 )
 

@@ -1,0 +1,140 @@
+// Package cli holds the rules that the command lines of all programs share: groups in the
+// help, --version, and the errors for an unknown command or a wrong number of arguments.
+//
+// A command declares its arguments only in its Use line. NAME is required, [NAME] is
+// optional, and [NAME...] may be repeated. Flags may follow the arguments.
+package cli
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/internal/version"
+)
+
+// The help lists commands in the order in which they were added.
+func init() { cobra.EnableCommandSorting = false }
+
+// UsageError reports an unknown command or a wrong number of arguments.
+type UsageError string
+
+func (e UsageError) Error() string { return string(e) }
+
+// Version returns the line that a program prints for --version.
+func Version(program string, details ...string) string {
+	details = append([]string{"commit " + version.Commit(), version.Go()}, details...)
+	return fmt.Sprintf("%s %s (%s)", program, version.Number(), strings.Join(details, ", "))
+}
+
+// VersionCommand returns the command that prints the same as --version.
+func VersionCommand(program string) *cobra.Command {
+	return &cobra.Command{
+		Use: "version", Short: "Print the version of this program", Example: "  " + program + " version",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			_, err := fmt.Fprintln(cmd.OutOrStdout(), cmd.Root().Version)
+			return err
+		},
+	}
+}
+
+// AddGroup adds commands that the help lists under one heading. The built-in commands
+// help and completion join the last group.
+func AddGroup(parent *cobra.Command, heading string, commands ...*cobra.Command) {
+	parent.AddGroup(&cobra.Group{ID: heading, Title: heading + ":"})
+	parent.SetHelpCommandGroupID(heading)
+	parent.SetCompletionCommandGroupID(heading)
+	for _, cmd := range commands {
+		cmd.GroupID = heading
+		parent.AddCommand(cmd)
+	}
+}
+
+// Execute runs a program's command line. The caller prints the error.
+func Execute(ctx context.Context, root *cobra.Command) error {
+	root.SilenceUsage, root.SilenceErrors = true, true
+	root.SetVersionTemplate("{{.Version}}\n")
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	for _, cmd := range Tree(root) {
+		cmd.Args = checkArguments
+		switch path := cmd.CommandPath(); {
+		case cmd.Name() == "help":
+			cmd.Args, cmd.Example = checkHelpTopic, "  "+path+" version"
+		case cmd.Name() == "completion":
+			cmd.Example = "  " + path + " bash"
+		case cmd.HasParent() && cmd.Parent().Name() == "completion":
+			cmd.Example = "  " + path
+		}
+	}
+	// Cobra answers an unknown subcommand with the parent's help, or complains about its flags.
+	help := root.HelpFunc()
+	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
+		if checkSubcommand(cmd, cmd.Flags().Args()) == nil {
+			help(cmd, args)
+		}
+	})
+	cmd, err := root.ExecuteContextC(ctx)
+	if unknown := checkSubcommand(cmd, cmd.Flags().Args()); unknown != nil {
+		return unknown
+	}
+	return err
+}
+
+// Tree returns a command and all commands below it.
+func Tree(cmd *cobra.Command) []*cobra.Command {
+	all := []*cobra.Command{cmd}
+	for _, sub := range cmd.Commands() {
+		all = append(all, Tree(sub)...)
+	}
+	return all
+}
+
+// checkArguments compares the number of arguments with the command's Use line.
+func checkArguments(cmd *cobra.Command, args []string) error {
+	declared, _, _ := strings.Cut(cmd.Use, " -")
+	names := strings.Fields(declared)[1:]
+	required := len(names) - strings.Count(declared, "[")
+	if len(args) >= required && (len(args) <= len(names) || strings.Contains(declared, "...")) {
+		return nil
+	}
+	expected, given := strings.Join(names, " "), "none"
+	if len(names) == 0 {
+		expected = "no arguments"
+	}
+	if len(args) > 0 {
+		given = fmt.Sprintf("%d: %s", len(args), strings.Trim(fmt.Sprintf("%.80q", args), "[]"))
+	}
+	return UsageError(fmt.Sprintf("%q expects %s, but got %s\n\nUsage:\n  %s\n\nExamples:\n%s",
+		cmd.CommandPath(), expected, given, cmd.UseLine(), cmd.Example))
+}
+
+func checkHelpTopic(help *cobra.Command, topic []string) error {
+	cmd, rest, err := help.Root().Find(topic)
+	if err != nil {
+		return err
+	}
+	return checkSubcommand(cmd, rest)
+}
+
+// checkSubcommand fails if arguments are left over for a command that has subcommands.
+// It suggests those with a similar name, and commands elsewhere with the same name.
+func checkSubcommand(cmd *cobra.Command, args []string) error {
+	if !cmd.HasSubCommands() || len(args) == 0 {
+		return nil
+	}
+	cmd.SuggestionsMinimumDistance = 2
+	similar, suggestions := cmd.SuggestionsFor(args[0]), ""
+	for _, other := range Tree(cmd.Root()) {
+		if other.Name() == args[0] || other.Parent() == cmd && slices.Contains(similar, other.Name()) {
+			suggestions += "\n  " + other.CommandPath()
+		}
+	}
+	if suggestions != "" {
+		suggestions = "\n\nDid you mean this?" + suggestions
+	}
+	return UsageError(fmt.Sprintf("unknown command %q for %q%s\n\nRun \"%[2]s --help\" for a list of commands.", args[0], cmd.CommandPath(), suggestions))
+}
