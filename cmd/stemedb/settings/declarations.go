@@ -22,8 +22,8 @@ type group struct {
 func groups() []group {
 	d := node.DefaultConfig()
 	return []group{
-		{"Node and cluster", placeSettings(d)},
-		{"Security", trustSettings()},
+		{"Node and cluster", nodeSettings(d)},
+		{"Security", securitySettings()},
 		{"Logs and traces", logSettings()},
 		{"Raft", raftSettings(d)},
 		{"Backups", backupSettings(d)},
@@ -41,13 +41,13 @@ func All() []Setting {
 	return all
 }
 
-// placeSettings say where the node keeps its data, listens, and finds others.
-func placeSettings(d node.Config) []Setting {
+// nodeSettings say where the node keeps its data, listens, and finds others.
+func nodeSettings(d node.Config) []Setting {
 	return []Setting{
 		{Name: "data-dir", Kind: Path, set: text(func(s *Server) *string { return &s.Node.DataDir }),
-			Help: "Folder for all data of the node. Only one process at a time may use it. Required."},
+			Help: "Directory for all of the node's data. Required."},
 		{Name: "node-id", Kind: Name, set: text(func(s *Server) *string { return &s.Node.NodeID }),
-			Help: "Permanent name of the node in the cluster. Default: the name in the data directory, else a random one that the first start makes."},
+			Help: "Permanent name of the node. Default: the stored name, or a random one at the first start."},
 		{Name: "http-addr", Default: "127.0.0.1:18180", Kind: Address, set: text(func(s *Server) *string { return &s.HTTPAddr }),
 			Help: "Address of the HTTP API."},
 		{Name: "cluster-addr", Default: d.ClusterAddr, Kind: Address, set: text(func(s *Server) *string { return &s.Node.ClusterAddr }),
@@ -55,26 +55,26 @@ func placeSettings(d node.Config) []Setting {
 		{Name: "gossip-addr", Default: d.GossipAddr, Kind: Address, set: text(func(s *Server) *string { return &s.Node.GossipAddr }),
 			Help: "Address for gossip, TCP and UDP."},
 		{Name: "advertise-addr", Kind: Host, set: text(func(s *Server) *string { return &s.Node.AdvertiseHost }),
-			Help: "Host under which the other nodes reach this one, for all its ports. Default: the host of cluster-addr. Required if that is a wildcard."},
+			Help: "Host at which other nodes reach this one. Default: the host of cluster-addr. Required if that is a wildcard."},
 		{Name: "join", Kind: List, set: list(func(s *Server) *[]string { return &s.Node.Join }),
-			Help: fmt.Sprintf("Comma-separated node-to-node addresses (host or host:port, default port %d) of the nodes that may form the cluster. May include this node. A DNS name stands for all its addresses.", node.DefaultClusterPort)},
+			Help: fmt.Sprintf("Cluster addresses (host or host:port, default port %d) of the nodes, which may include this one. A DNS name stands for all its addresses.", node.DefaultClusterPort)},
 		{Name: "bootstrap-expect", Kind: Number, set: setBootstrapExpect,
-			Help: "Number of nodes that form a new cluster once they see each other and none has data. 0: only join. Default: 1 without join, else 0. A node that has data or finds a cluster ignores this, so the same command line works for every start."},
+			Help: "Number of nodes that form a new cluster. Ignored if the node has data or finds a cluster. 0 only joins. Default: 1 without join, otherwise 0."},
 		{Name: "restore-from", Kind: Path, set: text(func(s *Server) *string { return &s.Node.RestoreFrom }),
-			Help: "Backup that the first start restores, a folder or s3://BUCKET/PREFIX/NAME, as a new cluster of one node that the others join (docs/operate/backup.md). A node that has data or finds a cluster ignores this. Others never form an empty cluster."},
+			Help: "Backup (a folder or s3://BUCKET/PREFIX/NAME) to restore as a new cluster, instead of forming an empty one. Ignored if the node has data or finds a cluster."},
 		{Name: "restore-node", Kind: Name, set: text(func(s *Server) *string { return &s.Node.RestoreNode }),
-			Help: "The node-id of the one node that restores restore-from. The others wait for it and join. The same on every node. Required with restore-from and join."},
+			Help: "The node-id of the node that performs the restore; the others wait and join it. Required on every node if both restore-from and join are set."},
 		{Name: "non-voter", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.Node.NonVoter }),
-			Help: "Makes the node a permanent read replica: it holds all data, serves reads and forwards writes, but never votes."},
+			Help: "Makes the node a permanent read replica, which holds all data but never votes."},
 		{Name: "autopilot-stabilization-time", Default: d.Stabilization.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.Stabilization }),
-			Help: "How long a new node must be healthy before the leader makes it a voter. The setting of the leader counts, as with the next two."},
+			Help: "How long a new node must be healthy before it becomes a voter. The leader's autopilot settings apply."},
 		{Name: "autopilot-dead-after", Default: d.DeadAfter.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.DeadAfter }),
-			Help: "How long a member must be gone before the leader removes it. Use hours, because a removed node only returns by `stemectl cluster join`. 0: never."},
+			Help: "How long a member must be gone before it is removed; 0 means never. Use hours, because only `stemectl cluster join` brings it back."},
 		{Name: "autopilot-min-quorum", Default: strconv.Itoa(d.MinQuorum), Kind: Number,
 			set:  func(s *Server, v string) (err error) { s.Node.MinQuorum, err = strconv.Atoi(v); return err },
-			Help: "The leader removes no dead member if fewer voters than this would remain."},
+			Help: "Dead members are not removed if fewer voters than this would remain."},
 		{Name: "format-raise-after", Default: d.FormatRaiseAfter.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.FormatRaiseAfter }),
-			Help: "How long after the last member was upgraded the leader switches the cluster to the newer command format. Until then nodes can return to the previous version. 0: only `stemectl cluster raise-format` switches. Each node counts from its own start at the earliest."},
+			Help: "Time from the last member's upgrade until the leader raises the command format, which prevents going back. A restart of the leader restarts the wait. 0 leaves it to `stemectl cluster raise-format`."},
 	}
 }
 
@@ -90,25 +90,25 @@ func setBootstrapExpect(s *Server, v string) error {
 	return err
 }
 
-// trustSettings say who may reach the node and what it accepts.
-func trustSettings() []Setting {
+// securitySettings say who may reach the node and what it accepts.
+func securitySettings() []Setting {
 	return []Setting{
 		{Name: "allow-insecure", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AllowInsecure }),
-			Help: "Allows listening beyond loopback without protection. With authentication off, whoever reaches the HTTP port may then read and write."},
+			Help: "Allows listening beyond loopback without protection. Without authentication, anybody who reaches the HTTP port can then read and write."},
 		{Name: "auth-enabled", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AuthEnabled }),
-			Help: "Requires an API key for every request except probes (docs/operate/auth.md). The same on every node."},
+			Help: "Requires an API key for every request except probes. Set it on every node."},
 		{Name: "auth-open-docs", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AuthOpenDocs }),
-			Help: "Serves /docs and /openapi.json without a key."},
+			Help: "Serves /docs and /openapi.json without an API key."},
 		{Name: "auth-open-metrics", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AuthOpenMetrics }),
-			Help: "Serves /metrics without a key."},
+			Help: "Serves /metrics without an API key."},
 		{Name: "root-api-key", Kind: Text, Secret: true, set: text(func(s *Server) *string { return &s.RootAPIKey }),
-			Help: "Secret of the first admin key, which a node creates if the cluster has no key named root. It has no effect later: rotate or revoke that key instead. `openssl rand -hex 32` makes one."},
+			Help: "Secret of the first admin API key, such as the output of `openssl rand -hex 32`. Ignored once the cluster has a key named root."},
 		{Name: "root-api-key-file", Kind: Path, set: text(func(s *Server) *string { return &s.RootAPIKeyFile }),
-			Help: "File with the root API key. Safer than root-api-key, because other users of the machine can see flags."},
+			Help: "File that holds root-api-key."},
 		{Name: "accept-v1-signatures", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AcceptV1 }),
-			Help: "Accepts legacy signatures, which do not cover the object (docs/reference/signing.md). Every answer marks them."},
+			Help: "Accepts legacy signatures, which do not cover the object (docs/reference/signing.md)."},
 		{Name: "audit-enabled", Default: "true", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AuditEnabled }),
-			Help: "Records reads that name an agent in X-Agent-Id or come with an API key (/v1/audit/queries)."},
+			Help: "Records reads that carry an API key or X-Agent-Id."},
 		{Name: "audit-max-entries", Default: "100000", Kind: Number,
 			set: func(s *Server, v string) (err error) {
 				s.AuditMaxEntries, err = strconv.Atoi(v)
@@ -117,38 +117,38 @@ func trustSettings() []Setting {
 				}
 				return err
 			},
-			Help: "Number of reads that the audit of a node keeps. The oldest are dropped first."},
+			Help: "Number of recent reads that each node keeps in its audit."},
 		{Name: "meter-enabled", Kind: Boolean, set: follows(func(s *Server) **bool { return &s.meter }),
-			Help: "Limits agents, API keys and addresses to a quota an hour (docs/operate/quotas.md). Default: as auth-enabled."},
+			Help: "Enforces hourly quotas (docs/operate/quotas.md). Default: the value of auth-enabled."},
 		{Name: "admission-enabled", Kind: Boolean, set: follows(func(s *Server) **bool { return &s.admission }),
-			Help: "Charges the first claims of new, untrusted agents to the API key that sends them, or without authentication requires a proof of work (docs/operate/quotas.md). Default: as auth-enabled."},
+			Help: "Charges a new agent's first claims to its API key or, without authentication, requires a proof of work. Default: the value of auth-enabled."},
 		{Name: "breakers-enabled", Kind: Boolean, set: follows(func(s *Server) **bool { return &s.breakers }),
-			Help: "Temporarily blocks senders whose requests keep failing (docs/operate/quotas.md). Default: as auth-enabled."},
+			Help: "Temporarily blocks senders whose requests keep failing. Default: the value of auth-enabled."},
 		{Name: "defense", Default: "quarantine", Kind: DefenseMode,
 			set:  func(s *Server, v string) (err error) { s.Defense.Mode, err = defense.ParseMode(v); return err },
-			Help: "Content defence (docs/operate/defense.md). quarantine: suspicious claims stay out of answers until they are reviewed; flag: they are only marked; off: nothing is checked. The same on every node."},
+			Help: "Mode of the content defence (docs/operate/defense.md): quarantine hides suspicious claims until they are reviewed, and flag only marks them. Use the same value on every node."},
 		{Name: "defense-patterns-file", Kind: Path, set: text(func(s *Server) *string { return &s.DefensePatternsFile }),
-			Help: "YAML file with additional patterns for the content defence (docs/operate/defense.md)."},
+			Help: "YAML file with additional patterns for the content defence."},
 		{Name: "http-tls-cert", Kind: Path, set: text(func(s *Server) *string { return &s.HTTPTLSCert }),
-			Help: "Certificate (PEM, with its chain) for HTTPS. Needs http-tls-key. `stemedb certs` makes one. Without it, HTTP is not encrypted. Changed files take effect without a restart."},
+			Help: "Certificate chain (PEM) that enables HTTPS. It is reloaded when the file changes."},
 		{Name: "http-tls-key", Kind: Path, set: text(func(s *Server) *string { return &s.HTTPTLSKey }),
 			Help: "Private key of http-tls-cert (PEM)."},
 		{Name: "allowed-hosts", Kind: List, set: list(func(s *Server) *[]string { return &s.AllowedHosts }),
-			Help: "Comma-separated host names (stemedb.test), without ports, that the node answers to besides localhost and loopback addresses. `*`: any. Health probes accept any name. Default: none for a node on loopback without authentication, and any for other nodes."},
+			Help: "Host names, without ports, that the node answers to in addition to loopback names; `*` allows any. Default: none on loopback without authentication, otherwise any."},
 		{Name: "allowed-origins", Kind: List, set: list(func(s *Server) *[]string { return &s.AllowedOrigins }),
-			Help: "Comma-separated origins (https://app.example.com) whose pages may use the API from a browser. `*`: any. Default: none."},
+			Help: "Origins (https://app.example.com) that may use the API from a browser; `*` allows any."},
 		{Name: "trusted-proxies", Kind: List, set: setTrustedProxies,
-			Help: "Comma-separated addresses or networks (10.0.0.0/24) of proxies in front of the HTTP port. Limits and logs then use the client address that they give in X-Forwarded-For, which is ignored from anybody else. Default: none."},
+			Help: "Addresses or networks (10.0.0.0/24) of proxies whose X-Forwarded-For header is used for quotas and logs."},
 		{Name: "tls-cert", Kind: Path, set: text(func(s *Server) *string { return &s.TLSCert }),
-			Help: "Certificate of the node (PEM) for TLS between nodes. Needs tls-key and tls-ca. `stemedb certs` makes them. Changed files take effect without a restart."},
+			Help: "Certificate (PEM) for TLS between nodes, as made by `stemedb certs`. Needs tls-key and tls-ca. It is reloaded when the file changes."},
 		{Name: "tls-key", Kind: Path, set: text(func(s *Server) *string { return &s.TLSKey }),
 			Help: "Private key of tls-cert (PEM)."},
 		{Name: "tls-ca", Kind: Path, set: text(func(s *Server) *string { return &s.TLSCA }),
-			Help: "Authority that signs the certificates of all nodes (PEM). Whoever has one of its certificates counts as a node, so it must sign nothing else: never use a public authority. Read at the start only."},
+			Help: "Authority (PEM) of the nodes' certificates, read only at startup. Any certificate that it signs counts as a node, so never use a public authority."},
 		{Name: "gossip-key", Kind: Key, Secret: true, set: text(func(s *Server) *string { return &s.GossipKey }),
-			Help: "Key of 16, 24 or 32 bytes that encrypts gossip (AES-GCM). The same on every node. `openssl rand -hex 32` makes one. To change it node by node, list several, separated by commas or line breaks: the first encrypts, and all decrypt (docs/operate/security.md)."},
+			Help: "Shared key of 16, 24 or 32 bytes that encrypts gossip. To rotate it, list several: the first encrypts, and all decrypt."},
 		{Name: "gossip-key-file", Kind: Path, set: text(func(s *Server) *string { return &s.GossipKeyFile }),
-			Help: "File with the gossip key. Safer than gossip-key, because other users of the machine can see flags."},
+			Help: "File that holds gossip-key."},
 	}
 }
 
@@ -197,13 +197,13 @@ func ratio(field func(*Server) *float64) func(*Server, string) error {
 func logSettings() []Setting {
 	return []Setting{
 		{Name: "log-level", Default: "info", Kind: Level, set: func(s *Server, v string) error { return s.LogLevel.UnmarshalText([]byte(v)) },
-			Help: "Lowest level that is logged. Administrators can change it at run time (`stemectl log-level`)."},
+			Help: "Lowest level that is logged. `stemectl log-level` changes it at run time."},
 		{Name: "log-format", Default: "json", Kind: Format, set: oneOf(func(s *Server) *string { return &s.LogFormat }, "json", "text"),
 			Help: "Format of the log lines on standard error."},
 		{Name: "access-log", Default: "true", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AccessLog }),
-			Help: "Logs a line for each HTTP request. Metrics count every request either way."},
+			Help: "Logs a line for each HTTP request."},
 		{Name: "access-log-ratio", Default: "1", Kind: Ratio, set: ratio(func(s *Server) *float64 { return &s.AccessLogRatio }),
-			Help: "Fraction of the requests that the access log shows, chosen at random."},
+			Help: "Fraction of requests that the access log samples."},
 		{Name: "otlp-endpoint", Kind: URL,
 			set: func(s *Server, v string) error {
 				s.OTLPEndpoint = v
@@ -212,99 +212,99 @@ func logSettings() []Setting {
 				}
 				return otlp.Check(v)
 			},
-			Help: "Base URL of an OpenTelemetry collector for traces (OTLP over HTTP, such as `http://localhost:4318`; docs/operate/monitoring.md). Default: no traces."},
+			Help: "OpenTelemetry collector that receives traces over HTTP, such as `http://localhost:4318`."},
 		{Name: "otlp-headers", Kind: Text, Secret: true, set: text(func(s *Server) *string { return &s.otlpHeaders }),
-			Help: "Headers for the collector, as `name=value,name=value`. Encode a comma or `%` in a value in percent encoding."},
+			Help: "Headers for the collector, as `name=value,name=value`. Percent-encode commas and `%` in values."},
 		{Name: "otlp-headers-file", Kind: Path, set: text(func(s *Server) *string { return &s.otlpHeadersFile }),
-			Help: "File with the headers for the collector. Safer than otlp-headers, because other users of the machine can see flags."},
+			Help: "File that holds otlp-headers."},
 		{Name: "otlp-ca", Kind: Path, set: text(func(s *Server) *string { return &s.OTLPCA }),
-			Help: "Authorities (PEM) for the certificate of the collector. Default: those of the system."},
+			Help: "Authorities (PEM) for the collector's certificate. Default: the system's."},
 		{Name: "otlp-service-name", Kind: Name, set: text(func(s *Server) *string { return &s.OTLPServiceName }),
-			Help: "Name of the service in traces. Default: `OTEL_SERVICE_NAME`, else stemedb."},
+			Help: "Service name in traces. Default: `OTEL_SERVICE_NAME`, or stemedb."},
 		{Name: "trace-ratio", Default: "1", Kind: Ratio, set: ratio(func(s *Server) *float64 { return &s.TraceRatio }),
-			Help: "Fraction of the requests that are traced. Requests that are already part of a trace follow that trace."},
+			Help: "Fraction of requests that are traced, unless the caller's trace determines it."},
 	}
 }
 
 func raftSettings(d node.Config) []Setting {
 	return []Setting{
 		{Name: "raft-heartbeat-timeout", Default: d.HeartbeatTimeout.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.HeartbeatTimeout }),
-			Help: "How long a follower waits for the leader before it starts an election: up to three times this, or three tenths if the process of the leader has visibly ended. A shorter time fails over faster, but causes needless elections on busy machines. 100ms to 1m."},
+			Help: "A follower starts an election after up to three times this much silence, or after 30 % of it if the leader's process has ended. Short values cause needless elections on busy machines. From 100ms to 1m."},
 		{Name: "raft-election-timeout", Default: d.ElectionTimeout.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.ElectionTimeout }),
 			Help: "How long a candidate waits for votes before it tries again. At least raft-heartbeat-timeout."},
 		{Name: "raft-leader-lease", Default: d.LeaderLease.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.LeaderLease }),
 			Help: "How long a leader that cannot reach a quorum remains leader. At most raft-heartbeat-timeout."},
 		{Name: "raft-commit-interval", Default: d.CommitInterval.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.CommitInterval }),
-			Help: "How soon followers learn of the last commit if no further write follows."},
+			Help: "How soon followers learn of a commit if no further write follows."},
 		{Name: "snapshot-interval", Default: d.SnapshotInterval.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.SnapshotInterval }),
 			Help: "How often the node checks whether a snapshot is due."},
 		{Name: "snapshot-threshold", Default: strconv.FormatUint(d.SnapshotThreshold, 10), Kind: Number, set: unsigned(func(s *Server) *uint64 { return &s.Node.SnapshotThreshold }),
-			Help: "Number of log entries after which a snapshot is due. Snapshots allow the log to be truncated. They cost hard links, not a copy."},
+			Help: "Number of log entries after which the node takes a snapshot and truncates the log."},
 		{Name: "trailing-logs", Default: strconv.FormatUint(d.TrailingLogs, 10), Kind: Number, set: unsigned(func(s *Server) *uint64 { return &s.Node.TrailingLogs }),
-			Help: "Log entries that remain after a snapshot, so that a node that was away briefly needs no snapshot. log-bytes may reduce them."},
+			Help: "Log entries kept after a snapshot, so that a briefly absent node can catch up from the log."},
 		{Name: "log-bytes", Default: strconv.FormatUint(d.LogBytes, 10), Kind: Bytes, set: unsigned(func(s *Server) *uint64 { return &s.Node.LogBytes }),
-			Help: "Approximate maximum size of the Raft log. A snapshot is due when the entries since the last one take half of it, and the entries that remain after a snapshot take at most the other half, whatever snapshot-threshold and trailing-logs say. What is written within snapshot-interval comes on top. 0: only the number of entries counts."},
+			Help: "Approximate maximum size of the Raft log, checked every snapshot-interval. New entries and trailing entries may each take half of it, whatever snapshot-threshold and trailing-logs allow. 0 means no limit."},
 		{Name: "log-store", Default: d.LogStore, Kind: Text, set: text(func(s *Server) *string { return &s.Node.LogStore }),
-			Help: "Storage of the Raft log: `wal`, append-only segments, or `boltdb`, one bbolt file (docs/operate/operations.md). Empty: the log that the data directory holds, and `wal` for a new one. If it is set, a node with a log of the other kind does not start; `stemedb convert-log` converts it."},
+			Help: "Storage of the Raft log, `wal` or `boltdb`. Default: the existing log, or `wal`. To change an existing log, run `stemedb convert-log` first."},
 		{Name: "log-compact-percent", Default: strconv.Itoa(d.LogCompactPercent), Kind: Number,
 			set:  func(s *Server, v string) (err error) { s.Node.LogCompactPercent, err = strconv.Atoi(v); return err },
-			Help: "Compacts the file of the Raft log at each start if more than this percentage of it is free. 0: never. The start waits for the copy, which needs free disk space, and later entries need the space again. Has no effect on a `wal` log."},
+			Help: "Compacts a `boltdb` log at startup if more than this percentage is free; 0 means never. This delays the start and needs space for a copy."},
 	}
 }
 
 func backupSettings(d node.Config) []Setting {
 	return []Setting{
 		{Name: "backup-url", Kind: Text, set: text(func(s *Server) *string { return &s.BackupURL }),
-			Help: "Where the leader stores scheduled full backups: a folder, or `s3://BUCKET/PREFIX` (docs/operate/backup.md). The same on every node. Endpoint, region and credentials for S3 come from the usual variables (`AWS_ENDPOINT_URL`, `AWS_REGION`, `AWS_ACCESS_KEY_ID`, …). Default: no scheduled backups."},
+			Help: "Folder or `s3://BUCKET/PREFIX` for scheduled full backups (docs/operate/backup.md). Use the same value on every node. S3 is configured by the usual `AWS_` variables."},
 		{Name: "backup-interval", Default: d.Backups.Interval.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.Backups.Interval }),
-			Help: "Time between scheduled backups. Skipped if nothing has changed since the last one."},
+			Help: "Time between scheduled backups. A backup is skipped if nothing has changed."},
 		{Name: "backup-keep", Default: strconv.Itoa(d.Backups.Keep), Kind: Number,
 			set:  func(s *Server, v string) (err error) { s.Node.Backups.Keep, err = strconv.Atoi(v); return err },
-			Help: "Number of full backups of this cluster to keep. Older ones are removed after each new one."},
+			Help: "Number of this cluster's full backups to keep."},
 		{Name: "backup-keep-within", Default: d.Backups.KeepWithin.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.Backups.KeepWithin }),
-			Help: "Also keeps all backups that are younger than this."},
+			Help: "Also keeps all backups younger than this."},
 		{Name: "backup-age-recipients", Kind: List, set: list(func(s *Server) *[]string { return &s.backupRecipients }),
-			Help: "Comma-separated age recipients (age1…) that can decrypt scheduled backups. The nodes cannot. Default: no encryption."},
+			Help: "The age recipients (age1…) for which scheduled backups are encrypted. Default: no encryption."},
 		{Name: "backup-allow-unencrypted", Default: "false", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.backupAllowUnencrypted }),
-			Help: "Without backup-age-recipients, writes backups even into a folder or bucket that holds encrypted ones. By default such backups fail."},
+			Help: "Allows unencrypted backups in a folder or bucket that holds encrypted ones."},
 		{Name: "backup-age-identity-file", Kind: Path, set: text(func(s *Server) *string { return &s.backupIdentityFile }),
-			Help: "File with the age identities (AGE-SECRET-KEY-1…) that decrypt a backup, for restore-from and `stemedb restore`."},
+			Help: "File with the age identities that decrypt a backup for restore-from and `stemedb restore`."},
 		{Name: "backup-rate", Default: strconv.FormatInt(d.BackupRate, 10), Kind: Bytes,
 			set: func(s *Server, v string) (err error) {
 				s.Node.BackupRate, err = strconv.ParseInt(v, 10, 64)
 				return err
 			},
-			Help: "Maximum speed, in bytes a second, at which a running node reads its state or log for a backup, so that writes need not wait. 0: no limit."},
+			Help: "Maximum bytes per second that a node reads for a backup, to protect writes. 0 means no limit."},
 	}
 }
 
 func limitSettings(d node.Config) []Setting {
 	return []Setting{
 		{Name: "write-timeout", Default: d.WriteTimeout.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.WriteTimeout }),
-			Help: fmt.Sprintf("Time limit of a write. If it passes after the write was proposed, the answer is outcome_unknown. At most %v.", maxWait)},
+			Help: fmt.Sprintf("Time limit for a write, at most %v. A write that was already proposed then fails with outcome_unknown.", maxWait)},
 		{Name: "read-timeout", Default: d.ReadTimeout.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.ReadTimeout }),
-			Help: fmt.Sprintf("Time limit for a read to reach its consistency. At most %v.", maxWait)},
+			Help: fmt.Sprintf("Time limit for a read to reach its consistency level, at most %v.", maxWait)},
 		{Name: "sync-interval", Default: d.SyncInterval.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.SyncInterval }),
 			Help: "How often nodes report their applied index and digest to each other."},
 		{Name: "trust-interval", Default: d.TrustInterval.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.TrustInterval }),
-			Help: "How often the leader checks for new gold labels, endorsements and seeds, and recomputes the trust in agents."},
+			Help: "How often the leader checks whether to recompute trust."},
 		{Name: "truth-interval", Default: d.TruthInterval.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.TruthInterval }),
-			Help: "How often the leader checks whether the model of the truth lens has to be learnt again."},
+			Help: "How often the leader checks whether to relearn the truth model."},
 		{Name: "max-queued-claims", Default: strconv.Itoa(d.MaxQueuedClaims), Kind: Number,
 			set:  func(s *Server, v string) (err error) { s.Node.MaxQueuedClaims, err = strconv.Atoi(v); return err },
-			Help: "Claims that may wait for a log entry on this node. More are refused as overloaded."},
+			Help: "Number of claims that may wait for a log entry. Further ones are refused as overloaded."},
 		{Name: "cache-bytes", Default: strconv.FormatInt(d.CacheBytes, 10), Kind: Bytes,
 			set: func(s *Server, v string) (err error) {
 				s.Node.CacheBytes, err = strconv.ParseInt(v, 10, 64)
 				return err
 			},
-			Help: "Memory for the caches of the index: an eighth, up to 1 GiB, for recently written keys, the rest for blocks."},
+			Help: "Memory for the index's caches. An eighth, up to 1 GiB, holds recently written keys, and the rest holds blocks."},
 		{Name: "memtable-bytes", Default: strconv.FormatUint(d.MemTableBytes, 10), Kind: Bytes, set: unsigned(func(s *Server) *uint64 { return &s.Node.MemTableBytes }),
-			Help: "Data that the index collects in memory before it writes it to disk. This bounds what a restart replays from the log."},
+			Help: "Data that the index buffers before writing it to disk. This bounds what a restart replays."},
 		{Name: "disk-timeout", Default: d.DiskTimeout.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.DiskTimeout }),
-			Help: "Time after which a write to the data directory counts as hung. The node then answers 503, disconnects so that another one can lead, and returns when writes complete. If it is too short, busy disks cause elections or cost the quorum; if it is too long, a hung leader blocks writes for that time. At least 100ms. 0: never."},
+			Help: "Time after which a disk write counts as hung, and the node withdraws until it completes. Short values cause elections on busy disks; long ones let a hung leader block writes. At least 100ms, or 0 for never."},
 		{Name: "min-free-disk", Default: strconv.FormatUint(d.MinFreeDisk, 10), Kind: Bytes, set: unsigned(func(s *Server) *uint64 { return &s.Node.MinFreeDisk }),
-			Help: "Minimum free space on the file system of the data directory. A leader with less hands over, or refuses writes. Writes are also refused while fewer than a majority of the voters have it, and accepted again when a quarter more is free. Keep it well above what is written until somebody reacts. 0: no minimum; a full disk then takes the node out of the cluster."},
+			Help: "Writes are refused unless the leader and a majority of voters have this much free space, and resume once 25 % more is free. A leader with less first tries to hand over. 0 means no minimum."},
 		{Name: "http-max-connections", Default: strconv.Itoa(api.DefaultMaxConnections), Kind: Number,
 			set: func(s *Server, v string) (err error) {
 				s.MaxConnections, err = strconv.Atoi(v)
@@ -313,10 +313,10 @@ func limitSettings(d node.Config) []Setting {
 				}
 				return err
 			},
-			Help: "Maximum number of open HTTP connections, each about 50 KiB with TLS. A further one replaces the connection that has been idle longest; if none is idle, it is closed itself."},
+			Help: "Maximum number of HTTP connections, each of which takes about 50 KiB with TLS. A further one replaces the longest idle one, or is refused."},
 		{Name: "shutdown-timeout", Default: "15s", Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.ShutdownTimeout }),
-			Help: "Time limit for handing leadership over and finishing requests when the node stops. shutdown-delay comes on top."},
+			Help: "Time limit for handing over leadership and finishing requests, in addition to shutdown-delay."},
 		{Name: "shutdown-delay", Default: "0s", Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.ShutdownDelay }),
-			Help: "How long a stopping node keeps serving, while /readyz already fails, before it closes its HTTP port. Use two check intervals of the load balancer. At most 1m."},
+			Help: "How long a stopping node keeps serving after /readyz starts to fail. Use two check intervals of the load balancer, at most 1m."},
 	}
 }

@@ -60,7 +60,11 @@ func (f *flagValue) Type() string {
 func AddFlags(flags *pflag.FlagSet) {
 	flags.Var(&flagValue{kind: Path}, ConfigFlag, "YAML file with settings ("+ConfigEnv+")")
 	for _, s := range All() {
-		flag := flags.VarPF(&flagValue{text: s.Default, kind: s.Kind}, s.Name, "", strings.ReplaceAll(s.Help, "`", "")+" ("+s.Env()+")")
+		help := strings.ReplaceAll(s.Help, "`", "")
+		if s.Secret {
+			help += " Other users of the machine can see flags, so prefer " + s.Name + "-file."
+		}
+		flag := flags.VarPF(&flagValue{text: s.Default, kind: s.Kind}, s.Name, "", help+" ("+s.Env()+")")
 		if s.Kind == Boolean {
 			flag.NoOptDefVal = "true"
 		}

@@ -18,16 +18,16 @@ type Search struct {
 func searchSettings() []Setting {
 	return []Setting{
 		{Name: "search-enabled", Default: "true", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.Search.Enabled }),
-			Help: "Keeps a search index in the data directory and serves /v1/search (docs/use/search.md)."},
+			Help: "Keeps a search index and serves /v1/search (docs/use/search.md)."},
 		{Name: "embedding-url", Kind: URL, set: setEmbeddingURL,
 			Help: "Embedding service for search by meaning, such as `http://localhost:11434/v1/embeddings`. " +
-				"It receives names, descriptions, values and queries. Default: none, and nothing is sent."},
+				"It receives names, descriptions, values and queries."},
 		{Name: "embedding-model", Kind: Text, set: text(func(s *Server) *string { return &s.Search.EmbeddingModel }),
 			Help: "Model to ask the embedding service for. Changing it rebuilds the search index."},
 		{Name: "embedding-api-key", Kind: Text, Secret: true, set: text(func(s *Server) *string { return &s.Search.EmbeddingAPIKey }),
 			Help: "Bearer token for the embedding service."},
 		{Name: "embedding-api-key-file", Kind: Path, set: text(func(s *Server) *string { return &s.Search.apiKeyFile }),
-			Help: "File with that token. Safer than embedding-api-key, because other users of the machine can see flags."},
+			Help: "File that holds embedding-api-key."},
 	}
 }
 
