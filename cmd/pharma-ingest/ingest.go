@@ -119,7 +119,7 @@ func asCoded(err error) error {
 	return &exitcode.Error{Code: exitError, Err: err}
 }
 
-// unavailable tells whether the same run may succeed later: nobody answered, or
+// unavailable reports whether the same run may succeed later: nobody answered, or
 // the cluster could take no write.
 func unavailable(err error) bool {
 	var refusal *client.Error

@@ -58,7 +58,7 @@ func more(w io.Writer, cursor string) {
 	}
 }
 
-// brief is the part of a hash that tells it from its neighbours.
+// brief is the short form of a hash, as tables show it.
 func brief(h assertion.Hash) string { return h.Short() }
 
 func day(unix uint64) string { return time.Unix(int64(unix), 0).UTC().Format(time.DateOnly) }

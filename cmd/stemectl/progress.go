@@ -76,7 +76,7 @@ func (m *importMeter) show(done, skipped, total int) {
 		100*(total-left)/total, total-left, total, m.unit, rate, time.Duration(float64(left)/rate)*time.Second))
 }
 
-// endLine makes room for other output.
+// endLine ends the progress line, so that other output can follow.
 func (m *importMeter) endLine() {
 	if m.lineOpen {
 		fmt.Fprintln(m.out)

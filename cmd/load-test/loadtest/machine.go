@@ -15,7 +15,7 @@ import (
 	"github.com/stemedb/stemedb/internal/version"
 )
 
-// Machine is where the client ran. What the operating system does not tell is
+// Machine is where the client ran. What the operating system does not report is
 // empty.
 type Machine struct {
 	OS     string `json:"os"`

@@ -9,7 +9,7 @@ import (
 // A folder has the same file system by whatever name it goes.
 func TestTheFileSystemOfAFolder(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		t.Skip("the mounts are read as Linux tells them")
+		t.Skip("the mounts are read in Linux's format")
 	}
 	here, err := os.Getwd()
 	if err != nil {

@@ -97,7 +97,7 @@ func parseProcessorTime(raw []byte) (t processorTime, err error) {
 	return t, nil
 }
 
-// processorLine tells in words what the processors did; "" if nothing is known.
+// processorLine describes what the processors did; "" if nothing is known.
 func processorLine(samples []ProcessorSample) string {
 	if len(samples) == 0 {
 		return ""

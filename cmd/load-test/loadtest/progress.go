@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// progress shows a line that tells how far something is.
+// progress shows a line with the current progress.
 type progress struct {
 	to       io.Writer
 	every    time.Duration

@@ -139,7 +139,7 @@ func judgeMemory(nodes []*Memory) []Target {
 			early, late := median(n.Samples[quarter:2*quarter]), median(n.Samples[len(n.Samples)-quarter:])
 			limit, note := max(memoryGrowthBytes, memoryGrowthLimit*early), ""
 			if n.Samples[len(n.Samples)-1].AtSeconds < cachesFillFor && memoryFilledBytes-early > limit {
-				limit, note = memoryFilledBytes-early, "caches fill, up to 1 GiB in all: only a run of an hour tells whether it stays flat"
+				limit, note = memoryFilledBytes-early, "caches fill, up to 1 GiB in all: only a run of an hour shows whether it stays flat"
 			}
 			t = atMost(t.Name, (late-early)/(1<<20), limit/(1<<20), "MiB")
 			t.Note = join(fmt.Sprintf("median of the second quarter %.0f MiB, of the last %.0f MiB", early/(1<<20), late/(1<<20)), note)

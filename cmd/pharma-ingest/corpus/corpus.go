@@ -76,7 +76,7 @@ type Entry struct {
 	// Organisation names the key that signs the claim.
 	Organisation string
 	Citation     Citation
-	// Conflict tells that the claim was written to disagree with others.
+	// Conflict is set if the claim was written to disagree with others.
 	Conflict bool
 }
 
