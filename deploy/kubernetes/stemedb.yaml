@@ -1,5 +1,5 @@
 # Three nodes of StemeDB in a namespace of their own. The secret stemedb must be
-# there first (docs/operate/containers.md): root-api-key, gossip-key, ca.pem, node.pem and
+# there first (docs/operate/install.md): root-api-key, gossip-key, ca.pem, node.pem and
 # node-key.pem, the certificate for stemedb-0.stemedb, stemedb-1.stemedb and
 # stemedb-2.stemedb. An ingress ends HTTPS, or give the nodes a certificate.
 apiVersion: v1

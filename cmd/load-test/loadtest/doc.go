@@ -8,6 +8,23 @@
 // latencies, the scenarios with their targets, and the report in its four forms:
 // a table, Markdown, JSON and an HTML page.
 //
+// # How it measures
+//
+//   - A closed loop (a rate of 0) keeps a fixed number of requests under way and
+//     measures what the cluster can do. An open loop sends on a schedule. Requests that
+//     it could not send within 10 s of the end are reported as unsent.
+//   - Requests go to all nodes in turn through the Go SDK, whose retries are part of
+//     the latency. Percentiles cover successful requests and are exact to three digits.
+//   - Claims are new in each run: 1,000 subjects, with 20 claims of 5 different texts
+//     for each question. Up to 100,000 are signed, and any proofs of work are made,
+//     before the clock starts.
+//   - Reads alternate between a claim by its hash, the skeptic's answer to a question,
+//     and ten claims on a subject.
+//   - Memory is flat if the median resident size in the last quarter of a run is at most
+//     15 % or 64 MiB, whichever is more, above that in the second quarter. New nodes fill
+//     their caches for half an hour or more, so runs of less than 55 minutes tolerate
+//     growth of up to 1 GiB. If memory cannot be read, the target is missed.
+//
 // # Invariants
 //
 //   - In an open loop a latency counts from when the operation was due by the
