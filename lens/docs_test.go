@@ -14,7 +14,7 @@ import (
 )
 
 // The examples in docs/use/answers.md are what Read makes of them.
-func TestAgreementPage(t *testing.T) {
+func TestAnswersPage(t *testing.T) {
 	page, err := os.ReadFile("../docs/use/answers.md")
 	if err != nil {
 		t.Fatal(err)

@@ -44,7 +44,7 @@ func example(t *testing.T) []byte {
 }
 
 // The page's example is a real export, so that a reader in another language can
-// be held to it.
+// be tested against it.
 func TestTheDocumentedExampleHolds(t *testing.T) {
 	page, err := os.ReadFile("../../docs/use/export.md")
 	if err != nil {

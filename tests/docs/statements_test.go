@@ -101,19 +101,19 @@ func TestNamedProblemsExist(t *testing.T) {
 	}
 }
 
-// The command of the README for three machines is accepted, and lets others reach
-// each port.
+// The command of docs/operate/security.md for three machines is accepted, and lets
+// others reach each port.
 func TestTheCommandForThreeMachines(t *testing.T) {
-	command := regexp.MustCompile(`(?s)\nstemedb serve (.*?)\n` + "```").FindStringSubmatch(read(t, "README.md"))
+	command := regexp.MustCompile(`(?s)\n(STEMEDB_TLS_CERT=.*?)\nstemedb serve (.*?)\n\n`).FindStringSubmatch(read(t, "docs/operate/security.md"))
 	if command == nil {
-		t.Fatal("README.md has no such command")
+		t.Fatal("docs/operate/security.md has no such command")
 	}
 	now, dir := time.Now(), t.TempDir()
 	ca, err := certs.NewAuthority("test", now, 2*time.Hour)
 	if err != nil {
 		t.Fatal(err)
 	}
-	node, err := ca.NewNode("node", []string{"a.example"}, now, time.Hour)
+	node, err := ca.NewNode("node1", []string{"db1.example.com"}, now, time.Hour)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -126,12 +126,13 @@ func TestTheCommandForThreeMachines(t *testing.T) {
 		}
 	}
 	t.Chdir(dir)
+	words := func(lines string) []string { return strings.Fields(strings.ReplaceAll(lines, `\`, " ")) }
 	flags := pflag.NewFlagSet("serve", pflag.ContinueOnError)
 	settings.AddFlags(flags)
-	if err := flags.Parse(strings.Fields(strings.ReplaceAll(command[1], "\\\n", " "))); err != nil {
+	if err := flags.Parse(words(command[2])); err != nil {
 		t.Fatal(err)
 	}
-	effective, err := settings.Resolve(flags, nil)
+	effective, err := settings.Resolve(flags, words(command[1]))
 	if err != nil {
 		t.Fatal(err)
 	}

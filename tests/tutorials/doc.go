@@ -1,4 +1,5 @@
-// Package tutorials runs docs/start/tutorial.md and docs/use/find.md: every command of a page
-// is run against a node of its own, and what it prints is compared with what the
-// page says. go test ./tests/tutorials -update writes the pages anew.
+// Package tutorials runs the console blocks of README.md, docs/start/tutorial.md,
+// docs/use/find.md and docs/use/import.md against a node, and compares what each command
+// prints with what the page shows. The tutorial runs twice: after the README on the same
+// node, and alone. go test ./tests/tutorials -update writes the outputs into the pages.
 package tutorials

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,14 +15,11 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
-	"github.com/stemedb/stemedb/tests/clustertest"
 )
-
-const searchPage = "../../docs/use/find.md"
 
 // Every row of the table in docs/use/find.md gives its answer by stemectl, HTTP and the SDK.
 func TestSevenQuestions(t *testing.T) {
-	page, err := os.ReadFile(searchPage)
+	page, err := os.ReadFile(findPage)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -33,8 +29,8 @@ func TestSevenQuestions(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer nodes.Close()
-	bin, node := filepath.Dir(clustertest.Binary(t, "stemectl")), nodes.URLs()[0]
-	outputs := run(t, append(parse(section), step{command: "echo $MORNING"}), bin, node)
+	dir, node := checkout(t), nodes.URLs()[0]
+	outputs := run(t, append(parse(section), step{command: "echo $MORNING"}), dir, node)
 	morning := strings.TrimSpace(outputs[len(outputs)-1])
 
 	var rows [][]string
@@ -49,7 +45,7 @@ func TestSevenQuestions(t *testing.T) {
 	}
 	for i, row := range rows {
 		question, command, target, want := row[0], row[1], row[2], row[4]
-		got := run(t, []step{{command: "stemectl -o json " + command}, {command: "curl -fsS '" + node + target + "'"}}, bin, node)
+		got := run(t, []step{{command: "bin/stemectl -o json " + command}, {command: "curl -fsS '" + node + target + "'"}}, dir, node)
 		for way, body := range map[string]string{"stemectl": got[0], "HTTP": got[1], "the SDK": bySDK[i]} {
 			if answer := gist(t, body); answer != want {
 				t.Errorf("%s %s answers %q, the page %q", question, way, answer, want)

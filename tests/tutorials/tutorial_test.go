@@ -3,6 +3,7 @@ package tutorials
 import (
 	"bytes"
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -21,7 +22,15 @@ import (
 
 var update = flag.Bool("update", false, "write what the commands print into the pages")
 
-const tutorialPage = "../../docs/start/tutorial.md"
+const (
+	readme       = "../../README.md"
+	tutorialPage = "../../docs/start/tutorial.md"
+	findPage     = "../../docs/use/find.md"
+	importPage   = "../../docs/use/import.md"
+
+	// defaultURL is where the pages expect the node.
+	defaultURL = "http://localhost:18180"
+)
 
 // step is one command of a page with what it should print.
 type step struct {
@@ -110,21 +119,39 @@ func normalise(output string) string {
 	return strings.Join(lines, "\n")
 }
 
-// run runs the commands in one shell and returns what each prints.
-func run(t *testing.T, steps []step, bin, url string) []string {
+// checkout returns a folder that has what the pages use of a repository after
+// make build: bin and docs/examples.
+func checkout(t *testing.T) string {
+	t.Helper()
+	dir, bin := t.TempDir(), filepath.Dir(clustertest.Binary(t, "stemectl"))
+	clustertest.Binary(t, "pharma-ingest") // into the same folder
+	if err := errors.Join(
+		os.Symlink(bin, filepath.Join(dir, "bin")),
+		os.CopyFS(filepath.Join(dir, "docs", "examples"), os.DirFS("../../docs/examples")),
+	); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// run runs the commands in one shell in a checkout and returns what each prints. The
+// node at url takes the place of the default one.
+func run(t *testing.T, steps []step, dir, url string) []string {
 	t.Helper()
 	const mark = "---- step %d ----\n"
 	var script strings.Builder
+	toNode := strings.NewReplacer(defaultURL, url, "bin/pharma-ingest", "bin/pharma-ingest --api-url "+url)
 	for i, s := range steps {
-		fmt.Fprintf(&script, "printf -- '"+strings.ReplaceAll(mark, "\n", `\n`)+"'\n%s\n", i, s.command)
+		fmt.Fprintf(&script, "printf -- '"+strings.ReplaceAll(mark, "\n", `\n`)+"'\n%s\n", i, toNode.Replace(s.command))
 	}
 	fmt.Fprintf(&script, "printf -- '"+strings.ReplaceAll(mark, "\n", `\n`)+"'\n", len(steps))
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	shell := exec.CommandContext(ctx, "bash", "-e", "-o", "pipefail")
 	shell.Stdin = strings.NewReader(script.String())
-	shell.Dir = t.TempDir()
-	shell.Env = append(os.Environ(), "PATH="+bin+string(os.PathListSeparator)+os.Getenv("PATH"), "STEMEDB_URL="+url, "TZ=UTC", "LC_ALL=C")
+	shell.Dir = dir
+	// Keyrings go below the home folder.
+	shell.Env = append(localcluster.CleanEnv(), "STEMEDB_URL="+url, "HOME="+dir, "XDG_CONFIG_HOME="+dir, "TMPDIR="+dir, "TZ=UTC", "LC_ALL=C")
 	raw, err := shell.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v:\n%s", err, raw)
@@ -141,36 +168,50 @@ func run(t *testing.T, steps []step, bin, url string) []string {
 	return outputs
 }
 
+// Each sequence of pages is typed in order against one new node with the default settings.
 func TestTutorials(t *testing.T) {
-	bin := filepath.Dir(clustertest.Binary(t, "stemectl"))
-	for _, path := range []string{tutorialPage, searchPage} {
-		t.Run(filepath.Base(path), func(t *testing.T) {
-			raw, err := os.ReadFile(path)
-			if err != nil {
-				t.Fatal(err)
-			}
-			steps := parse(string(raw))
-			if len(steps) == 0 {
-				t.Fatal("the page has no commands")
-			}
+	for name, pages := range map[string][]string{
+		"the README, then the tutorial": {readme, tutorialPage},
+		"the tutorial alone":            {tutorialPage},
+		"find":                          {findPage},
+		"import":                        {importPage},
+	} {
+		t.Run(name, func(t *testing.T) {
 			cluster, err := localcluster.Temporary(t.Context(), 1, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer cluster.Close()
-			outputs := run(t, steps, bin, cluster.URLs()[0])
-			if *update {
-				if err := os.WriteFile(path, []byte(render(string(raw), outputs)), 0o644); err != nil {
-					t.Fatal(err)
-				}
-				return
-			}
-			for i, s := range steps {
-				if diff := cmp.Diff(s.output, outputs[i]); diff != "" {
-					t.Errorf("%s:%d: %s prints something else (-page +run); go test ./tests/tutorials -update writes the page anew:\n%s", path, s.line, s.command, diff)
-				}
+			dir := checkout(t)
+			for _, path := range pages {
+				checkPage(t, path, dir, cluster.URLs()[0])
 			}
 		})
+	}
+}
+
+// checkPage runs the commands of a page and compares their outputs with the page's.
+func checkPage(t *testing.T, path, dir, url string) {
+	t.Helper()
+	raw, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	steps := parse(string(raw))
+	if len(steps) == 0 {
+		t.Fatalf("%s has no commands", path)
+	}
+	outputs := run(t, steps, dir, url)
+	if *update {
+		if err := os.WriteFile(path, []byte(render(string(raw), outputs)), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		return
+	}
+	for i, s := range steps {
+		if diff := cmp.Diff(s.output, outputs[i]); diff != "" {
+			t.Errorf("%s:%d: %s prints something else (-page +run); go test ./tests/tutorials -update writes the page anew:\n%s", path, s.line, s.command, diff)
+		}
 	}
 }
 
