@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/disk"
+	"github.com/stemedb/stemedb/node/jobs"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/node/recovery"
 	"github.com/stemedb/stemedb/sync/gossip"
@@ -69,7 +70,7 @@ type Config struct {
 	RestoreKeys backup.Keys
 
 	// Backups are those that the leader takes by itself.
-	Backups BackupSchedule
+	Backups jobs.BackupSchedule
 
 	// NonVoter makes the node a read replica for good: it holds all data and
 	// serves, but never votes, and forms no cluster.
@@ -226,7 +227,7 @@ func DefaultConfig() Config {
 		TruthInterval:     10 * time.Second,
 		MaxQueuedClaims:   16384,
 		BackupRate:        4 << 20,
-		Backups:           BackupSchedule{Interval: 24 * time.Hour, Keep: 7},
+		Backups:           jobs.BackupSchedule{Interval: 24 * time.Hour, Keep: 7},
 		CacheBytes:        128 << 20,
 		MemTableBytes:     64 << 20,
 		DiskTimeout:       5 * time.Second,
@@ -315,7 +316,7 @@ func (c *Config) Validate() error {
 	if c.SnapshotThreshold == 0 || c.MaxQueuedClaims <= 0 {
 		bad("snapshot threshold and the queue of claims must be positive")
 	}
-	if err := c.Backups.validate(); err != nil {
+	if err := c.Backups.Validate(); err != nil {
 		errs = append(errs, err)
 	}
 	return errors.Join(errs...)

@@ -82,7 +82,7 @@ func (n *Node) watchLeader() {
 				endTerm = cancel
 				begun.Go(func() {
 					n.beginTerm(ctx)
-					begun.Go(func() { n.scheduleBackups(ctx) })
+					begun.Go(func() { n.backups.Run(ctx) })
 					n.runAutopilot(ctx)
 				})
 			}

@@ -100,16 +100,6 @@ var (
 		"0 while this node's history or state is not that of the cluster, so that it answers nothing, else 1.", nil, nil)
 	descAside = prometheus.NewDesc("stemedb_data_aside_folders",
 		"Folders in the data directory with data that the node has set aside, for somebody to look at.", nil, nil)
-	descBackupInterval = prometheus.NewDesc("stemedb_backup_interval_seconds",
-		"How often the leader is to take a backup by itself; 0 if it is not to.", nil, nil)
-	descBackupSuccess = prometheus.NewDesc("stemedb_backup_last_success_timestamp_seconds",
-		"When, in unix seconds, a scheduled backup last held the state, or was last seen to still hold it, as this node knows from when it led; 0 if it knows of none.", nil, nil)
-	descBackupAge = prometheus.NewDesc("stemedb_backup_age_seconds",
-		"How long ago that was. Without it, no value.", nil, nil)
-	descBackupSize = prometheus.NewDesc("stemedb_backup_size_bytes",
-		"Size of that backup before encryption; 0 if this node knows of none.", nil, nil)
-	descBackupFailures = prometheus.NewDesc("stemedb_backup_failures_total",
-		"Scheduled backups of this node that failed since it started, the removal of old ones included.", nil, nil)
 	descDiskFree = prometheus.NewDesc("stemedb_disk_free_bytes",
 		"Bytes that the node's user may still write to the file system of the data directory.", nil, nil)
 	descDiskSize = prometheus.NewDesc("stemedb_disk_size_bytes",
@@ -130,10 +120,11 @@ var (
 func (n *Node) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{descAssertions, descPending, descNodes, descIsLeader, descApplied, descCommit, descTerm, descFormat,
 		descVoters, descVotersAlive, descDigestAgrees, descDiskFree, descDiskSize, descDiskLow, descDiskWritesRefused, descDiskMinFree, descDiskUnavailable, descDiskWaiting, descAside,
-		descBackupInterval, descBackupSuccess, descBackupAge, descBackupSize, descBackupFailures, descClockAhead, descClockFar, descPurgePending} {
+		descClockAhead, descClockFar, descPurgePending} {
 		ch <- d
 	}
 	n.logs.Describe(ch)
+	n.backups.Describe(ch)
 	describeIndex(ch)
 }
 
@@ -167,7 +158,7 @@ func (n *Node) Collect(ch chan<- prometheus.Metric) {
 	if folders, err := identity.Asides(n.cfg.DataDir); err == nil {
 		gauge(descAside, float64(len(folders)))
 	}
-	n.collectBackups(ch)
+	n.backups.Collect(ch)
 	n.collectClock(ch)
 	states := map[gossip.State]int{gossip.Alive: 0, gossip.Dead: 0, gossip.Left: 0}
 	seen := n.seen()

@@ -21,6 +21,7 @@ import (
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/node/jobs"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/node/recovery"
 	"github.com/stemedb/stemedb/sync/convergence"
@@ -99,7 +100,7 @@ type Node struct {
 	purging      purgeProgress
 	heardErasure atomic.Uint64 // the highest PurgeIndex that another member has told of
 
-	backups   backupState
+	backups   *jobs.Backups
 	backingUp atomic.Bool
 	stopping  atomic.Bool
 	stopOnce  sync.Once
@@ -229,6 +230,7 @@ func (n *Node) open() (err error) {
 	}
 	n.reads = &readIndexer{round: n.fetchReadIndex}
 	n.confirmer = n.newLeadershipCheck()
+	n.backups = &jobs.Backups{Schedule: cfg.Backups, Source: jobHost{n}, Poll: cfg.SyncInterval, Now: cfg.Now, Log: n.log}
 	n.batcher = newBatcher(cfg.MaxQueuedClaims, n.commitGroup)
 	if cfg.Registerer != nil {
 		if err := cfg.Registerer.Register(n); err != nil {
@@ -350,8 +352,8 @@ func (n *Node) run() {
 	n.loops.Go(n.keepHistory)
 	n.loops.Go(n.registerKey)
 	n.loops.Go(n.keepPublishingSignOuts)
-	n.loops.Go(n.keepTrust)
-	n.loops.Go(n.keepTruth)
+	n.loops.Go(func() { jobs.KeepTrust(n.ctx, jobHost{n}, n.cfg.TrustInterval, n.log) })
+	n.loops.Go(func() { jobs.KeepTruth(n.ctx, jobHost{n}, n.cfg.TruthInterval, n.log) })
 	n.transport.Serve(rpcHandler{n})
 	n.log.Info("started", "cluster_addr", n.address, "gossip_addr", n.gossip.Addr(), "cluster", n.ClusterID(),
 		"applied", n.fsm.AppliedIndex(), "last_log", n.raft.LastIndex())

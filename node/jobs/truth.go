@@ -1,12 +1,12 @@
-package node
+package jobs
 
 import (
 	"cmp"
+	"context"
 	"errors"
+	"log/slog"
 	"slices"
 	"time"
-
-	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
@@ -15,11 +15,6 @@ import (
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/truth"
 )
-
-// The leader learns the model of the truth lens in the background and writes it
-// to the log as one entry, as it does with the trust in agents. Each model stays
-// in the log for ever, for the sake of answers about the past, so that a new one
-// is worth its bytes only when much has changed.
 
 const (
 	// truthGrowth is by what part of the claims their number must have grown for a
@@ -50,7 +45,7 @@ type learner struct {
 // resting reports whether it is too soon to learn again.
 func (l *learner) resting(now time.Time) bool { return now.Sub(l.at) < truthRest*l.took }
 
-// writeLoad decides whether learning gives way to writes.
+// writeLoad determines whether learning gives way to writes.
 type writeLoad struct {
 	claims   uint64    // at the last look
 	released time.Time // when learning was last let through
@@ -65,28 +60,29 @@ func (w *writeLoad) postpones(claims uint64, busy bool, now time.Time) bool {
 	return false
 }
 
-// keepTruth is the loop behind that.
-func (n *Node) keepTruth() {
+// KeepTruth learns the model of the truth lens while the node leads, until ctx ends. Each model
+// stays in the log for answers about the past, so a new one is learnt only when much has changed.
+func KeepTruth(ctx context.Context, n Node, interval time.Duration, log *slog.Logger) {
 	var l learner
 	forget := func() { l = learner{} } // another leader may learn meanwhile
 	load, gauge := writeLoad{released: time.Now()}, pace.NewGauge()
-	n.whileLeading(n.cfg.TruthInterval, forget, func() {
-		if _, _, claims := n.fsm.Current(); load.postpones(claims, gauge.Busy(), time.Now()) {
+	whileLeading(ctx, n, interval, forget, func() {
+		if load.postpones(n.Claims(), gauge.Busy(), time.Now()) {
 			return
 		}
-		if err := n.refreshTruth(&l); err != nil && n.ctx.Err() == nil && !passes(err) {
-			n.log.Warn("the model of the truth lens was not learnt anew", "error", err)
+		if err := l.refresh(ctx, n, log); err != nil && ctx.Err() == nil && !transient(err) {
+			log.Warn("the model of the truth lens was not learnt anew", "error", err)
 		}
 	})
 }
 
-// refreshTruth learns a new model if it is due, and writes it if it says
+// refresh learns a new model if it is due, and writes it if it says
 // something new.
-func (n *Node) refreshTruth(l *learner) error {
+func (l *learner) refresh(ctx context.Context, n Node, log *slog.Logger) error {
 	if l.resting(time.Now()) {
 		return nil
 	}
-	learnt, err := n.learnTruth(l)
+	learnt, err := l.learn(ctx, n)
 	if err != nil || learnt == nil {
 		return err
 	}
@@ -96,20 +92,20 @@ func (n *Node) refreshTruth(l *learner) error {
 		*l = *learnt
 		return nil
 	}
-	size, err := n.writeComputed(assertion.KindTruth, model.Index, model.Encode)
+	size, err := writeComputed(ctx, n, assertion.KindTruth, model.Index, model.Encode)
 	if err != nil {
 		return err
 	}
 	*l = *learnt // only now: what was not written is learnt again
-	n.log.Info("learnt the model of the truth lens", "hash", model.Hash(), "claims", model.Claims, "questions", model.Questions,
+	log.Info("learnt the model of the truth lens", "hash", model.Hash(), "claims", model.Claims, "questions", model.Questions,
 		"bytes", size, "took", learnt.took.Round(time.Millisecond).String())
 	return nil
 }
 
-// learnTruth learns from the state of now; nil if no model is due.
-func (n *Node) learnTruth(l *learner) (*learner, error) {
+// learn learns from the current state. It returns nil if no model is due.
+func (l *learner) learn(ctx context.Context, n Node) (*learner, error) {
 	began := time.Now()
-	view, err := n.fsm.View()
+	view, err := n.View()
 	if err != nil {
 		return nil, err
 	}
@@ -119,10 +115,10 @@ func (n *Node) learnTruth(l *learner) (*learner, error) {
 	}
 	var pacer pace.Pacer
 	model, err := learnFrom(view, func() error {
-		if n.raft.State() != raft.Leader { // the view would hold up a snapshot from the next leader
+		if !n.Leads() { // the view would hold up a snapshot from the next leader
 			return cluster.ErrNoLeader
 		}
-		return pacer.Step(n.ctx)
+		return pacer.Step(ctx)
 	})
 	if err != nil {
 		return nil, err

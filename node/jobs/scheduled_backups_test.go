@@ -1,16 +1,59 @@
-package node
+package jobs
 
 import (
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"testing"
 	"time"
 
+	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/backup"
 )
+
+// idleSource is a BackupSource whose state never changes.
+type idleSource struct{ db *index.DB }
+
+func (idleSource) ClusterID() string { return "cluster" }
+
+func (idleSource) PurgeIndexes() (due, purged uint64, err error) { return 0, 0, nil }
+
+func (s idleSource) Read(context.Context, cluster.Consistency) (*index.View, error) {
+	return s.db.View()
+}
+
+func (s idleSource) StoreBackup(ctx context.Context, store backup.Store) (string, *backup.Metadata, error) {
+	view, err := s.db.View()
+	if err != nil {
+		return "", nil, err
+	}
+	defer view.Close()
+	head := backup.Metadata{Kind: backup.Full, ClusterID: s.ClusterID(), Index: 1, Term: 1, Digest: view.Digest(), Timestamp: time.Now().UTC().Truncate(time.Second)}
+	place, err := store.Create(ctx, head.Timestamp)
+	if err != nil {
+		return "", nil, err
+	}
+	m, err := backup.Write(ctx, place, head, func(w io.Writer) error {
+		_, err := io.WriteString(w, "state")
+		return err
+	}, backup.Options{})
+	return place.Path(), m, errors.Join(err, place.Close())
+}
+
+func hourlyBackups(t *testing.T, store backup.Store) *Backups {
+	t.Helper()
+	log := slog.New(slog.DiscardHandler)
+	db, err := index.Open(t.TempDir(), index.Options{Logger: log, CacheBytes: 1 << 20, MemTableBytes: 1 << 20})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = db.Close() })
+	return &Backups{Schedule: BackupSchedule{Store: store, Interval: time.Hour, Keep: 5}, Source: idleSource{db}, Poll: time.Second, Now: time.Now, Log: log}
+}
 
 // listing counts how often a store is listed.
 type listing struct {
@@ -27,11 +70,9 @@ func (c *listing) Names(ctx context.Context) ([]string, error) {
 // does not keep the next one away; and each run reads the store once.
 func TestABackupOfTheFutureIsNotTheLastSuccess(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, 1, nil)
-	defer c.stop()
-	n, dir := c.nodes[0], t.TempDir()
+	dir := t.TempDir()
 	store := &listing{Store: backup.Folder(dir)}
-	plan := BackupSchedule{Store: store, Interval: time.Hour, Keep: 5}
+	b := hourlyBackups(t, store)
 	held := func() []backup.Found {
 		all, err := backup.List(t.Context(), backup.Folder(dir))
 		if err != nil {
@@ -42,7 +83,7 @@ func TestABackupOfTheFutureIsNotTheLastSuccess(t *testing.T) {
 	run := func(want int) {
 		t.Helper()
 		before := store.lists
-		if err := n.backupIfDue(t.Context(), plan); err != nil {
+		if err := b.backupIfDue(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		if got := len(held()); got != want || store.lists != before+1 {
@@ -61,16 +102,16 @@ func TestABackupOfTheFutureIsNotTheLastSuccess(t *testing.T) {
 	if err := errors.Join(err, sink.Close()); err != nil {
 		t.Fatal(err)
 	}
-	n.backups = backupState{} // as on a node that has just come to lead
+	b.state = backupState{} // as on a node that has just come to lead
 	run(3)
-	if success, _, _ := n.backups.get(); success.After(time.Now()) {
+	if success, _, _ := b.state.get(); success.After(time.Now()) {
 		t.Errorf("the last success is at %v", success)
 	}
 	// This node's own clock was ahead, and is set right.
-	n.backups.success = time.Now().AddDate(1, 0, 0)
-	n.backups.set(time.Now(), time.Time{}, 0)
-	if n.untilBackup(plan.Interval) != 0 {
-		t.Errorf("the next backup is due in %v", n.untilBackup(plan.Interval))
+	b.state.success = time.Now().AddDate(1, 0, 0)
+	b.state.set(time.Now(), time.Time{}, 0)
+	if b.untilBackup() != 0 {
+		t.Errorf("the next backup is due in %v", b.untilBackup())
 	}
 }
 
@@ -78,13 +119,11 @@ func TestABackupOfTheFutureIsNotTheLastSuccess(t *testing.T) {
 // because the state is the same, nor because it is young.
 func TestAnIncompleteBackupIsReplaced(t *testing.T) {
 	t.Parallel()
-	c := startCluster(t, 1, nil)
-	defer c.stop()
-	n, dir := c.nodes[0], t.TempDir()
-	plan := BackupSchedule{Store: backup.Folder(dir), Interval: time.Hour, Keep: 5}
+	dir := t.TempDir()
+	b := hourlyBackups(t, backup.Folder(dir))
 	run := func(want int) (newest backup.Found) {
 		t.Helper()
-		if err := n.backupIfDue(t.Context(), plan); err != nil {
+		if err := b.backupIfDue(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		all, err := backup.List(t.Context(), backup.Folder(dir))
@@ -106,7 +145,7 @@ func TestAnIncompleteBackupIsReplaced(t *testing.T) {
 			t.Fatal(err)
 		}
 		if want == 2 {
-			n.backups = backupState{} // as on a node that has just come to lead
+			b.state = backupState{} // as on a node that has just come to lead
 		}
 	}
 }

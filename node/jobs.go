@@ -1,0 +1,47 @@
+package node
+
+import (
+	"context"
+	"errors"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/backup"
+)
+
+// jobHost is the node as package jobs sees it. It implements jobs.Node and jobs.BackupSource.
+type jobHost struct{ *Node }
+
+func (h jobHost) Leads() bool { return h.leads() && !h.stopping.Load() }
+
+func (h jobHost) HasSpace() bool { return h.refusesForSpace() == nil }
+
+func (h jobHost) View() (*index.View, error) { return h.fsm.View() }
+
+func (h jobHost) PurgeIndexes() (due, purged uint64, err error) { return h.fsm.PurgeIndexes() }
+
+func (h jobHost) Claims() uint64 {
+	_, _, count := h.fsm.Current()
+	return count
+}
+
+func (h jobHost) WriteComputed(ctx context.Context, result *assertion.Computed) error {
+	_, err := h.Write(ctx, cluster.Caller{}, result)
+	return err
+}
+
+func (h jobHost) StoreBackup(ctx context.Context, store backup.Store) (path string, m *backup.Metadata, err error) {
+	b, err := h.Backup(ctx, BackupRequest{Kind: backup.Full})
+	if err != nil {
+		return "", nil, err
+	}
+	defer func() { err = errors.Join(err, b.Close()) }()
+	place, err := store.Create(ctx, b.Head.Timestamp)
+	if err != nil {
+		return "", nil, err
+	}
+	defer func() { err = errors.Join(err, place.Close()) }()
+	m, err = b.WriteTo(ctx, place)
+	return place.Path(), m, err
+}

@@ -1,0 +1,26 @@
+// Package jobs holds the work that the leader does in the background. None of it takes part in
+// consensus, and no write or read waits for it.
+//
+// # What it owns
+//
+//   - Trust in agents (trust.go), which is computed again when gold labels, endorsements or
+//     seeds have changed.
+//   - The model of the truth lens (truth.go), which is learnt again when enough has been claimed
+//     or labelled.
+//   - Scheduled backups (scheduled_backups.go): when one is due, which old ones are removed, and
+//     the metrics stemedb_backup_….
+//
+// Package node starts the jobs, and implements the interfaces Node and BackupSource for them.
+//
+// # Invariants
+//
+//   - Trust and the model are each written to the log as one entry. Every node therefore reads
+//     the same result, and an answer can name it.
+//   - A job resumes from what the log or the backup store holds, so a change of leader neither
+//     delays a backup nor repeats one.
+//   - A new backup follows an erasure at once.
+//
+// # What it must never do
+//
+// Import package node or raft, or stop the node. A job that fails logs the error and tries again.
+package jobs
