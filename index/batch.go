@@ -26,17 +26,16 @@ type Batch struct {
 	// observed is how many bytes of recall the filter and the cache have seen.
 	observed int
 	// sources are those of the batch's new claims, whose keys are in blind.
-	sources  map[assertion.Hash]struct{}
-	buckets  map[string]*bucket       // touched buckets by key; written at Commit
-	disputes map[string]*dispute      // touched questions by key; written at Commit
-	sums     map[sumsName]*sums       // touched values; written at Commit
-	topics   map[string]*topic        // touched questions by name; written at Commit
-	agents   map[string]*agentRecord  // agents on questions by key; written at Commit
-	awaited  map[assertion.Hash][]seq // new claims that are derived from ones that are not there
-	thinned  map[string]*topic        // questions that lost claims to an erasure
-	turns    []turn                   // changes of the term
-	head     *head                    // as if the batch were committed now; the views' from then on
-	closed   bool
+	sources map[assertion.Hash]struct{}
+	legacy  legacyWriter
+	sums    map[sumsName]*sums       // touched values; written at Commit
+	topics  map[string]*topic        // touched questions by name; written at Commit
+	agents  map[string]*agentRecord  // agents on questions by key; written at Commit
+	awaited map[assertion.Hash][]seq // new claims that are derived from ones that are not there
+	thinned map[string]*topic        // questions that lost claims to an erasure
+	turns   []turn                   // changes of the term
+	head    *head                    // as if the batch were committed now; the views' from then on
+	closed  bool
 }
 
 // writer is what batches hand on to each other.
@@ -48,7 +47,7 @@ type writer struct {
 	// described are the descriptions of predicates.
 	described   map[string]*description
 	undescribed *measure.Reader
-	// supported says that what stands behind the values is counted of every claim.
+	// supported says that spaceSupport counts every claim. Only legacyBatch needs to know.
 	supported bool
 	// owes says that there may be derived claims that have yet to be looked at.
 	owes bool
@@ -68,12 +67,14 @@ func (d *DB) NewBatch() (*Batch, error) {
 		return nil, errors.New("begin a batch: another one is open, and the index has one writer")
 	}
 	next, questions := *d.writer.head, d.writer.questions
-	return &Batch{
+	b := &Batch{
 		db: d, recall: d.db.NewIndexedBatch(), blind: d.db.NewBatch(),
-		sources: map[assertion.Hash]struct{}{}, buckets: map[string]*bucket{}, disputes: map[string]*dispute{},
-		sums: make(map[sumsName]*sums, questions), topics: make(map[string]*topic, questions), agents: make(map[string]*agentRecord, questions),
+		sources: map[assertion.Hash]struct{}{},
+		sums:    make(map[sumsName]*sums, questions), topics: make(map[string]*topic, questions), agents: make(map[string]*agentRecord, questions),
 		awaited: map[assertion.Hash][]seq{}, head: &next,
-	}, nil
+	}
+	b.legacy = newLegacyWriter(b)
+	return b, nil
 }
 
 // Close releases a batch, committed or not. Closing it again does nothing.
@@ -109,10 +110,8 @@ func (b *Batch) RaiseFormat(format uint16) error {
 	if format <= b.head.format {
 		return nil
 	}
-	if b.former() && format >= supportFormat {
-		if err := b.dropFormer(); err != nil {
-			return err
-		}
+	if err := b.legacy.raiseFormat(format); err != nil {
+		return err
 	}
 	b.head.format = format
 	return b.blind.Set(keyFormat, binary.BigEndian.AppendUint16(nil, format), nil)
@@ -140,24 +139,14 @@ func (b *Batch) Count() uint64 { return b.head.count }
 // Commit makes the batch visible at once. It does not wait for the disk. The
 // batch then only remains to be closed.
 func (b *Batch) Commit() error {
-	for k, bucket := range b.buckets {
-		if err := b.writeBucket([]byte(k), bucket); err != nil {
-			return err
-		}
-	}
 	if err := b.pay(); err != nil {
 		return err
 	}
-	if err := errors.Join(b.writeDisputes(), b.writeSupport(), b.writeAgents(), b.dropEmptyTopics()); err != nil {
+	if err := errors.Join(b.legacy.commit(), b.writeSupport(), b.writeAgents(), b.dropEmptyTopics()); err != nil {
 		return err
 	}
 	if err := b.writeTurns(); err != nil {
 		return err
-	}
-	if b.db.writer.supported && b.former() {
-		if err := b.blind.Set(keySupport, b.head.supportNote(), nil); err != nil {
-			return err
-		}
 	}
 	if err := b.head.write(b.blind); err != nil {
 		return err
@@ -355,7 +344,7 @@ func (b *Batch) create(s *storedClaim) error {
 		return nil
 	}
 	for i := range c.Signatures {
-		if err := b.addVoice(s, c.Signatures[i].AgentID); err != nil {
+		if err := b.legacy.addVoice(s, c.Signatures[i].AgentID); err != nil {
 			return err
 		}
 	}
@@ -433,7 +422,7 @@ func (b *Batch) cosign(at seq, a *assertion.Assertion, c assertion.Commit, admis
 			return 0, err
 		}
 		if s.claim.Visible() {
-			if err := errors.Join(b.addVoice(s, signature.AgentID), b.join(s, signature.AgentID)); err != nil {
+			if err := errors.Join(b.legacy.addVoice(s, signature.AgentID), b.join(s, signature.AgentID)); err != nil {
 				return 0, err
 			}
 		}
@@ -477,9 +466,9 @@ func (b *Batch) change(s *storedClaim, edit func()) error {
 		var err error
 		switch now := s.claim.Visible(); {
 		case was && !now:
-			err = b.removeVoice(s, agent)
+			err = b.legacy.removeVoice(s, agent)
 		case !was && now:
-			err = b.addVoice(s, agent)
+			err = b.legacy.addVoice(s, agent)
 		}
 		if err != nil {
 			return err

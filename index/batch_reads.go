@@ -2,6 +2,7 @@ package index
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -120,4 +121,18 @@ func (d *DB) observe(writes batchrepr.Reader) error {
 			d.used.add(k)
 		}
 	}
+}
+
+// first returns the first order after a prefix.
+func (b *Batch) first(prefix []byte) (o order, found bool, err error) {
+	it, err := b.recall.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
+	if err != nil {
+		return o, false, b.db.explain(err)
+	}
+	if it.First() {
+		if k := it.Key(); len(k) >= len(prefix)+orderLen {
+			o, found = order(k[len(prefix):len(prefix)+orderLen]), true
+		}
+	}
+	return o, found, b.db.explain(errors.Join(it.Error(), it.Close()))
 }

@@ -75,7 +75,7 @@ func stocked(t *testing.T, n int) *DB {
 	return db
 }
 
-// raiseFormat ends the keeping of what only former versions read.
+// raiseFormat ends the keeping of what only earlier versions read.
 func raiseFormat(t testing.TB, db *DB) {
 	t.Helper()
 	b, err := db.NewBatch()

@@ -123,9 +123,10 @@ func Open(dir string, o Options) (*DB, error) {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
 	d.writer.support = newSupportCache(supportBytes, d.writer.head.applied.Index)
-	if err := errors.Join(d.readUsedKinds(), d.readDescribed(), d.readErased(), d.silence(), d.resum()); err != nil {
+	if err := errors.Join(d.readUsedKinds(), d.readDescribed(), d.readErased(), d.adoptLegacy()); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
+	d.writer.owes = true // the last process may have left derived claims to look at
 	d.head.Store(d.writer.head)
 	return d, nil
 }
@@ -162,16 +163,16 @@ func (d *DB) pebbleOptions() *pebble.Options {
 func (d *DB) checkLayout() error {
 	raw, closer, err := d.db.Get(keyLayout)
 	if errors.Is(err, pebble.ErrNotFound) {
-		return d.db.Set(keyLayout, []byte{formerLayout}, pebble.NoSync)
+		return d.db.Set(keyLayout, []byte{legacyLayout}, pebble.NoSync)
 	}
 	if err != nil {
 		return d.explain(err)
 	}
 	defer closer.Close()
-	if len(raw) == 1 && raw[0] >= oldestLayout && raw[0] < formerLayout {
-		return d.db.Set(keyLayout, []byte{formerLayout}, pebble.NoSync)
+	if len(raw) == 1 && raw[0] >= oldestLayout && raw[0] < legacyLayout {
+		return d.db.Set(keyLayout, []byte{legacyLayout}, pebble.NoSync)
 	}
-	if len(raw) != 1 || raw[0] < formerLayout || raw[0] > layoutVersion {
+	if len(raw) != 1 || raw[0] < legacyLayout || raw[0] > layoutVersion {
 		return fmt.Errorf("the index has layout %x, this version of stemedb reads up to %d: start the version that wrote it, or a newer one", raw, layoutVersion)
 	}
 	return nil

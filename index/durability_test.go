@@ -300,7 +300,7 @@ func TestOlderLayoutsAreReadAndReplaced(t *testing.T) {
 			t.Fatal(err)
 		}
 		fill(t, db, 0, 150, 50, again)
-		if layout != formerLayout {
+		if layout != legacyLayout {
 			downgrade(t, db, layout)
 			if err := errors.Join(db.Flush(), db.Close()); err != nil {
 				t.Fatal(err)
@@ -331,16 +331,16 @@ func TestOlderLayoutsAreReadAndReplaced(t *testing.T) {
 			}
 			all = append(all, tally)
 		}
-		if raw, err := db.get(v.snapshot, keyLayout); err != nil || len(raw) != 1 || raw[0] != formerLayout {
-			t.Errorf("the layout is %x (%v), want %d", raw, err, formerLayout)
+		if raw, err := db.get(v.snapshot, keyLayout); err != nil || len(raw) != 1 || raw[0] != legacyLayout {
+			t.Errorf("the layout is %x (%v), want %d", raw, err, legacyLayout)
 		}
 		if err := errors.Join(v.Close(), db.Close()); err != nil {
 			t.Fatal(err)
 		}
 		return all
 	}
-	want := tallies(formerLayout)
-	for layout := byte(oldestLayout); layout < formerLayout; layout++ {
+	want := tallies(legacyLayout)
+	for layout := byte(oldestLayout); layout < legacyLayout; layout++ {
 		for i, got := range tallies(layout) {
 			if diff := tallyDiff(got, want[i]); diff != "" {
 				t.Errorf("from layout %d, subject-%d: %s", layout, i, diff)

@@ -50,7 +50,7 @@ func (x *erasable) open() {
 	x.must(err)
 }
 
-// apply commits one batch. The format is raised by the first erasure, so that the former
+// apply commits one batch. The format is raised by the first erasure, so that the legacy
 // spaces have held the content too.
 func (x *erasable) apply(operations ...operation) {
 	b, err := x.db.NewBatch()

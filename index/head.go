@@ -47,11 +47,6 @@ type head struct {
 // write puts the head into a batch. The cluster's name and command format
 // are not in it: they hardly ever change.
 func (h *head) write(b *pebble.Batch) error {
-	if h.silent {
-		if err := b.Set(keySilent, h.silentNote(), nil); err != nil {
-			return err
-		}
-	}
 	return errors.Join(
 		b.Set(keyApplied, encodeApplied(h.applied), nil),
 		b.Set(keyCount, binary.BigEndian.AppendUint64(nil, h.count), nil),

@@ -21,7 +21,7 @@ const (
 	spaceAll       = 'g' // ^time ^sequence
 	spaceChild     = 'k' // parent's hash, sequence of the child
 	spaceDerived   = 'j' // hash in derived_from, sequence of the claim that names it
-	spaceCurrent   = 'w' // question, source, agent → what the voice's current claim says (voices.go)
+	spaceCurrent   = 'w' // question, source, agent → what the voice's current claim says (legacy_voices.go)
 	spaceVoice     = 'v' // question, source, agent, ^time ^sequence: the voice's visible claims; the current one may be missing
 	spaceMember    = 'm' // question, value, tier, ^time ^sequence, agent, source → contribution
 	spaceBucket    = 'b' // question, value → bucket
@@ -53,13 +53,13 @@ var (
 )
 
 // layoutVersion is the version of this keyspace and of the values in it. An index has
-// formerLayout until the cluster's command format is raised to supportFormat, since a
+// legacyLayout until the cluster's command format is raised to supportFormat, since a
 // node may go back to a version that reads no other (legacy.go). In layouts 1 and 2, from
 // before the first release, no current claim is missing in spaceVoice; layout 1 holds the
 // order alone in spaceCurrent. Both are read, and what is written to them is of layout 3.
 const (
 	layoutVersion = 4
-	formerLayout  = 3
+	legacyLayout  = 3
 	oldestLayout  = 1
 )
 

@@ -52,7 +52,7 @@ func contestedKey(filed uint16, q []byte) []byte {
 }
 
 // noteDispute counts one touched bucket of a question.
-func (b *Batch) noteDispute(q []byte, bucket *bucket) error {
+func (b *legacyBatch) noteDispute(q []byte, bucket *bucket) error {
 	d := b.disputes[string(q)]
 	if d == nil {
 		raw, err := b.db.get(b.db.db, key(spaceDispute, q))
@@ -80,14 +80,14 @@ func (b *Batch) noteDispute(q []byte, bucket *bucket) error {
 }
 
 // writeDisputes files the questions whose support the batch has changed.
-func (b *Batch) writeDisputes() error {
+func (b *legacyBatch) writeDisputes() error {
 	for q, d := range b.disputes {
 		was := *d
 		d.values = uint64(int64(d.values) + d.added)
 		if d.values < 2 || d.values != was.values && was.values < 2 || d.changes*recountPart >= d.values {
 			d.changes, d.filed = 0, 0
 			if d.values >= 2 {
-				score, err := b.formerConflict([]byte(q), d.touched)
+				score, err := b.conflictScore([]byte(q), d.touched)
 				if err != nil {
 					return err
 				}
@@ -122,8 +122,8 @@ func (b *Batch) writeDisputes() error {
 	return nil
 }
 
-// formerConflict is the conflict score of a question as the batch leaves it.
-func (b *Batch) formerConflict(q []byte, touched []*bucket) (score float64, err error) {
+// conflictScore is the conflict score of a question as the batch leaves it.
+func (b *legacyBatch) conflictScore(q []byte, touched []*bucket) (score float64, err error) {
 	at := b.head.applied.CommittedAt
 	values, err := b.db.values(b.db.db, q)
 	if err != nil {

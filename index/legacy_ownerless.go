@@ -27,9 +27,6 @@ const silenceBatch = 1000
 
 // silence takes the voices of keys that nobody owns out of the aggregates.
 func (d *DB) silence() error {
-	if d.writer.head.format >= supportFormat {
-		return nil
-	}
 	found, err := d.ownerless()
 	if err != nil || len(found) == 0 {
 		return err
@@ -83,7 +80,7 @@ func (d *DB) silenceAgent(agent assertion.AgentID) (claims int, err error) {
 			return claims, err
 		}
 		for n := 0; more && n < silenceBatch && err == nil; n++ {
-			err = b.silence(it.Key(), agent)
+			err = b.legacy.(*legacyBatch).silence(it.Key(), agent)
 			more = it.Prev()
 			claims++
 		}
@@ -99,7 +96,7 @@ func (d *DB) silenceAgent(agent assertion.AgentID) (claims int, err error) {
 
 // silence takes a voice out of the aggregates, given the key by which one of its
 // claims is found.
-func (b *Batch) silence(claim []byte, agent assertion.AgentID) error {
+func (b *legacyBatch) silence(claim []byte, agent assertion.AgentID) error {
 	o, err := orderAtEnd(claim)
 	if err != nil {
 		return b.db.explain(err)

@@ -84,7 +84,7 @@ func TestVoicesOfNobodyAreTakenOutOnce(t *testing.T) {
 			a := one(i)
 			s, err := batch.find(a.ContentHash())
 			if err == nil {
-				err = batch.hear(s, s.claim.Signatures[0].AgentID)
+				err = batch.legacy.(*legacyBatch).hear(s, s.claim.Signatures[0].AgentID)
 			}
 			if err != nil {
 				t.Fatal(err)

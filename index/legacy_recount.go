@@ -10,28 +10,28 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// resumBatch is how many claims are counted in one batch.
-const resumBatch = 1000
+// recountBatch is how many claims are counted in one batch.
+const recountBatch = 1000
 
 // supportNote is what keySupport has while the support of values (support.go) is that
 // of all claims: the entry that was applied last. A version that does not keep it
 // leaves another one behind. From supportFormat on there is no such version.
 func (h *head) supportNote() []byte { return binary.BigEndian.AppendUint64(nil, h.applied.Index) }
 
-// resum counts every claim anew if a version that keeps no support has written to the
+// recount counts every claim anew if a version that keeps no support has written to the
 // index.
-func (d *DB) resum() error {
-	d.writer.owes = true
+func (d *DB) recount() error {
 	noted, err := d.get(d.db, keySupport)
 	if err != nil && !errors.Is(err, pebble.ErrNotFound) {
 		return err
 	}
 	h := d.writer.head
-	if bytes.Equal(noted, h.supportNote()) || h.format >= supportFormat || h.applied.Index == 0 {
+	if bytes.Equal(noted, h.supportNote()) || h.applied.Index == 0 {
 		d.writer.supported = true
 		return nil
 	}
 	began := time.Now()
+	d.writer.owes = true
 	d.options.Logger.Info("an earlier version wrote to the index: what stands behind the values is counted anew, once", "claims", h.count)
 	if err := d.db.DeleteRange([]byte{spaceSupport}, []byte{spaceSupport + 1}, pebble.NoSync); err != nil {
 		return d.explain(err)
@@ -41,7 +41,7 @@ func (d *DB) resum() error {
 		return d.explain(err)
 	}
 	for more := it.First(); more && err == nil; {
-		more, err = d.resumSome(it)
+		more, err = d.recountSome(it)
 	}
 	if err := d.explain(errors.Join(err, it.Error(), it.Close())); err != nil {
 		return fmt.Errorf("count the claims anew: %w", err)
@@ -51,15 +51,15 @@ func (d *DB) resum() error {
 	return d.explain(d.db.Set(keySupport, d.writer.head.supportNote(), pebble.NoSync))
 }
 
-// resumSome counts the next claims of an iterator, and reports whether there are more.
-func (d *DB) resumSome(it *pebble.Iterator) (more bool, err error) {
+// recountSome counts the next claims of an iterator, and reports whether there are more.
+func (d *DB) recountSome(it *pebble.Iterator) (more bool, err error) {
 	b, err := d.NewBatch()
 	if err != nil {
 		return false, err
 	}
 	defer func() { err = errors.Join(err, b.Close()) }()
 	more = true
-	for n := 0; more && n < resumBatch; n++ {
+	for n := 0; more && n < recountBatch; n++ {
 		s, err := decodeStored(seq(it.Key()[1:]), it.Value())
 		if err == nil {
 			err = b.noteDerived(s)

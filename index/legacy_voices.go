@@ -70,8 +70,8 @@ func decodeCurrent(b []byte, load func(seq) (*storedClaim, error)) (c current, e
 
 // addVoice lets a visible claim speak for one of its signers, unless nobody owns
 // the signer's key.
-func (b *Batch) addVoice(s *storedClaim, agent assertion.AgentID) error {
-	if !b.former() || agent.Ownerless() {
+func (b *legacyBatch) addVoice(s *storedClaim, agent assertion.AgentID) error {
+	if agent.Ownerless() {
 		return nil
 	}
 	return b.hear(s, agent)
@@ -79,7 +79,7 @@ func (b *Batch) addVoice(s *storedClaim, agent assertion.AgentID) error {
 
 // hear lets a claim speak for a signer: it becomes the voice's current claim if it
 // is the newest.
-func (b *Batch) hear(s *storedClaim, agent assertion.AgentID) error {
+func (b *legacyBatch) hear(s *storedClaim, agent assertion.AgentID) error {
 	o, v := s.order(), voiceOf(&s.claim, agent)
 	was, found, err := b.current(&v)
 	if err != nil {
@@ -101,10 +101,7 @@ func (b *Batch) hear(s *storedClaim, agent assertion.AgentID) error {
 
 // removeVoice silences a claim for one of its signers. If it was the voice's
 // current claim, the newest of the others takes its place.
-func (b *Batch) removeVoice(s *storedClaim, agent assertion.AgentID) error {
-	if !b.former() {
-		return nil
-	}
+func (b *legacyBatch) removeVoice(s *storedClaim, agent assertion.AgentID) error {
 	o, v := s.order(), voiceOf(&s.claim, agent)
 	if err := b.recall.Delete(v.key(spaceVoice, o[:]...), nil); err != nil {
 		return err
@@ -134,7 +131,7 @@ func (b *Batch) removeVoice(s *storedClaim, agent assertion.AgentID) error {
 }
 
 // speak makes a claim the voice's current one.
-func (b *Batch) speak(v *voice, s *storedClaim) error {
+func (b *legacyBatch) speak(v *voice, s *storedClaim) error {
 	now := currentOf(s)
 	if err := b.recall.Set(v.key(spaceCurrent), now.encode(), nil); err != nil {
 		return err
@@ -142,7 +139,7 @@ func (b *Batch) speak(v *voice, s *storedClaim) error {
 	return b.joinBucket(v, &now, &s.claim.Object)
 }
 
-func (b *Batch) current(v *voice) (c current, found bool, err error) {
+func (b *legacyBatch) current(v *voice) (c current, found bool, err error) {
 	raw, err := b.seek(v.key(spaceCurrent))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return c, false, nil
@@ -151,20 +148,6 @@ func (b *Batch) current(v *voice) (c current, found bool, err error) {
 		c, err = decodeCurrent(raw, b.load)
 	}
 	return c, true, b.db.explain(err)
-}
-
-// first returns the first order after a prefix.
-func (b *Batch) first(prefix []byte) (o order, found bool, err error) {
-	it, err := b.recall.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
-	if err != nil {
-		return o, false, b.db.explain(err)
-	}
-	if it.First() {
-		if k := it.Key(); len(k) >= len(prefix)+orderLen {
-			o, found = order(k[len(prefix):len(prefix)+orderLen]), true
-		}
-	}
-	return o, found, b.db.explain(errors.Join(it.Error(), it.Close()))
 }
 
 // memberPrefix is the key of a bucket's members of one tier, newest first.
@@ -178,7 +161,7 @@ func memberKey(v *voice, c *current) []byte {
 
 // bucket returns the support of a value of a question; a new one if there is none
 // and fresh, its object, is given.
-func (b *Batch) bucket(question []byte, value assertion.Hash, fresh *assertion.ObjectValue) (*bucket, error) {
+func (b *legacyBatch) bucket(question []byte, value assertion.Hash, fresh *assertion.ObjectValue) (*bucket, error) {
 	k := key(spaceBucket, question, value[:])
 	if known := b.buckets[string(k)]; known != nil {
 		return known, nil
@@ -206,7 +189,7 @@ func (b *Batch) bucket(question []byte, value assertion.Hash, fresh *assertion.O
 
 // writeBucket stores a touched bucket, or removes it together with its value
 // when its last voice is gone.
-func (b *Batch) writeBucket(k []byte, bucket *bucket) error {
+func (b *legacyBatch) writeBucket(k []byte, bucket *bucket) error {
 	if err := b.noteDispute(k[1:len(k)-len(assertion.Hash{})], bucket); err != nil {
 		return err
 	}
@@ -220,7 +203,7 @@ func (b *Batch) writeBucket(k []byte, bucket *bucket) error {
 	return b.blind.Delete(k, nil)
 }
 
-func (b *Batch) joinBucket(v *voice, c *current, object *assertion.ObjectValue) error {
+func (b *legacyBatch) joinBucket(v *voice, c *current, object *assertion.ObjectValue) error {
 	bucket, err := b.bucket(v.question, c.value, object)
 	if err != nil {
 		return err
@@ -234,7 +217,7 @@ func (b *Batch) joinBucket(v *voice, c *current, object *assertion.ObjectValue) 
 	return b.recall.Set(memberKey(v, c), c.part.append(nil), nil)
 }
 
-func (b *Batch) leaveBucket(v *voice, c *current) error {
+func (b *legacyBatch) leaveBucket(v *voice, c *current) error {
 	bucket, err := b.bucket(v.question, c.value, nil)
 	if err != nil {
 		return err

@@ -196,7 +196,7 @@ func (h *history) hearEverybody(t *rapid.T) {
 		}
 		s, err := batch.find(c.Hash)
 		if err == nil {
-			err = batch.hear(s, assertion.AgentID{})
+			err = batch.legacy.(*legacyBatch).hear(s, assertion.AgentID{})
 		}
 		if err != nil {
 			t.Fatal(err)
