@@ -98,21 +98,20 @@ func (l logForRaft) DeleteRange(minimum, maximum uint64) error {
 // dropReplacedLog empties a log that does not lead to the newest snapshot. Raft does that when it
 // installs a snapshot, but the process may have been killed before it got that far.
 func (n *Node) dropReplacedLog() error {
-	taken, err := n.fsm.SnapshotStore().List()
-	if err != nil || len(taken) == 0 {
+	snapshot, term, err := n.newestSnapshot()
+	if err != nil || snapshot == 0 {
 		return err
 	}
 	first, last, err := n.logs.Bounds()
 	if err != nil || last == 0 {
 		return err
 	}
-	snapshot := taken[0]
 	var entry raft.Log
-	differs := n.logs.GetLog(snapshot.Index, &entry) == nil && entry.Term != snapshot.Term
-	if last >= snapshot.Index && !differs {
+	differs := n.logs.GetLog(snapshot, &entry) == nil && entry.Term != term
+	if last >= snapshot && !differs {
 		return nil
 	}
-	n.log.Info("removing a raft log that a snapshot has replaced", "first", first, "last", last, "snapshot", snapshot.Index)
+	n.log.Info("removing a raft log that a snapshot has replaced", "first", first, "last", last, "snapshot", snapshot)
 	return n.logs.DeleteRange(first, last)
 }
 
@@ -136,7 +135,7 @@ func (l logForRaft) kept(err error) error {
 // the node starts over, which mends its log.
 func (n *Node) needs(entry uint64, damage error) bool {
 	n.damaged(damagedLog)
-	if begins, err := n.newestSnapshot(); err == nil && entry <= begins {
+	if begins, _, err := n.newestSnapshot(); err == nil && entry <= begins {
 		n.log.Warn("the disk has damaged an entry of the raft log that the newest snapshot holds", "error", damage)
 		return false
 	}

@@ -50,7 +50,7 @@ func (e *examined) lose(from, to uint64, damage error) {
 func (n *Node) examineLog() (e *examined, err error) {
 	e = &examined{applied: n.fsm.AppliedIndex()}
 	_, e.members = n.fsm.Configuration()
-	if e.begins, err = n.newestSnapshot(); err != nil {
+	if e.begins, _, err = n.newestSnapshot(); err != nil {
 		return nil, err
 	}
 	if e.first, e.last, err = n.logs.Bounds(); err != nil {

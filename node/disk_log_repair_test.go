@@ -384,7 +384,7 @@ func TestADamagedEntryIsNeverSent(t *testing.T) {
 	if err := n.takeSnapshot(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	begins, err := n.newestSnapshot()
+	begins, _, err := n.newestSnapshot()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,6 +22,15 @@ import (
 // when one is due.
 const raftTakesNone = math.MaxUint64
 
+// newestSnapshot returns the index and term of the newest snapshot, or zeros if there is none.
+func (n *Node) newestSnapshot() (index, term uint64, err error) {
+	taken, err := n.fsm.SnapshotStore().List()
+	if err != nil || len(taken) == 0 {
+		return 0, 0, err
+	}
+	return taken[0].Index, taken[0].Term, nil
+}
+
 // takeSnapshots takes a snapshot whenever one is due, so that the raft log can let
 // entries go. The nodes look at different times, so that they do not take theirs
 // all at once.
@@ -45,13 +54,9 @@ func (n *Node) takeSnapshots() {
 }
 
 func (n *Node) snapshotIfDue() error {
-	taken, err := n.fsm.SnapshotStore().List()
+	last, _, err := n.newestSnapshot()
 	if err != nil {
 		return err
-	}
-	last := uint64(0)
-	if len(taken) > 0 {
-		last = taken[0].Index
 	}
 	due, trailing, err := n.logBounds(last)
 	if err != nil {

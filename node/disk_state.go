@@ -51,15 +51,6 @@ func (n *Node) openState() error {
 	return nil
 }
 
-// newestSnapshot is the index of the newest snapshot, 0 if there is none.
-func (n *Node) newestSnapshot() (uint64, error) {
-	taken, err := n.fsm.SnapshotStore().List()
-	if err != nil || len(taken) == 0 {
-		return 0, err
-	}
-	return taken[0].Index, nil
-}
-
 // wantsSnapshot refuses entries while there is no state that they could be applied to, as
 // if the log had none: the leader sends a snapshot instead. Heartbeats pass.
 func (n *Node) wantsSnapshot(call raft.RPC) bool {
@@ -77,7 +68,7 @@ func (n *Node) wantsSnapshot(call raft.RPC) bool {
 
 // judgeState judges a snapshot that is to replace a damaged state.
 func (n *Node) judgeState(request *raft.InstallSnapshotRequest) installVerdict {
-	begins, err := n.newestSnapshot()
+	begins, _, err := n.newestSnapshot()
 	if err != nil || request.LastLogIndex < begins {
 		return tooOld
 	}

@@ -213,7 +213,7 @@ func (p *purge) rewriteLog(ctx context.Context) error {
 	if !p.snapshotted || errors.Join(p.owing(), p.history.err()) != nil {
 		return errPurgeWaits
 	}
-	covered, err := p.newestSnapshot()
+	covered, _, err := p.newestSnapshot()
 	if err != nil || covered < p.index {
 		return errors.Join(err, errors.New("no snapshot covers the erasure"))
 	}
@@ -245,7 +245,7 @@ func (p *purge) commitSuccessor(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, p.cfg.WriteTimeout)
 	defer cancel()
-	_, err := p.propose(ctx, fsm.EncodeTermStart(p.unixNow(), p.id)) // it changes no record
+	_, err := p.commitEmpty(ctx)
 	return err
 }
 

@@ -151,7 +151,7 @@ func (n *Node) beginTerm(ctx context.Context) {
 	refusedSince := time.Now()
 	for {
 		try, cancel := context.WithTimeout(ctx, n.cfg.WriteTimeout)
-		_, err := n.propose(try, fsm.EncodeTermStart(n.unixNow(), n.id))
+		_, err := n.commitEmpty(try)
 		cancel()
 		if err == nil {
 			break

@@ -7,7 +7,6 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/sync/gossip"
@@ -188,7 +187,7 @@ func (n *Node) lockMembers(ctx context.Context) (unlock func(), err error) {
 		n.changes.term, n.changes.untold, n.changes.pending = term, map[raft.ServerID]uint64{}, false
 	}
 	if n.changes.pending {
-		_, err := n.confirmMembers(ctx)
+		_, err := n.commitEmpty(ctx)
 		n.changes.pending = err != nil
 	}
 	if err = n.leadsIn(term); err == nil && n.changes.pending {
@@ -201,22 +200,24 @@ func (n *Node) lockMembers(ctx context.Context) (unlock func(), err error) {
 	return unlock, nil
 }
 
+// lockMember locks the members and looks one up by its name. After an error nothing is locked.
+func (n *Node) lockMember(ctx context.Context, name string) (server raft.Server, unlock func(), err error) {
+	if unlock, err = n.lockMembers(ctx); err != nil {
+		return server, nil, err
+	}
+	if server, err = n.memberNamed(name); err != nil {
+		unlock()
+		return server, nil, err
+	}
+	return server, unlock, nil
+}
+
 // leadsIn returns ErrNoLeader unless this node is the leader of a term.
 func (n *Node) leadsIn(term uint64) error {
 	if n.raft.State() != raft.Leader || n.raft.CurrentTerm() != term {
 		return fmt.Errorf("%w: node %s is no longer the leader of term %d", cluster.ErrNoLeader, n.id, term)
 	}
 	return nil
-}
-
-// confirmMembers commits an entry that changes nothing. That proves that the configuration which
-// this node has is committed and is the newest, as an answer of "unchanged" claims.
-func (n *Node) confirmMembers(ctx context.Context) (index uint64, err error) {
-	response, err := n.propose(ctx, fsm.EncodeTermStart(n.unixNow(), n.id))
-	if err != nil {
-		return 0, err
-	}
-	return response.Index, nil
 }
 
 // reconfigure begins a change of the configuration and waits for it. The members are locked.

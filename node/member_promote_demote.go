@@ -26,17 +26,13 @@ const endsOwnHold = 5
 
 // promote makes a non-voter a voter now.
 func (n *Node) promote(ctx context.Context, req MemberRequest) (MemberResponse, error) {
-	unlock, err := n.lockMembers(ctx)
+	server, unlock, err := n.lockMember(ctx, req.NodeID)
 	if err != nil {
 		return MemberResponse{}, err
 	}
 	defer unlock()
-	server, err := n.memberNamed(req.NodeID)
-	if err != nil {
-		return MemberResponse{}, err
-	}
 	if server.Suffrage == raft.Voter {
-		index, err := n.confirmMembers(ctx)
+		index, err := n.commitEmpty(ctx)                        // proves that this configuration is the newest
 		if err == nil && n.seen()[string(server.ID)].NonVoter { // a hold of version 0.2 may be left over
 			_ = n.release(ctx, server, index) // it is a voter in any case
 		}
@@ -93,15 +89,11 @@ func (n *Node) askSuffrage(ctx context.Context, server raft.Server) (transport.H
 
 // demote makes a voter a non-voter that stays one until it is promoted.
 func (n *Node) demote(ctx context.Context, req MemberRequest) (MemberResponse, error) {
-	unlock, err := n.lockMembers(ctx)
+	server, unlock, err := n.lockMember(ctx, req.NodeID)
 	if err != nil {
 		return MemberResponse{}, err
 	}
 	defer unlock()
-	server, err := n.memberNamed(req.NodeID)
-	if err != nil {
-		return MemberResponse{}, err
-	}
 	if err := quorumGuard(voting(n.standings(), string(server.ID), false), "demoting "+req.NodeID, req.Force); err != nil {
 		return MemberResponse{}, err
 	}
@@ -112,7 +104,7 @@ func (n *Node) demote(ctx context.Context, req MemberRequest) (MemberResponse, e
 	if response.Changed {
 		response.Index, err = n.reconfigure(ctx, func() raft.IndexFuture { return n.raft.DemoteVoter(server.ID, 0, timeLeft(ctx)) })
 	} else {
-		response.Index, err = n.confirmMembers(ctx)
+		response.Index, err = n.commitEmpty(ctx) // proves that this configuration is the newest
 	}
 	if err != nil {
 		return MemberResponse{}, err

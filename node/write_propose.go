@@ -125,6 +125,16 @@ func (n *Node) propose(ctx context.Context, command []byte) (*fsm.Response, erro
 	return response, nil
 }
 
+// commitEmpty commits an entry that changes no record, and returns its index. Success proves that
+// this node led when the entry was committed, and that it has applied everything before it.
+func (n *Node) commitEmpty(ctx context.Context) (index uint64, err error) {
+	response, err := n.propose(ctx, fsm.EncodeTermStart(n.unixNow(), n.id))
+	if err != nil {
+		return 0, err
+	}
+	return response.Index, nil
+}
+
 // timeLeft is how long raft may take to accept a command; 0 is as long as it
 // likes.
 func timeLeft(ctx context.Context) time.Duration {
