@@ -47,7 +47,7 @@ LDFLAGS  := -s -w -X $(MODULE)/internal/version.number=$(VERSION) -X $(MODULE)/i
 # Packages with goroutines of their own: what the race detector is for. The longest first.
 CONCURRENT := ./node/... ./api ./index/search ./frontend/mcp ./api/export ./guard/auth ./guard/limits ./client/... ./fsm/... ./sync/... ./transport/...
 # The index starts no goroutine. These are its tests that read beside the writer.
-INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim|TestOwnClaimsBesideTheWriter
+INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim|TestOwnClaimsAreReadDuringWrites
 # go test starts packages in this order. Long tests that mostly wait come first, beside the longest
 # of those that compute, so that the processor has work from the start and none is left alone at the end.
 LONG       := ./tests/clustertest ./node ./tests/operations ./fsm ./tests/storm ./index ./tests/pages ./sync/gossip

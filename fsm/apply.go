@@ -145,11 +145,11 @@ func (f *FSM) applyEntry(batch *index.Batch, log *raft.Log, response *Response) 
 		place := 0
 		for i, record := range c.records {
 			commit := assertion.Commit{Position: assertion.Position{Index: log.Index, Offset: uint16(place)}, At: applied.CommittedAt}
-			var places int
-			if response.Results[i], places, err = f.write(batch, record, commit); err != nil {
+			var positions int
+			if response.Results[i], positions, err = f.write(batch, record, commit); err != nil {
 				return fmt.Errorf("entry %d: %w", i, err)
 			}
-			place += places
+			place += positions
 		}
 	case commandClusterInit:
 		if err := batch.SetClusterID(c.text); err != nil {
@@ -167,7 +167,7 @@ func (f *FSM) applyEntry(batch *index.Batch, log *raft.Log, response *Response) 
 
 // write puts one entry of a command into the batch, and returns how many places it
 // takes in the log.
-func (f *FSM) write(batch *index.Batch, record []byte, c assertion.Commit) (r cluster.Result, places int, err error) {
+func (f *FSM) write(batch *index.Batch, record []byte, c assertion.Commit) (r cluster.Result, positions int, err error) {
 	if len(record) == 0 {
 		return r, 0, fmt.Errorf("%w: an empty entry", errMalformed)
 	}

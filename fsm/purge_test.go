@@ -38,7 +38,7 @@ func withErasure(t *testing.T, dir string, fs vfs.FS) *FSM {
 	return f
 }
 
-func TestPurgeBesideEntriesAndReaders(t *testing.T) {
+func TestPurgeWhileEntriesAreAppliedAndRead(t *testing.T) {
 	dir := t.TempDir()
 	f := withErasure(t, dir, vfs.Default)
 	if len(remnants.Find(t, dir, erasedSubject)) == 0 {
@@ -55,7 +55,7 @@ func TestPurgeBesideEntriesAndReaders(t *testing.T) {
 	mustSnapshot(t, f)
 	f.closing.Wait()
 	if err := f.RemoveSuperseded(f.Generation()); !errors.Is(err, ErrInUse) || f.Purged() {
-		t.Fatalf("beside a backup of the old files: %v", err)
+		t.Fatalf("during a backup of the old files: %v", err)
 	}
 	succeed(t, backup.Close(), f.RenewSnapshot(), f.RemoveSuperseded(f.Generation()))
 	want := outlineOf(f)

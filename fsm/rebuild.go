@@ -13,7 +13,7 @@ import (
 	"github.com/stemedb/stemedb/index"
 )
 
-// A database that the disk has damaged is not mended but made anew, of a snapshot and the
+// A database that the disk has damaged is not repaired but built anew, from a snapshot and the
 // log that follows it. Opened again it may look whole, since damage is met only where
 // somebody reads: so a file in its folder condemns it, and says why.
 
@@ -98,7 +98,7 @@ func (d *databases) verify(dir string) error {
 // nothing if there is none. Nobody may have the state open. first is that of the log's
 // entries, 0 if it has none. If they do not lead on from there, whole is false: the next
 // Open needs Options.Incomplete.
-func Rebuild(dir string, o Options, first uint64) (whole bool, err error) {
+func Rebuild(dir string, o Options, first uint64) (complete bool, err error) {
 	o = o.withDefaults()
 	d := &databases{fs: o.FS, dir: dir}
 	last, err := d.replaceDamaged()
@@ -130,7 +130,7 @@ func Rebuild(dir string, o Options, first uint64) (whole bool, err error) {
 		o.Logger.Error("a snapshot is damaged too", "snapshot", s.ID, "error", err)
 		unusable = append(unusable, s.ID)
 	}
-	if whole = begin >= reaches; whole { // raft is to begin there too
+	if complete = begin >= reaches; complete { // raft is to begin there too
 		for _, id := range unusable {
 			if err := o.FS.RemoveAll(o.FS.PathJoin(snapshots.dir, id)); err != nil {
 				return false, fmt.Errorf("remove the damaged snapshot %s: %w", id, err)
@@ -140,7 +140,7 @@ func Rebuild(dir string, o Options, first uint64) (whole bool, err error) {
 	if err := makeDir(o.FS, d.path(last+1)); err != nil {
 		return false, fmt.Errorf("make a new database: %w", err)
 	}
-	return whole, d.writeCurrent(last + 1)
+	return complete, d.writeCurrent(last + 1)
 }
 
 // replaceDamaged renames the databases that are there, and returns the highest number

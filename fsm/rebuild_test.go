@@ -78,11 +78,11 @@ func rebuilding(t *testing.T, dir string, first uint64) *FSM {
 		if !errors.Is(err, index.ErrCorrupt) {
 			t.Fatalf("the damage is not called by its name: %v", err)
 		}
-		whole, err := Rebuild(dir, o, first)
+		complete, err := Rebuild(dir, o, first)
 		if err != nil {
 			t.Fatal(err)
 		}
-		o.Incomplete = !whole
+		o.Incomplete = !complete
 	}
 	t.Fatal("the state is never whole")
 	return nil
@@ -128,7 +128,7 @@ func TestADamagedStateIsBuiltAnew(t *testing.T) {
 
 // Where the snapshot shares the damage, the state serves nothing until one of another
 // node is installed.
-func TestAStateWithoutAWholeSnapshotWaitsForOneOfAnotherNode(t *testing.T) {
+func TestAStateWithoutAnIntactSnapshotWaitsForOneOfAnotherNode(t *testing.T) {
 	logs := testLog(t, 400)
 	leader := mustOpen(t, "leader", small(vfs.NewMem()))
 	defer mustClose(t, leader)

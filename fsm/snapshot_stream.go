@@ -101,8 +101,8 @@ func streamSize(files []snapshotFile) int64 {
 //
 // Errors: ErrDamagedSnapshot.
 func writeStream(w io.Writer, fs vfs.FS, dir string, files []snapshotFile) error {
-	whole := blake3.New()
-	out := io.MultiWriter(w, whole)
+	total := blake3.New()
+	out := io.MultiWriter(w, total)
 	head := binary.BigEndian.AppendUint32([]byte(streamMagic), uint32(len(files)))
 	if _, err := out.Write(head); err != nil {
 		return err
@@ -115,7 +115,7 @@ func writeStream(w io.Writer, fs vfs.FS, dir string, files []snapshotFile) error
 			return err
 		}
 	}
-	_, err := w.Write(whole.Sum(nil))
+	_, err := w.Write(total.Sum(nil))
 	return err
 }
 
@@ -159,8 +159,8 @@ func writeStreamFile(out io.Writer, fs vfs.FS, dir string, f snapshotFile) error
 // readStream reads a stream into an empty folder and syncs every file. It
 // fails, with ErrDamagedSnapshot, on anything but a whole, unaltered stream.
 func readStream(r io.Reader, fs vfs.FS, dir string) error {
-	whole := blake3.New()
-	in := io.TeeReader(r, whole)
+	total := blake3.New()
+	in := io.TeeReader(r, total)
 	head := make([]byte, len(streamMagic)+4)
 	if err := readFull(in, head); err != nil {
 		return err
@@ -178,7 +178,7 @@ func readStream(r io.Reader, fs vfs.FS, dir string) error {
 			return err
 		}
 	}
-	want := whole.Sum(nil)
+	want := total.Sum(nil)
 	got := make([]byte, sumLen)
 	if err := readFull(r, got); err != nil {
 		return err

@@ -26,16 +26,16 @@ type Batch struct {
 	// observed is how many bytes of recall the filter and the cache have seen.
 	observed int
 	// sources are those of the batch's new claims, whose keys are in blind.
-	sources map[assertion.Hash]struct{}
-	legacy  legacyWriter
-	sums    map[sumsName]*sums       // touched values; written at Commit
-	topics  map[string]*topic        // touched questions by name; written at Commit
-	agents  map[string]*agentRecord  // agents on questions by key; written at Commit
-	awaited map[assertion.Hash][]seq // new claims that are derived from ones that are not there
-	thinned map[string]*topic        // questions that lost claims to an erasure
-	turns   []turn                   // changes of the term
-	head    *head                    // as if the batch were committed now; the views' from then on
-	closed  bool
+	sources        map[assertion.Hash]struct{}
+	legacy         legacyWriter
+	sums           map[sumsName]*sums        // touched values; written at Commit
+	questionStates map[string]*questionState // touched questions by name; written at Commit
+	agents         map[string]*agentRecord   // agents on questions by key; written at Commit
+	awaited        map[assertion.Hash][]seq  // new claims that are derived from ones that are not there
+	thinned        map[string]*questionState // questions that lost claims to an erasure
+	turns          []turn                    // changes of the term
+	head           *head                     // as if the batch were committed now; the views' from then on
+	closed         bool
 }
 
 // writer is what batches hand on to each other.
@@ -70,7 +70,7 @@ func (d *DB) NewBatch() (*Batch, error) {
 	b := &Batch{
 		db: d, recall: d.db.NewIndexedBatch(), blind: d.db.NewBatch(),
 		sources: map[assertion.Hash]struct{}{},
-		sums:    make(map[sumsName]*sums, questions), topics: make(map[string]*topic, questions), agents: make(map[string]*agentRecord, questions),
+		sums:    make(map[sumsName]*sums, questions), questionStates: make(map[string]*questionState, questions), agents: make(map[string]*agentRecord, questions),
 		awaited: map[assertion.Hash][]seq{}, head: &next,
 	}
 	b.legacy = newLegacyWriter(b)
@@ -142,7 +142,7 @@ func (b *Batch) Commit() error {
 	if err := b.pay(); err != nil {
 		return err
 	}
-	if err := errors.Join(b.legacy.commit(), b.writeSupport(), b.writeAgents(), b.dropEmptyTopics()); err != nil {
+	if err := errors.Join(b.legacy.commit(), b.writeSupport(), b.writeAgents(), b.dropEmptyQuestions()); err != nil {
 		return err
 	}
 	if err := b.writeTurns(); err != nil {
@@ -169,7 +169,7 @@ func (b *Batch) publish() error {
 	if err := all.Commit(pebble.NoSync); err != nil {
 		return fmt.Errorf("commit to the index: %w", b.db.explain(err))
 	}
-	b.db.writer.head, b.db.writer.questions = b.head, len(b.topics)
+	b.db.writer.head, b.db.writer.questions = b.head, len(b.questionStates)
 	b.db.head.Store(b.head)
 	b.db.commits.Add(1)
 	b.db.writer.support.trim(b.head.applied.Index)
@@ -193,7 +193,7 @@ func (d *DB) flushFirst(written int) error {
 
 // Assert stores a claim, adds its signers to the one that is there, or refuses
 // it. The claim must be normalised, valid and verified, and h its content hash;
-// admission is what the node that took it in decided on it. An error means that
+// admission is what the node that took it in concluded about it. An error means that
 // the index can no longer be trusted.
 func (b *Batch) Assert(a *assertion.Assertion, h assertion.Hash, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
 	return b.assert(a, h, nil, c, admission)
@@ -269,7 +269,7 @@ func (b *Batch) assert(a *assertion.Assertion, h assertion.Hash, record []byte, 
 
 // judgeTransition lets only an owner of a claim move it to another stage, unless
 // an administrator has ruled on it, by a claim that says the same: it would else
-// decide on something that it is not about.
+// affect something that it is not about.
 func judgeTransition(parent *assertion.Claim, a *assertion.Assertion) cluster.Outcome {
 	switch {
 	case a.Subject != parent.Subject, a.Predicate != parent.Predicate, a.Object != parent.Object, a.SourceHash != parent.SourceHash:
@@ -371,7 +371,7 @@ func (b *Batch) save(s *storedClaim) error {
 // cosign adds the signers of a that the stored claim does not have yet. A
 // co-signature cannot be quarantined by itself: one that the content defence
 // would quarantine is refused, unless a reviewer has approved the claim. One that
-// it passes ends a quarantine that nobody has decided on: its signer could state
+// it passes ends a quarantine that nobody has reviewed: its signer could state
 // the same in other words, and nobody can hide a claim by stating it first.
 func (b *Batch) cosign(at seq, a *assertion.Assertion, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
 	s, err := b.load(at)

@@ -30,7 +30,7 @@ const (
 
 // due reports whether a question's place has to be found anew. It had so many values
 // before the batch.
-func (t *topic) due(values uint64) bool {
+func (t *questionState) due(values uint64) bool {
 	qualified := min(t.qualified, someValues)
 	size := t.values + paidBy*qualified
 	switch {
@@ -48,7 +48,7 @@ func filedKey(filed uint16, q []byte) []byte {
 
 // file gives a question its place among the contested ones. It had so many values before
 // the batch, of which the batch has touched some.
-func (b *Batch) file(q []byte, t *topic, values uint64, touched []*sums) error {
+func (b *Batch) file(q []byte, t *questionState, values uint64, touched []*sums) error {
 	was := t.filed
 	switch {
 	case t.values+t.qualified < 2:
@@ -88,13 +88,13 @@ type sides struct {
 
 // conflict is about the conflict score of a question as the batch leaves it, and whether
 // there is one: what aliases and common sources join counts as several values.
-func (b *Batch) conflict(q []byte, t *topic, touched []*sums) (score float64, contested bool, err error) {
+func (b *Batch) conflict(q []byte, t *questionState, touched []*sums) (score float64, contested bool, err error) {
 	_, name, _ := bytes.Cut(q[:len(q)-1], zero)
 	predicate := string(name)
 	many := b.db.writer.many(predicate)
 	described := b.db.writer.described[predicate]
 	joins := described != nil && described.join != nil
-	places := map[uint64]int{}
+	positions := map[uint64]int{}
 	alikes := map[assertion.ObjectValue]uint64{}
 	values := make([]sides, 0, min(t.values, fewValues))
 	of := func(alike uint64, object assertion.ObjectValue) *sides {
@@ -106,10 +106,10 @@ func (b *Batch) conflict(q []byte, t *topic, touched []*sums) (score float64, co
 			}
 			alikes[object] = alike
 		}
-		place, ok := places[alike]
+		place, ok := positions[alike]
 		if !ok {
 			place = len(values)
-			places[alike], values = place, append(values, sides{object: object})
+			positions[alike], values = place, append(values, sides{object: object})
 		}
 		return &values[place]
 	}
@@ -180,14 +180,14 @@ func joined(values []sides, join func([]assertion.ValueTally) []int) (out []side
 	for i := range values {
 		tallies[i].Object, tallies[i].Tiers[0].Confidence = values[i].object, values[i].pro
 	}
-	places := join(tallies)
-	for i, to := range places {
+	positions := join(tallies)
+	for i, to := range positions {
 		if into := &values[to]; i != to {
 			into.pro, into.contra = into.pro+values[i].pro, into.contra+values[i].contra
 			into.stated, into.opposed = into.stated || values[i].stated, into.opposed || values[i].opposed
 		}
 	}
-	for i, to := range places {
+	for i, to := range positions {
 		if i == to {
 			out = append(out, values[i])
 		}
@@ -197,7 +197,7 @@ func joined(values []sides, join func([]assertion.ValueTally) []int) (out []side
 
 // qualified visits the claims on a question that deny a value, or that hold for a time
 // and do so as the batch is written. It looks at the newest ones.
-func (b *Batch) qualified(t *topic, visit func(c *assertion.Claim, denies bool)) error {
+func (b *Batch) qualified(t *questionState, visit func(c *assertion.Claim, denies bool)) error {
 	looked := 0
 	err := b.each(supportKey(supportQualified, t.id[:]), func(k, _ []byte) error {
 		if looked++; looked > someValues {

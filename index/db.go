@@ -33,7 +33,7 @@ type Options struct {
 	// FS is the file system; nil is the machine's.
 	FS vfs.FS
 	// CacheBytes is the memory for caches, 128 MiB by default: an eighth, up to 1 GiB,
-	// for what was written recently, the rest for blocks. Memtables take their memory beside it.
+	// for what was written recently, the rest for blocks. Memtables take additional memory.
 	CacheBytes int64
 	// MemTableBytes is how much is written before it is flushed to a sorted
 	// table, 64 MiB by default. It bounds what a restart replays from the log.

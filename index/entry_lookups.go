@@ -30,8 +30,8 @@ const (
 	aboutSeeds        = 'd' // sequence
 	aboutComputed     = 'm' // kind, sequence
 	aboutAPIKey       = 'y' // API key's id 0, sequence
-	aboutDecision     = 'q' // claim, sequence
-	aboutReview       = 'w' // state of the review, sequence of the claim
+	aboutReview       = 'q' // claim, sequence
+	aboutReviewState  = 'w' // state of the review, sequence of the claim
 	aboutPredicate    = 'p' // name of a described predicate 0, sequence
 	aboutOtherName    = 'b' // other name of a predicate 0 its name 0, sequence
 	aboutSettlement   = 'z' // question, sequence
@@ -88,7 +88,7 @@ func lookups(e assertion.Entry, s seq) [][]byte {
 	case *assertion.APIKey:
 		return [][]byte{lookup(aboutAPIKey, []byte(e.ID), zero, s[:])}
 	case *assertion.Decision:
-		return [][]byte{lookup(aboutDecision, e.Claim[:], s[:])}
+		return [][]byte{lookup(aboutReview, e.Claim[:], s[:])}
 	case *assertion.Erasure:
 		return [][]byte{lookup(aboutErasure, []byte(e.ID), zero, binary.BigEndian.AppendUint32(nil, e.Part), s[:])}
 	case *assertion.Tombstone:

@@ -486,14 +486,14 @@ func (v *View) knewSubject(it *pebble.Iterator, subject []byte) (bool, error) {
 // Predicates returns the predicates of a subject on which there are visible claims,
 // in their order, at most limit.
 func (v *View) Predicates(subject string, limit int) (predicates []string, err error) {
-	prefix := topicKey(append([]byte(subject), 0))
+	prefix := questionStateKey(append([]byte(subject), 0))
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
 		return nil, v.db.explain(err)
 	}
 	for ok := it.First(); ok && len(predicates) < limit && err == nil; ok = it.Next() {
-		var t topic
-		if t, err = decodeTopic(it.Value()); err == nil && t.values+t.qualified > 0 {
+		var t questionState
+		if t, err = decodeQuestionState(it.Value()); err == nil && t.values+t.qualified > 0 {
 			predicates = append(predicates, string(bytes.TrimSuffix(it.Key()[len(prefix):], zero)))
 		}
 	}

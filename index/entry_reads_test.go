@@ -18,7 +18,7 @@ import (
 // drawEntry draws an entry of any kind that bears on answers, mostly about what
 // is there.
 func drawEntry(t *rapid.T, claims []*assertion.Assertion, epochs []assertion.Hash) assertion.Entry {
-	signer := testKeys[rapid.IntRange(0, len(testKeys)-1).Draw(t, "signer")]
+	signer := testSigningKeys[rapid.IntRange(0, len(testSigningKeys)-1).Draw(t, "signer")]
 	weight := rapid.SampledFrom([]float64{0, 0.25, 1}).Draw(t, "weight")
 	when := rapid.Uint64Range(testNow-5, testNow+5).Draw(t, "when")
 	name := rapid.SampledFrom([]string{"a", "b", "c"})
@@ -77,7 +77,7 @@ func drawEntry(t *rapid.T, claims []*assertion.Assertion, epochs []assertion.Has
 	return drawAssertion(t)
 }
 
-// drawAdmission draws what the node that takes in an entry may have decided.
+// drawAdmission draws what the node that takes in an entry may have concluded.
 func drawAdmission(t *rapid.T) (a assertion.Admission) {
 	if rapid.IntRange(0, 2).Draw(t, "found") == 0 {
 		a.Findings = []assertion.Finding{{Code: "pattern", Rule: "casino"}}

@@ -12,7 +12,7 @@ import (
 
 // Put records an entry that is no claim, or refuses it. The entry must be
 // normalised, valid and, where it is signed, verified; record is its binary
-// form, admission what the node that took it in decided on it. What it replaces stays in the history. The hash is the entry's
+// form, admission what the node that took it in concluded about it. What it replaces stays in the history. The hash is the entry's
 // identity: of a source and its status the source's, of what is computed that
 // of the data, of an unsigned entry that of its record. An error means that the
 // index can no longer be trusted.
@@ -32,7 +32,7 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 	ruling := ""
 	switch e.Kind() {
 	case assertion.KindSourceStatus, assertion.KindAlias, assertion.KindLabel, assertion.KindSeeds,
-		assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindTombstone: // nobody owns what these decide on
+		assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindTombstone: // nobody owns what these apply to
 		ruling = admission.Authority
 	}
 	if err == nil && outcome == cluster.NotOwner && admission.Authority != "" {
@@ -98,7 +98,7 @@ func (b *Batch) noteCosignature(s *storedClaim, fresh []assertion.Signature, c a
 	return b.blind.Set(key(spaceEntry, q[:]), encodeEntry(assertion.KindCosignature, c.At, record, ""), nil)
 }
 
-// judge decides what becomes of an entry.
+// judge determines what becomes of an entry.
 func (b *Batch) judge(e assertion.Entry, hash assertion.Hash, record []byte) (cluster.Outcome, error) {
 	switch e := e.(type) {
 	case *assertion.Vote:
@@ -114,7 +114,7 @@ func (b *Batch) judge(e assertion.Entry, hash assertion.Hash, record []byte) (cl
 	case *assertion.APIKey:
 		return b.judgeAPIKey(e, record)
 	case *assertion.Decision:
-		return b.judgeDecision(e)
+		return b.judgeReview(e)
 	case *assertion.Erasure:
 		return b.unlessPresent(e)
 	case *assertion.Tombstone:
@@ -298,7 +298,7 @@ func (b *Batch) takeEffect(e assertion.Entry) error {
 			target.moved = target.moved || !hides // so that a view of the past looks what was known
 		})
 	case *assertion.Decision:
-		return b.decide(e)
+		return b.applyReview(e)
 	case *assertion.Tombstone:
 		return errors.Join(b.bar(e.Hash), b.takeEffect(e.StandIn()))
 	case *assertion.Predicate:

@@ -71,13 +71,13 @@ func (s *ledger) view(look func(*View)) {
 
 func claimOf(k int, value float64) *assertion.Assertion {
 	a := &assertion.Assertion{Subject: "pump", Predicate: "state", Object: assertion.Number(value), Confidence: 0.9, SourceClass: assertion.Expert, Timestamp: shelfTime}
-	a.Sign(testKeys[k], shelfTime)
+	a.Sign(testSigningKeys[k], shelfTime)
 	return a
 }
 
 func supersede(k int, of *assertion.Assertion, kind assertion.SupersessionType, at uint64) *assertion.Supersession {
 	s := &assertion.Supersession{Superseded: of.ContentHash(), Type: kind, Timestamp: at}
-	s.Sign(testKeys[k])
+	s.Sign(testSigningKeys[k])
 	return s
 }
 
@@ -128,7 +128,7 @@ func TestCorrections(t *testing.T) {
 	old, foreign, fresh := claimOf(0, 1), claimOf(1, 1), claimOf(0, 2)
 	old.Timestamp--
 	old.Signatures = nil
-	old.Sign(testKeys[0], shelfTime)
+	old.Sign(testSigningKeys[0], shelfTime)
 	s.put(old, "")
 	s.put(foreign, "")
 	count := func() (n int) {
@@ -200,7 +200,7 @@ func TestManyDerivedClaims(t *testing.T) {
 	for i := range derived {
 		a := claimOf(1, 1)
 		a.SourceHash, a.DerivedFrom, a.Signatures = assertion.Hash{1, byte(i), byte(i >> 8)}, []assertion.Hash{origin.ContentHash()}, nil
-		a.Sign(testKeys[1], shelfTime)
+		a.Sign(testSigningKeys[1], shelfTime)
 		s.put(a, "")
 	}
 	voices := func() (n uint64) {
@@ -229,7 +229,7 @@ func TestManyDerivedClaims(t *testing.T) {
 		for i := range 2 {
 			other := claimOf(2, float64(2*round+i))
 			other.Subject, other.Signatures = "another", nil
-			other.Sign(testKeys[2], shelfTime)
+			other.Sign(testSigningKeys[2], shelfTime)
 			s.put(other, "")
 		}
 		if got := voices(); got != step.want {
@@ -248,7 +248,7 @@ func TestContestedByDenial(t *testing.T) {
 			a.SourceMetadata = []byte(metadata)
 		}
 		a.Signatures = nil
-		a.Sign(testKeys[k], shelfTime)
+		a.Sign(testSigningKeys[k], shelfTime)
 		if got := s.put(a, ""); got != cluster.Created {
 			t.Fatal(got)
 		}

@@ -47,12 +47,12 @@ func (b *Batch) uncount(s *storedClaim) error {
 	if err := b.change(s, func() { c.Superseded = true }); err != nil {
 		return err
 	}
-	t, err := b.topicOf(s)
+	t, err := b.questionStateOf(s)
 	if err != nil {
 		return err
 	}
 	if b.thinned == nil {
-		b.thinned = map[string]*topic{}
+		b.thinned = map[string]*questionState{}
 	}
 	b.thinned[string(question(c.Subject, c.Predicate))] = t
 
@@ -149,14 +149,14 @@ func (b *Batch) buryClaim(c *assertion.Claim) error {
 	return nil
 }
 
-// dropEmptyTopics deletes the questions whose last claim the batch has erased: their keys
+// dropEmptyQuestions deletes the questions whose last claim the batch has erased: their keys
 // hold names. It runs after writeSupport.
-func (b *Batch) dropEmptyTopics() error {
+func (b *Batch) dropEmptyQuestions() error {
 	for name, t := range b.thinned {
 		q := []byte(name)
 		used, err := b.inUse(q, t)
 		if err == nil && !used {
-			err = b.blind.Delete(topicKey(q), nil)
+			err = b.blind.Delete(questionStateKey(q), nil)
 		}
 		if err != nil {
 			return err
@@ -165,9 +165,9 @@ func (b *Batch) dropEmptyTopics() error {
 	return nil
 }
 
-// inUse reports whether claims still need a topic. It may miss hidden claims that are new
-// in the batch; those get a topic when they are shown.
-func (b *Batch) inUse(q []byte, t *topic) (used bool, err error) {
+// inUse reports whether claims still need a questionState. It may miss hidden claims that are new
+// in the batch; those get one when they are shown.
+func (b *Batch) inUse(q []byte, t *questionState) (used bool, err error) {
 	if t.values+t.qualified+t.owed > 0 {
 		return true, nil
 	}

@@ -55,9 +55,9 @@ func (b *Batch) deleteEntry(e recordedEntry) error {
 	return err
 }
 
-// eraseAbout erases the votes, supersessions and review decisions on a claim.
+// eraseAbout erases the votes, supersessions and reviews of a claim.
 func (b *Batch) eraseAbout(claim assertion.Hash) error {
-	for _, about := range []byte{aboutVote, aboutSupersession, aboutDecision} {
+	for _, about := range []byte{aboutVote, aboutSupersession, aboutReview} {
 		keys, err := b.keysBelow(lookup(about, claim[:]))
 		if err != nil {
 			return err
@@ -132,7 +132,7 @@ func (b *Batch) unlessPresent(e assertion.Entry) (cluster.Outcome, error) {
 	return cluster.Created, nil
 }
 
-// judgeTombstone decides on a tombstone from an export or a backup. Importing only adds:
+// judgeTombstone checks a tombstone from an export or a backup. Importing only adds:
 // where the entry itself is stored, it stays.
 func (b *Batch) judgeTombstone(t *assertion.Tombstone) (cluster.Outcome, error) {
 	if outcome, err := b.exists(t.Hash); err != nil || outcome == cluster.Created {

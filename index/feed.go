@@ -15,7 +15,7 @@ import (
 // kinds if any are named, and whether more may follow. What was
 // there before a position changes only by an erasure, so that a reader who continues from
 // the last event's position, on whatever node, misses and repeats nothing. A
-// claim that the content defence hides is no event; the decision that shows it
+// claim that the content defence hides is no event; the review that shows it
 // is one, and from then on it is also found at its own position.
 func (v *View) Feed(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error) {
 	return v.events(after, limit, false, kinds)

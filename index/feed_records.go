@@ -14,7 +14,7 @@ func (v *View) Records(after assertion.Position, limit int, kinds ...assertion.K
 
 // Decided reports whether there is an entry of the same kind on the same thing,
 // for kinds of which the newest entry counts: sources and their status, aliases,
-// labels, seeds, decisions.
+// labels, seeds, reviews.
 func (v *View) Decided(e assertion.Entry) (bool, error) {
 	keys := lookups(e, seq{})
 	if len(keys) == 0 {

@@ -39,7 +39,7 @@ type head struct {
 	cluster string
 	format  uint16 // of commands, as the cluster writes them
 	count   uint64
-	pending uint64 // quarantined claims that nobody has decided on
+	pending uint64 // quarantined claims that nobody has reviewed
 	digest  lthash.State
 	silent  bool // there are claims by keys that nobody owns, and they are no voices
 }

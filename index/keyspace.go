@@ -110,12 +110,12 @@ func orderAtEnd(key []byte) (o order, err error) {
 	return o, nil
 }
 
-// keyRoom is enough for most keys. It is a constant so that a key which is only written, and
+// keyCapacity is enough for most keys. It is a constant so that a key which is only written, and
 // so copied by Pebble, can stay on the stack.
-const keyRoom = 80
+const keyCapacity = 80
 
 func key(space byte, parts ...[]byte) []byte {
-	k := append(make([]byte, 0, keyRoom), space)
+	k := append(make([]byte, 0, keyCapacity), space)
 	for _, p := range parts {
 		k = append(k, p...)
 	}
@@ -136,7 +136,7 @@ func namePrefix(space byte, name string) []byte {
 
 // question is the part of a key that names a subject and a predicate.
 func question(subject, predicate string) []byte {
-	q := append(append(make([]byte, 0, keyRoom), subject...), 0)
+	q := append(append(make([]byte, 0, keyCapacity), subject...), 0)
 	return append(append(q, predicate...), 0)
 }
 

@@ -16,7 +16,7 @@ import (
 // before its bound, whether that ended it, and every page with its cursor.
 func cutOff(t *rapid.T, v *View, most int) string {
 	var out strings.Builder
-	agent, source := assertion.AgentOf(testKeys[0]), assertion.Hash{1}
+	agent, source := assertion.AgentOf(testSigningKeys[0]), assertion.Hash{1}
 	everything := assertion.Filter{Lifecycles: assertion.Lifecycles(), Superseded: true, Retracted: true}
 	ofAgent := everything
 	ofAgent.Agent = &agent

@@ -16,7 +16,7 @@ const maxNarrower = 10_000
 // predicate, in their order, and whether there may be more. "a:b" and "a:b:c" are below
 // "a"; "https://x" is below nothing.
 func (v *View) Narrower(subject, predicate string, limit int) (subjects []string, more bool, err error) {
-	prefix := topicKey([]byte(subject + ":"))
+	prefix := questionStateKey([]byte(subject + ":"))
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
 		return nil, false, v.db.explain(err)
@@ -31,18 +31,18 @@ func (v *View) Narrower(subject, predicate string, limit int) (subjects []string
 		name, asked, _ := bytes.Cut(it.Key()[2:], zero)
 		name = bytes.Clone(name)
 		if bytes.HasPrefix(name[len(subject)+1:], []byte("//")) {
-			ok = it.SeekGE(topicKey([]byte(subject + "://\xff")))
+			ok = it.SeekGE(questionStateKey([]byte(subject + "://\xff")))
 			continue
 		}
 		if !bytes.Equal(asked, wanted) {
-			own := topicKey(question(string(name), predicate))
+			own := questionStateKey(question(string(name), predicate))
 			if ok = bytes.Compare(it.Key(), own) < 0 && it.SeekGE(own); ok && bytes.Equal(it.Key(), own) {
 				continue
 			}
-			ok = it.SeekGE(topicKey(append(name, 1)))
+			ok = it.SeekGE(questionStateKey(append(name, 1)))
 			continue
 		}
-		t, err := decodeTopic(it.Value())
+		t, err := decodeQuestionState(it.Value())
 		if err != nil {
 			return nil, false, v.db.explain(err)
 		}
@@ -52,7 +52,7 @@ func (v *View) Narrower(subject, predicate string, limit int) (subjects []string
 			}
 			subjects = append(subjects, string(name))
 		}
-		ok = it.SeekGE(topicKey(append(name, 1)))
+		ok = it.SeekGE(questionStateKey(append(name, 1)))
 	}
 	return subjects, false, nil
 }

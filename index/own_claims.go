@@ -20,14 +20,14 @@ func (v *View) Opinions(subject, predicate string, agent assertion.AgentID) (val
 	if values, known := v.db.writer.support.opinions(q, agent); known {
 		return values, nil
 	}
-	raw, err := v.db.get(v.snapshot, topicKey(q))
+	raw, err := v.db.get(v.snapshot, questionStateKey(q))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return 0, nil
 	}
 	if err != nil {
 		return 0, err
 	}
-	t, err := decodeTopic(raw)
+	t, err := decodeQuestionState(raw)
 	if err != nil {
 		return 0, v.db.explain(err)
 	}
@@ -81,14 +81,14 @@ func (v *View) statementsOf(q []byte, agent assertion.AgentID) (said []statement
 
 // readStatements is statementsOf from the records of the question's sources.
 func (v *View) readStatements(q []byte, agent assertion.AgentID) (said []statement, complete bool, err error) {
-	raw, err := v.db.get(v.snapshot, topicKey(q))
+	raw, err := v.db.get(v.snapshot, questionStateKey(q))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, false, nil
 	}
 	if err != nil {
 		return nil, false, err
 	}
-	t, err := decodeTopic(raw) // a source adds about 1 at most to the total
+	t, err := decodeQuestionState(raw) // a source adds about 1 at most to the total
 	if err != nil || t.qualified > 0 || t.total > fewSources {
 		return nil, false, v.db.explain(err)
 	}

@@ -48,9 +48,9 @@ func (c *supportCache) noteIrregular(question seq) {
 	}
 }
 
-// topicID returns the number of a question, if the cache has it.
-func (c *supportCache) topicID(q []byte) (id seq, known bool) {
-	raw, known := c.load(topicKey(q))
+// questionID returns the number of a question, if the cache has it.
+func (c *supportCache) questionID(q []byte) (id seq, known bool) {
+	raw, known := c.load(questionStateKey(q))
 	if !known || len(raw) < seqLen {
 		return id, false
 	}
@@ -61,7 +61,7 @@ func (c *supportCache) topicID(q []byte) (id seq, known bool) {
 func (c *supportCache) opinions(q []byte, agent assertion.AgentID) (values uint64, known bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	id, known := c.topicID(q)
+	id, known := c.questionID(q)
 	if !known {
 		return 0, false
 	}
@@ -78,7 +78,7 @@ func (c *supportCache) opinions(q []byte, agent assertion.AgentID) (values uint6
 func (c *supportCache) statementsOf(q []byte, agent assertion.AgentID, applied uint64) (said []statement, complete bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	id, known := c.topicID(q)
+	id, known := c.questionID(q)
 	if !known || id.position().Index > applied {
 		return nil, false
 	}

@@ -99,7 +99,7 @@ func TestOwnClaimsAreFoundWhenKeysCollide(t *testing.T) {
 	}
 }
 
-func TestOwnClaimsBesideTheWriter(t *testing.T) {
+func TestOwnClaimsAreReadDuringWrites(t *testing.T) {
 	s, first := newLedger(t), onSource(0, 0)
 	s.db.writer.support.limit = 8 << 10 // so that generations pass
 	s.put(first, "")

@@ -103,7 +103,7 @@ func (w *writer) reader(predicate string) *measure.Reader {
 	return w.undescribed
 }
 
-// many reports whether the values of a predicate stand beside each other.
+// many reports whether the values of a predicate can coexist.
 func (w *writer) many(predicate string) bool {
 	if d := w.described[predicate]; d != nil {
 		return assertion.ManyValued(predicate, d.Predicate)

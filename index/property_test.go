@@ -18,7 +18,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
-var testKeys = func() []ed25519.PrivateKey {
+var testSigningKeys = func() []ed25519.PrivateKey {
 	keys := make([]ed25519.PrivateKey, 5)
 	for i := range keys {
 		keys[i] = claimtest.Key(i)
@@ -26,7 +26,7 @@ var testKeys = func() []ed25519.PrivateKey {
 	return keys
 }()
 
-// history drives an index with random claims and keeps the plain truth beside
+// history drives an index with random claims and keeps the plain truth alongside
 // it.
 type history struct {
 	db     *DB
@@ -49,17 +49,17 @@ func drawAssertion(t *rapid.T) *assertion.Assertion {
 			rapid.SampledFrom([]uint64{0, testNow})).Draw(t, "timestamp"),
 		Lifecycle: rapid.SampledFrom([]assertion.Lifecycle{assertion.Proposed, assertion.Proposed, assertion.Approved, assertion.Deprecated}).Draw(t, "stage"),
 	}
-	for _, k := range rapid.SliceOfNDistinct(rapid.IntRange(0, len(testKeys)), 1, 3, rapid.ID).Draw(t, "signers") {
+	for _, k := range rapid.SliceOfNDistinct(rapid.IntRange(0, len(testSigningKeys)), 1, 3, rapid.ID).Draw(t, "signers") {
 		signBy(a, k)
 	}
 	return a
 }
 
-// signBy signs with one of testKeys, or, with the number after theirs, as anyone
+// signBy signs with one of testSigningKeys, or, with the number after theirs, as anyone
 // can for a key that nobody owns.
 func signBy(a *assertion.Assertion, k int) {
-	if k < len(testKeys) {
-		a.Sign(testKeys[k], a.Timestamp)
+	if k < len(testSigningKeys) {
+		a.Sign(testSigningKeys[k], a.Timestamp)
 		return
 	}
 	a.Signatures = append(a.Signatures, assertion.Signature{Version: assertion.SignatureV2})
@@ -141,14 +141,14 @@ func TestAggregatesEqualThePlainScan(t *testing.T) {
 						a.Signatures = nil
 						for range signers {
 						}
-						signBy(a, rapid.IntRange(0, len(testKeys)).Draw(t, "cosigner"))
+						signBy(a, rapid.IntRange(0, len(testSigningKeys)).Draw(t, "cosigner"))
 					} else {
 						if rapid.IntRange(0, 3).Draw(t, "same") > 0 {
 							a.Subject, a.Predicate, a.Object, a.SourceHash = other.Subject, other.Predicate, other.Object, other.SourceHash
 						}
 						a.ParentHash = &other.Hash
 						a.Signatures = nil
-						signBy(a, rapid.IntRange(0, len(testKeys)).Draw(t, "owner"))
+						signBy(a, rapid.IntRange(0, len(testSigningKeys)).Draw(t, "owner"))
 					}
 				}
 				h.log++

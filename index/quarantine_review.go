@@ -14,9 +14,9 @@ import (
 	"github.com/stemedb/stemedb/internal/paging"
 )
 
-// judgeDecision wants a claim that was quarantined. The decision that counts
+// judgeReview wants a claim that was quarantined. The review that counts
 // already changes nothing.
-func (b *Batch) judgeDecision(d *assertion.Decision) (cluster.Outcome, error) {
+func (b *Batch) judgeReview(d *assertion.Decision) (cluster.Outcome, error) {
 	target, err := b.find(d.Claim)
 	switch {
 	case errors.Is(err, pebble.ErrNotFound):
@@ -31,8 +31,8 @@ func (b *Batch) judgeDecision(d *assertion.Decision) (cluster.Outcome, error) {
 	return cluster.Created, nil
 }
 
-// decide lets a decision take effect on its claim.
-func (b *Batch) decide(d *assertion.Decision) error {
+// applyReview lets a review take effect on its claim.
+func (b *Batch) applyReview(d *assertion.Decision) error {
 	target, err := b.find(d.Claim)
 	if err != nil {
 		return err
@@ -97,15 +97,17 @@ func (b *Batch) noteReview(s *storedClaim, was assertion.Review) error {
 	return b.blind.Set(reviewKey(c.Review, s.seq), nil, nil)
 }
 
-func reviewKey(r assertion.Review, s seq) []byte { return lookup(aboutReview, []byte{byte(r)}, s[:]) }
+func reviewKey(r assertion.Review, s seq) []byte {
+	return lookup(aboutReviewState, []byte{byte(r)}, s[:])
+}
 
-// Pending is how many quarantined claims nobody has decided on.
+// Pending is how many quarantined claims nobody has reviewed.
 func (v *View) Pending() uint64 { return v.head.pending }
 
 // Reviews returns a page of up to limit claims in a state of review, in log order, after
 // a position, as they are now, and whether more may follow.
 func (v *View) Reviews(state assertion.Review, after assertion.Position, limit int) (out []*assertion.Claim, more bool, err error) {
-	prefix, past := lookup(aboutReview, []byte{byte(state)}), newSeq(after)
+	prefix, past := lookup(aboutReviewState, []byte{byte(state)}), newSeq(after)
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: append(reviewKey(state, past), 0), UpperBound: upperBound(prefix)})
 	if err != nil {
 		return nil, false, v.db.explain(err)
@@ -129,15 +131,15 @@ func (v *View) Reviews(state assertion.Review, after assertion.Position, limit i
 	return out, more, nil
 }
 
-// Decisions returns those on a claim, in log order.
+// Decisions returns the reviews of a claim, in log order.
 func (v *View) Decisions(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error) {
-	return all[*assertion.Decision](v, lookup(aboutDecision, claim[:]))
+	return all[*assertion.Decision](v, lookup(aboutReview, claim[:]))
 }
 
 // reviewThen is the state of the review of a claim that was quarantined, as was
 // known.
 func (v *View) reviewThen(s *storedClaim) (assertion.Review, error) {
-	newest, found, err := v.latest(lookup(aboutDecision, s.claim.Hash[:]))
+	newest, found, err := v.latest(lookup(aboutReview, s.claim.Hash[:]))
 	switch {
 	case err != nil:
 		return 0, err
@@ -148,7 +150,7 @@ func (v *View) reviewThen(s *storedClaim) (assertion.Review, error) {
 	}
 	d, ok := newest.Entry.(*assertion.Decision)
 	if !ok {
-		return 0, v.db.explain(fmt.Errorf("%w: a decision on %s is a %s", ErrCorrupt, s.claim.Hash, newest.Entry.Kind()))
+		return 0, v.db.explain(fmt.Errorf("%w: a review of %s is a %s", ErrCorrupt, s.claim.Hash, newest.Entry.Kind()))
 	}
 	return d.Review(), nil
 }

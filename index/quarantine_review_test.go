@@ -76,7 +76,7 @@ func (s *shelf) look(see func(*View)) {
 func saying(signer int, subject, value string) *assertion.Assertion {
 	a := &assertion.Assertion{Subject: subject, Predicate: "p", Object: assertion.Text(value), Confidence: 0.9,
 		SourceClass: assertion.Expert, SourceHash: assertion.Hash{7}, Timestamp: shelfTime}
-	a.Sign(testKeys[signer], shelfTime)
+	a.Sign(testSigningKeys[signer], shelfTime)
 	return a
 }
 
@@ -127,7 +127,7 @@ func (s *shelf) want(what, got, want string) {
 func TestQuarantineUntilReviewed(t *testing.T) {
 	s := newShelf(t)
 	a := saying(0, "x", "free money")
-	decide := func(approved bool, seconds uint64) cluster.Outcome {
+	applyReview := func(approved bool, seconds uint64) cluster.Outcome {
 		return s.put(&assertion.Decision{Claim: a.ContentHash(), Approved: approved, Reviewer: "ops", Reason: "r"}, seconds, assertion.Admission{})
 	}
 	if got := s.put(a, 0, held); got != cluster.Quarantined {
@@ -154,15 +154,15 @@ func TestQuarantineUntilReviewed(t *testing.T) {
 			t.Errorf("a filter that includes it finds %d, %v", len(claims), err)
 		}
 	})
-	if got := decide(true, 2); got != cluster.Created {
+	if got := applyReview(true, 2); got != cluster.Created {
 		t.Fatalf("the approval is %s", got)
 	}
 	s.want("approved", s.shown("x"), "subject, 1 claims, 1 values, 1 events")
-	if got := decide(true, 3); got != cluster.Exists {
-		t.Errorf("the same decision again is %s", got)
+	if got := applyReview(true, 3); got != cluster.Exists {
+		t.Errorf("the same review again is %s", got)
 	}
-	if got := decide(false, 4); got != cluster.Created {
-		t.Errorf("a decision that takes another back is %s", got)
+	if got := applyReview(false, 4); got != cluster.Created {
+		t.Errorf("a review that takes another back is %s", got)
 	}
 	s.want("rejected", s.shown("x"), "0 claims, 0 values, 0 events")
 	s.look(func(v *View) {
@@ -175,7 +175,7 @@ func TestQuarantineUntilReviewed(t *testing.T) {
 			}
 		}
 		if all, err := v.Decisions(a.ContentHash()); err != nil || len(all) != 2 {
-			t.Errorf("%d decisions, %v, want 2", len(all), err)
+			t.Errorf("%d reviews, %v, want 2", len(all), err)
 		}
 		v.KnownAt(shelfTime + 2) // approved then
 		if c, err := v.Get(a.ContentHash()); err != nil || c.Review != assertion.ReviewApproved {
@@ -183,12 +183,12 @@ func TestQuarantineUntilReviewed(t *testing.T) {
 		}
 	})
 	if got := s.put(&assertion.Decision{Claim: saying(0, "y", "z").ContentHash(), Reviewer: "ops", Reason: "r"}, 5, assertion.Admission{}); got != cluster.TargetNotFound {
-		t.Errorf("a decision on nothing is %s", got)
+		t.Errorf("a review of nothing is %s", got)
 	}
 	plain := saying(0, "z", "plain")
 	s.put(plain, 6, assertion.Admission{})
 	if got := s.put(&assertion.Decision{Claim: plain.ContentHash(), Reviewer: "ops", Reason: "r"}, 7, assertion.Admission{}); got != cluster.TargetNotFound {
-		t.Errorf("a decision on what was never quarantined is %s", got)
+		t.Errorf("a review of what was never quarantined is %s", got)
 	}
 }
 
@@ -216,7 +216,7 @@ func TestWhatJoinsAClaimCannotBeQuarantined(t *testing.T) {
 func moving(signer int, a *assertion.Assertion, to assertion.Lifecycle) *assertion.Assertion {
 	child, parent := *a, a.ContentHash()
 	child.ParentHash, child.Lifecycle, child.Signatures = &parent, to, nil
-	child.Sign(testKeys[signer], shelfTime)
+	child.Sign(testSigningKeys[signer], shelfTime)
 	return &child
 }
 
@@ -293,7 +293,7 @@ func TestFindingsAreFound(t *testing.T) {
 	})
 }
 
-// An admin decides on what others own, and adds no voice by it.
+// An admin rules on what others own, and adds no voice by it.
 func TestAuthority(t *testing.T) {
 	s := newShelf(t)
 	a := saying(0, "x", "v")
@@ -301,7 +301,7 @@ func TestAuthority(t *testing.T) {
 	hash := a.ContentHash()
 	ruling := saying(1, "x", "v")
 	ruling.ParentHash, ruling.Lifecycle, ruling.Signatures = &hash, assertion.Approved, nil
-	ruling.Sign(testKeys[1], shelfTime)
+	ruling.Sign(testSigningKeys[1], shelfTime)
 	if got := s.put(ruling, 1, assertion.Admission{}); got != cluster.NotOwner {
 		t.Fatalf("without authority: %s", got)
 	}
@@ -324,7 +324,7 @@ func TestAuthority(t *testing.T) {
 	})
 	s.want("shown", s.shown("x"), "subject, 1 claims, 1 values, 2 events")
 	supersede := &assertion.Supersession{Superseded: hash, Type: assertion.Retracts, Timestamp: shelfTime}
-	supersede.Sign(testKeys[2])
+	supersede.Sign(testSigningKeys[2])
 	if got := s.put(supersede, 3, assertion.Admission{}); got != cluster.NotOwner {
 		t.Fatalf("a supersession without authority: %s", got)
 	}
@@ -341,7 +341,7 @@ func TestAuthority(t *testing.T) {
 	s.put(own, 5, assertion.Admission{})
 	hash = own.ContentHash()
 	mine := &assertion.Supersession{Superseded: hash, Type: assertion.Retracts, Timestamp: shelfTime}
-	mine.Sign(testKeys[0])
+	mine.Sign(testSigningKeys[0])
 	s.put(mine, 6, assertion.Admission{Authority: "ops-1"})
 	s.look(func(v *View) {
 		if all, err := v.Supersessions(hash); err != nil || len(all) != 1 || all[0].Authority != "" {
@@ -353,7 +353,7 @@ func TestAuthority(t *testing.T) {
 func TestWorkCountsOnceAndInItsWindow(t *testing.T) {
 	s := newShelf(t)
 	work := func(nonce, tag uint64) assertion.Admission {
-		return assertion.Admission{Tag: tag, Work: &assertion.Work{Agent: assertion.AgentOf(testKeys[0]), Nonce: nonce, Timestamp: shelfTime}}
+		return assertion.Admission{Tag: tag, Work: &assertion.Work{Agent: assertion.AgentOf(testSigningKeys[0]), Nonce: nonce, Timestamp: shelfTime}}
 	}
 	first := saying(0, "x", "1")
 	for i, c := range []struct {
@@ -377,7 +377,7 @@ func TestWorkCountsOnceAndInItsWindow(t *testing.T) {
 		}
 	}
 	// What can be used no more is forgotten, also by the digest.
-	later := &assertion.Work{Agent: assertion.AgentOf(testKeys[0]), Nonce: 9, Timestamp: shelfTime + 2*assertion.WorkWindowSeconds}
+	later := &assertion.Work{Agent: assertion.AgentOf(testSigningKeys[0]), Nonce: 9, Timestamp: shelfTime + 2*assertion.WorkWindowSeconds}
 	s.put(saying(0, "x", "6"), 2*assertion.WorkWindowSeconds, assertion.Admission{Work: later})
 	other := newShelf(t) // has used only the last proof
 	for _, a := range []*assertion.Assertion{first, saying(0, "x", "2"), saying(1, "x", "1"), saying(0, "x", "3")} {

@@ -96,7 +96,7 @@ func TestReplaysLeadToTheSame(t *testing.T) {
 			ad := drawAdmission(t)
 			if rapid.IntRange(0, 2).Draw(t, "work") == 0 {
 				ad.Tag = rapid.Uint64Range(0, 1).Draw(t, "tag")
-				ad.Work = &assertion.Work{Agent: assertion.AgentOf(testKeys[0]), Nonce: rapid.Uint64Range(0, 3).Draw(t, "nonce"), Timestamp: clock - rapid.Uint64Range(0, 310).Draw(t, "age")}
+				ad.Work = &assertion.Work{Agent: assertion.AgentOf(testSigningKeys[0]), Nonce: rapid.Uint64Range(0, 3).Draw(t, "nonce"), Timestamp: clock - rapid.Uint64Range(0, 310).Draw(t, "age")}
 			}
 			o := operation{drawEntry(t, claims, epochs), assertion.Commit{Position: assertion.Position{Index: uint64(i + 1)}, At: clock}, ad}
 			b, _ := one.NewBatch()

@@ -18,12 +18,12 @@ import (
 // log of its first claim, so that the keys are short and of one length. The second
 // byte of spaceSupport says what a key has.
 const (
-	supportTopic     = 't' // question's names → topic
+	supportQuestion  = 't' // question's names → questionState
 	supportValue     = 'v' // question, value: the values that have support
 	supportSums      = 's' // question, value → sums
 	supportMember    = 'n' // question, value, layer, class, ^time ^sequence, agent → source: what counts, newest first
 	supportSource    = 'o' // question, source → its one statement, or how many it makes
-	supportStanding  = 'w' // question, source, value → standing, of a source with several statements
+	supportBySource  = 'w' // question, source, value → sourceSupport, of a source with several statements
 	supportCurrent   = 'c' // question, source, agent → its newest statement, of a source with several
 	supportReplaced  = 'r' // question, source, agent, value → a statement that a newer one on another value has replaced
 	supportRank      = 'k' // question, source, value, measure, layer, class, ^strength, agent: those statements, the strongest first
@@ -38,7 +38,7 @@ const (
 )
 
 func supportKey(what byte, parts ...[]byte) []byte {
-	k := append(make([]byte, 0, keyRoom), spaceSupport, what)
+	k := append(make([]byte, 0, keyCapacity), spaceSupport, what)
 	for _, p := range parts {
 		k = append(k, p...)
 	}
@@ -54,7 +54,7 @@ func idOf(v assertion.ObjectValue) valueID {
 }
 
 // layer says for which way of counting a statement counts: all of them for values
-// that stand beside each other, only current ones for values that exclude each other.
+// that can coexist, only current ones for values that exclude each other.
 type layer byte
 
 const (
@@ -149,17 +149,17 @@ func (t *top) rests(s *statement) bool {
 	return s.class == t.class && (s.part == t.part || s.stated == t.stated)
 }
 
-// standing is what one source adds to one value, for each way of counting.
-type standing struct{ one, many top }
+// sourceSupport is what one source adds to one value, for each way of counting.
+type sourceSupport struct{ one, many top }
 
-func (s *standing) add(st *statement, l layer) {
+func (s *sourceSupport) add(st *statement, l layer) {
 	s.many.add(st)
 	if l == layerCurrent {
 		s.one.add(st)
 	}
 }
 
-func (s *standing) encode() []byte {
+func (s *sourceSupport) encode() []byte {
 	var b []byte
 	for _, t := range []*top{&s.one, &s.many} {
 		b = append(binary.AppendUvarint(b, t.n), byte(t.class))
@@ -168,11 +168,11 @@ func (s *standing) encode() []byte {
 	return b
 }
 
-func decodeStanding(b []byte) (s standing, err error) {
+func decodeSourceSupport(b []byte) (s sourceSupport, err error) {
 	for _, t := range []*top{&s.one, &s.many} {
 		var n int
 		if t.n, n = binary.Uvarint(b); n <= 0 || len(b) < n+9+contributionLen {
-			return s, fmt.Errorf("%w: a source's standing has no known form", ErrCorrupt)
+			return s, fmt.Errorf("%w: a source's support has no known form", ErrCorrupt)
 		}
 		t.class, t.stated = assertion.SourceClass(b[n]), float(b[n+1:])
 		if t.part, err = decodeContribution(b[n+9 : n+9+contributionLen]); err != nil {
@@ -232,7 +232,7 @@ func (s *sums) part() {
 }
 
 // exchange takes out what a source had added, and puts in what it adds now.
-func (s *sums) exchange(was, now *standing) error {
+func (s *sums) exchange(was, now *sourceSupport) error {
 	if was.one != was.many || now.one != now.many {
 		s.part()
 	}

@@ -66,7 +66,7 @@ func (c *supportCache) trim(applied uint64) {
 // value, so an empty value stands for a deleted key.
 func cacheable(k []byte) bool {
 	switch k[1] {
-	case supportTopic, supportSums, supportSource, supportStanding, supportCurrent, supportReplaced, supportAgent:
+	case supportQuestion, supportSums, supportSource, supportBySource, supportCurrent, supportReplaced, supportAgent:
 		return true
 	}
 	return false

@@ -36,7 +36,7 @@ func (g *generation) size() int { return len(g.pairs) + slotBytes*len(g.slots) }
 
 // precedes reports whether the generation began before the question of a key.
 func (g *generation) precedes(k []byte) bool {
-	return k[1] != supportTopic && seq(k[2:questionPrefixLen]).position().Index > g.since
+	return k[1] != supportQuestion && seq(k[2:questionPrefixLen]).position().Index > g.since
 }
 
 func (g *generation) pair(at uint32) (k, value []byte) {

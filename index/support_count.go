@@ -21,7 +21,7 @@ const maxSplit = 10_000
 //
 // It reports false where sums cannot answer, so that the claims have to be read: a past
 // state, another half-life than those of the classes, agents as voices, claims that hold
-// at that time and not always or deny a value, retracted sources beside derived claims,
+// at that time and not always or deny a value, retracted sources together with derived claims,
 // derived claims that are still looked at, and more than 10,000 sources and agents that may
 // give several of the values that are joined. Confidences below 2^-96 add nothing.
 func (v *View) Support(subject, predicate string, at uint64, how assertion.Counting) (t *assertion.Tally, ok bool, err error) {
@@ -29,14 +29,14 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 	if v.known != nil || how.Agents || !how.Decay.ByClass() && !how.Decay.None() {
 		return nil, false, nil
 	}
-	raw, err := v.db.get(v.snapshot, topicKey(question(subject, predicate)))
+	raw, err := v.db.get(v.snapshot, questionStateKey(question(subject, predicate)))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return t, true, nil
 	}
 	if err != nil {
 		return nil, false, err
 	}
-	about, err := decodeTopic(raw)
+	about, err := decodeQuestionState(raw)
 	if err != nil {
 		return nil, false, v.db.explain(err)
 	}

@@ -20,7 +20,7 @@ func (b *Batch) follow(from *storedClaim) error { return b.followAfter(from, seq
 
 // followAfter goes on behind a claim that was looked at.
 func (b *Batch) followAfter(from *storedClaim, after seq) error {
-	t, err := b.topicOf(from)
+	t, err := b.questionStateOf(from)
 	if err != nil {
 		return err
 	}
@@ -60,7 +60,7 @@ func (b *Batch) followAfter(from *storedClaim, after seq) error {
 
 // owe notes from which claim on those that are derived from one have to be looked at, or
 // that nothing is owed.
-func (b *Batch) owe(t *topic, from *storedClaim, more bool, rest seq) error {
+func (b *Batch) owe(t *questionState, from *storedClaim, more bool, rest seq) error {
 	if !more && t.owed == 0 {
 		return nil
 	}

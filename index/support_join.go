@@ -13,14 +13,14 @@ import (
 //
 // Sums add up but for sources that give several of the values, of which the strongest
 // claim counts, and for agents that state several.
-func (c *counter) join(places []int) (joined map[assertion.ObjectValue][]assertion.ObjectValue, ok bool, err error) {
+func (c *counter) join(positions []int) (joined map[assertion.ObjectValue][]assertion.ObjectValue, ok bool, err error) {
 	values := c.values[:0:0]
 	for _, v := range c.values {
 		if !v.tally.empty() {
 			values = append(values, v)
 		}
 	}
-	for i, place := range places {
+	for i, place := range positions {
 		if v, into := values[i], values[place]; i != place {
 			if joined == nil {
 				joined = map[assertion.ObjectValue][]assertion.ObjectValue{}
@@ -87,7 +87,7 @@ func (c *counter) joinSource(source assertion.Hash) error {
 		return nil
 	}
 	tops := map[*counted][]top{}
-	err := c.standings(source, func(v *counted, t *top) error {
+	err := c.eachSourceSupport(source, func(v *counted, t *top) error {
 		if v.into != nil {
 			v = v.into
 		}
@@ -114,11 +114,11 @@ func (c *counter) joinSource(source assertion.Hash) error {
 	return nil
 }
 
-// standings reads what a source that gives several values adds to each.
-func (c *counter) standings(source assertion.Hash, visit func(*counted, *top) error) error {
-	prefix := supportKey(supportStanding, c.question[:], source[:])
+// eachSourceSupport reads what a source that gives several values adds to each.
+func (c *counter) eachSourceSupport(source assertion.Hash, visit func(*counted, *top) error) error {
+	prefix := supportKey(supportBySource, c.question[:], source[:])
 	return c.each(prefix, func(k, value []byte) error {
-		s, err := decodeStanding(value)
+		s, err := decodeSourceSupport(value)
 		if err != nil {
 			return err
 		}

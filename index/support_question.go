@@ -11,8 +11,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// topic is what the index keeps of a question beside its values.
-type topic struct {
+// questionState is what the index keeps of a question in addition to its values.
+type questionState struct {
 	// id names the question in the keys of its support: the place in the log of its
 	// first claim.
 	id seq
@@ -33,9 +33,9 @@ type topic struct {
 	turned bool
 }
 
-func topicKey(q []byte) []byte { return supportKey(supportTopic, q) }
+func questionStateKey(q []byte) []byte { return supportKey(supportQuestion, q) }
 
-func (t *topic) encode() []byte {
+func (t *questionState) encode() []byte {
 	b := append(make([]byte, 0, seqLen+32), t.id[:]...)
 	weighed := uint64(0)
 	if t.weighed {
@@ -47,7 +47,7 @@ func (t *topic) encode() []byte {
 	return appendFloat(appendFloat(b, t.moved), t.total)
 }
 
-func decodeTopic(b []byte) (t topic, err error) {
+func decodeQuestionState(b []byte) (t questionState, err error) {
 	n := numbers{b: b}
 	copy(t.id[:], n.take(seqLen))
 	t.qualified, t.owed, t.values, t.filed, t.weighed, t.changes = n.uvarint(), n.uvarint(), n.uvarint(), uint16(n.uvarint()), n.uvarint() > 0, n.uvarint()
@@ -60,22 +60,22 @@ func decodeTopic(b []byte) (t topic, err error) {
 	return t, nil
 }
 
-// topicOf returns what the batch knows of a claim's question, which begins with the
+// questionStateOf returns what the batch knows of a claim's question, which begins with the
 // claim if it is the first.
-func (b *Batch) topicOf(s *storedClaim) (*topic, error) {
+func (b *Batch) questionStateOf(s *storedClaim) (*questionState, error) {
 	q := question(s.claim.Subject, s.claim.Predicate)
-	if known := b.topics[string(q)]; known != nil {
+	if known := b.questionStates[string(q)]; known != nil {
 		return known, nil
 	}
-	raw, err := b.seek(topicKey(q))
-	t := topic{id: s.seq}
+	raw, err := b.seek(questionStateKey(q))
+	t := questionState{id: s.seq}
 	if err == nil {
-		t, err = decodeTopic(raw)
+		t, err = decodeQuestionState(raw)
 	}
 	if err != nil && !errors.Is(err, pebble.ErrNotFound) {
 		return nil, b.db.explain(err)
 	}
-	b.topics[string(q)] = &t
+	b.questionStates[string(q)] = &t
 	return &t, nil
 }
 
@@ -84,7 +84,7 @@ func (b *Batch) show(s *storedClaim) error { return b.turn(s, (*Batch).say, 1) }
 func (b *Batch) hide(s *storedClaim) error { return b.turn(s, (*Batch).unsay, ^uint64(0)) }
 
 func (b *Batch) turn(s *storedClaim, each func(*Batch, seq, *storedClaim, assertion.AgentID) error, by uint64) error {
-	t, err := b.topicOf(s)
+	t, err := b.questionStateOf(s)
 	if err != nil {
 		return err
 	}
@@ -108,7 +108,7 @@ func (b *Batch) turn(s *storedClaim, each func(*Batch, seq, *storedClaim, assert
 
 // join lets a visible claim speak for a signer that has joined it.
 func (b *Batch) join(s *storedClaim, agent assertion.AgentID) error {
-	t, err := b.topicOf(s)
+	t, err := b.questionStateOf(s)
 	if err != nil || s.claim.Qualified() {
 		return err
 	}
@@ -146,7 +146,7 @@ func (b *Batch) noteDerived(s *storedClaim) error {
 		if !repeats(from, derived) {
 			return nil
 		}
-		t, err := b.topicOf(s)
+		t, err := b.questionStateOf(s)
 		if err != nil {
 			return err
 		}
@@ -184,7 +184,7 @@ func (b *Batch) writeSupport() error {
 		touched      []*sums
 		moved, total float64
 	}
-	changes := make(map[seq]*change, len(b.topics))
+	changes := make(map[seq]*change, len(b.questionStates))
 	for name, s := range b.sums {
 		c := changes[name.question]
 		if c == nil {
@@ -204,7 +204,7 @@ func (b *Batch) writeSupport() error {
 			return err
 		}
 	}
-	for q, t := range b.topics {
+	for q, t := range b.questionStates {
 		values := t.values
 		c := changes[t.id]
 		if c == nil && t.turned {
@@ -217,7 +217,7 @@ func (b *Batch) writeSupport() error {
 				return err
 			}
 		}
-		if err := b.blind.Set(topicKey([]byte(q)), t.encode(), nil); err != nil {
+		if err := b.blind.Set(questionStateKey([]byte(q)), t.encode(), nil); err != nil {
 			return err
 		}
 	}
@@ -243,13 +243,13 @@ func (b *Batch) writeSums(name sumsName, s *sums, empty bool) error {
 // Outline says how many values the visible claims on a question give, and how many of
 // them hold for a time only or deny a value.
 func (v *View) Outline(subject, predicate string) (values, qualified uint64, err error) {
-	raw, err := v.db.get(v.snapshot, topicKey(question(subject, predicate)))
+	raw, err := v.db.get(v.snapshot, questionStateKey(question(subject, predicate)))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return 0, 0, nil
 	}
 	if err != nil {
 		return 0, 0, err
 	}
-	t, err := decodeTopic(raw)
+	t, err := decodeQuestionState(raw)
 	return t.values, t.qualified, v.db.explain(err)
 }

@@ -27,9 +27,9 @@ func (w *speaker) rankKey(st *statement, l layer, by byte) []byte {
 	return supportKey(supportRank, w.question[:], w.source[:], st.value[:], []byte{by, byte(l), byte(st.class)}, strength, w.agent[:])
 }
 
-// restand finds anew what counts of the statements behind a standing, whose numbers are
+// rerank finds anew what counts of the statements behind a sourceSupport, whose numbers are
 // right.
-func (b *Batch) restand(who *speaker, v valueID, was standing) (now standing, err error) {
+func (b *Batch) rerank(who *speaker, v valueID, was sourceSupport) (now sourceSupport, err error) {
 	var tops [layers]top
 	for l := range layers {
 		prefix := supportKey(supportRank, who.question[:], who.source[:], v[:], []byte{byLeft, byte(l)})

@@ -50,7 +50,7 @@ func (c *counter) takeRetracted() (found bool, err error) {
 		}
 		more = here.Next()
 	}
-	return len(c.gone) > 0, c.settle(aged)
+	return len(c.gone) > 0, c.recomputeAfterRetraction(aged)
 }
 
 // bucketOf is a value and a source class.
@@ -81,9 +81,9 @@ func (c *counter) take(source assertion.Hash, record []byte, aged map[bucketOf]s
 		if v == nil {
 			return fmt.Errorf("%w: a source gives the unknown value %x", ErrCorrupt, r.only.value)
 		}
-		return v.tally.exchange(&standingOf(&r.only).one, &top{})
+		return v.tally.exchange(&sourceSupportOf(&r.only).one, &top{})
 	}
-	if err := c.standings(source, func(v *counted, t *top) error { return v.tally.exchange(t, &top{}) }); err != nil {
+	if err := c.eachSourceSupport(source, func(v *counted, t *top) error { return v.tally.exchange(t, &top{}) }); err != nil {
 		return err
 	}
 	for l, what := range [layers]byte{supportCurrent, supportReplaced} {
@@ -105,9 +105,9 @@ func (c *counter) take(source assertion.Hash, record []byte, aged map[bucketOf]s
 	return nil
 }
 
-// settle finds anew what the retracted sources leave: the newest claim of each value,
+// recomputeAfterRetraction finds anew what the retracted sources leave: the newest claim of each value,
 // and the agents that state it elsewhere.
-func (c *counter) settle(aged map[bucketOf]struct{}) error {
+func (c *counter) recomputeAfterRetraction(aged map[bucketOf]struct{}) error {
 	for b := range aged {
 		v := c.byID[b.value]
 		newest := uint64(0)

@@ -76,7 +76,7 @@ func (b *Batch) say(q seq, s *storedClaim, agent assertion.AgentID) error {
 	if errors.Is(err, pebble.ErrNotFound) {
 		return errors.Join(
 			b.recall.Set(k, (&sourceRecord{agent: agent, only: st}).encode(), nil),
-			b.weigh(&who, st.value, &standing{}, standingOf(&st), &s.claim),
+			b.weigh(&who, st.value, &sourceSupport{}, sourceSupportOf(&st), &s.claim),
 			b.count(&who, &st, layerCurrent, true))
 	}
 	if err != nil {
@@ -158,14 +158,14 @@ func (b *Batch) sayAgain(who *speaker, record *sourceRecord, st *statement, firs
 // exchange lets the only statement of a source give way to another one on the same
 // value, that of the claim first.
 func (b *Batch) exchange(who *speaker, was, now *statement, first *assertion.Claim) error {
-	if err := b.weigh(who, now.value, standingOf(was), standingOf(now), first); err != nil || was.silent != now.silent {
+	if err := b.weigh(who, now.value, sourceSupportOf(was), sourceSupportOf(now), first); err != nil || was.silent != now.silent {
 		return errors.Join(err, b.count(who, now, layerCurrent, true), b.count(who, was, layerCurrent, false))
 	}
 	return errors.Join(b.countMember(who, now, layerCurrent, true), b.countMember(who, was, layerCurrent, false))
 }
 
-func standingOf(st *statement) *standing {
-	s := new(standing)
+func sourceSupportOf(st *statement) *sourceSupport {
+	s := new(sourceSupport)
 	if !st.silent {
 		s.add(st, layerCurrent)
 	}
@@ -181,20 +181,20 @@ func (b *Batch) spread(who *speaker, record *sourceRecord) error {
 	if record.only.silent {
 		return err
 	}
-	return errors.Join(err, b.stand(&first, record.only.value, standingOf(&record.only)))
+	return errors.Join(err, b.writeSourceSupport(&first, record.only.value, sourceSupportOf(&record.only)))
 }
 
-func (w *speaker) standingKey(v valueID) []byte {
-	return supportKey(supportStanding, w.question[:], w.source[:], v[:])
+func (w *speaker) sourceSupportKey(v valueID) []byte {
+	return supportKey(supportBySource, w.question[:], w.source[:], v[:])
 }
 
-// stand notes what a source that makes several statements adds to a value.
-func (b *Batch) stand(who *speaker, v valueID, now *standing) error {
+// writeSourceSupport notes what a source that makes several statements adds to a value.
+func (b *Batch) writeSourceSupport(who *speaker, v valueID, now *sourceSupport) error {
 	split := supportKey(supportSplit, who.question[:], []byte{supportSource}, v[:], who.source[:])
 	if now.many.n == 0 {
-		return errors.Join(b.recall.Delete(who.standingKey(v), nil), b.blind.Delete(split, nil))
+		return errors.Join(b.recall.Delete(who.sourceSupportKey(v), nil), b.blind.Delete(split, nil))
 	}
-	return errors.Join(b.recall.Set(who.standingKey(v), now.encode(), nil), b.blind.Set(split, nil, nil))
+	return errors.Join(b.recall.Set(who.sourceSupportKey(v), now.encode(), nil), b.blind.Set(split, nil, nil))
 }
 
 // sayAlso adds a statement to a source that has others.
@@ -308,7 +308,7 @@ func (b *Batch) unsayOnly(who *speaker, record *sourceRecord, st *statement) err
 	held := record.only
 	if next == nil {
 		return errors.Join(b.recall.Delete(who.sourceKey(), nil),
-			b.weigh(who, st.value, standingOf(&held), &standing{}, nil), b.count(who, &held, layerCurrent, false))
+			b.weigh(who, st.value, sourceSupportOf(&held), &sourceSupport{}, nil), b.count(who, &held, layerCurrent, false))
 	}
 	record.only = *next
 	return errors.Join(b.recall.Delete(who.earlierKey(next), nil), b.recall.Set(who.sourceKey(), record.encode(), nil),
@@ -410,13 +410,13 @@ func (b *Batch) place(who *speaker, record *sourceRecord, st *statement, l layer
 	if err != nil || st.silent {
 		return err
 	}
-	was, err := b.standing(who, st.value)
+	was, err := b.sourceSupport(who, st.value)
 	if err != nil {
 		return err
 	}
 	now := was
 	now.add(st, l)
-	return errors.Join(b.stand(who, st.value, &now), b.weigh(who, st.value, &was, &now, first), b.count(who, st, l, true))
+	return errors.Join(b.writeSourceSupport(who, st.value, &now), b.weigh(who, st.value, &was, &now, first), b.count(who, st, l, true))
 }
 
 // displace ends what place has begun.
@@ -430,7 +430,7 @@ func (b *Batch) displace(who *speaker, record *sourceRecord, st *statement, l la
 	if err != nil || st.silent {
 		return err
 	}
-	was, err := b.standing(who, st.value)
+	was, err := b.sourceSupport(who, st.value)
 	if err != nil {
 		return err
 	}
@@ -438,7 +438,7 @@ func (b *Batch) displace(who *speaker, record *sourceRecord, st *statement, l la
 	if err != nil {
 		return err
 	}
-	return errors.Join(b.stand(who, st.value, &now), b.weigh(who, st.value, &was, &now, nil), b.count(who, st, l, false))
+	return errors.Join(b.writeSourceSupport(who, st.value, &now), b.weigh(who, st.value, &was, &now, nil), b.count(who, st, l, false))
 }
 
 // move changes whether a statement is the agent's current one on the source.
@@ -446,7 +446,7 @@ func (b *Batch) move(who *speaker, st *statement, from, to layer) error {
 	if err := errors.Join(b.drop(who, st, from), b.keep(who, st, to)); err != nil || st.silent {
 		return err
 	}
-	was, err := b.standing(who, st.value)
+	was, err := b.sourceSupport(who, st.value)
 	if err != nil {
 		return err
 	}
@@ -454,38 +454,38 @@ func (b *Batch) move(who *speaker, st *statement, from, to layer) error {
 	if to == layerCurrent {
 		now.one.add(st)
 	} else if now.one.n--; now.one.n > 0 && was.one.rests(st) {
-		if now, err = b.restand(who, st.value, now); err != nil {
+		if now, err = b.rerank(who, st.value, now); err != nil {
 			return err
 		}
 	} else if now.one.n == 0 {
 		now.one = top{}
 	}
-	return errors.Join(b.stand(who, st.value, &now), b.weigh(who, st.value, &was, &now, nil),
+	return errors.Join(b.writeSourceSupport(who, st.value, &now), b.weigh(who, st.value, &was, &now, nil),
 		b.count(who, st, from, false), b.count(who, st, to, true))
 }
 
-// standing is what a source that has several statements adds to a value.
-func (b *Batch) standing(who *speaker, v valueID) (standing, error) {
-	raw, err := b.seek(who.standingKey(v))
+// sourceSupport is what a source that has several statements adds to a value.
+func (b *Batch) sourceSupport(who *speaker, v valueID) (sourceSupport, error) {
+	raw, err := b.seek(who.sourceSupportKey(v))
 	if errors.Is(err, pebble.ErrNotFound) {
-		return standing{}, nil
+		return sourceSupport{}, nil
 	}
 	if err != nil {
-		return standing{}, err
+		return sourceSupport{}, err
 	}
-	s, err := decodeStanding(raw)
+	s, err := decodeSourceSupport(raw)
 	return s, b.db.explain(err)
 }
 
-// without is a standing without a statement, whose key is gone already.
-func (b *Batch) without(who *speaker, was standing, st *statement, l layer) (standing, error) {
+// without is a sourceSupport without a statement, whose key is gone already.
+func (b *Batch) without(who *speaker, was sourceSupport, st *statement, l layer) (sourceSupport, error) {
 	now := was
 	now.many.n--
 	if l == layerCurrent {
 		now.one.n--
 	}
 	if now.many.n > 0 && was.many.rests(st) || now.one.n > 0 && l == layerCurrent && was.one.rests(st) {
-		return b.restand(who, st.value, now)
+		return b.rerank(who, st.value, now)
 	}
 	if now.many.n == 0 {
 		now.many = top{}
@@ -497,7 +497,7 @@ func (b *Batch) without(who *speaker, was standing, st *statement, l layer) (sta
 }
 
 // weigh changes the support of a value by what a source adds to it.
-func (b *Batch) weigh(who *speaker, v valueID, was, now *standing, first *assertion.Claim) error {
+func (b *Batch) weigh(who *speaker, v valueID, was, now *sourceSupport, first *assertion.Claim) error {
 	if was.many.n == 0 && now.many.n == 0 {
 		return nil
 	}

@@ -174,16 +174,16 @@ func checkSupport(t *rapid.T, db *DB, now uint64, derived bool) {
 
 // joinHalves lets values below 2 count as one, and those from 2 on.
 func joinHalves(values []assertion.ValueTally) []int {
-	places, first := make([]int, len(values)), map[bool]int{}
+	positions, first := make([]int, len(values)), map[bool]int{}
 	for i := range values {
 		n, _ := values[i].Object.Number()
 		if at, ok := first[n < 2]; ok {
-			places[i] = at
+			positions[i] = at
 		} else {
-			first[n < 2], places[i] = i, i
+			first[n < 2], positions[i] = i, i
 		}
 	}
-	return places
+	return positions
 }
 
 func countDiff(got, want *assertion.Tally) string {

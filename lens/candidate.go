@@ -46,8 +46,8 @@ type Candidate struct {
 	Others []assertion.ObjectValue
 	// Denied is what stands against the value itself.
 	Denied Denial
-	// Holds says that the value is an answer: the winner, or where values stand beside
-	// each other every one that is not denied with more support than it has.
+	// Holds says that the value is an answer: the winner, or where values can
+	// coexist every one that is not denied with more support than it has.
 	Holds bool
 }
 
@@ -104,10 +104,10 @@ func Undenied(in Input) *assertion.Tally {
 	return &t
 }
 
-// settle puts last what cannot be the answer while something else is: values that are
+// markAnswers puts last what cannot be the answer while something else is: values that are
 // denied with more support than they have, and the word that nobody knows. It marks
 // those that hold.
-func (in *Input) settle(ranked []Candidate) {
+func (in *Input) markAnswers(ranked []Candidate) {
 	if in.Version < RulesV2 {
 		return
 	}

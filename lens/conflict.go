@@ -11,8 +11,8 @@ type Status string
 const (
 	// NoClaims: nothing answers the question.
 	NoClaims Status = "NoClaims"
-	// Unanimous: there is one value, or several that nobody denies where values stand
-	// beside each other.
+	// Unanimous: there is one value, or several that nobody denies where values can
+	// coexist.
 	Unanimous Status = "Unanimous"
 	// Agreed: a conflict score below 0.5.
 	Agreed Status = "Agreed"
@@ -27,7 +27,7 @@ const contestedFrom = 0.5
 type Conflict struct {
 	Status Status
 	// Score is the Shannon entropy of the support shares over ln(values), 0..1;
-	// 0 for one value. Where values stand beside each other it is that of the support
+	// 0 for one value. Where values can coexist it is that of the support
 	// for and against the value of which this is the highest.
 	Score float64
 	// Disagreement is 1 − the largest share, 0..1.

@@ -81,7 +81,7 @@ func Constraints(tallies map[string]*assertion.Tally) ConstraintsResult {
 	}
 	result := ConstraintsResult{Constraints: []Constraint{}, Conflicts: []string{}}
 	for _, thing := range things {
-		thing.decide()
+		thing.setVerdict()
 		result.Constraints = append(result.Constraints, *thing)
 	}
 	order := []Verdict{VerdictMustUse, VerdictForbidden, VerdictRequires}
@@ -112,7 +112,7 @@ func (c *Constraint) asked() Verdict {
 	return VerdictMustUse
 }
 
-func (c *Constraint) decide() {
+func (c *Constraint) setVerdict() {
 	against := c.Sides[Forbidden]
 	wanted := c.Sides[MustUse].Support + c.Sides[Requires].Support
 	asked := c.Sides[MustUse].Voices + c.Sides[Requires].Voices

@@ -37,7 +37,7 @@ func (r *Rules) joiner(g Grouping) func([]assertion.ValueTally) []int {
 		if g.Hierarchy {
 			g.joinPaths(j.candidates, j.stands)
 		}
-		return j.places(values)
+		return j.positions(values)
 	}
 }
 
@@ -53,7 +53,7 @@ type joining struct {
 func (j *joining) joinSame(reader *measure.Reader, alias func(string) string) map[assertion.ObjectValue]measure.Reading {
 	readings := make(map[assertion.ObjectValue]measure.Reading, len(j.candidates))
 	first := make(map[measure.Reading]assertion.ObjectValue, len(j.candidates))
-	ranks := placesOf(j.candidates)
+	ranks := positionsOf(j.candidates)
 	for i := range j.candidates {
 		object := j.candidates[i].Object
 		readings[object] = reader.Read(object)
@@ -187,10 +187,10 @@ func (j *joining) merge() {
 	if len(j.stands) == 0 {
 		return
 	}
-	places := placesOf(j.candidates)
+	positions := positionsOf(j.candidates)
 	for i := range j.candidates {
 		if to := j.root(j.candidates[i].Object); to != j.candidates[i].Object {
-			into := &j.candidates[places[to]]
+			into := &j.candidates[positions[to]]
 			into.Support += j.candidates[i].Support
 			into.Share += j.candidates[i].Share
 		}
@@ -206,8 +206,8 @@ func (j *joining) merge() {
 	rank(j.candidates)
 }
 
-// places returns for each value the place of the one that it counts for.
-func (j *joining) places(values []assertion.ValueTally) []int {
+// positions returns for each value the place of the one that it counts for.
+func (j *joining) positions(values []assertion.ValueTally) []int {
 	at := make(map[assertion.ObjectValue]int, len(values))
 	for i := range values {
 		at[values[i].Object] = i

@@ -191,13 +191,13 @@ func (g Grouping) joinPaths(ranked []Candidate, stands map[assertion.ObjectValue
 		}
 	}
 	slices.SortStableFunc(nodes, func(a, b *node) int { return cmp.Compare(len(b.path), len(a.path)) })
-	places := make(map[string]*node, len(nodes))
+	positions := make(map[string]*node, len(nodes))
 	for _, n := range slices.Backward(nodes) {
-		places[n.path] = n // of several with one path the first
+		positions[n.path] = n // of several with one path the first
 	}
 	for _, n := range nodes { // the deepest first, so that strengths are complete when they are handed up
 		for path := parentPath(n.path); path != ""; path = parentPath(path) {
-			if above := places[path]; above != nil {
+			if above := positions[path]; above != nil {
 				above.below = append(above.below, n)
 				above.strength += n.strength
 				break

@@ -80,7 +80,7 @@ func (l layered) layers(in Input) (LayeredResult, []Candidate) {
 		result.Tiers = append(result.Tiers, tier)
 	}
 	overall := l.overall(&in, strongest)
-	in.settle(overall)
+	in.markAnswers(overall)
 	result.Explanation = explain(l, in, overall)
 	if len(overall) > 0 {
 		result.Winner = &overall[0]
@@ -96,14 +96,14 @@ func (l layered) layers(in Input) (LayeredResult, []Candidate) {
 // order, which the score carries, then the rest by support.
 func (layered) overall(in *Input, strongest []Candidate) []Candidate {
 	all := in.candidates()
-	places := make(map[assertion.ObjectValue]int, len(strongest))
+	positions := make(map[assertion.ObjectValue]int, len(strongest))
 	for i := range strongest {
-		places[strongest[i].Object] = i
+		positions[strongest[i].Object] = i
 	}
 	ordered := make([]Candidate, len(strongest), len(all))
 	var rest []Candidate
 	for _, c := range all {
-		if place, ok := places[c.Object]; ok {
+		if place, ok := positions[c.Object]; ok {
 			c.Score = strongest[place].Share
 			ordered[place] = c
 		} else {
@@ -131,13 +131,13 @@ func tierOf(t *assertion.Tally, class assertion.SourceClass) *assertion.Tally {
 
 func crossTierConflict(tiers []TierResult) float64 {
 	var total float64
-	places := make(map[assertion.ObjectValue]int, len(tiers))
+	positions := make(map[assertion.ObjectValue]int, len(tiers))
 	var shares []float64 // by distinct winner, in the order of tiers: sums do not depend on map order
 	for _, tier := range tiers {
-		place, ok := places[tier.Winner.Object]
+		place, ok := positions[tier.Winner.Object]
 		if !ok {
 			place = len(shares)
-			places[tier.Winner.Object] = place
+			positions[tier.Winner.Object] = place
 			shares = append(shares, 0)
 		}
 		shares[place] += tier.Class.Weight()

@@ -47,7 +47,7 @@ type Input struct {
 	Predicate string
 	// At is the time to which confidences decay, unix seconds.
 	At uint64
-	// Parameters are what the reader asked for beside the question, filters for
+	// Parameters are what the reader asked for in addition to the question, filters for
 	// example; the explanation repeats them.
 	Parameters map[string]any
 	// Tally is the support of each value at At.

@@ -105,7 +105,7 @@ func TestGoldenNausea(t *testing.T) {
 		scores     []float64
 		confidence float64
 		tie        string
-		decision   string
+		reason     string
 	}{
 		// Trial B and two patients share the newest timestamp; patient 3 has the
 		// highest log index. Confidence: 0.40, that of the winning claim.
@@ -146,8 +146,8 @@ func TestGoldenNausea(t *testing.T) {
 			if e.Lens != test.lens || e.Voices != 6 || e.Values != 3 || e.At != at || e.TieBreak != test.tie || e.Source != lens.FromScan {
 				t.Errorf("explanation %+v", e)
 			}
-			if !strings.Contains(e.Decision, test.decision) {
-				t.Errorf("decision %q lacks %q", e.Decision, test.decision)
+			if !strings.Contains(e.Decision, test.reason) {
+				t.Errorf("reason %q lacks %q", e.Decision, test.reason)
 			}
 		})
 	}

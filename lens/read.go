@@ -19,7 +19,7 @@ func Read(subject, predicate string, claims []*assertion.Claim, at uint64, g Gro
 	stating, denying := in.sort(claims)
 	join := how.Join
 	in.Tally = assertion.Count(subject, predicate, stating, at, how)
-	stands := standing(in.Tally)
+	stands := countsFor(in.Tally)
 	if len(denying) > 0 {
 		denied := append(slices.Clone(in.Tally.Values), unstated(in.Tally, stands, denying)...)
 		for i, place := range join(denied) {
@@ -91,8 +91,8 @@ func (in *Input) sort(claims []*assertion.Claim) (stating, denying []*assertion.
 	return stating, denying
 }
 
-// standing maps the values of a tally that count for others to those.
-func standing(t *assertion.Tally) map[assertion.ObjectValue]assertion.ObjectValue {
+// countsFor maps the values of a tally that count for others to those.
+func countsFor(t *assertion.Tally) map[assertion.ObjectValue]assertion.ObjectValue {
 	stands := map[assertion.ObjectValue]assertion.ObjectValue{}
 	for object, others := range t.Others {
 		for _, other := range others {

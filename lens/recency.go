@@ -28,7 +28,7 @@ func (l recency) Resolve(in Input) (*Resolution, error) {
 		return nil, errors.New("recency: the input has a tally but not the newest claim")
 	}
 	newest := in.Claims[0]
-	object := rootOf(standing(in.Tally), newest.Object)
+	object := rootOf(countsFor(in.Tally), newest.Object)
 	for i := range all {
 		all[i].Score = float64(all[i].Newest)
 	}

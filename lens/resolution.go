@@ -25,7 +25,7 @@ type Explanation struct {
 	Lens string
 	// Parameters are the Input's.
 	Parameters map[string]any
-	// Rule is how the lens decides; Decision is how it decided here.
+	// Rule is how the lens chooses; Decision is its reason for this answer.
 	Rule     string
 	Decision string
 	// TieBreak names the link of the tie rule that decided between equals:
@@ -43,7 +43,7 @@ type Explanation struct {
 	Aliases  []string
 	Joined   []Joined
 	Elsewhen int
-	// Decay is how evidence ages, and Many says that values stand beside each other, by
+	// Decay is how evidence ages, and Many says that values can coexist, by
 	// RulesV2.
 	Decay string
 	Many  bool
@@ -82,9 +82,9 @@ func explain(l Lens, in Input, values []Candidate) Explanation {
 }
 
 // resolve makes the Resolution of ranked candidates. Its confidence and
-// decision are the lens's to fill in where there is a winner.
+// reason are the lens's to fill in where there is a winner.
 func resolve(l Lens, in Input, ranked []Candidate) *Resolution {
-	in.settle(ranked)
+	in.markAnswers(ranked)
 	r := &Resolution{Conflict: in.conflict(ranked), Explanation: explain(l, in, ranked), RunnersUp: []Candidate{}}
 	if len(ranked) > 0 {
 		r.Winner = &ranked[0]

@@ -20,7 +20,7 @@ const (
 	RulesV2 = 2 // those of Read
 )
 
-// Rules say how a question is read by RulesV2, beside what the reader joins by a
+// Rules say how a question is read by RulesV2, in addition to what the reader joins by a
 // Grouping. The zero value is the usual way.
 type Rules struct {
 	// Description is that of the predicate, nil if there is none.
@@ -36,7 +36,7 @@ type Rules struct {
 	Alias func(name string) string
 }
 
-// many reports whether the values of a predicate stand beside each other.
+// many reports whether the values of a predicate can coexist.
 func (r *Rules) many(predicate string) bool {
 	return assertion.ManyValued(predicate, r.Description)
 }

@@ -9,9 +9,9 @@ import (
 // that counts leaves out are passed over. It is the core of the lenses that
 // trust single claims rather than sums.
 func strongest(all []Candidate, in Input, counts func(*assertion.Claim) bool) {
-	places := placesOf(all)
+	positions := positionsOf(all)
 	for _, claim := range in.Claims { // newest first, so that > keeps the newest
-		place, ok := places[claim.Object]
+		place, ok := positions[claim.Object]
 		if !ok || !counts(claim) {
 			continue
 		}

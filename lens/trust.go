@@ -20,10 +20,10 @@ func (trust) Needs() Needs { return NeedsTally | NeedsClaims | NeedsTrust }
 
 func (l trust) Resolve(in Input) (*Resolution, error) {
 	all := in.candidates()
-	places := placesOf(all)
+	positions := positionsOf(all)
 	var total float64
 	for v := range in.voices() {
-		place, ok := places[v.claim.Object]
+		place, ok := positions[v.claim.Object]
 		if !ok {
 			continue
 		}
@@ -44,11 +44,11 @@ func (l trust) Resolve(in Input) (*Resolution, error) {
 	return r, nil
 }
 
-// placesOf finds candidates by their value.
-func placesOf(all []Candidate) map[assertion.ObjectValue]int {
-	places := make(map[assertion.ObjectValue]int, len(all))
+// positionsOf finds candidates by their value.
+func positionsOf(all []Candidate) map[assertion.ObjectValue]int {
+	positions := make(map[assertion.ObjectValue]int, len(all))
 	for i := range all {
-		places[all[i].Object] = i
+		positions[all[i].Object] = i
 	}
-	return places
+	return positions
 }

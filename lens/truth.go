@@ -89,10 +89,10 @@ func (l truth) Resolve(in Input) (*Resolution, error) {
 
 // weighed asks the model about the voices of an input, in the order of voices.
 func weighed(in Input, all []Candidate) TruthVerdict {
-	places, numberOf := placesOf(all), in.Rules.Numbers()
+	positions, numberOf := positionsOf(all), in.Rules.Numbers()
 	var heard []TruthVoice
 	for v := range in.voices() {
-		voice := TruthVoice{Agent: v.agent, Value: places[v.claim.Object], Confidence: v.claim.Confidence}
+		voice := TruthVoice{Agent: v.agent, Value: positions[v.claim.Object], Confidence: v.claim.Confidence}
 		if number := numberOf(v.claim.Object); in.Version >= RulesV2 && !math.IsNaN(number) {
 			voice.Number, voice.Numeric = number, true
 		}

@@ -24,11 +24,11 @@ func (votes) Needs() Needs { return NeedsTally | NeedsClaims | NeedsVotes }
 
 func (l votes) Resolve(in Input) (*Resolution, error) {
 	all := in.candidates()
-	places := placesOf(all)
+	positions := positionsOf(all)
 	var total float64
 	var voters uint64
 	for _, b := range ballots(in) {
-		place, ok := places[b.object]
+		place, ok := positions[b.object]
 		if !ok {
 			continue
 		}

@@ -18,7 +18,7 @@ import (
 const (
 	// clockBound is how far a node's clock may be from the cluster's time. It is far
 	// more than NTP leaves and than an estimate errs, half of clockPatience, and far
-	// less than what the log's time is held against allows, 300 s.
+	// less than what the checks against the log's time allow, 300 s.
 	clockBound = 10 * time.Second
 	// clockPatience bounds the wait for another node's clock.
 	clockPatience = time.Second
@@ -51,7 +51,7 @@ func isFar(ahead time.Duration) bool { return ahead.Abs() > clockBound }
 // each given as its distance from this node's. It is their median, if more than half
 // of all voters are near it. Where too few are known or agree, the log is a witness,
 // since its time came from a majority: a clock that is behind it is wrong. Of the
-// others the earliest counts. A time that is too early is mended with the clock that
+// others the earliest counts. A time that is too early is corrected with the clock that
 // it came from; one that is too late stays in the log until real time has caught up.
 func judgeClocks(voters int, clocks []time.Duration, logTime func() time.Duration) clockVerdict {
 	if len(clocks) == 0 {
@@ -173,7 +173,7 @@ func (n *Node) committedAt() uint64 {
 }
 
 // LogTime is the time that the next entry of the log is given, as far as this node
-// knows, unix seconds: proofs of work are held against it.
+// knows, unix seconds: proofs of work are checked against it.
 func (n *Node) LogTime() uint64 { return max(n.committedAt(), n.unixNow()) }
 
 // watchClock compares this node's clock with the other voters'. While it is far off,
@@ -216,7 +216,7 @@ func (n *Node) askClocks(enough func() bool) {
 		}
 		asked.Go(func() {
 			began := time.Now()
-			hello, err := n.client.Hello(ctx, n.placeOf(s), n.greeting())
+			hello, err := n.client.Hello(ctx, n.addressOf(s), n.greeting())
 			took := time.Since(began)
 			// This process may have been stopped for a while, whatever the context says.
 			if err != nil || hello.Of() != string(s.ID) || hello.Clock == 0 || took > clockPatience {

@@ -124,7 +124,7 @@ func TestCostOfTheLog(t *testing.T) {
 				for _, req := range requests {
 					submit(req)
 				}
-				hold(t, c.operation, entries, logSyncs(t, n)-before)
+				checkBudget(t, c.operation, entries, logSyncs(t, n)-before)
 				return
 			}
 			wg.Go(func() { b.submit(t.Context(), first) })
@@ -136,12 +136,12 @@ func TestCostOfTheLog(t *testing.T) {
 			before := logSyncs(t, n)
 			close(gate)
 			wg.Wait()
-			hold(t, c.operation, entries, logSyncs(t, n)-before-syncsPerCommit)
+			checkBudget(t, c.operation, entries, logSyncs(t, n)-before-syncsPerCommit)
 		})
 	}
 }
 
-func hold(t *testing.T, operation string, entries map[uint64]bool, syncs uint64) {
+func checkBudget(t *testing.T, operation string, entries map[uint64]bool, syncs uint64) {
 	t.Helper()
 	costs.Hold(t, operation, costs.Entries, float64(len(entries)))
 	costs.Hold(t, operation, costs.Syncs, float64(syncs))

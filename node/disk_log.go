@@ -53,7 +53,7 @@ func (l logForRaft) StoreLogs(entries []*raft.Log) error {
 }
 
 // GetLog implements raft.LogStore. A damaged entry that a snapshot covers counts as removed:
-// raft sends the snapshot instead. For any other one the node starts over and mends its log.
+// raft sends the snapshot instead. For any other one the node starts over and repairs its log.
 func (l logForRaft) GetLog(index uint64, entry *raft.Log) error {
 	err := l.Store.GetLog(index, entry)
 	if !errors.Is(err, raftlog.ErrDamaged) {
@@ -132,7 +132,7 @@ func (l logForRaft) kept(err error) error {
 }
 
 // needs tells whether an entry that turned out to be damaged is held by no snapshot. Then
-// the node starts over, which mends its log.
+// the node starts over, which repairs its log.
 func (n *Node) needs(entry uint64, damage error) bool {
 	n.damaged(damagedLog)
 	if begins, _, err := n.newestSnapshot(); err == nil && entry <= begins {

@@ -99,8 +99,8 @@ func (n *Node) examineEnd(e *examined, past raftlog.Past) {
 	e.lose(has+1, e.reach, fmt.Errorf("%w: it ends with entry %d, and had %d", raftlog.ErrDamaged, has, e.reach))
 }
 
-// mendLog makes the log one that raft can go on with.
-func (n *Node) mendLog() error {
+// repairLog makes the log one that raft can go on with.
+func (n *Node) repairLog() error {
 	e, err := n.examineLog()
 	if err != nil {
 		return err
@@ -113,7 +113,7 @@ func (n *Node) mendLog() error {
 	if e.damage != nil {
 		n.damaged(damagedLog)
 	}
-	if err := n.mendVote(e.end.Term); err != nil {
+	if err := n.repairVote(e.end.Term); err != nil {
 		return err
 	}
 	if e.needed > 0 {
@@ -183,11 +183,11 @@ func (n *Node) cutLog(e *examined) error {
 	return nil
 }
 
-// mendVote makes this member go on in a term in which it has not voted if the disk has
+// repairVote makes this member go on in a term in which it has not voted if the disk has
 // damaged its term or vote, or may have lost the last one. last is the term of the log's
 // last entry.
-func (n *Node) mendVote(last uint64) error {
-	term, damage, err := n.logs.MendVote(last)
+func (n *Node) repairVote(last uint64) error {
+	term, damage, err := n.logs.RepairVote(last)
 	if damage != nil {
 		n.damaged(damagedLog)
 	}

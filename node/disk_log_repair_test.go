@@ -50,7 +50,7 @@ func longLog(t *testing.T, cfg *Config, r *rand.Rand) (model []*raft.Log) {
 	return model
 }
 
-// opened is a node whose log and state are open and mended; its raft has not started.
+// opened is a node whose log and state are open and repaired; its raft has not started.
 func opened(t *testing.T, cfg Config) (*Node, error) {
 	t.Helper()
 	m, err := newMetrics(nil)
@@ -63,7 +63,7 @@ func opened(t *testing.T, cfg Config) (*Node, error) {
 		err = n.openState()
 	}
 	if err == nil {
-		err = errors.Join(n.loadDebt(), n.mendLog())
+		err = errors.Join(n.loadDebt(), n.repairLog())
 	}
 	t.Cleanup(func() { _ = n.closeFiles() })
 	return n, err
@@ -187,9 +187,9 @@ func damageEntry(t *testing.T, cfg *Config, text string) {
 	}
 }
 
-// A log is mended so that raft can go on: what was applied needs no entries, and what is
+// A log is repaired so that raft can go on: what was applied needs no entries, and what is
 // missing after that is owed.
-func TestAMendedLogHasWhatTheStateLacks(t *testing.T) {
+func TestARepairedLogHasWhatTheStateLacks(t *testing.T) {
 	const last = 60
 	at := func(address string) raft.Configuration {
 		return raft.Configuration{Servers: []raft.Server{{ID: "n1", Address: raft.ServerAddress(address)}, {ID: "n2", Address: "other.example:1"}}}

@@ -52,7 +52,7 @@ func (n *Node) openCommitted() error {
 		n.lack(errUnknownCommit)
 		return nil
 	}
-	return n.committed.Settle(applied)
+	return n.committed.MakeReliable(applied)
 }
 
 // lack makes this node answer nothing that may be older than what it has served.
@@ -157,7 +157,7 @@ func (n *Node) replayWithLeader() error {
 			err = n.fsm.WaitApplied(n.ctx, index)
 		}
 		if err == nil {
-			return n.committed.Settle(n.fsm.AppliedIndex())
+			return n.committed.MakeReliable(n.fsm.AppliedIndex())
 		}
 		if n.fsm.Failed() != nil || !leaderNews(n.ctx, changed) {
 			return err

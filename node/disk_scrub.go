@@ -14,7 +14,7 @@ import (
 )
 
 // A disk also damages what nobody reads, and a second damage may hit the copy that the
-// first one is to be mended with. So each node reads everything now and then.
+// first one is to be repaired with. So each node reads everything now and then.
 
 const (
 	// scrubInterval is how often, scrubRest for how many times as long as it reads a
@@ -57,7 +57,7 @@ func (n *Node) snapshotDamaged(err error) {
 }
 
 // scrubOnce reads the state, the newest snapshot and the log. Damage in the state or the
-// log makes the node start over, which mends them; a damaged snapshot is replaced.
+// log makes the node start over, which repairs them; a damaged snapshot is replaced.
 func (n *Node) scrubOnce(ctx context.Context, rest int) error {
 	err := n.fsm.Verify(ctx, rest)
 	if errors.Is(err, fsm.ErrDamagedSnapshot) {

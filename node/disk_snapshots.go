@@ -218,7 +218,7 @@ func (n *Node) judgeInstall(request *raft.InstallSnapshotRequest) installVerdict
 		return installIt // raft meets the same error
 	}
 	applied := n.fsm.AppliedIndex()
-	if first <= applied+1 { // else entries are missing between the two, which a snapshot mends
+	if first <= applied+1 { // else entries are missing between the two, which a snapshot repairs
 		var entry raft.Log
 		if err := n.logs.GetLog(request.LastLogIndex, &entry); err == nil && entry.Term == request.LastLogTerm {
 			return haveIt
@@ -227,7 +227,7 @@ func (n *Node) judgeInstall(request *raft.InstallSnapshotRequest) installVerdict
 			return haveIt
 		}
 	}
-	if n.replaying.Load() { // only what is applied is held against the history of a snapshot
+	if n.replaying.Load() { // only what is applied is compared with the history of a snapshot
 		return tooOld
 	}
 	if request.LastLogIndex < applied || request.LastLogIndex == applied && last > applied {

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// spaceInterval is the pause between two looks of a leader for room for writes.
+	// spaceInterval is the pause between two looks of a leader for space for writes.
 	spaceInterval = 250 * time.Millisecond
 	// handOverPause is the pause between two attempts of a leader that is low on
 	// space to hand over.
@@ -77,7 +77,7 @@ func (n *Node) DiskTrouble() error {
 	}
 }
 
-// watchSpace decides, while this node leads, whether there is room for writes:
+// watchSpace checks, while this node leads, whether there is space for writes:
 // a leader that is low on space hands over to a voter that is not. It refuses
 // writes where it cannot, and where some voters are low and too few have room to
 // commit without those.
@@ -88,7 +88,7 @@ func (n *Node) watchSpace() {
 	failures := 0 // to hand over, in a row
 	for {
 		heir, handOver, refusal := n.judgeSpace(n.disk.View(), failures)
-		n.noRoom.Store(&refusal)
+		n.noSpace.Store(&refusal)
 		switch {
 		case !handOver:
 			failures = 0
@@ -114,7 +114,7 @@ func (n *Node) judgeSpace(own disk.View, failures int) (heir raft.Server, handOv
 		return heir, false, nil
 	}
 	seen := n.seen()
-	if refusal = n.tooFewRoomy(seen); refusal != nil || !own.Low {
+	if refusal = n.tooFewWithSpace(seen); refusal != nil || !own.Low {
 		return heir, false, refusal
 	}
 	refusal = fmt.Errorf("%w: the leader %s has %d bytes free, at least %d are wanted", cluster.ErrDiskSpace, n.id, own.Free, n.cfg.MinFreeDisk)
@@ -128,11 +128,11 @@ func (n *Node) judgeSpace(own disk.View, failures int) (heir raft.Server, handOv
 	return heir, true, nil
 }
 
-// tooFewRoomy wraps ErrDiskSpace if some voters are low on space and those that
+// tooFewWithSpace wraps ErrDiskSpace if some voters are low on space and those that
 // are alive and have room are no majority: each commit would need one that is
 // low. Voters that are merely gone are no reason.
-func (n *Node) tooFewRoomy(seen map[string]gossip.Member) error {
-	voters, roomy := 0, 0
+func (n *Node) tooFewWithSpace(seen map[string]gossip.Member) error {
+	voters, withSpace := 0, 0
 	var low []string
 	for _, s := range n.servers() {
 		if s.Suffrage != raft.Voter {
@@ -141,15 +141,15 @@ func (n *Node) tooFewRoomy(seen map[string]gossip.Member) error {
 		voters++
 		switch n.voterDisk(string(s.ID), seen) {
 		case gossip.DiskOK:
-			roomy++
+			withSpace++
 		case gossip.DiskLow:
 			low = append(low, identity.NameOf(s.ID))
 		}
 	}
-	if len(low) == 0 || roomy >= voters/2+1 {
+	if len(low) == 0 || withSpace >= voters/2+1 {
 		return nil
 	}
-	return fmt.Errorf("%w: %d of %d voters have room and answer; less is free than the minimum on %v", cluster.ErrDiskSpace, roomy, voters, low)
+	return fmt.Errorf("%w: %d of %d voters have room and answer; less is free than the minimum on %v", cluster.ErrDiskSpace, withSpace, voters, low)
 }
 
 // voterDisk is the state of a member's disk: this node's own as it is, another's
@@ -168,15 +168,15 @@ func (n *Node) voterDisk(id string, seen map[string]gossip.Member) uint8 {
 // refusesForSpace is what writes are refused with for want of space, nil if they
 // are not.
 func (n *Node) refusesForSpace() error {
-	if refusal := n.noRoom.Load(); refusal != nil {
+	if refusal := n.noSpace.Load(); refusal != nil {
 		return *refusal
 	}
 	return nil
 }
 
-// room refuses records that are not to be written for want of space, with
+// checkSpace refuses records that are not to be written for want of space, with
 // ErrDiskSpace.
-func (n *Node) room(records [][]byte) error {
+func (n *Node) checkSpace(records [][]byte) error {
 	refusal := n.refusesForSpace()
 	if refusal == nil || exempt(records) {
 		return nil
@@ -186,7 +186,7 @@ func (n *Node) room(records [][]byte) error {
 
 // exempt tells whether all records are such as are written even if little space is
 // free, for they take little and are needed all the same: API keys (one may have
-// to be revoked) and sign-outs, the status of sources and the decisions of reviewers (answers may
+// to be revoked) and sign-outs, the status of sources and reviews (answers may
 // have to leave something out), node keys, and the time that past states need.
 func exempt(records [][]byte) bool {
 	for _, record := range records {

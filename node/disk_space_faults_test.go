@@ -264,7 +264,7 @@ func TestASingleNodeWithLittleSpaceRefusesWrites(t *testing.T) {
 
 // A voter whose disk hangs and another that is low leave one with room of three:
 // every commit would need the low one. A voter that is merely away is no reason.
-func TestAVoterThatIsAwayLeavesNoRoomBesideOneThatIsLow(t *testing.T) {
+func TestOneVoterAwayAndOneLowOnSpaceStopWrites(t *testing.T) {
 	c, disks := startOnDisks(t, 3)
 	leader := c.leader()
 	var others []*Node
@@ -346,7 +346,7 @@ func TestWhatIsWrittenWithoutSpace(t *testing.T) {
 			t.Errorf("a %s is refused", e.Kind())
 		}
 		if exempt([][]byte{record(e), record(claimtest.Claim(1))}) {
-			t.Errorf("a claim is written beside a %s", e.Kind())
+			t.Errorf("a claim is written along with a %s", e.Kind())
 		}
 	}
 	for _, refused := range [][]byte{nil, record(claimtest.Claim(1)), record(admitted(claimtest.Claim(1))), {byte(assertion.KindAdmitted), 1}} {

@@ -36,11 +36,11 @@ func (n *Node) openState() error {
 	if errors.Is(err, index.ErrCorrupt) {
 		n.damaged(damagedState)
 		n.log.Error("the disk has damaged the state: it is built anew of a snapshot and the log", "error", err)
-		whole, failed := fsm.Rebuild(dir, options, first)
+		complete, failed := fsm.Rebuild(dir, options, first)
 		if failed != nil {
 			return fmt.Errorf("build the state in %s anew: %w", dir, failed)
 		}
-		if options.Incomplete = !whole; !whole {
+		if options.Incomplete = !complete; !complete {
 			n.log.Error("the log does not lead on from a snapshot that is whole: the state comes from the leader")
 		}
 		n.fsm, err = fsm.Open(dir, options)

@@ -68,7 +68,7 @@ func (n *Node) keepPurged() {
 		if n.disk.Err() != nil {
 			continue
 		}
-		n.settleHeardErasure()
+		n.clearHeardErasure()
 		before := seen
 		if seen = n.PurgeIndex(); seen == 0 || seen != before { // the parts of an erasure share one purge
 			continue
@@ -144,7 +144,7 @@ func (p *purge) rewriteState(ctx context.Context) error {
 			p.generation = generation
 			return nil
 		}
-		if err := p.roomForCopy(p.fsm); err != nil {
+		if err := p.spaceForCopy(p.fsm); err != nil {
 			return err
 		}
 		if err := p.fsm.Rewrite(ctx); err != nil {
@@ -164,8 +164,8 @@ func (p *purge) whileDiskIsFine(ctx context.Context) (context.Context, func()) {
 	return ctx, func() { cancel(nil) }
 }
 
-// roomForCopy keeps a purge from filling the disks of all nodes at once.
-func (p *purge) roomForCopy(state *fsm.FSM) error {
+// spaceForCopy keeps a purge from filling the disks of all nodes at once.
+func (p *purge) spaceForCopy(state *fsm.FSM) error {
 	space, needed := p.disk.View(), p.cfg.MinFreeDisk
 	if metrics := state.Metrics(); metrics != nil {
 		needed += metrics.DiskSpaceUsage()
@@ -268,7 +268,7 @@ func (p *purge) rewriteSetAside(ctx context.Context) error {
 	if err := p.DiskTrouble(); err != nil {
 		return err
 	}
-	request := recovery.PurgeRequest{Erasures: p.erasures, Room: p.roomForCopy}
+	request := recovery.PurgeRequest{Erasures: p.erasures, CheckSpace: p.spaceForCopy}
 	if p.cfg.Derived != nil {
 		request.Derived = p.cfg.Derived.PurgeRetired
 	}

@@ -122,10 +122,10 @@ func (n *Node) hearErasure(p peer) {
 	}
 }
 
-// settleHeardErasure forgets what was heard once a leader proves that this node has all
+// clearHeardErasure forgets what was heard once a leader proves that this node has all
 // that was committed by then. A member with another history may have told of an erasure
 // that will never come.
-func (n *Node) settleHeardErasure() {
+func (n *Node) clearHeardErasure() {
 	heard := n.heardErasure.Load()
 	if heard == 0 || heard <= n.PurgeIndex() {
 		return

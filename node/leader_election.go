@@ -111,7 +111,7 @@ func (n *Node) survey(ctx context.Context, leader raft.Server) (others []candida
 			continue
 		}
 		all.Go(func() {
-			answer, err := n.client.Hello(ctx, n.placeOf(server), n.greeting())
+			answer, err := n.client.Hello(ctx, n.addressOf(server), n.greeting())
 			mu.Lock()
 			defer mu.Unlock()
 			switch {
@@ -131,19 +131,19 @@ func (n *Node) survey(ctx context.Context, leader raft.Server) (others []candida
 	return others, lives
 }
 
-// decision is whether a node stands for election.
-type decision int
+// standVerdict is whether a node stands for election.
+type standVerdict int
 
 const (
-	no    decision = iota // somebody hears the leader, or there would be no majority
-	later                 // another voter comes before it
+	no    standVerdict = iota // somebody hears the leader, or there would be no majority
+	later                     // another voter comes before it
 	yes
 )
 
 // shouldStand decides for the voter own: only if the leader's process does not live,
 // a majority of the voters is there that has not heard the leader either, and it is
 // the one to lead them.
-func shouldStand(own candidate, others []candidate, lives bool, config []raft.Server) decision {
+func shouldStand(own candidate, others []candidate, lives bool, config []raft.Server) standVerdict {
 	voters := 0
 	voter := false
 	for _, server := range config {

@@ -77,7 +77,7 @@ func TestWhoStandsForElection(t *testing.T) {
 		lives  bool
 		others []candidate
 		config []raft.Server
-		want   decision
+		want   standVerdict
 	}{
 		"the smaller id":                {silent("b", 7), false, []candidate{silent("c", 7)}, three, yes},
 		"the greater id":                {silent("c", 7), false, []candidate{silent("b", 7)}, three, later},

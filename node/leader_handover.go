@@ -81,7 +81,7 @@ func (n *Node) successor(req MemberRequest) (raft.Server, error) {
 	if err := n.caughtUp(string(target.ID), readyLag); err != nil && !req.Force {
 		return raft.Server{}, err
 	}
-	if err := errors.Join(n.roomyDisk(string(target.ID)), n.rightClock(string(target.ID))); err != nil && !req.Force {
+	if err := errors.Join(n.checkMemberDisk(string(target.ID)), n.rightClock(string(target.ID))); err != nil && !req.Force {
 		return raft.Server{}, err
 	}
 	return target, nil

@@ -13,16 +13,16 @@ import (
 	"github.com/stemedb/stemedb/transport"
 )
 
-// places are the addresses at which members answered last. raft's configuration has
+// addresses are the addresses at which members answered last. raft's configuration has
 // those at which they joined, and changes by an entry in the log: when most members
 // have new addresses, there is no leader who could write one until they find each
 // other.
-type places struct {
+type addresses struct {
 	mu sync.Mutex
 	at map[raft.ServerID]string
 }
 
-func (p *places) note(peers []peer) {
+func (p *addresses) note(peers []peer) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.at == nil {
@@ -37,9 +37,9 @@ func (p *places) note(peers []peer) {
 
 // reachedAt is where a member is reached.
 func (n *Node) reachedAt(id raft.ServerID, configured raft.ServerAddress) raft.ServerAddress {
-	n.places.mu.Lock()
-	defer n.places.mu.Unlock()
-	if at, known := n.places.at[id]; known {
+	n.addresses.mu.Lock()
+	defer n.addresses.mu.Unlock()
+	if at, known := n.addresses.at[id]; known {
 		return raft.ServerAddress(at)
 	}
 	return configured
@@ -53,14 +53,14 @@ func (n *Node) moved(id raft.ServerID, from raft.ServerAddress) bool {
 	})
 }
 
-// placeOf is where a server is reached.
-func (n *Node) placeOf(s raft.Server) string { return string(n.reachedAt(s.ID, s.Address)) }
+// addressOf is where a server is reached.
+func (n *Node) addressOf(s raft.Server) string { return string(n.reachedAt(s.ID, s.Address)) }
 
 // twinMemory is for how long a process counts as running after it was heard from.
-const twinMemory = 3 * settledInterval
+const twinMemory = 3 * joinedInterval
 
 // processes are those that this node has heard from, by member: a copy of a machine
-// that runs beside the original has the same id.
+// that runs alongside the original has the same id.
 type processes struct {
 	mu    sync.Mutex
 	heard map[string][]process

@@ -122,7 +122,7 @@ func (p *pilot) GetNodeTypes(_ *autopilot.Config, s *autopilot.State) map[raft.S
 // an election, where the library would not wait. A voter that was started as a
 // non-voter becomes one, if it answers and the rest keeps a quorum.
 func (p *pilot) CalculatePromotionsAndDemotions(c *autopilot.Config, s *autopilot.State) (changes autopilot.RaftChanges) {
-	now, members, seen := time.Now(), p.n.standings(), p.n.seen()
+	now, members, seen := time.Now(), p.n.memberStates(), p.n.seen()
 	for id, server := range s.Servers {
 		replica := server.Server.NodeType == readReplica
 		switch {

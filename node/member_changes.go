@@ -79,7 +79,7 @@ func (n *Node) atMember(ctx context.Context, req MemberRequest) (MemberResponse,
 	if err != nil {
 		return MemberResponse{}, err
 	}
-	return n.ask(ctx, n.placeOf(server), req)
+	return n.ask(ctx, n.addressOf(server), req)
 }
 
 // ask lets another node act.
@@ -105,7 +105,7 @@ func (n *Node) act(ctx context.Context, req MemberRequest) (response MemberRespo
 	case transport.ActionPurge:
 		return n.answerPurge(req.Force), nil
 	case transport.ActionHold, transport.ActionRelease:
-		return n.hold(req)
+		return n.recordHold(req)
 	}
 	if !n.leads() {
 		return MemberResponse{}, fmt.Errorf("%w: %w", cluster.ErrNoLeader, n.notLeader())
@@ -309,7 +309,7 @@ func (n *Node) removeMember(ctx context.Context, id raft.ServerID, req MemberReq
 		return MemberResponse{}, err
 	}
 	defer unlock()
-	if err := quorumGuard(without(n.standings(), string(id)), "removing "+req.NodeID, req.Force); err != nil {
+	if err := quorumGuard(without(n.memberStates(), string(id)), "removing "+req.NodeID, req.Force); err != nil {
 		return MemberResponse{}, err
 	}
 	if err := n.sparesItself(req); err != nil {
@@ -330,10 +330,10 @@ func (n *Node) sparesItself(req MemberRequest) error {
 	return nil
 }
 
-// roomyDisk says why a member's disk is not fit for a part in commits, if so.
-func (n *Node) roomyDisk(id string) error {
+// checkMemberDisk says why a member's disk is not fit for a part in commits, if so.
+func (n *Node) checkMemberDisk(id string) error {
 	if disk := n.seen()[id].Disk; disk != gossip.DiskOK {
-		return fmt.Errorf("%w: the disk of %s is %s: mend it or make space, or choose another node", cluster.ErrMembership, identity.NameOf(id), diskName(disk))
+		return fmt.Errorf("%w: the disk of %s is %s: repair it or make space, or choose another node", cluster.ErrMembership, identity.NameOf(id), diskName(disk))
 	}
 	return nil
 }

@@ -169,7 +169,7 @@ func TestTheGuardsOfALeader(t *testing.T) {
 	dead := c.follower()
 	c.halt(c.number(dead))
 	waitFor(t, func() bool {
-		for _, s := range leader.standings() {
+		for _, s := range leader.memberStates() {
 			if s.id == dead.member {
 				return !s.live
 			}

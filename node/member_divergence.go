@@ -129,7 +129,7 @@ func (n *Node) compareStates() {
 // historyPause is the pause between two attempts to find out whose history counts.
 const historyPause = time.Second
 
-// keepHistory settles divergences until the node stops.
+// keepHistory resolves divergences until the node stops.
 func (n *Node) keepHistory() {
 	again := time.NewTicker(historyPause)
 	defer again.Stop()
@@ -139,7 +139,7 @@ func (n *Node) keepHistory() {
 			n.log.Warn("what this node knows of its history was not kept", "error", err)
 		}
 		if found.Index != 0 && n.Err() == nil {
-			if what := n.settleHistory(found); what != "" && n.history.wait(what) {
+			if what := n.resolveDivergence(found); what != "" && n.history.wait(what) {
 				n.log.Warn("this node has another history than the cluster", "waits", what)
 			}
 		}
@@ -151,9 +151,9 @@ func (n *Node) keepHistory() {
 	}
 }
 
-// settleHistory finds out whose history counts, and acts on it. It returns for what it
+// resolveDivergence finds out whose history counts, and acts on it. It returns for what it
 // waits, "" if for nothing.
-func (n *Node) settleHistory(found identity.Divergence) string {
+func (n *Node) resolveDivergence(found identity.Divergence) string {
 	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.WriteTimeout)
 	defer cancel()
 	if n.raft.State() == raft.Leader {
@@ -183,7 +183,7 @@ func (n *Node) settleHistory(found identity.Divergence) string {
 	case answer.Wait != "":
 		return answer.Wait
 	}
-	found.Settled = true
+	found.Confirmed = true
 	found.Reason += fmt.Sprintf(". The history of the leader %s counts, which a majority has", identity.NameOf(leader))
 	if err := n.who.Change(func(i *identity.Identity) { i.Diverged = found }); err != nil {
 		return fmt.Sprintf("until its disk can be written (%v)", err)
@@ -246,7 +246,7 @@ func (n *Node) lacksMajority(except string) string {
 	}
 	voters := 0
 	var have []string
-	for _, s := range n.standings() {
+	for _, s := range n.memberStates() {
 		if !s.voter {
 			continue
 		}

@@ -182,10 +182,10 @@ func (n *Node) succeed(ctx context.Context, newcomer transport.JoinRequest) erro
 		if identity.NameOf(s.ID) != newcomer.NodeID || string(s.ID) == newcomer.Of() {
 			continue
 		}
-		if at := n.placeOf(s); n.lives(ctx, s, at) {
+		if at := n.addressOf(s); n.lives(ctx, s, at) {
 			return fmt.Errorf("%w: the node %s answers at %s: give the one at %s a name of its own", transport.ErrRefused, newcomer.NodeID, at, newcomer.ClusterAddr)
 		}
-		if err := quorumGuard(without(n.standings(), string(s.ID)), "replacing "+newcomer.NodeID+", whose data is gone,", false); err != nil {
+		if err := quorumGuard(without(n.memberStates(), string(s.ID)), "replacing "+newcomer.NodeID+", whose data is gone,", false); err != nil {
 			return fmt.Errorf("%w: %w", transport.ErrRefused, err)
 		}
 		index, err := n.reconfigure(ctx, func() raft.IndexFuture { return n.raft.RemoveServer(s.ID, 0, timeLeft(ctx)) })

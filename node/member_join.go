@@ -26,9 +26,9 @@ const (
 
 	helloTimeout = 2 * time.Second
 	// seekInterval is the pause between attempts of a node that is not part of
-	// a cluster yet, settledInterval that of one which is.
-	seekInterval    = 250 * time.Millisecond
-	settledInterval = 5 * time.Second
+	// a cluster yet, joinedInterval that of one which is.
+	seekInterval   = 250 * time.Millisecond
+	joinedInterval = 5 * time.Second
 )
 
 // peer is what another node said of itself at an address.
@@ -52,7 +52,7 @@ func (n *Node) discover() {
 				n.gate.meet(p.Of())
 			}
 		})
-		n.places.note(peers)
+		n.addresses.note(peers)
 		if unheard != nil {
 			n.complain(complaints, "recall", unheard)
 		} else {
@@ -63,13 +63,13 @@ func (n *Node) discover() {
 			n.complain(complaints, "promise", err)
 		}
 		n.connectGossip(peers)
-		settled, err := n.enter(peers)
+		done, err := n.enter(peers)
 		if err != nil {
 			n.complain(complaints, "enter", err)
 		}
 		pause := seekInterval
-		if settled {
-			pause = settledInterval
+		if done {
+			pause = joinedInterval
 		}
 		timer := time.NewTimer(pause)
 		select {
@@ -99,7 +99,7 @@ func (n *Node) candidates() []string {
 		found[address] = true
 	}
 	for _, server := range n.servers() {
-		found[string(server.Address)], found[n.placeOf(server)] = true, true
+		found[string(server.Address)], found[n.addressOf(server)] = true, true
 	}
 	for _, member := range n.gossip.Members() {
 		if member.State == gossip.Alive {
@@ -232,7 +232,7 @@ func (n *Node) connectGossip(peers []peer) {
 
 // enter makes this node a member at its present address. Whether it becomes a
 // voter is for the leader's autopilot. It reports whether nothing is left to do.
-func (n *Node) enter(peers []peer) (settled bool, err error) {
+func (n *Node) enter(peers []peer) (done bool, err error) {
 	if err := n.removal.err(); err != nil {
 		return false, err
 	}

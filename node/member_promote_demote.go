@@ -41,10 +41,10 @@ func (n *Node) promote(ctx context.Context, req MemberRequest) (MemberResponse, 
 	if err := n.caughtUp(string(server.ID), promotionLag); err != nil && !req.Force {
 		return MemberResponse{}, err
 	}
-	if err := n.roomyDisk(string(server.ID)); err != nil && !req.Force {
+	if err := n.checkMemberDisk(string(server.ID)); err != nil && !req.Force {
 		return MemberResponse{}, err
 	}
-	if err := quorumGuard(voting(n.standings(), string(server.ID), true), "promoting "+req.NodeID, req.Force); err != nil {
+	if err := quorumGuard(voting(n.memberStates(), string(server.ID), true), "promoting "+req.NodeID, req.Force); err != nil {
 		return MemberResponse{}, err
 	}
 	if err := n.mayBePromoted(ctx, server); err != nil && !req.Force {
@@ -75,7 +75,7 @@ func (n *Node) mayBePromoted(ctx context.Context, server raft.Server) error {
 
 // release ends a member's hold, unless that is from after a log index other than 0.
 func (n *Node) release(ctx context.Context, server raft.Server, index uint64) error {
-	_, err := n.ask(ctx, n.placeOf(server), MemberRequest{ClusterID: n.ClusterID(), Action: transport.ActionRelease, Index: index})
+	_, err := n.ask(ctx, n.addressOf(server), MemberRequest{ClusterID: n.ClusterID(), Action: transport.ActionRelease, Index: index})
 	return err
 }
 
@@ -84,7 +84,7 @@ func (n *Node) askSuffrage(ctx context.Context, server raft.Server) (transport.H
 	if string(server.ID) == n.member {
 		return transport.HelloResponse{CommandFormat: fsm.FormatVersion, NonVoter: n.nonVoter(), ReadReplica: n.cfg.NonVoter}, nil
 	}
-	return n.greetMember(ctx, server, n.placeOf(server))
+	return n.greetMember(ctx, server, n.addressOf(server))
 }
 
 // demote makes a voter a non-voter that stays one until it is promoted.
@@ -94,7 +94,7 @@ func (n *Node) demote(ctx context.Context, req MemberRequest) (MemberResponse, e
 		return MemberResponse{}, err
 	}
 	defer unlock()
-	if err := quorumGuard(voting(n.standings(), string(server.ID), false), "demoting "+req.NodeID, req.Force); err != nil {
+	if err := quorumGuard(voting(n.memberStates(), string(server.ID), false), "demoting "+req.NodeID, req.Force); err != nil {
 		return MemberResponse{}, err
 	}
 	if err := n.sparesItself(req); err != nil {
@@ -121,9 +121,9 @@ func (n *Node) demote(ctx context.Context, req MemberRequest) (MemberResponse, e
 func (n *Node) tellHold(ctx context.Context, server raft.Server, index uint64) (err error) {
 	req := MemberRequest{ClusterID: n.ClusterID(), Action: transport.ActionHold, NodeID: identity.NameOf(server.ID), Index: index}
 	if string(server.ID) == n.member {
-		_, err = n.hold(req)
+		_, err = n.recordHold(req)
 	} else {
-		_, err = n.ask(ctx, n.placeOf(server), req)
+		_, err = n.ask(ctx, n.addressOf(server), req)
 	}
 	if delete(n.changes.untold, server.ID); err != nil {
 		n.changes.untold[server.ID] = index
@@ -131,9 +131,9 @@ func (n *Node) tellHold(ctx context.Context, server raft.Server, index uint64) (
 	return err
 }
 
-// hold records on this node's disk that it was demoted, or is released. Leaders of version 0.2
+// recordHold records on this node's disk that it was demoted, or is released. Leaders of version 0.2
 // name no index.
-func (n *Node) hold(req MemberRequest) (MemberResponse, error) {
+func (n *Node) recordHold(req MemberRequest) (MemberResponse, error) {
 	on := req.Action == transport.ActionHold
 	if !on && n.cfg.NonVoter {
 		return MemberResponse{}, fmt.Errorf("%w: %s: %w", cluster.ErrMembership, n.id, errReadReplica)
@@ -142,7 +142,7 @@ func (n *Node) hold(req MemberRequest) (MemberResponse, error) {
 		if req.Index == 0 || req.Index >= i.HeldAt { // else the request has arrived late
 			i.Held, i.HeldAt = on, req.Index
 		}
-		n.reviewHold(i)
+		n.updateHold(i)
 	})
 	if err != nil {
 		return MemberResponse{}, fmt.Errorf("%w: %w", cluster.ErrMembership, err)
@@ -150,9 +150,9 @@ func (n *Node) hold(req MemberRequest) (MemberResponse, error) {
 	return MemberResponse{NodeID: n.id, Changed: true}, nil
 }
 
-// reviewHold ends a hold once this node has been promoted after its demotion. A hold without an
+// updateHold ends a hold once this node has been promoted after its demotion. A hold without an
 // index gets one as soon as the node has seen the demotion.
-func (n *Node) reviewHold(i *identity.Identity) {
+func (n *Node) updateHold(i *identity.Identity) {
 	if !i.Held {
 		return
 	}
@@ -198,7 +198,7 @@ func (r steadyRaft) DemoteVoter(id raft.ServerID, _ uint64, _ time.Duration) raf
 		if replica := says.ReadReplica || says.NonVoter && says.CommandFormat < endsOwnHold; !replica {
 			return 0, fmt.Errorf("%s stays a voter: it has just been promoted", identity.NameOf(id))
 		}
-		if err := quorumGuard(voting(r.n.standings(), string(id), false), "demoting "+identity.NameOf(id), false); err != nil {
+		if err := quorumGuard(voting(r.n.memberStates(), string(id), false), "demoting "+identity.NameOf(id), false); err != nil {
 			return 0, err
 		}
 		return r.n.reconfigure(ctx, func() raft.IndexFuture { return r.Raft.DemoteVoter(id, 0, timeLeft(ctx)) })

@@ -77,7 +77,7 @@ func TestAHoldThatArrivesLateChangesNothing(t *testing.T) {
 	first := change(t, leader, transport.ActionDemote, n.id)
 	late := MemberRequest{Action: transport.ActionHold, Index: first.Index}
 	promoted := change(t, leader, transport.ActionPromote, n.id)
-	if _, err := n.hold(late); err != nil {
+	if _, err := n.recordHold(late); err != nil {
 		t.Fatal(err)
 	}
 	c.autopilotTries(n)
@@ -87,7 +87,7 @@ func TestAHoldThatArrivesLateChangesNothing(t *testing.T) {
 	}
 
 	second := change(t, leader, transport.ActionDemote, n.id)
-	if _, err := n.hold(late); err != nil {
+	if _, err := n.recordHold(late); err != nil {
 		t.Fatal(err)
 	}
 	c.autopilotTries(n)
@@ -102,7 +102,7 @@ func TestAHoldWithoutAnIndexEndsWithAPromotion(t *testing.T) {
 	c := startCluster(t, 3, nil)
 	leader, n := c.leader(), c.follower()
 	change(t, leader, transport.ActionDemote, n.id)
-	if _, err := n.hold(MemberRequest{Action: transport.ActionHold}); err != nil {
+	if _, err := n.recordHold(MemberRequest{Action: transport.ActionHold}); err != nil {
 		t.Fatal(err)
 	}
 	waitFor(t, func() bool { return n.who.Get().HeldAt > 0 })

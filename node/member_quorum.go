@@ -101,8 +101,8 @@ func (n *Node) seen() map[string]gossip.Member {
 	return seen
 }
 
-// standing is one member as the guards of membership changes see it.
-type standing struct {
+// memberState is one member as the guards of membership changes see it.
+type memberState struct {
 	id     string
 	voter  bool
 	live   bool // gossip, its own reports and raft's heartbeats agree that it answers
@@ -113,7 +113,7 @@ type standing struct {
 // commit anything: raft commits the change itself by the new majority. after are
 // the members as they would be. No voter at all is refused even where force is
 // set.
-func quorumGuard(after []standing, what string, force bool) error {
+func quorumGuard(after []memberState, what string, force bool) error {
 	voters, live := 0, 0
 	var dead []string
 	for _, s := range after {
@@ -136,12 +136,12 @@ func quorumGuard(after []standing, what string, force bool) error {
 }
 
 // without returns the members but one.
-func without(members []standing, id string) []standing {
-	return slices.DeleteFunc(slices.Clone(members), func(s standing) bool { return s.id == id })
+func without(members []memberState, id string) []memberState {
+	return slices.DeleteFunc(slices.Clone(members), func(s memberState) bool { return s.id == id })
 }
 
 // voting returns the members with the suffrage of one changed.
-func voting(members []standing, id string, voter bool) []standing {
+func voting(members []memberState, id string, voter bool) []memberState {
 	changed := slices.Clone(members)
 	for i := range changed {
 		if changed[i].id == id {
@@ -151,13 +151,13 @@ func voting(members []standing, id string, voter bool) []standing {
 	return changed
 }
 
-// standings are the members as this leader sees them.
-func (n *Node) standings() []standing {
+// memberStates are the members as this leader sees them.
+func (n *Node) memberStates() []memberState {
 	seen, heard := n.seen(), n.reports()
-	var all []standing
+	var all []memberState
 	for _, s := range n.servers() {
 		id := string(s.ID)
-		all = append(all, standing{id: id, voter: s.Suffrage == raft.Voter, live: n.answers(id, seen, heard), leader: id == n.member})
+		all = append(all, memberState{id: id, voter: s.Suffrage == raft.Voter, live: n.answers(id, seen, heard), leader: id == n.member})
 	}
 	return all
 }

@@ -153,7 +153,7 @@ func (n *Node) loadDebt() error {
 	return nil
 }
 
-// debt is what this member owes, nil if nothing. It is settled once the log has
+// debt is what this member owes, nil if nothing. It is cleared once the log has
 // reached it.
 func (n *Node) debt() *debt {
 	n.gate.mu.Lock()
@@ -239,7 +239,7 @@ func (n *Node) hear(request any) error {
 	if r, ok := request.(raft.WithRPCHeader); ok {
 		from = string(r.GetRPCHeader().ID)
 	}
-	if err := n.gate.passable(from); err != nil {
+	if err := n.gate.mayTalkTo(from); err != nil {
 		return err
 	}
 	switch r := request.(type) {
@@ -260,9 +260,9 @@ func (n *Node) hear(request any) error {
 	return n.mayVote()
 }
 
-// passable says why raft does not talk with a member yet, if so: that one may remember
+// mayTalkTo says why raft does not talk with a member yet, if so: that one may remember
 // what this one has forgotten.
-func (g *raftGate) passable(with string) error {
+func (g *raftGate) mayTalkTo(with string) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	switch {
@@ -288,7 +288,7 @@ func (n *Node) mayVote() error {
 
 // certain says why this member cannot vouch for its term yet, if so: it may have forgotten
 // a higher one.
-func (n *Node) certain() error { return errors.Join(n.gate.passable(""), n.mayVote()) }
+func (n *Node) certain() error { return errors.Join(n.gate.mayTalkTo(""), n.mayVote()) }
 
 // judgeRepeated refuses a candidate whom raft would grant the vote unseen, because it seems to have
 // it already. A candidate asks only once in a term, so this is another one: raft remembers the
@@ -315,7 +315,7 @@ func (n *Node) rules() transport.RaftRules {
 		Address: n.reachedAt, Moved: n.moved, Hear: n.answered, Term: n.currentTerm, CommitIndex: n.commitIndex,
 		BatchWindow: min(n.cfg.CommitInterval, longestBatchWindow),
 		Say: func(to raft.ServerID, _ any) error {
-			return errors.Join(n.gate.passable(string(to)), n.mayVote(), n.fsm.Incomplete(), n.history.err())
+			return errors.Join(n.gate.mayTalkTo(string(to)), n.mayVote(), n.fsm.Incomplete(), n.history.err())
 		},
 	}
 }

@@ -79,7 +79,7 @@ var (
 	descAssertions = prometheus.NewDesc("stemedb_assertions_total",
 		"Assertions stored on this node, whatever their lifecycle stage.", nil, nil)
 	descPending = prometheus.NewDesc("stemedb_quarantine_pending",
-		"Claims that the content defence quarantined and no reviewer has decided on, as this node has applied it.", nil, nil)
+		"Claims that the content defence quarantined and nobody has reviewed, as this node has applied it.", nil, nil)
 	descNodes = prometheus.NewDesc("stemedb_cluster_nodes",
 		"Nodes that this node's gossip knows, by state; itself included.", []string{"state"}, nil)
 	descIsLeader = prometheus.NewDesc("stemedb_cluster_is_leader",

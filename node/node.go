@@ -77,7 +77,7 @@ type Node struct {
 	memories       memories
 	signOuts       signOuts
 	processes      processes
-	places         places
+	addresses      addresses
 	changes        memberChanges
 	proposedFormat atomic.Uint32 // highest that this node proposed as leader
 	formatWait     formatWait
@@ -94,7 +94,7 @@ type Node struct {
 	pilot          atomic.Pointer[pilot] // while this node leads
 	removal        removal
 	history        ownHistory
-	noRoom         atomic.Pointer[error] // what writes are refused with for want of space
+	noSpace        atomic.Pointer[error] // what writes are refused with for want of space
 	scrubNow       chan struct{}         // has something when a snapshot is damaged
 
 	purging      purgeProgress
@@ -170,14 +170,14 @@ func (n *Node) open() (err error) {
 		return fmt.Errorf("%w: repeat it, or give another --data-dir than %s", recovery.ErrInterrupted, cfg.DataDir)
 	}
 	if err := disk.Below(cfg.DataDir).Probe(disk.ProvingBytes); err != nil {
-		return fmt.Errorf("the disk of the data directory cannot be written: make space, or mend it: %w", err)
+		return fmt.Errorf("the disk of the data directory cannot be written: make space, or repair it: %w", err)
 	}
 	if n.who, err = identity.Open(cfg.DataDir, cfg.NodeID, cfg.Logger); err != nil {
 		return err
 	}
 	who := n.who.Get()
 	n.id = who.NodeID
-	if n.history.set(who.Diverged); who.Diverged.Settled {
+	if n.history.set(who.Diverged); who.Diverged.Confirmed {
 		return &lostPart{who.Diverged.Reason}
 	}
 	if who.ClusterID != "" {
@@ -197,7 +197,7 @@ func (n *Node) open() (err error) {
 	if err := n.openState(); err != nil {
 		return err
 	}
-	if err := errors.Join(n.loadDebt(), n.mendLog()); err != nil {
+	if err := errors.Join(n.loadDebt(), n.repairLog()); err != nil {
 		return err
 	}
 	if stored := n.storedClusterID(); stored != "" && who.ClusterID != "" && stored != who.ClusterID {

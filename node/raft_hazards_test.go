@@ -102,7 +102,7 @@ func TestANewLeaderServesNoReadBeforeItsFirstEntryIsApplied(t *testing.T) {
 	leader.appliedTerm.Store(term)
 	leader.leaderWatch.notify()
 	if _, err := leader.leaderReadIndex(t.Context()); err != nil {
-		t.Errorf("read index of a settled leader: %v", err)
+		t.Errorf("read index of an established leader: %v", err)
 	}
 }
 

@@ -30,7 +30,7 @@ func (s slogSink) Accept(_ string, level hclog.Level, msg string, args ...any) {
 	case level == hclog.Warn:
 		to = slog.LevelWarn
 	case msg == "entering candidate state", msg == "pre-vote campaign failed, waiting for election timeout":
-		// Debug: without a quorum they come every second, beside a warning that says the same.
+		// Debug: without a quorum they come every second, along with a warning that says the same.
 	case level == hclog.Info:
 		to = slog.LevelInfo
 	}

@@ -158,7 +158,7 @@ func (n *Node) provenIndex(ctx context.Context, c cluster.Consistency) (uint64, 
 const maxAhead = 2
 
 // readKnown makes a view show the state as it was committed at a time. What was
-// known then is settled only when the log's time has passed it, since an entry
+// known then is final only when the log's time has passed it, since an entry
 // may still be committed at that very second; if the log stands still, an entry
 // that only says what time it is moves it on.
 func (n *Node) readKnown(ctx context.Context, view *index.View, at uint64) (*index.View, error) {

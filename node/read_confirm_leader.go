@@ -166,7 +166,7 @@ func (c *leadershipCheck) byPromise(voters []raft.Server, first int) []raft.Serv
 	return voters
 }
 
-// confirming returns the voters beside self, and how many of them are a majority
+// confirming returns the voters other than self, and how many of them are a majority
 // of the voters together with self.
 func confirming(servers []raft.Server, self raft.ServerID) (others []raft.Server, missing int) {
 	voters := 0
@@ -191,7 +191,7 @@ func (n *Node) newLeadershipCheck() *leadershipCheck {
 		patience: min(n.cfg.HeartbeatTimeout, n.cfg.ReadTimeout/4),
 		slowness: map[raft.ServerID]time.Duration{},
 		ask: func(ctx context.Context, voter raft.Server) (uint64, error) {
-			response, err := n.client.Term(ctx, n.placeOf(voter), transport.TermRequest{ClusterID: n.ClusterID(), NodeID: string(voter.ID)})
+			response, err := n.client.Term(ctx, n.addressOf(voter), transport.TermRequest{ClusterID: n.ClusterID(), NodeID: string(voter.ID)})
 			return response.Term, err
 		},
 		commit: func(ctx context.Context) error {

@@ -73,9 +73,9 @@ func whatConfirms(t *testing.T) {
 		"the only other one":                 {votersOf(2), terms{"n1": 7}, nil},
 		"one of two others":                  {votersOf(3), terms{"n1": 7, "n2": silent}, nil},
 		"the other of two others":            {votersOf(3), terms{"n1": silent, "n2": 7}, nil},
-		"one beside one that is gone":        {votersOf(3), terms{"n2": 7}, nil},
-		"one beside one that is behind":      {votersOf(3), terms{"n1": 6, "n2": 7}, nil},
-		"one beside an older one":            {votersOf(3), terms{"n1": older, "n2": 7}, nil},
+		"one and one that is gone":           {votersOf(3), terms{"n2": 7}, nil},
+		"one and one that is behind":         {votersOf(3), terms{"n1": 6, "n2": 7}, nil},
+		"one and an older one":               {votersOf(3), terms{"n1": older, "n2": 7}, nil},
 		"two of four others":                 {votersOf(5), terms{"n1": silent, "n2": 7, "n3": silent, "n4": 7}, nil},
 		"nobody":                             {votersOf(3), nil, errNot},
 		"a single one of four others":        {votersOf(5), terms{"n3": 7}, errNot},
@@ -84,9 +84,9 @@ func whatConfirms(t *testing.T) {
 		"no configuration":                   {nil, nil, errNot},
 		"a leader that is no voter any more": {votersOf(4)[1:], terms{"n2": 7}, errNot},
 		"such a leader is not missed":        {votersOf(4)[1:], terms{"n1": 7, "n2": silent, "n3": 7}, nil},
-		"one beside one of a higher term":    {votersOf(3), terms{"n1": 8, "n2": 7}, nil},
+		"one and one of a higher term":       {votersOf(3), terms{"n1": 8, "n2": 7}, nil},
 		"a higher term":                      {votersOf(3), terms{"n1": 8}, raft.ErrLeadershipLost},
-		"a higher term beside a silent one":  {votersOf(5), terms{"n1": silent, "n2": 8}, raft.ErrLeadershipLost},
+		"a higher term and a silent one":     {votersOf(5), terms{"n1": silent, "n2": 8}, raft.ErrLeadershipLost},
 		"silent ones":                        {votersOf(3), terms{"n1": silent, "n2": silent}, errNot},
 		"older ones":                         {votersOf(3), terms{"n1": older, "n2": older}, errCommit},
 		"an older one and one that is gone":  {votersOf(3), terms{"n1": older}, errCommit},
@@ -231,7 +231,7 @@ func TestAFollowerWitnessesItsOwnReadIndex(t *testing.T) {
 
 // A voter that could not be asked once is asked again while another is silent:
 // their leader has its majority.
-func TestOneFaultBesideASilentVoterFailsNoRead(t *testing.T) {
+func TestOneFaultAndASilentVoterFailNoRead(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, 3, nil)
 	leader, follower := c.leader(), c.follower()

@@ -18,7 +18,7 @@ func (n *Node) Examine(ctx context.Context, name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	answer, err := n.client.Examine(ctx, n.placeOf(server), transport.ExamineRequest{ClusterID: n.ClusterID(), NodeID: name})
+	answer, err := n.client.Examine(ctx, n.addressOf(server), transport.ExamineRequest{ClusterID: n.ClusterID(), NodeID: name})
 	if remote, ok := errors.AsType[*transport.RemoteError](err); ok && remote.Code == transport.CodeUnknownMethod {
 		return nil, errors.New("it runs an older version, which does not report to other nodes")
 	}

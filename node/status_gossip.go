@@ -56,7 +56,7 @@ func (n *Node) announce() {
 	_, member := n.committedConfig(n.member)
 	if err := n.who.Change(func(i *identity.Identity) {
 		i.ClusterID, i.Newcomer = n.ClusterID(), i.Newcomer && !member
-		n.reviewHold(i)
+		n.updateHold(i)
 	}); err != nil {
 		n.log.Warn("the cluster's id was not kept beside the node's", "error", err)
 	}

@@ -16,7 +16,7 @@ import (
 
 // Write makes entries durable on a quorum and returns their outcomes. They must
 // be normalised, validated and, where they are signed, verified. Entries of one
-// call may end in several commands: each is decided by itself.
+// call may end in several commands: each has its own outcome.
 //
 // Errors: ErrNoLeader, ErrOverloaded, ErrStopping, ErrRemoved, ErrDiverged, ErrDisk, ErrDiskSpace,
 // ErrFormat (nothing was proposed),
@@ -51,7 +51,7 @@ func (n *Node) Write(ctx context.Context, caller cluster.Caller, entries ...asse
 // submit runs encoded entries through the group commit. Parts of a large write
 // are queued together, so that they follow each other through the log.
 func (n *Node) submit(ctx context.Context, caller cluster.Caller, records [][]byte) (cluster.WriteResult, error) {
-	if err := errors.Join(n.barred(), n.disk.Err(), n.room(records)); err != nil {
+	if err := errors.Join(n.barred(), n.disk.Err(), n.checkSpace(records)); err != nil {
 		return cluster.WriteResult{}, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.WriteTimeout)
@@ -69,18 +69,18 @@ func (n *Node) submit(ctx context.Context, caller cluster.Caller, records [][]by
 	wg.Wait()
 	var out cluster.WriteResult
 	var failed error
-	decided := false
+	committed := false
 	for _, reply := range replies {
 		if reply.err != nil {
 			failed = reply.err
 			continue
 		}
-		decided = true
+		committed = true
 		out.Index = max(out.Index, reply.index)
 		out.Results = append(out.Results, reply.results...)
 	}
 	if failed != nil {
-		if decided && !errors.Is(failed, cluster.ErrOutcomeUnknown) {
+		if committed && !errors.Is(failed, cluster.ErrOutcomeUnknown) {
 			failed = fmt.Errorf("%w: a part of the write was stored, another was not (%w)", cluster.ErrOutcomeUnknown, failed)
 		}
 		return cluster.WriteResult{}, failed

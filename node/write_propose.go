@@ -107,7 +107,7 @@ func (n *Node) proposeGroup(ctx context.Context, records [][]byte) (writeReply, 
 	return writeReply{index: response.Index, results: response.Results}, nil
 }
 
-// propose appends one command and waits until the FSM has decided it, ctx
+// propose appends one command and waits until the FSM has applied it, ctx
 // ends, or leadership is lost. ErrNoLeader means that it was not appended.
 func (n *Node) propose(ctx context.Context, command []byte) (*fsm.Response, error) {
 	future := n.raft.Apply(command, timeLeft(ctx))

@@ -9,7 +9,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// What a call fails by, beside the errors of the package cluster.
+// What a call fails by, in addition to the errors of the package cluster.
 var (
 	// ErrUnreachable means that the request certainly did not reach a handler:
 	// the peer could not be dialled, refused the connection, or is not serving.

@@ -18,7 +18,7 @@ import (
 func (r *RaftTransport) Consumer() <-chan raft.RPC { return r.requests }
 
 // SetHeartbeatHandler implements raft.Transport, and ignores the handler. Raft's handler runs
-// beside the main loop and changes the term there. A candidate then counts the late votes of
+// concurrently with the main loop and changes the term there. A candidate then counts the late votes of
 // its old term for the new one, which gives that term two leaders (hashicorp/raft issue 695).
 // Even a heartbeat of the current term races with the main loop.
 func (*RaftTransport) SetHeartbeatHandler(func(raft.RPC)) {}

@@ -210,7 +210,7 @@ func TestLateVotesElectNobodyInANewerTerm(t *testing.T) {
 	probe := time.NewTimer(50 * time.Millisecond)
 	select {
 	case network.requests <- ownCall(nil):
-		t.Error("the term is changed beside raft's main loop")
+		t.Error("the term is changed outside raft's main loop")
 	case <-probe.C:
 	}
 	close(store.release)

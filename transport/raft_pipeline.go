@@ -11,7 +11,7 @@ const (
 	// pipelinePatience bounds the sending of a message to a peer, and the wait until
 	// it may be sent one more than are under way.
 	pipelinePatience = 2 * time.Second
-	// pipelineRate is how many bytes a second a message may take beside that.
+	// pipelineRate is how many bytes a second a message may take in addition.
 	pipelineRate = 1 << 20
 )
 

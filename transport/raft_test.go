@@ -50,7 +50,7 @@ func startRaft(t *testing.T, tr *Transport, id string, network raft.Transport, l
 	return r, fsm
 }
 
-func TestRaftRunsOverThePortBesideCalls(t *testing.T) {
+func TestRaftAndCallsShareThePort(t *testing.T) {
 	for name, secure := range map[string]bool{"plain": false, "TLS": true} {
 		t.Run(name, func(t *testing.T) {
 			authority := newAuthority(t)
@@ -99,7 +99,7 @@ func TestRaftRunsOverThePortBesideCalls(t *testing.T) {
 				return false
 			})
 			if _, err := transports[0].Client().ReadIndex(t.Context(), transports[1].Addr(), ReadIndexRequest{}); err != nil {
-				t.Errorf("a call beside raft: %v", err)
+				t.Errorf("a call while raft runs: %v", err)
 			}
 		})
 	}

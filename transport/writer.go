@@ -23,7 +23,7 @@ type frameWriter struct {
 	mu      sync.Mutex
 	pending []byte
 	spare   []byte
-	room    chan struct{} // closed when pending is taken
+	drained chan struct{} // closed when pending is taken
 	queued  uint64        // bytes ever queued
 	written uint64        // bytes of them that the connection took
 	err     error
@@ -31,7 +31,7 @@ type frameWriter struct {
 }
 
 func newFrameWriter(conn net.Conn) *frameWriter {
-	return &frameWriter{conn: conn, room: make(chan struct{}), wake: make(chan struct{}, 1)}
+	return &frameWriter{conn: conn, drained: make(chan struct{}), wake: make(chan struct{}, 1)}
 }
 
 // queue appends a frame and returns the place of its first byte in the
@@ -40,10 +40,10 @@ func newFrameWriter(conn net.Conn) *frameWriter {
 func (w *frameWriter) queue(ctx context.Context, h header, body []byte) (start uint64, err error) {
 	w.mu.Lock()
 	for w.err == nil && len(w.pending) >= maxPending {
-		room := w.room
+		drained := w.drained
 		w.mu.Unlock()
 		select {
-		case <-room:
+		case <-drained:
 		case <-ctx.Done():
 			return 0, context.Cause(ctx)
 		}
@@ -116,8 +116,8 @@ func (w *frameWriter) take() ([]byte, error) {
 	}
 	batch := w.pending
 	w.pending, w.spare = w.spare[:0], nil
-	close(w.room)
-	w.room = make(chan struct{})
+	close(w.drained)
+	w.drained = make(chan struct{})
 	return batch, nil
 }
 
@@ -157,8 +157,8 @@ func (w *frameWriter) stopWith(err error) {
 	defer w.mu.Unlock()
 	if w.err == nil {
 		w.err = err
-		close(w.room)
-		w.room = make(chan struct{})
+		close(w.drained)
+		w.drained = make(chan struct{})
 	}
 	w.signal()
 }

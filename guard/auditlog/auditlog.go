@@ -99,7 +99,7 @@ func Open(dir string, o Options) (*Log, error) {
 		o.Logger = slog.Default()
 	}
 	l := &Log{dir: dir, options: o, queue: make(chan Entry, o.Queue), closeWithin: closeLimit}
-	if err := l.settle(); err != nil {
+	if err := l.cleanUpSwap(); err != nil {
 		return nil, fmt.Errorf("open the audit log in %s: %w", dir, err)
 	}
 	if err := l.load(dir); err != nil {

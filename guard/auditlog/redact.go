@@ -34,11 +34,11 @@ func (l *Log) Redact(ctx context.Context, version string, redact Redactor) error
 		return errUnavailable
 	}
 	files, mark := l.options.FS, "REDACTED-"+version
-	if err := l.settle(); err != nil {
+	if err := l.cleanUpSwap(); err != nil {
 		return err
 	}
 	if err := l.copyTo(ctx, l.dir+copySuffix); err != nil {
-		return errors.Join(fmt.Errorf("copy the audit log: %w", err), l.settle())
+		return errors.Join(fmt.Errorf("copy the audit log: %w", err), l.cleanUpSwap())
 	}
 	if err := l.swap(); err != nil {
 		return fmt.Errorf("replace the audit log: %w", err)
@@ -74,7 +74,7 @@ func (l *Log) swap() error {
 	if l.db = nil; err == nil {
 		err = l.options.FS.Rename(l.dir+copySuffix, l.dir)
 	}
-	if failed := l.settle(); failed != nil {
+	if failed := l.cleanUpSwap(); failed != nil {
 		return errors.Join(err, failed)
 	}
 	var failed error
@@ -82,8 +82,8 @@ func (l *Log) swap() error {
 	return errors.Join(err, failed)
 }
 
-// settle cleans up after a swap, and undoes one that stopped halfway.
-func (l *Log) settle() error {
+// cleanUpSwap cleans up after a swap, and undoes one that stopped halfway.
+func (l *Log) cleanUpSwap() error {
 	files := l.options.FS
 	if _, err := files.Stat(l.dir); errors.Is(err, fs.ErrNotExist) {
 		if err := files.Rename(l.dir+replacedSuffix, l.dir); err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -69,13 +69,13 @@ func (d *Defense) Inspect(a *assertion.Assertion, s Subject, now uint64) Verdict
 		v.Reasons = append(v.Reasons, r)
 	}
 	v.Reasons = append(v.Reasons, d.rules.match(t)...)
-	v.Action = d.config.Mode.limit(decide(v.Reasons))
+	v.Action = d.config.Mode.limit(severestAction(v.Reasons))
 	return v
 }
 
-// decide returns the most severe action asked for. Text that instructs the
-// reader asks for a flag alone, and for quarantine beside any other reason.
-func decide(reasons []Reason) Action {
+// severestAction returns the most severe action asked for. Text that instructs the
+// reader asks for a flag alone, and for quarantine together with any other reason.
+func severestAction(reasons []Reason) Action {
 	action, injected, other := Pass, false, false
 	for _, r := range reasons {
 		action = max(action, r.Action)

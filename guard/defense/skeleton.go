@@ -18,7 +18,7 @@ const spacedLetters = 4
 // word replaced, anything else between words a single space, and letters with
 // gaps ("i g n o r e") closed up. Line ends stay.
 //
-// It is read beside the folded text, never instead of it: other alphabets do not
+// It is read in addition to the folded text, never instead of it: other alphabets do not
 // survive it.
 func appendSkeleton(out, folded []byte) []byte {
 	if !isASCII(folded) {

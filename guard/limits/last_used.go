@@ -10,15 +10,15 @@ import (
 // maxKeyID bounds the id of a key in a message, in bytes.
 const maxKeyID = 32
 
-// maxUsedKeys bounds the keys whose last use is remembered; of others it is not.
-const maxUsedKeys = 16_384
+// maxAPIKeys bounds the API keys whose last use is remembered; of others it is not.
+const maxAPIKeys = 16_384
 
 // LastUsed is when each API key was last used on whatever node, as far as the
 // nodes have reported. It is kept in memory only.
 type LastUsed struct {
-	keys  sync.Map // id → *usedKey
-	count atomic.Int64
-	mu    sync.Mutex // held while changes are reported
+	apiKeys sync.Map // id → *usedKey
+	count   atomic.Int64
+	mu      sync.Mutex // held while changes are reported
 }
 
 // usedKey is the last use of a key, unix seconds, as known here and as reported to
@@ -40,8 +40,8 @@ func (u *LastUsed) At(id string) uint64 {
 }
 
 func (u *LastUsed) key(id string) *usedKey {
-	if held, ok := u.keys.Load(id); ok {
-		return held.(*usedKey) //nolint:forcetypeassert // keys holds nothing else
+	if held, ok := u.apiKeys.Load(id); ok {
+		return held.(*usedKey) //nolint:forcetypeassert // apiKeys holds nothing else
 	}
 	return nil
 }
@@ -51,14 +51,14 @@ func (u *LastUsed) key(id string) *usedKey {
 func (u *LastUsed) note(id string, at uint64) *usedKey {
 	k := u.key(id)
 	if k == nil {
-		if u.count.Load() >= maxUsedKeys {
+		if u.count.Load() >= maxAPIKeys {
 			return nil
 		}
-		held, known := u.keys.LoadOrStore(id, new(usedKey))
+		held, known := u.apiKeys.LoadOrStore(id, new(usedKey))
 		if !known {
 			u.count.Add(1)
 		}
-		k = held.(*usedKey) //nolint:forcetypeassert // keys holds nothing else
+		k = held.(*usedKey) //nolint:forcetypeassert // apiKeys holds nothing else
 	}
 	for {
 		old := k.at.Load()
@@ -78,8 +78,8 @@ func (u *LastUsed) Changes(_ time.Time, limit int) []byte {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	b := []byte{lastUsedForm}
-	u.keys.Range(func(id, held any) bool {
-		k := held.(*usedKey) //nolint:forcetypeassert // keys holds nothing else
+	u.apiKeys.Range(func(id, held any) bool {
+		k := held.(*usedKey) //nolint:forcetypeassert // apiKeys holds nothing else
 		at := k.at.Load()
 		if at == k.reported.Load() {
 			return true
@@ -102,8 +102,8 @@ func (u *LastUsed) Changes(_ time.Time, limit int) []byte {
 // limit bytes do not hold all.
 func (u *LastUsed) State(_ time.Time, limit int) []byte {
 	var reported []line
-	u.keys.Range(func(id, held any) bool {
-		at := held.(*usedKey).at.Load()                                            //nolint:forcetypeassert // keys holds nothing else
+	u.apiKeys.Range(func(id, held any) bool {
+		at := held.(*usedKey).at.Load()                                            //nolint:forcetypeassert // apiKeys holds nothing else
 		reported = append(reported, line{at, appendLastUse(nil, id.(string), at)}) //nolint:forcetypeassert // nor other keys
 		return true
 	})

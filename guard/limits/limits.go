@@ -11,7 +11,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Config says to which limits a node holds requests, beside the rates of API keys.
+// Config says to which limits a node holds requests, in addition to the rates of API keys.
 type Config struct {
 	// Meter counts what each principal may use in an hour; nil counts nothing.
 	Meter *Meter
@@ -35,7 +35,7 @@ type Node interface {
 	Assertions(ctx context.Context, agent assertion.AgentID, most int) (int, error)
 }
 
-// Limits hold requests to what their senders may use. A request goes through Admit
+// Limits restrict requests to what their senders may use. A request goes through Admit
 // on its way in and Settle on its way out, what it writes through AdmitWrite and
 // SettleWrite.
 type Limits struct {
@@ -103,7 +103,7 @@ const (
 )
 
 // AdmitSignIn bounds the sign-ins of every API key, because each can be followed by a sign-out,
-// which is written to the log. They are also held to the key's rate, but counted apart from
+// which is written to the log. They are also subject to the API key's rate, but counted apart from
 // its requests, so that a key with a low rate can still load the page that follows.
 func (l *Limits) AdmitSignIn(key *assertion.APIKey, members int) error {
 	if err := l.admitRate(&l.signInRates, key, members); err != nil {
@@ -126,7 +126,7 @@ func (l *Limits) admitRate(rates *Limiter, key *assertion.APIKey, members int) e
 		Fix:    "wait for Retry-After, or ask an administrator for a higher rate"})
 }
 
-// Account is who pays for one request. A nil one is held to no limits.
+// Account is who pays for one request. A nil one has no limits.
 type Account struct {
 	limits *Limits
 	sender Principal
@@ -169,7 +169,7 @@ func (a *Account) Settle(failure Reason, good bool) {
 func (l *Limits) keptOut(p Principal, wait time.Duration) error {
 	return l.refuse(byBreaker, Refusal{Code: v1.CodeCircuitOpen, Wait: wait,
 		Detail: fmt.Sprintf("too many requests of %s failed: it is kept out for a while", p),
-		Fix:    "wait for Retry-After, and mend what was refused before"})
+		Fix:    "wait for Retry-After, and correct what was refused before"})
 }
 
 // charge takes units from what a principal may use, at the time that it returns. To

@@ -2,7 +2,7 @@ package limits
 
 import "fmt"
 
-// Tier is how far the cluster trusts an agent. It decides how much an agent may
+// Tier is how far the cluster trusts an agent. It determines how much an agent may
 // use.
 type Tier uint8
 

@@ -26,7 +26,7 @@ type Write struct {
 type Entry struct {
 	// Refused is why it was not let in, nil if it was.
 	Refused error
-	// Admission is what the log entry must say beside it.
+	// Admission is what the log entry must record with it.
 	Admission assertion.Admission
 	// Result is what became of it, for SettleWrite. It is zero if it was refused.
 	cluster.Result
@@ -135,8 +135,8 @@ func (a *Account) admit(ctx context.Context, e *Entry) (err error) {
 	return err
 }
 
-// SettleWrite ends the charging of a write. What the cluster has decided on and not
-// stored is the sender's to pay. An error says that nothing was decided: the units
+// SettleWrite ends the charging of a write. What the cluster has processed and not
+// stored is the sender's to pay. An error says that no outcome is known: the units
 // are given back, unless the outcome is unknown.
 func (a *Account) SettleWrite(entries []Entry, err error) {
 	if a == nil || a.limits.Meter == nil || errors.Is(err, cluster.ErrOutcomeUnknown) {

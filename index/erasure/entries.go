@@ -11,7 +11,7 @@ import (
 // examineEntry adds a redaction for an entry other than a claim, if it needs one.
 func (p *Planner) examineEntry(view View, e *assertion.Event) (err error) {
 	r := assertion.Redaction{Position: e.Commit.Position}
-	if !p.takesWhole(e.Entry) {
+	if !p.erasesEntirely(e.Entry) {
 		if r.Fields, err = p.fieldsOf(view, e.Entry); err != nil || r.Fields == 0 {
 			return err
 		}
@@ -24,7 +24,7 @@ func (p *Planner) examineEntry(view View, e *assertion.Event) (err error) {
 	return nil
 }
 
-func (p *Planner) takesWhole(entry assertion.Entry) bool {
+func (p *Planner) erasesEntirely(entry assertion.Entry) bool {
 	switch e := entry.(type) {
 	case *assertion.Alias:
 		return p.takesSubject(e.Name) || p.takesSubject(e.Canonical)

@@ -39,7 +39,7 @@ func (r *Result) Confirm(c Candidate) (*Hit, error) {
 	if err != nil || f == nil {
 		return nil, err
 	}
-	if ok, err := r.passes(f); err != nil || !ok {
+	if ok, err := r.matchesFilter(f); err != nil || !ok {
 		return nil, err
 	}
 	var hit Hit
@@ -66,7 +66,7 @@ func (r *Result) reasons(c Candidate, f *facts) []Reason {
 	return reasons
 }
 
-func (r *Result) passes(f *facts) (bool, error) {
+func (r *Result) matchesFilter(f *facts) (bool, error) {
 	if found := slices.ContainsFunc(f.claims, r.query.selects); found || !f.partial {
 		return found, nil
 	}

@@ -54,7 +54,7 @@ func (f *facts) sentence() string {
 	return truncate(text, maxSentenceBytes)
 }
 
-// embedQuestions fetches the missing embeddings. It runs beside the follower, so that
+// embedQuestions fetches the missing embeddings. It runs alongside the follower, so that
 // words stay current while the service is slow or down.
 func (f *follower) embedQuestions(ctx context.Context) {
 	for pause := firstRetry; ctx.Err() == nil; {

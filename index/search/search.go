@@ -41,7 +41,7 @@ type Result struct {
 	Candidates []Candidate
 	// Total counts them together with those below the depth.
 	Total int
-	// Exact says that the index could decide the filter, so Total needs no confirmation.
+	// Exact says that the index could evaluate the filter, so Total needs no confirmation.
 	Exact bool
 	// NoVectors says that nothing had a vector of the query's length. Unembedded counts the
 	// questions that still wait for their embedding.

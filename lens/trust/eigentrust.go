@@ -25,8 +25,8 @@ const (
 	precision = 1e-12
 )
 
-// Standing is the EigenTrust of one agent: the trust of the graph sums to 1.
-type Standing struct {
+// AgentTrust is the EigenTrust of one agent: the trust of the graph sums to 1.
+type AgentTrust struct {
 	Agent assertion.AgentID
 	Trust float64
 }
@@ -43,7 +43,7 @@ type Standing struct {
 // that seeds should be set wherever agents are not known to be few. An agent's
 // word for itself, weights that are not positive and agents that nobody owns
 // are left out. The result is ordered by agent; rounds is how many were needed.
-func EigenTrust(edges []Endorsement, seeds []assertion.AgentID) (standings []Standing, rounds int) {
+func EigenTrust(edges []Endorsement, seeds []assertion.AgentID) (trusts []AgentTrust, rounds int) {
 	g := newGraph(edges, seeds)
 	if len(g.agents) == 0 {
 		return nil, 0
@@ -74,11 +74,11 @@ func EigenTrust(edges []Endorsement, seeds []assertion.AgentID) (standings []Sta
 			break
 		}
 	}
-	standings = make([]Standing, len(g.agents))
+	trusts = make([]AgentTrust, len(g.agents))
 	for i, agent := range g.agents {
-		standings[i] = Standing{Agent: agent, Trust: t[i]}
+		trusts[i] = AgentTrust{Agent: agent, Trust: t[i]}
 	}
-	return standings, rounds
+	return trusts, rounds
 }
 
 // graph is the normalised graph, its agents in their order.
@@ -101,12 +101,12 @@ func newGraph(edges []Endorsement, seeds []assertion.AgentID) *graph {
 	slices.SortFunc(edges, func(a, b Endorsement) int { // float sums depend on their order
 		return cmp.Or(bytes.Compare(a.From[:], b.From[:]), bytes.Compare(a.To[:], b.To[:]), cmp.Compare(a.Weight, b.Weight))
 	})
-	places := map[assertion.AgentID]int{}
+	positions := map[assertion.AgentID]int{}
 	g := &graph{}
 	add := func(agents ...assertion.AgentID) {
 		for _, a := range agents {
-			if _, ok := places[a]; !ok && a.Owned() {
-				places[a] = 0
+			if _, ok := positions[a]; !ok && a.Owned() {
+				positions[a] = 0
 				g.agents = append(g.agents, a)
 			}
 		}
@@ -117,12 +117,12 @@ func newGraph(edges []Endorsement, seeds []assertion.AgentID) *graph {
 	add(seeds...)
 	slices.SortFunc(g.agents, func(a, b assertion.AgentID) int { return bytes.Compare(a[:], b[:]) })
 	for i, a := range g.agents {
-		places[a] = i
+		positions[a] = i
 	}
 	g.out, g.seed = make([][]edge, len(g.agents)), make([]float64, len(g.agents))
 	for _, e := range edges {
-		from := places[e.From]
-		g.out[from] = append(g.out[from], edge{places[e.To], e.Weight})
+		from := positions[e.From]
+		g.out[from] = append(g.out[from], edge{positions[e.To], e.Weight})
 	}
 	for _, out := range g.out {
 		total := 0.0
@@ -133,15 +133,15 @@ func newGraph(edges []Endorsement, seeds []assertion.AgentID) *graph {
 			out[i].part /= total
 		}
 	}
-	g.plant(seeds, places)
+	g.plant(seeds, positions)
 	return g
 }
 
 // plant fills in p.
-func (g *graph) plant(seeds []assertion.AgentID, places map[assertion.AgentID]int) {
+func (g *graph) plant(seeds []assertion.AgentID, positions map[assertion.AgentID]int) {
 	planted := 0
 	for _, s := range seeds {
-		if i, ok := places[s]; ok && g.seed[i] == 0 {
+		if i, ok := positions[s]; ok && g.seed[i] == 0 {
 			g.seed[i] = 1
 			planted++
 		}

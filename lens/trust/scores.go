@@ -83,36 +83,36 @@ func Compute(in Input) (*Scores, error) {
 		agent     assertion.AgentID
 		predicate string
 	}
-	whole, parts := map[assertion.AgentID]*record{}, map[key]*record{}
+	total, parts := map[assertion.AgentID]*record{}, map[key]*record{}
 	for _, v := range byTime(in.Verdicts) {
 		if !v.Agent.Owned() {
 			continue
 		}
 		k := key{v.Agent, v.Predicate}
-		if whole[v.Agent] == nil {
-			whole[v.Agent] = new(record)
+		if total[v.Agent] == nil {
+			total[v.Agent] = new(record)
 		}
 		if parts[k] == nil {
 			parts[k] = new(record)
 		}
-		whole[v.Agent].take(v)
+		total[v.Agent].take(v)
 		parts[k].take(v)
 	}
-	standings, rounds := EigenTrust(in.Endorsements, in.Seeds)
+	trusts, rounds := EigenTrust(in.Endorsements, in.Seeds)
 	s := &Scores{Index: in.Index, At: in.At, Seeds: len(in.Seeds), Rounds: rounds, Agents: []Agent{}, Records: []Record{}}
-	for agent, r := range whole {
+	for agent, r := range total {
 		s.Agents = append(s.Agents, Agent{Agent: agent, Rank: r.rank.Value, RankedAt: r.rank.At, Right: r.right, Wrong: r.wrong})
 	}
 	most := 0.0
-	for _, st := range standings {
+	for _, st := range trusts {
 		most = max(most, st.Trust)
 	}
-	places := map[assertion.AgentID]int{}
+	positions := map[assertion.AgentID]int{}
 	for i := range s.Agents {
-		places[s.Agents[i].Agent] = i
+		positions[s.Agents[i].Agent] = i
 	}
-	for _, st := range standings {
-		place, ok := places[st.Agent]
+	for _, st := range trusts {
+		place, ok := positions[st.Agent]
 		if !ok {
 			place = len(s.Agents)
 			s.Agents = append(s.Agents, Agent{Agent: st.Agent, Rank: Start, RankedAt: in.At})
@@ -229,8 +229,8 @@ func (s *Scores) weigh(agent assertion.AgentID, predicate string) weighed {
 	if a.Right+a.Wrong == 0 {
 		return weighed{value: prior, of: a}
 	}
-	whole := record{right: a.Right, wrong: a.Wrong}
-	overall := whole.accuracy(prior)
+	total := record{right: a.Right, wrong: a.Wrong}
+	overall := total.accuracy(prior)
 	r, labelled := s.Of(agent, predicate)
 	if !labelled {
 		return weighed{value: overall, of: a}

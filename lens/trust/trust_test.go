@@ -88,10 +88,10 @@ func TestRankIsBounded(t *testing.T) {
 // = 1 / 2.21125.
 func TestGoldenEigenTrust(t *testing.T) {
 	s, a, b := agent(1), agent(2), agent(3)
-	standings, rounds := EigenTrust([]Endorsement{{s, a, 1}, {s, b, 1}, {a, b, 0.3}, {b, b, 1}, {a, s, 0}}, []assertion.AgentID{s})
+	trusts, rounds := EigenTrust([]Endorsement{{s, a, 1}, {s, b, 1}, {a, b, 0.3}, {b, b, 1}, {a, s, 0}}, []assertion.AgentID{s})
 	got := map[assertion.AgentID]float64{}
 	sum := 0.0
-	for _, st := range standings {
+	for _, st := range trusts {
 		got[st.Agent] = st.Trust
 		sum += st.Trust
 	}
@@ -126,9 +126,9 @@ func TestSybilsNeedTheSeeds(t *testing.T) {
 		least float64
 		most  float64
 	}{"with seeds": {[]assertion.AgentID{seed}, 0, 1e-9}, "without": {nil, 0.3, 1}} {
-		standings, _ := EigenTrust(edges, test.seeds)
+		trusts, _ := EigenTrust(edges, test.seeds)
 		sybils := 0.0
-		for _, s := range standings {
+		for _, s := range trusts {
 			if s.Agent != seed && s.Agent != honest {
 				sybils += s.Trust
 			}
@@ -140,7 +140,7 @@ func TestSybilsNeedTheSeeds(t *testing.T) {
 }
 
 // Keys of small order have no owner: they get no trust and give none.
-func TestKeysWithoutOwnerAreLeftOut(t *testing.T) {
+func TestOwnerlessSigningKeysAreLeftOut(t *testing.T) {
 	weak := assertion.AgentID{} // y = 0 is a point of order 4
 	identity := assertion.AgentID{1}
 	noPoint := assertion.AgentID{2}

@@ -47,15 +47,15 @@ func choose(p *problem) []choice {
 	for i := range every {
 		every[i] = i
 	}
-	whole := pick(right, total, every)
+	overall := pick(right, total, every)
 	for i := range out {
 		switch own := pick(right, total, []int{i}); {
 		case own.labels >= minLabels:
 			own.basis = byPredicate
 			out[i] = own
-		case whole.labels >= minLabels:
-			whole.basis = byAll
-			out[i] = whole
+		case overall.labels >= minLabels:
+			overall.basis = byAll
+			out[i] = overall
 		}
 	}
 	return out

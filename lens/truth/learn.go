@@ -7,18 +7,18 @@ import "math"
 const partial = 20
 
 // rounds bounds the alternation in each stage; it ends before when no rate moves
-// by more than settled.
+// by more than converged.
 const (
-	rounds  = 30
-	settled = 1e-6
+	rounds    = 30
+	converged = 1e-6
 )
 
 // rates are what a method learnt.
 type rates struct {
-	of     []float64 // by key
-	voices []float64 // by key: how many each rate rests on, by their weight
-	norm   []float64 // by predicate
-	whole  []float64 // by agent, over all predicates
+	of      []float64 // by key
+	voices  []float64 // by key: how many each rate rests on, by their weight
+	norm    []float64 // by predicate
+	overall []float64 // by agent, over all predicates
 }
 
 // learn runs a method on a problem. At first an agent has one rate for all
@@ -51,7 +51,7 @@ func learn(p *problem, m method, c *copying) *rates {
 		for range rounds {
 			moved := r.update(p, m, beliefs, weights, own)
 			beliefs = r.beliefs(p, m, weights)
-			if moved < settled {
+			if moved < converged {
 				break
 			}
 		}
@@ -81,8 +81,8 @@ func (r *rates) calibrate(p *problem, m method) {
 			e.take(v, credit)
 		}
 	}
-	r.whole = e.whole(0.5, pseudo)
-	r.of, r.voices = e.own(p, r.whole, pseudo, 0.5), e.weight
+	r.overall = e.overall(0.5, pseudo)
+	r.of, r.voices = e.own(p, r.overall, pseudo, 0.5), e.weight
 	r.norm = finish(p, m, r.of)
 }
 
@@ -105,9 +105,9 @@ func (e *earned) take(v voice, credit float64) {
 	e.agentWeight[v.agent] += v.weight
 }
 
-// whole is the mean credit of each agent over all predicates, held towards a
+// overall is the mean credit of each agent over all predicates, held towards a
 // prior as by so many more voices.
-func (e *earned) whole(prior, voices float64) []float64 {
+func (e *earned) overall(prior, voices float64) []float64 {
 	out := make([]float64, len(e.agentCredit))
 	for a := range out {
 		out[a] = mean(e.agentCredit[a]+prior*voices, e.agentWeight[a]+voices, prior)
@@ -117,10 +117,10 @@ func (e *earned) whole(prior, voices float64) []float64 {
 
 // own is the mean credit of each key, held towards the agent's whole as by so
 // many more voices.
-func (e *earned) own(p *problem, whole []float64, voices, absent float64) []float64 {
+func (e *earned) own(p *problem, overall []float64, voices, absent float64) []float64 {
 	out := make([]float64, len(p.keys))
 	for k, name := range p.keys {
-		out[k] = mean(e.credit[k]+voices*whole[name.agent], e.weight[k]+voices, absent)
+		out[k] = mean(e.credit[k]+voices*overall[name.agent], e.weight[k]+voices, absent)
 	}
 	return out
 }
@@ -170,22 +170,22 @@ func (r *rates) update(p *problem, m method, beliefs, weights [][]float64, own b
 		}
 	}
 	prior, voices := m.prior()
-	whole := e.whole(prior, voices)
+	overall := e.overall(prior, voices)
 	var next []float64
 	if own {
-		next = e.own(p, whole, partial, prior)
+		next = e.own(p, overall, partial, prior)
 	} else {
 		next = make([]float64, len(p.keys))
 		for k, name := range p.keys {
-			next[k] = whole[name.agent]
+			next[k] = overall[name.agent]
 		}
 	}
 	r.norm = finish(p, m, next)
 	for k := range next {
 		moved = max(moved, math.Abs(next[k]-r.of[k]))
 	}
-	m.finish(whole)
-	r.of, r.whole, r.voices = next, whole, e.weight
+	m.finish(overall)
+	r.of, r.overall, r.voices = next, overall, e.weight
 	return moved
 }
 

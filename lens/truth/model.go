@@ -134,7 +134,7 @@ func (b *Builder) Learn(index, at uint64) (*Model, error) {
 			Absent: m.absent(name, chosen.method, absent)})
 	}
 	for a, agent := range p.agents {
-		m.Agents = append(m.Agents, Agent{Agent: agent, Rate: learnt[0].whole[a]})
+		m.Agents = append(m.Agents, Agent{Agent: agent, Rate: learnt[0].overall[a]})
 	}
 	for name, probability := range c.pairs {
 		m.Copies = append(m.Copies, newCopy(p.agents[name.a], p.agents[name.b], probability))

@@ -44,7 +44,7 @@ func (pooledInvestment) credit(v weighed, beliefs, invested []float64) float64 {
 		return 0
 	}
 	part := math.Pow(invested[v.value], growth) / grown
-	if beliefs[v.value] == 0 || beliefs[v.value] == 1 { // held to a gold label
+	if beliefs[v.value] == 0 || beliefs[v.value] == 1 { // fixed by a gold label
 		part = beliefs[v.value]
 	}
 	return v.rate * part

@@ -178,11 +178,11 @@ func (b *Builder) rulesOf(predicate string) lens.Rules {
 }
 
 // number gives each name a number, counted from 0.
-func number[T comparable](places map[T]int, names *[]T, name T) int {
-	place, known := places[name]
+func number[T comparable](positions map[T]int, names *[]T, name T) int {
+	place, known := positions[name]
 	if !known {
-		place = len(places)
-		places[name] = place
+		place = len(positions)
+		positions[name] = place
 		if names != nil {
 			*names = append(*names, name)
 		}

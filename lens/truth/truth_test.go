@@ -271,7 +271,7 @@ func TestWhoRepeatsALabelEarnsNothing(t *testing.T) {
 }
 
 // A key that nobody owns has no say.
-func TestKeysThatNobodyOwns(t *testing.T) {
+func TestOwnerlessSigningKeys(t *testing.T) {
 	verdict := copied().learn(t).Weigh("p", 2, []lens.TruthVoice{{Value: 0, Confidence: 1}, {Value: 0, Confidence: 1},
 		{Agent: claimtest.Agent("careful0"), Value: 1, Confidence: 1}})
 	if verdict.Beliefs[1] < 0.5 || verdict.Weights[0].Independence != 0 {

@@ -244,7 +244,7 @@ func baseOf(all []Found, last *Metadata, to Target) (base Found, err error) {
 		}
 	}
 	if base.Metadata == nil {
-		return base, fmt.Errorf("%w: beside the log backup there is no full backup of cluster %s before the wanted point, and its log does not begin with entry 1", ErrGap, last.ClusterID)
+		return base, fmt.Errorf("%w: alongside the log backup there is no full backup of cluster %s before the wanted point, and its log does not begin with entry 1", ErrGap, last.ClusterID)
 	}
 	return base, nil
 }

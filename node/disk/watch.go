@@ -40,7 +40,7 @@ type Config struct {
 	// MinFree is how many bytes must be free, or the disk is low; 0: it never is.
 	MinFree uint64
 	// ByProgram tells an error of whoever writes, such as a write to a file that is
-	// closed, from one of the disk: no repetition mends it. Required.
+	// closed, from one of the disk: no repetition repairs it. Required.
 	ByProgram func(error) bool
 	// Turned is called when trouble begins, with its reason, and with nil when it has
 	// ended. The next change waits until it returns. Required.

@@ -48,9 +48,9 @@ type Divergence struct {
 	Index  uint64 `json:"index"`
 	Term   uint64 `json:"term,omitempty"`
 	Reason string `json:"reason"`
-	// Settled says that the others go on without this node's data: the next start sets it
+	// Confirmed says that the others go on without this node's data: the next start sets it
 	// aside.
-	Settled bool `json:"settled,omitempty"`
+	Confirmed bool `json:"settled,omitempty"`
 }
 
 // File is the identity in a data directory. Open returns it.

@@ -81,7 +81,7 @@ func checkBolt(path string) (behind bool, err error) {
 // newestMeta returns what the newer of the intact meta pages says, nil if neither is
 // intact, and reports whether only one is.
 func newestMeta(file io.ReaderAt) (newest *boltCheck, alone bool) {
-	commit, whole := uint64(0), 0
+	commit, intact := uint64(0), 0
 	look := func(at int64) {
 		var page [boltHead + boltMetaSum + 8]byte
 		if _, err := file.ReadAt(page[:], at); err != nil {
@@ -93,7 +93,7 @@ func newestMeta(file io.ReaderAt) (newest *boltCheck, alone bool) {
 		if native.Uint32(meta) != boltMagic || native.Uint32(meta[4:]) != boltVersion || native.Uint64(meta[boltMetaSum:]) != sum.Sum64() {
 			return
 		}
-		whole++
+		intact++
 		if number := native.Uint64(meta[48:]); newest == nil || number > commit {
 			commit = number
 			newest = &boltCheck{
@@ -110,7 +110,7 @@ func newestMeta(file io.ReaderAt) (newest *boltCheck, alone bool) {
 			look(size)
 		}
 	}
-	return newest, whole == 1
+	return newest, intact == 1
 }
 
 // bucket checks a bucket, given its entry: the number of its first page, or 0 and the page

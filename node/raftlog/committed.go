@@ -140,9 +140,9 @@ func (c *Committed) Note(index uint64) {
 	}
 }
 
-// Settle makes the record reliable from now on, even after a power failure. The caller
+// MakeReliable makes the record reliable from now on, even after a power failure. The caller
 // knows that no entry after index has taken effect.
-func (c *Committed) Settle(index uint64) error {
+func (c *Committed) MakeReliable(index uint64) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.index, c.holds = max(c.index, index), true

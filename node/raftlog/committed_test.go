@@ -25,7 +25,7 @@ func TestTheRecordOfWhatIsCommitted(t *testing.T) {
 	c := open(1, 0, false)
 	c.Note(3) // nothing is known yet of an earlier process
 	open(1, 0, false)
-	if err := c.Settle(5); err != nil {
+	if err := c.MakeReliable(5); err != nil {
 		t.Fatal(err)
 	}
 	c.Note(7)

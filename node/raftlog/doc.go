@@ -12,7 +12,7 @@
 //     (KeyTerm and so on).
 //   - Committed, the record of how far the log is committed, which raft does not store.
 //   - The detection of damage: a read returns what was written, or ErrDamaged. The node
-//     decides what to do then, with the help of Past, MendVote and CopyTo.
+//     decides what to do then, with the help of Past, RepairVote and CopyTo.
 //   - The sizes of entries, from which Within derives when a snapshot is due.
 //   - The metrics stemedb_log_store_….
 //
@@ -27,7 +27,7 @@
 //   - An interrupted compaction or conversion leaves a complete log
 //     (TestCompactionThatFailsLeavesTheLog, TestAConversionIsEndedByTheNext).
 //   - A purge loses no append and no vote, and leaves no byte of what it removes
-//     (TestPurgeBesideAppends, TestInterruptedPurgeLeavesTheLog).
+//     (TestPurgeDuringAppends, TestInterruptedPurgeLeavesTheLog).
 //
 // # Hazards of both libraries
 //
@@ -52,7 +52,7 @@
 //     (TestALogIsThatOfAPlainListWhateverTheDiskRefuses).
 //   - A segment that it could not create completely blocks the next attempt
 //     (TestAFileInTheWayOfASegmentIsNoTroubleForLong), and it needs room for a whole segment
-//     (TestNoRoomForAWholeSegmentIsNoTrouble).
+//     (TestTooLittleSpaceForASegmentIsNoTrouble).
 //   - It does not sync the name of a segment if the first attempt fails
 //     (TestTheNameOfASegmentIsSynced).
 //   - After a crash while a segment was sealed it refuses every append

@@ -56,7 +56,7 @@ func reopened(t *testing.T, logs *Store) *Store {
 	return logs
 }
 
-func TestPurgeBesideAppends(t *testing.T) {
+func TestPurgeDuringAppends(t *testing.T) {
 	logtest.EachKind(t, func(t *testing.T, kind string) {
 		for _, through := range []uint64{10, 20} {
 			logs, model := logWithSecret(t, kind)

@@ -21,7 +21,7 @@ func (s *Store) Within(bytes, snapshot uint64) (due bool, entries uint64, err er
 	if !bounded {
 		return false, math.MaxUint64, nil
 	}
-	return s.sizes.after(snapshot) >= half, max(s.sizes.holding(half), 1), nil
+	return s.sizes.after(snapshot) >= half, max(s.sizes.fitting(half), 1), nil
 }
 
 // sizes knows the size of each entry in bytes: exactly if it was appended since the log
@@ -98,8 +98,8 @@ func (s *sizes) after(index uint64) uint64 {
 	return s.end() - s.ends[index-s.first]
 }
 
-// holding is the number of last entries that fit into so many bytes.
-func (s *sizes) holding(bytes uint64) uint64 {
+// fitting is the number of last entries that fit into so many bytes.
+func (s *sizes) fitting(bytes uint64) uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	end := s.end()

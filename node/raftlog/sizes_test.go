@@ -66,7 +66,7 @@ func TestLogSizesAreThoseOfTheEntries(t *testing.T) {
 				for want < len(model) && sum(model[len(model)-want-1:]) <= bound {
 					want++
 				}
-				if got := s.holding(bound); got != uint64(want) {
+				if got := s.fitting(bound); got != uint64(want) {
 					t.Fatalf("%d bytes hold the last %d of %v, want %d", bound, got, model, want)
 				}
 			},
@@ -126,7 +126,7 @@ func TestLargeEntriesAfterSmallOnesCountAsLarge(t *testing.T) {
 		if got := logs.sizes.after(small); got != large*100<<10 {
 			t.Errorf("the large entries have %d bytes", got)
 		}
-		if got := logs.sizes.holding(512 << 10); got != 5 {
+		if got := logs.sizes.fitting(512 << 10); got != 5 {
 			t.Errorf("512 KiB hold the last %d entries, want 5", got)
 		}
 		if err := logs.DeleteRange(1, small); err != nil {

@@ -102,12 +102,12 @@ func (s *Store) SetUint64(key []byte, value uint64) error {
 // stableWrite names these writes for people.
 const stableWrite = "a write of raft's term or vote"
 
-// MendVote moves the member to a term in which it has not voted if its term or vote is
+// RepairVote moves the member to a term in which it has not voted if its term or vote is
 // damaged, or if the last vote may be lost. entry is the term of the last entry. It
 // returns the new term, 0 if nothing had to change, and the damage.
 //
 // Errors: ErrDamaged if too much is damaged to find such a term.
-func (s *Store) MendVote(entry uint64) (term uint64, damage, err error) {
+func (s *Store) RepairVote(entry uint64) (term uint64, damage, err error) {
 	b, err := s.ballot()
 	if err != nil {
 		return 0, nil, err

@@ -76,7 +76,7 @@ func TestAnOpenLogReturnsNoDamage(t *testing.T) {
 		}
 		noticed := 0
 		for _, path := range logtest.Files(t, dir) {
-			whole, err := os.ReadFile(path)
+			intact, err := os.ReadFile(path)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -86,7 +86,7 @@ func TestAnOpenLogReturnsNoDamage(t *testing.T) {
 			}
 			for _, damage := range logtest.Damages {
 				for range 40 {
-					content, at := bytes.Clone(whole), r.IntN(len(whole))
+					content, at := bytes.Clone(intact), r.IntN(len(intact))
 					damage.Do(r, content, at)
 					if _, err := file.WriteAt(content, 0); err != nil {
 						t.Fatal(err)
@@ -103,7 +103,7 @@ func TestAnOpenLogReturnsNoDamage(t *testing.T) {
 					}
 				}
 			}
-			if _, err := file.WriteAt(whole, 0); err != nil {
+			if _, err := file.WriteAt(intact, 0); err != nil {
 				t.Fatal(err)
 			}
 			if err := file.Close(); err != nil {

@@ -10,20 +10,20 @@ import (
 // the voter goes on in is one in which it has not voted.
 func TestADamagedVoteIsNeverAnotherOne(t *testing.T) {
 	const term, last = 12, 11
-	whole := ballot{term, term, sealVote([]byte("127.0.0.1:18182"), term)}
-	if err := whole.check(last); err != nil {
+	intact := ballot{term, term, sealVote([]byte("127.0.0.1:18182"), term)}
+	if err := intact.check(last); err != nil {
 		t.Fatalf("a whole vote: %v", err)
 	}
-	if candidate, in, err := openVote(whole.vote); string(candidate) != "127.0.0.1:18182" || in != term || err != nil {
+	if candidate, in, err := openVote(intact.vote); string(candidate) != "127.0.0.1:18182" || in != term || err != nil {
 		t.Errorf("the vote is for %q in term %d, %v", candidate, in, err)
 	}
 	numbers := func(bit int) (n uint64) { return term ^ 1<<bit }
 	var damaged []ballot
 	for bit := range 64 {
-		damaged = append(damaged, ballot{numbers(bit), term, whole.vote}, ballot{term, numbers(bit), whole.vote})
+		damaged = append(damaged, ballot{numbers(bit), term, intact.vote}, ballot{term, numbers(bit), intact.vote})
 	}
-	for bit := range 8 * len(whole.vote) {
-		vote := bytes.Clone(whole.vote)
+	for bit := range 8 * len(intact.vote) {
+		vote := bytes.Clone(intact.vote)
 		vote[bit/8] ^= 1 << (bit % 8)
 		damaged = append(damaged, ballot{term, term, vote})
 	}

@@ -136,7 +136,7 @@ func TestALogIsThatOfAPlainListWhateverTheDiskRefuses(t *testing.T) {
 					until(func() error {
 						err := logs.StoreLogs(batch)
 						if wal, ok := logs.engine.inner.(*walStore); ok && err != nil && rapid.Bool().Draw(r, "doubt") {
-							wal.doubt = true // a removal beside it has failed
+							wal.doubt = true // a concurrent removal has failed
 						}
 						return err
 					})
@@ -177,7 +177,7 @@ func TestALogIsThatOfAPlainListWhateverTheDiskRefuses(t *testing.T) {
 }
 
 // A disk that has room for entries, but not for a whole segment, takes entries.
-func TestNoRoomForAWholeSegmentIsNoTrouble(t *testing.T) {
+func TestTooLittleSpaceForASegmentIsNoTrouble(t *testing.T) {
 	files := &faultyFiles{VFS: walfs.New(), refuse: map[string]int{"set aside": 1000}}
 	logs, err := Open(t.TempDir(), Options{Kind: WAL, NoSync: true, SegmentBytes: logtest.SmallSegment, files: files})
 	if err != nil {

@@ -103,11 +103,11 @@ func (m *walMeta) Load(dir string) (types.PersistentState, error) {
 	if err != nil || seal == 0 {
 		return state, err
 	}
-	whole, err := wholeSeal(path, seal, last+1-tail.BaseIndex)
+	intact, err := intactSeal(path, seal, last+1-tail.BaseIndex)
 	if err != nil {
 		return state, fmt.Errorf("look at the end of the segment %s: %w", path, err)
 	}
-	if !whole {
+	if !intact {
 		return state, removeSeal(path, seal)
 	}
 	now := time.Now()
@@ -136,9 +136,9 @@ func (m *walMeta) seal(tail types.SegmentInfo) (start, last uint64, err error) {
 // or the checksum of a commit, in the last four.
 const frameHeader = 8
 
-// wholeSeal reports whether the index of a segment with so many entries, and the commit
+// intactSeal reports whether the index of a segment with so many entries, and the commit
 // after it, were written completely.
-func wholeSeal(path string, start, entries uint64) (whole bool, err error) {
+func intactSeal(path string, start, entries uint64) (intact bool, err error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return false, err

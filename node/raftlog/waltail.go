@@ -42,8 +42,8 @@ func readLogEnd(path string) (end logEnd, err error) {
 	s := segmentContent(content)
 	from, at := 0, segmentHead // the first checksum covers the header
 	for {
-		last, next, whole := s.batch(from, at)
-		if !whole {
+		last, next, intact := s.batch(from, at)
+		if !intact {
 			break
 		}
 		end.reach, from, at = max(end.reach, last), next, next
@@ -57,7 +57,7 @@ func readLogEnd(path string) (end logEnd, err error) {
 		if kind, _, ok := s.frame(at); !ok || kind != segment.FrameCommit {
 			continue
 		}
-		if last, _, whole := s.batch(at+frameHeader, at+frameHeader); whole {
+		if last, _, intact := s.batch(at+frameHeader, at+frameHeader); intact {
 			end.reach = max(end.reach, last)
 		}
 	}
@@ -69,7 +69,7 @@ type segmentContent []byte
 
 // batch reads the batch whose frames begin at offset at, and whose checksum begins at
 // from.
-func (s segmentContent) batch(from, at int) (last uint64, end int, whole bool) {
+func (s segmentContent) batch(from, at int) (last uint64, end int, intact bool) {
 	entry := -1
 	for {
 		kind, length, ok := s.frame(at)

@@ -155,12 +155,12 @@ func Backup(ctx context.Context, cfg Config, store backup.Store, logOnly bool) (
 		return "", nil, err
 	}
 	defer func() { err = errors.Join(err, data.Close()) }()
-	whole, err := data.withLog()
+	full, err := data.withLog()
 	if err != nil {
 		return "", nil, err
 	}
-	defer func() { err = errors.Join(err, whole.Close()) }()
-	content, err := whole.content(ctx, data.logs, store, logOnly)
+	defer func() { err = errors.Join(err, full.Close()) }()
+	content, err := full.content(ctx, data.logs, store, logOnly)
 	if err != nil {
 		return "", nil, err
 	}

@@ -21,7 +21,7 @@
 //     recognised (Interrupted), never served, and can be repeated
 //     (TestRestoreLooksAtTheDataDirectoryFirst, node.TestARestoreIsRepeated).
 //   - After each backup that was applied to its end, the state is the one that the manifest
-//     describes (TestRestoreToAPointHoldsEachBackupToItsManifest).
+//     describes (TestRestoreToAPointChecksEachBackupAgainstItsManifest).
 //   - A state is continued only by a log of the same history
 //     (node.TestAStateIsNotContinuedByAnotherHistory).
 //   - The new cluster has a new id, so that nodes of the old one cannot mix with it. The member

@@ -29,7 +29,7 @@ const (
 type PurgeRequest struct {
 	Erasures Erasures
 	// Room, if not nil, refuses a state for whose copy the disk has no room.
-	Room func(*fsm.FSM) error
+	CheckSpace func(*fsm.FSM) error
 	// Derived, if not nil, purges the audit and the search index in such a directory.
 	Derived func(ctx context.Context, dir string, erasures Erasures) error
 }
@@ -100,8 +100,8 @@ func purgeData(ctx context.Context, cfg *Config, r PurgeRequest) (err error) {
 	if isPurged(cfg, state, r.Erasures) {
 		return nil
 	}
-	if r.Room != nil {
-		if err := r.Room(state); err != nil {
+	if r.CheckSpace != nil {
+		if err := r.CheckSpace(state); err != nil {
 			return err
 		}
 	}

@@ -173,7 +173,7 @@ func (p *place) build(ctx context.Context, cfg *Config, plan []backup.Found, r R
 	if err != nil {
 		return err
 	}
-	if out.Keys, err = goodKeys(state); err != nil {
+	if out.Keys, err = validAPIKeys(state); err != nil {
 		return err
 	}
 	out.describe(at, plan)
@@ -195,8 +195,8 @@ func (p *place) build(ctx context.Context, cfg *Config, plan []backup.Found, r R
 	return err
 }
 
-// goodKeys are the API keys of a state that can be used now.
-func goodKeys(state *fsm.FSM) (good []*assertion.APIKey, err error) {
+// validAPIKeys are the API keys of a state that can be used now.
+func validAPIKeys(state *fsm.FSM) (good []*assertion.APIKey, err error) {
 	view, err := state.View()
 	if err != nil {
 		return nil, err

@@ -66,11 +66,11 @@ func taken(t *testing.T, dir string, logs []*raft.Log, first uint64, change func
 	}
 	b := new(Content)
 	if first == 0 {
-		whole, err := state.Copy(0)
+		full, err := state.Copy(0)
 		if err != nil {
 			t.Fatal(err)
 		}
-		b = OfState(whole)
+		b = OfState(full)
 	} else {
 		if b.Head, err = headOf(state); err != nil {
 			t.Fatal(err)
@@ -101,7 +101,7 @@ func taken(t *testing.T, dir string, logs []*raft.Log, first uint64, change func
 
 // Backups that do not belong together are found out also where the restore ends
 // between two of them, with no manifest to compare the result with.
-func TestRestoreToAPointHoldsEachBackupToItsManifest(t *testing.T) {
+func TestRestoreToAPointChecksEachBackupAgainstItsManifest(t *testing.T) {
 	known := history(1, 1, 1, 1, 1, 1, 1)
 	// What a stopped node held of its term 1 was never committed from entry 3 on.
 	committed := slices.Concat(known[:2], history(1, 1, 2, 2, 2, 2)[2:])
@@ -171,7 +171,7 @@ func shifted(logs []*raft.Log) (later []*raft.Log) {
 }
 
 // A restore says which API keys are good again: neither revoked ones nor expired.
-func TestRestoreListsTheGoodKeys(t *testing.T) {
+func TestRestoreListsTheValidAPIKeys(t *testing.T) {
 	key := func(id string, revision uint64, change func(*assertion.APIKey)) []byte {
 		k := &assertion.APIKey{ID: id, Revision: revision, Name: "of " + id, Role: assertion.RoleWrite, Secret: assertion.Hash{1}, CreatedAt: 1000}
 		if change != nil {
@@ -256,8 +256,8 @@ func TestRestoreLooksAtTheDataDirectoryFirst(t *testing.T) {
 		if got := within(cfg.DataDir); !slices.Equal(got, tc.holds) {
 			t.Errorf("%s: then it holds %v", name, got)
 		}
-		if beside := within(filepath.Dir(cfg.DataDir)); len(beside) > 1 {
-			t.Errorf("%s: beside it: %v", name, beside)
+		if siblings := within(filepath.Dir(cfg.DataDir)); len(siblings) > 1 {
+			t.Errorf("%s: beside it: %v", name, siblings)
 		}
 		if err := release(); err != nil {
 			t.Error(err)

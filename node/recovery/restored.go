@@ -60,7 +60,7 @@ func (r *Restored) read(cfg *Config, plan []backup.Found) (err error) {
 		return err
 	}
 	r.describe(at, plan)
-	r.Keys, err = goodKeys(state)
+	r.Keys, err = validAPIKeys(state)
 	return err
 }
 

@@ -83,13 +83,13 @@ type fork struct {
 
 // withLog makes a copy of the node's state that has everything in its log.
 func (s *stopped) withLog() (*fork, error) {
-	whole, err := s.state.Copy(0)
+	full, err := s.state.Copy(0)
 	if err != nil {
 		return nil, err
 	}
 	f := &fork{dir: filepath.Join(s.statePath(), forkName)}
-	f.FSM, err = whole.Fork(f.dir, s.State)
-	if err = errors.Join(err, whole.Close()); err != nil {
+	f.FSM, err = full.Fork(f.dir, s.State)
+	if err = errors.Join(err, full.Close()); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(f.dir))
 	}
 	r, err := newReplay(f.FSM, backup.Target{})
@@ -114,11 +114,11 @@ func Read(cfg Config, read func(*index.View) error) (err error) {
 	}
 	defer func() { err = errors.Join(err, data.Close()) }()
 	state := data.state
-	whole, err := data.withLog()
+	full, err := data.withLog()
 	switch {
 	case err == nil:
-		defer func() { err = errors.Join(err, whole.Close()) }()
-		state = whole.FSM
+		defer func() { err = errors.Join(err, full.Close()) }()
+		state = full.FSM
 	case !errors.Is(err, cluster.ErrLogGap):
 		return err
 	}

@@ -2,7 +2,7 @@ package convergence
 
 import "testing"
 
-func TestTheCommittedLogDecidesWhoDiffers(t *testing.T) {
+func TestTheCommittedLogDeterminesWhoDiffers(t *testing.T) {
 	const own, other, unknown = 1, 2, 0
 	for name, tc := range map[string]struct {
 		leader string

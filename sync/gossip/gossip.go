@@ -490,7 +490,7 @@ func (g *Gossip) noteGoodbye(name string) {
 func (delegate) GetBroadcasts(int, int) [][]byte { return nil }
 
 // LocalState implements memberlist.Delegate: all of the shares.
-func (d delegate) LocalState(bool) []byte { return d.g.wholeShares() }
+func (d delegate) LocalState(bool) []byte { return d.g.fullShares() }
 
 // MergeRemoteState implements memberlist.Delegate.
 func (d delegate) MergeRemoteState(state []byte, _ bool) { d.g.mergeShares(state) }

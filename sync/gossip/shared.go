@@ -118,8 +118,8 @@ func (g *Gossip) fetchShares() {
 	}()
 }
 
-// wholeShares is a message of all that is shared.
-func (g *Gossip) wholeShares() []byte {
+// fullShares is a message of all that is shared.
+func (g *Gossip) fullShares() []byte {
 	if len(g.shares) == 0 {
 		return nil
 	}
