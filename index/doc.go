@@ -2,63 +2,62 @@
 //
 // # What it owns
 //
-//   - The keyspace (keyspace.go): claims in log order, and for each way of looking
-//     them up one key a claim: by hash; by question (subject, predicate) and
-//     time; by subject, and so by subject prefix; by predicate; by agent; by
-//     source; by time alone; by parent.
-//   - The support of the values of every question (support.go): sums by source class,
-//     with decay and without, for values that exclude each other and for those that do
-//     not, kept current with each write, so that the skeptic, consensus and layered cost
-//     as much as there are distinct values, not claims.
-//   - Everything else of the log, in log order: votes, epochs,
-//     supersessions, sources, aliases, labels and the rest, found through one
-//     space of lookups (entry_lookups.go). So a view can show what was known at any
-//     committed_at (entry_reads.go, known_at_rewind.go), and the feed is a walk.
-//   - The console sessions that were signed out, in one bounded record for each identity (signouts.go).
-//   - The list of contested questions, a hint that each node keeps for itself.
-//   - The running count, and a set digest (LtHash) of all records that does not
-//     depend on the order or the log they came through.
-//   - Where the terms of the log's entries changed, as far as it was applied: by them
-//     two histories are told apart.
-//   - Batches (one writer), views (any number of readers), iterators, cursors,
-//     checkpoints. Readers do not wait for an open batch, only hints for an update of the cache.
-//   - What spares the writer most of its reads (batch_reads.go): a filter of the stored
-//     hashes, at two bytes a claim, and a cache of recently written support. Conflict scores
-//     (support_weights.go) and the hints in the answer to a write (own_claims_cache.go) come from that cache too.
-//   - How flushes and compactions write (table_buffer.go), and how fast they run beside
-//     requests (flush_pace.go, compaction_pace.go).
+//   - The keyspace (keyspace.go). Claims are stored in log order, with one key for each way of
+//     finding them: by hash, by question (subject and predicate) and time, by subject or its
+//     prefix, by predicate, by agent, by source, by time alone and by parent.
+//   - The support of the values of every question (support.go and the files that share its prefix).
+//     These are sums by source class, with and without decay, both for values that exclude each
+//     other and for values that can coexist. Every write updates them, so the cost of the lenses
+//     skeptic, consensus and layered depends on the number of distinct values and not on the number
+//     of claims.
+//   - All other log entries, such as votes, epochs, supersessions, sources, aliases and labels.
+//     They are stored in log order and found through one space of lookups (entry_lookups.go). A
+//     view can therefore show what was known at any committed_at (known_at.go), and the feed is a
+//     plain walk.
+//   - Console sessions that were signed out, in one bounded record for each identity (signouts.go).
+//   - The list of contested questions (contested.go), a hint that each node keeps for itself.
+//   - The number of claims, and a set digest (LtHash) of all records, which does not depend on
+//     their order or on the log that they came through (digest.go).
+//   - The applied entries at which the raft term changed, which tell two histories apart
+//     (raft_terms.go).
+//   - Batches (one writer), views (any number of readers), iterators, cursors and checkpoints.
+//     Readers do not wait for an open batch. Only hints may wait for an update of the cache.
+//   - A filter of the stored hashes, at two bytes for each claim, and a cache of recently written
+//     support. They save the writer most of its reads (batch_reads.go). Conflict scores
+//     (support_weights.go) and the hints in the response to a write (own_claims_cache.go) also come
+//     from that cache.
+//   - How flushes and compactions write (table_buffer.go), and how fast they run while requests are
+//     served (flush_pace.go, compaction_pace.go).
 //
 // # Invariants
 //
-//   - A batch is all or nothing, and the applied log entry is in the same
-//     batch: after any crash the index is exactly that of some log entry.
-//   - Once the index is open, every write goes through a Batch: what is answered from memory
-//     (batch_reads.go, used_kinds.go) and the journal of a Rewrite would miss any other. Nothing
-//     that is stored depends on what the filter and the cache hold.
-//   - The write-ahead log is off. The raft log is one, and what a crash takes
-//     from the memtable is applied again from there. Flush makes everything
-//     applied durable.
-//   - The sums equal assertion.Count over the visible claims, within 1e-9 relative,
-//     also where values count as one. Sums are not floating-point sums: a claim's contribution,
-//     confidence × 2^(timestamp / half-life), is a float64 once, and the sum of
-//     contributions is exact integer arithmetic on their mantissas. Adding and
-//     removing commute, so a replaced, hidden or shown claim costs the same as a
-//     new one, and a removed claim leaves nothing behind. They are made anew only
-//     after an earlier version wrote to the index (legacy_recount.go). The time of the read comes in only when a sum is evaluated:
-//     × 2^(−T / half-life).
-//   - Only an erasure changes what is stored (erase.go). No live key or value holds the
-//     content afterwards, for views of the past too, and it is never stored again (erase_tombstones.go).
-//   - Keys that nobody owns are nobody's voice.
-//   - A node can go back to a version that writes command format 2: until the format is
-//     raised, what such a version reads is kept too (legacy.go).
-//   - A retraction of a source changes nothing but a set: its voices are taken out
-//     of the aggregates as they are read.
-//   - Damage on disk is an error (ErrCorrupt), told once and remembered, and
-//     never a missing or wrong record.
+//   - A batch is atomic and includes the position of the applied log entry. After any crash, the
+//     index is exactly the state after some log entry.
+//   - Once the index is open, every write goes through a Batch. The answers from memory
+//     (batch_reads.go, used_kinds.go) and the journal of a Rewrite would miss any other write.
+//     Nothing that is stored depends on the contents of the filter or the cache.
+//   - Pebble's write-ahead log is off, because the raft log serves as one: what a crash takes from
+//     the memtable is applied again. Flush makes everything that was applied durable.
+//   - The sums equal assertion.Count over the visible claims within a relative error of 1e-9, also
+//     where several values count as one. A claim's contribution, confidence × 2^(timestamp /
+//     half-life), is rounded to a float64 once, and contributions are added in exact integer
+//     arithmetic on their mantissas. Adding and removing commute, so replacing, hiding or showing a
+//     claim costs the same as adding one, and a removed claim leaves nothing behind. The time of a
+//     read enters only when a sum is evaluated, as the factor 2^(−T / half-life). The sums are
+//     rebuilt only after an earlier version has written to the index (legacy_recount.go).
+//   - Only an erasure changes stored content (erase.go). Afterwards no live key or value holds the
+//     content, even in views of the past, and it is never stored again (erase_tombstones.go).
+//   - A signing key that nobody owns adds no voice.
+//   - A node can go back to a version that writes command format 1 or 2. Until the format is
+//     raised, the index also keeps what such a version reads (legacy.go).
+//   - Retracting a source only adds it to a set. Its voices are subtracted from the sums when they
+//     are read.
+//   - Damage on disk is an error (ErrCorrupt), which is reported once and remembered. It never
+//     appears as a missing or wrong record.
 //
 // # What it must never do
 //
-// Let a clock decide what is stored, verify a signature, decide an answer, or know raft.
+// Let a clock influence what is stored, verify a signature, choose an answer, or know raft.
 //
 // # Sizes and costs
 //

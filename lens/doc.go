@@ -1,6 +1,6 @@
 // Package lens resolves the disagreement between claims: given the claims on
-// one question, a (subject, predicate), what is the answer, and how contested
-// is it.
+// one question, a (subject, predicate), it finds the answer and how contested
+// that is.
 //
 // It owns
 //   - the lenses, one file each behind one interface, and the registry that
@@ -20,7 +20,7 @@
 //   - The order of candidates is total: two different values never tie.
 //   - Shares are 0..1 and sum to 1; conflict scores are 0..1, and 0 for a
 //     single value.
-//   - An answer explains itself: rule, decision, voices, state, and whether
+//   - An answer explains itself: rule, reason, voices, state, and whether
 //     anything was left out.
 //
 // The package never does I/O, reads no clock (Input.At is the time), keeps no

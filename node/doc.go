@@ -1,137 +1,120 @@
-// Package node is one running StemeDB node: it wires raft, the FSM, the
-// transport and the gossip together. The layers above write with Write and read with
-// Read.
+// Package node is one running StemeDB node. It connects raft, the state machine, the transport and
+// the gossip. The layers above it write with Write and read with Read.
 //
 // # Where to look
 //
-//   - Start: node.go opens the parts from the disk upwards, with the log (disk_log.go, disk_log_repair.go),
-//     the member that they belong to (member_identity.go), the state (disk_state.go) and what was served
-//     before (disk_replay.go).
-//   - Join: member_join.go finds the others, member_bootstrap.go founds a cluster with them, member_vote_gate.go
-//     keeps a member that has forgotten something out of elections.
-//   - Lead: leader_term.go begins a term; leader_election.go, leader_handover.go and member_autopilot.go say who leads
-//     and who votes; member_changes.go and member_promote_demote.go make the changes, one at a time.
-//   - Write: write.go, write_propose.go. Read: read.go, read_index.go, read_confirm_leader.go.
-//   - Purge erased content from the files: erasure_purge.go, erasure_purge_status.go.
-//   - Serve the console: console_signouts.go keeps sign-outs until the log takes them, and status_doctor.go
-//     fetches the reports of other members.
-//   - Stop: node_stop.go, or node_failure.go.
+// The consensus code is one package, and the prefix of a file names its part.
 //
-// The disk, the log on it, whose the data is and what is done with it while the node does not
-// run are packages below this one.
+//   - node*.go: starting and stopping. node.go opens the parts from the disk upwards.
+//   - member_*.go: founding and joining a cluster, changing its members, and keeping a member that
+//     has lost data out of elections.
+//   - leader_*.go: elections, the start of a term, and handing leadership over.
+//   - write*.go: the group commit, and proposing or forwarding a group.
+//   - read*.go: consistency levels and the read index.
+//   - disk_*.go: the log, the state and snapshots as the node uses them, their repair, and what
+//     happens when the disk is full, hangs or fails.
+//   - erasure_*.go: purging erased content from the files.
+//   - status_*.go and metrics.go: health, readiness, and reports to other nodes and to the doctor.
+//   - upgrade_format.go: rolling upgrades. clock_skew.go: clocks that are wrong.
+//
+// The packages below this one store the raft log (raftlog), watch the disk (disk), identify and
+// lock a data directory (identity, datadir), make and restore backups (backup, recovery), and do
+// the leader's background work (jobs).
 //
 // # What it owns
 //
-//   - The life of the node: the lock and the identity of the data directory,
-//     joining or bootstrapping a cluster, becoming and ceasing to be leader, a
-//     graceful stop. One command line serves first start, restart and scale-up:
-//     a node with state resumes; one without looks for a cluster to join, and
-//     only where BootstrapExpect nodes see each other, none has state, and all
-//     of them have promised themselves to the same proposer does that one
-//     bootstrap. It stands for election at once.
-//   - The way of a write: Write encodes verified entries, the batcher groups
-//     whatever arrives while a proposal is in flight into the next log entry
-//     (group commit without a timer), and the entry is proposed here or
-//     forwarded to the leader with the callers' identities.
-//   - The succession: a follower whose connection to the leader's process ends,
-//     which hears nothing from it and cannot dial it, stands for election without
-//     waiting for raft's heartbeat timeout, if a majority
-//     of the voters says the same; of those with the longest log, the one with the
-//     smallest id, if possible with a clock that is right.
-//   - The command format: the leader raises the cluster's when every member
-//     understands a higher one and an operator says so, or after a stated time, and
-//     admits no member that does not know it. So nodes are upgraded one after the
-//     other under load, and can go back.
-//   - What follows from the disk's state, which node/disk watches: while it hangs or
-//     fails, the node refuses and cuts itself off from the others, so that they
-//     elect. Below the minimum of free space a leader hands over, or writes are
-//     refused.
-//   - The member that this node is: what it promised, with votes and with entries
-//     that it acknowledged, belongs to an id that is in its log and is lost with it.
-//     A node that comes back with an empty disk, or with parts of different copies,
-//     is a newcomer of the same name, which takes the place of the member that it
-//     was if that one does not answer and the others form a quorum. One that comes
-//     back with less than the others remember of it neither votes nor leads until it
-//     has caught up. Names are for people; raft and the nodes use ids.
-//   - The time: the voters tell each other what their clocks say (clock_skew.go). A node
-//     whose clock is far from their median hands the leadership over, and leaves
-//     elections to the others.
-//   - The membership: newcomers join as non-voters, the leader's autopilot
-//     promotes and removes, operators change it from any node, and a guard at the
-//     leader refuses what would lose the quorum. A node that was removed serves
-//     nothing.
-//   - The consistency of a read: a coalesced read index for linearizable reads
-//     on any node, a remembered one for bounded staleness, none for local ones,
-//     and min_index for reading one's own writes.
-//   - The leader's work in the background: trust in agents, the model of the truth lens,
-//     scheduled backups.
-//   - Carrying what the layers above share between nodes (Config.Shared), without
-//     knowing what it is.
-//   - What the node tells of itself: reports to the other nodes, health,
-//     readiness, the cluster as this node sees it, metrics.
+//   - The life of the node. One command line serves the first start, a restart and scaling up. A
+//     node with state resumes, and a node without state looks for a cluster to join. It founds a
+//     cluster only if BootstrapExpect nodes see each other, none of them has state, and all have
+//     promised themselves to it as the proposer. It then stands for election at once.
+//   - The path of a write. Write encodes verified entries. The batcher groups whatever arrives
+//     while a proposal is in flight into the next log entry, which is a group commit without a
+//     timer. The entry is proposed here, or forwarded to the leader with the identities of the
+//     callers.
+//   - The consistency of a read. A linearizable read on any node uses a read index that it shares
+//     with concurrent reads, a read with bounded staleness uses a remembered one, and a local read
+//     uses none. With min_index a client reads its own writes.
+//   - Fast elections. If a follower's connection to the leader ends, and it neither hears from the
+//     leader nor can dial it, it need not wait for raft's heartbeat timeout, provided that a
+//     majority of the voters reports the same. Of those with the longest log, the one with the
+//     smallest id stands for election. A voter whose clock is right is preferred.
+//   - The membership. Newcomers join as non-voters, and the leader's autopilot promotes and removes
+//     them. Operators can request a change at any node, and the leader refuses one that would lose
+//     the quorum. A node that was removed serves nothing.
+//   - The identity of a member. Votes and acknowledgements belong to a member id, which is stored
+//     in the log and is lost with it. Raft and the nodes use ids, and people see names. A node that
+//     returns with an empty disk, or with parts of different copies, is a newcomer with the same
+//     name. It replaces its former member if that does not answer and the others form a quorum. A
+//     node that returns with less than the others remember neither votes nor leads until it has
+//     caught up.
+//   - The command format. The leader raises it when every member understands a higher one, either
+//     on an operator's request or after a configured time, and admits no member that does not
+//     understand it. Nodes can therefore be upgraded one at a time under load, and can go back
+//     until then.
+//   - The reaction to disk trouble. While its disk hangs or fails, a node refuses requests and cuts
+//     itself off, so that the others elect a new leader. Below the minimum of free space, a leader
+//     hands over or refuses writes.
+//   - The time. Voters compare their clocks. A node whose clock is far from their median hands
+//     leadership over and leaves elections to the others.
+//   - Carrying the data that higher layers share between nodes (Config.Shared), without
+//     interpreting it.
 //
 // # Invariants
 //
-//   - A write is reported as done only when raft committed its entry, this
-//     node's own fsync of it included where it is the leader, and its outcome
-//     came back from the leader's FSM.
-//   - Only a request that certainly was not proposed is retried or forwarded
-//     blindly (ErrNotLeader, an enqueue time-out, a peer that could not be
-//     reached). Every other failure of a proposal is ErrOutcomeUnknown; the
-//     caller may repeat it, since claims are identified by their content.
-//   - A read index is taken in this order: the leader's own entry of this term
-//     has been applied; commit index; a majority seen in this term after the read
-//     began (leadershipCheck); still the same term here; local apply has
-//     reached the index. Any other order can serve a stale read. A follower's own
-//     term, which it takes after the read began and sends with its question,
-//     counts as seen.
-//   - What a node has served it serves for ever: the file committed says, before an
-//     entry takes effect, that the log is committed up to there, and a node that was
-//     killed applies that much before it answers a read that no leader proves to be
-//     fresh.
-//   - Every raft future is awaited together with a context, since it may never
-//     resolve while there is no quorum.
-//   - A disk that hangs does not cause a failover by itself (hashicorp/raft issue
-//     503): heartbeats are sent and answered without it, and the main loop, which could hand
-//     the leadership over, waits for it. So a node whose disk is in trouble must
-//     not be heard: it neither votes, nor stands for election, nor acknowledges
-//     an entry. What it refuses with ErrDisk or ErrDiskSpace was certainly not
-//     proposed; what was under way ends with ErrOutcomeUnknown.
-//   - The log's time never goes back, so that one entry by a clock that is ahead
-//     would hold it there until real time has caught up: no past state would be
-//     settled, and what is held against the log's time, such as proofs of work, be
-//     too old. Every node must decide the same from the same log, those of earlier
-//     versions too, so that an entry that is in it cannot be judged any better. So
-//     the leader dates its commands by the cluster's time wherever its own clock is
-//     far from that, and finds out before its first one. It does not refuse them: a
-//     wrong clock alone must not cost the quorum.
-//   - The first failure of the FSM ends the node: diverging is worse than stopping.
-//     Where the disk has damaged the data, the node starts over and mends it.
-//   - An entry that was served stays in the log, and a node with another history than
-//     the cluster answers nothing. Its data may be the last copy: it is set aside, never
-//     removed, and only when a majority has the history of the leader.
-//   - A purge drops log entries only once a snapshot covers them and a later one is
-//     committed, and the node votes and serves throughout. A node that has heard of an
-//     erasure answers no read from before it.
-//   - A promise is on disk before it is heard: raft hears nobody before this node is
-//     a member or has promised itself to the founding of a cluster, and before it
-//     has asked the others once what they remember of it.
-//   - An entry that the disk has damaged, as node/raftlog finds out, is neither sent nor
-//     taken for the end of the log. A log that was cut off where it is damaged leaves its
-//     member owing the rest.
-//   - A snapshot that a leader sends is installed only if it brings something:
-//     raft would replace the state by an older one and empty the log, with what the
-//     node has acknowledged. If it has the snapshot's last entry, the leader
-//     is told that it can go on after it. If more is applied than the snapshot holds
-//     but the log lacks that entry, it is refused, and the leader takes a newer one.
+//   - A write is reported as done only after raft has committed its entry, the leader has synced
+//     it, and the leader's state machine has returned its outcome.
+//   - A request is retried or forwarded only if it certainly was not proposed: after ErrNotLeader,
+//     an enqueue timeout or an unreachable peer. Every other failure of a proposal is
+//     ErrOutcomeUnknown. The caller may repeat such a write, since claims are identified by their
+//     content.
+//   - A read index is taken in this order: the leader's own entry of this term has been applied;
+//     the commit index is read; a majority is seen in this term after the read began
+//     (leadershipCheck); the term is still the same here; the local state has reached the index.
+//     Any other order can serve a stale read. A follower counts as seen if it reads its own term
+//     after the read began and sends it with its request.
+//   - A node never takes back what it has served. Before an entry takes effect, the file committed
+//     records that the log is committed up to there. A node that was killed applies that much
+//     before it answers any read that no leader proves to be fresh.
+//   - Every raft future is awaited together with a context, since it may never resolve while there
+//     is no quorum.
+//   - A node whose disk is in trouble does not vote, stand for election or acknowledge an entry.
+//     Raft would not fail over by itself (hashicorp/raft issue 503): heartbeats do not touch the
+//     disk, and the main loop, which could hand leadership over, waits for it. A write that is
+//     refused with ErrDisk or ErrDiskSpace certainly was not proposed. One that was under way ends
+//     with ErrOutcomeUnknown.
+//   - The log's time never goes back. One entry dated by a clock that is ahead would freeze it
+//     until real time has caught up. Meanwhile no past state would become final, and proofs of work
+//     would look too old. Such an entry cannot be corrected later, because all nodes, including
+//     older versions, must compute the same state from the same log. So before its first command a
+//     leader checks its clock, and if that is far off it dates commands by the cluster's time. It
+//     does not refuse them, since a wrong clock alone must not cost the quorum.
+//   - The first failure of the state machine ends the node, because diverging is worse than
+//     stopping. If the disk has damaged the data, the node starts over and repairs it.
+//   - An entry that was served stays in the log, and a node whose history differs from the
+//     cluster's answers nothing. Its data may be the last copy, so it is set aside and never
+//     removed, and only once a majority has the leader's history.
+//   - A purge drops log entries only when a snapshot covers them and a later entry is committed.
+//     The node votes and serves throughout. A node that has heard of an erasure answers no read
+//     from before it.
+//   - A promise is on disk before anybody hears it. Raft receives no message until this node is a
+//     member or has promised itself to the founding of a cluster, and until it has asked the others
+//     once what they remember of it.
+//   - A log entry that raftlog finds damaged is neither sent nor taken for the end of the log. If
+//     the log is cut off at the damage, the member owes the rest and must catch up before it votes.
+//   - A snapshot from the leader is installed only if it brings something new. Otherwise raft would
+//     replace the state with an older one and empty the log, including acknowledged entries. If the
+//     node has the snapshot's last entry, it tells the leader to continue after it. If it has
+//     applied more than the snapshot holds but lacks that entry, it refuses, and the leader takes a
+//     newer snapshot.
 //
 // # Hazards of hashicorp/raft
 //
-// docs/design/guarantees.md lists the library's open reports, each with the test that guards against
-// it. The guards are in transport/raft_inbound.go, member_vote_gate.go, disk_snapshots.go, disk_log.go and leader_term.go.
+// HAZARDS.md lists the library's open reports, each with the test that guards against it. The
+// guards are in transport/raft_inbound.go, member_vote_gate.go, disk_snapshots.go, disk_log.go and
+// leader_term.go.
 //
 // # What it must never do
 //
-// Verify signatures, decide an answer or know HTTP: claims arrive verified, the
-// FSM decides, and the API speaks to clients.
+// Verify signatures, compute an answer or know HTTP. Claims arrive verified, the state machine
+// determines their outcome, and the API talks to clients.
 package node

@@ -1,8 +1,8 @@
-// Package auditlog keeps who asked this node what, for a while: a bounded log of
-// queries on Pebble, written behind the answers.
+// Package auditlog keeps a bounded log, on Pebble, of who asked this node what. Entries are written
+// after the answer has been sent.
 //
-// It owns the numbering, the bound and the lookup by agent; what an entry says
-// is its caller's. Recording never waits: what cannot be queued is dropped and
-// counted. The newest entries may be lost with the process; nothing that the
-// cluster promises rests on them.
+// The package owns the numbering, the bound and the lookup by agent, while its caller supplies the
+// content of an entry. Recording never waits: an entry that cannot be queued is dropped and
+// counted. The newest entries may be lost with the process, and no guarantee of the cluster depends
+// on them.
 package auditlog

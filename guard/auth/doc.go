@@ -1,30 +1,29 @@
-// Package auth decides who a request comes from and what it may do. How much it
-// may use is decided by package limits.
+// Package auth determines who sent a request and what that sender may do. Package limits determines
+// how much the sender may use.
 //
 // # What it owns
 //
-//   - Whose a request is (keyring.go): how secrets of API keys are made, what is
-//     stored of them, and the keyring that finds the key of a presented one in
-//     constant memory and without a look-up in the index.
-//   - Sessions of the console (session.go): an identity with a role, a prefix and an
-//     expiry, in a token that a node signs with its own key.
-//   - What that key may do (access.go): which role meets the demand of a route, and
-//     whether the key may store an entry or ask about a subject.
+//   - API keys (keyring.go): how their secrets are made, what is stored of them, and the keyring,
+//     which finds the API key of a presented secret in constant memory and without a lookup in the
+//     index.
+//   - Console sessions (session.go): an identity with a role, a prefix and an expiry, in a token
+//     that a node signs with its node key.
+//   - Access rules (access.go): which role meets the demand of a route, and whether an API key may
+//     store an entry or ask about a subject.
 //
 // # Invariants
 //
-//   - A secret is never stored, logged or part of an error: only its hash is in
-//     the log, and the key's id is what logs and answers name.
-//   - Nothing in a session is derived from a secret, and nothing in the log suffices to
-//     make its token.
+//   - A secret is never stored, logged or put into an error. The replicated log holds only its
+//     hash, and messages and responses name the API key by its id.
+//   - Nothing in a session is derived from a secret, and the contents of the log are not enough to
+//     forge its token.
 //   - Secrets are compared in constant time. Ids are not secret.
-//   - A route that demands nothing in particular is served to nobody.
-//   - Everything here is a function of the keys, the request and the time handed
-//     in. Keys change only through the replicated log, so that each node decides
-//     alike once it has applied the change.
+//   - A route that declares no demand is served to nobody.
+//   - Every result is a function of the API keys, the request and the time that is passed in. API
+//     keys change only through the replicated log, so all nodes that have applied a change give the
+//     same result.
 //
 // # What it must never do
 //
-// Read a clock, know HTTP or the index, or take a claim's signature for proof
-// of who sends a request.
+// Read a clock, know HTTP or the index, or take a claim's signature as proof of who sent a request.
 package auth

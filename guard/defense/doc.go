@@ -1,6 +1,6 @@
 // Package defense judges what a claim says before it goes to the log: whether
 // it passes, is flagged (visible, and marked in answers), or is quarantined
-// (stored, left out of answers until a reviewer decides).
+// (stored, left out of answers until it is reviewed).
 //
 // It owns
 //   - the rules: low quality, flooding by near-copies, the overconfident
@@ -22,7 +22,7 @@
 //   - Numbers, booleans and references are not judged for being short, and no
 //     script is judged by the habits of another.
 //
-// What instructs the reading agent is flagged and not hidden, because a claim
+// Text that instructs the reading agent is flagged, not hidden, because a claim
 // about such text quotes it; together with any other reason it is quarantined.
 //
 // The memory is local and is lost on a restart, so two nodes may judge one
@@ -30,9 +30,9 @@
 // in the log entry, and nobody asks again when the entry is applied.
 //
 // The package never does I/O, never reads a clock or randomness, starts no
-// goroutine, never alters a claim, and decides nothing about truth. It knows
+// goroutine, never alters a claim, and does not judge whether it is true. It knows
 // common attacks by their wording: paraphrase, novel wording and word salad in
-// good spelling pass (TestParaphrase measures it). What reads claims must treat
+// good spelling pass (TestParaphrase measures it). Readers of claims must treat
 // them as data all the same.
 //
 // The cost grows with the length of the text, of which the flood rule reads

@@ -1,4 +1,4 @@
-// Package erasure decides what an erasure removes. It reads a view and turns a request,
+// Package erasure works out what an erasure removes. It reads a view and turns a request,
 // which names a person or some claims, into log entries that hold only hashes.
 //
 // # What it owns

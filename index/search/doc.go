@@ -9,7 +9,7 @@
 //     decide whether an index on disk can be trusted (checkpoint.go, damage.go).
 //   - Text analysis (text.go), matching (words.go) and ranking (rank.go, rank_ties.go). Scores are summed
 //     over posting bitmaps here instead of by bleve's searchers, so that they depend
-//     neither on the layout of the segments nor on anything outside a key's scope.
+//     neither on the layout of the segments nor on anything outside an API key's scope.
 //   - One-bit codes of vectors (vector_code.go, vector_nearest.go) and embeddings of questions
 //     (embedder.go, embed.go).
 //
@@ -26,6 +26,6 @@
 //
 // # What it must never do
 //
-// Delay a write or readiness, fail the node, decide an answer, or contact anything but the
+// Delay a write or readiness, fail the node, choose an answer, or contact anything but the
 // embedding service that the operator named.
 package search

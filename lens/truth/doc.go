@@ -5,9 +5,9 @@
 // It owns
 //   - the methods: PopAccu, Accu, PooledInvestment and CRH, one file each, as
 //     their authors published them but for the departures that docs/use/truth.md
-//     lists, and for the key: an agent's reliability is learnt over all
-//     predicates first and then on each predicate, held towards the whole as
-//     far as the predicate gives little evidence;
+//     lists, and for one more: an agent's reliability is learnt over all
+//     predicates first and then on each predicate, where it stays close to the
+//     overall figure if the predicate gives little evidence;
 //   - the weighted median, for measurements that seldom agree exactly;
 //   - the detection of copying, whose voices count for less;
 //   - the choice of a method for each predicate by measurement against gold
@@ -18,7 +18,7 @@
 //   - The same claims and labels in the same order give the same model, to the
 //     last byte.
 //   - A gold label is used in two ways only: the beliefs on its own question are
-//     held to it while learning, and a method is measured by it when it was
+//     fixed to it while learning, and it measures a method from which it was
 //     hidden. A voice that spoke after the label earns nothing by agreeing.
 //   - What a model says of a question rests on the voices given alone; a model
 //     never adds a value that nobody stated.

@@ -19,10 +19,10 @@
 // # Invariants
 //
 //   - A backup counts when its manifest is in place under the final name of its
-//     folder. Whatever ended before that left a hidden folder, objects without a
+//     folder. An attempt that ended earlier left a hidden folder, objects without a
 //     manifest, or an open stream, and none is ever read as a backup.
-//   - Of a backup in a bucket, the manifest is put last, once all that was put
-//     before it is seen to be there, and removed first.
+//   - In a bucket, the manifest is written last, after all other objects are seen
+//     to exist, and is removed first.
 //   - Verify accepts exactly what Write has written: one changed bit, a missing,
 //     additional, shortened or exchanged file is an error. A format version that is
 //     not known is an error of its own, never guessed at.

@@ -1,4 +1,3 @@
-// Package datadir is for everything that works in a node's data directory: it locks the
-// directory, brings changes to the disk, and leaves the files to the user that the node
-// runs as, whoever runs a command.
+// Package datadir serves all code that works in a node's data directory. It locks the directory,
+// makes changes durable, and keeps the files owned by the node's user, whoever runs a command.
 package datadir

@@ -1,27 +1,27 @@
-// Package identity knows whose a data directory is. It is part of the server, and no API
-// for other programs.
+// Package identity records which node and member a data directory belongs to. It is part of the
+// server and not an API for other programs.
 //
 // # What it owns
 //
-//   - The node: its name, which it keeps for ever, its cluster, and what it must not forget
-//     about itself while the log and the state may be lost (File).
-//   - The member: each log belongs to a member of its own, "name~random", since what a
-//     member promised, with votes and with entries that it acknowledged, is in its log. A
-//     node that comes back with an empty disk is another member of the same name. Logs from
-//     before there were such ids have the name alone for an id. People see names only.
-//   - Data that a node does not go on with: it is set aside, never removed, for it may be the
-//     last that has something (File.SetAside). The folder is the data directory of a stopped
-//     node, so that all that is done with one can be done with it.
+//   - The identity of the node (File): its permanent name, its cluster, and the facts about itself
+//     that must survive the loss of the log and the state.
+//   - Member ids, of the form "name~random". A member's votes and acknowledged entries are in its
+//     log, so each log has an id of its own, and a node that returns with an empty disk is a new
+//     member with the same name. A log from before these ids existed uses the name as its id.
+//     People see only names.
+//   - Setting aside data that a node cannot continue with (File.SetAside). Such data may be the
+//     last copy of something, so it is never removed. The folder is a complete data directory,
+//     which works with every command for a stopped node.
 //
 // # Invariants
 //
-//   - After a crash the file holds the old identity or the new one.
-//   - A move of data that was interrupted anywhere is finished by the next Open, before the
-//     identity is used (TestAnInterruptedMoveIsFinished, TestAMoveThatFailsIsNotForgotten).
-//   - A damaged identity costs nothing but what it alone said
+//   - After a crash the file holds either the old identity or the new one.
+//   - If a move of data is interrupted, the next Open finishes it before the identity is used
+//     (TestAnInterruptedMoveIsFinished, TestAMoveThatFailsIsNotForgotten).
+//   - A damaged identity file loses only the facts that are stored nowhere else
 //     (node.TestDamagedSmallFilesCostNothing).
 //
 // # What it must never do
 //
-// Open the log or the state. Remove data.
+// Open the log or the state, or remove data.
 package identity

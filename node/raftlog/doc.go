@@ -1,5 +1,5 @@
 // Package raftlog stores a node's raft log on disk: its entries, and the term and vote of
-// its member. It is part of the server, and no API for other programs.
+// its member. It is part of the server, and not an API for other programs.
 //
 // Open returns a Store of one of two kinds: Bolt, a single bbolt file (raft.db,
 // hashicorp/raft-boltdb), or WAL, a folder of segments (raft-wal, hashicorp/raft-wal).
@@ -51,7 +51,7 @@
 //   - After a failed change of segments it refuses every append, until it is opened again
 //     (TestALogIsThatOfAPlainListWhateverTheDiskRefuses).
 //   - A segment that it could not create completely blocks the next attempt
-//     (TestAFileInTheWayOfASegmentIsNoTroubleForLong), and it needs room for a whole segment
+//     (TestAFileInTheWayOfASegmentIsNoTroubleForLong), and it needs space for a whole segment
 //     (TestTooLittleSpaceForASegmentIsNoTrouble).
 //   - It does not sync the name of a segment if the first attempt fails
 //     (TestTheNameOfASegmentIsSynced).

@@ -1,44 +1,44 @@
-// Package recovery makes backups of a node's state and log, and does what can be done with
-// the data directory of a node that does not run: restore a backup into it, make it a new
-// cluster when the majority is lost, read it, back it up. It is part of the server, and no
-// API for other programs.
+// Package recovery makes backups of a node's state and log, and works on the data directory of a
+// stopped node. It can read the directory, back it up, restore a backup into it, or turn it into a
+// new cluster after the majority was lost. It is part of the server and not an API for other
+// programs.
 //
 // # What it owns
 //
-//   - Backups: of a state or of the log after the backup before, taken of a running node
-//     (OfState, OfLog) or of a stopped one (Backup).
-//   - Restore, which makes a new cluster of one node, and Recover, which makes one of what
-//     a node has when the others are lost for good. Both are for a command or the node's
-//     own first start, and lock the data directory.
-//   - Read and BackupState, which hand out what a data directory or a backup holds.
-//   - Erasures outside their cluster: restores apply later ones, and Purge applies them
-//     within data that was set aside or replaced.
+//   - Backups of the state, or of the log since the previous backup, from a running node (OfState,
+//     OfLog) or a stopped one (Backup).
+//   - Restore, which makes a new cluster of one node from a backup, and Recover, which makes one
+//     from a node's own data when the others are lost for good. A command or the node's first start
+//     calls them, and both lock the data directory.
+//   - Read and BackupState, which open the contents of a data directory or a backup.
+//   - Erasures outside a running cluster. A restore applies erasures that are later than its
+//     backup, and Purge applies them to data that was set aside or replaced.
 //
 // # Invariants
 //
-//   - A restore checks every byte of the backups before it writes anything, and leaves either
-//     the data that was there or the whole restored node. One that was interrupted is
-//     recognised (Interrupted), never served, and can be repeated
-//     (TestRestoreLooksAtTheDataDirectoryFirst, node.TestARestoreIsRepeated).
+//   - A restore checks every byte of the backups before it writes anything, and leaves either the
+//     previous data or the complete restored node. An interrupted restore is recognised
+//     (Interrupted), is never served, and can be repeated (TestRestoreLooksAtTheDataDirectoryFirst,
+//     node.TestARestoreIsRepeated).
 //   - After each backup that was applied to its end, the state is the one that the manifest
 //     describes (TestRestoreToAPointChecksEachBackupAgainstItsManifest).
 //   - A state is continued only by a log of the same history
 //     (node.TestAStateIsNotContinuedByAnotherHistory).
-//   - The new cluster has a new id, so that nodes of the old one cannot mix with it. The member
-//     keeps what it promised when it is recovered, and is a new one when it is restored.
-//   - What root makes belongs to the owner of the data directory
+//   - The new cluster has a new id, so that nodes of the old one cannot mix with it. A recovered
+//     member keeps its promises, while a restored node is a new member.
+//   - Files that root creates belong to the owner of the data directory
 //     (node.TestTheDataStaysItsOwners).
 //
 // # Hazards
 //
-//   - raft.RecoverCluster takes the snapshot that the new cluster begins with from the state
-//     machine, which must have the new name and member by then, and hands over commands
-//     only: the renaming in recover.go does the rest (node.TestARecoveredNodeWaitsForNobody).
-//   - Two folders can be swapped in one step on Linux only; elsewhere a data directory with
-//     data is not replaced.
+//   - raft.RecoverCluster takes the first snapshot of the new cluster from the state machine, which
+//     must have the new name and member by then, but it hands over only commands. The type renaming
+//     in recover.go does the rest (node.TestARecoveredNodeWaitsForNobody).
+//   - Only Linux can swap two folders in one step. Elsewhere, a data directory that holds data is
+//     not replaced.
 //
 // # What it must never do
 //
-// Remove data of a node that was not erased: what is replaced is renamed.
-// Touch a data directory that is in use.
+// Remove data that was not erased: whatever is replaced is renamed. Touch a data directory that is
+// in use.
 package recovery
