@@ -37,7 +37,7 @@ func (c *Client) AssertWithSource(ctx context.Context, a *assertion.Assertion, s
 		return nil, fmt.Errorf("encode the claim: %w", err)
 	}
 	answer, err := c.AssertJSON(ctx, body)
-	if source != "" && errors.Is(err, Code(assertion.CodeUnknownField)) { // a node of an earlier version
+	if source != "" && errors.Is(err, Code(assertion.CodeUnknownField)) { // a node of version 0.1
 		return c.Correct(ctx, a, others...)
 	}
 	return answer, err

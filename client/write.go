@@ -49,7 +49,7 @@ func (c *Client) AssertBatchWithSources(ctx context.Context, claims []*assertion
 		if err != nil || !slices.ContainsFunc(answer.Results, func(r v1.BatchResult) bool { return r.Code == assertion.CodeUnknownField }) {
 			return answer, err
 		}
-		// A node of an earlier version. Asking it again and again would open a circuit breaker.
+		// A node of version 0.1. Asking it again and again would open a circuit breaker.
 		c.namesRefused.Store(true)
 	}
 	return c.assertBatch(ctx, claims, nil)

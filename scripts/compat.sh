@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Holds today's code to what each released version offers to other programs
+# Compares the code with what each released version offers to other programs
 # (api/testdata/released): the exported names of its Go packages, its HTTP API, and the names of
 # its commands, flags, settings, MCP tools and metrics. Fails on whatever would break a program.
 set -euo pipefail

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # record-release.sh VERSION COMMIT
-# Records what a released commit offers to other programs in api/testdata/released/VERSION.
+# Records what a released version offers to other programs in api/testdata/released/VERSION.
 # It needs the tools that `make test-sdk` installs, and the ports of `stemedb dev`.
 set -euo pipefail
 

@@ -3,17 +3,19 @@ package clustertest
 import (
 	"strings"
 	"testing"
+
+	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
-// Decisions and descriptions record their key once the format is raised. Until then they are
-// written as the released version writes them, so a node can go back to it.
+// Decisions and descriptions record their API key once the format is raised. Until then they are
+// written as version 0.2 writes them, so a node can go back to it.
 func TestDecisionsRecordTheirKeyAfterAnUpgrade(t *testing.T) {
 	t.Parallel()
-	released := ReleasedBinary(t, "stemedb")
+	v02 := BinaryOf(t, versions.V02, "stemedb")
 	c := New(t, Options{Nodes: 1, Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret}})
 	n := c.Nodes[0]
-	today := n.Binary
-	n.Binary = released
+	current := n.Binary
+	n.Binary = v02
 	c.do(c.Cluster.Start())
 	c.WaitReady()
 	run := func(want string, args ...string) {
@@ -23,22 +25,22 @@ func TestDecisionsRecordTheirKeyAfterAnUpgrade(t *testing.T) {
 		}
 	}
 	question := []string{"--subject", "Weir", "--predicate", "height"}
-	decide := func(unit string) {
+	settleAndDescribe := func(unit string) {
 		t.Helper()
 		run("created", append([]string{"settle", "--object", `{"Number":2}`, "--reason", "in " + unit, "--by", "Noor"}, question...)...)
 		run("created", "predicate", "set", "height", "--type", "number", "--unit", unit)
 	}
 
-	c.become(n, today)
-	decide("m")
+	c.become(n, current)
+	settleAndDescribe("m")
 	run(`by "Noor";`, append([]string{"skeptic"}, question...)...)
-	c.become(n, released)
+	c.become(n, v02)
 	run("Weir height 2 Noor - ", "decisions")
 
-	c.become(n, today)
-	c.waitFormat(n, 4, newestFormat)
+	c.become(n, current)
+	c.waitFormat(n, versions.V02.CommandFormat, newestFormat)
 	run("", "cluster", "raise-format")
-	decide("cm")
+	settleAndDescribe("cm")
 	run(`by "Noor" with key root;`, append([]string{"skeptic"}, question...)...)
 	run("Weir height 2 Noor root ", "decisions")
 	run(`settled by "Noor" with key root: 2`, "feed")

@@ -24,11 +24,17 @@ func stemectl(c *Cluster, args ...string) (output string, exit int) {
 // stemectlAt is stemectl against some nodes.
 func stemectlAt(c *Cluster, nodes []*Node, args ...string) (output string, exit int) {
 	c.t.Helper()
+	return runCtl(c, Binary(c.t, "stemectl"), nodes, args...)
+}
+
+// runCtl runs the stemectl at a path, which may be that of another version.
+func runCtl(c *Cluster, program string, nodes []*Node, args ...string) (output string, exit int) {
+	c.t.Helper()
 	var flags []string
 	for _, n := range nodes {
 		flags = append(flags, "--url", n.URL)
 	}
-	cmd := exec.CommandContext(c.t.Context(), Binary(c.t, "stemectl"), append(args, flags...)...)
+	cmd := exec.CommandContext(c.t.Context(), program, append(args, flags...)...)
 	cmd.Env = append(os.Environ(), "STEMEDB_API_KEY="+c.rootKey)
 	out, err := cmd.CombinedOutput()
 	var failed *exec.ExitError

@@ -9,76 +9,96 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
-// A node of a released version is killed: it leaves a snapshot, a log that begins
-// behind it, and an index that lacks the log's end. Today's program goes on with that,
-// and gives the old snapshot to a newcomer. It also reads that version's export, receipt and backup.
+// The server and the stemectl of each released version write a data directory, an export, a
+// receipt, a full backup and a log backup. The current programs open all of them directly.
 func TestDataOfTheReleasedVersions(t *testing.T) {
 	t.Parallel()
-	for version, commit := range map[string]string{"0.1": FirstReleased, "0.2": Released} {
-		t.Run(version, func(t *testing.T) {
-			eachLogStore(t, func(t *testing.T, settings map[string]string) { openReleasedData(t, commit, settings) })
+	for _, release := range versions.Released {
+		t.Run(release.Name, func(t *testing.T) {
+			eachLogStore(t, func(t *testing.T, settings map[string]string) { openDataOf(t, release, settings) })
 		})
 	}
 }
 
-func openReleasedData(t *testing.T, commit string, settings map[string]string) {
+func openDataOf(t *testing.T, release versions.Release, settings map[string]string) {
 	t.Helper()
-	released := BinaryOf(t, commit, "stemedb")
-	maps.Copy(settings, map[string]string{
-		"trailing-logs": "1", "auth-enabled": "true", "root-api-key": rootSecret, "meter-enabled": "false", "admission-enabled": "false",
-	})
+	oldServer, oldCtl, ctl := BinaryOf(t, release, "stemedb"), BinaryOf(t, release, "stemectl"), Binary(t, "stemectl")
+	unlimited := map[string]string{"auth-enabled": "true", "root-api-key": rootSecret, "meter-enabled": "false", "admission-enabled": "false"}
+	maps.Copy(settings, unlimited)
+	settings["trailing-logs"] = "1"
 	c := New(t, Options{Nodes: 1, Settings: settings})
 	n := c.Nodes[0]
-	today := n.Binary
-	n.Binary = released
-	c.do(c.Cluster.Start())
-	c.WaitReady()
-	c.WaitFor("the root key is there", func() bool { _, err := c.Client().APIKeys(t.Context()); return err == nil })
-	story(t, c.Client())
-	c.Write(0, 100)
-	must(c, n, "snapshot", n.Name)
-	hashes := c.Write(100, 20)
-	run := func(args ...string) string {
+	current := n.Binary
+	n.Binary = oldServer
+	start := func(c *Cluster) {
 		t.Helper()
-		output, exit := stemectl(c, args...)
+		c.do(c.Cluster.Start())
+		c.WaitReady()
+		c.WaitFor("the root key is there", func() bool { _, err := c.Client().APIKeys(t.Context()); return err == nil })
+	}
+	run := func(c *Cluster, program string, args ...string) string {
+		t.Helper()
+		output, exit := runCtl(c, program, c.Nodes, args...)
 		if exit != 0 {
-			t.Fatalf("stemectl %v: exit code %d, %s", args, exit, output)
+			t.Fatalf("%s %v: exit code %d, %s", program, args, exit, output)
 		}
 		return output
 	}
 	file := func(name string) string { return filepath.Join(c.Dir, name) }
-	export := func(name string) content {
+	export := func(c *Cluster, program, name string) content {
 		t.Helper()
-		run("export", file(name))
+		run(c, program, "export", file(name))
 		return records(t, file(name))
 	}
+
+	start(c)
+	story(t, c.Client())
+	hashes := c.Write(0, 100)
+	must(c, n, "snapshot", n.Name)
 	c.WaitNodeKeys()
-	want := export("before.ndjson")
-	c.do(os.WriteFile(file("answer.json"), []byte(run("query", "--subject", "Aspirin", "--predicate", "dose", "--lens", "consensus", "--receipt", "-o", "json")), 0o600))
-	run("backup", "create", "--dir", file("backups"))
-	c.Kill(n)
-	n.Binary, n.Settings["log-store"] = today, "" // it keeps the log that it finds
-	c.Restart(n)
-	got := export("after.ndjson")
-	if diff := cmp.Diff(want.records, got.records); diff != "" || len(got.claims) < 120 {
-		t.Errorf("%d claims; records (-released +today):\n%s", len(got.claims), diff)
+	run(c, oldCtl, "backup", "create", "--dir", file("backups"))
+	full, err := filepath.Glob(file("backups/*"))
+	if err != nil || len(full) != 1 {
+		t.Fatalf("the backups are %v (%v), want one", full, err)
 	}
-	c.do(os.WriteFile(file("keys.json"), []byte(run("cluster", "keys", "-o", "json")), 0o600))
-	run("verify-receipt", file("answer.json"), "--keys", file("keys.json"))
-	run("verify", file("before.ndjson"))
+	hashes = append(hashes, c.Write(100, 20)...) // of the backups, only the log backup has these
+	run(c, oldCtl, "backup", "create", "--dir", file("backups"), "--log-only")
+	want := export(c, oldCtl, "old.ndjson")
+	answer := run(c, oldCtl, "query", "--subject", "Aspirin", "--predicate", "dose", "--lens", "consensus", "--receipt", "-o", "json")
+	c.do(os.WriteFile(file("answer.json"), []byte(answer), 0o600))
+	mustHaveAll := func(c *Cluster, what string) {
+		t.Helper()
+		got := export(c, ctl, what+".ndjson")
+		if diff := cmp.Diff(want.records, got.records); diff != "" || len(got.claims) < len(hashes) {
+			t.Errorf("%s: %d claims; records (-%s +current):\n%s", what, len(got.claims), release.Name, diff)
+		}
+	}
+
+	// The killed node leaves a snapshot, a log that begins after it, and an index that lacks
+	// the end of the log. A new node receives the old snapshot.
+	c.Kill(n)
+	n.Binary, n.Settings["log-store"] = current, "" // it keeps the log that it finds
+	c.Restart(n)
+	mustHaveAll(c, "data-directory")
+	c.do(os.WriteFile(file("keys.json"), []byte(run(c, ctl, "cluster", "keys", "-o", "json")), 0o600))
+	run(c, ctl, "verify-receipt", file("answer.json"), "--keys", file("keys.json"))
 	newcomer := c.Add()
 	c.WaitLog(newcomer, 0, "Installed remote snapshot")
 	c.MustHold(newcomer, client.Consistency{}, hashes)
 	c.WaitEqual()
 
-	backups, err := filepath.Glob(file("backups/*"))
-	if err != nil || len(backups) != 1 {
-		t.Fatalf("the backups are %v (%v), want one", backups, err)
-	}
-	restored := New(t, Options{Nodes: 1, Settings: map[string]string{"restore-from": backups[0]}})
-	restored.do(restored.Cluster.Start())
-	restored.WaitReady()
-	restored.MustHold(restored.Nodes[0], client.Consistency{}, hashes)
+	imported := New(t, Options{Nodes: 1, Settings: maps.Clone(unlimited)})
+	start(imported)
+	run(imported, ctl, "verify", file("old.ndjson"))
+	run(imported, ctl, "import", file("old.ndjson"))
+	mustHaveAll(imported, "imported-export")
+
+	unlimited["restore-from"] = full[0]
+	restored := New(t, Options{Nodes: 1, Settings: unlimited})
+	start(restored)
+	run(restored, ctl, "backup", "verify", "--dir", file("backups"))
+	mustHaveAll(restored, "restored-backups")
 }

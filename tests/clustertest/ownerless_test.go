@@ -1,7 +1,6 @@
 package clustertest
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -13,8 +12,8 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
 // byNobody sends a claim with an agent id and a signature of zeros, and returns the
@@ -61,22 +60,16 @@ func (c *Cluster) checkOldWord(n *Node) {
 	}
 }
 
-// A cluster that took in claims by keys that nobody owns is upgraded node by node,
+// A cluster of version 0.1 that accepted claims by keys that nobody owns is upgraded node by node,
 // and one node goes back for a while. All nodes hold the same at all times; those of
-// today refuse more of these claims and count none.
+// the current version refuse more of these claims and count none.
 func TestClaimsOfNobodyThroughAnUpgrade(t *testing.T) {
 	t.Parallel()
 	c := New(t, Options{})
-	before, err := localcluster.BuildCommit(t.Context(), FirstReleased, "cmd/stemedb")
-	if errors.Is(err, localcluster.ErrNoHistory) {
-		t.Skip(err)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	today := c.Nodes[0].Binary
+	v01 := BinaryOf(t, versions.V01, "stemedb")
+	current := c.Nodes[0].Binary
 	for _, n := range c.Nodes {
-		n.Binary = before
+		n.Binary = v01
 	}
 	c.do(c.Cluster.Start())
 	c.WaitReady()
@@ -120,18 +113,18 @@ func TestClaimsOfNobodyThroughAnUpgrade(t *testing.T) {
 
 	c.checkOldWord(leader)
 
-	run(upgraded, today)
+	run(upgraded, current)
 	take(leader)
 	if got := voices(upgraded); got != 1 {
 		t.Errorf("%d voices after the upgrade, want 1", got)
 	}
 	if status, body := c.byNobody(upgraded, 99); status != http.StatusBadRequest || !strings.Contains(body, assertion.CodeAgentOwnerless) {
-		t.Errorf("a node of today answers %d: %s", status, body)
+		t.Errorf("a node of current answers %d: %s", status, body)
 	}
-	run(upgraded, before)
+	run(upgraded, v01)
 	take(leader)
 	for _, n := range c.Nodes {
-		run(n, today)
+		run(n, current)
 	}
 	for _, n := range c.Nodes {
 		if got := voices(n); got != 1 {

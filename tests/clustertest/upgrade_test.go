@@ -10,12 +10,10 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
-const (
-	newestFormat   = int(fsm.FormatVersion)
-	releasedFormat = 4
-)
+const newestFormat = int(fsm.FormatVersion)
 
 // become starts a node with another program and its old data.
 func (c *Cluster) become(n *Node, program string) {
@@ -25,7 +23,7 @@ func (c *Cluster) become(n *Node, program string) {
 	c.Restart(n)
 }
 
-// waitFormat waits until a node tells the command format.
+// waitFormat waits until a node reports the command format.
 func (c *Cluster) waitFormat(n *Node, current, possible int) v1.CommandFormat {
 	c.t.Helper()
 	var got v1.CommandFormat
@@ -40,16 +38,16 @@ func (c *Cluster) waitFormat(n *Node, current, possible int) v1.CommandFormat {
 	return got
 }
 
-// Nodes of the released version are upgraded one by one while clients write, each leads
+// Nodes of the previous version are upgraded one by one while clients write, each leads
 // nodes of the other version, and one goes back. The cluster goes on writing the old
 // format until an administrator says otherwise.
 func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	t.Parallel()
-	released := ReleasedBinary(t, "stemedb")
+	previous := BinaryOf(t, versions.Previous, "stemedb")
 	c := New(t, Options{})
-	today := c.Nodes[0].Binary
+	current := c.Nodes[0].Binary
 	for _, n := range c.Nodes {
-		n.Binary = released
+		n.Binary = previous
 	}
 	c.do(c.Cluster.Start())
 	c.WaitReady()
@@ -63,25 +61,25 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 		load.more(c, 50)
 	}
 	for i, n := range c.Nodes {
-		change(n, today)
+		change(n, current)
 		if i < 2 {
-			c.waitFormat(n, releasedFormat, releasedFormat)
+			c.waitFormat(n, versions.Previous.CommandFormat, versions.Previous.CommandFormat)
 		}
 	}
-	if got := c.waitFormat(c.Nodes[0], releasedFormat, newestFormat); got.RaisedAt == 0 {
+	if got := c.waitFormat(c.Nodes[0], versions.Previous.CommandFormat, newestFormat); got.RaisedAt == 0 {
 		t.Errorf("the cluster waits for %+v, and says no time", got)
 	}
 
 	back := c.Nodes[0]
-	change(back, released)
-	c.waitFormat(c.Nodes[1], releasedFormat, releasedFormat)
+	change(back, previous)
+	c.waitFormat(c.Nodes[1], versions.Previous.CommandFormat, versions.Previous.CommandFormat)
 	must(c, back, "transfer", c.Nodes[1].Name)
 	if _, err := db.RaiseFormat(t.Context()); err == nil {
 		t.Error("the format is raised with a member that does not understand it")
 	}
-	change(back, today)
+	change(back, current)
 
-	c.waitFormat(c.Leader(), releasedFormat, newestFormat)
+	c.waitFormat(c.Leader(), versions.Previous.CommandFormat, newestFormat)
 	for _, want := range []string{v1.ChangeDone, v1.ChangeUnchanged} {
 		if output, exit := stemectl(c, "cluster", "raise-format"); exit != 0 || !strings.Contains(output, want) {
 			t.Errorf("raising the format: exit code %d, %s; want %s", exit, output, want)
@@ -96,7 +94,7 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	c.WaitEqual()
 	c.MustHold(back, client.Consistency{}, hashes) // and so do the others
 	c.Stop(back)
-	back.Binary = released
+	back.Binary = previous
 	from := len(c.Log(back))
 	c.do(back.Start())
 	c.WaitLog(back, from, "upgrade this node")
@@ -105,20 +103,20 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 
 // A cluster of version 0.1 knows its members by their names. Until its format is raised, a node
 // that lost its disk joins only after the member that it was has been removed.
-func TestALostDiskInAClusterOfTheFirstVersion(t *testing.T) {
+func TestALostDiskInAClusterOfVersion01(t *testing.T) {
 	t.Parallel()
-	first := BinaryOf(t, FirstReleased, "stemedb")
+	v01 := BinaryOf(t, versions.V01, "stemedb")
 	c := New(t, Options{})
-	today, lost := c.Nodes[0].Binary, c.Nodes[0]
+	current, lost := c.Nodes[0].Binary, c.Nodes[0]
 	for _, n := range c.Nodes {
-		n.Binary = first
+		n.Binary = v01
 	}
 	c.do(c.Cluster.Start())
 	c.WaitReady()
 	hashes := c.Write(0, 20)
 	c.KillAll()
 	for _, n := range c.Nodes {
-		n.Binary = today
+		n.Binary = current
 		c.do(n.Start())
 	}
 	c.WaitReady()
@@ -135,7 +133,7 @@ func TestALostDiskInAClusterOfTheFirstVersion(t *testing.T) {
 	must(c, c.Nodes[1], "remove", lost.Name)
 	c.WaitReady()
 
-	c.waitFormat(c.Leader(), 1, newestFormat)
+	c.waitFormat(c.Leader(), versions.V01.CommandFormat, newestFormat)
 	_, err := c.Client().RaiseFormat(t.Context())
 	c.do(err)
 	for _, n := range c.Nodes {
@@ -147,90 +145,54 @@ func TestALostDiskInAClusterOfTheFirstVersion(t *testing.T) {
 	c.MustHold(lost, client.Consistency{}, hashes)
 }
 
-// beforeFormat3 is the last commit that writes command format 2.
-const beforeFormat3 = "a4d6ac25de6d713658dfa733f335381f397e2204"
-
-func TestDataOfFormat2Opens(t *testing.T) {
+// Erasure needs a newer command format than that of version 0.1. Once the format is raised, a
+// node erases what 0.1 wrote.
+func TestErasingWhatVersion01Wrote(t *testing.T) {
 	t.Parallel()
-	before := BinaryOf(t, beforeFormat3, "stemedb")
+	v01 := BinaryOf(t, versions.V01, "stemedb")
 	c := New(t, Options{Nodes: 1})
 	n := c.Nodes[0]
-	today := n.Binary
-	n.Binary = before
-	c.do(c.Cluster.Start())
-	c.WaitReady()
-	hashes := c.Write(0, 50)
-	c.become(n, today)
-	c.waitFormat(n, 2, newestFormat)
-	c.MustHold(n, client.Consistency{}, hashes)
-	if _, err := c.Client().RaiseFormat(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	c.waitFormat(n, newestFormat, newestFormat)
-	c.MustHold(n, client.Consistency{}, append(hashes, c.Write(50, 10)...))
-}
-
-// beforeFormat4 is the last commit that writes command format 3.
-const beforeFormat4 = "af56e73c3b6dc9405ec40ffe4c3825bfad6d6109"
-
-// Until the format is raised, a node can go back and refuses erasures. Then it erases what
-// the older version wrote.
-func TestDataOfFormat3Opens(t *testing.T) {
-	t.Parallel()
-	before := BinaryOf(t, beforeFormat4, "stemedb")
-	c := New(t, Options{Nodes: 1})
-	n := c.Nodes[0]
-	today := n.Binary
-	n.Binary = before
+	current := n.Binary
+	n.Binary = v01
 	c.do(c.Cluster.Start())
 	c.WaitReady()
 	db, hashes := c.Client(), c.Write(0, 50)
 	erase := v1.EraseRequest{Hashes: hashes[:1], Reason: "ticket 1"}
 
-	c.become(n, today)
-	c.waitFormat(n, 3, newestFormat)
+	c.become(n, current)
+	c.waitFormat(n, versions.V01.CommandFormat, newestFormat)
 	if _, err := db.Erase(t.Context(), erase); !errors.Is(err, client.Code(v1.CodeFormatTooLow)) {
-		t.Errorf("an erasure in format 3: %v", err)
+		t.Errorf("an erasure before the format is raised: %v", err)
 	}
 	hashes = append(hashes, c.Write(50, 10)...)
-	c.become(n, before)
-	c.MustHold(n, client.Consistency{}, hashes)
 
-	c.become(n, today)
 	_, err := db.RaiseFormat(t.Context())
 	c.do(err)
 	_, err = db.Erase(t.Context(), erase)
 	c.do(err)
-	c.become(n, today)
+	c.become(n, current)
 	c.MustHold(n, client.Consistency{}, hashes[1:])
 	if _, err := db.Get(t.Context(), hashes[0], client.Consistency{}); !errors.Is(err, client.Code(v1.CodeErased)) {
 		t.Errorf("the erased claim: %v", err)
 	}
-
-	c.Stop(n)
-	n.Binary = before
-	from := len(c.Log(n))
-	c.do(n.Start())
-	c.WaitLog(n, from, "upgrade this node")
-	c.WaitFor(n.Name+" ends", func() bool { return !n.Running() })
 }
 
 func TestTheFormatIsRaisedAfterAStatedTime(t *testing.T) {
 	t.Parallel()
-	released := ReleasedBinary(t, "stemedb")
+	previous := BinaryOf(t, versions.Previous, "stemedb")
 	c := New(t, Options{Nodes: 1})
 	n := c.Nodes[0]
-	today := n.Binary
-	n.Binary = released
+	current := n.Binary
+	n.Binary = previous
 	c.do(c.Cluster.Start())
 	c.WaitReady()
 	n.Settings["format-raise-after"] = "0"
-	c.become(n, today)
-	if got := c.waitFormat(n, releasedFormat, newestFormat); got.RaisedAt != 0 {
+	c.become(n, current)
+	if got := c.waitFormat(n, versions.Previous.CommandFormat, newestFormat); got.RaisedAt != 0 {
 		t.Errorf("a cluster that waits for its operator says that it raises the format by itself: %+v", got)
 	}
 	n.Settings["format-raise-after"] = "2s"
-	c.become(n, today)
+	c.become(n, current)
 	c.waitFormat(n, newestFormat, newestFormat)
 }
 
@@ -238,11 +200,11 @@ func TestTheFormatIsRaisedAfterAStatedTime(t *testing.T) {
 func TestNodesOfTwoVersionsDemoteAndPromoteEachOther(t *testing.T) {
 	t.Parallel()
 	c := New(t, Options{})
-	old, today := c.Nodes[0], c.Nodes[1]
-	old.Binary = ReleasedBinary(t, "stemedb")
+	old, current := c.Nodes[0], c.Nodes[1]
+	old.Binary = BinaryOf(t, versions.Previous, "stemedb")
 	c.do(c.Cluster.Start())
 	c.WaitReady()
-	for leader, follower := range map[*Node]*Node{old: today, today: old} {
+	for leader, follower := range map[*Node]*Node{old: current, current: old} {
 		succeeds := func(action string, n *Node) {
 			c.WaitFor(action+" "+n.Name, func() bool { _, err := act(c, leader, action, v1.ClusterChange{Node: n.Name}); return err == nil })
 		}
@@ -265,14 +227,14 @@ func TestNodesOfTwoVersionsDemoteAndPromoteEachOther(t *testing.T) {
 // A cluster is founded by nodes of both versions, whichever of them comes first by name.
 func TestNodesOfTwoVersionsFoundACluster(t *testing.T) {
 	t.Parallel()
-	released := ReleasedBinary(t, "stemedb")
-	for i, name := range []string{"the first is of the released version", "the others are"} {
+	previous := BinaryOf(t, versions.Previous, "stemedb")
+	for i, name := range []string{"the first is of the previous version", "the others are"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := New(t, Options{})
 			for j, n := range c.Nodes {
 				if (j == 0) == (i == 0) {
-					n.Binary = released
+					n.Binary = previous
 				}
 			}
 			c.do(c.Cluster.Start())

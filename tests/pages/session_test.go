@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/tests/clustertest"
+	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
 // copied returns another browser with the same session, as somebody has who stole the cookie.
@@ -118,7 +119,7 @@ func TestSessionsDuringAnUpgradeAndWithoutALeader(t *testing.T) {
 	t.Parallel()
 	s := prepare(t, 3, "raft-heartbeat-timeout", "1s", "raft-election-timeout", "1s", "raft-leader-lease", "800ms")
 	first, second, old := s.Nodes[0], s.Nodes[1], s.Nodes[2]
-	old.Binary = clustertest.ReleasedBinary(t, "stemedb")
+	old.Binary = clustertest.BinaryOf(t, versions.V02, "stemedb")
 	s.run()
 
 	// The log cannot take a sign-out yet.

@@ -1,5 +1,5 @@
-// Command peerbench measures StemeDB beside etcd, rqlite and its own released
-// version, and prints the comparison as Markdown. `make bench-peers` runs it. It
+// Command peerbench compares StemeDB with etcd, rqlite and its own version 0.1,
+// and prints the comparison as Markdown. `make bench-peers` runs it. It
 // needs Linux, where it reads the nodes' processor time from /proc.
 //
 // What keeps the comparison fair:

@@ -16,6 +16,7 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
 // The names of the systems.
@@ -25,9 +26,6 @@ const (
 	nameBaseline = "baseline"
 	nameStemeDB  = "stemedb"
 )
-
-// baselineCommit is the release that the goals refer to.
-const baselineCommit = "a51182b"
 
 type config struct {
 	systems    []string
@@ -67,7 +65,7 @@ func parseFlags(args []string) (*config, error) {
 	flags.StringVar(&c.dir, "dir", "", "folder on the disk to measure; default: the one for temporary files")
 	flags.StringVar(&c.etcd, nameEtcd, "", "path of etcd")
 	flags.StringVar(&c.rqlite, nameRqlite, "", "path of rqlited")
-	flags.StringVar(&c.baseline, nameBaseline, "", "path of the stemedb to compare with; default: build "+baselineCommit)
+	flags.StringVar(&c.baseline, nameBaseline, "", "path of the stemedb to compare with; default: build version "+versions.V01.Name)
 	flags.StringVar(&c.stemedb, nameStemeDB, "", "path of the stemedb to measure; default: build this checkout")
 	flags.Func("set", "a setting of the measured stemedb as `name=value`; may be repeated", func(pair string) error {
 		name, value, ok := strings.Cut(pair, "=")
@@ -127,8 +125,8 @@ func (c *config) system(ctx context.Context, name string) (s system, err error) 
 	case nameBaseline:
 		s = system{protocol: stemedb{}, binary: c.baseline, title: name}
 		if s.binary == "" {
-			s.title = baselineCommit
-			s.binary, err = localcluster.BuildCommit(ctx, baselineCommit, "cmd/stemedb")
+			s.title = "version " + versions.V01.Name
+			s.binary, err = versions.V01.Build(ctx, "stemedb")
 		}
 	default:
 		s = system{protocol: stemedb{}, binary: c.stemedb, title: "StemeDB", settings: c.settings}

@@ -1,0 +1,42 @@
+// Package versions lists the released versions of StemeDB, and builds their programs from the
+// checkout's history for tests and benchmarks. It is the only code that names their commits.
+// Its tests compare the list with the table of versions in docs/operate/operations.md.
+package versions
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/stemedb/stemedb/internal/localcluster"
+)
+
+// Release is a released version.
+type Release struct {
+	Name string
+	// CommandFormat is the newest command format that it understands.
+	CommandFormat int
+	commit        string
+}
+
+var (
+	// V01 is version 0.1.
+	V01 = Release{"0.1", 1, "a51182b0af422a025ef2e88e26f53dc7682dbcc6"}
+	// V02 is version 0.2.
+	V02 = Release{"0.2", 4, "7ca6a8089b82a9a0b3d62bffe98b4fb8c904b6da"}
+
+	// Released lists every released version, oldest first. The current version opens the data of each.
+	Released = []Release{V01, V02}
+	// Previous is the newest released version. Rolling upgrades and going back are supported
+	// between it and the current version.
+	Previous = V02
+)
+
+// Build returns the path of one of the release's programs, such as stemectl. If the checkout
+// lacks the release's commit, the error is localcluster.ErrNoHistory.
+func (r Release) Build(ctx context.Context, program string) (string, error) {
+	path, err := localcluster.BuildCommit(ctx, r.commit, "cmd/"+program)
+	if err != nil {
+		return "", fmt.Errorf("version %s: %w", r.Name, err)
+	}
+	return path, nil
+}

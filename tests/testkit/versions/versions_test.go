@@ -1,0 +1,76 @@
+package versions
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/internal/version"
+)
+
+// find returns the first group of each match of an expression in a file of the repository.
+func find(t *testing.T, file, expression string) (found []string) {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join("..", "..", "..", file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, m := range regexp.MustCompile(expression).FindAllSubmatch(text, -1) {
+		found = append(found, string(m[1]))
+	}
+	if len(found) == 0 {
+		t.Fatalf("nothing in %s matches %s", file, expression)
+	}
+	return found
+}
+
+func TestTheManualListsTheVersions(t *testing.T) {
+	var want, got []string
+	for _, r := range Released {
+		want = append(want, fmt.Sprintf("%s | %.7s | %d", r.Name, r.commit, r.CommandFormat))
+	}
+	current := strings.Replace(version.Number(), ".0-", "-", 1)
+	want = append(want, fmt.Sprintf("%s | main | %d", current, fsm.FormatVersion))
+
+	table := find(t, "docs/operate/operations.md", `(?m)^#+ Versions\n(?:[^|].*\n|\n)*?((?:\|.*\n)+)`)[0]
+	for _, row := range strings.Split(strings.TrimSpace(table), "\n")[2:] {
+		cells := strings.Split(strings.Trim(row, "| "), " | ")
+		got = append(got, strings.Join(cells[:min(3, len(cells))], " | "))
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("the table of versions has the versions, commits and command formats\n%q, want\n%q", got, want)
+	}
+	if newest := Released[len(Released)-1]; Previous != newest {
+		t.Errorf("Previous is %s, but the newest released version is %s", Previous.Name, newest.Name)
+	}
+}
+
+// These files cannot read the number from package version, so they repeat it.
+func TestFilesNameTheCurrentVersion(t *testing.T) {
+	const image, npm = `stemedb:(\d[\w.-]*)`, `"name": "stemedb",\s+"version": "(.*)"`
+	for file, expression := range map[string]string{
+		".env.example":                         image,
+		"docker-compose.yml":                   image,
+		"deploy/kubernetes/stemedb.yaml":       `image: ` + image,
+		"deploy/kubernetes/backup.yaml":        `image: ` + image,
+		"deploy/kubernetes/kustomization.yaml": `newTag: (\S+)`,
+		"sdk/typescript/package.json":          npm,
+		"sdk/typescript/package-lock.json":     npm,
+		"sdk/python/pyproject.toml":            `(?m)^version = "(.*)"`,
+	} {
+		want := version.Number()
+		if filepath.Ext(file) == ".toml" {
+			want = strings.Replace(want, "-dev", ".dev0", 1) // PEP 440
+		}
+		for _, got := range find(t, file, expression) {
+			if got != want {
+				t.Errorf("%s names version %s, want %s", file, got, want)
+			}
+		}
+	}
+}
