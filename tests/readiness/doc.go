@@ -1,6 +1,5 @@
-// Package readiness runs the production-readiness checklist: each row is a
-// command that an operator can copy, judged by what it did rather than by what it
-// printed last. A run leaves a dated report, and the page of the checklist is made
-// anew of all reports. SelfTest puts a fault into a copy of the tree for each row
-// and sees the row's own command notice it.
+// Package readiness runs the production-readiness checklist. Each row is a command that
+// an operator can copy. A run writes a dated Markdown report, and the checklist's page is
+// regenerated from all reports. SelfTest checks the rows themselves: for each one it breaks
+// something in a copy of the tree, and expects the row's command to notice.
 package readiness

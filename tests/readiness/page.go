@@ -1,7 +1,6 @@
 package readiness
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -11,13 +10,10 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 )
 
-// RewritePage makes the generated parts of the page anew: the quick reference and
-// the archive of the reports in the folder results, which the page links to, and
-// the checklist of the rows.
+// RewritePage regenerates three parts of the page: the checklist from the rows, and the
+// quick reference and the archive from the Markdown reports in the folder results.
 func RewritePage(page, results string, usual time.Duration) error {
 	raw, err := os.ReadFile(page)
 	if err != nil {
@@ -60,10 +56,10 @@ func replacePart(page, name, part string) (string, error) {
 
 // entry is one report of the archive.
 type entry struct {
-	file    string // of the Markdown
+	file    string
 	date    string
 	summary string
-	report  *Report // nil if it is of another kind
+	green   map[string]bool // by row, for the rows of the checklist that the run covered
 }
 
 var dated = regexp.MustCompile(`^(\d{4}-\d{2}-\d{2})-.+\.md$`)
@@ -86,8 +82,7 @@ func readArchive(results string) ([]entry, error) {
 		}
 		archive = append(archive, e)
 	}
-	// Names begin with the date; of one day the time of day decides where it is in
-	// the name.
+	// Reports of the same day are ordered by the time at the end of their names.
 	slices.SortStableFunc(archive, func(a, b entry) int {
 		if a.date != b.date {
 			return -strings.Compare(a.date, b.date)
@@ -106,62 +101,31 @@ func timeOfDay(file string) string {
 	return ""
 }
 
-// read finds out what a report is about: from the JSON beside it if it is of a
-// kind that has one, else from its heading.
+// rowLine matches a line in the table of rows of a readiness report.
+var rowLine = regexp.MustCompile(`(?m)^\| [^|]+ \| (\S+) \| (green|RED) \|`)
+
+// read reads a report of the checklist or of a load test. Both begin with a heading and a
+// paragraph that sums up the result.
 func (e *entry) read(path string) error {
-	if strings.Contains(e.file, reportStem) {
-		e.report = &Report{}
-		if err := readJSON(path, e.report); err != nil {
-			return err
-		}
-		e.summary = e.report.summary()
-		return nil
-	}
-	if strings.Contains(e.file, "-load-test-") {
-		var r loadtest.Report
-		if err := readJSON(path, &r); err != nil {
-			return err
-		}
-		e.summary = loadSummary(&r)
-		return nil
-	}
 	raw, err := os.ReadFile(path)
 	if err != nil {
 		return err
 	}
-	heading, _, _ := strings.Cut(string(raw), "\n")
-	if e.summary = strings.TrimSpace(strings.TrimLeft(heading, "#")); e.summary == "" {
-		return errors.New("its first line is to be a heading that says what it is about")
+	blocks := strings.SplitN(string(raw), "\n\n", 3)
+	if len(blocks) < 2 || !strings.HasPrefix(blocks[0], "# ") {
+		return errors.New("it must begin with a heading and a paragraph that sums up the result")
+	}
+	e.summary = strings.Join(strings.Fields(blocks[1]), " ")
+	e.green = map[string]bool{}
+	table, _, _ := strings.Cut(string(raw), "\n## ") // the output of the commands follows
+	for _, m := range rowLine.FindAllStringSubmatch(table, -1) {
+		e.green[m[1]] = m[2] == "green"
 	}
 	return nil
 }
 
-func readJSON(page string, into any) error {
-	raw, err := os.ReadFile(strings.TrimSuffix(page, ".md") + ".json")
-	if err != nil {
-		return err
-	}
-	return json.Unmarshal(raw, into)
-}
-
-// loadSummary tells what a load test came to.
-func loadSummary(r *loadtest.Report) string {
-	var names, missed []string
-	for _, result := range r.Results {
-		names = append(names, result.Scenario)
-		if slices.ContainsFunc(result.Targets, func(t loadtest.Target) bool { return !t.Met }) {
-			missed = append(missed, result.Scenario)
-		}
-	}
-	text := "load test at " + r.Program.Commit + ": " + strings.Join(names, ", ")
-	if len(missed) > 0 {
-		return text + "; targets missed: " + strings.Join(missed, ", ")
-	}
-	return text + "; every target met"
-}
-
-// quickReference tells for each area what its rows came to when they last ran, and
-// when a run last saw all of them green.
+// quickReference shows for each area the newest result of its rows, and the last run
+// in which all of them were green.
 func quickReference(archive []entry, folder string) string {
 	var b strings.Builder
 	b.WriteString("\n| area | status | last verified |\n|---|---|---|\n")
@@ -174,21 +138,16 @@ func quickReference(archive []entry, folder string) string {
 
 func areaStatus(area string, archive []entry, folder string) (status, verified string) {
 	verified = "never"
-	newest := map[string]*Outcome{}
+	newest := map[string]bool{}
 	for _, e := range archive {
-		if e.report == nil {
-			continue
-		}
-		green := map[string]bool{}
-		for _, o := range e.report.Outcomes {
-			if newest[o.Row] == nil {
-				newest[o.Row] = o
+		for row, green := range e.green {
+			if _, seen := newest[row]; !seen {
+				newest[row] = green
 			}
-			green[o.Row] = o.Passed
 		}
 		all := true
 		for _, r := range rowsOf(area) {
-			all = all && green[r.Name]
+			all = all && e.green[r.Name]
 		}
 		if all && verified == "never" {
 			verified = fmt.Sprintf("[%s](%s/%s)", e.date, folder, e.file)
@@ -197,10 +156,10 @@ func areaStatus(area string, archive []entry, folder string) (status, verified s
 	var red, missing []string
 	rows := rowsOf(area)
 	for _, r := range rows {
-		switch o := newest[r.Name]; {
-		case o == nil:
+		switch green, ran := newest[r.Name]; {
+		case !ran:
 			missing = append(missing, r.Name)
-		case !o.Passed:
+		case !green:
 			red = append(red, r.Name)
 		}
 	}

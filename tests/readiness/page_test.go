@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 )
 
 // reportOf is a report in which the named rows are red, and all others of the areas
@@ -64,14 +66,14 @@ func TestQuickReference(t *testing.T) {
 		reports []*Report
 		want    string
 	}{
-		"nothing has run":        {nil, "| Crash recovery | not run | never |"},
-		"all green":              {[]*Report{all()}, "| Crash recovery | green | " + at5 + " |"},
-		"then one red":           {[]*Report{all(), reportOf(6, []string{"restart"})}, "| Crash recovery | red: restart | " + at5 + " |"},
-		"then only others":       {[]*Report{all(), reportOf(6, nil, "port")}, "| Crash recovery | green | " + at5 + " |"},
-		"then one red, alone":    {[]*Report{all(), reportOf(6, []string{"restart"}, "restart")}, "| Crash recovery | red: restart | " + at5 + " |"},
-		"a red one mended alone": {[]*Report{reportOf(5, []string{"restart"}), reportOf(6, nil, "restart")}, "| Crash recovery | green | never |"},
-		"green again":            {[]*Report{reportOf(5, []string{"restart"}), reportOf(6, nil)}, "| Crash recovery | green | " + at6 + " |"},
-		"a part of it":           {[]*Report{reportOf(5, nil, "load")}, "| Load testing | not run: load-failover | never |"},
+		"nothing has run":          {nil, "| Crash recovery | not run | never |"},
+		"all green":                {[]*Report{all()}, "| Crash recovery | green | " + at5 + " |"},
+		"then one red":             {[]*Report{all(), reportOf(6, []string{"restart"})}, "| Crash recovery | red: restart | " + at5 + " |"},
+		"then only others":         {[]*Report{all(), reportOf(6, nil, "port")}, "| Crash recovery | green | " + at5 + " |"},
+		"then one red, alone":      {[]*Report{all(), reportOf(6, []string{"restart"}, "restart")}, "| Crash recovery | red: restart | " + at5 + " |"},
+		"a red one repaired alone": {[]*Report{reportOf(5, []string{"restart"}), reportOf(6, nil, "restart")}, "| Crash recovery | green | never |"},
+		"green again":              {[]*Report{reportOf(5, []string{"restart"}), reportOf(6, nil)}, "| Crash recovery | green | " + at6 + " |"},
+		"a part of it":             {[]*Report{reportOf(5, nil, "load")}, "| Load testing | not run: load-failover | never |"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if page := pageWith(t, tc.reports...); !strings.Contains(page, tc.want+"\n") {
@@ -88,9 +90,13 @@ func TestArchive(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	mustWrite(t, dir, "2026-03-06-load-test-235959.md", "# Load test\n")
-	mustWrite(t, dir, "2026-03-06-load-test-235959.json", `{"program":{"commit":"abc"},"results":[{"scenario":"baseline","targets":[{"met":true}]},{"scenario":"sustained","targets":[{"met":true},{"met":false}]}]}`)
-	mustWrite(t, dir, "2026-03-04-writes.md", "# Writes | measured\n\nmore\n")
+	var load strings.Builder
+	missed := loadtest.Report{Results: []*loadtest.Result{{Scenario: "sustained", Targets: []loadtest.Target{{Met: true}, {}, {}}}}}
+	if err := missed.WriteMarkdown(&load); err != nil {
+		t.Fatal(err)
+	}
+	mustWrite(t, dir, "2026-03-06-load-test-235959.md", load.String())
+	mustWrite(t, dir, "2026-03-04-writes.md", "# Writes\n\nOne | two\nthree.\n")
 	mustWrite(t, dir, "notes.md", "no report")
 	archive, err := readArchive(dir)
 	if err != nil {
@@ -101,10 +107,10 @@ func TestArchive(t *testing.T) {
 	want := strings.NewReplacer("{n}", strconv.Itoa(total), "{m}", strconv.Itoa(total-2)).Replace(`
 | date | report | summary |
 |---|---|---|
-| 2026-03-06 | [load-test-235959](results/2026-03-06-load-test-235959.md) | load test at abc: baseline, sustained; targets missed: sustained |
-| 2026-03-06 | [production-readiness-102030](results/2026-03-06-production-readiness-102030.md) | production readiness at 0123456789ab: {m} of {n} rows green; red: restart, port |
-| 2026-03-05 | [production-readiness-102030](results/2026-03-05-production-readiness-102030.md) | production readiness at 0123456789ab: {n} of {n} rows green |
-| 2026-03-04 | [writes](results/2026-03-04-writes.md) | Writes \| measured |
+| 2026-03-06 | [load-test-235959](results/2026-03-06-load-test-235959.md) | FAILED: 2 targets missed. |
+| 2026-03-06 | [production-readiness-102030](results/2026-03-06-production-readiness-102030.md) | {m} of {n} rows are green. Red: restart, port. |
+| 2026-03-05 | [production-readiness-102030](results/2026-03-05-production-readiness-102030.md) | {n} of {n} rows are green. |
+| 2026-03-04 | [writes](results/2026-03-04-writes.md) | One \| two three. |
 
 `)
 	if got != want {
@@ -112,7 +118,7 @@ func TestArchive(t *testing.T) {
 	}
 	mustWrite(t, dir, "2026-03-07-load-test-000000.md", "# Load test\n")
 	if _, err := readArchive(dir); err == nil {
-		t.Error("a load test without its JSON is listed")
+		t.Error("a report without a summary is listed")
 	}
 }
 
@@ -143,8 +149,8 @@ func TestReportsReadBack(t *testing.T) {
 	if strings.Count(page, "```")%2 != 0 {
 		t.Error("what a command has written ends its fence")
 	}
-	var back Report
-	if err := readJSON(path, &back); err != nil || len(back.Outcomes) != len(Rows()) || !slices.Equal(back.Red(), []string{"restart"}) {
+	var back entry
+	if err := back.read(path); err != nil || len(back.green) != len(Rows()) || back.green["restart"] || !back.green["port"] {
 		t.Errorf("%+v, %v", back, err)
 	}
 }

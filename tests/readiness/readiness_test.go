@@ -17,10 +17,10 @@ import (
 
 const root = "../.."
 
-// testsOf are the tests of a room, by its sources.
-func testsOf(t *testing.T, room string) []string {
+// testsOf are the tests of a package, found in its sources.
+func testsOf(t *testing.T, pkg string) []string {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(root, room, "*_test.go"))
+	files, err := filepath.Glob(filepath.Join(root, pkg, "*_test.go"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,8 +47,8 @@ func TestRowsAreComplete(t *testing.T) {
 		}
 		seen[r.Name] = true
 		for _, name := range r.Tests {
-			if !slices.Contains(testsOf(t, r.Room), name) {
-				t.Errorf("row %s runs %s of %s, which does not exist", r.Name, name, r.Room)
+			if !slices.Contains(testsOf(t, r.Package), name) {
+				t.Errorf("row %s runs %s of %s, which does not exist", r.Name, name, r.Package)
 			}
 		}
 		if r.Script == "" {

@@ -2,8 +2,6 @@ package readiness
 
 import (
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -17,14 +15,14 @@ import (
 
 // Report is a run of the checklist.
 type Report struct {
-	Started time.Time `json:"started"`
-	Ended   time.Time `json:"ended"`
+	Started time.Time
+	Ended   time.Time
 	// Commit is that of the tree; Changed says that files differ from it.
-	Commit   string           `json:"commit"`
-	Changed  bool             `json:"changed"`
-	Go       string           `json:"go"`
-	Machine  loadtest.Machine `json:"machine"`
-	Outcomes []*Outcome       `json:"outcomes"`
+	Commit   string
+	Changed  bool
+	Go       string
+	Machine  loadtest.Machine
+	Outcomes []*Outcome
 }
 
 func newReport(ctx context.Context, root string) (*Report, error) {
@@ -41,8 +39,7 @@ func newReport(ctx context.Context, root string) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Reports of before, and the page that is made of them, are no part of what is
-	// judged.
+	// Earlier reports, and the page that is generated from them, do not count as changes.
 	changes, err := git("status", "--porcelain", "--", ".", ":!uat/production-readiness/results", ":!uat/production-readiness/README.md")
 	if err != nil {
 		return nil, err
@@ -61,15 +58,6 @@ func (r *Report) Red() []string {
 	return names
 }
 
-// summary is the report in one line.
-func (r *Report) summary() string {
-	text := fmt.Sprintf("production readiness at %s: %d of %d rows green", r.tree(), len(r.Outcomes)-len(r.Red()), len(r.Outcomes))
-	if red := r.Red(); len(red) > 0 {
-		text += "; red: " + strings.Join(red, ", ")
-	}
-	return text
-}
-
 // tree names what was judged.
 func (r *Report) tree() string {
 	if r.Changed {
@@ -78,26 +66,16 @@ func (r *Report) tree() string {
 	return r.Commit
 }
 
-// reportStem is in the name of every report of this kind.
-const reportStem = "-production-readiness-"
-
-// Write writes the report into a folder, as Markdown and as JSON beside it, and
-// returns the path of the former.
+// Write writes the report into a folder as Markdown, and returns the file's path.
 func (r *Report) Write(folder string) (string, error) {
 	if err := os.MkdirAll(folder, 0o755); err != nil {
 		return "", fmt.Errorf("make the folder of the reports: %w", err)
 	}
-	raw, err := json.MarshalIndent(r, "", "  ")
-	if err != nil {
-		return "", err
-	}
-	base := filepath.Join(folder, r.Started.Format("2006-01-02")+reportStem+r.Started.Format("150405"))
-	return base + ".md", errors.Join(
-		os.WriteFile(base+".md", []byte(r.markdown()), 0o644),
-		os.WriteFile(base+".json", append(raw, '\n'), 0o644))
+	path := filepath.Join(folder, r.Started.Format("2006-01-02-production-readiness-150405.md"))
+	return path, os.WriteFile(path, []byte(r.markdown()), 0o644)
 }
 
-// markdown is the report for people.
+// markdown renders the report. The archive reads its first paragraph and its table of rows.
 func (r *Report) markdown() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# Production readiness, %s\n\n", r.Started.Format("2006-01-02 15:04 MST"))

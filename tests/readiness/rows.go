@@ -27,11 +27,11 @@ type Row struct {
 	Area string
 	// Shows is what has been seen when the row is green.
 	Shows string
-	// Room and Tests make a command of `go test`: each of the tests must run and
+	// Package and Tests make a command of `go test`: each of the tests must run and
 	// pass, none may be skipped. Without them Script is the command, for bash.
-	Room   string
-	Tests  []string
-	Script string
+	Package string
+	Tests   []string
+	Script  string
 	// Fault is what the row must notice.
 	Fault fault
 }
@@ -45,7 +45,7 @@ const mostOfOthers = load(20 * time.Second)
 // command is the row's command line, to be run at the root of the repository.
 func (r *Row) command(d load) string {
 	if len(r.Tests) > 0 {
-		return fmt.Sprintf("go test -count=1 -v -timeout 10m -run '^(%s)$' ./%s", strings.Join(r.Tests, "|"), r.Room)
+		return fmt.Sprintf("go test -count=1 -v -timeout 10m -run '^(%s)$' ./%s", strings.Join(r.Tests, "|"), r.Package)
 	}
 	return strings.NewReplacer("{sustained}", time.Duration(d).String(), "{others}", time.Duration(min(d, mostOfOthers)).String()).Replace(r.Script)
 }
@@ -60,14 +60,14 @@ func Rows() []Row {
 func recoveryRows() []Row {
 	return []Row{
 		{Name: "wal-recovery", Area: areaRecovery,
-			Shows: "the log restores the state after a crash at any disk operation, and after SIGKILL on a real disk",
-			Room:  "fsm", Tests: []string{"TestP0CrashRecoveryAtEveryDiskOperation", "TestP0CrashRecoveryNeedsSync", "TestP0CrashRecoveryWithinInstall", "TestCrashRecoveryWithoutSnapshot", "TestCrashRecoveryAfterKills"},
+			Shows:   "the log restores the state after a crash at any disk operation, and after SIGKILL on a real disk",
+			Package: "fsm", Tests: []string{"TestP0CrashRecoveryAtEveryDiskOperation", "TestP0CrashRecoveryNeedsSync", "TestP0CrashRecoveryWithinInstall", "TestCrashRecoveryWithoutSnapshot", "TestCrashRecoveryAfterKills"},
 			Fault: fault{"a snapshot counts before what it holds is on the disk", []edit{{"index/db.go",
 				"func (d *DB) Checkpoint(dir string) error {\n\tif err := d.Flush(); err != nil {",
 				"func (d *DB) Checkpoint(dir string) error {\n\tif err := d.Err(); err != nil {"}}, "--- FAIL: Test"}},
 		{Name: "cluster-kill", Area: areaRecovery,
-			Shows: "a leader killed during ingestion, and all nodes killed at once, lose no acknowledged claim",
-			Room:  "tests/clustertest", Tests: []string{"TestALeaderKilledDuringIngestionLosesNothing", "TestAllNodesKilledAtOnce"},
+			Shows:   "a leader killed during ingestion, and all nodes killed at once, lose no acknowledged claim",
+			Package: "tests/clustertest", Tests: []string{"TestALeaderKilledDuringIngestionLosesNothing", "TestAllNodesKilledAtOnce"},
 			Fault: fault{"a third of the log is gone after a restart", []edit{logShort}, "--- FAIL: TestAllNodesKilledAtOnce"}},
 		{Name: "no-duplicates", Area: areaRecovery,
 			Shows:  "claims that are sent again, before and after kill -9, are stored once",
@@ -76,8 +76,8 @@ func recoveryRows() []Row {
 				"\traw, err := b.seek(hashKey(h))\n\tif err == nil {\n\t\tat",
 				"\traw, err := b.seek(hashKey(h))\n\terr = pebble.ErrNotFound\n\tif err == nil {\n\t\tat"}}, "FAILED: claims that were there the second time"}},
 		{Name: "apply-cursor", Area: areaRecovery,
-			Shows: "the applied index moves together with the data, and no entry is applied twice",
-			Room:  "fsm", Tests: []string{"TestCursorMovesWithData", "TestCursorSkipsWhatWasApplied", "TestCursorAfterRestoreIsTheSnapshots"},
+			Shows:   "the applied index moves together with the data, and no entry is applied twice",
+			Package: "fsm", Tests: []string{"TestCursorMovesWithData", "TestCursorSkipsWhatWasApplied", "TestCursorAfterRestoreIsTheSnapshots"},
 			Fault: fault{"entries are applied again", []edit{{"fsm/apply.go", "if log.Index <= batch.Applied().Index {", "if log.Index == 0 {"}}, "--- FAIL: TestCursorSkipsWhatWasApplied"}},
 		{Name: "restart", Area: areaRecovery,
 			Shows:  "after kill -9 a node has the same count, digest and answers",
@@ -93,20 +93,20 @@ var logShort = edit{"node/raftlog/store.go", "\tif err := store.seedSizes(); err
 func signatureRows() []Row {
 	return []Row{
 		{Name: "signature-v2", Area: areaSignatures,
-			Shows: "version 2 signs the content hash as in the published vectors, with OpenSSL too; one changed bit breaks the signature",
-			Room:  "assertion", Tests: []string{"TestVectors", "TestVectorsByHand", "TestVerifyBatchEqualsVerify", "TestOneChangedBitBreaksSignature", "TestSigningDocExample", "TestSigningScriptSigns"},
+			Shows:   "version 2 signs the content hash as in the published vectors, with OpenSSL too; one changed bit breaks the signature",
+			Package: "assertion", Tests: []string{"TestVectors", "TestVectorsByHand", "TestVerifyBatchEqualsVerify", "TestOneChangedBitBreaksSignature", "TestSigningDocExample", "TestSigningScriptSigns"},
 			Fault: fault{"the signature does not cover the last byte of the hash", []edit{{"assertion/sign.go", "return hash[:]", "return hash[:31]"}}, "--- FAIL: TestVectors"}},
 		{Name: "signature-v1", Area: areaSignatures,
-			Shows: "version 1 is refused unless the operator accepts it, and is then marked",
-			Room:  "api", Tests: []string{"TestIngestAssertionV1"},
+			Shows:   "version 1 is refused unless the operator accepts it, and is then marked",
+			Package: "api", Tests: []string{"TestIngestAssertionV1"},
 			Fault: fault{"version 1 is always admitted", []edit{{"assertion/sign.go", "case s.Version == SignatureV1 && !o.AcceptV1:", "case s.Version == SignatureV1 && len(a.Signatures) == 0:"}}, "--- FAIL: TestIngestAssertionV1"}},
 		{Name: "invalid-refused", Area: areaSignatures,
-			Shows: "one bad signature refuses the whole claim, alone and in a batch",
-			Room:  "api", Tests: []string{"TestRejectsUnsigned", "TestBatchLinesAreIndependent", "TestRejectsInvalid", "TestRejectsInvalidBatch"},
+			Shows:   "one bad signature refuses the whole claim, alone and in a batch",
+			Package: "api", Tests: []string{"TestRejectsUnsigned", "TestBatchLinesAreIndependent", "TestRejectsInvalid", "TestRejectsInvalidBatch"},
 			Fault: fault{"the verdict on a signature is ignored", []edit{{"assertion/verify.go", "if !valid[n] && verdicts[origin.assertion] == nil {", "if !valid[n] && n < 0 {"}}, "--- FAIL: TestBatchLinesAreIndependent"}},
 		{Name: "unsigned-refused", Area: areaSignatures,
-			Shows: "an unsigned claim is refused",
-			Room:  "api", Tests: []string{"TestRejectsUnsigned"},
+			Shows:   "an unsigned claim is refused",
+			Package: "api", Tests: []string{"TestRejectsUnsigned"},
 			Fault: fault{"no signature is needed", []edit{{"assertion/sign.go", "if len(a.Signatures) == 0 {", "if a.Signatures == nil && a.Predicate == \"\" {"}}, "--- FAIL: TestRejectsUnsigned"}},
 		{Name: "ownerless-refused", Area: areaSignatures,
 			Shows:  "a signature of zeros, and any other by a key that nobody owns, is refused",
@@ -161,23 +161,23 @@ func loadRows() []Row {
 func securityRows() []Row {
 	return []Row{
 		{Name: "api-keys", Area: areaSecurity,
-			Shows: "every route answers every kind of key according to its role, on leader and follower",
-			Room:  "tests/clustertest", Tests: []string{"TestEveryRouteByEveryKindOfKey", "TestKeysOnEveryNode"},
+			Shows:   "every route answers every kind of key according to its role, on leader and follower",
+			Package: "tests/clustertest", Tests: []string{"TestEveryRouteByEveryKindOfKey", "TestKeysOnEveryNode"},
 			Fault: fault{"roles are not looked at", []edit{{"api/authorize.go", "if !r.access.Permits(key.Role) {", "if key == nil {"}}, "--- FAIL: TestEveryRouteByEveryKindOfKey"}},
 		{Name: "api-limits", Area: areaSecurity,
-			Shows: "quotas, rates, proofs of work and circuit breakers refuse what exceeds them",
-			Room:  "api", Tests: []string{"TestQuotaOfAnAgent", "TestKeyRate", "TestProofOfWork", "TestBreakerOfAKey"},
+			Shows:   "quotas, rates, proofs of work and circuit breakers refuse what exceeds them",
+			Package: "api", Tests: []string{"TestQuotaOfAnAgent", "TestKeyRate", "TestProofOfWork", "TestBreakerOfAKey"},
 			Fault: fault{"quotas are told and not kept", []edit{{"guard/limits/limits.go", "l.Meter.Charge(p, units, limit, at); ok {", "l.Meter.Charge(p, units, limit, at); ok || limit > 0 {"}}, "--- FAIL: TestQuotaOfAnAgent"}},
 		{Name: "api-hardening", Area: areaSecurity,
-			Shows: "slow clients are disconnected; oversized, deeply nested and unknown requests are refused",
-			Room:  "api", Tests: []string{"TestSlowClientsAreCut", "TestLargeRequestsAreRefusedEarly", "TestDeepAndUnknownJSONIsRefused", "TestBodiesThatAreSentBeforeTheAnswerIsRead", "TestIdleConnectionsDoNotKeepOthersOut"},
+			Shows:   "slow clients are disconnected; oversized, deeply nested and unknown requests are refused",
+			Package: "api", Tests: []string{"TestSlowClientsAreCut", "TestLargeRequestsAreRefusedEarly", "TestDeepAndUnknownJSONIsRefused", "TestBodiesThatAreSentBeforeTheAnswerIsRead", "TestIdleConnectionsDoNotKeepOthersOut"},
 			Fault: fault{"bodies are as long as they like", []edit{
 				{"api/body.go", "if r.ContentLength > limit {", "if limit < 0 {"},
 				{"api/body.go", "r.Body, limit))", "r.Body, limit<<20))"},
 			}, "--- FAIL: TestLargeRequestsAreRefusedEarly"}},
 		{Name: "tls", Area: areaSecurity,
-			Shows: "HTTPS and mutual TLS keep strangers out, nodes without authentication stay on loopback, and secrets never show",
-			Room:  "cmd/stemedb", Tests: []string{"TestAClusterWithTheCertificatesOfTheCommand", "TestWrongCommandLinesAreExplained", "TestSecretsStaySecret"},
+			Shows:   "HTTPS and mutual TLS keep strangers out, nodes without authentication stay on loopback, and secrets never show",
+			Package: "cmd/stemedb", Tests: []string{"TestAClusterWithTheCertificatesOfTheCommand", "TestWrongCommandLinesAreExplained", "TestSecretsStaySecret"},
 			Fault: fault{"nodes let in who has no certificate", []edit{{"transport/tls.go", "tls.RequireAndVerifyClientCert", "tls.VerifyClientCertIfGiven"}}, "--- FAIL: TestAClusterWithTheCertificatesOfTheCommand"}},
 	}
 }
@@ -190,8 +190,8 @@ func backupRows() []Row {
 			Fault: fault{"the count in the index is one too small", []edit{{"index/head.go",
 				"binary.BigEndian.AppendUint64(nil, h.count), nil)", "binary.BigEndian.AppendUint64(nil, max(h.count, 1)-1), nil)"}}, "the backup counts"}},
 		{Name: "backup-damage", Area: areaBackup,
-			Shows: "every damaged, missing, foreign or unfinished file of a backup is found, and encrypted ones need the key",
-			Room:  "node/backup", Tests: []string{"TestEveryDamageIsFound", "TestEverySingleBitMatters", "TestNothingUnfinishedIsABackup", "TestEncryptedBackupsNeedTheKey"},
+			Shows:   "every damaged, missing, foreign or unfinished file of a backup is found, and encrypted ones need the key",
+			Package: "node/backup", Tests: []string{"TestEveryDamageIsFound", "TestEverySingleBitMatters", "TestNothingUnfinishedIsABackup", "TestEncryptedBackupsNeedTheKey"},
 			Fault: fault{"checksums are not compared", []edit{
 				{"node/backup/segment.go", "if frameSum(head, frame, lengths, rest[:stored]) != sum {", "if frameSum(head, frame, lengths, rest[:stored]) != sum && frame < 0 {"},
 				{"node/backup/read.go", "|| blake3.Sum256(file) != listed.BLAKE3 {", "|| blake3.Sum256(nil) == listed.BLAKE3 {"},
@@ -202,24 +202,24 @@ func backupRows() []Row {
 func observabilityRows() []Row {
 	return []Row{
 		{Name: "metrics", Area: areaObservability,
-			Shows: "every metric has the value that the test counts itself, also during faults",
-			Room:  "tests/clustertest", Tests: []string{"TestMetrics"},
+			Shows:   "every metric has the value that the test counts itself, also during faults",
+			Package: "tests/clustertest", Tests: []string{"TestMetrics"},
 			Fault: fault{"claims that are taken in count twice", []edit{{"api/metrics.go", "m.ingested.Inc()", "m.ingested.Add(2)"}}, "--- FAIL: TestMetrics"}},
 		{Name: "dashboards", Area: areaObservability,
-			Shows: "panels and alerts only use metrics and labels that a real cluster has",
-			Room:  "tests/dashboards", Tests: []string{"TestSchema", "TestQueriesNameWhatNodesShow"},
+			Shows:   "panels and alerts only use metrics and labels that a real cluster has",
+			Package: "tests/dashboards", Tests: []string{"TestSchema", "TestQueriesNameWhatNodesShow"},
 			Fault: fault{"a panel asks for a metric that does not exist", []edit{{"docs/grafana/stemedb-overview.json", "max(stemedb_assertions_total{", "max(stemedb_claims_total{"}}, "--- FAIL: TestQueriesNameWhatNodesShow"}},
 		{Name: "alerts", Area: areaObservability,
 			Shows:  "alert rules pass their unit tests; Prometheus, Alertmanager and HAProxy accept their configurations",
 			Script: "scripts/check-rules.sh",
 			Fault:  fault{"an alert compares with the wrong number", []edit{{"deploy/prometheus/rules.yml", `up{job="stemedb"} == 0`, `up{job="stemedb"} == 2`}}, "StemedbNodeDown"}},
 		{Name: "runbooks", Area: areaObservability,
-			Shows: "every alert has a runbook and a unit test, and every runbook an alert",
-			Room:  "tests/dashboards", Tests: []string{"TestEveryAlertHasARunbookAndATest"},
+			Shows:   "every alert has a runbook and a unit test, and every runbook an alert",
+			Package: "tests/dashboards", Tests: []string{"TestEveryAlertHasARunbookAndATest"},
 			Fault: fault{"an alert leads to a page that does not exist", []edit{{"deploy/prometheus/rules.yml", "runbook: docs/runbooks/node-down.md", "runbook: docs/runbooks/node-away.md"}}, "--- FAIL: TestEveryAlertHasARunbookAndATest"}},
 		{Name: "tracing", Area: areaObservability,
-			Shows: "one trace covers the way from the client through follower and leader; without a collector, requests go on",
-			Room:  "tests/clustertest", Tests: []string{"TestOneTraceThroughTheCluster", "TestRequestsGoOnWithoutACollector"},
+			Shows:   "one trace covers the way from the client through follower and leader; without a collector, requests go on",
+			Package: "tests/clustertest", Tests: []string{"TestOneTraceThroughTheCluster", "TestRequestsGoOnWithoutACollector"},
 			Fault: fault{"a forwarded write does not name its trace", []edit{{"node/tracing.go", `callers[0].TraceParent = `, `_ = `}}, "--- FAIL: TestOneTraceThroughTheCluster"}},
 	}
 }

@@ -28,18 +28,18 @@ const (
 	keptLines = 40
 )
 
-// Outcome is what a row came to.
+// Outcome is the result of one row.
 type Outcome struct {
-	Row     string `json:"row"`
-	Command string `json:"command"`
-	Passed  bool   `json:"passed"`
+	Row     string
+	Command string
+	Passed  bool
 	// Reason says why it did not pass.
-	Reason  string  `json:"reason,omitempty"`
-	Seconds float64 `json:"seconds"`
+	Reason  string
+	Seconds float64
 	// Output is the end of what the command wrote.
-	Output string `json:"output"`
+	Output string
 
-	whole []byte
+	fullOutput []byte
 }
 
 // runner runs rows.
@@ -71,11 +71,11 @@ func (r *runner) run(ctx context.Context, row *Row) *Outcome {
 		err = errors.Join(context.Cause(ctx), err)
 	}
 	// Reports are published, so their paths do not say where the checkout was.
-	o.whole = bytes.ReplaceAll(output.Bytes(), []byte(r.dir+"/"), nil)
+	o.fullOutput = bytes.ReplaceAll(output.Bytes(), []byte(r.dir+"/"), nil)
 	if err == nil && len(row.Tests) > 0 {
-		err = allPassed(o.whole, row.Tests)
+		err = allPassed(o.fullOutput, row.Tests)
 	}
-	o.Output = tail(o.whole, keptLines)
+	o.Output = tail(o.fullOutput, keptLines)
 	if o.Passed = err == nil; !o.Passed {
 		o.Reason = err.Error()
 	}

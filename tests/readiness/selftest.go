@@ -113,7 +113,7 @@ func (r *runner) notices(ctx context.Context, row *Row) (err error) {
 	switch {
 	case outcome.Passed:
 		return fmt.Errorf("green all the same: %s\n%s", outcome.Command, indent(outcome.Output))
-	case !bytes.Contains(outcome.whole, []byte(row.Fault.shows)):
+	case !bytes.Contains(outcome.fullOutput, []byte(row.Fault.shows)):
 		return fmt.Errorf("red, but %q is not in its output: is it red for another reason?\n  %s\n%s", row.Fault.shows, outcome.Reason, indent(outcome.Output))
 	}
 	return nil

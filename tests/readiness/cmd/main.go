@@ -29,7 +29,7 @@ const (
 	exitUsage = 2
 )
 
-// errRed is not told: the lines of the rows were.
+// errRed is not printed, since the lines of the rows already were.
 var errRed = errors.New("rows are red")
 
 // names are a flag that may be repeated.
@@ -61,8 +61,8 @@ func run(ctx context.Context) error {
 	list := flag.Bool("list", false, "list the rows with their commands, and run none")
 	selfTest := flag.Bool("self-test", false, "break the tree for each row, in a copy, and see the row red")
 	length := flag.Duration("load-duration", 0, "how long the scenario sustained runs; the others no longer than 20s a phase (default 30s, with --self-test 10s)")
-	results := flag.String("results", usualResults, "folder of the reports; the page is made anew only for the usual one")
-	pageOnly := flag.Bool("page", false, "make the page anew of the rows and the reports, and run nothing")
+	results := flag.String("results", usualResults, "folder of the reports; the page is updated only for the default folder")
+	pageOnly := flag.Bool("page", false, "regenerate the page from the rows and the reports, and run nothing")
 	verbose := flag.Bool("verbose", false, "show what the commands write while they run")
 	flag.Parse()
 	if flag.NArg() > 0 {
