@@ -60,12 +60,12 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 	must(c, n, "snapshot", n.Name)
 	c.WaitNodeKeys()
 	run(c, oldCtl, "backup", "create", "--dir", file("backups"))
-	full, err := filepath.Glob(file("backups/*"))
-	if err != nil || len(full) != 1 {
-		t.Fatalf("the backups are %v (%v), want one", full, err)
-	}
 	hashes = append(hashes, c.Write(100, 20)...) // of the backups, only the log backup has these
 	run(c, oldCtl, "backup", "create", "--dir", file("backups"), "--log-only")
+	backups, err := filepath.Glob(file("backups/*"))
+	if err != nil || len(backups) != 2 {
+		t.Fatalf("the backups are %v (%v), want two", backups, err)
+	}
 	want := export(c, oldCtl, "old.ndjson")
 	answer := run(c, oldCtl, "query", "--subject", "Aspirin", "--predicate", "dose", "--lens", "consensus", "--receipt", "-o", "json")
 	c.do(os.WriteFile(file("answer.json"), []byte(answer), 0o600))
@@ -96,7 +96,8 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 	run(imported, ctl, "import", file("old.ndjson"))
 	mustHaveAll(imported, "imported-export")
 
-	unlimited["restore-from"] = full[0]
+	// Restoring the log backup, whose name sorts last, also restores the full one that it builds on.
+	unlimited["restore-from"] = backups[1]
 	restored := New(t, Options{Nodes: 1, Settings: unlimited})
 	start(restored)
 	run(restored, ctl, "backup", "verify", "--dir", file("backups"))
