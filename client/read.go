@@ -264,3 +264,88 @@ func (c *Client) Document(ctx context.Context, endpoint int, path string) ([]byt
 func (c *Client) noEndpoint(endpoint int) error {
 	return fmt.Errorf("there is no endpoint %d: the client has %d", endpoint, len(c.endpoints))
 }
+
+// Constraints returns what a subject must use, must not use and requires.
+func (c *Client) Constraints(ctx context.Context, q Query) (*v1.ConstraintsResponse, error) {
+	return get[v1.ConstraintsResponse](ctx, c, "/v1/constraints", c.values(q))
+}
+
+// Trace returns where a claim comes from, to a distance of depth claims.
+func (c *Client) Trace(ctx context.Context, h assertion.Hash, depth int, q Query) (*v1.TraceResponse, error) {
+	v := c.values(q)
+	v.Set("depth", strconv.Itoa(depth))
+	return get[v1.TraceResponse](ctx, c, "/v1/trace/"+h.String(), v)
+}
+
+// Diff returns what changed on q's subject between two times, unix seconds,
+// along the axis known_at or, if asOf, as_of.
+func (c *Client) Diff(ctx context.Context, q Query, from, to uint64, asOf bool) (*v1.DiffResponse, error) {
+	v := c.values(q)
+	v.Set("from", strconv.FormatUint(from, 10))
+	v.Set("to", strconv.FormatUint(to, 10))
+	if asOf {
+		v.Set("axis", "as_of")
+	}
+	return get[v1.DiffResponse](ctx, c, "/v1/diff", v)
+}
+
+// Conflicts returns one page of the most contested questions.
+func (c *Client) Conflicts(ctx context.Context, q Query) (*v1.ConflictsResponse, error) {
+	return get[v1.ConflictsResponse](ctx, c, "/v1/conflicts", c.values(q))
+}
+
+// Subjects returns one page of the subjects that begin with a prefix.
+func (c *Client) Subjects(ctx context.Context, prefix string, q Query) (*v1.SubjectsResponse, error) {
+	v := c.values(q)
+	if prefix != "" {
+		v.Set("prefix", prefix)
+	}
+	return get[v1.SubjectsResponse](ctx, c, "/v1/subjects", v)
+}
+
+// Lenses returns every lens with its rule and formula.
+func (c *Client) Lenses(ctx context.Context) (*v1.LensesResponse, error) {
+	return get[v1.LensesResponse](ctx, c, "/v1/lenses", nil)
+}
+
+// Source returns one source with its content.
+func (c *Client) Source(ctx context.Context, h assertion.Hash, q Query) (*v1.SourceResponse, error) {
+	return get[v1.SourceResponse](ctx, c, "/v1/sources/"+h.String(), c.values(q))
+}
+
+// Sources returns one page of the registered sources.
+func (c *Client) Sources(ctx context.Context, q Query) (*v1.SourcesResponse, error) {
+	return get[v1.SourcesResponse](ctx, c, "/v1/sources", c.values(q))
+}
+
+// Impact returns what rests on a source, under q's lens.
+func (c *Client) Impact(ctx context.Context, h assertion.Hash, q Query) (*v1.ImpactResponse, error) {
+	return get[v1.ImpactResponse](ctx, c, "/v1/sources/"+h.String()+"/impact", c.values(q))
+}
+
+// Concept returns one entity by a name of it.
+func (c *Client) Concept(ctx context.Context, name string, q Query) (*v1.ConceptResponse, error) {
+	return get[v1.ConceptResponse](ctx, c, "/v1/concepts/"+url.PathEscape(name), c.values(q))
+}
+
+// Aliases returns one page of the aliases that hold.
+func (c *Client) Aliases(ctx context.Context, q Query) (*v1.AliasesResponse, error) {
+	return get[v1.AliasesResponse](ctx, c, "/v1/concepts/aliases", c.values(q))
+}
+
+// Trust returns how far an agent is trusted, on q's predicate if it names one.
+func (c *Client) Trust(ctx context.Context, agent assertion.AgentID, q Query) (*v1.TrustResponse, error) {
+	return get[v1.TrustResponse](ctx, c, "/v1/trust/"+agent.String(), c.values(q))
+}
+
+// Gold returns the gold labels and the seeds.
+func (c *Client) Gold(ctx context.Context, q Query) (*v1.GoldResponse, error) {
+	return get[v1.GoldResponse](ctx, c, "/v1/admin/gold", c.values(q))
+}
+
+// NodeKeys returns the keys that nodes sign with.
+func (c *Client) NodeKeys(ctx context.Context, want Consistency) (*v1.NodeKeysResponse, error) {
+	v := url.Values{}
+	c.freshness(v, want)
+	return get[v1.NodeKeysResponse](ctx, c, "/v1/cluster/keys", v)
+}

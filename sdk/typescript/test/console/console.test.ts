@@ -4,11 +4,11 @@ import { after, test } from "node:test";
 import { launchChromium } from "../support/chromium.js";
 import { Cluster } from "../support/cluster.js";
 import { access } from "./access.js";
-import { deciding } from "./deciding.js";
 import { hostileText } from "./hostile-text.js";
 import { importing } from "./importing.js";
 import { failover, live } from "./live.js";
 import { everyPage, readingTasks } from "./reading.js";
+import { settling } from "./settling.js";
 import { keys, signing } from "./signing.js";
 import { type Scenarios, Site } from "./site.js";
 
@@ -29,4 +29,4 @@ const withoutScript = { javaScriptEnabled: false };
 
 run("three nodes", readingTasks, everyPage("on a desktop", {}), everyPage("without JavaScript", withoutScript));
 run("three nodes", signing("North"), keys, importing, access, live, failover);
-run("leader killed", everyPage("on a phone in dark mode", darkPhone), signing("Western"), deciding, hostileText);
+run("leader killed", everyPage("on a phone in dark mode", darkPhone), signing("Western"), settling, hostileText);

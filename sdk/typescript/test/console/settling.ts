@@ -13,7 +13,7 @@ async function finish(visitor: Visitor, kind: string, subject: string, button: s
   assert.equal(await entry.count(), 0, `${subject} is still on the list`);
 }
 
-export const deciding: Scenarios = {
+export const settling: Scenarios = {
   async "settle a new dispute, keep the decision against new evidence, reopen and settle again"(t, site) {
     const subject = "North channel";
     const settled = async () => (await site.db.skeptic({ subject, predicate: PREDICATE })).settled?.value.value;

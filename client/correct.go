@@ -1,0 +1,57 @@
+package client
+
+import (
+	"context"
+	"crypto/ed25519"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+	"unicode/utf8"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// Correct stores a signed claim together with signed supersessions of others that it
+// takes the place of: all of it is done, or nothing. With none it is Assert.
+func (c *Client) Correct(ctx context.Context, a *assertion.Assertion, others ...*assertion.Supersession) (*v1.AssertResponse, error) {
+	return c.AssertWithSource(ctx, a, "", others...)
+}
+
+// AssertWithSource is Correct that also sends the name or URL of the claim's source,
+// the text that its source hash was made from. The cluster shows it to readers unless
+// the source has a description.
+func (c *Client) AssertWithSource(ctx context.Context, a *assertion.Assertion, source string, others ...*assertion.Supersession) (*v1.AssertResponse, error) {
+	if !utf8.ValidString(source) { // JSON would change it, and with it the hash
+		source = ""
+	}
+	body, err := json.Marshal(struct {
+		*assertion.Assertion
+		Source        string                    `json:"source,omitempty"`
+		Supersessions []*assertion.Supersession `json:"supersessions,omitempty"`
+	}{a, source, others})
+	if err != nil {
+		return nil, fmt.Errorf("encode the claim: %w", err)
+	}
+	answer, err := c.AssertJSON(ctx, body)
+	if source != "" && errors.Is(err, Code(assertion.CodeUnknownField)) { // a node of version 0.1
+		return c.Correct(ctx, a, others...)
+	}
+	return answer, err
+}
+
+// SupersedeBy signs that a claim takes the place of others, for Correct to send with it.
+func SupersedeBy(key ed25519.PrivateKey, claim *assertion.Assertion, reason string, others ...assertion.Hash) ([]*assertion.Supersession, error) {
+	by, now := claim.ContentHash(), uint64(time.Now().Unix())
+	out := make([]*assertion.Supersession, len(others))
+	for i, h := range others {
+		s := &assertion.Supersession{Superseded: h, By: &by, Type: assertion.Replaces, Reason: reason, Timestamp: now}
+		if err := s.Normalize(); err != nil {
+			return nil, err
+		}
+		s.Sign(key)
+		out[i] = s
+	}
+	return out, nil
+}

@@ -1,0 +1,82 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// put stores one entry that is no claim. Like a claim it may be sent again: what
+// is there already answers with the status exists.
+func (c *Client) put(ctx context.Context, path string, entry any) (*v1.AssertResponse, error) {
+	body, err := json.Marshal(entry)
+	if err != nil {
+		return nil, fmt.Errorf("encode the entry: %w", err)
+	}
+	out := new(v1.AssertResponse)
+	if err := c.do(ctx, call{method: http.MethodPost, path: path, contentType: v1.MediaJSON, body: body}, out); err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+// Vote stores a signed vote.
+func (c *Client) Vote(ctx context.Context, v *assertion.Vote) (*v1.AssertResponse, error) {
+	return c.put(ctx, "/v1/vote", v)
+}
+
+// Epoch stores a signed epoch; the hash of the answer is what claims name it by.
+func (c *Client) Epoch(ctx context.Context, e *assertion.Epoch) (*v1.AssertResponse, error) {
+	return c.put(ctx, "/v1/epoch", e)
+}
+
+// Supersede stores a signed supersession or retraction of a claim.
+func (c *Client) Supersede(ctx context.Context, s *assertion.Supersession) (*v1.AssertResponse, error) {
+	return c.put(ctx, "/v1/supersede", s)
+}
+
+// Endorse stores a signed endorsement of an agent.
+func (c *Client) Endorse(ctx context.Context, e *assertion.Endorsement) (*v1.AssertResponse, error) {
+	return c.put(ctx, "/v1/trust/endorsements", e)
+}
+
+// RegisterSource describes a source. A zero hash is left to the server, which
+// computes it from the content.
+func (c *Client) RegisterSource(ctx context.Context, s *assertion.Source) (*v1.AssertResponse, error) {
+	body := map[string]any{"uri": s.URI, "title": s.Title, "source_class": s.SourceClass}
+	if !s.Hash.IsZero() {
+		body["hash"] = s.Hash
+	}
+	if s.Content != "" {
+		body["content"] = s.Content
+	}
+	return c.put(ctx, "/v1/sources", body)
+}
+
+// SetSourceStatus retracts or reinstates a source, with a reason for people.
+func (c *Client) SetSourceStatus(ctx context.Context, s *assertion.SourceStatus) (*v1.AssertResponse, error) {
+	change := "reinstate"
+	if s.Retracted {
+		change = "retract"
+	}
+	return c.put(ctx, "/v1/sources/"+s.Source.String()+"/"+change, map[string]string{"reason": s.Reason})
+}
+
+// SetAlias joins two names of one entity, or parts them.
+func (c *Client) SetAlias(ctx context.Context, a *assertion.Alias) (*v1.AssertResponse, error) {
+	return c.put(ctx, "/v1/concepts/aliases", a)
+}
+
+// SetGold states the right answer to a question, or takes it back.
+func (c *Client) SetGold(ctx context.Context, l *assertion.Label) (*v1.AssertResponse, error) {
+	return c.put(ctx, "/v1/admin/gold", l)
+}
+
+// SetSeeds chooses the agents that trust flows from.
+func (c *Client) SetSeeds(ctx context.Context, s *assertion.Seeds) (*v1.AssertResponse, error) {
+	return c.put(ctx, "/v1/trust/seeds", s)
+}

@@ -1,0 +1,31 @@
+package client
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"strconv"
+)
+
+// ExportQuery selects what an export holds; the zero value is everything.
+type ExportQuery struct {
+	// Subject is exact, or a prefix if it ends in *.
+	Subject, Predicate string
+	// Since leaves out what was committed up to and with this log index.
+	Since       uint64
+	Consistency Consistency
+}
+
+// Export opens an export, the lines that docs/use/export.md describes; the caller
+// reads it to its end and closes it. Whether it is whole shows its last line.
+func (c *Client) Export(ctx context.Context, q ExportQuery) (io.ReadCloser, error) {
+	v := c.values(Query{Subject: q.Subject, Predicate: q.Predicate, Consistency: q.Consistency})
+	if q.Since > 0 {
+		v.Set("since", strconv.FormatUint(q.Since, 10))
+	}
+	var answer opened
+	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/export", query: v}, &answer); err != nil {
+		return nil, err
+	}
+	return answer.Body, nil
+}

@@ -1,0 +1,43 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"strconv"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// DescribePredicate says how the values of a predicate are read and compared.
+func (c *Client) DescribePredicate(ctx context.Context, p *assertion.Predicate) (*v1.AssertResponse, error) {
+	return c.put(ctx, "/v1/predicates", p)
+}
+
+// Predicates lists up to limit predicates after a name; limit 0 is the server's default.
+func (c *Client) Predicates(ctx context.Context, after string, limit int) (*v1.PredicatesResponse, error) {
+	v := url.Values{}
+	if after != "" {
+		v.Set("after", after)
+	}
+	if limit > 0 {
+		v.Set("limit", strconv.Itoa(limit))
+	}
+	return get[v1.PredicatesResponse](ctx, c, "/v1/predicates", v)
+}
+
+// Predicate returns what is known of one predicate. An unknown one has no claims and no
+// description.
+func (c *Client) Predicate(ctx context.Context, name string, want Consistency) (*v1.Predicate, error) {
+	v := url.Values{"name": {name}, "limit": {"1"}}
+	c.freshness(v, want)
+	answer, err := get[v1.PredicatesResponse](ctx, c, "/v1/predicates", v)
+	if err != nil {
+		return nil, err
+	}
+	if name == "" || len(answer.Predicates) != 1 {
+		return nil, fmt.Errorf("%q is no name of a predicate", name)
+	}
+	return &answer.Predicates[0], nil
+}
