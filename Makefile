@@ -184,7 +184,7 @@ bench-limits: ## Profile writes at 2,000 a second: what keys, quotas, breakers a
 costs: ## Print what operations cost in allocations, bytes, keys, log entries and syncs, beside the budgets
 	@$(GO) test -v -count=1 -run '^TestCost' ./api ./assertion ./node ./fsm ./index | grep -E 'cost: |budgets.go|^(ok|FAIL)'
 
-lens-bench: ## Hold every lens against claim sets with known answers (../shared/data)
+lens-bench: ## Test every lens on claim sets with known answers (../shared/data)
 	$(GO) run ./tests/bench/lensbench/cmd
 
 compat: ## Check that programs written against the released versions keep working

@@ -14,7 +14,6 @@ import (
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/trust"
 	"github.com/stemedb/stemedb/lens/truth"
-	"github.com/stemedb/stemedb/tests/bench/flightseval"
 )
 
 // Row is how one lens does on one data set.
@@ -81,7 +80,7 @@ func (d *Dataset) input(q assertion.Question, k Knowledge) lens.Input {
 	return in
 }
 
-// Ask holds a lens against the data set; hidden are the labels that it has seen,
+// Ask tests a lens on the data set; hidden are the labels that it has seen,
 // which do not count.
 func (d *Dataset) Ask(l lens.Lens, k Knowledge, seen []assertion.Question) (r Row, err error) {
 	r = Row{Lens: l.Name()}
@@ -191,7 +190,7 @@ func (d *Dataset) Disagreement() (auc, conflict float64, contested int, err erro
 			wrong = append(wrong, result.Conflict.Disagreement)
 		}
 	}
-	return flightseval.AUC(wrong, right), conflict / float64(max(contested, 1)), contested, nil
+	return areaUnderCurve(wrong, right), conflict / float64(max(contested, 1)), contested, nil
 }
 
 // lenses are those that answer questions, with the one filter once.
@@ -325,4 +324,21 @@ func (d *Dataset) Agreement(w io.Writer, most int) error {
 		fmt.Fprintf(t, "%s, %s\t%d\t%.3f\n", name.a, name.b, common[name], float64(same[name])/float64(common[name]))
 	}
 	return t.Flush()
+}
+
+// areaUnderCurve is the probability that a wrong answer has a larger score than a right
+// one, with ties counting half (Mann and Whitney).
+func areaUnderCurve(wrong, right []float64) float64 {
+	var wins float64
+	for _, w := range wrong {
+		for _, r := range right {
+			switch {
+			case w > r:
+				wins++
+			case w == r:
+				wins += 0.5
+			}
+		}
+	}
+	return wins / float64(len(wrong)*len(right))
 }

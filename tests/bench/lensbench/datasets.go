@@ -2,7 +2,6 @@ package lensbench
 
 import (
 	"compress/gzip"
-	"context"
 	"crypto/ed25519"
 	"encoding/csv"
 	"fmt"
@@ -16,8 +15,6 @@ import (
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/frontend/importer"
-	"github.com/stemedb/stemedb/tests/bench/flightseval"
 )
 
 // Dataset is claims, and the right answers to some of their questions.
@@ -88,44 +85,6 @@ func Crowd(folder string) (*Dataset, error) {
 		d.Gold[assertion.Question{Subject: row["item"], Predicate: "label"}] = assertion.Text(row["truth"])
 		return nil
 	})
-}
-
-// Flights reads the flights; left out are the sources named.
-func Flights(folder string, without ...string) (*Dataset, error) {
-	name := "flights-small"
-	leave := map[string]bool{}
-	for _, s := range without {
-		leave[s] = true
-	}
-	if len(without) > 0 {
-		name += " without " + strings.Join(without, ", ")
-	}
-	d := newDataset(name)
-	ctx := context.Background()
-	err := flightseval.WithPlan(ctx, filepath.Join(folder, "flights-small"), func(plan *importer.Plan) error {
-		if plan.Refused > 0 {
-			return fmt.Errorf("flights: %s", plan.FirstRefusals[0])
-		}
-		return plan.Each(ctx, func(row importer.MappedRow) error {
-			for _, c := range row.Claims {
-				if !leave[c.Source] {
-					d.add(assertion.Question{Subject: c.Claim.Subject, Predicate: c.Claim.Predicate}, c.Source, c.Claim.Object)
-				}
-			}
-			return nil
-		})
-	})
-	if err != nil {
-		return nil, err
-	}
-	gold, err := flightseval.RightAnswers(filepath.Join(folder, "flights-small", "clean.csv"))
-	if err != nil {
-		return nil, err
-	}
-	for q, answer := range gold {
-		d.Gold[assertion.Question{Subject: q[0], Predicate: q[1]}] = assertion.Text(answer)
-	}
-	return d, nil
 }
 
 // Evidence reads what annotators make of trials. Right is the label that the

@@ -1,5 +1,5 @@
 // Command lensbench prints how every lens does on claim sets with known answers.
-// Arguments name folders of crowdsourcing sets to hold the truth lens against a vote on.
+// Arguments name folders of crowdsourcing sets on which to compare the truth lens with a vote.
 package main
 
 import (
@@ -28,7 +28,7 @@ func main() {
 	}
 }
 
-// generated reports on the sets that are made here, and on the crowdsourcing sets beside them.
+// generated reports on the sets that are made here, and on the named crowdsourcing sets.
 func generated(crowds []string) error {
 	if err := lensbench.ReportSpelled(os.Stdout, 1, 10_000); err != nil {
 		return err
