@@ -43,7 +43,7 @@ func TestCostOfRequests(t *testing.T) {
 		{"GET /v1/health", 100, 1, reads, http.MethodGet, "/v1/health", "", nil, http.StatusOK},
 	} {
 		t.Run(c.operation, func(t *testing.T) {
-			costs.HoldMemory(t, c.operation, c.calls, c.each, repeated(t, c.on, c.method, c.target, c.contentType, c.body, c.status))
+			costs.CheckMemory(t, c.operation, c.calls, c.each, repeated(t, c.on, c.method, c.target, c.contentType, c.body, c.status))
 		})
 	}
 }

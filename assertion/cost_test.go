@@ -48,7 +48,7 @@ func TestCost(t *testing.T) {
 		{"write a claim as JSON", 1, func() error { _, err := json.Marshal(claim); return err }},
 	} {
 		t.Run(c.operation, func(t *testing.T) {
-			costs.HoldMemory(t, c.operation, max(10, 100/c.each), c.each, func() {
+			costs.CheckMemory(t, c.operation, max(10, 100/c.each), c.each, func() {
 				if err := c.do(); err != nil {
 					t.Fatal(err)
 				}

@@ -137,7 +137,7 @@ func TestBatchKeepsOrderOverSeveralRequests(t *testing.T) {
 }
 
 // TestBatchRefusalsAndFailures: a refused line is a result, a failed request an
-// error beside the results before it.
+// error together with the results before it.
 func TestBatchRefusalsAndFailures(t *testing.T) {
 	s, _ := server(t, func(n int32, w http.ResponseWriter, r *http.Request) {
 		if n > 1 {

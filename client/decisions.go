@@ -10,7 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Settle decides a question, or opens it again if the settlement has no value.
+// Settle stores a decision on a question, or reopens the question if the settlement has no value.
 func (c *Client) Settle(ctx context.Context, s *assertion.Settlement) (*v1.AssertResponse, error) {
 	return c.put(ctx, "/v1/decisions", s)
 }

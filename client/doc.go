@@ -1,4 +1,4 @@
-// Package client is the Go SDK of StemeDB: it makes keys, builds and signs
+// Package client is the Go SDK of StemeDB: it makes signing keys, builds and signs
 // claims, and talks to a cluster.
 //
 //	keys, err := client.OpenKeyring("keys")
@@ -8,24 +8,24 @@
 //		Source("Ozempic label", assertion.Regulatory).Confidence(0.95).Sign(key)
 //	answer, err := db.Assert(ctx, claim)
 //
-// https endpoints are verified by the system's authorities, or with WithRootCAs
-// by those of the cluster.
+// HTTPS endpoints are verified with the system's certificate authorities, or with those
+// given to WithRootCAs.
 //
 // # Retries
 //
 // A claim is identified by its content, so sending it again is always safe: if
 // the first try did take effect, the answer is `exists`. The client therefore
-// retries whatever may pass on its own: no connection, a lost connection, 503
-// (no leader, outcome unknown, overloaded, stopping), 502 and 504. It goes
-// round the endpoints first and then waits, longer each round, with jitter,
+// retries transient errors: no connection, a lost connection, 503
+// (no leader, outcome unknown, overloaded, stopping), 502 and 504. It tries
+// every endpoint first and then waits, longer each round, with jitter,
 // until the attempts or the context are used up. After a 429 it waits as long as
 // the node asks, up to 30 seconds, and it makes the proof of work that a node
 // demands. Other 4xx answers are returned at once.
 //
-// A node that takes a request and then is silent has a part of the time that the
-// context leaves, at least a second; then the request goes to another node, and
-// later ones begin there. With two or three nodes a deadline should be twice the
-// time that the slowest answer takes to begin.
+// If a node accepts a request and does not answer, the client waits for a part of the
+// context's remaining time, and at least a second. It then sends the request to another
+// node, and starts with that node from then on. With two or three nodes, set deadlines
+// to twice the time that the slowest answer takes to begin.
 //
 // # Reading one's own writes
 //

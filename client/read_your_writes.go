@@ -12,16 +12,16 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 )
 
-// place is a log index with the cluster whose log it is in. Nodes of version 0.2 do not
+// logPosition is a log index with the cluster whose log it is in. Nodes of version 0.2 do not
 // name their cluster.
-type place struct {
+type logPosition struct {
 	cluster string
 	index   uint64
 }
 
-func placeOf(answer http.Header) place {
+func logPositionOf(answer http.Header) logPosition {
 	index, _ := strconv.ParseUint(answer.Get(v1.HeaderIndex), 10, 64) // 0 if there is none
-	return place{answer.Get(v1.HeaderCluster), index}
+	return logPosition{answer.Get(v1.HeaderCluster), index}
 }
 
 // seen is how far a client has seen the log. A restore starts a new cluster with a shorter
@@ -33,18 +33,18 @@ type seen struct {
 }
 
 // in returns the highest index seen in a cluster, or in the current one for "".
-func (s *seen) in(cluster string) place {
+func (s *seen) in(cluster string) logPosition {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	cluster = cmp.Or(cluster, s.current)
-	return place{cluster, s.indexes[cluster]}
+	return logPosition{cluster, s.indexes[cluster]}
 }
 
 // note records the answer to a request that was sent while a cluster was current. Another
 // cluster takes over only by an answer that needs a quorum: a node that is left over from
 // before a restore must not win the client back, and neither must a late answer.
 func (s *seen) note(wasCurrent, method string, answer http.Header) {
-	got := placeOf(answer)
+	got := logPositionOf(answer)
 	if got.index == 0 {
 		return
 	}
@@ -63,7 +63,7 @@ func (s *seen) note(wasCurrent, method string, answer http.Header) {
 
 // lower replaces an index that turned out to lie beyond the end of the log. That happens
 // when it came from a node that did not name its cluster.
-func (s *seen) lower(doubted uint64, end place) {
+func (s *seen) lower(doubted uint64, end logPosition) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if cluster := cmp.Or(end.cluster, s.current); s.indexes[cluster] == doubted {
@@ -100,7 +100,7 @@ func (c *Client) attempt(ctx context.Context, endpoint string, k call, out any) 
 		return err
 	}
 	_ = answer.Body.Close() // only its headers matter
-	c.seen.lower(added, placeOf(answer.Header))
+	c.seen.lower(added, logPositionOf(answer.Header))
 	fresh, _ = c.afterSeen(k)
 	return c.try(ctx, endpoint, c.patience(ctx, k), fresh, out)
 }

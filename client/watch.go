@@ -54,7 +54,7 @@ type Change struct {
 // caller stops. It goes on at another node when one is lost and misses and
 // repeats nothing. With q.Lens it yields the answer to the question and then
 // its changes only; else the claims that q selects, or without a selection every
-// change. An error that another try would not mend ends it.
+// change. An error that another try would not resolve ends it.
 //
 // After a restore it ends with v1.CodeHistoryMismatch, because its position means nothing
 // in the new log. With a position that an earlier process has saved, give q.ClusterID too.
@@ -85,14 +85,14 @@ func (c *Client) Watch(ctx context.Context, after string, q Query) iter.Seq2[Cha
 // now returns where a watch "from now" begins. That is the index of a node, which needs no
 // leader, unless the node is still starting or is behind what this client has seen. Then a
 // linearizable read decides. It names the watch's subject, as a key with a scope must.
-func (c *Client) now(ctx context.Context, subject string) (place, error) {
+func (c *Client) now(ctx context.Context, subject string) (logPosition, error) {
 	health, err := get[v1.Health](ctx, c, "/v1/health", nil)
 	if err != nil {
-		return place{}, err
+		return logPosition{}, err
 	}
 	behind := c.readYourWrites && c.seen.in(health.ClusterID).index > health.Index
 	if health.Index > 0 && health.Status != v1.HealthRecovering && !behind {
-		return place{health.ClusterID, health.Index}, nil
+		return logPosition{health.ClusterID, health.Index}, nil
 	}
 	query := url.Values{"limit": {"1"}}
 	if subject != "" {
@@ -100,10 +100,10 @@ func (c *Client) now(ctx context.Context, subject string) (place, error) {
 	}
 	var answer opened
 	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/query", query: query}, &answer); err != nil {
-		return place{}, err
+		return logPosition{}, err
 	}
 	_ = answer.Body.Close() // only its headers matter
-	return placeOf(answer.Header), nil
+	return logPositionOf(answer.Header), nil
 }
 
 // run connects again and again, at the pace of any other request that is retried.

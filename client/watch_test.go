@@ -73,7 +73,7 @@ func TestWatchGoesOnElsewhere(t *testing.T) {
 	}
 }
 
-// A refusal that another try would not mend ends the watch.
+// A refusal that another try would not resolve ends the watch.
 func TestWatchEndsWithARefusal(t *testing.T) {
 	var tries atomic.Int32
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

@@ -34,7 +34,7 @@ func (c *Client) AssertJSON(ctx context.Context, body []byte) (*v1.AssertRespons
 
 // AssertBatch stores signed claims, in as many requests as the limits need.
 // The results are in the order of the claims, numbered from 1; each claim is
-// decided by itself, so that an answer without an error may hold refusals. An
+// accepted or refused by itself, so that an answer without an error may hold refusals. An
 // error means that the claims it names and those after them may not have been
 // stored; the results up to there are returned with it.
 func (c *Client) AssertBatch(ctx context.Context, claims []*assertion.Assertion) (*v1.BatchResponse, error) {
@@ -103,15 +103,15 @@ func withSourceName(a *assertion.Assertion, sources map[assertion.Hash]string) a
 }
 
 // proveAgain sends the lines of a batch again whose proof of work was good for
-// nothing any more when the cluster decided on them, as after an answer that was
+// nothing any more when the cluster applied them, as after an answer that was
 // lost.
 func (c *Client) proveAgain(ctx context.Context, lines [][]byte, answer *v1.BatchResponse) error {
 	for range maxProofs {
-		var places []int
+		var positions []int
 		var again [][]byte
 		for i, r := range answer.Results {
 			if r.Code == v1.CodeWorkReused || r.Code == v1.CodeWorkStale {
-				places, again = append(places, i), append(again, lines[i])
+				positions, again = append(positions, i), append(again, lines[i])
 			}
 		}
 		if len(again) == 0 {
@@ -124,7 +124,7 @@ func (c *Client) proveAgain(ctx context.Context, lines [][]byte, answer *v1.Batc
 		if err != nil {
 			return err
 		}
-		for j, i := range places {
+		for j, i := range positions {
 			answer.Results[i] = part.Results[j]
 		}
 		answer.Index = max(answer.Index, part.Index)

@@ -1,5 +1,5 @@
 # For tests: images made by scripts/debian-images.sh instead of pulled ones, and
-# the nodes' own ports, on loopback, beside HAProxy's.
+# the nodes' own ports, on loopback, in addition to HAProxy's.
 services:
   node1:
     ports: ["127.0.0.1:${STEMEDB_PORT_1:?}:18180"]

@@ -74,7 +74,7 @@ func TestCostOfApplying(t *testing.T) {
 			syncs.Store(0)
 			before, at := f.Commits(), 0
 			t.Run("memory", func(t *testing.T) {
-				costs.HoldMemory(t, c.operation, calls, c.entries*c.claims, func() {
+				costs.CheckMemory(t, c.operation, calls, c.entries*c.claims, func() {
 					f.ApplyBatch(logs[at])
 					at++
 				})
@@ -88,8 +88,8 @@ func TestCostOfApplying(t *testing.T) {
 			if _, _, count := f.Current(); count != uint64(n-1) {
 				t.Fatalf("%d claims are stored, %d were applied", count, n-1)
 			}
-			costs.Hold(t, c.handed, costs.Batches, float64(f.Commits()-before)/float64(len(logs)))
-			costs.Hold(t, c.handed, costs.Syncs, float64(syncs.Load()))
+			costs.Check(t, c.handed, costs.Batches, float64(f.Commits()-before)/float64(len(logs)))
+			costs.Check(t, c.handed, costs.Syncs, float64(syncs.Load()))
 		})
 	}
 }

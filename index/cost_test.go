@@ -134,7 +134,7 @@ func TestCostOfReads(t *testing.T) {
 			{"page of 100, by question", func(v *View) error { return page(v, assertion.Filter{Subject: "one", Predicate: "value"}, 100) }},
 		} {
 			t.Run(fmt.Sprintf("%s of %d claims", c.operation, n), func(t *testing.T) {
-				costs.Hold(t, c.operation, costs.KeysRead, keysRead(t, db, c.read))
+				costs.Check(t, c.operation, costs.KeysRead, keysRead(t, db, c.read))
 			})
 		}
 	}
@@ -219,7 +219,7 @@ func TestCostOfWrites(t *testing.T) {
 			if err := batch.Commit(); err != nil {
 				t.Fatal(err)
 			}
-			costs.Hold(t, c.operation, costs.KeysWritten, float64(batch.blind.Count()+batch.recall.Count())/float64(c.n))
+			costs.Check(t, c.operation, costs.KeysWritten, float64(batch.blind.Count()+batch.recall.Count())/float64(c.n))
 		})
 	}
 }

@@ -143,6 +143,6 @@ func TestCostOfTheLog(t *testing.T) {
 
 func checkBudget(t *testing.T, operation string, entries map[uint64]bool, syncs uint64) {
 	t.Helper()
-	costs.Hold(t, operation, costs.Entries, float64(len(entries)))
-	costs.Hold(t, operation, costs.Syncs, float64(syncs))
+	costs.Check(t, operation, costs.Entries, float64(len(entries)))
+	costs.Check(t, operation, costs.Syncs, float64(syncs))
 }

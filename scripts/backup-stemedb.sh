@@ -5,7 +5,7 @@
 #                             [--url URL] [--api-key KEY] [--ca FILE] [--data-dir DIR]
 #
 # A running cluster is backed up through the API of the node at --url (STEMEDB_URL,
-# default http://localhost:18180) with an admin key (STEMEDB_API_KEY). Where no node
+# default http://localhost:18180) with an admin API key (STEMEDB_API_KEY). Where no node
 # answers there, and a data directory is given (--data-dir, STEMEDB_DATA_DIR), its
 # files are: those of a node that is stopped.
 #
@@ -15,7 +15,7 @@
 #                  there: all that the log still holds. With nothing new in the
 #                  log: says so, and exits with 0
 #   --recipient AGE      encrypt the backup for this age recipient; may be repeated
-#   --allow-unencrypted  without --recipient, write it even beside encrypted backups
+#   --allow-unencrypted  without --recipient, write it even next to encrypted backups
 #
 # docs/operate/backup.md has the rest. The exit codes are those of stemectl, or of stemedb.
 set -euo pipefail

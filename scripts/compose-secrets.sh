@@ -2,7 +2,7 @@
 # Makes the secrets of docker-compose.yml in deploy/secrets/ (or STEMEDB_SECRETS),
 # those that are missing: the root API key, the gossip key, Grafana's password, an
 # authority and certificates for the nodes, another for HAProxy. Arguments are the
-# host names and addresses by which clients reach HAProxy, beside localhost.
+# host names and addresses by which clients reach HAProxy, other than localhost.
 # `make build` comes first. To renew certificates, remove them and run it again.
 set -euo pipefail
 

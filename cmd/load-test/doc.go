@@ -1,5 +1,5 @@
 // Command load-test puts a StemeDB cluster under a known load, measures it,
-// reads every acknowledged claim back, and holds the figures to targets.
+// reads every acknowledged claim back, and compares the figures with targets.
 //
 // # What it owns
 //

@@ -97,7 +97,7 @@ spec:
             - {name: gossip, containerPort: 18183}
             - {name: gossip-udp, containerPort: 18183, protocol: UDP}
           # The HTTP server answers while a long recovery runs. Neither of these two
-          # depends on other nodes: a restart would mend nothing there.
+          # depends on other nodes: a restart would repair nothing there.
           startupProbe:
             httpGet: {path: /livez, port: http}
             periodSeconds: 2

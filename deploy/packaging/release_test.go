@@ -73,7 +73,7 @@ func makeDist(t *testing.T, source string, variables ...string) string {
 	return dir
 }
 
-// makeSignedDist builds the next version with a new key, and puts the public key beside it.
+// makeSignedDist builds the next version with a new key, and puts the public key next to it.
 func makeSignedDist(t *testing.T) string {
 	t.Helper()
 	const key = "releases@example.com"

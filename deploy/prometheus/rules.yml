@@ -115,7 +115,7 @@ groups:
           summary: "The clock of {{ $labels.instance }} is more than 10 s from the other voters': it leads only if no other can"
           runbook: docs/runbooks/clock.md
 
-      # The counter begins anew with the process, which has mended the damage by then.
+      # The counter begins anew with the process, which has repaired the damage by then.
       - alert: StemedbDiskDamaged
         expr: stemedb_disk_damages_total{job="stemedb"} > 0
         labels: {severity: warning}

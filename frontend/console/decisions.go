@@ -28,7 +28,7 @@ func (v *visit) settlement(form url.Values) (question, *assertion.Settlement) {
 	return q, s
 }
 
-// settle decides on the typed value, or else on the chosen one, and cites the heaviest
+// settle settles a question on the typed value, or else on the chosen one, and cites the heaviest
 // claims for it.
 func settle(v *visit, form url.Values) error {
 	q, s := v.settlement(form)

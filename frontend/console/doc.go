@@ -2,7 +2,7 @@
 // /console/. docs/use/console.md describes them.
 //
 // The console is a client of the API. It calls the API's handler in process, in the
-// visitor's session, so it cannot show or change anything that the visitor's key could not.
+// visitor's session, so it cannot show or change anything that the visitor's API key could not.
 // The cluster page also asks the members for their reports, once the API has shown the visitor
 // the cluster. The console holds no state: sessions and the time of the last visit are cookies
 // that any node can read.

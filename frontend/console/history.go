@@ -56,13 +56,13 @@ func (v *visit) history(query client.Query, known bool, current *v1.Resolution) 
 
 	view := &historyView{Known: known, Sampled: len(times) > historySamples || claims.NextCursor != ""}
 	record := func(at uint64, r *v1.Resolution, latest bool) {
-		beside := r.Beside
-		if beside.Settled != nil && beside.Settled.At > at {
-			beside.Settled = nil
+		annotations := r.Beside
+		if annotations.Settled != nil && annotations.Settled.At > at {
+			annotations.Settled = nil
 		}
-		p := period{From: at, Verdict: verdictOf(r.Status, beside), Voices: r.Explanation.Voices, Latest: latest}
-		if beside.Settled != nil {
-			p.Value = v.value(query.Predicate, beside.Settled.Value)
+		p := period{From: at, Verdict: verdictOf(r.Status, annotations), Voices: r.Explanation.Voices, Latest: latest}
+		if annotations.Settled != nil {
+			p.Value = v.value(query.Predicate, annotations.Settled.Value)
 		} else if r.Winner != nil {
 			p.Value = v.value(query.Predicate, r.Winner.Object)
 		}

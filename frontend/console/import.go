@@ -73,7 +73,7 @@ func (c *Console) upload(respond func(*visit, importView) (*page, error)) http.H
 
 // uploadedFile parses the form, which stays in memory.
 func (v *visit) uploadedFile() (content *io.SectionReader, name string, err error) {
-	const limit = maxUploadBytes + 1<<20 // with room for the fields
+	const limit = maxUploadBytes + 1<<20 // with space for the fields
 	v.r.Body = http.MaxBytesReader(v.w, v.r.Body, limit)
 	err = v.r.ParseMultipartForm(limit)
 	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {

@@ -194,7 +194,7 @@ func withdrawn(claim *v1.Assertion) string {
 	case claim.Lifecycle == assertion.Deprecated, claim.Lifecycle == assertion.Rejected:
 		return claim.Lifecycle.String()
 	case claim.SignatureValid != nil && !*claim.SignatureValid:
-		return "Nobody owns the key that signed it"
+		return "Nobody owns its signing key"
 	}
 	return ""
 }

@@ -48,7 +48,7 @@ type questionView struct {
 	Lens        string
 	Lenses      []string
 	Decays      []option
-	// Past says that the page shows an earlier state, on which nobody should decide.
+	// Past says that the page shows an earlier state, in which nothing should be settled.
 	Past bool
 
 	*v1.Resolution
@@ -241,7 +241,7 @@ func why(r *v1.Resolution) string {
 }
 
 // Margin compares the weight of the winner with that of its next rival, "" if it has none.
-// It is a ratio, because percentages are confusing beside values that are percentages.
+// It is a ratio, because percentages are confusing next to values that are percentages.
 func (view *questionView) Margin() string {
 	if len(view.Values) < 2 || view.Explanation.Many || !view.Winner.Holds {
 		return ""

@@ -23,15 +23,15 @@ const (
 	unanswered      verdict = "No claims"
 )
 
-func verdictOf(status string, beside v1.Beside) verdict {
+func verdictOf(status string, annotations v1.Beside) verdict {
 	switch {
-	case beside.Settled != nil:
+	case annotations.Settled != nil:
 		return settled
 	case status == string(lens.NoClaims):
 		return unanswered
 	case status != string(lens.Contested):
 		return agreed
-	case beside.Aged:
+	case annotations.Aged:
 		return oldDisagreement
 	}
 	return contested

@@ -72,7 +72,7 @@ func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis 
 	}
 	d.clocks(seen)
 	if len(views) == 0 {
-		d.add("cluster", "", Fail, "start the nodes; give the --url of each, and an --api-key that may read", "no node tells of the cluster")
+		d.add("cluster", "", Fail, "start the nodes; give the --url of each, and an --api-key that may read", "no node reports on the cluster")
 		return d
 	}
 	d.leader(views)
@@ -107,7 +107,7 @@ func (d *Diagnosis) node(s *Sighting, now time.Time) {
 	}
 	d.add("status", s.Health.Node, verdict, fix, "%s, %s", s.Health.Status, orNone(s.Health.Role))
 	if s.Cluster == nil && !s.recovering() {
-		d.add("status", s.Health.Node, Warn, "give an --api-key that may read", "it tells nothing of the cluster: %s", s.Err)
+		d.add("status", s.Health.Node, Warn, "give an --api-key that may read", "it does not report on the cluster: %s", s.Err)
 	}
 	for _, c := range s.Ready.Checks {
 		if !c.OK {
@@ -208,7 +208,7 @@ func (d *Diagnosis) disk(s *Sighting) {
 // quantity writes bytes for people.
 func quantity(b float64) string { return fmt.Sprintf("%.1f MiB", b/(1<<20)) }
 
-// aside tells of data that a node has set aside.
+// aside reports data that a node has set aside.
 func (d *Diagnosis) aside(s *Sighting) {
 	if folders := s.Metrics["stemedb_data_aside_folders"]; folders > 0 {
 		d.add("data set aside", s.Health.Node, Warn, "take in what only it has: docs/runbooks/divergence.md", "it was rebuilt from the others, and keeps what it had before in %.0f folders aside-* of its data directory", folders)
@@ -223,7 +223,7 @@ func (d *Diagnosis) space(s *Sighting) {
 	}
 	free, least, verdict := s.Metrics["stemedb_disk_free_bytes"], s.Metrics["stemedb_disk_min_free_bytes"], OK
 	if s.Metrics["stemedb_disk_low"] == 1 {
-		d.add("space", s.Health.Node, Fail, "make room, or enlarge the file system: docs/runbooks/disk-space.md",
+		d.add("space", s.Health.Node, Fail, "free some space, or enlarge the file system: docs/runbooks/disk-space.md",
 			"%s are free where its data directory is, less than its minimum of %s: it does not lead, and writes are refused while fewer than a majority have more", quantity(free), quantity(least))
 		return
 	}
@@ -233,7 +233,7 @@ func (d *Diagnosis) space(s *Sighting) {
 	case free < spaceWarn*size:
 		verdict = Warn
 	}
-	d.add("space", s.Health.Node, verdict, "make room, or enlarge the file system: a node needs room for every write",
+	d.add("space", s.Health.Node, verdict, "free some space, or enlarge the file system: a node needs space for every write",
 		"%.0f %% of the data directory's file system are free, %s", 100*free/size, quantity(free))
 }
 

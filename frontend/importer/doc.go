@@ -10,10 +10,10 @@
 //   - A file and a mapping always give the same claims, so importing again adds nothing.
 //   - Claims with the same question, source and time reach the log in the order of
 //     their rows, so the last row counts.
-//   - A bad cell costs that cell and a bad row that row. A fault of the file, the
+//   - A bad cell or row is refused, and the import goes on. A fault of the file, the
 //     keyring or the cluster stops the import.
-//   - An import is resumable: a state file keeps how many rows were answered without
-//     a gap, and what they were; rows are skipped only if they are those.
+//   - An import is resumable: a state file records how many rows were answered without
+//     a gap, with their hash. Rows are skipped only if they still have that hash.
 //
 // It never makes up a part of a claim that neither the row nor the mapping gives.
 package importer

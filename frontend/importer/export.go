@@ -323,8 +323,8 @@ func (s *signedRun) put(ctx context.Context, r *export.Record) error {
 	return s.outcome(r.Line, err, func() { s.stored(answer.Status) })
 }
 
-// settle stores a decision. Deciding in the usual way withdraws the decisions under the question's
-// other names, which the file may have as well. So it does that only to replace one of the cluster's.
+// settle stores a decision. Settling in the usual way withdraws the decisions under the question's other
+// names, which the file may contain too. So that way is only used to replace a decision of the cluster.
 func (s *signedRun) settle(ctx context.Context, decision *assertion.Settlement) (*v1.AssertResponse, error) {
 	status, err := s.restore(ctx, decision, assertion.Admission{})
 	if err != nil || status == v1.StatusCreated {
@@ -356,7 +356,7 @@ func (s *signedRun) holds(ctx context.Context, d *assertion.Settlement) (bool, e
 }
 
 // approve approves a claim again if this cluster has quarantined it too and
-// nobody here has decided on it.
+// nobody here has reviewed it.
 func (s *signedRun) approve(ctx context.Context, line int, d *assertion.Decision) error {
 	claim, err := s.to.Get(ctx, d.Claim, client.Consistency{})
 	if err != nil {
@@ -374,7 +374,7 @@ func (s *signedRun) approve(ctx context.Context, line int, d *assertion.Decision
 	return s.outcome(line, err, func() { s.stored(answer.Status) })
 }
 
-// outcome counts a refusal, and passes on what is none.
+// outcome counts a refusal, and returns any other error.
 func (s *signedRun) outcome(line int, err error, stored func()) error {
 	if _, refused := refusalOf(err); refused {
 		s.refuse(line, err)

@@ -99,7 +99,7 @@ func (c *cluster) Decisions(context.Context, assertion.Question, int) (*v1.Decis
 	return &v1.DecisionsResponse{}, nil
 }
 
-// Restore adds nothing, like a cluster that has decided on every question.
+// Restore adds nothing, like a cluster that has settled every question.
 func (c *cluster) Restore(_ context.Context, records [][]byte) (*v1.RestoreResponse, error) {
 	return &v1.RestoreResponse{Existing: len(records)}, nil
 }
@@ -250,7 +250,7 @@ func TestSignedImportAndRefusals(t *testing.T) {
 	}
 }
 
-// An approval counts where nobody has decided, and nowhere else.
+// An approval counts where nobody has reviewed the claim, and nowhere else.
 func TestSignedImportOfAnApproval(t *testing.T) {
 	file, want := exported(t, 1)
 	approval := want[len(want)-3]

@@ -131,7 +131,7 @@ func TestNamesAreCleanedAndPredicatesTypedApart(t *testing.T) {
 	}
 }
 
-func TestMendedRefusalsCompleteTheImport(t *testing.T) {
+func TestRepairedRefusalsCompleteTheImport(t *testing.T) {
 	m := Mapping{
 		SubjectColumn: "s", ValueColumns: []string{"a", "b"}, Source: "me", TimestampColumn: "t", ObjectType: "auto",
 		Columns: map[string]ColumnOptions{"a": {ObjectType: "number"}},
@@ -149,11 +149,11 @@ func TestMendedRefusalsCompleteTheImport(t *testing.T) {
 		for _, refusal := range plan.FirstRefusals {
 			write(refusal)
 		}
-		mended, err := planOf(plan.RefusalMapping(), strings.ReplaceAll(refused.String(), "oops", "3"))
+		repaired, err := planOf(plan.RefusalMapping(), strings.ReplaceAll(refused.String(), "oops", "3"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := statements(t, mended); !slices.Equal(got, []string{"y|a|Number 3|me|2024-01-02", "z|b|Text 2.10|me|2024-01-03"}) {
+		if got := statements(t, repaired); !slices.Equal(got, []string{"y|a|Number 3|me|2024-01-02", "z|b|Text 2.10|me|2024-01-03"}) {
 			t.Errorf("got %q from\n%s", got, &refused)
 		}
 	}

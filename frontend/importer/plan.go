@@ -86,7 +86,7 @@ func NewPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, erro
 	return p, nil
 }
 
-// infer settles the types of the columns and the format of the dates.
+// infer determines the types of the columns and the format of the dates.
 func (p *Plan) infer(ctx context.Context) error {
 	var dates table.DateSurvey
 	detectDates := p.timestamp.name != "" && p.dateFormat == ""

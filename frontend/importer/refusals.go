@@ -53,7 +53,7 @@ func (p *Plan) RefusalWriter(out io.Writer) func(Refusal) error {
 // RefusalFormat is the format that RefusalWriter writes.
 func (p *Plan) RefusalFormat() table.Format { return p.table.RejectFormat() }
 
-// RefusalMapping is the mapping for importing mended refusals. It pins what was
+// RefusalMapping is the mapping for importing repaired refusals. It pins what was
 // inferred, because a few rows may suggest other types than the whole table did.
 func (p *Plan) RefusalMapping() Mapping {
 	m := p.mapper.mapping

@@ -17,7 +17,7 @@ import (
 type state struct {
 	Mapping string `json:"mapping"` // fingerprint of what is imported how
 	Rows    int    `json:"rows"`    // answered from the first on, without a gap
-	Input   string `json:"input"`   // fingerprint of those rows, or of the whole
+	Input   string `json:"input"`   // fingerprint of those rows, or of the whole file
 	path    string
 }
 

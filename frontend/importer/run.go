@@ -105,12 +105,12 @@ func Run(ctx context.Context, plan *Plan, keys *client.Keyring, to Sender, o Opt
 	defer r.senders.Wait()
 	defer cancel()
 	if err = r.read(ctx, plan); err == nil {
-		err = r.settle(len(r.inFlight))
+		err = r.collect(len(r.inFlight))
 	}
 	return r.summary, err
 }
 
-// run is a sliding window of batches: they are sent concurrently and settled in order.
+// run is a sliding window of batches: they are sent concurrently and collected in order.
 type run struct {
 	options  Options
 	signers  *signers
@@ -155,7 +155,7 @@ func (r *run) read(ctx context.Context, plan *Plan) error {
 	return flush()
 }
 
-// start sends a batch as soon as there is room, and no batch that it must follow
+// start sends a batch as soon as the window has space, and no batch that it must follow
 // is still in flight.
 func (r *run) start(ctx context.Context, b *batch) error {
 	keys, err := r.signers.keysFor(ctx, b.rows)
@@ -171,7 +171,7 @@ func (r *run) start(ctx context.Context, b *batch) error {
 			wait = i + 1
 		}
 	}
-	if err := r.settle(wait); err != nil {
+	if err := r.collect(wait); err != nil {
 		return err
 	}
 	r.inFlight = append(r.inFlight, b)
@@ -191,8 +191,8 @@ func (r *run) start(ctx context.Context, b *batch) error {
 	return nil
 }
 
-// settle waits for the n oldest batches and records their outcome.
-func (r *run) settle(n int) error {
+// collect waits for the n oldest batches and records their outcome.
+func (r *run) collect(n int) error {
 	for range n {
 		b := r.inFlight[0]
 		r.inFlight = r.inFlight[1:]

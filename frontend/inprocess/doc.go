@@ -1,8 +1,8 @@
 // Package inprocess sends HTTP requests to a handler of the same process, without
 // a connection.
 //
-// Front ends that a node serves beside its API, such as the MCP endpoint, call the
-// API this way with their caller's key and address. Roles, scopes, limits and the
+// Front ends that a node serves alongside its API, such as the MCP endpoint, call the
+// API this way with their caller's API key and address. Roles, scopes, quotas and the
 // audit therefore apply to them exactly as they do to any other client.
 //
 // Bodies stream in both directions. The handler runs in a goroutine that the

@@ -47,7 +47,7 @@ func quarantined(claim *v1.Assertion) bool {
 
 func signerText(s v1.Signature) string {
 	if s.Ownerless {
-		return "a key that anybody can use"
+		return "a signing key that anybody can use"
 	}
 	return "@" + s.AgentID.Short()
 }

@@ -11,7 +11,7 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 )
 
-// maxPromptInput leaves room for the rules and the predicates within maxAnswerBytes.
+// maxPromptInput leaves space for the rules and the predicates within maxAnswerBytes.
 const maxPromptInput = 128 << 10
 
 const extractRules = `Turn %s into StemeDB claims.

@@ -42,7 +42,7 @@ func tools() []tool {
 	return append([]tool{
 		searchTool(), describeTool(), askTool(), findTool(), conflictsTool(), traceTool(), changesTool(),
 		stateTool(), correctTool(), retractTool(), voteTool(), settleTool(),
-	}, formerTools()...)
+	}, v01Tools()...)
 }
 
 // New makes a server.
@@ -63,7 +63,7 @@ func New(config Config) *sdk.Server {
 	hidden := map[string]bool{}
 	for _, t := range tools() {
 		server.AddTool(t.declaration(), t.handler(config))
-		hidden[t.name] = t.former || t.available(config) != nil
+		hidden[t.name] = t.v01 || t.available(config) != nil
 	}
 	server.AddReceivingMiddleware(hideTools(hidden))
 	server.AddPrompt(extractPrompt(), extractHandler(config))

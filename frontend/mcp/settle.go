@@ -10,7 +10,7 @@ import (
 
 func settleTool() tool {
 	return tool{
-		name: "settle", summary: "Decide a question for everyone (admin).", effect: decides,
+		name: "settle", summary: "Settle a question for everyone (admin).", effect: settles,
 		example: `{"subject":"Aspirin","predicate":"dose","value":"75","reason":"new label"}`,
 		params: []param{
 			subjectParam, predicateParam, valueParam.optional(),

@@ -28,7 +28,7 @@ type effect int
 const (
 	reads effect = iota
 	signs
-	decides
+	settles
 )
 
 // tool declares one tool.
@@ -38,9 +38,9 @@ type tool struct {
 	example string
 	params  []param
 	effect  effect
-	// former tools are not listed, and their answer is JSON.
-	former bool
-	run    func(*call, context.Context) (string, error)
+	// v01 marks a tool of version 0.1, which is not listed and answers in JSON.
+	v01 bool
+	run func(*call, context.Context) (string, error)
 }
 
 // call is one use of a tool.
@@ -66,7 +66,7 @@ func (t tool) available(config Config) error {
 	switch {
 	case t.effect == signs && config.Key == nil:
 		return errors.New("this server has no signing key; to write, ask the user to run: stemectl mcp --key FILE")
-	case t.effect == decides && !config.Settle:
+	case t.effect == settles && !config.Settle:
 		return errors.New("forbidden: settle needs an admin API key and a server that is not read-only; ask an administrator")
 	}
 	return nil
@@ -75,7 +75,7 @@ func (t tool) available(config Config) error {
 func (t tool) handler(config Config) sdk.ToolHandler {
 	return func(ctx context.Context, request *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
 		text, failed := t.answer(ctx, config, request.Params.Arguments)
-		if t.former && !failed {
+		if t.v01 && !failed {
 			return &sdk.CallToolResult{Content: []sdk.Content{&sdk.TextContent{Text: text}}, StructuredContent: json.RawMessage(text)}, nil
 		}
 		content := &sdk.TextContent{Text: shorten(text, maxAnswerBytes)}

@@ -37,7 +37,7 @@ func TestTools(t *testing.T) {
 	c := clustertest.Start(t, clustertest.Options{Nodes: 1}).Client()
 	for name, test := range map[string]func(*testing.T, *client.Client){
 		"disagreement": testDisagreement, "decision": testDecision, "correction": testCorrection, "many values": testManyValues,
-		"near names": testNearNames, "bad input": testBadInput, "poison": testPoison, "prompt": testPrompt, "former tools": testFormerTools,
+		"near names": testNearNames, "bad input": testBadInput, "poison": testPoison, "prompt": testPrompt, "tools of 0.1": testV01Tools,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, c) })
 	}
@@ -82,14 +82,14 @@ func testDecision(t *testing.T, c *client.Client) {
 	const question = `"subject":"Kiln","predicate":"firing_hours"`
 	manual := firstHash(agent.Call(`state {` + question + `,"value":"9","source":"manual"}`))
 	agent.Call(`state {"subject":"Kiln:glaze","predicate":"firing_hours","value":"6","source":"manual"}`)
-	const decided = "firing_hours = 10 (settled "
-	agent.Call(`settle {`+question+`,"value":"10","reason":"test firing","evidence":["`+manual+`"]}`, decided)
-	agent.Call(`state {`+question+`,"value":"12","source":"forum","confidence":0.7}`, decided, "1 claim since")
+	const settled = "firing_hours = 10 (settled "
+	agent.Call(`settle {`+question+`,"value":"10","reason":"test firing","evidence":["`+manual+`"]}`, settled)
+	agent.Call(`state {`+question+`,"value":"12","source":"forum","confidence":0.7}`, settled, "1 claim since")
 	for _, call := range []string{
 		`ask {` + question + `}`, `conflicts {}`, `trace {"hash":"` + manual + `"}`, `changes {"since":"1h","subject":"Kiln"}`,
 		`describe {"subject":"Kiln"}`, `find {"where":["firing_hours>8"]}`, `search {"query":"kiln"}`, `conflicts {"subject":"Kiln"}`,
 	} {
-		agent.Call(call, decided, "test firing", "evidence says 9")
+		agent.Call(call, settled, "test firing", "evidence says 9")
 	}
 	agent.Refused(`settle {`+question+`,"reason":"forgot the value"}`, "either value or reopen")
 	agent.Call(`settle {`+question+`,"reason":"new kiln","reopen":true}`, "firing_hours = 9 (Contested")

@@ -10,13 +10,13 @@ import (
 )
 
 const (
-	// maxResultBytes leaves room below 1 MiB for the message around a result.
+	// maxResultBytes leaves space below 1 MiB for the message around a result.
 	maxResultBytes = 1_000_000
 	// minClippedBytes keeps names and hashes whole in a result that is cut.
 	minClippedBytes = 1024
 )
 
-// jsonObject is the result of a former tool, or a part of it.
+// jsonObject is the result of a tool of version 0.1, or a part of it.
 type jsonObject map[string]any
 
 // optional adds those fields that are neither zero nor an empty list.

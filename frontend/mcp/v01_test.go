@@ -8,7 +8,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-func testFormerTools(t *testing.T, c *client.Client) {
+func testV01Tools(t *testing.T, c *client.Client) {
 	agent := signingAgent(t, c, "")
 	const question = `"subject":"Weir","predicate":"height"`
 	mustLack(t, agent.Call(`query {`+question+`}`, `"status":"NoClaims"`, `"claims":[]`, `"runners_up":[]`), `"answer"`)
@@ -28,7 +28,7 @@ func testFormerTools(t *testing.T, c *client.Client) {
 	agent.Refused(`query {`+question+`,"lens":"majority"}`, "unknown_lens")
 }
 
-func TestFormerResultsFitAMessage(t *testing.T) {
+func TestV01ResultsFitAMessage(t *testing.T) {
 	for _, tc := range []struct {
 		claims, bytes   int
 		truncated, more bool

@@ -9,31 +9,31 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-// The defaults of the former tools.
+// The defaults of the tools of version 0.1.
 const (
-	formerLens  = "consensus"
-	formerLimit = 20
+	v01Lens  = "consensus"
+	v01Limit = 20
 )
 
-// formerTools are those of earlier releases. Programs read their JSON results, so these
-// keep their shape. They take no room in the tool list.
-func formerTools() []tool {
+// v01Tools are those of version 0.1. Programs read their JSON results, so these
+// keep their shape. They take no space in the tool list.
+func v01Tools() []tool {
 	return []tool{
-		formerQuestionTool("query", (*call).formerQuery, param{name: "lens"}),
-		formerQuestionTool("skeptic", (*call).formerSkeptic),
-		formerQuestionTool("layered", (*call).formerLayered),
+		v01QuestionTool("query", (*call).v01Query, param{name: "lens"}),
+		v01QuestionTool("skeptic", (*call).v01Skeptic),
+		v01QuestionTool("layered", (*call).v01Layered),
 		{
-			name: "assert", former: true, effect: signs,
+			name: "assert", v01: true, effect: signs,
 			example: `{"subject":"Aspirin","predicate":"dose","value":100,"source":"FDA label"}`,
 			params:  append(claimParams(), param{name: "reference", kind: booleanKind}),
-			run:     (*call).formerAssert,
+			run:     (*call).v01Assert,
 		},
 	}
 }
 
-func formerQuestionTool(name string, answer func(*call, context.Context, client.Query) (jsonObject, error), params ...param) tool {
+func v01QuestionTool(name string, answer func(*call, context.Context, client.Query) (jsonObject, error), params ...param) tool {
 	return tool{
-		name: name, former: true, example: `{"subject":"Aspirin","predicate":"dose"}`,
+		name: name, v01: true, example: `{"subject":"Aspirin","predicate":"dose"}`,
 		params: append(params, subjectParam, predicateParam, param{name: "as_of"}, param{name: "known_at"}, param{name: "tolerance"},
 			param{name: "min_confidence", kind: numberKind}, param{name: "limit", kind: integerKind}),
 		run: func(c *call, ctx context.Context) (string, error) {
@@ -41,7 +41,7 @@ func formerQuestionTool(name string, answer func(*call, context.Context, client.
 			if err != nil {
 				return "", err
 			}
-			q.Lens, q.Limit = c.args.text("lens"), cmp.Or(argument(c.args, "limit", 0), formerLimit)
+			q.Lens, q.Limit = c.args.text("lens"), cmp.Or(argument(c.args, "limit", 0), v01Limit)
 			result, err := answer(c, ctx, q)
 			if err != nil {
 				return "", err
@@ -52,8 +52,8 @@ func formerQuestionTool(name string, answer func(*call, context.Context, client.
 	}
 }
 
-func (c *call) formerQuery(ctx context.Context, q client.Query) (jsonObject, error) {
-	q.Lens = cmp.Or(q.Lens, formerLens)
+func (c *call) v01Query(ctx context.Context, q client.Query) (jsonObject, error) {
+	q.Lens = cmp.Or(q.Lens, v01Lens)
 	got, err := c.resolve(ctx, q)
 	if err != nil {
 		return nil, err
@@ -65,7 +65,7 @@ func (c *call) formerQuery(ctx context.Context, q client.Query) (jsonObject, err
 	}.optional(jsonObject{"answer": candidateJSON(r.Winner), "more": got.NextCursor != ""}), nil
 }
 
-func (c *call) formerSkeptic(ctx context.Context, q client.Query) (jsonObject, error) {
+func (c *call) v01Skeptic(ctx context.Context, q client.Query) (jsonObject, error) {
 	got, err := withinScope(ctx, q, c.Client.Skeptic)
 	if err != nil {
 		return nil, err
@@ -84,8 +84,8 @@ func (c *call) formerSkeptic(ctx context.Context, q client.Query) (jsonObject, e
 	}, nil
 }
 
-func (c *call) formerLayered(ctx context.Context, q client.Query) (jsonObject, error) {
-	overall, err := c.formerSkeptic(ctx, q)
+func (c *call) v01Layered(ctx context.Context, q client.Query) (jsonObject, error) {
+	overall, err := c.v01Skeptic(ctx, q)
 	if err != nil {
 		return nil, err
 	}
@@ -108,7 +108,7 @@ func (c *call) formerLayered(ctx context.Context, q client.Query) (jsonObject, e
 	}.optional(jsonObject{"answer": candidateJSON(got.Winner)}), nil
 }
 
-func (c *call) formerAssert(ctx context.Context) (string, error) {
+func (c *call) v01Assert(ctx context.Context) (string, error) {
 	if argument(c.args, "reference", false) {
 		c.args["type"] = "Reference"
 	}
@@ -122,7 +122,7 @@ func (c *call) formerAssert(ctx context.Context) (string, error) {
 	}
 	result := jsonObject{"hash": stored.Hash.String(), "status": stored.Status, "index": stored.Index, "signer": assertion.AgentOf(c.Key).String()}
 	r := &v1.Resolution{}
-	if got, err := c.resolve(ctx, client.Query{Subject: d.claim.Subject, Predicate: d.claim.Predicate, Lens: formerLens, Limit: 1}); err != nil {
+	if got, err := c.resolve(ctx, client.Query{Subject: d.claim.Subject, Predicate: d.claim.Predicate, Lens: v01Lens, Limit: 1}); err != nil {
 		result["unread"] = errorText(err) // an error of the tool would deny that the claim is stored
 	} else {
 		r = got.Resolution

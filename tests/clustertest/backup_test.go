@@ -51,7 +51,7 @@ func (a *acks) count() int {
 	return len(a.indexes)
 }
 
-// upTo sorts the claims by whether they were decided up to a log index.
+// upTo sorts the claims by whether they were committed up to a log index.
 func (a *acks) upTo(index uint64) (in, after []assertion.Hash) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -44,7 +44,7 @@ type Options struct {
 	Nodes int
 	// Name begins the name of every node; empty means node.
 	Name string
-	// Settings are flags of every node, by name, beside those of a calm cluster.
+	// Settings are flags of every node, by name, in addition to those of a calm cluster.
 	Settings map[string]string
 	// RootCAs, if set, are the authorities of the nodes' HTTP certificates: the
 	// nodes are reached by HTTPS.

@@ -97,7 +97,7 @@ func TestCompactionOfTheLog(t *testing.T) {
 	}
 	bloat(0)
 	if output, state := compact(c, n); state.ExitCode() != 1 || !strings.Contains(output, "in use by another process") {
-		t.Errorf("beside a running node: exit code %d, %s", state.ExitCode(), output)
+		t.Errorf("while the node runs: exit code %d, %s", state.ExitCode(), output)
 	}
 	c.Stop(n)
 	content, size := logContent(t, n), logSize(t, n)

@@ -197,7 +197,7 @@ func hangsOrIsFull(t *testing.T, settings map[string]string) {
 		happens(true)
 		happens(false)
 	}
-	// Beside a voter that is low, one that is away leaves one with room of three.
+	// With one voter low on space and one away, only one of three has space.
 	place(false)
 	c.do(small.Fill("most", lessFree))
 	seen("low", false)

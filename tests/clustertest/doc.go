@@ -3,15 +3,15 @@
 // when a test fails. It fails the test where package localcluster returns an
 // error.
 //
-// The tests beside it run whole clusters through kills, stops, pauses and
-// partitions in time, some at once, since they mostly wait. Environment variables
+// Its own tests take whole clusters through kills, stops, pauses, upgrades and restores.
+// Several run at once, since they mostly wait. Environment variables
 // for longer runs:
 //
 //	STEMEDB_TEST_CLAIMS=200000   claims in the test that kills every node at once
 //	STEMEDB_TEST_RACE=1          nodes built with the race detector
 //
 // The test of disks that hang or are full mounts a small file system: it needs
-// root, a loop device, mkfs.ext4 and fsfreeze. Without them it is skipped, but for
+// root, a loop device, mkfs.ext4 and fsfreeze. Without them it is skipped, except in
 // CI, where it fails.
 //
 // # What it must never do

@@ -34,7 +34,7 @@ func (c *Cluster) waitForHour() {
 	c.WaitFor("the hour does not end soon", func() bool { return time.Now().Unix()%3600 < 3600-60 })
 }
 
-// An agent that the cluster does not trust floods it, beside one that behaves:
+// An agent that the cluster does not trust floods it, while another behaves:
 // first with forged signatures, then with sound ones beyond its
 // quota. It is held off by all nodes together, what they count is
 // what it was refused, and the other one is served.
@@ -130,10 +130,10 @@ func TestAFloodIsHeldOff(t *testing.T) {
 			}
 		})
 	}
-	beside := behave(250, 400)
+	flooded := behave(250, 400)
 	wg.Wait()
 	t.Logf("the flood was answered %v", codes)
-	t.Logf("the one that behaves: median %v alone, %v beside the flood: × %.2f", alone[100], beside[200], float64(beside[200])/float64(alone[100]))
+	t.Logf("the one that behaves: median %v alone, %v during the flood: × %.2f", alone[100], flooded[200], float64(flooded[200])/float64(alone[100]))
 	if codes[""] > 0 || codes[assertion.CodeSignatureInvalid] == 0 || codes[v1.CodeCircuitOpen] == 0 {
 		t.Errorf("the flood was answered %v", codes)
 	}

@@ -538,7 +538,7 @@ func (m *metering) connections() {
 	m.shows(n, open, 3)
 }
 
-// scrapedWhen scrapes a node whose places for connections may be taken until the
+// scrapedWhen scrapes a node whose connection slots may be taken until the
 // metrics are as they should be, and counts the scrapes that were turned away.
 func (m *metering) scrapedWhen(n *Node, what string, good func(Scrape) bool) (found Scrape, turnedAway float64) {
 	m.t.Helper()

@@ -35,7 +35,7 @@ func (c *Cluster) byNobody(n *Node, value int) (status int, body string) {
 }
 
 // checkOldWord reads a receipt and an export of a node of before, which hold one
-// claim that nobody signed beside one that somebody did.
+// claim that nobody signed and one that somebody did.
 func (c *Cluster) checkOldWord(n *Node) {
 	c.t.Helper()
 	answer, err := c.Client(n).Skeptic(c.t.Context(), client.Query{Subject: "Semaglutide", Predicate: "dose", Receipt: true})

@@ -46,11 +46,11 @@ func TestQuarantineOnEveryNode(t *testing.T) {
 		}
 	}
 	pending("1")
-	decided, err := c.Client(odd).ApproveClaim(t.Context(), got.Hash, "a test")
+	reviewed, err := c.Client(odd).ApproveClaim(t.Context(), got.Hash, "a test")
 	if err != nil {
 		t.Fatal(err)
 	}
-	at.MinIndex = decided.Index
+	at.MinIndex = reviewed.Index
 	pending("0")
 	c.WaitEqual()
 	c.KillAll()

@@ -34,7 +34,7 @@ func offline(c *Cluster, n *Node, command ...string) (output string, exit int) {
 	return output, state.ExitCode()
 }
 
-// runOffline runs a command line beside the cluster, and returns what it wrote and
+// runOffline runs a command line outside the cluster, and returns what it wrote and
 // how it ended.
 func runOffline(c *Cluster, line ...string) (output string, state *os.ProcessState) {
 	c.t.Helper()

@@ -33,7 +33,7 @@ func putBack(c *Cluster, path string, flags ...string) (counts map[string]int) {
 	return counts
 }
 
-// A backup is put into the cluster that it is of, which has decided more since,
+// A backup is put into the cluster that it is of, which has committed more since,
 // and into another one.
 func TestRestoreIntoARunningCluster(t *testing.T) {
 	t.Parallel()

@@ -104,5 +104,5 @@ func TestSearchIndexRecovers(t *testing.T) {
 	c.restored(backup)
 	written = backedUp
 	write("crimson")
-	mustEqualFresh("a restore beside the search index of the old cluster")
+	mustEqualFresh("a restore that finds the search index of the old cluster")
 }

@@ -143,7 +143,7 @@ F: POST /v1/assert
 		}
 		for name, value := range s.Attributes {
 			if strings.Contains(value, "subject-") {
-				t.Errorf("%s of %s tells of the claim: %s", name, s.Name, value)
+				t.Errorf("%s of %s reveals the claim: %s", name, s.Name, value)
 			}
 		}
 	}
@@ -194,12 +194,12 @@ func TestRequestsGoOnWithoutACollector(t *testing.T) {
 	})
 	log := c.WaitLog(c.Nodes[0], 0, "traces do not reach the collector")
 	if strings.Contains(log, "claims\"") {
-		t.Error("the log tells of the headers")
+		t.Error("the log reveals the headers")
 	}
 	c.Write(10, 10)
 	c.Stop(c.Nodes[0])
 	if n := strings.Count(c.Log(c.Nodes[0]), "traces do not reach the collector"); n != 1 {
-		t.Errorf("%d lines tell of it", n)
+		t.Errorf("%d lines mention it", n)
 	}
 	collector.Refuse(0)
 	c.Restart(c.Nodes[0])

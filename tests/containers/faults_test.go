@@ -20,12 +20,12 @@ const resumeWithin = 5 * time.Second
 // judgeTime is how long porcupine may look at a history.
 const judgeTime = time.Minute
 
-// fault breaks a node and returns what mends it.
+// fault breaks a node and returns what repairs it.
 type fault struct {
 	name  string
-	cause func(s *stack, n *node, container string) (mend func())
+	cause func(s *stack, n *node, container string) (repair func())
 	// lasting says that the node answers nothing that needs the others until it is
-	// mended.
+	// repaired.
 	lasting bool
 }
 
@@ -80,11 +80,11 @@ func TestEveryFaultOfEveryNode(t *testing.T) {
 				s.acknowledged(l, time.Time{}, 40)
 				led := s.leader() == n
 				l.h.restartGap()
-				mend := f.cause(s, n, s.container(n))
-				mended := false
+				repair := f.cause(s, n, s.container(n))
+				repaired := false
 				defer func() {
-					if !mended {
-						mend()
+					if !repaired {
+						repair()
 					}
 				}()
 				broken := time.Now()
@@ -96,8 +96,8 @@ func TestEveryFaultOfEveryNode(t *testing.T) {
 					s.cutOff(l, n)
 				}
 				gap := l.h.gap()
-				mend()
-				mended = true
+				repair()
+				repaired = true
 				s.acknowledged(l, time.Now(), 20)
 				s.answering(l, n)
 				l.stop()
@@ -110,7 +110,7 @@ func TestEveryFaultOfEveryNode(t *testing.T) {
 				if gap > resumeWithin {
 					t.Errorf("writes paused for %v, want at most %v", gap, resumeWithin)
 				}
-				s.settle()
+				s.converge()
 				s.judge(l)
 			})
 		}
@@ -234,7 +234,7 @@ func TestARollingRestartFailsNoRequest(t *testing.T) {
 	s.oneAfterTheOther(l, func(n *node) { s.run("docker", "restart", "-t", "30", s.container(n)) })
 	t.Logf("longest pause of writes: %d ms", l.h.gap().Milliseconds())
 	l.stop()
-	s.settle()
+	s.converge()
 	s.judge(l)
 }
 
@@ -292,7 +292,7 @@ func TestARollingUpgradeFailsNoRequest(t *testing.T) {
 	s.acknowledged(l, time.Now(), 40) // in the new format
 	t.Logf("longest pause of writes: %d ms", l.h.gap().Milliseconds())
 	l.stop()
-	s.settle()
+	s.converge()
 	s.judge(l)
 
 	// There is no way back, and the node that tries says why.
@@ -307,7 +307,7 @@ func TestARollingUpgradeFailsNoRequest(t *testing.T) {
 	})
 	s.image = s.next
 	s.become(back)
-	s.settle()
+	s.converge()
 }
 
 // TestWithoutTheReadIndexTheHistoryIsRefused shows that the checks above notice
@@ -319,13 +319,13 @@ func TestWithoutTheReadIndexTheHistoryIsRefused(t *testing.T) {
 	for _, n := range s.nodes {
 		s.become(n)
 	}
-	s.settle()
+	s.converge()
 	deaf := s.leader()
 	l := s.start("unsafe")
 	defer l.stop()
 	s.acknowledged(l, time.Time{}, 40)
-	mend := oneWay("INPUT", "-s")(s, deaf, s.container(deaf))
-	defer mend()
+	repair := oneWay("INPUT", "-s")(s, deaf, s.container(deaf))
+	defer repair()
 	s.succeeded(deaf)
 	s.acknowledged(l, time.Now(), 40)
 	s.eventually(func() error { // once what it lacks is older than the bound

@@ -78,7 +78,7 @@ func open(t *testing.T) *stack {
 	if len(s.nodes) != 3 {
 		t.Fatalf("%s names %d nodes, 3 are wanted", nodesEnv, len(s.nodes))
 	}
-	s.settle()
+	s.converge()
 	return s
 }
 
@@ -165,9 +165,9 @@ func (s *stack) eventually(condition func() error) {
 	}
 }
 
-// settle waits until every node is ready and all have applied the same log to the
+// converge waits until every node is ready and all have applied the same log to the
 // same digest.
-func (s *stack) settle() {
+func (s *stack) converge() {
 	s.t.Helper()
 	s.eventually(func() error {
 		var first *v1.Cluster

@@ -1,4 +1,4 @@
-// Package dashboards reads the Grafana dashboards in docs/grafana for the tests
-// that keep them, and the alert rules, true: what they ask for exists on a real
-// node, and Prometheus has an answer to every query.
+// Package dashboards reads the Grafana dashboards in docs/grafana for tests.
+// These check that the dashboards and the alert rules only use metrics that a real
+// node has, and that Prometheus has an answer to every query.
 package dashboards

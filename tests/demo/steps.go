@@ -151,7 +151,7 @@ func (d *demo) skeptic(ctx context.Context) error {
 	return nil
 }
 
-// settle decides the question. The claims stay, and so does the conflict.
+// settle settles the question. The claims stay, and so does the conflict.
 func (d *demo) settle(ctx context.Context) error {
 	value := assertion.Number(0.99)
 	if _, err := d.client.Settle(ctx, &assertion.Settlement{Subject: mortality.Subject, Predicate: mortality.Predicate, Value: &value,

@@ -125,7 +125,7 @@ func TestSessionsDuringAnUpgradeAndWithoutALeader(t *testing.T) {
 	// The log cannot take a sign-out yet.
 	b := s.signIn(rootKey)
 	early := b.copied()
-	s.WaitFor("the page to tell of the old node and show the disks of the two others", func() bool {
+	s.WaitFor("the page to mention the old node and show the disks of the two others", func() bool {
 		page := b.open("/console/cluster")
 		return page.has("it runs an older version") && strings.Count(text(page.in("nodes").root), " free") == 2
 	})

@@ -107,7 +107,7 @@ func (s *storm) stemectl(ctx context.Context, nodes []*node, args ...string) ([]
 	return output, err
 }
 
-// restored starts a node of its own from a backup, and holds it against what was
+// restored starts a node of its own from a backup, and compares it with what was
 // acknowledged up to the backup's log index.
 func (s *storm) restored(ctx context.Context, b taken) (err error) {
 	spare, err := localcluster.ReserveBlocks(1)

@@ -25,9 +25,9 @@ var (
 	ErrDiverged = errors.New("DIVERGED")
 )
 
-// settle waits until all members are ready and have applied the same log, and
+// converge waits until all members are ready and have applied the same log, and
 // returns how many claims they hold.
-func (s *storm) settle(ctx context.Context) (count uint64, err error) {
+func (s *storm) converge(ctx context.Context) (count uint64, err error) {
 	err = s.until(ctx, "all nodes are level", func(ctx context.Context) error {
 		var first *v1.Cluster
 		for _, n := range s.members() {
@@ -101,7 +101,7 @@ func (s *storm) verify(ctx context.Context) error {
 	if err := s.work.wait(); err != nil {
 		return err
 	}
-	count, err := s.settle(ctx)
+	count, err := s.converge(ctx)
 	if err != nil {
 		return err
 	}

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// diskSize is that of a node's disk in MiB. Its file takes room as it fills.
+	// diskSize is that of a node's disk in MiB. Its file takes space as it fills.
 	diskSize = 1024
 	// scarce is what a disk that is nearly full has left in bytes, less than the
 	// setting min-free-disk.
@@ -36,7 +36,7 @@ func cutPower(_ context.Context, _ *storm, n *node, _ Event) error {
 	return errors.Join(n.disk.CutPower(), n.Kill(), n.disk.Repower())
 }
 
-// fill leaves no room on a node's disk, or too little.
+// fill leaves no space on a node's disk, or too little.
 func fill(_ context.Context, _ *storm, n *node, e Event) error {
 	return n.disk.Fill(filler, int64(e.Chance%2)*scarce)
 }

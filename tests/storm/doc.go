@@ -1,24 +1,23 @@
 // Package storm breaks clusters of real processes in every way that they must
-// survive, in an order drawn from a seed, while clients write and read, and holds
-// what the clients were told against what is there.
+// survive, in an order drawn from a seed, while clients write and read. It then
+// compares what the clients were told with what the cluster has stored.
 //
 //	make storm                         # a new seed; 3 and 5 nodes with each log store, 30 faults each
 //	make storm SEED=7 FAULTS=100       # NODES=5 STORE=wal KINDS=kill,loss BINARY=bin/stemedb
 //
 // A failure names the command that repeats the schedule, and a folder with the
-// schedule, the history and the nodes' logs. The schedule is the same each time;
-// what the machine makes of it is not.
+// schedule, the history and the nodes' logs. The schedule is the same each time,
+// but the timing of a run is not.
 //
 // # The fault model
 //
-// A cluster begins with three to five nodes, and grows to five or by one.
-// A node may be away (killed, stopped, paused, without power,
-// its disk full or hanging) and come back with all that it had synced; or it may
-// come back with less than it had acknowledged. Of the voters, never more than a
-// minority is one or the other at once, until the last of them has caught up; a node
-// that was away while the members changed has to catch up too. One
-// exception: where nobody has forgotten anything, any number may be away, all of
-// them too. Then no write succeeds, and none that did is lost.
+// A cluster begins with three to five nodes, and grows to five or by one. A fault can take
+// a node away (killed, stopped, paused, without power, or with a full or hanging disk), after
+// which it returns with everything that it had synced. A fault can also make a node return
+// with less than it had acknowledged. Only a minority of the voters is affected at a time, and
+// a node counts as affected until it has caught up. That includes a node that was away while
+// the members changed. The one exception is that any number of nodes may be away as long as
+// none has lost data. Then no write succeeds, and no earlier write is lost.
 //
 // Half of the faults are in the network, which is a relay (tests/testkit/relay). They
 // cut, delay, lose or reorder some kinds of messages on some links (links.go), or aim at an
@@ -49,11 +48,11 @@
 //
 // # Adding a fault
 //
-// A line in the table of faults.go with its name, its effect on the node, and what
-// causes and ends it. The effect tells the planner when the cluster must bear it.
+// Add a line to the table in faults.go with the fault's name, its effect on the node, and the
+// functions that cause and repair it. The effect tells the planner when it may draw the fault.
 //
 // # What it must never do
 //
-// Wait for a time to pass where a condition could tell, or help the cluster in a way
+// Wait for a time to pass where it could wait for a condition, or help the cluster in a way
 // that no operator would.
 package storm

@@ -23,12 +23,12 @@ type fault struct {
 	// aimed says that a network fault waits for a certain moment and ends soon after it. That
 	// moment only comes if the cluster can do without one more node.
 	aimed bool
-	// alone says that the network must be well from before the fault until it is mended.
+	// alone says that the network must be well from before the fault until it is repaired.
 	alone bool
-	// cause lets it happen. mend ends it, and returns when the node is well again or,
+	// cause lets it happen. repair ends it, and returns when the node is well again or,
 	// if it was only away, about to be; nil if the effect says that there is nothing to
 	// end.
-	cause, mend action
+	cause, repair action
 }
 
 // canLead tells whether it matters that the node leads.
@@ -37,23 +37,23 @@ func (f fault) canLead() bool { return f.effect != joins && f.name != "transfer"
 // faults are all kinds that there are. One more needs a line here, and no more: the
 // planner knows from its effect what the cluster must bear.
 var faults = []fault{
-	{name: "kill", effect: away, cause: kill, mend: start},
-	{name: "stop", effect: away, cause: stop, mend: start},
-	{name: "pause", effect: away, cause: pause, mend: resume},
-	{name: "transfer", effect: passes, cause: transfer},
-	{name: "snapshot", effect: passes, cause: snapshot},
-	{name: "add", effect: joins, cause: start, mend: joined},
+	{name: "kill", effect: away, cause: kill, repair: start},
+	{name: "stop", effect: away, cause: stop, repair: start},
+	{name: "pause", effect: away, cause: pause, repair: resume},
+	{name: "transfer", effect: transient, cause: transfer},
+	{name: "snapshot", effect: transient, cause: snapshot},
+	{name: "add", effect: joins, cause: start, repair: joined},
 	{name: "remove", effect: leaves, cause: remove},
-	{name: "replace", effect: rejoins, cause: replace, mend: joined},
-	{name: "backup", effect: passes, cause: takeBackup},
-	{name: "restore", effect: passes, cause: putBack},
-	{name: "power-cut", effect: away, disk: true, cause: cutPower, mend: start},
-	{name: "full-disk", effect: away, disk: true, cause: fill, mend: free},
-	{name: "hung-disk", effect: away, disk: true, cause: hang, mend: thaw},
-	{name: "emptied-disk", effect: forgets, cause: empty, mend: joined},
+	{name: "replace", effect: rejoins, cause: replace, repair: joined},
+	{name: "backup", effect: transient, cause: takeBackup},
+	{name: "restore", effect: transient, cause: putBack},
+	{name: "power-cut", effect: away, disk: true, cause: cutPower, repair: start},
+	{name: "full-disk", effect: away, disk: true, cause: fill, repair: free},
+	{name: "hung-disk", effect: away, disk: true, cause: hang, repair: thaw},
+	{name: "emptied-disk", effect: forgets, cause: empty, repair: joined},
 	// An older copy is only recognised if the others have heard how far the node had come.
-	{name: "older-copy", effect: forgets, alone: true, cause: age, mend: joined},
-	{name: "damaged-blocks", effect: forgets, cause: damage, mend: joined},
+	{name: "older-copy", effect: forgets, alone: true, cause: age, repair: joined},
+	{name: "damaged-blocks", effect: forgets, cause: damage, repair: joined},
 
 	{name: "isolation", network: true, cause: onLinks(dice.linksOfNode, dice.cut)},
 	{name: "partition", network: true, cause: onLinks(dice.acrossGroups, dice.cut)},

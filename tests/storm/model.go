@@ -8,20 +8,20 @@ const (
 	mostNodes   = 5
 )
 
-// placesFor returns how many nodes a cluster with so many founders may grow to.
-func placesFor(founders int) int { return max(founders+1, mostNodes) }
+// slotsFor returns how many nodes a cluster with so many founders may grow to.
+func slotsFor(founders int) int { return max(founders+1, mostNodes) }
 
-// effect is what a fault makes of its node until it is mended.
+// effect is what a fault does to its node until it is repaired.
 type effect int
 
 const (
-	// passes: the node takes part all the time, or is back without anybody's help.
-	passes effect = iota
+	// transient: the node takes part all the time, or is back without anybody's help.
+	transient effect = iota
 	// away: the node takes no part, and comes back with all that it had.
 	away
 	// forgets: the node comes back by itself with less than it had acknowledged.
 	forgets
-	// joins: a place without a node gets one.
+	// joins: a slot without a node gets one.
 	joins
 	// leaves: the node is removed for good.
 	leaves
@@ -29,7 +29,7 @@ const (
 	rejoins
 )
 
-// condition is how a place is doing.
+// condition is how a slot is doing.
 type condition int
 
 const (
@@ -73,9 +73,9 @@ func (m *model) voters() int { return m.count(well, absent, outdated, forgetful)
 // writable tells whether a majority is well, so that writes must succeed.
 func (m *model) writable() bool { return 2*m.count(well) > m.voters() }
 
-// after is the model once a fault has struck a node, or once it is mended.
-func (m model) after(what effect, node int, mended bool) model {
-	if what != passes && what != away {
+// after is the model once a fault has struck a node, or once it is repaired.
+func (m model) after(what effect, node int, repaired bool) model {
+	if what != transient && what != away {
 		for n, c := range m.of {
 			if c == absent && n != node {
 				m.of[n] = outdated
@@ -85,7 +85,7 @@ func (m model) after(what effect, node int, mended bool) model {
 	switch {
 	case what == leaves:
 		m.of[node] = vacant
-	case what == passes, mended:
+	case what == transient, repaired:
 		m.of[node] = well
 	case what == away:
 		m.of[node] = absent
@@ -114,8 +114,8 @@ func (m model) admits(what effect, node int, outage bool) bool {
 	}
 }
 
-// mends tells whether the fault of a node can end now: who comes back with less than
+// canRepair reports whether the fault of a node can end now: who comes back with less than
 // it had, or new, needs the others.
-func (m model) mends(node int) bool {
+func (m model) canRepair(node int) bool {
 	return m.of[node] == absent || slices.Contains([]condition{outdated, forgetful, joining}, m.of[node]) && m.writable()
 }

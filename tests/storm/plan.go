@@ -8,12 +8,12 @@ import (
 	"time"
 )
 
-// mend is the name of the event that ends the fault of a node.
-const mend = "mend"
+// repair is the name of the event that ends the fault of a node.
+const repair = "repair"
 
 // Event is a step of a schedule.
 type Event struct {
-	// Fault names what happens to the node, or is "mend".
+	// Fault names what happens to the node, or is "repair".
 	Fault string
 	// Node is its number, from 1.
 	Node int
@@ -75,7 +75,7 @@ func randomTime(rng *rand.Rand, least, most time.Duration) time.Duration {
 type planner struct {
 	rng    *rand.Rand
 	now    model
-	struck map[int]fault // what is not mended yet, by node
+	struck map[int]fault // what is not repaired yet, by node
 	plan   []Event
 }
 
@@ -101,7 +101,7 @@ func Plan(seed uint64, count, nodes int, kinds []string) ([]Event, error) {
 	p := &planner{rng: rand.New(rand.NewPCG(seed, uint64(nodes))), now: newModel(nodes), struck: map[int]fault{}}
 	for ofNetwork.due+ofNodes.due > 0 {
 		if len(p.struck) > 0 && p.rng.IntN(3) == 0 {
-			p.mend()
+			p.repair()
 			continue
 		}
 		d := ofNodes
@@ -111,14 +111,14 @@ func Plan(seed uint64, count, nodes int, kinds []string) ([]Event, error) {
 		switch {
 		case p.strike(d):
 			d.due--
-		case p.mend():
+		case p.repair():
 		case len(d.left) < len(d.kinds):
 			d.left = nil // what is left in it cannot happen any more, such as one node more
 		default:
 			return nil, fmt.Errorf("a cluster that is well does not bear so many of the faults %s", strings.Join(kinds, ", "))
 		}
 	}
-	for p.mend() {
+	for p.repair() {
 	}
 	return p.plan, nil
 }
@@ -156,12 +156,12 @@ func (p *planner) strike(d *deck) bool {
 	}
 	outage := p.rng.IntN(4) == 0
 	for i, f := range d.left {
-		for _, at := range p.rng.Perm(placesFor(p.now.founders)) {
+		for _, at := range p.rng.Perm(slotsFor(p.now.founders)) {
 			node := at + 1
 			if !p.admits(f, node, outage) {
 				continue
 			}
-			if f.effect != passes && f.effect != leaves {
+			if f.effect != transient && f.effect != leaves {
 				p.struck[node] = f
 			}
 			d.left = slices.Delete(d.left, i, i+1)
@@ -196,21 +196,21 @@ func (p *planner) event(f fault, node int) Event {
 	return e
 }
 
-// mend ends one of the faults that can end now.
-func (p *planner) mend() bool {
-	for _, at := range p.rng.Perm(placesFor(p.now.founders)) {
+// repair ends one of the faults that can end now.
+func (p *planner) repair() bool {
+	for _, at := range p.rng.Perm(slotsFor(p.now.founders)) {
 		node := at + 1
-		if f, struck := p.struck[node]; struck && p.now.mends(node) {
+		if f, struck := p.struck[node]; struck && p.now.canRepair(node) {
 			delete(p.struck, node)
-			p.add(Event{Fault: mend, Node: node}, f.effect, true)
+			p.add(Event{Fault: repair, Node: node}, f.effect, true)
 			return true
 		}
 	}
 	return false
 }
 
-func (p *planner) add(e Event, what effect, mended bool) {
-	p.now = p.now.after(what, e.Node, mended)
+func (p *planner) add(e Event, what effect, repaired bool) {
+	p.now = p.now.after(what, e.Node, repaired)
 	e.Chance = p.rng.Uint64()
 	switch {
 	case e.Overlaps:

@@ -49,16 +49,16 @@ func TestNoPlanLeavesTheModel(t *testing.T) {
 		drawn := 0
 		for i, e := range plan {
 			_, known := struck[e.Node]
-			if e.Fault == mend {
+			if e.Fault == repair {
 				if !known {
-					t.Fatalf("event %d mends a node that nothing is wrong with: %v", i, plan)
+					t.Fatalf("event %d repairs a node that nothing is wrong with: %v", i, plan)
 				}
 				delete(struck, e.Node)
 				delete(aged, e.Node)
 			} else {
 				drawn++
 				if known {
-					t.Fatalf("event %d strikes a node that is not mended: %v", i, plan)
+					t.Fatalf("event %d strikes a node that is not repaired: %v", i, plan)
 				}
 				if e.Fault == "older-copy" {
 					aged[e.Node] = true
@@ -71,7 +71,7 @@ func TestNoPlanLeavesTheModel(t *testing.T) {
 					t.Fatalf("event %d: a newcomer must be new, and nobody else: %v", i, plan)
 				}
 				switch of {
-				case passes:
+				case transient:
 				case leaves:
 					delete(member, e.Node)
 				default:
@@ -101,7 +101,7 @@ func TestNoPlanLeavesTheModel(t *testing.T) {
 			}
 		}
 		if len(struck) > 0 || drawn != count {
-			t.Fatalf("%d faults, want %d; not mended: %v", drawn, count, struck)
+			t.Fatalf("%d faults, want %d; not repaired: %v", drawn, count, struck)
 		}
 	})
 }
@@ -115,7 +115,7 @@ func TestHalfOfTheFaultsAreInTheNetworkAndProgressIsCheckedAfterThem(t *testing.
 		}
 		inNetwork := 0
 		for _, e := range plan {
-			if e.Fault == mend || !kindOf(e.Fault).network {
+			if e.Fault == repair || !kindOf(e.Fault).network {
 				continue
 			}
 			inNetwork++

@@ -89,7 +89,7 @@ func (s *storm) weather(ctx context.Context, plan []Event) (err error) {
 			return err
 		}
 	}
-	if _, err := s.settle(ctx); err != nil {
+	if _, err := s.converge(ctx); err != nil {
 		return err
 	}
 	if s.load, err = startLoad(ctx, "Storm:", s.nodes); err != nil {
@@ -113,17 +113,17 @@ func (s *storm) step(ctx context.Context, e Event) error {
 	n := s.node(e.Node)
 	f := n.fault
 	var do action
-	if e.Fault == mend {
-		do, n.fault = f.mend, nil
+	if e.Fault == repair {
+		do, n.fault = f.repair, nil
 	} else {
 		f = kindOf(e.Fault)
 		do = f.cause
-		if f.mend != nil {
+		if f.repair != nil {
 			n.fault = f
 		}
 		// A node that the network keeps from hearing of a new member does not vote for it, so it
 		// must catch up before another node is taken away.
-		changing := f.effect != passes && s.now.count(joining, forgetful) > 0 && s.now.writable()
+		changing := f.effect != transient && s.now.count(joining, forgetful) > 0 && s.now.writable()
 		if f.alone || changing {
 			if err := s.catchUp(ctx); err != nil {
 				return err
@@ -147,7 +147,7 @@ func (s *storm) step(ctx context.Context, e Event) error {
 			return err
 		}
 	}
-	s.now = s.now.after(f.effect, e.Node, e.Fault == mend)
+	s.now = s.now.after(f.effect, e.Node, e.Fault == repair)
 	if f.network && !e.Overlaps {
 		if err := s.healed(ctx); err != nil {
 			return err
@@ -179,7 +179,7 @@ func (s *storm) writes(ctx context.Context, count int) error {
 	})
 }
 
-// record writes what it takes to understand a failure beside the nodes' logs.
+// record writes what it takes to understand a failure next to the nodes' logs.
 func (s *storm) record(plan []Event, failure error) error {
 	lines := []string{s.Repeat(), fmt.Sprint(failure)}
 	for i, e := range plan {

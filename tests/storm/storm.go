@@ -75,14 +75,14 @@ type storm struct {
 	saying  sync.Mutex
 }
 
-// node is a place in the cluster.
+// node is a slot in the cluster.
 type node struct {
 	*localcluster.Node
 	number int
 	member atomic.Bool    // clients know it: it belongs to the cluster, or is on its way in
 	up     bool           // its process is to run
 	ended  time.Time      // when it was seen that its process had ended by itself
-	fault  *fault         // what has struck it and is not mended
+	fault  *fault         // what has struck it and is not repaired
 	db     *client.Client // of this node alone; tries once
 	disk   *disk.Disk     // nil: its data lies in a folder
 
@@ -127,7 +127,7 @@ func newStorm(ctx context.Context, o Options) (s *storm, err error) {
 	if s.dir, err = os.MkdirTemp(o.Dir, "stemedb-storm-"); err != nil {
 		return s, err
 	}
-	if s.blocks, err = localcluster.ReserveBlocks(placesFor(o.Nodes)); err != nil {
+	if s.blocks, err = localcluster.ReserveBlocks(slotsFor(o.Nodes)); err != nil {
 		return s, err
 	}
 	all := map[string]string{"log-store": o.LogStore}
@@ -152,7 +152,7 @@ func newStorm(ctx context.Context, o Options) (s *storm, err error) {
 		join += n.ClusterAddr + ","
 	}
 	for i, n := range s.cluster.Nodes {
-		n.Settings["join"] = join[:len(join)-1] // all places: founders may go
+		n.Settings["join"] = join[:len(join)-1] // all slots: founders may go
 		db, err := client.New([]string{n.URL}, client.WithAttempts(1))
 		if err != nil {
 			return s, err
@@ -284,7 +284,7 @@ func within(ctx context.Context, total, each time.Duration, what string, conditi
 	}
 }
 
-// finalError is one that no more waiting mends.
+// finalError is an error that waiting longer cannot resolve.
 type finalError struct{ error }
 
 func (e *finalError) Unwrap() error { return e.error }

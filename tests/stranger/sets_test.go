@@ -93,7 +93,7 @@ func TestRepliesAreJudgedByWholeWords(t *testing.T) {
 	}
 }
 
-// meter is the stranger's only way to the node. It holds calls to the tool list and counts them.
+// meter is the stranger's only way to the node. It checks calls against the tool list and counts them.
 type meter struct {
 	t            *testing.T
 	agent        *mcptest.Agent

@@ -43,7 +43,7 @@ type Cluster struct {
 	Own   bool     `json:"own"`
 	URLs  []string `json:"urls"`
 	Nodes []Node   `json:"nodes"`
-	// Metering says that at least one node holds agents to a quota an hour.
+	// Metering says that at least one node enforces quotas.
 	Metering bool `json:"metering"`
 	// Settings are those of the nodes of an own cluster that are not the defaults.
 	Settings map[string]string `json:"settings,omitempty"`

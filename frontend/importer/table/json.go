@@ -132,7 +132,7 @@ func parseMembers(raw string) (members []member, err error) {
 		var m member
 		m.name, _ = key.(string)
 		if written := raw[start:decoder.InputOffset()]; !utf8.ValidString(written) {
-			m.name = strings.Trim(written, "\", \t\r\n") // keeps the bytes that tell of another encoding
+			m.name = strings.Trim(written, "\", \t\r\n") // keeps the bytes that indicate another encoding
 		}
 		if err := decoder.Decode(&m.value); err != nil {
 			return nil, err

@@ -21,7 +21,7 @@ func IsRejectColumn(name string) bool { return slices.Contains(rejectColumns, na
 var lineJoiner = strings.NewReplacer("\r", " ", "\n", " ")
 
 // RejectWriter writes refused rows, each with its line, column and reason, as a
-// table that can be mended and read again.
+// table that can be repaired and read again.
 type RejectWriter struct {
 	table   *Table
 	out     io.Writer

@@ -126,7 +126,7 @@ func TestJSON(t *testing.T) {
 	}
 }
 
-func TestDoubtNamesTheOptionThatSettlesIt(t *testing.T) {
+func TestDoubtNamesTheOptionThatResolvesIt(t *testing.T) {
 	for _, tc := range []struct {
 		content, message string
 		options          Options

@@ -92,7 +92,7 @@ func readWorkbook(ctx context.Context, f *File) (*workbook, error) {
 	w := &workbook{file: f, parts: map[string]*zip.File{}}
 	left := uint64(f.MaxBytes)
 	for _, part := range archive.File {
-		if part.UncompressedSize64 > left { // archive/zip holds a part to its declared size
+		if part.UncompressedSize64 > left { // archive/zip limits a part to its declared size
 			return nil, f.tooLarge()
 		}
 		left -= part.UncompressedSize64

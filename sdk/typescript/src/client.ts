@@ -97,22 +97,22 @@ export class Client {
     return this.#write("/v1/sources", source, options);
   }
 
-  /** Says how the values of a predicate are read and compared. Needs an admin key. */
+  /** Says how the values of a predicate are read and compared. Needs an admin API key. */
   describePredicate(description: Body<"/v1/predicates">, options?: CallOptions): Promise<Stored> {
     return this.#write("/v1/predicates", description, options);
   }
 
-  /** Joins two names of one entity, or with `removed` separates them. Needs an admin key. */
+  /** Joins two names of one entity, or with `removed` separates them. Needs an admin API key. */
   setAlias(alias: Body<"/v1/concepts/aliases">, options?: CallOptions): Promise<Stored> {
     return this.#write("/v1/concepts/aliases", alias, options);
   }
 
-  /** Decides a question. Needs an admin key. */
+  /** Settles a question. Needs an admin API key. */
   async settle(decision: Decision & { value: Value }, options?: CallOptions): Promise<Stored> {
     return this.#write("/v1/decisions", { ...decision, value: toObject(decision.value) }, options);
   }
 
-  /** Takes the decision on a question back. Needs an admin key. */
+  /** Reopens a settled question. Needs an admin API key. */
   reopen(decision: Decision, options?: CallOptions): Promise<Stored> {
     return this.#write("/v1/decisions", { ...decision, value: undefined }, options);
   }
@@ -289,7 +289,7 @@ export class Client {
     return watch(this.#transport, query, options);
   }
 
-  /** The bytes of an export, to save or to pass to `verifyExport` or `readExport`. Needs an admin key. */
+  /** The bytes of an export, to save or to pass to `verifyExport` or `readExport`. Needs an admin API key. */
   export(query?: Query<"/v1/export">, options?: CallOptions): AsyncGenerator<Uint8Array> {
     return this.#transport.stream({ ...options, path: "/v1/export", ...this.#fresh(query) });
   }

@@ -59,7 +59,7 @@ test("requests move on and stay away from a node that", { concurrency: true }, a
   await Promise.all(cases);
 });
 
-test("what another attempt would not mend is thrown at once", async (t) => {
+test("what another attempt would not resolve is thrown at once", async (t) => {
   const cases: [Reply, string][] = [
     [json({ code: "not_owner" }, 403), "not_owner"],
     [json({ code: "quota_exceeded" }, 429, { "Retry-After": 31 }), "quota_exceeded"],

@@ -330,7 +330,7 @@ func (d *drill) compare(ctx context.Context, target *localcluster.Cluster, l *lo
 	m := d.report.Backup
 	in := l.upTo(m.Index)
 	if want := uint64(d.Claims + in); m.AssertionCount != want {
-		return fmt.Errorf("the backup counts %d claims, %d were decided up to its index", m.AssertionCount, want)
+		return fmt.Errorf("the backup counts %d claims, %d were committed up to its index", m.AssertionCount, want)
 	}
 	d.report.LoadClaims = l.count()
 	for _, n := range target.Nodes {

@@ -106,7 +106,7 @@ func (l *load) count() int {
 	return len(l.indexes)
 }
 
-// upTo counts the claims that were decided up to a log index.
+// upTo counts the claims that were committed up to a log index.
 func (l *load) upTo(index uint64) (count int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

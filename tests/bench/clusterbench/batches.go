@@ -15,7 +15,7 @@ import (
 // batches are how many claims the requests have.
 var batches = []int{10, 100}
 
-// measureBatches measures batches at the leader beside what the machine's
+// measureBatches measures batches at the leader, and compares them with what the machine's
 // processors can verify if they do nothing else.
 func measureBatches(ctx context.Context, c *config, t *table) error {
 	return eachRound(ctx, c, t, batchesOf, c.logStores(raftlog.WAL))

@@ -1,11 +1,11 @@
 // Command clusterbench measures three nodes on this machine under a closed loop,
-// and beside them, in the same run, what bounds them:
+// and in the same run measures what limits them:
 //
-//   - writes, one claim a request, with each log store, beside hashicorp/raft with
+//   - writes, one claim a request, with each log store, compared with hashicorp/raft with
 //     that log store alone, so that the cost of everything above raft shows as a
 //     ratio;
-//   - batches, beside how many signatures the machine's processors can verify;
-//   - reads of one claim, linearizable and local, beside the same client at a server
+//   - batches, compared with how many signatures the machine's processors can verify;
+//   - reads of one claim, linearizable and local, compared with the same client at a server
 //     of net/http in its process that sends the same body;
 //   - gaps: for how long no write is acknowledged when the leader is killed, and
 //     when it is stopped in good order;

@@ -52,7 +52,7 @@ func storedOf(ctx context.Context, c *config, t *table, store string) error {
 	if err := fill(ctx, c, t, n); err != nil {
 		return err
 	}
-	if err := settle(ctx, n); err != nil {
+	if err := awaitCompactions(ctx, n); err != nil {
 		return err
 	}
 	total, err := n.agree(ctx)
@@ -297,8 +297,8 @@ func residentOf(pid int) (resident, mapped uint64, err error) {
 	return resident, mapped, nil
 }
 
-// settle waits until compactions have ended.
-func settle(ctx context.Context, n *nodes) error {
+// awaitCompactions waits until compactions have ended.
+func awaitCompactions(ctx context.Context, n *nodes) error {
 	deadline, before, since := time.Now().Add(settleWithin), int64(-1), time.Now()
 	for time.Since(since) < quiet && time.Now().Before(deadline) {
 		now := int64(0)

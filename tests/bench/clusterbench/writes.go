@@ -54,7 +54,7 @@ func writesOf(ctx context.Context, c *config, t *table, store string) error {
 		t.row(fmt.Sprintf("raft and %s alone, c=%d", store, writers)).add(bare[i], nil)
 		t.row(fmt.Sprintf("%s, leader, c=%d", store, writers)).add(m, bare[i])
 	}
-	// The follower stands beside the leader as it is now: what was written meanwhile
+	// The follower is compared with the leader as it is now: what was written meanwhile
 	// tells on both.
 	first, err := c.write(ctx, n.leader, clients, 1)
 	if err != nil {

@@ -19,7 +19,7 @@ func TestGoalsAreJudgedByRatiosOfMedians(t *testing.T) {
 		{nameStemeDB, rateOf(writesBy16)}:  {1090},
 		{nameStemeDB, rateOf(batchesOf10)}: {5000},
 		{nameStemeDB, p99Alone}:            {3},
-		{nameStemeDB, p99Beside}:           {6},
+		{nameStemeDB, p99WithWrites}:       {6},
 	} {
 		for _, value := range values {
 			r.add(c.system, c.metric, value)
@@ -89,7 +89,7 @@ func TestEveryWorkloadRunsAgainstStemeDB(t *testing.T) {
 	if err := run(t.Context(), c, &out, t.Output()); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{batchesOf100, p99Beside.label, failoverGap.label, tableProcessor, tableSearch} {
+	for _, want := range []string{batchesOf100, p99WithWrites.label, failoverGap.label, tableProcessor, tableSearch} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no %q in:\n%s", want, &out)
 		}

@@ -54,8 +54,8 @@ var goals = []goal{
 	faster(batchesOf10, 1, nameRqlite),
 	faster(batchesOf100, 2, nameBaseline),
 	faster(pointReads, 1.1, nameBaseline),
-	{p99Beside, atMost, 0.5, cell{nameBaseline, p99Beside}},
-	{p99Beside, below, 2, cell{nameStemeDB, p99Alone}},
+	{p99WithWrites, atMost, 0.5, cell{nameBaseline, p99WithWrites}},
+	{p99WithWrites, below, 2, cell{nameStemeDB, p99Alone}},
 }
 
 func (g goal) metBy(ratio float64) bool {

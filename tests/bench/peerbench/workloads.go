@@ -35,10 +35,10 @@ const (
 )
 
 var (
-	p99Alone    = metric{tableSpeed, "p99 of 1,000 reads a second (ms)"}
-	p99Beside   = metric{tableSpeed, "p99 of those reads beside 1,000 writes a second (ms)"}
-	p99Writes   = metric{tableSpeed, "p99 of those writes (ms)"}
-	failoverGap = metric{tableSpeed, "longest gap, leader killed (ms)"}
+	p99Alone      = metric{tableSpeed, "p99 of 1,000 reads a second (ms)"}
+	p99WithWrites = metric{tableSpeed, "p99 of those reads during 1,000 writes a second (ms)"}
+	p99Writes     = metric{tableSpeed, "p99 of those writes (ms)"}
+	failoverGap   = metric{tableSpeed, "longest gap, leader killed (ms)"}
 )
 
 func rateOf(label string) metric { return metric{tableSpeed, label + " (per second)"} }
@@ -109,7 +109,7 @@ func reads(ctx context.Context, t *turn) error {
 	return t.throughput(ctx, pointReads, t.readLoad(t.toLeader))
 }
 
-// latency reads from all nodes at a fixed rate, first alone and then beside writes.
+// latency reads from all nodes at a fixed rate, first alone and then during writes.
 func latency(ctx context.Context, t *turn) error {
 	steady := func(l load) (*loadtest.Measurement, error) {
 		l.Workers, l.Rate, l.Duration = steadyClients, steadyRate, t.config.duration
@@ -130,13 +130,13 @@ func latency(ctx context.Context, t *turn) error {
 		writeErr error
 	)
 	writer.Go(func() { written, writeErr = steady(writing) })
-	beside, err := steady(reading)
+	withWrites, err := steady(reading)
 	writer.Wait()
 	if err := errors.Join(err, writeErr); err != nil {
 		return err
 	}
 	t.note(p99Alone, alone.P99)
-	t.note(p99Beside, beside.P99)
+	t.note(p99WithWrites, withWrites.P99)
 	t.note(p99Writes, written.P99)
 	return nil
 }

@@ -1,5 +1,5 @@
 // Searchbench measures the search index of one real node over HTTP: the time to rebuild
-// it, its size, the latency of searches beside a stream of writes, and its cost for writes.
+// it, its size, the latency of searches during a stream of writes, and its cost for writes.
 package main
 
 import (

@@ -1,6 +1,6 @@
 // Package access is the fixed expectation of who may call which route of the API.
-// The routes say it themselves; this table is what tests hold them to, so that no
-// change of a route opens it unseen.
+// Each route declares its own role. Tests compare those with this table, so that a
+// change cannot open a route unnoticed.
 package access
 
 import "github.com/stemedb/stemedb/guard/auth"

@@ -59,20 +59,20 @@ func fitting(measured float64, u Unit) float64 {
 	return math.Ceil(limit)
 }
 
-// Hold fails the test if what an operation has cost exceeds its budget, or lies so
-// far below it that the budget holds nothing any more.
-func Hold(t testing.TB, operation string, u Unit, measured float64) {
+// Check fails the test if what an operation has cost exceeds its budget, or lies so
+// far below it that the budget no longer constrains it.
+func Check(t testing.TB, operation string, u Unit, measured float64) {
 	t.Helper()
 	for _, b := range budgets() {
 		if b.Operation == operation && b.Unit == u {
-			b.hold(t, measured)
+			b.check(t, measured)
 			return
 		}
 	}
 	t.Errorf("tests/testkit/costs/budgets.go has no row for the %s of %q, which are %.6g: add one of %v", u, operation, measured, fitting(measured, u))
 }
 
-func (b Budget) hold(t testing.TB, measured float64) {
+func (b Budget) check(t testing.TB, measured float64) {
 	t.Helper()
 	t.Logf("cost: %-52s %10.6g %-12s of %8.6g", b.Operation, measured, b.Unit, b.Limit)
 	switch {
@@ -85,20 +85,20 @@ func (b Budget) hold(t testing.TB, measured float64) {
 	}
 }
 
-// Rounds is how often HoldMemory counts: what else allocates in the process
+// Rounds is how often CheckMemory counts: what else allocates in the process
 // meanwhile is not in all of them.
 const Rounds = 5
 
-// HoldMemory holds the allocations and bytes of an operation. A call of f is of so
+// CheckMemory checks the allocations and bytes of an operation. A call of f is of so
 // many operations; it is called calls+1 times in each of the Rounds.
-func HoldMemory(t testing.TB, operation string, calls, operations int, f func()) {
+func CheckMemory(t testing.TB, operation string, calls, operations int, f func()) {
 	t.Helper()
 	if Race {
-		t.Skip("the race detector allocates beside the program: what this counts is held without it")
+		t.Skip("the race detector allocates too, so this budget is only checked without it")
 	}
 	allocations, bytes := memory(calls, f)
-	Hold(t, operation, Allocations, allocations/float64(operations))
-	Hold(t, operation, Bytes, bytes/float64(operations))
+	Check(t, operation, Allocations, allocations/float64(operations))
+	Check(t, operation, Bytes, bytes/float64(operations))
 }
 
 // memory counts the allocations and bytes of one call of f, with pools filled, on

@@ -42,7 +42,7 @@ func TestABudgetHoldsFromBothSides(t *testing.T) {
 		{120, 119, Allocations, "to 120"},
 	} {
 		v := &verdict{}
-		Budget{"an operation", c.unit, c.limit}.hold(v, c.measured)
+		Budget{"an operation", c.unit, c.limit}.check(v, c.measured)
 		got := strings.Join(v.errors, "; ")
 		if (c.want == "") != (got == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%v %s of %v: %q, want %q", c.measured, c.unit, c.limit, got, c.want)
@@ -55,7 +55,7 @@ func TestTheAdvisedBudgetHolds(t *testing.T) {
 	for _, u := range []Unit{Allocations, Bytes, KeysRead, KeysWritten, Batches, Entries, Syncs} {
 		for _, measured := range []float64{0, 0.5, 1, 1.01, 2, 4.02, 19, 20, 99.99, 100.5, 1000, 12345.6} {
 			v := &verdict{}
-			if (Budget{"an operation", u, fitting(measured, u)}).hold(v, measured); len(v.errors) > 0 {
+			if (Budget{"an operation", u, fitting(measured, u)}).check(v, measured); len(v.errors) > 0 {
 				t.Errorf("%v %s: %v", measured, u, v.errors)
 			}
 		}
@@ -64,7 +64,7 @@ func TestTheAdvisedBudgetHolds(t *testing.T) {
 
 func TestACostWithoutABudgetFails(t *testing.T) {
 	v := &verdict{}
-	Hold(v, "what nobody does", KeysRead, 7)
+	Check(v, "what nobody does", KeysRead, 7)
 	if len(v.errors) != 1 || !strings.Contains(v.errors[0], "add one of 7") {
 		t.Errorf("%q", v.errors)
 	}

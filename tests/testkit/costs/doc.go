@@ -1,15 +1,14 @@
-// Package costs holds what operations may cost: allocations, bytes, keys read and
-// written, entries and syncs of the log, batches. None of it depends on how fast or
-// how busy the machine is, so that a test can hold it where a clock could not.
+// Package costs defines budgets for operations: allocations, bytes, keys read and written,
+// log entries, syncs and batches. None of these depends on how fast or busy the machine is,
+// so a test can check them reliably, which it could not do with times.
 //
-// The budgets stand in one table, budgets.go. What is measured against them
-// stands in the cost tests of each package: a test brings the operation about,
-// counts, and calls Hold or HoldMemory with the name of its row.
+// The budgets are one table in budgets.go. Each package measures its own operations in its
+// cost tests, which call Check or CheckMemory with the name of a row.
 //
-// A cost above its budget fails the test; one that is more than a quarter below it
-// does too, so that the table is lowered and the gain is kept.
+// A cost above its budget fails the test. So does a cost that is more than a quarter below
+// it, so that the budget is lowered and the gain is kept.
 //
 // # What it must never do
 //
-// Measure time, or import a room: their tests use it.
+// Measure time, or import a package of the product, since their tests import this one.
 package costs

@@ -3,5 +3,5 @@
 package costs
 
 // Race tells that the program is watched by the race detector, which
-// allocates beside it.
+// allocates too.
 const Race = false

@@ -29,7 +29,7 @@ type Disk struct {
 }
 
 // Mount makes a file system of a size in MiB in the file NAME.img below a folder,
-// and mounts it on the folder NAME there. The file takes room as it fills.
+// and mounts it on the folder NAME there. The file takes space as it fills.
 func Mount(dir, name string, size int) (*Disk, error) {
 	for _, tool := range []string{"mkfs.ext4", "mount", "umount", "fsfreeze"} {
 		if _, err := exec.LookPath(tool); err != nil {
@@ -112,7 +112,7 @@ func (d *Disk) Fill(name string, leave int64) (err error) {
 	if leave > 0 {
 		return nil
 	}
-	if _, err := io.Copy(file, zeros{}); !errors.Is(err, syscall.ENOSPC) { // until there is no room at all
+	if _, err := io.Copy(file, zeros{}); !errors.Is(err, syscall.ENOSPC) { // until there is no space at all
 		return err
 	}
 	return nil

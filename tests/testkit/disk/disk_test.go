@@ -64,7 +64,7 @@ func TestAPowerCutKeepsWhatWasSynced(t *testing.T) {
 	}
 }
 
-func TestAFullDiskHasRoomAgain(t *testing.T) {
+func TestAFullDiskHasSpaceAgain(t *testing.T) {
 	d := mounted(t)
 	if err := d.Fill("all", 0); err != nil {
 		t.Fatal(err)

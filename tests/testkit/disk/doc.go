@@ -1,8 +1,8 @@
 // Package disk makes small file systems of their own (ext4 on a loop device), which
 // a test can fill, freeze, and cut off from their power.
 //
-// It takes root, a loop device, mkfs.ext4, mount and fsfreeze; Mount says
-// ErrUnable where something of that is missing.
+// It needs root, a loop device, mkfs.ext4, mount and fsfreeze; Mount returns
+// ErrUnable if one of them is missing.
 //
 // # What a power cut is here
 //

@@ -25,7 +25,7 @@ func TestHistoriesAreJudged(t *testing.T) {
 		want   error
 	}{
 		"a write, then a read that sees it":         {[]event{write(0, Created, 1, 2), read(1, 3, 4)}, nil},
-		"a read beside a write may miss it":         {[]event{write(0, Created, 1, 5), read(0, 2, 3), read(1, 4, 6)}, nil},
+		"a read during a write may miss it":         {[]event{write(0, Created, 1, 5), read(0, 2, 3), read(1, 4, 6)}, nil},
 		"a stale read":                              {[]event{write(0, Created, 1, 2), read(0, 3, 4)}, ErrNotLinear},
 		"a claim that is seen, then not":            {[]event{write(0, Created, 1, 9), read(1, 2, 3), read(0, 4, 5)}, ErrNotLinear},
 		"a claim that nobody stated":                {[]event{write(0, Created, 1, 2), read(3, 3, 4)}, ErrNotLinear},

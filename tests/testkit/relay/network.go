@@ -138,7 +138,7 @@ func (n *Network) carryPackets(to int) {
 				_, _ = n.packets[from-1].WriteTo(packet, target) // packets may be lost
 			}
 		}
-		if v.passes() {
+		if v.immediate() {
 			deliver()
 		} else {
 			n.all.Go(deliver)

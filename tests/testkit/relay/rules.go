@@ -84,7 +84,7 @@ type verdict struct {
 	lost  bool
 }
 
-func (v verdict) passes() bool { return v.due.IsZero() && v.until == nil && !v.lost }
+func (v verdict) immediate() bool { return v.due.IsZero() && v.until == nil && !v.lost }
 
 // judge asks the rules about a message.
 func (n *Network) judge(m Message) (v verdict) {
@@ -106,7 +106,7 @@ func (n *Network) judge(m Message) (v verdict) {
 	if delay > 0 {
 		v.due = time.Now().Add(delay)
 	}
-	if !v.passes() {
+	if !v.immediate() {
 		n.disturbed[m.Kind]++
 	}
 	return v

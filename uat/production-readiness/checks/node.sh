@@ -1,4 +1,4 @@
-# Sourced by the checks beside it: one node on loopback with data of its own, which
+# Sourced by the checks in this folder: one node on loopback with data of its own, which
 # ends with the check. $url is its API; the work is done at the root of the
 # repository, with programs built of it.
 # shellcheck shell=bash

@@ -196,8 +196,8 @@ def is_transient(error: APIError | UnreachableError) -> bool:
     """Whether another attempt may succeed soon."""
     if isinstance(error, UnreachableError):
         return True
-    passes = error.status in (502, 503, 504) or (error.status == 429 and error.retry_after > 0)
-    return passes and error.retry_after <= _LONGEST_RETRY_AFTER
+    transient = error.status in (502, 503, 504) or (error.status == 429 and error.retry_after > 0)
+    return transient and error.retry_after <= _LONGEST_RETRY_AFTER
 
 
 def retry_after(error: APIError | UnreachableError) -> float:

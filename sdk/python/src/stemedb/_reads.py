@@ -272,7 +272,7 @@ class Reads:
         since: int | None = None,
         **options: Unpack[Consistency],
     ) -> None:
-        """Write an export to a file, which appears once it is complete. Needs an admin key."""
+        """Write an export to a file, which appears once it is complete. Needs an admin API key."""
         query = {"subject": subject, "predicate": predicate, "since": since, **options}
         call = Call("GET", "/v1/export", query, fresh=True)
         with tempfile.TemporaryDirectory(dir=Path(path).parent, prefix=".export-") as folder:

@@ -18,7 +18,7 @@ _MAX_LINE_BYTES = 1 << 20
 async def follow(
     cluster: Cluster, parameters: Mapping[str, object], cluster_id: str | None = None
 ) -> AsyncGenerator[Any, None]:
-    """Yield the data of each event, until an error comes that retrying would not mend."""
+    """Yield the data of each event, until an error comes that retrying would not resolve."""
     query = dict(parameters)
     call = Call("GET", "/v1/watch", query)
     call.cluster = cluster_id or cluster.seen.origin(query.get("after"))

@@ -67,29 +67,29 @@ class Writes(Reads):
         return await self._store("/v1/sources", {"hash": source_hash(source), **body})
 
     async def retract_source(self, source_hash: str, reason: str) -> AssertResponse:
-        """Take every claim on a source out of the answers. Needs an admin key."""
+        """Take every claim on a source out of the answers. Needs an admin API key."""
         return await self._store(f"/v1/sources/{segment(source_hash)}/retract", {"reason": reason})
 
     async def reinstate_source(self, source_hash: str, reason: str) -> AssertResponse:
-        """Undo `retract_source`. Needs an admin key."""
+        """Undo `retract_source`. Needs an admin API key."""
         path = f"/v1/sources/{segment(source_hash)}/reinstate"
         return await self._store(path, {"reason": reason})
 
     async def set_alias(
         self, alias: str, canonical: str, *, removed: bool = False
     ) -> AssertResponse:
-        """Join two names of one entity, or separate them. Needs an admin key."""
+        """Join two names of one entity, or separate them. Needs an admin API key."""
         body = {"alias": alias, "canonical": canonical, "removed": removed}
         return await self._store("/v1/concepts/aliases", body)
 
     async def describe_predicate(self, /, name: str, **description: Any) -> AssertResponse:
-        """Say how values compare, as in `type="number", unit="%"`. Needs an admin key."""
+        """Say how values compare, as in `type="number", unit="%"`. Needs an admin API key."""
         return await self._store("/v1/predicates", {"name": name, "values": "one", **description})
 
     async def settle(
         self, subject: str, predicate: str, value: Value, reason: str, evidence: Iterable[str] = ()
     ) -> AssertResponse:
-        """Decide a question, with hashes of claims as evidence. Needs an admin key."""
+        """Settle a question, with hashes of claims as evidence. Needs an admin API key."""
         body = {
             "subject": subject,
             "predicate": predicate,
@@ -100,7 +100,7 @@ class Writes(Reads):
         return await self._store("/v1/decisions", body)
 
     async def reopen(self, subject: str, predicate: str, reason: str) -> AssertResponse:
-        """Open a settled question again. Needs an admin key."""
+        """Reopen a settled question. Needs an admin API key."""
         body = {"subject": subject, "predicate": predicate, "reason": reason}
         return await self._store("/v1/decisions", body)
 

@@ -45,7 +45,7 @@ class UnreachableError(StemeDBError, ConnectionError):
 
 
 class BatchError(StemeDBError):
-    """A batch broke off. `results` covers the claims decided so far; `__cause__` says why."""
+    """A batch broke off. `results` covers the claims answered so far; `__cause__` says why."""
 
     def __init__(self, message: str, results: list[BatchResult]) -> None:
         super().__init__(message, results)
