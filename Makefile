@@ -66,7 +66,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
 .PHONY: bench bench-all bench-growth bench-peers load-test readiness bench-reads bench-console screenshots bench-search bench-limits costs
-.PHONY: lens-bench compat lint vuln fmt docs rules image dist test-dist clean
+.PHONY: lens-bench compat lint vuln fmt docs schemas rules image dist test-dist clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -107,6 +107,10 @@ test-sdk-typescript: build $(NODE_MODULES) ## Lint, type-check and test the Type
 test-console: build $(NODE_MODULES) ## Drive the console in Chromium against three nodes; needs Node 20+
 	$(NPM) run bundle -- --check
 	$(NPM) run test:console
+
+schemas: ## Generate api/schemas.json from the types of api/v1, and the types of both SDKs from it
+	scripts/schemas.sh
+	$(MAKE) sdk-python-types sdk-typescript-types
 
 sdk-typescript-types: build $(NODE_MODULES) ## Generate the TypeScript SDK's types from /openapi.json
 	$(NPM) run types

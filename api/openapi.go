@@ -13,8 +13,8 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 )
 
-// schemas are the components of the OpenAPI document: the bodies of api/v1 as
-// JSON Schema. A test validates real answers against them.
+// schemas are the components of the OpenAPI document. `make schemas` generates them from the
+// types of api/v1, and a test validates real answers against them.
 //
 //go:embed schemas.json
 var schemas []byte

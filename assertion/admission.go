@@ -15,7 +15,8 @@ const (
 // Finding is what the content defence found in a claim. It names rules and never
 // repeats the claim's text.
 type Finding struct {
-	// Code is a stable name of the kind of finding, such as prompt_injection.
+	// Code is a stable name for the kind of finding, such as prompt_injection: text that tries to
+	// instruct whoever reads it.
 	Code string `json:"code"`
 	// Rule is the pattern or rule that matched, if the code has several.
 	Rule string `json:"rule,omitempty"`
@@ -209,15 +210,14 @@ func (r *Review) UnmarshalText(text []byte) error {
 	return &Error{Code: CodeInvalidField, Detail: quoted(string(text)) + " is no state of a review", Fix: "use pending, approved or rejected"}
 }
 
-// Decision is the review of a quarantined claim. The newest of a
-// claim counts.
+// Decision is a review of a claim that was quarantined. The newest review of a claim counts.
 type Decision struct {
 	Claim    Hash `json:"assertion_hash"`
 	Approved bool `json:"approved"`
-	// Reviewer names who reviewed the claim: the id of an admin API key, or what the
-	// operator of a cluster without keys is called. 1 to 64 bytes.
+	// Reviewer is the id of an admin API key, or the name for the operator of a cluster without API
+	// keys. It has 1 to 64 bytes.
 	Reviewer string `json:"reviewer"`
-	// Reason is for people: UTF-8 in NFC without NUL, 1 to MaxReasonBytes bytes.
+	// Reason is an explanation for people: UTF-8 in NFC without NUL, 1 to MaxReasonBytes bytes.
 	Reason string `json:"reason"`
 }
 

@@ -48,28 +48,30 @@ type APIKey struct {
 	ID string `json:"id"`
 	// Revision is 1 for a new key and grows by one with each change.
 	Revision uint64 `json:"revision"`
-	// Name is for people, up to 128 bytes.
+	// Name is a label for people, up to 128 bytes.
 	Name string `json:"name"`
 	Role Role   `json:"role"`
-	// Secret is the hash of the secret (package auth), Previous that of the one
-	// before, which is accepted until PreviousUntil, unix seconds.
-	Secret        Hash   `json:"-"`
-	Previous      *Hash  `json:"-"`
+	// Secret is the hash of the secret (package auth), and Previous is that of the one before.
+	Secret   Hash  `json:"-"`
+	Previous *Hash `json:"-"`
+	// PreviousUntil is the time until which the secret from before the last rotation is accepted,
+	// in Unix seconds.
 	PreviousUntil uint64 `json:"previous_until,omitempty"`
-	// CreatedAt is unix seconds; so is ExpiresAt, from which on the key is
-	// refused; 0 is never.
+	// CreatedAt is when the API key was created, in Unix seconds.
 	CreatedAt uint64 `json:"created_at"`
+	// ExpiresAt is the time from which the API key is refused, in Unix seconds. If it is 0 or
+	// absent, the key never expires.
 	ExpiresAt uint64 `json:"expires_at,omitempty"`
 	// AgentID binds the key: what it writes must be signed by this agent.
 	AgentID *AgentID `json:"agent_id,omitempty"`
 	// SubjectPrefix restricts the key to subjects that begin with it.
 	SubjectPrefix string `json:"subject_prefix,omitempty"`
-	// RatePerSecond bounds the requests of the key over the whole cluster; 0 does
-	// not.
+	// RatePerSecond bounds the API key's requests over the whole cluster. If it is 0 or absent,
+	// there is no bound.
 	RatePerSecond uint64 `json:"rate_per_second,omitempty"`
-	// QuotaPerHour is how many units the key may use in an hour where requests are
-	// charged to it and not to an agent; 0 is what everybody has.
-	QuotaPerHour uint64 `json:"quota_per_hour,omitempty"`
+	// QuotaPerHour is how many units the API key may use in an hour where requests are charged to
+	// it and not to an agent. If it is 0 or absent, the default quota applies.
+	QuotaPerHour uint64 `json:"quota_per_hour,omitempty" constraint:"maximum=MaxKeyQuota"`
 	Revoked      bool   `json:"revoked,omitempty"`
 }
 

@@ -9,21 +9,25 @@ import "encoding/json"
 // DecodeJSON reads it, and is stricter than json.Unmarshal, which does not
 // refuse unknown or repeated fields nor normalise.
 type Assertion struct {
-	// Subject and Predicate name what the claim is about: the question that
-	// claims may answer differently. UTF-8 in NFC, 1 to MaxNameBytes bytes, no
-	// control characters.
-	Subject   string `json:"subject"`
-	Predicate string `json:"predicate"`
+	// Subject names what the claim is about. Together with Predicate it forms the question that
+	// claims may answer differently.
+	//
+	// Both are UTF-8 in NFC, 1 to MaxNameBytes bytes, without control characters.
+	Subject   string `json:"subject" constraint:"name"`
+	Predicate string `json:"predicate" constraint:"name"`
 	// Object is the answer that this claim gives.
 	Object ObjectValue `json:"object"`
-	// Confidence is the signer's own, 0 to 1.
-	Confidence float64 `json:"confidence"`
-	// SourceClass is the kind of source; Anecdotal if the JSON form has none.
+	// Confidence is the signer's own confidence in the claim.
+	Confidence float64 `json:"confidence" constraint:"minimum=0,maximum=1"`
+	// SourceClass is the kind of source.
+	//
+	// It is Anecdotal if the JSON form has none.
 	SourceClass SourceClass `json:"source_class"`
 	// SourceHash names the source. Signer and source together are a voice.
 	SourceHash Hash `json:"source_hash"`
-	// SourceMetadata is a JSON object of at most MaxMetadataBytes, in its RFC
-	// 8785 form after Normalize; nil if absent.
+	// SourceMetadata is a JSON object of at most MaxMetadataBytes bytes in its RFC 8785 form.
+	//
+	// Normalize puts it into that form. It is nil if absent.
 	SourceMetadata json.RawMessage `json:"source_metadata,omitempty"`
 	// Lifecycle is the stage that the claim states.
 	Lifecycle Lifecycle `json:"lifecycle"`
@@ -33,12 +37,13 @@ type Assertion struct {
 	Epoch *Hash `json:"epoch,omitempty"`
 	// VisualHash is the perceptual hash of a picture that shows the claim.
 	VisualHash *VisualHash `json:"visual_hash,omitempty"`
-	// Vector is an embedding, at most MaxVectorLen finite components.
-	Vector []float32 `json:"vector,omitempty"`
+	// Vector is an embedding with at most MaxVectorLen finite components.
+	Vector []float32 `json:"vector,omitempty" constraint:"maxItems=MaxVectorLen"`
 	// DerivedFrom are the claims that this one was concluded from, in the
 	// signer's order, without repetition, at most MaxDerivedFrom.
-	DerivedFrom []Hash `json:"derived_from,omitempty"`
-	// Timestamp is when the claim was made, unix seconds.
+	DerivedFrom []Hash `json:"derived_from,omitempty" constraint:"maxItems=MaxDerivedFrom,uniqueItems=true"`
+	// Timestamp is when the claim was made, in Unix seconds. It may be at most MaxFutureSeconds
+	// seconds ahead of the node's clock.
 	Timestamp uint64 `json:"timestamp"`
 	// Signatures are 1 to MaxSignatures, of different agents, all of one
 	// version.
@@ -53,14 +58,19 @@ const (
 )
 
 // Signature is one agent's signature on an assertion.
+//
+//schema:closed
 type Signature struct {
 	AgentID   AgentID        `json:"agent_id"`
 	Signature SignatureBytes `json:"signature"`
-	// Timestamp is when the agent says it signed, unix seconds. No signature
+	// Timestamp is when the agent says it signed, in Unix seconds. No signature
 	// covers it; the time of commit is what counts.
-	Timestamp uint64 `json:"timestamp"`
-	// Version is SignatureV1 or SignatureV2; 2 if the JSON form has none.
-	Version uint8 `json:"version"`
+	Timestamp uint64 `json:"timestamp" constraint:"optional,default=0"`
+	// Version is 2 for a signature of the content hash. Version 1 signs only subject:predicate and
+	// is off by default.
+	//
+	// It is SignatureV2 if the JSON form has none.
+	Version uint8 `json:"version" constraint:"optional,enum=1|2,default=2"`
 }
 
 // HasSigner reports whether agent is among the signers.

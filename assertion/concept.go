@@ -55,10 +55,13 @@ func PathContains(ancestor, descendant string) bool {
 
 // Alias joins a name to the canonical name of the same entity, or parts them
 // again. Subjects under either name are read together.
+//
+//schema:closed
 type Alias struct {
-	// Name and Canonical follow the rules of a subject and differ.
-	Name      string `json:"alias"`
-	Canonical string `json:"canonical"`
+	// Name follows the rules of a subject, and differs from Canonical.
+	Name string `json:"alias" constraint:"minLength=1"`
+	// Canonical follows the rules of a subject.
+	Canonical string `json:"canonical" constraint:"minLength=1"`
 	// Removed takes the alias back.
 	Removed bool `json:"removed,omitempty"`
 }

@@ -4,17 +4,19 @@ package assertion
 // and signed.
 const endorsementContext = "stemedb 2026 endorsement content v1"
 
-// Endorsement is an agent's word for another agent: an edge of the trust graph.
-// The newest of an agent about another counts; one of weight 0 takes the word
+// Endorsement is a statement in which an agent vouches for another agent: an edge of the trust
+// graph. The newest of an agent about another counts, and one of weight 0 takes the endorsement
 // back.
+//
+//schema:closed
 type Endorsement struct {
-	// AgentID is who endorses, and signs.
+	// AgentID is the agent that endorses and signs.
 	AgentID AgentID `json:"agent_id"`
 	// Endorsed is the other agent.
 	Endorsed AgentID `json:"endorsed"`
 	// Weight is 0 to 1.
-	Weight float64 `json:"weight"`
-	// Timestamp is when the word was given, unix seconds.
+	Weight float64 `json:"weight" constraint:"minimum=0,maximum=1"`
+	// Timestamp is when the endorsement was made, in Unix seconds.
 	Timestamp uint64         `json:"timestamp"`
 	Signature SignatureBytes `json:"signature"`
 }

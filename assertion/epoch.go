@@ -3,18 +3,19 @@ package assertion
 // epochContext separates epochs from everything else that is hashed and signed.
 const epochContext = "stemedb 2026 epoch content v1"
 
-// Epoch names a state of knowledge that claims may belong to, such as an
-// edition of a guideline, and says which earlier one it supersedes. Its hash is
-// what Assertion.Epoch holds.
+// Epoch names a state of knowledge that claims may belong to, such as an edition of a guideline,
+// and says which earlier one it supersedes. Its hash is what the epoch field of a claim holds.
+//
+//schema:closed
 type Epoch struct {
 	// Name follows the rules of a subject.
-	Name string `json:"name"`
+	Name string `json:"name" constraint:"minLength=1"`
 	// Supersedes is the hash of an earlier epoch.
 	Supersedes *Hash `json:"supersedes,omitempty"`
-	// SupersessionType is there exactly if Supersedes is.
-	SupersessionType SupersessionType `json:"supersession_type,omitzero"`
+	// SupersessionType is present if and only if Supersedes is.
+	SupersessionType SupersessionType `json:"supersession_type,omitzero" constraint:"enum=Replaces|Refines|Retracts"`
 	AgentID          AgentID          `json:"agent_id"`
-	// Timestamp is when the epoch was declared, unix seconds.
+	// Timestamp is when the epoch was declared, in Unix seconds.
 	Timestamp uint64         `json:"timestamp"`
 	Signature SignatureBytes `json:"signature"`
 

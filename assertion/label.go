@@ -1,11 +1,12 @@
 package assertion
 
-// Label is a gold answer: an administrator's word for what is right on a
-// question. It moves the trust in agents and never an answer by itself. The
-// newest of a question counts.
+// Label is a gold answer: an administrator's statement of what is right on a question. It moves the
+// trust in agents, and never changes an answer by itself. The newest label of a question counts.
+//
+//schema:closed
 type Label struct {
-	Subject   string      `json:"subject"`
-	Predicate string      `json:"predicate"`
+	Subject   string      `json:"subject" constraint:"minLength=1"`
+	Predicate string      `json:"predicate" constraint:"minLength=1"`
 	Object    ObjectValue `json:"object"`
 	// Removed takes the label back.
 	Removed bool `json:"removed,omitempty"`

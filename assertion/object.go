@@ -33,9 +33,10 @@ func (k ObjectKind) String() string {
 	return fmt.Sprintf("ObjectKind(%d)", uint8(k))
 }
 
-// ObjectValue is what a claim says of its subject and predicate: a text, a
-// finite number, a boolean, or a reference to an entity. Two values are the
-// same answer exactly if they are ==; the zero value is no value. It may be a
+// ObjectValue is what a claim says of its subject and predicate: a text, a finite number, a
+// boolean, or a reference to an entity.
+//
+// Two values are the same answer exactly if they are ==; the zero value is no value. It may be a
 // map key.
 type ObjectValue struct {
 	kind ObjectKind

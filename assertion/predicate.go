@@ -55,28 +55,37 @@ const (
 // Predicate describes a predicate: what it means, what else it is called, and
 // how its values are to be read and compared. The newest description of a name
 // counts, and it bears on no stored claim.
+//
+//schema:closed
 type Predicate struct {
-	Name string `json:"name"`
+	Name string `json:"name" constraint:"name"`
 	// Description is for people: NFC without NUL, up to 1,024 bytes.
 	Description string `json:"description,omitempty"`
 	// Aliases are other names that ask for this predicate: sorted, each once, at
 	// most 32.
-	Aliases []string  `json:"aliases,omitempty"`
-	Type    ValueType `json:"type,omitempty"`
-	// Unit is the UCUM code that numbers are in. Whether the code is known is for
-	// package lens/measure to say.
+	Aliases []string  `json:"aliases,omitempty" constraint:"maxItems=32,minLength=1"`
+	Type    ValueType `json:"type,omitempty" constraint:"enum=text|number|boolean|entity|date|code"`
+	// Unit is the UCUM code of the unit that numbers are in.
+	//
+	// Package lens/measure checks whether the code is known.
 	Unit string `json:"unit,omitempty"`
-	// Values is ValuesOne or ValuesMany.
-	Values string `json:"values"`
-	// Tolerance is how far numbers may lie apart and still be one value, as
-	// lens.ParseTolerance reads it.
+	// Values says whether the values exclude each other (ValuesOne) or not (ValuesMany).
+	Values string `json:"values" constraint:"optional,enum=one|many,default=one"`
+	// Tolerance is how far numbers may lie apart and still be one value: a distance, or a part of
+	// the larger magnitude in per cent.
+	//
+	// See lens.ParseTolerance.
 	Tolerance string `json:"tolerance,omitempty"`
-	// Decay is how evidence ages, as ParseDecay reads it; empty says nothing.
+	// Decay is how evidence ages: class, none, or a half-life as in 180d. If it is empty, the
+	// description says nothing about decay.
+	//
+	// See ParseDecay.
 	Decay string `json:"decay,omitempty"`
 	// DecimalComma reads 1,234 as a little more than one.
 	DecimalComma bool `json:"decimal_comma,omitempty"`
-	// DateOrder is DateOrderDMY, DateOrderMDY or empty: then 05/03/2024 is no date.
-	DateOrder string `json:"date_order,omitempty"`
+	// DateOrder is the order of day and month, either DateOrderDMY or DateOrderMDY. Without it,
+	// 05/03/2024 is not read as a date.
+	DateOrder string `json:"date_order,omitempty" constraint:"enum=dmy|mdy"`
 	// Removed takes the description back.
 	Removed bool `json:"removed,omitempty"`
 }

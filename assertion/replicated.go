@@ -8,9 +8,11 @@ import (
 
 // Seeds are the agents that trust in the trust graph flows from. The newest set
 // counts.
+//
+//schema:closed
 type Seeds struct {
-	// Agents are sorted, each once; at most MaxSeeds. None means that trust
-	// flows from every agent alike.
+	// Agents are the agents, sorted and each once, at most MaxSeeds of them. If there are none,
+	// trust flows from every agent alike.
 	Agents []AgentID `json:"agents"`
 }
 

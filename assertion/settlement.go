@@ -5,19 +5,22 @@ import "fmt"
 // maxEvidence bounds the claims that a settlement names.
 const maxEvidence = 32
 
-// Settlement is an administrator's decision on a question. Answers show it first; it
-// changes none of them. The newest of a question counts.
+// Settlement is an administrator's decision on a question. Answers show it first, but it changes
+// none of them. The newest decision on a question counts.
+//
+//schema:closed
 type Settlement struct {
-	Subject   string `json:"subject"`
-	Predicate string `json:"predicate"`
-	// Value is the answer that was decided on; nil reopens the question.
+	Subject   string `json:"subject" constraint:"name"`
+	Predicate string `json:"predicate" constraint:"name"`
+	// Value is the answer that settles the question. A decision without a value reopens the
+	// question.
 	Value *ObjectValue `json:"value,omitempty"`
-	// Reason is for people: UTF-8 in NFC without NUL, at most MaxReasonBytes.
-	Reason string `json:"reason"`
-	// Evidence are the claims that the decision rests on, at most 32.
-	Evidence []Hash `json:"evidence,omitempty"`
-	// By is who decided, as the administrator writes it; nothing proves it. The API key
-	// that stored the decision is the Authority of its entry in the log.
+	// Reason is an explanation for people: UTF-8 in NFC without NUL, at most MaxReasonBytes bytes.
+	Reason string `json:"reason" constraint:"minLength=1"`
+	// Evidence are the claims that the decision rests on.
+	Evidence []Hash `json:"evidence,omitempty" constraint:"maxItems=32"`
+	// By is who settled the question, as the administrator writes it; nothing proves it. The API
+	// key that stored the decision is the authority of its entry in the log.
 	By string `json:"by,omitempty"`
 }
 

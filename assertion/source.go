@@ -11,13 +11,14 @@ import (
 type Source struct {
 	// Hash is the source_hash of the claims that rest on the source.
 	Hash Hash `json:"hash"`
-	// URI and Title are for people, at most MaxURIBytes and MaxNameBytes of NFC.
-	URI   string `json:"uri"`
+	// URI is meant for people, and has at most MaxURIBytes bytes in NFC.
+	URI string `json:"uri"`
+	// Title is meant for people, and has at most MaxNameBytes bytes in NFC.
 	Title string `json:"title"`
-	// SourceClass is that of the source; a claim states its own.
+	// SourceClass is the class of the source. Each claim states its own.
 	SourceClass SourceClass `json:"source_class"`
-	// Content is the source's text, at most MaxSourceBytes of UTF-8, or empty. If
-	// it is given, Hash is its BLAKE3-256, so that a reader can check it.
+	// Content is the source's text, at most MaxSourceBytes bytes of UTF-8, or empty. If it is
+	// given, Hash is its BLAKE3-256, so that a reader can check it.
 	Content string `json:"content,omitempty"`
 }
 
@@ -129,7 +130,7 @@ func (s *Source) UnmarshalBinary(b []byte) error {
 type SourceStatus struct {
 	Source    Hash `json:"source"`
 	Retracted bool `json:"retracted"`
-	// Reason is for people: UTF-8 in NFC without NUL, at most MaxReasonBytes.
+	// Reason is an explanation for people: UTF-8 in NFC without NUL, at most MaxReasonBytes bytes.
 	Reason string `json:"reason"`
 }
 

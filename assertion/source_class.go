@@ -2,8 +2,10 @@ package assertion
 
 import "fmt"
 
-// SourceClass says what kind of source a claim rests on. Its number is its
-// tier: 0 is the strongest.
+// SourceClass says what kind of source a claim rests on. The classes are ordered from the
+// strongest, tier 0, to the weakest, tier 5.
+//
+// Its number is its tier.
 type SourceClass uint8
 
 // The source classes, strongest first. Anecdotal is the default of the JSON

@@ -8,16 +8,18 @@ const supersessionContext = "stemedb 2026 supersession content v1"
 
 // Supersession takes one assertion out of ordinary answers, with a reason,
 // mostly in favour of another.
+//
+//schema:closed
 type Supersession struct {
 	// Superseded is the assertion that is left out from now on.
 	Superseded Hash `json:"superseded"`
 	// By is the assertion that replaces or refines it; a retraction has none.
 	By   *Hash            `json:"by,omitempty"`
 	Type SupersessionType `json:"type"`
-	// Reason is for people: UTF-8 in NFC without NUL, at most MaxReasonBytes.
+	// Reason is an explanation for people: UTF-8 in NFC without NUL, at most MaxReasonBytes bytes.
 	Reason  string  `json:"reason"`
 	AgentID AgentID `json:"agent_id"`
-	// Timestamp is when the agent made it, in unix seconds.
+	// Timestamp is when the agent made the supersession, in Unix seconds.
 	Timestamp uint64         `json:"timestamp"`
 	Signature SignatureBytes `json:"signature"`
 

@@ -8,13 +8,15 @@ type Tombstone struct {
 	// Of is the kind that was erased: assertion, cosignature, vote, supersession or epoch.
 	Of   string `json:"of"`
 	Hash Hash   `json:"hash"`
-	// Timestamp is that of the erased entry, unix seconds.
+	// Timestamp is the timestamp of the erased entry, in Unix seconds.
 	Timestamp  uint64      `json:"timestamp"`
 	Signatures []Signature `json:"signatures"`
-	// Supersedes and Type keep an epoch or a supersession in effect after its text is gone.
-	// The signature no longer proves them.
-	Supersedes *Hash            `json:"supersedes,omitempty"`
-	Type       SupersessionType `json:"type,omitzero"`
+	// Supersedes is what an erased epoch or supersession still supersedes after its text is gone.
+	// The signature no longer proves it.
+	Supersedes *Hash `json:"supersedes,omitempty"`
+	// Type says how it supersedes: Replaces, Refines, Retracts or Restores. The signature no longer
+	// proves it.
+	Type SupersessionType `json:"type,omitzero"`
 }
 
 // TombstoneOf returns the tombstone of a vote, supersession or epoch, and nil for any other entry.

@@ -5,12 +5,14 @@ const voteContext = "stemedb 2026 vote content v1"
 
 // Vote is one agent's weight on one assertion. The newest vote of an agent on
 // an assertion counts.
+//
+//schema:closed
 type Vote struct {
 	AssertionHash Hash    `json:"assertion_hash"`
 	AgentID       AgentID `json:"agent_id"`
 	// Weight is 0 to 1.
-	Weight float64 `json:"weight"`
-	// Timestamp is when the vote was cast, unix seconds.
+	Weight float64 `json:"weight" constraint:"minimum=0,maximum=1"`
+	// Timestamp is when the vote was cast, in Unix seconds.
 	Timestamp uint64         `json:"timestamp"`
 	Signature SignatureBytes `json:"signature"`
 }

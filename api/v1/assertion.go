@@ -6,19 +6,19 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Assertion is a claim in an answer: its content, who signed it, and what the
-// cluster knows of it.
+// Assertion is a claim in an answer: its content, who signed it, and what the cluster knows about
+// it.
 type Assertion struct {
 	// Hash is the content hash, the claim's identity.
 	Hash           assertion.Hash        `json:"hash"`
-	Subject        string                `json:"subject"`
-	Predicate      string                `json:"predicate"`
+	Subject        string                `json:"subject" constraint:"name"`
+	Predicate      string                `json:"predicate" constraint:"name"`
 	Object         assertion.ObjectValue `json:"object"`
-	Confidence     float64               `json:"confidence"`
+	Confidence     float64               `json:"confidence" constraint:"minimum=0,maximum=1"`
 	SourceClass    assertion.SourceClass `json:"source_class"`
 	SourceHash     assertion.Hash        `json:"source_hash"`
 	SourceMetadata json.RawMessage       `json:"source_metadata,omitempty"`
-	// Lifecycle is the current stage: that of the newest transition.
+	// Lifecycle is the current stage, which is that of the newest transition.
 	Lifecycle assertion.Lifecycle `json:"lifecycle"`
 	// StatedLifecycle is the stage in the signed content, which never changes.
 	StatedLifecycle assertion.Lifecycle   `json:"stated_lifecycle"`
@@ -29,51 +29,52 @@ type Assertion struct {
 	DerivedFrom     []assertion.Hash      `json:"derived_from,omitempty"`
 	Timestamp       uint64                `json:"timestamp"`
 	// Signatures are in the order in which they were committed.
-	Signatures []Signature `json:"signatures"`
+	Signatures []Signature `json:"signatures" constraint:"minItems=1,maxItems=assertion.MaxSignatures"`
 	// SignatureVersion is the lowest version among the signatures. 1 means that
 	// no signature protects the object.
-	SignatureVersion uint8 `json:"signature_version"`
-	// SignatureValid is false if nobody owns a key that signed the claim, and absent
-	// else. Anybody can have made such a claim; it was stored before they were
-	// refused, and is nobody's voice.
-	SignatureValid *bool `json:"signature_valid,omitempty"`
+	SignatureVersion uint8 `json:"signature_version" constraint:"enum=1|2"`
+	// SignatureValid is false if nobody owns any of the signing keys that signed the claim, and
+	// absent otherwise. Anyone could have made such a claim. It was stored before these keys were
+	// refused, and it counts as nobody's voice.
+	SignatureValid *bool `json:"signature_valid,omitempty" constraint:"enum=false"`
 	// LogIndex is the log index at which the claim was first committed.
 	LogIndex uint64 `json:"log_index"`
-	// CommittedAt is the leader's time of that commit, unix seconds.
+	// CommittedAt is the leader's time of the first commit, in Unix seconds.
 	CommittedAt uint64 `json:"committed_at"`
-	// Superseded says that a later decision replaces or retracts the claim;
-	// SourceRetracted that its source is retracted. Such claims are in answers
-	// only if include= asks for them.
-	Superseded      bool `json:"superseded,omitempty"`
+	// Superseded says that a later supersession replaces or retracts the claim. Such claims are in
+	// answers only if include= asks for them.
+	Superseded bool `json:"superseded,omitempty"`
+	// SourceRetracted says that the claim's source is retracted. Such claims are in answers only if
+	// include= asks for them.
 	SourceRetracted bool `json:"source_retracted,omitempty"`
 	// Findings are what the content defence found in the claim, such as
 	// prompt_injection: text that tries to instruct whoever reads it.
 	Findings []assertion.Finding `json:"findings,omitempty"`
-	// Review is pending, approved or rejected if the content defence quarantined
-	// the claim. Answers leave it out unless it is approved or include= asks for
-	// it.
-	Review string `json:"review,omitempty"`
-	// Authority is the id of the admin API key by which the claim, a transition,
-	// decided on a claim that its signers do not own.
+	// Review is the state of the review, if the content defence quarantined the claim. Answers
+	// leave the claim out unless it is approved or include= asks for it.
+	Review string `json:"review,omitempty" constraint:"enum=pending|approved|rejected"`
+	// Authority is the id of the admin API key that authorised this claim, a transition, to change
+	// a claim that its signers do not own.
 	Authority string `json:"authority,omitempty"`
-	// EffectiveConfidence is the confidence after decay to the answer's time;
-	// present in answers that a lens resolved.
-	EffectiveConfidence *float64 `json:"effective_confidence,omitempty"`
+	// EffectiveConfidence is the confidence after decay to the answer's time. It is present in
+	// answers that a lens resolved.
+	EffectiveConfidence *float64 `json:"effective_confidence,omitempty" constraint:"minimum=0,maximum=1"`
 }
 
 // Signature is one signer of a claim in an answer.
 type Signature struct {
 	AgentID   assertion.AgentID        `json:"agent_id"`
 	Signature assertion.SignatureBytes `json:"signature"`
-	// Timestamp is when the signer says it signed; nothing covers it.
+	// Timestamp is when the signer says it signed. No signature covers it.
 	Timestamp uint64 `json:"timestamp"`
-	// Version is 1 or 2; version 1 does not cover the object.
-	Version uint8 `json:"version"`
-	// Ownerless says that nobody owns the agent's key: the signature is not valid and
-	// nobody's voice.
+	// Version is the version of the signature. Version 1 does not cover the object.
+	Version uint8 `json:"version" constraint:"enum=1|2"`
+	// Ownerless says that nobody owns the agent's signing key, so the signature is not valid and
+	// counts as nobody's voice.
 	Ownerless bool `json:"ownerless,omitempty"`
-	// LogIndex and CommittedAt are those of this signature's commit.
-	LogIndex    uint64 `json:"log_index"`
+	// LogIndex is the log index at which this signature was committed.
+	LogIndex uint64 `json:"log_index"`
+	// CommittedAt is the leader's time of that commit, in Unix seconds.
 	CommittedAt uint64 `json:"committed_at"`
 }
 

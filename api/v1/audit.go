@@ -8,33 +8,33 @@ type AuditRecord struct {
 	// grows with time.
 	ID   string `json:"id"`
 	Node string `json:"node"`
-	// AgentID is who asked, as the request said; absent if it named nobody.
+	// AgentID is the agent that the request named as its sender. It is absent if the request named
+	// none.
 	AgentID assertion.AgentID `json:"agent_id,omitzero"`
-	// KeyID names the API key that the request was let through with, if it needed
-	// one.
+	// KeyID names the API key that admitted the request, if it needed one.
 	KeyID string `json:"key_id,omitempty"`
-	// AskedAt is the node's clock, unix seconds.
+	// AskedAt is the time on the node's clock, in Unix seconds.
 	AskedAt uint64 `json:"asked_at"`
-	// Path and Query are the request's.
-	Path  string `json:"path"`
+	// Path is the path of the request.
+	Path string `json:"path"`
+	// Query is the query string of the request.
 	Query string `json:"query"`
-	// Index is the log index of the state that answered, Consistency how fresh it
-	// had to be.
-	Index       uint64 `json:"index"`
+	// Index is the log index of the state that answered.
+	Index uint64 `json:"index"`
+	// Consistency says how fresh that state had to be.
 	Consistency string `json:"consistency"`
-	// Claims are those that the answer shows, at most 100: those of a list, a
-	// chain, a page of the feed or a diff. Of an answer that shows none, by
-	// skeptic, layered or constraints, they are the newest on its questions,
-	// whether they counted or not. Answers of figures alone (conflicts, impact)
-	// and of what is no claim name none, nor does a watch, which is recorded when
-	// it begins.
+	// Claims are the claims that the answer shows, at most 100: those of a list, a chain, a page of
+	// the feed or a diff. Answers of skeptic, layered and constraints show no claims, so their
+	// records list the newest claims on their questions, whether they counted or not. The list is
+	// empty for answers that hold only figures (conflicts, impact) or are not about claims, and for
+	// a watch, which is recorded when it begins.
 	Claims    []assertion.Hash `json:"claims"`
 	RequestID string           `json:"request_id"`
 }
 
 // AuditResponse answers GET /v1/audit/queries.
 type AuditResponse struct {
-	// Queries are those that this node answered, newest first.
+	// Queries are the queries that this node answered, newest first.
 	Queries    []AuditRecord `json:"queries"`
 	NextCursor string        `json:"next_cursor,omitempty"`
 	// Dropped counts the queries since the start of the node that were not

@@ -6,27 +6,25 @@ import "github.com/stemedb/stemedb/assertion"
 // applied less than it once served.
 const HealthRecovering = "recovering"
 
-// Health answers GET /v1/health: the node's own state in short.
+// Health answers GET /v1/health with a summary of the node's own state.
 type Health struct {
-	// Status is ok, recovering, no_leader, stopping, removed, diverged or failed.
-	Status          string `json:"status"`
+	Status          string `json:"status" constraint:"enum=ok|recovering|no_leader|stopping|failed|removed|diverged"`
 	AssertionsCount uint64 `json:"assertions_count"`
 	Node            string `json:"node"`
 	// Leader is the leader's node id; empty while there is none.
 	Leader string `json:"leader"`
-	// Role is leader, follower, candidate, non-voter or outsider; empty while
-	// the node recovers.
-	Role string `json:"role"`
+	// Role is empty while the node recovers.
+	Role string `json:"role" constraint:"enum=|leader|follower|candidate|non-voter|outsider"`
 	// Index is the log index that this node has applied.
 	Index uint64 `json:"index"`
-	// ClusterID is the cluster that Index belongs to; empty until the node is in one.
+	// ClusterID is the cluster that Index belongs to. It is absent until the node is in one.
 	ClusterID string `json:"cluster_id,omitempty"`
 }
 
 // Readiness answers GET /readyz.
 type Readiness struct {
 	Ready bool `json:"ready"`
-	// Checks are all conditions if asked for by verbose.
+	// Checks lists all conditions, if verbose asks for them.
 	Checks []Check `json:"checks,omitempty"`
 }
 
@@ -52,27 +50,27 @@ type Cluster struct {
 	CommitIndex     uint64 `json:"commit_index"`
 	AppliedIndex    uint64 `json:"applied_index"`
 	AssertionsCount uint64 `json:"assertions_count"`
-	// Digest is that of the answering node's state at AppliedIndex.
+	// Digest is the digest of the answering node's state at AppliedIndex.
 	Digest assertion.Hash `json:"digest"`
 	// Converged says that every live node has applied the same log.
 	Converged bool `json:"converged"`
-	// Recovering says why the answering node answers no reads until it has caught up;
-	// absent if it does.
+	// Recovering says why the answering node serves no reads until it has caught up. It is absent
+	// if the node serves reads.
 	Recovering string   `json:"recovering,omitempty"`
 	Members    []Member `json:"members"`
-	// CommandFormat is absent in answers of versions that do not tell it.
+	// CommandFormat is absent in answers of versions that do not report it.
 	CommandFormat *CommandFormat `json:"command_format,omitempty"`
 }
 
-// CommandFormat is the format of the log's commands. It never falls: until a newer
-// one is raised, nodes can go back to the version before.
+// CommandFormat is the format of the commands in the log. It never falls. Until it is raised, nodes
+// can go back to the previous version.
 type CommandFormat struct {
-	Current int `json:"current"`
-	// Possible is the highest that every member understands, 0 if that is not known
-	// of one. If it is above Current, POST /v1/cluster/raise_format raises it.
+	Current int `json:"current" constraint:"minimum=1"`
+	// Possible is the highest format that every member understands, or 0 if that is unknown for
+	// some member. If it is above Current, POST /v1/cluster/raise_format raises the format.
 	Possible int `json:"possible"`
-	// RaisedAt is when the cluster does so by itself, unix seconds, as the answering
-	// node counts; absent if it does not.
+	// RaisedAt is when the cluster will raise the format by itself, in Unix seconds, as the
+	// answering node counts. It is absent if the cluster will not do so.
 	RaisedAt uint64 `json:"raised_at,omitempty"`
 }
 
@@ -83,28 +81,30 @@ type Member struct {
 	HTTPAddr    string `json:"http_addr"`
 	GossipAddr  string `json:"gossip_addr"`
 	Version     string `json:"version"`
-	// Suffrage is voter, nonvoter or none.
-	Suffrage string `json:"suffrage"`
-	// State is alive, dead, left or unknown (gossip never saw the node).
-	State        string `json:"state"`
+	Suffrage    string `json:"suffrage" constraint:"enum=voter|nonvoter|none"`
+	// State is the state that gossip reports. It is unknown if gossip never saw the node.
+	State        string `json:"state" constraint:"enum=alive|suspect|dead|left|unknown"`
 	Leader       bool   `json:"leader"`
 	AppliedIndex uint64 `json:"applied_index"`
-	// LagEntries and LagSeconds are how far the node is behind, as far as this
-	// node has heard.
-	LagEntries uint64  `json:"lag_entries"`
-	LagSeconds float64 `json:"lag_seconds"`
-	// Disk is "ok", "low" (less is free than the node's minimum) or "unavailable"
-	// (it hangs or fails, and the node takes part in nothing); absent if gossip
-	// knows nothing of the node.
+	// LagEntries is how many log entries the member is behind, as far as the answering node has
+	// heard.
+	LagEntries uint64 `json:"lag_entries"`
+	// LagSeconds is the same lag in seconds.
+	LagSeconds float64 `json:"lag_seconds" constraint:"minimum=0"`
+	// Disk is one of "ok", "low" (less is free than the node's minimum) and "unavailable" (the disk
+	// hangs or fails, and the node takes part in nothing). It is absent if gossip knows nothing of
+	// the node.
 	Disk string `json:"disk,omitempty"`
 	// Recovering says that the node answers no reads until it has caught up.
 	Recovering bool `json:"recovering,omitempty"`
-	// DigestAgrees says that the node's digest is this node's at the same index.
+	// DigestAgrees says that the member's digest equals that of the answering node at the same
+	// index.
 	DigestAgrees bool `json:"digest_agrees"`
 }
 
 // LogLevel is the body and the answer of POST /v1/admin/log_level.
+//
+//schema:closed
 type LogLevel struct {
-	// Level is debug, info, warn or error.
-	Level string `json:"level"`
+	Level string `json:"level" constraint:"enum=debug|info|warn|error"`
 }

@@ -7,15 +7,15 @@ type Answer struct {
 	Predicate string `json:"predicate"`
 	// Value is the lens's winner.
 	Value assertion.ObjectValue `json:"value"`
-	// Unit is the one in the predicate's description. It applies to values of type Number.
+	// Unit is the unit in the predicate's description. It applies to values of type Number.
 	Unit string `json:"unit,omitempty"`
 	// Also are further values that hold, if the predicate has many; at most 100.
 	Also []assertion.ObjectValue `json:"also,omitempty"`
 	// Rivals are the strongest values that do not hold, at most 3.
 	Rivals []assertion.ObjectValue `json:"rivals,omitempty"`
-	// Denied says that Value does not hold: its denials outweigh it.
+	// Denied says that Value does not hold, because its denials outweigh it.
 	Denied bool `json:"denied,omitempty"`
-	// Status is Unanimous, Agreed or Contested.
+	// Status is one of Unanimous, Agreed and Contested.
 	Status        string  `json:"status"`
 	ConflictScore float64 `json:"conflict_score"`
 	// Share is the winner's part of all support, 0 to 1.
@@ -23,7 +23,7 @@ type Answer struct {
 	// Values counts all distinct values, listed or not.
 	Values int    `json:"values"`
 	Voices uint64 `json:"voices"`
-	// Newest is the timestamp of the newest claim that counts, unix seconds.
+	// Newest is the timestamp of the newest claim that counts, in Unix seconds.
 	Newest uint64 `json:"newest"`
 	// Aged says that only old evidence keeps the question contested.
 	Aged bool `json:"aged,omitempty"`
@@ -60,7 +60,7 @@ type DescribeResponse struct {
 	Index      uint64 `json:"index"`
 }
 
-// DescribeTotals are the full lengths of the lists in a DescribeResponse.
+// DescribeTotals are the full lengths of the three lists that describe a subject.
 type DescribeTotals struct {
 	Answers    int `json:"answers"`
 	Narrower   int `json:"narrower"`
@@ -78,7 +78,7 @@ type Referrer struct {
 
 // DirectoryResponse answers GET /v1/directory.
 type DirectoryResponse struct {
-	// Predicates are sorted by name.
+	// Predicates are the predicates, sorted by name.
 	Predicates []DirectoryEntry `json:"predicates"`
 	// Total counts the predicates of all pages.
 	Total int `json:"total"`

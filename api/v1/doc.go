@@ -9,9 +9,12 @@
 // Invariants
 //   - A field, once published, keeps its name, type and meaning; new ones are
 //     optional to readers.
-//   - Binary values are lower-case hexadecimal, times are unix seconds, unless a
+//   - Binary values are lower-case hexadecimal, times are Unix seconds, unless a
 //     field's name says otherwise.
 //   - Lists are never null in an answer: none is [].
+//
+// The comments and constraint tags of the structs are published in the OpenAPI document.
+// After changing one, run `make schemas`; api/schemagen/doc.go explains the rules.
 //
 // The package holds data only. It never computes an answer, does I/O, or
 // imports anything of the project but assertion.

@@ -5,15 +5,19 @@ import "github.com/stemedb/stemedb/assertion"
 // MaxEraseTargets bounds the hashes, sources and subjects of one EraseRequest together.
 const MaxEraseTargets = 500
 
-// EraseRequest is the body of POST /v1/erasures. It needs at least one hash, source or subject.
+// EraseRequest is the body of POST /v1/erasures. It names what to erase: 1 to MaxEraseTargets
+// hashes, sources and subjects in all.
+//
+//schema:closed
 type EraseRequest struct {
 	// Hashes are claims to erase.
 	Hashes []assertion.Hash `json:"hashes,omitempty"`
-	// Sources lose their URI, title and text; their claims stay.
+	// Sources are sources that lose their URI, title and text. Their claims stay.
 	Sources []assertion.Hash `json:"sources,omitempty"`
 	// Subjects are names to erase, with their aliases and whatever mentions them.
 	Subjects []string `json:"subjects,omitempty"`
-	// Reason is kept for good, so it must not contain a name. A dry run needs none.
+	// Reason is kept permanently, so it must not contain a name. It is required unless DryRun is
+	// set.
 	Reason string `json:"reason,omitempty"`
 	// DryRun only reports what would be erased.
 	DryRun bool `json:"dry_run,omitempty"`
@@ -24,13 +28,15 @@ type EraseResponse struct {
 	// ID is absent if nothing was written.
 	ID     string `json:"id,omitempty"`
 	DryRun bool   `json:"dry_run,omitempty"`
-	// Claims counts all claims, Mentions those on other subjects that mention a name.
-	Claims   int `json:"claims"`
+	// Claims counts all erased claims.
+	Claims int `json:"claims"`
+	// Mentions is how many of the claims are on other subjects and mention a name.
 	Mentions int `json:"mentions"`
 	// Entries counts the other entries that are removed or blanked, by kind.
 	Entries map[string]int `json:"entries"`
-	// Subjects lose all their claims, Affected subjects only some.
+	// Subjects are the subjects that lose all their claims.
 	Subjects []string `json:"subjects,omitempty"`
+	// Affected are the subjects that lose only some claims.
 	Affected []string `json:"affected,omitempty"`
 	// Kept are names that stay although they may mean the same person.
 	Kept []string `json:"kept,omitempty"`
@@ -38,7 +44,7 @@ type EraseResponse struct {
 	Index uint64 `json:"index"`
 }
 
-// ErasuresResponse answers GET /v1/erasures, oldest first.
+// ErasuresResponse answers GET /v1/erasures with all erasures, oldest first.
 type ErasuresResponse struct {
 	Erasures []Erasure `json:"erasures"`
 	Index    uint64    `json:"index"`
@@ -48,7 +54,7 @@ type ErasuresResponse struct {
 type Erasure struct {
 	ID     string `json:"id"`
 	Reason string `json:"reason"`
-	// By is the id of the admin API key, or "operator" on a cluster without keys.
+	// By is the id of the admin API key, or "operator" on a cluster without API keys.
 	By      string `json:"by"`
 	Claims  int    `json:"claims"`
 	Entries int    `json:"entries"`
@@ -59,6 +65,6 @@ type Erasure struct {
 type ErasureEvent struct {
 	ID     string           `json:"id"`
 	Claims []assertion.Hash `json:"claims,omitempty"`
-	// Positions are those of other events that were removed or blanked.
+	// Positions are the positions of other events that were removed or blanked.
 	Positions []string `json:"positions,omitempty"`
 }

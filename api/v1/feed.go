@@ -24,16 +24,16 @@ type FeedResponse struct {
 	ClusterID string `json:"cluster_id,omitempty"`
 }
 
-// Event is one change, in the order of the log. Exactly one of the pointers is
-// set, as Kind says.
+// Event is one change, in the order of the log. Exactly one of the fields that hold an entry is
+// set, and Kind says which.
 type Event struct {
 	// Position is the place in the log: INDEX.OFFSET.
 	Position    string `json:"position"`
 	Kind        string `json:"kind"`
 	CommittedAt uint64 `json:"committed_at"`
-	// Authority is the id of the admin API key by which an entry that is no claim
-	// decides on what its signer does not own, or nobody does. Decisions on questions
-	// and descriptions of predicates have it from command format 5 on.
+	// Authority is the id of the admin API key that authorised an entry other than a claim to
+	// change something that its signer does not own, or that nobody owns. Decisions and
+	// descriptions of predicates have it from command format 5 on.
 	Authority string `json:"authority,omitempty"`
 
 	// Assertion is a new claim, or for a cosignature the claim with its new
@@ -45,25 +45,27 @@ type Event struct {
 	// Restoration is a supersession of the type Restores, which takes others back.
 	Restoration *assertion.Supersession `json:"restoration,omitempty"`
 	Endorsement *assertion.Endorsement  `json:"endorsement,omitempty"`
-	// Source is without its content.
+	// Source is a source without its content.
 	Source       *assertion.Source       `json:"source,omitempty"`
 	SourceStatus *assertion.SourceStatus `json:"source_status,omitempty"`
 	Alias        *assertion.Alias        `json:"alias,omitempty"`
 	Label        *assertion.Label        `json:"label,omitempty"`
 	Seeds        *assertion.Seeds        `json:"seeds,omitempty"`
 	NodeKey      *assertion.NodeKey      `json:"node_key,omitempty"`
-	Decision     *assertion.Decision     `json:"decision,omitempty"`
-	Computed     *ComputedRef            `json:"computed,omitempty"`
-	Predicate    *assertion.Predicate    `json:"predicate,omitempty"`
-	Settlement   *assertion.Settlement   `json:"settlement,omitempty"`
-	Erasure      *ErasureEvent           `json:"erasure,omitempty"`
+	// Decision is the review of a quarantined claim.
+	Decision  *assertion.Decision  `json:"decision,omitempty"`
+	Computed  *ComputedRef         `json:"computed,omitempty"`
+	Predicate *assertion.Predicate `json:"predicate,omitempty"`
+	// Settlement is a decision that settles or reopens a question.
+	Settlement *assertion.Settlement `json:"settlement,omitempty"`
+	Erasure    *ErasureEvent         `json:"erasure,omitempty"`
 	// Tombstone stands where a signed entry was erased.
 	Tombstone *assertion.Tombstone `json:"tombstone,omitempty"`
 }
 
 // ComputedRef names what a leader has computed in the background.
 type ComputedRef struct {
-	// Hash is what answers cite.
+	// Hash is the hash that answers cite.
 	Hash assertion.Hash `json:"hash"`
 	// Index is the log index of the state that it was computed from.
 	Index uint64 `json:"index"`
@@ -102,19 +104,20 @@ const (
 // ResolutionChange is the data of a resolution event: the answer to a watched
 // question has changed.
 type ResolutionChange struct {
-	// Position is the end of the log index of the state that answered: all that
-	// the answer rests on lies before it.
+	// Position is the end of the log index of the state that answered. Everything that the answer
+	// rests on lies before it.
 	Position  string `json:"position"`
 	Subject   string `json:"subject"`
 	Predicate string `json:"predicate"`
-	// First says that this is the answer that held when the connection began,
-	// after a reconnect too: the node does not know what the client saw before.
+	// First says that this is the answer that held when the connection began. It is also set after
+	// a reconnect, because the node does not know what the client saw before.
 	First bool   `json:"first,omitempty"`
 	Lens  string `json:"lens"`
-	// Before is the last answer told on this connection; absent on the first.
+	// Before is the last answer sent on this connection. It is absent in the first event.
 	Before *Outcome `json:"before,omitempty"`
 	After  Outcome  `json:"after"`
-	// DidYouMean lists similar names if the first answer is empty. It is a pointer so that
-	// the struct stays comparable.
+	// DidYouMean lists similar names if the first answer is empty.
+	//
+	// It is a pointer so that the struct stays comparable.
 	DidYouMean *[]Suggestion `json:"did_you_mean,omitempty"`
 }

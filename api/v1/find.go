@@ -18,7 +18,7 @@ type FindResponse struct {
 	Candidates int `json:"candidates"`
 	// Truncated says that other subjects may match too, and may sort before these.
 	Truncated bool `json:"truncated,omitempty"`
-	// Notes explain why subjects that might be expected are missing.
+	// Notes say why subjects that might be expected are missing.
 	Notes []string `json:"notes,omitempty"`
 	// DidYouMean corrects predicates and values that no claim has.
 	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
@@ -29,7 +29,7 @@ type FindResponse struct {
 // FindMatch is a subject that meets every condition.
 type FindMatch struct {
 	Subject string `json:"subject"`
-	// Answers are for the predicates of where, sort and show, in that order, each once.
+	// Answers are the answers for the predicates of where, sort and show, in that order, each once.
 	// A predicate without an answer is left out.
 	Answers []Answer `json:"answers"`
 }

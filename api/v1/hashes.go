@@ -17,6 +17,6 @@ const (
 // HashResponse answers GET /v1/hashes/{prefix}.
 type HashResponse struct {
 	Hash  assertion.Hash `json:"hash"`
-	Kind  HashKind       `json:"kind"`
+	Kind  HashKind       `json:"kind" constraint:"enum=claim|source|epoch|agent"`
 	Index uint64         `json:"index"`
 }

@@ -27,7 +27,7 @@ const (
 	HeaderPoWTimestamp = "X-PoW-Timestamp"
 	// HeaderQuotaLimit, HeaderQuotaRemaining and HeaderQuotaReset tell who is
 	// charged for the request how many units an hour there are, how many are left,
-	// and when the next hour begins, unix seconds.
+	// and when the next hour begins, in Unix seconds.
 	HeaderQuotaLimit     = "X-Quota-Limit"
 	HeaderQuotaRemaining = "X-Quota-Remaining"
 	HeaderQuotaReset     = "X-Quota-Reset"

@@ -4,11 +4,11 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Commit is when the cluster took something in.
+// Commit says when the cluster stored something.
 type Commit struct {
 	// LogIndex is the log index of the commit.
 	LogIndex uint64 `json:"log_index"`
-	// CommittedAt is the leader's time of the commit, unix seconds.
+	// CommittedAt is the leader's time of the commit, in Unix seconds.
 	CommittedAt uint64 `json:"committed_at"`
 }
 
@@ -28,8 +28,8 @@ type Epoch struct {
 	assertion.Epoch
 	// SupersededBy is the epoch that replaces or retracts this one.
 	SupersededBy *assertion.Hash `json:"superseded_by,omitempty"`
-	// Authority is the id of the admin API key by which it supersedes an epoch that
-	// its agent does not own.
+	// Authority is the id of the admin API key that authorised it to supersede an epoch that its
+	// agent does not own.
 	Authority string `json:"authority,omitempty"`
 	Commit
 }
@@ -38,8 +38,8 @@ type Epoch struct {
 type Supersession struct {
 	Hash assertion.Hash `json:"hash"`
 	assertion.Supersession
-	// Authority is the id of the admin API key by which it was made, if the agent
-	// does not own the claim.
+	// Authority is the id of the admin API key by which it was made, if its signer does not own the
+	// claim.
 	Authority string `json:"authority,omitempty"`
 	Commit
 }
@@ -67,16 +67,16 @@ type Transition struct {
 // that bears on it.
 type AssertionDetail struct {
 	Assertion
-	// Votes are the newest of each agent; VoteWeight is the sum of their weights.
-	Votes      []Vote  `json:"votes"`
+	// Votes are the newest vote of each agent.
+	Votes []Vote `json:"votes"`
+	// VoteWeight is the sum of the weights of the votes.
 	VoteWeight float64 `json:"vote_weight"`
 	// Transitions are the changes of the lifecycle stage, in log order.
 	Transitions   []Transition   `json:"transitions"`
 	Supersessions []Supersession `json:"supersessions"`
 	// Restorations are supersessions of the type Restores, which take others back.
 	Restorations []Supersession `json:"restorations,omitempty"`
-	// Decisions are those of reviewers, if the content defence quarantined the
-	// claim, in log order.
+	// Decisions are the reviews of the claim in log order, if the content defence quarantined it.
 	Decisions []Decision `json:"decisions,omitempty"`
 	// Source is what is registered under the claim's source_hash.
 	Source *Source `json:"source,omitempty"`
@@ -89,18 +89,18 @@ type Source struct {
 	Hash  assertion.Hash `json:"hash"`
 	URI   string         `json:"uri"`
 	Title string         `json:"title"`
-	// SourceClass is that of the registration.
+	// SourceClass is the source class of the registration.
 	SourceClass *assertion.SourceClass `json:"source_class,omitempty"`
-	// Status is active or retracted.
+	// Status is either active or retracted.
 	Status string `json:"status"`
-	// Registered says that the source was described; a source may be retracted
-	// without.
+	// Registered says that the source was described. A source can be retracted without a
+	// description.
 	Registered bool `json:"registered"`
-	// Content is the source's text, in the answer about this one source only.
+	// Content is the source's text. Only the answer about this one source has it.
 	Content string `json:"content,omitempty"`
 	// ContentBytes is the length of the text, 0 if none is kept.
 	ContentBytes int `json:"content_bytes"`
-	// Changes are those of the status, in log order.
+	// Changes are the changes of the status, in log order.
 	Changes []SourceChange `json:"changes"`
 	// Registration is the commit of the description that counts.
 	Registration *Commit `json:"registration,omitempty"`
@@ -108,7 +108,7 @@ type Source struct {
 
 // SourceChange is one change of a source's status.
 type SourceChange struct {
-	// Status is active or retracted.
+	// Status is either active or retracted.
 	Status string `json:"status"`
 	Reason string `json:"reason"`
 	// Authority is the id of the admin API key by which it was made.
@@ -138,13 +138,14 @@ type SourcesResponse struct {
 // ImpactResponse answers GET /v1/sources/{hash}/impact: what rests on a source.
 type ImpactResponse struct {
 	Source Source `json:"source"`
-	// Claims counts the claims on the source, Agents their distinct signers,
-	// Derived the claims elsewhere that name one of them in derived_from.
-	Claims  int `json:"claims"`
-	Agents  int `json:"agents"`
+	// Claims counts the claims on the source.
+	Claims int `json:"claims"`
+	// Agents counts the distinct signers of those claims.
+	Agents int `json:"agents"`
+	// Derived counts the claims elsewhere that name one of those claims in derived_from.
 	Derived int `json:"derived"`
-	// Questions are those with a claim on the source that counts or would count,
-	// at most limit.
+	// Questions are the questions with a claim on the source that counts or would count, at most
+	// limit of them.
 	Questions []QuestionImpact `json:"questions"`
 	// Changed counts the questions listed whose winner depends on the source.
 	Changed int `json:"changed"`
@@ -158,8 +159,9 @@ type ImpactResponse struct {
 type QuestionImpact struct {
 	Subject   string `json:"subject"`
 	Predicate string `json:"predicate"`
-	// With and Without are the winners; absent where nothing is left.
-	With    *assertion.ObjectValue `json:"with,omitempty"`
+	// With is the winner with the source. It is absent if no claim is left.
+	With *assertion.ObjectValue `json:"with,omitempty"`
+	// Without is the winner without the source. It is absent if no claim is left.
 	Without *assertion.ObjectValue `json:"without,omitempty"`
 	Changes bool                   `json:"changes"`
 }
@@ -179,20 +181,23 @@ type AliasesResponse struct {
 
 // ConceptResponse answers GET /v1/concepts/{path}: one entity.
 type ConceptResponse struct {
-	// Name is the name asked for; Names are all names of the entity, it first.
-	Name  string   `json:"name"`
+	// Name is the name that was asked for.
+	Name string `json:"name"`
+	// Names are all names of the entity, with Name first.
 	Names []string `json:"names"`
 	// Canonical is the name that the entity's aliases lead to.
 	Canonical string `json:"canonical"`
-	// Path says that the name is a concept path; SourceClass is then the default
-	// of its scheme, Parent the path above, Children the subjects right below.
-	Path        bool                   `json:"path"`
+	// Path says that the name is a concept path.
+	Path bool `json:"path"`
+	// SourceClass is the default of the scheme, for a concept path.
 	SourceClass *assertion.SourceClass `json:"source_class,omitempty"`
-	Parent      string                 `json:"parent,omitempty"`
-	Children    []string               `json:"children"`
-	Predicates  []string               `json:"predicates"`
-	Aliases     []Alias                `json:"aliases"`
-	Index       uint64                 `json:"index"`
+	// Parent is the path above a concept path.
+	Parent string `json:"parent,omitempty"`
+	// Children are the subjects directly below a concept path.
+	Children   []string `json:"children"`
+	Predicates []string `json:"predicates"`
+	Aliases    []Alias  `json:"aliases"`
+	Index      uint64   `json:"index"`
 }
 
 // TraceResponse answers GET /v1/trace/{hash}: where a claim comes from and what
@@ -212,25 +217,26 @@ type TraceNode struct {
 	Hash assertion.Hash `json:"hash"`
 	// Depth is the distance from the root.
 	Depth int `json:"depth"`
-	// Assertion is absent if the cluster does not have the claim: derived_from
-	// may name claims that are kept elsewhere; and if the content defence hides the
-	// claim, but for the one that was asked for.
+	// Assertion is absent if the cluster does not have the claim, since derived_from may name
+	// claims that are kept elsewhere. It is also absent if the content defence hides the claim.
 	Assertion *Assertion `json:"assertion,omitempty"`
-	// Review is that of a claim that is hidden: pending or rejected.
-	Review        string         `json:"review,omitempty"`
+	// Review is the state of the review of a claim that the content defence hides. Such a claim is
+	// shown only if it is the one that was asked for.
+	Review        string         `json:"review,omitempty" constraint:"enum=pending|rejected"`
 	Votes         []Vote         `json:"votes"`
 	Transitions   []Transition   `json:"transitions"`
 	Supersessions []Supersession `json:"supersessions"`
-	Restorations  []Supersession `json:"restorations,omitempty"`
-	Source        *Source        `json:"source,omitempty"`
+	// Restorations are supersessions of the type Restores, which take others back.
+	Restorations []Supersession `json:"restorations,omitempty"`
+	Source       *Source        `json:"source,omitempty"`
 }
 
 // TraceEdge joins two claims of a chain.
 type TraceEdge struct {
 	From assertion.Hash `json:"from"`
 	To   assertion.Hash `json:"to"`
-	// Relation is parent, derived_from, superseded_by or refined_by, read from
-	// From to To.
+	// Relation is one of parent, derived_from, superseded_by and refined_by. The edge starts at
+	// From and ends at To.
 	Relation string `json:"relation"`
 }
 
@@ -242,16 +248,18 @@ const (
 	RelationRefinedBy    = "refined_by"
 )
 
-// DiffResponse answers GET /v1/diff: what changed between two times.
+// DiffResponse answers GET /v1/diff: what changed on one or more subjects between two times.
 type DiffResponse struct {
-	// Subject is as it was asked for: exact, a prefix with *, or empty for all.
+	// Subject is the subject as it was asked for: exact, a prefix with *, or empty for all.
 	Subject string `json:"subject"`
-	// From and To are unix seconds on Axis, which is known_at or as_of.
+	// From is the earlier time on Axis, in Unix seconds.
 	From uint64 `json:"from"`
-	To   uint64 `json:"to"`
+	// To is the later time on Axis, in Unix seconds.
+	To uint64 `json:"to"`
+	// Axis is either known_at or as_of.
 	Axis string `json:"axis"`
 	Lens string `json:"lens"`
-	// Questions are those with a change, by name.
+	// Questions are the questions with a change, ordered by name.
 	Questions []QuestionDiff `json:"questions"`
 	// Unchanged counts the other questions that were compared.
 	Unchanged int `json:"unchanged"`
@@ -273,19 +281,20 @@ type QuestionDiff struct {
 	Changed bool    `json:"changed"`
 	Before  Outcome `json:"before"`
 	After   Outcome `json:"after"`
-	// Added are the claims that are selected at To and were not at From, newest
-	// first, at most limit; Removed those that no longer are: hidden, superseded
-	// or retracted. A claim whose signers have stated something newer stays.
-	Added   []Assertion `json:"added"`
+	// Added are the claims that are selected at the later time and were not at the earlier one,
+	// newest first, at most limit of them.
+	Added []Assertion `json:"added"`
+	// Removed are the claims that are no longer selected, because they are hidden, superseded or
+	// retracted. A claim whose signers have stated something newer stays.
 	Removed []Assertion `json:"removed"`
-	// Truncated says that there are more than are listed, or more claims on the
-	// question than were compared.
+	// Truncated says that there are more claims than are listed, or more claims on the question
+	// than were compared.
 	Truncated bool `json:"truncated,omitempty"`
 }
 
-// Outcome is a resolution in short.
+// Outcome is the short form of a resolution.
 type Outcome struct {
-	// Settled is what an administrator has decided on the question.
+	// Settled is an administrator's decision on the question.
 	Settled *Settled `json:"settled,omitempty"`
 	// Winner is absent if nothing answered the question.
 	Winner        *assertion.ObjectValue `json:"winner,omitempty"`
@@ -318,7 +327,7 @@ type ConflictsResponse struct {
 	Index      uint64              `json:"index"`
 }
 
-// ContestedQuestion is a question of several values.
+// ContestedQuestion is a question with several values.
 type ContestedQuestion struct {
 	Subject       string                `json:"subject"`
 	Predicate     string                `json:"predicate"`
@@ -326,7 +335,7 @@ type ContestedQuestion struct {
 	Disagreement  float64               `json:"disagreement"`
 	Status        string                `json:"status"`
 	Leading       assertion.ObjectValue `json:"leading"`
-	// Share is that of the leading value.
+	// Share is the leading value's part of all support.
 	Share  float64 `json:"share"`
 	Values int     `json:"values"`
 	Voices uint64  `json:"voices"`

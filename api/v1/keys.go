@@ -3,37 +3,49 @@ package v1
 import "github.com/stemedb/stemedb/assertion"
 
 // KeyRequest is the body of POST /v1/keys.
+//
+//schema:closed
 type KeyRequest struct {
-	// Name is for people, up to 128 bytes.
+	// Name is a label for people, up to 128 bytes.
 	Name string         `json:"name,omitempty"`
 	Role assertion.Role `json:"role"`
-	// ExpiresAt is unix seconds; 0 or absent is never.
+	// ExpiresAt is when the API key expires, in Unix seconds. If it is 0 or absent, the key never
+	// expires.
 	ExpiresAt uint64 `json:"expires_at,omitempty"`
-	// AgentID binds the key: what it writes must be signed by this agent.
+	// AgentID binds the API key to an agent: what it writes must be signed by this agent.
 	AgentID *assertion.AgentID `json:"agent_id,omitempty"`
-	// SubjectPrefix restricts the key to subjects that begin with it.
+	// SubjectPrefix restricts the API key to subjects that begin with it.
 	SubjectPrefix string `json:"subject_prefix,omitempty"`
-	// RatePerSecond bounds the key's requests over the whole cluster; 0 does not.
+	// RatePerSecond bounds the API key's requests over the whole cluster. If it is 0 or absent,
+	// there is no bound.
 	RatePerSecond uint64 `json:"rate_per_second,omitempty"`
-	// QuotaPerHour is how many units the key may use in an hour where requests are
-	// charged to it and not to an agent; 0 is what everybody has.
-	QuotaPerHour uint64 `json:"quota_per_hour,omitempty"`
+	// QuotaPerHour is how many units the API key may use in an hour where requests are charged to
+	// it and not to an agent. If it is 0 or absent, the default quota applies.
+	QuotaPerHour uint64 `json:"quota_per_hour,omitempty" constraint:"maximum=assertion.MaxKeyQuota"`
 }
 
-// KeyUpdate is the body of PATCH /v1/keys/{id}. What is absent stays.
+// KeyUpdate is the body of PATCH /v1/keys/{id}. A field that is absent keeps its value.
+//
+//schema:closed
 type KeyUpdate struct {
-	Name          *string         `json:"name,omitempty"`
-	Role          *assertion.Role `json:"role,omitempty"`
-	ExpiresAt     *uint64         `json:"expires_at,omitempty"`
-	RatePerSecond *uint64         `json:"rate_per_second,omitempty"`
-	QuotaPerHour  *uint64         `json:"quota_per_hour,omitempty"`
+	Name *string         `json:"name,omitempty"`
+	Role *assertion.Role `json:"role,omitempty"`
+	// ExpiresAt is when the API key expires, in Unix seconds; 0 means never.
+	ExpiresAt *uint64 `json:"expires_at,omitempty"`
+	// RatePerSecond bounds the API key's requests over the whole cluster; 0 means no bound.
+	RatePerSecond *uint64 `json:"rate_per_second,omitempty"`
+	// QuotaPerHour is how many units the API key may use in an hour where requests are charged to
+	// it; 0 means the default quota.
+	QuotaPerHour *uint64 `json:"quota_per_hour,omitempty" constraint:"maximum=assertion.MaxKeyQuota"`
 }
 
 // KeyRotation is the body of POST /v1/keys/{id}/rotate.
+//
+//schema:closed
 type KeyRotation struct {
-	// OverlapSeconds is how long the old secret is accepted beside the new one, at
-	// most 30 days. 0 ends it at once.
-	OverlapSeconds uint64 `json:"overlap_seconds"`
+	// OverlapSeconds is how long the old secret stays valid alongside the new one, at most 30 days.
+	// If it is 0 or absent, the old secret ends at once.
+	OverlapSeconds uint64 `json:"overlap_seconds" constraint:"optional,maximum=MaxKeyOverlap"`
 }
 
 // MaxKeyOverlap bounds KeyRotation.OverlapSeconds.
@@ -42,20 +54,21 @@ const MaxKeyOverlap = 30 * 24 * 3600
 // Key is an API key without its secret.
 type Key struct {
 	assertion.APIKey
-	// LastUsedAt is when a node last saw the key, unix seconds, as far as they have
-	// told each other; 0 if none has since it started.
+	// LastUsedAt is when a node last saw the API key, in Unix seconds, as far as the answering node
+	// has heard. It is absent if no node has seen the key since it started.
 	LastUsedAt uint64 `json:"last_used_at,omitempty"`
 }
 
-// KeySecret answers what makes a secret. It is shown this once.
+// KeySecret answers a request that creates or rotates an API key.
 type KeySecret struct {
 	Key
+	// Secret is shown only this once.
 	Secret string `json:"secret"`
 	// Index is the log index of the change.
 	Index uint64 `json:"index"`
 }
 
-// KeyResponse answers a change that makes no secret.
+// KeyResponse answers a change to an API key that creates no secret.
 type KeyResponse struct {
 	Key
 	Index uint64 `json:"index"`
@@ -63,7 +76,7 @@ type KeyResponse struct {
 
 // KeysResponse answers GET /v1/keys.
 type KeysResponse struct {
-	// Keys are in the order of their ids; revoked ones are among them.
+	// Keys are the API keys in the order of their ids, including revoked ones.
 	Keys  []Key  `json:"keys"`
 	Index uint64 `json:"index"`
 }

@@ -5,49 +5,52 @@ import "github.com/stemedb/stemedb/assertion"
 // AdmissionStatus answers GET /v1/admission/status: what an agent may do.
 type AdmissionStatus struct {
 	AgentID assertion.AgentID `json:"agent_id"`
-	// Trust is that in the agent whatever the predicate, Tier and Multiplier follow
-	// from it.
-	Trust      float64 `json:"trust"`
-	Tier       string  `json:"tier"`
-	Multiplier float64 `json:"multiplier"`
-	// Assertions is how many of the agent are stored, as far as it matters: at most
-	// 50.
+	// Trust is the trust in the agent over all predicates. It determines Tier and Multiplier.
+	Trust      float64 `json:"trust" constraint:"minimum=0,maximum=1"`
+	Tier       string  `json:"tier" constraint:"enum=untrusted|limited|verified|trusted|authority"`
+	Multiplier float64 `json:"multiplier" constraint:"minimum=0.1,maximum=10"`
+	// Assertions is how many of the agent's claims are stored, counted only as far as it matters:
+	// at most 50.
 	Assertions int `json:"assertions"`
-	// Work is what the next assertion takes; nil if nothing.
+	// Work is the proof of work that the next claim needs. It is absent if the claim needs none, or
+	// if this node demands none.
 	Work *WorkDemand `json:"work,omitempty"`
-	// Quota is nil if nothing is metered.
+	// Quota is absent if this node meters nothing.
 	Quota *Quota `json:"quota,omitempty"`
-	// Breaker is closed, open or half_open; "" if there are no breakers.
-	Breaker string `json:"breaker,omitempty"`
+	// Breaker is the state of the agent's circuit breaker. It is absent if this node has no
+	// breakers.
+	Breaker string `json:"breaker,omitempty" constraint:"enum=closed|open|half_open"`
 	Index   uint64 `json:"index"`
 }
 
-// Quota is how many units there are in an hour, how many are left, and when the
-// next hour begins, unix seconds.
+// Quota is an hourly allowance and what is left of it.
 type Quota struct {
+	// Limit is the number of units per hour.
 	Limit     uint64 `json:"limit"`
 	Remaining uint64 `json:"remaining"`
-	Reset     uint64 `json:"reset"`
+	// Reset is when the next hour begins, in Unix seconds.
+	Reset uint64 `json:"reset"`
 }
 
 // CircuitBreakersResponse answers GET /v1/admin/circuit_breakers.
 type CircuitBreakersResponse struct {
 	Breakers []CircuitBreaker `json:"breakers"`
-	// Open is how many keep somebody out.
+	// Open counts the breakers that currently refuse requests.
 	Open int `json:"open"`
 }
 
-// CircuitBreaker is the breaker of an agent, a key or an address.
+// CircuitBreaker is the breaker of an agent, an API key or an address.
 type CircuitBreaker struct {
-	// Principal is agent:HEX, key:ID or address:IP.
+	// Principal is one of agent:HEX, key:ID and address:IP.
 	Principal string `json:"principal"`
-	// State is closed, open or half_open.
-	State string `json:"state"`
-	// Failures are those of the last minute by reason.
-	Failures map[string]int `json:"failures"`
-	// OpenedAt and Until bound the time in which it is or was open, unix seconds.
+	State     string `json:"state" constraint:"enum=closed|open|half_open"`
+	// Failures counts the failures of the last minute by reason: invalid_signature, invalid_input,
+	// bad_work or quota.
+	Failures map[string]int `json:"failures" constraint:"minimum=1"`
+	// OpenedAt is when the breaker opened, in Unix seconds.
 	OpenedAt uint64 `json:"opened_at,omitempty"`
-	Until    uint64 `json:"until,omitempty"`
+	// Until is when it becomes or became half-open, in Unix seconds.
+	Until uint64 `json:"until,omitempty"`
 }
 
 // CircuitBreakerReset answers POST /v1/admin/circuit_breakers/{agent}/reset.

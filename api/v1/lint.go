@@ -27,7 +27,7 @@ type LintResponse struct {
 
 // LintFinding is something in the data that probably needs attention.
 type LintFinding struct {
-	// Kind is near_subjects, near_predicates, misfit, stale or orphaned.
+	// Kind is one of near_subjects, near_predicates, misfit, stale and orphaned.
 	Kind string `json:"kind"`
 	// Message says what was found.
 	Message string `json:"message"`
@@ -37,10 +37,10 @@ type LintFinding struct {
 	Names []string `json:"names,omitempty"`
 	// Joinable says that the names differ only in case, spaces or underscores.
 	Joinable bool `json:"joinable,omitempty"`
-	// Description, once stored, joins near predicates. It is absent if several of them
-	// have descriptions of their own.
+	// Description is a description that joins near predicates once it is stored. It is absent if
+	// several of them have descriptions of their own.
 	Description *assertion.Predicate `json:"description,omitempty"`
-	// Subject, Predicate, Value and Claim locate the other kinds of finding.
+	// Subject locates a finding of the other kinds, together with Predicate, Value and Claim.
 	Subject   string                 `json:"subject,omitempty"`
 	Predicate string                 `json:"predicate,omitempty"`
 	Value     *assertion.ObjectValue `json:"value,omitempty"`

@@ -21,10 +21,10 @@ func (s Suggestion) String() string {
 	return s.Subject + s.Predicate
 }
 
-// NameWarning says that a stored claim is the first with its subject or predicate,
-// and that the same name is in use with another spelling.
+// NameWarning says that a stored claim is the first with its subject or predicate, while the
+// same name is in use with another spelling.
 type NameWarning struct {
-	// Field is subject or predicate.
+	// Field is either subject or predicate.
 	Field string `json:"field"`
 	// Name is the spelling in the claim.
 	Name string `json:"name"`

@@ -2,7 +2,7 @@ package v1
 
 import "github.com/stemedb/stemedb/assertion"
 
-// PredicatesResponse answers GET /v1/predicates.
+// PredicatesResponse answers GET /v1/predicates with the predicates in the order of their names.
 type PredicatesResponse struct {
 	Predicates []Predicate `json:"predicates"`
 	// Next is the name after which the list continues; absent at its end.
@@ -10,24 +10,26 @@ type PredicatesResponse struct {
 	Index uint64 `json:"index"`
 }
 
-// Predicate is what is known of a predicate. What the data say is taken from its newest
-// claims, up to 200.
+// Predicate is what is known about a predicate, from its description and from its newest claims, up
+// to 200 of them.
 type Predicate struct {
-	Name        string               `json:"name"`
+	Name        string               `json:"name" constraint:"name"`
 	Description *assertion.Predicate `json:"description,omitempty"`
 	// Authority is the id of the API key that stored the description, if it is recorded.
 	Authority string `json:"authority,omitempty"`
-	// Claims were looked at, More says that there are others.
-	Claims int  `json:"claims"`
-	More   bool `json:"more,omitempty"`
-	// Subjects is how many they are about, Types how many give each type of value.
-	Subjects int            `json:"subjects"`
-	Types    map[string]int `json:"types"`
+	// Claims counts the claims that were looked at.
+	Claims int `json:"claims"`
+	// More says that there are other claims.
+	More bool `json:"more,omitempty"`
+	// Subjects counts the subjects that those claims are about.
+	Subjects int `json:"subjects"`
+	// Types says how many of those claims give each type of value.
+	Types map[string]int `json:"types"`
 	// Misfits are values that the description does not fit, at most 5.
 	Misfits []assertion.ObjectValue `json:"misfits,omitempty"`
 }
 
-// DecisionsResponse answers GET /v1/decisions.
+// DecisionsResponse answers GET /v1/decisions with the questions that are settled.
 type DecisionsResponse struct {
 	Decisions []SettledQuestion `json:"decisions"`
 	// NextCursor continues the list; absent at its end.
@@ -35,9 +37,9 @@ type DecisionsResponse struct {
 	Index      uint64 `json:"index"`
 }
 
-// SettledQuestion is a question with what was decided on it.
+// SettledQuestion is a question with the decision that settled it.
 type SettledQuestion struct {
-	Subject   string `json:"subject"`
-	Predicate string `json:"predicate"`
+	Subject   string `json:"subject" constraint:"name"`
+	Predicate string `json:"predicate" constraint:"name"`
 	Settled
 }

@@ -6,15 +6,15 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Problem is the body of every answer that is not a success: RFC 9457 problem
-// details with the extensions code, field, fix, request_id, trace_id and checks.
+// Problem is the body of every answer that is not a success: RFC 9457 problem details with the
+// extensions code, field, fix, request_id, trace_id and checks.
 type Problem struct {
 	// Type is a reference to the code's documentation.
 	Type string `json:"type"`
 	// Title is the code's short meaning; it does not vary.
 	Title string `json:"title"`
 	// Status is the HTTP status.
-	Status int `json:"status"`
+	Status int `json:"status" constraint:"minimum=400,maximum=599"`
 	// Detail is what was wrong this time.
 	Detail string `json:"detail"`
 	// Instance is the path of the request.
@@ -28,9 +28,9 @@ type Problem struct {
 	Fix string `json:"fix,omitempty"`
 	// RequestID names the request in the node's log.
 	RequestID string `json:"request_id"`
-	// TraceID names the trace of the request; empty if it has none.
+	// TraceID names the W3C trace of the request. It is absent if the request has none.
 	TraceID string `json:"trace_id,omitempty"`
-	// Checks are the conditions that a node is not ready for; /readyz only.
+	// Checks are the conditions of readiness that a node does not meet. Only /readyz has them.
 	Checks []Check `json:"checks,omitempty"`
 	// Work is the proof of work that the request needs.
 	Work *WorkDemand `json:"work,omitempty"`
@@ -38,15 +38,19 @@ type Problem struct {
 	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
 }
 
-// WorkDemand is a proof of work that a request needs (assertion.Work).
+// WorkDemand is a proof of work that a request needs. The BLAKE3-256 hash of the nonce (8 bytes,
+// big-endian), the agent id (32 bytes) and the timestamp (8 bytes, big-endian) must begin with Bits
+// zero bits.
+//
+// See [assertion.Work].
 type WorkDemand struct {
 	AgentID assertion.AgentID `json:"agent_id"`
-	// Bits is how many leading zero bits it must have.
-	Bits int `json:"bits"`
-	// WindowSeconds is how far its timestamp may be from the cluster's time.
-	WindowSeconds int `json:"window_seconds"`
-	// Time is the cluster's time, unix seconds: the proof is dated by it, and not by the
-	// sender's clock. 0 from a node that does not tell it.
+	// Bits is how many leading zero bits the hash must have.
+	Bits int `json:"bits" constraint:"maximum=assertion.MaxWorkBits"`
+	// WindowSeconds is how far the proof's timestamp may be from the cluster's time.
+	WindowSeconds int `json:"window_seconds" constraint:"minimum=1"`
+	// Time is the cluster's time, in Unix seconds. The proof is dated by it, and not by the
+	// sender's clock. It is absent if the node does not report it.
 	Time uint64 `json:"time,omitempty"`
 }
 

@@ -13,22 +13,22 @@ type PurgeStatus struct {
 	ClusterID string `json:"cluster_id"`
 	// Index is the last log index that may hold erased content, 0 if nothing was ever erased.
 	Index uint64 `json:"index"`
-	// ErasedAt is the time of the newest erasure, in unix seconds.
+	// ErasedAt is the time of the newest erasure, in Unix seconds.
 	ErasedAt uint64 `json:"erased_at,omitempty"`
 	// Done says that every member is done. Backups do not count.
 	Done  bool        `json:"done"`
 	Nodes []PurgeNode `json:"nodes"`
-	// BackupStore is where the cluster's scheduled backups go; BackupError says why it
-	// could not be read.
-	BackupStore string       `json:"backup_store,omitempty"`
+	// BackupStore is where the cluster's scheduled backups go.
+	BackupStore string `json:"backup_store,omitempty"`
+	// BackupError says why the backup store could not be read.
 	BackupError string       `json:"backup_error,omitempty"`
 	Backups     []HeldBackup `json:"backups"`
 }
 
-// PurgeNode is how far one member has come.
+// PurgeNode is the progress of one member.
 type PurgeNode struct {
 	Node  string `json:"node"`
-	State string `json:"state"`
+	State string `json:"state" constraint:"enum=done|pending|blocked|unknown"`
 	// Remaining names what may still hold erased content, and why.
 	Remaining []string `json:"remaining,omitempty"`
 }
@@ -36,6 +36,6 @@ type PurgeNode struct {
 // HeldBackup is a backup that may hold erased content.
 type HeldBackup struct {
 	Path string `json:"path"`
-	// GoneAt is when the schedule will remove it, in unix seconds; absent if it never will.
+	// GoneAt is when the schedule will remove it, in Unix seconds; absent if it never will.
 	GoneAt uint64 `json:"gone_at,omitempty"`
 }

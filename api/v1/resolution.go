@@ -9,10 +9,10 @@ type QueryResponse struct {
 	Assertions []Assertion `json:"assertions"`
 	// Resolution is the lens's answer, if a lens was asked for.
 	Resolution *Resolution `json:"resolution,omitempty"`
-	// Receipt is the node's signed statement of the answer; with receipt=true.
+	// Receipt is the node's signed statement of the answer, if receipt=true asks for it.
 	Receipt *Receipt `json:"receipt,omitempty"`
 	// NextCursor continues the list; absent at its end.
-	NextCursor string `json:"next_cursor,omitempty"`
+	NextCursor string `json:"next_cursor,omitempty" constraint:"minLength=1"`
 	// Index is the log index of the state that answered.
 	Index uint64 `json:"index"`
 	// DidYouMean lists similar names that have an answer, if these have none.
@@ -27,63 +27,65 @@ type Resolution struct {
 	Winner *Candidate `json:"winner,omitempty"`
 	// RunnersUp are the other values in the lens's order, at most limit of them.
 	RunnersUp []Candidate `json:"runners_up"`
-	// Confidence is the lens's own in its winner, 0 to 1 (docs/use/lenses.md).
-	Confidence float64 `json:"confidence"`
-	// ConflictScore, Disagreement and Status are those of the skeptic.
-	ConflictScore float64     `json:"conflict_score"`
-	Disagreement  float64     `json:"disagreement"`
-	Status        string      `json:"status"`
-	Explanation   Explanation `json:"explanation"`
+	// Confidence is the lens's own confidence in its winner (docs/use/lenses.md).
+	Confidence float64 `json:"confidence" constraint:"minimum=0,maximum=1"`
+	// ConflictScore is the skeptic's conflict score.
+	ConflictScore float64 `json:"conflict_score" constraint:"minimum=0,maximum=1"`
+	// Disagreement is the skeptic's measure of disagreement.
+	Disagreement float64 `json:"disagreement" constraint:"minimum=0,maximum=1"`
+	// Status is the skeptic's status.
+	Status      string      `json:"status" constraint:"enum=NoClaims|Unanimous|Agreed|Contested"`
+	Explanation Explanation `json:"explanation"`
 }
 
-// Beside is what an answer says beside the values. It comes first, so that a decision does.
+// Beside holds the annotations of an answer. It is embedded first, so that a decision comes first
+// in the JSON.
 type Beside struct {
-	// Settled is what an administrator has decided on the question.
+	// Settled is an administrator's decision on the question.
 	Settled *Settled `json:"settled,omitempty"`
-	// Unit is that of values of type Number, if the predicate's description has one.
+	// Unit is the unit of values of type Number, if the predicate's description has one.
 	Unit string `json:"unit,omitempty"`
 	// Aged says that only old evidence keeps the question contested.
 	Aged bool `json:"aged,omitempty"`
-	// Narrower are subjects below this one that have an answer of their own, in their
-	// order; NarrowerTruncated says that there are more.
-	Narrower          []NarrowerAnswer `json:"narrower,omitempty"`
-	NarrowerTruncated bool             `json:"narrower_truncated,omitempty"`
+	// Narrower are the narrower subjects that have an answer of their own, in order.
+	Narrower []NarrowerAnswer `json:"narrower,omitempty"`
+	// NarrowerTruncated says that there are more narrower subjects.
+	NarrowerTruncated bool `json:"narrower_truncated,omitempty"`
 }
 
-// Settled is an administrator's decision on a question. The lens's own answer stays
-// beside it.
+// Settled is an administrator's decision on a question. The lens's own answer is still given
+// alongside it.
 type Settled struct {
 	Value  assertion.ObjectValue `json:"value"`
 	Reason string                `json:"reason"`
-	// By is who decided, as the administrator wrote it, or the id of the API key.
+	// By is who settled the question, as the administrator wrote it, or the id of the API key.
 	By string `json:"by,omitempty"`
 	// Authority is the id of the API key that stored the decision in this cluster. Unlike By,
 	// it is verified. It is absent without authentication, and before command format 5.
 	Authority string           `json:"authority,omitempty"`
 	Evidence  []assertion.Hash `json:"evidence,omitempty"`
-	// At is the time of the decision, unix seconds.
+	// At is the time of the decision, in Unix seconds.
 	At uint64 `json:"at"`
-	// Since counts the claims that have come after it, up to 1000.
+	// Since counts the claims that have come since the decision, up to 1000.
 	Since int `json:"since"`
 }
 
-// NarrowerAnswer is how the same predicate is answered for a narrower subject, by the
-// skeptic.
+// NarrowerAnswer is the skeptic's answer to the same predicate for a narrower subject.
 type NarrowerAnswer struct {
-	Subject       string                `json:"subject"`
+	Subject       string                `json:"subject" constraint:"name"`
 	Leading       assertion.ObjectValue `json:"leading"`
-	Share         float64               `json:"share"`
-	ConflictScore float64               `json:"conflict_score"`
-	Status        string                `json:"status"`
+	Share         float64               `json:"share" constraint:"minimum=0,maximum=1"`
+	ConflictScore float64               `json:"conflict_score" constraint:"minimum=0,maximum=1"`
+	Status        string                `json:"status" constraint:"enum=NoClaims|Unanimous|Agreed|Contested"`
 }
 
-// Backing is what stands behind a value, beside its support.
+// Backing is what stands behind a value, in addition to its support.
 type Backing struct {
-	// Holds says that the value is an answer: the leading one, or where values do not
-	// exclude each other every one that is not denied with more support than it has.
+	// Holds says that the value is an answer. That is true of the leading value or, where values do
+	// not exclude each other, of every value that is not denied with more support than it has.
 	Holds bool `json:"holds"`
 	// Undecayed is the support without decay, on which status and conflict_score rest.
-	Undecayed float64 `json:"undecayed_support"`
+	Undecayed float64 `json:"undecayed_support" constraint:"minimum=0"`
 	// Keys is how many agents state the value.
 	Keys uint64 `json:"keys"`
 	// Others are the other spellings and values that count for this one.
@@ -92,25 +94,25 @@ type Backing struct {
 	Denied *Denial `json:"denied,omitempty"`
 }
 
-// Denial is what those bring forward who say that a value is not the answer.
+// Denial sums up the claims which say that a value is not the answer.
 type Denial struct {
 	Voices  uint64  `json:"voices"`
-	Support float64 `json:"support"`
+	Support float64 `json:"support" constraint:"minimum=0"`
 }
 
 // Candidate is one value that claims give to a question.
 type Candidate struct {
 	Object assertion.ObjectValue `json:"object"`
 	// Score is what the lens ranks by.
-	Score float64 `json:"score"`
+	Score float64 `json:"score" constraint:"minimum=0"`
 	// Share is the value's part of all support, 0 to 1.
-	Share   float64 `json:"share"`
-	Support float64 `json:"support"`
-	Voices  uint64  `json:"voices"`
-	// Newest is the newest timestamp of a claim for the value, unix seconds.
+	Share   float64 `json:"share" constraint:"minimum=0,maximum=1"`
+	Support float64 `json:"support" constraint:"minimum=0"`
+	Voices  uint64  `json:"voices" constraint:"minimum=1"`
+	// Newest is the newest timestamp of a claim for the value, in Unix seconds.
 	Newest uint64        `json:"newest"`
-	Tiers  []TierSupport `json:"tiers"`
-	// Claim is the claim that decided, where one did.
+	Tiers  []TierSupport `json:"tiers" constraint:"minItems=1"`
+	// Claim is the claim that determined the result, if a single one did.
 	Claim *assertion.Hash `json:"claim,omitempty"`
 	// Findings are what the content defence found in claims for the value.
 	Findings []assertion.Finding `json:"findings,omitempty"`
@@ -120,34 +122,37 @@ type Candidate struct {
 // TierSupport is what the voices of one source class add to a value.
 type TierSupport struct {
 	SourceClass assertion.SourceClass `json:"source_class"`
-	Tier        int                   `json:"tier"`
-	Weight      float64               `json:"weight"`
-	Voices      uint64                `json:"voices"`
+	Tier        int                   `json:"tier" constraint:"maximum=5"`
+	Weight      float64               `json:"weight" constraint:"minimum=0,maximum=1"`
+	Voices      uint64                `json:"voices" constraint:"minimum=1"`
 	// Confidence is the sum of the voices' effective confidences.
-	Confidence float64 `json:"confidence"`
+	Confidence float64 `json:"confidence" constraint:"minimum=0"`
 	// Support is Confidence × Weight.
-	Support float64 `json:"support"`
+	Support float64 `json:"support" constraint:"minimum=0"`
 }
 
 // Explanation says how an answer came about.
 type Explanation struct {
-	Lens       string         `json:"lens"`
-	Parameters map[string]any `json:"parameters,omitempty"`
-	// Rule is how the lens decides; Decision is how it decided here.
-	Rule     string `json:"rule"`
+	Lens string `json:"lens"`
+	// Parameters are the filters that were in force.
+	Parameters map[string]any `json:"parameters,omitempty" jsonschema_extras:"additionalProperties=true"`
+	// Rule is how the lens chooses a winner.
+	Rule string `json:"rule"`
+	// Decision is the lens's reason for this answer.
 	Decision string `json:"decision"`
-	// TieBreak is the link of the tie rule that decided between equals:
-	// support, newest, canonical_bytes or log_index; absent if there was no tie.
-	TieBreak string `json:"tie_break,omitempty"`
-	// Values and Voices count all of them, beyond any limit.
-	Values int    `json:"values"`
+	// TieBreak is the step of the tie rule that chose between equals. It is absent if there was no
+	// tie.
+	TieBreak string `json:"tie_break,omitempty" constraint:"enum=support|newest|canonical_bytes|log_index"`
+	// Values counts all values, regardless of any limit.
+	Values int `json:"values"`
+	// Voices counts all voices, regardless of any limit.
 	Voices uint64 `json:"voices"`
-	// At is the time that confidences decayed to, unix seconds.
+	// At is the time that confidences decayed to, in Unix seconds.
 	At uint64 `json:"at"`
 	// Index is the log index of the state that answered.
 	Index uint64 `json:"index"`
-	// Source is aggregates or scan.
-	Source string `json:"source"`
+	// Source says whether the answer came from aggregates or from a scan of the claims.
+	Source string `json:"source" constraint:"enum=aggregates|scan"`
 	// Scanned counts the claims that a scan read.
 	Scanned int `json:"scanned,omitempty"`
 	// Truncated says that the scan hit its bound, so that the answer rests on
@@ -155,9 +160,10 @@ type Explanation struct {
 	Truncated bool `json:"truncated,omitempty"`
 	// Aliases are the names that the question was read under, if several.
 	Aliases []string `json:"aliases,omitempty"`
-	// Decay is how evidence ages; Many says that the values do not exclude each other.
+	// Decay is how evidence ages: class, none, or a half-life.
 	Decay string `json:"decay"`
-	Many  bool   `json:"many"`
+	// Many says that the values do not exclude each other.
+	Many bool `json:"many"`
 	// Elsewhen counts the claims that hold at other times only.
 	Elsewhen int `json:"elsewhen,omitempty"`
 	// Joined are the values that counted as one.
@@ -165,16 +171,17 @@ type Explanation struct {
 	// TrustHash names the trust that weighed the voices; all zeros if none was
 	// computed yet.
 	TrustHash *assertion.Hash `json:"trust_hash,omitempty"`
-	// TruthHash names the model that weighed the voices, all zeros if none was
-	// learnt yet; Method is the method of the truth lens for the predicate,
-	// MethodChoice why it is this one.
-	TruthHash    *assertion.Hash `json:"truth_hash,omitempty"`
-	Method       string          `json:"method,omitempty"`
-	MethodChoice string          `json:"method_choice,omitempty"`
-	// Weights are the voices behind the answer, heaviest first; with explain=true
-	// only. Unlisted counts those beyond the bound of 1000.
-	Weights  []VoiceWeight `json:"weights,omitempty"`
-	Unlisted int           `json:"unlisted,omitempty"`
+	// TruthHash names the model that weighed the voices; all zeros if none was learnt yet.
+	TruthHash *assertion.Hash `json:"truth_hash,omitempty"`
+	// Method is the method of the truth lens for the predicate.
+	Method string `json:"method,omitempty"`
+	// MethodChoice says why this method was chosen.
+	MethodChoice string `json:"method_choice,omitempty"`
+	// Weights are the voices behind the answer, heaviest first, at most 1000. They are listed only
+	// with explain=true.
+	Weights []VoiceWeight `json:"weights,omitempty"`
+	// Unlisted counts the voices beyond the bound of Weights.
+	Unlisted int `json:"unlisted,omitempty"`
 }
 
 // JoinedValues are values that counted as one.
@@ -194,44 +201,50 @@ type VoiceWeight struct {
 	Counted     *assertion.ObjectValue `json:"counted,omitempty"`
 	SourceClass assertion.SourceClass  `json:"source_class"`
 	Timestamp   uint64                 `json:"timestamp"`
-	// Confidence is as stated, Decay the part that is left of it, Effective their
-	// product, Weight that of the class, Support the product of all.
+	// Confidence is the confidence as stated.
 	Confidence float64 `json:"confidence"`
-	Decay      float64 `json:"decay"`
-	Effective  float64 `json:"effective"`
-	Weight     float64 `json:"weight"`
-	Support    float64 `json:"support"`
-	// VoteWeight, Trust and TrustBasis are there where the lens looks at them.
+	// Decay is the part of the confidence that is left.
+	Decay float64 `json:"decay"`
+	// Effective is the product of Confidence and Decay.
+	Effective float64 `json:"effective"`
+	// Weight is the weight of the source class.
+	Weight float64 `json:"weight"`
+	// Support is the product of all factors.
+	Support float64 `json:"support"`
+	// VoteWeight is present if the lens looks at votes.
 	VoteWeight *float64 `json:"vote_weight,omitempty"`
-	Trust      *float64 `json:"trust,omitempty"`
-	TrustBasis string   `json:"trust_basis,omitempty"`
-	// Reliability, ReliabilityBasis and Independence are there with the truth
-	// lens: the method's figure for the agent on the predicate, what it rests on,
-	// and the part of the voice that is not taken for a copy, 0 to 1.
-	Reliability      *float64 `json:"reliability,omitempty"`
-	ReliabilityBasis string   `json:"reliability_basis,omitempty"`
-	Independence     *float64 `json:"independence,omitempty"`
+	// Trust is present if the lens looks at trust.
+	Trust *float64 `json:"trust,omitempty"`
+	// TrustBasis is what Trust rests on.
+	TrustBasis string `json:"trust_basis,omitempty"`
+	// Reliability is the truth lens's figure for the agent on the predicate. Other lenses leave it
+	// out.
+	Reliability *float64 `json:"reliability,omitempty" constraint:"minimum=0,maximum=1"`
+	// ReliabilityBasis is what Reliability rests on.
+	ReliabilityBasis string `json:"reliability_basis,omitempty"`
+	// Independence is the part of the voice that the truth lens does not take for a copy.
+	Independence *float64 `json:"independence,omitempty" constraint:"minimum=0,maximum=1"`
 }
 
 // SkepticResponse answers GET /v1/skeptic.
 type SkepticResponse struct {
 	Beside
-	Subject   string `json:"subject"`
-	Predicate string `json:"predicate"`
-	// Status is NoClaims, Unanimous, Agreed or Contested.
-	Status string `json:"status"`
+	Subject   string `json:"subject" constraint:"name"`
+	Predicate string `json:"predicate" constraint:"name"`
+	Status    string `json:"status" constraint:"enum=NoClaims|Unanimous|Agreed|Contested"`
 	// ConflictScore is the normalised entropy of the shares, 0 to 1.
-	ConflictScore float64 `json:"conflict_score"`
+	ConflictScore float64 `json:"conflict_score" constraint:"minimum=0,maximum=1"`
 	// Disagreement is 1 − the largest share.
-	Disagreement float64 `json:"disagreement"`
+	Disagreement float64 `json:"disagreement" constraint:"minimum=0,maximum=1"`
 	// Claims are the values by falling share, at most limit of them.
 	Claims []SkepticClaim `json:"claims"`
-	// Values and Voices count all of them, beyond the limit.
-	Values      int         `json:"values"`
+	// Values counts all values, regardless of the limit.
+	Values int `json:"values"`
+	// Voices counts all voices, regardless of the limit.
 	Voices      uint64      `json:"voices"`
 	Index       uint64      `json:"index"`
 	Explanation Explanation `json:"explanation"`
-	// Receipt is as in a QueryResponse.
+	// Receipt is the node's signed statement of the answer, if receipt=true asks for it.
 	Receipt *Receipt `json:"receipt,omitempty"`
 	// DidYouMean lists similar names that have an answer, if these have none.
 	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
@@ -240,11 +253,11 @@ type SkepticResponse struct {
 // SkepticClaim is one value and how much stands behind it.
 type SkepticClaim struct {
 	Object  assertion.ObjectValue `json:"object"`
-	Share   float64               `json:"share"`
-	Support float64               `json:"support"`
-	Voices  uint64                `json:"voices"`
+	Share   float64               `json:"share" constraint:"minimum=0,maximum=1"`
+	Support float64               `json:"support" constraint:"minimum=0"`
+	Voices  uint64                `json:"voices" constraint:"minimum=1"`
 	Newest  uint64                `json:"newest"`
-	Tiers   []TierSupport         `json:"tiers"`
+	Tiers   []TierSupport         `json:"tiers" constraint:"minItems=1"`
 	// Findings are what the content defence found in claims for the value.
 	Findings []assertion.Finding `json:"findings,omitempty"`
 	Backing
@@ -253,19 +266,20 @@ type SkepticClaim struct {
 // LayeredResponse answers GET /v1/layered.
 type LayeredResponse struct {
 	Beside
-	Subject   string `json:"subject"`
-	Predicate string `json:"predicate"`
-	// Winner is that of the strongest tier with claims; absent without claims.
+	Subject   string `json:"subject" constraint:"name"`
+	Predicate string `json:"predicate" constraint:"name"`
+	// Winner is the winner of the strongest tier that has claims. It is absent if there are no
+	// claims.
 	Winner *Candidate `json:"winner,omitempty"`
 	// CrossTierConflict is 0 if all tiers agree, up to 1.
-	CrossTierConflict float64 `json:"cross_tier_conflict"`
-	// Tiers are those with claims, strongest first.
+	CrossTierConflict float64 `json:"cross_tier_conflict" constraint:"minimum=0,maximum=1"`
+	// Tiers are the tiers that have claims, strongest first.
 	Tiers       []TierResult `json:"tiers"`
 	Values      int          `json:"values"`
 	Voices      uint64       `json:"voices"`
 	Index       uint64       `json:"index"`
 	Explanation Explanation  `json:"explanation"`
-	// Receipt is as in a QueryResponse.
+	// Receipt is the node's signed statement of the answer, if receipt=true asks for it.
 	Receipt *Receipt `json:"receipt,omitempty"`
 	// DidYouMean lists similar names that have an answer, if these have none.
 	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
@@ -274,22 +288,22 @@ type LayeredResponse struct {
 // TierResult is the answer of one source class.
 type TierResult struct {
 	SourceClass assertion.SourceClass `json:"source_class"`
-	Tier        int                   `json:"tier"`
-	Weight      float64               `json:"weight"`
+	Tier        int                   `json:"tier" constraint:"maximum=5"`
+	Weight      float64               `json:"weight" constraint:"minimum=0,maximum=1"`
 	Winner      TierValue             `json:"winner"`
-	// ConflictScore is that of the skeptic within the tier.
-	ConflictScore float64 `json:"conflict_score"`
-	Values        int     `json:"values"`
-	Voices        uint64  `json:"voices"`
+	// ConflictScore is the skeptic's conflict score within the tier.
+	ConflictScore float64 `json:"conflict_score" constraint:"minimum=0,maximum=1"`
+	Values        int     `json:"values" constraint:"minimum=1"`
+	Voices        uint64  `json:"voices" constraint:"minimum=1"`
 }
 
 // TierValue is a value as one tier sees it: its share, support and voices
 // within the tier.
 type TierValue struct {
 	Object  assertion.ObjectValue `json:"object"`
-	Share   float64               `json:"share"`
-	Support float64               `json:"support"`
-	Voices  uint64                `json:"voices"`
+	Share   float64               `json:"share" constraint:"minimum=0,maximum=1"`
+	Support float64               `json:"support" constraint:"minimum=0"`
+	Voices  uint64                `json:"voices" constraint:"minimum=1"`
 	Newest  uint64                `json:"newest"`
 	// Findings are what the content defence found in claims for the value.
 	Findings []assertion.Finding `json:"findings,omitempty"`
@@ -310,9 +324,9 @@ type ConstraintsResponse struct {
 // Constraint is one thing that a subject must use, must not use or requires.
 type Constraint struct {
 	Object assertion.ObjectValue `json:"object"`
-	// Verdict is must_use, forbidden or requires.
+	// Verdict is one of must_use, forbidden and requires.
 	Verdict string `json:"verdict"`
-	// ConflictScore is that of the support for and against, 0 if all agree.
+	// ConflictScore is the conflict score of the support for and against; 0 if all agree.
 	ConflictScore float64  `json:"conflict_score"`
 	Reasons       []string `json:"reasons"`
 	// Sides are what stands behind each predicate, by its name.
@@ -338,11 +352,11 @@ type Lens struct {
 	Name    string `json:"name"`
 	Rule    string `json:"rule"`
 	Formula string `json:"formula"`
-	// Filter says that it leaves claims out and that another lens may stand
-	// behind it, separated by a comma.
+	// Filter says that the lens leaves claims out. Another lens may follow it after a
+	// comma.
 	Filter bool `json:"filter"`
-	// Aggregates says that without filters its cost does not depend on the number
-	// of claims.
+	// Aggregates says that without filters, the cost of the lens does not depend on the number of
+	// claims.
 	Aggregates bool `json:"aggregates"`
 }
 

@@ -2,16 +2,19 @@ package v1
 
 import "github.com/stemedb/stemedb/assertion"
 
-// SearchRequest is the body of POST /v1/search. Filters and paging are query
-// parameters, as for GET.
+// SearchRequest is the body of POST /v1/search, which says what to look for. Filters and paging are
+// query parameters, as for GET.
+//
+//schema:closed
 type SearchRequest struct {
-	// Text is what GET takes as q.
-	Text string `json:"q,omitempty"`
-	// Vector is compared by cosine with the stored vectors of the same length.
-	Vector []float32 `json:"vector,omitempty"`
+	// Text is a name, some words or a whole question.
+	Text string `json:"q,omitempty" constraint:"maxLength=2000"`
+	// Vector is compared by cosine with the stored vectors of the same length. It must not be all
+	// zeros.
+	Vector []float32 `json:"vector,omitempty" constraint:"minItems=1,maxItems=assertion.MaxVectorLen"`
 }
 
-// SearchResponse answers GET and POST /v1/search.
+// SearchResponse answers GET and POST /v1/search with the questions that were found, best first.
 type SearchResponse struct {
 	// Hits are the questions found, best first.
 	Hits []SearchHit `json:"hits"`
@@ -23,9 +26,9 @@ type SearchResponse struct {
 	NextCursor string `json:"next_cursor,omitempty"`
 	// Warnings say why hits may be missing, such as an embedding service that is down.
 	Warnings []string `json:"warnings,omitempty"`
-	// Index is the log index of the state that the answers were read from, SearchIndex
-	// the one that the search index has reached.
-	Index       uint64 `json:"index"`
+	// Index is the log index of the state that the answers were read from.
+	Index uint64 `json:"index"`
+	// SearchIndex is the log index that the search index has reached.
 	SearchIndex uint64 `json:"search_index"`
 }
 
@@ -35,23 +38,24 @@ type SearchHit struct {
 	Predicate string `json:"predicate"`
 	// Score orders the hits of one search. It means nothing across searches.
 	Score float64 `json:"score"`
-	// Leading is the value with the most support and Share its part of all support. It is
-	// absent if no value holds now, as when every claim has expired or the value is denied.
+	// Leading is the value with the most support. It is absent if no value holds now, as when every
+	// claim has expired or the value is denied.
 	Leading *assertion.ObjectValue `json:"leading,omitempty"`
-	Share   float64                `json:"share"`
-	// Unit is that of the predicate's description.
+	// Share is the leading value's part of all support.
+	Share float64 `json:"share"`
+	// Unit is the unit in the predicate's description.
 	Unit string `json:"unit,omitempty"`
 	// Top are up to five values by falling share.
 	Top []SearchValue `json:"top"`
 	// Many says that the values do not exclude each other.
-	Many bool `json:"many,omitempty"`
-	// Status is NoClaims, Unanimous, Agreed or Contested.
-	Status        string  `json:"status"`
+	Many          bool    `json:"many,omitempty"`
+	Status        string  `json:"status" constraint:"enum=NoClaims|Unanimous|Agreed|Contested"`
 	ConflictScore float64 `json:"conflict_score"`
 	// Aged says that only old evidence keeps the question contested.
 	Aged bool `json:"aged,omitempty"`
-	// Values and Voices count all of them, beyond Top.
-	Values int    `json:"values"`
+	// Values counts all values, including those that are not in Top.
+	Values int `json:"values"`
+	// Voices counts the voices for all values.
 	Voices uint64 `json:"voices"`
 	// Settled is an administrator's decision on the question.
 	Settled *Settled `json:"settled,omitempty"`
@@ -66,15 +70,15 @@ type SearchValue struct {
 	Object assertion.ObjectValue `json:"object"`
 	Share  float64               `json:"share"`
 	Voices uint64                `json:"voices"`
-	// Holds is as in Backing.
+	// Holds says that the value is an answer.
 	Holds bool `json:"holds"`
 }
 
 // SearchMatch is one reason why a question was found.
 type SearchMatch struct {
-	// Field is subject, alias, predicate, description, value or source for words; vector
-	// for a claim's vector; meaning for the embedding of the question.
-	Field string `json:"field"`
+	// Field says what matched: subject, alias, predicate, description, value or source for words;
+	// vector for a claim's vector; meaning for the embedding of the question.
+	Field string `json:"field" constraint:"enum=subject|alias|predicate|description|value|source|vector|meaning"`
 	// Text is the stored text that matched, or an excerpt of a long one.
 	Text string `json:"text"`
 	// Words are the words of the query that it matched, in lower case.

@@ -10,6 +10,5 @@ type SettingsResponse struct {
 type Setting struct {
 	Name  string `json:"name"`
 	Value string `json:"value"`
-	// From is flag, environment, file or default.
-	From string `json:"from"`
+	From  string `json:"from" constraint:"enum=flag|environment|file|default"`
 }

@@ -22,20 +22,20 @@ const (
 	StatusRefused Status = "refused"
 )
 
-// AssertResponse answers POST /v1/assert: 201 if created, 202 if quarantined,
-// else 200.
+// AssertResponse answers POST /v1/assert. The HTTP status is 201 if the claim was created, 202 if
+// it was quarantined, and 200 otherwise.
 type AssertResponse struct {
 	Hash   assertion.Hash `json:"hash"`
-	Status Status         `json:"status"`
-	// Index is the log index at which the claim was decided.
+	Status Status         `json:"status" constraint:"enum=created|exists|cosigned|quarantined"`
+	// Index is the log index at which the claim was processed.
 	Index uint64 `json:"index"`
 	// Findings are what the content defence found, if it stopped or marked the
 	// claim.
 	Findings []assertion.Finding `json:"findings,omitempty"`
-	// OwnClaims are up to 10 other claims that a signer of this one has made on the
-	// question: they state another value, and count. Newest first.
-	OwnClaims []OwnClaim `json:"own_claims,omitempty"`
-	// Warnings say that the claim introduces another spelling of a name in use.
+	// OwnClaims are other claims that a signer of this one has made on the question, which state
+	// another value and still count. The newest comes first.
+	OwnClaims []OwnClaim `json:"own_claims,omitempty" constraint:"maxItems=10"`
+	// Warnings are present if the claim introduces another spelling of a name in use.
 	Warnings []NameWarning `json:"warnings,omitempty"`
 	// Hint says how to bring back a claim that exists but was retracted.
 	Hint string `json:"hint,omitempty"`
@@ -52,27 +52,26 @@ type OwnClaim struct {
 type BatchResponse struct {
 	// Results has one entry per claim sent, in order.
 	Results []BatchResult `json:"results"`
-	// Index is the highest log index at which a claim was decided; 0 if every
-	// line was refused before it reached the log.
+	// Index is the highest log index at which a line was processed; 0 if every line was refused
+	// before it reached the log.
 	Index uint64 `json:"index"`
 }
 
 // RestoreResponse answers POST /v1/cluster/restore.
 type RestoreResponse struct {
-	// Added is how many records changed something, Existing how many the cluster
-	// had, or knew better.
-	Added    int `json:"added"`
+	// Added counts the records that changed something.
+	Added int `json:"added"`
+	// Existing counts the records that the cluster already had, or of which it had a newer state.
 	Existing int `json:"existing"`
-	// Refused are the others.
+	// Refused are the other records.
 	Refused []RestoreRefusal `json:"refused"`
-	// Index is the highest log index at which a record was decided; 0 if none
-	// reached the log.
+	// Index is the highest log index at which a record was processed; 0 if none reached the log.
 	Index uint64 `json:"index"`
 }
 
 // RestoreRefusal is a record that was refused.
 type RestoreRefusal struct {
-	// Record is its place in the request, from 0.
+	// Record is the place of the record in the request, from 0.
 	Record int    `json:"record"`
 	Code   string `json:"code"`
 	Detail string `json:"detail"`
@@ -80,20 +79,20 @@ type RestoreRefusal struct {
 
 // BatchResult is what became of one claim of a batch.
 type BatchResult struct {
-	// Line is the claim's line in NDJSON, its place in an array; from 1.
-	Line int `json:"line"`
+	// Line is the claim's line in NDJSON, or its place in an array, from 1.
+	Line int `json:"line" constraint:"minimum=1"`
 	// Hash is absent if the line could not be read as a claim.
 	Hash   *assertion.Hash `json:"hash,omitempty"`
-	Status Status          `json:"status"`
+	Status Status          `json:"status" constraint:"enum=created|exists|cosigned|quarantined|refused"`
 	// Findings are what the content defence found, if it stopped or marked the
 	// claim.
 	Findings []assertion.Finding `json:"findings,omitempty"`
-	// Code, Field, Detail and Fix say why a line was refused, as in a Problem.
+	// Code says why the line was refused, together with Field, Detail and Fix, as in a Problem.
 	Code   string `json:"code,omitempty"`
 	Field  string `json:"field,omitempty"`
 	Detail string `json:"detail,omitempty"`
 	Fix    string `json:"fix,omitempty"`
-	// Warnings say that the claim introduces another spelling of a name in use.
+	// Warnings are present if the claim introduces another spelling of a name in use.
 	Warnings []NameWarning `json:"warnings,omitempty"`
 	// Hint says how to bring back a claim that exists but was retracted.
 	Hint string `json:"hint,omitempty"`
@@ -103,10 +102,10 @@ type BatchResult struct {
 type PrepareResponse struct {
 	// Hash is the content hash of the claim as it stands in Assertion.
 	Hash assertion.Hash `json:"hash"`
-	// Content is the canonical CBOR that Hash was made of, in hex.
-	Content string `json:"content"`
-	// Sign is the 32 bytes that a version 2 signature covers, in hex.
-	Sign string `json:"sign"`
+	// Content is the canonical CBOR that was hashed, in hexadecimal.
+	Content string `json:"content" constraint:"pattern=^([0-9a-f]{2})+$"`
+	// Sign is the 32 bytes that a version 2 signature covers, in hexadecimal.
+	Sign string `json:"sign" constraint:"pattern=^[0-9a-f]{64}$"`
 	// Assertion is the normalised claim without signatures. Add signatures to it
 	// and send it to POST /v1/assert.
 	Assertion assertion.Assertion `json:"assertion"`
@@ -120,11 +119,11 @@ type PrepareBatchResponse struct {
 
 // PrepareResult is what to sign for one claim of a batch, or why it was refused.
 type PrepareResult struct {
-	// Line is the claim's line in NDJSON, its place in an array; from 1.
-	Line int `json:"line"`
+	// Line is the claim's line in NDJSON, or its place in an array, from 1.
+	Line int `json:"line" constraint:"minimum=1"`
 	// PrepareResponse is nil if the line was refused.
 	*PrepareResponse
-	// Code, Field, Detail and Fix say why a line was refused, as in a Problem.
+	// Code says why the line was refused, together with Field, Detail and Fix, as in a Problem.
 	Code   string `json:"code,omitempty"`
 	Field  string `json:"field,omitempty"`
 	Detail string `json:"detail,omitempty"`

@@ -1509,220 +1509,237 @@ export interface paths {
 export type webhooks = Record<string, never>;
 export interface components {
     schemas: {
+        /** @description Answers GET /v1/admission/status: what an agent may do. */
         AdmissionStatus: {
             agent_id: components["schemas"]["AgentID"];
-            /** @description How many are stored, as far as it matters: at most 50. */
+            /** @description How many of the agent's claims are stored, counted only as far as it matters: at most 50. */
             assertions: number;
             /**
-             * @description Absent if there are no breakers here.
+             * @description The state of the agent's circuit breaker. It is absent if this node has no breakers.
              * @enum {string}
              */
             breaker?: "closed" | "open" | "half_open";
             index: number;
             multiplier: number;
-            /** @description Absent if nothing is metered here. */
+            /** @description Absent if this node meters nothing. */
             quota?: components["schemas"]["Quota"];
             /** @enum {string} */
             tier: "untrusted" | "limited" | "verified" | "trusted" | "authority";
+            /** @description The trust in the agent over all predicates. It determines `tier` and `multiplier`. */
             trust: number;
-            /** @description What the next assertion takes; absent if nothing, or if none is demanded here. */
+            /** @description The proof of work that the next claim needs. It is absent if the claim needs none, or if this node demands none. */
             work?: components["schemas"]["WorkDemand"];
         };
-        /** @description An Ed25519 public key, lower-case hexadecimal. */
+        /** @description An Ed25519 public key, the identity of a signer. Its text form is 64 lower-case hexadecimal digits. */
         AgentID: string;
-        /** @description Alias is an alias in an answer. */
+        /** @description An alias in an answer. */
         Alias: {
-            /** @description Name and Canonical follow the rules of a subject and differ. */
+            /** @description Follows the rules of a subject, and differs from `canonical`. */
             alias: string;
+            /** @description Follows the rules of a subject. */
             canonical: string;
-            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            /** @description The leader's time of the commit, in Unix seconds. */
             committed_at: number;
-            /** @description LogIndex is the log index of the commit. */
+            /** @description The log index of the commit. */
             log_index: number;
-            /** @description Removed takes the alias back. */
+            /** @description Takes the alias back. */
             removed?: boolean;
         };
-        /** @description Alias joins a name to the canonical name of the same entity, or parts them again. Subjects under either name are read together. */
+        /** @description Joins a name to the canonical name of the same entity, or parts them again. Subjects under either name are read together. */
         AliasContent: {
-            /** @description Name and Canonical follow the rules of a subject and differ. */
+            /** @description Follows the rules of a subject, and differs from `canonical`. */
             alias: string;
+            /** @description Follows the rules of a subject. */
             canonical: string;
-            /** @description Removed takes the alias back. */
+            /** @description Takes the alias back. */
             removed?: boolean;
         };
-        /** @description AliasesResponse answers GET /v1/concepts/aliases. */
+        /** @description Answers GET /v1/concepts/aliases. */
         AliasesResponse: {
             aliases: components["schemas"]["Alias"][];
             index: number;
             next_cursor?: string;
         };
-        /** @description Answer is the short form of a resolved question. */
+        /** @description The short form of a resolved question. */
         Answer: {
-            /** @description Aged says that only old evidence keeps the question contested. */
+            /** @description Only old evidence keeps the question contested. */
             aged?: boolean;
-            /** @description Also are further values that hold, if the predicate has many; at most 100. */
+            /** @description Further values that hold, if the predicate has many; at most 100. */
             also?: components["schemas"]["Object"][];
             conflict_score: number;
-            /** @description Denied says that Value does not hold: its denials outweigh it. */
+            /** @description `value` does not hold, because its denials outweigh it. */
             denied?: boolean;
-            /** @description Findings are what the content defence found in claims for the listed values. */
+            /** @description What the content defence found in claims for the listed values. */
             findings?: components["schemas"]["Finding"][];
-            /** @description Newest is the timestamp of the newest claim that counts, unix seconds. */
+            /** @description The timestamp of the newest claim that counts, in Unix seconds. */
             newest: number;
             predicate: string;
-            /** @description Rivals are the strongest values that do not hold, at most 3. */
+            /** @description The strongest values that do not hold, at most 3. */
             rivals?: components["schemas"]["Object"][];
-            /** @description Settled is an administrator's decision on the question. */
+            /** @description An administrator's decision on the question. */
             settled?: components["schemas"]["Settled"];
-            /** @description Share is the winner's part of all support, 0 to 1. */
+            /** @description The winner's part of all support, 0 to 1. */
             share: number;
-            /** @description Status is Unanimous, Agreed or Contested. */
+            /** @description One of Unanimous, Agreed and Contested. */
             status: string;
-            /** @description Truncated says that the answer rests on the newest claims only. */
+            /** @description The answer rests on the newest claims only. */
             truncated?: boolean;
-            /** @description Unit is the one in the predicate's description. It applies to values of type Number. */
+            /** @description The unit in the predicate's description. It applies to values of type Number. */
             unit?: string;
-            /** @description Value is the lens's winner. */
+            /** @description The lens's winner. */
             value: components["schemas"]["Object"];
-            /** @description Values counts all distinct values, listed or not. */
+            /** @description Counts all distinct values, listed or not. */
             values: number;
             voices: number;
         };
+        /** @description Answers POST /v1/assert. The HTTP status is 201 if the claim was created, 202 if it was quarantined, and 200 otherwise. */
         AssertResponse: {
-            /** @description What the content defence found. */
+            /** @description What the content defence found, if it stopped or marked the claim. */
             findings?: components["schemas"]["Finding"][];
             hash: components["schemas"]["Hash"];
             /** @description How to bring back a claim that exists but was retracted. */
             hint?: string;
+            /** @description The log index at which the claim was processed. */
             index: number;
-            /** @description Other claims that a signer has made on the question: they state another value, and count. Newest first. */
+            /** @description Other claims that a signer of this one has made on the question, which state another value and still count. The newest comes first. */
             own_claims?: components["schemas"]["OwnClaim"][];
             /** @enum {string} */
             status: "created" | "exists" | "cosigned" | "quarantined";
+            /** @description Present if the claim introduces another spelling of a name in use. */
             warnings?: components["schemas"]["NameWarning"][];
         };
-        /** @description A claim as it is answered. */
+        /** @description A claim in an answer: its content, who signed it, and what the cluster knows about it. */
         Assertion: {
-            /** @description The id of the admin API key by which the claim, a transition, decided on one that its signers do not own. */
+            /** @description The id of the admin API key that authorised this claim, a transition, to change a claim that its signers do not own. */
             authority?: string;
-            /** @description The leader's time of that commit. */
+            /** @description The leader's time of the first commit, in Unix seconds. */
             committed_at: number;
             confidence: number;
             derived_from?: components["schemas"]["Hash"][];
-            /** @description The confidence after decay; in answers that a lens resolved. */
+            /** @description The confidence after decay to the answer's time. It is present in answers that a lens resolved. */
             effective_confidence?: number;
             epoch?: components["schemas"]["Hash"];
-            /** @description What the content defence found. */
+            /** @description What the content defence found in the claim, such as prompt_injection: text that tries to instruct whoever reads it. */
             findings?: components["schemas"]["Finding"][];
+            /** @description The content hash, the claim's identity. */
             hash: components["schemas"]["Hash"];
-            /** @description The current stage. */
+            /** @description The current stage, which is that of the newest transition. */
             lifecycle: components["schemas"]["Lifecycle"];
-            /** @description Where the claim was first committed. */
+            /** @description The log index at which the claim was first committed. */
             log_index: number;
             object: components["schemas"]["Object"];
             parent_hash?: components["schemas"]["Hash"];
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             predicate: string;
             /**
-             * @description Of a claim that the content defence quarantined. Answers leave it out unless it is approved.
+             * @description The state of the review, if the content defence quarantined the claim. Answers leave the claim out unless it is approved or include= asks for it.
              * @enum {string}
              */
             review?: "pending" | "approved" | "rejected";
             /**
-             * @description false if nobody owns any of the keys that signed the claim: anyone can have made it, and it is nobody's voice. Absent else.
+             * @description False if nobody owns any of the signing keys that signed the claim, and absent otherwise. Anyone could have made such a claim. It was stored before these keys were refused, and it counts as nobody's voice.
              * @enum {boolean}
              */
             signature_valid?: false;
             /**
-             * @description The lowest among the signatures; 1 means that none protects the object.
+             * @description The lowest version among the signatures. 1 means that no signature protects the object.
              * @enum {integer}
              */
             signature_version: 1 | 2;
+            /** @description In the order in which they were committed. */
             signatures: components["schemas"]["Signature"][];
             source_class: components["schemas"]["SourceClass"];
             source_hash: components["schemas"]["Hash"];
             source_metadata?: Record<string, unknown>;
+            /** @description The claim's source is retracted. Such claims are in answers only if include= asks for them. */
             source_retracted?: boolean;
-            /** @description The stage in the signed content. */
+            /** @description The stage in the signed content, which never changes. */
             stated_lifecycle: components["schemas"]["Lifecycle"];
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
-            /** @description Superseded says that a later decision replaces or retracts the claim; SourceRetracted that its source is retracted. Such claims are in answers only if include= asks for them. */
+            /** @description A later supersession replaces or retracts the claim. Such claims are in answers only if include= asks for them. */
             superseded?: boolean;
             timestamp: number;
             vector?: number[];
             visual_hash?: string;
         };
-        /** @description AssertionDetail answers GET /v1/assertions/{hash}: the claim with everything that bears on it. */
+        /** @description Answers GET /v1/assertions/{hash}: the claim with everything that bears on it. */
         AssertionDetail: {
-            /** @description The id of the admin API key by which the claim, a transition, decided on one that its signers do not own. */
+            /** @description The id of the admin API key that authorised this claim, a transition, to change a claim that its signers do not own. */
             authority?: string;
-            /** @description The leader's time of that commit. */
+            /** @description The leader's time of the first commit, in Unix seconds. */
             committed_at: number;
             confidence: number;
-            /** @description Those of reviewers, in log order. */
+            /** @description The reviews of the claim in log order, if the content defence quarantined it. */
             decisions?: components["schemas"]["Decision"][];
             derived_from?: components["schemas"]["Hash"][];
-            /** @description The confidence after decay; in answers that a lens resolved. */
+            /** @description The confidence after decay to the answer's time. It is present in answers that a lens resolved. */
             effective_confidence?: number;
             epoch?: components["schemas"]["Hash"];
-            /** @description What the content defence found. */
+            /** @description What the content defence found in the claim, such as prompt_injection: text that tries to instruct whoever reads it. */
             findings?: components["schemas"]["Finding"][];
+            /** @description The content hash, the claim's identity. */
             hash: components["schemas"]["Hash"];
-            /** @description Index is the log index of the state that answered. */
+            /** @description The log index of the state that answered. */
             index: number;
-            /** @description The current stage. */
+            /** @description The current stage, which is that of the newest transition. */
             lifecycle: components["schemas"]["Lifecycle"];
-            /** @description Where the claim was first committed. */
+            /** @description The log index at which the claim was first committed. */
             log_index: number;
             object: components["schemas"]["Object"];
             parent_hash?: components["schemas"]["Hash"];
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             predicate: string;
-            /** @description Restorations are supersessions of the type Restores, which take others back. */
+            /** @description Supersessions of the type Restores, which take others back. */
             restorations?: components["schemas"]["Supersession"][];
             /**
-             * @description Of a claim that the content defence quarantined. Answers leave it out unless it is approved.
+             * @description The state of the review, if the content defence quarantined the claim. Answers leave the claim out unless it is approved or include= asks for it.
              * @enum {string}
              */
             review?: "pending" | "approved" | "rejected";
             /**
-             * @description false if nobody owns any of the keys that signed the claim: anyone can have made it, and it is nobody's voice. Absent else.
+             * @description False if nobody owns any of the signing keys that signed the claim, and absent otherwise. Anyone could have made such a claim. It was stored before these keys were refused, and it counts as nobody's voice.
              * @enum {boolean}
              */
             signature_valid?: false;
             /**
-             * @description The lowest among the signatures; 1 means that none protects the object.
+             * @description The lowest version among the signatures. 1 means that no signature protects the object.
              * @enum {integer}
              */
             signature_version: 1 | 2;
+            /** @description In the order in which they were committed. */
             signatures: components["schemas"]["Signature"][];
-            /** @description Source is what is registered under the claim's source_hash. */
+            /** @description What is registered under the claim's source_hash. */
             source?: components["schemas"]["Source"];
             source_class: components["schemas"]["SourceClass"];
             source_hash: components["schemas"]["Hash"];
             source_metadata?: Record<string, unknown>;
+            /** @description The claim's source is retracted. Such claims are in answers only if include= asks for them. */
             source_retracted?: boolean;
-            /** @description The stage in the signed content. */
+            /** @description The stage in the signed content, which never changes. */
             stated_lifecycle: components["schemas"]["Lifecycle"];
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
-            /** @description Superseded says that a later decision replaces or retracts the claim; SourceRetracted that its source is retracted. Such claims are in answers only if include= asks for them. */
+            /** @description A later supersession replaces or retracts the claim. Such claims are in answers only if include= asks for them. */
             superseded?: boolean;
             supersessions: components["schemas"]["Supersession"][];
             timestamp: number;
-            /** @description Transitions are the changes of the lifecycle stage, in log order. */
+            /** @description The changes of the lifecycle stage, in log order. */
             transitions: components["schemas"]["Transition"][];
             vector?: number[];
             visual_hash?: string;
+            /** @description The sum of the weights of the votes. */
             vote_weight: number;
-            /** @description Votes are the newest of each agent; VoteWeight is the sum of their weights. */
+            /** @description The newest vote of each agent. */
             votes: components["schemas"]["Vote"][];
         };
-        /** @description A claim as it is sent. It needs source or source_hash. */
+        /** @description A claim as it is sent. It needs either `source` or `source_hash`. */
         AssertionInput: {
+            /** @description The signer's own confidence in the claim. */
             confidence: number;
+            /** @description The claims that this one was concluded from, in the signer's order, without repetition, at most 64. */
             derived_from?: components["schemas"]["Hash"][];
+            /** @description The hash of the epoch that the claim belongs to. */
             epoch?: components["schemas"]["Hash"];
             /**
              * @default Proposed
@@ -1731,118 +1748,141 @@ export interface components {
             lifecycle?: "Proposed" | "UnderReview" | "Approved" | "Deprecated" | "Rejected";
             object: components["schemas"]["ObjectInput"];
             /** @description Makes the claim a lifecycle transition of that claim. */
-            parent_hash?: string;
+            parent_hash?: components["schemas"]["Hash"];
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             predicate: string;
             signatures?: components["schemas"]["SignatureInput"][];
-            /** @description The name or URI of the source, in place of source_hash, which is its BLAKE3-256. The hash is signed; the text describes the source if nothing else does. */
+            /** @description The name or URI of the source, in place of `source_hash`, which is its BLAKE3-256. The hash is signed; the text describes the source if nothing else does. */
             source?: string;
             /**
-             * @description PeerReviewed is an alias of Clinical.
+             * @description The kind of source. PeerReviewed is an alias of Clinical.
              * @default Anecdotal
              * @enum {string}
              */
             source_class?: "Regulatory" | "Clinical" | "Observational" | "Expert" | "Community" | "Anecdotal" | "PeerReviewed";
             source_hash?: components["schemas"]["Hash"];
-            /** @description At most 8 KiB in RFC 8785 form. */
+            /** @description A JSON object of at most 8192 bytes in its RFC 8785 form. */
             source_metadata?: Record<string, unknown>;
-            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            /** @description Names what the claim is about. Together with `predicate` it forms the question that claims may answer differently. UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
-            /** @description Signed supersessions that make room for the claim: all of it is done, or nothing. Not in batches or for prepare. */
+            /** @description Signed supersessions that make room for the claim. Either all of them and the claim are stored, or nothing is. They are not accepted in batches or by prepare. */
             supersessions?: components["schemas"]["SupersessionContent"][];
-            /** @description Unix seconds; at most 300 s ahead of the node's clock. */
+            /** @description When the claim was made, in Unix seconds. It may be at most 300 seconds ahead of the node's clock. */
             timestamp: number;
+            /** @description An embedding with at most 4096 finite components. */
             vector?: number[];
+            /** @description The perceptual hash of a picture that shows the claim. */
             visual_hash?: string;
         };
         AssertionInputs: components["schemas"]["AssertionInput"][];
-        /** @description AuditRecord is one query that carried an agent's id or an API key. */
+        /** @description One query that carried an agent's id or an API key. */
         AuditRecord: {
-            /** @description AgentID is who asked, as the request said; absent if it named nobody. */
+            /** @description The agent that the request named as its sender. It is absent if the request named none. */
             agent_id?: components["schemas"]["AgentID"];
-            /** @description AskedAt is the node's clock, unix seconds. */
+            /** @description The time on the node's clock, in Unix seconds. */
             asked_at: number;
-            /** @description Claims are those that the answer shows, at most 100: those of a list, a chain, a page of the feed or a diff. Of an answer that shows none, by skeptic, layered or constraints, they are the newest on its questions, whether they counted or not. Answers of figures alone (conflicts, impact) and of what is no claim name none, nor does a watch, which is recorded when it begins. */
+            /** @description The claims that the answer shows, at most 100: those of a list, a chain, a page of the feed or a diff. Answers of skeptic, layered and constraints show no claims, so their records list the newest claims on their questions, whether they counted or not. The list is empty for answers that hold only figures (conflicts, impact) or are not about claims, and for a watch, which is recorded when it begins. */
             claims: components["schemas"]["Hash"][];
+            /** @description How fresh that state had to be. */
             consistency: string;
-            /** @description ID names the record: the node that answered, a dash, and a number that grows with time. */
+            /** @description Names the record: the node that answered, a dash, and a number that grows with time. */
             id: string;
-            /** @description Index is the log index of the state that answered, Consistency how fresh it had to be. */
+            /** @description The log index of the state that answered. */
             index: number;
-            /** @description KeyID names the API key that the request was let through with, if it needed one. */
+            /** @description Names the API key that admitted the request, if it needed one. */
             key_id?: string;
             node: string;
-            /** @description Path and Query are the request's. */
+            /** @description The path of the request. */
             path: string;
+            /** @description The query string of the request. */
             query: string;
             request_id: string;
         };
-        /** @description AuditResponse answers GET /v1/audit/queries. */
+        /** @description Answers GET /v1/audit/queries. */
         AuditResponse: {
-            /** @description Dropped counts the queries since the start of the node that were not recorded because too many came at once. */
+            /** @description Counts the queries since the start of the node that were not recorded because too many came at once. */
             dropped: number;
             next_cursor?: string;
-            /** @description Queries are those that this node answered, newest first. */
+            /** @description The queries that this node answered, newest first. */
             queries: components["schemas"]["AuditRecord"][];
         };
+        /** @description Answers GET /v1/cluster/autopilot: the leader's judgement of the members. */
         Autopilot: {
+            /** @description How long a member must be dead to be removed; 0 means never. */
             dead_after_seconds: number;
+            /** @description How many healthy voters may be lost. */
             failure_tolerance: number;
+            /** @description Every member is healthy. */
             healthy: boolean;
             leader: string;
+            /** @description The number of voters below which no member is removed. */
             min_quorum: number;
             servers: components["schemas"]["AutopilotServer"][];
+            /** @description How long a non-voter must be healthy to be promoted. */
             stabilization_seconds: number;
         };
+        /** @description One member as the leader judges it. */
         AutopilotServer: {
             healthy: boolean;
             last_contact_seconds: number;
             last_index: number;
             node: string;
+            /** @description The node is not to become a voter, by its setting or because it was demoted. */
             read_replica: boolean;
+            /** @description When `healthy` changed last, in Unix seconds. */
             stable_since: number;
             /** @enum {string} */
             state: "unknown" | "alive" | "failed" | "left";
             /** @enum {string} */
             suffrage: "voter" | "nonvoter";
         };
+        /** @description Answers POST /v1/assert/batch. */
         BatchResponse: {
-            /** @description The highest log index at which a line was decided; 0 if none reached the log. */
+            /** @description The highest log index at which a line was processed; 0 if every line was refused before it reached the log. */
             index: number;
+            /** @description Has one entry per claim sent, in order. */
             results: components["schemas"]["BatchResult"][];
         };
+        /** @description What became of one claim of a batch. */
         BatchResult: {
+            /** @description Why the line was refused, together with `field`, `detail` and `fix`, as in a Problem. */
             code?: string;
             detail?: string;
             field?: string;
-            /** @description What the content defence found. */
+            /** @description What the content defence found, if it stopped or marked the claim. */
             findings?: components["schemas"]["Finding"][];
             fix?: string;
+            /** @description Absent if the line could not be read as a claim. */
             hash?: components["schemas"]["Hash"];
             /** @description How to bring back a claim that exists but was retracted. */
             hint?: string;
+            /** @description The claim's line in NDJSON, or its place in an array, from 1. */
             line: number;
             /** @enum {string} */
             status: "created" | "exists" | "cosigned" | "quarantined" | "refused";
+            /** @description Present if the claim introduces another spelling of a name in use. */
             warnings?: components["schemas"]["NameWarning"][];
         };
+        /** @description One value that claims give to a question. */
         Candidate: {
-            /** @description The claim that decided, where one did. */
-            claim?: string;
+            /** @description The claim that determined the result, if a single one did. */
+            claim?: components["schemas"]["Hash"];
             /** @description What stands against the value itself. */
             denied?: components["schemas"]["Denial"];
-            /** @description What the content defence found. */
+            /** @description What the content defence found in claims for the value. */
             findings?: components["schemas"]["Finding"][];
-            /** @description The value is an answer: the leading one, or where values do not exclude each other every one that is not denied with more support than it has. */
+            /** @description The value is an answer. That is true of the leading value or, where values do not exclude each other, of every value that is not denied with more support than it has. */
             holds: boolean;
             /** @description How many agents state the value. */
             keys: number;
+            /** @description The newest timestamp of a claim for the value, in Unix seconds. */
             newest: number;
             object: components["schemas"]["Object"];
-            /** @description Other spellings and values that count for this one. */
+            /** @description The other spellings and values that count for this one. */
             others?: components["schemas"]["Object"][];
             /** @description What the lens ranks by. */
             score: number;
+            /** @description The value's part of all support, 0 to 1. */
             share: number;
             support: number;
             tiers: components["schemas"]["TierSupport"][];
@@ -1850,352 +1890,386 @@ export interface components {
             undecayed_support: number;
             voices: number;
         };
+        /** @description One condition of readiness. */
         Check: {
+            /** @description What is wrong and what to do. */
             detail?: string;
             name: string;
             ok: boolean;
         };
+        /** @description The breaker of an agent, an API key or an address. */
         CircuitBreaker: {
-            /** @description Of the last minute, by reason: invalid_signature, invalid_input, bad_work, quota. */
+            /** @description Counts the failures of the last minute by reason: invalid_signature, invalid_input, bad_work or quota. */
             failures: {
                 [key: string]: number;
             };
-            /** @description Unix seconds. */
+            /** @description When the breaker opened, in Unix seconds. */
             opened_at?: number;
-            /** @description agent:HEX, key:ID or address:IP. */
+            /** @description One of agent:HEX, key:ID and address:IP. */
             principal: string;
             /** @enum {string} */
             state: "closed" | "open" | "half_open";
-            /** @description When it becomes half-open, unix seconds. */
+            /** @description When it becomes or became half-open, in Unix seconds. */
             until?: number;
         };
+        /** @description Answers POST /v1/admin/circuit_breakers/{agent}/reset. */
         CircuitBreakerReset: {
             principal: string;
             /** @description Whether there was anything to clear. */
             reset: boolean;
         };
+        /** @description Answers GET /v1/admin/circuit_breakers. */
         CircuitBreakersResponse: {
             breakers: components["schemas"]["CircuitBreaker"][];
+            /** @description Counts the breakers that currently refuse requests. */
             open: number;
         };
+        /** @description Answers GET /v1/cluster: the cluster as the answering node sees it. */
         Cluster: {
             applied_index: number;
             assertions_count: number;
             cluster_id: string;
+            /** @description Absent in answers of versions that do not report it. */
             command_format?: components["schemas"]["CommandFormat"];
             commit_index: number;
+            /** @description Every live node has applied the same log. */
             converged: boolean;
+            /** @description The digest of the answering node's state at `applied_index`. */
             digest: components["schemas"]["Hash"];
             leader: string;
             members: components["schemas"]["Member"][];
             node: string;
+            /** @description Why the answering node serves no reads until it has caught up. It is absent if the node serves reads. */
             recovering?: string;
             term: number;
         };
+        /** @description The body of POST /v1/cluster/{action}. */
         ClusterChange: {
+            /** @description The node-to-node address of a node that joins. */
             cluster_addr?: string;
+            /** @description Skips the safety checks, except for the one that keeps the last voter. */
             force?: boolean;
+            /** @description The member that the action is about. Without it, transfer chooses the best voter, and snapshot uses the answering node. */
             node?: string;
         };
+        /** @description Answers POST /v1/cluster/{action}. */
         ClusterChanged: {
             action: string;
             detail?: string;
+            /** @description The log index of the change or of the snapshot. */
             index: number;
+            /** @description The member that the action was about. After a transfer, it is the new leader. */
             node: string;
             /** @enum {string} */
             status: "done" | "unchanged";
         };
-        /** @description The format of the commands in the log. It never falls: until a newer one is raised, nodes can go back to the version before. */
+        /** @description The format of the commands in the log. It never falls. Until it is raised, nodes can go back to the previous version. */
         CommandFormat: {
             current: number;
-            /** @description The highest that every member understands, 0 if that is not known of one. */
+            /** @description The highest format that every member understands, or 0 if that is unknown for some member. If it is above `current`, POST /v1/cluster/raise_format raises the format. */
             possible: number;
-            /** @description When the cluster goes over to it by itself, unix seconds, as the answering node counts; absent if it does not. */
+            /** @description When the cluster will raise the format by itself, in Unix seconds, as the answering node counts. It is absent if the cluster will not do so. */
             raised_at?: number;
         };
-        /** @description Commit is when the cluster took something in. */
+        /** @description When the cluster stored something. */
         Commit: {
-            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            /** @description The leader's time of the commit, in Unix seconds. */
             committed_at: number;
-            /** @description LogIndex is the log index of the commit. */
+            /** @description The log index of the commit. */
             log_index: number;
         };
-        /** @description ComputedRef names what a leader has computed in the background. */
+        /** @description Names what a leader has computed in the background. */
         ComputedRef: {
             bytes: number;
-            /** @description Hash is what answers cite. */
+            /** @description The hash that answers cite. */
             hash: components["schemas"]["Hash"];
-            /** @description Index is the log index of the state that it was computed from. */
+            /** @description The log index of the state that it was computed from. */
             index: number;
         };
-        /** @description ConceptResponse answers GET /v1/concepts/{path}: one entity. */
+        /** @description Answers GET /v1/concepts/{path}: one entity. */
         ConceptResponse: {
             aliases: components["schemas"]["Alias"][];
-            /** @description Canonical is the name that the entity's aliases lead to. */
+            /** @description The name that the entity's aliases lead to. */
             canonical: string;
+            /** @description The subjects directly below a concept path. */
             children: string[];
             index: number;
-            /** @description Name is the name asked for; Names are all names of the entity, it first. */
+            /** @description The name that was asked for. */
             name: string;
+            /** @description All names of the entity, with `name` first. */
             names: string[];
+            /** @description The path above a concept path. */
             parent?: string;
-            /** @description Path says that the name is a concept path; SourceClass is then the default of its scheme, Parent the path above, Children the subjects right below. */
+            /** @description The name is a concept path. */
             path: boolean;
             predicates: string[];
+            /** @description The default of the scheme, for a concept path. */
             source_class?: components["schemas"]["SourceClass"];
         };
-        /** @description ConflictsResponse answers GET /v1/conflicts. */
+        /** @description Answers GET /v1/conflicts. */
         ConflictsResponse: {
             index: number;
             next_cursor?: string;
             questions: components["schemas"]["ContestedQuestion"][];
         };
-        /** @description Constraint is one thing that a subject must use, must not use or requires. */
+        /** @description One thing that a subject must use, must not use or requires. */
         Constraint: {
-            /** @description ConflictScore is that of the support for and against, 0 if all agree. */
+            /** @description The conflict score of the support for and against; 0 if all agree. */
             conflict_score: number;
             object: components["schemas"]["Object"];
             reasons: string[];
-            /** @description Sides are what stands behind each predicate, by its name. */
+            /** @description What stands behind each predicate, by its name. */
             sides: {
                 [key: string]: components["schemas"]["Side"];
             };
-            /** @description Verdict is must_use, forbidden or requires. */
+            /** @description One of must_use, forbidden and requires. */
             verdict: string;
         };
-        /** @description ConstraintsResponse answers GET /v1/constraints. */
+        /** @description Answers GET /v1/constraints. */
         ConstraintsResponse: {
-            /** @description Conflicts says which things are both asked for and forbidden. */
+            /** @description Which things are both asked for and forbidden. */
             conflicts: string[];
-            /** @description Constraints are ordered by verdict, then by falling support. */
+            /** @description Ordered by verdict, then by falling support. */
             constraints: components["schemas"]["Constraint"][];
+            /** @description Lists similar names that have an answer, if these have none. */
             did_you_mean?: components["schemas"]["Suggestion"][];
             index: number;
             subject: string;
         };
-        /** @description ContestedQuestion is a question of several values. */
+        /** @description A question with several values. */
         ContestedQuestion: {
             conflict_score: number;
             disagreement: number;
-            /** @description What the content defence found. */
+            /** @description What the content defence found in claims for the leading value. */
             findings?: components["schemas"]["Finding"][];
             leading: components["schemas"]["Object"];
             predicate: string;
-            /** @description Share is that of the leading value. */
+            /** @description The leading value's part of all support. */
             share: number;
             status: string;
             subject: string;
             values: number;
             voices: number;
         };
-        /** @description A reviewer's word on a quarantined claim. The newest counts. */
+        /** @description A review of a quarantined claim. The newest review counts. */
         Decision: {
             approved: boolean;
+            /** @description The leader's time of the commit, in Unix seconds. */
             committed_at: number;
+            /** @description The log index of the commit. */
             log_index: number;
             reason: string;
-            /** @description The id of the reviewer's API key; operator where the cluster demands none. */
+            /** @description The id of the reviewer's API key, or "operator" on a cluster without API keys. */
             reviewer: string;
         };
-        /** @description A reviewer's word on a claim that was quarantined. */
+        /** @description A review of a claim that was quarantined. The newest review of a claim counts. */
         DecisionContent: {
             approved: boolean;
             assertion_hash: components["schemas"]["Hash"];
+            /** @description An explanation for people: UTF-8 in NFC without NUL, 1 to 1024 bytes. */
             reason: string;
+            /** @description The id of an admin API key, or the name for the operator of a cluster without API keys. It has 1 to 64 bytes. */
             reviewer: string;
         };
+        /** @description The body of POST /v1/admin/quarantine/{hash}/approve and reject. */
         DecisionRequest: {
-            /** @description For those who ask later. */
+            /** @description Explains the review to those who ask later, in 1 to 1024 bytes. */
             reason: string;
         };
+        /** @description Answers POST /v1/admin/quarantine/{hash}/approve and reject. */
         DecisionResponse: {
             hash: components["schemas"]["Hash"];
             index: number;
             /** @enum {string} */
             review: "approved" | "rejected";
             /**
-             * @description exists: this was decided before; the earlier reason stays.
+             * @description "exists" if the claim was already reviewed with this result, which changes nothing and keeps the earlier reason. Otherwise it is "created".
              * @enum {string}
              */
             status: "created" | "exists";
         };
-        /** @description The questions that are settled. */
+        /** @description Answers GET /v1/decisions with the questions that are settled. */
         DecisionsResponse: {
             decisions: components["schemas"]["SettledQuestion"][];
             index: number;
             /** @description Continues the list; absent at its end. */
             next_cursor?: string;
         };
-        /** @description What those bring forward who say that a value is not the answer. */
+        /** @description Sums up the claims which say that a value is not the answer. */
         Denial: {
             support: number;
             voices: number;
         };
-        /** @description DescribeResponse answers GET /v1/subjects/{name}. */
+        /** @description Answers GET /v1/subjects/{name}. */
         DescribeResponse: {
-            /** @description Aliases are the entity's other names. */
+            /** @description The entity's other names. */
             aliases: string[];
-            /** @description Answers has one entry per predicate, sorted by name. */
+            /** @description Has one entry per predicate, sorted by name. */
             answers: components["schemas"]["Answer"][];
-            /** @description Canonical is the name that the entity's aliases lead to. */
+            /** @description The name that the entity's aliases lead to. */
             canonical: string;
-            /** @description DidYouMean lists similar subjects if this one has no answers. */
+            /** @description Lists similar subjects if this one has no answers. */
             did_you_mean?: components["schemas"]["Suggestion"][];
             index: number;
             lens: string;
-            /** @description Narrower are the subjects below this one, as a:b and a/b are below a. */
+            /** @description The subjects below this one, as a:b and a/b are below a. */
             narrower: string[];
-            /** @description NextCursor continues all three lists. */
+            /** @description Continues all three lists. */
             next_cursor?: string;
-            /** @description ReferredBy are the questions that have the entity as a value. */
+            /** @description The questions that have the entity as a value. */
             referred_by: components["schemas"]["Referrer"][];
             subject: string;
-            /** @description Totals are the lengths of the three lists over all pages. */
+            /** @description The lengths of the three lists over all pages. */
             totals: components["schemas"]["DescribeTotals"];
-            /** @description Truncated says that a bound was reached, so lists and totals may be incomplete. */
+            /** @description A bound was reached, so lists and totals may be incomplete. */
             truncated?: boolean;
         };
-        /** @description DescribeTotals are the full lengths of the lists in a DescribeResponse. */
+        /** @description The full lengths of the three lists that describe a subject. */
         DescribeTotals: {
             answers: number;
             narrower: number;
             referred_by: number;
         };
-        /** @description DiffResponse answers GET /v1/diff: what changed on a subject between two times. */
+        /** @description Answers GET /v1/diff: what changed on one or more subjects between two times. */
         DiffResponse: {
+            /** @description Either known_at or as_of. */
             axis: string;
+            /** @description Lists similar names that have an answer, if these have none. */
             did_you_mean?: components["schemas"]["Suggestion"][];
-            /** @description From and To are unix seconds on Axis, which is known_at or as_of. */
+            /** @description The earlier time on `axis`, in Unix seconds. */
             from: number;
             index: number;
             lens: string;
             /** @description Continues a diff of many subjects, also after a page without questions. */
             next_cursor?: string;
-            /** @description Questions are the predicates with a change, in their order. */
+            /** @description The questions with a change, ordered by name. */
             questions: components["schemas"]["QuestionDiff"][];
+            /** @description The subject as it was asked for: exact, a prefix with *, or empty for all. */
             subject: string;
+            /** @description The later time on `axis`, in Unix seconds. */
             to: number;
-            /** @description Truncated says that the subject has more predicates or claims than were compared. Lists cut at limit are marked at their question. */
+            /** @description The subject has more predicates or claims than were compared. Lists cut at limit are marked at their question. */
             truncated?: boolean;
-            /** @description Unchanged counts the other predicates of the subject. */
+            /** @description Counts the other questions that were compared. */
             unchanged: number;
         };
-        /** @description DirectoryEntry is a predicate that has answers. */
+        /** @description A predicate that has answers. */
         DirectoryEntry: {
-            /** @description Approximate says that there were too many claims to count Subjects exactly. */
+            /** @description There were too many claims to count `subjects` exactly. */
             approximate?: boolean;
             /** @description The id of the API key that stored the description, if it is recorded. */
             authority?: string;
             description?: components["schemas"]["PredicateContent"];
-            /** @description Examples are up to 3 subjects with their answers. */
+            /** @description Up to 3 subjects with their answers. */
             examples: components["schemas"]["Example"][];
             name: string;
-            /** @description Subjects counts the subject names with a visible claim on the predicate. */
+            /** @description Counts the subject names with a visible claim on the predicate. */
             subjects: number;
         };
-        /** @description DirectoryResponse answers GET /v1/directory. */
+        /** @description Answers GET /v1/directory. */
         DirectoryResponse: {
-            /** @description DidYouMean lists similar subjects if none has the prefix. */
+            /** @description Lists similar subjects if none has the prefix. */
             did_you_mean?: components["schemas"]["Suggestion"][];
             index: number;
             next_cursor?: string;
-            /** @description Predicates are sorted by name. */
+            /** @description The predicates, sorted by name. */
             predicates: components["schemas"]["DirectoryEntry"][];
-            /** @description Total counts the predicates of all pages. */
+            /** @description Counts the predicates of all pages. */
             total: number;
-            /** @description Truncated says that a bound was reached, so Total is a lower bound. */
+            /** @description A bound was reached, so `total` is a lower bound. */
             truncated?: boolean;
         };
-        /** @description Endorsement is an endorsement in an answer, as it was signed. */
+        /** @description An endorsement in an answer, as it was signed. */
         Endorsement: {
-            /** @description AgentID is who endorses, and signs. */
+            /** @description The agent that endorses and signs. */
             agent_id: components["schemas"]["AgentID"];
-            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            /** @description The leader's time of the commit, in Unix seconds. */
             committed_at: number;
-            /** @description Endorsed is the other agent. */
+            /** @description The other agent. */
             endorsed: components["schemas"]["AgentID"];
             hash: components["schemas"]["Hash"];
-            /** @description LogIndex is the log index of the commit. */
+            /** @description The log index of the commit. */
             log_index: number;
             signature: string;
-            /** @description Timestamp is when the word was given, unix seconds. */
+            /** @description When the endorsement was made, in Unix seconds. */
             timestamp: number;
-            /** @description Weight is 0 to 1. */
+            /** @description 0 to 1. */
             weight: number;
         };
-        /** @description Endorsement is an agent's word for another agent: an edge of the trust graph. The newest of an agent about another counts; one of weight 0 takes the word back. */
+        /** @description A statement in which an agent vouches for another agent: an edge of the trust graph. The newest of an agent about another counts, and one of weight 0 takes the endorsement back. */
         EndorsementContent: {
-            /** @description AgentID is who endorses, and signs. */
+            /** @description The agent that endorses and signs. */
             agent_id: components["schemas"]["AgentID"];
-            /** @description Endorsed is the other agent. */
+            /** @description The other agent. */
             endorsed: components["schemas"]["AgentID"];
             signature: string;
-            /** @description Timestamp is when the word was given, unix seconds. */
+            /** @description When the endorsement was made, in Unix seconds. */
             timestamp: number;
-            /** @description Weight is 0 to 1. */
+            /** @description 0 to 1. */
             weight: number;
         };
-        /** @description Epoch is an epoch in an answer, as it was signed. */
+        /** @description An epoch in an answer, as it was signed. */
         Epoch: {
             agent_id: components["schemas"]["AgentID"];
-            /** @description The id of the admin API key by which it was made. */
+            /** @description The id of the admin API key that authorised it to supersede an epoch that its agent does not own. */
             authority?: string;
-            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            /** @description The leader's time of the commit, in Unix seconds. */
             committed_at: number;
             hash: components["schemas"]["Hash"];
-            /** @description LogIndex is the log index of the commit. */
+            /** @description The log index of the commit. */
             log_index: number;
-            /** @description Name follows the rules of a subject. */
+            /** @description Follows the rules of a subject. */
             name: string;
             signature: string;
-            /** @description SupersededBy is the epoch that replaces or retracts this one. */
+            /** @description The epoch that replaces or retracts this one. */
             superseded_by?: components["schemas"]["Hash"];
-            /** @description Supersedes is the hash of an earlier epoch. */
+            /** @description The hash of an earlier epoch. */
             supersedes?: components["schemas"]["Hash"];
             /**
-             * @description SupersessionType is there exactly if Supersedes is.
+             * @description Present if and only if `supersedes` is.
              * @enum {string}
              */
             supersession_type?: "Replaces" | "Refines" | "Retracts";
-            /** @description Timestamp is when the epoch was declared, unix seconds. */
+            /** @description When the epoch was declared, in Unix seconds. */
             timestamp: number;
         };
-        /** @description Epoch names a state of knowledge that claims may belong to, such as an edition of a guideline, and says which earlier one it supersedes. Its hash is what Assertion.Epoch holds. */
+        /** @description Names a state of knowledge that claims may belong to, such as an edition of a guideline, and says which earlier one it supersedes. Its hash is what the epoch field of a claim holds. */
         EpochContent: {
             agent_id: components["schemas"]["AgentID"];
-            /** @description Name follows the rules of a subject. */
+            /** @description Follows the rules of a subject. */
             name: string;
             signature: string;
-            /** @description Supersedes is the hash of an earlier epoch. */
+            /** @description The hash of an earlier epoch. */
             supersedes?: components["schemas"]["Hash"];
             /**
-             * @description SupersessionType is there exactly if Supersedes is.
+             * @description Present if and only if `supersedes` is.
              * @enum {string}
              */
             supersession_type?: "Replaces" | "Refines" | "Retracts";
-            /** @description Timestamp is when the epoch was declared, unix seconds. */
+            /** @description When the epoch was declared, in Unix seconds. */
             timestamp: number;
         };
-        /** @description What to erase: 1 to 500 hashes, sources and subjects in all. */
+        /** @description The body of POST /v1/erasures. It names what to erase: 1 to 500 hashes, sources and subjects in all. */
         EraseRequest: {
-            /** @description Only report what would be erased. */
+            /** @description Only reports what would be erased. */
             dry_run?: boolean;
             /** @description Claims to erase. */
             hashes?: components["schemas"]["Hash"][];
-            /** @description Kept for good, so it must not contain a name. Required unless dry_run is set. */
+            /** @description Kept permanently, so it must not contain a name. It is required unless `dry_run` is set. */
             reason?: string;
-            /** @description Sources that lose their URI, title and text; their claims stay. */
+            /** @description Sources that lose their URI, title and text. Their claims stay. */
             sources?: components["schemas"]["Hash"][];
             /** @description Names to erase, with their aliases and whatever mentions them. */
             subjects?: string[];
         };
         /** @description What was erased, or would be. Each list has at most 100 names. */
         EraseResponse: {
-            /** @description Subjects that lose some claims. */
+            /** @description The subjects that lose only some claims. */
             affected?: string[];
+            /** @description Counts all erased claims. */
             claims: number;
             dry_run?: boolean;
-            /** @description Other entries that are removed or blanked, by kind. */
+            /** @description Counts the other entries that are removed or blanked, by kind. */
             entries: {
                 [key: string]: number;
             };
@@ -2207,17 +2281,19 @@ export interface components {
             kept?: string[];
             /** @description How many of the claims are on other subjects and mention a name. */
             mentions: number;
-            /** @description Subjects that lose all their claims. */
+            /** @description The subjects that lose all their claims. */
             subjects?: string[];
         };
-        /** @description The record of one erasure. */
+        /** @description The record of one erasure. Its commit is that of its last part. */
         Erasure: {
-            /** @description The id of the admin API key, or operator on a cluster without keys. */
+            /** @description The id of the admin API key, or "operator" on a cluster without API keys. */
             by: string;
             claims: number;
+            /** @description The leader's time of the commit, in Unix seconds. */
             committed_at: number;
             entries: number;
             id: string;
+            /** @description The log index of the commit. */
             log_index: number;
             reason: string;
         };
@@ -2225,23 +2301,24 @@ export interface components {
         ErasureEvent: {
             claims?: components["schemas"]["Hash"][];
             id: string;
-            /** @description Positions of other events that were removed or blanked. */
+            /** @description The positions of other events that were removed or blanked. */
             positions?: string[];
         };
-        /** @description All erasures, oldest first. */
+        /** @description Answers GET /v1/erasures with all erasures, oldest first. */
         ErasuresResponse: {
             erasures: components["schemas"]["Erasure"][];
             index: number;
         };
-        /** @description Event is one change, in the order of the log. Exactly one of the pointers is set, as Kind says. */
+        /** @description One change, in the order of the log. Exactly one of the fields that hold an entry is set, and `kind` says which. */
         Event: {
             alias?: components["schemas"]["AliasContent"];
-            /** @description Assertion is a new claim, or for a cosignature the claim with its new signatures only. */
+            /** @description A new claim, or for a cosignature the claim with its new signatures only. */
             assertion?: components["schemas"]["Assertion"];
-            /** @description The id of the admin API key by which it was made. */
+            /** @description The id of the admin API key that authorised an entry other than a claim to change something that its signer does not own, or that nobody owns. Decisions and descriptions of predicates have it from command format 5 on. */
             authority?: string;
             committed_at: number;
             computed?: components["schemas"]["ComputedRef"];
+            /** @description The review of a quarantined claim. */
             decision?: components["schemas"]["DecisionContent"];
             endorsement?: components["schemas"]["EndorsementContent"];
             epoch?: components["schemas"]["EpochContent"];
@@ -2249,402 +2326,467 @@ export interface components {
             kind: string;
             label?: components["schemas"]["LabelContent"];
             node_key?: components["schemas"]["NodeKeyContent"];
-            /** @description Position is the place in the log: INDEX.OFFSET. */
+            /** @description The place in the log: INDEX.OFFSET. */
             position: string;
             predicate?: components["schemas"]["PredicateContent"];
-            /** @description Restoration is a supersession of the type Restores, which takes others back. */
+            /** @description A supersession of the type Restores, which takes others back. */
             restoration?: components["schemas"]["SupersessionContent"];
             seeds?: components["schemas"]["SeedsContent"];
+            /** @description A decision that settles or reopens a question. */
             settlement?: components["schemas"]["SettlementContent"];
-            /** @description Source is without its content. */
+            /** @description A source without its content. */
             source?: components["schemas"]["SourceContent"];
             source_status?: components["schemas"]["SourceStatusContent"];
             supersession?: components["schemas"]["SupersessionContent"];
+            /** @description Stands where a signed entry was erased. */
             tombstone?: components["schemas"]["Tombstone"];
             vote?: components["schemas"]["VoteContent"];
         };
-        /** @description Example is a subject with its leading value for a predicate. */
+        /** @description A subject with its leading value for a predicate. */
         Example: {
             subject: string;
             value: components["schemas"]["Object"];
         };
+        /** @description How an answer came about. */
         Explanation: {
-            /** @description Aliases are the names that the question was read under, if several. */
+            /** @description The names that the question was read under, if several. */
             aliases?: string[];
-            /** @description The time that confidences decayed to. */
+            /** @description The time that confidences decayed to, in Unix seconds. */
             at: number;
             /** @description How evidence ages: class, none, or a half-life. */
             decay: string;
+            /** @description The lens's reason for this answer. */
             decision: string;
-            /** @description Claims that hold at other times only. */
+            /** @description Counts the claims that hold at other times only. */
             elsewhen?: number;
+            /** @description The log index of the state that answered. */
             index: number;
-            /** @description Values that counted as one. */
+            /** @description The values that counted as one. */
             joined?: components["schemas"]["JoinedValues"][];
             lens: string;
             /** @description The values do not exclude each other. */
             many: boolean;
-            /** @description Method is the method of the truth lens for the predicate. */
+            /** @description The method of the truth lens for the predicate. */
             method?: string;
-            /** @description MethodChoice says why the method is this one. */
+            /** @description Why this method was chosen. */
             method_choice?: string;
             /** @description The filters that were in force. */
             parameters?: {
                 [key: string]: unknown;
             };
+            /** @description How the lens chooses a winner. */
             rule: string;
+            /** @description Counts the claims that a scan read. */
             scanned?: number;
-            /** @enum {string} */
+            /**
+             * @description Whether the answer came from aggregates or from a scan of the claims.
+             * @enum {string}
+             */
             source: "aggregates" | "scan";
-            /** @enum {string} */
+            /**
+             * @description The step of the tie rule that chose between equals. It is absent if there was no tie.
+             * @enum {string}
+             */
             tie_break?: "support" | "newest" | "canonical_bytes" | "log_index";
-            /** @description The scan hit its bound: the answer rests on the newest claims only. */
+            /** @description The scan hit its bound, so that the answer rests on the newest claims only. */
             truncated?: boolean;
-            /** @description TrustHash names the trust that weighed the voices; all zeros if none was computed yet. */
+            /** @description Names the trust that weighed the voices; all zeros if none was computed yet. */
             trust_hash?: components["schemas"]["Hash"];
-            /** @description TruthHash names the model that weighed the voices, all zeros if none was learnt yet. */
+            /** @description Names the model that weighed the voices; all zeros if none was learnt yet. */
             truth_hash?: components["schemas"]["Hash"];
+            /** @description Counts the voices beyond the bound of `weights`. */
             unlisted?: number;
+            /** @description Counts all values, regardless of any limit. */
             values: number;
+            /** @description Counts all voices, regardless of any limit. */
             voices: number;
-            /** @description Weights are the voices behind the answer, heaviest first; with explain=true only. Unlisted counts those beyond the bound of 1000. */
+            /** @description The voices behind the answer, heaviest first, at most 1000. They are listed only with explain=true. */
             weights?: components["schemas"]["VoiceWeight"][];
         };
-        /** @description FeedResponse answers GET /v1/feed. */
+        /** @description Answers GET /v1/feed. */
         FeedResponse: {
             /** @description The cluster that the positions belong to: send it as cluster_id. */
             cluster_id?: string;
             events: components["schemas"]["Event"][];
-            /** @description Index is the log index of the state that answered. */
+            /** @description The log index of the state that answered. */
             index: number;
-            /** @description The page is full, and further events may follow at once. A page of large events is full before it reaches the limit. Nodes of version 0.2 never set it, so continue until a page is empty. */
+            /** @description The page is full and further events may follow at once. A page of large events is full before it reaches the limit. Nodes of version 0.2 never set it, so continue until a page is empty. */
             more?: boolean;
-            /** @description Next is the position after which the feed continues: send it as after. It is there at the end of the feed too, for asking again later. */
+            /** @description The position after which the feed continues: send it as after. It is there at the end of the feed too, for asking again later. */
             next: string;
         };
-        /** @description FindMatch is a subject that meets every condition. */
+        /** @description A subject that meets every condition. */
         FindMatch: {
-            /** @description Answers are for the predicates of where, sort and show, in that order, each once. A predicate without an answer is left out. */
+            /** @description The answers for the predicates of where, sort and show, in that order, each once. A predicate without an answer is left out. */
             answers: components["schemas"]["Answer"][];
             subject: string;
         };
-        /** @description FindResponse answers GET /v1/find. */
+        /** @description Answers GET /v1/find. */
         FindResponse: {
-            /** @description Candidates counts the subjects that were resolved. */
+            /** @description Counts the subjects that were resolved. */
             candidates: number;
-            /** @description DidYouMean corrects predicates and values that no claim has. */
+            /** @description Corrects predicates and values that no claim has. */
             did_you_mean?: components["schemas"]["Suggestion"][];
             index: number;
             lens: string;
             matches: components["schemas"]["FindMatch"][];
             next_cursor?: string;
-            /** @description Notes explain why subjects that might be expected are missing. */
+            /** @description Why subjects that might be expected are missing. */
             notes?: string[];
-            /** @description Total counts the matches of all pages. */
+            /** @description Counts the matches of all pages. */
             total: number;
-            /** @description Truncated says that other subjects may match too, and may sort before these. */
+            /** @description Other subjects may match too, and may sort before these. */
             truncated?: boolean;
         };
         /** @description What the content defence found in a claim. It names rules and never repeats the claim's text. */
         Finding: {
-            /** @description Such as prompt_injection: text that tries to instruct whoever reads it. */
+            /** @description A stable name for the kind of finding, such as prompt_injection: text that tries to instruct whoever reads it. */
             code: string;
             /** @description The pattern or rule that matched, if the code has several. */
             rule?: string;
         };
-        /** @description GoldLabel is a gold label with its commit. */
+        /** @description A gold label with its commit. */
         GoldLabel: {
-            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            /** @description The leader's time of the commit, in Unix seconds. */
             committed_at: number;
-            /** @description LogIndex is the log index of the commit. */
+            /** @description The log index of the commit. */
             log_index: number;
             object: components["schemas"]["Object"];
             predicate: string;
-            /** @description Removed takes the label back. */
+            /** @description Takes the label back. */
             removed?: boolean;
             subject: string;
         };
-        /** @description GoldResponse answers GET /v1/admin/gold. */
+        /** @description Answers GET /v1/admin/gold. */
         GoldResponse: {
+            /** @description The log index of the state that the trust was computed from. Labels committed after it do not count yet. */
             computed_index: number;
             index: number;
             labels: components["schemas"]["GoldLabel"][];
             seeds: components["schemas"]["AgentID"][];
-            /** @description TrustHash names the newest trust, ComputedIndex the log index of the state that it was computed from: labels committed after it do not count yet. */
+            /** @description Names the newest computation of trust. */
             trust_hash: components["schemas"]["Hash"];
         };
-        /** @description BLAKE3-256, lower-case hexadecimal. */
+        /** @description A BLAKE3-256 hash: the identity of an assertion, a vote, an epoch, a supersession, a source or an object value. Its text form is 64 lower-case hexadecimal digits. */
         Hash: string;
+        /** @description Answers GET /v1/hashes/{prefix}. */
         HashResponse: {
             hash: components["schemas"]["Hash"];
             index: number;
             /** @enum {string} */
             kind: "claim" | "source" | "epoch" | "agent";
         };
+        /** @description Answers GET /v1/health with a summary of the node's own state. */
         Health: {
             assertions_count: number;
-            /** @description The cluster that index belongs to; absent until the node is in one. */
+            /** @description The cluster that `index` belongs to. It is absent until the node is in one. */
             cluster_id?: string;
+            /** @description The log index that this node has applied. */
             index: number;
-            /** @description Node id; empty while there is none. */
+            /** @description The leader's node id; empty while there is none. */
             leader: string;
             node: string;
-            /** @enum {string} */
+            /**
+             * @description Empty while the node recovers.
+             * @enum {string}
+             */
             role: "" | "leader" | "follower" | "candidate" | "non-voter" | "outsider";
             /** @enum {string} */
             status: "ok" | "recovering" | "no_leader" | "stopping" | "failed" | "removed" | "diverged";
         };
+        /** @description A backup that may hold erased content. */
         HeldBackup: {
-            /** @description When the schedule will remove it, in unix seconds; absent if it never will. */
+            /** @description When the schedule will remove it, in Unix seconds; absent if it never will. */
             gone_at?: number;
             path: string;
         };
-        /** @description ImpactResponse answers GET /v1/sources/{hash}/impact: what rests on a source. */
+        /** @description Answers GET /v1/sources/{hash}/impact: what rests on a source. */
         ImpactResponse: {
+            /** @description Counts the distinct signers of those claims. */
             agents: number;
-            /** @description Changed counts the questions listed whose winner depends on the source. */
+            /** @description Counts the questions listed whose winner depends on the source. */
             changed: number;
-            /** @description Claims counts the claims on the source, Agents their distinct signers, Derived the claims elsewhere that name one of them in derived_from. */
+            /** @description Counts the claims on the source. */
             claims: number;
+            /** @description Counts the claims elsewhere that name one of those claims in derived_from. */
             derived: number;
             index: number;
-            /** @description Questions are those with a claim on the source that counts or would count, at most limit. */
+            /** @description The questions with a claim on the source that counts or would count, at most limit of them. */
             questions: components["schemas"]["QuestionImpact"][];
             source: components["schemas"]["Source"];
-            /** @description Truncated says that the source has more claims than were read, so that the counts are lower bounds. */
+            /** @description The source has more claims than were read, so that the counts are lower bounds. */
             truncated?: boolean;
         };
-        /** @description JoinedValues are values that counted as one. */
+        /** @description Values that counted as one. */
         JoinedValues: {
-            /** @description Object is the value that the others count for. */
+            /** @description The value that the others count for. */
             object: components["schemas"]["Object"];
             values: components["schemas"]["Object"][];
         };
+        /** @description An API key without its secret. */
         Key: {
-            /** @description What the key writes must be signed by this agent. */
+            /** @description Binds the key: what it writes must be signed by this agent. */
             agent_id?: components["schemas"]["AgentID"];
+            /** @description When the API key was created, in Unix seconds. */
             created_at: number;
-            /** @description Unix seconds; absent is never. */
+            /** @description The time from which the API key is refused, in Unix seconds. If it is 0 or absent, the key never expires. */
             expires_at?: number;
+            /** @description Names the key in requests, answers and logs: 1 to 32 characters of a-z, 0-9 and -. It is no secret. */
             id: string;
-            /** @description When the answering node last saw the key, unix seconds. */
+            /** @description When a node last saw the API key, in Unix seconds, as far as the answering node has heard. It is absent if no node has seen the key since it started. */
             last_used_at?: number;
+            /** @description A label for people, up to 128 bytes. */
             name: string;
-            /** @description Until then the secret before the last rotation is accepted, unix seconds. */
+            /** @description The time until which the secret from before the last rotation is accepted, in Unix seconds. */
             previous_until?: number;
-            /** @description Units an hour where requests are charged to the key; absent is what everybody has. */
+            /** @description How many units the API key may use in an hour where requests are charged to it and not to an agent. If it is 0 or absent, the default quota applies. */
             quota_per_hour?: number;
-            /** @description Requests over the whole cluster; absent is no bound. */
+            /** @description Bounds the API key's requests over the whole cluster. If it is 0 or absent, there is no bound. */
             rate_per_second?: number;
-            /** @description Grows by one with each change. */
+            /** @description 1 for a new key and grows by one with each change. */
             revision: number;
             revoked?: boolean;
             /** @enum {string} */
             role: "read-only" | "write" | "admin";
-            /** @description The key is restricted to subjects that begin with it. */
+            /** @description Restricts the key to subjects that begin with it. */
             subject_prefix?: string;
         };
+        /** @description The body of POST /v1/keys. */
         KeyRequest: {
-            /** @description What the key writes must be signed by this agent. */
+            /** @description Binds the API key to an agent: what it writes must be signed by this agent. */
             agent_id?: components["schemas"]["AgentID"];
-            /** @description Unix seconds; absent is never. */
+            /** @description When the API key expires, in Unix seconds. If it is 0 or absent, the key never expires. */
             expires_at?: number;
+            /** @description A label for people, up to 128 bytes. */
             name?: string;
-            /** @description Units an hour where requests are charged to the key; absent is what everybody has. */
+            /** @description How many units the API key may use in an hour where requests are charged to it and not to an agent. If it is 0 or absent, the default quota applies. */
             quota_per_hour?: number;
-            /** @description Requests over the whole cluster; absent is no bound. */
+            /** @description Bounds the API key's requests over the whole cluster. If it is 0 or absent, there is no bound. */
             rate_per_second?: number;
             /** @enum {string} */
             role: "read-only" | "write" | "admin";
-            /** @description The key is restricted to subjects that begin with it. */
+            /** @description Restricts the API key to subjects that begin with it. */
             subject_prefix?: string;
         };
+        /** @description Answers a change to an API key that creates no secret. */
         KeyResponse: {
-            /** @description What the key writes must be signed by this agent. */
+            /** @description Binds the key: what it writes must be signed by this agent. */
             agent_id?: components["schemas"]["AgentID"];
+            /** @description When the API key was created, in Unix seconds. */
             created_at: number;
-            /** @description Unix seconds; absent is never. */
+            /** @description The time from which the API key is refused, in Unix seconds. If it is 0 or absent, the key never expires. */
             expires_at?: number;
+            /** @description Names the key in requests, answers and logs: 1 to 32 characters of a-z, 0-9 and -. It is no secret. */
             id: string;
             index: number;
-            /** @description When the answering node last saw the key, unix seconds. */
+            /** @description When a node last saw the API key, in Unix seconds, as far as the answering node has heard. It is absent if no node has seen the key since it started. */
             last_used_at?: number;
+            /** @description A label for people, up to 128 bytes. */
             name: string;
-            /** @description Until then the secret before the last rotation is accepted, unix seconds. */
+            /** @description The time until which the secret from before the last rotation is accepted, in Unix seconds. */
             previous_until?: number;
-            /** @description Units an hour where requests are charged to the key; absent is what everybody has. */
+            /** @description How many units the API key may use in an hour where requests are charged to it and not to an agent. If it is 0 or absent, the default quota applies. */
             quota_per_hour?: number;
-            /** @description Requests over the whole cluster; absent is no bound. */
+            /** @description Bounds the API key's requests over the whole cluster. If it is 0 or absent, there is no bound. */
             rate_per_second?: number;
-            /** @description Grows by one with each change. */
+            /** @description 1 for a new key and grows by one with each change. */
             revision: number;
             revoked?: boolean;
             /** @enum {string} */
             role: "read-only" | "write" | "admin";
-            /** @description The key is restricted to subjects that begin with it. */
+            /** @description Restricts the key to subjects that begin with it. */
             subject_prefix?: string;
         };
+        /** @description The body of POST /v1/keys/{id}/rotate. */
         KeyRotation: {
-            /** @description For how long the old secret stays valid; absent is not at all. */
+            /** @description How long the old secret stays valid alongside the new one, at most 30 days. If it is 0 or absent, the old secret ends at once. */
             overlap_seconds?: number;
         };
+        /** @description Answers a request that creates or rotates an API key. */
         KeySecret: {
-            /** @description What the key writes must be signed by this agent. */
+            /** @description Binds the key: what it writes must be signed by this agent. */
             agent_id?: components["schemas"]["AgentID"];
+            /** @description When the API key was created, in Unix seconds. */
             created_at: number;
-            /** @description Unix seconds; absent is never. */
+            /** @description The time from which the API key is refused, in Unix seconds. If it is 0 or absent, the key never expires. */
             expires_at?: number;
+            /** @description Names the key in requests, answers and logs: 1 to 32 characters of a-z, 0-9 and -. It is no secret. */
             id: string;
+            /** @description The log index of the change. */
             index: number;
-            /** @description When the answering node last saw the key, unix seconds. */
+            /** @description When a node last saw the API key, in Unix seconds, as far as the answering node has heard. It is absent if no node has seen the key since it started. */
             last_used_at?: number;
+            /** @description A label for people, up to 128 bytes. */
             name: string;
-            /** @description Until then the secret before the last rotation is accepted, unix seconds. */
+            /** @description The time until which the secret from before the last rotation is accepted, in Unix seconds. */
             previous_until?: number;
-            /** @description Units an hour where requests are charged to the key; absent is what everybody has. */
+            /** @description How many units the API key may use in an hour where requests are charged to it and not to an agent. If it is 0 or absent, the default quota applies. */
             quota_per_hour?: number;
-            /** @description Requests over the whole cluster; absent is no bound. */
+            /** @description Bounds the API key's requests over the whole cluster. If it is 0 or absent, there is no bound. */
             rate_per_second?: number;
-            /** @description Grows by one with each change. */
+            /** @description 1 for a new key and grows by one with each change. */
             revision: number;
             revoked?: boolean;
             /** @enum {string} */
             role: "read-only" | "write" | "admin";
-            /** @description Shown this once. */
+            /** @description Shown only this once. */
             secret: string;
-            /** @description The key is restricted to subjects that begin with it. */
+            /** @description Restricts the key to subjects that begin with it. */
             subject_prefix?: string;
         };
+        /** @description The body of PATCH /v1/keys/{id}. A field that is absent keeps its value. */
         KeyUpdate: {
-            /** @description Unix seconds; absent is never. */
+            /** @description When the API key expires, in Unix seconds; 0 means never. */
             expires_at?: number;
             name?: string;
-            /** @description Units an hour where requests are charged to the key; absent is what everybody has. */
+            /** @description How many units the API key may use in an hour where requests are charged to it; 0 means the default quota. */
             quota_per_hour?: number;
-            /** @description Requests over the whole cluster; absent is no bound. */
+            /** @description Bounds the API key's requests over the whole cluster; 0 means no bound. */
             rate_per_second?: number;
             /** @enum {string} */
             role?: "read-only" | "write" | "admin";
         };
+        /** @description Answers GET /v1/keys. */
         KeysResponse: {
             index: number;
+            /** @description The API keys in the order of their ids, including revoked ones. */
             keys: components["schemas"]["Key"][];
         };
-        /** @description Label is a gold answer: an administrator's word for what is right on a question. It moves the trust in agents and never an answer by itself. The newest of a question counts. */
+        /** @description A gold answer: an administrator's statement of what is right on a question. It moves the trust in agents, and never changes an answer by itself. The newest label of a question counts. */
         LabelContent: {
             object: components["schemas"]["Object"];
             predicate: string;
-            /** @description Removed takes the label back. */
+            /** @description Takes the label back. */
             removed?: boolean;
             subject: string;
         };
+        /** @description Answers GET /v1/layered. */
         LayeredResponse: {
             /** @description Only old evidence keeps the question contested. */
             aged?: boolean;
+            /** @description 0 if all tiers agree, up to 1. */
             cross_tier_conflict: number;
+            /** @description Lists similar names that have an answer, if these have none. */
             did_you_mean?: components["schemas"]["Suggestion"][];
             explanation: components["schemas"]["Explanation"];
             index: number;
-            /** @description Narrower subjects that have an answer of their own. */
+            /** @description The narrower subjects that have an answer of their own, in order. */
             narrower?: components["schemas"]["NarrowerAnswer"][];
             /** @description There are more narrower subjects. */
             narrower_truncated?: boolean;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             predicate: string;
+            /** @description The node's signed statement of the answer, if receipt=true asks for it. */
             receipt?: components["schemas"]["Receipt"];
-            /** @description What an administrator has decided on the question. */
+            /** @description An administrator's decision on the question. */
             settled?: components["schemas"]["Settled"];
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
+            /** @description The tiers that have claims, strongest first. */
             tiers: components["schemas"]["TierResult"][];
             /** @description The unit of values of type Number, if the predicate's description has one. */
             unit?: string;
             values: number;
             voices: number;
+            /** @description The winner of the strongest tier that has claims. It is absent if there are no claims. */
             winner?: components["schemas"]["Candidate"];
         };
-        /** @description Lens is one way of resolving a question. */
+        /** @description One way of resolving a question. */
         Lens: {
-            /** @description Aggregates says that without filters its cost does not depend on the number of claims. */
+            /** @description Without filters, the cost of the lens does not depend on the number of claims. */
             aggregates: boolean;
-            /** @description Filter says that it leaves claims out and that another lens may stand behind it, separated by a comma. */
+            /** @description The lens leaves claims out. Another lens may follow it after a comma. */
             filter: boolean;
             formula: string;
             name: string;
             rule: string;
         };
-        /** @description LensesResponse answers GET /v1/lenses. */
+        /** @description Answers GET /v1/lenses. */
         LensesResponse: {
             lenses: components["schemas"]["Lens"][];
-            /** @description Parameters are what every lens may be asked with. */
+            /** @description What every lens may be asked with. */
             parameters: components["schemas"]["Parameter"][];
         };
-        /** @enum {string} */
+        /**
+         * @description The stage of a claim. A claim states its first stage; later ones come from claims whose parent_hash names it.
+         * @enum {string}
+         */
         Lifecycle: "Proposed" | "UnderReview" | "Approved" | "Deprecated" | "Rejected";
-        /** @description LintFinding is something in the data that probably needs attention. */
+        /** @description Something in the data that probably needs attention. */
         LintFinding: {
             claim?: components["schemas"]["Hash"];
-            /** @description Description, once stored, joins near predicates. It is absent if several of them have descriptions of their own. */
+            /** @description A description that joins near predicates once it is stored. It is absent if several of them have descriptions of their own. */
             description?: components["schemas"]["PredicateContent"];
-            /** @description Fix says what to do about it. */
+            /** @description What to do about it. */
             fix: string;
-            /** @description Joinable says that the names differ only in case, spaces or underscores. */
+            /** @description The names differ only in case, spaces or underscores. */
             joinable?: boolean;
-            /** @description Kind is near_subjects, near_predicates, misfit, stale or orphaned. */
+            /** @description One of near_subjects, near_predicates, misfit, stale and orphaned. */
             kind: string;
-            /** @description Message says what was found. */
+            /** @description What was found. */
             message: string;
-            /** @description Names are the near names, the one to keep first. */
+            /** @description The near names, the one to keep first. */
             names?: string[];
             predicate?: string;
-            /** @description Subject, Predicate, Value and Claim locate the other kinds of finding. */
+            /** @description Locates a finding of the other kinds, together with `predicate`, `value` and `claim`. */
             subject?: string;
             value?: components["schemas"]["Object"];
         };
-        /** @description LintResponse answers GET /v1/lint. */
+        /** @description Answers GET /v1/lint. */
         LintResponse: {
             findings: components["schemas"]["LintFinding"][];
             index: number;
-            /** @description NextCursor continues the check. A page does a bounded amount of work, so it can be empty and still have a next one. */
+            /** @description Continues the check. A page does a bounded amount of work, so it can be empty and still have a next one. */
             next_cursor?: string;
         };
+        /** @description Answers GET /livez. */
         Liveness: {
             alive: boolean;
         };
+        /** @description The body and the answer of POST /v1/admin/log_level. */
         LogLevel: {
             /** @enum {string} */
             level: "debug" | "info" | "warn" | "error";
         };
+        /** @description One node of a cluster. */
         Member: {
             applied_index: number;
             cluster_addr: string;
+            /** @description The member's digest equals that of the answering node at the same index. */
             digest_agrees: boolean;
+            /** @description One of "ok", "low" (less is free than the node's minimum) and "unavailable" (the disk hangs or fails, and the node takes part in nothing). It is absent if gossip knows nothing of the node. */
             disk?: string;
             gossip_addr: string;
             http_addr: string;
+            /** @description How many log entries the member is behind, as far as the answering node has heard. */
             lag_entries: number;
+            /** @description The same lag in seconds. */
             lag_seconds: number;
             leader: boolean;
             node: string;
+            /** @description The node answers no reads until it has caught up. */
             recovering?: boolean;
-            /** @enum {string} */
+            /**
+             * @description The state that gossip reports. It is unknown if gossip never saw the node.
+             * @enum {string}
+             */
             state: "alive" | "suspect" | "dead" | "left" | "unknown";
             /** @enum {string} */
             suffrage: "voter" | "nonvoter" | "none";
             version: string;
         };
-        /** @description NameWarning says that a stored claim is the first with its subject or predicate, and that the same name is in use with another spelling. */
+        /** @description A stored claim is the first with its subject or predicate, while the same name is in use with another spelling. */
         NameWarning: {
-            /** @description Existing are the other spellings, at most 5. */
+            /** @description The other spellings, at most 5. */
             existing: string[];
-            /** @description Field is subject or predicate. */
+            /** @description Either subject or predicate. */
             field: string;
-            /** @description Message says all of this in a sentence. */
+            /** @description All of this in a sentence. */
             message: string;
-            /** @description Name is the spelling in the claim. */
+            /** @description The spelling in the claim. */
             name: string;
         };
-        /** @description How a narrower subject answers the predicate. */
+        /** @description The skeptic's answer to the same predicate for a narrower subject. */
         NarrowerAnswer: {
             conflict_score: number;
             leading: components["schemas"]["Object"];
@@ -2654,27 +2796,27 @@ export interface components {
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
         };
-        /** @description NodeKey is a key of a node with its commit. */
+        /** @description A node key with its commit. */
         NodeKey: {
-            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            /** @description The leader's time of the commit, in Unix seconds. */
             committed_at: number;
             key: components["schemas"]["AgentID"];
-            /** @description LogIndex is the log index of the commit. */
+            /** @description The log index of the commit. */
             log_index: number;
             node: string;
         };
-        /** @description NodeKey is the public key by which a node signs receipts. */
+        /** @description The public key by which a node signs receipts. */
         NodeKeyContent: {
             key: components["schemas"]["AgentID"];
             node: string;
         };
-        /** @description NodeKeysResponse answers GET /v1/cluster/keys: the keys that the nodes sign with. */
+        /** @description Answers GET /v1/cluster/keys with the node keys, which sign receipts. */
         NodeKeysResponse: {
             cluster_id: string;
             index: number;
             keys: components["schemas"]["NodeKey"][];
         };
-        /** @description What a claim says of its subject and predicate. */
+        /** @description What a claim says of its subject and predicate: a text, a finite number, a boolean, or a reference to an entity. */
         Object: {
             /** @constant */
             type: "Text";
@@ -2692,7 +2834,7 @@ export interface components {
             type: "Reference";
             value: string;
         };
-        /** @description An Object, or its short form such as {"Number": 96.7}. */
+        /** @description A value in its full form, or in its short form such as {"Number": 96.7}. */
         ObjectInput: components["schemas"]["Object"] | {
             Text: string;
         } | {
@@ -2702,271 +2844,327 @@ export interface components {
         } | {
             Reference: string;
         };
-        /** @description Outcome is a resolution in short. */
+        /** @description The short form of a resolution. */
         Outcome: {
             confidence: number;
             conflict_score: number;
+            /** @description An administrator's decision on the question. */
             settled?: components["schemas"]["Settled"];
             status: string;
             values: number;
             voices: number;
-            /** @description Winner is absent if nothing answered the question. */
+            /** @description Absent if nothing answered the question. */
             winner?: components["schemas"]["Object"];
         };
+        /** @description A claim that its signer contradicts. */
         OwnClaim: {
             hash: components["schemas"]["Hash"];
             object: components["schemas"]["Object"];
             timestamp: number;
         };
-        /** @description Parameter is one parameter of a request. */
+        /** @description One parameter of a request. */
         Parameter: {
             description: string;
             name: string;
         };
-        /** @description What is known of a predicate, from its description and its newest claims. */
+        /** @description What is known about a predicate, from its description and from its newest claims, up to 200 of them. */
         Predicate: {
             /** @description The id of the API key that stored the description, if it is recorded. */
             authority?: string;
-            /** @description Claims that were looked at. */
+            /** @description Counts the claims that were looked at. */
             claims: number;
             description?: components["schemas"]["PredicateContent"];
             /** @description Values that the description does not fit, at most 5. */
             misfits?: components["schemas"]["Object"][];
-            /** @description There are others. */
+            /** @description There are other claims. */
             more?: boolean;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             name: string;
+            /** @description Counts the subjects that those claims are about. */
             subjects: number;
-            /** @description How many claims give each type of value. */
+            /** @description How many of those claims give each type of value. */
             types: {
                 [key: string]: number;
             };
         };
-        /** @description How the values of a predicate are read and compared. */
+        /** @description Describes a predicate: what it means, what else it is called, and how its values are to be read and compared. The newest description of a name counts, and it bears on no stored claim. */
         PredicateContent: {
-            /** @description Other names that ask for it. */
+            /** @description Other names that ask for this predicate: sorted, each once, at most 32. */
             aliases?: string[];
-            /** @enum {string} */
+            /**
+             * @description The order of day and month, either dmy or mdy. Without it, 05/03/2024 is not read as a date.
+             * @enum {string}
+             */
             date_order?: "dmy" | "mdy";
-            /** @description class, none, or a half-life as in 180d. */
+            /** @description How evidence ages: class, none, or a half-life as in 180d. If it is empty, the description says nothing about decay. */
             decay?: string;
+            /** @description Reads 1,234 as a little more than one. */
             decimal_comma?: boolean;
-            /** @description Up to 1,024 bytes. */
+            /** @description For people: NFC without NUL, up to 1,024 bytes. */
             description?: string;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             name: string;
             /** @description Takes the description back. */
             removed?: boolean;
-            /** @description A distance, or a part of the larger magnitude in per cent. */
+            /** @description How far numbers may lie apart and still be one value: a distance, or a part of the larger magnitude in per cent. */
             tolerance?: string;
             /** @enum {string} */
             type?: "text" | "number" | "boolean" | "entity" | "date" | "code";
-            /** @description A UCUM code. */
+            /** @description The UCUM code of the unit that numbers are in. */
             unit?: string;
             /**
-             * @description Whether the values exclude each other.
+             * @description Whether the values exclude each other (one) or not (many).
              * @default one
              * @enum {string}
              */
             values?: "one" | "many";
         };
-        /** @description The predicates in the order of their names. */
+        /** @description Answers GET /v1/predicates with the predicates in the order of their names. */
         PredicatesResponse: {
             index: number;
+            /** @description The name after which the list continues; absent at its end. */
             next?: string;
             predicates: components["schemas"]["Predicate"][];
         };
         /** @description The answer for one claim, or for a batch. */
         PrepareAnswer: components["schemas"]["PrepareResponse"] | components["schemas"]["PrepareBatchResponse"];
+        /** @description Answers POST /v1/assert/prepare for a batch. */
         PrepareBatchResponse: {
+            /** @description Has one entry per claim sent, in order. */
             results: components["schemas"]["PrepareResult"][];
         };
         /** @description One claim, or a batch. */
         PrepareInput: components["schemas"]["AssertionInput"] | components["schemas"]["AssertionInputs"];
+        /** @description Answers POST /v1/assert/prepare. */
         PrepareResponse: {
+            /** @description The normalised claim without signatures. Add signatures to it and send it to POST /v1/assert. */
             assertion: components["schemas"]["PreparedAssertion"];
-            /** @description The canonical CBOR that was hashed. */
+            /** @description The canonical CBOR that was hashed, in hexadecimal. */
             content: string;
+            /** @description The content hash of the claim as it stands in `assertion`. */
             hash: components["schemas"]["Hash"];
-            /** @description The bytes that a version 2 signature covers. */
+            /** @description The 32 bytes that a version 2 signature covers, in hexadecimal. */
             sign: string;
         };
         /** @description What to sign for one claim of a batch, or why it was refused. */
         PrepareResult: {
+            /** @description The normalised claim without signatures. Add signatures to it and send it to POST /v1/assert. */
             assertion?: components["schemas"]["PreparedAssertion"];
+            /** @description Why the line was refused, together with `field`, `detail` and `fix`, as in a Problem. */
             code?: string;
-            /** @description The canonical CBOR that was hashed. */
+            /** @description The canonical CBOR that was hashed, in hexadecimal. */
             content?: string;
             detail?: string;
             field?: string;
             fix?: string;
+            /** @description The content hash of the claim as it stands in `assertion`. */
             hash?: components["schemas"]["Hash"];
+            /** @description The claim's line in NDJSON, or its place in an array, from 1. */
             line: number;
-            /** @description The bytes that a version 2 signature covers. */
+            /** @description The 32 bytes that a version 2 signature covers, in hexadecimal. */
             sign?: string;
         };
         /** @description The normalised claim without signatures. */
         PreparedAssertion: {
+            /** @description The signer's own confidence in the claim. */
             confidence: number;
+            /** @description The claims that this one was concluded from, in the signer's order, without repetition, at most 64. */
             derived_from?: components["schemas"]["Hash"][];
+            /** @description The hash of the epoch that the claim belongs to. */
             epoch?: components["schemas"]["Hash"];
+            /** @description The stage that the claim states. */
             lifecycle: components["schemas"]["Lifecycle"];
+            /** @description The answer that this claim gives. */
             object: components["schemas"]["Object"];
             /** @description Makes the claim a lifecycle transition of that claim. */
-            parent_hash?: string;
+            parent_hash?: components["schemas"]["Hash"];
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             predicate: string;
             signatures: components["schemas"]["SignatureInput"][];
+            /** @description The kind of source. */
             source_class: components["schemas"]["SourceClass"];
+            /** @description Names the source. Signer and source together are a voice. */
             source_hash: components["schemas"]["Hash"];
-            /** @description At most 8 KiB in RFC 8785 form. */
+            /** @description A JSON object of at most 8192 bytes in its RFC 8785 form. */
             source_metadata?: Record<string, unknown>;
-            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            /** @description Names what the claim is about. Together with `predicate` it forms the question that claims may answer differently. UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
-            /** @description Unix seconds; at most 300 s ahead of the node's clock. */
+            /** @description When the claim was made, in Unix seconds. It may be at most 300 seconds ahead of the node's clock. */
             timestamp: number;
+            /** @description An embedding with at most 4096 finite components. */
             vector?: number[];
+            /** @description The perceptual hash of a picture that shows the claim. */
             visual_hash?: string;
         };
-        /** @description RFC 9457 problem details. */
+        /** @description The body of every answer that is not a success: RFC 9457 problem details with the extensions code, field, fix, request_id, trace_id and checks. */
         Problem: {
+            /** @description The conditions of readiness that a node does not meet. Only /readyz has them. */
             checks?: components["schemas"]["Check"][];
-            /** @description Stable; programs branch on it. */
+            /** @description Stable: programs branch on it (docs/reference/errors.md). */
             code: string;
+            /** @description What was wrong this time. */
             detail: string;
+            /** @description Lists similar names that have an answer, if a name was not found. */
             did_you_mean?: components["schemas"]["Suggestion"][];
-            /** @description The field or parameter at fault. */
+            /** @description The field or parameter at fault, a path such as signatures[2].signature. */
             field?: string;
             /** @description What to do. */
             fix?: string;
+            /** @description The path of the request. */
             instance: string;
+            /** @description Names the request in the node's log. */
             request_id: string;
+            /** @description The HTTP status. */
             status: number;
+            /** @description The code's short meaning; it does not vary. */
             title: string;
-            /** @description The W3C trace of the request; absent if it has none. */
+            /** @description Names the W3C trace of the request. It is absent if the request has none. */
             trace_id?: string;
+            /** @description A reference to the code's documentation. */
             type: string;
             /** @description The proof of work that the request needs. */
             work?: components["schemas"]["WorkDemand"];
         };
+        /** @description The progress of one member. */
         PurgeNode: {
             node: string;
+            /** @description Names what may still hold erased content, and why. */
             remaining?: string[];
             /** @enum {string} */
             state: "done" | "pending" | "blocked" | "unknown";
         };
+        /** @description Answers GET and POST /v1/cluster/purge: where erased content may still be. */
         PurgeStatus: {
+            /** @description Why the backup store could not be read. */
             backup_error?: string;
+            /** @description Where the cluster's scheduled backups go. */
             backup_store?: string;
             backups: components["schemas"]["HeldBackup"][];
             cluster_id: string;
             /** @description Every member is done. Backups do not count. */
             done: boolean;
-            /** @description Time of the newest erasure, in unix seconds. */
+            /** @description The time of the newest erasure, in Unix seconds. */
             erased_at?: number;
-            /** @description The last log index that may hold erased content; 0 if nothing was erased. */
+            /** @description The last log index that may hold erased content, 0 if nothing was ever erased. */
             index: number;
             nodes: components["schemas"]["PurgeNode"][];
         };
+        /** @description Answers GET /v1/admin/quarantine. */
         QuarantineResponse: {
+            /** @description The claims in the state of review that was asked for, in log order. */
             claims: components["schemas"]["QuarantinedClaim"][];
             index: number;
             next_cursor?: string;
-            /** @description Claims that wait for a decision, in all. */
+            /** @description The total number of claims that wait for a review. */
             pending: number;
         };
-        /** @description A claim that the content defence quarantined, with what reviewers decided. */
+        /** @description A claim that the content defence quarantined, with its reviews. */
         QuarantinedClaim: {
-            /** @description The id of the admin API key by which the claim, a transition, decided on one that its signers do not own. */
+            /** @description The id of the admin API key that authorised this claim, a transition, to change a claim that its signers do not own. */
             authority?: string;
-            /** @description The leader's time of that commit. */
+            /** @description The leader's time of the first commit, in Unix seconds. */
             committed_at: number;
             confidence: number;
             decisions: components["schemas"]["Decision"][];
             derived_from?: components["schemas"]["Hash"][];
-            /** @description The confidence after decay; in answers that a lens resolved. */
+            /** @description The confidence after decay to the answer's time. It is present in answers that a lens resolved. */
             effective_confidence?: number;
             epoch?: components["schemas"]["Hash"];
-            /** @description What the content defence found. */
+            /** @description What the content defence found in the claim, such as prompt_injection: text that tries to instruct whoever reads it. */
             findings?: components["schemas"]["Finding"][];
+            /** @description The content hash, the claim's identity. */
             hash: components["schemas"]["Hash"];
-            /** @description The current stage. */
+            /** @description The current stage, which is that of the newest transition. */
             lifecycle: components["schemas"]["Lifecycle"];
-            /** @description Where the claim was first committed. */
+            /** @description The log index at which the claim was first committed. */
             log_index: number;
             object: components["schemas"]["Object"];
             parent_hash?: components["schemas"]["Hash"];
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             predicate: string;
             /**
-             * @description Of a claim that the content defence quarantined. Answers leave it out unless it is approved.
+             * @description The state of the review, if the content defence quarantined the claim. Answers leave the claim out unless it is approved or include= asks for it.
              * @enum {string}
              */
             review?: "pending" | "approved" | "rejected";
             /**
-             * @description false if nobody owns any of the keys that signed the claim: anyone can have made it, and it is nobody's voice. Absent else.
+             * @description False if nobody owns any of the signing keys that signed the claim, and absent otherwise. Anyone could have made such a claim. It was stored before these keys were refused, and it counts as nobody's voice.
              * @enum {boolean}
              */
             signature_valid?: false;
             /**
-             * @description The lowest among the signatures; 1 means that none protects the object.
+             * @description The lowest version among the signatures. 1 means that no signature protects the object.
              * @enum {integer}
              */
             signature_version: 1 | 2;
+            /** @description In the order in which they were committed. */
             signatures: components["schemas"]["Signature"][];
             source_class: components["schemas"]["SourceClass"];
             source_hash: components["schemas"]["Hash"];
             source_metadata?: Record<string, unknown>;
+            /** @description The claim's source is retracted. Such claims are in answers only if include= asks for them. */
             source_retracted?: boolean;
-            /** @description The stage in the signed content. */
+            /** @description The stage in the signed content, which never changes. */
             stated_lifecycle: components["schemas"]["Lifecycle"];
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
-            /** @description Superseded says that a later decision replaces or retracts the claim; SourceRetracted that its source is retracted. Such claims are in answers only if include= asks for them. */
+            /** @description A later supersession replaces or retracts the claim. Such claims are in answers only if include= asks for them. */
             superseded?: boolean;
             timestamp: number;
             vector?: number[];
             visual_hash?: string;
         };
+        /** @description Answers GET /v1/query. */
         QueryResponse: {
+            /** @description The claims selected, newest first (by subject, then newest first, for a subject prefix). */
             assertions: components["schemas"]["Assertion"][];
+            /** @description Lists similar names that have an answer, if these have none. */
             did_you_mean?: components["schemas"]["Suggestion"][];
+            /** @description The log index of the state that answered. */
             index: number;
+            /** @description Continues the list; absent at its end. */
             next_cursor?: string;
+            /** @description The node's signed statement of the answer, if receipt=true asks for it. */
             receipt?: components["schemas"]["Receipt"];
+            /** @description The lens's answer, if a lens was asked for. */
             resolution?: components["schemas"]["Resolution"];
         };
-        /** @description QuestionDiff is one question at two times. */
+        /** @description One question at two times. */
         QuestionDiff: {
-            /** @description Added are the claims that are selected at To and were not at From, newest first, at most limit; Removed those that no longer are: hidden, superseded or retracted. A claim whose signers have stated something newer stays. */
+            /** @description The claims that are selected at the later time and were not at the earlier one, newest first, at most limit of them. */
             added: components["schemas"]["Assertion"][];
             after: components["schemas"]["Outcome"];
             before: components["schemas"]["Outcome"];
-            /** @description Changed says that the resolution has another winner. */
+            /** @description The resolution has another winner. */
             changed: boolean;
             predicate: string;
+            /** @description The claims that are no longer selected, because they are hidden, superseded or retracted. A claim whose signers have stated something newer stays. */
             removed: components["schemas"]["Assertion"][];
             subject: string;
-            /** @description Truncated says that there are more than are listed, or more claims on the question than were compared. */
+            /** @description There are more claims than are listed, or more claims on the question than were compared. */
             truncated?: boolean;
         };
-        /** @description QuestionImpact is a question with and without a source, under a lens. */
+        /** @description A question with and without a source, under a lens. */
         QuestionImpact: {
             changes: boolean;
             predicate: string;
             subject: string;
-            /** @description With and Without are the winners; absent where nothing is left. */
+            /** @description The winner with the source. It is absent if no claim is left. */
             with?: components["schemas"]["Object"];
+            /** @description The winner without the source. It is absent if no claim is left. */
             without?: components["schemas"]["Object"];
         };
+        /** @description An hourly allowance and what is left of it. */
         Quota: {
-            /** @description Units an hour. */
+            /** @description The number of units per hour. */
             limit: number;
             remaining: number;
-            /** @description When the next hour begins, unix seconds. */
+            /** @description When the next hour begins, in Unix seconds. */
             reset: number;
         };
+        /** @description Answers GET /readyz. */
         Readiness: {
+            /** @description Lists all conditions, if verbose asks for them. */
             checks?: components["schemas"]["Check"][];
             ready: boolean;
         };
@@ -2974,28 +3172,29 @@ export interface components {
         Reason: {
             reason: string;
         };
-        /** @description A node's signed word for an answer, with what it takes to resolve the question again without any node (docs/use/receipts.md). */
+        /** @description A node's signed statement of an answer, with everything that is needed to resolve the question again without any node (docs/use/receipts.md). */
         Receipt: {
+            /** @description What the statement's evidence_hash names. */
             evidence: components["schemas"]["ReceiptEvidence"];
-            /** @description The key that signed the statement. */
+            /** @description The node key that signed the statement. */
             node_key: components["schemas"]["AgentID"];
             signature: string;
             statement: components["schemas"]["ReceiptStatement"];
         };
-        /** @description The answer in short. */
+        /** @description The short form of the answer. */
         ReceiptAnswer: {
-            /** @description The lens's own. */
+            /** @description The lens's own confidence in the winner. */
             confidence: number;
-            /** @description The skeptic's. */
+            /** @description The skeptic's conflict score. */
             conflict_score: number;
-            /** @description The skeptic's. */
+            /** @description The skeptic's measure of disagreement. */
             disagreement: number;
             /** @description The winner; absent if there are no claims. */
             object?: components["schemas"]["Object"];
             status: string;
-            /** @description Distinct values. */
+            /** @description Counts the distinct values. */
             values: number;
-            /** @description Voices for all of them. */
+            /** @description Counts the voices for all values. */
             voices: number;
         };
         /** @description What the answer follows from. */
@@ -3004,134 +3203,153 @@ export interface components {
             aliases?: {
                 [key: string]: string;
             };
-            /** @description Parallel to the statement's. */
+            /** @description The claims that the statement lists, in the same order. */
             claims: components["schemas"]["Assertion"][];
             /** @description The concept paths that values stand for by alias. */
             paths?: {
                 [key: string]: string;
             };
-            /** @description Epochs of the claims, and those that replace or retract them. */
+            /** @description Maps epochs of the claims to those that replace or retract them. */
             superseded_epochs?: {
                 [key: string]: components["schemas"]["Hash"];
             };
-            /** @description The part of the trust scores that these voices need, as in the log. */
+            /** @description The part of the trust scores that these voices need, encoded as in the log. */
             trust?: string;
-            /** @description The part of the model of the truth lens that these voices need, as in the log. */
+            /** @description The part of the model of the truth lens that these voices need, encoded as in the log. */
             truth?: string;
-            /** @description The newest of each agent on each claim, for a lens that counts them. */
+            /** @description The newest vote of each agent on each claim, for a lens that counts them. */
             votes?: components["schemas"]["VoteContent"][];
         };
         /** @description What the node signs. */
         ReceiptStatement: {
-            /** @description Every signer on a source was a voice. */
+            /** @description Every signer on a source was a voice; since version 2. */
             agent_voices?: boolean;
             answer: components["schemas"]["ReceiptAnswer"];
-            /** @description The time that confidences decayed to, unix seconds. */
+            /** @description The time that confidences decayed to, in Unix seconds. */
             at: number;
             /** @description All claims that the filters select, newest first. */
             claims: components["schemas"]["Hash"][];
             cluster_id: string;
-            /** @description The time of its last commit, unix seconds. */
+            /** @description The time of that state's last commit, in Unix seconds. */
             committed_at: number;
-            /** @description How the reader chose that evidence ages. */
+            /** @description How the reader chose that evidence ages; since version 2. */
             decay?: string;
-            /** @description That of the predicate. */
+            /** @description The description of the predicate; since version 2. */
             description?: components["schemas"]["PredicateContent"];
             /** @description The digest of the whole state at this index. */
             digest: components["schemas"]["Hash"];
             evidence_hash: components["schemas"]["Hash"];
+            /** @description A concept path counted for the strongest path below it. */
             hierarchy?: boolean;
             /** @description The log index of the state that answered. */
             index: number;
             lens: string;
-            /** @description The names that the question was read under, if several. */
+            /** @description The names that the question was read under, if there are several. */
             names?: string[];
-            /** @description What was asked for beside the question. */
+            /** @description What was asked for in addition to the question. */
             parameters?: Record<string, unknown>;
             predicate: string;
             subject: string;
+            /** @description How far apart numbers may be and still count as one value. */
             tolerance?: string;
+            /** @description Names the computation of trust that weighed the voices. */
             trust_hash?: components["schemas"]["Hash"];
+            /** @description Names the model of the truth lens that weighed the voices. */
             truth_hash?: components["schemas"]["Hash"];
             /**
-             * @description That of the rules by which the claims are counted.
+             * @description The version of the rules by which the claims are counted.
              * @enum {integer}
              */
             version: 1 | 2;
         };
-        /** @description Referrer is a question that has an entity among its values. */
+        /** @description A question that has an entity among its values. */
         Referrer: {
-            /** @description Holds says that the entity is an answer to the question, and not a value that lost. */
+            /** @description The entity is an answer to the question, and not a value that lost. */
             holds: boolean;
             predicate: string;
             status: string;
             subject: string;
         };
+        /** @description What a lens makes of the claims on one question. */
         Resolution: {
             /** @description Only old evidence keeps the question contested. */
             aged?: boolean;
-            /** @description The lens's own in its winner. */
+            /** @description The lens's own confidence in its winner (docs/use/lenses.md). */
             confidence: number;
+            /** @description The skeptic's conflict score. */
             conflict_score: number;
+            /** @description The skeptic's measure of disagreement. */
             disagreement: number;
             explanation: components["schemas"]["Explanation"];
             lens: string;
-            /** @description Narrower subjects that have an answer of their own. */
+            /** @description The narrower subjects that have an answer of their own, in order. */
             narrower?: components["schemas"]["NarrowerAnswer"][];
             /** @description There are more narrower subjects. */
             narrower_truncated?: boolean;
+            /** @description The other values in the lens's order, at most limit of them. */
             runners_up: components["schemas"]["Candidate"][];
-            /** @description What an administrator has decided on the question. */
+            /** @description An administrator's decision on the question. */
             settled?: components["schemas"]["Settled"];
-            /** @enum {string} */
+            /**
+             * @description The skeptic's status.
+             * @enum {string}
+             */
             status: "NoClaims" | "Unanimous" | "Agreed" | "Contested";
             /** @description The unit of values of type Number, if the predicate's description has one. */
             unit?: string;
+            /** @description The lens's answer; absent if there are no claims. */
             winner?: components["schemas"]["Candidate"];
         };
-        /** @description ResolutionChange is the data of a resolution event: the answer to a watched question has changed. */
+        /** @description The data of a resolution event: the answer to a watched question has changed. */
         ResolutionChange: {
             after: components["schemas"]["Outcome"];
-            /** @description Before is the last answer told on this connection; absent on the first. */
+            /** @description The last answer sent on this connection. It is absent in the first event. */
             before?: components["schemas"]["Outcome"];
+            /** @description Lists similar names if the first answer is empty. */
             did_you_mean?: components["schemas"]["Suggestion"][];
-            /** @description First says that this is the answer that held when the connection began, after a reconnect too: the node does not know what the client saw before. */
+            /** @description This is the answer that held when the connection began. It is also set after a reconnect, because the node does not know what the client saw before. */
             first?: boolean;
             lens: string;
-            /** @description Position is the end of the log index of the state that answered: all that the answer rests on lies before it. */
+            /** @description The end of the log index of the state that answered. Everything that the answer rests on lies before it. */
             position: string;
             predicate: string;
             subject: string;
         };
+        /** @description A record that was refused. */
         RestoreRefusal: {
             code: string;
             detail: string;
             /** @description The place of the record in the request, from 0. */
             record: number;
         };
+        /** @description Answers POST /v1/cluster/restore. */
         RestoreResponse: {
-            /** @description Records that changed something. */
+            /** @description Counts the records that changed something. */
             added: number;
-            /** @description Records that the cluster had, or knew better. */
+            /** @description Counts the records that the cluster already had, or of which it had a newer state. */
             existing: number;
-            /** @description The highest log index at which a record was decided; 0 if none reached the log. */
+            /** @description The highest log index at which a record was processed; 0 if none reached the log. */
             index: number;
+            /** @description The other records. */
             refused: components["schemas"]["RestoreRefusal"][];
         };
-        /** @description A question with the skeptic's answer to it. leading is absent if no value holds now. */
+        /** @description A question that a search found, with the skeptic's answer to it. */
         SearchHit: {
             /** @description Only old evidence keeps the question contested. */
             aged?: boolean;
             conflict_score: number;
             /** @description What the content defence found in claims for any of the values. */
             findings?: components["schemas"]["Finding"][];
+            /** @description The value with the most support. It is absent if no value holds now, as when every claim has expired or the value is denied. */
             leading?: components["schemas"]["Object"];
             /** @description The values do not exclude each other. */
             many?: boolean;
+            /** @description Why the question was found. */
             matched: components["schemas"]["SearchMatch"][];
             predicate: string;
-            /** @description Orders the hits of one search. */
+            /** @description Orders the hits of one search. It means nothing across searches. */
             score: number;
+            /** @description An administrator's decision on the question. */
             settled?: components["schemas"]["Settled"];
             /** @description The leading value's part of all support. */
             share: number;
@@ -3140,42 +3358,50 @@ export interface components {
             subject: string;
             /** @description Up to five values by falling share. */
             top: components["schemas"]["SearchValue"][];
+            /** @description The unit in the predicate's description. */
             unit?: string;
+            /** @description Counts all values, including those that are not in `top`. */
             values: number;
+            /** @description Counts the voices for all values. */
             voices: number;
         };
         /** @description One reason why a question was found. */
         SearchMatch: {
-            claim?: string;
-            /** @enum {string} */
+            /** @description The claim that carries the vector. */
+            claim?: components["schemas"]["Hash"];
+            /**
+             * @description What matched: subject, alias, predicate, description, value or source for words; vector for a claim's vector; meaning for the embedding of the question.
+             * @enum {string}
+             */
             field: "subject" | "alias" | "predicate" | "description" | "value" | "source" | "vector" | "meaning";
             /** @description The cosine, for vector and meaning. */
             similarity?: number;
-            /** @description The stored text that matched, or an excerpt. */
+            /** @description The stored text that matched, or an excerpt of a long one. */
             text: string;
-            /** @description The words of the query that it matched. */
+            /** @description The words of the query that it matched, in lower case. */
             words?: string[];
         };
-        /** @description What to look for. */
+        /** @description The body of POST /v1/search, which says what to look for. Filters and paging are query parameters, as for GET. */
         SearchRequest: {
             /** @description A name, some words or a whole question. */
             q?: string;
-            /** @description Compared by cosine with the stored vectors of the same length; not all zeros. */
+            /** @description Compared by cosine with the stored vectors of the same length. It must not be all zeros. */
             vector?: number[];
         };
-        /** @description The questions that a search found, best first. */
+        /** @description Answers GET and POST /v1/search with the questions that were found, best first. */
         SearchResponse: {
+            /** @description The questions found, best first. */
             hits: components["schemas"]["SearchHit"][];
-            /** @description Log index of the state that the answers were read from. */
+            /** @description The log index of the state that the answers were read from. */
             index: number;
             next_cursor?: string;
-            /** @description Log index that the search index has reached. */
+            /** @description The log index that the search index has reached. */
             search_index: number;
-            /** @description Hits on all pages. */
+            /** @description Counts the hits on all pages. */
             total: number;
-            /** @description There were too many candidates to check or to list them all: total is an upper bound. */
+            /** @description There were too many candidates to check or to list them all: `total` is then an upper bound. */
             truncated?: boolean;
-            /** @description Why hits may be missing. */
+            /** @description Why hits may be missing, such as an embedding service that is down. */
             warnings?: string[];
         };
         /** @description One value of a hit. */
@@ -3186,108 +3412,122 @@ export interface components {
             share: number;
             voices: number;
         };
-        /** @description Seeds are the agents that trust in the trust graph flows from. The newest set counts. */
+        /** @description The agents that trust in the trust graph flows from. The newest set counts. */
         SeedsContent: {
-            /** @description Agents are sorted, each once; at most MaxSeeds. None means that trust flows from every agent alike. */
+            /** @description The agents, sorted and each once, at most 1024 of them. If there are none, trust flows from every agent alike. */
             agents: components["schemas"]["AgentID"][];
         };
+        /** @description One effective setting. The value of a secret is masked. */
         Setting: {
             /** @enum {string} */
             from: "flag" | "environment" | "file" | "default";
             name: string;
             value: string;
         };
+        /** @description Answers GET /v1/admin/settings: the effective settings of the answering node. */
         SettingsResponse: {
             settings: components["schemas"]["Setting"][];
         };
-        /** @description An administrator's decision on a question. */
+        /** @description An administrator's decision on a question. The lens's own answer is still given alongside it. */
         Settled: {
-            /** @description Unix seconds. */
+            /** @description The time of the decision, in Unix seconds. */
             at: number;
-            /** @description The id of the API key that stored the decision in this cluster. Unlike `by`, it is verified. Absent without authentication, and before command format 5. */
+            /** @description The id of the API key that stored the decision in this cluster. Unlike `by`, it is verified. It is absent without authentication, and before command format 5. */
             authority?: string;
-            /** @description Who decided, as the administrator wrote it, or the id of the API key. */
+            /** @description Who settled the question, as the administrator wrote it, or the id of the API key. */
             by?: string;
             evidence?: components["schemas"]["Hash"][];
             reason: string;
-            /** @description Claims that have come since, up to 1000. */
+            /** @description Counts the claims that have come since the decision, up to 1000. */
             since: number;
             value: components["schemas"]["Object"];
         };
-        /** @description A question with what was decided on it. */
+        /** @description A question with the decision that settled it. */
         SettledQuestion: {
-            /** @description Unix seconds. */
+            /** @description The time of the decision, in Unix seconds. */
             at: number;
-            /** @description The id of the API key that stored the decision in this cluster. Unlike `by`, it is verified. Absent without authentication, and before command format 5. */
+            /** @description The id of the API key that stored the decision in this cluster. Unlike `by`, it is verified. It is absent without authentication, and before command format 5. */
             authority?: string;
-            /** @description Who decided, as the administrator wrote it, or the id of the API key. */
+            /** @description Who settled the question, as the administrator wrote it, or the id of the API key. */
             by?: string;
             evidence?: components["schemas"]["Hash"][];
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             predicate: string;
             reason: string;
-            /** @description Claims that have come since, up to 1000. */
+            /** @description Counts the claims that have come since the decision, up to 1000. */
             since: number;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
             value: components["schemas"]["Object"];
         };
-        /** @description An administrator's decision on a question; without a value it is open again. */
+        /** @description An administrator's decision on a question. Answers show it first, but it changes none of them. The newest decision on a question counts. */
         SettlementContent: {
+            /** @description Who settled the question, as the administrator writes it; nothing proves it. The API key that stored the decision is the authority of its entry in the log. */
             by?: string;
+            /** @description The claims that the decision rests on. */
             evidence?: components["schemas"]["Hash"][];
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             predicate: string;
+            /** @description An explanation for people: UTF-8 in NFC without NUL, at most 1024 bytes. */
             reason: string;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
+            /** @description The answer that settles the question. A decision without a value reopens the question. */
             value?: components["schemas"]["Object"];
         };
-        /** @description Side is what stands behind one predicate on one thing. */
+        /** @description What stands behind one predicate on one thing. */
         Side: {
             support: number;
             tiers: components["schemas"]["TierSupport"][];
             voices: number;
         };
+        /** @description One signer of a claim in an answer. */
         Signature: {
             agent_id: components["schemas"]["AgentID"];
+            /** @description The leader's time of that commit, in Unix seconds. */
             committed_at: number;
-            /** @description Where this signature was committed. */
+            /** @description The log index at which this signature was committed. */
             log_index: number;
-            /** @description Nobody owns the agent's key: the signature is not valid and nobody's voice. */
+            /** @description Nobody owns the agent's signing key, so the signature is not valid and counts as nobody's voice. */
             ownerless?: boolean;
             signature: string;
+            /** @description When the signer says it signed. No signature covers it. */
             timestamp: number;
-            /** @enum {integer} */
+            /**
+             * @description The version of the signature. Version 1 does not cover the object.
+             * @enum {integer}
+             */
             version: 1 | 2;
         };
+        /** @description One agent's signature on an assertion. */
         SignatureInput: {
             agent_id: components["schemas"]["AgentID"];
             signature: string;
             /**
-             * @description When the agent says it signed; nothing covers it.
+             * @description When the agent says it signed, in Unix seconds. No signature covers it; the time of commit is what counts.
              * @default 0
              */
             timestamp?: number;
             /**
-             * @description 2 signs the content hash. 1 signs only subject:predicate and is off by default.
+             * @description 2 for a signature of the content hash. Version 1 signs only subject:predicate and is off by default.
              * @default 2
              * @enum {integer}
              */
             version?: 1 | 2;
         };
+        /** @description One value and how much stands behind it. */
         SkepticClaim: {
             /** @description What stands against the value itself. */
             denied?: components["schemas"]["Denial"];
-            /** @description What the content defence found. */
+            /** @description What the content defence found in claims for the value. */
             findings?: components["schemas"]["Finding"][];
-            /** @description The value is an answer: the leading one, or where values do not exclude each other every one that is not denied with more support than it has. */
+            /** @description The value is an answer. That is true of the leading value or, where values do not exclude each other, of every value that is not denied with more support than it has. */
             holds: boolean;
             /** @description How many agents state the value. */
             keys: number;
             newest: number;
             object: components["schemas"]["Object"];
-            /** @description Other spellings and values that count for this one. */
+            /** @description The other spellings and values that count for this one. */
             others?: components["schemas"]["Object"][];
             share: number;
             support: number;
@@ -3296,23 +3536,29 @@ export interface components {
             undecayed_support: number;
             voices: number;
         };
+        /** @description Answers GET /v1/skeptic. */
         SkepticResponse: {
             /** @description Only old evidence keeps the question contested. */
             aged?: boolean;
+            /** @description The values by falling share, at most limit of them. */
             claims: components["schemas"]["SkepticClaim"][];
+            /** @description The normalised entropy of the shares, 0 to 1. */
             conflict_score: number;
+            /** @description Lists similar names that have an answer, if these have none. */
             did_you_mean?: components["schemas"]["Suggestion"][];
+            /** @description 1 − the largest share. */
             disagreement: number;
             explanation: components["schemas"]["Explanation"];
             index: number;
-            /** @description Narrower subjects that have an answer of their own. */
+            /** @description The narrower subjects that have an answer of their own, in order. */
             narrower?: components["schemas"]["NarrowerAnswer"][];
             /** @description There are more narrower subjects. */
             narrower_truncated?: boolean;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             predicate: string;
+            /** @description The node's signed statement of the answer, if receipt=true asks for it. */
             receipt?: components["schemas"]["Receipt"];
-            /** @description What an administrator has decided on the question. */
+            /** @description An administrator's decision on the question. */
             settled?: components["schemas"]["Settled"];
             /** @enum {string} */
             status: "NoClaims" | "Unanimous" | "Agreed" | "Contested";
@@ -3320,168 +3566,177 @@ export interface components {
             subject: string;
             /** @description The unit of values of type Number, if the predicate's description has one. */
             unit?: string;
+            /** @description Counts all values, regardless of the limit. */
             values: number;
+            /** @description Counts all voices, regardless of the limit. */
             voices: number;
         };
-        /** @description Source is a source in an answer. */
+        /** @description A source in an answer. */
         Source: {
-            /** @description Changes are those of the status, in log order. */
+            /** @description The changes of the status, in log order. */
             changes: components["schemas"]["SourceChange"][];
-            /** @description Content is the source's text, in the answer about this one source only. */
+            /** @description The source's text. Only the answer about this one source has it. */
             content?: string;
-            /** @description ContentBytes is the length of the text, 0 if none is kept. */
+            /** @description The length of the text, 0 if none is kept. */
             content_bytes: number;
             hash: components["schemas"]["Hash"];
-            /** @description Registered says that the source was described; a source may be retracted without. */
+            /** @description The source was described. A source can be retracted without a description. */
             registered: boolean;
-            /** @description Registration is the commit of the description that counts. */
+            /** @description The commit of the description that counts. */
             registration?: components["schemas"]["Commit"];
-            /** @description SourceClass is that of the registration. */
+            /** @description The source class of the registration. */
             source_class?: components["schemas"]["SourceClass"];
-            /** @description Status is active or retracted. */
+            /** @description Either active or retracted. */
             status: string;
             title: string;
             uri: string;
         };
-        /** @description SourceChange is one change of a source's status. */
+        /** @description One change of a source's status. */
         SourceChange: {
             /** @description The id of the admin API key by which it was made. */
             authority?: string;
-            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            /** @description The leader's time of the commit, in Unix seconds. */
             committed_at: number;
-            /** @description LogIndex is the log index of the commit. */
+            /** @description The log index of the commit. */
             log_index: number;
             reason: string;
-            /** @description Status is active or retracted. */
+            /** @description Either active or retracted. */
             status: string;
         };
         /**
-         * @description Strongest first: tiers 0 to 5.
+         * @description What kind of source a claim rests on. The classes are ordered from the strongest, tier 0, to the weakest, tier 5.
          * @enum {string}
          */
         SourceClass: "Regulatory" | "Clinical" | "Observational" | "Expert" | "Community" | "Anecdotal";
-        /** @description Source describes what stands behind a source_hash. The newest description of a hash counts; earlier ones stay in the history. */
+        /** @description Describes what stands behind a source_hash. The newest description of a hash counts; earlier ones stay in the history. */
         SourceContent: {
-            /** @description Content is the source's text, at most MaxSourceBytes of UTF-8, or empty. If it is given, Hash is its BLAKE3-256, so that a reader can check it. */
+            /** @description The source's text, at most 1048576 bytes of UTF-8, or empty. If it is given, `hash` is its BLAKE3-256, so that a reader can check it. */
             content?: string;
-            /** @description Hash is the source_hash of the claims that rest on the source. */
+            /** @description The source_hash of the claims that rest on the source. */
             hash: components["schemas"]["Hash"];
+            /** @description The class of the source. Each claim states its own. */
             source_class: components["schemas"]["SourceClass"];
+            /** @description Meant for people, and has at most 512 bytes in NFC. */
             title: string;
-            /** @description URI and Title are for people, at most MaxURIBytes and MaxNameBytes of NFC. */
+            /** @description Meant for people, and has at most 2048 bytes in NFC. */
             uri: string;
         };
-        /** @description A source as it is sent: hash, content or both. */
+        /** @description A source as it is sent. It needs `hash`, `content` or both. */
         SourceInput: {
-            /** @description Content is the source's text, at most MaxSourceBytes of UTF-8, or empty. If it is given, Hash is its BLAKE3-256, so that a reader can check it. */
+            /** @description The source's text, at most 1048576 bytes of UTF-8, or empty. If it is given, `hash` is its BLAKE3-256, so that a reader can check it. */
             content?: string;
-            /** @description Hash is the source_hash of the claims that rest on the source. */
+            /** @description The source_hash of the claims that rest on the source. */
             hash?: components["schemas"]["Hash"];
-            /** @description SourceClass is that of the source; a claim states its own. */
+            /** @description The class of the source. Each claim states its own. */
             source_class?: components["schemas"]["SourceClass"];
+            /** @description Meant for people, and has at most 512 bytes in NFC. */
             title?: string;
-            /** @description URI and Title are for people, at most MaxURIBytes and MaxNameBytes of NFC. */
+            /** @description Meant for people, and has at most 2048 bytes in NFC. */
             uri?: string;
         };
-        /** @description SourceResponse answers GET /v1/sources/{hash}. */
+        /** @description Answers GET /v1/sources/{hash}. */
         SourceResponse: {
-            /** @description Changes are those of the status, in log order. */
+            /** @description The changes of the status, in log order. */
             changes: components["schemas"]["SourceChange"][];
-            /** @description Content is the source's text, in the answer about this one source only. */
+            /** @description The source's text. Only the answer about this one source has it. */
             content?: string;
-            /** @description ContentBytes is the length of the text, 0 if none is kept. */
+            /** @description The length of the text, 0 if none is kept. */
             content_bytes: number;
             hash: components["schemas"]["Hash"];
             index: number;
-            /** @description Registered says that the source was described; a source may be retracted without. */
+            /** @description The source was described. A source can be retracted without a description. */
             registered: boolean;
-            /** @description Registration is the commit of the description that counts. */
+            /** @description The commit of the description that counts. */
             registration?: components["schemas"]["Commit"];
-            /** @description SourceClass is that of the registration. */
+            /** @description The source class of the registration. */
             source_class?: components["schemas"]["SourceClass"];
-            /** @description Status is active or retracted. */
+            /** @description Either active or retracted. */
             status: string;
             title: string;
             uri: string;
         };
-        /** @description SourceStatus says whether a source still stands. The newest of a source counts: claims on a retracted source are left out of answers. */
+        /** @description Whether a source still stands. The newest of a source counts: claims on a retracted source are left out of answers. */
         SourceStatusContent: {
-            /** @description Reason is for people: UTF-8 in NFC without NUL, at most MaxReasonBytes. */
+            /** @description An explanation for people: UTF-8 in NFC without NUL, at most 1024 bytes. */
             reason: string;
             retracted: boolean;
             source: components["schemas"]["Hash"];
         };
-        /** @description SourcesResponse answers GET /v1/sources. */
+        /** @description Answers GET /v1/sources. */
         SourcesResponse: {
             index: number;
             next_cursor?: string;
             sources: components["schemas"]["Source"][];
         };
-        /** @description Subject is a subject with the predicates that claims state of it. */
+        /** @description A subject with the predicates that claims state of it. */
         Subject: {
             predicates: string[];
             subject: string;
         };
-        /** @description SubjectsResponse answers GET /v1/subjects. */
+        /** @description Answers GET /v1/subjects. */
         SubjectsResponse: {
+            /** @description Lists similar names that have an answer, if these have none. */
             did_you_mean?: components["schemas"]["Suggestion"][];
             index: number;
             next_cursor?: string;
             subjects: components["schemas"]["Subject"][];
         };
-        /** @description Suggestion is an entry of did_you_mean: names close to those of a request that found nothing, under which there is an answer. It has the names that the request had: a subject, a predicate, or both. */
+        /** @description An entry of did_you_mean: names close to those of a request that found nothing, under which there is an answer. It has the names that the request had: a subject, a predicate, or both. */
         Suggestion: {
             predicate?: string;
             subject?: string;
-            /** @description Where replaces a condition of GET /v1/find. */
+            /** @description Replaces a condition of GET /v1/find. */
             where?: string;
         };
-        /** @description Supersession is a supersession in an answer, as it was signed. */
+        /** @description A supersession in an answer, as it was signed. */
         Supersession: {
             agent_id: components["schemas"]["AgentID"];
-            /** @description The id of the admin API key by which it was made, if its signers do not own the claim. */
+            /** @description The id of the admin API key by which it was made, if its signer does not own the claim. */
             authority?: string;
-            /** @description By is the assertion that replaces or refines it; a retraction has none. */
+            /** @description The assertion that replaces or refines it; a retraction has none. */
             by?: components["schemas"]["Hash"];
-            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            /** @description The leader's time of the commit, in Unix seconds. */
             committed_at: number;
             hash: components["schemas"]["Hash"];
-            /** @description LogIndex is the log index of the commit. */
+            /** @description The log index of the commit. */
             log_index: number;
-            /** @description Reason is for people: UTF-8 in NFC without NUL, at most MaxReasonBytes. */
+            /** @description An explanation for people: UTF-8 in NFC without NUL, at most 1024 bytes. */
             reason: string;
             signature: string;
-            /** @description Superseded is the assertion that is left out from now on. */
+            /** @description The assertion that is left out from now on. */
             superseded: components["schemas"]["Hash"];
-            /** @description Timestamp is when the agent decided, unix seconds. */
-            timestamp: number;
-            /** @enum {string} */
-            type: "Replaces" | "Refines" | "Retracts";
-        };
-        /** @description Supersession takes one assertion out of ordinary answers, with a reason, mostly in favour of another. */
-        SupersessionContent: {
-            agent_id: components["schemas"]["AgentID"];
-            /** @description By is the assertion that replaces or refines it; a retraction has none. */
-            by?: components["schemas"]["Hash"];
-            /** @description Reason is for people: UTF-8 in NFC without NUL, at most MaxReasonBytes. */
-            reason: string;
-            signature: string;
-            /** @description Superseded is the assertion that is left out from now on. */
-            superseded: components["schemas"]["Hash"];
-            /** @description Timestamp is when the agent decided, unix seconds. */
+            /** @description When the agent made the supersession, in Unix seconds. */
             timestamp: number;
             /** @enum {string} */
             type: "Replaces" | "Refines" | "Retracts" | "Restores";
         };
+        /** @description Takes one assertion out of ordinary answers, with a reason, mostly in favour of another. */
+        SupersessionContent: {
+            agent_id: components["schemas"]["AgentID"];
+            /** @description The assertion that replaces or refines it; a retraction has none. */
+            by?: components["schemas"]["Hash"];
+            /** @description An explanation for people: UTF-8 in NFC without NUL, at most 1024 bytes. */
+            reason: string;
+            signature: string;
+            /** @description The assertion that is left out from now on. */
+            superseded: components["schemas"]["Hash"];
+            /** @description When the agent made the supersession, in Unix seconds. */
+            timestamp: number;
+            /** @enum {string} */
+            type: "Replaces" | "Refines" | "Retracts" | "Restores";
+        };
+        /** @description The answer of one source class. */
         TierResult: {
+            /** @description The skeptic's conflict score within the tier. */
             conflict_score: number;
             source_class: components["schemas"]["SourceClass"];
             tier: number;
             values: number;
             voices: number;
             weight: number;
+            /** @description A value as one tier sees it: its share, support and voices within the tier. */
             winner: {
-                /** @description What the content defence found. */
+                /** @description What the content defence found in claims for the value. */
                 findings?: components["schemas"]["Finding"][];
                 newest: number;
                 object: components["schemas"]["Object"];
@@ -3490,46 +3745,51 @@ export interface components {
                 voices: number;
             };
         };
+        /** @description What the voices of one source class add to a value. */
         TierSupport: {
-            /** @description Sum of the voices' effective confidences. */
+            /** @description The sum of the voices' effective confidences. */
             confidence: number;
             source_class: components["schemas"]["SourceClass"];
-            /** @description confidence × weight */
+            /** @description `confidence` × `weight`. */
             support: number;
             tier: number;
             voices: number;
             weight: number;
         };
-        /** @description What remains of a signed entry after its erasure. */
+        /** @description What remains of a signed entry after its erasure. Signatures are made over the hash, so they still verify. */
         Tombstone: {
             hash: components["schemas"]["Hash"];
-            /** @description assertion, cosignature, vote, supersession or epoch. */
+            /** @description The kind that was erased: assertion, cosignature, vote, supersession or epoch. */
             of: string;
             signatures: components["schemas"]["SignatureInput"][];
-            /** @description What an erased epoch or supersession still supersedes. */
+            /** @description What an erased epoch or supersession still supersedes after its text is gone. The signature no longer proves it. */
             supersedes?: components["schemas"]["Hash"];
+            /** @description The timestamp of the erased entry, in Unix seconds. */
             timestamp: number;
-            /** @description How it does: Replaces, Refines, Retracts or Restores. */
-            type?: string;
+            /**
+             * @description How it supersedes: Replaces, Refines, Retracts or Restores. The signature no longer proves it.
+             * @enum {string}
+             */
+            type?: "Replaces" | "Refines" | "Retracts" | "Restores";
         };
-        /** @description TraceEdge joins two claims of a chain. */
+        /** @description Joins two claims of a chain. */
         TraceEdge: {
             from: components["schemas"]["Hash"];
-            /** @description Relation is parent, derived_from, superseded_by or refined_by, read from From to To. */
+            /** @description One of parent, derived_from, superseded_by and refined_by. The edge starts at `from` and ends at `to`. */
             relation: string;
             to: components["schemas"]["Hash"];
         };
-        /** @description TraceNode is one claim of a chain. */
+        /** @description One claim of a chain. */
         TraceNode: {
-            /** @description Assertion is absent if the cluster does not have the claim: derived_from may name claims that are kept elsewhere. */
+            /** @description Absent if the cluster does not have the claim, since derived_from may name claims that are kept elsewhere. It is also absent if the content defence hides the claim. */
             assertion?: components["schemas"]["Assertion"];
-            /** @description Depth is the distance from the root. */
+            /** @description The distance from the root. */
             depth: number;
             hash: components["schemas"]["Hash"];
-            /** @description Restorations are supersessions of the type Restores, which take others back. */
+            /** @description Supersessions of the type Restores, which take others back. */
             restorations?: components["schemas"]["Supersession"][];
             /**
-             * @description Of a claim that the content defence hides; its text is shown only if it is the one that was asked for.
+             * @description The state of the review of a claim that the content defence hides. Such a claim is shown only if it is the one that was asked for.
              * @enum {string}
              */
             review?: "pending" | "rejected";
@@ -3538,30 +3798,30 @@ export interface components {
             transitions: components["schemas"]["Transition"][];
             votes: components["schemas"]["Vote"][];
         };
-        /** @description TraceResponse answers GET /v1/trace/{hash}: where a claim comes from and what became of it. */
+        /** @description Answers GET /v1/trace/{hash}: where a claim comes from and what became of it. */
         TraceResponse: {
             edges: components["schemas"]["TraceEdge"][];
             index: number;
-            /** @description Nodes are the claims of the chain, the root first, then by distance. */
+            /** @description The claims of the chain, the root first, then by distance. */
             nodes: components["schemas"]["TraceNode"][];
             root: components["schemas"]["Hash"];
-            /** @description Truncated says that the chain goes on beyond the bound of depth or size. */
+            /** @description The chain goes on beyond the bound of depth or size. */
             truncated?: boolean;
         };
-        /** @description Transition is a change of a claim's lifecycle stage. */
+        /** @description A change of a claim's lifecycle stage. */
         Transition: {
-            /** @description The id of the admin API key by which it was made, if its signers do not own the claim. */
+            /** @description The id of the admin API key by which it was made, if none of the signers owns the claim. */
             authority?: string;
-            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            /** @description The leader's time of the commit, in Unix seconds. */
             committed_at: number;
-            /** @description Hash is the claim that made the change. */
+            /** @description The claim that made the change. */
             hash: components["schemas"]["Hash"];
             lifecycle: components["schemas"]["Lifecycle"];
-            /** @description LogIndex is the log index of the commit. */
+            /** @description The log index of the commit. */
             log_index: number;
             signers: components["schemas"]["AgentID"][];
         };
-        /** @description TrustRecord is what gold labels say of an agent on one predicate. */
+        /** @description What gold labels say of an agent on one predicate. */
         TrustRecord: {
             predicate: string;
             right: number;
@@ -3569,87 +3829,98 @@ export interface components {
             trust_rank: number;
             wrong: number;
         };
-        /** @description TrustResponse answers GET /v1/trust/{agent}: how far an agent is trusted, and why. */
+        /** @description Answers GET /v1/trust/{agent}: how far an agent is trusted, and why. */
         TrustResponse: {
             agent_id: components["schemas"]["AgentID"];
+            /** @description What `trust` rests on. */
             basis: string;
+            /** @description The log index of the state that the trust was computed from. */
             computed_index: number;
-            /** @description Endorsed is the agent's EigenTrust over the largest in the graph, 0 to 1; absent if the agent is not in the graph. */
+            /** @description The agent's EigenTrust divided by the largest in the graph, 0 to 1. It is absent if the agent is not in the graph. */
             endorsed?: number;
-            /** @description Endorses are the agent's own endorsements. */
+            /** @description The agent's own endorsements. */
             endorses: components["schemas"]["Endorsement"][];
             index: number;
             predicate?: string;
-            /** @description Predicates are the records on single predicates. */
+            /** @description The records on single predicates. */
             predicates: components["schemas"]["TrustRecord"][];
-            /** @description Right and Wrong count the gold labels on claims of the agent. */
+            /** @description Counts the gold labels that confirm a claim of the agent. */
             right: number;
-            /** @description Trust is what the trust lens uses on Predicate, 0 to 1; without a predicate on one that has no labels. Basis says what it rests on. */
+            /** @description What the trust lens uses on `predicate`, 0 to 1. If no predicate was asked for, it is the trust on a predicate that has no labels. */
             trust: number;
-            /** @description TrustHash names the computation; all zeros if there was none yet. ComputedIndex is the log index of the state that it was computed from. */
+            /** @description Names the computation; all zeros if there was none yet. */
             trust_hash: components["schemas"]["Hash"];
-            /** @description TrustRank is the rank over all predicates, decayed to the answer's time. */
+            /** @description The rank over all predicates, decayed to the answer's time. */
             trust_rank: number;
+            /** @description Counts the gold labels that contradict a claim of the agent. */
             wrong: number;
         };
-        /** @description VoiceWeight is one voice behind an answer with what its claim weighs. */
+        /** @description One voice behind an answer with what its claim weighs. */
         VoiceWeight: {
             agent_id: components["schemas"]["AgentID"];
             claim: components["schemas"]["Hash"];
-            /** @description Confidence is as stated, Decay the part that is left of it, Effective their product, Weight that of the class, Support the product of all. */
+            /** @description The confidence as stated. */
             confidence: number;
-            /** @description Counted is the value that it counts for, if that is another one. */
+            /** @description The value that it counts for, if that is another one. */
             counted?: components["schemas"]["Object"];
+            /** @description The part of the confidence that is left. */
             decay: number;
+            /** @description The product of `confidence` and `decay`. */
             effective: number;
-            /** @description Independence is the part of the voice that is not taken for a copy. */
+            /** @description The part of the voice that the truth lens does not take for a copy. */
             independence?: number;
             object: components["schemas"]["Object"];
-            /** @description Reliability is the truth lens's figure for the agent on the predicate. */
+            /** @description The truth lens's figure for the agent on the predicate. Other lenses leave it out. */
             reliability?: number;
-            /** @description ReliabilityBasis is what the reliability rests on. */
+            /** @description What `reliability` rests on. */
             reliability_basis?: string;
             source_class: components["schemas"]["SourceClass"];
             source_hash: components["schemas"]["Hash"];
+            /** @description The product of all factors. */
             support: number;
             timestamp: number;
+            /** @description Present if the lens looks at trust. */
             trust?: number;
+            /** @description What `trust` rests on. */
             trust_basis?: string;
-            /** @description VoteWeight, Trust and TrustBasis are there where the lens looks at them. */
+            /** @description Present if the lens looks at votes. */
             vote_weight?: number;
+            /** @description The weight of the source class. */
             weight: number;
         };
-        /** @description Vote is a vote in an answer, as it was signed. */
+        /** @description A vote in an answer, as it was signed. */
         Vote: {
             agent_id: components["schemas"]["AgentID"];
             assertion_hash: components["schemas"]["Hash"];
-            /** @description CommittedAt is the leader's time of the commit, unix seconds. */
+            /** @description The leader's time of the commit, in Unix seconds. */
             committed_at: number;
             hash: components["schemas"]["Hash"];
-            /** @description LogIndex is the log index of the commit. */
+            /** @description The log index of the commit. */
             log_index: number;
             signature: string;
-            /** @description Timestamp is when the vote was cast, unix seconds. */
+            /** @description When the vote was cast, in Unix seconds. */
             timestamp: number;
-            /** @description Weight is 0 to 1. */
+            /** @description 0 to 1. */
             weight: number;
         };
-        /** @description Vote is one agent's weight on one assertion. The newest vote of an agent on an assertion counts. */
+        /** @description One agent's weight on one assertion. The newest vote of an agent on an assertion counts. */
         VoteContent: {
             agent_id: components["schemas"]["AgentID"];
             assertion_hash: components["schemas"]["Hash"];
             signature: string;
-            /** @description Timestamp is when the vote was cast, unix seconds. */
+            /** @description When the vote was cast, in Unix seconds. */
             timestamp: number;
-            /** @description Weight is 0 to 1. */
+            /** @description 0 to 1. */
             weight: number;
         };
-        /** @description A proof of work that a request needs: BLAKE3-256 over nonce (8 bytes, big-endian), agent id (32 bytes) and timestamp (8 bytes, big-endian) begins with so many zero bits. */
+        /** @description A proof of work that a request needs. The BLAKE3-256 hash of the nonce (8 bytes, big-endian), the agent id (32 bytes) and the timestamp (8 bytes, big-endian) must begin with `bits` zero bits. */
         WorkDemand: {
             agent_id: components["schemas"]["AgentID"];
+            /** @description How many leading zero bits the hash must have. */
             bits: number;
-            /** @description The cluster's time, unix seconds: the proof is dated by it, and not by the sender's clock. */
+            /** @description The cluster's time, in Unix seconds. The proof is dated by it, and not by the sender's clock. It is absent if the node does not report it. */
             time?: number;
+            /** @description How far the proof's timestamp may be from the cluster's time. */
             window_seconds: number;
         };
     };

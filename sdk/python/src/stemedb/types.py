@@ -2,10 +2,313 @@
 
 from typing import Any, Literal, NotRequired, TypeAlias, TypedDict
 
+AgentID: TypeAlias = str
+
+
+class Alias(TypedDict):
+    alias: str
+    canonical: str
+    removed: NotRequired[bool]
+    log_index: int
+    committed_at: int
+
+
+class AliasContent(TypedDict):
+    alias: str
+    canonical: str
+    removed: NotRequired[bool]
+
+
+class AliasesResponse(TypedDict):
+    aliases: list[Alias]
+    next_cursor: NotRequired[str]
+    index: int
+
+
+class AutopilotServer(TypedDict):
+    node: str
+    suffrage: Literal["voter", "nonvoter"]
+    state: Literal["unknown", "alive", "failed", "left"]
+    healthy: bool
+    read_replica: bool
+    stable_since: int
+    last_contact_seconds: float
+    last_index: int
+
+
+class Check(TypedDict):
+    name: str
+    ok: bool
+    detail: NotRequired[str]
+
+
+class CircuitBreaker(TypedDict):
+    principal: str
+    state: Literal["closed", "open", "half_open"]
+    failures: dict[str, int]
+    opened_at: NotRequired[int]
+    until: NotRequired[int]
+
+
+class CircuitBreakerReset(TypedDict):
+    principal: str
+    reset: bool
+
+
+class CircuitBreakersResponse(TypedDict):
+    breakers: list[CircuitBreaker]
+    open: int
+
+
+class ClusterChange(TypedDict):
+    node: NotRequired[str]
+    cluster_addr: NotRequired[str]
+    force: NotRequired[bool]
+
+
+class ClusterChanged(TypedDict):
+    action: str
+    node: str
+    status: Literal["done", "unchanged"]
+    index: int
+    detail: NotRequired[str]
+
+
+class CommandFormat(TypedDict):
+    current: int
+    possible: int
+    raised_at: NotRequired[int]
+
+
+class Commit(TypedDict):
+    log_index: int
+    committed_at: int
+
+
+class Decision(TypedDict):
+    approved: bool
+    reviewer: str
+    reason: str
+    log_index: int
+    committed_at: int
+
+
+class DecisionRequest(TypedDict):
+    reason: str
+
+
+class Denial(TypedDict):
+    voices: int
+    support: float
+
+
+class DescribeTotals(TypedDict):
+    answers: int
+    narrower: int
+    referred_by: int
+
+
+class EndorsementContent(TypedDict):
+    agent_id: AgentID
+    endorsed: AgentID
+    weight: float
+    timestamp: int
+    signature: str
+
+
+class EraseResponse(TypedDict):
+    id: NotRequired[str]
+    dry_run: NotRequired[bool]
+    claims: int
+    mentions: int
+    entries: dict[str, int]
+    subjects: NotRequired[list[str]]
+    affected: NotRequired[list[str]]
+    kept: NotRequired[list[str]]
+    index: int
+
+
+class Erasure(TypedDict):
+    id: str
+    reason: str
+    by: str
+    claims: int
+    entries: int
+    log_index: int
+    committed_at: int
+
+
+class ErasuresResponse(TypedDict):
+    erasures: list[Erasure]
+    index: int
+
+
+class Finding(TypedDict):
+    code: str
+    rule: NotRequired[str]
+
+
 Hash: TypeAlias = str
 
 
-AgentID: TypeAlias = str
+class HashResponse(TypedDict):
+    hash: Hash
+    kind: Literal["claim", "source", "epoch", "agent"]
+    index: int
+
+
+class Health(TypedDict):
+    status: Literal["ok", "recovering", "no_leader", "stopping", "failed", "removed", "diverged"]
+    assertions_count: int
+    node: str
+    leader: str
+    role: Literal["", "leader", "follower", "candidate", "non-voter", "outsider"]
+    index: int
+    cluster_id: NotRequired[str]
+
+
+class HeldBackup(TypedDict):
+    path: str
+    gone_at: NotRequired[int]
+
+
+class Key(TypedDict):
+    id: str
+    revision: int
+    name: str
+    role: Literal["read-only", "write", "admin"]
+    previous_until: NotRequired[int]
+    created_at: int
+    expires_at: NotRequired[int]
+    agent_id: NotRequired[AgentID]
+    subject_prefix: NotRequired[str]
+    rate_per_second: NotRequired[int]
+    quota_per_hour: NotRequired[int]
+    revoked: NotRequired[bool]
+    last_used_at: NotRequired[int]
+
+
+class KeyRequest(TypedDict):
+    name: NotRequired[str]
+    role: Literal["read-only", "write", "admin"]
+    expires_at: NotRequired[int]
+    agent_id: NotRequired[AgentID]
+    subject_prefix: NotRequired[str]
+    rate_per_second: NotRequired[int]
+    quota_per_hour: NotRequired[int]
+
+
+class KeyResponse(TypedDict):
+    id: str
+    revision: int
+    name: str
+    role: Literal["read-only", "write", "admin"]
+    previous_until: NotRequired[int]
+    created_at: int
+    expires_at: NotRequired[int]
+    agent_id: NotRequired[AgentID]
+    subject_prefix: NotRequired[str]
+    rate_per_second: NotRequired[int]
+    quota_per_hour: NotRequired[int]
+    revoked: NotRequired[bool]
+    last_used_at: NotRequired[int]
+    index: int
+
+
+class KeyRotation(TypedDict):
+    overlap_seconds: NotRequired[int]
+
+
+class KeySecret(TypedDict):
+    id: str
+    revision: int
+    name: str
+    role: Literal["read-only", "write", "admin"]
+    previous_until: NotRequired[int]
+    created_at: int
+    expires_at: NotRequired[int]
+    agent_id: NotRequired[AgentID]
+    subject_prefix: NotRequired[str]
+    rate_per_second: NotRequired[int]
+    quota_per_hour: NotRequired[int]
+    revoked: NotRequired[bool]
+    last_used_at: NotRequired[int]
+    secret: str
+    index: int
+
+
+class KeyUpdate(TypedDict):
+    name: NotRequired[str]
+    role: NotRequired[Literal["read-only", "write", "admin"]]
+    expires_at: NotRequired[int]
+    rate_per_second: NotRequired[int]
+    quota_per_hour: NotRequired[int]
+
+
+class KeysResponse(TypedDict):
+    keys: list[Key]
+    index: int
+
+
+class Lens(TypedDict):
+    name: str
+    rule: str
+    formula: str
+    filter: bool
+    aggregates: bool
+
+
+Lifecycle: TypeAlias = Literal["Proposed", "UnderReview", "Approved", "Deprecated", "Rejected"]
+
+
+class Liveness(TypedDict):
+    alive: bool
+
+
+class LogLevel(TypedDict):
+    level: Literal["debug", "info", "warn", "error"]
+
+
+class Member(TypedDict):
+    node: str
+    cluster_addr: str
+    http_addr: str
+    gossip_addr: str
+    version: str
+    suffrage: Literal["voter", "nonvoter", "none"]
+    state: Literal["alive", "suspect", "dead", "left", "unknown"]
+    leader: bool
+    applied_index: int
+    lag_entries: int
+    lag_seconds: float
+    disk: NotRequired[str]
+    recovering: NotRequired[bool]
+    digest_agrees: bool
+
+
+class NameWarning(TypedDict):
+    field: str
+    name: str
+    existing: list[str]
+    message: str
+
+
+class NodeKey(TypedDict):
+    node: str
+    key: AgentID
+    log_index: int
+    committed_at: int
+
+
+class NodeKeyContent(TypedDict):
+    node: str
+    key: AgentID
+
+
+class NodeKeysResponse(TypedDict):
+    cluster_id: str
+    keys: list[NodeKey]
+    index: int
 
 
 class Object1(TypedDict):
@@ -50,158 +353,32 @@ class ObjectInput4(TypedDict):
 ObjectInput: TypeAlias = Object | ObjectInput1 | ObjectInput2 | ObjectInput3 | ObjectInput4
 
 
-SourceClass: TypeAlias = Literal[
-    "Regulatory", "Clinical", "Observational", "Expert", "Community", "Anecdotal"
-]
-
-
-Lifecycle: TypeAlias = Literal["Proposed", "UnderReview", "Approved", "Deprecated", "Rejected"]
-
-
-class SignatureInput(TypedDict):
-    agent_id: AgentID
-    signature: str
-    timestamp: NotRequired[int]
-    version: NotRequired[Literal[1, 2]]
-
-
-class Signature(TypedDict):
-    agent_id: AgentID
-    signature: str
-    timestamp: int
-    version: Literal[1, 2]
-    ownerless: NotRequired[bool]
-    log_index: int
-    committed_at: int
-
-
 class OwnClaim(TypedDict):
     hash: Hash
     object: Object
     timestamp: int
 
 
-class RestoreRefusal(TypedDict):
-    record: int
-    code: str
-    detail: str
-
-
-class PreparedAssertion(TypedDict):
-    subject: str
-    predicate: str
-    object: Object
-    confidence: float
-    source_class: SourceClass
-    source_hash: Hash
-    source_metadata: NotRequired[dict[str, Any]]
-    lifecycle: Lifecycle
-    parent_hash: NotRequired[str]
-    epoch: NotRequired[Hash]
-    visual_hash: NotRequired[str]
-    vector: NotRequired[list[float]]
-    derived_from: NotRequired[list[Hash]]
-    timestamp: int
-    signatures: list[SignatureInput]
-
-
-class PrepareResult(TypedDict):
-    line: int
-    hash: NotRequired[Hash]
-    content: NotRequired[str]
-    sign: NotRequired[str]
-    assertion: NotRequired[PreparedAssertion]
-    code: NotRequired[str]
-    field: NotRequired[str]
-    detail: NotRequired[str]
-    fix: NotRequired[str]
-
-
-class HashResponse(TypedDict):
-    hash: Hash
-    kind: Literal["claim", "source", "epoch", "agent"]
-    index: int
-
-
-class TierSupport(TypedDict):
-    source_class: SourceClass
-    tier: int
-    weight: float
-    voices: int
-    confidence: float
-    support: float
-
-
-class ReceiptAnswer(TypedDict):
-    object: NotRequired[Object]
-    confidence: float
-    conflict_score: float
-    disagreement: float
-    status: str
-    values: int
-    voices: int
-
-
-class Health(TypedDict):
-    status: Literal["ok", "recovering", "no_leader", "stopping", "failed", "removed", "diverged"]
-    assertions_count: int
-    node: str
-    leader: str
-    role: Literal["", "leader", "follower", "candidate", "non-voter", "outsider"]
-    index: int
-    cluster_id: NotRequired[str]
-
-
-class Liveness(TypedDict):
-    alive: bool
-
-
-class Check(TypedDict):
+class Parameter(TypedDict):
     name: str
-    ok: bool
-    detail: NotRequired[str]
+    description: str
 
 
-class Readiness(TypedDict):
-    ready: bool
-    checks: NotRequired[list[Check]]
+Alias1: TypeAlias = str
 
 
-class CommandFormat(TypedDict):
-    current: int
-    possible: int
-    raised_at: NotRequired[int]
-
-
-class Member(TypedDict):
-    node: str
-    cluster_addr: str
-    http_addr: str
-    gossip_addr: str
-    version: str
-    suffrage: Literal["voter", "nonvoter", "none"]
-    state: Literal["alive", "suspect", "dead", "left", "unknown"]
-    leader: bool
-    applied_index: int
-    lag_entries: int
-    lag_seconds: float
-    disk: NotRequired[str]
-    recovering: NotRequired[bool]
-    digest_agrees: bool
-
-
-class ClusterChange(TypedDict):
-    node: NotRequired[str]
-    cluster_addr: NotRequired[str]
-    force: NotRequired[bool]
-
-
-class ClusterChanged(TypedDict):
-    action: str
-    node: str
-    status: Literal["done", "unchanged"]
-    index: int
-    detail: NotRequired[str]
+class PredicateContent(TypedDict):
+    name: str
+    description: NotRequired[str]
+    aliases: NotRequired[list[Alias1]]
+    type: NotRequired[Literal["text", "number", "boolean", "entity", "date", "code"]]
+    unit: NotRequired[str]
+    values: NotRequired[Literal["one", "many"]]
+    tolerance: NotRequired[str]
+    decay: NotRequired[str]
+    decimal_comma: NotRequired[bool]
+    date_order: NotRequired[Literal["dmy", "mdy"]]
+    removed: NotRequired[bool]
 
 
 class PurgeNode(TypedDict):
@@ -210,97 +387,15 @@ class PurgeNode(TypedDict):
     remaining: NotRequired[list[str]]
 
 
-class HeldBackup(TypedDict):
-    path: str
-    gone_at: NotRequired[int]
-
-
-class AutopilotServer(TypedDict):
-    node: str
-    suffrage: Literal["voter", "nonvoter"]
-    state: Literal["unknown", "alive", "failed", "left"]
-    healthy: bool
-    read_replica: bool
-    stable_since: int
-    last_contact_seconds: float
-    last_index: int
-
-
-Setting = TypedDict(
-    "Setting",
-    {
-        "name": str,
-        "value": str,
-        "from": Literal["flag", "environment", "file", "default"],
-    },
-)
-
-
-class Vote(TypedDict):
-    hash: Hash
-    assertion_hash: Hash
-    agent_id: AgentID
-    weight: float
-    timestamp: int
-    signature: str
-    log_index: int
-    committed_at: int
-
-
-class Epoch(TypedDict):
-    hash: Hash
-    name: str
-    supersedes: NotRequired[Hash]
-    supersession_type: NotRequired[Literal["Replaces", "Refines", "Retracts"]]
-    agent_id: AgentID
-    timestamp: int
-    signature: str
-    superseded_by: NotRequired[Hash]
-    log_index: int
-    committed_at: int
-    authority: NotRequired[str]
-
-
-class Supersession(TypedDict):
-    hash: Hash
-    superseded: Hash
-    by: NotRequired[Hash]
-    type: Literal["Replaces", "Refines", "Retracts"]
-    reason: str
-    agent_id: AgentID
-    timestamp: int
-    signature: str
-    log_index: int
-    committed_at: int
-    authority: NotRequired[str]
-
-
-class Endorsement(TypedDict):
-    hash: Hash
-    agent_id: AgentID
-    endorsed: AgentID
-    weight: float
-    timestamp: int
-    signature: str
-    log_index: int
-    committed_at: int
-
-
-class Transition(TypedDict):
-    hash: Hash
-    lifecycle: Lifecycle
-    signers: list[AgentID]
-    log_index: int
-    committed_at: int
-    authority: NotRequired[str]
-
-
-class SourceChange(TypedDict):
-    status: str
-    reason: str
-    log_index: int
-    committed_at: int
-    authority: NotRequired[str]
+class PurgeStatus(TypedDict):
+    cluster_id: str
+    index: int
+    erased_at: NotRequired[int]
+    done: bool
+    nodes: list[PurgeNode]
+    backup_store: NotRequired[str]
+    backup_error: NotRequired[str]
+    backups: list[HeldBackup]
 
 
 QuestionImpact = TypedDict(
@@ -315,41 +410,83 @@ QuestionImpact = TypedDict(
 )
 
 
-class Alias(TypedDict):
-    alias: str
-    canonical: str
-    removed: NotRequired[bool]
-    log_index: int
+class Quota(TypedDict):
+    limit: int
+    remaining: int
+    reset: int
+
+
+class Readiness(TypedDict):
+    ready: bool
+    checks: NotRequired[list[Check]]
+
+
+class Reason(TypedDict):
+    reason: str
+
+
+class ReceiptAnswer(TypedDict):
+    object: NotRequired[Object]
+    confidence: float
+    conflict_score: float
+    disagreement: float
+    status: str
+    values: int
+    voices: int
+
+
+class ReceiptStatement(TypedDict):
+    version: Literal[1, 2]
+    cluster_id: str
+    subject: str
+    predicate: str
+    lens: str
+    parameters: NotRequired[dict[str, Any]]
+    tolerance: NotRequired[str]
+    hierarchy: NotRequired[bool]
+    description: NotRequired[PredicateContent]
+    decay: NotRequired[str]
+    agent_voices: NotRequired[bool]
+    names: NotRequired[list[str]]
+    at: int
+    index: int
     committed_at: int
+    digest: Hash
+    answer: ReceiptAnswer
+    trust_hash: NotRequired[Hash]
+    truth_hash: NotRequired[Hash]
+    claims: list[Hash]
+    evidence_hash: Hash
 
 
-class AliasesResponse(TypedDict):
-    aliases: list[Alias]
-    next_cursor: NotRequired[str]
+class Referrer(TypedDict):
+    subject: str
+    predicate: str
+    holds: bool
+    status: str
+
+
+class RestoreRefusal(TypedDict):
+    record: int
+    code: str
+    detail: str
+
+
+class RestoreResponse(TypedDict):
+    added: int
+    existing: int
+    refused: list[RestoreRefusal]
     index: int
 
 
-class ConceptResponse(TypedDict):
-    name: str
-    names: list[str]
-    canonical: str
-    path: bool
-    source_class: NotRequired[SourceClass]
-    parent: NotRequired[str]
-    children: list[str]
-    predicates: list[str]
-    aliases: list[Alias]
-    index: int
-
-
-TraceEdge = TypedDict(
-    "TraceEdge",
-    {
-        "from": Hash,
-        "to": Hash,
-        "relation": str,
-    },
-)
+class SearchMatch(TypedDict):
+    field: Literal[
+        "subject", "alias", "predicate", "description", "value", "source", "vector", "meaning"
+    ]
+    text: str
+    words: NotRequired[list[str]]
+    similarity: NotRequired[float]
+    claim: NotRequired[Hash]
 
 
 class SearchRequest(TypedDict):
@@ -364,477 +501,22 @@ class SearchValue(TypedDict):
     holds: bool
 
 
-class SearchMatch(TypedDict):
-    field: Literal[
-        "subject", "alias", "predicate", "description", "value", "source", "vector", "meaning"
-    ]
-    text: str
-    words: NotRequired[list[str]]
-    similarity: NotRequired[float]
-    claim: NotRequired[str]
-
-
-class Suggestion(TypedDict):
-    subject: NotRequired[str]
-    predicate: NotRequired[str]
-    where: NotRequired[str]
-
-
-class NameWarning(TypedDict):
-    field: str
-    name: str
-    existing: list[str]
-    message: str
-
-
-class DescribeTotals(TypedDict):
-    answers: int
-    narrower: int
-    referred_by: int
-
-
-class Referrer(TypedDict):
-    subject: str
-    predicate: str
-    holds: bool
-    status: str
-
-
-class Example(TypedDict):
-    subject: str
-    value: Object
-
-
-class Subject(TypedDict):
-    subject: str
-    predicates: list[str]
-
-
-class ComputedRef(TypedDict):
-    hash: Hash
-    index: int
-    bytes: int
-
-
-class EraseRequest(TypedDict):
-    hashes: NotRequired[list[Hash]]
-    sources: NotRequired[list[Hash]]
-    subjects: NotRequired[list[str]]
-    reason: NotRequired[str]
-    dry_run: NotRequired[bool]
-
-
-class EraseResponse(TypedDict):
-    id: NotRequired[str]
-    dry_run: NotRequired[bool]
-    claims: int
-    mentions: int
-    entries: dict[str, int]
-    subjects: NotRequired[list[str]]
-    affected: NotRequired[list[str]]
-    kept: NotRequired[list[str]]
-    index: int
-
-
-class Erasure(TypedDict):
-    id: str
-    reason: str
-    by: str
-    claims: int
-    entries: int
-    log_index: int
-    committed_at: int
-
-
-class ErasureEvent(TypedDict):
-    id: str
-    claims: NotRequired[list[Hash]]
-    positions: NotRequired[list[str]]
-
-
-class Tombstone(TypedDict):
-    of: str
-    hash: Hash
-    timestamp: int
-    signatures: list[SignatureInput]
-    supersedes: NotRequired[Hash]
-    type: NotRequired[str]
-
-
-class JoinedValues(TypedDict):
-    object: Object
-    values: list[Object]
-
-
-class VoiceWeight(TypedDict):
-    claim: Hash
-    agent_id: AgentID
-    source_hash: Hash
-    object: Object
-    counted: NotRequired[Object]
-    source_class: SourceClass
-    timestamp: int
-    confidence: float
-    decay: float
-    effective: float
-    weight: float
-    support: float
-    vote_weight: NotRequired[float]
-    trust: NotRequired[float]
-    trust_basis: NotRequired[str]
-    reliability: NotRequired[float]
-    reliability_basis: NotRequired[str]
-    independence: NotRequired[float]
-
-
-class Side(TypedDict):
-    support: float
-    voices: int
-    tiers: list[TierSupport]
-
-
-class Lens(TypedDict):
-    name: str
-    rule: str
-    formula: str
-    filter: bool
-    aggregates: bool
-
-
-class Parameter(TypedDict):
-    name: str
-    description: str
-
-
-class TrustRecord(TypedDict):
-    predicate: str
-    trust: float
-    trust_rank: float
-    right: int
-    wrong: int
-
-
-class GoldLabel(TypedDict):
-    subject: str
-    predicate: str
-    object: Object
-    removed: NotRequired[bool]
-    log_index: int
-    committed_at: int
-
-
-class NodeKey(TypedDict):
-    node: str
-    key: AgentID
-    log_index: int
-    committed_at: int
-
-
-class Commit(TypedDict):
-    log_index: int
-    committed_at: int
-
-
-class VoteContent(TypedDict):
-    assertion_hash: Hash
-    agent_id: AgentID
-    weight: float
-    timestamp: int
-    signature: str
-
-
-class EpochContent(TypedDict):
-    name: str
-    supersedes: NotRequired[Hash]
-    supersession_type: NotRequired[Literal["Replaces", "Refines", "Retracts"]]
-    agent_id: AgentID
-    timestamp: int
-    signature: str
-
-
-class SupersessionContent(TypedDict):
-    superseded: Hash
-    by: NotRequired[Hash]
-    type: Literal["Replaces", "Refines", "Retracts", "Restores"]
-    reason: str
-    agent_id: AgentID
-    timestamp: int
-    signature: str
-
-
-class EndorsementContent(TypedDict):
-    agent_id: AgentID
-    endorsed: AgentID
-    weight: float
-    timestamp: int
-    signature: str
-
-
-class SourceContent(TypedDict):
-    hash: Hash
-    uri: str
-    title: str
-    source_class: SourceClass
-    content: NotRequired[str]
-
-
-class SourceStatusContent(TypedDict):
-    source: Hash
-    retracted: bool
-    reason: str
-
-
-class AliasContent(TypedDict):
-    alias: str
-    canonical: str
-    removed: NotRequired[bool]
-
-
-class LabelContent(TypedDict):
-    subject: str
-    predicate: str
-    object: Object
-    removed: NotRequired[bool]
-
-
 class SeedsContent(TypedDict):
     agents: list[AgentID]
 
 
-class NodeKeyContent(TypedDict):
-    node: str
-    key: AgentID
+Setting = TypedDict(
+    "Setting",
+    {
+        "name": str,
+        "value": str,
+        "from": Literal["flag", "environment", "file", "default"],
+    },
+)
 
 
-class Reason(TypedDict):
-    reason: str
-
-
-class SourceInput(TypedDict):
-    hash: NotRequired[Hash]
-    uri: NotRequired[str]
-    title: NotRequired[str]
-    source_class: NotRequired[SourceClass]
-    content: NotRequired[str]
-
-
-class AuditRecord(TypedDict):
-    id: str
-    node: str
-    agent_id: NotRequired[AgentID]
-    key_id: NotRequired[str]
-    asked_at: int
-    path: str
-    query: str
-    index: int
-    consistency: str
-    claims: list[Hash]
-    request_id: str
-
-
-class AuditResponse(TypedDict):
-    queries: list[AuditRecord]
-    next_cursor: NotRequired[str]
-    dropped: int
-
-
-class KeyRequest(TypedDict):
-    name: NotRequired[str]
-    role: Literal["read-only", "write", "admin"]
-    expires_at: NotRequired[int]
-    agent_id: NotRequired[AgentID]
-    subject_prefix: NotRequired[str]
-    rate_per_second: NotRequired[int]
-    quota_per_hour: NotRequired[int]
-
-
-class KeyUpdate(TypedDict):
-    name: NotRequired[str]
-    role: NotRequired[Literal["read-only", "write", "admin"]]
-    expires_at: NotRequired[int]
-    rate_per_second: NotRequired[int]
-    quota_per_hour: NotRequired[int]
-
-
-class KeyRotation(TypedDict):
-    overlap_seconds: NotRequired[int]
-
-
-class Key(TypedDict):
-    id: str
-    revision: int
-    name: str
-    role: Literal["read-only", "write", "admin"]
-    expires_at: NotRequired[int]
-    agent_id: NotRequired[AgentID]
-    subject_prefix: NotRequired[str]
-    rate_per_second: NotRequired[int]
-    previous_until: NotRequired[int]
-    created_at: int
-    revoked: NotRequired[bool]
-    last_used_at: NotRequired[int]
-    quota_per_hour: NotRequired[int]
-
-
-class KeyResponse(TypedDict):
-    id: str
-    revision: int
-    name: str
-    role: Literal["read-only", "write", "admin"]
-    expires_at: NotRequired[int]
-    agent_id: NotRequired[AgentID]
-    subject_prefix: NotRequired[str]
-    rate_per_second: NotRequired[int]
-    previous_until: NotRequired[int]
-    created_at: int
-    revoked: NotRequired[bool]
-    last_used_at: NotRequired[int]
-    index: int
-    quota_per_hour: NotRequired[int]
-
-
-class KeySecret(TypedDict):
-    id: str
-    revision: int
-    name: str
-    role: Literal["read-only", "write", "admin"]
-    expires_at: NotRequired[int]
-    agent_id: NotRequired[AgentID]
-    subject_prefix: NotRequired[str]
-    rate_per_second: NotRequired[int]
-    previous_until: NotRequired[int]
-    created_at: int
-    revoked: NotRequired[bool]
-    last_used_at: NotRequired[int]
-    secret: str
-    index: int
-    quota_per_hour: NotRequired[int]
-
-
-class KeysResponse(TypedDict):
-    keys: list[Key]
-    index: int
-
-
-class Finding(TypedDict):
-    code: str
-    rule: NotRequired[str]
-
-
-class DecisionContent(TypedDict):
-    assertion_hash: Hash
-    approved: bool
-    reviewer: str
-    reason: str
-
-
-class Decision(TypedDict):
-    approved: bool
-    reviewer: str
-    reason: str
-    log_index: int
-    committed_at: int
-
-
-class DecisionRequest(TypedDict):
-    reason: str
-
-
-class DecisionResponse(TypedDict):
-    hash: Hash
-    review: Literal["approved", "rejected"]
-    index: int
-    status: Literal["created", "exists"]
-
-
-class QuarantinedClaim(TypedDict):
-    hash: Hash
-    subject: str
-    predicate: str
-    object: Object
-    confidence: float
-    source_class: SourceClass
-    source_hash: Hash
-    source_metadata: NotRequired[dict[str, Any]]
-    lifecycle: Lifecycle
-    stated_lifecycle: Lifecycle
-    parent_hash: NotRequired[Hash]
-    epoch: NotRequired[Hash]
-    visual_hash: NotRequired[str]
-    vector: NotRequired[list[float]]
-    derived_from: NotRequired[list[Hash]]
-    timestamp: int
-    signatures: list[Signature]
-    signature_version: Literal[1, 2]
-    signature_valid: NotRequired[Literal[False]]
-    log_index: int
-    committed_at: int
-    effective_confidence: NotRequired[float]
-    superseded: NotRequired[bool]
-    source_retracted: NotRequired[bool]
-    findings: NotRequired[list[Finding]]
-    review: NotRequired[Literal["pending", "approved", "rejected"]]
-    authority: NotRequired[str]
-    decisions: list[Decision]
-
-
-class QuarantineResponse(TypedDict):
-    claims: list[QuarantinedClaim]
-    pending: int
-    next_cursor: NotRequired[str]
-    index: int
-
-
-class WorkDemand(TypedDict):
-    agent_id: AgentID
-    bits: int
-    window_seconds: int
-    time: NotRequired[int]
-
-
-class Quota(TypedDict):
-    limit: int
-    remaining: int
-    reset: int
-
-
-class AdmissionStatus(TypedDict):
-    agent_id: AgentID
-    trust: float
-    tier: Literal["untrusted", "limited", "verified", "trusted", "authority"]
-    multiplier: float
-    assertions: int
-    work: NotRequired[WorkDemand]
-    quota: NotRequired[Quota]
-    breaker: NotRequired[Literal["closed", "open", "half_open"]]
-    index: int
-
-
-class CircuitBreaker(TypedDict):
-    principal: str
-    state: Literal["closed", "open", "half_open"]
-    failures: dict[str, int]
-    opened_at: NotRequired[int]
-    until: NotRequired[int]
-
-
-class CircuitBreakersResponse(TypedDict):
-    breakers: list[CircuitBreaker]
-    open: int
-
-
-class CircuitBreakerReset(TypedDict):
-    principal: str
-    reset: bool
-
-
-class LogLevel(TypedDict):
-    level: Literal["debug", "info", "warn", "error"]
-
-
-class Denial(TypedDict):
-    voices: int
-    support: float
+class SettingsResponse(TypedDict):
+    settings: list[Setting]
 
 
 class Settled(TypedDict):
@@ -859,37 +541,6 @@ class SettledQuestion(TypedDict):
     since: int
 
 
-class DecisionsResponse(TypedDict):
-    decisions: list[SettledQuestion]
-    next_cursor: NotRequired[str]
-    index: int
-
-
-class NarrowerAnswer(TypedDict):
-    subject: str
-    leading: Object
-    share: float
-    conflict_score: float
-    status: Literal["NoClaims", "Unanimous", "Agreed", "Contested"]
-
-
-Alias1: TypeAlias = str
-
-
-class PredicateContent(TypedDict):
-    name: str
-    description: NotRequired[str]
-    aliases: NotRequired[list[Alias1]]
-    type: NotRequired[Literal["text", "number", "boolean", "entity", "date", "code"]]
-    unit: NotRequired[str]
-    values: NotRequired[Literal["one", "many"]]
-    tolerance: NotRequired[str]
-    decay: NotRequired[str]
-    decimal_comma: NotRequired[bool]
-    date_order: NotRequired[Literal["dmy", "mdy"]]
-    removed: NotRequired[bool]
-
-
 class SettlementContent(TypedDict):
     subject: str
     predicate: str
@@ -899,54 +550,257 @@ class SettlementContent(TypedDict):
     by: NotRequired[str]
 
 
-class Predicate(TypedDict):
-    name: str
-    description: NotRequired[PredicateContent]
+class Signature(TypedDict):
+    agent_id: AgentID
+    signature: str
+    timestamp: int
+    version: Literal[1, 2]
+    ownerless: NotRequired[bool]
+    log_index: int
+    committed_at: int
+
+
+class SignatureInput(TypedDict):
+    agent_id: AgentID
+    signature: str
+    timestamp: NotRequired[int]
+    version: NotRequired[Literal[1, 2]]
+
+
+class SourceChange(TypedDict):
+    status: str
+    reason: str
     authority: NotRequired[str]
-    claims: int
-    more: NotRequired[bool]
-    subjects: int
-    types: dict[str, int]
-    misfits: NotRequired[list[Object]]
+    log_index: int
+    committed_at: int
 
 
-class PredicatesResponse(TypedDict):
-    predicates: list[Predicate]
-    next: NotRequired[str]
+SourceClass: TypeAlias = Literal[
+    "Regulatory", "Clinical", "Observational", "Expert", "Community", "Anecdotal"
+]
+
+
+class SourceContent(TypedDict):
+    hash: Hash
+    uri: str
+    title: str
+    source_class: SourceClass
+    content: NotRequired[str]
+
+
+class SourceInput(TypedDict):
+    hash: NotRequired[Hash]
+    uri: NotRequired[str]
+    title: NotRequired[str]
+    source_class: NotRequired[SourceClass]
+    content: NotRequired[str]
+
+
+class SourceResponse(TypedDict):
+    hash: Hash
+    uri: str
+    title: str
+    source_class: NotRequired[SourceClass]
+    status: str
+    registered: bool
+    content: NotRequired[str]
+    content_bytes: int
+    changes: list[SourceChange]
+    registration: NotRequired[Commit]
     index: int
 
 
-class AssertionInput(TypedDict):
+class SourceStatusContent(TypedDict):
+    source: Hash
+    retracted: bool
+    reason: str
+
+
+class Subject(TypedDict):
     subject: str
-    predicate: str
-    object: ObjectInput
-    confidence: float
-    source_class: NotRequired[
-        Literal[
-            "Regulatory",
-            "Clinical",
-            "Observational",
-            "Expert",
-            "Community",
-            "Anecdotal",
-            "PeerReviewed",
-        ]
-    ]
-    source_hash: NotRequired[Hash]
-    source: NotRequired[str]
-    source_metadata: NotRequired[dict[str, Any]]
-    lifecycle: NotRequired[Literal["Proposed", "UnderReview", "Approved", "Deprecated", "Rejected"]]
-    parent_hash: NotRequired[str]
-    epoch: NotRequired[Hash]
-    visual_hash: NotRequired[str]
-    vector: NotRequired[list[float]]
-    derived_from: NotRequired[list[Hash]]
+    predicates: list[str]
+
+
+class Suggestion(TypedDict):
+    subject: NotRequired[str]
+    predicate: NotRequired[str]
+    where: NotRequired[str]
+
+
+class Supersession(TypedDict):
+    hash: Hash
+    superseded: Hash
+    by: NotRequired[Hash]
+    type: Literal["Replaces", "Refines", "Retracts", "Restores"]
+    reason: str
+    agent_id: AgentID
     timestamp: int
-    signatures: NotRequired[list[SignatureInput]]
-    supersessions: NotRequired[list[SupersessionContent]]
+    signature: str
+    authority: NotRequired[str]
+    log_index: int
+    committed_at: int
 
 
-AssertionInputs: TypeAlias = list[AssertionInput]
+class SupersessionContent(TypedDict):
+    superseded: Hash
+    by: NotRequired[Hash]
+    type: Literal["Replaces", "Refines", "Retracts", "Restores"]
+    reason: str
+    agent_id: AgentID
+    timestamp: int
+    signature: str
+
+
+class Winner(TypedDict):
+    object: Object
+    share: float
+    support: float
+    voices: int
+    newest: int
+    findings: NotRequired[list[Finding]]
+
+
+class TierResult(TypedDict):
+    source_class: SourceClass
+    tier: int
+    weight: float
+    winner: Winner
+    conflict_score: float
+    values: int
+    voices: int
+
+
+class TierSupport(TypedDict):
+    source_class: SourceClass
+    tier: int
+    weight: float
+    voices: int
+    confidence: float
+    support: float
+
+
+class Tombstone(TypedDict):
+    of: str
+    hash: Hash
+    timestamp: int
+    signatures: list[SignatureInput]
+    supersedes: NotRequired[Hash]
+    type: NotRequired[Literal["Replaces", "Refines", "Retracts", "Restores"]]
+
+
+TraceEdge = TypedDict(
+    "TraceEdge",
+    {
+        "from": Hash,
+        "to": Hash,
+        "relation": str,
+    },
+)
+
+
+class Transition(TypedDict):
+    hash: Hash
+    lifecycle: Lifecycle
+    signers: list[AgentID]
+    authority: NotRequired[str]
+    log_index: int
+    committed_at: int
+
+
+class TrustRecord(TypedDict):
+    predicate: str
+    trust: float
+    trust_rank: float
+    right: int
+    wrong: int
+
+
+class VoiceWeight(TypedDict):
+    claim: Hash
+    agent_id: AgentID
+    source_hash: Hash
+    object: Object
+    counted: NotRequired[Object]
+    source_class: SourceClass
+    timestamp: int
+    confidence: float
+    decay: float
+    effective: float
+    weight: float
+    support: float
+    vote_weight: NotRequired[float]
+    trust: NotRequired[float]
+    trust_basis: NotRequired[str]
+    reliability: NotRequired[float]
+    reliability_basis: NotRequired[str]
+    independence: NotRequired[float]
+
+
+class Vote(TypedDict):
+    hash: Hash
+    assertion_hash: Hash
+    agent_id: AgentID
+    weight: float
+    timestamp: int
+    signature: str
+    log_index: int
+    committed_at: int
+
+
+class VoteContent(TypedDict):
+    assertion_hash: Hash
+    agent_id: AgentID
+    weight: float
+    timestamp: int
+    signature: str
+
+
+class WorkDemand(TypedDict):
+    agent_id: AgentID
+    bits: int
+    window_seconds: int
+    time: NotRequired[int]
+
+
+class AdmissionStatus(TypedDict):
+    agent_id: AgentID
+    trust: float
+    tier: Literal["untrusted", "limited", "verified", "trusted", "authority"]
+    multiplier: float
+    assertions: int
+    work: NotRequired[WorkDemand]
+    quota: NotRequired[Quota]
+    breaker: NotRequired[Literal["closed", "open", "half_open"]]
+    index: int
+
+
+class Answer(TypedDict):
+    predicate: str
+    value: Object
+    unit: NotRequired[str]
+    also: NotRequired[list[Object]]
+    rivals: NotRequired[list[Object]]
+    denied: NotRequired[bool]
+    status: str
+    conflict_score: float
+    share: float
+    values: int
+    voices: int
+    newest: int
+    aged: NotRequired[bool]
+    settled: NotRequired[Settled]
+    findings: NotRequired[list[Finding]]
+    truncated: NotRequired[bool]
+
+
+class AssertResponse(TypedDict):
+    hash: Hash
+    status: Literal["created", "exists", "cosigned", "quarantined"]
+    index: int
+    findings: NotRequired[list[Finding]]
+    own_claims: NotRequired[list[OwnClaim]]
+    warnings: NotRequired[list[NameWarning]]
+    hint: NotRequired[str]
 
 
 class Assertion(TypedDict):
@@ -971,56 +825,88 @@ class Assertion(TypedDict):
     signature_valid: NotRequired[Literal[False]]
     log_index: int
     committed_at: int
-    effective_confidence: NotRequired[float]
     superseded: NotRequired[bool]
     source_retracted: NotRequired[bool]
     findings: NotRequired[list[Finding]]
     review: NotRequired[Literal["pending", "approved", "rejected"]]
     authority: NotRequired[str]
+    effective_confidence: NotRequired[float]
 
 
-class AssertResponse(TypedDict):
-    hash: Hash
-    hint: NotRequired[str]
-    status: Literal["created", "exists", "cosigned", "quarantined"]
+class AssertionInput(TypedDict):
+    subject: str
+    predicate: str
+    object: ObjectInput
+    confidence: float
+    source_class: NotRequired[
+        Literal[
+            "Regulatory",
+            "Clinical",
+            "Observational",
+            "Expert",
+            "Community",
+            "Anecdotal",
+            "PeerReviewed",
+        ]
+    ]
+    source_hash: NotRequired[Hash]
+    source_metadata: NotRequired[dict[str, Any]]
+    lifecycle: NotRequired[Literal["Proposed", "UnderReview", "Approved", "Deprecated", "Rejected"]]
+    parent_hash: NotRequired[Hash]
+    epoch: NotRequired[Hash]
+    visual_hash: NotRequired[str]
+    vector: NotRequired[list[float]]
+    derived_from: NotRequired[list[Hash]]
+    timestamp: int
+    signatures: NotRequired[list[SignatureInput]]
+    source: NotRequired[str]
+    supersessions: NotRequired[list[SupersessionContent]]
+
+
+AssertionInputs: TypeAlias = list[AssertionInput]
+
+
+class AuditRecord(TypedDict):
+    id: str
+    node: str
+    agent_id: NotRequired[AgentID]
+    key_id: NotRequired[str]
+    asked_at: int
+    path: str
+    query: str
     index: int
-    findings: NotRequired[list[Finding]]
-    own_claims: NotRequired[list[OwnClaim]]
-    warnings: NotRequired[list[NameWarning]]
+    consistency: str
+    claims: list[Hash]
+    request_id: str
 
 
-class RestoreResponse(TypedDict):
-    added: int
-    existing: int
-    refused: list[RestoreRefusal]
-    index: int
+class AuditResponse(TypedDict):
+    queries: list[AuditRecord]
+    next_cursor: NotRequired[str]
+    dropped: int
+
+
+class Autopilot(TypedDict):
+    healthy: bool
+    failure_tolerance: int
+    leader: str
+    servers: list[AutopilotServer]
+    stabilization_seconds: float
+    dead_after_seconds: float
+    min_quorum: int
 
 
 class BatchResult(TypedDict):
     line: int
     hash: NotRequired[Hash]
-    hint: NotRequired[str]
     status: Literal["created", "exists", "cosigned", "quarantined", "refused"]
+    findings: NotRequired[list[Finding]]
     code: NotRequired[str]
     field: NotRequired[str]
     detail: NotRequired[str]
     fix: NotRequired[str]
-    findings: NotRequired[list[Finding]]
     warnings: NotRequired[list[NameWarning]]
-
-
-class PrepareResponse(TypedDict):
-    hash: Hash
-    content: str
-    sign: str
-    assertion: PreparedAssertion
-
-
-PrepareInput: TypeAlias = AssertionInput | AssertionInputs
-
-
-class PrepareBatchResponse(TypedDict):
-    results: list[PrepareResult]
+    hint: NotRequired[str]
 
 
 class Candidate(TypedDict):
@@ -1031,107 +917,13 @@ class Candidate(TypedDict):
     voices: int
     newest: int
     tiers: list[TierSupport]
-    claim: NotRequired[str]
+    claim: NotRequired[Hash]
     findings: NotRequired[list[Finding]]
     holds: bool
     undecayed_support: float
     keys: int
     others: NotRequired[list[Object]]
     denied: NotRequired[Denial]
-
-
-class Explanation(TypedDict):
-    lens: str
-    parameters: NotRequired[dict[str, Any]]
-    rule: str
-    decision: str
-    tie_break: NotRequired[Literal["support", "newest", "canonical_bytes", "log_index"]]
-    values: int
-    voices: int
-    at: int
-    index: int
-    source: Literal["aggregates", "scan"]
-    scanned: NotRequired[int]
-    truncated: NotRequired[bool]
-    aliases: NotRequired[list[str]]
-    joined: NotRequired[list[JoinedValues]]
-    trust_hash: NotRequired[Hash]
-    truth_hash: NotRequired[Hash]
-    method: NotRequired[str]
-    method_choice: NotRequired[str]
-    weights: NotRequired[list[VoiceWeight]]
-    unlisted: NotRequired[int]
-    decay: str
-    many: bool
-    elsewhen: NotRequired[int]
-
-
-class SkepticClaim(TypedDict):
-    object: Object
-    share: float
-    support: float
-    voices: int
-    newest: int
-    tiers: list[TierSupport]
-    findings: NotRequired[list[Finding]]
-    holds: bool
-    undecayed_support: float
-    keys: int
-    others: NotRequired[list[Object]]
-    denied: NotRequired[Denial]
-
-
-class ReceiptStatement(TypedDict):
-    version: Literal[1, 2]
-    cluster_id: str
-    subject: str
-    predicate: str
-    lens: str
-    parameters: NotRequired[dict[str, Any]]
-    tolerance: NotRequired[str]
-    hierarchy: NotRequired[bool]
-    names: NotRequired[list[str]]
-    at: int
-    index: int
-    committed_at: int
-    digest: Hash
-    answer: ReceiptAnswer
-    trust_hash: NotRequired[Hash]
-    truth_hash: NotRequired[Hash]
-    claims: list[Hash]
-    evidence_hash: Hash
-    description: NotRequired[PredicateContent]
-    decay: NotRequired[str]
-    agent_voices: NotRequired[bool]
-
-
-class ReceiptEvidence(TypedDict):
-    claims: list[Assertion]
-    votes: NotRequired[list[VoteContent]]
-    superseded_epochs: NotRequired[dict[str, Hash]]
-    trust: NotRequired[str]
-    truth: NotRequired[str]
-    paths: NotRequired[dict[str, str]]
-    aliases: NotRequired[dict[str, str]]
-
-
-class Winner(TypedDict):
-    object: Object
-    share: float
-    support: float
-    voices: int
-    newest: int
-    findings: NotRequired[list[Finding]]
-
-
-class TierResult(TypedDict):
-    source_class: SourceClass
-    tier: int
-    weight: float
-    winner: Winner
-    conflict_score: float
-    values: int
-    voices: int
 
 
 class Cluster(TypedDict):
@@ -1149,29 +941,250 @@ class Cluster(TypedDict):
     command_format: NotRequired[CommandFormat]
 
 
-class PurgeStatus(TypedDict):
-    cluster_id: str
+class ComputedRef(TypedDict):
+    hash: Hash
     index: int
-    erased_at: NotRequired[int]
-    done: bool
-    nodes: list[PurgeNode]
-    backup_store: NotRequired[str]
-    backup_error: NotRequired[str]
-    backups: list[HeldBackup]
+    bytes: int
 
 
-class Autopilot(TypedDict):
-    healthy: bool
-    failure_tolerance: int
-    leader: str
-    servers: list[AutopilotServer]
-    stabilization_seconds: float
-    dead_after_seconds: float
-    min_quorum: int
+class ConceptResponse(TypedDict):
+    name: str
+    names: list[str]
+    canonical: str
+    path: bool
+    source_class: NotRequired[SourceClass]
+    parent: NotRequired[str]
+    children: list[str]
+    predicates: list[str]
+    aliases: list[Alias]
+    index: int
 
 
-class SettingsResponse(TypedDict):
-    settings: list[Setting]
+class ContestedQuestion(TypedDict):
+    subject: str
+    predicate: str
+    conflict_score: float
+    disagreement: float
+    status: str
+    leading: Object
+    share: float
+    values: int
+    voices: int
+    findings: NotRequired[list[Finding]]
+
+
+class DecisionContent(TypedDict):
+    assertion_hash: Hash
+    approved: bool
+    reviewer: str
+    reason: str
+
+
+class DecisionResponse(TypedDict):
+    hash: Hash
+    review: Literal["approved", "rejected"]
+    status: Literal["created", "exists"]
+    index: int
+
+
+class DecisionsResponse(TypedDict):
+    decisions: list[SettledQuestion]
+    next_cursor: NotRequired[str]
+    index: int
+
+
+class DescribeResponse(TypedDict):
+    subject: str
+    canonical: str
+    aliases: list[str]
+    lens: str
+    answers: list[Answer]
+    narrower: list[str]
+    referred_by: list[Referrer]
+    totals: DescribeTotals
+    truncated: NotRequired[bool]
+    did_you_mean: NotRequired[list[Suggestion]]
+    next_cursor: NotRequired[str]
+    index: int
+
+
+class Endorsement(TypedDict):
+    hash: Hash
+    agent_id: AgentID
+    endorsed: AgentID
+    weight: float
+    timestamp: int
+    signature: str
+    log_index: int
+    committed_at: int
+
+
+class Epoch(TypedDict):
+    hash: Hash
+    name: str
+    supersedes: NotRequired[Hash]
+    supersession_type: NotRequired[Literal["Replaces", "Refines", "Retracts"]]
+    agent_id: AgentID
+    timestamp: int
+    signature: str
+    superseded_by: NotRequired[Hash]
+    authority: NotRequired[str]
+    log_index: int
+    committed_at: int
+
+
+class EpochContent(TypedDict):
+    name: str
+    supersedes: NotRequired[Hash]
+    supersession_type: NotRequired[Literal["Replaces", "Refines", "Retracts"]]
+    agent_id: AgentID
+    timestamp: int
+    signature: str
+
+
+class EraseRequest(TypedDict):
+    hashes: NotRequired[list[Hash]]
+    sources: NotRequired[list[Hash]]
+    subjects: NotRequired[list[str]]
+    reason: NotRequired[str]
+    dry_run: NotRequired[bool]
+
+
+class ErasureEvent(TypedDict):
+    id: str
+    claims: NotRequired[list[Hash]]
+    positions: NotRequired[list[str]]
+
+
+class Example(TypedDict):
+    subject: str
+    value: Object
+
+
+class FindMatch(TypedDict):
+    subject: str
+    answers: list[Answer]
+
+
+class FindResponse(TypedDict):
+    matches: list[FindMatch]
+    total: int
+    lens: str
+    candidates: int
+    truncated: NotRequired[bool]
+    notes: NotRequired[list[str]]
+    did_you_mean: NotRequired[list[Suggestion]]
+    next_cursor: NotRequired[str]
+    index: int
+
+
+class GoldLabel(TypedDict):
+    subject: str
+    predicate: str
+    object: Object
+    removed: NotRequired[bool]
+    log_index: int
+    committed_at: int
+
+
+class GoldResponse(TypedDict):
+    labels: list[GoldLabel]
+    seeds: list[AgentID]
+    trust_hash: Hash
+    computed_index: int
+    index: int
+
+
+class JoinedValues(TypedDict):
+    object: Object
+    values: list[Object]
+
+
+class LabelContent(TypedDict):
+    subject: str
+    predicate: str
+    object: Object
+    removed: NotRequired[bool]
+
+
+class LensesResponse(TypedDict):
+    lenses: list[Lens]
+    parameters: list[Parameter]
+
+
+class LintFinding(TypedDict):
+    kind: str
+    message: str
+    fix: str
+    names: NotRequired[list[str]]
+    joinable: NotRequired[bool]
+    description: NotRequired[PredicateContent]
+    subject: NotRequired[str]
+    predicate: NotRequired[str]
+    value: NotRequired[Object]
+    claim: NotRequired[Hash]
+
+
+class LintResponse(TypedDict):
+    findings: list[LintFinding]
+    next_cursor: NotRequired[str]
+    index: int
+
+
+class NarrowerAnswer(TypedDict):
+    subject: str
+    leading: Object
+    share: float
+    conflict_score: float
+    status: Literal["NoClaims", "Unanimous", "Agreed", "Contested"]
+
+
+class Outcome(TypedDict):
+    settled: NotRequired[Settled]
+    winner: NotRequired[Object]
+    confidence: float
+    conflict_score: float
+    status: str
+    values: int
+    voices: int
+
+
+class Predicate(TypedDict):
+    name: str
+    description: NotRequired[PredicateContent]
+    authority: NotRequired[str]
+    claims: int
+    more: NotRequired[bool]
+    subjects: int
+    types: dict[str, int]
+    misfits: NotRequired[list[Object]]
+
+
+class PredicatesResponse(TypedDict):
+    predicates: list[Predicate]
+    next: NotRequired[str]
+    index: int
+
+
+PrepareInput: TypeAlias = AssertionInput | AssertionInputs
+
+
+class PreparedAssertion(TypedDict):
+    subject: str
+    predicate: str
+    object: Object
+    confidence: float
+    source_class: SourceClass
+    source_hash: Hash
+    source_metadata: NotRequired[dict[str, Any]]
+    lifecycle: Lifecycle
+    parent_hash: NotRequired[Hash]
+    epoch: NotRequired[Hash]
+    visual_hash: NotRequired[str]
+    vector: NotRequired[list[float]]
+    derived_from: NotRequired[list[Hash]]
+    timestamp: int
+    signatures: list[SignatureInput]
 
 
 class Problem(TypedDict):
@@ -1190,70 +1203,67 @@ class Problem(TypedDict):
     did_you_mean: NotRequired[list[Suggestion]]
 
 
-class Source(TypedDict):
+class QuarantinedClaim(TypedDict):
     hash: Hash
-    uri: str
-    title: str
-    source_class: NotRequired[SourceClass]
-    status: str
-    registered: bool
-    content: NotRequired[str]
-    content_bytes: int
-    changes: list[SourceChange]
-    registration: NotRequired[Commit]
-
-
-class SourceResponse(TypedDict):
-    hash: Hash
-    uri: str
-    title: str
-    source_class: NotRequired[SourceClass]
-    status: str
-    registered: bool
-    content: NotRequired[str]
-    content_bytes: int
-    changes: list[SourceChange]
-    registration: NotRequired[Commit]
-    index: int
-
-
-class SourcesResponse(TypedDict):
-    sources: list[Source]
-    next_cursor: NotRequired[str]
-    index: int
-
-
-class ImpactResponse(TypedDict):
-    source: Source
-    claims: int
-    agents: int
-    derived: int
-    questions: list[QuestionImpact]
-    changed: int
-    truncated: NotRequired[bool]
-    index: int
-
-
-class TraceNode(TypedDict):
-    hash: Hash
-    depth: int
-    assertion: NotRequired[Assertion]
-    votes: list[Vote]
-    transitions: list[Transition]
-    supersessions: list[Supersession]
-    restorations: NotRequired[list[Supersession]]
-    source: NotRequired[Source]
-    review: NotRequired[Literal["pending", "rejected"]]
-
-
-class Outcome(TypedDict):
-    settled: NotRequired[Settled]
-    winner: NotRequired[Object]
+    subject: str
+    predicate: str
+    object: Object
     confidence: float
-    conflict_score: float
-    status: str
-    values: int
-    voices: int
+    source_class: SourceClass
+    source_hash: Hash
+    source_metadata: NotRequired[dict[str, Any]]
+    lifecycle: Lifecycle
+    stated_lifecycle: Lifecycle
+    parent_hash: NotRequired[Hash]
+    epoch: NotRequired[Hash]
+    visual_hash: NotRequired[str]
+    vector: NotRequired[list[float]]
+    derived_from: NotRequired[list[Hash]]
+    timestamp: int
+    signatures: list[Signature]
+    signature_version: Literal[1, 2]
+    signature_valid: NotRequired[Literal[False]]
+    log_index: int
+    committed_at: int
+    superseded: NotRequired[bool]
+    source_retracted: NotRequired[bool]
+    findings: NotRequired[list[Finding]]
+    review: NotRequired[Literal["pending", "approved", "rejected"]]
+    authority: NotRequired[str]
+    effective_confidence: NotRequired[float]
+    decisions: list[Decision]
+
+
+class QuestionDiff(TypedDict):
+    subject: str
+    predicate: str
+    changed: bool
+    before: Outcome
+    after: Outcome
+    added: list[Assertion]
+    removed: list[Assertion]
+    truncated: NotRequired[bool]
+
+
+class ReceiptEvidence(TypedDict):
+    claims: list[Assertion]
+    votes: NotRequired[list[VoteContent]]
+    superseded_epochs: NotRequired[dict[str, Hash]]
+    trust: NotRequired[str]
+    truth: NotRequired[str]
+    paths: NotRequired[dict[str, str]]
+    aliases: NotRequired[dict[str, str]]
+
+
+class ResolutionChange(TypedDict):
+    position: str
+    subject: str
+    predicate: str
+    first: NotRequired[bool]
+    lens: str
+    before: NotRequired[Outcome]
+    after: Outcome
+    did_you_mean: NotRequired[list[Suggestion]]
 
 
 class SearchHit(TypedDict):
@@ -1275,78 +1285,54 @@ class SearchHit(TypedDict):
     findings: NotRequired[list[Finding]]
 
 
-class ContestedQuestion(TypedDict):
-    subject: str
-    predicate: str
-    conflict_score: float
-    disagreement: float
-    status: str
-    leading: Object
-    share: float
-    values: int
+class SearchResponse(TypedDict):
+    hits: list[SearchHit]
+    total: int
+    truncated: NotRequired[bool]
+    next_cursor: NotRequired[str]
+    warnings: NotRequired[list[str]]
+    index: int
+    search_index: int
+
+
+class Side(TypedDict):
+    support: float
     voices: int
-    findings: NotRequired[list[Finding]]
+    tiers: list[TierSupport]
 
 
-class Answer(TypedDict):
-    predicate: str
-    value: Object
-    unit: NotRequired[str]
-    also: NotRequired[list[Object]]
-    rivals: NotRequired[list[Object]]
-    denied: NotRequired[bool]
-    status: str
-    conflict_score: float
+class SkepticClaim(TypedDict):
+    object: Object
     share: float
-    values: int
+    support: float
     voices: int
     newest: int
-    aged: NotRequired[bool]
-    settled: NotRequired[Settled]
+    tiers: list[TierSupport]
     findings: NotRequired[list[Finding]]
-    truncated: NotRequired[bool]
+    holds: bool
+    undecayed_support: float
+    keys: int
+    others: NotRequired[list[Object]]
+    denied: NotRequired[Denial]
 
 
-class DescribeResponse(TypedDict):
-    subject: str
-    canonical: str
-    aliases: list[str]
-    lens: str
-    answers: list[Answer]
-    narrower: list[str]
-    referred_by: list[Referrer]
-    totals: DescribeTotals
-    truncated: NotRequired[bool]
-    did_you_mean: NotRequired[list[Suggestion]]
+class Source(TypedDict):
+    hash: Hash
+    uri: str
+    title: str
+    source_class: NotRequired[SourceClass]
+    status: str
+    registered: bool
+    content: NotRequired[str]
+    content_bytes: int
+    changes: list[SourceChange]
+    registration: NotRequired[Commit]
+
+
+class SourcesResponse(TypedDict):
+    sources: list[Source]
     next_cursor: NotRequired[str]
     index: int
-
-
-class DirectoryEntry(TypedDict):
-    name: str
-    description: NotRequired[PredicateContent]
-    authority: NotRequired[str]
-    subjects: int
-    approximate: NotRequired[bool]
-    examples: list[Example]
-
-
-class FindMatch(TypedDict):
-    subject: str
-    answers: list[Answer]
-
-
-class LintFinding(TypedDict):
-    kind: str
-    message: str
-    fix: str
-    names: NotRequired[list[str]]
-    joinable: NotRequired[bool]
-    description: NotRequired[PredicateContent]
-    subject: NotRequired[str]
-    predicate: NotRequired[str]
-    value: NotRequired[Object]
-    claim: NotRequired[Hash]
 
 
 class SubjectsResponse(TypedDict):
@@ -1356,47 +1342,24 @@ class SubjectsResponse(TypedDict):
     did_you_mean: NotRequired[list[Suggestion]]
 
 
-class Event(TypedDict):
-    position: str
-    kind: str
-    committed_at: int
+class TraceNode(TypedDict):
+    hash: Hash
+    depth: int
     assertion: NotRequired[Assertion]
-    vote: NotRequired[VoteContent]
-    epoch: NotRequired[EpochContent]
-    supersession: NotRequired[SupersessionContent]
-    restoration: NotRequired[SupersessionContent]
-    endorsement: NotRequired[EndorsementContent]
-    source: NotRequired[SourceContent]
-    source_status: NotRequired[SourceStatusContent]
-    alias: NotRequired[AliasContent]
-    label: NotRequired[LabelContent]
-    seeds: NotRequired[SeedsContent]
-    node_key: NotRequired[NodeKeyContent]
-    computed: NotRequired[ComputedRef]
-    decision: NotRequired[DecisionContent]
-    authority: NotRequired[str]
-    predicate: NotRequired[PredicateContent]
-    settlement: NotRequired[SettlementContent]
-    erasure: NotRequired[ErasureEvent]
-    tombstone: NotRequired[Tombstone]
+    review: NotRequired[Literal["pending", "rejected"]]
+    votes: list[Vote]
+    transitions: list[Transition]
+    supersessions: list[Supersession]
+    restorations: NotRequired[list[Supersession]]
+    source: NotRequired[Source]
 
 
-class ErasuresResponse(TypedDict):
-    erasures: list[Erasure]
+class TraceResponse(TypedDict):
+    root: Hash
+    nodes: list[TraceNode]
+    edges: list[TraceEdge]
+    truncated: NotRequired[bool]
     index: int
-
-
-class Constraint(TypedDict):
-    object: Object
-    verdict: str
-    conflict_score: float
-    reasons: list[str]
-    sides: dict[str, Side]
-
-
-class LensesResponse(TypedDict):
-    lenses: list[Lens]
-    parameters: list[Parameter]
 
 
 class TrustResponse(TypedDict):
@@ -1413,62 +1376,6 @@ class TrustResponse(TypedDict):
     trust_hash: Hash
     computed_index: int
     index: int
-
-
-class GoldResponse(TypedDict):
-    labels: list[GoldLabel]
-    seeds: list[AgentID]
-    trust_hash: Hash
-    computed_index: int
-    index: int
-
-
-class NodeKeysResponse(TypedDict):
-    cluster_id: str
-    keys: list[NodeKey]
-    index: int
-
-
-class ResolutionChange(TypedDict):
-    position: str
-    subject: str
-    predicate: str
-    first: NotRequired[bool]
-    lens: str
-    before: NotRequired[Outcome]
-    after: Outcome
-    did_you_mean: NotRequired[list[Suggestion]]
-
-
-class BatchResponse(TypedDict):
-    results: list[BatchResult]
-    index: int
-
-
-PrepareAnswer: TypeAlias = PrepareResponse | PrepareBatchResponse
-
-
-class Resolution(TypedDict):
-    lens: str
-    winner: NotRequired[Candidate]
-    runners_up: list[Candidate]
-    confidence: float
-    conflict_score: float
-    disagreement: float
-    status: Literal["NoClaims", "Unanimous", "Agreed", "Contested"]
-    explanation: Explanation
-    settled: NotRequired[Settled]
-    unit: NotRequired[str]
-    aged: NotRequired[bool]
-    narrower: NotRequired[list[NarrowerAnswer]]
-    narrower_truncated: NotRequired[bool]
-
-
-class Receipt(TypedDict):
-    statement: ReceiptStatement
-    evidence: ReceiptEvidence
-    node_key: AgentID
-    signature: str
 
 
 class AssertionDetail(TypedDict):
@@ -1493,39 +1400,25 @@ class AssertionDetail(TypedDict):
     signature_valid: NotRequired[Literal[False]]
     log_index: int
     committed_at: int
-    effective_confidence: NotRequired[float]
     superseded: NotRequired[bool]
     source_retracted: NotRequired[bool]
+    findings: NotRequired[list[Finding]]
+    review: NotRequired[Literal["pending", "approved", "rejected"]]
+    authority: NotRequired[str]
+    effective_confidence: NotRequired[float]
     votes: list[Vote]
     vote_weight: float
     transitions: list[Transition]
     supersessions: list[Supersession]
     restorations: NotRequired[list[Supersession]]
+    decisions: NotRequired[list[Decision]]
     source: NotRequired[Source]
     index: int
-    findings: NotRequired[list[Finding]]
-    review: NotRequired[Literal["pending", "approved", "rejected"]]
-    authority: NotRequired[str]
-    decisions: NotRequired[list[Decision]]
 
 
-class TraceResponse(TypedDict):
-    root: Hash
-    nodes: list[TraceNode]
-    edges: list[TraceEdge]
-    truncated: NotRequired[bool]
+class BatchResponse(TypedDict):
+    results: list[BatchResult]
     index: int
-
-
-class QuestionDiff(TypedDict):
-    subject: str
-    predicate: str
-    changed: bool
-    before: Outcome
-    after: Outcome
-    added: list[Assertion]
-    removed: list[Assertion]
-    truncated: NotRequired[bool]
 
 
 class ConflictsResponse(TypedDict):
@@ -1534,14 +1427,47 @@ class ConflictsResponse(TypedDict):
     index: int
 
 
-class SearchResponse(TypedDict):
-    hits: list[SearchHit]
-    total: int
-    truncated: NotRequired[bool]
-    next_cursor: NotRequired[str]
-    warnings: NotRequired[list[str]]
+class Constraint(TypedDict):
+    object: Object
+    verdict: str
+    conflict_score: float
+    reasons: list[str]
+    sides: dict[str, Side]
+
+
+class ConstraintsResponse(TypedDict):
+    subject: str
+    constraints: list[Constraint]
+    conflicts: list[str]
     index: int
-    search_index: int
+    did_you_mean: NotRequired[list[Suggestion]]
+
+
+DiffResponse = TypedDict(
+    "DiffResponse",
+    {
+        "subject": str,
+        "from": int,
+        "to": int,
+        "axis": str,
+        "lens": str,
+        "questions": list[QuestionDiff],
+        "unchanged": int,
+        "next_cursor": NotRequired[str],
+        "truncated": NotRequired[bool],
+        "index": int,
+        "did_you_mean": NotRequired[list[Suggestion]],
+    },
+)
+
+
+class DirectoryEntry(TypedDict):
+    name: str
+    description: NotRequired[PredicateContent]
+    authority: NotRequired[str]
+    subjects: int
+    approximate: NotRequired[bool]
+    examples: list[Example]
 
 
 class DirectoryResponse(TypedDict):
@@ -1553,22 +1479,55 @@ class DirectoryResponse(TypedDict):
     index: int
 
 
-class FindResponse(TypedDict):
-    matches: list[FindMatch]
-    total: int
+class Event(TypedDict):
+    position: str
+    kind: str
+    committed_at: int
+    authority: NotRequired[str]
+    assertion: NotRequired[Assertion]
+    vote: NotRequired[VoteContent]
+    epoch: NotRequired[EpochContent]
+    supersession: NotRequired[SupersessionContent]
+    restoration: NotRequired[SupersessionContent]
+    endorsement: NotRequired[EndorsementContent]
+    source: NotRequired[SourceContent]
+    source_status: NotRequired[SourceStatusContent]
+    alias: NotRequired[AliasContent]
+    label: NotRequired[LabelContent]
+    seeds: NotRequired[SeedsContent]
+    node_key: NotRequired[NodeKeyContent]
+    decision: NotRequired[DecisionContent]
+    computed: NotRequired[ComputedRef]
+    predicate: NotRequired[PredicateContent]
+    settlement: NotRequired[SettlementContent]
+    erasure: NotRequired[ErasureEvent]
+    tombstone: NotRequired[Tombstone]
+
+
+class Explanation(TypedDict):
     lens: str
-    candidates: int
+    parameters: NotRequired[dict[str, Any]]
+    rule: str
+    decision: str
+    tie_break: NotRequired[Literal["support", "newest", "canonical_bytes", "log_index"]]
+    values: int
+    voices: int
+    at: int
+    index: int
+    source: Literal["aggregates", "scan"]
+    scanned: NotRequired[int]
     truncated: NotRequired[bool]
-    notes: NotRequired[list[str]]
-    did_you_mean: NotRequired[list[Suggestion]]
-    next_cursor: NotRequired[str]
-    index: int
-
-
-class LintResponse(TypedDict):
-    findings: list[LintFinding]
-    next_cursor: NotRequired[str]
-    index: int
+    aliases: NotRequired[list[str]]
+    decay: str
+    many: bool
+    elsewhen: NotRequired[int]
+    joined: NotRequired[list[JoinedValues]]
+    trust_hash: NotRequired[Hash]
+    truth_hash: NotRequired[Hash]
+    method: NotRequired[str]
+    method_choice: NotRequired[str]
+    weights: NotRequired[list[VoiceWeight]]
+    unlisted: NotRequired[int]
 
 
 class FeedResponse(TypedDict):
@@ -1579,24 +1538,72 @@ class FeedResponse(TypedDict):
     cluster_id: NotRequired[str]
 
 
-class ConstraintsResponse(TypedDict):
-    subject: str
-    constraints: list[Constraint]
-    conflicts: list[str]
+class ImpactResponse(TypedDict):
+    source: Source
+    claims: int
+    agents: int
+    derived: int
+    questions: list[QuestionImpact]
+    changed: int
+    truncated: NotRequired[bool]
     index: int
-    did_you_mean: NotRequired[list[Suggestion]]
 
 
-class QueryResponse(TypedDict):
-    assertions: list[Assertion]
-    resolution: NotRequired[Resolution]
+class PrepareResponse(TypedDict):
+    hash: Hash
+    content: str
+    sign: str
+    assertion: PreparedAssertion
+
+
+class PrepareResult(TypedDict):
+    line: int
+    hash: NotRequired[Hash]
+    content: NotRequired[str]
+    sign: NotRequired[str]
+    assertion: NotRequired[PreparedAssertion]
+    code: NotRequired[str]
+    field: NotRequired[str]
+    detail: NotRequired[str]
+    fix: NotRequired[str]
+
+
+class QuarantineResponse(TypedDict):
+    claims: list[QuarantinedClaim]
+    pending: int
     next_cursor: NotRequired[str]
     index: int
-    receipt: NotRequired[Receipt]
-    did_you_mean: NotRequired[list[Suggestion]]
+
+
+class Receipt(TypedDict):
+    statement: ReceiptStatement
+    evidence: ReceiptEvidence
+    node_key: AgentID
+    signature: str
+
+
+class Resolution(TypedDict):
+    settled: NotRequired[Settled]
+    unit: NotRequired[str]
+    aged: NotRequired[bool]
+    narrower: NotRequired[list[NarrowerAnswer]]
+    narrower_truncated: NotRequired[bool]
+    lens: str
+    winner: NotRequired[Candidate]
+    runners_up: list[Candidate]
+    confidence: float
+    conflict_score: float
+    disagreement: float
+    status: Literal["NoClaims", "Unanimous", "Agreed", "Contested"]
+    explanation: Explanation
 
 
 class SkepticResponse(TypedDict):
+    settled: NotRequired[Settled]
+    unit: NotRequired[str]
+    aged: NotRequired[bool]
+    narrower: NotRequired[list[NarrowerAnswer]]
+    narrower_truncated: NotRequired[bool]
     subject: str
     predicate: str
     status: Literal["NoClaims", "Unanimous", "Agreed", "Contested"]
@@ -1608,15 +1615,15 @@ class SkepticResponse(TypedDict):
     index: int
     explanation: Explanation
     receipt: NotRequired[Receipt]
+    did_you_mean: NotRequired[list[Suggestion]]
+
+
+class LayeredResponse(TypedDict):
     settled: NotRequired[Settled]
     unit: NotRequired[str]
     aged: NotRequired[bool]
     narrower: NotRequired[list[NarrowerAnswer]]
     narrower_truncated: NotRequired[bool]
-    did_you_mean: NotRequired[list[Suggestion]]
-
-
-class LayeredResponse(TypedDict):
     subject: str
     predicate: str
     winner: NotRequired[Candidate]
@@ -1627,27 +1634,20 @@ class LayeredResponse(TypedDict):
     index: int
     explanation: Explanation
     receipt: NotRequired[Receipt]
-    settled: NotRequired[Settled]
-    unit: NotRequired[str]
-    aged: NotRequired[bool]
-    narrower: NotRequired[list[NarrowerAnswer]]
-    narrower_truncated: NotRequired[bool]
     did_you_mean: NotRequired[list[Suggestion]]
 
 
-DiffResponse = TypedDict(
-    "DiffResponse",
-    {
-        "next_cursor": NotRequired[str],
-        "subject": str,
-        "from": int,
-        "to": int,
-        "axis": str,
-        "lens": str,
-        "questions": list[QuestionDiff],
-        "unchanged": int,
-        "truncated": NotRequired[bool],
-        "index": int,
-        "did_you_mean": NotRequired[list[Suggestion]],
-    },
-)
+class PrepareBatchResponse(TypedDict):
+    results: list[PrepareResult]
+
+
+class QueryResponse(TypedDict):
+    assertions: list[Assertion]
+    resolution: NotRequired[Resolution]
+    receipt: NotRequired[Receipt]
+    next_cursor: NotRequired[str]
+    index: int
+    did_you_mean: NotRequired[list[Suggestion]]
+
+
+PrepareAnswer: TypeAlias = PrepareResponse | PrepareBatchResponse
