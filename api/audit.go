@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auditlog"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 )
@@ -97,14 +98,14 @@ func (s *Server) auditQuery(c *call) error {
 	at := strings.LastIndexByte(c.Param("id"), '-')
 	number, err := strconv.ParseUint(c.Param("id")[at+1:], 10, 64)
 	if at < 0 || err != nil {
-		return invalid("id", "not the id of an audit record", "give an id of /v1/audit/queries")
+		return fault.Invalid("id", "not the id of an audit record", "give an id of /v1/audit/queries")
 	}
 	if node := c.Param("id")[:at]; node != s.node() {
-		return &fault{code: v1.CodeNotFound, field: "id", detail: fmt.Sprintf("the query was answered by the node %.63q, which keeps the record", node), fix: "ask that node; /v1/cluster has its address"}
+		return &fault.Error{Code: v1.CodeNotFound, Field: "id", Detail: fmt.Sprintf("the query was answered by the node %.63q, which keeps the record", node), Fix: "ask that node; /v1/cluster has its address"}
 	}
 	entry, err := s.audit.Load().Get(number)
 	if errors.Is(err, auditlog.ErrNotFound) {
-		return &fault{code: v1.CodeNotFound, field: "id", detail: "there is no such record; it may have been removed to make room", fix: "list what there is with /v1/audit/queries"}
+		return &fault.Error{Code: v1.CodeNotFound, Field: "id", Detail: "there is no such record; it may have been removed to make room", Fix: "list what there is with /v1/audit/queries"}
 	}
 	if err != nil {
 		return err
@@ -117,7 +118,7 @@ func (s *Server) auditQuery(c *call) error {
 }
 
 func (s *Server) auditOff() error {
-	return &fault{code: v1.CodeNotFound, detail: "this node keeps no audit of queries", fix: "switch it on with STEMEDB_AUDIT_ENABLED=true"}
+	return &fault.Error{Code: v1.CodeNotFound, Detail: "this node keeps no audit of queries", Fix: "switch it on with STEMEDB_AUDIT_ENABLED=true"}
 }
 
 // auditRecord reads a stored record.

@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens/trust"
 )
 
@@ -71,7 +72,7 @@ func (s *Server) authorize(c *call, r *route) error {
 		}
 	}
 	if !r.access.Permits(key.Role) {
-		return &fault{code: v1.CodeForbidden, detail: fmt.Sprintf("the key %s has the role %s, this takes %s", key.ID, key.Role, r.access.Role()), fix: "use a key with that role"}
+		return &fault.Error{Code: v1.CodeForbidden, Detail: fmt.Sprintf("the key %s has the role %s, this takes %s", key.ID, key.Role, r.access.Role()), Fix: "use a key with that role"}
 	}
 	return r.inScope(c)
 }
@@ -100,14 +101,14 @@ func presented(r *http.Request) string {
 
 // keyFault is the refusal of a secret. An error that says nothing about the secret stays as it is.
 func keyFault(err error) error {
-	f := &fault{code: v1.CodeAPIKeyUnknown, field: v1.HeaderAPIKey, detail: err.Error(), fix: "check the key; `stemectl keys list` shows those of the cluster"}
+	f := &fault.Error{Code: v1.CodeAPIKeyUnknown, Field: v1.HeaderAPIKey, Detail: err.Error(), Fix: "check the key; `stemectl keys list` shows those of the cluster"}
 	switch {
 	case errors.Is(err, auth.ErrRevokedKey):
-		f.code, f.fix = v1.CodeAPIKeyRevoked, "ask an administrator for a new key"
+		f.Code, f.Fix = v1.CodeAPIKeyRevoked, "ask an administrator for a new key"
 	case errors.Is(err, auth.ErrExpiredKey):
-		f.code, f.fix = v1.CodeAPIKeyExpired, "use the newer secret, or ask an administrator for a new key"
+		f.Code, f.Fix = v1.CodeAPIKeyExpired, "use the newer secret, or ask an administrator for a new key"
 	case errors.Is(err, auth.ErrNoSession):
-		f.code, f.field, f.fix = v1.CodeAPIKeyMissing, "", "sign in again"
+		f.Code, f.Field, f.Fix = v1.CodeAPIKeyMissing, "", "sign in again"
 	case !errors.Is(err, auth.ErrUnknownKey):
 		return err
 	}
@@ -125,7 +126,7 @@ func (r *route) inScope(c *call) error {
 	case c.key.SubjectPrefix == "", r.access == auth.Write, r.access == auth.Docs, r.access == auth.Metrics:
 		return nil
 	case r.scope == nil:
-		return outOfScope("", fmt.Sprintf("%v: the key %s is restricted to subjects that begin with %q, and this answers for others too", auth.ErrOutOfScope, c.key.ID, c.key.SubjectPrefix), "ask by subject, or use a key without a scope")
+		return fault.OutOfScope("", fmt.Sprintf("%v: the key %s is restricted to subjects that begin with %q, and this answers for others too", auth.ErrOutOfScope, c.key.ID, c.key.SubjectPrefix), "ask by subject, or use a key without a scope")
 	}
 	return r.scope(c)
 }
@@ -140,7 +141,7 @@ func byHash(*call) error { return nil }
 // oneSubject is the scope of a route that answers for the parameter subject.
 func oneSubject(c *call) error {
 	if c.query.Get("aliases") != "false" {
-		return outOfScope("aliases", fmt.Sprintf("%v: the key %s is restricted to subjects that begin with %q, and aliases may lead to others", auth.ErrOutOfScope, c.key.ID, c.key.SubjectPrefix), "ask with aliases=false")
+		return fault.OutOfScope("aliases", fmt.Sprintf("%v: the key %s is restricted to subjects that begin with %q, and aliases may lead to others", auth.ErrOutOfScope, c.key.ID, c.key.SubjectPrefix), "ask with aliases=false")
 	}
 	return checkSubject(c, "subject")
 }
@@ -149,13 +150,9 @@ func oneSubject(c *call) error {
 // the scope of the key.
 func checkSubject(c *call, param string) error {
 	if err := auth.CheckSubject(c.key, norm.NFC.String(strings.TrimSuffix(c.query.Get(param), "*"))); err != nil {
-		return outOfScope("subject", err.Error(), "name a subject, or a prefix of subjects, in the scope of the key")
+		return fault.OutOfScope("subject", err.Error(), "name a subject, or a prefix of subjects, in the scope of the key")
 	}
 	return nil
-}
-
-func outOfScope(field, detail, fix string) error {
-	return &fault{code: v1.CodeOutOfScope, field: field, detail: detail, fix: fix}
 }
 
 // mayStore holds an entry to the binding and the scope of the request's key.
@@ -165,7 +162,7 @@ func mayStore(c *call, e assertion.Entry) error {
 	}
 	err := auth.CheckEntry(c.key, e, c.subjectOf)
 	if errors.Is(err, auth.ErrOutOfScope) {
-		return outOfScope("", err.Error(), "sign as the agent that the key is bound to, on a subject in its scope, or use another key")
+		return fault.OutOfScope("", err.Error(), "sign as the agent that the key is bound to, on a subject in its scope, or use another key")
 	}
 	return err
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func backupRoute() route {
@@ -69,7 +70,7 @@ func (q *query) backup() BackupRequest {
 	case kind == v1.BackupLog:
 		r.Log = true
 	case q.Has("kind") && kind != v1.BackupFull:
-		q.refuse(invalid("kind", "no kind of backup", "use "+v1.BackupFull+" or "+v1.BackupLog))
+		q.refuse(fault.Invalid("kind", "no kind of backup", "use "+v1.BackupFull+" or "+v1.BackupLog))
 	}
 	for name, into := range map[string]*uint64{"after": &r.After, "after_term": &r.AfterTerm} {
 		if !q.Has(name) {
@@ -77,10 +78,10 @@ func (q *query) backup() BackupRequest {
 		}
 		var err error
 		if *into, err = strconv.ParseUint(q.Get(name), 10, 63); err != nil {
-			q.refuse(invalid(name, "not a number of the log", "give index and term of the manifest of the backup before"))
+			q.refuse(fault.Invalid(name, "not a number of the log", "give index and term of the manifest of the backup before"))
 		}
 		if !r.Log && *into != 0 {
-			q.refuse(invalid(name, "a full backup has no beginning", "add kind="+v1.BackupLog+", or remove it"))
+			q.refuse(fault.Invalid(name, "a full backup has no beginning", "add kind="+v1.BackupLog+", or remove it"))
 		}
 	}
 	return r

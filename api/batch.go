@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func batchRoute() route {
@@ -49,7 +50,7 @@ func (s *Server) batch(c *call) error {
 			err = mayStore(c, claim)
 		}
 		if err != nil {
-			refuse(&results[i], faultOf(err))
+			refuse(&results[i], fault.Of(err))
 			continue
 		}
 		c.noteSourceName(claim, line.text)
@@ -74,7 +75,7 @@ func (s *Server) batch(c *call) error {
 			if outcome.Refused != nil {
 				hash := claims[i].ContentHash()
 				result.Hash = &hash
-				refuse(result, faultOf(outcome.Refused))
+				refuse(result, fault.Of(outcome.Refused))
 				continue
 			}
 			result.Hash = &outcome.Hash
@@ -118,11 +119,11 @@ func splitBatch(body []byte, media string) ([]batchLine, error) {
 	lines, err := split(body, v1.MaxBatchClaims)
 	switch {
 	case errors.Is(err, errTooManyLines):
-		return nil, &fault{code: v1.CodeBatchTooLong, detail: fmt.Sprintf("more than %d claims", v1.MaxBatchClaims), fix: "send several batches"}
+		return nil, &fault.Error{Code: v1.CodeBatchTooLong, Detail: fmt.Sprintf("more than %d claims", v1.MaxBatchClaims), Fix: "send several batches"}
 	case err != nil:
 		return nil, err
 	case len(lines) == 0:
-		return nil, &fault{code: v1.CodeBatchEmpty, detail: "there is no claim in the body", fix: "send one claim per line, or a JSON array of claims"}
+		return nil, &fault.Error{Code: v1.CodeBatchEmpty, Detail: "there is no claim in the body", Fix: "send one claim per line, or a JSON array of claims"}
 	}
 	return lines, nil
 }
@@ -138,7 +139,7 @@ func (s *Server) verifyLines(c *call, claims []*assertion.Assertion, places []in
 			result := &results[places[i]]
 			hash := claims[i].ContentHash()
 			result.Hash = &hash
-			refuse(result, faultOf(err))
+			refuse(result, fault.Of(err))
 			continue
 		}
 		claims[kept], places[kept] = claims[i], places[i]
@@ -147,8 +148,8 @@ func (s *Server) verifyLines(c *call, claims []*assertion.Assertion, places []in
 	return claims[:kept], places[:kept]
 }
 
-func refuse(r *v1.BatchResult, f *fault) {
-	r.Status, r.Code, r.Field, r.Detail, r.Fix = v1.StatusRefused, f.code, f.field, f.detail, f.fix
+func refuse(r *v1.BatchResult, f *fault.Error) {
+	r.Status, r.Code, r.Field, r.Detail, r.Fix = v1.StatusRefused, f.Code, f.Field, f.Detail, f.Fix
 }
 
 // noteBatch counts a batch of which no line was good as a failure of its sender.

@@ -11,13 +11,14 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 // mediaType returns the media type of the body if it is one of accepted.
 func mediaType(r *http.Request, accepted ...string) (string, error) {
 	if encoding := r.Header.Get("Content-Encoding"); encoding != "" && !strings.EqualFold(encoding, "identity") {
-		return "", &fault{code: v1.CodeUnsupportedEncoding, field: "Content-Encoding",
-			detail: fmt.Sprintf("the encoding %.40q", encoding), fix: "send the body as it is"}
+		return "", &fault.Error{Code: v1.CodeUnsupportedEncoding, Field: "Content-Encoding",
+			Detail: fmt.Sprintf("the encoding %.40q", encoding), Fix: "send the body as it is"}
 	}
 	given := r.Header.Get("Content-Type")
 	for _, want := range accepted {
@@ -34,8 +35,8 @@ func mediaType(r *http.Request, accepted ...string) (string, error) {
 			}
 		}
 	}
-	return "", &fault{code: v1.CodeUnsupportedMediaType, field: "Content-Type",
-		detail: fmt.Sprintf("the media type %.80q", given), fix: "send " + strings.Join(accepted, " or ") + " in UTF-8"}
+	return "", &fault.Error{Code: v1.CodeUnsupportedMediaType, Field: "Content-Type",
+		Detail: fmt.Sprintf("the media type %.80q", given), Fix: "send " + strings.Join(accepted, " or ") + " in UTF-8"}
 }
 
 // firstRead is how much memory a body gets before its first byte; a promised
@@ -60,7 +61,7 @@ func readBodyInto(body *bytes.Buffer, c *call, limit int64) (_ []byte, err error
 	case err != nil && r.Context().Err() != nil:
 		return nil, r.Context().Err()
 	case err != nil:
-		return nil, &fault{code: v1.CodeBodyUnreadable, detail: "the connection ended or stalled inside the body", fix: "send the request again"}
+		return nil, &fault.Error{Code: v1.CodeBodyUnreadable, Detail: "the connection ended or stalled inside the body", Fix: "send the request again"}
 	}
 	return body.Bytes(), nil
 }
@@ -73,7 +74,7 @@ func jsonBody(c *call, limit int64) ([]byte, error) {
 }
 
 func tooLarge(limit int64) error {
-	return &fault{code: v1.CodeBodyTooLarge, detail: fmt.Sprintf("the body has more than %d bytes", limit), fix: "send less in one request"}
+	return &fault.Error{Code: v1.CodeBodyTooLarge, Detail: fmt.Sprintf("the body has more than %d bytes", limit), Fix: "send less in one request"}
 }
 
 // strictBody reads a JSON body and refuses fields that it does not know.
@@ -92,15 +93,15 @@ func strictBody(c *call, into any) error {
 	if err == nil || errors.As(err, &refused) {
 		return err
 	}
-	f := &fault{code: assertion.CodeInvalidField, detail: err.Error(), fix: "send the fields that /docs lists, with their types"}
+	f := &fault.Error{Code: assertion.CodeInvalidField, Detail: err.Error(), Fix: "send the fields that /docs lists, with their types"}
 	var mistyped *json.UnmarshalTypeError
 	if errors.As(err, &mistyped) {
-		f.field, f.detail = mistyped.Field, "cannot be a JSON "+cut(mistyped.Value)
-		if f.field == "vector" && strings.HasPrefix(mistyped.Value, "number ") { // the value is named only if it overflows
-			f.code, f.detail, f.fix = assertion.CodeVectorInvalid, "a component is beyond single precision", "scale the embedding down"
+		f.Field, f.Detail = mistyped.Field, "cannot be a JSON "+fault.Excerpt(mistyped.Value)
+		if f.Field == "vector" && strings.HasPrefix(mistyped.Value, "number ") { // the value is named only if it overflows
+			f.Code, f.Detail, f.Fix = assertion.CodeVectorInvalid, "a component is beyond single precision", "scale the embedding down"
 		}
 	} else if name, ok := strings.CutPrefix(err.Error(), "json: unknown field "); ok { // the error has no type of its own
-		f.code, f.field, f.detail = assertion.CodeUnknownField, cut(strings.Trim(name, `"`)), "no field of this request"
+		f.Code, f.Field, f.Detail = assertion.CodeUnknownField, fault.Excerpt(strings.Trim(name, `"`)), "no field of this request"
 	}
 	return f
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 // call is one request while it is answered: what the server knows of it, for the
@@ -85,9 +86,7 @@ func (c *call) readAgent() error {
 	}
 	agent, err := assertion.ParseAgentID(named)
 	if err != nil {
-		f := *faultOf(err)
-		f.field = v1.HeaderAgentID
-		return &f
+		return fault.InField(v1.HeaderAgentID, err)
 	}
 	c.agent = &agent
 	return nil

@@ -7,6 +7,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/guard/limits"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func listBreakersRoute() route {
@@ -63,7 +64,7 @@ func (s *Server) resetBreaker(c *call) error {
 		p, err = limits.AgentPrincipal(agent), nil
 	}
 	if err != nil {
-		return invalid("agent", err.Error(), "give an agent id, agent:HEX, key:ID or address:IP, as the list has them")
+		return fault.Invalid("agent", err.Error(), "give an agent id, agent:HEX, key:ID or address:IP, as the list has them")
 	}
 	return s.ok(c, v1.CircuitBreakerReset{Principal: p.String(), Reset: breakers.Reset(p, s.config.Now())})
 }
@@ -73,5 +74,5 @@ func (s *Server) breakers() (*limits.Breakers, error) {
 	if b := s.config.Limits.Breakers; b != nil {
 		return b, nil
 	}
-	return nil, &fault{code: v1.CodeNotFound, detail: "there are no circuit breakers on this node", fix: "switch them on with STEMEDB_BREAKERS_ENABLED=true"}
+	return nil, &fault.Error{Code: v1.CodeNotFound, Detail: "there are no circuit breakers on this node", Fix: "switch them on with STEMEDB_BREAKERS_ENABLED=true"}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func clusterRoute() route {
@@ -22,12 +23,12 @@ func (s *Server) cluster(c *call) error {
 	if err := c.ready(); err != nil {
 		return err
 	}
-	cluster := c.store.Cluster(c.Request().Context())
-	if cluster.Members == nil {
-		cluster.Members = []v1.Member{}
+	status := c.store.Cluster(c.Request().Context())
+	if status.Members == nil {
+		status.Members = []v1.Member{}
 	}
-	setIndex(c, cluster.AppliedIndex)
-	return s.ok(c, cluster)
+	setIndex(c, status.AppliedIndex)
+	return s.ok(c, status)
 }
 
 func nodeKeysRoute() route {
@@ -157,7 +158,7 @@ func changeMembers(action string, r route, example string) route {
 // checkChange refuses a change that lacks what its action needs.
 func checkChange(action string, c v1.ClusterChange) error {
 	bad := func(field, detail string) error {
-		return &fault{code: v1.CodeClusterChangeInvalid, field: field, detail: detail, fix: "see /docs for the fields of this action"}
+		return &fault.Error{Code: v1.CodeClusterChangeInvalid, Field: field, Detail: detail, Fix: "see /docs for the fields of this action"}
 	}
 	switch {
 	case action == actionRaiseFormat:

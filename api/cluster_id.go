@@ -6,14 +6,8 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 )
-
-// startAnew is what to do with a position of another history.
-const startAnew = "check the URL; after a restore, read the state anew and follow changes from there, or since the time of the backup"
-
-// beyondLogRetryAfter is the Retry-After for a min_index beyond the log, in seconds. It is
-// longer than the SDKs wait, so that they report the reason instead of timing out.
-const beyondLogRetryAfter = 60
 
 func clusterIDParam() paramDoc {
 	return paramDoc{in: inQuery, name: "cluster_id", schema: `{"type":"string","minLength":1}`,
@@ -42,7 +36,7 @@ func (s *Server) checkCluster(c *call) error {
 		return nil // the route refuses the request, after it has checked the parameters
 	}
 	if c.query.Has("cluster_id") && c.query.Get("cluster_id") == "" {
-		return invalid("cluster_id", "empty", "give the cluster_id of an earlier answer, or leave it out")
+		return fault.Invalid("cluster_id", "empty", "give the cluster_id of an earlier answer, or leave it out")
 	}
 	for _, meant := range [...]string{c.query.Get("cluster_id"), c.Request().Header.Get(v1.HeaderCluster)} {
 		if meant == "" || meant == c.store.ClusterID() {
@@ -52,8 +46,8 @@ func (s *Server) checkCluster(c *call) error {
 			return err
 		}
 		if own := c.store.ClusterID(); own != meant {
-			return &fault{code: v1.CodeHistoryMismatch, field: "cluster_id", fix: startAnew,
-				detail: fmt.Sprintf("the request is for the cluster %.80q, but this is %q: it was restored or recovered since, or it is another cluster", meant, own)}
+			return &fault.Error{Code: v1.CodeHistoryMismatch, Field: "cluster_id", Fix: fault.StartAnew,
+				Detail: fmt.Sprintf("the request is for the cluster %.80q, but this is %q: it was restored or recovered since, or it is another cluster", meant, own)}
 		}
 	}
 	return nil

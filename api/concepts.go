@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func conceptRoute() route {
@@ -30,7 +31,7 @@ func conceptRoute() route {
 func planConcept(c *call) readPlan {
 	name := norm.NFC.String(c.Param("*"))
 	if name == "" {
-		c.query.refuse(invalid("path", "no name of a concept", "ask for /v1/concepts/scheme://a/b, or for a name"))
+		c.query.refuse(fault.Invalid("path", "no name of a concept", "ask for /v1/concepts/scheme://a/b, or for a name"))
 	}
 	return func(r reader) (any, error) {
 		names, joins, err := r.view.Aliases(name)
@@ -73,7 +74,7 @@ func (r reader) unknownConcept(name string) error {
 	if len(near) > 0 {
 		fix = fmt.Sprintf("did you mean %q?", near[0].Subject)
 	}
-	return &fault{code: v1.CodeNotFound, field: "path", detail: "no claim and no alias has this name", fix: fix, didYouMean: near}
+	return &fault.Error{Code: v1.CodeNotFound, Field: "path", Detail: "no claim and no alias has this name", Fix: fix, DidYouMean: near}
 }
 
 // canonicalName is where the aliases of an entity lead: the first of its names

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/spelling"
 	"github.com/stemedb/stemedb/lens"
 )
@@ -32,7 +33,7 @@ func describeSubjectRoute() route {
 // subjectInPath is the scope of a route whose path names the subject.
 func subjectInPath(c *call) error {
 	if err := auth.CheckSubject(c.key, norm.NFC.String(c.Param("name"))); err != nil {
-		return outOfScope("name", err.Error(), "name a subject in the scope of the key")
+		return fault.OutOfScope("name", err.Error(), "name a subject in the scope of the key")
 	}
 	return nil
 }
@@ -41,7 +42,7 @@ func planDescribe(c *call) readPlan {
 	q := &c.query
 	f := assertion.Filter{Subject: norm.NFC.String(c.Param("name"))}
 	if f.Subject == "" || !utf8.ValidString(f.Subject) || strings.ContainsRune(f.Subject, 0) {
-		q.refuse(invalid("name", "not the name of a subject", "give a percent-encoded UTF-8 name, or see /v1/directory"))
+		q.refuse(fault.Invalid("name", "not the name of a subject", "give a percent-encoded UTF-8 name, or see /v1/directory"))
 	}
 	q.narrow(&f)
 	a, l, w := q.askOf(f), q.lens("consensus"), q.window()

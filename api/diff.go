@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 )
@@ -74,13 +75,13 @@ func (q *query) diff(now uint64) (d diffRequest) {
 		d.to = *to
 	}
 	if d.from > d.to {
-		q.refuse(invalid("from", "later than to", "exchange them"))
+		q.refuse(fault.Invalid("from", "later than to", "exchange them"))
 	}
 	switch d.axis = q.Get("axis"); {
 	case !q.Has("axis"):
 		d.axis = axisKnown
 	case d.axis != axisKnown && d.axis != axisAsOf:
-		q.refuse(invalid("axis", "neither known_at nor as_of", "use known_at or as_of"))
+		q.refuse(fault.Invalid("axis", "neither known_at nor as_of", "use known_at or as_of"))
 	}
 	d.limit, d.listed = q.limit(), paging.NewBudget(math.MaxInt)
 	return d
@@ -105,8 +106,7 @@ func (s *Server) diff(c *call) (err error) {
 		}
 		view, err := c.store.Read(ctx, want)
 		if errors.Is(err, cluster.ErrFutureState) {
-			f := *faultOf(err)
-			f.field, err = param, &f
+			err = fault.InField(param, err)
 		}
 		return reader{ctx: ctx, server: s, view: view, at: at, known: want.KnownAt, scope: c.subjectScope()}, err
 	}

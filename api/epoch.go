@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func declareEpochRoute() route {
@@ -36,7 +37,7 @@ func planEpoch(c *call) readPlan {
 	return func(r reader) (any, error) {
 		epoch, err := r.view.Epoch(hash)
 		if errors.Is(err, cluster.ErrNotFound) {
-			return nil, &fault{code: v1.CodeNotFound, field: "hash", detail: "there is no epoch of this hash", fix: "check the hash"}
+			return nil, &fault.Error{Code: v1.CodeNotFound, Field: "hash", Detail: "there is no epoch of this hash", Fix: "check the hash"}
 		}
 		if err != nil {
 			return nil, err

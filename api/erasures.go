@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func erasuresRoute() route {
@@ -117,20 +118,20 @@ func (x *erasing) validate() error {
 	r := &x.request
 	switch n := len(r.Hashes) + len(r.Sources) + len(r.Subjects); {
 	case n == 0:
-		return &fault{code: assertion.CodeMissingField, field: "hashes", detail: "nothing is named", fix: "give hashes, sources or subjects"}
+		return &fault.Error{Code: assertion.CodeMissingField, Field: "hashes", Detail: "nothing is named", Fix: "give hashes, sources or subjects"}
 	case n > v1.MaxEraseTargets:
-		return &fault{code: assertion.CodeInvalidField, field: "hashes",
-			detail: fmt.Sprintf("%d hashes, sources and subjects, more than %d", n, v1.MaxEraseTargets), fix: "send several requests"}
+		return &fault.Error{Code: assertion.CodeInvalidField, Field: "hashes",
+			Detail: fmt.Sprintf("%d hashes, sources and subjects, more than %d", n, v1.MaxEraseTargets), Fix: "send several requests"}
 	}
 	for i, subject := range r.Subjects {
 		field := fmt.Sprintf("subjects[%d]", i)
 		probe := assertion.Label{Subject: subject, Predicate: "p", Object: assertion.Boolean(true)}
 		if err := cmp.Or(probe.Normalize(), probe.Validate()); err != nil {
-			return &fault{code: assertion.CodeInvalidField, field: field, detail: faultOf(err).detail, fix: "give the name as claims have it"}
+			return &fault.Error{Code: assertion.CodeInvalidField, Field: field, Detail: fault.Of(err).Detail, Fix: "give the name as claims have it"}
 		}
 		if strings.HasSuffix(subject, "*") || assertion.HashName(subject).Length == 0 {
-			return &fault{code: assertion.CodeInvalidField, field: field,
-				detail: "it ends in * or has no letter or digit", fix: "give each name in full, or erase the claims by their hashes"}
+			return &fault.Error{Code: assertion.CodeInvalidField, Field: field,
+				Detail: "it ends in * or has no letter or digit", Fix: "give each name in full, or erase the claims by their hashes"}
 		}
 		r.Subjects[i] = probe.Subject
 	}
@@ -189,14 +190,14 @@ func (x *erasing) begin(ctx context.Context, view View) (err error) {
 	}
 	for i, hash := range r.Sources {
 		if record, err := view.Source(hash); err != nil || record.Source == nil {
-			return cmp.Or[error](err, &fault{code: v1.CodeNotFound, field: fmt.Sprintf("sources[%d]", i),
-				detail: "no URI, title or text is registered for the source " + hash.String(), fix: "check the hash"})
+			return cmp.Or[error](err, &fault.Error{Code: v1.CodeNotFound, Field: fmt.Sprintf("sources[%d]", i),
+				Detail: "no URI, title or text is registered for the source " + hash.String(), Fix: "check the hash"})
 		}
 	}
 	x.planner, err = erasure.NewPlanner(ctx, view, erasure.Request{Claims: r.Hashes, Sources: r.Sources, Subjects: r.Subjects})
 	if err == nil && x.planner.Mentions(r.Reason) {
-		return &fault{code: assertion.CodeInvalidField, field: "reason",
-			detail: "it contains a name that is to be erased, and the reason is kept for good", fix: "give the legal ground or a ticket number instead"}
+		return &fault.Error{Code: assertion.CodeInvalidField, Field: "reason",
+			Detail: "it contains a name that is to be erased, and the reason is kept for good", Fix: "give the legal ground or a ticket number instead"}
 	}
 	return err
 }
@@ -222,5 +223,5 @@ func (x *erasing) failure(err error) error {
 		return err
 	}
 	x.server.config.Logger.Error("an erasure was interrupted; repeat it", "erasure", x.id, "error", err)
-	return &fault{code: v1.CodeOutcomeUnknown, detail: "the erasure may be incomplete: " + faultOf(err).detail, fix: "repeat it to erase the rest"}
+	return &fault.Error{Code: v1.CodeOutcomeUnknown, Detail: "the erasure may be incomplete: " + fault.Of(err).Detail, Fix: "repeat it to erase the rest"}
 }

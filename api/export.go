@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func exportRoute() route {
@@ -58,7 +59,7 @@ func (s *Server) export(c *call) error {
 	select {
 	case s.exports <- struct{}{}:
 	default:
-		return &fault{code: v1.CodeOverloaded, detail: fmt.Sprintf("%d exports are running on this node", exportSlots), fix: "wait for one to end, or ask another node"}
+		return &fault.Error{Code: v1.CodeOverloaded, Detail: fmt.Sprintf("%d exports are running on this node", exportSlots), Fix: "wait for one to end, or ask another node"}
 	}
 	defer func() { <-s.exports }()
 	s.metrics.queries.WithLabelValues("export").Inc()
@@ -120,7 +121,7 @@ func newExporting(q *query) *exporting {
 	if q.Has("since") {
 		var err error
 		if x.selection.Since, err = strconv.ParseUint(q.Get("since"), 10, 64); err != nil {
-			q.refuse(invalid("since", "not a log index", "give the index of an earlier export"))
+			q.refuse(fault.Invalid("since", "not a log index", "give the index of an earlier export"))
 		}
 	}
 	return x

@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func feedRoute() route {
@@ -58,7 +59,7 @@ func sinceParam() paramDoc {
 // since reads the time at which a feed starts, nil if none is given.
 func (q *query) since() *uint64 {
 	if q.Has("since") && q.Has("after") {
-		q.refuse(invalid("since", "after says where to start too", "give since for the first request, and after alone to continue"))
+		q.refuse(fault.Invalid("since", "after says where to start too", "give since for the first request, and after alone to continue"))
 	}
 	return q.instant("since")
 }
@@ -67,7 +68,7 @@ func (q *query) since() *uint64 {
 func (q *query) position(text string) assertion.Position {
 	p, err := v1.ParsePosition(text)
 	if err != nil {
-		q.refuse(invalid("after", err.Error(), "give next of the page before, or the id of the last event"))
+		q.refuse(fault.Invalid("after", err.Error(), "give next of the page before, or the id of the last event"))
 	}
 	return p
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/measure"
 )
@@ -56,7 +57,7 @@ func planFind(c *call) readPlan {
 	f := findRequest{ask: q.askOf(filter), lens: q.lens("consensus"), where: q.terms("where"), show: q.terms("show"), window: q.window()}
 	for _, term := range q.terms("sort") {
 		if f.sort, f.descending = strings.CutPrefix(term, "-"); f.sort == "" {
-			q.refuse(invalid("sort", "the predicate is missing", "write sort=price, or sort=-price for the highest first"))
+			q.refuse(fault.Invalid("sort", "the predicate is missing", "write sort=price, or sort=-price for the highest first"))
 		}
 	}
 	if len(f.where) == 0 {
@@ -71,12 +72,12 @@ func planFind(c *call) readPlan {
 // terms reads the values of a parameter of /v1/find.
 func (q *query) terms(name string) (terms []string) {
 	if len(q.Values[name]) > v1.MaxFindConditions {
-		q.refuse(invalid(name, fmt.Sprintf("given more than %d times", v1.MaxFindConditions), "give fewer"))
+		q.refuse(fault.Invalid(name, fmt.Sprintf("given more than %d times", v1.MaxFindConditions), "give fewer"))
 	}
 	for _, term := range q.Values[name] {
 		term = strings.TrimSpace(term)
 		if term == "" || len(term) > maxConditionBytes || !utf8.ValidString(term) || strings.ContainsRune(term, 0) {
-			q.refuse(invalid(name, fmt.Sprintf("not 1 to %d bytes of UTF-8 text", maxConditionBytes), "see /v1/directory for the predicates"))
+			q.refuse(fault.Invalid(name, fmt.Sprintf("not 1 to %d bytes of UTF-8 text", maxConditionBytes), "see /v1/directory for the predicates"))
 		}
 		terms = append(terms, norm.NFC.String(term))
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
@@ -95,7 +96,7 @@ func (r reader) parseCondition(text string) (*condition, error) {
 		}
 	}
 	if chosen.predicate == "" || chosen.operator != "" && chosen.operand == "" {
-		return nil, invalid("where", fmt.Sprintf("%.80q lacks a predicate or a value", text), conditionFix)
+		return nil, fault.Invalid("where", fmt.Sprintf("%.80q lacks a predicate or a value", text), conditionFix)
 	}
 	chosen.operand = strings.TrimPrefix(chosen.operand, referenceMark)
 	if unquoted, err := strconv.Unquote(chosen.operand); err == nil && strings.HasPrefix(chosen.operand, `"`) {
@@ -103,7 +104,7 @@ func (r reader) parseCondition(text string) (*condition, error) {
 	}
 	c, err := r.newCondition(chosen)
 	if err == nil && c.isOrdering() && len(c.bounds) == 0 {
-		return nil, invalid("where", fmt.Sprintf("%.80q is not a number or date that %.80q can be compared with", c.operand, c.predicate),
+		return nil, fault.Invalid("where", fmt.Sprintf("%.80q is not a number or date that %.80q can be compared with", c.operand, c.predicate),
 			"give a plain number, or a date as in 2026-01-31; a unit must convert to the one in the predicate's description")
 	}
 	return c, err

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 // Guard keeps the pages of other sites from using a browser against this node. It belongs
@@ -44,8 +45,8 @@ func (s *Server) checkHost(r *http.Request, hosts []string) error {
 	if loopbackName(name) || slices.ContainsFunc(hosts, listed) || s.isProbe(r) {
 		return nil
 	}
-	return &fault{code: v1.CodeForbidden, field: "Host", detail: fmt.Sprintf("this node does not answer to the host name %.80q", name),
-		fix: "use localhost, or add the name to the node's setting allowed-hosts (STEMEDB_ALLOWED_HOSTS)"}
+	return &fault.Error{Code: v1.CodeForbidden, Field: "Host", Detail: fmt.Sprintf("this node does not answer to the host name %.80q", name),
+		Fix: "use localhost, or add the name to the node's setting allowed-hosts (STEMEDB_ALLOWED_HOSTS)"}
 }
 
 // isProbe reports whether a request is a health probe. Load balancers send those under any name.
@@ -71,8 +72,8 @@ func (s *Server) checkOrigin(r *http.Request) error {
 	}
 	for _, origin := range r.Header["Origin"] {
 		if !ownOrigin(r, origin) && !s.allowsOrigin(origin) {
-			return &fault{code: v1.CodeForbidden, field: "Origin", detail: fmt.Sprintf("pages of the origin %.80q may not change anything here", origin),
-				fix: "add the origin to the node's setting allowed-origins (STEMEDB_ALLOWED_ORIGINS); if it is the node's own, let the proxy in front keep the Host header"}
+			return &fault.Error{Code: v1.CodeForbidden, Field: "Origin", Detail: fmt.Sprintf("pages of the origin %.80q may not change anything here", origin),
+				Fix: "add the origin to the node's setting allowed-origins (STEMEDB_ALLOWED_ORIGINS); if it is the node's own, let the proxy in front keep the Host header"}
 		}
 	}
 	return nil

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 const (
@@ -51,7 +52,7 @@ func planHash(c *call) readPlan {
 		kind = v1.HashKind(c.query.Get("kind"))
 	}
 	if hashFinders[kind] == nil {
-		c.query.refuse(invalid("kind", fmt.Sprintf("%.40q is no kind of hash", kind), "use claim, source, epoch or agent"))
+		c.query.refuse(fault.Invalid("kind", fmt.Sprintf("%.40q is no kind of hash", kind), "use claim, source, epoch or agent"))
 	}
 	short, err := c.shortHash("prefix", kind)
 	c.query.refuse(err)
@@ -108,14 +109,14 @@ func (c *call) expandHash(v View, short shortHash) (none assertion.Hash, _ error
 	case complete && len(matches) == 1:
 		return matches[0], nil
 	case complete && len(matches) == 0:
-		return none, &fault{code: notFoundCode(short.kind), field: short.param,
-			detail: fmt.Sprintf("no %s begins with %s", short.kind, c.Param(short.param)), fix: "check the digits, or give all 64"}
+		return none, &fault.Error{Code: notFoundCode(short.kind), Field: short.param,
+			Detail: fmt.Sprintf("no %s begins with %s", short.kind, c.Param(short.param)), Fix: "check the digits, or give all 64"}
 	}
 	detail := fmt.Sprintf("more than one %s begins with %s", short.kind, c.Param(short.param))
 	if len(matches) > 0 {
 		detail += ": " + strings.Trim(fmt.Sprint(matches[:min(len(matches), maxHashesListed)]), "[]")
 	}
-	return none, &fault{code: v1.CodeHashAmbiguous, field: short.param, detail: detail, fix: "give more digits"}
+	return none, &fault.Error{Code: v1.CodeHashAmbiguous, Field: short.param, Detail: detail, Fix: "give more digits"}
 }
 
 // notFoundCode is the same for a short hash as for a full one.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func healthRoute() route {
@@ -58,14 +59,14 @@ func (s *Server) readyz(c *call) error {
 	}
 	verbose := c.query.Has("verbose")
 	if v := c.query.Get("verbose"); v != "" && v != "true" && v != "1" {
-		return invalid("verbose", "neither empty nor true", "send ?verbose")
+		return fault.Invalid("verbose", "neither empty nor true", "send ?verbose")
 	}
 	r := c.store.Ready(c.Request().Context())
 	if !r.Ready {
-		f := &fault{code: v1.CodeNotReady, detail: "this node should not receive requests", fix: "see checks"}
+		f := &fault.Error{Code: v1.CodeNotReady, Detail: "this node should not receive requests", Fix: "see checks"}
 		for _, check := range r.Checks {
 			if verbose || !check.OK {
-				f.checks = append(f.checks, check)
+				f.Checks = append(f.Checks, check)
 			}
 		}
 		return f

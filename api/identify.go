@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 // catchUpTimeout bounds how long the refusal of an unknown secret waits for a leader.
@@ -33,7 +34,7 @@ func (s *Server) identify(r *http.Request) (key *assertion.APIKey, err error) {
 	} else if secret := presented(r); secret != "" {
 		key, err = s.Identify(r.Context(), secret)
 	} else {
-		return nil, &fault{code: v1.CodeAPIKeyMissing, field: v1.HeaderAPIKey, detail: "the request has no API key", fix: "send one in " + v1.HeaderAPIKey + ", or as Authorization: Bearer"}
+		return nil, &fault.Error{Code: v1.CodeAPIKeyMissing, Field: v1.HeaderAPIKey, Detail: "the request has no API key", Fix: "send one in " + v1.HeaderAPIKey + ", or as Authorization: Bearer"}
 	}
 	if err != nil {
 		return nil, keyFault(err)

@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func listKeysRoute() route {
@@ -127,7 +128,7 @@ func (s *Server) rotateKey(c *call) error {
 		return err
 	}
 	if want.OverlapSeconds > v1.MaxKeyOverlap {
-		return &fault{code: assertion.CodeAPIKeyInvalid, field: "overlap_seconds", detail: fmt.Sprintf("more than %d", v1.MaxKeyOverlap), fix: "let the old secret end within 30 days"}
+		return &fault.Error{Code: assertion.CodeAPIKeyInvalid, Field: "overlap_seconds", Detail: fmt.Sprintf("more than %d", v1.MaxKeyOverlap), Fix: "let the old secret end within 30 days"}
 	}
 	key, err := s.currentKey(c)
 	if err != nil {
@@ -206,7 +207,7 @@ func (s *Server) keepAnAdmin(c *call, changed *assertion.APIKey) error {
 	if !was {
 		return nil
 	}
-	return &fault{code: v1.CodeKeyConflict, field: "id", detail: "this is the last admin key that does not expire", fix: "create another one first"}
+	return &fault.Error{Code: v1.CodeKeyConflict, Field: "id", Detail: "this is the last admin key that does not expire", Fix: "create another one first"}
 }
 
 // currentKey is the key in the path with the revision of its next state.
@@ -221,13 +222,13 @@ func (s *Server) currentKey(c *call) (*assertion.APIKey, error) {
 			continue
 		}
 		if k.Revoked {
-			return nil, &fault{code: v1.CodeKeyConflict, field: "id", detail: fmt.Sprintf("the key %s was revoked, for good", id), fix: "create a new key"}
+			return nil, &fault.Error{Code: v1.CodeKeyConflict, Field: "id", Detail: fmt.Sprintf("the key %s was revoked, for good", id), Fix: "create a new key"}
 		}
 		next := *k
 		next.Revision++
 		return &next, nil
 	}
-	return nil, &fault{code: v1.CodeNotFound, field: "id", detail: "there is no API key of this id", fix: "list them with GET /v1/keys"}
+	return nil, &fault.Error{Code: v1.CodeNotFound, Field: "id", Detail: "there is no API key of this id", Fix: "list them with GET /v1/keys"}
 }
 
 // storeKey makes a state of a key the cluster's, and this node's.
@@ -236,7 +237,7 @@ func (s *Server) storeKey(c *call, key *assertion.APIKey) (index uint64, err err
 		return 0, err
 	}
 	if key.ExpiresAt != 0 && key.ExpiresAt <= s.now() && !key.Revoked {
-		return 0, &fault{code: assertion.CodeAPIKeyInvalid, field: "expires_at", detail: "that time has passed", fix: "give a time ahead, or revoke the key"}
+		return 0, &fault.Error{Code: assertion.CodeAPIKeyInvalid, Field: "expires_at", Detail: "that time has passed", Fix: "give a time ahead, or revoke the key"}
 	}
 	if err := c.ready(); err != nil {
 		return 0, err
@@ -246,7 +247,7 @@ func (s *Server) storeKey(c *call, key *assertion.APIKey) (index uint64, err err
 		return 0, err
 	}
 	if result.Results[0].Outcome == cluster.Outdated {
-		return 0, &fault{code: v1.CodeKeyConflict, field: "id", detail: "the key was changed meanwhile", fix: "look at it again, then repeat the change"}
+		return 0, &fault.Error{Code: v1.CodeKeyConflict, Field: "id", Detail: "the key was changed meanwhile", Fix: "look at it again, then repeat the change"}
 	}
 	if err := c.store.WaitApplied(c.bounded(), result.Index); err != nil {
 		return 0, err

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 // admit holds a request to the limits, unless an administrator sends it, and charges
@@ -84,7 +85,7 @@ func (c *call) showQuota() {
 func (s *Server) settle(c *call, demand auth.Access, err error) {
 	failure, status := c.failure, http.StatusOK
 	if err != nil {
-		code := faultOf(err).code
+		code := fault.Of(err).Code
 		status = s.kinds[code].status
 		if demand == auth.Write && failure == 0 {
 			failure = failureOf(code, status)

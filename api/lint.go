@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 )
 
@@ -56,7 +57,7 @@ func planLint(c *call) readPlan {
 	}
 	for _, kind := range kinds {
 		if !slices.Contains(lintKinds, kind) {
-			q.refuse(invalid("kind", fmt.Sprintf("%.40q is not a kind of finding", kind), "use "+strings.Join(lintKinds, ", ")))
+			q.refuse(fault.Invalid("kind", fmt.Sprintf("%.40q is not a kind of finding", kind), "use "+strings.Join(lintKinds, ", ")))
 		}
 	}
 	return func(r reader) (any, error) { return linter{r, prefix, kinds}.run(q.Get("cursor"), limit) }

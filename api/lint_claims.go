@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/measure"
 )
@@ -68,7 +69,7 @@ func (claimChecker) misfit(claim *assertion.Claim, d *assertion.Predicate) (stri
 	if d == nil || d.Type == "" || name == lens.NoValue || name == lens.UnknownValue || measure.NewReader(d).Read(claim.Object).Type != "" {
 		return "", nil
 	}
-	problem := fmt.Sprintf("%q is not of type %s", cut(claim.Object.String()), d.Type)
+	problem := fmt.Sprintf("%q is not of type %s", fault.Excerpt(claim.Object.String()), d.Type)
 	if d.Unit != "" {
 		problem += " in " + d.Unit
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 // query is the query string of a request. Its methods read parameters; what is
@@ -25,7 +26,7 @@ func readQuery(text string) (q query) {
 	}
 	var err error
 	if q.Values, err = url.ParseQuery(text); err != nil {
-		q.err = &fault{code: v1.CodeInvalidParameter, detail: "the query string is malformed: " + err.Error(), fix: "percent-encode the values"}
+		q.err = &fault.Error{Code: v1.CodeInvalidParameter, Detail: "the query string is malformed: " + err.Error(), Fix: "percent-encode the values"}
 	}
 	return q
 }
@@ -37,21 +38,8 @@ func (q *query) refuse(err error) {
 	}
 }
 
-// cut bounds foreign text in a problem.
-func cut(s string) string {
-	const most = 80
-	if len(s) <= most {
-		return s
-	}
-	return strings.ToValidUTF8(s[:most], "") + "…"
-}
-
-func invalid(name, detail, fix string) error {
-	return &fault{code: v1.CodeInvalidParameter, field: name, detail: detail, fix: fix}
-}
-
 func missing(name, fix string) error {
-	return &fault{code: v1.CodeMissingParameter, field: name, detail: "missing", fix: fix}
+	return &fault.Error{Code: v1.CodeMissingParameter, Field: name, Detail: "missing", Fix: fix}
 }
 
 func listParams() []paramDoc {
@@ -67,7 +55,7 @@ func (q *query) limit() int {
 	}
 	limit, err := strconv.Atoi(q.Get("limit"))
 	if err != nil || limit < 1 || limit > v1.MaxLimit {
-		q.refuse(invalid("limit", fmt.Sprintf("not an integer from 1 to %d", v1.MaxLimit), "continue longer lists with cursor"))
+		q.refuse(fault.Invalid("limit", fmt.Sprintf("not an integer from 1 to %d", v1.MaxLimit), "continue longer lists with cursor"))
 	}
 	return limit
 }
@@ -82,7 +70,7 @@ func (q *query) number(name string, absent, least, most int) int {
 	}
 	n, err := strconv.Atoi(q.Get(name))
 	if err != nil || n < least || n > most {
-		q.refuse(invalid(name, fmt.Sprintf("not an integer from %d to %d", least, most), ""))
+		q.refuse(fault.Invalid(name, fmt.Sprintf("not an integer from %d to %d", least, most), ""))
 	}
 	return n
 }
@@ -94,7 +82,7 @@ func (q *query) hash(name string) *assertion.Hash {
 	}
 	h, err := assertion.ParseHash(q.Get(name))
 	if err != nil {
-		q.refuse(invalid(name, err.Error(), ""))
+		q.refuse(fault.Invalid(name, err.Error(), ""))
 	}
 	return &h
 }
@@ -105,7 +93,7 @@ func (q *query) agent(fix string) *assertion.AgentID {
 	}
 	agent, err := assertion.ParseAgentID(q.Get("agent_id"))
 	if err != nil {
-		q.refuse(invalid("agent_id", err.Error(), fix))
+		q.refuse(fault.Invalid("agent_id", err.Error(), fix))
 	}
 	return &agent
 }
@@ -134,9 +122,7 @@ func (c *call) decodePath() {
 func (c *call) hashInPath() assertion.Hash {
 	hash, err := assertion.ParseHash(c.Param("hash"))
 	if err != nil {
-		f := *faultOf(err)
-		f.field = "hash"
-		c.query.refuse(&f)
+		c.query.refuse(fault.InField("hash", err))
 	}
 	return hash
 }
@@ -153,7 +139,7 @@ func (q *query) instant(name string) *uint64 {
 	// A plus sign of a zone that was not percent-encoded arrives as a space.
 	at, err := time.Parse(time.RFC3339, strings.ReplaceAll(text, " ", "+"))
 	if err != nil || at.Unix() < 0 {
-		q.refuse(invalid(name, fmt.Sprintf("%.40q is no time", text), "give unix seconds, or RFC 3339 as in 2026-01-31T00:00:00Z"))
+		q.refuse(fault.Invalid(name, fmt.Sprintf("%.40q is no time", text), "give unix seconds, or RFC 3339 as in 2026-01-31T00:00:00Z"))
 	}
 	seconds := uint64(at.Unix())
 	return &seconds
@@ -179,6 +165,6 @@ func (q *query) flag(name string, absent bool) bool {
 	case "false", "0":
 		return false
 	}
-	q.refuse(invalid(name, fmt.Sprintf("%.40q is neither true nor false", q.Get(name)), "use true or false"))
+	q.refuse(fault.Invalid(name, fmt.Sprintf("%.40q is neither true nor false", q.Get(name)), "use true or false"))
 	return absent
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func profileRoute() route {
@@ -62,12 +63,12 @@ func (s *Server) profile(c *call) error {
 	default:
 		held := pprof.Lookup(name)
 		if held == nil {
-			return &fault{code: v1.CodeNotFound, field: "profile", detail: fmt.Sprintf("there is no profile %.40q", name), fix: "use " + strings.Join(profiles(), ", ")}
+			return &fault.Error{Code: v1.CodeNotFound, Field: "profile", Detail: fmt.Sprintf("there is no profile %.40q", name), Fix: "use " + strings.Join(profiles(), ", ")}
 		}
 		return held.WriteTo(response, debug)
 	}
 	if err != nil {
-		return &fault{code: v1.CodeOverloaded, detail: "another profile of this kind is being taken", fix: "wait until it is done"}
+		return &fault.Error{Code: v1.CodeOverloaded, Detail: "another profile of this kind is being taken", Fix: "wait until it is done"}
 	}
 	return nil
 }

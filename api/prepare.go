@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func prepareRoute() route {
@@ -55,8 +56,8 @@ func (s *Server) prepareBatch(c *call, body []byte, media string) error {
 		r := &results[i]
 		r.Line = line.number
 		if r.PrepareResponse, err = s.prepareClaim(line.text); err != nil {
-			f := faultOf(err)
-			r.Code, r.Field, r.Detail, r.Fix = f.code, f.field, f.detail, f.fix
+			f := fault.Of(err)
+			r.Code, r.Field, r.Detail, r.Fix = f.Code, f.Field, f.Detail, f.Fix
 		}
 	}
 	return s.ok(c, v1.PrepareBatchResponse{Results: results})

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auditlog"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func purgeStatusRoute() route {
@@ -37,7 +38,7 @@ func (s *Server) purge(c *call) error {
 	}
 	// Whoever sends a name here must not take the answer for an erasure.
 	if n, _ := io.CopyN(io.Discard, c.Request().Body, 1); n > 0 {
-		return invalid("body", "this route takes none", "send no body; to erase something, use POST /v1/erasures")
+		return fault.Invalid("body", "this route takes none", "send no body; to erase something, use POST /v1/erasures")
 	}
 	status, err := c.store.PurgeStatus(c.bounded(), c.Request().Method == http.MethodPost)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func quarantineRoute() route {
@@ -31,7 +32,7 @@ func planQuarantine(c *call) readPlan {
 	state := assertion.ReviewPending
 	if q.Has("state") {
 		if err := state.UnmarshalText([]byte(q.Get("state"))); err != nil || state == assertion.NotQuarantined {
-			q.refuse(invalid("state", "no state of a review", "use pending, approved or rejected"))
+			q.refuse(fault.Invalid("state", "no state of a review", "use pending, approved or rejected"))
 		}
 	}
 	var after assertion.Position

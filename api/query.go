@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 )
@@ -45,7 +46,7 @@ func planQuery(c *call) readPlan {
 	q := &c.query
 	limit, cursor := q.limit(), q.Get("cursor")
 	if cursor == "" && q.Has("cursor") {
-		q.refuse(invalid("cursor", "empty", "leave it out for the first page"))
+		q.refuse(fault.Invalid("cursor", "empty", "leave it out for the first page"))
 	}
 	if q.Has("lens") {
 		return planResolution(q, cursor, limit)
@@ -71,7 +72,7 @@ func (q *query) withoutLens() {
 		asked bool
 	}{{"tolerance", q.Has("tolerance")}, {"hierarchy", a.grouping.Hierarchy}, {"explain", a.explain}, {"receipt", q.flag("receipt", false)}} {
 		if p.asked {
-			q.refuse(invalid(p.name, "without lens there is no answer that it bears on", "add lens, or remove it"))
+			q.refuse(fault.Invalid(p.name, "without lens there is no answer that it bears on", "add lens, or remove it"))
 		}
 	}
 }

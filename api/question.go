@@ -12,6 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
 )
 
@@ -54,7 +55,7 @@ func (q *query) askOf(f assertion.Filter) ask {
 	if q.Has("tolerance") {
 		var err error
 		if a.grouping.Tolerance, err = lens.ParseTolerance(q.Get("tolerance")); err != nil {
-			q.refuse(invalid("tolerance", err.Error(), "give an absolute number as in 0.5, or a relative one as in 1%"))
+			q.refuse(fault.Invalid("tolerance", err.Error(), "give an absolute number as in 0.5, or a relative one as in 1%"))
 		}
 	}
 	a.grouping.Hierarchy = q.flag("hierarchy", false)
@@ -63,7 +64,7 @@ func (q *query) askOf(f assertion.Filter) ask {
 	case "agents":
 		a.agents = true
 	default:
-		q.refuse(invalid("voices", "neither sources nor agents", "use sources or agents"))
+		q.refuse(fault.Invalid("voices", "neither sources nor agents", "use sources or agents"))
 	}
 	if q.Has("decay") {
 		d, err := assertion.ParseDecay(q.Get("decay"))
@@ -108,9 +109,9 @@ func (q *query) lens(absent string) lens.Lens {
 	}
 	l, err := lens.Parse(spec)
 	if errors.Is(err, lens.ErrUnknownLens) {
-		q.refuse(&fault{code: v1.CodeUnknownLens, field: "lens", detail: err.Error(), fix: "see /v1/lenses"})
+		q.refuse(&fault.Error{Code: v1.CodeUnknownLens, Field: "lens", Detail: err.Error(), Fix: "see /v1/lenses"})
 	} else if err != nil {
-		q.refuse(invalid("lens", err.Error(), "name filters first and one resolving lens last, as in epoch,recency"))
+		q.refuse(fault.Invalid("lens", err.Error(), "name filters first and one resolving lens last, as in epoch,recency"))
 	}
 	return l
 }
@@ -143,7 +144,7 @@ func (q *query) exactSubject() assertion.Filter {
 	case f.Subject == "":
 		q.refuse(missing("subject", "name one subject: a question is a subject and a predicate"))
 	case strings.HasSuffix(f.Subject, "*"):
-		q.refuse(invalid("subject", "a prefix, where one subject is wanted", "name one subject: a question is a subject and a predicate"))
+		q.refuse(fault.Invalid("subject", "a prefix, where one subject is wanted", "name one subject: a question is a subject and a predicate"))
 	}
 	return f
 }
@@ -156,7 +157,7 @@ func (q *query) selection() assertion.Filter {
 	}
 	for _, name := range []string{"subject", "predicate"} {
 		if q.Has(name) && q.Get(name) == "" {
-			q.refuse(invalid(name, "empty", "name one, or leave the parameter out"))
+			q.refuse(fault.Invalid(name, "empty", "name one, or leave the parameter out"))
 		}
 	}
 	q.narrow(&f)
@@ -176,7 +177,7 @@ func (q *query) narrow(f *assertion.Filter) {
 		for _, name := range strings.Split(q.Get("lifecycle"), ",") {
 			stage, err := assertion.ParseLifecycle(name)
 			if err != nil {
-				q.refuse(invalid("lifecycle", err.Error(), "separate several by commas"))
+				q.refuse(fault.Invalid("lifecycle", err.Error(), "separate several by commas"))
 			}
 			f.Lifecycles = append(f.Lifecycles, stage)
 		}
@@ -184,14 +185,14 @@ func (q *query) narrow(f *assertion.Filter) {
 	if q.Has("source_class") {
 		class, err := assertion.ParseSourceClass(q.Get("source_class"))
 		if err != nil {
-			q.refuse(invalid("source_class", err.Error(), ""))
+			q.refuse(fault.Invalid("source_class", err.Error(), ""))
 		}
 		f.SourceClass = &class
 	}
 	f.Epoch, f.Source = q.hash("epoch"), q.hash("source_hash")
 	if q.Has("source") {
 		if q.Get("source") == "" || f.Source != nil {
-			q.refuse(invalid("source", "empty, or given together with source_hash", "name the source by its text or by its hash"))
+			q.refuse(fault.Invalid("source", "empty, or given together with source_hash", "name the source by its text or by its hash"))
 		}
 		f.Source = new(assertion.Hash(blake3.Sum256([]byte(q.Get("source")))))
 	}
@@ -203,7 +204,7 @@ func (q *query) narrow(f *assertion.Filter) {
 	if q.Has("min_confidence") {
 		least, err := strconv.ParseFloat(q.Get("min_confidence"), 64)
 		if err != nil || math.IsNaN(least) || least < 0 || least > 1 {
-			q.refuse(invalid("min_confidence", "not a number from 0 to 1", "give a number from 0 to 1"))
+			q.refuse(fault.Invalid("min_confidence", "not a number from 0 to 1", "give a number from 0 to 1"))
 		}
 		f.MinConfidence = least
 	}
@@ -220,7 +221,7 @@ func (q *query) include(f *assertion.Filter) {
 		case "quarantined":
 			f.Quarantined = true
 		default:
-			q.refuse(invalid("include", fmt.Sprintf("%.40q cannot be included", what), "use superseded, retracted, quarantined, or several separated by commas"))
+			q.refuse(fault.Invalid("include", fmt.Sprintf("%.40q cannot be included", what), "use superseded, retracted, quarantined, or several separated by commas"))
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 // readPlan is a read that has been understood and waits for its view.
@@ -106,18 +107,18 @@ func (q *query) consistency() (c cluster.Consistency) {
 	case level == cluster.Local.String():
 		c.Level = cluster.Local
 	default:
-		q.refuse(invalid("consistency", fmt.Sprintf("%.40q is no consistency", level), "use linearizable, bounded or local"))
+		q.refuse(fault.Invalid("consistency", fmt.Sprintf("%.40q is no consistency", level), "use linearizable, bounded or local"))
 	}
 	if q.Has("max_stale") {
 		if c.Level != cluster.Bounded {
-			q.refuse(invalid("max_stale", "only consistency=bounded takes it", "add consistency=bounded, or remove max_stale"))
+			q.refuse(fault.Invalid("max_stale", "only consistency=bounded takes it", "add consistency=bounded, or remove max_stale"))
 		}
 		c.MaxStale = q.maxStale()
 	}
 	if q.Has("min_index") {
 		var err error
 		if c.MinIndex, err = strconv.ParseUint(q.Get("min_index"), 10, 64); err != nil {
-			q.refuse(invalid("min_index", "not a log index", "give the index of an earlier answer"))
+			q.refuse(fault.Invalid("min_index", "not a log index", "give the index of an earlier answer"))
 		}
 	}
 	c.KnownAt = q.instant("known_at")
@@ -139,7 +140,7 @@ func (q *query) maxStale() time.Duration {
 		}
 	}
 	if err != nil || stale <= 0 || stale > maxMaxStale {
-		q.refuse(invalid("max_stale", fmt.Sprintf("not a time above 0 and up to %s", maxMaxStale), "give seconds, or a duration as in 500ms"))
+		q.refuse(fault.Invalid("max_stale", fmt.Sprintf("not a time above 0 and up to %s", maxMaxStale), "give seconds, or a duration as in 500ms"))
 	}
 	return stale
 }

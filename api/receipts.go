@@ -6,6 +6,7 @@ import (
 	"github.com/stemedb/stemedb/api/receipt"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
 )
 
@@ -22,7 +23,7 @@ func (r reader) receipt(a ask, l lens.Lens, in lens.Input, resolution *lens.Reso
 	}
 	signed, err := receipt.Make(in, l, resolution, state, r.counted, store.Sign)
 	if errors.Is(err, receipt.ErrTooManyClaims) {
-		return nil, invalid("receipt", err.Error(), "narrow the question by a filter, or ask without a receipt")
+		return nil, fault.Invalid("receipt", err.Error(), "narrow the question by a filter, or ask without a receipt")
 	}
 	return signed, err
 }

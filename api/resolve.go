@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/trust"
 	"github.com/stemedb/stemedb/lens/truth"
@@ -52,7 +53,7 @@ func (r reader) whole(a ask, name string) (in lens.Input, signed *v1.Receipt, er
 func resolveBy(l lens.Lens, in lens.Input) (*lens.Resolution, error) {
 	resolution, err := l.Resolve(in)
 	if errors.Is(err, lens.ErrNotForQuestion) {
-		return nil, invalid("lens", err.Error(), "choose another lens, or another question")
+		return nil, fault.Invalid("lens", err.Error(), "choose another lens, or another question")
 	}
 	if err != nil {
 		return nil, fmt.Errorf("lens %s: %w", l.Name(), err)

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func restoreRoute() route {
@@ -66,7 +67,7 @@ func (s *Server) restore(c *call) error {
 // big-endian.
 func splitRecords(body []byte) (records [][]byte, err error) {
 	bad := func(detail string) error {
-		return &fault{code: assertion.CodeRecordInvalid, detail: detail, fix: "send what `stemectl restore` sends: for each record its length as a big-endian u32, and the record"}
+		return &fault.Error{Code: assertion.CodeRecordInvalid, Detail: detail, Fix: "send what `stemectl restore` sends: for each record its length as a big-endian u32, and the record"}
 	}
 	for len(body) > 0 {
 		if len(body) < 4 {
@@ -79,11 +80,11 @@ func splitRecords(body []byte) (records [][]byte, err error) {
 		}
 		records, body = append(records, body[:size:size]), body[size:]
 		if len(records) > v1.MaxBatchClaims {
-			return nil, &fault{code: v1.CodeBatchTooLong, detail: fmt.Sprintf("more than %d records", v1.MaxBatchClaims), fix: "send several requests"}
+			return nil, &fault.Error{Code: v1.CodeBatchTooLong, Detail: fmt.Sprintf("more than %d records", v1.MaxBatchClaims), Fix: "send several requests"}
 		}
 	}
 	if len(records) == 0 {
-		return nil, &fault{code: v1.CodeBatchEmpty, detail: "there is no record in the body", fix: "send at least one"}
+		return nil, &fault.Error{Code: v1.CodeBatchEmpty, Detail: "there is no record in the body", Fix: "send at least one"}
 	}
 	return records, nil
 }
@@ -97,7 +98,7 @@ func (s *Server) restorable(c *call, view View, records [][]byte, answer *v1.Res
 			err = s.holdRestored(e)
 		}
 		if err != nil {
-			answer.Refused = append(answer.Refused, v1.RestoreRefusal{Record: i, Code: faultOf(err).code, Detail: faultOf(err).detail})
+			answer.Refused = append(answer.Refused, v1.RestoreRefusal{Record: i, Code: fault.Of(err).Code, Detail: fault.Of(err).Detail})
 			continue
 		}
 		switch e.Kind() {
@@ -185,7 +186,7 @@ func (s *Server) putBack(ctx context.Context, c *call, entries []assertion.Entry
 		case r.Outcome == cluster.Outdated, r.Outcome == cluster.Erased: // the cluster knows better
 			answer.Existing++
 		case f != nil:
-			answer.Refused = append(answer.Refused, v1.RestoreRefusal{Record: places[i], Code: f.code, Detail: f.detail})
+			answer.Refused = append(answer.Refused, v1.RestoreRefusal{Record: places[i], Code: f.Code, Detail: f.Detail})
 		case r.Outcome.Stored():
 			answer.Added++
 		default:

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 // route is one route of the API: who may call it, what answers it, and what the
@@ -183,11 +184,11 @@ func (r *route) strict(c *call) error {
 	}
 	for name, given := range c.query.Values {
 		if !r.knows(name) {
-			return &fault{code: v1.CodeUnknownParameter, field: cut(name),
-				detail: fmt.Sprintf("%.80q is no parameter of this route", name), fix: r.allowed()}
+			return &fault.Error{Code: v1.CodeUnknownParameter, Field: fault.Excerpt(name),
+				Detail: fmt.Sprintf("%.80q is no parameter of this route", name), Fix: r.allowed()}
 		}
 		if len(given) > 1 && !r.repeats(name) {
-			return invalid(name, "given more than once", "give it once")
+			return fault.Invalid(name, "given more than once", "give it once")
 		}
 	}
 	return nil

@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
 )
 
@@ -123,11 +124,11 @@ func (s *Server) planSearch(c *call, request v1.SearchRequest) *searchPlan {
 
 func checkSearch(request v1.SearchRequest) error {
 	if !utf8.ValidString(request.Text) || utf8.RuneCountInString(request.Text) > maxSearchText {
-		return invalid("q", fmt.Sprintf("not UTF-8 of at most %d characters", maxSearchText), "search for a name or a short question")
+		return fault.Invalid("q", fmt.Sprintf("not UTF-8 of at most %d characters", maxSearchText), "search for a name or a short question")
 	}
 	if request.Vector != nil && (len(request.Vector) > assertion.MaxVectorLen || !search.HasDirection(request.Vector)) {
-		return &fault{code: assertion.CodeVectorInvalid, field: "vector", detail: "empty, all zeros, or too long",
-			fix: fmt.Sprintf("send 1 to %d numbers that are not all zero", assertion.MaxVectorLen)}
+		return &fault.Error{Code: assertion.CodeVectorInvalid, Field: "vector", Detail: "empty, all zeros, or too long",
+			Fix: fmt.Sprintf("send 1 to %d numbers that are not all zero", assertion.MaxVectorLen)}
 	}
 	return nil
 }
@@ -139,7 +140,7 @@ func (q *query) searchFilter(statuses []string) search.Filter {
 		Source: claims.Source, Agent: claims.Agent, Class: claims.SourceClass, Since: q.instant("since"), Until: q.instant("until"),
 	}
 	if f.Since != nil && f.Until != nil && *f.Until < *f.Since {
-		q.refuse(invalid("until", "before since", "swap the two"))
+		q.refuse(fault.Invalid("until", "before since", "swap the two"))
 	}
 	if !slices.Contains(statuses, string(lens.Unanimous)) {
 		f.Settled = slices.Contains(statuses, statusSettled)
@@ -156,7 +157,7 @@ func (q *query) statuses() (statuses []string) {
 	for given := range strings.SplitSeq(q.Get("status"), ",") {
 		i := slices.IndexFunc(known, func(status string) bool { return strings.EqualFold(status, strings.TrimSpace(given)) })
 		if i < 0 {
-			q.refuse(invalid("status", fmt.Sprintf("%.40q is no status", given), "use any of "+strings.Join(known, ",")))
+			q.refuse(fault.Invalid("status", fmt.Sprintf("%.40q is no status", given), "use any of "+strings.Join(known, ",")))
 			return nil
 		}
 		statuses = append(statuses, known[i])
@@ -169,7 +170,7 @@ func (q *query) minSimilarity(request v1.SearchRequest) float64 {
 	case q.Has("min_similarity"):
 		least, err := strconv.ParseFloat(q.Get("min_similarity"), 64)
 		if inRange := -1 <= least && least <= 1; err != nil || !inRange {
-			q.refuse(invalid("min_similarity", "not a number from -1 to 1", "give a cosine, such as 0.5"))
+			q.refuse(fault.Invalid("min_similarity", "not a number from -1 to 1", "give a cosine, such as 0.5"))
 		}
 		return least
 	case request.Vector == nil:

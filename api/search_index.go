@@ -2,12 +2,14 @@ package api
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 // How long a read waits for the search index to catch up: before it makes do with an older
@@ -40,8 +42,8 @@ func (r reader) searchSnapshotFor(demand cluster.Consistency) (*search.Snapshot,
 		return nil, err
 	}
 	if reached < least {
-		return nil, &fault{code: v1.CodeMinIndexNotReached, fix: "ask again, or ask another node",
-			detail: fmt.Sprintf("the search index has reached %d, the read wants %d", reached, least)}
+		return nil, &fault.Error{Code: v1.CodeMinIndexNotReached, Fix: "ask again, or ask another node",
+			Detail: fmt.Sprintf("the search index has reached %d, the read wants %d", reached, least)}
 	}
 	return r.searchSnapshot()
 }
@@ -53,4 +55,15 @@ func (r reader) awaitSearch(logIndex uint64, patience time.Duration) (*search.Sn
 	ctx, cancel := context.WithTimeout(r.ctx, patience)
 	defer cancel()
 	return r.server.search.Load().Await(ctx, logIndex)
+}
+
+// searchFault gives the errors of the search index a code, and leaves others as they are.
+func searchFault(err error) error {
+	switch {
+	case errors.Is(err, search.ErrDisabled):
+		return &fault.Error{Code: v1.CodeSearchDisabled, Detail: err.Error(), Fix: "ask another node, or start this one with search-enabled=true"}
+	case errors.Is(err, search.ErrUnavailable):
+		return &fault.Error{Code: v1.CodeSearchUnavailable, Detail: err.Error(), Fix: "ask another node, or this one again in a moment"}
+	}
+	return err
 }

@@ -50,7 +50,8 @@ func (q *query) searchCursor(request v1.SearchRequest) (c searchCursor) {
 	return c
 }
 
-func (p *searchPlan) run(r reader) (any, error) {
+func (p *searchPlan) run(r reader) (_ any, err error) {
+	defer func() { err = searchFault(err) }()
 	snapshot, err := r.searchSnapshotFor(p.demand)
 	if err != nil {
 		return nil, err

@@ -7,6 +7,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func registerSourceRoute() route {
@@ -131,8 +132,8 @@ func (r reader) source(h assertion.Hash) (*v1.Source, error) {
 			return nil, err
 		}
 		if len(claims) == 0 {
-			return nil, &fault{code: v1.CodeNotFound, field: "hash", detail: "no source is registered under this hash and no claim rests on it",
-				fix: "check the hash; register it with POST /v1/sources"}
+			return nil, &fault.Error{Code: v1.CodeNotFound, Field: "hash", Detail: "no source is registered under this hash and no claim rests on it",
+				Fix: "check the hash; register it with POST /v1/sources"}
 		}
 	}
 	source := fromSource(h, &record)

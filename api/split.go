@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 // errTooManyLines means that a batch holds more claims than allowed.
@@ -87,5 +88,5 @@ func elementEnd(b []byte) (int, error) {
 }
 
 func notAnArray(detail string) error {
-	return &fault{code: assertion.CodeInvalidJSON, detail: detail, fix: "send a JSON array of claims, or NDJSON as application/x-ndjson"}
+	return &fault.Error{Code: assertion.CodeInvalidJSON, Detail: detail, Fix: "send a JSON array of claims, or NDJSON as application/x-ndjson"}
 }

@@ -8,6 +8,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/tracing"
 )
 
@@ -29,7 +30,7 @@ func (s *Server) traced(c *call, name string, part func() error) error {
 // its words may quote the claim.
 func endPart(span trace.Span, err error) {
 	if err != nil && span.IsRecording() {
-		span.SetStatus(codes.Error, faultOf(err).code)
+		span.SetStatus(codes.Error, fault.Of(err).Code)
 	}
 	span.End()
 }

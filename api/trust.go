@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens/trust"
 )
 
@@ -26,7 +27,7 @@ func trustRoute() route {
 func planTrust(c *call) readPlan {
 	agent, err := assertion.ParseAgentID(c.Param("agent"))
 	if err != nil {
-		c.query.refuse(invalid("agent", err.Error(), "give the agent's public key in lower-case hexadecimal"))
+		c.query.refuse(fault.Invalid("agent", err.Error(), "give the agent's public key in lower-case hexadecimal"))
 	}
 	predicate := norm.NFC.String(c.query.Get("predicate"))
 	return func(r reader) (any, error) {

@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 )
@@ -83,12 +84,12 @@ func (s *Server) watch(c *call) error {
 	select {
 	case s.watches <- struct{}{}:
 	default:
-		return &fault{code: v1.CodeOverloaded, detail: fmt.Sprintf("%d watches are open on this node", maxWatches), fix: "watch another node"}
+		return &fault.Error{Code: v1.CodeOverloaded, Detail: fmt.Sprintf("%d watches are open on this node", maxWatches), Fix: "watch another node"}
 	}
 	defer func() { <-s.watches }()
 	who := s.sender(c)
 	if !s.gate.watching.add(who) {
-		return &fault{code: v1.CodeOverloaded, detail: fmt.Sprintf("%s has %d watches open on this node", who, maxWatchesOfOne), fix: "close some, or watch another node"}
+		return &fault.Error{Code: v1.CodeOverloaded, Detail: fmt.Sprintf("%s has %d watches open on this node", who, maxWatchesOfOne), Fix: "close some, or watch another node"}
 	}
 	defer s.gate.watching.remove(who)
 	s.metrics.queries.WithLabelValues("watch").Inc()
@@ -217,7 +218,7 @@ func (q *query) watched() *assertion.Filter {
 		return nil
 	}
 	if f.Quarantined {
-		q.refuse(invalid("include", "a hidden claim is no event", "watch without quarantined; its approval is an event"))
+		q.refuse(fault.Invalid("include", "a hidden claim is no event", "watch without quarantined; its approval is an event"))
 	}
 	if f.Lifecycles == nil {
 		f.Lifecycles = assertion.Lifecycles()
@@ -477,7 +478,7 @@ func push(c *call, piece *bytes.Buffer) error {
 
 // problem ends a watch with the reason, as the last event.
 func (w *watch) problem(err error) {
-	problem := w.server.problem(w.call, faultOf(err))
+	problem := w.server.problem(w.call, fault.Of(err))
 	if w.send(v1.WatchProblem, v1.FormatPosition(w.after), problem) == nil {
 		_ = w.flush() // the client may be gone
 	}

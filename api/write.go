@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/tracing"
 )
 
@@ -60,7 +61,7 @@ func (s *Server) propose(c *call, entries []assertion.Entry, results []limits.En
 	ctx := c.bounded()
 	written, err := c.store.Write(ctx, s.caller(c), sent...)
 	switch {
-	case err != nil && ctx.Err() != nil && !known(err):
+	case err != nil && ctx.Err() != nil && !fault.FromCluster(err):
 		return 0, fmt.Errorf("%w: the node did not answer in time (%w)", cluster.ErrOutcomeUnknown, err)
 	case err != nil:
 		return 0, err

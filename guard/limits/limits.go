@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 // Config says to which limits a node holds requests, in addition to the rates of API keys.
@@ -84,6 +85,11 @@ type Refusal struct {
 }
 
 func (r *Refusal) Error() string { return r.Code + ": " + r.Detail }
+
+// Unwrap returns the refusal as a client sees it, with the wait rounded up to seconds.
+func (r *Refusal) Unwrap() error {
+	return &fault.Error{Code: r.Code, Field: r.Field, Detail: r.Detail, Fix: r.Fix, Work: r.Work, RetryAfter: int((r.Wait + time.Second - 1) / time.Second)}
+}
 
 // refuse counts a refusal by a limit.
 func (l *Limits) refuse(limit string, r Refusal) error {

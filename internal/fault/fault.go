@@ -1,0 +1,46 @@
+package fault
+
+import (
+	"strings"
+
+	"github.com/stemedb/stemedb/api/v1"
+)
+
+// Error is a refusal that a client may see.
+type Error struct {
+	// Code, Field, Detail and Fix are as in a v1.Problem.
+	Code, Field, Detail, Fix string
+	// RetryAfter, in seconds, replaces the wait that is usual for the code.
+	RetryAfter int
+	Checks     []v1.Check
+	Work       *v1.WorkDemand
+	DidYouMean []v1.Suggestion
+}
+
+func (e *Error) Error() string { return e.Code + ": " + e.Detail }
+
+// Invalid refuses the value of a parameter.
+func Invalid(name, detail, fix string) error {
+	return &Error{Code: v1.CodeInvalidParameter, Field: name, Detail: detail, Fix: fix}
+}
+
+// OutOfScope refuses a request that goes beyond the subjects or the agent of its API key.
+func OutOfScope(field, detail, fix string) error {
+	return &Error{Code: v1.CodeOutOfScope, Field: field, Detail: detail, Fix: fix}
+}
+
+// InField returns the fault of err with another field.
+func InField(field string, err error) error {
+	moved := *Of(err)
+	moved.Field = field
+	return &moved
+}
+
+// Excerpt shortens a client's text for use in a message.
+func Excerpt(s string) string {
+	const most = 80
+	if len(s) <= most {
+		return s
+	}
+	return strings.ToValidUTF8(s[:most], "") + "…"
+}
