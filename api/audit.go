@@ -16,7 +16,6 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
-	"github.com/stemedb/stemedb/lens"
 )
 
 func auditQueriesRoute() route {
@@ -131,9 +130,6 @@ func (s *Server) auditRecord(e auditlog.Entry) (v1.AuditRecord, error) {
 	return record, nil
 }
 
-// maxAuditedClaims bounds the claims that an audit record names.
-const maxAuditedClaims = 100
-
 // KeepAudit begins to record the reads that name an agent in X-Agent-Id, or come
 // with an API key. The caller closes the log after the server has ended.
 func (s *Server) KeepAudit(l *auditlog.Log) { s.audit.Store(l) }
@@ -167,92 +163,4 @@ func (s *Server) record(c *call, index uint64, level cluster.Level, claims []ass
 	}
 	s.audit.Load().Record(who, data) // one that is dropped is counted
 	return nil
-}
-
-// answering are the claims that an audit record names for an answer, as
-// v1.AuditRecord says.
-func (r reader) answering(body any, q *query) ([]assertion.Hash, error) {
-	var hashes []assertion.Hash
-	switch body := body.(type) {
-	case *v1.QueryResponse:
-		for i := range body.Assertions {
-			hashes = append(hashes, body.Assertions[i].Hash)
-		}
-	case *v1.AssertionDetail:
-		hashes = append(hashes, body.Hash)
-	case *v1.TraceResponse:
-		for i := range body.Nodes {
-			hashes = append(hashes, body.Nodes[i].Hash)
-		}
-	case *v1.QuarantineResponse:
-		for i := range body.Claims {
-			hashes = append(hashes, body.Claims[i].Hash)
-		}
-	case v1.FeedResponse:
-		for _, e := range body.Events {
-			if e.Assertion != nil {
-				hashes = append(hashes, e.Assertion.Hash)
-			}
-		}
-	case *v1.DiffResponse:
-		for _, question := range body.Questions {
-			for _, claim := range slices.Concat(question.Added, question.Removed) {
-				hashes = append(hashes, claim.Hash)
-			}
-		}
-	case *v1.DescribeResponse:
-		return r.newestBehind(q, v1.FindMatch{Subject: body.Subject, Answers: body.Answers})
-	case *v1.FindResponse:
-		return r.newestBehind(q, body.Matches...)
-	case *v1.LintResponse:
-		for _, finding := range body.Findings {
-			if finding.Claim != nil {
-				hashes = append(hashes, *finding.Claim)
-			}
-		}
-	case v1.SkepticResponse, v1.LayeredResponse:
-		a := q.ask()
-		return r.newestOn(a, a.filter.Predicate)
-	case v1.ConstraintsResponse:
-		return r.newestOn(q.askOf(q.subjectOnly()), lens.ConstraintPredicates()...)
-	}
-	return hashes[:min(len(hashes), maxAuditedClaims)], nil
-}
-
-// newestBehind are the newest claims behind short answers, an equal part for each.
-func (r reader) newestBehind(q *query, matches ...v1.FindMatch) (hashes []assertion.Hash, err error) {
-	a := q.askOf(assertion.Filter{})
-	q.narrow(&a.filter)
-	var questions []ask
-	for _, match := range matches {
-		for _, answer := range match.Answers {
-			questions = append(questions, a.about(match.Subject, answer.Predicate))
-		}
-	}
-	questions = firstN(questions, maxAuditedClaims)
-	for _, question := range questions {
-		page, err := r.page(question, "", maxAuditedClaims/len(questions))
-		if err != nil {
-			return nil, err
-		}
-		for i := range page.Assertions {
-			hashes = append(hashes, page.Assertions[i].Hash)
-		}
-	}
-	return hashes, nil
-}
-
-// newestOn are the newest claims on questions of one subject, for each question
-// an equal part of what a record may name.
-func (r reader) newestOn(a ask, predicates ...string) (hashes []assertion.Hash, err error) {
-	for _, a.filter.Predicate = range predicates {
-		page, err := r.page(a, "", maxAuditedClaims/len(predicates))
-		if err != nil {
-			return nil, err
-		}
-		for i := range page.Assertions {
-			hashes = append(hashes, page.Assertions[i].Hash)
-		}
-	}
-	return hashes, nil
 }

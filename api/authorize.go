@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -218,7 +219,7 @@ func (s *Server) standing(ctx context.Context) (*standing, error) {
 			return err
 		}
 		now.ring = auth.NewKeyring(keys)
-		now.scores, err = newest(v, nil, assertion.KindTrust, &s.scores, trust.Decode)
+		now.scores, err = s.engine.Scores(v)
 		return err
 	})
 	if err != nil {
@@ -235,19 +236,6 @@ func (s *Server) forgetStanding() {
 	s.gate.held.Store(nil)
 }
 
-// viewing opens a view for as long as look takes.
-func (s *Server) viewing(ctx context.Context, want cluster.Consistency, look func(View) error) error {
-	store, err := s.store()
-	if err != nil {
-		return err
-	}
-	view, err := store.Read(ctx, want)
-	if err != nil {
-		return err
-	}
-	return errors.Join(look(view), view.Close())
-}
-
 // liveMembers is how many nodes share the rate of a key, if it has one.
 func (s *Server) liveMembers(ctx context.Context, key *assertion.APIKey) (n int) {
 	store, err := s.store()
@@ -260,4 +248,30 @@ func (s *Server) liveMembers(ctx context.Context, key *assertion.APIKey) (n int)
 		}
 	}
 	return max(n, 1)
+}
+
+// subjectScope returns what the subjects of the request's key begin with; "" allows all.
+func (c *call) subjectScope() string {
+	if c.key == nil {
+		return ""
+	}
+	return c.key.SubjectPrefix
+}
+
+// optionalPrefix is the scope of a route that reads subjectPrefix.
+func optionalPrefix(c *call) error {
+	if strings.TrimSuffix(c.query.Get("subject"), "*") == "" {
+		return nil
+	}
+	return checkSubject(c, "subject")
+}
+
+// subjectPrefix reads the parameter subject as a prefix. It defaults to the key's scope.
+func (c *call) subjectPrefix() string {
+	return cmp.Or(norm.NFC.String(strings.TrimSuffix(c.query.Get("subject"), "*")), c.subjectScope())
+}
+
+func subjectPrefixParam() paramDoc {
+	return paramDoc{in: inQuery, name: "subject", schema: `{"type":"string"}`, example: "Sema*",
+		description: "Only subjects with this prefix; a final `*` is optional. Default: all in the key's scope."}
 }

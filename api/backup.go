@@ -64,7 +64,7 @@ func (s *Server) backup(c *call) error {
 	return nil
 }
 
-func (q *query) backup() BackupRequest {
+func (q *queryString) backup() BackupRequest {
 	r := BackupRequest{Consistency: q.consistency()}
 	switch kind := q.Get("kind"); {
 	case kind == v1.BackupLog:

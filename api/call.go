@@ -17,11 +17,12 @@ import (
 // handler of its route.
 type call struct {
 	echo.Context
+	server *Server
 	// id names the request in logs and answers.
 	id string
 	// store is nil while the node recovers; see ready.
 	store Store
-	query query
+	query queryString
 	// key is the API key that the request was let through with, nil without one.
 	key *assertion.APIKey
 	// agent is the one that X-Agent-Id names, nil if it names none.

@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
 )
 
 func clusterRoute() route {
@@ -32,25 +33,11 @@ func (s *Server) cluster(c *call) error {
 }
 
 func nodeKeysRoute() route {
-	return read(planNodeKeys, route{
+	return read(noParameters, query.Reader.NodeKeys, route{
 		path: "/v1/cluster/keys", access: auth.Read, endpoint: "node_keys",
 		id: "nodeKeys", tag: tagCluster, summary: "The keys that nodes sign with",
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "NodeKeysResponse"}},
 	})
-}
-
-func planNodeKeys(c *call) readPlan {
-	return func(r reader) (any, error) {
-		keys, err := r.view.NodeKeys()
-		if err != nil {
-			return nil, err
-		}
-		out := v1.NodeKeysResponse{ClusterID: r.view.ClusterID(), Keys: make([]v1.NodeKey, len(keys)), Index: r.index()}
-		for i, k := range keys {
-			out.Keys[i] = v1.NodeKey{NodeKey: *k.Entry, Commit: v1.FromCommit(k.Commit)}
-		}
-		return out, nil
-	}
 }
 
 func autopilotRoute() route {

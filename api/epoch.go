@@ -1,15 +1,13 @@
 package api
 
 import (
-	"errors"
 	"net/http"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
-	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
 )
 
 func declareEpochRoute() route {
@@ -23,30 +21,11 @@ func declareEpochRoute() route {
 }
 
 func epochRoute() route {
-	return read(planEpoch, route{
+	return read((*call).hashInPath, query.Reader.Epoch, route{
 		path: "/v1/epochs/:hash", access: auth.Read, endpoint: "epochs",
 		id: "readEpoch", tag: tagKnowledge, summary: "One epoch",
 		params:  slices.Concat([]paramDoc{hashParamDoc(v1.HashOfEpoch)}, pastParams()),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "Epoch"}},
 		codes:   []string{assertion.CodeHashInvalid, v1.CodeNotFound},
 	})
-}
-
-func planEpoch(c *call) readPlan {
-	hash := c.hashInPath()
-	return func(r reader) (any, error) {
-		epoch, err := r.view.Epoch(hash)
-		if errors.Is(err, cluster.ErrNotFound) {
-			return nil, &fault.Error{Code: v1.CodeNotFound, Field: "hash", Detail: "there is no epoch of this hash", Fix: "check the hash"}
-		}
-		if err != nil {
-			return nil, err
-		}
-		out := v1.Epoch{Hash: hash, Epoch: *epoch.Entry, Authority: epoch.Authority, Commit: v1.FromCommit(epoch.Commit)}
-		superseded, err := r.view.SupersededEpochs()
-		if by, ok := superseded[hash]; ok {
-			out.SupersededBy = &by
-		}
-		return out, err
-	}
 }

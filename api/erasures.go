@@ -17,43 +17,15 @@ import (
 	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
 )
 
 func erasuresRoute() route {
-	return read(planErasures, route{
+	return read(noParameters, query.Reader.Erasures, route{
 		path: "/v1/erasures", access: auth.Admin,
 		id: "erasures", tag: tagHistory, summary: "Who erased how much, when and why",
 		answers: []answerDoc{{http.StatusOK, "The erasures, oldest first.", v1.MediaJSON, "ErasuresResponse"}},
 	})
-}
-
-func planErasures(*call) readPlan {
-	return func(r reader) (any, error) {
-		parts, err := r.view.Erasures()
-		out := v1.ErasuresResponse{Erasures: []v1.Erasure{}, Index: r.index()}
-		places := map[string]int{}
-		for _, part := range parts {
-			id := part.Entry.ID
-			if _, listed := places[id]; !listed {
-				places[id] = len(out.Erasures)
-				out.Erasures = append(out.Erasures, v1.Erasure{ID: id, Reason: part.Entry.Reason, By: part.Authority})
-			}
-			e := &out.Erasures[places[id]]
-			e.Claims += len(part.Entry.Claims)
-			e.Entries += len(part.Entry.Redactions)
-			e.Commit = v1.FromCommit(part.Commit)
-		}
-		return out, err
-	}
-}
-
-// erasureEvent leaves out the reason and the hashes of names, which are for administrators.
-func erasureEvent(e *assertion.Erasure) *v1.ErasureEvent {
-	event := &v1.ErasureEvent{ID: e.ID, Claims: e.Claims}
-	for _, r := range e.Redactions {
-		event.Positions = append(event.Positions, v1.FormatPosition(r.Position))
-	}
-	return event
 }
 
 func eraseRoute() route {

@@ -6,6 +6,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/query"
 )
 
 func labelRoute() route {
@@ -19,38 +20,10 @@ func labelRoute() route {
 }
 
 func goldRoute() route {
-	return read(planGold, route{
+	return read(noParameters, query.Reader.Gold, route{
 		path: "/v1/admin/gold", access: auth.Admin, endpoint: "gold",
 		id: "goldLabels", tag: tagTrust, summary: "The gold labels and seeds",
 		params:  pastParams()[1:],
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "GoldResponse"}},
 	})
-}
-
-func planGold(c *call) readPlan {
-	return func(r reader) (any, error) {
-		labels, err := r.view.Labels()
-		if err != nil {
-			return nil, err
-		}
-		scores, err := r.trust()
-		if err != nil {
-			return nil, err
-		}
-		seeds, set, err := r.view.Seeds()
-		if err != nil {
-			return nil, err
-		}
-		out := v1.GoldResponse{Labels: make([]v1.GoldLabel, len(labels)), Seeds: []assertion.AgentID{}, TrustHash: scores.Hash(), Index: r.index()}
-		for i, l := range labels {
-			out.Labels[i] = v1.GoldLabel{Label: *l.Entry, Commit: v1.FromCommit(l.Commit)}
-		}
-		if set {
-			out.Seeds = seeds.Agents
-		}
-		if scores != nil {
-			out.ComputedIndex = scores.Index
-		}
-		return out, nil
-	}
 }

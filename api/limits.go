@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
 )
 
 // admit holds a request to the limits, unless an administrator sends it, and charges
@@ -142,16 +143,8 @@ func (n limitsNode) Signers(e assertion.Entry) ([]assertion.AgentID, error) {
 
 func (n limitsNode) Assertions(ctx context.Context, agent assertion.AgentID, most int) (count int, err error) {
 	err = n.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
-		count, err = assertionsOf(v, agent, most)
+		count, err = query.CountSigned(v, agent, most)
 		return err
 	})
-	return count, err
-}
-
-// assertionsOf counts the assertions of an agent, up to most.
-func assertionsOf(v View, agent assertion.AgentID, most int) (int, error) {
-	everything := assertion.Filter{Agent: &agent, Lifecycles: assertion.Lifecycles(), Superseded: true, Retracted: true, Quarantined: true}
-	count := 0
-	_, err := v.Walk(everything, most, func(*assertion.Claim) bool { count++; return true })
 	return count, err
 }

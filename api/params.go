@@ -9,18 +9,20 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
 )
 
-// query is the query string of a request. Its methods read parameters; what is
+// queryString is the query string of a request. Its methods read parameters; what is
 // wrong with the first bad one is kept in err, so that it is looked at once, before
 // anything is done.
-type query struct {
+type queryString struct {
 	url.Values
 	err error
 }
 
-func readQuery(text string) (q query) {
+func readQuery(text string) (q queryString) {
 	if text == "" {
 		return q
 	}
@@ -32,7 +34,7 @@ func readQuery(text string) (q query) {
 }
 
 // refuse keeps the first fault.
-func (q *query) refuse(err error) {
+func (q *queryString) refuse(err error) {
 	if q.err == nil {
 		q.err = err
 	}
@@ -49,7 +51,7 @@ func listParams() []paramDoc {
 }
 
 // limit is how many entries a list may have.
-func (q *query) limit() int {
+func (q *queryString) limit() int {
 	if !q.Has("limit") {
 		return v1.DefaultLimit
 	}
@@ -64,7 +66,7 @@ func cursorParam() paramDoc {
 	return paramDoc{in: inQuery, name: "cursor", schema: `{"type":"string"}`, description: "`next_cursor` of the page before."}
 }
 
-func (q *query) number(name string, absent, least, most int) int {
+func (q *queryString) number(name string, absent, least, most int) int {
 	if !q.Has(name) {
 		return absent
 	}
@@ -76,7 +78,7 @@ func (q *query) number(name string, absent, least, most int) int {
 }
 
 // hash is nil if the parameter is not given, as are agent and instant.
-func (q *query) hash(name string) *assertion.Hash {
+func (q *queryString) hash(name string) *assertion.Hash {
 	if !q.Has(name) {
 		return nil
 	}
@@ -87,7 +89,7 @@ func (q *query) hash(name string) *assertion.Hash {
 	return &h
 }
 
-func (q *query) agent(fix string) *assertion.AgentID {
+func (q *queryString) agent(fix string) *assertion.AgentID {
 	if !q.Has("agent_id") {
 		return nil
 	}
@@ -128,7 +130,7 @@ func (c *call) hashInPath() assertion.Hash {
 }
 
 // instant reads a time: unix seconds, or RFC 3339, whose fraction is cut off.
-func (q *query) instant(name string) *uint64 {
+func (q *queryString) instant(name string) *uint64 {
 	if !q.Has(name) {
 		return nil
 	}
@@ -146,7 +148,7 @@ func (q *query) instant(name string) *uint64 {
 }
 
 // required reads a time that must be given.
-func (q *query) required(name string) uint64 {
+func (q *queryString) required(name string) uint64 {
 	at := q.instant(name)
 	if at == nil {
 		q.refuse(missing(name, "give a time: unix seconds, or RFC 3339"))
@@ -155,7 +157,7 @@ func (q *query) required(name string) uint64 {
 	return *at
 }
 
-func (q *query) flag(name string, absent bool) bool {
+func (q *queryString) flag(name string, absent bool) bool {
 	if !q.Has(name) {
 		return absent
 	}
@@ -167,4 +169,28 @@ func (q *query) flag(name string, absent bool) bool {
 	}
 	q.refuse(fault.Invalid(name, fmt.Sprintf("%.40q is neither true nor false", q.Get(name)), "use true or false"))
 	return absent
+}
+
+func (q *queryString) window() query.Window {
+	w := query.Window{Limit: q.limit()}
+	if q.Has("cursor") {
+		offset, err := strconv.ParseUint(q.Get("cursor"), 10, 30)
+		if err != nil {
+			q.refuse(cluster.ErrBadCursor)
+		}
+		w.Offset = int(offset)
+	}
+	return w
+}
+
+// cursor reads the parameter cursor with the parser of its route. It is zero if it is not given.
+func cursor[T any](q *queryString, parse func(string) (T, error)) (after T) {
+	if !q.Has("cursor") {
+		return after
+	}
+	after, err := parse(q.Get("cursor"))
+	if err != nil {
+		q.refuse(cluster.ErrBadCursor)
+	}
+	return after
 }

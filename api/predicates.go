@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/lens/measure"
+	"github.com/stemedb/stemedb/query"
 )
 
 func describeRoute() route {
@@ -34,7 +35,7 @@ func describedPredicate(_ *call, body []byte) (assertion.Entry, error) {
 }
 
 func predicatesRoute() route {
-	return read(planPredicates, route{
+	return read(parsePredicates, query.Reader.Predicates, route{
 		path: "/v1/predicates", access: auth.Read, endpoint: "predicates",
 		id: "predicates", tag: tagKnowledge, summary: "The predicates, and what the data say",
 		description: "Each with its description, if it has one, and what its newest claims show: subjects, types of value, and spellings that do not fit the description.",
@@ -45,63 +46,6 @@ func predicatesRoute() route {
 	})
 }
 
-// What a list of predicates looks at and shows of each.
-const (
-	sampledClaims = 200
-	shownMisfits  = 5
-)
-
-func planPredicates(c *call) readPlan {
-	limit, after := c.query.limit(), c.query.Get("after")
-	only := norm.NFC.String(c.query.Get("name"))
-	return func(r reader) (any, error) {
-		names, err := r.view.PredicateNames(after, limit+1)
-		if err != nil {
-			return nil, err
-		}
-		if only != "" {
-			names = []string{only}
-		}
-		predicates, err := fillPage(names, limit, r.predicate)
-		if err != nil {
-			return nil, err
-		}
-		out := v1.PredicatesResponse{Predicates: dereferenced(predicates), Index: r.index()}
-		if len(predicates) < len(names) {
-			out.Next = names[len(predicates)-1]
-		}
-		return out, nil
-	}
-}
-
-// predicate is what is known of a predicate.
-func (r reader) predicate(name string) (*v1.Predicate, error) {
-	out := &v1.Predicate{Name: name, Types: map[string]int{}}
-	described, err := r.view.Predicate(name)
-	if err != nil {
-		return nil, err
-	}
-	var description *assertion.Predicate
-	if described != nil {
-		description, out.Description, out.Authority = described.Entry, described.Entry, described.Authority
-	}
-	claims, _, more, err := r.view.Claims(assertion.Filter{Predicate: name}, sampledClaims, sampledClaims)
-	if err != nil {
-		return nil, err
-	}
-	out.Claims, out.More = len(claims), more
-	values, subjects, seen := measure.NewReader(description), map[string]bool{}, map[assertion.ObjectValue]bool{}
-	for _, claim := range claims {
-		subjects[claim.Subject] = true
-		out.Types[claim.Object.Kind().String()]++
-		if description == nil || description.Type == "" || seen[claim.Object] || len(out.Misfits) == shownMisfits {
-			continue
-		}
-		seen[claim.Object] = true
-		if values.Read(claim.Object).Type == "" {
-			out.Misfits = append(out.Misfits, claim.Object)
-		}
-	}
-	out.Subjects = len(subjects)
-	return out, nil
+func parsePredicates(c *call) query.PredicatesRequest {
+	return query.PredicatesRequest{Limit: c.query.limit(), After: c.query.Get("after"), Only: norm.NFC.String(c.query.Get("name"))}
 }

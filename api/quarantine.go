@@ -7,12 +7,12 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
-	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
 )
 
 func quarantineRoute() route {
-	return read(planQuarantine, route{
+	return read(parseQuarantine, query.Reader.Quarantine, route{
 		path: "/v1/admin/quarantine", access: auth.Admin, endpoint: "quarantine",
 		id: "quarantine", tag: tagDefense, summary: "The claims that the content defence keeps out of answers",
 		description: "With what it found in each, and what reviewers decided.",
@@ -26,53 +26,16 @@ func quarantineRoute() route {
 	})
 }
 
-func planQuarantine(c *call) readPlan {
+func parseQuarantine(c *call) query.QuarantineRequest {
 	q := &c.query
-	limit := q.limit()
-	state := assertion.ReviewPending
+	req := query.QuarantineRequest{Limit: q.limit(), State: assertion.ReviewPending}
 	if q.Has("state") {
-		if err := state.UnmarshalText([]byte(q.Get("state"))); err != nil || state == assertion.NotQuarantined {
+		if err := req.State.UnmarshalText([]byte(q.Get("state"))); err != nil || req.State == assertion.NotQuarantined {
 			q.refuse(fault.Invalid("state", "no state of a review", "use pending, approved or rejected"))
 		}
 	}
-	var after assertion.Position
-	if q.Has("cursor") {
-		var err error
-		if after, err = v1.ParsePosition(q.Get("cursor")); err != nil {
-			q.refuse(cluster.ErrBadCursor)
-		}
-	}
-	return func(r reader) (any, error) {
-		claims, more, err := r.view.Reviews(state, after, limit)
-		if err != nil {
-			return nil, err
-		}
-		out := &v1.QuarantineResponse{Claims: []v1.QuarantinedClaim{}, Pending: r.view.Pending(), Index: r.index()}
-		if more {
-			out.NextCursor = v1.FormatPosition(claims[len(claims)-1].Commit.Position)
-		}
-		for _, claim := range claims {
-			decisions, err := r.decisions(claim)
-			if err != nil {
-				return nil, err
-			}
-			out.Claims = append(out.Claims, v1.QuarantinedClaim{Assertion: v1.FromClaim(claim), Decisions: decisions})
-		}
-		return out, nil
-	}
-}
-
-// decisions are those on a claim that was quarantined; none on others.
-func (r reader) decisions(claim *assertion.Claim) ([]v1.Decision, error) {
-	out := []v1.Decision{}
-	if claim.Review == assertion.NotQuarantined {
-		return out, nil
-	}
-	held, err := r.view.Decisions(claim.Hash)
-	for _, d := range held {
-		out = append(out, v1.Decision{Approved: d.Entry.Approved, Reviewer: d.Entry.Reviewer, Reason: d.Entry.Reason, Commit: v1.FromCommit(d.Commit)})
-	}
-	return out, err
+	req.After = cursor(q, v1.ParsePosition)
+	return req
 }
 
 func approveRoute() route {

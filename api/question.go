@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,55 +15,33 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/query"
 )
 
-// ask is a question and how it is to be read.
-type ask struct {
-	filter assertion.Filter
-	// aliases reads the question under every name of its subject.
-	aliases bool
-	// grouping counts values as one that differ only in a way that the reader
-	// does not mind.
-	grouping lens.Grouping
-	// agents counts every signer on a source as a voice; decay, if not nil, is how
-	// evidence ages.
-	agents bool
-	decay  *assertion.Decay
-	// scan is how many claims are read at most where sums do not answer, 0 for
-	// v1.MaxScannedClaims.
-	scan int
-	// claims, if not nil, are all that the filter selects, read already.
-	claims []*assertion.Claim
-	// explain lists the voices behind the answer.
-	explain bool
-	// receipt wants the node's signed statement of the answer.
-	receipt bool
-}
-
 // ask reads a question and everything that it may be asked with.
-func (q *query) ask() ask { return q.askOf(q.question()) }
+func (q *queryString) ask() query.Ask { return q.askOf(q.question()) }
 
 // askForReceipt reads a question to whose answer a receipt may be asked.
-func (q *query) askForReceipt() ask {
+func (q *queryString) askForReceipt() query.Ask {
 	a := q.ask()
-	a.receipt = q.flag("receipt", false)
+	a.Receipt = q.flag("receipt", false)
 	return a
 }
 
 // askOf reads what may be asked beside the claims that f selects.
-func (q *query) askOf(f assertion.Filter) ask {
-	a := ask{filter: f, aliases: q.flag("aliases", true)}
+func (q *queryString) askOf(f assertion.Filter) query.Ask {
+	a := query.Ask{Filter: f, Aliases: q.flag("aliases", true)}
 	if q.Has("tolerance") {
 		var err error
-		if a.grouping.Tolerance, err = lens.ParseTolerance(q.Get("tolerance")); err != nil {
+		if a.Grouping.Tolerance, err = lens.ParseTolerance(q.Get("tolerance")); err != nil {
 			q.refuse(fault.Invalid("tolerance", err.Error(), "give an absolute number as in 0.5, or a relative one as in 1%"))
 		}
 	}
-	a.grouping.Hierarchy = q.flag("hierarchy", false)
+	a.Grouping.Hierarchy = q.flag("hierarchy", false)
 	switch q.Get("voices") {
 	case "", "sources":
 	case "agents":
-		a.agents = true
+		a.AgentVoices = true
 	default:
 		q.refuse(fault.Invalid("voices", "neither sources nor agents", "use sources or agents"))
 	}
@@ -71,9 +50,9 @@ func (q *query) askOf(f assertion.Filter) ask {
 		if err != nil {
 			q.refuse(err)
 		}
-		a.decay = &d
+		a.Decay = &d
 	}
-	a.explain = q.flag("explain", false)
+	a.Explain = q.flag("explain", false)
 	return a
 }
 
@@ -102,7 +81,7 @@ func receiptParam() []paramDoc {
 }
 
 // lens reads the parameter lens; absent stands for it if it is not given.
-func (q *query) lens(absent string) lens.Lens {
+func (q *queryString) lens(absent string) lens.Lens {
 	spec := q.Get("lens")
 	if !q.Has("lens") {
 		spec = absent
@@ -121,7 +100,7 @@ func lensParamDoc() paramDoc {
 }
 
 // question reads subject and predicate where both must be given exactly.
-func (q *query) question() assertion.Filter {
+func (q *queryString) question() assertion.Filter {
 	f := q.exactSubject()
 	if f.Predicate = norm.NFC.String(q.Get("predicate")); f.Predicate == "" {
 		q.refuse(missing("predicate", "name one predicate: a question is a subject and a predicate"))
@@ -132,13 +111,13 @@ func (q *query) question() assertion.Filter {
 
 // subjectOnly reads a subject that must be given exactly, for answers about
 // several predicates of it.
-func (q *query) subjectOnly() assertion.Filter {
+func (q *queryString) subjectOnly() assertion.Filter {
 	f := q.exactSubject()
 	q.narrow(&f)
 	return f
 }
 
-func (q *query) exactSubject() assertion.Filter {
+func (q *queryString) exactSubject() assertion.Filter {
 	f := assertion.Filter{Subject: norm.NFC.String(q.Get("subject"))}
 	switch {
 	case f.Subject == "":
@@ -150,7 +129,7 @@ func (q *query) exactSubject() assertion.Filter {
 }
 
 // selection reads every filter; none is required.
-func (q *query) selection() assertion.Filter {
+func (q *queryString) selection() assertion.Filter {
 	f := assertion.Filter{Subject: norm.NFC.String(q.Get("subject")), Predicate: norm.NFC.String(q.Get("predicate"))}
 	if prefix, ok := strings.CutSuffix(f.Subject, "*"); ok {
 		f.Subject, f.SubjectPrefix = prefix, true
@@ -172,7 +151,7 @@ func questionParams() []paramDoc {
 }
 
 // narrow reads the filters beside the question into f.
-func (q *query) narrow(f *assertion.Filter) {
+func (q *queryString) narrow(f *assertion.Filter) {
 	if q.Has("lifecycle") {
 		for _, name := range strings.Split(q.Get("lifecycle"), ",") {
 			stage, err := assertion.ParseLifecycle(name)
@@ -211,7 +190,7 @@ func (q *query) narrow(f *assertion.Filter) {
 }
 
 // include reads which claims are shown that are left out otherwise.
-func (q *query) include(f *assertion.Filter) {
+func (q *queryString) include(f *assertion.Filter) {
 	for _, what := range strings.Split(q.Get("include"), ",") {
 		switch what {
 		case "superseded":
@@ -224,13 +203,6 @@ func (q *query) include(f *assertion.Filter) {
 			q.refuse(fault.Invalid("include", fmt.Sprintf("%.40q cannot be included", what), "use superseded, retracted, quarantined, or several separated by commas"))
 		}
 	}
-}
-
-// narrowed reports whether f selects less than all visible claims on its
-// question, so that aggregates cannot answer for it.
-func narrowed(f assertion.Filter) bool {
-	return f.Lifecycles != nil || f.Epoch != nil || f.SourceClass != nil || f.Agent != nil || f.Source != nil || f.MinConfidence > 0 ||
-		f.AsOf != nil || f.Superseded || f.Retracted || f.Quarantined
 }
 
 func filterParams() []paramDoc {
@@ -247,4 +219,10 @@ func filterParams() []paramDoc {
 		{in: inQuery, name: "include", schema: `{"type":"string"}`, example: "superseded,retracted,quarantined",
 			description: "Shows superseded claims, claims on retracted sources, quarantined claims, or several of these."},
 	}
+}
+
+// briefParams are the parameters of routes that give short answers.
+func briefParams() []paramDoc {
+	reading := slices.DeleteFunc(askParams(), func(p paramDoc) bool { return p.name == "explain" })
+	return slices.Concat([]paramDoc{lensParamDoc()}, filterParams(), reading, pastParams(), listParams(), []paramDoc{cursorParam()})
 }

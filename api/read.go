@@ -1,102 +1,71 @@
 package api
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"math"
 	"net/http"
 	"strconv"
 	"time"
 
-	"go.opentelemetry.io/otel/attribute"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
 )
 
-// readPlan is a read that has been understood and waits for its view.
-type readPlan func(r reader) (any, error)
-
-// read completes the route of a read, which plan understands: it is answered from
-// a view of the consistency that the request demands. What the client got wrong is
-// told before anything waits.
-func read(plan func(c *call) readPlan, r route) route {
-	r.method = http.MethodGet
+// read completes the route of a read. parse makes the request from the parameters, and a method of
+// query.Reader answers it from a state that is as fresh as the client demands. A mistake of the
+// client is reported before anything waits.
+func read[Request, Response any](parse func(*call) Request, answer func(query.Reader, Request) (Response, error), r route) route {
+	r.method = cmp.Or(r.method, http.MethodGet)
 	r.params = append(r.params, consistencyParams()...)
 	r.codes = append(r.codes, readCodes()...)
 	r.handler = func(s *Server, c *call) error {
-		demand, at, run := c.query.consistency(), c.query.decayTime(s.now()), plan(c)
+		options, request := s.readOptions(c), parse(c)
 		if c.query.err != nil {
 			return c.query.err
 		}
-		if err := c.ready(); err != nil {
-			return err
-		}
-		demand.After = c.after
-		view, err := c.store.Read(c.bounded(), demand)
+		options.Endpoint, options.Consistency.After = r.endpoint, c.after
+		result, err := query.Run(c.bounded(), s.engine, options, answer, request)
 		if err != nil {
 			return err
 		}
-		from := reader{ctx: c.bounded(), server: s, view: view, at: at, known: demand.KnownAt, scope: c.subjectScope()}
-		body, index, claims, err := s.runPlan(c, r.endpoint, from, run)
-		if err != nil {
-			return err
-		}
-		return s.answerRead(c, body, index, demand.Level, claims)
+		return answerRead(c, options, result)
 	}
 	return r
 }
 
-// answerRead answers a read, and records one that is audited.
-func (s *Server) answerRead(c *call, body any, index uint64, level cluster.Level, claims []assertion.Hash) error {
+// noParameters is the parser of a read that takes none.
+func noParameters(*call) struct{} { return struct{}{} }
+
+// readOptions reads the parameters that all reads share.
+func (s *Server) readOptions(c *call) query.Options {
+	return query.Options{Consistency: c.query.consistency(), At: c.query.decayTime(s.now()), Scope: c.subjectScope(), Audited: s.audited(c)}
+}
+
+// answerRead sends the result of a read, and records it if it is audited.
+func answerRead[Response any](c *call, o query.Options, result query.Result[Response]) error {
+	if err := c.server.beginRead(c, result.Index, o.Consistency.Level, result.Claims); err != nil {
+		return err
+	}
+	return c.server.ok(c, handOver(c.Request().Context(), result.Response))
+}
+
+// beginRead records a read if it is audited, and sets the headers that describe its state.
+func (s *Server) beginRead(c *call, index uint64, level cluster.Level, claims []assertion.Hash) error {
 	if err := s.record(c, index, level, claims); err != nil {
 		return err
 	}
 	setIndex(c, index)
 	c.Response().Header()[v1.HeaderConsistency] = []string{level.String()}
-	return s.ok(c, handOver(c.Request().Context(), body))
+	return nil
 }
-
-// runPlan runs a plan on its view, in a span of its own, and closes the view. The
-// body holds nothing of it any more. For an audited read it names the claims behind
-// the answer.
-func (s *Server) runPlan(c *call, endpoint string, r reader, plan readPlan) (body any, index uint64, claims []assertion.Hash, err error) {
-	if x := s.search.Load(); x != nil {
-		x.NoteRead()
-	}
-	ctx, span := s.span(c, "resolve")
-	defer func() {
-		err = errors.Join(err, r.view.Close())
-		endPart(span, err)
-	}()
-	if span.IsRecording() {
-		span.SetAttributes(attribute.String("stemedb.endpoint", endpoint))
-		r.view = tracedView{r.view, ctx, s.tracer}
-	}
-	if body, err = plan(r); err == nil && s.audited(c) {
-		claims, err = r.answering(body, &c.query)
-	}
-	return body, r.index(), claims, err
-}
-
-// reader is one read on its view.
-type reader struct {
-	ctx    context.Context
-	server *Server
-	view   View
-	at     uint64  // the time that confidences decay to, unix seconds
-	known  *uint64 // the time whose knowledge the view shows; nil is now
-	scope  string  // what the subjects of the request's key begin with
-}
-
-// index is the log index of the view.
-func (r reader) index() uint64 { return r.view.Applied().Index }
 
 // consistency reads what a read demands of the state.
-func (q *query) consistency() (c cluster.Consistency) {
+func (q *queryString) consistency() (c cluster.Consistency) {
 	switch level := q.Get("consistency"); {
 	case !q.Has("consistency"), level == cluster.Linearizable.String():
 	case level == cluster.Bounded.String():
@@ -130,7 +99,7 @@ func (q *query) consistency() (c cluster.Consistency) {
 const maxMaxStale = time.Hour
 
 // maxStale reads seconds ("5", "0.25") or a duration with units ("500ms").
-func (q *query) maxStale() time.Duration {
+func (q *queryString) maxStale() time.Duration {
 	stale, err := time.ParseDuration(q.Get("max_stale"))
 	if seconds, notSeconds := strconv.ParseFloat(q.Get("max_stale"), 64); notSeconds == nil {
 		if math.IsNaN(seconds) || math.Abs(seconds) > maxMaxStale.Seconds() {
@@ -159,7 +128,7 @@ func consistencyParams() []paramDoc {
 
 // decayTime is the time that confidences decay to: as_of, else known_at, else
 // now.
-func (q *query) decayTime(now uint64) uint64 {
+func (q *queryString) decayTime(now uint64) uint64 {
 	for _, name := range []string{"as_of", "known_at"} {
 		if at := q.instant(name); at != nil {
 			return *at
@@ -176,4 +145,23 @@ func pastParams() []paramDoc {
 		{in: inQuery, name: "known_at", schema: `{"type":"string"}`,
 			description: "Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later."},
 	}
+}
+
+type handOverKey struct{}
+
+// HandOver returns a context in which an in-process GET /v1/query stores its answer in
+// into, and sends an empty object. For a thousand claims, encoding and decoding the JSON
+// costs more than finding the answer. Everything else about the request is unchanged.
+func (s *Server) HandOver(ctx context.Context, into *v1.QueryResponse) context.Context {
+	return context.WithValue(ctx, handOverKey{}, into)
+}
+
+// handOver returns what is left to send of a body.
+func handOver(ctx context.Context, body any) any {
+	into, wanted := ctx.Value(handOverKey{}).(*v1.QueryResponse)
+	if answer, ok := body.(*v1.QueryResponse); ok && wanted {
+		*into = *answer
+		return struct{}{}
+	}
+	return body
 }

@@ -2,6 +2,7 @@ package api
 
 import (
 	"fmt"
+	"hash/fnv"
 	"net/http"
 	"slices"
 	"strconv"
@@ -12,9 +13,9 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/index/search"
-	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/query"
 )
 
 const (
@@ -22,7 +23,6 @@ const (
 	maxSearchText      = 2000 // characters
 	// defaultTextSimilarity keeps a text from finding everything that has an embedding.
 	defaultTextSimilarity = 0.3
-	statusSettled         = "Settled"
 )
 
 func searchRoute() route {
@@ -52,18 +52,10 @@ func searchByVectorRoute() route {
 // searching completes a route of search, given how it reads what to look for.
 func searching(r route, wanted func(*call) (v1.SearchRequest, error)) route {
 	r.path, r.access, r.scope, r.endpoint, r.tag = "/v1/search", auth.Read, optionalPrefix, "search", tagAnswers
-	r.params = slices.Concat(r.params, searchParams(), consistencyParams())
-	r.codes = slices.Concat(r.codes, readCodes(), []string{v1.CodeBadCursor, v1.CodeSearchDisabled, v1.CodeSearchUnavailable})
+	r.params = slices.Concat(r.params, searchParams())
+	r.codes = slices.Concat(r.codes, []string{v1.CodeBadCursor, v1.CodeSearchDisabled, v1.CodeSearchUnavailable})
 	r.answers = []answerDoc{{http.StatusOK, "The questions found, best first.", v1.MediaJSON, "SearchResponse"}}
-	r.handler = func(s *Server, c *call) error {
-		request, err := wanted(c)
-		if err != nil {
-			return err
-		}
-		plan := func(c *call) readPlan { return s.planSearch(c, request).run }
-		return read(plan, route{endpoint: r.endpoint}).handler(s, c)
-	}
-	return r
+	return read(func(c *call) query.SearchRequest { return parseSearch(c, wanted) }, query.Reader.Search, r)
 }
 
 func searchParams() []paramDoc {
@@ -86,40 +78,42 @@ func searchParams() []paramDoc {
 	}...)
 }
 
-// searchPlan is a search that has been understood.
-type searchPlan struct {
-	query    search.Query
-	statuses []string
-	limit    int
-	from     searchCursor
-	demand   cluster.Consistency
-	// embedded says that the vector is that of the text.
-	embedded bool
-	warnings []string
+func parseSearch(c *call, wanted func(*call) (v1.SearchRequest, error)) (req query.SearchRequest) {
+	q := &c.query
+	request, err := wanted(c)
+	if err != nil {
+		q.err = err // a bad body is reported before a bad parameter
+		return req
+	}
+	q.refuse(checkSearch(request))
+	req = query.SearchRequest{
+		Text: strings.TrimSpace(request.Text), Vector: request.Vector,
+		Statuses: q.statuses(), Limit: q.number("limit", defaultSearchLimit, 1, v1.MaxLimit), From: q.searchCursor(request),
+		Consistency: q.consistency(), MinSimilarity: q.minSimilarity(request),
+		Filter: q.selection(), Since: q.instant("since"), Until: q.instant("until"),
+	}
+	if req.Since != nil && req.Until != nil && *req.Until < *req.Since {
+		q.refuse(fault.Invalid("until", "before since", "swap the two"))
+	}
+	if q.err == nil { // only a valid request reaches the embedding service
+		c.server.engine.Embed(c.Request().Context(), &req)
+	}
+	return req
 }
 
-func (s *Server) planSearch(c *call, request v1.SearchRequest) *searchPlan {
-	q := &c.query
-	if err := checkSearch(request); err != nil {
-		q.refuse(err)
+// searchCursor reads the cursor, which must come from a search with the same parameters.
+func (q *queryString) searchCursor(request v1.SearchRequest) query.SearchCursor {
+	asked := fnv.New32a()
+	fmt.Fprintln(asked, request.Text, request.Vector)
+	// Not since and until: a client may compute them from its clock for each page.
+	for _, name := range []string{"subject", "predicate", "source", "source_hash", "source_class", "agent_id", "status", "min_similarity"} {
+		fmt.Fprintln(asked, q.Get(name))
 	}
-	p := &searchPlan{
-		statuses: q.statuses(), limit: q.number("limit", defaultSearchLimit, 1, v1.MaxLimit),
-		from: q.searchCursor(request), demand: q.consistency(),
+	from := query.SearchCursor{Search: asked.Sum32()}
+	if q.Has("cursor") {
+		q.refuse(from.Continue(q.Get("cursor")))
 	}
-	p.query = search.Query{
-		Text: strings.TrimSpace(request.Text), Vector: request.Vector, MinSimilarity: q.minSimilarity(request),
-		Scope: c.subjectScope(), Filter: q.searchFilter(p.statuses),
-	}
-	// The service is asked before a view is opened, and only for a valid request.
-	if index := s.search.Load(); q.err == nil && index.Embeds() && p.query.Text != "" && request.Vector == nil {
-		var err error
-		p.query.Vector, err = index.Embed(c.Request().Context(), p.query.Text)
-		if p.embedded = err == nil; !p.embedded {
-			p.warnings = append(p.warnings, "the embedding service failed, so only words were searched; the node's log says why")
-		}
-	}
-	return p
+	return from
 }
 
 func checkSearch(request v1.SearchRequest) error {
@@ -133,27 +127,11 @@ func checkSearch(request v1.SearchRequest) error {
 	return nil
 }
 
-func (q *query) searchFilter(statuses []string) search.Filter {
-	claims := q.selection()
-	f := search.Filter{
-		Subject: claims.Subject, SubjectPrefix: claims.SubjectPrefix, Predicate: claims.Predicate,
-		Source: claims.Source, Agent: claims.Agent, Class: claims.SourceClass, Since: q.instant("since"), Until: q.instant("until"),
-	}
-	if f.Since != nil && f.Until != nil && *f.Until < *f.Since {
-		q.refuse(fault.Invalid("until", "before since", "swap the two"))
-	}
-	if !slices.Contains(statuses, string(lens.Unanimous)) {
-		f.Settled = slices.Contains(statuses, statusSettled)
-		f.Disputed = slices.ContainsFunc(statuses, func(status string) bool { return status != statusSettled })
-	}
-	return f
-}
-
-func (q *query) statuses() (statuses []string) {
+func (q *queryString) statuses() (statuses []string) {
 	if !q.Has("status") {
 		return nil
 	}
-	known := []string{string(lens.Unanimous), string(lens.Agreed), string(lens.Contested), statusSettled}
+	known := []string{string(lens.Unanimous), string(lens.Agreed), string(lens.Contested), query.StatusSettled}
 	for given := range strings.SplitSeq(q.Get("status"), ",") {
 		i := slices.IndexFunc(known, func(status string) bool { return strings.EqualFold(status, strings.TrimSpace(given)) })
 		if i < 0 {
@@ -165,7 +143,7 @@ func (q *query) statuses() (statuses []string) {
 	return statuses
 }
 
-func (q *query) minSimilarity(request v1.SearchRequest) float64 {
+func (q *queryString) minSimilarity(request v1.SearchRequest) float64 {
 	switch {
 	case q.Has("min_similarity"):
 		least, err := strconv.ParseFloat(q.Get("min_similarity"), 64)

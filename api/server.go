@@ -16,9 +16,9 @@ import (
 	"github.com/stemedb/stemedb/guard/auditlog"
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/index/search"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/tracing"
-	"github.com/stemedb/stemedb/lens/trust"
-	"github.com/stemedb/stemedb/lens/truth"
+	"github.com/stemedb/stemedb/query"
 )
 
 // The time-outs and bounds of HTTPServer. A client that is slower than these
@@ -35,10 +35,6 @@ const (
 // open connection holds about 50 KiB.
 const DefaultMaxConnections = 4096
 
-// scanSlots bounds the scans that run at once, and so their memory: one scan
-// holds up to v1.MaxScannedClaims decoded claims.
-const scanSlots = 4
-
 // Server answers HTTP requests from a Store. It is an http.Handler. Before
 // Attach it answers probes, documentation and metrics; everything else gets 503
 // recovering.
@@ -51,20 +47,16 @@ type Server struct {
 	metrics  *metrics
 	tracer   trace.Tracer
 	attached atomic.Pointer[attachment]
-	scans    chan struct{}
+	engine   *query.Engine
 	exports  chan struct{} // holds one for each that runs
 	watches  chan struct{}
 	// lingering holds one for each refused request of which the body is read on.
 	lingering chan struct{}
-	scores    atomic.Pointer[computed[trust.Scores]]
-	model     atomic.Pointer[computed[truth.Model]]
 	audit     atomic.Pointer[auditlog.Log]
-	search    atomic.Pointer[search.Index]
 	gate      gate
 	limits    *limits.Limits
 
 	connections *connections
-	written     recentNames
 	verifier    verifier
 
 	draining context.Context // ends when an http.Server of HTTPServer shuts down, and with it the watches
@@ -90,7 +82,8 @@ func New(config Config) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{config: config, echo: echo.New(), kinds: byCode(), routes: routes(), patterns: map[string]struct{}{}, tracer: tracing.OrNone(config.Tracer), scans: make(chan struct{}, scanSlots), watches: make(chan struct{}, maxWatches), lingering: make(chan struct{}, lingerSlots), exports: make(chan struct{}, exportSlots)}
+	s := &Server{config: config, echo: echo.New(), kinds: byCode(), routes: routes(), patterns: map[string]struct{}{}, tracer: tracing.OrNone(config.Tracer), watches: make(chan struct{}, maxWatches), lingering: make(chan struct{}, lingerSlots), exports: make(chan struct{}, exportSlots)}
+	s.engine = query.New(func(ctx context.Context, c cluster.Consistency) (query.View, error) { return s.open(ctx, c) }, s.sign, s.tracer)
 	s.verifier.check = func(claims []*assertion.Assertion) []error { return assertion.VerifyBatch(claims, s.verification()) }
 	s.draining, s.drain = context.WithCancel(context.Background())
 	s.attached.Store(&attachment{node: config.NodeID})
@@ -134,6 +127,9 @@ func (s *Server) Attach(node string, store Store) {
 	s.attached.Store(&attachment{node: node, store: store})
 }
 
+// UseSearch gives the Server the node's search index. Without one, search is switched off.
+func (s *Server) UseSearch(index *search.Index) { s.engine.UseSearch(index) }
+
 // ServeHTTP answers one request.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.echo.ServeHTTP(w, r)
@@ -165,6 +161,25 @@ func (s *Server) store() (Store, error) {
 		return a.store, nil
 	}
 	return nil, recovering()
+}
+
+// open opens a view, which the caller closes.
+func (s *Server) open(ctx context.Context, want cluster.Consistency) (View, error) {
+	store, err := s.store()
+	if err != nil {
+		return nil, err
+	}
+	return store.Read(ctx, want)
+}
+
+// viewing opens a view for as long as use takes.
+func (s *Server) viewing(ctx context.Context, want cluster.Consistency, use func(View) error) error {
+	return query.Opener[View](s.open).With(ctx, want, use)
+}
+
+// sign signs with the node key. Only a read that has a view calls it, so the Store is there.
+func (s *Server) sign(message []byte) (assertion.AgentID, assertion.SignatureBytes) {
+	return s.attached.Load().store.Sign(message)
 }
 
 // now is the clock in unix seconds.

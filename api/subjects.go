@@ -9,10 +9,11 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/query"
 )
 
 func subjectsRoute() route {
-	return read(planSubjects, route{
+	return read(parseSubjects, query.Reader.Subjects, route{
 		path: "/v1/subjects", access: auth.Read, scope: func(c *call) error { return checkSubject(c, "prefix") }, endpoint: "subjects",
 		id: "subjects", tag: tagAnswers, summary: "The subjects and their predicates",
 		description: "`/v1/subjects/{name}` describes one subject, and `/v1/directory` lists the predicates with examples.",
@@ -23,26 +24,7 @@ func subjectsRoute() route {
 	})
 }
 
-func planSubjects(c *call) readPlan {
-	limit := c.query.limit()
-	begin := strings.TrimSuffix(norm.NFC.String(c.query.Get("prefix")), "*")
-	return func(r reader) (any, error) {
-		subjects, next, err := r.view.Subjects(begin, c.query.Get("cursor"), limit)
-		if err != nil {
-			return nil, err
-		}
-		out := v1.SubjectsResponse{NextCursor: next, Index: r.index()}
-		out.Subjects, err = fillPage(subjects, limit, func(s string) (v1.Subject, error) {
-			predicates, err := r.view.Predicates(s, v1.MaxLimit)
-			return v1.Subject{Subject: s, Predicates: append([]string{}, predicates...)}, err
-		})
-		switch {
-		case err != nil:
-		case len(out.Subjects) < len(subjects): // ask for the cursor of the shorter page
-			_, out.NextCursor, err = r.view.Subjects(begin, c.query.Get("cursor"), len(out.Subjects))
-		case len(subjects) == 0:
-			out.DidYouMean, err = r.suggest(ask{filter: under(begin, "")})
-		}
-		return out, err
-	}
+func parseSubjects(c *call) query.SubjectsRequest {
+	q := &c.query
+	return query.SubjectsRequest{Prefix: strings.TrimSuffix(norm.NFC.String(q.Get("prefix")), "*"), Limit: q.limit(), Cursor: q.Get("cursor")}
 }

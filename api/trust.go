@@ -10,11 +10,11 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/lens/trust"
+	"github.com/stemedb/stemedb/query"
 )
 
 func trustRoute() route {
-	return read(planTrust, route{
+	return read(parseTrust, query.Reader.Trust, route{
 		path: "/v1/trust/:agent", access: auth.Read, endpoint: "trust",
 		id: "trust", tag: tagTrust, summary: "How far an agent is trusted, and why",
 		params: slices.Concat([]paramDoc{{in: inPath, name: "agent", schema: hashSchema, required: true, example: exampleHash(v1.HashOfAgent).String(), description: "The agent's public key."},
@@ -24,44 +24,12 @@ func trustRoute() route {
 	})
 }
 
-func planTrust(c *call) readPlan {
+func parseTrust(c *call) query.TrustRequest {
 	agent, err := assertion.ParseAgentID(c.Param("agent"))
 	if err != nil {
 		c.query.refuse(fault.Invalid("agent", err.Error(), "give the agent's public key in lower-case hexadecimal"))
 	}
-	predicate := norm.NFC.String(c.query.Get("predicate"))
-	return func(r reader) (any, error) {
-		scores, err := r.trust()
-		if err != nil {
-			return nil, err
-		}
-		held, err := r.view.Endorsements(&agent)
-		if err != nil {
-			return nil, err
-		}
-		score := scores.Trust(agent, predicate)
-		out := v1.TrustResponse{AgentID: agent, Trust: score.Value, Basis: score.Basis, Predicate: predicate, TrustRank: trust.Start,
-			Predicates: []v1.TrustRecord{}, Endorses: make([]v1.Endorsement, len(held)), TrustHash: scores.Hash(), Index: r.index()}
-		for i, e := range held {
-			out.Endorses[i] = v1.Endorsement{Hash: e.Entry.Hash(), Endorsement: *e.Entry, Commit: v1.FromCommit(e.Commit)}
-		}
-		if scores == nil {
-			return out, nil
-		}
-		out.ComputedIndex = scores.Index
-		if a, known := scores.Agent(agent); known {
-			out.TrustRank = trust.Rank{Value: a.Rank, At: a.RankedAt}.Decayed(r.at)
-			out.Right, out.Wrong = a.Right, a.Wrong
-			if a.InGraph {
-				out.Endorsed = &a.Endorsed
-			}
-		}
-		for _, record := range scores.RecordsOf(agent) {
-			out.Predicates = append(out.Predicates, v1.TrustRecord{Predicate: record.Predicate, Trust: scores.Trust(agent, record.Predicate).Value,
-				TrustRank: trust.Rank{Value: record.Rank, At: record.RankedAt}.Decayed(r.at), Right: record.Right, Wrong: record.Wrong})
-		}
-		return out, nil
-	}
+	return query.TrustRequest{Agent: agent, Predicate: norm.NFC.String(c.query.Get("predicate"))}
 }
 
 func endorseRoute() route {

@@ -19,7 +19,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
-	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/query"
 )
 
 func watchRoute() route {
@@ -60,8 +60,6 @@ const (
 	maxWatches = 1024
 	// maxWatchesOfOne bounds those of one sender: agent, API key or address.
 	maxWatchesOfOne = 128
-	// watchPage bounds the events that are read from one view.
-	watchPage = 256
 	// heartbeat is the longest silence of a watch; proxies and clients take a
 	// longer one for a dead connection.
 	heartbeat = 15 * time.Second
@@ -116,22 +114,10 @@ type watch struct {
 	server *Server
 	call   *call
 	ctx    context.Context
-	after  assertion.Position
-	// unchecked is set if the node could not tell yet whether the log reaches after.
+	query.Watch
+	// unchecked is set if the node could not tell yet whether the log reaches the position.
 	unchecked bool
-	// filter selects the claims of interest, nil all events.
-	filter *assertion.Filter
-	// decisions selects those told beside them: none where it is asked who or what a claim rests on.
-	decisions *assertion.Filter
-	// lens, if not nil, makes the watch tell of changed answers only: those to
-	// ask, the last of which it told, whose subject and predicate had these names then.
-	lens       lens.Lens
-	ask        ask
-	last       *v1.Outcome
-	purged     uint64 // the PurgeIndex of the last answer
-	names      map[string]bool
-	predicates []string
-	buf        bytes.Buffer
+	buf       bytes.Buffer
 }
 
 func (s *Server) newWatch(c *call) (*watch, error) {
@@ -141,9 +127,9 @@ func (s *Server) newWatch(c *call) (*watch, error) {
 	w := &watch{server: s, call: c, ctx: c.Request().Context()}
 	after := cmp.Or(c.Request().Header.Get("Last-Event-ID"), c.query.Get("after")) // a browser sends the query of the first connection again
 	if after == "" && !c.query.Has("after") {
-		w.after = endOf(c.store.Health(w.ctx).Index) // from now on
+		w.After = query.EndOf(c.store.Health(w.ctx).Index) // from now on
 	} else {
-		w.after = c.query.position(after)
+		w.After = c.query.position(after)
 	}
 	w.choose(&c.query)
 	since := c.query.since()
@@ -152,7 +138,7 @@ func (s *Server) newWatch(c *call) (*watch, error) {
 		return nil, c.query.err
 	case c.Response().Header().Get(v1.HeaderCluster) == "":
 		return nil, recovering() // the client could not tell whose positions it gets
-	case after != "" && w.after.Index > 0:
+	case after != "" && w.After.Index > 0:
 		err := w.checkPosition(c.bounded())
 		if errors.Is(err, cluster.ErrBeyondLog) {
 			return nil, err
@@ -163,14 +149,14 @@ func (s *Server) newWatch(c *call) (*watch, error) {
 		return w, nil
 	}
 	return w, s.viewing(w.ctx, cluster.Consistency{Level: cluster.Local}, func(v View) (err error) {
-		w.after, err = v.PositionBefore(*since)
+		w.After, err = v.PositionBefore(*since)
 		return err
 	})
 }
 
 // checkPosition fails with cluster.ErrBeyondLog if the log does not reach the watch's position.
 func (w *watch) checkPosition(ctx context.Context) error {
-	return w.server.viewing(ctx, cluster.Consistency{Level: cluster.Local, After: w.after.Index}, func(View) error { return nil })
+	return w.server.viewing(ctx, cluster.Consistency{Level: cluster.Local, After: w.After.Index}, func(View) error { return nil })
 }
 
 // awaitLeader checks the position as soon as there is a leader to ask, and sends comments until then.
@@ -191,30 +177,25 @@ func (w *watch) awaitLeader() error {
 	}
 }
 
-// endOf is the position behind everything of a log index.
-func endOf(index uint64) assertion.Position {
-	return assertion.Position{Index: index, Offset: 1<<16 - 1}
-}
-
 // choose reads what the watch tells of.
-func (w *watch) choose(q *query) {
+func (w *watch) choose(q *queryString) {
 	if q.Has("lens") {
-		w.lens, w.ask = q.lens(""), q.ask()
+		w.Lens, w.Ask = q.lens(""), q.ask()
 		return
 	}
 	q.withoutLens()
-	w.filter = q.watched()
-	if questions := q.selection(); !narrowed(questions) {
-		w.decisions = &questions
+	w.Claims = q.watched()
+	if questions := q.selection(); !query.Narrowed(questions) {
+		w.Decisions = &questions
 	}
 }
 
 // watched reads which claims a watch without a lens tells of; nil if every
 // change is wanted. A claim that is hidden otherwise is a change like any other,
 // unless the client says what it wants to see.
-func (q *query) watched() *assertion.Filter {
+func (q *queryString) watched() *assertion.Filter {
 	f := q.selection()
-	if !q.Has("subject") && !q.Has("predicate") && !q.Has("min_confidence") && !narrowed(f) {
+	if !q.Has("subject") && !q.Has("predicate") && !q.Has("min_confidence") && !query.Narrowed(f) {
 		return nil
 	}
 	if f.Quarantined {
@@ -239,7 +220,7 @@ func (w *watch) run() error {
 			return err
 		}
 	}
-	if w.lens != nil {
+	if w.Lens != nil {
 		if err := w.begin(); err != nil {
 			return err
 		}
@@ -252,8 +233,8 @@ func (w *watch) run() error {
 		if err != nil {
 			return err
 		}
-		if touched && w.lens != nil {
-			if err := w.resolve(false); err != nil {
+		if touched && w.Lens != nil {
+			if err := w.resolve(); err != nil {
 				return err
 			}
 		}
@@ -263,12 +244,12 @@ func (w *watch) run() error {
 		if more {
 			continue
 		}
-		quiet, err := w.wait(w.after.Index + 1)
+		quiet, err := w.wait(w.After.Index + 1)
 		if err != nil {
 			return err
 		}
-		if quiet && w.lens != nil { // confidences decay, so that an answer may change by itself
-			if err := w.resolve(false); err != nil {
+		if quiet && w.Lens != nil { // confidences decay, so that an answer may change by itself
+			if err := w.resolve(); err != nil {
 				return err
 			}
 		}
@@ -279,12 +260,12 @@ func (w *watch) run() error {
 // seen more than this one has applied; it is not told an older answer.
 func (w *watch) begin() error {
 	for {
-		late, err := w.wait(w.after.Index)
+		late, err := w.wait(w.After.Index)
 		if err != nil {
 			return err
 		}
 		if !late {
-			return w.resolve(true)
+			return w.resolve()
 		}
 		if err := w.flush(); err != nil {
 			return err
@@ -310,132 +291,33 @@ func (w *watch) wait(index uint64) (quiet bool, err error) {
 	return false, err
 }
 
-// page reads the next events. More says that there are further ones, touched
-// that one of them may bear on an answer.
+// reading calls read with the state that this node has now.
+func (w *watch) reading(read func(query.Reader) error) error {
+	options := query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: w.server.now(), Scope: w.call.subjectScope()}
+	return w.server.engine.With(w.ctx, options, read)
+}
+
+// page queues the next events. Its results are those of query.Reader.WatchEvents.
 func (w *watch) page() (more, touched bool, err error) {
-	view, err := w.call.store.Read(w.ctx, cluster.Consistency{Level: cluster.Local})
-	if err != nil {
-		return false, false, err
-	}
-	defer func() { err = errors.Join(err, view.Close()) }()
-	events, more, err := view.Feed(w.after, watchPage)
-	if err != nil {
-		return false, false, err
-	}
-	applied := view.Applied().Index
-	for i := range events {
-		if w.buf.Len() >= paging.MaxBytes { // as JSON, events may be several times their stored size
-			return true, touched, nil
-		}
-		e := &events[i]
-		w.after = e.Commit.Position
-		if w.lens != nil {
-			touched = touched || w.bears(e)
-			continue
-		}
-		if w.filter != nil && !w.matches(e) {
-			continue
-		}
-		event, err := fromEvent(e)
-		if err != nil {
-			return false, false, err
-		}
-		if err := w.send(v1.WatchEvent, event.Position, event); err != nil {
-			return false, false, err
-		}
-	}
-	if !more && applied > w.after.Index {
-		w.after = endOf(applied) // entries without an event
-	}
-	return more, touched, nil
+	err = w.reading(func(r query.Reader) (err error) {
+		more, touched, err = r.WatchEvents(&w.Watch, func(event v1.Event) (full bool, err error) {
+			err = w.send(v1.WatchEvent, event.Position, event)
+			return w.buf.Len() >= paging.MaxBytes, err // as JSON, events may be several times their stored size
+		})
+		return err
+	})
+	return more, touched, err
 }
 
-// bears reports whether an event may change the watched answer: a claim on the
-// question or new signatures of one, a transition, which may be of any claim,
-// and everything that is no claim.
-func (w *watch) bears(e *assertion.Event) bool {
-	var claim *assertion.Assertion
-	if e.Claim != nil {
-		claim = &e.Claim.Assertion
-	} else if cosigned, ok := e.Entry.(*assertion.Cosignature); ok {
-		claim = cosigned.Assertion
-	}
-	if claim == nil || claim.ParentHash != nil {
-		return true
-	}
-	return slices.Contains(w.predicates, claim.Predicate) && w.names[claim.Subject]
-}
-
-// matches reports whether an event is a claim, or new signatures of one, that
-// the filter selects, or a decision on a question that it selects.
-func (w *watch) matches(e *assertion.Event) bool {
-	if s, ok := e.Entry.(*assertion.Settlement); ok {
-		return w.decisions != nil && w.decisions.Match(&assertion.Claim{Assertion: assertion.Assertion{Subject: s.Subject, Predicate: s.Predicate}})
-	}
-	var claim assertion.Claim
-	if e.Claim != nil {
-		claim = *e.Claim
-	} else {
-		cosigned, ok := e.Entry.(*assertion.Cosignature)
-		if !ok {
-			return false
-		}
-		claim = assertion.Claim{Assertion: *cosigned.Assertion, Hash: cosigned.Hash, Stage: cosigned.Assertion.Lifecycle}
-	}
-	claim.ParentHash = nil // a transition is an event of what it is about
-	return w.filter.Match(&claim)
-}
-
-// resolve answers the watched question and sends the answer if it changed. What
-// the answer rests on need not be read again.
-func (w *watch) resolve(first bool) (err error) {
-	view, err := w.call.store.Read(w.ctx, cluster.Consistency{Level: cluster.Local})
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, view.Close()) }()
-	r := reader{ctx: w.ctx, server: w.server, view: view, at: w.server.now(), scope: w.call.subjectScope()}
-	if w.predicates, _, err = r.predicateNames(w.ask.filter.Predicate); err != nil {
-		return err
-	}
-	names, _, err := r.entity(w.ask)
-	if err != nil {
-		return err
-	}
-	w.names = make(map[string]bool, len(names))
-	for _, name := range names {
-		w.names[name] = true
-	}
-	_, outcome, err := r.outcome(w.ask, w.lens, 0)
-	if err != nil {
-		return err
-	}
-	w.after = endOf(r.index())
-	purged, err := view.PurgeIndex()
-	if err != nil {
-		return err
-	}
-	erased := purged != w.purged
-	w.purged = purged
-	if !first && w.last != nil && w.last.SameAnswer(outcome) {
-		return nil
-	}
-	change := v1.ResolutionChange{Position: v1.FormatPosition(w.after), Subject: w.ask.filter.Subject, Predicate: w.ask.filter.Predicate,
-		First: first, Lens: w.lens.Name(), Before: w.last, After: *outcome}
-	if erased && w.last != nil { // the last answer may hold what was erased
-		change.Before = new(v1.Outcome)
-	}
-	if first && outcome.Winner == nil {
-		near, err := r.suggest(w.ask)
-		if err != nil {
+// resolve queues the answer to the watched question if it has changed.
+func (w *watch) resolve() error {
+	return w.reading(func(r query.Reader) error {
+		change, err := r.WatchAnswer(&w.Watch)
+		if err != nil || change == nil {
 			return err
 		}
-		if len(near) > 0 {
-			change.DidYouMean = &near
-		}
-	}
-	w.last = outcome
-	return w.send(v1.WatchResolution, change.Position, change)
+		return w.send(v1.WatchResolution, change.Position, change)
+	})
 }
 
 // send queues one event.
@@ -479,7 +361,7 @@ func push(c *call, piece *bytes.Buffer) error {
 // problem ends a watch with the reason, as the last event.
 func (w *watch) problem(err error) {
 	problem := w.server.problem(w.call, fault.Of(err))
-	if w.send(v1.WatchProblem, v1.FormatPosition(w.after), problem) == nil {
+	if w.send(v1.WatchProblem, v1.FormatPosition(w.After), problem) == nil {
 		_ = w.flush() // the client may be gone
 	}
 }

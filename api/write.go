@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/tracing"
+	"github.com/stemedb/stemedb/query"
 )
 
 // writeResult is what became of the entries of one request; Index is as in
@@ -26,7 +27,7 @@ func (s *Server) write(c *call, entries []assertion.Entry) (out writeResult, err
 	if out.Results, err = s.admitWrite(ctx, c, entries); err == nil {
 		err = s.inspect(ctx, c, entries, out.Results)
 	}
-	endPart(span, err)
+	fault.EndSpan(span, err)
 	if err == nil {
 		out.Index, err = s.propose(c, entries, out.Results)
 	}
@@ -108,16 +109,16 @@ func (s *Server) put(c *call, entry assertion.Entry, along ...assertion.Entry) e
 	}
 	answer := v1.AssertResponse{Hash: outcome.Hash, Status: status, Index: result.Index, Findings: outcome.Admission.Findings}
 	if claim, ok := entry.(*assertion.Assertion); ok && status != v1.StatusQuarantined {
-		s.afterWrite(c, func(r reader) (err error) {
+		s.afterWrite(c, func(r query.Reader) (err error) {
 			if status == v1.StatusExists {
-				if answer.Hint, err = restoreHint(r.view, answer.Hash); err != nil {
+				if answer.Hint, err = r.RestoreHint(answer.Hash); err != nil {
 					return err
 				}
 			}
-			if answer.OwnClaims, err = ownClaims(r.view, claim, result.Index, c.corrected); err != nil || status != v1.StatusCreated {
+			if answer.OwnClaims, err = r.OwnClaims(claim, result.Index, c.corrected); err != nil || status != v1.StatusCreated {
 				return err
 			}
-			warnings, err := r.nameWarnings(claim)
+			warnings, err := r.NameWarnings(claim)
 			answer.Warnings = warnings[claim]
 			return err
 		})

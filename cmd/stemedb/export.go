@@ -7,12 +7,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/api/export"
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/node/recovery"
+	"github.com/stemedb/stemedb/query"
 )
 
 func exportCommand() *cobra.Command {
@@ -55,7 +55,7 @@ func exportStopped(config recovery.Config, path string, unsound func(*export.Uns
 		return nil, err
 	}
 	err = recovery.Read(config, func(v *index.View) error {
-		trailer, err = api.Export(v, file, config.Version, unsound)
+		trailer, err = query.Export(v, file, query.ExportRequest{Version: config.Version, Unsound: unsound})
 		return err
 	})
 	if err == nil {

@@ -3,6 +3,9 @@ package fault
 import (
 	"strings"
 
+	"go.opentelemetry.io/otel/codes"
+	"go.opentelemetry.io/otel/trace"
+
 	"github.com/stemedb/stemedb/api/v1"
 )
 
@@ -43,4 +46,13 @@ func Excerpt(s string) string {
 		return s
 	}
 	return strings.ToValidUTF8(s[:most], "") + "…"
+}
+
+// EndSpan ends a span of a trace. It records only the code of a failure, because the message may
+// quote a claim.
+func EndSpan(span trace.Span, err error) {
+	if err != nil && span.IsRecording() {
+		span.SetStatus(codes.Error, Of(err).Code)
+	}
+	span.End()
 }

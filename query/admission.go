@@ -1,0 +1,62 @@
+package query
+
+import (
+	"time"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/limits"
+)
+
+// AdmissionRequest asks what the quotas of this node let an agent do.
+type AdmissionRequest struct {
+	Agent  assertion.AgentID
+	Limits limits.Config
+	// Authenticated says that requests need an API key, which then pays instead of a proof of work.
+	Authenticated bool
+	Clock         interface {
+		Now() time.Time
+		LogTime() uint64
+	}
+}
+
+// Admission returns the trust and tier of an agent, the proof of work that its next claim needs,
+// its quota and its circuit breaker.
+func (r Reader) Admission(req AdmissionRequest) (*v1.AdmissionStatus, error) {
+	scores, err := r.trust()
+	if err != nil {
+		return nil, err
+	}
+	agent, now := req.Agent, req.Clock.Now()
+	trust := scores.Value(agent, "")
+	tier := limits.TierOf(trust)
+	out := &v1.AdmissionStatus{AgentID: agent, Trust: trust, Tier: tier.String(), Multiplier: tier.Multiplier(), Index: r.index()}
+	if out.Assertions, err = CountSigned(r.view, agent, limits.FreeAfter); err != nil {
+		return nil, err
+	}
+	if req.Limits.Work && !req.Authenticated {
+		var demand limits.Demand
+		demand.Add(agent, out.Assertions, trust)
+		if bits := demand.Difficulty(); bits > 0 {
+			out.Work = &v1.WorkDemand{AgentID: agent, Bits: bits, WindowSeconds: assertion.WorkWindowSeconds, Time: req.Clock.LogTime()}
+		}
+	}
+	p := limits.AgentPrincipal(agent)
+	if req.Limits.Meter != nil {
+		quota := req.Limits.Meter.Quota(p, tier.Quota(), now)
+		out.Quota = &v1.Quota{Limit: quota.Limit, Remaining: quota.Remaining, Reset: quota.Reset}
+	}
+	if req.Limits.Breakers != nil {
+		state, _ := req.Limits.Breakers.Of(p, now)
+		out.Breaker = state.String()
+	}
+	return out, nil
+}
+
+// CountSigned counts the claims that an agent has signed, in whatever state, up to most.
+func CountSigned(v ClaimView, agent assertion.AgentID, most int) (int, error) {
+	everything := assertion.Filter{Agent: &agent, Lifecycles: assertion.Lifecycles(), Superseded: true, Retracted: true, Quarantined: true}
+	count := 0
+	_, err := v.Walk(everything, most, func(*assertion.Claim) bool { count++; return true })
+	return count, err
+}

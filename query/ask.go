@@ -1,0 +1,74 @@
+package query
+
+import (
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// Ask is a question, or a selection of claims, and how it is to be read.
+type Ask struct {
+	Filter assertion.Filter
+	// Aliases reads the question under every name of its subject.
+	Aliases bool
+	// Grouping counts values as one if they differ only in a way that the reader does not mind.
+	Grouping lens.Grouping
+	// AgentVoices counts every signer on a source as a voice, instead of the source as one.
+	AgentVoices bool
+	// Decay, if not nil, is how evidence ages.
+	Decay *assertion.Decay
+	// Explain lists the voices behind the answer.
+	Explain bool
+	// Receipt asks for the node's signed statement of the answer.
+	Receipt bool
+
+	// scan is how many claims are read at most where sums do not answer; 0 is v1.MaxScannedClaims.
+	scan int
+	// claims, if not nil, are all that the filter selects, read already.
+	claims []*assertion.Claim
+}
+
+// about returns the Ask for another question, read in the same way.
+func (a Ask) about(subject, predicate string) Ask {
+	a.Filter.Subject, a.Filter.SubjectPrefix, a.Filter.Predicate = subject, false, predicate
+	return a
+}
+
+// Narrowed reports whether f selects less than all visible claims on its
+// question, so that aggregates cannot answer for it.
+func Narrowed(f assertion.Filter) bool {
+	return f.Lifecycles != nil || f.Epoch != nil || f.SourceClass != nil || f.Agent != nil || f.Source != nil || f.MinConfidence > 0 ||
+		f.AsOf != nil || f.Superseded || f.Retracted || f.Quarantined
+}
+
+// Under selects the visible claims on a predicate ("" for any) of subjects with a prefix.
+func Under(prefix, predicate string) assertion.Filter {
+	return assertion.Filter{Subject: prefix, SubjectPrefix: prefix != "", Predicate: predicate}
+}
+
+// parameters are what was asked for besides the question, for the explanation.
+func parameters(a Ask, r Reader) map[string]any {
+	f, p := a.Filter, map[string]any{}
+	set := func(name string, given bool, value any) {
+		if given {
+			p[name] = value
+		}
+	}
+	set("lifecycle", f.Lifecycles != nil, f.Lifecycles)
+	set("epoch", f.Epoch != nil, f.Epoch)
+	set("source_class", f.SourceClass != nil, f.SourceClass)
+	set("agent_id", f.Agent != nil, f.Agent)
+	set("source_hash", f.Source != nil, f.Source)
+	set("min_confidence", f.MinConfidence > 0, f.MinConfidence)
+	set("as_of", f.AsOf != nil, f.AsOf)
+	set("known_at", r.known != nil, r.known)
+	set("include_superseded", f.Superseded, true)
+	set("include_retracted", f.Retracted, true)
+	set("include_quarantined", f.Quarantined, true)
+	set("tolerance", a.Grouping.Tolerance != lens.Tolerance{}, a.Grouping.Tolerance.String())
+	set("hierarchy", a.Grouping.Hierarchy, true)
+	set("voices", a.AgentVoices, "agents")
+	if a.Decay != nil {
+		set("decay", true, a.Decay.String())
+	}
+	return p
+}

@@ -1,0 +1,103 @@
+package query
+
+import (
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// maxAuditedClaims bounds the claims that an audit record names.
+const maxAuditedClaims = 100
+
+// asked lets claimsBehind find the Ask of a request, which is one or embeds one.
+func (a Ask) asked() Ask { return a }
+
+// claimsBehind returns the claims that an audit record names for a response, as v1.AuditRecord says.
+func (r Reader) claimsBehind(request, response any) ([]assertion.Hash, error) {
+	var a Ask
+	if asking, ok := request.(interface{ asked() Ask }); ok {
+		a = asking.asked()
+	}
+	var hashes []assertion.Hash
+	switch body := response.(type) {
+	case *v1.QueryResponse:
+		for i := range body.Assertions {
+			hashes = append(hashes, body.Assertions[i].Hash)
+		}
+	case *v1.AssertionDetail:
+		hashes = append(hashes, body.Hash)
+	case *v1.TraceResponse:
+		for i := range body.Nodes {
+			hashes = append(hashes, body.Nodes[i].Hash)
+		}
+	case *v1.QuarantineResponse:
+		for i := range body.Claims {
+			hashes = append(hashes, body.Claims[i].Hash)
+		}
+	case *v1.FeedResponse:
+		for _, e := range body.Events {
+			if e.Assertion != nil {
+				hashes = append(hashes, e.Assertion.Hash)
+			}
+		}
+	case *v1.DiffResponse:
+		for _, question := range body.Questions {
+			for _, claim := range slices.Concat(question.Added, question.Removed) {
+				hashes = append(hashes, claim.Hash)
+			}
+		}
+	case *v1.DescribeResponse:
+		return r.newestBehind(a, v1.FindMatch{Subject: body.Subject, Answers: body.Answers})
+	case *v1.FindResponse:
+		return r.newestBehind(a, body.Matches...)
+	case *v1.LintResponse:
+		for _, finding := range body.Findings {
+			if finding.Claim != nil {
+				hashes = append(hashes, *finding.Claim)
+			}
+		}
+	case *v1.SkepticResponse, *v1.LayeredResponse:
+		return r.newestOn(a, a.Filter.Predicate)
+	case *v1.ConstraintsResponse:
+		return r.newestOn(a, lens.ConstraintPredicates()...)
+	}
+	return hashes[:min(len(hashes), maxAuditedClaims)], nil
+}
+
+// newestBehind are the newest claims behind short answers, an equal part for each.
+func (r Reader) newestBehind(a Ask, matches ...v1.FindMatch) (hashes []assertion.Hash, err error) {
+	var questions []Ask
+	for _, match := range matches {
+		for _, answer := range match.Answers {
+			questions = append(questions, a.about(match.Subject, answer.Predicate))
+		}
+	}
+	questions = firstN(questions, maxAuditedClaims)
+	for _, question := range questions {
+		page, err := r.page(question, "", maxAuditedClaims/len(questions))
+		if err != nil {
+			return nil, err
+		}
+		for i := range page.Assertions {
+			hashes = append(hashes, page.Assertions[i].Hash)
+		}
+	}
+	return hashes, nil
+}
+
+// newestOn are the newest claims on questions of one subject, for each question
+// an equal part of what a record may name.
+func (r Reader) newestOn(a Ask, predicates ...string) (hashes []assertion.Hash, err error) {
+	for _, a.Filter.Predicate = range predicates {
+		page, err := r.page(a, "", maxAuditedClaims/len(predicates))
+		if err != nil {
+			return nil, err
+		}
+		for i := range page.Assertions {
+			hashes = append(hashes, page.Assertions[i].Hash)
+		}
+	}
+	return hashes, nil
+}

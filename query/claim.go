@@ -1,0 +1,114 @@
+package query
+
+import (
+	"errors"
+	"fmt"
+	"math"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// ClaimRequest names one claim.
+type ClaimRequest struct {
+	Hash assertion.Hash
+	// AsOf, if not nil, leaves out whatever has a later timestamp.
+	AsOf *uint64
+}
+
+func (req ClaimRequest) until() uint64 {
+	if req.AsOf != nil {
+		return *req.AsOf
+	}
+	return math.MaxUint64
+}
+
+// Claim returns a claim with its signatures, votes, lifecycle, supersessions and source.
+func (r Reader) Claim(req ClaimRequest) (*v1.AssertionDetail, error) {
+	claim, err := r.claim(req.Hash, req.until())
+	if err != nil {
+		return nil, err
+	}
+	return r.detail(claim, req.until())
+}
+
+// claim is a claim that was made by then, within the scope of the key.
+func (r Reader) claim(h assertion.Hash, until uint64) (*assertion.Claim, error) {
+	claim, err := r.view.Get(h)
+	if r.scope != "" && errors.Is(err, cluster.ErrNotFound) || err == nil && !r.sees(claim.Subject) {
+		return nil, fmt.Errorf("%w: claim %s within the scope of the key", cluster.ErrNotFound, h)
+	}
+	if err == nil && claim.Timestamp > until {
+		err = fmt.Errorf("%w: it was made later than as_of", cluster.ErrNotFound)
+	}
+	return claim, err
+}
+
+// detail is a claim with everything that bears on it and was decided by then.
+func (r Reader) detail(claim *assertion.Claim, until uint64) (*v1.AssertionDetail, error) {
+	out := &v1.AssertionDetail{Index: r.index()}
+	past := *claim
+	var err error
+	if out.Votes, out.VoteWeight, err = r.votes(claim.Hash, until); err != nil {
+		return nil, err
+	}
+	if out.Transitions, past.Stage, err = r.transitions(claim, until); err != nil {
+		return nil, err
+	}
+	if out.Decisions, err = r.reviews(claim); err != nil {
+		return nil, err
+	}
+	if past.Superseded, err = r.supersessions(out, claim.Hash, until); err != nil {
+		return nil, err
+	}
+	out.Assertion = v1.FromClaim(&past)
+	out.Source, err = r.knownSource(claim.SourceHash)
+	return out, err
+}
+
+func (r Reader) votes(claim assertion.Hash, until uint64) (votes []v1.Vote, weight float64, err error) {
+	held, err := r.view.Votes(claim, until)
+	votes = make([]v1.Vote, len(held))
+	for i, v := range held {
+		votes[i] = v1.Vote{Hash: v.Entry.Hash(), Vote: *v.Entry, Commit: v1.FromCommit(v.Commit)}
+		weight += v.Entry.Weight
+	}
+	return votes, weight, err
+}
+
+// transitions are a claim's until then, and the stage that they led to.
+func (r Reader) transitions(claim *assertion.Claim, until uint64) ([]v1.Transition, assertion.Lifecycle, error) {
+	children, err := r.view.Transitions(claim.Hash)
+	out, stage := make([]v1.Transition, 0, len(children)), claim.Lifecycle
+	for _, child := range children {
+		if child.Timestamp > until {
+			continue
+		}
+		stage = child.Lifecycle
+		t := v1.Transition{Hash: child.Hash, Lifecycle: child.Lifecycle, Authority: child.Authority, Commit: v1.FromCommit(child.Commit)}
+		for _, s := range child.Signatures {
+			t.Signers = append(t.Signers, s.AgentID)
+		}
+		out = append(out, t)
+	}
+	return out, stage, err
+}
+
+// supersessions adds those of a claim until then, and reports whether they hide it.
+func (r Reader) supersessions(out *v1.AssertionDetail, claim assertion.Hash, until uint64) (hidden bool, err error) {
+	held, err := r.view.Supersessions(claim)
+	out.Supersessions = make([]v1.Supersession, 0, len(held))
+	for _, s := range held {
+		if s.Entry.Timestamp > until {
+			continue
+		}
+		one := v1.Supersession{Hash: s.Entry.Hash(), Supersession: *s.Entry, Authority: s.Authority, Commit: v1.FromCommit(s.Commit)}
+		if s.Entry.Type == assertion.Restores { // a type that older clients do not read
+			hidden, out.Restorations = false, append(out.Restorations, one)
+			continue
+		}
+		hidden, out.Supersessions = hidden || s.Entry.Type.Hides(), append(out.Supersessions, one)
+	}
+	return hidden, err
+}

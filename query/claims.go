@@ -1,0 +1,113 @@
+package query
+
+import (
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// Request asks for a page of claims, and with a lens also for the answer to their question.
+type Request struct {
+	Ask
+	// Lens may be nil. Otherwise the filter must name one subject and one predicate.
+	Lens   lens.Lens
+	Limit  int
+	Cursor string
+}
+
+// Query returns a page of the claims that a request selects, newest first.
+func (r Reader) Query(req Request) (*v1.QueryResponse, error) {
+	if req.Lens != nil {
+		return r.resolvedPage(req.Ask, req.Lens, req.Cursor, req.Limit)
+	}
+	a := req.Ask
+	a.Aliases = a.Aliases && a.Filter.Subject != "" && !a.Filter.SubjectPrefix
+	page, err := r.page(a, req.Cursor, req.Limit)
+	if err == nil && len(page.Assertions) == 0 && req.Cursor == "" {
+		page.DidYouMean, err = r.suggestForList(a)
+	}
+	return page, err
+}
+
+// resolvedPage returns a page of claims with their effective confidences, and the lens's answer.
+func (r Reader) resolvedPage(a Ask, l lens.Lens, cursor string, limit int) (*v1.QueryResponse, error) {
+	in, resolution, err := r.resolve(a, l)
+	if err != nil {
+		return nil, err
+	}
+	signed, err := r.receipt(a, l, in, resolution)
+	if err != nil {
+		return nil, err
+	}
+	page, err := r.pageOf(a, namesOf(in.Predicate, in.Rules.Description), cursor, limit)
+	if err != nil {
+		return nil, err
+	}
+	for i := range page.Assertions {
+		a := &page.Assertions[i]
+		left := a.SourceClass.EffectiveConfidence(a.Confidence, a.Timestamp, r.at)
+		a.EffectiveConfidence = &left
+	}
+	found, err := r.findings(a, in)
+	if err != nil {
+		return nil, err
+	}
+	page.Resolution, page.Receipt = fromResolution(resolution, limit), signed
+	found.mark(page.Resolution)
+	if resolution.Winner == nil {
+		if page.DidYouMean, err = r.suggest(a); err != nil {
+			return nil, err
+		}
+	}
+	return page, r.annotate(a, in, &page.Resolution.Beside)
+}
+
+// page reads one page of the claims that a question or a selection has. Under
+// several names of one entity the claims of each name follow each other.
+func (r Reader) page(a Ask, cursor string, limit int) (*v1.QueryResponse, error) {
+	return r.pageOf(a, []string{a.Filter.Predicate}, cursor, limit)
+}
+
+// pageOf is page under several names of the predicate, too.
+func (r Reader) pageOf(a Ask, predicates []string, cursor string, limit int) (*v1.QueryResponse, error) {
+	names, _, err := r.entity(a)
+	if err != nil {
+		return nil, err
+	}
+	slices.Sort(names[1:])
+	at, lists := 0, len(names)*len(predicates)
+	if lists > 1 {
+		if at, cursor, err = splitCursor(cursor, lists); err != nil {
+			return nil, err
+		}
+	}
+	page := &v1.QueryResponse{Assertions: []v1.Assertion{}, Index: r.index()}
+	for budget := paging.NewBudget(limit); at < lists; at++ {
+		f := a.Filter
+		f.Subject, f.Predicate = names[at/len(predicates)], predicates[at%len(predicates)]
+		claims, next, err := r.view.Page(f, cursor, budget.Items())
+		if err != nil {
+			return nil, err
+		}
+		for _, claim := range claims {
+			page.Assertions = append(page.Assertions, v1.FromClaim(claim))
+			budget.Add(claim.Size())
+		}
+		cursor = next
+		if next == "" && at+1 < lists && !budget.Full() {
+			continue
+		}
+		switch {
+		case lists == 1:
+			page.NextCursor = next
+		case next != "":
+			page.NextCursor = joinCursor(at, next)
+		case at+1 < lists:
+			page.NextCursor = joinCursor(at+1, "")
+		}
+		return page, nil
+	}
+	return page, nil
+}

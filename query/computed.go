@@ -1,0 +1,60 @@
+package query
+
+import (
+	"fmt"
+	"sync/atomic"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/trust"
+	"github.com/stemedb/stemedb/lens/truth"
+)
+
+// trust is the newest trust in agents; that of nobody if none was computed yet.
+func (r Reader) trust() (*trust.Scores, error) {
+	return newest(r.view, r.known, assertion.KindTrust, &r.engine.scores, trust.Decode)
+}
+
+// truth is the newest model of the truth lens; nil if none was learnt yet.
+func (r Reader) truth() (*truth.Model, error) {
+	return newest(r.view, r.known, assertion.KindTruth, &r.engine.model, truth.Decode)
+}
+
+// computed is a result of a background computation, kept because decoding it
+// costs more than reading it.
+type computed[T any] struct {
+	commit assertion.Commit
+	result *T
+}
+
+// newest is the newest result of a kind that the view, of a time if known is not
+// nil, knows; nil if there is none.
+func newest[T any](view ComputedView, known *uint64, kind assertion.Kind, last *atomic.Pointer[computed[T]], decode func([]byte) (*T, error)) (*T, error) {
+	held := last.Load()
+	if held != nil && known == nil { // the result itself may be megabytes
+		at, ok, err := view.ComputedAt(kind)
+		if err != nil {
+			return nil, err
+		}
+		if ok && at == held.commit.Position {
+			return held.result, nil
+		}
+	}
+	found, ok, err := view.Computed(kind)
+	if err != nil || !ok {
+		return nil, err
+	}
+	if held != nil && held.commit == found.Commit {
+		return held.result, nil
+	}
+	result, err := decode(found.Entry.Data)
+	if err != nil {
+		return nil, fmt.Errorf("the %v of log index %d: %w", kind, found.Commit.Index, err)
+	}
+	last.Store(&computed[T]{found.Commit, result})
+	return result, nil
+}
+
+// Scores returns the newest trust in agents that a view has, or nil if none was computed yet.
+func (e *Engine) Scores(view ComputedView) (*trust.Scores, error) {
+	return newest(view, nil, assertion.KindTrust, &e.scores, trust.Decode)
+}

@@ -1,0 +1,94 @@
+package query
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
+)
+
+// Concept returns the names and predicates of an entity, and its neighbours if it is a concept path.
+func (r Reader) Concept(name string) (*v1.ConceptResponse, error) {
+	names, joins, err := r.view.Aliases(name)
+	if err != nil {
+		return nil, err
+	}
+	out := &v1.ConceptResponse{Name: name, Names: names, Canonical: canonicalName(names, joins), Aliases: fromAliases(joins),
+		Children: []string{}, Predicates: []string{}, Path: assertion.IsConceptPath(name), Index: r.index()}
+	for _, n := range names {
+		predicates, err := r.view.Predicates(n, v1.MaxLimit)
+		if err != nil {
+			return nil, err
+		}
+		out.Predicates = union(out.Predicates, predicates)
+	}
+	if out.Path {
+		if class, ok := assertion.SchemeClass(name); ok {
+			out.SourceClass = &class
+		}
+		if parent := name[:strings.LastIndexByte(name, '/')]; assertion.IsConceptPath(parent) {
+			out.Parent = parent
+		}
+		if out.Children, err = r.children(name); err != nil {
+			return nil, err
+		}
+	}
+	if len(names) == 1 && len(out.Predicates) == 0 && len(out.Children) == 0 {
+		return nil, r.unknownConcept(name)
+	}
+	return out, nil
+}
+
+func (r Reader) unknownConcept(name string) error {
+	near, err := r.suggest(Ask{Aliases: true}.about(name, ""))
+	if err != nil {
+		return err
+	}
+	fix := "check the name; subjects are listed by /v1/subjects"
+	if len(near) > 0 {
+		fix = fmt.Sprintf("did you mean %q?", near[0].Subject)
+	}
+	return &fault.Error{Code: v1.CodeNotFound, Field: "path", Detail: "no claim and no alias has this name", Fix: fix, DidYouMean: near}
+}
+
+// canonicalName is where the aliases of an entity lead: the first of its names
+// that an alias leads to and that is no alias itself; the name asked for if
+// there is none.
+func canonicalName(names []string, joins []assertion.Recorded[*assertion.Alias]) string {
+	leads, led := map[string]bool{}, map[string]bool{}
+	for _, a := range joins {
+		leads[a.Entry.Name], led[a.Entry.Canonical] = true, true
+	}
+	for _, name := range names {
+		if led[name] && !leads[name] {
+			return name
+		}
+	}
+	return names[0]
+}
+
+// children are the concept paths one segment below a path, of which there are
+// subjects, at most v1.MaxLimit.
+func (r Reader) children(path string) ([]string, error) {
+	out := []string{}
+	begin, cursor := path+"/", ""
+	for len(out) < v1.MaxLimit {
+		subjects, next, err := r.view.Subjects(begin, cursor, v1.MaxLimit)
+		if err != nil {
+			return nil, err
+		}
+		for _, s := range subjects {
+			first, _, _ := strings.Cut(s[len(begin):], "/")
+			if child := begin + first; len(out) == 0 || out[len(out)-1] != child {
+				out = append(out, child)
+			}
+		}
+		if next == "" {
+			break
+		}
+		cursor = next
+	}
+	return out[:min(len(out), v1.MaxLimit)], nil
+}

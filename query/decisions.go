@@ -1,0 +1,131 @@
+package query
+
+import (
+	"cmp"
+	"encoding/base64"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// decision returns the newest decision under any name of a question, nil if it is open.
+func (r Reader) decision(a Ask, in lens.Input) (*v1.Settled, error) {
+	names := in.Aliases
+	if names == nil {
+		names = []string{a.Filter.Subject}
+	}
+	held, err := r.settlements(names, in.Predicate, in.Rules.Description)
+	if err != nil || len(held) == 0 {
+		return nil, err
+	}
+	return r.settled(slices.MaxFunc(held, func(a, b settlement) int { return a.Commit.Compare(b.Commit.Position) }), names)
+}
+
+type settlement = *assertion.Recorded[*assertion.Settlement]
+
+// settlements are the decisions that stand on a question, under each name of its subject and predicate.
+func (r Reader) settlements(subjects []string, predicate string, described *assertion.Predicate) (held []settlement, err error) {
+	predicates := namesOf(predicate, described)
+	for _, subject := range subjects {
+		for _, predicate := range predicates {
+			one, err := r.view.Settlement(subject, predicate)
+			if err != nil {
+				return nil, err
+			}
+			if one != nil {
+				held = append(held, one)
+			}
+		}
+	}
+	return held, nil
+}
+
+// settled is a decision as answers show it, given the names that its subject is read under.
+func (r Reader) settled(held settlement, subjects []string) (*v1.Settled, error) {
+	s := held.Entry
+	out := &v1.Settled{Value: *s.Value, Reason: s.Reason, By: cmp.Or(s.By, held.Authority), Authority: held.Authority, Evidence: s.Evidence, At: held.Commit.At}
+	predicates, _, err := r.predicateNames(s.Predicate)
+	if err != nil {
+		return nil, err
+	}
+	for _, subject := range subjects {
+		for _, predicate := range predicates {
+			since, err := r.view.Since(subject, predicate, held.Commit.Position, maxSince-out.Since)
+			if err != nil {
+				return nil, err
+			}
+			out.Since += since
+		}
+	}
+	return out, nil
+}
+
+// DecisionsRequest asks for the decisions on the questions after one.
+type DecisionsRequest struct {
+	Limit int
+	After assertion.Question
+	// Paged lets a page of large decisions end before Limit. Clients of version 0.2 know no
+	// cursor here, and would take a short page for the last one.
+	Paged bool
+}
+
+// ParseDecisionCursor reads the cursor of a page of decisions.
+func ParseDecisionCursor(text string) (assertion.Question, error) {
+	raw, err := base64.RawURLEncoding.DecodeString(text)
+	subject, predicate, ok := strings.Cut(string(raw), "\x00")
+	if err != nil || !ok {
+		return assertion.Question{}, cluster.ErrBadCursor
+	}
+	return assertion.Question{Subject: subject, Predicate: predicate}, nil
+}
+
+// Decisions lists the settled questions, in the order of their names.
+func (r Reader) Decisions(req DecisionsRequest) (*v1.DecisionsResponse, error) {
+	after := req.After
+	out := &v1.DecisionsResponse{Decisions: []v1.SettledQuestion{}, Index: r.index()}
+	for budget := paging.NewBudget(req.Limit); ; {
+		held, err := r.view.Settlements(after, 1)
+		if err != nil || len(held) == 0 {
+			return out, err
+		}
+		if len(out.Decisions) == req.Limit || req.Paged && budget.Full() {
+			out.NextCursor = base64.RawURLEncoding.EncodeToString([]byte(after.Subject + "\x00" + after.Predicate))
+			return out, nil
+		}
+		after = assertion.Question{Subject: held[0].Entry.Subject, Predicate: held[0].Entry.Predicate}
+		names, err := subjectField.joined(r, after.Subject)
+		if err != nil {
+			return nil, err
+		}
+		settled, err := r.settled(&held[0], names)
+		if err != nil {
+			return nil, err
+		}
+		out.Decisions = append(out.Decisions, v1.SettledQuestion{Subject: after.Subject, Predicate: after.Predicate, Settled: *settled})
+		budget.Add(jsonSize(settled))
+	}
+}
+
+// SettledAs returns the names under which a question is settled: every pair of a name of its
+// subject and a name of its predicate that has a decision.
+func (r Reader) SettledAs(q assertion.Question) ([]assertion.Question, error) {
+	subjects, _, err := r.entity(Ask{Aliases: true}.about(q.Subject, q.Predicate))
+	if err != nil {
+		return nil, err
+	}
+	_, description, err := r.predicateNames(q.Predicate)
+	if err != nil {
+		return nil, err
+	}
+	decisions, err := r.settlements(subjects, q.Predicate, description)
+	names := make([]assertion.Question, len(decisions))
+	for i, d := range decisions {
+		names[i] = assertion.Question{Subject: d.Entry.Subject, Predicate: d.Entry.Predicate}
+	}
+	return names, err
+}

@@ -1,0 +1,222 @@
+package query
+
+import (
+	"cmp"
+	"encoding/base64"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// A diff of many subjects compares only the questions that something touched in between. It
+// reads that span in stretches of diffStretch records, and pages through each by name.
+const diffStretch = 10_000
+
+// DiffCursor is where such a diff continues.
+type DiffCursor struct {
+	stretch string // where the stretch begins; empty for the first
+	after   assertion.Question
+}
+
+func (c DiffCursor) String() string {
+	return base64.RawURLEncoding.EncodeToString([]byte(c.stretch + "\x00" + c.after.Subject + "\x00" + c.after.Predicate))
+}
+
+// ParseDiffCursor reads the cursor of a page of a diff.
+func ParseDiffCursor(text string) (DiffCursor, error) {
+	raw, err := base64.RawURLEncoding.DecodeString(text)
+	parts := strings.Split(string(raw), "\x00")
+	if err != nil || len(parts) != 3 {
+		return DiffCursor{}, cluster.ErrBadCursor
+	}
+	return DiffCursor{parts[0], assertion.Question{Subject: parts[1], Predicate: parts[2]}}, nil
+}
+
+func byName(a, b assertion.Question) int {
+	return cmp.Or(cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.Predicate, b.Predicate))
+}
+
+// touchedPage returns the questions of a stretch that are still to be compared, and notes in
+// out where the next stretch begins.
+func (d *DiffRequest) touchedPage(r Reader, out *v1.DiffResponse) ([]assertion.Question, error) {
+	predicates, _, err := r.predicateNames(d.Filter.Predicate)
+	if err != nil {
+		return nil, err
+	}
+	t := touched{Reader: r, diff: d, predicates: predicates, questions: map[assertion.Question]bool{}}
+	collect := t.byCommit
+	if d.Axis == AxisAsOf {
+		collect = t.byTimestamp
+	}
+	next, err := collect(d.Cursor.stretch)
+	if err != nil {
+		return nil, err
+	}
+	if err := t.narrowToPrefix(); err != nil {
+		return nil, err
+	}
+	out.Truncated = t.truncated
+	questions := slices.DeleteFunc(slices.SortedFunc(maps.Keys(t.questions), byName), func(q assertion.Question) bool {
+		return byName(q, d.Cursor.after) <= 0
+	})
+	if next != "" {
+		out.NextCursor = DiffCursor{stretch: next}.String()
+	}
+	return questions, nil
+}
+
+// touched collects the questions of one stretch.
+type touched struct {
+	Reader
+	diff       *DiffRequest
+	predicates []string // all names of the one that is asked for
+	questions  map[assertion.Question]bool
+	records    int // read so far
+	truncated  bool
+}
+
+func (t *touched) add(subject, predicate string) {
+	if asked := t.diff.Filter.Predicate; asked == "" || slices.Contains(t.predicates, predicate) {
+		t.questions[assertion.Question{Subject: subject, Predicate: cmp.Or(asked, predicate)}] = true
+	}
+}
+
+// narrowToPrefix drops the questions on other subjects, or renames them to an alias that has
+// the prefix.
+func (t *touched) narrowToPrefix() error {
+	outside := func(subject string) bool { return !strings.HasPrefix(subject, t.diff.Filter.Subject) }
+	for q := range t.questions {
+		if !outside(q.Subject) {
+			continue
+		}
+		delete(t.questions, q)
+		names, _, err := t.entity(t.diff.Ask.about(q.Subject, q.Predicate))
+		if err != nil {
+			return err
+		}
+		if names = slices.DeleteFunc(names, outside); len(names) > 0 {
+			t.add(slices.Min(names), q.Predicate)
+		}
+	}
+	return nil
+}
+
+// byTimestamp reads the claims that are dated in between, and returns where the next stretch
+// begins, "" if there is none.
+func (t *touched) byTimestamp(cursor string) (string, error) {
+	f := t.diff.Filter
+	f.Subject, f.SubjectPrefix, f.AsOf = "", false, &t.diff.To // with a prefix they would come by name
+	if len(t.predicates) > 1 {
+		f.Predicate = ""
+	}
+	for ; t.records < diffStretch; t.records += v1.DefaultLimit {
+		claims, next, err := t.view.Page(f, cursor, v1.DefaultLimit)
+		if err = cmp.Or(err, t.ctx.Err()); err != nil {
+			return "", err
+		}
+		for _, c := range claims {
+			if c.Timestamp <= t.diff.From {
+				return "", nil
+			}
+			t.add(c.Subject, c.Predicate)
+		}
+		if cursor = next; cursor == "" {
+			break
+		}
+	}
+	return cursor, nil
+}
+
+// byCommit does the same for the events that were committed in between.
+func (t *touched) byCommit(start string) (string, error) {
+	at, err := t.view.PositionBefore(t.diff.From + 1)
+	if err != nil {
+		return "", err
+	}
+	if start != "" {
+		if at, err = v1.ParsePosition(start); err != nil {
+			return "", cluster.ErrBadCursor
+		}
+	}
+	for {
+		events, _, err := t.view.Feed(at, eventsPerRead)
+		if err = cmp.Or(err, t.ctx.Err()); err != nil || len(events) == 0 {
+			return "", err
+		}
+		for i := range events {
+			e := &events[i]
+			if t.known != nil && e.Commit.At > *t.known {
+				return "", nil
+			}
+			if t.records++; t.records > diffStretch {
+				return v1.FormatPosition(at), nil
+			}
+			if err := t.event(e); err != nil {
+				return "", err
+			}
+			at = e.Commit.Position
+		}
+	}
+}
+
+// event adds the questions that one event bears on.
+func (t *touched) event(e *assertion.Event) error {
+	if e.Claim != nil {
+		t.add(e.Claim.Subject, e.Claim.Predicate)
+		return nil
+	}
+	switch entry := e.Entry.(type) {
+	case *assertion.Settlement:
+		t.add(entry.Subject, entry.Predicate)
+	case *assertion.Cosignature:
+		return t.claim(entry.Hash)
+	case *assertion.Vote:
+		return t.claim(entry.AssertionHash)
+	case *assertion.Supersession:
+		return t.claim(entry.Superseded)
+	case *assertion.Decision:
+		return t.claim(entry.Claim)
+	case *assertion.SourceStatus:
+		return t.claims(onSource(entry.Source))
+	case *assertion.Predicate:
+		for _, name := range append([]string{entry.Name}, entry.Aliases...) {
+			if err := t.claims(assertion.Filter{Predicate: name}); err != nil {
+				return err
+			}
+		}
+	case *assertion.Alias:
+		return errors.Join(t.claims(assertion.Filter{Subject: entry.Name}), t.claims(assertion.Filter{Subject: entry.Canonical}))
+	case *assertion.Tombstone:
+		return t.event(&assertion.Event{Entry: entry.StandIn()})
+	case *assertion.Epoch:
+		if entry.Supersedes != nil {
+			return t.claims(assertion.Filter{Epoch: entry.Supersedes})
+		}
+	}
+	return nil
+}
+
+func (t *touched) claim(h assertion.Hash) error {
+	c, err := t.view.Get(h)
+	if errors.Is(err, cluster.ErrNotFound) {
+		return nil
+	}
+	if err == nil {
+		t.add(c.Subject, c.Predicate)
+	}
+	return err
+}
+
+func (t *touched) claims(f assertion.Filter) error {
+	claims, scanned, truncated, err := t.view.Claims(f, maxImpactClaims, v1.MaxScannedClaims)
+	for _, c := range claims {
+		t.add(c.Subject, c.Predicate)
+	}
+	t.records, t.truncated = t.records+scanned, t.truncated || truncated
+	return err
+}

@@ -1,0 +1,151 @@
+package query
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+)
+
+const maxExamples = 3
+
+// census has, for each name of a predicate, the subjects that were seen with it.
+type census map[string]map[string]bool
+
+func (c census) add(claim *assertion.Claim) bool {
+	if c[claim.Predicate] == nil {
+		c[claim.Predicate] = map[string]bool{}
+	}
+	c[claim.Predicate][claim.Subject] = true
+	return true
+}
+
+// directory holds what one call of Directory has seen so far.
+type directory struct {
+	Reader
+	prefix string
+	lens   lens.Lens
+	seen   census
+	// counted says that seen has every claim under the prefix.
+	counted bool
+	// waited says that the request has waited for the search index, which it does only once.
+	waited bool
+}
+
+// DirectoryRequest asks for the predicates of the subjects with a prefix.
+type DirectoryRequest struct {
+	Prefix string
+	// Lens resolves the examples.
+	Lens   lens.Lens
+	Window Window
+}
+
+// Directory lists the predicates in use, each with its description and some examples.
+func (r Reader) Directory(req DirectoryRequest) (*v1.DirectoryResponse, error) {
+	w := req.Window
+	d := directory{Reader: r, prefix: req.Prefix, lens: req.Lens, seen: census{}}
+	names, complete, err := d.predicates()
+	if err != nil {
+		return nil, err
+	}
+	scan := v1.MaxScannedClaims / max(len(inWindow(w, names)), 1)
+	entries, err := fillWindow(&w, names, func(name string) (v1.DirectoryEntry, error) { return d.entry(name, scan) })
+	if err != nil {
+		return nil, err
+	}
+	out := &v1.DirectoryResponse{Predicates: entries, Total: len(names), Truncated: !complete, NextCursor: w.next(len(names)), Index: r.index()}
+	if len(names) == 0 {
+		out.DidYouMean, err = r.suggest(Ask{Filter: Under(req.Prefix, "")})
+	}
+	return out, err
+}
+
+// predicates returns the main names of the predicates with visible claims, sorted.
+func (d *directory) predicates() (names []string, complete bool, err error) {
+	if d.prefix != "" { // no index lists the predicates under a prefix
+		d.counted, err = d.walk(Under(d.prefix, ""), v1.MaxScannedClaims, d.seen.add)
+		names, complete = slices.Collect(maps.Keys(d.seen)), d.counted
+	} else if names, err = d.view.PredicateNames("", maxNames+1); err == nil {
+		complete = len(names) <= maxNames
+		names, err = keep(names, maxNames, func(name string) (bool, error) {
+			// Any number of hidden claims, such as a retracted import, may come first.
+			claims, _, cutOff, err := d.view.Claims(Under("", name), 1, v1.MaxScannedClaims)
+			complete = complete && (len(claims) > 0 || !cutOff)
+			return len(claims) > 0 && d.seen.add(claims[0]), cmp.Or(err, d.ctx.Err())
+		})
+	}
+	if err != nil {
+		return nil, false, err
+	}
+	for i, name := range names {
+		joined, _, err := d.predicateNames(name)
+		if err != nil {
+			return nil, false, err
+		}
+		names[i] = joined[0]
+	}
+	return sortedSet(names), complete, nil
+}
+
+// entry describes one predicate, reading up to scan claims for each of its names.
+func (d *directory) entry(predicate string, scan int) (v1.DirectoryEntry, error) {
+	out := v1.DirectoryEntry{Name: predicate, Examples: []v1.Example{}}
+	described, err := d.view.Predicate(predicate)
+	if err != nil {
+		return out, err
+	}
+	if described != nil {
+		out.Description, out.Authority = described.Entry, described.Authority
+	}
+	names := namesOf(predicate, out.Description)
+	var subjects []string
+	for _, name := range names {
+		atLeast, exact, err := d.count(name, scan, len(names) == 1)
+		if err != nil {
+			return out, err
+		}
+		out.Subjects, out.Approximate = max(out.Subjects, atLeast), out.Approximate || !exact
+		subjects = slices.AppendSeq(subjects, maps.Keys(d.seen[name]))
+	}
+	subjects = sortedSet(subjects)
+	out.Subjects = max(out.Subjects, len(subjects))
+	for _, subject := range firstN(subjects, maxExamples) {
+		answer, err := d.brief(Ask{Aliases: true}.about(subject, predicate), d.lens)
+		if err != nil {
+			return out, err
+		}
+		// An example has no room for caveats.
+		if answer != nil && !answer.Denied && len(answer.Findings) == 0 {
+			if answer.Settled != nil {
+				answer.Value = answer.Settled.Value
+			}
+			out.Examples = append(out.Examples, v1.Example{Subject: subject, Value: answer.Value})
+		}
+	}
+	return out, nil
+}
+
+// count adds subjects with one name of a predicate to seen. If there are many, it returns the
+// search index's count too. That is enough for a predicate's only name, but the counts of
+// several names cannot be added up, since a subject may have more than one.
+func (d *directory) count(name string, scan int, onlyName bool) (indexed int, exact bool, err error) {
+	if d.counted {
+		return 0, true, nil
+	}
+	f := Under(d.prefix, name)
+	if exact, err = d.walk(f, min(scan, shortScan), d.seen.add); exact || err != nil {
+		return 0, exact, err
+	}
+	indexed, current := d.indexedCount(name, d.prefix, !d.waited)
+	d.waited = true
+	if current && onlyName {
+		return indexed, true, nil
+	}
+	if exact, err = d.walk(f, scan, d.seen.add); exact || !current {
+		indexed = 0
+	}
+	return indexed, exact, err
+}

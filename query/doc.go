@@ -1,0 +1,35 @@
+// Package query answers reads. It knows nothing of HTTP.
+//
+// Each read is a method of Reader that takes a typed request and returns a response of api/v1,
+// and lives in a file of the same name: Reader.Skeptic is in skeptic.go, Reader.Find in find.go.
+// Run opens a view, calls one such method and closes the view again:
+//
+//	result, err := query.Run(ctx, engine, options, query.Reader.Skeptic, request)
+//
+// Two reads are different. Engine.Diff may need two views, and Export writes to a stream.
+//
+// # What it owns
+//
+//   - How a question is read: under which names of its subject and predicate, by which rules,
+//     and whether from stored sums or by a bounded scan of its claims (resolve.go). Every answer
+//     goes through this one path, so that all reads agree. The lenses do the arithmetic.
+//   - Asking without exact names: describe, find, search, lint and did_you_mean. A scan or the
+//     search index only offers candidates, and the view decides.
+//   - The hints that come with the response to a write (own_claims.go and name_warnings.go).
+//   - Cursors, and where a page ends.
+//
+// # Invariants
+//
+//   - A Reader sees one state, and a response holds nothing of its view.
+//   - The work and the memory of a read are bounded. A response that was cut short says so. A page
+//     is bounded by bytes as well as by its limit, and its cursor says whether more follows.
+//   - An alias never leads a reader out of the scope in its Options. Checking the subject that a
+//     request names is left to the caller.
+//   - Requests are valid and complete: the caller has checked them and filled in the defaults.
+//   - A refusal is a fault.Error, which has a code but no HTTP status.
+//
+// # What it must never do
+//
+// Write, read a clock, or know how the state is stored. It declares the interfaces that it needs
+// in view.go, and gets the time in Options.
+package query

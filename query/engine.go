@@ -1,0 +1,133 @@
+package query
+
+import (
+	"context"
+	"errors"
+	"io"
+	"sync/atomic"
+
+	"go.opentelemetry.io/otel/attribute"
+	"go.opentelemetry.io/otel/trace"
+
+	"github.com/stemedb/stemedb/api/receipt"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/search"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/tracing"
+	"github.com/stemedb/stemedb/lens/trust"
+	"github.com/stemedb/stemedb/lens/truth"
+)
+
+// scanSlots bounds the scans that run at once, and so their memory: one scan holds up to
+// v1.MaxScannedClaims decoded claims.
+const scanSlots = 4
+
+// Opener opens a view of the state that satisfies a demand for consistency. The caller closes
+// the view. Its errors are those of package cluster.
+type Opener[V io.Closer] func(context.Context, cluster.Consistency) (V, error)
+
+// With opens a view for as long as use takes.
+func (open Opener[V]) With(ctx context.Context, want cluster.Consistency, use func(V) error) error {
+	view, err := open(ctx, want)
+	if err != nil {
+		return err
+	}
+	return errors.Join(use(view), view.Close())
+}
+
+// Engine answers reads. It is safe for concurrent use.
+type Engine struct {
+	open   Opener[View]
+	sign   receipt.Sign
+	tracer trace.Tracer
+
+	scans   chan struct{} // holds one element for each scan that runs
+	scores  atomic.Pointer[computed[trust.Scores]]
+	model   atomic.Pointer[computed[truth.Model]]
+	search  atomic.Pointer[search.Index]
+	written recentNames
+}
+
+// New returns an Engine that reads the views of open and signs receipts with sign. The tracer may be nil.
+func New(open Opener[View], sign receipt.Sign, tracer trace.Tracer) *Engine {
+	return &Engine{open: open, sign: sign, tracer: tracing.OrNone(tracer), scans: make(chan struct{}, scanSlots)}
+}
+
+// UseSearch gives the Engine the node's search index. Without one, search is switched off.
+func (e *Engine) UseSearch(index *search.Index) { e.search.Store(index) }
+
+// Options say which state a read sees, and on whose behalf it is made.
+type Options struct {
+	Consistency cluster.Consistency
+	// At is the time that confidences decay to, in unix seconds.
+	At uint64
+	// Scope is what the subjects of the request's API key begin with; "" allows all.
+	Scope string
+	// Audited asks for the claims behind the response, in Result.Claims.
+	Audited bool
+	// Endpoint names the read in its trace.
+	Endpoint string
+}
+
+// Reader answers reads from one state. Its exported methods are the reads.
+type Reader struct {
+	ctx    context.Context
+	engine *Engine
+	view   View
+	at     uint64  // as in Options
+	scope  string  // as in Options
+	known  *uint64 // the time whose knowledge the view shows; nil is now
+}
+
+// reader opens a view, which the caller closes.
+func (e *Engine) reader(ctx context.Context, o Options) (Reader, error) {
+	view, err := e.open(ctx, o.Consistency)
+	return Reader{ctx: ctx, engine: e, view: view, at: o.At, scope: o.Scope, known: o.Consistency.KnownAt}, err
+}
+
+// With calls read with a Reader, which is valid until read returns.
+func (e *Engine) With(ctx context.Context, o Options, read func(Reader) error) error {
+	r, err := e.reader(ctx, o)
+	if err != nil {
+		return err
+	}
+	return errors.Join(read(r), r.view.Close())
+}
+
+// index is the log index of the view.
+func (r Reader) index() uint64 { return r.view.Applied().Index }
+
+// Result is the response to a read, with what the audit records of it.
+type Result[Response any] struct {
+	Response Response
+	// Index is the log index of the state that was read.
+	Index uint64
+	// Claims are those behind the response if Options.Audited is set, as in v1.AuditRecord.
+	Claims []assertion.Hash
+}
+
+// Run answers one request with a method of Reader, as in Run(ctx, e, o, Reader.Skeptic, request).
+func Run[Request, Response any](ctx context.Context, e *Engine, o Options, read func(Reader, Request) (Response, error), request Request) (out Result[Response], err error) {
+	r, err := e.reader(ctx, o)
+	if err != nil {
+		return out, err
+	}
+	if x := e.search.Load(); x != nil {
+		x.NoteRead()
+	}
+	ctx, span := tracing.Start(ctx, e.tracer, "resolve")
+	defer func() {
+		err = errors.Join(err, r.view.Close())
+		fault.EndSpan(span, err)
+	}()
+	if span.IsRecording() {
+		span.SetAttributes(attribute.String("stemedb.endpoint", o.Endpoint))
+		r.view = tracedView{r.view, ctx, e.tracer}
+	}
+	out.Index = r.index()
+	if out.Response, err = read(r, request); err == nil && o.Audited {
+		out.Claims, err = r.claimsBehind(request, out.Response)
+	}
+	return out, err
+}

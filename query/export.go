@@ -1,0 +1,355 @@
+package query
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/api/export"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// exportPage bounds the records of an export that are in memory.
+const exportPage = 256
+
+// ExportView is what an export reads. The methods are those of View, except for Records.
+type ExportView interface {
+	StateView
+	Get(h assertion.Hash) (*assertion.Claim, error)
+	Page(f assertion.Filter, cursor string, limit int) (claims []*assertion.Claim, next string, err error)
+	Source(h assertion.Hash) (assertion.SourceRecord, error)
+	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
+	Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error)
+	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
+	Labels() ([]assertion.Recorded[*assertion.Label], error)
+	Decisions(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error)
+	// Records is like LogView.Feed, but includes hidden claims and API keys.
+	Records(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
+}
+
+// ExportRequest says what to export. The zero value exports everything.
+type ExportRequest struct {
+	// Filter may name a subject or a prefix of subjects, and a predicate.
+	Filter assertion.Filter
+	// Since leaves out what was committed up to this log index.
+	Since uint64
+	// Version is that of the software, for the header.
+	Version string
+	// Unsound, if not nil, has every record verified. One that a disk or memory has damaged would
+	// get the whole file refused, so it is passed to Unsound and left out.
+	Unsound func(*export.Unsound)
+}
+
+// exporting is one export on its view.
+type exporting struct {
+	ExportRequest
+	view ExportView
+	to   *export.Writer
+	// left are the claims that are left out because what they are about is.
+	left map[assertion.Hash]bool
+}
+
+// Export writes everything that is signed, and whatever else answers rest on, in the format of
+// package export. After an error the file has no trailer.
+func Export(view ExportView, to io.Writer, req ExportRequest) (trailer *export.Trailer, err error) {
+	x := &exporting{ExportRequest: req, view: view, left: map[assertion.Hash]bool{}}
+	x.Filter.Lifecycles, x.Filter.Superseded, x.Filter.Retracted = assertion.Lifecycles(), true, true
+	selection := export.Selection{Subject: x.Filter.Subject, Predicate: x.Filter.Predicate, Since: x.Since}
+	if x.Filter.SubjectPrefix {
+		selection.Subject += "*"
+	}
+	applied := x.view.Applied()
+	x.to, err = export.NewWriter(to, export.Header{
+		ClusterID: x.view.ClusterID(), Index: applied.Index, CommittedAt: applied.CommittedAt, Software: strings.TrimSpace("stemedb " + x.Version), Selection: &selection,
+	})
+	if err != nil {
+		return nil, err
+	}
+	if x.Unsound != nil {
+		x.to.Check()
+	}
+	for _, section := range []func() error{
+		func() error { return x.each(x.keepsSource, assertion.KindSource) },
+		func() error { return x.each(nil, assertion.KindEpoch) },
+		x.aliases,
+		func() error {
+			return x.each(x.keepsClaim, assertion.KindAssertion, assertion.KindCosignature)
+		},
+		func() error { return x.each(x.keepsStatus, assertion.KindSourceStatus) },
+		func() error { return x.each(x.keepsSupersession, assertion.KindSupersession) },
+		func() error { return x.each(x.keepsVote, assertion.KindVote) },
+		x.trust,
+		func() error { return x.each(x.keepsReview, assertion.KindDecision) },
+		func() error { return x.each(x.keepsDescription, assertion.KindPredicate) },
+		func() error { return x.each(x.keepsDecision, assertion.KindSettlement) },
+	} {
+		if err := section(); err != nil {
+			return nil, err
+		}
+	}
+	return x.to.Close()
+}
+
+// narrowed reports whether claims are chosen by what they are about.
+func (x *exporting) narrowed() bool {
+	return x.Filter.Subject != "" || x.Filter.SubjectPrefix || x.Filter.Predicate != ""
+}
+
+// about reports whether claims on a question are selected.
+func (x *exporting) about(subject, predicate string) bool {
+	return x.Filter.Match(&assertion.Claim{Assertion: assertion.Assertion{Subject: subject, Predicate: cmp.Or(predicate, x.Filter.Predicate)}})
+}
+
+// each writes the events of some kinds that are to be kept, in the order of the
+// log; all if keep is nil.
+func (x *exporting) each(keep func(*assertion.Event) (bool, error), kinds ...assertion.Kind) error {
+	after := EndOf(x.Since)
+	wanted := append(slices.Clone(kinds), assertion.KindTombstone)
+	for {
+		events, more, err := x.view.Records(after, exportPage, wanted...)
+		if err != nil {
+			return err
+		}
+		for i := range events {
+			e := &events[i]
+			after = e.Commit.Position
+			kept := true
+			if t, ok := e.Entry.(*assertion.Tombstone); ok {
+				kept, err = x.keepsTombstone(t, kinds)
+			} else if keep != nil {
+				kept, err = keep(e)
+			}
+			if err != nil {
+				return err
+			}
+			if kept {
+				if err := x.add(e); err != nil {
+					return err
+				}
+			}
+		}
+		if !more {
+			return nil
+		}
+	}
+}
+
+// keepsTombstone keeps those of some kinds. Where claims are chosen, only tombstones that
+// bear on them are needed.
+func (x *exporting) keepsTombstone(t *assertion.Tombstone, kinds []assertion.Kind) (bool, error) {
+	kind := t.ErasedKind()
+	switch {
+	case !slices.Contains(kinds, kind):
+		return false, nil
+	case kind == assertion.KindSupersession && t.Supersedes != nil:
+		return x.kept(*t.Supersedes)
+	}
+	return kind == assertion.KindEpoch || !x.narrowed(), nil
+}
+
+// add writes a record.
+func (x *exporting) add(e *assertion.Event) error {
+	err := x.to.Add(e)
+	if unsound := (*export.Unsound)(nil); errors.As(err, &unsound) {
+		x.Unsound(unsound)
+		x.left[unsound.Hash] = true
+		return nil
+	}
+	if cosigned, ok := e.Entry.(*assertion.Cosignature); ok { // the claim is there by this signature
+		delete(x.left, cosigned.Hash)
+	}
+	return err
+}
+
+// kept reports whether a claim is exported, now or by an export of what was
+// before.
+func (x *exporting) kept(h assertion.Hash) (bool, error) {
+	c, err := x.view.Get(h)
+	if errors.Is(err, cluster.ErrErased) { // an erasure is under way
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	return x.about(c.Subject, c.Predicate) && !withheld(c) && !x.left[h], nil
+}
+
+// withheld reports whether the content defence keeps a claim out of exports. It never keeps a
+// transition out, which has changed the stage of its parent whatever a reviewer thinks of it.
+func withheld(c *assertion.Claim) bool { return c.Review.Hides() && !c.Transition() }
+
+// keepsClaim leaves out what is withheld, later signatures of what is hidden, and transitions
+// of what is left out: they could not be stored.
+func (x *exporting) keepsClaim(e *assertion.Event) (bool, error) {
+	var claim *assertion.Assertion
+	var hash assertion.Hash
+	if e.Claim != nil && !withheld(e.Claim) {
+		claim, hash = &e.Claim.Assertion, e.Claim.Hash
+	} else if cosigned, ok := e.Entry.(*assertion.Cosignature); ok {
+		if c, err := x.view.Get(cosigned.Hash); err != nil || c.Review.Hides() {
+			return false, err
+		}
+		claim, hash = cosigned.Assertion, cosigned.Hash
+	}
+	if claim == nil || !x.about(claim.Subject, claim.Predicate) {
+		return false, nil
+	}
+	if claim.ParentHash == nil {
+		return true, nil
+	}
+	kept, err := x.kept(*claim.ParentHash)
+	if err == nil && !kept {
+		x.left[hash] = true
+	}
+	return kept, err
+}
+
+func (x *exporting) keepsVote(e *assertion.Event) (bool, error) {
+	v, ok := e.Entry.(*assertion.Vote)
+	if !ok {
+		return false, nil
+	}
+	return x.kept(v.AssertionHash)
+}
+
+// keepsSupersession keeps the supersessions of an exported claim. A replacement is in effect even if
+// the replacing claim is left out. A refinement says nothing without the refining claim.
+func (x *exporting) keepsSupersession(e *assertion.Event) (bool, error) {
+	s, ok := e.Entry.(*assertion.Supersession)
+	if !ok {
+		return false, nil
+	}
+	if s.By != nil && !s.Type.Hides() {
+		if kept, err := x.kept(*s.By); err != nil || !kept {
+			return false, err
+		}
+	}
+	return x.kept(s.Superseded)
+}
+
+// keepsReview keeps the approval that is in effect for an exported claim.
+func (x *exporting) keepsReview(e *assertion.Event) (bool, error) {
+	d, ok := e.Entry.(*assertion.Decision)
+	if !ok || !d.Approved {
+		return false, nil
+	}
+	all, err := x.view.Decisions(d.Claim)
+	if err != nil || all[len(all)-1].Commit != e.Commit {
+		return false, err
+	}
+	return x.kept(d.Claim)
+}
+
+// keepsDescription keeps the description of a selected predicate that counts.
+func (x *exporting) keepsDescription(e *assertion.Event) (bool, error) {
+	p, ok := e.Entry.(*assertion.Predicate)
+	if !ok || x.Filter.Predicate != "" && !p.Has(x.Filter.Predicate) {
+		return false, nil
+	}
+	held, err := x.view.Predicate(p.Name)
+	return held != nil && held.Commit == e.Commit, err
+}
+
+// keepsDecision keeps the decision on a selected question that counts.
+func (x *exporting) keepsDecision(e *assertion.Event) (bool, error) {
+	s, ok := e.Entry.(*assertion.Settlement)
+	if !ok || !x.about(s.Subject, s.Predicate) {
+		return false, nil
+	}
+	held, err := x.view.Settlement(s.Subject, s.Predicate)
+	return held != nil && held.Commit == e.Commit, err
+}
+
+// keepsSource keeps the description that counts.
+func (x *exporting) keepsSource(e *assertion.Event) (bool, error) {
+	s, ok := e.Entry.(*assertion.Source)
+	if !ok {
+		return false, nil
+	}
+	record, err := x.view.Source(s.Hash)
+	if err != nil || record.Source == nil || record.Source.Commit != e.Commit {
+		return false, err
+	}
+	return x.rests(s.Hash, true)
+}
+
+// keepsStatus keeps the status that counts if it retracts: a source stands
+// otherwise.
+func (x *exporting) keepsStatus(e *assertion.Event) (bool, error) {
+	s, ok := e.Entry.(*assertion.SourceStatus)
+	if !ok || !s.Retracted {
+		return false, nil
+	}
+	record, err := x.view.Source(s.Source)
+	if err != nil || record.Statuses[len(record.Statuses)-1].Commit != e.Commit {
+		return false, err
+	}
+	return x.rests(s.Source, record.Source != nil)
+}
+
+// rests reports whether a source belongs to the export: a registered one to one
+// of everything, else if an exported claim rests on it.
+func (x *exporting) rests(h assertion.Hash, registered bool) (bool, error) {
+	if registered && !x.narrowed() {
+		return true, nil
+	}
+	on := x.Filter
+	on.Source = &h
+	for cursor := ""; ; {
+		claims, next, err := x.view.Page(on, cursor, 1)
+		if err != nil || len(claims) > 0 || next == "" {
+			return len(claims) > 0, err
+		}
+		cursor = next
+	}
+}
+
+// aliases writes those that hold, and lead to or from a selected subject.
+func (x *exporting) aliases() error {
+	all, err := x.view.AliasPage(nil, math.MaxInt)
+	if err != nil {
+		return err
+	}
+	return addSorted(x, all, func(a *assertion.Alias) bool { return x.about(a.Name, "") || x.about(a.Canonical, "") })
+}
+
+// trust writes what trust rests on: endorsements, gold labels and seeds. All but
+// the labels are about agents, and left out if claims are chosen.
+func (x *exporting) trust() error {
+	if !x.narrowed() {
+		if err := x.each(nil, assertion.KindEndorsement); err != nil {
+			return err
+		}
+	}
+	labels, err := x.view.Labels()
+	if err != nil {
+		return err
+	}
+	if err := addSorted(x, labels, func(l *assertion.Label) bool { return x.about(l.Subject, l.Predicate) }); err != nil || x.narrowed() {
+		return err
+	}
+	var newest *assertion.Event
+	err = x.each(func(e *assertion.Event) (bool, error) { newest = e; return false, nil }, assertion.KindSeeds)
+	if err != nil || newest == nil {
+		return err
+	}
+	return x.add(newest)
+}
+
+// addSorted writes entries in the order of the log.
+func addSorted[E assertion.Entry](x *exporting, all []assertion.Recorded[E], keep func(E) bool) error {
+	slices.SortFunc(all, func(a, b assertion.Recorded[E]) int { return a.Commit.Compare(b.Commit.Position) })
+	for _, r := range all {
+		if r.Commit.Index <= x.Since || !keep(r.Entry) {
+			continue
+		}
+		if err := x.add(&assertion.Event{Commit: r.Commit, Kind: r.Entry.Kind(), Entry: r.Entry, Authority: r.Authority}); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,105 @@
+package query
+
+import (
+	"fmt"
+
+	"github.com/zeebo/blake3"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// FeedRequest asks for a page of the changes after a position in the log.
+type FeedRequest struct {
+	After assertion.Position
+	// Since, if not nil, starts with what was committed at or after that time instead.
+	Since *uint64
+	Limit int
+}
+
+// Feed lists changes in the order of the log.
+func (r Reader) Feed(req FeedRequest) (_ *v1.FeedResponse, err error) {
+	after := req.After
+	if req.Since != nil {
+		if after, err = r.view.PositionBefore(*req.Since); err != nil {
+			return nil, err
+		}
+	}
+	events, more, err := r.view.Feed(after, req.Limit)
+	if err != nil {
+		return nil, err
+	}
+	out := &v1.FeedResponse{Events: make([]v1.Event, len(events)), Next: v1.FormatPosition(after), More: more, Index: r.index(), ClusterID: r.view.ClusterID()}
+	for i := range events {
+		if out.Events[i], err = fromEvent(&events[i]); err != nil {
+			return nil, err
+		}
+		out.Next = out.Events[i].Position
+	}
+	return out, nil
+}
+
+// fromEvent makes the wire form of a change.
+func fromEvent(e *assertion.Event) (v1.Event, error) {
+	out := v1.Event{Position: v1.FormatPosition(e.Commit.Position), Kind: e.Kind.String(), CommittedAt: e.Commit.At, Authority: e.Authority}
+	if e.Claim != nil {
+		claim := v1.FromClaim(e.Claim)
+		out.Assertion = &claim
+		return out, nil
+	}
+	switch entry := e.Entry.(type) {
+	case *assertion.Cosignature:
+		claim := assertion.Claim{Assertion: *entry.Assertion, Hash: entry.Hash, Commit: e.Commit, Stage: entry.Assertion.Lifecycle}
+		for range claim.Signatures {
+			claim.SignatureCommits = append(claim.SignatureCommits, e.Commit)
+		}
+		cosigned := v1.FromClaim(&claim)
+		out.Assertion = &cosigned
+	case *assertion.Vote:
+		out.Vote = entry
+	case *assertion.Epoch:
+		out.Epoch = entry
+	case *assertion.Supersession:
+		if entry.Type == assertion.Restores { // a type that older clients do not read
+			out.Restoration = entry
+		} else {
+			out.Supersession = entry
+		}
+	case *assertion.Endorsement:
+		out.Endorsement = entry
+	case *assertion.Source:
+		bare := *entry
+		bare.Content = ""
+		out.Source = &bare
+	case *assertion.SourceStatus:
+		out.SourceStatus = entry
+	case *assertion.Alias:
+		out.Alias = entry
+	case *assertion.Label:
+		out.Label = entry
+	case *assertion.Seeds:
+		out.Seeds = entry
+	case *assertion.NodeKey:
+		out.NodeKey = entry
+	case *assertion.Decision:
+		out.Decision = entry
+	case *assertion.Predicate:
+		out.Predicate = entry
+	case *assertion.Settlement:
+		out.Settlement = entry
+	case *assertion.Erasure:
+		out.Erasure = erasureEvent(entry)
+	case *assertion.Tombstone:
+		out.Tombstone = entry
+	case *assertion.Computed:
+		out.Computed = &v1.ComputedRef{Hash: blake3.Sum256(entry.Data), Index: entry.Index, Bytes: len(entry.Data)}
+	default:
+		return out, fmt.Errorf("the feed has an event of the unknown kind %s", e.Kind)
+	}
+	return out, nil
+}
+
+// EndOf is the position after everything in a log index.
+func EndOf(index uint64) assertion.Position {
+	return assertion.Position{Index: index, Offset: 1<<16 - 1}
+}

@@ -1,0 +1,137 @@
+package query
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/lens/measure"
+)
+
+// FindRequest asks for the subjects whose answers meet conditions. Its filter has the subject prefix.
+type FindRequest struct {
+	Ask
+	Lens lens.Lens
+	// Where are conditions such as price<200. Without any, every subject with an answer for Sort matches.
+	Where []string
+	// Show are further predicates to answer for each match.
+	Show []string
+	// Sort is the predicate to sort by; "" sorts by subject.
+	Sort       string
+	Descending bool
+	Window     Window
+}
+
+// Find returns the subjects whose resolved answers meet all conditions.
+func (r Reader) Find(f FindRequest) (*v1.FindResponse, error) {
+	if len(f.Where) == 0 {
+		f.Where = []string{f.Sort}
+	}
+	var conditions []*condition
+	var columns []string
+	for _, text := range f.Where {
+		c, err := r.parseCondition(text)
+		if err != nil {
+			return nil, err
+		}
+		conditions, columns = append(conditions, c), union(columns, []string{c.predicate})
+	}
+	for _, predicate := range append([]string{f.Sort}, f.Show...) {
+		if predicate != "" && !slices.Contains(columns, predicate) {
+			columns = append(columns, predicate)
+		}
+	}
+	subjects, complete, err := r.candidates(f.Ask, conditions)
+	if err != nil {
+		return nil, err
+	}
+	out := &v1.FindResponse{Lens: f.Lens.Name(), Candidates: len(subjects), Truncated: !complete, Index: r.index()}
+	for _, c := range conditions {
+		if subjects, err = r.meeting(f, c, subjects, out); err != nil {
+			return nil, err
+		}
+	}
+	if err := r.sortMatches(f, subjects); err != nil {
+		return nil, err
+	}
+	out.Matches, err = fillWindow(&f.Window, subjects, func(subject string) (v1.FindMatch, error) {
+		answers, err := r.briefs(f.Ask, f.Lens, subject, columns)
+		return v1.FindMatch{Subject: subject, Answers: answers}, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	out.Total, out.NextCursor = len(subjects), f.Window.next(len(subjects))
+	return out, r.addHints(f.Ask, conditions, columns, out)
+}
+
+// meeting returns the subjects whose answer meets a condition, and notes in out those on
+// which only a losing value does.
+func (r Reader) meeting(f FindRequest, c *condition, subjects []string, out *v1.FindResponse) ([]string, error) {
+	var outweighed []string
+	met, err := keep(subjects, len(subjects), func(subject string) (bool, error) {
+		q, err := r.resolveOne(f.Ask.about(subject, c.predicate), f.Lens)
+		if err != nil {
+			return false, err
+		}
+		out.Truncated = out.Truncated || q.input.Truncated
+		ok := c.metBy(q.held)
+		if !ok && c.metBy(q.lost) {
+			outweighed = append(outweighed, subject)
+		}
+		return ok, nil
+	})
+	if len(outweighed) > 0 {
+		out.Notes = append(out.Notes, outweighedNote(c, outweighed))
+	}
+	return met, err
+}
+
+// sortKey orders answers: by scale (numbers, dates, texts, no answer), then within it.
+type sortKey struct {
+	scale     int
+	low, high float64
+	text      string
+}
+
+func sortKeyOf(scales []*measure.Reader, held []assertion.ObjectValue) sortKey {
+	if len(held) == 0 {
+		return sortKey{scale: len(scales) + 1}
+	}
+	for i, scale := range scales {
+		if reading := scale.Read(held[0]); reading.Type != "" {
+			return sortKey{scale: i, low: reading.Low, high: reading.High}
+		}
+	}
+	return sortKey{scale: len(scales), text: measure.Fold(held[0])}
+}
+
+func (r Reader) sortMatches(f FindRequest, subjects []string) error {
+	slices.Sort(subjects)
+	if f.Sort == "" {
+		return nil
+	}
+	_, description, err := r.predicateNames(f.Sort)
+	if err != nil {
+		return err
+	}
+	scales, keys := scalesOf(description), make(map[string]sortKey, len(subjects))
+	for _, subject := range subjects {
+		q, err := r.resolveOne(f.Ask.about(subject, f.Sort), f.Lens)
+		if err != nil {
+			return err
+		}
+		keys[subject] = sortKeyOf(scales, q.held)
+	}
+	slices.SortStableFunc(subjects, func(x, y string) int {
+		a, b := keys[x], keys[y]
+		order := cmp.Or(cmp.Compare(a.high, b.high), cmp.Compare(a.low, b.low), cmp.Compare(a.text, b.text))
+		if f.Descending {
+			order = -order
+		}
+		return cmp.Or(a.scale-b.scale, order)
+	})
+	return nil
+}

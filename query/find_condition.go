@@ -1,0 +1,200 @@
+package query
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/lens/measure"
+)
+
+// operators are those of a condition; one that begins with another comes first.
+var operators = []string{"!=", "<=", ">=", "==", "<", ">", "=", ":", "~"}
+
+const (
+	// referenceMark begins a printed reference, which people copy into conditions.
+	referenceMark = "→"
+	// maxSplits bounds the positions at which a condition's predicate may end.
+	maxSplits = 8
+	// ConditionFix tells a client how to write a condition.
+	ConditionFix = "write a predicate, one of : != < <= > >= ~, and a value, as in treats:obesity or price<200"
+)
+
+// Readers for values whose predicate does not state a type.
+var (
+	numberReader  = measure.NewReader(&assertion.Predicate{Type: assertion.TypeNumber})
+	dateReader    = measure.NewReader(&assertion.Predicate{Type: assertion.TypeDate})
+	booleanReader = measure.NewReader(&assertion.Predicate{Type: assertion.TypeBoolean})
+)
+
+// clause is a condition as it was written. Without an operator it asks for any answer.
+type clause struct{ predicate, operator, operand string }
+
+func (c clause) String() string { return c.predicate + c.operator + c.operand }
+
+func (c clause) isEquality() bool {
+	return c.operator == ":" || c.operator == "=" || c.operator == "=="
+}
+
+func (c clause) isOrdering() bool { return strings.ContainsAny(c.operator, "<>") }
+
+// splitClause returns the ways to read a condition, the shortest predicate first. There can
+// be several because names and values may contain operators, as in dc:source:https://a.
+func splitClause(text string) (readings []clause) {
+	for i := 0; i < len(text) && len(readings) < maxSplits; i++ {
+		for _, operator := range operators {
+			if operand, ok := strings.CutPrefix(text[i:], operator); ok {
+				readings = append(readings, clause{strings.TrimSpace(text[:i]), operator, strings.TrimSpace(operand)})
+				i += len(operator) - 1
+				break
+			}
+		}
+	}
+	return append(readings, clause{predicate: strings.TrimSpace(text)})
+}
+
+// condition is a clause with what it takes to test values.
+type condition struct {
+	clause
+	// predicates are all names of the predicate; a single "" stands for any predicate.
+	predicates  []string
+	description *assertion.Predicate
+	values      *measure.Reader
+	// names are the operand and its aliases, and equals what each of them reads as.
+	names  []string
+	equals []measure.Reading
+	// bounds are the operand on each scale that it has a place on.
+	bounds []scaleBound
+}
+
+type scaleBound struct {
+	scale *measure.Reader
+	measure.Reading
+}
+
+// scalesOf returns the readers that can order the values of a predicate.
+func scalesOf(description *assertion.Predicate) []*measure.Reader {
+	if description != nil && (description.Type == assertion.TypeNumber || description.Type == assertion.TypeDate) {
+		return []*measure.Reader{measure.NewReader(description)}
+	}
+	return []*measure.Reader{numberReader, dateReader}
+}
+
+// parseCondition reads a condition, taking the longest predicate that is in use.
+func (r Reader) parseCondition(text string) (*condition, error) {
+	readings := splitClause(text)
+	chosen := readings[0]
+	for _, reading := range readings[1:] {
+		inUse, err := r.hasClaims(Ask{Filter: Under(r.scope, reading.predicate)})
+		if err != nil {
+			return nil, err
+		}
+		if inUse {
+			chosen = reading
+		}
+	}
+	if chosen.predicate == "" || chosen.operator != "" && chosen.operand == "" {
+		return nil, fault.Invalid("where", fmt.Sprintf("%.80q lacks a predicate or a value", text), ConditionFix)
+	}
+	chosen.operand = strings.TrimPrefix(chosen.operand, referenceMark)
+	if unquoted, err := strconv.Unquote(chosen.operand); err == nil && strings.HasPrefix(chosen.operand, `"`) {
+		chosen.operand = unquoted
+	}
+	c, err := r.newCondition(chosen)
+	if err == nil && c.isOrdering() && len(c.bounds) == 0 {
+		return nil, fault.Invalid("where", fmt.Sprintf("%.80q is not a number or date that %.80q can be compared with", c.operand, c.predicate),
+			"give a plain number, or a date as in 2026-01-31; a unit must convert to the one in the predicate's description")
+	}
+	return c, err
+}
+
+func (r Reader) newCondition(written clause) (c *condition, err error) {
+	c = &condition{clause: written}
+	if c.predicates, c.description, err = r.predicateNames(c.predicate); err != nil {
+		return nil, err
+	}
+	// Lenses count values as equal by their aliases, whatever the key's scope. The names
+	// are only compared, and never shown.
+	if c.names, _, err = r.view.Aliases(c.operand); err != nil {
+		return nil, err
+	}
+	c.values = measure.NewReader(c.description)
+	for _, name := range c.names {
+		c.equals = append(c.equals, c.values.Read(assertion.Text(name)))
+	}
+	for _, scale := range scalesOf(c.description) {
+		if reading := scale.Read(assertion.Text(c.operand)); reading.Type != "" {
+			c.bounds = append(c.bounds, scaleBound{scale, reading})
+		}
+	}
+	return c, nil
+}
+
+func (c *condition) concerns(predicate string) bool {
+	return c.predicate == "" || slices.Contains(c.predicates, predicate)
+}
+
+// metBy reports whether the values that answer a question meet the condition.
+func (c *condition) metBy(held []assertion.ObjectValue) bool {
+	if c.operator == "!=" {
+		return len(held) > 0 && !slices.ContainsFunc(held, c.equal)
+	}
+	return slices.ContainsFunc(held, c.accepts)
+}
+
+// accepts tests a single value.
+func (c *condition) accepts(value assertion.ObjectValue) bool {
+	switch {
+	case c.isEquality():
+		return c.equal(value)
+	case c.isOrdering():
+		inOrder, _ := c.compare(value)
+		return inOrder
+	case c.operator == "!=":
+		return !c.equal(value)
+	case c.operator == "~":
+		return strings.Contains(measure.Fold(value), measure.Fold(assertion.Text(c.operand)))
+	}
+	return true
+}
+
+func (c *condition) equal(value assertion.ObjectValue) bool {
+	reading := c.values.Read(value)
+	if slices.Contains(c.equals, reading) || c.equals[0].Contains(reading) {
+		return true
+	}
+	if c.predicate == "" { // the operand is the name of an entity
+		return false
+	}
+	// An operand has no type, so 20.0 has to find the number 20, and yes the boolean true.
+	if number, ok := value.Number(); ok && len(c.bounds) > 0 {
+		return c.bounds[0].Type == assertion.TypeNumber && c.bounds[0].Low <= number && number <= c.bounds[0].High
+	}
+	_, isBoolean := value.Boolean()
+	return isBoolean && booleanReader.Read(value) == booleanReader.Read(assertion.Text(c.operand))
+}
+
+// compare tests a value by an ordering operator. A range must meet it as a whole. ok is
+// false if value and operand share no scale.
+func (c *condition) compare(value assertion.ObjectValue) (inOrder, ok bool) {
+	for _, bound := range c.bounds {
+		reading := bound.scale.Read(value)
+		if reading.Type == "" {
+			continue
+		}
+		switch c.operator {
+		case "<":
+			return reading.High < bound.Low, true
+		case "<=":
+			return reading.High <= bound.High, true
+		case ">":
+			return reading.Low > bound.High, true
+		default:
+			return reading.Low >= bound.Low, true
+		}
+	}
+	return false, false
+}

@@ -1,0 +1,107 @@
+package query
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/spelling"
+)
+
+// maxNoted bounds the subjects or values that a note quotes.
+const maxNoted = 3
+
+// maxHintBytes bounds a value that a hint quotes.
+const maxHintBytes = 200
+
+func quoteSome(names []string) string {
+	if len(names) <= maxNoted {
+		return quoteAll(names)
+	}
+	return fmt.Sprintf("%s and %d more", quoteAll(names[:maxNoted]), len(names)-maxNoted)
+}
+
+func outweighedNote(c *condition, subjects []string) string {
+	note := fmt.Sprintf("%s is claimed for %s, but is not the answer", c.clause, quoteSome(subjects))
+	if c.isEquality() && c.description == nil {
+		note += fmt.Sprintf("; if %s can have several values, describe it with values=many", c.predicate)
+	}
+	return note
+}
+
+// addHints explains what a find may have missed: unknown predicates, misspelt values, and
+// values that cannot be compared.
+func (r Reader) addHints(a Ask, conditions []*condition, columns []string, out *v1.FindResponse) error {
+	for _, predicate := range columns {
+		a.Filter.Predicate = predicate
+		inUse, err := r.hasClaims(a)
+		if err != nil {
+			return err
+		}
+		if inUse || answersAny(out.Matches, predicate) {
+			continue
+		}
+		out.Notes = append(out.Notes, fmt.Sprintf("found no claim with the predicate %q", predicate))
+		suggestions, err := r.suggest(a)
+		if err != nil {
+			return err
+		}
+		tested := slices.IndexFunc(conditions, func(c *condition) bool { return c.predicate == predicate })
+		for _, s := range suggestions {
+			if tested >= 0 && s.Subject == "" {
+				s.Where = clause{s.Predicate, conditions[tested].operator, conditions[tested].operand}.String()
+			}
+			out.DidYouMean = append(out.DidYouMean, s)
+		}
+	}
+	for _, c := range conditions {
+		if c.isOrdering() || c.isEquality() && out.Total == 0 {
+			if err := r.addValueHints(a.Filter, c, out); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func answersAny(matches []v1.FindMatch, predicate string) bool {
+	return slices.ContainsFunc(matches, func(m v1.FindMatch) bool {
+		return slices.ContainsFunc(m.Answers, func(a v1.Answer) bool { return a.Predicate == predicate })
+	})
+}
+
+// addValueHints looks at a sample of the claims on a condition's predicate.
+func (r Reader) addValueHints(f assertion.Filter, c *condition, out *v1.FindResponse) error {
+	var texts []string // the values that share no scale with the operand
+	accepted := false
+	for _, f.Predicate = range c.predicates {
+		_, err := r.walk(f, shortScan, func(claim *assertion.Claim) bool {
+			accepted = accepted || c.accepts(claim.Object)
+			if _, ok := c.compare(claim.Object); !ok && len(claim.Findings) == 0 && len(claim.Object.String()) <= maxHintBytes {
+				texts = append(texts, strings.TrimPrefix(claim.Object.String(), referenceMark))
+			}
+			return true
+		})
+		if err != nil {
+			return err
+		}
+	}
+	texts = sortedSet(texts)
+	switch {
+	case len(texts) == 0:
+	case c.isOrdering():
+		out.Notes = append(out.Notes, fmt.Sprintf("%s skips values that it cannot compare, such as %s; check the predicate's type and unit",
+			c.clause, quoteAll(firstN(texts, maxNoted))))
+	case !accepted:
+		near := spelling.Nearest(c.operand, texts)
+		for _, text := range firstN(near, maxSuggestions) {
+			out.DidYouMean = append(out.DidYouMean, v1.Suggestion{Predicate: c.predicate, Where: clause{c.predicate, c.operator, text}.String()})
+		}
+		if len(near) == 0 {
+			out.Notes = append(out.Notes, fmt.Sprintf("%s has values such as %s", c.predicate, quoteAll(firstN(texts, maxNoted))))
+		}
+	}
+	return nil
+}

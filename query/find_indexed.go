@@ -1,0 +1,140 @@
+package query
+
+import (
+	"errors"
+	"math"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/search"
+	"github.com/stemedb/stemedb/lens/measure"
+)
+
+// maxLag bounds the events that are read to cover what the search index lacks.
+const maxLag = 5000
+
+// trySearch runs a lookup in the search index and reports whether it worked. The index only
+// saves time here: if it is off, rebuilding or damaged, callers scan instead.
+func trySearch(open func() (*search.Snapshot, error), lookUp func(*search.Snapshot) error) bool {
+	snapshot, err := open()
+	return err == nil && errors.Join(lookUp(snapshot), snapshot.Close()) == nil
+}
+
+// indexedSubjects returns the subjects that the search index finds similar to a name.
+func (r Reader) indexedSubjects(name string) (near []string) {
+	if r.known != nil { // the answer must not change with later writes
+		return nil
+	}
+	trySearch(r.engine.search.Load().Snapshot, func(s *search.Snapshot) (err error) {
+		near, err = s.NearSubjects(name, r.scope, maxChecked)
+		return err
+	})
+	return near
+}
+
+// indexedCount returns how many subjects with a prefix have a predicate, and whether that
+// count is up to date.
+func (r Reader) indexedCount(predicate, prefix string, wait bool) (count int, current bool) {
+	open := r.engine.search.Load().Snapshot
+	if wait {
+		open = r.searchSnapshot
+	}
+	ok := trySearch(open, func(s *search.Snapshot) (err error) {
+		count, err = s.Count(predicate, prefix)
+		current = s.Index() >= r.index()
+		return err
+	})
+	return count, ok && current
+}
+
+// addIndexed adds the questions that the search index has for a condition, and those of
+// claims that it has not seen yet.
+func (r Reader) addIndexed(f assertion.Filter, c *condition, found *claimed) (err error) {
+	if r.known != nil || f.Lifecycles != nil || f.Superseded || f.Retracted || f.Quarantined {
+		return nil // the index has only what is visible now
+	}
+	// Waiting makes the index write a small batch, so try without it first.
+	for _, open := range []func() (*search.Snapshot, error){r.engine.search.Load().Snapshot, r.searchSnapshot} {
+		var indexed uint64
+		var more bool
+		ok := trySearch(open, func(s *search.Snapshot) error {
+			questions, truncated, err := s.ByValue(c.valueQuery(f.Subject), maxClaimed)
+			for _, q := range questions {
+				found.questions[q] = true
+			}
+			indexed, more = s.Index(), truncated
+			return err
+		})
+		if !ok || more {
+			found.final = ok && c.indexedExactly()
+			return nil
+		}
+		if found.complete, err = r.addUnindexed(indexed, f.Subject, c, found); found.complete || err != nil {
+			found.final = c.indexedExactly()
+			return err
+		}
+	}
+	return nil
+}
+
+// addUnindexed adds the questions of the claims after a log index. It returns false if there
+// are too many, or if an entry may have changed which older claims match.
+func (r Reader) addUnindexed(after uint64, prefix string, c *condition, found *claimed) (complete bool, err error) {
+	at, changed := EndOf(after), false
+	for left := maxLag; left > 0; {
+		events, more, err := r.view.Feed(at, left, assertion.KindAssertion,
+			assertion.KindSupersession, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure)
+		if err != nil {
+			return false, err
+		}
+		for _, event := range events {
+			switch claim := event.Claim; {
+			case claim == nil || claim.Transition():
+				changed = true
+			case strings.HasPrefix(claim.Subject, prefix) && c.concerns(claim.Predicate) && c.accepts(claim.Object):
+				found.questions[assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}] = true
+			}
+			at = event.Commit.Position
+		}
+		if !more {
+			return !changed, nil
+		}
+		left -= len(events)
+	}
+	return false, nil
+}
+
+// indexedExactly reports whether valueQuery selects hardly more than the condition accepts.
+func (c *condition) indexedExactly() bool {
+	typed := len(c.bounds) > 0 && c.equals[0].Type == c.bounds[0].Type
+	return c.operator == "" || c.isEquality() && (typed || len(c.bounds) == 0) || c.isOrdering() && typed
+}
+
+// valueQuery asks the search index for at least the values that the condition accepts.
+func (c *condition) valueQuery(prefix string) search.ValueQuery {
+	q := search.ValueQuery{SubjectPrefix: prefix}
+	if c.isEquality() {
+		for i, name := range c.names {
+			q.Folds = append(q.Folds, measure.Fold(assertion.Text(name)), c.equals[i].Text)
+		}
+	}
+	if c.predicate == "" {
+		return q
+	}
+	q.Predicates = c.predicates
+	if c.isEquality() {
+		q.Folds = append(q.Folds, booleanReader.Read(assertion.Text(c.operand)).Text)
+	}
+	if len(c.bounds) == 0 || c.bounds[0].scale == dateReader { // the index orders dates only if they are described
+		return q
+	}
+	switch bound := c.bounds[0]; {
+	case c.isEquality():
+		q.Range = &search.Range{Low: bound.Low, High: bound.High}
+	case strings.HasPrefix(c.operator, "<"):
+		q.Range = &search.Range{Low: math.Inf(-1), High: bound.High}
+	case strings.HasPrefix(c.operator, ">"):
+		q.Range = &search.Range{Low: bound.Low, High: math.Inf(1)}
+	}
+	return q
+}

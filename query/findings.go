@@ -1,0 +1,68 @@
+package query
+
+import (
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// findings are what the content defence found in the claims behind an answer, by
+// value.
+type findings map[assertion.Hash][]assertion.Finding
+
+// findings reads them for an answer: from its claims if it was scanned, else
+// from the index.
+func (r Reader) findings(a Ask, in lens.Input) (findings, error) {
+	claims := in.Stated
+	if in.Source == lens.FromAggregates {
+		var err error
+		if claims, err = r.view.Found(in.Subject, a.Filter.Predicate); err != nil {
+			return nil, err
+		}
+	}
+	counted := map[assertion.Hash]assertion.Hash{} // a value that another one is counted as
+	for _, j := range in.Joined {
+		for _, v := range j.Values {
+			counted[v.Key()] = j.Object.Key()
+		}
+	}
+	var all findings
+	for _, c := range claims {
+		if len(c.Findings) == 0 {
+			continue
+		}
+		key := c.Object.Key()
+		if as, joined := counted[key]; joined {
+			key = as
+		}
+		if all == nil {
+			all = findings{}
+		}
+		for _, f := range c.Findings {
+			if !slices.Contains(all[key], f) {
+				all[key] = append(all[key], f)
+			}
+		}
+	}
+	return all, nil
+}
+
+// of is what was found in claims for a value.
+func (f findings) of(object assertion.ObjectValue) []assertion.Finding {
+	if f == nil {
+		return nil
+	}
+	return f[object.Key()]
+}
+
+// mark puts the findings besides the values of a resolution.
+func (f findings) mark(r *v1.Resolution) {
+	if r.Winner != nil {
+		r.Winner.Findings = f.of(r.Winner.Object)
+	}
+	for i := range r.RunnersUp {
+		r.RunnersUp[i].Findings = f.of(r.RunnersUp[i].Object)
+	}
+}

@@ -1,0 +1,110 @@
+package query
+
+import (
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// maxImpactClaims bounds the claims of a source that its impact is counted
+// over.
+const maxImpactClaims = 10_000
+
+// ImpactRequest asks what rests on a source.
+type ImpactRequest struct {
+	Source assertion.Hash
+	Lens   lens.Lens
+	// Limit bounds the questions that are resolved.
+	Limit int
+}
+
+// Impact counts what rests on a source and resolves each question that it
+// speaks to with the source and without it.
+func (r Reader) Impact(req ImpactRequest) (*v1.ImpactResponse, error) {
+	h := req.Source
+	source, err := r.source(h)
+	if err != nil {
+		return nil, err
+	}
+	source.Content = ""
+	out := &v1.ImpactResponse{Source: *source, Questions: []v1.QuestionImpact{}, Index: r.index()}
+	claims, _, truncated, err := r.view.Claims(onSource(h), maxImpactClaims, v1.MaxScannedClaims)
+	if err != nil {
+		return nil, err
+	}
+	out.Claims, out.Truncated = len(claims), truncated
+	agents, asked := map[assertion.AgentID]bool{}, map[assertion.Question]bool{}
+	for _, claim := range claims {
+		for _, s := range claim.Signatures {
+			if !s.AgentID.Ownerless() {
+				agents[s.AgentID] = true
+			}
+		}
+		derived, err := r.view.Derived(claim.Hash, v1.MaxLimit)
+		if err != nil {
+			return nil, err
+		}
+		for _, d := range derived {
+			if d.SourceHash != h {
+				out.Derived++
+			}
+		}
+		question := assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}
+		if asked[question] || !claim.Visible() || len(out.Questions) == req.Limit {
+			continue
+		}
+		a := Ask{Filter: assertion.Filter{Subject: question.Subject, Predicate: question.Predicate, Retracted: true}, Aliases: true}
+		names, _, err := r.entity(a)
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range names { // under another name it is the same question
+			asked[assertion.Question{Subject: name, Predicate: question.Predicate}] = true
+		}
+		impact, err := r.questionImpact(a, names, h, req.Lens)
+		if err != nil {
+			return nil, err
+		}
+		if impact.Changes {
+			out.Changed++
+		}
+		out.Questions = append(out.Questions, *impact)
+	}
+	out.Agents = len(agents)
+	return out, nil
+}
+
+// questionImpact reads the claims on a question under its names once and
+// resolves them with those on the source and without.
+func (r Reader) questionImpact(a Ask, names []string, h assertion.Hash, l lens.Lens) (*v1.QuestionImpact, error) {
+	rules, questions, err := r.read(a, names)
+	if err != nil {
+		return nil, err
+	}
+	in, err := r.scan(a, questions, rules)
+	if err != nil {
+		return nil, err
+	}
+	in.Index = r.index()
+	if err := r.provide(&in, l.Needs()); err != nil {
+		return nil, err
+	}
+	outcome := func(drops func(*assertion.Claim) bool) (*v1.Outcome, error) {
+		kept, _ := in.Without(drops)
+		resolution, err := resolveBy(l, kept)
+		if err != nil {
+			return nil, err
+		}
+		return fromOutcome(resolution), nil
+	}
+	with, err := outcome(func(c *assertion.Claim) bool { return c.SourceRetracted && c.SourceHash != h })
+	if err != nil {
+		return nil, err
+	}
+	without, err := outcome(func(c *assertion.Claim) bool { return c.SourceRetracted || c.SourceHash == h })
+	if err != nil {
+		return nil, err
+	}
+	return &v1.QuestionImpact{Subject: a.Filter.Subject, Predicate: a.Filter.Predicate,
+		With: with.Winner, Without: without.Winner, Changes: !with.SameWinner(without)}, nil
+}

@@ -1,0 +1,118 @@
+package query
+
+import (
+	"fmt"
+	"hash/maphash"
+	"slices"
+	"strconv"
+	"strings"
+	"sync/atomic"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// maxWarnedSpellings bounds the existing spellings that a warning lists.
+const maxWarnedSpellings = 5
+
+// recentNames remembers the hashes of names that this node has written, so that a write
+// with familiar names reads nothing. A name that was pushed out is simply checked again.
+// Each name has a set of slots, because two busy names that shared a single one would
+// push each other out for ever.
+type recentNames [1 << 11][8]atomic.Uint64
+
+var recentSeed = maphash.MakeSeed()
+
+// add records a name for a key's scope, and reports whether it was absent.
+func (n *recentNames) add(scope, field, name string) bool {
+	hash := maphash.Comparable(recentSeed, [...]string{scope, field, name})
+	set := &n[hash%uint64(len(n))]
+	for i := range set {
+		if set[i].Load() == hash {
+			return false
+		}
+	}
+	for i := range set { // the oldest drops out at the end
+		hash = set[i].Swap(hash)
+	}
+	return true
+}
+
+// NameWarnings returns the warnings for the claims that one request has created, each on
+// the first claim with the name. Unless there is another spelling, it reads only keys.
+func (r Reader) NameWarnings(created ...*assertion.Assertion) (map[*assertion.Assertion][]v1.NameWarning, error) {
+	var warnings map[*assertion.Assertion][]v1.NameWarning
+	var written map[assertion.Hash]int
+	for _, field := range []*nameField{&subjectField, &predicateField} {
+		var names []string
+		for _, claim := range created {
+			if name := field.of(claim); r.engine.written.add(r.scope, field.label, name) {
+				names = append(names, name)
+			}
+		}
+		if len(names) == 0 {
+			continue
+		}
+		spellings, err := field.spellings(r.view, sortedSet(names)...)
+		if err != nil {
+			return nil, err
+		}
+		if len(spellings) > 0 && written == nil {
+			warnings, written = map[*assertion.Assertion][]v1.NameWarning{}, map[assertion.Hash]int{}
+			for i, claim := range created {
+				written[claim.ContentHash()] = i
+			}
+		}
+		for i, claim := range created {
+			name := field.of(claim)
+			if spellings[name] == nil {
+				continue
+			}
+			existing, err := r.earlierSpellings(field, name, spellings[name], func(h assertion.Hash) bool {
+				at, inRequest := written[h]
+				return !inRequest || at < i
+			})
+			if err != nil {
+				return nil, err
+			}
+			delete(spellings, name)
+			if len(existing) > 0 {
+				warnings[claim] = append(warnings[claim], v1.NameWarning{Field: field.label, Name: name, Existing: existing,
+					Message: fmt.Sprintf("the new %s %q differs only in spelling from %s; their claims are not read together",
+						field.label, name, quoteAll(existing))})
+			}
+		}
+	}
+	return warnings, nil
+}
+
+// earlierSpellings returns the spellings that have an earlier claim and are not joined to
+// name. It returns none if name has an earlier claim itself.
+func (r Reader) earlierSpellings(field *nameField, name string, spellings []string, earlier func(assertion.Hash) bool) ([]string, error) {
+	inUse := func(name string) (found bool, err error) {
+		if f, ok := field.claims(r.scope, name); ok {
+			_, err = r.walk(f, v1.MaxBatchClaims+1, func(claim *assertion.Claim) bool {
+				found = earlier(claim.Hash)
+				return !found
+			})
+		}
+		return found, err
+	}
+	if used, err := inUse(name); used || err != nil {
+		return nil, err
+	}
+	joined, err := field.joined(r, name)
+	if err != nil {
+		return nil, err
+	}
+	apart := slices.DeleteFunc(spellings, func(other string) bool { return slices.Contains(joined, other) })
+	return keep(apart, maxWarnedSpellings, inUse)
+}
+
+func quoteAll(names []string) string {
+	quoted := make([]string, len(names))
+	for i, name := range names {
+		quoted[i] = strconv.Quote(name)
+	}
+	return strings.Join(quoted, ", ")
+}

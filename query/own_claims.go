@@ -1,0 +1,81 @@
+package query
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/lens/measure"
+)
+
+const (
+	// maxOwnClaims bounds the claims that the answer to a write names.
+	maxOwnClaims = 10
+	// scannedForOwn bounds those that are read to find them.
+	scannedForOwn = 1000
+)
+
+// OwnClaims returns the other claims of a's signers on its question that still count and state
+// another value. An agent that corrects itself usually wants to retract these.
+//
+// Claims are read only for an agent that gives several values. A follower may not have applied
+// the write yet, which has the given index, nor the correction that came with it.
+func (r Reader) OwnClaims(a *assertion.Assertion, index uint64, with *assertion.Correction) (own []v1.OwnClaim, err error) {
+	var unapplied uint64
+	if r.view.Applied().Index < index {
+		unapplied = 1
+	}
+	var readings *measure.Reader
+	var stated measure.Reading
+	for i := range a.Signatures {
+		agent := a.Signatures[i].AgentID
+		if values, err := r.view.Opinions(a.Subject, a.Predicate, agent); err != nil || values+unapplied < 2 {
+			if err != nil {
+				return nil, err
+			}
+			continue
+		}
+		if readings == nil {
+			described, err := r.view.Predicate(a.Predicate)
+			if err != nil {
+				return nil, err
+			}
+			var description *assertion.Predicate
+			if described != nil {
+				description = described.Entry
+			}
+			if assertion.ManyValued(a.Predicate, description) {
+				return nil, nil // several values may hold at once
+			}
+			readings = measure.NewReader(description)
+			stated = readings.Read(a.Object)
+		}
+		err := r.view.WalkOthers(a, agent, scannedForOwn, func(other *assertion.Claim) bool {
+			replaced := other.SourceHash == a.SourceHash && other.Timestamp <= a.Timestamp
+			corrected := with != nil && slices.ContainsFunc(with.Supersessions, func(s *assertion.Supersession) bool { return s.Superseded == other.Hash })
+			if !replaced && !corrected && readings.Read(other.Object) != stated {
+				own = append(own, v1.OwnClaim{Hash: other.Hash, Object: other.Object, Timestamp: other.Timestamp})
+			}
+			return len(own) < maxOwnClaims
+		})
+		if err != nil || len(own) == maxOwnClaims {
+			return own, err
+		}
+	}
+	return own, nil
+}
+
+// RestoreHint says how to bring back a retracted claim that was sent again. It is "" for any other claim.
+func (r Reader) RestoreHint(h assertion.Hash) (string, error) {
+	claim, err := r.view.Get(h)
+	if errors.Is(err, cluster.ErrNotFound) { // this node is behind
+		return "", nil
+	}
+	if err != nil || !claim.Superseded {
+		return "", err
+	}
+	return "this claim was retracted or replaced, and does not count; to bring it back: stemectl supersede --restore --key KEY " +
+		h.String() + " (POST /v1/supersede with type Restores)", nil
+}

@@ -1,0 +1,71 @@
+package query
+
+import (
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/measure"
+)
+
+// What a list of predicates looks at and shows of each.
+const (
+	sampledClaims = 200
+	shownMisfits  = 5
+)
+
+// PredicatesRequest asks for a page of the predicates after a name, or for only one of them.
+type PredicatesRequest struct {
+	Limit       int
+	After, Only string
+}
+
+// Predicates lists predicates with their descriptions, and what their newest claims show.
+func (r Reader) Predicates(req PredicatesRequest) (*v1.PredicatesResponse, error) {
+	names, err := r.view.PredicateNames(req.After, req.Limit+1)
+	if err != nil {
+		return nil, err
+	}
+	if req.Only != "" {
+		names = []string{req.Only}
+	}
+	predicates, err := fillPage(names, req.Limit, r.predicate)
+	if err != nil {
+		return nil, err
+	}
+	out := &v1.PredicatesResponse{Predicates: dereferenced(predicates), Index: r.index()}
+	if len(predicates) < len(names) {
+		out.Next = names[len(predicates)-1]
+	}
+	return out, nil
+}
+
+// predicate is what is known of a predicate.
+func (r Reader) predicate(name string) (*v1.Predicate, error) {
+	out := &v1.Predicate{Name: name, Types: map[string]int{}}
+	described, err := r.view.Predicate(name)
+	if err != nil {
+		return nil, err
+	}
+	var description *assertion.Predicate
+	if described != nil {
+		description, out.Description, out.Authority = described.Entry, described.Entry, described.Authority
+	}
+	claims, _, more, err := r.view.Claims(assertion.Filter{Predicate: name}, sampledClaims, sampledClaims)
+	if err != nil {
+		return nil, err
+	}
+	out.Claims, out.More = len(claims), more
+	values, subjects, seen := measure.NewReader(description), map[string]bool{}, map[assertion.ObjectValue]bool{}
+	for _, claim := range claims {
+		subjects[claim.Subject] = true
+		out.Types[claim.Object.Kind().String()]++
+		if description == nil || description.Type == "" || seen[claim.Object] || len(out.Misfits) == shownMisfits {
+			continue
+		}
+		seen[claim.Object] = true
+		if values.Read(claim.Object).Type == "" {
+			out.Misfits = append(out.Misfits, claim.Object)
+		}
+	}
+	out.Subjects = len(subjects)
+	return out, nil
+}

@@ -1,0 +1,48 @@
+package query
+
+import (
+	"errors"
+
+	"github.com/stemedb/stemedb/api/receipt"
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// receipt is the node's signed statement of an answer; nil if none is wanted.
+func (r Reader) receipt(a Ask, l lens.Lens, in lens.Input, resolution *lens.Resolution) (*v1.Receipt, error) {
+	if !a.Receipt {
+		return nil, nil
+	}
+	applied := r.view.Applied()
+	state := receipt.State{ClusterID: r.view.ClusterID(), Index: applied.Index, CommittedAt: applied.CommittedAt, Digest: r.view.Digest()}
+	signed, err := receipt.Make(in, l, resolution, state, r.counted, r.engine.sign)
+	if errors.Is(err, receipt.ErrTooManyClaims) {
+		return nil, fault.Invalid("receipt", err.Error(), "narrow the question by a filter, or ask without a receipt")
+	}
+	return signed, err
+}
+
+// counted are the votes on a claim that count at the time of the answer.
+func (r Reader) counted(claim assertion.Hash) ([]assertion.Vote, error) {
+	votes, err := r.view.Votes(claim, r.at)
+	var out []assertion.Vote
+	for _, v := range votes {
+		out = append(out, *v.Entry)
+	}
+	return out, err
+}
+
+// NodeKeys lists the keys with which the nodes sign receipts.
+func (r Reader) NodeKeys(struct{}) (*v1.NodeKeysResponse, error) {
+	keys, err := r.view.NodeKeys()
+	if err != nil {
+		return nil, err
+	}
+	out := &v1.NodeKeysResponse{ClusterID: r.view.ClusterID(), Keys: make([]v1.NodeKey, len(keys)), Index: r.index()}
+	for i, k := range keys {
+		out.Keys[i] = v1.NodeKey{NodeKey: *k.Entry, Commit: v1.FromCommit(k.Commit)}
+	}
+	return out, nil
+}

@@ -1,0 +1,307 @@
+package query
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// resolve answers a question by a lens, with the voices if the reader wants an
+// explanation.
+func (r Reader) resolve(a Ask, l lens.Lens) (in lens.Input, resolution *lens.Resolution, err error) {
+	if in, err = r.input(a, l.Needs()); err != nil {
+		return in, nil, err
+	}
+	if resolution, err = resolveBy(l, in); err != nil {
+		return in, nil, err
+	}
+	if a.Explain {
+		lens.Explain(in, &resolution.Explanation)
+	}
+	return in, resolution, nil
+}
+
+// fullInput reads the input of a question whose full answer says more than a
+// winner, and the receipt of what the lens of that name makes of it, if wanted.
+func (r Reader) fullInput(a Ask, name string) (in lens.Input, signed *v1.Receipt, err error) {
+	l, err := lens.Parse(name)
+	if err != nil {
+		return in, nil, err
+	}
+	if in, err = r.input(a, l.Needs()); err != nil || !a.Receipt {
+		return in, nil, err
+	}
+	resolution, err := l.Resolve(in)
+	if err != nil {
+		return in, nil, err
+	}
+	signed, err = r.receipt(a, l, in, resolution)
+	return in, signed, err
+}
+
+// resolveBy is what a lens makes of an input. A lens that does not answer such
+// questions is the reader's choice, and no failure.
+func resolveBy(l lens.Lens, in lens.Input) (*lens.Resolution, error) {
+	resolution, err := l.Resolve(in)
+	if errors.Is(err, lens.ErrNotForQuestion) {
+		return nil, fault.Invalid("lens", err.Error(), "choose another lens, or another question")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("lens %s: %w", l.Name(), err)
+	}
+	return resolution, nil
+}
+
+// outcome resolves a question and says in short how. The input also holds what more asks for.
+func (r Reader) outcome(a Ask, l lens.Lens, more lens.Needs) (lens.Input, *v1.Outcome, error) {
+	in, err := r.input(a, l.Needs()|more)
+	if err != nil {
+		return in, nil, err
+	}
+	resolution, err := resolveBy(l, in)
+	if err != nil {
+		return in, nil, err
+	}
+	out := fromOutcome(resolution)
+	out.Settled, err = r.decision(a, in)
+	return in, out, err
+}
+
+// input reads what a lens needs of a question: from sums where they can answer, else by
+// a scan of at most v1.MaxScannedClaims.
+func (r Reader) input(a Ask, needs lens.Needs) (lens.Input, error) {
+	names, joins, err := r.entity(a)
+	if err != nil {
+		return lens.Input{}, err
+	}
+	rules, questions, err := r.read(a, names)
+	if err != nil {
+		return lens.Input{}, err
+	}
+	in, err := r.count(a, questions, rules, needs)
+	if err != nil {
+		return in, err
+	}
+	in.Subject, in.Index, in.Parameters, in.Aliases = a.Filter.Subject, r.index(), parameters(a, r), aliasNames(names, joins)
+	return in, r.provide(&in, needs)
+}
+
+// count takes the cheapest way to the voices on some questions, which are one under several names.
+func (r Reader) count(a Ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) (lens.Input, error) {
+	a.Grouping.Path = r.pathOf
+	switch {
+	case len(questions) > 1:
+	case a.claims != nil:
+		return lens.Read(a.Filter.Subject, a.Filter.Predicate, a.claims, r.at, a.Grouping, rules), nil
+	case r.known == nil && !Narrowed(a.Filter) && !a.Explain && !a.Receipt && needs&^(lens.NeedsTally|lens.NeedsNewest) == 0:
+		if in, ok, err := r.sums(a, questions[0], rules, needs); ok || err != nil {
+			return in, err
+		}
+	}
+	return r.scan(a, questions, rules)
+}
+
+// entity is the names that a question's subject is read under.
+func (r Reader) entity(a Ask) (names []string, joins []assertion.Recorded[*assertion.Alias], err error) {
+	if !a.Aliases {
+		return []string{a.Filter.Subject}, nil, nil
+	}
+	if names, joins, err = r.view.Aliases(a.Filter.Subject); err != nil {
+		return nil, nil, err
+	}
+	// An alias must not lead a restricted key out of its scope.
+	names = slices.DeleteFunc(names, func(name string) bool { return name != a.Filter.Subject && !r.sees(name) })
+	return names, joins, nil
+}
+
+func aliasNames(names []string, joins []assertion.Recorded[*assertion.Alias]) []string {
+	if len(joins) == 0 {
+		return nil
+	}
+	return names
+}
+
+// read says by which rules a question is read, and which questions are read for it: under
+// each name of its subject and of its predicate, as far as claims answer them.
+func (r Reader) read(a Ask, names []string) (rules lens.Rules, questions []assertion.Question, err error) {
+	rules = lens.Rules{Agents: a.AgentVoices, Decay: a.Decay}
+	described, err := r.view.Predicate(a.Filter.Predicate)
+	if err != nil {
+		return rules, nil, err
+	}
+	if described != nil {
+		rules.Description = described.Entry
+	}
+	predicates := namesOf(a.Filter.Predicate, rules.Description)
+	if aliased, err := r.view.HasAliases(); err != nil {
+		return rules, nil, err
+	} else if aliased {
+		rules.Alias = r.view.CommonName
+	}
+	for _, subject := range names {
+		for _, predicate := range predicates {
+			questions = append(questions, assertion.Question{Subject: subject, Predicate: predicate})
+		}
+	}
+	if len(questions) == 1 || r.known != nil || Narrowed(a.Filter) {
+		return rules, questions, nil
+	}
+	answered := questions[:0:0]
+	for _, q := range questions {
+		if values, qualified, err := r.view.Outline(q.Subject, q.Predicate); err != nil {
+			return rules, nil, err
+		} else if values+qualified > 0 {
+			answered = append(answered, q)
+		}
+	}
+	if len(answered) == 0 {
+		answered = questions[:1]
+	}
+	return rules, answered, nil
+}
+
+// sums reads the support of a question's values; false if the claims have to be read.
+func (r Reader) sums(a Ask, q assertion.Question, rules lens.Rules, needs lens.Needs) (in lens.Input, ok bool, err error) {
+	tally, ok, err := r.view.Support(q.Subject, q.Predicate, r.at, rules.Counting(q.Predicate, a.Grouping))
+	if err != nil || !ok {
+		return in, ok, err
+	}
+	in = lens.FromCount(tally, a.Grouping, rules)
+	if needs&lens.NeedsNewest != 0 {
+		f := a.Filter
+		f.Subject, f.Predicate = q.Subject, q.Predicate
+		in.Claims, ok, err = r.newestClaim(f, tally)
+	}
+	return in, ok, err
+}
+
+// newestClaim reads the newest claim of a question whose support is known. It begins at
+// the newest timestamp that counts, since any number of hidden claims may be newer; those
+// of that very second it reads past, page by page, as well as claims that are nobody's
+// voice. False if the newest is derived from another one or holds for a time only, and so
+// is perhaps no voice.
+func (r Reader) newestClaim(f assertion.Filter, tally *assertion.Tally) (newest []*assertion.Claim, ok bool, err error) {
+	var at uint64
+	for i := range tally.Values {
+		at = max(at, tally.Values[i].Newest())
+	}
+	f.AsOf = &at
+	limit := 1
+	for cursor, more := "", len(tally.Values) > 0; more; more = cursor != "" {
+		if err := r.ctx.Err(); err != nil {
+			return nil, false, err
+		}
+		claims, next, err := r.view.Page(f, cursor, limit)
+		if err != nil {
+			return nil, false, err
+		}
+		for i, claim := range claims {
+			if !claim.Ownerless() {
+				return claims[i : i+1], len(claim.DerivedFrom) == 0 && !claim.Qualified(), nil
+			}
+		}
+		cursor, limit = next, 100
+	}
+	return nil, true, nil
+}
+
+// scan reads the claims on some questions, which are one under several names. Only
+// scanSlots scans run at once, for each may hold many claims in memory.
+func (r Reader) scan(a Ask, questions []assertion.Question, rules lens.Rules) (in lens.Input, err error) {
+	select {
+	case r.engine.scans <- struct{}{}:
+	case <-r.ctx.Done():
+		return in, r.ctx.Err()
+	}
+	defer func() { <-r.engine.scans }()
+	var claims []*assertion.Claim
+	scanned, truncated := 0, false
+	for _, q := range questions {
+		f := a.Filter
+		f.Subject, f.Predicate = q.Subject, q.Predicate
+		if f.AsOf != nil { // a claim that holds for a time may have been made later
+			_, qualified, err := r.view.Outline(q.Subject, q.Predicate)
+			if err != nil {
+				return in, err
+			}
+			if qualified > 0 {
+				f.AsOf = nil
+			}
+		}
+		most := cmp.Or(a.scan, v1.MaxScannedClaims)
+		more, read, cut, err := r.view.Claims(f, most-len(claims), most)
+		if err != nil {
+			return in, err
+		}
+		if f.AsOf == nil && a.Filter.AsOf != nil {
+			more = slices.DeleteFunc(more, func(c *assertion.Claim) bool {
+				return c.Timestamp > *a.Filter.AsOf && !c.Qualifiers().Timed()
+			})
+		}
+		claims = append(claims, more...)
+		scanned, truncated = scanned+read, truncated || cut
+	}
+	a.Grouping.Path = r.pathOf
+	in = lens.Read(a.Filter.Subject, questions[0].Predicate, claims, r.at, a.Grouping, rules)
+	in.Scanned, in.Truncated = scanned, truncated
+	return in, nil
+}
+
+// pathOf is the concept path that a name is an alias of, "" if there is none.
+func (r Reader) pathOf(name string) string {
+	names, _, err := r.view.Aliases(name)
+	if err != nil { // a value that cannot be placed stays a value of its own
+		return ""
+	}
+	slices.Sort(names)
+	for _, n := range names {
+		if assertion.IsConceptPath(n) {
+			return n
+		}
+	}
+	return ""
+}
+
+// provide reads what a lens needs besides the claims.
+func (r Reader) provide(in *lens.Input, needs lens.Needs) (err error) {
+	if needs&lens.NeedsVotes != 0 {
+		if in.Votes, err = r.votesOn(in.Stated); err != nil {
+			return err
+		}
+	}
+	if needs&lens.NeedsEpochs != 0 {
+		if in.SupersededEpochs, err = r.view.SupersededEpochs(); err != nil {
+			return err
+		}
+	}
+	if needs&lens.NeedsTrust != 0 {
+		if in.Trust, err = r.trust(); err != nil {
+			return err
+		}
+	}
+	if needs&lens.NeedsTruth != 0 {
+		in.Truth, err = r.truth()
+	}
+	return err
+}
+
+// votesOn are the votes that count on claims, by claim.
+func (r Reader) votesOn(claims []*assertion.Claim) (map[assertion.Hash][]assertion.Vote, error) {
+	on := map[assertion.Hash][]assertion.Vote{}
+	for _, claim := range claims {
+		votes, err := r.counted(claim.Hash)
+		if err != nil {
+			return nil, err
+		}
+		if len(votes) > 0 {
+			on[claim.Hash] = votes
+		}
+	}
+	return on, nil
+}

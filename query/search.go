@@ -1,0 +1,219 @@
+package query
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/search"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/lens"
+)
+
+const (
+	// maxConfirmed bounds the candidates that one request reads from the store.
+	maxConfirmed = 1000
+	spareRanks   = 20
+	topValues    = 5
+)
+
+// StatusSettled selects the questions that have a decision, in SearchRequest.Statuses.
+const StatusSettled = "Settled"
+
+// SearchRequest asks for the questions that match a text, a vector or both.
+type SearchRequest struct {
+	Text          string
+	Vector        []float32
+	MinSimilarity float64
+	// Filter may name a subject or prefix, a predicate, a source, a source class and an agent.
+	Filter assertion.Filter
+	// Since and Until bound the time at which a claim on the question was stored.
+	Since, Until *uint64
+	// Statuses, if not nil, are the verdicts of which a question must have one.
+	Statuses []string
+	// Consistency is how fresh the search index must be.
+	Consistency cluster.Consistency
+	Limit       int
+	From        SearchCursor
+
+	embedded bool // Vector is that of Text
+	warnings []string
+}
+
+// Embed adds the vector of its text to a request without one, if the node has an embedding
+// service. Call it before the read, so that no view is open while the service answers.
+func (e *Engine) Embed(ctx context.Context, req *SearchRequest) {
+	index := e.search.Load()
+	if !index.Embeds() || req.Text == "" || req.Vector != nil {
+		return
+	}
+	var err error
+	req.Vector, err = index.Embed(ctx, req.Text)
+	if req.embedded = err == nil; !req.embedded {
+		req.warnings = append(req.warnings, "the embedding service failed, so only words were searched; the node's log says why")
+	}
+}
+
+// indexQuery is what the search index is asked.
+func (p *SearchRequest) indexQuery(scope string) search.Query {
+	f := search.Filter{
+		Subject: p.Filter.Subject, SubjectPrefix: p.Filter.SubjectPrefix, Predicate: p.Filter.Predicate,
+		Source: p.Filter.Source, Agent: p.Filter.Agent, Class: p.Filter.SourceClass, Since: p.Since, Until: p.Until,
+	}
+	if !slices.Contains(p.Statuses, string(lens.Unanimous)) {
+		f.Settled = slices.Contains(p.Statuses, StatusSettled)
+		f.Disputed = slices.ContainsFunc(p.Statuses, func(status string) bool { return status != StatusSettled })
+	}
+	q := search.Query{Text: p.Text, Vector: p.Vector, MinSimilarity: p.MinSimilarity, Scope: scope, Filter: f}
+	q.Depth = p.From.rank + p.Limit + spareRanks // the store may not confirm them all
+	if p.Statuses != nil || f != (search.Filter{}) {
+		q.Depth += maxConfirmed
+	}
+	return q
+}
+
+// SearchCursor is a position in the ranking of one search.
+type SearchCursor struct {
+	// Search is a hash of what was asked.
+	Search uint32
+	// rank counts the candidates before the position, and hits those of them that were shown.
+	rank, hits int
+}
+
+const searchCursorFormat = "%x-%d-%d"
+
+func (c SearchCursor) String() string {
+	return fmt.Sprintf(searchCursorFormat, c.Search, c.rank, c.hits)
+}
+
+// Continue moves the cursor to the next_cursor of an earlier page of the same search.
+func (c *SearchCursor) Continue(text string) error {
+	asked := c.Search
+	_, err := fmt.Sscanf(text, searchCursorFormat, &c.Search, &c.rank, &c.hits)
+	if err != nil || c.String() != text || c.Search != asked || c.hits < 0 || c.rank < c.hits || c.rank > search.MaxDepth {
+		return cluster.ErrBadCursor
+	}
+	return nil
+}
+
+// Search finds questions in the search index, and answers each from the view.
+func (r Reader) Search(p SearchRequest) (_ *v1.SearchResponse, err error) {
+	defer func() { err = searchFault(err) }()
+	snapshot, err := r.searchSnapshotFor(p.Consistency)
+	if err != nil {
+		return nil, err
+	}
+	defer snapshot.Close()
+	result, err := snapshot.Search(r.view, p.indexQuery(r.scope))
+	if err != nil {
+		return nil, err
+	}
+	out := &v1.SearchResponse{Hits: []v1.SearchHit{}, Warnings: p.warnings, Index: r.index(), SearchIndex: snapshot.Index()}
+	warn := func(format string, args ...any) { out.Warnings = append(out.Warnings, fmt.Sprintf(format, args...)) }
+	if out.SearchIndex < out.Index && p.Consistency.Level != cluster.Local {
+		warn("the search index is %d log entries behind, so the newest claims may be missing", out.Index-out.SearchIndex)
+	}
+	if p.embedded && result.Unembedded > 0 {
+		warn("questions that wait for their embedding are found by words only: %d", result.Unembedded)
+	}
+	if !p.embedded && result.NoVectors {
+		warn("no stored vector within the filters has %d components", len(p.Vector))
+	}
+	return out, p.fill(r, result, out)
+}
+
+// fill confirms candidates until the page is full. If the index could not decide the
+// filters, it goes on in order to count.
+func (p *SearchRequest) fill(r Reader, result *search.Result, out *v1.SearchResponse) error {
+	exact := result.Exact && p.Statuses == nil
+	end := min(len(result.Candidates), p.From.rank+maxConfirmed)
+	at, next, budget := p.From, p.From, paging.NewBudget(p.Limit)
+	for at.rank < end && (!budget.Full() || !exact) {
+		hit, err := p.confirm(r, result, result.Candidates[at.rank])
+		if err != nil {
+			return err
+		}
+		if at.rank++; hit != nil {
+			at.hits++
+		}
+		if !budget.Full() {
+			if next = at; hit != nil {
+				out.Hits = append(out.Hits, *hit)
+				budget.Add(jsonSize(hit))
+			}
+		}
+	}
+	unchecked := max(result.Total-at.rank, 0)
+	out.Total = at.hits + unchecked
+	if out.Total > next.hits && next.rank > p.From.rank && next.rank < search.MaxDepth {
+		out.NextCursor = next.String()
+	}
+	out.Truncated = unchecked > 0 && (!exact || out.NextCursor == "")
+	return nil
+}
+
+// confirm answers a candidate from the store; nil if it turns out not to match.
+func (p *SearchRequest) confirm(r Reader, result *search.Result, c search.Candidate) (*v1.SearchHit, error) {
+	if err := r.ctx.Err(); err != nil {
+		return nil, err
+	}
+	confirmed, err := result.Confirm(c)
+	if err != nil || confirmed == nil {
+		return nil, err
+	}
+	hit, err := r.searchHit(c, confirmed.Claims)
+	if err != nil {
+		return nil, err
+	}
+	has := func(status string) bool { return status == hit.Status || status == StatusSettled && hit.Settled != nil }
+	if p.Statuses != nil && !slices.ContainsFunc(p.Statuses, has) {
+		return nil, nil
+	}
+	for _, reason := range confirmed.Reasons {
+		hit.Matched = append(hit.Matched, v1.SearchMatch(reason))
+	}
+	return hit, nil
+}
+
+func (r Reader) searchHit(c search.Candidate, claims []*assertion.Claim) (*v1.SearchHit, error) {
+	a := Ask{Filter: assertion.Filter{Subject: c.Subject, Predicate: c.Predicate}, Aliases: true, scan: scannedForBrief}
+	if len(claims) == 1 { // spares reading the sums; with more claims, shares could differ from theirs in the last digit
+		a.claims = claims
+	}
+	in, err := r.input(a, lens.NeedsTally)
+	if err != nil {
+		return nil, err
+	}
+	answer := lens.Skeptic(in)
+	hit := &v1.SearchHit{
+		Subject: c.Subject, Predicate: c.Predicate, Score: c.Score, Top: []v1.SearchValue{}, Matched: []v1.SearchMatch{},
+		Status: string(answer.Conflict.Status), ConflictScore: answer.Conflict.Score, Aged: answer.Conflict.Aged,
+		Many: answer.Explanation.Many, Values: answer.Explanation.Values, Voices: answer.Explanation.Voices,
+	}
+	if in.Rules.Description != nil {
+		hit.Unit = in.Rules.Description.Unit
+	}
+	for _, value := range answer.Values[:min(len(answer.Values), topValues)] {
+		hit.Top = append(hit.Top, v1.SearchValue{Object: value.Object, Share: value.Share, Voices: value.Voices, Holds: value.Holds})
+		if value.Holds && hit.Leading == nil {
+			hit.Leading, hit.Share = &value.Object, value.Share
+		}
+	}
+	// Of all values, since any of them may be quoted as the reason for the hit.
+	found, err := r.findings(a, in)
+	if err != nil {
+		return nil, err
+	}
+	for i := 0; len(found) > 0 && i < len(answer.Values); i++ {
+		for _, finding := range found.of(answer.Values[i].Object) {
+			if !slices.Contains(hit.Findings, finding) {
+				hit.Findings = append(hit.Findings, finding)
+			}
+		}
+	}
+	hit.Settled, err = r.decision(a, in)
+	return hit, err
+}

@@ -1,0 +1,66 @@
+package query
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/index/search"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
+)
+
+// How long a read waits for the search index to catch up: before it makes do with an older
+// one, and before it gives up on min_index.
+const (
+	searchPatience   = 2 * time.Second
+	minIndexPatience = 5 * time.Second
+)
+
+// searchSnapshot opens the search index, at the reader's log index if it gets there in time.
+func (r Reader) searchSnapshot() (*search.Snapshot, error) {
+	return r.awaitSearch(r.index(), searchPatience)
+}
+
+// searchSnapshotFor opens the search index as fresh as a request demands.
+func (r Reader) searchSnapshotFor(demand cluster.Consistency) (*search.Snapshot, error) {
+	least := min(demand.MinIndex, r.index())
+	snapshot, err := r.awaitSearch(least, minIndexPatience)
+	if err != nil {
+		return nil, err
+	}
+	reached := snapshot.Index()
+	if reached >= r.index() || reached >= least && demand.Level == cluster.Local {
+		return snapshot, nil
+	}
+	if err := snapshot.Close(); err != nil {
+		return nil, err
+	}
+	if reached < least {
+		return nil, &fault.Error{Code: v1.CodeMinIndexNotReached, Fix: "ask again, or ask another node",
+			Detail: fmt.Sprintf("the search index has reached %d, the read wants %d", reached, least)}
+	}
+	return r.searchSnapshot()
+}
+
+func (r Reader) awaitSearch(logIndex uint64, patience time.Duration) (*search.Snapshot, error) {
+	if deadline, ok := r.ctx.Deadline(); ok { // leave time for the answer
+		patience = min(patience, time.Until(deadline)/2)
+	}
+	ctx, cancel := context.WithTimeout(r.ctx, patience)
+	defer cancel()
+	return r.engine.search.Load().Await(ctx, logIndex)
+}
+
+// searchFault gives the errors of the search index a code, and leaves others as they are.
+func searchFault(err error) error {
+	switch {
+	case errors.Is(err, search.ErrDisabled):
+		return &fault.Error{Code: v1.CodeSearchDisabled, Detail: err.Error(), Fix: "ask another node, or start this one with search-enabled=true"}
+	case errors.Is(err, search.ErrUnavailable):
+		return &fault.Error{Code: v1.CodeSearchUnavailable, Detail: err.Error(), Fix: "ask another node, or this one again in a moment"}
+	}
+	return err
+}

@@ -1,0 +1,95 @@
+package query
+
+import (
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
+)
+
+// SourcesRequest asks for a page of the registered sources.
+type SourcesRequest struct {
+	Limit int
+	After *assertion.Hash // nil for the first page
+}
+
+// Sources lists the registered sources, without their content.
+func (r Reader) Sources(req SourcesRequest) (*v1.SourcesResponse, error) {
+	hashes, err := r.view.Sources(req.After, req.Limit+1)
+	if err != nil {
+		return nil, err
+	}
+	sources, err := fillPage(hashes, req.Limit, r.knownSource)
+	if err != nil {
+		return nil, err
+	}
+	out := &v1.SourcesResponse{Sources: dereferenced(sources), Index: r.index()}
+	if len(sources) < len(hashes) {
+		out.NextCursor = hashes[len(sources)-1].String()
+	}
+	return out, nil
+}
+
+// Source returns a source with its content. One that claims rest on is found even if nobody has
+// registered it.
+func (r Reader) Source(hash assertion.Hash) (*v1.SourceResponse, error) {
+	source, err := r.source(hash)
+	if err != nil {
+		return nil, err
+	}
+	return &v1.SourceResponse{Source: *source, Index: r.index()}, nil
+}
+
+func fromSource(h assertion.Hash, record *assertion.SourceRecord) v1.Source {
+	out := v1.Source{Hash: h, Status: v1.SourceActive, Changes: make([]v1.SourceChange, len(record.Statuses))}
+	for i, s := range record.Statuses {
+		out.Changes[i] = v1.SourceChange{Status: v1.SourceActive, Reason: s.Entry.Reason, Authority: s.Authority, Commit: v1.FromCommit(s.Commit)}
+		if s.Entry.Retracted {
+			out.Changes[i].Status = v1.SourceRetracted
+		}
+		out.Status = out.Changes[i].Status
+	}
+	if registered := record.Source; registered != nil {
+		s := registered.Entry
+		commit := v1.FromCommit(registered.Commit)
+		out.Registered, out.Registration = true, &commit
+		out.URI, out.Title, out.SourceClass = s.URI, s.Title, &s.SourceClass
+		out.Content, out.ContentBytes = s.Content, len(s.Content)
+	}
+	return out
+}
+
+func (r Reader) source(h assertion.Hash) (*v1.Source, error) {
+	record, err := r.view.Source(h)
+	if err != nil {
+		return nil, err
+	}
+	if record.Source == nil && len(record.Statuses) == 0 {
+		claims, _, _, err := r.view.Claims(onSource(h), 1, v1.MaxScannedClaims)
+		if err != nil {
+			return nil, err
+		}
+		if len(claims) == 0 {
+			return nil, &fault.Error{Code: v1.CodeNotFound, Field: "hash", Detail: "no source is registered under this hash and no claim rests on it",
+				Fix: "check the hash; register it with POST /v1/sources"}
+		}
+	}
+	source := fromSource(h, &record)
+	return &source, nil
+}
+
+// knownSource is what is registered of a source, without its content; nil if
+// nothing is.
+func (r Reader) knownSource(h assertion.Hash) (*v1.Source, error) {
+	record, err := r.view.Source(h)
+	if err != nil || record.Source == nil && len(record.Statuses) == 0 {
+		return nil, err
+	}
+	source := fromSource(h, &record)
+	source.Content = ""
+	return &source, nil
+}
+
+// onSource selects every claim on a source, whatever its state.
+func onSource(h assertion.Hash) assertion.Filter {
+	return assertion.Filter{Source: &h, Lifecycles: assertion.Lifecycles(), Superseded: true, Retracted: true}
+}

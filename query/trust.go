@@ -1,0 +1,75 @@
+package query
+
+import (
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/trust"
+)
+
+// TrustRequest asks how far an agent is trusted, on one predicate or in general.
+type TrustRequest struct {
+	Agent     assertion.AgentID
+	Predicate string
+}
+
+// Trust returns the trust in an agent, and what it follows from.
+func (r Reader) Trust(req TrustRequest) (*v1.TrustResponse, error) {
+	agent, predicate := req.Agent, req.Predicate
+	scores, err := r.trust()
+	if err != nil {
+		return nil, err
+	}
+	held, err := r.view.Endorsements(&agent)
+	if err != nil {
+		return nil, err
+	}
+	score := scores.Trust(agent, predicate)
+	out := &v1.TrustResponse{AgentID: agent, Trust: score.Value, Basis: score.Basis, Predicate: predicate, TrustRank: trust.Start,
+		Predicates: []v1.TrustRecord{}, Endorses: make([]v1.Endorsement, len(held)), TrustHash: scores.Hash(), Index: r.index()}
+	for i, e := range held {
+		out.Endorses[i] = v1.Endorsement{Hash: e.Entry.Hash(), Endorsement: *e.Entry, Commit: v1.FromCommit(e.Commit)}
+	}
+	if scores == nil {
+		return out, nil
+	}
+	out.ComputedIndex = scores.Index
+	if a, known := scores.Agent(agent); known {
+		out.TrustRank = trust.Rank{Value: a.Rank, At: a.RankedAt}.Decayed(r.at)
+		out.Right, out.Wrong = a.Right, a.Wrong
+		if a.InGraph {
+			out.Endorsed = &a.Endorsed
+		}
+	}
+	for _, record := range scores.RecordsOf(agent) {
+		out.Predicates = append(out.Predicates, v1.TrustRecord{Predicate: record.Predicate, Trust: scores.Trust(agent, record.Predicate).Value,
+			TrustRank: trust.Rank{Value: record.Rank, At: record.RankedAt}.Decayed(r.at), Right: record.Right, Wrong: record.Wrong})
+	}
+	return out, nil
+}
+
+// Gold lists the gold labels, and the agents that trust flows from.
+func (r Reader) Gold(struct{}) (*v1.GoldResponse, error) {
+	labels, err := r.view.Labels()
+	if err != nil {
+		return nil, err
+	}
+	scores, err := r.trust()
+	if err != nil {
+		return nil, err
+	}
+	seeds, set, err := r.view.Seeds()
+	if err != nil {
+		return nil, err
+	}
+	out := &v1.GoldResponse{Labels: make([]v1.GoldLabel, len(labels)), Seeds: []assertion.AgentID{}, TrustHash: scores.Hash(), Index: r.index()}
+	for i, l := range labels {
+		out.Labels[i] = v1.GoldLabel{Label: *l.Entry, Commit: v1.FromCommit(l.Commit)}
+	}
+	if set {
+		out.Seeds = seeds.Agents
+	}
+	if scores != nil {
+		out.ComputedIndex = scores.Index
+	}
+	return out, nil
+}

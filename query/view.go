@@ -1,0 +1,175 @@
+package query
+
+import (
+	"io"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// View is the state at one log index, as it was committed at the time that the read asked for.
+// It does not change until it is closed. A method that is asked for one thing returns
+// cluster.ErrNotFound if it is not there, unless its comment says otherwise.
+//
+// A Reader needs all of these parts. An export needs only an ExportView.
+type View interface {
+	StateView
+	ClaimView
+	SumView
+	NameView
+	HashView
+	QuestionView
+	ProvenanceView
+	TrustView
+	ComputedView
+	QuarantineView
+	LogView
+	io.Closer
+}
+
+// StateView identifies a view.
+type StateView interface {
+	// Applied is the last log entry of the state.
+	Applied() cluster.Applied
+	// Digest is the hash over all of its records.
+	Digest() assertion.Hash
+	ClusterID() string
+}
+
+// ClaimView reads claims.
+type ClaimView interface {
+	Get(h assertion.Hash) (*assertion.Claim, error)
+	// Page returns a page of the claims that f selects, newest first, from where cursor continues.
+	// next is empty at the end. A cursor of another filter gives cluster.ErrBadCursor.
+	Page(f assertion.Filter, cursor string, limit int) (claims []*assertion.Claim, next string, err error)
+	// Claims returns up to most claims that f selects, newest first, and reads up to scan for them.
+	// scanned is how many it read, and truncated says that a bound has cut off the rest.
+	Claims(f assertion.Filter, most, scan int) (claims []*assertion.Claim, scanned int, truncated bool, err error)
+	// Walk visits the claims that f selects until visit returns false. It reads up to scan claims,
+	// and reports whether it reached the end.
+	Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) bool) (complete bool, err error)
+}
+
+// SumView tells about a question without reading all of its claims.
+type SumView interface {
+	// Support counts the visible claims on a question at a time. It returns false if it cannot.
+	Support(subject, predicate string, at uint64, how assertion.Counting) (*assertion.Tally, bool, error)
+	// Outline says how many values a question has, and how many of its claims hold only for a
+	// time or deny a value. Both are 0 if no claim answers it.
+	Outline(subject, predicate string) (values, qualified uint64, err error)
+	// Since counts the claims on a question that came after a position in the log, up to most.
+	Since(subject, predicate string, after assertion.Position, most int) (int, error)
+	// Opinions is how many values an agent gives on a question.
+	Opinions(subject, predicate string, agent assertion.AgentID) (values uint64, err error)
+	// WalkOthers visits the visible claims of an agent on the question of a that state another value.
+	WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) error
+	// Contested returns up to limit questions with several values, roughly the most contested
+	// first, and the cursor of the next page.
+	Contested(cursor string, limit int) (questions []assertion.Question, next string, err error)
+}
+
+// NameView lists subjects and predicates, with their spellings and aliases.
+type NameView interface {
+	// Subjects returns up to limit subjects that begin with a prefix, and the cursor of the next page.
+	Subjects(begin, cursor string, limit int) (subjects []string, next string, err error)
+	// Narrower returns up to limit subjects below one, as "a:b" is below "a", that have visible
+	// claims on a predicate, and whether there are more.
+	Narrower(subject, predicate string, limit int) (subjects []string, more bool, err error)
+	// Predicates lists those of a subject. StatedPredicates includes those of hidden claims.
+	Predicates(subject string, limit int) ([]string, error)
+	StatedPredicates(subject string, limit int) ([]string, error)
+	// PredicateNames returns up to limit names that claims or descriptions have, in order, after one.
+	PredicateNames(after string, limit int) ([]string, error)
+	// SubjectSpellings and PredicateSpellings map names to their other spellings, including those
+	// of hidden claims.
+	SubjectSpellings(names ...string) (map[string][]string, error)
+	PredicateSpellings(names ...string) (map[string][]string, error)
+	// HasAliases reports whether any names were ever joined.
+	HasAliases() (bool, error)
+	// Aliases returns every name of the entity that a name belongs to, itself first, and the
+	// entries that join them.
+	Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error)
+	// CommonName is the same for all names of an entity, and "" for a name without aliases.
+	CommonName(name string) string
+	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
+}
+
+// HashView returns up to limit hashes that begin with a prefix, in order.
+type HashView interface {
+	ClaimHashes(p assertion.HashPrefix, limit int) ([]assertion.Hash, error)
+	SourceHashes(p assertion.HashPrefix, limit int) ([]assertion.Hash, error)
+	EpochHashes(p assertion.HashPrefix, limit int) ([]assertion.Hash, error)
+	AgentHashes(p assertion.HashPrefix, limit int) ([]assertion.Hash, error)
+}
+
+// QuestionView reads what administrators have said about predicates and questions.
+type QuestionView interface {
+	// Predicate returns the description of a predicate by any of its names, or nil.
+	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
+	// Settlement returns the decision on a question, or nil.
+	Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error)
+	// Settlements returns up to limit decisions, in the order of their questions, after one.
+	Settlements(after assertion.Question, limit int) ([]assertion.Recorded[*assertion.Settlement], error)
+}
+
+// ProvenanceView reads where a claim comes from and what has happened to it.
+type ProvenanceView interface {
+	// Votes returns the newest vote of each agent on a claim, up to a time in unix seconds.
+	Votes(claim assertion.Hash, until uint64) ([]assertion.Recorded[*assertion.Vote], error)
+	// Transitions returns the claims whose parent a claim is, in log order.
+	Transitions(claim assertion.Hash) ([]*assertion.Claim, error)
+	// Derived returns up to limit claims that name a claim in derived_from.
+	Derived(claim assertion.Hash, limit int) ([]*assertion.Claim, error)
+	// Supersessions returns those that name a claim, in log order.
+	Supersessions(claim assertion.Hash) ([]assertion.Recorded[*assertion.Supersession], error)
+	Epoch(h assertion.Hash) (assertion.Recorded[*assertion.Epoch], error)
+	// SupersededEpochs maps each epoch that is replaced or retracted to the one that does so.
+	SupersededEpochs() (map[assertion.Hash]assertion.Hash, error)
+	Source(h assertion.Hash) (assertion.SourceRecord, error)
+	// Sources returns up to limit registered sources, in order, after one.
+	Sources(after *assertion.Hash, limit int) ([]assertion.Hash, error)
+}
+
+// TrustView reads what trust in agents is computed from.
+type TrustView interface {
+	// Endorsements returns the newest of each pair of agents, or only those by one agent.
+	Endorsements(by *assertion.AgentID) ([]assertion.Recorded[*assertion.Endorsement], error)
+	Labels() ([]assertion.Recorded[*assertion.Label], error)
+	Seeds() (*assertion.Seeds, bool, error)
+}
+
+// ComputedView reads the results of background computations.
+type ComputedView interface {
+	// Computed returns the newest result of a kind.
+	Computed(k assertion.Kind) (assertion.Recorded[*assertion.Computed], bool, error)
+	// ComputedAt returns the position of the newest result without reading it, whatever time the
+	// view is of.
+	ComputedAt(k assertion.Kind) (assertion.Position, bool, error)
+}
+
+// QuarantineView reads what the content defence has found, and the reviews of it.
+type QuarantineView interface {
+	// Reviews returns a page of the claims in a state of review, in log order, after a position.
+	Reviews(state assertion.Review, after assertion.Position, limit int) (claims []*assertion.Claim, more bool, err error)
+	// Pending is how many claims wait for a review.
+	Pending() uint64
+	// Decisions returns the reviews of one claim, in log order.
+	Decisions(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error)
+	// Found returns the visible claims on a question in which the content defence found
+	// something, the newest for each value.
+	Found(subject, predicate string) ([]*assertion.Claim, error)
+}
+
+// LogView reads changes in the order of the log.
+type LogView interface {
+	// Feed returns a page of the events after a position, of some kinds if any are named, and
+	// whether more may follow.
+	Feed(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
+	// PositionBefore is where the feed continues with what was committed at or after a time.
+	PositionBefore(at uint64) (assertion.Position, error)
+	// Erasures returns every part of every erasure, in log order.
+	Erasures() ([]assertion.Recorded[*assertion.Erasure], error)
+	// PurgeIndex rises with every erasure.
+	PurgeIndex() (uint64, error)
+	NodeKeys() ([]assertion.Recorded[*assertion.NodeKey], error)
+}

@@ -1,0 +1,140 @@
+package query
+
+import (
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// eventsPerRead bounds the events that are read from the feed at once.
+const eventsPerRead = 256
+
+// Watch is the state of one client that follows the log. The client's connection calls
+// WatchEvents, and with a lens also WatchAnswer, whenever the log has grown.
+type Watch struct {
+	// After is the position up to which the client has been told everything.
+	After assertion.Position
+	// Claims selects the claims of interest; nil selects every event. Decisions selects the
+	// decisions that are reported with those claims; nil selects none.
+	Claims, Decisions *assertion.Filter
+	// Lens, if not nil, reports only changes of the answer to Ask instead.
+	Lens lens.Lens
+	Ask  Ask
+
+	// These describe the last answer.
+	last       *v1.Outcome
+	purged     uint64
+	subjects   []string
+	predicates []string
+}
+
+// WatchEvents passes the next events to send, until that reports that it is full. more says that
+// there may be further events. With a lens nothing is sent, and touched says that the answer may
+// have changed.
+func (r Reader) WatchEvents(w *Watch, send func(v1.Event) (full bool, err error)) (more, touched bool, err error) {
+	events, more, err := r.view.Feed(w.After, eventsPerRead)
+	if err != nil {
+		return false, false, err
+	}
+	for i := range events {
+		e := &events[i]
+		w.After = e.Commit.Position
+		if w.Lens != nil {
+			touched = touched || w.bears(e)
+			continue
+		}
+		if w.Claims != nil && !w.matches(e) {
+			continue
+		}
+		event, err := fromEvent(e)
+		if err != nil {
+			return false, false, err
+		}
+		if full, err := send(event); full || err != nil {
+			return full, false, err
+		}
+	}
+	if !more && r.index() > w.After.Index {
+		w.After = EndOf(r.index()) // entries without an event
+	}
+	return more, touched, nil
+}
+
+// bears reports whether an event may change the watched answer: a claim on the
+// question or new signatures of one, a transition, which may be of any claim,
+// and everything that is no claim.
+func (w *Watch) bears(e *assertion.Event) bool {
+	var claim *assertion.Assertion
+	if e.Claim != nil {
+		claim = &e.Claim.Assertion
+	} else if cosigned, ok := e.Entry.(*assertion.Cosignature); ok {
+		claim = cosigned.Assertion
+	}
+	if claim == nil || claim.ParentHash != nil {
+		return true
+	}
+	return slices.Contains(w.predicates, claim.Predicate) && slices.Contains(w.subjects, claim.Subject)
+}
+
+// matches reports whether an event is a claim, or new signatures of one, that
+// the filter selects, or a decision on a question that it selects.
+func (w *Watch) matches(e *assertion.Event) bool {
+	if s, ok := e.Entry.(*assertion.Settlement); ok {
+		return w.Decisions != nil && w.Decisions.Match(&assertion.Claim{Assertion: assertion.Assertion{Subject: s.Subject, Predicate: s.Predicate}})
+	}
+	var claim assertion.Claim
+	if e.Claim != nil {
+		claim = *e.Claim
+	} else {
+		cosigned, ok := e.Entry.(*assertion.Cosignature)
+		if !ok {
+			return false
+		}
+		claim = assertion.Claim{Assertion: *cosigned.Assertion, Hash: cosigned.Hash, Stage: cosigned.Assertion.Lifecycle}
+	}
+	claim.ParentHash = nil // a transition is an event of what it is about
+	return w.Claims.Match(&claim)
+}
+
+// WatchAnswer answers the watched question. It returns nil if the answer is the same as the last
+// one. The watch continues after the state that was read.
+func (r Reader) WatchAnswer(w *Watch) (_ *v1.ResolutionChange, err error) {
+	if w.predicates, _, err = r.predicateNames(w.Ask.Filter.Predicate); err != nil {
+		return nil, err
+	}
+	if w.subjects, _, err = r.entity(w.Ask); err != nil {
+		return nil, err
+	}
+	_, outcome, err := r.outcome(w.Ask, w.Lens, 0)
+	if err != nil {
+		return nil, err
+	}
+	w.After = EndOf(r.index())
+	purged, err := r.view.PurgeIndex()
+	if err != nil {
+		return nil, err
+	}
+	first, erased := w.last == nil, purged != w.purged
+	w.purged = purged
+	if !first && w.last.SameAnswer(outcome) {
+		return nil, nil
+	}
+	change := &v1.ResolutionChange{Position: v1.FormatPosition(w.After), Subject: w.Ask.Filter.Subject, Predicate: w.Ask.Filter.Predicate,
+		First: first, Lens: w.Lens.Name(), Before: w.last, After: *outcome}
+	if erased && !first { // the last answer may hold what was erased
+		change.Before = new(v1.Outcome)
+	}
+	if first && outcome.Winner == nil {
+		near, err := r.suggest(w.Ask)
+		if err != nil {
+			return nil, err
+		}
+		if len(near) > 0 {
+			change.DidYouMean = &near
+		}
+	}
+	w.last = outcome
+	return change, nil
+}
