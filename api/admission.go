@@ -32,5 +32,5 @@ func parseAdmission(c *call) query.AdmissionRequest {
 		return query.AdmissionRequest{}
 	}
 	config := &c.server.config
-	return query.AdmissionRequest{Agent: *agent, Limits: config.Limits, Authenticated: config.Auth.Enabled, Clock: limitsNode{c.server}}
+	return query.AdmissionRequest{Agent: *agent, Limits: config.Limits, Authenticated: config.Auth.Enabled, Clock: attachedStore{c.server}}
 }

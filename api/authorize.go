@@ -43,14 +43,14 @@ func (a AuthConfig) open(demand auth.Access) bool {
 	return !a.Enabled
 }
 
-// standingAge is how long a node relies on the keys and the trust that it has
+// accessStateAge is how long a node relies on the keys and the trust that it has
 // read. A change takes effect on a node this long after the node has applied it, at
 // most.
-const standingAge = 250 * time.Millisecond
+const accessStateAge = 250 * time.Millisecond
 
 // gate is the state of authorization.
 type gate struct {
-	held     atomic.Pointer[standing]
+	cached   atomic.Pointer[accessState]
 	reading  sync.Mutex // one request at a time reads the keys
 	watching watchers
 }
@@ -156,63 +156,30 @@ func checkSubject(c *call, param string) error {
 	return nil
 }
 
-// mayStore holds an entry to the binding and the scope of the request's key.
-func mayStore(c *call, e assertion.Entry) error {
-	if c.key == nil {
-		return nil
-	}
-	err := auth.CheckEntry(c.key, e, c.subjectOf)
-	if errors.Is(err, auth.ErrOutOfScope) {
-		return fault.OutOfScope("", err.Error(), "sign as the agent that the key is bound to, on a subject in its scope, or use another key")
-	}
-	return err
-}
-
-// subjectOf is the subject of a claim that is stored or comes with the request, "" if
-// there is none: a restricted key cannot tell that from a claim outside its scope.
-func (c *call) subjectOf(h assertion.Hash) (string, error) {
-	if c.corrected != nil && c.corrected.Claim.ContentHash() == h {
-		return c.corrected.Claim.Subject, nil
-	}
-	view, err := c.store.Read(c.bounded(), cluster.Consistency{})
-	if err != nil {
-		return "", err
-	}
-	defer view.Close()
-	claim, err := view.Get(h)
-	switch {
-	case errors.Is(err, cluster.ErrNotFound):
-		return "", nil
-	case err != nil:
-		return "", err
-	}
-	return claim.Subject, nil
-}
-
-// standing is the cluster's keys and the trust in agents as this node knows them.
-type standing struct {
+// accessState is the cluster's keys and the trust in agents as this node knows them.
+type accessState struct {
 	ring   *auth.Keyring
 	scores *trust.Scores
 	at     time.Time
 }
 
-// standing is at most standingAge old.
-func (s *Server) standing(ctx context.Context) (*standing, error) {
-	fresh := func() *standing {
-		if held := s.gate.held.Load(); held != nil && time.Since(held.at) < standingAge {
-			return held
+// accessState is at most accessStateAge old.
+func (s *Server) accessState(ctx context.Context) (*accessState, error) {
+	fresh := func() *accessState {
+		if cached := s.gate.cached.Load(); cached != nil && time.Since(cached.at) < accessStateAge {
+			return cached
 		}
 		return nil
 	}
-	if held := fresh(); held != nil {
-		return held, nil
+	if cached := fresh(); cached != nil {
+		return cached, nil
 	}
 	s.gate.reading.Lock()
 	defer s.gate.reading.Unlock()
-	if held := fresh(); held != nil {
-		return held, nil
+	if cached := fresh(); cached != nil {
+		return cached, nil
 	}
-	now := &standing{at: time.Now()} // before the view, which may be older than the time after it
+	now := &accessState{at: time.Now()} // before the view, which may be older than the time after it
 	err := s.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
 		keys, err := v.APIKeyStates()
 		if err != nil {
@@ -225,15 +192,15 @@ func (s *Server) standing(ctx context.Context) (*standing, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.gate.held.Store(now)
+	s.gate.cached.Store(now)
 	return now, nil
 }
 
-// forgetStanding makes the next request read the keys anew.
-func (s *Server) forgetStanding() {
+// forgetAccessState makes the next request read the keys anew.
+func (s *Server) forgetAccessState() {
 	s.gate.reading.Lock() // a reading that is under way may have an older view
 	defer s.gate.reading.Unlock()
-	s.gate.held.Store(nil)
+	s.gate.cached.Store(nil)
 }
 
 // liveMembers is how many nodes share the rate of a key, if it has one.
@@ -250,14 +217,6 @@ func (s *Server) liveMembers(ctx context.Context, key *assertion.APIKey) (n int)
 	return max(n, 1)
 }
 
-// subjectScope returns what the subjects of the request's key begin with; "" allows all.
-func (c *call) subjectScope() string {
-	if c.key == nil {
-		return ""
-	}
-	return c.key.SubjectPrefix
-}
-
 // optionalPrefix is the scope of a route that reads subjectPrefix.
 func optionalPrefix(c *call) error {
 	if strings.TrimSuffix(c.query.Get("subject"), "*") == "" {
@@ -268,10 +227,19 @@ func optionalPrefix(c *call) error {
 
 // subjectPrefix reads the parameter subject as a prefix. It defaults to the key's scope.
 func (c *call) subjectPrefix() string {
-	return cmp.Or(norm.NFC.String(strings.TrimSuffix(c.query.Get("subject"), "*")), c.subjectScope())
+	return cmp.Or(norm.NFC.String(strings.TrimSuffix(c.query.Get("subject"), "*")), auth.Scope(c.key))
 }
 
 func subjectPrefixParam() paramDoc {
 	return paramDoc{in: inQuery, name: "subject", schema: `{"type":"string"}`, example: "Sema*",
 		description: "Only subjects with this prefix; a final `*` is optional. Default: all in the key's scope."}
+}
+
+// trust is the trust in agents that this node had at most accessStateAge ago.
+func (s *Server) trust(ctx context.Context) (*trust.Scores, error) {
+	state, err := s.accessState(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return state.scores, nil
 }

@@ -34,16 +34,10 @@ type call struct {
 	// failure is why the request counts as one of its sender although it is
 	// answered, 0 if it does not.
 	failure limits.Reason
-	// corrected is the claim of the request with the supersessions that it brings, nil if it
-	// brings none.
-	corrected *assertion.Correction
-	// sourceNames are the sources that claims of the request give as text.
-	sourceNames map[assertion.Hash]string
 	// after is the log index that a read continues from, 0 if it does not.
 	after uint64
-	// read is how much of the body was read, -1 before that, and lines how many
-	// claims it holds.
-	read, lines int64
+	// read is how much of the body was read, -1 before that.
+	read int64
 
 	timeout time.Duration // of waits
 	waits   context.Context
@@ -91,13 +85,4 @@ func (c *call) readAgent() error {
 	}
 	c.agent = &agent
 	return nil
-}
-
-// administrator is who does an administrator's act, in the records of it: the API
-// key, or "operator" on a cluster that demands none.
-func (c *call) administrator() string {
-	if c.key != nil {
-		return c.key.ID
-	}
-	return "operator"
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/limits"
+	"github.com/stemedb/stemedb/ingest"
 )
 
 // Config is what a Server is made of.
@@ -34,7 +35,7 @@ type Config struct {
 	// Settings are the effective settings of the process, without secrets.
 	Settings []v1.Setting
 	// Inspector judges claims before they are proposed; nil lets all pass.
-	Inspector Inspector
+	Inspector ingest.Inspector
 	// Limits hold agents, keys and addresses to what they may use.
 	Limits limits.Config
 	// AllowedOrigins are the origins (scheme://host[:port]) whose pages may use

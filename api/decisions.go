@@ -20,29 +20,6 @@ func settleRoute() route {
 	})
 }
 
-// decide stores a decision, and withdraws those on the same question under its other names,
-// which would otherwise outlive it.
-func (s *Server) decide(c *call, decision *assertion.Settlement) error {
-	var settled []assertion.Question
-	err := s.engine.With(c.bounded(), query.Options{Scope: c.subjectScope()}, func(r query.Reader) (err error) {
-		settled, err = r.SettledAs(assertion.Question{Subject: decision.Subject, Predicate: decision.Predicate})
-		return err
-	})
-	if err != nil {
-		return err
-	}
-	var entries []assertion.Entry
-	for _, other := range settled {
-		if other.Subject != decision.Subject || other.Predicate != decision.Predicate {
-			entries = append(entries, &assertion.Settlement{Subject: other.Subject, Predicate: other.Predicate, Reason: decision.Reason, By: decision.By})
-		}
-	}
-	if decision.Value == nil && len(entries) > 0 { // the answer tells of one that reopens something
-		return s.put(c, entries[0], append(entries[1:], decision)...)
-	}
-	return s.put(c, decision, entries...)
-}
-
 func decisionsRoute() route {
 	return read(parseDecisions, query.Reader.Decisions, route{
 		path: "/v1/decisions", access: auth.Read, endpoint: "decisions",

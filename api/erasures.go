@@ -1,22 +1,14 @@
 package api
 
 import (
-	"cmp"
-	"context"
-	"crypto/rand"
 	"errors"
-	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
-	"github.com/stemedb/stemedb/index/erasure"
-	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -43,157 +35,20 @@ func eraseRoute() route {
 	}
 }
 
-// erasePasses bounds how often an erasure looks for writes that raced with it. A client that
-// keeps writing about the subject must not keep it running.
-const erasePasses = 4
-
 // erase is POST /v1/erasures. The names are in the body, which no log, trace or audit records.
 func (s *Server) erase(c *call) error {
-	x := erasing{server: s, call: c, id: strings.ToLower(rand.Text()[:16])}
-	if err := strictBody(c, &x.request); err != nil {
-		return err
-	}
-	if err := cmp.Or(x.validate(), c.ready()); err != nil {
+	var request v1.EraseRequest
+	if err := strictBody(c, &request); err != nil {
 		return err
 	}
 	err := http.NewResponseController(c.Response().Writer).SetWriteDeadline(time.Time{})
 	if err != nil && !errors.Is(err, http.ErrNotSupported) {
 		return err
 	}
-	if err := x.run(c.Request().Context()); err != nil {
-		return x.failure(err)
+	answer, err := s.writer.Erase(c.Request().Context(), c.writeRequest(), request)
+	if err != nil {
+		return err
 	}
-	found := x.planner.Summary
-	answer := v1.EraseResponse{DryRun: x.request.DryRun, Claims: found.Claims, Mentions: found.Mentions, Entries: found.Entries,
-		Subjects: found.Subjects, Affected: found.Affected, Kept: found.Kept, Index: x.index}
-	if x.parts > 0 {
-		answer.ID = x.id
-		s.config.Logger.Warn("content was erased", "erasure", x.id, "claims", found.Claims, "index", x.index, "by", c.administrator())
-	}
-	setIndex(c, x.index)
+	setIndex(c, answer.Index)
 	return s.ok(c, answer)
-}
-
-// erasing is one erasure while it is planned and written.
-type erasing struct {
-	server  *Server
-	call    *call
-	request v1.EraseRequest
-	id      string
-	planner *erasure.Planner
-	parts   uint32 // written so far
-	index   uint64
-}
-
-// validate checks the request, and normalises its subjects.
-func (x *erasing) validate() error {
-	r := &x.request
-	switch n := len(r.Hashes) + len(r.Sources) + len(r.Subjects); {
-	case n == 0:
-		return &fault.Error{Code: assertion.CodeMissingField, Field: "hashes", Detail: "nothing is named", Fix: "give hashes, sources or subjects"}
-	case n > v1.MaxEraseTargets:
-		return &fault.Error{Code: assertion.CodeInvalidField, Field: "hashes",
-			Detail: fmt.Sprintf("%d hashes, sources and subjects, more than %d", n, v1.MaxEraseTargets), Fix: "send several requests"}
-	}
-	for i, subject := range r.Subjects {
-		field := fmt.Sprintf("subjects[%d]", i)
-		probe := assertion.Label{Subject: subject, Predicate: "p", Object: assertion.Boolean(true)}
-		if err := cmp.Or(probe.Normalize(), probe.Validate()); err != nil {
-			return &fault.Error{Code: assertion.CodeInvalidField, Field: field, Detail: fault.Of(err).Detail, Fix: "give the name as claims have it"}
-		}
-		if strings.HasSuffix(subject, "*") || assertion.HashName(subject).Length == 0 {
-			return &fault.Error{Code: assertion.CodeInvalidField, Field: field,
-				Detail: "it ends in * or has no letter or digit", Fix: "give each name in full, or erase the claims by their hashes"}
-		}
-		r.Subjects[i] = probe.Subject
-	}
-	if r.DryRun && r.Reason == "" {
-		return nil
-	}
-	return (&assertion.Erasure{ID: x.id, Reason: r.Reason}).Validate()
-}
-
-func (x *erasing) run(ctx context.Context) error {
-	plan, err := x.plan(ctx)
-	if err != nil || x.request.DryRun {
-		return err
-	}
-	// From here on, a client that goes away must not leave half an erasure.
-	ctx = context.WithoutCancel(ctx)
-	for pass := 1; ; pass++ {
-		parts := plan.Parts(x.id, x.request.Reason, x.parts)
-		if err := x.write(ctx, parts); err != nil || len(parts) == 0 || pass == erasePasses {
-			return err
-		}
-		if plan, err = x.plan(ctx); err != nil {
-			return err
-		}
-	}
-}
-
-// plan finds what the newest state has to erase beyond earlier plans.
-func (x *erasing) plan(ctx context.Context) (plan *erasure.Plan, err error) {
-	ctx, stop := context.WithCancel(ctx)
-	defer stop()
-	defer context.AfterFunc(x.server.draining, stop)()
-	opening, cancel := context.WithTimeout(ctx, x.call.timeout)
-	defer cancel()
-	err = x.server.viewing(opening, cluster.Consistency{}, func(view View) (err error) {
-		if x.planner == nil {
-			if err := x.begin(ctx, view); err != nil {
-				return err
-			}
-		}
-		x.index = view.Applied().Index
-		plan, err = x.planner.Next(ctx, view)
-		return err
-	})
-	if err != nil && x.server.draining.Err() != nil {
-		return nil, cluster.ErrStopping
-	}
-	return plan, err
-}
-
-// begin refuses what the state does not allow, and makes the planner.
-func (x *erasing) begin(ctx context.Context, view View) (err error) {
-	r := &x.request
-	if view.Format() < assertion.ErasureFormat {
-		return fmt.Errorf("%w: an erasure needs format %d, the cluster writes %d", cluster.ErrFormat, assertion.ErasureFormat, view.Format())
-	}
-	for i, hash := range r.Sources {
-		if record, err := view.Source(hash); err != nil || record.Source == nil {
-			return cmp.Or[error](err, &fault.Error{Code: v1.CodeNotFound, Field: fmt.Sprintf("sources[%d]", i),
-				Detail: "no URI, title or text is registered for the source " + hash.String(), Fix: "check the hash"})
-		}
-	}
-	x.planner, err = erasure.NewPlanner(ctx, view, erasure.Request{Claims: r.Hashes, Sources: r.Sources, Subjects: r.Subjects})
-	if err == nil && x.planner.Mentions(r.Reason) {
-		return &fault.Error{Code: assertion.CodeInvalidField, Field: "reason",
-			Detail: "it contains a name that is to be erased, and the reason is kept for good", Fix: "give the legal ground or a ticket number instead"}
-	}
-	return err
-}
-
-// write commits one part at a time, so that other writes get their turn.
-func (x *erasing) write(ctx context.Context, parts []*assertion.Erasure) error {
-	admission := assertion.Admission{Authority: x.call.administrator()}
-	for _, part := range parts {
-		bounded, cancel := context.WithTimeout(ctx, x.call.timeout)
-		written, err := x.call.store.Write(bounded, x.server.caller(x.call), &assertion.Admitted{Entry: part, Admission: admission})
-		cancel()
-		if err != nil {
-			return err
-		}
-		x.parts, x.index = x.parts+1, written.Index
-	}
-	return nil
-}
-
-// failure says that an erasure may be incomplete, unless nothing was written.
-func (x *erasing) failure(err error) error {
-	if x.parts == 0 && !errors.Is(err, cluster.ErrOutcomeUnknown) {
-		return err
-	}
-	x.server.config.Logger.Error("an erasure was interrupted; repeat it", "erasure", x.id, "error", err)
-	return &fault.Error{Code: v1.CodeOutcomeUnknown, Detail: "the erasure may be incomplete: " + fault.Of(err).Detail, Fix: "repeat it to erase the rest"}
 }

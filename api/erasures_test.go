@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auditlog"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -192,7 +192,7 @@ func TestErasingASubjectTakesItsOwnSourcesAndModels(t *testing.T) {
 }
 
 func TestErasingAShortNameKeepsTheRestOfTheAudit(t *testing.T) {
-	redact := api.AuditRedactor([]*assertion.Erasure{{Names: []assertion.NameHash{assertion.HashName("100")}}})
+	redact := auditlog.ErasureRedactor([]*assertion.Erasure{{Names: []assertion.NameHash{assertion.HashName("100")}}})
 	for target, want := range map[string]bool{
 		"/v1/query?subject=100": true, "/v1/subjects/100": true,
 		"/v1/query?subject=Bob&limit=100": false, "/v1/subjects/order:100": false,

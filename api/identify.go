@@ -45,21 +45,21 @@ func (s *Server) identify(r *http.Request) (key *assertion.APIKey, err error) {
 // askKeys asks the keyring about a secret of the key id. Clients use a secret as soon as they have
 // it, which may be before this node has heard of it, so an unknown one gets a second chance.
 func (s *Server) askKeys(ctx context.Context, id string, ask func(*auth.Keyring) error) error {
-	standing, err := s.standing(ctx)
+	state, err := s.accessState(ctx)
 	if err != nil {
 		return err
 	}
-	err = ask(standing.ring)
+	err = ask(state.ring)
 	if !errors.Is(err, auth.ErrUnknownKey) || !auth.PossibleID(id) {
 		return err
 	}
-	if _, err := s.catchUp(ctx, id, standing.ring.Revision(id)); err != nil {
+	if _, err := s.catchUp(ctx, id, state.ring.Revision(id)); err != nil {
 		return err
 	}
-	if standing, err = s.standing(ctx); err != nil {
+	if state, err = s.accessState(ctx); err != nil {
 		return err
 	}
-	return ask(standing.ring)
+	return ask(state.ring)
 }
 
 // catchUp drops the keys that this node holds if a linearizable read finds a later revision of one
@@ -84,7 +84,7 @@ func (s *Server) catchUp(ctx context.Context, id string, revision uint64) (caugh
 	case errors.Is(err, cluster.ErrNotFound):
 		return true, nil
 	case err == nil && key.Revision > revision:
-		s.forgetStanding()
+		s.forgetAccessState()
 	}
 	return err == nil, err
 }

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -9,8 +8,8 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func listKeysRoute() route {
@@ -24,15 +23,19 @@ func listKeysRoute() route {
 }
 
 func (s *Server) listKeys(c *call) error {
-	keys, index, err := s.readKeys(c)
+	var out v1.KeysResponse
+	err := s.viewing(c.bounded(), cluster.Consistency{}, func(v View) error {
+		keys, err := v.APIKeys()
+		out.Keys, out.Index = make([]v1.Key, len(keys)), v.Applied().Index
+		for i, k := range keys {
+			out.Keys[i] = s.shown(k)
+		}
+		return err
+	})
 	if err != nil {
 		return err
 	}
-	out := v1.KeysResponse{Keys: make([]v1.Key, len(keys)), Index: index}
-	for i, k := range keys {
-		out.Keys[i] = s.shown(k)
-	}
-	setIndex(c, index)
+	setIndex(c, out.Index)
 	return s.ok(c, out)
 }
 
@@ -54,21 +57,8 @@ func (s *Server) createKey(c *call) error {
 	if err := strictBody(c, &want); err != nil {
 		return err
 	}
-	id, err := auth.NewID()
-	if err != nil {
-		return err
-	}
-	secret, err := auth.NewSecret(id)
-	if err != nil {
-		return err
-	}
-	key := &assertion.APIKey{ID: id, Revision: 1, Name: want.Name, Role: want.Role, Secret: auth.HashSecret(secret), CreatedAt: s.now(),
-		ExpiresAt: want.ExpiresAt, AgentID: want.AgentID, SubjectPrefix: want.SubjectPrefix, RatePerSecond: want.RatePerSecond, QuotaPerHour: want.QuotaPerHour}
-	index, err := s.storeKey(c, key)
-	if err != nil {
-		return err
-	}
-	return s.answer(c, http.StatusCreated, v1.MediaJSON, v1.KeySecret{Key: s.shown(key), Secret: secret, Index: index})
+	changed, err := s.writer.CreateAPIKey(c.bounded(), c.writeRequest(), want)
+	return s.answerKey(c, http.StatusCreated, changed, err)
 }
 
 func updateKeyRoute() route {
@@ -85,19 +75,8 @@ func (s *Server) updateKey(c *call) error {
 	if err := strictBody(c, &want); err != nil {
 		return err
 	}
-	return s.changeKey(c, func(key *assertion.APIKey) {
-		set(&key.Name, want.Name)
-		set(&key.Role, want.Role)
-		set(&key.ExpiresAt, want.ExpiresAt)
-		set(&key.RatePerSecond, want.RatePerSecond)
-		set(&key.QuotaPerHour, want.QuotaPerHour)
-	})
-}
-
-func set[T any](into, value *T) {
-	if value != nil {
-		*into = *value
-	}
+	changed, err := s.writer.UpdateAPIKey(c.bounded(), c.writeRequest(), c.Param("id"), want)
+	return s.answerKey(c, http.StatusOK, changed, err)
 }
 
 func revokeKeyRoute() route {
@@ -108,9 +87,9 @@ func revokeKeyRoute() route {
 	})
 }
 
-// revokeKey is DELETE /v1/keys/:id. A key that is revoked stays so.
 func (s *Server) revokeKey(c *call) error {
-	return s.changeKey(c, func(key *assertion.APIKey) { key.Revoked = true })
+	changed, err := s.writer.RevokeAPIKey(c.bounded(), c.writeRequest(), c.Param("id"))
+	return s.answerKey(c, http.StatusOK, changed, err)
 }
 
 func rotateKeyRoute() route {
@@ -127,27 +106,8 @@ func (s *Server) rotateKey(c *call) error {
 	if err := strictBody(c, &want); err != nil {
 		return err
 	}
-	if want.OverlapSeconds > v1.MaxKeyOverlap {
-		return &fault.Error{Code: assertion.CodeAPIKeyInvalid, Field: "overlap_seconds", Detail: fmt.Sprintf("more than %d", v1.MaxKeyOverlap), Fix: "let the old secret end within 30 days"}
-	}
-	key, err := s.currentKey(c)
-	if err != nil {
-		return err
-	}
-	secret, err := auth.NewSecret(key.ID)
-	if err != nil {
-		return err
-	}
-	previous := key.Secret
-	key.Secret, key.Previous, key.PreviousUntil = auth.HashSecret(secret), nil, 0
-	if want.OverlapSeconds > 0 {
-		key.Previous, key.PreviousUntil = &previous, s.now()+want.OverlapSeconds
-	}
-	index, err := s.storeKey(c, key)
-	if err != nil {
-		return err
-	}
-	return s.ok(c, v1.KeySecret{Key: s.shown(key), Secret: secret, Index: index})
+	changed, err := s.writer.RotateAPIKey(c.bounded(), c.writeRequest(), c.Param("id"), want)
+	return s.answerKey(c, http.StatusOK, changed, err)
 }
 
 func keyBody(schema, example string) *bodyDoc {
@@ -168,101 +128,15 @@ func changesKey(r route) route {
 	return r
 }
 
-// changeKey stores a changed state of a key and answers it.
-func (s *Server) changeKey(c *call, change func(*assertion.APIKey)) error {
-	key, err := s.currentKey(c)
+// answerKey answers a change of an API key, with its secret if that is new.
+func (s *Server) answerKey(c *call, status int, changed ingest.APIKeyChange, err error) error {
 	if err != nil {
 		return err
 	}
-	change(key)
-	if err := s.keepAnAdmin(c, key); err != nil {
-		return err
+	s.forgetAccessState() // the next request to this node sees the change
+	setIndex(c, changed.Index)
+	if changed.Secret == "" {
+		return s.answer(c, status, v1.MediaJSON, v1.KeyResponse{Key: s.shown(changed.Key), Index: changed.Index})
 	}
-	index, err := s.storeKey(c, key)
-	if err != nil {
-		return err
-	}
-	return s.ok(c, v1.KeyResponse{Key: s.shown(key), Index: index})
-}
-
-// keepAnAdmin refuses to take the role or the validity from the last admin key
-// that does not expire: nothing would bring one back.
-func (s *Server) keepAnAdmin(c *call, changed *assertion.APIKey) error {
-	keeps := func(k *assertion.APIKey) bool { return k.Role == assertion.RoleAdmin && !k.Revoked && k.ExpiresAt == 0 }
-	if keeps(changed) {
-		return nil
-	}
-	keys, _, err := s.readKeys(c)
-	if err != nil {
-		return err
-	}
-	was := false
-	for _, k := range keys {
-		if k.ID == changed.ID {
-			was = keeps(k)
-		} else if keeps(k) {
-			return nil
-		}
-	}
-	if !was {
-		return nil
-	}
-	return &fault.Error{Code: v1.CodeKeyConflict, Field: "id", Detail: "this is the last admin key that does not expire", Fix: "create another one first"}
-}
-
-// currentKey is the key in the path with the revision of its next state.
-func (s *Server) currentKey(c *call) (*assertion.APIKey, error) {
-	keys, _, err := s.readKeys(c)
-	if err != nil {
-		return nil, err
-	}
-	id := c.Param("id")
-	for _, k := range keys {
-		if k.ID != id {
-			continue
-		}
-		if k.Revoked {
-			return nil, &fault.Error{Code: v1.CodeKeyConflict, Field: "id", Detail: fmt.Sprintf("the key %s was revoked, for good", id), Fix: "create a new key"}
-		}
-		next := *k
-		next.Revision++
-		return &next, nil
-	}
-	return nil, &fault.Error{Code: v1.CodeNotFound, Field: "id", Detail: "there is no API key of this id", Fix: "list them with GET /v1/keys"}
-}
-
-// storeKey makes a state of a key the cluster's, and this node's.
-func (s *Server) storeKey(c *call, key *assertion.APIKey) (index uint64, err error) {
-	if err := key.Validate(); err != nil {
-		return 0, err
-	}
-	if key.ExpiresAt != 0 && key.ExpiresAt <= s.now() && !key.Revoked {
-		return 0, &fault.Error{Code: assertion.CodeAPIKeyInvalid, Field: "expires_at", Detail: "that time has passed", Fix: "give a time ahead, or revoke the key"}
-	}
-	if err := c.ready(); err != nil {
-		return 0, err
-	}
-	result, err := s.write(c, []assertion.Entry{key})
-	if err != nil {
-		return 0, err
-	}
-	if result.Results[0].Outcome == cluster.Outdated {
-		return 0, &fault.Error{Code: v1.CodeKeyConflict, Field: "id", Detail: "the key was changed meanwhile", Fix: "look at it again, then repeat the change"}
-	}
-	if err := c.store.WaitApplied(c.bounded(), result.Index); err != nil {
-		return 0, err
-	}
-	s.forgetStanding() // the next request here meets the change
-	setIndex(c, result.Index)
-	return result.Index, nil
-}
-
-// readKeys reads the newest state of every key.
-func (s *Server) readKeys(c *call) (keys []*assertion.APIKey, index uint64, err error) {
-	err = s.viewing(c.bounded(), cluster.Consistency{}, func(v View) (err error) {
-		keys, err = v.APIKeys()
-		index = v.Applied().Index
-		return err
-	})
-	return keys, index, err
+	return s.answer(c, status, v1.MediaJSON, v1.KeySecret{Key: s.shown(changed.Key), Secret: changed.Secret, Index: changed.Index})
 }

@@ -5,15 +5,12 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/guard/limits"
-	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/query"
 )
 
 // admit holds a request to the limits, unless an administrator sends it, and charges
@@ -62,15 +59,6 @@ func (s *Server) admitSignIn(ctx context.Context, key *assertion.APIKey) error {
 	return err
 }
 
-// admitWrite holds what a request wants to store to the limits.
-func (s *Server) admitWrite(ctx context.Context, c *call, entries []assertion.Entry) ([]limits.Entry, error) {
-	header := c.Request().Header
-	admitted, err := c.account.AdmitWrite(ctx, limits.Write{Entries: entries, Bytes: max(c.read, 0), Lines: c.lines,
-		Nonce: header.Get(v1.HeaderPoWNonce), Timestamp: header.Get(v1.HeaderPoWTimestamp)})
-	c.showQuota()
-	return admitted, err
-}
-
 // showQuota tells in the answer's headers what is left to whoever was charged.
 func (c *call) showQuota() {
 	if c.account == nil || c.account.Left == (limits.Quota{}) {
@@ -82,8 +70,8 @@ func (c *call) showQuota() {
 	header[v1.HeaderQuotaReset] = []string{strconv.FormatUint(quota.Reset, 10)}
 }
 
-// settle tells the limits how a request went.
-func (s *Server) settle(c *call, demand auth.Access, err error) {
+// finishCharge tells the limits how a request went.
+func (s *Server) finishCharge(c *call, demand auth.Access, err error) {
 	failure, status := c.failure, http.StatusOK
 	if err != nil {
 		code := fault.Of(err).Code
@@ -111,40 +99,4 @@ func failureOf(code string, status int) limits.Reason {
 		return limits.InvalidInput
 	}
 	return 0
-}
-
-// limitsNode is what the limits ask this node.
-type limitsNode struct{ *Server }
-
-func (n limitsNode) Now() time.Time { return n.config.Now() }
-
-func (n limitsNode) LogTime() uint64 {
-	if store, err := n.store(); err == nil {
-		return store.LogTime()
-	}
-	return n.now()
-}
-
-func (n limitsNode) Trust(ctx context.Context, agent assertion.AgentID) (float64, error) {
-	standing, err := n.standing(ctx)
-	if err != nil {
-		return 0, err
-	}
-	return standing.scores.Value(agent, ""), nil
-}
-
-func (n limitsNode) Signers(e assertion.Entry) ([]assertion.AgentID, error) {
-	store, err := n.store()
-	if err != nil {
-		return nil, err
-	}
-	return store.Signers(e)
-}
-
-func (n limitsNode) Assertions(ctx context.Context, agent assertion.AgentID, most int) (count int, err error) {
-	err = n.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
-		count, err = query.CountSigned(v, agent, most)
-		return err
-	})
-	return count, err
 }

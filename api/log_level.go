@@ -44,6 +44,6 @@ func (s *Server) setLogLevel(c *call) error {
 	}
 	was := s.config.LogLevel.Level()
 	s.config.LogLevel.Set(level)
-	s.config.Logger.WarnContext(c.Request().Context(), "the level of the log was changed", "from", was.String(), "to", level.String(), "by", c.administrator())
+	s.config.Logger.WarnContext(c.Request().Context(), "the level of the log was changed", "from", was.String(), "to", level.String(), "by", auth.Actor(c.key))
 	return s.logLevel(c)
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 )
 
@@ -15,8 +14,6 @@ type metrics struct {
 	requests *prometheus.CounterVec
 	queries  *prometheus.CounterVec
 	latency  *prometheus.HistogramVec
-	ingested prometheus.Counter
-	verdicts *prometheus.CounterVec
 	backedUp prometheus.Gauge
 }
 
@@ -35,22 +32,12 @@ func newMetrics(config Config) (*metrics, error) {
 			Help:    "Time to answer a read of claims, waiting for its consistency included, by endpoint. Watches, which do not end, have none.",
 			Buckets: prometheus.ExponentialBuckets(0.00025, 2, 16),
 		}, []string{"endpoint"}),
-		ingested: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "stemedb_assertions_ingested_total",
-			Help: "Claims that were created or gained a signer through a request to this node. Each is counted once in the cluster, on the node that answered the client; claims that existed already are not counted.",
-		}),
-		verdicts: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "stemedb_defense_claims_total",
-			Help: "Claims stored through this node that its content defence flagged or quarantined.",
-		}, []string{"action"}),
 		backedUp: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "stemedb_backup_last_sent_timestamp_seconds",
 			Help: "Unix time at which this node last finished sending a full backup to a client, such as stemectl on a timer; 0 if it has sent none since it started.",
 		}),
 	}
-	m.verdicts.WithLabelValues("flag")
-	m.verdicts.WithLabelValues("quarantine")
-	for _, c := range []prometheus.Collector{m.requests, m.queries, m.latency, m.ingested, m.verdicts, m.backedUp} {
+	for _, c := range []prometheus.Collector{m.requests, m.queries, m.latency, m.backedUp} {
 		if err := config.Registerer.Register(c); err != nil {
 			return nil, fmt.Errorf("api: register the metrics of HTTP: %w", err)
 		}
@@ -62,17 +49,6 @@ func newMetrics(config Config) (*metrics, error) {
 func (m *metrics) asked(endpoint string, began time.Time) {
 	m.queries.WithLabelValues(endpoint).Inc()
 	m.latency.WithLabelValues(endpoint).Observe(time.Since(began).Seconds())
-}
-
-// stored counts a claim that was stored, and what the content defence decided on it.
-func (m *metrics) stored(a *assertion.Admission) {
-	m.ingested.Inc()
-	switch {
-	case a.Quarantine:
-		m.verdicts.WithLabelValues("quarantine").Inc()
-	case len(a.Findings) > 0:
-		m.verdicts.WithLabelValues("flag").Inc()
-	}
 }
 
 func metricsRoute() route {

@@ -32,7 +32,7 @@ var noStore = []string{"no-store"}
 // function rather than a chain, since it runs for every claim written.
 func (s *Server) observe(next echo.HandlerFunc) echo.HandlerFunc {
 	return func(ctx echo.Context) error {
-		c := &call{Context: ctx, server: s, read: -1, lines: 1}
+		c := &call{Context: ctx, server: s, read: -1}
 		start := time.Now()
 		request, response := c.Request(), c.Response()
 		c.id = requestID(request)

@@ -61,11 +61,11 @@ func (s *Server) profile(c *call) error {
 			trace.Stop()
 		}
 	default:
-		held := pprof.Lookup(name)
-		if held == nil {
+		profile := pprof.Lookup(name)
+		if profile == nil {
 			return &fault.Error{Code: v1.CodeNotFound, Field: "profile", Detail: fmt.Sprintf("there is no profile %.40q", name), Fix: "use " + strings.Join(profiles(), ", ")}
 		}
-		return held.WriteTo(response, debug)
+		return profile.WriteTo(response, debug)
 	}
 	if err != nil {
 		return &fault.Error{Code: v1.CodeOverloaded, Detail: "another profile of this kind is being taken", Fix: "wait until it is done"}

@@ -2,14 +2,11 @@ package api
 
 import (
 	"bytes"
-	"encoding/hex"
 	"net/http"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
-	"github.com/stemedb/stemedb/internal/fault"
 )
 
 func prepareRoute() route {
@@ -35,44 +32,17 @@ func (s *Server) prepare(c *call) error {
 	case err != nil:
 		return err
 	case media == v1.MediaNDJSON || bytes.HasPrefix(bytes.TrimSpace(body), []byte("[")):
-		return s.prepareBatch(c, body, media)
+		lines, err := splitBatch(body, media)
+		if err != nil {
+			return err
+		}
+		return s.ok(c, s.writer.PrepareBatch(lines))
 	case len(body) > v1.MaxAssertBytes:
 		return tooLarge(v1.MaxAssertBytes)
 	}
-	prepared, err := s.prepareClaim(body)
+	prepared, err := s.writer.Prepare(body)
 	if err != nil {
 		return err
 	}
 	return s.ok(c, prepared)
-}
-
-func (s *Server) prepareBatch(c *call, body []byte, media string) error {
-	lines, err := splitBatch(body, media)
-	if err != nil {
-		return err
-	}
-	results := make([]v1.PrepareResult, len(lines))
-	for i, line := range lines {
-		r := &results[i]
-		r.Line = line.number
-		if r.PrepareResponse, err = s.prepareClaim(line.text); err != nil {
-			f := fault.Of(err)
-			r.Code, r.Field, r.Detail, r.Fix = f.Code, f.Field, f.Detail, f.Fix
-		}
-	}
-	return s.ok(c, v1.PrepareBatchResponse{Results: results})
-}
-
-// prepareClaim holds a claim to everything but its signatures, which it ignores.
-func (s *Server) prepareClaim(text []byte) (*v1.PrepareResponse, error) {
-	claim, err := s.readClaim(text)
-	if err != nil {
-		return nil, err
-	}
-	claim.Signatures = []assertion.Signature{} // in JSON [], for the client to fill
-	hash := claim.ContentHash()
-	return &v1.PrepareResponse{
-		Hash: hash, Content: hex.EncodeToString(claim.ContentBytes()),
-		Sign: hex.EncodeToString(hash[:]), Assertion: *claim,
-	}, nil
 }

@@ -39,21 +39,21 @@ func parseQuarantine(c *call) query.QuarantineRequest {
 }
 
 func approveRoute() route {
-	return decide(true, route{
+	return review(true, route{
 		path: "/v1/admin/quarantine/:hash/approve", id: "approveClaim", summary: "Approve a quarantined claim",
 		description: "From now on answers show it and its signers are voices; the past stays as it was known.",
 	})
 }
 
 func rejectRoute() route {
-	return decide(false, route{
+	return review(false, route{
 		path: "/v1/admin/quarantine/:hash/reject", id: "rejectClaim", summary: "Reject a quarantined claim",
 		description: "Answers go on leaving it out. A later decision may take this back.",
 	})
 }
 
-// decide completes the route of a reviewer's decision.
-func decide(approved bool, r route) route {
+// review completes the route that approves or rejects a claim.
+func review(approved bool, r route) route {
 	r.method, r.access, r.tag = http.MethodPost, auth.Admin, tagDefense
 	r.params = []paramDoc{hashParamDoc(v1.HashOfClaim)}
 	r.body = &bodyDoc{description: "Why.", media: []string{v1.MediaJSON}, schemas: []string{"DecisionRequest"}, example: `{"reason":"read by two of us: an advertisement"}`}
@@ -72,19 +72,12 @@ func decide(approved bool, r route) route {
 		if err := strictBody(c, &want); err != nil {
 			return err
 		}
-		d := &assertion.Decision{Claim: hash, Approved: approved, Reviewer: c.administrator(), Reason: want.Reason}
-		if err := d.Validate(); err != nil {
-			return err
-		}
-		result, err := s.write(c, []assertion.Entry{d})
+		answer, err := s.writer.Review(c.bounded(), c.writeRequest(), hash, approved, want.Reason)
 		if err != nil {
 			return err
 		}
-		if f := entryRefusal(d, result.Results[0].Outcome); f != nil {
-			return f
-		}
-		setIndex(c, result.Index)
-		return s.ok(c, v1.DecisionResponse{Hash: hash, Review: d.Review().String(), Status: status(result.Results[0].Outcome), Index: result.Index})
+		setIndex(c, answer.Index)
+		return s.ok(c, answer)
 	}
 	return r
 }

@@ -97,7 +97,7 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 		}
 		noteCharged(c.Request(), r.access)
 		err := s.handle(c, &r)
-		s.settle(c, r.access, err)
+		s.finishCharge(c, r.access, err)
 		return err
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auditlog"
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/index/search"
+	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/query"
@@ -48,6 +50,7 @@ type Server struct {
 	tracer   trace.Tracer
 	attached atomic.Pointer[attachment]
 	engine   *query.Engine
+	writer   *ingest.Writer
 	exports  chan struct{} // holds one for each that runs
 	watches  chan struct{}
 	// lingering holds one for each refused request of which the body is read on.
@@ -57,7 +60,6 @@ type Server struct {
 	limits    *limits.Limits
 
 	connections *connections
-	verifier    verifier
 
 	draining context.Context // ends when an http.Server of HTTPServer shuts down, and with it the watches
 	drain    context.CancelFunc
@@ -84,16 +86,20 @@ func New(config Config) (*Server, error) {
 	}
 	s := &Server{config: config, echo: echo.New(), kinds: byCode(), routes: routes(), patterns: map[string]struct{}{}, tracer: tracing.OrNone(config.Tracer), watches: make(chan struct{}, maxWatches), lingering: make(chan struct{}, lingerSlots), exports: make(chan struct{}, exportSlots)}
 	s.engine = query.New(func(ctx context.Context, c cluster.Consistency) (query.View, error) { return s.open(ctx, c) }, s.sign, s.tracer)
-	s.verifier.check = func(claims []*assertion.Assertion) []error { return assertion.VerifyBatch(claims, s.verification()) }
 	s.draining, s.drain = context.WithCancel(context.Background())
+	s.writer = ingest.New(ingest.Config{
+		Store: attachedStore{s}, Open: func(ctx context.Context, c cluster.Consistency) (ingest.View, error) { return s.open(ctx, c) },
+		Engine: s.engine, Inspector: config.Inspector, Trust: s.trust, AcceptV1: config.AcceptV1, Now: s.now,
+		Timeout: config.RequestTimeout, Stopping: s.draining, Logger: config.Logger, Tracer: s.tracer,
+	})
 	s.attached.Store(&attachment{node: config.NodeID})
 	if s.metrics, err = newMetrics(config); err != nil {
 		return nil, err
 	}
-	s.connections, s.limits = newConnections(config.MaxConnections), limits.New(config.Limits, limitsNode{s})
-	for _, c := range append(s.connections.collectors(), s.limits.Collectors()...) {
+	s.connections, s.limits = newConnections(config.MaxConnections), limits.New(config.Limits, attachedStore{s})
+	for _, c := range slices.Concat(s.connections.collectors(), s.limits.Collectors(), s.writer.Collectors()) {
 		if err := config.Registerer.Register(c); err != nil {
-			return nil, fmt.Errorf("api: register the metrics of connections and limits: %w", err)
+			return nil, fmt.Errorf("api: register the metrics of connections, limits and writes: %w", err)
 		}
 	}
 	s.openapi = sync.OnceValues(func() ([]byte, error) { return openAPI(s.routes, config.Version) })

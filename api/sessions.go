@@ -94,7 +94,7 @@ func (s *Server) SignOut(ctx context.Context, token string) error {
 // is a leader, this node first catches up with it, so that a sign-in, a sign-out or a change
 // of the key that another node has just answered counts here too.
 func (s *Server) verifyToken(ctx context.Context, store Store, token string) (*auth.Session, error) {
-	standing, err := s.standing(ctx)
+	state, err := s.accessState(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -105,7 +105,7 @@ func (s *Server) verifyToken(ctx context.Context, store Store, token string) (*a
 	}
 	caughtUp := false
 	if status.Leader != "" {
-		if caughtUp, err = s.catchUp(ctx, session.Identity, standing.ring.Revision(session.Identity)); err != nil {
+		if caughtUp, err = s.catchUp(ctx, session.Identity, state.ring.Revision(session.Identity)); err != nil {
 			return nil, err
 		}
 	}
@@ -145,7 +145,7 @@ func (s *Server) checkSigner(ctx context.Context, store Store, signer assertion.
 
 // resume returns the API key that a verified session acts as now.
 func (s *Server) resume(ctx context.Context, session *auth.Session) (*assertion.APIKey, error) {
-	standing, err := s.standing(ctx)
+	state, err := s.accessState(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -159,5 +159,5 @@ func (s *Server) resume(ctx context.Context, session *auth.Session) (*assertion.
 	case ended:
 		return nil, auth.ErrNoSession
 	}
-	return standing.ring.Resume(session, s.now())
+	return state.ring.Resume(session, s.now())
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/fault"
 )
 
@@ -14,8 +15,8 @@ var errTooManyLines = errors.New("too many claims in the batch")
 
 // splitLines takes NDJSON apart. Lines of white space count as lines but hold
 // no claim.
-func splitLines(body []byte, most int) ([]batchLine, error) {
-	var lines []batchLine
+func splitLines(body []byte, most int) ([]ingest.Line, error) {
+	var lines []ingest.Line
 	for number := 1; len(body) > 0; number++ {
 		line, rest, _ := bytes.Cut(body, []byte{'\n'})
 		body = rest
@@ -25,7 +26,7 @@ func splitLines(body []byte, most int) ([]batchLine, error) {
 		if len(lines) == most {
 			return nil, errTooManyLines
 		}
-		lines = append(lines, batchLine{number: number, text: line})
+		lines = append(lines, ingest.Line{Number: number, Text: line})
 	}
 	return lines, nil
 }
@@ -34,7 +35,7 @@ func splitLines(body []byte, most int) ([]batchLine, error) {
 // strings and brackets only, so that an element that is no valid claim, or no
 // valid JSON, is that element's fault alone. What is not an array at all is
 // refused as a whole.
-func splitArray(body []byte, most int) ([]batchLine, error) {
+func splitArray(body []byte, most int) ([]ingest.Line, error) {
 	body = bytes.TrimSpace(body)
 	if len(body) < 2 || body[0] != '[' || body[len(body)-1] != ']' {
 		return nil, notAnArray("the body does not begin with [ and end with ]")
@@ -43,7 +44,7 @@ func splitArray(body []byte, most int) ([]batchLine, error) {
 	if len(bytes.TrimSpace(inside)) == 0 {
 		return nil, nil
 	}
-	var lines []batchLine
+	var lines []ingest.Line
 	for number := 1; ; number++ {
 		end, err := elementEnd(inside)
 		if err != nil {
@@ -52,7 +53,7 @@ func splitArray(body []byte, most int) ([]batchLine, error) {
 		if len(lines) == most {
 			return nil, errTooManyLines
 		}
-		lines = append(lines, batchLine{number: number, text: bytes.TrimSpace(inside[:end])})
+		lines = append(lines, ingest.Line{Number: number, Text: bytes.TrimSpace(inside[:end])})
 		if end == len(inside) {
 			return lines, nil
 		}

@@ -2,21 +2,18 @@ package api
 
 import (
 	"context"
+	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
 )
 
 // Store is the node behind the API. Its errors are those of the package cluster.
 type Store interface {
-	// Write makes entries durable and returns what became of each, in order. They
-	// are normalised, valid and, where they are signed, verified.
-	//
-	// Errors: ErrNoLeader, ErrOverloaded, ErrStopping, ErrDisk, ErrDiskSpace (nothing
-	// was stored); ErrOutcomeUnknown (any of them may have been).
-	Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error)
+	ingest.Store
 	// Read returns a view of the state that satisfies c; the caller closes it.
 	//
 	// Errors: ErrNoLeader, ErrTooStale, ErrMinIndex, ErrBeyondLog, ErrFutureState,
@@ -52,10 +49,6 @@ type Store interface {
 	// LogTime is the time that an entry written now is given, as far as this node
 	// knows, unix seconds. It is ahead of the clocks after one that was wrong.
 	LogTime() uint64
-	// WaitApplied waits until the node has applied a log index.
-	//
-	// Errors: ErrMinIndex if ctx ends first, ErrFailed.
-	WaitApplied(ctx context.Context, index uint64) error
 	// SignOut ends a console session of an identity: on this node at once, and on the others
 	// as soon as the log can take it. It needs no leader.
 	SignOut(ctx context.Context, identity string, session assertion.SessionRef) error
@@ -71,8 +64,7 @@ type View interface {
 	query.View
 	query.ExportView
 	keyView
-	Format() uint16
-	Decided(e assertion.Entry) (bool, error)
+	ingest.View
 }
 
 // keyView is what authorization reads.
@@ -83,4 +75,54 @@ type keyView interface {
 	APIKeyStates() ([]*assertion.APIKey, error)
 	// APIKey returns the newest state of one key, or cluster.ErrNotFound.
 	APIKey(id string) (*assertion.APIKey, error)
+}
+
+// attachedStore is the Store as packages ingest and limits use it. They are made before the Store
+// is attached, and until then it answers that the node is recovering.
+type attachedStore struct{ *Server }
+
+func (n attachedStore) Now() time.Time { return n.config.Now() }
+
+func (n attachedStore) LogTime() uint64 {
+	if store, err := n.store(); err == nil {
+		return store.LogTime()
+	}
+	return n.now()
+}
+
+func (n attachedStore) Trust(ctx context.Context, agent assertion.AgentID) (float64, error) {
+	scores, err := n.trust(ctx)
+	return scores.Value(agent, ""), err
+}
+
+func (n attachedStore) Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
+	store, err := n.store()
+	if err != nil {
+		return cluster.WriteResult{}, err
+	}
+	return store.Write(ctx, caller, entries...)
+}
+
+func (n attachedStore) WaitApplied(ctx context.Context, index uint64) error {
+	store, err := n.store()
+	if err != nil {
+		return err
+	}
+	return store.WaitApplied(ctx, index)
+}
+
+func (n attachedStore) Signers(e assertion.Entry) ([]assertion.AgentID, error) {
+	store, err := n.store()
+	if err != nil {
+		return nil, err
+	}
+	return store.Signers(e)
+}
+
+func (n attachedStore) Assertions(ctx context.Context, agent assertion.AgentID, most int) (count int, err error) {
+	err = n.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
+		count, err = query.CountSigned(v, agent, most)
+		return err
+	})
+	return count, err
 }

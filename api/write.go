@@ -1,127 +1,75 @@
 package api
 
 import (
-	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/guard/limits"
-	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/internal/tracing"
-	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/ingest"
 )
 
-// writeResult is what became of the entries of one request; Index is as in
-// cluster.WriteResult.
-type writeResult struct {
-	Index   uint64
-	Results []limits.Entry // parallel to the entries
+// entryBody documents the body of an entry.
+func entryBody(schema, example string) *bodyDoc {
+	return &bodyDoc{description: "The entry.", media: []string{v1.MediaJSON}, schemas: []string{schema}, example: example}
 }
 
-// write stores verified entries. Each is decided by itself: what the limits refuse
-// says so in its result, and the rest goes on.
-func (s *Server) write(c *call, entries []assertion.Entry) (out writeResult, err error) {
-	ctx, span := tracing.Start(c.bounded(), s.tracer, "admit")
-	if out.Results, err = s.admitWrite(ctx, c, entries); err == nil {
-		err = s.inspect(ctx, c, entries, out.Results)
+// accept completes the route of a write of one entry that is not a claim. decode reads and
+// normalises the entry.
+func accept(limit int64, decode func(c *call, body []byte) (assertion.Entry, error), r route) route {
+	r.method = http.MethodPost
+	r.answers = []answerDoc{
+		{http.StatusCreated, "The entry is new.", v1.MediaJSON, "AssertResponse"},
+		{http.StatusOK, "The entry changes nothing: it is there already.", v1.MediaJSON, "AssertResponse"},
 	}
-	fault.EndSpan(span, err)
-	if err == nil {
-		out.Index, err = s.propose(c, entries, out.Results)
-	}
-	c.account.SettleWrite(out.Results, err)
-	if err == nil && len(c.sourceNames) > 0 {
-		if err := s.registerSourceNames(c, entries, out.Results); err != nil {
-			s.config.Logger.WarnContext(ctx, "claims are stored, but not the names of their sources", "error", err)
+	r.codes = slices.Concat(r.codes, bodyCodes(), writeCodes(),
+		[]string{assertion.CodeMissingField, assertion.CodeNumberNotFinite, assertion.CodeTooManyCombiningMarks, v1.CodeErased})
+	r.handler = storeBody(limit, func(c *call, body []byte) (*v1.AssertResponse, error) {
+		entry, err := decode(c, body)
+		if err != nil {
+			return nil, err
 		}
-	}
-	return out, err
+		return c.server.writer.Put(c.bounded(), c.writeRequest(), entry)
+	})
+	return r
 }
 
-// propose hands the entries that were let in to the store, notes in results what
-// became of them, and counts the claims that were stored.
-func (s *Server) propose(c *call, entries []assertion.Entry, results []limits.Entry) (index uint64, err error) {
-	sent, places := make([]assertion.Entry, 0, len(entries)), make([]int, 0, len(entries))
-	for i, e := range entries {
-		if results[i].Refused != nil {
-			continue
-		}
-		if c.corrected != nil { // let in as its claim is
-			e = c.corrected
-		}
-		if !results[i].Admission.Plain() {
-			e = &assertion.Admitted{Entry: e, Admission: results[i].Admission}
-		}
-		sent, places = append(sent, e), append(places, i)
-	}
-	if len(sent) == 0 {
-		return 0, nil
-	}
-	ctx := c.bounded()
-	written, err := c.store.Write(ctx, s.caller(c), sent...)
-	switch {
-	case err != nil && ctx.Err() != nil && !fault.FromCluster(err):
-		return 0, fmt.Errorf("%w: the node did not answer in time (%w)", cluster.ErrOutcomeUnknown, err)
-	case err != nil:
-		return 0, err
-	case len(written.Results) != len(sent):
-		return 0, fmt.Errorf("%w: the store answered %d outcomes for %d entries", cluster.ErrOutcomeUnknown, len(written.Results), len(sent))
-	}
-	for j, i := range places {
-		r := &results[i]
-		r.Result = written.Results[j]
-		switch {
-		case !r.Outcome.Stored():
-			r.Admission.Findings = nil // of what was stored before
-		case entries[i].Kind() == assertion.KindAssertion:
-			s.metrics.stored(&r.Admission)
-		}
-	}
-	return written.Index, nil
-}
-
-// put stores one verified entry and answers what became of it. Entries that go along with
-// it are written in the same request.
-func (s *Server) put(c *call, entry assertion.Entry, along ...assertion.Entry) error {
-	result, err := s.write(c, append([]assertion.Entry{entry}, along...))
-	if err != nil {
-		return err
-	}
-	setIndex(c, result.Index)
-	outcome := result.Results[0]
-	if outcome.Refused != nil {
-		return outcome.Refused
-	}
-	if c.corrected != nil && (outcome.Outcome == cluster.NotOwner || outcome.Outcome == cluster.TargetNotFound) {
-		entry = c.corrected.Supersessions[0] // the claim itself is no transition
-	}
-	if f := entryRefusal(entry, outcome.Outcome); f != nil {
-		return f
-	}
-	status, code := status(outcome.Outcome), http.StatusOK
-	switch status {
-	case v1.StatusCreated:
-		code = http.StatusCreated
-	case v1.StatusQuarantined:
-		code = http.StatusAccepted
-	}
-	answer := v1.AssertResponse{Hash: outcome.Hash, Status: status, Index: result.Index, Findings: outcome.Admission.Findings}
-	if claim, ok := entry.(*assertion.Assertion); ok && status != v1.StatusQuarantined {
-		s.afterWrite(c, func(r query.Reader) (err error) {
-			if status == v1.StatusExists {
-				if answer.Hint, err = r.RestoreHint(answer.Hash); err != nil {
-					return err
-				}
-			}
-			if answer.OwnClaims, err = r.OwnClaims(claim, result.Index, c.corrected); err != nil || status != v1.StatusCreated {
-				return err
-			}
-			warnings, err := r.NameWarnings(claim)
-			answer.Warnings = warnings[claim]
+// storeBody makes the handler of a route that stores the one entry in its JSON body.
+func storeBody(limit int64, store func(c *call, body []byte) (*v1.AssertResponse, error)) handler {
+	return func(s *Server, c *call) error {
+		if err := c.ready(); err != nil {
 			return err
-		})
+		}
+		body, err := jsonBody(c, limit)
+		if err != nil {
+			return err
+		}
+		answer, err := store(c, body)
+		if c.showQuota(); answer != nil {
+			setIndex(c, answer.Index)
+		}
+		if err != nil {
+			return err
+		}
+		status := http.StatusOK
+		switch answer.Status {
+		case v1.StatusCreated:
+			status = http.StatusCreated
+		case v1.StatusQuarantined:
+			status = http.StatusAccepted
+		}
+		return s.answer(c, status, v1.MediaJSON, answer)
 	}
-	return s.answer(c, code, v1.MediaJSON, answer)
+}
+
+// writeRequest says who sends a write, once its body has been read.
+func (c *call) writeRequest() ingest.Request {
+	header := c.Request().Header
+	return ingest.Request{Caller: c.server.caller(c), Key: c.key, Account: c.account, Bytes: max(c.read, 0),
+		Nonce: header.Get(v1.HeaderPoWNonce), Timestamp: header.Get(v1.HeaderPoWTimestamp)}
+}
+
+// decoded adapts a decoder that needs nothing of the request but its body.
+func decoded[E assertion.Entry](decode func([]byte) (E, error)) func(*call, []byte) (assertion.Entry, error) {
+	return func(_ *call, body []byte) (assertion.Entry, error) { return decode(body) }
 }

@@ -13,7 +13,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 	"github.com/stemedb/stemedb/guard/auditlog"
 	"github.com/stemedb/stemedb/index/search"
@@ -106,7 +105,7 @@ func (d *derived) PurgeAudit(ctx context.Context, erasures recovery.Erasures) er
 	if d.audit == nil {
 		return d.purgeClosedAudit(ctx, d.dir, erasures)
 	}
-	return d.audit.Redact(ctx, erasures.Version(), api.AuditRedactor(erasures))
+	return d.audit.Redact(ctx, erasures.Version(), auditlog.ErasureRedactor(erasures))
 }
 
 // PurgeSearch implements node.Derived.
@@ -133,5 +132,5 @@ func (d *derived) purgeClosedAudit(ctx context.Context, dir string, erasures rec
 	if err != nil {
 		return err
 	}
-	return errors.Join(audit.Redact(ctx, erasures.Version(), api.AuditRedactor(erasures)), audit.Close())
+	return errors.Join(audit.Redact(ctx, erasures.Version(), auditlog.ErasureRedactor(erasures)), audit.Close())
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auditlog"
 	"github.com/stemedb/stemedb/guard/defense"
 	"github.com/stemedb/stemedb/index/search"
+	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/internal/version"
 	"github.com/stemedb/stemedb/node"
@@ -94,7 +95,7 @@ func (p *process) serve(ctx context.Context) error {
 		return &exitcode.Error{Code: exitError, Err: err}
 	}
 	defer traces.end()
-	var inspector api.Inspector
+	var inspector ingest.Inspector
 	if p.settings.Defense.Mode != defense.Off {
 		if inspector, err = defense.New(p.settings.Defense); err != nil {
 			return &exitcode.Error{Code: exitError, Err: err}

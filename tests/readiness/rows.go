@@ -204,7 +204,7 @@ func observabilityRows() []Row {
 		{Name: "metrics", Area: areaObservability,
 			Shows:   "every metric has the value that the test counts itself, also during faults",
 			Package: "tests/clustertest", Tests: []string{"TestMetrics"},
-			Fault: fault{"claims that are taken in count twice", []edit{{"api/metrics.go", "m.ingested.Inc()", "m.ingested.Add(2)"}}, "--- FAIL: TestMetrics"}},
+			Fault: fault{"claims that are taken in count twice", []edit{{"ingest/metrics.go", "m.ingested.Inc()", "m.ingested.Add(2)"}}, "--- FAIL: TestMetrics"}},
 		{Name: "dashboards", Area: areaObservability,
 			Shows:   "panels and alerts only use metrics and labels that a real cluster has",
 			Package: "tests/dashboards", Tests: []string{"TestSchema", "TestQueriesNameWhatNodesShow"},

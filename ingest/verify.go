@@ -1,4 +1,4 @@
-package api
+package ingest
 
 import (
 	"runtime"
@@ -32,6 +32,7 @@ type sharedBatch struct {
 
 // enter and leave surround each request that writes claims.
 func (v *verifier) enter() { v.requests.Add(1) }
+
 func (v *verifier) leave() { v.requests.Add(-1) }
 
 // verify returns one error for each claim, nil if its signatures are good.

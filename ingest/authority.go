@@ -1,4 +1,4 @@
-package api
+package ingest
 
 import (
 	"context"
@@ -9,17 +9,17 @@ import (
 
 // authority is the id of the admin key that the log records with an entry of a request, ""
 // if it records none.
-func (s *Server) authority(ctx context.Context, c *call, e assertion.Entry) (id string, err error) {
+func (w *write) authority(ctx context.Context, e assertion.Entry) (id string, err error) {
 	switch {
-	case c.key == nil || c.key.Role != assertion.RoleAdmin:
+	case w.Key == nil || w.Key.Role != assertion.RoleAdmin:
 	case attributed(e):
 		// Not a local read: a node that has yet to apply the raise of the format would omit the key.
-		err = s.viewing(ctx, cluster.Consistency{}, func(v View) error {
-			id = attribution(c, v)
+		err = w.config.Open.With(ctx, cluster.Consistency{}, func(v View) error {
+			id = w.attribution(v)
 			return nil
 		})
-	case decides(e):
-		id = c.key.ID
+	case needsAuthority(e):
+		id = w.Key.ID
 	}
 	return id, err
 }
@@ -30,16 +30,15 @@ func attributed(e assertion.Entry) bool {
 }
 
 // attribution is the key that such an entry records.
-func attribution(c *call, v View) string {
-	if c.key == nil || v.Format() < assertion.AttributionFormat {
+func (w *write) attribution(v View) string {
+	if w.Key == nil || v.Format() < assertion.AttributionFormat {
 		return ""
 	}
-	return c.key.ID
+	return w.Key.ID
 }
 
-// decides reports whether an entry decides on what somebody else owns or on what
-// nobody does.
-func decides(e assertion.Entry) bool {
+// needsAuthority reports whether an entry changes what somebody else owns, or what nobody does.
+func needsAuthority(e assertion.Entry) bool {
 	switch e := e.(type) {
 	case *assertion.Assertion:
 		return e.ParentHash != nil

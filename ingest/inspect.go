@@ -1,4 +1,4 @@
-package api
+package ingest
 
 import (
 	"context"
@@ -17,27 +17,27 @@ type Inspector interface {
 	Inspect(claim *assertion.Assertion, by defense.Subject, now uint64) defense.Verdict
 }
 
-// inspect decides on the entries that were let in what the log must say beside
-// each: every node applies the same, whatever it knows then.
-func (s *Server) inspect(ctx context.Context, c *call, entries []assertion.Entry, admitted []limits.Entry) error {
-	key := c.key
+// inspect notes what the log must record with each entry, so that every node applies the same
+// whatever it knows by then.
+func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted []limits.Entry) error {
+	key := w.Key
 	for i, e := range entries {
 		a := &admitted[i].Admission
 		var err error
-		if a.Authority, err = s.authority(ctx, c, e); err != nil {
+		if a.Authority, err = w.authority(ctx, e); err != nil {
 			return err
 		}
 		claim, ok := e.(*assertion.Assertion)
-		if !ok || s.config.Inspector == nil || admitted[i].Refused != nil {
+		if !ok || w.config.Inspector == nil || admitted[i].Refused != nil {
 			continue
 		}
-		standing, err := s.standing(ctx)
+		scores, err := w.config.Trust(ctx)
 		if err != nil {
 			return err
 		}
-		signer := leastTrusted(claim, standing.scores)
+		signer := leastTrusted(claim, scores)
 		signer.Bound = key != nil && key.AgentID != nil && *key.AgentID == signer.Agent
-		verdict := s.config.Inspector.Inspect(claim, signer, s.now())
+		verdict := w.config.Inspector.Inspect(claim, signer, w.config.Now())
 		a.Findings, a.Quarantine = verdict.Findings(), verdict.Action == defense.Quarantine
 	}
 	return nil

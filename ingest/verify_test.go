@@ -1,4 +1,4 @@
-package api
+package ingest
 
 import (
 	"crypto/ed25519"

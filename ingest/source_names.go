@@ -1,4 +1,4 @@
-package api
+package ingest
 
 import (
 	"bytes"
@@ -12,40 +12,40 @@ import (
 
 // noteSourceName remembers the source of a claim if its JSON gives it as text. The
 // claim itself holds only the hash.
-func (c *call) noteSourceName(claim *assertion.Assertion, text []byte) {
-	if c.sourceNames[claim.SourceHash] != "" || !bytes.Contains(text, []byte(`"source"`)) {
+func (w *write) noteSourceName(claim *assertion.Assertion, text []byte) {
+	if w.sourceNames[claim.SourceHash] != "" || !bytes.Contains(text, []byte(`"source"`)) {
 		return
 	}
 	var given struct{ Source string }
 	if json.Unmarshal(text, &given) != nil || given.Source == "" {
 		return
 	}
-	if c.sourceNames == nil {
-		c.sourceNames = map[assertion.Hash]string{}
+	if w.sourceNames == nil {
+		w.sourceNames = map[assertion.Hash]string{}
 	}
-	c.sourceNames[claim.SourceHash] = given.Source
+	w.sourceNames[claim.SourceHash] = given.Source
 }
 
 // registerSourceNames describes the sources of accepted claims by the text that they
 // were given as, unless somebody has described them, so that readers see more than a
 // hash. The price of the claim covers it. Any key that may write may do this, because
 // the hash leaves no choice of the text.
-func (s *Server) registerSourceNames(c *call, entries []assertion.Entry, results []limits.Entry) (err error) {
+func (w *write) registerSourceNames(entries []assertion.Entry, results []limits.Entry) (err error) {
 	var sources []assertion.Entry
 	for i, entry := range entries {
 		claim, ok := entry.(*assertion.Assertion)
 		if !ok || !accepted(&results[i]) {
 			continue
 		}
-		if source := namedSource(claim, c.sourceNames[claim.SourceHash]); source != nil {
+		if source := namedSource(claim, w.sourceNames[claim.SourceHash]); source != nil {
 			sources = append(sources, source)
 		}
-		delete(c.sourceNames, claim.SourceHash)
+		delete(w.sourceNames, claim.SourceHash)
 	}
 	// Most sources are known here already. For the others, this node may just not have
 	// applied the description yet, which must not be replaced.
 	for _, level := range []cluster.Level{cluster.Local, cluster.Linearizable} {
-		err = s.viewing(c.bounded(), cluster.Consistency{Level: level}, func(v View) error {
+		err = w.config.Open.With(w.ctx, cluster.Consistency{Level: level}, func(v View) error {
 			sources, err = undescribed(v, sources)
 			return err
 		})
@@ -53,7 +53,7 @@ func (s *Server) registerSourceNames(c *call, entries []assertion.Entry, results
 			return err
 		}
 	}
-	_, err = c.store.Write(c.bounded(), s.caller(c), sources...)
+	_, err = w.config.Store.Write(w.ctx, w.Caller, sources...)
 	return err
 }
 

@@ -1,0 +1,51 @@
+package ingest
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// Assert stores one claim, given as JSON, together with the supersessions that it brings. Its
+// results are like those of Put.
+func (w *Writer) Assert(ctx context.Context, req Request, body []byte) (*v1.AssertResponse, error) {
+	w.verifier.enter()
+	defer w.verifier.leave()
+	return w.begin(ctx, req).assert(body)
+}
+
+func (w *write) assert(body []byte) (*v1.AssertResponse, error) {
+	claim, supersessions, err := assertion.DecodeStatementJSON(body)
+	if err != nil {
+		return nil, err
+	}
+	if err := w.validateClaim(claim); err != nil {
+		return nil, err
+	}
+	if err := w.mayStore(claim); err != nil {
+		return nil, err
+	}
+	if err := w.verifying(func() error { return w.verifier.verify(claim)[0] }); err != nil {
+		return nil, err
+	}
+	w.noteSourceName(claim, body)
+	if len(supersessions) == 0 {
+		return w.put(claim)
+	}
+	w.corrected = &assertion.Correction{Claim: claim, Supersessions: supersessions}
+	if err := w.corrected.Validate(); err != nil {
+		return nil, err
+	}
+	for i, one := range supersessions {
+		err := w.mayStore(one)
+		if err == nil {
+			err = w.validate(one)
+		}
+		if err != nil {
+			return nil, assertion.InField(fmt.Sprintf("supersessions[%d]", i), err)
+		}
+	}
+	return w.put(claim)
+}

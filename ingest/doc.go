@@ -1,0 +1,28 @@
+// Package ingest takes writes. It knows nothing of HTTP.
+//
+// Each write is a method of Writer that takes a Request, which says who writes, and returns a
+// response of api/v1. Every entry goes through the same steps, in write.go:
+//
+//  1. Validate it, check its timestamp, the scope of the API key, and every signature.
+//  2. Charge it to a quota, or check its proof of work.
+//  3. Inspect a claim with the content defence.
+//  4. Propose it to the cluster, and report the outcome.
+//
+// Erasing (erase.go) and restoring (restore.go) are for administrators, and skip steps 2 and 3.
+//
+// # Invariants
+//
+//   - What reaches the Store is normalised, valid and verified. Nothing after it checks again.
+//   - A refused entry has no effect: it is refused before the Store, or by the Store's own outcome.
+//   - The entries of a batch are independent, and their results come in their order.
+//   - Whatever this node concludes about an entry, such as a quarantine, goes into the log with
+//     it, so that every node applies the same.
+//   - A failure after the proposal is reported as an unknown outcome, never as a refusal. A failure
+//     to add hints to a response does not fail the write.
+//   - A refusal is a fault.Error, which has a code but no HTTP status.
+//
+// # What it must never do
+//
+// Decide ownership, or anything else that depends on the order of the log: the Store does that
+// when it applies an entry.
+package ingest

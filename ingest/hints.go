@@ -1,0 +1,76 @@
+package ingest
+
+import (
+	"slices"
+
+	"go.opentelemetry.io/otel/trace"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/tracing"
+	"github.com/stemedb/stemedb/query"
+)
+
+// afterWrite calls look with this node's current state, to add hints to the response to a
+// write. The write has succeeded, so a failure is only logged.
+func (w *write) afterWrite(look func(query.Reader) error) {
+	ctx := trace.ContextWithSpan(w.ctx, tracing.None()) // a local view is no step of a write
+	err := w.config.Engine.With(ctx, query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, Scope: auth.Scope(w.Key)}, look)
+	if err != nil {
+		w.config.Logger.Warn("a write succeeded, but its warnings could not be read", "error", err)
+	}
+}
+
+// addHints adds to the response to one claim what its author may want to know.
+func (w *write) addHints(claim *assertion.Assertion, answer *v1.AssertResponse) {
+	w.afterWrite(func(r query.Reader) (err error) {
+		if answer.Status == v1.StatusExists {
+			if answer.Hint, err = r.RestoreHint(answer.Hash); err != nil {
+				return err
+			}
+		}
+		if answer.OwnClaims, err = r.OwnClaims(claim, answer.Index, w.corrected); err != nil || answer.Status != v1.StatusCreated {
+			return err
+		}
+		warnings, err := r.NameWarnings(claim)
+		answer.Warnings = warnings[claim]
+		return err
+	})
+}
+
+// warnBatch adds warnings to the results of a batch; indexes are those of claims in results.
+func (w *write) warnBatch(claims []*assertion.Assertion, indexes []int, results []v1.BatchResult) {
+	created := make([]*assertion.Assertion, 0, len(claims))
+	for i, claim := range claims {
+		if results[indexes[i]].Status == v1.StatusCreated {
+			created = append(created, claim)
+		}
+	}
+	if len(created) == 0 {
+		return
+	}
+	w.afterWrite(func(r query.Reader) error {
+		warnings, err := r.NameWarnings(created...)
+		for i, claim := range claims {
+			results[indexes[i]].Warnings = warnings[claim]
+		}
+		return err
+	})
+}
+
+// hintBatch says for the lines of a batch that existed how to bring back a retracted claim.
+func (w *write) hintBatch(results []v1.BatchResult) {
+	if !slices.ContainsFunc(results, func(r v1.BatchResult) bool { return r.Status == v1.StatusExists }) {
+		return
+	}
+	w.afterWrite(func(r query.Reader) (err error) {
+		for i := 0; i < len(results) && err == nil; i++ {
+			if results[i].Status == v1.StatusExists {
+				results[i].Hint, err = r.RestoreHint(*results[i].Hash)
+			}
+		}
+		return err
+	})
+}

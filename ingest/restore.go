@@ -1,0 +1,140 @@
+package ingest
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
+)
+
+// Restore puts records of a backup into the log of a running cluster. It only adds: what the
+// cluster has recorded since the backup stays in effect.
+func (w *Writer) Restore(ctx context.Context, req Request, records [][]byte) (*v1.RestoreResponse, error) {
+	restore, answer := w.begin(ctx, req), &v1.RestoreResponse{Refused: []v1.RestoreRefusal{}}
+	var entries []assertion.Entry
+	var indexes []int
+	err := w.config.Open.With(ctx, cluster.Consistency{}, func(view View) (err error) {
+		entries, indexes, err = restore.restorable(view, records, answer)
+		return err
+	})
+	if err == nil && len(entries) > 0 {
+		err = restore.putBack(entries, indexes, answer)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return answer, nil
+}
+
+// restorable are the entries of records that are to be put into the log, with
+// their indexes among the records. The rest is counted in the answer.
+func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreResponse) (entries []assertion.Entry, indexes []int, err error) {
+	for i, record := range records {
+		e, admission, err := decodeRecord(record)
+		if err == nil {
+			err = w.validateRestored(e)
+		}
+		if err != nil {
+			answer.Refused = append(answer.Refused, v1.RestoreRefusal{Record: i, Code: fault.Of(err).Code, Detail: fault.Of(err).Detail})
+			continue
+		}
+		switch e.Kind() {
+		case assertion.KindSource, assertion.KindSourceStatus, assertion.KindAlias, assertion.KindLabel, assertion.KindSeeds, assertion.KindDecision, assertion.KindPredicate, assertion.KindSettlement:
+			// The newest counts, and what the cluster has is newer.
+			exists, err := view.Decided(e)
+			if err != nil {
+				return nil, nil, err
+			}
+			if exists {
+				answer.Existing++
+				continue
+			}
+		}
+		// Whatever key a record names, this cluster has verified only that of the request.
+		if review, ok := e.(*assertion.Decision); ok {
+			review.Reviewer = auth.Actor(w.Key)
+		}
+		if attributed(e) {
+			admission.Authority = w.attribution(view)
+		} else if admission.Authority != "" {
+			admission.Authority = auth.Actor(w.Key)
+		}
+		if !admission.Plain() {
+			e = &assertion.Admitted{Entry: e, Admission: admission}
+		}
+		entries, indexes = append(entries, e), append(indexes, i)
+	}
+	return entries, indexes, nil
+}
+
+// decodeRecord reads an entry as the log holds it.
+func decodeRecord(record []byte) (e assertion.Entry, admission assertion.Admission, err error) {
+	kind, record, admission, err := assertion.OpenEntry(record)
+	if err != nil {
+		return nil, admission, err
+	}
+	admission.Work = nil // what was admitted once needs no proof
+	switch kind {
+	case assertion.KindAssertion:
+		a, _, err := assertion.DecodeRecord(record)
+		if err == nil {
+			a.DropOwnerless()
+		}
+		return a, admission, err
+	case assertion.KindVote, assertion.KindEpoch, assertion.KindSupersession, assertion.KindEndorsement, assertion.KindSource, assertion.KindSourceStatus,
+		assertion.KindAlias, assertion.KindLabel, assertion.KindSeeds, assertion.KindDecision, assertion.KindAPIKey,
+		assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindTombstone:
+		e, err = assertion.DecodeEntry(kind, record)
+		return e, admission, err
+	}
+	return nil, admission, &assertion.Error{Code: assertion.CodeRecordInvalid, Detail: fmt.Sprintf("entries of the kind %s are the cluster's own", kind), Fix: "leave them out"}
+}
+
+// validateRestored checks an entry as one that comes anew, its signatures included.
+func (w *write) validateRestored(e assertion.Entry) error {
+	if err := w.validate(e); err != nil {
+		return err
+	}
+	if claim, ok := e.(*assertion.Assertion); ok {
+		return claim.Verify(w.verification())
+	}
+	return nil
+}
+
+// putBack writes entries and counts what became of them.
+func (w *write) putBack(entries []assertion.Entry, indexes []int, answer *v1.RestoreResponse) error {
+	result, err := w.config.Store.Write(w.ctx, w.Caller, entries...)
+	if err != nil {
+		return err
+	}
+	answer.Index = result.Index
+	// Imports send decisions and descriptions one by one, and posting those logs no warning either.
+	level := slog.LevelDebug
+	for i, r := range result.Results {
+		inner := entries[i]
+		if admitted, ok := inner.(*assertion.Admitted); ok {
+			inner = admitted.Entry
+		}
+		if !attributed(inner) {
+			level = slog.LevelWarn
+		}
+		f := entryRefusal(inner, r.Outcome)
+		switch {
+		case r.Outcome == cluster.Outdated, r.Outcome == cluster.Erased: // the cluster knows better
+			answer.Existing++
+		case f != nil:
+			answer.Refused = append(answer.Refused, v1.RestoreRefusal{Record: indexes[i], Code: f.Code, Detail: f.Detail})
+		case r.Outcome.Stored():
+			answer.Added++
+		default:
+			answer.Existing++
+		}
+	}
+	w.config.Logger.Log(w.ctx, level, "records of a backup were restored", "added", answer.Added, "existing", answer.Existing, "refused", len(answer.Refused), "index", answer.Index, "by", auth.Actor(w.Key))
+	return nil
+}

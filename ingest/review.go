@@ -1,0 +1,26 @@
+package ingest
+
+import (
+	"context"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
+)
+
+// Review approves or rejects a quarantined claim.
+func (w *Writer) Review(ctx context.Context, req Request, claim assertion.Hash, approved bool, reason string) (*v1.DecisionResponse, error) {
+	review := &assertion.Decision{Claim: claim, Approved: approved, Reviewer: auth.Actor(req.Key), Reason: reason}
+	if err := review.Validate(); err != nil {
+		return nil, err
+	}
+	result, err := w.begin(ctx, req).store([]assertion.Entry{review})
+	if err != nil {
+		return nil, err
+	}
+	outcome := result.Results[0].Outcome
+	if f := entryRefusal(review, outcome); f != nil {
+		return nil, f
+	}
+	return &v1.DecisionResponse{Hash: claim, Review: review.Review().String(), Status: status(outcome), Index: result.Index}, nil
+}

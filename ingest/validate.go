@@ -1,0 +1,82 @@
+package ingest
+
+import (
+	"errors"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
+)
+
+// validate checks an entry's rules, its timestamp and, unless it is a claim, its signature.
+func (w *Writer) validate(entry assertion.Entry) error {
+	if e, ok := entry.(interface{ Validate() error }); ok {
+		if err := e.Validate(); err != nil {
+			return err
+		}
+	}
+	if e, ok := entry.(interface{ CheckTimestamp(uint64) error }); ok {
+		if err := e.CheckTimestamp(w.config.Now()); err != nil {
+			return err
+		}
+	}
+	if e, ok := entry.(interface{ Verify() error }); ok {
+		return e.Verify()
+	}
+	return nil
+}
+
+// readClaim reads one claim and validates it. Only its
+// signatures are left to verify.
+func (w *Writer) readClaim(text []byte) (*assertion.Assertion, error) {
+	claim, err := assertion.DecodeJSON(text)
+	if err != nil {
+		return nil, err
+	}
+	return claim, w.validateClaim(claim)
+}
+
+func (w *Writer) validateClaim(claim *assertion.Assertion) error {
+	if err := claim.Validate(); err != nil {
+		return err
+	}
+	return claim.CheckTimestamp(w.config.Now())
+}
+
+func (w *Writer) verification() assertion.VerifyOptions {
+	return assertion.VerifyOptions{AcceptV1: w.config.AcceptV1}
+}
+
+// mayStore checks an entry against the agent and the subjects that the API key is restricted to.
+func (w *write) mayStore(e assertion.Entry) error {
+	if w.Key == nil {
+		return nil
+	}
+	err := auth.CheckEntry(w.Key, e, w.subjectOf)
+	if errors.Is(err, auth.ErrOutOfScope) {
+		return fault.OutOfScope("", err.Error(), "sign as the agent that the key is bound to, on a subject in its scope, or use another key")
+	}
+	return err
+}
+
+// subjectOf is the subject of a claim that is stored or comes with the request, "" if
+// there is none: a restricted key cannot tell that from a claim outside its scope.
+func (w *write) subjectOf(h assertion.Hash) (string, error) {
+	if w.corrected != nil && w.corrected.Claim.ContentHash() == h {
+		return w.corrected.Claim.Subject, nil
+	}
+	view, err := w.config.Open(w.ctx, cluster.Consistency{})
+	if err != nil {
+		return "", err
+	}
+	defer view.Close()
+	claim, err := view.Get(h)
+	switch {
+	case errors.Is(err, cluster.ErrNotFound):
+		return "", nil
+	case err != nil:
+		return "", err
+	}
+	return claim.Subject, nil
+}

@@ -1,0 +1,135 @@
+package ingest
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/limits"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/tracing"
+)
+
+// writeResult is what became of the entries of one request; Index is as in
+// cluster.WriteResult.
+type writeResult struct {
+	Index   uint64
+	Results []limits.Entry // parallel to the entries
+}
+
+// store takes verified entries through charging and inspection to the cluster. An entry that a
+// quota refuses says so in its result, and the others go on.
+func (w *write) store(entries []assertion.Entry) (out writeResult, err error) {
+	ctx, span := tracing.Start(w.ctx, w.config.Tracer, "admit")
+	bill := limits.Write{Entries: entries, Bytes: w.Bytes, Lines: int64(max(w.lines, 1)), Nonce: w.Nonce, Timestamp: w.Timestamp}
+	if out.Results, err = w.Account.AdmitWrite(ctx, bill); err == nil {
+		err = w.inspect(ctx, entries, out.Results)
+	}
+	fault.EndSpan(span, err)
+	if err == nil {
+		out.Index, err = w.propose(entries, out.Results)
+	}
+	w.Account.SettleWrite(out.Results, err)
+	if err == nil && len(w.sourceNames) > 0 {
+		if err := w.registerSourceNames(entries, out.Results); err != nil {
+			w.config.Logger.WarnContext(ctx, "claims are stored, but not the names of their sources", "error", err)
+		}
+	}
+	return out, err
+}
+
+// propose hands the entries that were let in to the store, notes in results what
+// became of them, and counts the claims that were stored.
+func (w *write) propose(entries []assertion.Entry, results []limits.Entry) (index uint64, err error) {
+	sent, indexes := make([]assertion.Entry, 0, len(entries)), make([]int, 0, len(entries))
+	for i, e := range entries {
+		if results[i].Refused != nil {
+			continue
+		}
+		if w.corrected != nil { // let in as its claim is
+			e = w.corrected
+		}
+		if !results[i].Admission.Plain() {
+			e = &assertion.Admitted{Entry: e, Admission: results[i].Admission}
+		}
+		sent, indexes = append(sent, e), append(indexes, i)
+	}
+	if len(sent) == 0 {
+		return 0, nil
+	}
+	ctx := w.ctx
+	written, err := w.config.Store.Write(ctx, w.Caller, sent...)
+	switch {
+	case err != nil && ctx.Err() != nil && !fault.FromCluster(err):
+		return 0, fmt.Errorf("%w: the node did not answer in time (%w)", cluster.ErrOutcomeUnknown, err)
+	case err != nil:
+		return 0, err
+	case len(written.Results) != len(sent):
+		return 0, fmt.Errorf("%w: the store answered %d outcomes for %d entries", cluster.ErrOutcomeUnknown, len(written.Results), len(sent))
+	}
+	for j, i := range indexes {
+		r := &results[i]
+		r.Result = written.Results[j]
+		switch {
+		case !r.Outcome.Stored():
+			r.Admission.Findings = nil // of what was stored before
+		case entries[i].Kind() == assertion.KindAssertion:
+			w.metrics.stored(&r.Admission)
+		}
+	}
+	return written.Index, nil
+}
+
+// Put validates and stores one entry that is not a claim, such as a vote. If the write was
+// processed and the entry refused, the error comes with a response that has only the log index.
+func (w *Writer) Put(ctx context.Context, req Request, entry assertion.Entry) (*v1.AssertResponse, error) {
+	return w.begin(ctx, req).validateAndPut(entry)
+}
+
+func (w *write) validateAndPut(entry assertion.Entry) (*v1.AssertResponse, error) {
+	if err := w.mayStore(entry); err != nil {
+		return nil, err
+	}
+	if err := w.verifying(func() error { return w.validate(entry) }); err != nil {
+		return nil, err
+	}
+	if decision, ok := entry.(*assertion.Settlement); ok {
+		return w.settle(decision)
+	}
+	return w.put(entry)
+}
+
+// verifying runs the verification of signatures in a span of its own.
+func (w *write) verifying(verify func() error) error {
+	_, span := tracing.Start(w.ctx, w.config.Tracer, "verify")
+	err := verify()
+	fault.EndSpan(span, err)
+	return err
+}
+
+// put stores one verified entry and reports what became of it. Entries that go along with it are
+// written in the same request.
+func (w *write) put(entry assertion.Entry, along ...assertion.Entry) (*v1.AssertResponse, error) {
+	result, err := w.store(append([]assertion.Entry{entry}, along...))
+	if err != nil {
+		return nil, err
+	}
+	answer := &v1.AssertResponse{Index: result.Index}
+	outcome := result.Results[0]
+	if outcome.Refused != nil {
+		return answer, outcome.Refused
+	}
+	if w.corrected != nil && (outcome.Outcome == cluster.NotOwner || outcome.Outcome == cluster.TargetNotFound) {
+		entry = w.corrected.Supersessions[0] // the claim itself is no transition
+	}
+	if f := entryRefusal(entry, outcome.Outcome); f != nil {
+		return answer, f
+	}
+	answer.Hash, answer.Status, answer.Findings = outcome.Hash, status(outcome.Outcome), outcome.Admission.Findings
+	if claim, ok := entry.(*assertion.Assertion); ok && answer.Status != v1.StatusQuarantined {
+		w.addHints(claim, answer)
+	}
+	return answer, nil
+}

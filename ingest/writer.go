@@ -1,0 +1,111 @@
+package ingest
+
+import (
+	"context"
+	"io"
+	"log/slog"
+	"time"
+
+	"go.opentelemetry.io/otel/trace"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/limits"
+	"github.com/stemedb/stemedb/index/erasure"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/tracing"
+	"github.com/stemedb/stemedb/lens/trust"
+	"github.com/stemedb/stemedb/query"
+)
+
+// View is the part of the state that writes read.
+type View interface {
+	erasure.View
+	io.Closer
+	// Format is the command format that the cluster writes.
+	Format() uint16
+	Source(h assertion.Hash) (assertion.SourceRecord, error)
+	// Decided reports whether there is an entry of the same kind about the same thing, for the
+	// kinds of which only the newest counts.
+	Decided(e assertion.Entry) (bool, error)
+	// APIKeys returns the newest state of every API key.
+	APIKeys() ([]*assertion.APIKey, error)
+}
+
+// Store is the cluster that is written to. Its errors are those of package cluster.
+type Store interface {
+	// Write makes entries durable and returns what became of each, in order. They are normalised,
+	// valid and, where they are signed, verified.
+	//
+	// After ErrNoLeader, ErrOverloaded, ErrStopping, ErrDisk or ErrDiskSpace nothing was stored.
+	// After ErrOutcomeUnknown any of the entries may have been.
+	Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error)
+	// WaitApplied waits until this node has applied a log index. It returns ErrMinIndex if ctx ends first.
+	WaitApplied(ctx context.Context, index uint64) error
+}
+
+// Config is what a Writer is made of. Only Inspector and Tracer may be nil.
+type Config struct {
+	Store Store
+	Open  query.Opener[View]
+	// Engine finds the hints for a response, and the decisions that a new one replaces.
+	Engine *query.Engine
+	// Inspector judges claims before they are proposed, given the Trust in their signers.
+	Inspector Inspector
+	Trust     func(context.Context) (*trust.Scores, error)
+	// AcceptV1 admits signatures of version 1, which do not cover the object.
+	AcceptV1 bool
+	// Now is the clock that timestamps are checked against, in unix seconds.
+	Now func() uint64
+	// Timeout bounds each step of an erasure, which has no time limit as a whole. Stopping ends
+	// when the node stops, and interrupts the planning of one.
+	Timeout  time.Duration
+	Stopping context.Context
+	Logger   *slog.Logger
+	Tracer   trace.Tracer
+}
+
+// Writer takes writes. It is safe for concurrent use.
+type Writer struct {
+	config   Config
+	verifier verifier
+	metrics  metrics
+}
+
+// New returns a Writer.
+func New(config Config) *Writer {
+	config.Tracer = tracing.OrNone(config.Tracer)
+	w := &Writer{config: config, metrics: newMetrics()}
+	w.verifier.check = func(claims []*assertion.Assertion) []error { return assertion.VerifyBatch(claims, w.verification()) }
+	return w
+}
+
+// Request says who writes, and who pays for it. The zero value has no API key and pays nothing.
+type Request struct {
+	Caller cluster.Caller
+	// Key is the API key of the request, or nil.
+	Key *assertion.APIKey
+	// Account is charged for the write, unless it is nil.
+	Account *limits.Account
+	// Bytes is the length of the body.
+	Bytes int64
+	// Nonce and Timestamp are the proof of work that the request brings, in decimal.
+	Nonce, Timestamp string
+}
+
+// write is one request while it is taken in.
+type write struct {
+	*Writer
+	Request
+	ctx context.Context
+	// lines is how many claims a batch holds, valid or not; 0 for any other request.
+	lines int
+	// corrected is the claim of the request with the supersessions that it brings, nil if it
+	// brings none.
+	corrected *assertion.Correction
+	// sourceNames are the sources that claims of the request give as text.
+	sourceNames map[assertion.Hash]string
+}
+
+func (w *Writer) begin(ctx context.Context, req Request) *write {
+	return &write{Writer: w, Request: req, ctx: ctx}
+}
