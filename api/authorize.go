@@ -3,22 +3,15 @@ package api
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"net/http"
 	"strings"
-	"sync"
-	"sync/atomic"
-	"time"
 
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
-	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/lens/trust"
 )
 
 // AuthConfig says who needs an API key.
@@ -41,18 +34,6 @@ func (a AuthConfig) open(demand auth.Access) bool {
 		return !a.Enabled || a.OpenMetrics
 	}
 	return !a.Enabled
-}
-
-// accessStateAge is how long a node relies on the keys and the trust that it has
-// read. A change takes effect on a node this long after the node has applied it, at
-// most.
-const accessStateAge = 250 * time.Millisecond
-
-// gate is the state of authorization.
-type gate struct {
-	cached   atomic.Pointer[accessState]
-	reading  sync.Mutex // one request at a time reads the keys
-	watching watchers
 }
 
 // authorize lets a request through, or refuses it before anything of it is
@@ -86,34 +67,6 @@ func (s *Server) stillAllowed(c *call) error {
 	}
 	_, err := s.identify(c.Request())
 	return err
-}
-
-// presented is the secret that a request brings, "" if none.
-func presented(r *http.Request) string {
-	if secret := r.Header.Get(v1.HeaderAPIKey); secret != "" {
-		return secret
-	}
-	scheme, secret, _ := strings.Cut(r.Header.Get("Authorization"), " ")
-	if strings.EqualFold(scheme, "Bearer") {
-		return strings.TrimSpace(secret)
-	}
-	return ""
-}
-
-// keyFault is the refusal of a secret. An error that says nothing about the secret stays as it is.
-func keyFault(err error) error {
-	f := &fault.Error{Code: v1.CodeAPIKeyUnknown, Field: v1.HeaderAPIKey, Detail: err.Error(), Fix: "check the key; `stemectl keys list` shows those of the cluster"}
-	switch {
-	case errors.Is(err, auth.ErrRevokedKey):
-		f.Code, f.Fix = v1.CodeAPIKeyRevoked, "ask an administrator for a new key"
-	case errors.Is(err, auth.ErrExpiredKey):
-		f.Code, f.Fix = v1.CodeAPIKeyExpired, "use the newer secret, or ask an administrator for a new key"
-	case errors.Is(err, auth.ErrNoSession):
-		f.Code, f.Field, f.Fix = v1.CodeAPIKeyMissing, "", "sign in again"
-	case !errors.Is(err, auth.ErrUnknownKey):
-		return err
-	}
-	return f
 }
 
 // scope refuses a request of a restricted key that asks about other subjects than
@@ -156,53 +109,6 @@ func checkSubject(c *call, param string) error {
 	return nil
 }
 
-// accessState is the cluster's keys and the trust in agents as this node knows them.
-type accessState struct {
-	ring   *auth.Keyring
-	scores *trust.Scores
-	at     time.Time
-}
-
-// accessState is at most accessStateAge old.
-func (s *Server) accessState(ctx context.Context) (*accessState, error) {
-	fresh := func() *accessState {
-		if cached := s.gate.cached.Load(); cached != nil && time.Since(cached.at) < accessStateAge {
-			return cached
-		}
-		return nil
-	}
-	if cached := fresh(); cached != nil {
-		return cached, nil
-	}
-	s.gate.reading.Lock()
-	defer s.gate.reading.Unlock()
-	if cached := fresh(); cached != nil {
-		return cached, nil
-	}
-	now := &accessState{at: time.Now()} // before the view, which may be older than the time after it
-	err := s.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
-		keys, err := v.APIKeyStates()
-		if err != nil {
-			return err
-		}
-		now.ring = auth.NewKeyring(keys)
-		now.scores, err = s.engine.Scores(v)
-		return err
-	})
-	if err != nil {
-		return nil, err
-	}
-	s.gate.cached.Store(now)
-	return now, nil
-}
-
-// forgetAccessState makes the next request read the keys anew.
-func (s *Server) forgetAccessState() {
-	s.gate.reading.Lock() // a reading that is under way may have an older view
-	defer s.gate.reading.Unlock()
-	s.gate.cached.Store(nil)
-}
-
 // liveMembers is how many nodes share the rate of a key, if it has one.
 func (s *Server) liveMembers(ctx context.Context, key *assertion.APIKey) (n int) {
 	store, err := s.store()
@@ -233,13 +139,4 @@ func (c *call) subjectPrefix() string {
 func subjectPrefixParam() paramDoc {
 	return paramDoc{in: inQuery, name: "subject", schema: `{"type":"string"}`, example: "Sema*",
 		description: "Only subjects with this prefix; a final `*` is optional. Default: all in the key's scope."}
-}
-
-// trust is the trust in agents that this node had at most accessStateAge ago.
-func (s *Server) trust(ctx context.Context) (*trust.Scores, error) {
-	state, err := s.accessState(ctx)
-	if err != nil {
-		return nil, err
-	}
-	return state.scores, nil
 }

@@ -73,10 +73,6 @@ func jsonBody(c *call, limit int64) ([]byte, error) {
 	return readBody(c, limit)
 }
 
-func tooLarge(limit int64) error {
-	return &fault.Error{Code: v1.CodeBodyTooLarge, Detail: fmt.Sprintf("the body has more than %d bytes", limit), Fix: "send less in one request"}
-}
-
 // strictBody reads a JSON body and refuses fields that it does not know.
 func strictBody(c *call, into any) error {
 	body, err := jsonBody(c, v1.MaxAssertBytes)
@@ -104,4 +100,8 @@ func strictBody(c *call, into any) error {
 		f.Code, f.Field, f.Detail = assertion.CodeUnknownField, fault.Excerpt(strings.Trim(name, `"`)), "no field of this request"
 	}
 	return f
+}
+
+func tooLarge(limit int64) error {
+	return &fault.Error{Code: v1.CodeBodyTooLarge, Detail: fmt.Sprintf("the body has more than %d bytes", limit), Fix: "send less in one request"}
 }

@@ -2,10 +2,12 @@ package api
 
 import (
 	"net/http"
+	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
 )
@@ -50,4 +52,58 @@ func (q *queryString) position(text string) assertion.Position {
 		q.refuse(fault.Invalid("after", err.Error(), "give next of the page before, or the id of the last event"))
 	}
 	return p
+}
+
+func diffRoute() route {
+	return route{
+		method: http.MethodGet, path: "/v1/diff", access: auth.Read, scope: oneSubject, handler: (*Server).diff, endpoint: "diff",
+		id: "diff", tag: tagHistory, summary: "What changed between two times",
+		description: "Claims that came or were hidden, superseded or retracted, and answers with another winner, status or decision, under a lens. Without an exact subject the questions come in pages of at most `limit`, each with at most 10 added and removed claims.",
+		params: slices.Concat([]paramDoc{
+			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Exact, or a prefix with `*`; by default all."},
+			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "One predicate; by default all."},
+			{in: inQuery, name: "from", schema: `{"type":"string"}`, required: true, example: "2026-01-01T00:00:00Z", description: "Unix seconds or RFC 3339."},
+			{in: inQuery, name: "to", schema: `{"type":"string"}`, example: "2026-02-01T00:00:00Z", description: "Unix seconds or RFC 3339; by default now."},
+			{in: inQuery, name: "axis", schema: `{"type":"string","enum":["known_at","as_of"],"default":"known_at"}`, example: "known_at",
+				description: "known_at compares what was known, as_of what was claimed by then, as known now."},
+			lensParamDoc(), cursorParam(),
+		}, filterParams(), askParams()[:3], listParams(), consistencyParams()),
+		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "DiffResponse"}},
+		codes:   append(readCodes(), v1.CodeUnknownLens, v1.CodeBadCursor),
+	}
+}
+
+func parseDiff(q *queryString, now uint64) query.DiffRequest {
+	d := query.DiffRequest{Ask: q.askOf(q.selection()), Lens: q.lens("consensus"), Cursor: cursor(q, query.ParseDiffCursor), Axis: query.AxisKnown}
+	if q.Has("cursor") && !d.Paged() {
+		q.refuse(cluster.ErrBadCursor)
+	}
+	d.From = q.required("from")
+	d.To, d.ToPresent = max(now, d.From), true
+	if to := q.instant("to"); to != nil {
+		d.To, d.ToPresent = *to, false
+	}
+	if d.From > d.To {
+		q.refuse(fault.Invalid("from", "later than to", "exchange them"))
+	}
+	if q.Has("axis") {
+		d.Axis = q.Get("axis")
+	}
+	if d.Axis != query.AxisKnown && d.Axis != query.AxisAsOf {
+		q.refuse(fault.Invalid("axis", "neither known_at nor as_of", "use known_at or as_of"))
+	}
+	d.Limit = q.limit()
+	return d
+}
+
+func (s *Server) diff(c *call) error {
+	options, request := s.readOptions(c), parseDiff(&c.query, s.now())
+	if c.query.err != nil {
+		return c.query.err
+	}
+	result, err := s.engine.Diff(c.bounded(), options, request)
+	if err != nil {
+		return err
+	}
+	return answerRead(c, options, result)
 }

@@ -4,11 +4,14 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -27,4 +30,80 @@ func subjectsRoute() route {
 func parseSubjects(c *call) query.SubjectsRequest {
 	q := &c.query
 	return query.SubjectsRequest{Prefix: strings.TrimSuffix(norm.NFC.String(q.Get("prefix")), "*"), Limit: q.limit(), Cursor: q.Get("cursor")}
+}
+
+func describeSubjectRoute() route {
+	return read(parseDescribe, query.Reader.Describe, route{
+		path: "/v1/subjects/:name", access: auth.Read, scope: subjectInPath, endpoint: "describe",
+		id: "describeSubject", tag: tagAnswers, summary: "Everything known of an entity",
+		description: "Its aliases, the answer for each predicate, narrower subjects, and the questions that have it as a value. " +
+			"`limit` and `cursor` page the three lists together. An unknown name gets empty lists and `did_you_mean`.",
+		params: append([]paramDoc{{in: inPath, name: "name", schema: nameSchema, required: true, example: "Semaglutide",
+			description: "Any name of the entity, percent-encoded."}}, briefParams()...),
+		answers: []answerDoc{{http.StatusOK, "What is known.", v1.MediaJSON, "DescribeResponse"}},
+		codes:   []string{v1.CodeUnknownLens, v1.CodeBadCursor},
+	})
+}
+
+// subjectInPath is the scope of a route whose path names the subject.
+func subjectInPath(c *call) error {
+	if err := auth.CheckSubject(c.key, norm.NFC.String(c.Param("name"))); err != nil {
+		return fault.OutOfScope("name", err.Error(), "name a subject in the scope of the key")
+	}
+	return nil
+}
+
+func parseDescribe(c *call) query.DescribeRequest {
+	q := &c.query
+	f := assertion.Filter{Subject: norm.NFC.String(c.Param("name"))}
+	if f.Subject == "" || !utf8.ValidString(f.Subject) || strings.ContainsRune(f.Subject, 0) {
+		q.refuse(fault.Invalid("name", "not the name of a subject", "give a percent-encoded UTF-8 name, or see /v1/directory"))
+	}
+	q.narrow(&f)
+	return query.DescribeRequest{Ask: q.askOf(f), Lens: q.lens("consensus"), Window: q.window()}
+}
+
+func conceptRoute() route {
+	return read(parseConcept, query.Reader.Concept, route{
+		path: "/v1/concepts/*", access: auth.Read, endpoint: "concepts",
+		id: "concept", tag: tagKnowledge, summary: "One entity: its names, predicates and place",
+		description: "The path may be a concept path (`scheme://a/b`) or any name.",
+		params: slices.Concat([]paramDoc{{in: inPath, name: "path", schema: nameSchema, required: true, example: "Semaglutide", description: "The name."}},
+			pastParams()[1:]),
+		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "ConceptResponse"}},
+		codes:   []string{v1.CodeNotFound},
+	})
+}
+
+// parseConcept takes everything after the slash as the name, so that scheme://a/b needs no escaping.
+func parseConcept(c *call) string {
+	name := norm.NFC.String(c.Param("*"))
+	if name == "" {
+		c.query.refuse(fault.Invalid("path", "no name of a concept", "ask for /v1/concepts/scheme://a/b, or for a name"))
+	}
+	return name
+}
+
+func joinNamesRoute() route {
+	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeAliasJSON), route{
+		path: "/v1/concepts/aliases", access: auth.Admin,
+		id: "alias", tag: tagKnowledge, summary: "Join two names of one entity",
+		description: "Questions are read under all names of their subject. With `removed` the names are parted again.",
+		body:        entryBody("AliasContent", `{"alias": "Ozempic", "canonical": "Semaglutide"}`),
+		codes:       []string{assertion.CodeAliasInvalid},
+	})
+}
+
+func aliasesRoute() route {
+	return read(parseAliases, query.Reader.Aliases, route{
+		path: "/v1/concepts/aliases", access: auth.Read, endpoint: "aliases",
+		id: "aliases", tag: tagKnowledge, summary: "The aliases that hold",
+		params:  slices.Concat(listParams(), []paramDoc{cursorParam()}, pastParams()[1:]),
+		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "AliasesResponse"}},
+		codes:   []string{v1.CodeBadCursor},
+	})
+}
+
+func parseAliases(c *call) query.AliasesRequest {
+	return query.AliasesRequest{Limit: c.query.limit(), After: cursor(&c.query, query.ParseAliasCursor)}
 }

@@ -10,6 +10,26 @@ import (
 	"github.com/stemedb/stemedb/query"
 )
 
+func voteRoute() route {
+	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeVoteJSON), route{
+		path: "/v1/vote", access: auth.Write,
+		id: "vote", tag: tagKnowledge, summary: "Vote on a claim",
+		description: "Signed (docs/reference/signing.md). Of an agent's votes on a claim the newest counts.",
+		body:        entryBody("VoteContent", exampleJSON(exampleVote())),
+		codes:       append(signedCodes(), assertion.CodeVoteInvalid, assertion.CodeNumberNotFinite, v1.CodeTargetNotFound),
+	})
+}
+
+func supersedeRoute() route {
+	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeSupersessionJSON), route{
+		path: "/v1/supersede", access: auth.Write,
+		id: "supersede", tag: tagKnowledge, summary: "Supersede or retract a claim",
+		description: "Signed by a signer of the claim, with a reason. What is replaced or retracted is left out of answers from now on; what is refined stays. Nothing is deleted.",
+		body:        entryBody("SupersessionContent", exampleJSON(exampleRetraction())),
+		codes:       append(signedCodes(), assertion.CodeSupersessionInvalid, v1.CodeTargetNotFound, v1.CodeNotOwner),
+	})
+}
+
 func declareEpochRoute() route {
 	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeEpochJSON), route{
 		path: "/v1/epoch", access: auth.Write,

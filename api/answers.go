@@ -1,0 +1,64 @@
+package api
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/query"
+)
+
+func skepticRoute() route {
+	return read(parseSkeptic, query.Reader.Skeptic, route{
+		path: "/v1/skeptic", access: auth.Read, scope: oneSubject, endpoint: "skeptic",
+		id: "skeptic", tag: tagAnswers, summary: "How contested a question is",
+		description: "Every value of the question with its share of the support, and how much they disagree: `conflict_score` is the entropy of the shares over ln(values), `disagreement` is 1 − the largest share.",
+		params:      slices.Concat(questionParams(), filterParams(), askParams(), receiptParam(), pastParams(), listParams()),
+		answers:     []answerDoc{{http.StatusOK, "The values by falling share.", v1.MediaJSON, "SkepticResponse"}},
+	})
+}
+
+func parseSkeptic(c *call) query.SkepticRequest {
+	return query.SkepticRequest{Limit: c.query.limit(), Ask: c.query.askForReceipt()}
+}
+
+func layeredRoute() route {
+	return read(parseLayered, query.Reader.Layered, route{
+		path: "/v1/layered", access: auth.Read, scope: oneSubject, endpoint: "layered",
+		id: "layered", tag: tagAnswers, summary: "The answer of each source class",
+		description: "Each source class resolved on its own, strongest first; the winner of the strongest class with claims is that of the whole.",
+		params:      slices.Concat(questionParams(), filterParams(), askParams(), receiptParam(), pastParams()),
+		answers:     []answerDoc{{http.StatusOK, "The classes with claims.", v1.MediaJSON, "LayeredResponse"}},
+	})
+}
+
+func parseLayered(c *call) query.Ask { return c.query.askForReceipt() }
+
+func constraintsRoute() route {
+	return read(parseConstraints, query.Reader.Constraints, route{
+		path: "/v1/constraints", access: auth.Read, scope: oneSubject, endpoint: "constraints",
+		id: "constraints", tag: tagAnswers, summary: "What a subject must use, must not use and requires",
+		description: "Resolves the predicates `must_use`, `forbidden` and `requires` together: every thing they name with a verdict, reasons, and the conflict between them.",
+		params: slices.Concat([]paramDoc{{in: inQuery, name: "subject", schema: nameSchema, required: true, example: "checkout-service", description: "Exact."}},
+			filterParams(), askParams()[:1], pastParams()),
+		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "ConstraintsResponse"}},
+	})
+}
+
+func parseConstraints(c *call) query.Ask { return c.query.askOf(c.query.subjectOnly()) }
+
+func conflictsRoute() route {
+	return read(parseConflicts, query.Reader.Conflicts, route{
+		path: "/v1/conflicts", access: auth.Read, endpoint: "conflicts",
+		id: "conflicts", tag: tagAnswers, summary: "The most contested questions",
+		description: "The pages come in the order of the conflict at the last change of each question; the figures are those of now. Where they cannot be read from sums, the newest 1,000 claims on the question count.",
+		params:      append(listParams(), cursorParam()),
+		answers:     []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "ConflictsResponse"}},
+		codes:       []string{v1.CodeBadCursor},
+	})
+}
+
+func parseConflicts(c *call) query.ConflictsRequest {
+	return query.ConflictsRequest{Limit: c.query.limit(), Cursor: c.query.Get("cursor")}
+}
