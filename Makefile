@@ -45,7 +45,7 @@ COMMANDS := stemedb stemectl pharma-ingest load-test
 LDFLAGS  := -s -w -X $(MODULE)/internal/version.number=$(VERSION) -X $(MODULE)/internal/version.commit=$(COMMIT)
 
 # Packages with goroutines of their own: what the race detector is for. The longest first.
-CONCURRENT := ./node/... ./api ./index/search ./frontend/mcp ./api/export ./guard/auth ./guard/limits ./client/... ./fsm/... ./sync/... ./transport/...
+CONCURRENT := ./node/... ./api ./ingest ./query ./index/search ./frontend/mcp ./api/export ./guard/auth ./guard/limits ./client/... ./fsm/... ./sync/... ./transport/...
 # The index starts no goroutine. These are its tests that read beside the writer.
 INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim|TestOwnClaimsAreReadDuringWrites
 # go test starts packages in this order. Long tests that mostly wait come first, beside the longest
@@ -58,7 +58,7 @@ FSM_FILES  := Crash|Damaged|Torn|PowerFailure|TestRaft|TestCost
 CLUSTER    := ./node/... ./tests/clustertest/... ./cmd/...
 
 # What holds a write to limits, in a profile.
-LIMITS := api[.].*[.](authorize|admit|admitWrite|inspect|settle)$$|stemedb/guard/(auth|limits|defense)[.]
+LIMITS := api[.].*[.](authorize|admit|finishCharge)$$|ingest[.].*[.]inspect$$|stemedb/guard/(auth|limits|defense)[.]
 # The client's part of that profile.
 BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 

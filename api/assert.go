@@ -112,7 +112,7 @@ func prepareRoute() route {
 	return route{
 		method: http.MethodPost, path: "/v1/assert/prepare", access: auth.Read, scope: noSubject, handler: (*Server).prepare,
 		id: "prepare", tag: tagClaims, summary: "Canonical bytes and hash to sign",
-		description: "For clients without a CBOR encoder: holds the claim to everything but its signatures, normalises it, and returns the bytes that an Ed25519 signature of version 2 covers. Stores nothing. A batch, as for `/v1/assert/batch`, is answered with `results`, one for each claim.",
+		description: "For clients without a CBOR encoder: checks everything about the claim but its signatures, normalises it, and returns the bytes that an Ed25519 signature of version 2 covers. Stores nothing. A batch, as for `/v1/assert/batch`, is answered with `results`, one for each claim.",
 		body: &bodyDoc{description: "One claim, or a batch; signatures are ignored.",
 			media: []string{v1.MediaJSON, v1.MediaNDJSON}, schemas: []string{"PrepareInput", ""}, example: exampleDraft},
 		answers: []answerDoc{{http.StatusOK, "What to sign, and the claim to add the signature to.", v1.MediaJSON, "PrepareAnswer"}},

@@ -98,7 +98,7 @@ func (s *Server) catchUp(ctx context.Context, id string, revision uint64) (caugh
 // most.
 const accessStateAge = 250 * time.Millisecond
 
-// gate is the state of authorization.
+// gate caches the accessState, and counts the watches of each sender.
 type gate struct {
 	cached   atomic.Pointer[accessState]
 	reading  sync.Mutex // one request at a time reads the keys

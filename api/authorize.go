@@ -73,8 +73,8 @@ func (s *Server) stillAllowed(c *call) error {
 // the key's.
 type scope func(c *call) error
 
-// inScope holds a read of a restricted key to its subjects. Writes are held to
-// them when what they store is known (mayStore).
+// inScope refuses a read that goes beyond the subjects of a restricted API key. Package ingest
+// does the same for writes, once it knows what they store.
 func (r *route) inScope(c *call) error {
 	switch {
 	case c.key.SubjectPrefix == "", r.access == auth.Write, r.access == auth.Docs, r.access == auth.Metrics:
@@ -100,8 +100,7 @@ func oneSubject(c *call) error {
 	return checkSubject(c, "subject")
 }
 
-// checkSubject holds a parameter that names a subject, or a prefix of subjects, to
-// the scope of the key.
+// checkSubject refuses a subject, or a prefix of subjects, outside the scope of the API key.
 func checkSubject(c *call, param string) error {
 	if err := auth.CheckSubject(c.key, norm.NFC.String(strings.TrimSuffix(c.query.Get(param), "*"))); err != nil {
 		return fault.OutOfScope("subject", err.Error(), "name a subject, or a prefix of subjects, in the scope of the key")

@@ -27,7 +27,7 @@ type call struct {
 	key *assertion.APIKey
 	// agent is the one that X-Agent-Id names, nil if it names none.
 	agent *assertion.AgentID
-	// account is who is charged, nil if the request is held to no limits.
+	// account is who is charged, nil if no quota applies to the request.
 	account *limits.Account
 	// prepaid says that an earlier request has paid for this one; see ChargeOnce.
 	prepaid bool

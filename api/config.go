@@ -36,7 +36,7 @@ type Config struct {
 	Settings []v1.Setting
 	// Inspector judges claims before they are proposed; nil lets all pass.
 	Inspector ingest.Inspector
-	// Limits hold agents, keys and addresses to what they may use.
+	// Limits are the quotas, rates and circuit breakers of agents, API keys and addresses.
 	Limits limits.Config
 	// AllowedOrigins are the origins (scheme://host[:port]) whose pages may use
 	// the API from a browser; "*" is every origin. None by default.

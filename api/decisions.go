@@ -14,7 +14,7 @@ func settleRoute() route {
 	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeSettlementJSON), route{
 		path: "/v1/decisions", access: auth.Admin,
 		id: "settle", tag: tagKnowledge, summary: "Settle a question, or reopen it",
-		description: "Every answer to the question shows the decision first, beside the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request beside it, as `authority`.",
+		description: "Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`.",
 		body:        entryBody("SettlementContent", `{"subject": "Semaglutide", "predicate": "nausea_rate", "value": {"type": "Number", "value": 20.3}, "reason": "the label applies to the population that we treat"}`),
 		codes:       []string{assertion.CodeSubjectInvalid, assertion.CodePredicateInvalid, assertion.CodeObjectInvalid, assertion.CodeNumberNotFinite, v1.CodeFormatTooLow},
 	})

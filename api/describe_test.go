@@ -36,7 +36,7 @@ func TestDescribeSubjectInThePast(t *testing.T) {
 	f := newFixture(t)
 	old := fact("a", "old", 1)
 	f.record(old)
-	f.store.clock += 10
+	f.store.Clock += 10
 	f.record(retraction(fmt.Sprint(1, assertion.Clinical), old.ContentHash()), fact("a", "new", 2), fact("a:b", "of", "a"))
 	for query, want := range map[string]string{"": "[new {1 1 1}]", fmt.Sprint("?known_at=", now): "[old {1 0 0}]"} {
 		got := fetched[v1.DescribeResponse](f, "/v1/subjects/a"+query)

@@ -35,10 +35,10 @@ func TestDiffListsStatedClaims(t *testing.T) {
 	f.put(restated(1, now-100))
 	wrong := valued("y", 9, func(a *assertion.Assertion) { a.Timestamp = now - 100 })
 	f.put(wrong)
-	f.store.clock += 10
+	f.store.Clock += 10
 	f.put(restated(2, now-50), restated(3, now-40))
 	f.record(retraction("y", wrong.ContentHash()))
-	f.store.clock += 10
+	f.store.Clock += 10
 	for axis, want := range map[string]struct {
 		query, removed string
 		reads          int
@@ -73,9 +73,9 @@ func TestDiffComparesThePredicatesOfBothTimes(t *testing.T) {
 	f := newFixture(t)
 	f.put(valued("x", 1, func(a *assertion.Assertion) { a.Subject, a.Predicate = "Ozempic", "price" }))
 	f.post("/v1/concepts/aliases", assertion.Alias{Name: "Ozempic", Canonical: "Semaglutide"})
-	f.store.clock += 10
+	f.store.Clock += 10
 	f.post("/v1/concepts/aliases", assertion.Alias{Name: "Ozempic", Canonical: "Semaglutide", Removed: true})
-	f.store.clock += 10
+	f.store.Clock += 10
 	diff := f.diff(fmt.Sprintf("from=%d&to=%d", now+5, now+15))
 	if len(diff.Questions) != 1 || diff.Questions[0].Predicate != "price" || len(diff.Questions[0].Removed) != 1 || diff.Questions[0].After.Winner != nil {
 		t.Errorf("%+v", diff)

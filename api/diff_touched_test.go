@@ -36,11 +36,11 @@ func TestDiffOfManySubjects(t *testing.T) {
 	}
 	retracted, unsourced := about("a:retracted", now-100), about("b:unsourced", now-100)
 	f.put(about("a:still", now-100), about("b:settled", now-100), retracted, unsourced)
-	f.store.clock += 10
+	f.store.Clock += 10
 	f.put(about("a:new", now-50))
 	f.record(retraction("x", retracted.ContentHash()), &assertion.SourceStatus{Source: unsourced.SourceHash, Retracted: true})
 	f.post("/v1/decisions", map[string]any{"subject": "b:settled", "predicate": "nausea_rate", "value": assertion.Number(2), "reason": "checked"})
-	f.store.clock += 10
+	f.store.Clock += 10
 	f.put(about("c:late", now-10))
 
 	between := fmt.Sprintf("from=%d&to=%d", now+5, now+15)
@@ -68,9 +68,9 @@ func TestChangesUnderOtherNames(t *testing.T) {
 	f.record(&assertion.Settlement{Subject: "Semaglutide", Predicate: "nausea_rate", Value: new(assertion.Number(20)), Reason: "label"})
 	answers := watching(t, f, "/v1/watch?lens=recency&"+question)
 	answers.answer()
-	f.store.clock += 10
+	f.store.Clock += 10
 	f.record(fact("Ozempic", "queasiness", 70, func(a *assertion.Assertion) { a.Timestamp = now + 10 }))
-	f.store.clock += 10
+	f.store.Clock += 10
 	f.record(fact("Aspirin", "price", 3)) // moves the log past that second
 
 	for query, want := range map[string]string{
@@ -91,9 +91,9 @@ func TestFeedsStartAtATime(t *testing.T) {
 	f := newFixture(t)
 	first := valued("x", 1)
 	f.put(first)
-	f.store.clock += 10
+	f.store.Clock += 10
 	f.record(vote("y", first.ContentHash(), 1))
-	f.store.clock += 10
+	f.store.Clock += 10
 	f.put(valued("z", 2))
 	for since, want := range map[uint64]string{now + 1: "vote assertion ", now + 10: "vote assertion ", now + 11: "assertion ", now + 21: ""} {
 		got := ""

@@ -22,7 +22,7 @@ const erasePerson = `{"subjects":["Zelda Quimby"],"reason":"ticket 1"}`
 func erasable(f *fixture) { f.raiseFormat(assertion.ErasureFormat) }
 
 func (f *fixture) raiseFormat(format uint16) {
-	batch, err := f.store.db.NewBatch()
+	batch, err := f.store.DB.NewBatch()
 	if err == nil {
 		err = errors.Join(batch.RaiseFormat(format), batch.Commit(), batch.Close())
 	}
@@ -83,11 +83,11 @@ func TestNoRouteShowsWhatWasErased(t *testing.T) {
 	secret, mention := note("Zelda Quimby", "a"), note("Bob", "met Zelda Quimby")
 	hash := secret.ContentHash()
 	derived := signed(claim(func(a *assertion.Assertion) { a.DerivedFrom = []assertion.Hash{hash} }), "x")
-	f.store.clock = now - 10
+	f.store.Clock = now - 10
 	f.put(secret, mention, derived)
 	f.record(vote("y", hash, 1), &assertion.Source{Hash: secret.SourceHash, Title: "File of Zelda Quimby"},
 		&assertion.Label{Subject: "Bob", Predicate: "note", Object: mention.Object})
-	f.store.clock = now
+	f.store.Clock = now
 	events := watching(t, f, "/v1/watch?subject=Bob&predicate=note&lens=consensus")
 	events.answer()
 

@@ -72,7 +72,7 @@ func kinds() []kind {
 		{assertion.CodeSignatureVersionUnsupported, bad, "The signature version is not known", 0},
 		{assertion.CodeSignatureV1Disabled, bad, "Signatures of version 1 are not accepted", 0},
 		{assertion.CodeSignatureVersionsMixed, bad, "Signatures of different versions are mixed", 0},
-		// What the cluster decides on a claim.
+		// What the cluster refuses when it applies a claim.
 		{v1.CodeNotOwner, forbidden, "No signer of the parent signed the transition", 0},
 		{v1.CodeParentNotFound, notFound, "The parent does not exist", 0},
 		{v1.CodeParentDiffers, conflict, "The transition says something else than its parent", 0},
@@ -98,7 +98,7 @@ func kinds() []kind {
 		{v1.CodeHashAmbiguous, conflict, "Several hashes begin with these digits", 0},
 		{v1.CodeRouteNotFound, notFound, "There is no such route", 0},
 		{v1.CodeMethodNotAllowed, http.StatusMethodNotAllowed, "The route does not take this method", 0},
-		// What a node decides on an entry before it is proposed.
+		// What a node refuses before it proposes an entry.
 		{v1.CodeContentRefused, forbidden, "The content defence stops this", 0},
 		{v1.CodeWorkRequired, http.StatusPreconditionRequired, "A proof of work is needed", 0},
 		{v1.CodeWorkInvalid, http.StatusPreconditionRequired, "The proof of work is not good enough", 0},
@@ -106,7 +106,7 @@ func kinds() []kind {
 		{v1.CodeWorkStale, http.StatusPreconditionRequired, "The proof of work is out of its window", 0},
 		// API keys.
 		{assertion.CodeAPIKeyInvalid, bad, "The API key breaks the rules of its fields", 0},
-		{assertion.CodeDecisionInvalid, bad, "The decision lacks a reviewer or a reason", 0},
+		{assertion.CodeDecisionInvalid, bad, "The review lacks a reviewer or a reason", 0},
 		{v1.CodeAPIKeyMissing, unauthorized, "An API key is needed", 0},
 		{v1.CodeAPIKeyUnknown, unauthorized, "The API key is not known", 0},
 		{v1.CodeAPIKeyRevoked, unauthorized, "The API key was revoked", 0},

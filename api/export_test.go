@@ -64,7 +64,7 @@ func TestExportIsTheState(t *testing.T) {
 	if diff := cmp.Diff(want, report.Trailer.Records); diff != "" {
 		t.Error(diff)
 	}
-	if report.Header.Index != f.store.entries || report.Header.Selection != nil || report.Header.Software != "stemedb test" {
+	if report.Header.Index != f.store.Entries || report.Header.Selection != nil || report.Header.Software != "stemedb test" {
 		t.Errorf("%+v", report.Header)
 	}
 	for _, r := range records {
@@ -124,7 +124,7 @@ func TestExportOfAPart(t *testing.T) {
 	f := newFixture(t)
 	nausea(f)
 	everyKindOn(f)
-	since := f.store.entries
+	since := f.store.Entries
 	other := signed(claim(func(a *assertion.Assertion) { a.Subject, a.SourceHash = "Metformin", assertion.Hash{77} }), "x")
 	f.put(other)
 	f.record(&assertion.Source{Hash: assertion.Hash{77}, Title: "the other"}, vote("y", other.ContentHash(), 1), &assertion.Alias{Name: "Glucophage", Canonical: "Metformin"},

@@ -16,7 +16,7 @@ func feedRoute() route {
 	return read(parseFeed, query.Reader.Feed, route{
 		path: "/v1/feed", access: auth.Read, endpoint: "feed",
 		id: "feed", tag: tagHistory, summary: "Every change, in the order of the log",
-		description: "The feed is the same on every node: what continues from `next`, here or elsewhere, misses and repeats nothing. A page of large events is shorter than `limit`; continue until a page is empty. A claim that the content defence hides is not in it; its approval is, as a decision.",
+		description: "The feed is the same on every node: what continues from `next`, here or elsewhere, misses and repeats nothing. A page of large events is shorter than `limit`; continue until a page is empty. A claim that the content defence hides is not in it; its approval is, as an event of the kind `decision`.",
 		params: append([]paramDoc{{in: inQuery, name: "after", schema: positionSchema, example: "0", description: "`next` of the page before, or a log index."}, sinceParam()},
 			listParams()...),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "FeedResponse"}},

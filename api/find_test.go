@@ -86,7 +86,7 @@ func TestFindRefusesBadConditions(t *testing.T) {
 
 func TestFindFollowsDecisionsAndTime(t *testing.T) {
 	f := drugs(newFixture(t))
-	f.store.clock += 10
+	f.store.Clock += 10
 	f.record(&assertion.Settlement{Subject: "Orlistat", Predicate: "price", Value: new(assertion.Number(2000)), Reason: "new list"})
 	prints(t, "example", fetched[v1.DirectoryResponse](f, "/v1/directory?subject=Orl&cursor=4").Predicates[0].Examples, "[{Orlistat 2000}]")
 	for query, want := range map[string]string{"price>1000": "[Orlistat]", "price<100": "[]", fmt.Sprint("price<100&known_at=", now): "[Orlistat]"} {

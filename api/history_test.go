@@ -146,7 +146,7 @@ func TestReceipts(t *testing.T) {
 	f := newFixture(t)
 	nausea(f)
 	everyKind(f)
-	f.store.clock++ // so that now has passed
+	f.store.Clock++ // so that now has passed
 	check := func(what string, got *v1.Receipt) *receipt.Report {
 		t.Helper()
 		if got == nil {
@@ -331,8 +331,8 @@ func TestRetractedSource(t *testing.T) {
 	nausea(f)
 	before := f.skeptic("")
 	post := read[v1.QueryResponse](t, f.get("/v1/query?"+question+"&source_class=Anecdotal"), http.StatusOK).Assertions[0].SourceHash
-	then := f.store.clock
-	f.store.clock += 100
+	then := f.store.Clock
+	f.store.Clock += 100
 	impact := read[v1.ImpactResponse](t, f.get("/v1/sources/"+post.String()+"/impact"), http.StatusOK)
 	if impact.Claims != 1 || impact.Agents != 1 || len(impact.Questions) != 1 || impact.Changed != 1 ||
 		*impact.Questions[0].With != assertion.Number(60) || *impact.Questions[0].Without != assertion.Number(44.2) {
@@ -350,7 +350,7 @@ func TestRetractedSource(t *testing.T) {
 	if r := f.resolved("consensus", ""); r.Winner.Object != assertion.Number(44.2) {
 		t.Errorf("consensus %+v", r.Winner)
 	}
-	f.store.clock += 100
+	f.store.Clock += 100
 	f.record(&assertion.Clock{})
 	if got := f.skeptic(fmt.Sprintf("&known_at=%d", then)); got.Values != before.Values || got.ConflictScore != before.ConflictScore {
 		t.Errorf("as known before: %+v", got)

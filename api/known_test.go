@@ -32,7 +32,7 @@ func (h *history) source() assertion.Hash { return assertion.Hash{byte(1 + h.r.I
 
 // step writes one entry, committed in a second of its own.
 func (h *history) step() {
-	h.f.store.clock++
+	h.f.store.Clock++
 	pick := func() assertion.Hash { return h.claims[h.r.IntN(len(h.claims))] }
 	kind := h.r.IntN(13)
 	if len(h.claims) == 0 {
@@ -89,7 +89,7 @@ func (h *history) step() {
 }
 
 func (h *history) trust() {
-	in := trust.Input{Index: h.f.store.entries, At: h.f.store.clock}
+	in := trust.Input{Index: h.f.store.Entries, At: h.f.store.Clock}
 	for i := range h.r.IntN(5) {
 		in.Verdicts = append(in.Verdicts, trust.Verdict{Agent: claimtest.Agent(h.agent()), Predicate: "nausea_rate", Right: h.r.IntN(2) == 0, At: uint64(i)})
 	}
@@ -103,7 +103,7 @@ func (h *history) truth() {
 		b.Add(&assertion.Claim{SignatureCommits: make([]assertion.Commit, 1), Assertion: assertion.Assertion{Subject: fmt.Sprint(h.r.IntN(9)), Predicate: "nausea_rate",
 			Object: assertion.Number(float64(h.r.IntN(3))), Confidence: 1, Signatures: []assertion.Signature{{AgentID: claimtest.Agent(h.agent())}}}})
 	}
-	model, err := b.Learn(h.f.store.entries, h.f.store.clock)
+	model, err := b.Learn(h.f.store.Entries, h.f.store.Clock)
 	h.computed(assertion.KindTruth, model.Encode, err)
 }
 
@@ -116,7 +116,7 @@ func (h *history) computed(kind assertion.Kind, encode func() ([]byte, error), e
 	if err != nil {
 		h.f.t.Fatal(err)
 	}
-	h.f.record(&assertion.Computed{Of: kind, Index: h.f.store.entries, Data: data})
+	h.f.record(&assertion.Computed{Of: kind, Index: h.f.store.Entries, Data: data})
 }
 
 // knownAnswers are the answers to one question as known at a time, by every lens
@@ -183,8 +183,8 @@ func TestKnownAnswersNeverChange(t *testing.T) {
 		asked := map[uint64]map[string]any{}
 		for range 40 {
 			h.step()
-			at := h.f.store.clock
-			h.f.store.clock++ // so that at has passed
+			at := h.f.store.Clock
+			h.f.store.Clock++ // so that at has passed
 			if h.r.IntN(4) == 0 {
 				asked[at] = knownAnswers(h.f, at)
 			}
@@ -194,7 +194,7 @@ func TestKnownAnswersNeverChange(t *testing.T) {
 			if diff := cmp.Diff(before, knownAnswers(h.f, at)); diff != "" {
 				t.Fatalf("seed %d: what was known at %d has changed (-then +now):\n%s", seed, at, diff)
 			}
-			if last := knownAnswers(h.f, h.f.store.clock-1); !cmp.Equal(winners(before), winners(last)) {
+			if last := knownAnswers(h.f, h.f.store.Clock-1); !cmp.Equal(winners(before), winners(last)) {
 				changed++
 			}
 		}

@@ -15,7 +15,7 @@ import (
 // instead of the refusal, with its Retry-After. So what is left of the body of a
 // refused request is read and thrown away before the answer, within these bounds.
 const (
-	lingerBytes = 64 << 20 // who announces more is answered at once
+	lingerBytes = 64 << 20 // a request that announces more is answered at once
 	lingerTime  = 10 * time.Second
 	lingerStep  = 64 << 10        // must come within lingerPause,
 	lingerPause = 2 * time.Second // else the client waits for the answer, or is too slow

@@ -28,7 +28,7 @@ func (q *queryString) askForReceipt() query.Ask {
 	return a
 }
 
-// askOf reads what may be asked beside the claims that f selects.
+// askOf reads how the claims that f selects are to be read.
 func (q *queryString) askOf(f assertion.Filter) query.Ask {
 	a := query.Ask{Filter: f, Aliases: q.flag("aliases", true)}
 	if q.Has("tolerance") {
@@ -150,7 +150,7 @@ func questionParams() []paramDoc {
 	}
 }
 
-// narrow reads the filters beside the question into f.
+// narrow reads the filters other than subject and predicate into f.
 func (q *queryString) narrow(f *assertion.Filter) {
 	if q.Has("lifecycle") {
 		for _, name := range strings.Split(q.Get("lifecycle"), ",") {

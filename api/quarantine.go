@@ -15,7 +15,7 @@ func quarantineRoute() route {
 	return read(parseQuarantine, query.Reader.Quarantine, route{
 		path: "/v1/admin/quarantine", access: auth.Admin, endpoint: "quarantine",
 		id: "quarantine", tag: tagDefense, summary: "The claims that the content defence keeps out of answers",
-		description: "With what it found in each, and what reviewers decided.",
+		description: "With what it found in each, and its reviews.",
 		params: append([]paramDoc{
 			{in: inQuery, name: "state", schema: `{"type":"string","enum":["pending","approved","rejected"],"default":"pending"}`, example: "pending",
 				description: "The state of the review."},
@@ -48,7 +48,7 @@ func approveRoute() route {
 func rejectRoute() route {
 	return review(false, route{
 		path: "/v1/admin/quarantine/:hash/reject", id: "rejectClaim", summary: "Reject a quarantined claim",
-		description: "Answers go on leaving it out. A later decision may take this back.",
+		description: "Answers go on leaving it out. A later review may take this back.",
 	})
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/stemedb/stemedb/query"
 )
 
-// admit holds a request to the limits, unless an administrator sends it, and charges
+// admit applies the quotas and breakers to a request, unless an administrator sends it, and charges
 // a read. What a write costs depends on what it stores.
 func (s *Server) admit(c *call, demand auth.Access) (err error) {
 	if c.prepaid || demand != auth.Read && demand != auth.Write || c.key != nil && c.key.Role == assertion.RoleAdmin {
@@ -51,7 +51,7 @@ func holderOf(key *assertion.APIKey) limits.Principal {
 	return limits.KeyPrincipal(key.ID)
 }
 
-// admitSignIn holds a sign-in to the limits of its key, and charges it as a read.
+// admitSignIn applies the rate of its API key to a sign-in, and charges it as a read.
 func (s *Server) admitSignIn(ctx context.Context, key *assertion.APIKey) error {
 	if err := s.limits.AdmitSignIn(key, s.liveMembers(ctx, key)); err != nil || key.Role == assertion.RoleAdmin {
 		return err

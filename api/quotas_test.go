@@ -362,7 +362,7 @@ func proof(t *testing.T, w *httptest.ResponseRecorder) []string {
 // for which time to prove.
 func TestWorkIsDatedByTheLog(t *testing.T) {
 	f := newFixture(t, demandWork)
-	f.store.clock = now + 3600
+	f.store.Clock = now + 3600
 	post := func(headers ...string) *httptest.ResponseRecorder {
 		return f.do(http.MethodPost, "/v1/assert", text(t, numbered(0, "alice")), append(headers, jsonType)...)
 	}

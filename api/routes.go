@@ -17,14 +17,13 @@ import (
 )
 
 // route is one route of the API: who may call it, what answers it, and what the
-// documentation says of it. It stands beside its handler, in a file that is named
-// like its path.
+// documentation says of it. It is declared next to its handler.
 type route struct {
 	method, path string
 	// access is who may call it; nobody, unless it says so.
 	access auth.Access
-	// scope holds a key that is restricted to some subjects to them. A route
-	// without one is closed to such keys, but for writes: see mayStore.
+	// scope checks the request of an API key that is restricted to some subjects. A route
+	// without one is closed to such keys, except for writes, which package ingest checks.
 	scope   scope
 	handler handler
 	// endpoint is its name in the metrics of queries; "" if it is in none.
@@ -37,7 +36,7 @@ type route struct {
 	params  []paramDoc
 	body    *bodyDoc
 	answers []answerDoc
-	// codes are the problems that it may answer with, beside those that every
+	// codes are the problems that it may answer with, in addition to those that every
 	// route may.
 	codes []string
 }

@@ -27,7 +27,7 @@ type followed struct {
 }
 
 func (s *followed) Read(context.Context, cluster.Consistency) (*index.View, error) {
-	return s.db.View()
+	return s.DB.View()
 }
 
 func (s *followed) DiskTrouble() error {

@@ -24,7 +24,7 @@ func (s *store) SignOut(ctx context.Context, identity string, session assertion.
 }
 
 func (s *store) SignedOut(identity string, session assertion.SessionRef) (bool, error) {
-	v, err := s.db.View()
+	v, err := s.DB.View()
 	if err != nil {
 		return false, err
 	}
@@ -134,9 +134,9 @@ func TestSigningOutOfAnExpiredSessionWritesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	f.now += 60
-	before := f.store.entries
-	if err := f.server.SignOut(t.Context(), token); err != nil || f.store.entries != before {
-		t.Errorf("%d entries were written: %v", f.store.entries-before, err)
+	before := f.store.Entries
+	if err := f.server.SignOut(t.Context(), token); err != nil || f.store.Entries != before {
+		t.Errorf("%d entries were written: %v", f.store.Entries-before, err)
 	}
 }
 

@@ -25,7 +25,7 @@ type Store interface {
 	// ClusterID names the cluster of the node, "" until it is in one. It does not
 	// change after that.
 	ClusterID() string
-	// Health, Ready and Cluster tell of the node; they do not wait.
+	// Health, Ready and Cluster describe the node; they do not wait.
 	Health(ctx context.Context) v1.Health
 	Ready(ctx context.Context) v1.Readiness
 	Cluster(ctx context.Context) v1.Cluster

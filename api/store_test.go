@@ -28,19 +28,17 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/indextest"
 )
 
 // now is the clock of every test.
 const now = uint64(1_800_000_000)
 
-// store is a Store over a real index, without a cluster: each call of Write is
-// one entry of an imagined log. Its errors can be set.
+// store is a Store without a cluster, whose errors can be set.
 type store struct {
+	*indextest.Log
 	mu      sync.Mutex
-	db      *index.DB
-	entries uint64
 	changed chan struct{} // closed at the next write
-	clock   uint64        // of commits
 	callers []cluster.Caller
 
 	assertErr, readErr error
@@ -56,19 +54,10 @@ type store struct {
 
 func newStore(t testing.TB) *store {
 	t.Helper()
-	db, err := index.Open("index", index.Options{FS: vfs.NewMem(), Logger: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() {
-		if err := db.Close(); err != nil {
-			t.Error(err)
-		}
-	})
-	return &store{db: db, clock: now, changed: make(chan struct{})}
+	return &store{Log: indextest.New(t, now), changed: make(chan struct{})}
 }
 
-func (s *store) Write(_ context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
+func (s *store) Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.panics {
@@ -78,49 +67,11 @@ func (s *store) Write(_ context.Context, caller cluster.Caller, entries ...asser
 		return cluster.WriteResult{}, s.assertErr
 	}
 	s.callers = append(s.callers, caller)
-	s.entries++
 	defer func() {
 		close(s.changed)
 		s.changed = make(chan struct{})
 	}()
-	batch, err := s.db.NewBatch()
-	if err != nil {
-		return cluster.WriteResult{}, err
-	}
-	defer batch.Close()
-	result := cluster.WriteResult{Index: s.entries}
-	for i, entry := range entries {
-		commit := assertion.Commit{Position: assertion.Position{Index: s.entries, Offset: uint16(i)}, At: s.clock}
-		outcome, hash, err := put(batch, entry, commit)
-		if err != nil {
-			return cluster.WriteResult{}, err
-		}
-		result.Results = append(result.Results, cluster.Result{Hash: hash, Outcome: outcome})
-	}
-	batch.SetApplied(cluster.Applied{Index: s.entries, Term: 1, CommittedAt: s.clock})
-	return result, batch.Commit()
-}
-
-func put(batch *index.Batch, entry assertion.Entry, c assertion.Commit) (cluster.Outcome, assertion.Hash, error) {
-	var admission assertion.Admission
-	if admitted, ok := entry.(*assertion.Admitted); ok {
-		entry, admission = admitted.Entry, admitted.Admission
-	}
-	if claim, ok := entry.(*assertion.Assertion); ok {
-		hash := claim.ContentHash()
-		outcome, err := batch.Assert(claim, hash, c, admission)
-		return outcome, hash, err
-	}
-	if correction, ok := entry.(*assertion.Correction); ok {
-		hash := correction.Claim.ContentHash()
-		outcome, err := batch.Correct(correction, hash, c, admission)
-		return outcome, hash, err
-	}
-	record, err := entry.MarshalBinary()
-	if err != nil {
-		return 0, assertion.Hash{}, err
-	}
-	return batch.Put(entry, record, c, admission)
+	return s.Log.Write(ctx, caller, entries...)
 }
 
 // nodeKey signs receipts.
@@ -133,13 +84,13 @@ func (s *store) Sign(message []byte) (assertion.AgentID, assertion.SignatureByte
 func (s *store) LogTime() uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.clock
+	return s.Clock
 }
 
 func (s *store) WaitApplied(ctx context.Context, want uint64) error {
 	for {
 		s.mu.Lock()
-		applied, changed := s.entries, s.changed
+		applied, changed := s.Entries, s.changed
 		s.mu.Unlock()
 		if applied >= want {
 			return nil
@@ -152,33 +103,27 @@ func (s *store) WaitApplied(ctx context.Context, want uint64) error {
 	}
 }
 
-func (s *store) Read(_ context.Context, c cluster.Consistency) (api.View, error) {
+func (s *store) Read(ctx context.Context, c cluster.Consistency) (api.View, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.demands = append(s.demands, c)
 	if s.readErr != nil {
 		return nil, s.readErr
 	}
-	v, err := s.db.View()
+	v, err := s.Log.Read(ctx, c)
 	if err != nil {
 		return nil, err
-	}
-	if c.KnownAt != nil {
-		if *c.KnownAt >= s.clock {
-			return nil, errors.Join(cluster.ErrFutureState, v.Close())
-		}
-		v.KnownAt(*c.KnownAt)
 	}
 	return view{v, s}, nil
 }
 
-func (s *store) Signers(e assertion.Entry) ([]assertion.AgentID, error) { return s.db.Signers(e) }
+func (s *store) Signers(e assertion.Entry) ([]assertion.AgentID, error) { return s.DB.Signers(e) }
 
 func (s *store) ClusterID() string { return "c" }
 
 func (s *store) Health(context.Context) v1.Health {
 	count, _ := s.state()
-	return v1.Health{Status: "ok", AssertionsCount: count, Node: "n1", Leader: "n1", Role: "leader", Index: s.entries}
+	return v1.Health{Status: "ok", AssertionsCount: count, Node: "n1", Leader: "n1", Role: "leader", Index: s.Entries}
 }
 
 func (s *store) Ready(context.Context) v1.Readiness {
@@ -186,7 +131,7 @@ func (s *store) Ready(context.Context) v1.Readiness {
 }
 
 func (s *store) ChangeMembers(_ context.Context, _ cluster.Caller, action string, c v1.ClusterChange) (v1.ClusterChanged, error) {
-	return v1.ClusterChanged{Action: action, Node: c.Node, Status: v1.ChangeDone, Index: s.entries}, s.membersErr
+	return v1.ClusterChanged{Action: action, Node: c.Node, Status: v1.ChangeDone, Index: s.Entries}, s.membersErr
 }
 
 // Backup is a stream of one word; membersErr refuses it, cut ends it early.
@@ -196,7 +141,7 @@ func (s *store) Backup(context.Context, api.BackupRequest) (api.Backup, error) {
 
 type sent struct{ store *store }
 
-func (b sent) Index() uint64 { return b.store.entries }
+func (b sent) Index() uint64 { return b.store.Entries }
 func (b sent) Size() int64   { return 4 }
 func (b sent) Close() error  { return nil }
 func (b sent) WriteTo(_ context.Context, w io.Writer) error {
@@ -217,14 +162,14 @@ func (s *store) Autopilot(context.Context) (v1.Autopilot, error) {
 
 func (s *store) Cluster(context.Context) v1.Cluster {
 	count, digest := s.state()
-	return v1.Cluster{ClusterID: "c1", Node: "n1", Leader: "n1", Term: 1, CommitIndex: s.entries, AppliedIndex: s.entries,
+	return v1.Cluster{ClusterID: "c1", Node: "n1", Leader: "n1", Term: 1, CommitIndex: s.Entries, AppliedIndex: s.Entries,
 		AssertionsCount: count, Digest: digest, Converged: true, Members: []v1.Member{{Node: "n1", Suffrage: "voter",
-			State: "alive", Leader: true, AppliedIndex: s.entries, DigestAgrees: true}}}
+			State: "alive", Leader: true, AppliedIndex: s.Entries, DigestAgrees: true}}}
 }
 
 // state is what must not change when a claim is refused.
 func (s *store) state() (uint64, assertion.Hash) {
-	v, err := s.db.View()
+	v, err := s.DB.View()
 	if err != nil {
 		panic(err)
 	}

@@ -56,7 +56,7 @@ func BenchmarkSpellingCheck(b *testing.B) {
 		}
 		f.record(entries...)
 	}
-	view, err := f.store.db.View()
+	view, err := f.store.DB.View()
 	if err != nil {
 		b.Fatal(err)
 	}

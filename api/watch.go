@@ -177,7 +177,7 @@ func (w *watch) awaitLeader() error {
 	}
 }
 
-// choose reads what the watch tells of.
+// choose reads what the watch reports.
 func (w *watch) choose(q *queryString) {
 	if q.Has("lens") {
 		w.Lens, w.Ask = q.lens(""), q.ask()
@@ -190,7 +190,7 @@ func (w *watch) choose(q *queryString) {
 	}
 }
 
-// watched reads which claims a watch without a lens tells of; nil if every
+// watched reads which claims a watch without a lens reports; nil if every
 // change is wanted. A claim that is hidden otherwise is a change like any other,
 // unless the client says what it wants to see.
 func (q *queryString) watched() *assertion.Filter {

@@ -26,16 +26,16 @@ func ParseAliasCursor(text string) (after *assertion.Alias, _ error) {
 
 // Aliases lists the aliases that are in effect.
 func (r Reader) Aliases(req AliasesRequest) (*v1.AliasesResponse, error) {
-	held, err := r.view.AliasPage(req.After, req.Limit+1)
+	stored, err := r.view.AliasPage(req.After, req.Limit+1)
 	if err != nil {
 		return nil, err
 	}
 	out := &v1.AliasesResponse{Index: r.index()}
-	if out.Aliases, err = fillPage(fromAliases(held), req.Limit, func(a v1.Alias) (v1.Alias, error) { return a, nil }); err != nil {
+	if out.Aliases, err = fillPage(fromAliases(stored), req.Limit, func(a v1.Alias) (v1.Alias, error) { return a, nil }); err != nil {
 		return nil, err
 	}
-	if listed := len(out.Aliases); listed < len(held) {
-		raw, err := json.Marshal(held[listed-1].Entry)
+	if listed := len(out.Aliases); listed < len(stored) {
+		raw, err := json.Marshal(stored[listed-1].Entry)
 		if err != nil {
 			return nil, err
 		}
@@ -44,9 +44,9 @@ func (r Reader) Aliases(req AliasesRequest) (*v1.AliasesResponse, error) {
 	return out, nil
 }
 
-func fromAliases(held []assertion.Recorded[*assertion.Alias]) []v1.Alias {
-	out := make([]v1.Alias, len(held))
-	for i, a := range held {
+func fromAliases(stored []assertion.Recorded[*assertion.Alias]) []v1.Alias {
+	out := make([]v1.Alias, len(stored))
+	for i, a := range stored {
 		out[i] = v1.Alias{Alias: *a.Entry, Commit: v1.FromCommit(a.Commit)}
 	}
 	return out

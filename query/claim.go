@@ -45,7 +45,7 @@ func (r Reader) claim(h assertion.Hash, until uint64) (*assertion.Claim, error) 
 	return claim, err
 }
 
-// detail is a claim with everything that bears on it and was decided by then.
+// detail is a claim with everything that bears on it and had happened by then.
 func (r Reader) detail(claim *assertion.Claim, until uint64) (*v1.AssertionDetail, error) {
 	out := &v1.AssertionDetail{Index: r.index()}
 	past := *claim
@@ -68,9 +68,9 @@ func (r Reader) detail(claim *assertion.Claim, until uint64) (*v1.AssertionDetai
 }
 
 func (r Reader) votes(claim assertion.Hash, until uint64) (votes []v1.Vote, weight float64, err error) {
-	held, err := r.view.Votes(claim, until)
-	votes = make([]v1.Vote, len(held))
-	for i, v := range held {
+	stored, err := r.view.Votes(claim, until)
+	votes = make([]v1.Vote, len(stored))
+	for i, v := range stored {
 		votes[i] = v1.Vote{Hash: v.Entry.Hash(), Vote: *v.Entry, Commit: v1.FromCommit(v.Commit)}
 		weight += v.Entry.Weight
 	}
@@ -97,9 +97,9 @@ func (r Reader) transitions(claim *assertion.Claim, until uint64) ([]v1.Transiti
 
 // supersessions adds those of a claim until then, and reports whether they hide it.
 func (r Reader) supersessions(out *v1.AssertionDetail, claim assertion.Hash, until uint64) (hidden bool, err error) {
-	held, err := r.view.Supersessions(claim)
-	out.Supersessions = make([]v1.Supersession, 0, len(held))
-	for _, s := range held {
+	stored, err := r.view.Supersessions(claim)
+	out.Supersessions = make([]v1.Supersession, 0, len(stored))
+	for _, s := range stored {
 		if s.Entry.Timestamp > until {
 			continue
 		}

@@ -29,22 +29,22 @@ type computed[T any] struct {
 // newest is the newest result of a kind that the view, of a time if known is not
 // nil, knows; nil if there is none.
 func newest[T any](view ComputedView, known *uint64, kind assertion.Kind, last *atomic.Pointer[computed[T]], decode func([]byte) (*T, error)) (*T, error) {
-	held := last.Load()
-	if held != nil && known == nil { // the result itself may be megabytes
+	cached := last.Load()
+	if cached != nil && known == nil { // the result itself may be megabytes
 		at, ok, err := view.ComputedAt(kind)
 		if err != nil {
 			return nil, err
 		}
-		if ok && at == held.commit.Position {
-			return held.result, nil
+		if ok && at == cached.commit.Position {
+			return cached.result, nil
 		}
 	}
 	found, ok, err := view.Computed(kind)
 	if err != nil || !ok {
 		return nil, err
 	}
-	if held != nil && held.commit == found.Commit {
-		return held.result, nil
+	if cached != nil && cached.commit == found.Commit {
+		return cached.result, nil
 	}
 	result, err := decode(found.Entry.Data)
 	if err != nil {

@@ -19,17 +19,17 @@ func (r Reader) decision(a Ask, in lens.Input) (*v1.Settled, error) {
 	if names == nil {
 		names = []string{a.Filter.Subject}
 	}
-	held, err := r.settlements(names, in.Predicate, in.Rules.Description)
-	if err != nil || len(held) == 0 {
+	stored, err := r.settlements(names, in.Predicate, in.Rules.Description)
+	if err != nil || len(stored) == 0 {
 		return nil, err
 	}
-	return r.settled(slices.MaxFunc(held, func(a, b settlement) int { return a.Commit.Compare(b.Commit.Position) }), names)
+	return r.settled(slices.MaxFunc(stored, func(a, b settlement) int { return a.Commit.Compare(b.Commit.Position) }), names)
 }
 
 type settlement = *assertion.Recorded[*assertion.Settlement]
 
 // settlements are the decisions that stand on a question, under each name of its subject and predicate.
-func (r Reader) settlements(subjects []string, predicate string, described *assertion.Predicate) (held []settlement, err error) {
+func (r Reader) settlements(subjects []string, predicate string, described *assertion.Predicate) (stored []settlement, err error) {
 	predicates := namesOf(predicate, described)
 	for _, subject := range subjects {
 		for _, predicate := range predicates {
@@ -38,24 +38,24 @@ func (r Reader) settlements(subjects []string, predicate string, described *asse
 				return nil, err
 			}
 			if one != nil {
-				held = append(held, one)
+				stored = append(stored, one)
 			}
 		}
 	}
-	return held, nil
+	return stored, nil
 }
 
 // settled is a decision as answers show it, given the names that its subject is read under.
-func (r Reader) settled(held settlement, subjects []string) (*v1.Settled, error) {
-	s := held.Entry
-	out := &v1.Settled{Value: *s.Value, Reason: s.Reason, By: cmp.Or(s.By, held.Authority), Authority: held.Authority, Evidence: s.Evidence, At: held.Commit.At}
+func (r Reader) settled(stored settlement, subjects []string) (*v1.Settled, error) {
+	s := stored.Entry
+	out := &v1.Settled{Value: *s.Value, Reason: s.Reason, By: cmp.Or(s.By, stored.Authority), Authority: stored.Authority, Evidence: s.Evidence, At: stored.Commit.At}
 	predicates, _, err := r.predicateNames(s.Predicate)
 	if err != nil {
 		return nil, err
 	}
 	for _, subject := range subjects {
 		for _, predicate := range predicates {
-			since, err := r.view.Since(subject, predicate, held.Commit.Position, maxSince-out.Since)
+			since, err := r.view.Since(subject, predicate, stored.Commit.Position, maxSince-out.Since)
 			if err != nil {
 				return nil, err
 			}
@@ -89,20 +89,20 @@ func (r Reader) Decisions(req DecisionsRequest) (*v1.DecisionsResponse, error) {
 	after := req.After
 	out := &v1.DecisionsResponse{Decisions: []v1.SettledQuestion{}, Index: r.index()}
 	for budget := paging.NewBudget(req.Limit); ; {
-		held, err := r.view.Settlements(after, 1)
-		if err != nil || len(held) == 0 {
+		stored, err := r.view.Settlements(after, 1)
+		if err != nil || len(stored) == 0 {
 			return out, err
 		}
 		if len(out.Decisions) == req.Limit || req.Paged && budget.Full() {
 			out.NextCursor = base64.RawURLEncoding.EncodeToString([]byte(after.Subject + "\x00" + after.Predicate))
 			return out, nil
 		}
-		after = assertion.Question{Subject: held[0].Entry.Subject, Predicate: held[0].Entry.Predicate}
+		after = assertion.Question{Subject: stored[0].Entry.Subject, Predicate: stored[0].Entry.Predicate}
 		names, err := subjectField.joined(r, after.Subject)
 		if err != nil {
 			return nil, err
 		}
-		settled, err := r.settled(&held[0], names)
+		settled, err := r.settled(&stored[0], names)
 		if err != nil {
 			return nil, err
 		}

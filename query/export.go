@@ -250,8 +250,8 @@ func (x *exporting) keepsDescription(e *assertion.Event) (bool, error) {
 	if !ok || x.Filter.Predicate != "" && !p.Has(x.Filter.Predicate) {
 		return false, nil
 	}
-	held, err := x.view.Predicate(p.Name)
-	return held != nil && held.Commit == e.Commit, err
+	stored, err := x.view.Predicate(p.Name)
+	return stored != nil && stored.Commit == e.Commit, err
 }
 
 // keepsDecision keeps the decision on a selected question that counts.
@@ -260,8 +260,8 @@ func (x *exporting) keepsDecision(e *assertion.Event) (bool, error) {
 	if !ok || !x.about(s.Subject, s.Predicate) {
 		return false, nil
 	}
-	held, err := x.view.Settlement(s.Subject, s.Predicate)
-	return held != nil && held.Commit == e.Commit, err
+	stored, err := x.view.Settlement(s.Subject, s.Predicate)
+	return stored != nil && stored.Commit == e.Commit, err
 }
 
 // keepsSource keeps the description that counts.

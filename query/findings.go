@@ -57,7 +57,7 @@ func (f findings) of(object assertion.ObjectValue) []assertion.Finding {
 	return f[object.Key()]
 }
 
-// mark puts the findings besides the values of a resolution.
+// mark adds the findings to the values of a resolution.
 func (f findings) mark(r *v1.Resolution) {
 	if r.Winner != nil {
 		r.Winner.Findings = f.of(r.Winner.Object)

@@ -38,8 +38,8 @@ func (r Reader) reviews(claim *assertion.Claim) ([]v1.Decision, error) {
 	if claim.Review == assertion.NotQuarantined {
 		return out, nil
 	}
-	held, err := r.view.Decisions(claim.Hash)
-	for _, d := range held {
+	stored, err := r.view.Decisions(claim.Hash)
+	for _, d := range stored {
 		out = append(out, v1.Decision{Approved: d.Entry.Approved, Reviewer: d.Entry.Reviewer, Reason: d.Entry.Reason, Commit: v1.FromCommit(d.Commit)})
 	}
 	return out, err

@@ -79,7 +79,7 @@ func (r Reader) traceNode(h assertion.Hash, until uint64, root bool) (*v1.TraceN
 	if claim.Review.Hides() {
 		node.Review = claim.Review.String()
 	}
-	if root || !claim.Review.Hides() { // who asks for a hidden claim itself gets it
+	if root || !claim.Review.Hides() { // a hidden claim is shown if it is the one asked for
 		node.Assertion, node.Source = &detail.Assertion, detail.Source
 	}
 	node.Votes, node.Transitions, node.Supersessions, node.Restorations = detail.Votes, detail.Transitions, detail.Supersessions, detail.Restorations

@@ -19,14 +19,14 @@ func (r Reader) Trust(req TrustRequest) (*v1.TrustResponse, error) {
 	if err != nil {
 		return nil, err
 	}
-	held, err := r.view.Endorsements(&agent)
+	stored, err := r.view.Endorsements(&agent)
 	if err != nil {
 		return nil, err
 	}
 	score := scores.Trust(agent, predicate)
 	out := &v1.TrustResponse{AgentID: agent, Trust: score.Value, Basis: score.Basis, Predicate: predicate, TrustRank: trust.Start,
-		Predicates: []v1.TrustRecord{}, Endorses: make([]v1.Endorsement, len(held)), TrustHash: scores.Hash(), Index: r.index()}
-	for i, e := range held {
+		Predicates: []v1.TrustRecord{}, Endorses: make([]v1.Endorsement, len(stored)), TrustHash: scores.Hash(), Index: r.index()}
+	for i, e := range stored {
 		out.Endorses[i] = v1.Endorsement{Hash: e.Entry.Hash(), Endorsement: *e.Entry, Commit: v1.FromCommit(e.Commit)}
 	}
 	if scores == nil {

@@ -6,13 +6,12 @@ import (
 	"go/token"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 )
 
-// lifeStep is a row of a page on the life of a request: where in the picture, a file, its
+// pathStep is a row in a table of the architecture page that follows a request: a file, its
 // function, and what that does.
-var lifeStep = regexp.MustCompile("(?m)^\\| [WR\\d]* ?\\| \\[`([^`]+)`\\]\\(\\.\\./\\.\\./([^)]+)\\) \\| `([^`]+)` \\| .+\\. \\|$")
+var pathStep = regexp.MustCompile("(?m)^\\| \\[`([^`]+)`\\]\\(\\.\\./\\.\\./([^)]+)\\) \\| `([^`]+)` \\| .+\\. \\|$")
 
 // functions are those of a Go file, a method with its type as in Server.observe.
 func functions(t *testing.T, path string) map[string]bool {
@@ -43,19 +42,13 @@ func functions(t *testing.T, path string) map[string]bool {
 }
 
 func TestStepsOfARequestExist(t *testing.T) {
-	for _, page := range files(t, func(p string) bool { return strings.HasPrefix(p, "docs/design/life-of-") }) {
-		steps, seen := lifeStep.FindAllStringSubmatch(read(t, page), -1), map[string]bool{}
-		if len(steps) < 10 {
-			t.Errorf("%s has %d steps that can be read", page, len(steps))
-		}
-		for _, s := range steps {
-			text, file, function := s[1], s[2], s[3]
-			if text != file || seen[file] {
-				t.Errorf("%s has %s twice, or under another name", page, file)
-			}
-			if seen[file] = true; !functions(t, file)[function] {
-				t.Errorf("%s names %s, which %s does not have", page, function, file)
-			}
+	steps := pathStep.FindAllStringSubmatch(read(t, "docs/design/architecture.md"), -1)
+	if len(steps) < 15 {
+		t.Errorf("only %d steps can be read", len(steps))
+	}
+	for _, s := range steps {
+		if text, file, function := s[1], s[2], s[3]; text != file || !functions(t, file)[function] {
+			t.Errorf("the page names %s in %s, but %s does not have it", function, text, file)
 		}
 	}
 }

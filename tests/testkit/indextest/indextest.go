@@ -1,0 +1,92 @@
+// Package indextest stands in for a cluster in tests of the layers above it. It applies writes
+// straight to a real index in memory.
+package indextest
+
+import (
+	"context"
+	"log/slog"
+	"testing"
+
+	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// Log treats each call of Write as one entry of a log. Calls must not overlap.
+type Log struct {
+	DB *index.DB
+	// Entries is the index of the last entry, and Clock the time that the next one is committed at.
+	Entries, Clock uint64
+}
+
+// New returns an empty Log, which is closed at the end of the test.
+func New(t testing.TB, clock uint64) *Log {
+	t.Helper()
+	db, err := index.Open("index", index.Options{FS: vfs.NewMem(), Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() {
+		if err := db.Close(); err != nil {
+			t.Error(err)
+		}
+	})
+	return &Log{DB: db, Clock: clock}
+}
+
+// Write applies entries, and returns what became of each.
+func (l *Log) Write(_ context.Context, _ cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
+	l.Entries++
+	batch, err := l.DB.NewBatch()
+	if err != nil {
+		return cluster.WriteResult{}, err
+	}
+	defer batch.Close()
+	result := cluster.WriteResult{Index: l.Entries}
+	for i, entry := range entries {
+		commit := assertion.Commit{Position: assertion.Position{Index: l.Entries, Offset: uint16(i)}, At: l.Clock}
+		outcome, hash, err := put(batch, entry, commit)
+		if err != nil {
+			return cluster.WriteResult{}, err
+		}
+		result.Results = append(result.Results, cluster.Result{Hash: hash, Outcome: outcome})
+	}
+	batch.SetApplied(cluster.Applied{Index: l.Entries, Term: 1, CommittedAt: l.Clock})
+	return result, batch.Commit()
+}
+
+// Read opens a view, which the caller closes. Like a node, it refuses a time that has not passed.
+func (l *Log) Read(_ context.Context, c cluster.Consistency) (*index.View, error) {
+	if c.KnownAt != nil && *c.KnownAt >= l.Clock {
+		return nil, cluster.ErrFutureState
+	}
+	v, err := l.DB.View()
+	if err == nil && c.KnownAt != nil {
+		v.KnownAt(*c.KnownAt)
+	}
+	return v, err
+}
+
+func put(batch *index.Batch, entry assertion.Entry, c assertion.Commit) (cluster.Outcome, assertion.Hash, error) {
+	var admission assertion.Admission
+	if admitted, ok := entry.(*assertion.Admitted); ok {
+		entry, admission = admitted.Entry, admitted.Admission
+	}
+	if claim, ok := entry.(*assertion.Assertion); ok {
+		hash := claim.ContentHash()
+		outcome, err := batch.Assert(claim, hash, c, admission)
+		return outcome, hash, err
+	}
+	if correction, ok := entry.(*assertion.Correction); ok {
+		hash := correction.Claim.ContentHash()
+		outcome, err := batch.Correct(correction, hash, c, admission)
+		return outcome, hash, err
+	}
+	record, err := entry.MarshalBinary()
+	if err != nil {
+		return 0, assertion.Hash{}, err
+	}
+	return batch.Put(entry, record, c, admission)
+}
