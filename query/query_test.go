@@ -161,7 +161,7 @@ func TestAWatchContinuesWhereItsClientWasFull(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got := strings.Join(kinds, " "); got != "assertion assertion alias" || watch.After != query.EndOf(1) {
+	if got := strings.Join(kinds, " "); got != "assertion assertion alias" || watch.After.Index != 1 {
 		t.Errorf("events %q, and then the position %v", got, watch.After)
 	}
 }

@@ -123,6 +123,23 @@ func TestLinksResolve(t *testing.T) {
 	}
 }
 
+// A row with too few cells shifts its text into the wrong column, and one with too many loses text.
+func TestTablesHaveTheirColumns(t *testing.T) {
+	for _, page := range files(t, isPage) {
+		columns := 0
+		for line := range strings.Lines(fence.ReplaceAllString(read(t, page), "")) {
+			switch cells := strings.Count(line, "|") - strings.Count(line, `\|`) - 1; {
+			case !strings.HasPrefix(line, "|"):
+				columns = 0
+			case columns == 0:
+				columns = cells
+			case cells != columns:
+				t.Errorf("%s has a row of %d cells in a table of %d columns: %.60s", page, cells, columns, line)
+			}
+		}
+	}
+}
+
 func TestEveryPageIsInTheIndex(t *testing.T) {
 	index := read(t, "docs/README.md")
 	for _, page := range files(t, func(p string) bool { return isPage(p) && filepath.Dir(filepath.Dir(p)) == "docs" }) {
