@@ -57,7 +57,7 @@ func (s *Server) admitSignIn(ctx context.Context, key *assertion.APIKey) error {
 		return err
 	}
 	account, err := s.limits.Admit(ctx, holderOf(key), key, limits.QueryCost(1))
-	account.Settle(0, false)
+	account.FinishCharge(0, false)
 	return err
 }
 
@@ -82,7 +82,7 @@ func (s *Server) finishCharge(c *call, demand auth.Access, err error) {
 			failure = failureOf(code, status)
 		}
 	}
-	c.account.Settle(failure, status < http.StatusInternalServerError && status != http.StatusTooManyRequests)
+	c.account.FinishCharge(failure, status < http.StatusInternalServerError && status != http.StatusTooManyRequests)
 }
 
 // failureOf is the reason for which the refusal of a write counts as a failure

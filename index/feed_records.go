@@ -12,10 +12,10 @@ func (v *View) Records(after assertion.Position, limit int, kinds ...assertion.K
 	return v.events(after, limit, true, kinds)
 }
 
-// Decided reports whether there is an entry of the same kind on the same thing,
+// HasEntryOn reports whether there is an entry of the same kind on the same thing,
 // for kinds of which the newest entry counts: sources and their status, aliases,
 // labels, seeds, reviews.
-func (v *View) Decided(e assertion.Entry) (bool, error) {
+func (v *View) HasEntryOn(e assertion.Entry) (bool, error) {
 	keys := lookups(e, seq{})
 	if len(keys) == 0 {
 		return false, nil

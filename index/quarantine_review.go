@@ -131,8 +131,8 @@ func (v *View) Reviews(state assertion.Review, after assertion.Position, limit i
 	return out, more, nil
 }
 
-// Decisions returns the reviews of a claim, in log order.
-func (v *View) Decisions(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error) {
+// ReviewsOf returns the reviews of a claim, in log order.
+func (v *View) ReviewsOf(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error) {
 	return all[*assertion.Decision](v, lookup(aboutReview, claim[:]))
 }
 

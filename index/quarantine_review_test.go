@@ -174,7 +174,7 @@ func TestQuarantineUntilReviewed(t *testing.T) {
 				t.Errorf("%s: %d claims, %v, want %d", state, len(list), err, want)
 			}
 		}
-		if all, err := v.Decisions(a.ContentHash()); err != nil || len(all) != 2 {
+		if all, err := v.ReviewsOf(a.ContentHash()); err != nil || len(all) != 2 {
 			t.Errorf("%d reviews, %v, want 2", len(all), err)
 		}
 		v.KnownAt(shelfTime + 2) // approved then

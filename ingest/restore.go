@@ -46,7 +46,7 @@ func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreRespon
 		switch e.Kind() {
 		case assertion.KindSource, assertion.KindSourceStatus, assertion.KindAlias, assertion.KindLabel, assertion.KindSeeds, assertion.KindDecision, assertion.KindPredicate, assertion.KindSettlement:
 			// The newest counts, and what the cluster has is newer.
-			exists, err := view.Decided(e)
+			exists, err := view.HasEntryOn(e)
 			if err != nil {
 				return nil, nil, err
 			}

@@ -31,7 +31,7 @@ func (w *write) store(entries []assertion.Entry) (out writeResult, err error) {
 	if err == nil {
 		out.Index, err = w.propose(entries, out.Results)
 	}
-	w.Account.SettleWrite(out.Results, err)
+	w.Account.FinishWriteCharge(out.Results, err)
 	if err == nil && len(w.sourceNames) > 0 {
 		if err := w.registerSourceNames(entries, out.Results); err != nil {
 			w.config.Logger.WarnContext(ctx, "claims are stored, but not the names of their sources", "error", err)

@@ -24,9 +24,9 @@ type View interface {
 	// Format is the command format that the cluster writes.
 	Format() uint16
 	Source(h assertion.Hash) (assertion.SourceRecord, error)
-	// Decided reports whether there is an entry of the same kind about the same thing, for the
+	// HasEntryOn reports whether there is an entry of the same kind about the same thing, for the
 	// kinds of which only the newest counts.
-	Decided(e assertion.Entry) (bool, error)
+	HasEntryOn(e assertion.Entry) (bool, error)
 	// APIKeys returns the newest state of every API key.
 	APIKeys() ([]*assertion.APIKey, error)
 }

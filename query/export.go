@@ -26,7 +26,7 @@ type ExportView interface {
 	Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error)
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
 	Labels() ([]assertion.Recorded[*assertion.Label], error)
-	Decisions(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error)
+	ReviewsOf(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error)
 	// Records is like LogView.Feed, but includes hidden claims and API keys.
 	Records(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
 }
@@ -237,7 +237,7 @@ func (x *exporting) keepsReview(e *assertion.Event) (bool, error) {
 	if !ok || !d.Approved {
 		return false, nil
 	}
-	all, err := x.view.Decisions(d.Claim)
+	all, err := x.view.ReviewsOf(d.Claim)
 	if err != nil || all[len(all)-1].Commit != e.Commit {
 		return false, err
 	}

@@ -38,7 +38,7 @@ func (r Reader) reviews(claim *assertion.Claim) ([]v1.Decision, error) {
 	if claim.Review == assertion.NotQuarantined {
 		return out, nil
 	}
-	stored, err := r.view.Decisions(claim.Hash)
+	stored, err := r.view.ReviewsOf(claim.Hash)
 	for _, d := range stored {
 		out = append(out, v1.Decision{Approved: d.Entry.Approved, Reviewer: d.Entry.Reviewer, Reason: d.Entry.Reason, Commit: v1.FromCommit(d.Commit)})
 	}

@@ -153,8 +153,8 @@ type QuarantineView interface {
 	Reviews(state assertion.Review, after assertion.Position, limit int) (claims []*assertion.Claim, more bool, err error)
 	// Pending is how many claims wait for a review.
 	Pending() uint64
-	// Decisions returns the reviews of one claim, in log order.
-	Decisions(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error)
+	// ReviewsOf returns the reviews of one claim, in log order.
+	ReviewsOf(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error)
 	// Found returns the visible claims on a question in which the content defence found
 	// something, the newest for each value.
 	Found(subject, predicate string) ([]*assertion.Claim, error)

@@ -1,9 +1,9 @@
 // Package limits determines how much a sender may use. Package auth determines who the sender is
 // and what it may do.
 //
-// Admit checks and charges a request before any of it is read, and Account.Settle finishes the
+// Admit checks and charges a request before any of it is read, and Account.FinishCharge finishes the
 // charge when the outcome is known (limits.go). The entries of a write also go through AdmitWrite
-// once they are verified, and through SettleWrite once the cluster has returned their outcomes
+// once they are verified, and through FinishWriteCharge once the cluster has returned their outcomes
 // (write.go).
 //
 // # What it owns

@@ -37,8 +37,8 @@ type Node interface {
 }
 
 // Limits restrict requests to what their senders may use. A request goes through Admit
-// on its way in and Settle on its way out, what it writes through AdmitWrite and
-// SettleWrite.
+// on its way in and FinishCharge on its way out, what it writes through AdmitWrite and
+// FinishWriteCharge.
 type Limits struct {
 	Config
 	node        Node
@@ -156,9 +156,9 @@ func (l *Limits) Admit(ctx context.Context, sender Principal, key *assertion.API
 	return a, err
 }
 
-// Settle tells the sender's breaker how the request went: it failed for a reason,
+// FinishCharge tells the sender's breaker how the request went: it failed for a reason,
 // it was good, or neither if it says nothing about the sender.
-func (a *Account) Settle(failure Reason, good bool) {
+func (a *Account) FinishCharge(failure Reason, good bool) {
 	if a == nil {
 		return
 	}

@@ -28,7 +28,7 @@ type Entry struct {
 	Refused error
 	// Admission is what the log entry must record with it.
 	Admission assertion.Admission
-	// Result is what became of it, for SettleWrite. It is zero if it was refused.
+	// Result is what became of it, for FinishWriteCharge. It is zero if it was refused.
 	cluster.Result
 
 	payer Principal // charged, with so many units at a time
@@ -135,10 +135,10 @@ func (a *Account) admit(ctx context.Context, e *Entry) (err error) {
 	return err
 }
 
-// SettleWrite ends the charging of a write. What the cluster has processed and not
+// FinishWriteCharge ends the charging of a write. What the cluster has processed and not
 // stored is the sender's to pay. An error says that no outcome is known: the units
 // are given back, unless the outcome is unknown.
-func (a *Account) SettleWrite(entries []Entry, err error) {
+func (a *Account) FinishWriteCharge(entries []Entry, err error) {
 	if a == nil || a.limits.Meter == nil || errors.Is(err, cluster.ErrOutcomeUnknown) {
 		return
 	}

@@ -218,7 +218,7 @@ export interface paths {
         };
         /**
          * The claims that the content defence keeps out of answers
-         * @description With what it found in each, and what reviewers decided. With authentication on: the role admin.
+         * @description With what it found in each, and its reviews. With authentication on: the role admin.
          */
         get: operations["quarantine"];
         put?: never;
@@ -260,7 +260,7 @@ export interface paths {
         put?: never;
         /**
          * Reject a quarantined claim
-         * @description Answers go on leaving it out. A later decision may take this back. With authentication on: the role admin.
+         * @description Answers go on leaving it out. A later review may take this back. With authentication on: the role admin.
          */
         post: operations["rejectClaim"];
         delete?: never;
@@ -360,7 +360,7 @@ export interface paths {
         put?: never;
         /**
          * Canonical bytes and hash to sign
-         * @description For clients without a CBOR encoder: holds the claim to everything but its signatures, normalises it, and returns the bytes that an Ed25519 signature of version 2 covers. Stores nothing. A batch, as for `/v1/assert/batch`, is answered with `results`, one for each claim. With authentication on: the role read-only.
+         * @description For clients without a CBOR encoder: checks everything about the claim but its signatures, normalises it, and returns the bytes that an Ed25519 signature of version 2 covers. Stores nothing. A batch, as for `/v1/assert/batch`, is answered with `results`, one for each claim. With authentication on: the role read-only.
          */
         post: operations["prepare"];
         delete?: never;
@@ -378,7 +378,7 @@ export interface paths {
         };
         /**
          * One claim by its hash
-         * @description With signatures, votes, lifecycle, supersessions, source and place in the log, whatever its stage. With authentication on: the role read-only.
+         * @description With signatures, votes, lifecycle, supersessions, source and position in the log, whatever its stage. With authentication on: the role read-only.
          */
         get: operations["assertion"];
         put?: never;
@@ -792,7 +792,7 @@ export interface paths {
         put?: never;
         /**
          * Settle a question, or reopen it
-         * @description Every answer to the question shows the decision first, beside the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request beside it, as `authority`. With authentication on: the role admin.
+         * @description Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`. With authentication on: the role admin.
          */
         post: operations["settle"];
         delete?: never;
@@ -934,7 +934,7 @@ export interface paths {
         };
         /**
          * Every change, in the order of the log
-         * @description The feed is the same on every node: what continues from `next`, here or elsewhere, misses and repeats nothing. A page of large events is shorter than `limit`; continue until a page is empty. A claim that the content defence hides is not in it; its approval is, as a decision. With authentication on: the role read-only.
+         * @description The feed is the same on every node: what continues from `next`, here or elsewhere, misses and repeats nothing. A page of large events is shorter than `limit`; continue until a page is empty. A claim that the content defence hides is not in it; its approval is, as an event of the kind `decision`. With authentication on: the role read-only.
          */
         get: operations["feed"];
         put?: never;
@@ -1166,7 +1166,7 @@ export interface paths {
         };
         /**
          * Claims, and what a lens makes of them
-         * @description Without `lens`: the claims that the filters select, newest first (for a subject prefix by subject, then newest first). With `lens`, subject and predicate must be given exactly; the answer has a `resolution` beside the same list, whose claims then carry their `effective_confidence`. With authentication on: the role read-only.
+         * @description Without `lens`: the claims that the filters select, newest first (for a subject prefix by subject, then newest first). With `lens`, subject and predicate must be given exactly; the answer has a `resolution` in addition to the same list, whose claims then carry their `effective_confidence`. With authentication on: the role read-only.
          */
         get: operations["query"];
         put?: never;
