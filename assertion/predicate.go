@@ -86,6 +86,9 @@ type Predicate struct {
 	// DateOrder is the order of day and month, either DateOrderDMY or DateOrderMDY. Without it,
 	// 05/03/2024 is not read as a date.
 	DateOrder string `json:"date_order,omitempty" constraint:"enum=dmy|mdy"`
+	// Changes says that the value changes over time, so that the newest one holds and older ones
+	// are shown as previous values.
+	Changes bool `json:"changes,omitempty"`
 	// Removed takes the description back.
 	Removed bool `json:"removed,omitempty"`
 }

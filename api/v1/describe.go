@@ -2,39 +2,6 @@ package v1
 
 import "github.com/stemedb/stemedb/assertion"
 
-// Answer is the short form of a resolved question.
-type Answer struct {
-	Predicate string `json:"predicate"`
-	// Value is the lens's winner.
-	Value assertion.ObjectValue `json:"value"`
-	// Unit is the unit in the predicate's description. It applies to values of type Number.
-	Unit string `json:"unit,omitempty"`
-	// Also are further values that hold, if the predicate has many; at most 100.
-	Also []assertion.ObjectValue `json:"also,omitempty"`
-	// Rivals are the strongest values that do not hold, at most 3.
-	Rivals []assertion.ObjectValue `json:"rivals,omitempty"`
-	// Denied says that Value does not hold, because its denials outweigh it.
-	Denied bool `json:"denied,omitempty"`
-	// Status is one of Unanimous, Agreed and Contested.
-	Status        string  `json:"status"`
-	ConflictScore float64 `json:"conflict_score"`
-	// Share is the winner's part of all support, 0 to 1.
-	Share float64 `json:"share"`
-	// Values counts all distinct values, listed or not.
-	Values int    `json:"values"`
-	Voices uint64 `json:"voices"`
-	// Newest is the timestamp of the newest claim that counts, in Unix seconds.
-	Newest uint64 `json:"newest"`
-	// Aged says that only old evidence keeps the question contested.
-	Aged bool `json:"aged,omitempty"`
-	// Settled is an administrator's decision on the question.
-	Settled *Settled `json:"settled,omitempty"`
-	// Findings are what the content defence found in claims for the listed values.
-	Findings []assertion.Finding `json:"findings,omitempty"`
-	// Truncated says that the answer rests on the newest claims only.
-	Truncated bool `json:"truncated,omitempty"`
-}
-
 // DescribeResponse answers GET /v1/subjects/{name}.
 type DescribeResponse struct {
 	Subject string `json:"subject"`

@@ -1,0 +1,130 @@
+package v1
+
+import (
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// The verdicts. The first four go from best to worst, and VerdictTied ranks with VerdictDisputed.
+const (
+	VerdictConfirmed    = "confirmed"
+	VerdictSingleSource = "single_source"
+	VerdictLeading      = "leading"
+	VerdictDisputed     = "disputed"
+	VerdictTied         = "tied"
+	VerdictSettled      = "settled"
+	VerdictChallenged   = "challenged"
+	VerdictNone         = "none"
+)
+
+// Answer is what StemeDB makes of all the claims on one question. Every route that answers a
+// question gives the same one.
+type Answer struct {
+	Subject   string `json:"subject" constraint:"optional"`
+	Predicate string `json:"predicate"`
+	// Text is the answer in a few words, such as "20 mg", "peanuts, soy" or "not flu". It is
+	// empty if the verdict is none.
+	Text string `json:"text" constraint:"optional"`
+	// Verdict says how well the shown values are supported. Several values take the worst verdict.
+	Verdict string `json:"verdict" constraint:"optional,enum=confirmed|single_source|leading|disputed|tied|settled|challenged|none"`
+	// Dissent is the support against the shown value, divided by the support for and against it.
+	// Of several values it is the largest.
+	Dissent float64 `json:"dissent" constraint:"optional,minimum=0,maximum=1"`
+	// Reason says in a sentence or two why this is the answer.
+	Reason string `json:"reason" constraint:"optional"`
+	// Lens is the lens that ranked the values.
+	Lens string `json:"lens" constraint:"optional"`
+	// Shown are the values that answer the question, a decided one first; at most 100.
+	Shown []AnswerValue `json:"shown" constraint:"optional"`
+	// Against are the rivals of the shown values, strongest first; at most 10.
+	Against []AnswerValue `json:"against,omitempty"`
+	// Previously are values that held before, newest first; at most 10.
+	Previously []AnswerValue `json:"previously,omitempty"`
+	// Unlisted counts the values that did not fit into Shown and Against.
+	Unlisted int `json:"unlisted,omitempty"`
+	// Newer is the value of the newest evidence, if that contradicts the shown value.
+	Newer *assertion.ObjectValue `json:"newer,omitempty"`
+
+	// Value is the first of the shown values. It is absent only if the verdict is none.
+	Value assertion.ObjectValue `json:"value,omitzero"`
+	// Unit is the unit in the predicate's description. It applies to values of type Number.
+	Unit string `json:"unit,omitempty"`
+	// Also are further values that hold together with Value; at most 100.
+	Also []assertion.ObjectValue `json:"also,omitempty"`
+	// Rivals are the strongest values that do not hold, at most 3.
+	Rivals []assertion.ObjectValue `json:"rivals,omitempty"`
+	// Denied says that Value does not hold, because its denials outweigh it.
+	Denied bool `json:"denied,omitempty"`
+	// Status is the verdict in the words of version 0.2, ignoring any decision: Unanimous, Agreed,
+	// Contested, or NoClaims.
+	Status        string  `json:"status"`
+	ConflictScore float64 `json:"conflict_score"`
+	// Share is the part of all support that Value has, 0 to 1.
+	Share float64 `json:"share"`
+	// Values counts all distinct values, listed or not.
+	Values int    `json:"values"`
+	Voices uint64 `json:"voices"`
+	// Newest is the timestamp of the newest claim that counts, in Unix seconds.
+	Newest uint64 `json:"newest"`
+	// Aged says that only old evidence keeps the question contested.
+	Aged bool `json:"aged,omitempty"`
+	// Settled is an administrator's decision on the question.
+	Settled *Settled `json:"settled,omitempty"`
+	// Findings are what the content defence found in claims for the listed values.
+	Findings []assertion.Finding `json:"findings,omitempty"`
+	// Truncated says that the answer rests on the newest claims only.
+	Truncated bool `json:"truncated,omitempty"`
+}
+
+// AnswerValue is one value of an answer, with the sources behind it.
+type AnswerValue struct {
+	Value assertion.ObjectValue `json:"value"`
+	// Denied says that this stands for "not Value", and that the sources are those that deny it.
+	Denied bool `json:"denied,omitempty"`
+	// Text is the value in words, with its unit, and with "not" before a denied one.
+	Text string `json:"text"`
+	// Verdict is that of this value by itself. Only shown values have one.
+	Verdict string `json:"verdict,omitempty" constraint:"enum=confirmed|single_source|leading|disputed|tied|settled|challenged"`
+	// Dissent is that of this value by itself. Only shown values have one.
+	Dissent float64 `json:"dissent,omitempty" constraint:"minimum=0,maximum=1"`
+	// Support is the sum over its voices of confidence, age and the weight of the source class.
+	Support float64 `json:"support"`
+	// Voices counts its independent sources. A claim and its declared copies are one.
+	Voices uint64 `json:"voices"`
+	// Newest is the timestamp of its newest claim, in Unix seconds.
+	Newest uint64 `json:"newest"`
+	// Sources are the strongest of its sources, at most 5. For a question with more than 200
+	// claims, they may be chosen from the newest 200.
+	Sources []AnswerSource `json:"sources"`
+	// Findings are what the content defence found in claims for the value.
+	Findings []assertion.Finding `json:"findings,omitempty"`
+}
+
+// AnswerSource is one source behind a value.
+type AnswerSource struct {
+	Hash assertion.Hash `json:"hash"`
+	// Name is the source's title or URI, or the first digits of its hash if it has neither.
+	Name        string                `json:"name"`
+	SourceClass assertion.SourceClass `json:"source_class"`
+	// Claim is the claim that counts for this source.
+	Claim assertion.Hash `json:"claim"`
+	// Wrote is the value as that claim has it, which may be another spelling or unit.
+	Wrote     assertion.ObjectValue `json:"wrote"`
+	Timestamp uint64                `json:"timestamp"`
+}
+
+// AnswerResponse answers GET /v1/answer.
+type AnswerResponse struct {
+	Answer
+	// OtherSpellings are questions with claims whose names differ from this one's only in letter
+	// case or in the choice among space, _ and -. Their claims are not part of the answer.
+	OtherSpellings []Suggestion `json:"other_spellings,omitempty"`
+	// Narrower are the narrower subjects that have an answer of their own, in order.
+	Narrower []NarrowerAnswer `json:"narrower,omitempty"`
+	// NarrowerTruncated says that there are more narrower subjects.
+	NarrowerTruncated bool `json:"narrower_truncated,omitempty"`
+	// DidYouMean are similar questions that have claims, if this one has none.
+	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
+	// Receipt is present if one was asked for.
+	Receipt *Receipt `json:"receipt,omitempty"`
+	Index   uint64   `json:"index"`
+}

@@ -1,0 +1,80 @@
+package assertion
+
+import (
+	"bytes"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/zeebo/blake3"
+)
+
+// MetaList is the name in source_metadata of the mark on values that a source gives together. Its
+// value is any text that is not empty. Claims of one agent on one question and source that have
+// the same mark form a list, and do not replace each other.
+const MetaList = "stemedb:list"
+
+// List returns the claim's list mark, or "" if it has none.
+func (a *Assertion) List() string {
+	if !bytes.Contains(a.SourceMetadata, []byte(`"`+MetaList+`"`)) {
+		return ""
+	}
+	var fields map[string]json.RawMessage
+	var mark string
+	if json.Unmarshal(a.SourceMetadata, &fields) != nil || json.Unmarshal(fields[MetaList], &mark) != nil {
+		return ""
+	}
+	return mark
+}
+
+// MarkLists marks the claims that give several values for one subject, predicate and source.
+// Denials are left out, as are claims that have a mark. The claims must not be signed yet. The
+// mark follows from the values, so stating the same list again gives the same claims.
+func MarkLists(claims ...*Assertion) error {
+	type cell struct {
+		Question
+		source Hash
+	}
+	cells := map[cell][]*Assertion{}
+	for _, a := range claims {
+		if !a.Qualifiers().Denies && a.List() == "" {
+			at := cell{Question{Subject: a.Subject, Predicate: a.Predicate}, a.SourceHash}
+			cells[at] = append(cells[at], a)
+		}
+	}
+	for _, list := range cells {
+		values := make([][]byte, len(list))
+		for i, a := range list {
+			values[i] = a.Object.Canonical()
+		}
+		slices.SortFunc(values, bytes.Compare)
+		if values = slices.CompactFunc(values, bytes.Equal); len(values) < 2 {
+			continue
+		}
+		hash := blake3.Sum256(bytes.Join(values, nil))
+		for _, a := range list {
+			if err := a.markList(hex.EncodeToString(hash[:8])); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (a *Assertion) markList(mark string) (err error) {
+	var fields map[string]json.RawMessage
+	if len(a.SourceMetadata) > 0 {
+		if err := json.Unmarshal(a.SourceMetadata, &fields); err != nil {
+			return fmt.Errorf("mark a list: source_metadata is not a JSON object: %w", err)
+		}
+	}
+	if fields == nil {
+		fields = map[string]json.RawMessage{}
+	}
+	fields[MetaList] = json.RawMessage(`"` + mark + `"`)
+	if a.SourceMetadata, err = json.Marshal(fields); err != nil {
+		return err
+	}
+	return a.Normalize()
+}
