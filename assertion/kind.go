@@ -63,6 +63,9 @@ func ParseKind(s string) (Kind, error) {
 // descriptions of predicates record the API key that made them.
 const AttributionFormat uint16 = 5
 
+// changesFormat is the command format from which on a description may set Predicate.Changes.
+const changesFormat uint16 = 5
+
 // FormatOf is the command format from which on the log may hold an entry: members of a
 // cluster that writes a lower one may not understand it.
 func FormatOf(e Entry) uint16 {
@@ -71,7 +74,12 @@ func FormatOf(e Entry) uint16 {
 		return SignOutFormat
 	case *Erasure, *Tombstone:
 		return ErasureFormat
-	case *Predicate, *Settlement, *Correction:
+	case *Predicate:
+		if e.Changes {
+			return changesFormat
+		}
+		return 3
+	case *Settlement, *Correction:
 		return 3
 	case *Supersession:
 		if e.Type == Restores {

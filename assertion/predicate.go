@@ -50,6 +50,7 @@ const (
 	maxPredicateAliases     = 32
 	maxPredicateDescription = 1024
 	maxUnit                 = 64
+	predicateFields         = 11 // in a record without Changes
 )
 
 // Predicate describes a predicate: what it means, what else it is called, and
@@ -87,7 +88,7 @@ type Predicate struct {
 	// 05/03/2024 is not read as a date.
 	DateOrder string `json:"date_order,omitempty" constraint:"enum=dmy|mdy"`
 	// Changes says that the value changes over time, so that the newest one holds and older ones
-	// are shown as previous values.
+	// are shown as previous values. It cannot be combined with many values, and needs command format 5.
 	Changes bool `json:"changes,omitempty"`
 	// Removed takes the description back.
 	Removed bool `json:"removed,omitempty"`
@@ -118,6 +119,7 @@ func DecodePredicateJSON(b []byte) (*Predicate, error) {
 			{"decay", false, readString(&p.Decay)},
 			{"decimal_comma", false, readBool(&p.DecimalComma)},
 			{"date_order", false, readString(&p.DateOrder)},
+			{"changes", false, readBool(&p.Changes)},
 			{"removed", false, readBool(&p.Removed)},
 		})
 	})
@@ -181,6 +183,8 @@ func (p *Predicate) Validate() error {
 		return refuse("unit", quoted(p.Unit)+" is no UCUM code", "use a code such as mg, %, mmol/L or [degF]")
 	case p.Values != ValuesOne && p.Values != ValuesMany:
 		return refuse("values", quoted(p.Values)+" is no number of values", "use one or many")
+	case p.Changes && p.Values == ValuesMany:
+		return refuse("changes", "a newer value replaces an older one only if values exclude each other", "set values to one, or leave changes out")
 	case p.Tolerance != "" && !validTolerance(p.Tolerance):
 		return refuse("tolerance", quoted(p.Tolerance)+" is no tolerance", "give a distance as in 0.5, or a part below 100% as in 1%")
 	case p.DateOrder != "" && p.DateOrder != DateOrderDMY && p.DateOrder != DateOrderMDY:
@@ -232,13 +236,18 @@ func validTolerance(s string) bool {
 func (p *Predicate) Has(name string) bool { return name == p.Name || slices.Contains(p.Aliases, name) }
 
 // MarshalBinary returns the record, the array of the fields in the order of the
-// type; the error is always nil.
+// type, except that Changes comes last and only if it is set, so that other records
+// are those of version 0.2. The error is always nil.
 func (p *Predicate) MarshalBinary() ([]byte, error) {
 	size := 64 + len(p.Name) + len(p.Description) + len(p.Unit) + len(p.Tolerance) + len(p.Decay)
 	for _, alias := range p.Aliases {
 		size += 3 + len(alias)
 	}
-	b := appendArray(beginRecord(size), 11)
+	fields := predicateFields
+	if p.Changes {
+		fields++
+	}
+	b := appendArray(beginRecord(size), fields)
 	b = appendText(b, p.Name)
 	b = appendText(b, p.Description)
 	b = appendArray(b, len(p.Aliases))
@@ -250,7 +259,11 @@ func (p *Predicate) MarshalBinary() ([]byte, error) {
 	}
 	b = appendBool(b, p.DecimalComma)
 	b = appendText(b, p.DateOrder)
-	return appendBool(b, p.Removed), nil
+	b = appendBool(b, p.Removed)
+	if p.Changes {
+		b = appendBool(b, true)
+	}
+	return b, nil
 }
 
 // UnmarshalBinary reads a record and accepts only the bytes that MarshalBinary
@@ -261,7 +274,7 @@ func (p *Predicate) UnmarshalBinary(b []byte) error {
 	if err != nil {
 		return err
 	}
-	r.array(11, 11)
+	fields := r.array(predicateFields, predicateFields+1)
 	decoded.Name = r.text()
 	decoded.Description = r.text()
 	for i := range r.array(0, maxPredicateAliases) {
@@ -278,6 +291,11 @@ func (p *Predicate) UnmarshalBinary(b []byte) error {
 	decoded.DecimalComma = r.bool()
 	decoded.DateOrder = r.text()
 	decoded.Removed = r.bool()
+	if fields > predicateFields {
+		if decoded.Changes = r.bool(); !decoded.Changes {
+			r.fail("changes is written although it is not set")
+		}
+	}
 	if err := r.done(); err != nil {
 		return err
 	}

@@ -17,6 +17,7 @@ func genPredicate() *rapid.Generator[*Predicate] {
 			Aliases: rapid.SliceOfN(genName(), 0, 4).Draw(t, "aliases"), Values: rapid.SampledFrom([]string{"", ValuesOne, ValuesMany}).Draw(t, "values"),
 			Type:  rapid.SampledFrom([]ValueType{"", TypeText, TypeNumber, TypeBoolean, TypeEntity, TypeDate, TypeCode}).Draw(t, "type"),
 			Decay: rapid.SampledFrom([]string{"", "class", "none", "180d"}).Draw(t, "decay"), Removed: rapid.Bool().Draw(t, "removed")}
+		p.Changes = p.Values != ValuesMany && rapid.Bool().Draw(t, "changes")
 		switch p.Type {
 		case TypeNumber:
 			p.Unit, p.DecimalComma = rapid.SampledFrom([]string{"", "%", "mm[Hg]"}).Draw(t, "unit"), rapid.Bool().Draw(t, "comma")
@@ -78,6 +79,22 @@ func TestGoldenPredicate(t *testing.T) {
 	}
 }
 
+func TestRecordOfAPredicateThatChanges(t *testing.T) {
+	const fields = "6170" + "60" + "80" + "60" + "60" + "636f6e65" + "60" + "60" + "f4" + "60" + "f4"
+	record, err := (&Predicate{Name: "p", Values: ValuesOne, Changes: true}).MarshalBinary()
+	if got, want := hex.EncodeToString(record), "018c"+fields+"f5"; err != nil || got != want {
+		t.Fatalf("%s, %v; want %s", got, err, want)
+	}
+	var p Predicate
+	if err := p.UnmarshalBinary(record); err != nil || !p.Changes {
+		t.Errorf("read back as %+v, %v", p, err)
+	}
+	record[len(record)-1] = 0xf4
+	if err := p.UnmarshalBinary(record); codeOf(t, err) != CodeRecordInvalid {
+		t.Errorf("a second spelling of a description without changes: %v", err)
+	}
+}
+
 func TestPredicateIsHeldToItsRules(t *testing.T) {
 	many := make([]string, maxPredicateAliases+1)
 	for i := range many {
@@ -96,6 +113,8 @@ func TestPredicateIsHeldToItsRules(t *testing.T) {
 		`"name":"p","type":"number","unit":"mm Hg"`:                             "unit",
 		`"name":"p","type":"number","unit":"µg"`:                                "unit",
 		`"name":"p","values":"two"`:                                             "values",
+		`"name":"p","values":"many","changes":true`:                             "changes",
+		`"name":"p","changes":true`:                                             "",
 		`"name":"p","tolerance":"1"`:                                            "tolerance",
 		`"name":"p","type":"number","tolerance":"100%"`:                         "tolerance",
 		`"name":"p","type":"number","tolerance":"-1"`:                           "tolerance",
@@ -136,7 +155,8 @@ func TestPredicateIsHeldToItsRules(t *testing.T) {
 
 func TestEntriesOfNewerFormats(t *testing.T) {
 	for want, entries := range map[uint16][]Entry{1: {&Assertion{}, &Vote{}, &Supersession{Type: Retracts}, &Admitted{Entry: &Alias{}}},
-		3: {&Predicate{}, &Settlement{}, &Correction{}, &Supersession{Type: Restores}, &Admitted{Entry: &Predicate{}}}} {
+		3: {&Predicate{}, &Settlement{}, &Correction{}, &Supersession{Type: Restores}, &Admitted{Entry: &Predicate{}}},
+		5: {&Predicate{Changes: true}, &Admitted{Entry: &Predicate{Changes: true}}}} {
 		for _, e := range entries {
 			if got := FormatOf(e); got != want {
 				t.Errorf("%s needs command format %d, not %d", e.Kind(), want, got)

@@ -28,7 +28,7 @@ func (n *Node) Write(ctx context.Context, caller cluster.Caller, entries ...asse
 	records, format := make([][]byte, len(entries)), n.fsm.Format()
 	for i, e := range entries {
 		if needs := assertion.FormatOf(e); needs > format { // what the log says, every member understands
-			return cluster.WriteResult{}, fmt.Errorf("%w: a %s needs format %d, the cluster writes %d", cluster.ErrFormat, e.Kind(), needs, format)
+			return cluster.WriteResult{}, fmt.Errorf("%w: this %s needs format %d, the cluster writes %d", cluster.ErrFormat, e.Kind(), needs, format)
 		}
 		record, err := assertion.AppendEntry(nil, e)
 		if err != nil {

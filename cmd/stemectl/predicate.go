@@ -42,6 +42,9 @@ func predicateListCommand(a *app) *cobra.Command {
 					values, kind := assertion.ValuesOne, ""
 					if d := p.Description; d != nil {
 						values, kind = d.Values, strings.TrimSpace(string(d.Type)+" "+d.Unit)
+						if d.Changes {
+							values += ", changes"
+						}
 					}
 					var misfits []string
 					for _, v := range p.Misfits {
@@ -67,7 +70,8 @@ func predicateSetCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "set NAME", Short: "Describe a predicate's type, unit, tolerance and decay",
 		Example: `  stemectl predicate set nausea_rate --type number --unit % --alias "nausea incidence"
-  stemectl predicate set treats --many --type entity`,
+  stemectl predicate set treats --many --type entity
+  stemectl predicate set price --changes`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			p.Name, p.Type, p.Values, p.Removed = args[0], assertion.ValueType(kind), assertion.ValuesOne, remove
 			if !remove {
@@ -87,6 +91,7 @@ func predicateSetCommand(a *app) *cobra.Command {
 	flags.StringVar(&kind, "type", "", "type of its values: text, number, boolean, entity, date, code")
 	flags.StringVar(&p.Unit, "unit", "", "unit of its numbers, a UCUM code such as mg, %, h")
 	flags.BoolVar(&many, "many", false, "a subject can have several values that do not contradict each other")
+	flags.BoolVar(&p.Changes, "changes", false, "the value changes over time, so the newest one holds; cannot be combined with --many")
 	flags.StringVar(&p.Tolerance, "tolerance", "", "numbers within this distance count as the same value: 0.5 or 1%")
 	flags.StringVar(&p.Decay, "decay", "", "how its evidence ages: class, none, or a half-life as in 180d")
 	flags.BoolVar(&p.DecimalComma, "decimal-comma", false, "treat a comma in a number as the decimal mark")
