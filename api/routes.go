@@ -50,7 +50,7 @@ func routes() []route {
 		// Claims, and what bears on them.
 		assertRoute(), batchRoute(), prepareRoute(), voteRoute(), supersedeRoute(), declareEpochRoute(), epochRoute(),
 		sourcesRoute(), sourceRoute(), impactRoute(), registerSourceRoute(), retractSourceRoute(), reinstateSourceRoute(),
-		aliasesRoute(), joinNamesRoute(), conceptRoute(), predicatesRoute(), describeRoute(), decisionsRoute(), settleRoute(),
+		aliasesRoute(), joinNamesRoute(), conceptRoute(), spellingsRoute(), predicatesRoute(), describeRoute(), decisionsRoute(), settleRoute(),
 		// Answers.
 		searchRoute(), searchByVectorRoute(),
 		claimRoute(), queryRoute(), skepticRoute(), layeredRoute(), constraintsRoute(), conflictsRoute(), subjectsRoute(), lensesRoute(),

@@ -3,6 +3,7 @@ package index
 import (
 	"bytes"
 	"errors"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -12,29 +13,42 @@ import (
 // maxSpellings bounds the other spellings that are returned for one name.
 const maxSpellings = 32
 
-// SubjectSpellings maps each name to the other subjects with the same spelling.Loose key,
-// if there are any. Their claims may be hidden, or later than the view's time.
+// SubjectSpellings maps each name to the other subjects and aliases with the same spelling.Loose
+// key, if there are any. Their claims may be hidden, or later than the view's time.
 func (v *View) SubjectSpellings(names ...string) (map[string][]string, error) {
-	return v.spellings(spaceSubject, names)
+	if v.unused(lookup(aboutAlias)) {
+		return v.spellings(names, []byte{spaceSubject})
+	}
+	return v.spellings(names, []byte{spaceSubject}, lookup(aboutAlias), lookup(aboutCanonical))
 }
 
-// PredicateSpellings is SubjectSpellings for predicates.
+// PredicateSpellings is SubjectSpellings for predicates, including those that are only described.
 func (v *View) PredicateSpellings(names ...string) (map[string][]string, error) {
-	return v.spellings(spacePredicate, names)
+	if v.unused(lookup(aboutPredicate)) {
+		return v.spellings(names, []byte{spacePredicate})
+	}
+	return v.spellings(names, []byte{spacePredicate}, lookup(aboutPredicate))
 }
 
-func (v *View) spellings(space byte, names []string) (found map[string][]string, err error) {
-	err = v.seekNames([]byte{space}, func(seek spelling.Seek) {
-		for _, name := range names {
-			if others := spelling.Variants(name, maxSpellings, seek); others != nil {
-				if found == nil {
-					found = map[string][]string{}
+func (v *View) spellings(names []string, spaces ...[]byte) (found map[string][]string, _ error) {
+	for _, space := range spaces {
+		err := v.seekNames(space, func(seek spelling.Seek) {
+			for _, name := range names {
+				if others := spelling.Variants(name, maxSpellings, seek); others != nil {
+					if found == nil {
+						found = map[string][]string{}
+					}
+					others = append(others, found[name]...)
+					slices.Sort(others)
+					found[name] = slices.Compact(others)
 				}
-				found[name] = others
 			}
+		})
+		if err != nil {
+			return nil, err
 		}
-	})
-	return found, err
+	}
+	return found, nil
 }
 
 // StatedPredicates returns up to limit predicates of a subject, sorted. Unlike Predicates,

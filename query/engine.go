@@ -47,11 +47,13 @@ type Engine struct {
 	model   atomic.Pointer[computed[truth.Model]]
 	search  atomic.Pointer[search.Index]
 	written recentNames
+	sources sourceSpellings
 }
 
 // New returns an Engine that reads the views of open and signs receipts with sign. The tracer may be nil.
 func New(open Opener[View], sign receipt.Sign, tracer trace.Tracer) *Engine {
-	return &Engine{open: open, sign: sign, tracer: tracing.OrNone(tracer), scans: make(chan struct{}, scanSlots)}
+	return &Engine{open: open, sign: sign, tracer: tracing.OrNone(tracer), scans: make(chan struct{}, scanSlots),
+		sources: sourceSpellings{turn: make(chan struct{}, 1)}}
 }
 
 // UseSearch gives the Engine the node's search index. Without one, search is switched off.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/spelling"
 )
 
 const (
@@ -139,6 +140,10 @@ type nameField struct {
 	claims func(prefix, name string) (f assertion.Filter, inPrefix bool)
 	// joined returns the names that are read together with one, the main one first.
 	joined func(r Reader, name string) ([]string, error)
+	// declared reports whether an alias or a description has the name.
+	declared func(r Reader, name string) (bool, error)
+	// same is equal for the names that tools treat as one, within a subject prefix.
+	same func(name, prefix string) string
 }
 
 var subjectField = nameField{
@@ -156,6 +161,11 @@ var subjectField = nameField{
 		slices.Sort(names)
 		return union([]string{canonicalName(names, joins)}, names), nil
 	},
+	declared: func(r Reader, name string) (bool, error) {
+		names, _, err := r.entity(Ask{Aliases: true}.about(name, ""))
+		return len(names) > 1, err
+	},
+	same: spelling.SameSubject,
 }
 
 var predicateField = nameField{
@@ -167,6 +177,11 @@ var predicateField = nameField{
 		names, _, err := r.predicateNames(name)
 		return names, err
 	},
+	declared: func(r Reader, name string) (bool, error) {
+		_, description, err := r.predicateNames(name)
+		return description != nil, err
+	},
+	same: func(name, _ string) string { return spelling.Same(name) },
 }
 
 // union appends what is not there yet.

@@ -5,5 +5,8 @@
 // accents, hyphens and dots; Variants finds them in a sorted index. Similarity ranks the
 // rest: typing errors and parts of names.
 //
+// Same, SameSubject and SameSource are the rule by which tools adopt a spelling that is in use,
+// and Alike finds the names that they only point to.
+//
 // The package is pure. Nothing stored depends on it, so its rules may change.
 package spelling

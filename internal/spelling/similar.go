@@ -51,9 +51,10 @@ func Similarity(asked, name string) float64 {
 
 // Typo reports whether two names are probably one with a typing error: they are one edit
 // apart, and the edit is in a long word. Plan A and Plan B, or CVE-1 and CVE-2, are not.
-func Typo(a, b string) bool {
+func Typo(a, b string) bool { return typo(words(a), words(b)) }
+
+func typo(wordsA, wordsB []string) bool {
 	const minWord = 6
-	wordsA, wordsB := words(a), words(b)
 	if len(wordsA) != len(wordsB) {
 		return false
 	}
@@ -69,6 +70,25 @@ func Typo(a, b string) bool {
 		typos++
 	}
 	return typos == 1
+}
+
+// Alike returns the other names that may mean the same as a new one. They have the same words,
+// apart from a typing error, as in licence and license, or abbreviations, as in max-amount and
+// maximum_amount.
+func Alike(name string, names []string) (alike []string) {
+	own := words(name)
+	abbreviates := func(a, b string) bool {
+		if len(a) > len(b) {
+			a, b = b, a
+		}
+		return a == b || len(a) >= minPart && strings.HasPrefix(b, a) && !strings.ContainsFunc(b, isDigit) && (len(own) > 1 || len(b) == len(a)+1 && len(a) > minPart)
+	}
+	for _, other := range names {
+		if theirs := words(other); other != name && len(own) > 0 && (slices.EqualFunc(own, theirs, abbreviates) || typo(own, theirs)) {
+			alike = append(alike, other)
+		}
+	}
+	return alike
 }
 
 // trimCommonPath drops the leading segments that both names have, so that names are not

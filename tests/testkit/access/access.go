@@ -34,6 +34,7 @@ func Expected() map[string]auth.Access {
 		"GET /v1/decisions":             auth.Read,
 		"GET /v1/query":                 auth.Read,
 		"GET /v1/search":                auth.Read,
+		"POST /v1/spellings":            auth.Read,
 		"POST /v1/search":               auth.Read,
 		"GET /v1/skeptic":               auth.Read,
 		"GET /v1/sources":               auth.Read,

@@ -1,0 +1,45 @@
+package api
+
+import (
+	"fmt"
+	"net/http"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
+)
+
+func spellingsRoute() route {
+	return read(parseSpellings, query.Reader.Spellings, route{
+		method: http.MethodPost, path: "/v1/spellings", access: auth.Read, scope: optionalPrefix, endpoint: "spellings",
+		id: "spellings", tag: tagKnowledge, summary: "The spellings of names that are in use",
+		description: "Says under which spelling to write or read subjects, predicates and sources. All other routes take names exactly " +
+			"as they are given. Stores nothing.",
+		body: &bodyDoc{description: "The names.", media: []string{v1.MediaJSON}, schemas: []string{"SpellingsRequest"},
+			example: `{"subjects":["semaglutide"],"predicates":["Nausea rate"]}`},
+		answers: []answerDoc{{http.StatusOK, "The names to use.", v1.MediaJSON, "SpellingsResponse"}},
+		codes:   append(bodyCodes(), assertion.CodeInvalidJSON),
+	})
+}
+
+func parseSpellings(c *call) (req v1.SpellingsRequest) {
+	q := &c.query
+	if err := strictBody(c, &req); err != nil {
+		q.err = err
+		return req
+	}
+	if max(len(req.Subjects), len(req.Predicates), len(req.Sources)) > v1.MaxSpellings {
+		q.refuse(&fault.Error{Code: assertion.CodeInvalidField, Detail: fmt.Sprintf("more than %d subjects, predicates or sources", v1.MaxSpellings),
+			Fix: "send them in several requests"})
+	}
+	if req.Scope = norm.NFC.String(req.Scope); req.Scope != "" {
+		if err := auth.CheckSubject(c.key, req.Scope); err != nil {
+			q.refuse(fault.OutOfScope("scope", err.Error(), "name a scope within that of the key, or leave it out"))
+		}
+	}
+	return req
+}

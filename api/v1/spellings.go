@@ -1,0 +1,53 @@
+package v1
+
+// MaxSpellings bounds the subjects, the predicates and the sources of a SpellingsRequest, each.
+const MaxSpellings = 1000
+
+// SpellingsRequest is the body of POST /v1/spellings. It asks under which spelling to write or
+// read some names. A tool sends it before it signs claims, and before it asks a question. Nodes of
+// version 0.2 answer 404; use the names as given then.
+//
+// A name is replaced by one in use that differs only in letter case or in the choice among space,
+// _ and -. A DOI is replaced by the form in which it is in use, such as its doi.org address. Of
+// several new spellings in one request, the first stands for all.
+//
+// These stay as they are: a name that is in use itself, a web address, a subject of up to five
+// characters after its scope, and the scope of a subject. The scope is the API key's prefix, the
+// field scope, or what stands before the first slash, whichever is longest.
+//
+//schema:closed
+type SpellingsRequest struct {
+	Subjects   []string `json:"subjects,omitempty" constraint:"maxItems=1000"`
+	Predicates []string `json:"predicates,omitempty" constraint:"maxItems=1000"`
+	// Sources are the texts that source hashes are made from.
+	Sources []string `json:"sources,omitempty" constraint:"maxItems=1000"`
+	// Scope is what the subjects begin with, such as "alice/". Only the names in claims on such
+	// subjects count as in use. The default is the API key's prefix.
+	Scope string `json:"scope,omitempty"`
+	// Exact keeps every name as it is, except that the forms of a DOI are still one source.
+	Exact bool `json:"exact,omitempty"`
+}
+
+// SpellingsResponse answers POST /v1/spellings. Each list has one entry per name sent, in order.
+type SpellingsResponse struct {
+	Subjects   []Spelling `json:"subjects"`
+	Predicates []Spelling `json:"predicates"`
+	Sources    []Spelling `json:"sources"`
+	Index      uint64     `json:"index"`
+}
+
+// Spelling says how to write one name.
+type Spelling struct {
+	// Given is the name as it was sent.
+	Given string `json:"given" constraint:"optional"`
+	// Use is the name to write and to read.
+	Use string `json:"use" constraint:"optional"`
+	// Changed says that Use is another name than Given.
+	Changed bool `json:"changed,omitempty"`
+	// Similar are up to 5 names in use that resemble a new name, and are not joined with it. For
+	// subjects and predicates, the answer to the write warns of them too.
+	Similar []string `json:"similar,omitempty"`
+	// Note is a sentence to show to the user. It says that the name was changed, or that a source
+	// which was kept has another spelling.
+	Note string `json:"note,omitempty"`
+}

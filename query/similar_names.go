@@ -1,0 +1,59 @@
+package query
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/stemedb/stemedb/internal/spelling"
+)
+
+const (
+	// maxComparedNames bounds the new names of one request for which similar ones are looked up.
+	maxComparedNames = 50
+	// comparedPredicates and comparedNeighbours bound the names that each is compared with.
+	comparedPredicates = 2000
+	comparedNeighbours = 32
+)
+
+// similarNames returns a function that finds stored names which resemble a new one, by
+// spelling.Alike. They may have no visible claims. The function serves one request.
+func (r Reader) similarNames(field *nameField) func(name string) ([]string, error) {
+	left := maxComparedNames
+	var stored []string
+	return func(name string) (alike []string, err error) {
+		// Subjects with digits are mostly identifiers, which come in great numbers.
+		if left == 0 || field == &subjectField && strings.ContainsFunc(name, unicode.IsDigit) {
+			return nil, nil
+		}
+		left--
+		if field == &subjectField {
+			stored, err = r.neighbours(name)
+		} else if stored == nil {
+			stored, err = r.view.PredicateNames("", comparedPredicates)
+		}
+		return spelling.Alike(name, stored), err
+	}
+}
+
+// neighbours returns some subjects of the same scope that begin like a name.
+func (r Reader) neighbours(name string) (names []string, _ error) {
+	if !r.sees(name) {
+		return nil, nil
+	}
+	scope := name[:max(len(r.scope), strings.LastIndexByte(name, '/')+1)]
+	rest := []rune(name[len(scope):])
+	if len(rest) < 3 {
+		return nil, nil
+	}
+	start := strings.ToLower(string(rest[:3]))
+	capitalized := string(unicode.ToUpper(rest[0])) + strings.ToLower(string(rest[1:3]))
+	for _, begin := range slices.Compact([]string{string(rest[:max(3, len(rest)*2/3)]), string(rest[:max(3, len(rest)/2)]), capitalized, start}) {
+		found, _, err := r.view.Subjects(scope+begin, "", comparedNeighbours)
+		if err != nil {
+			return nil, err
+		}
+		names = append(names, found...)
+	}
+	return sortedSet(names), nil
+}

@@ -1,0 +1,175 @@
+package query
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/spelling"
+)
+
+// Spellings says under which spelling to write and read names, by the rule that
+// v1.SpellingsRequest states. The caller has checked that the request's scope is within the key's.
+func (r Reader) Spellings(req v1.SpellingsRequest) (out *v1.SpellingsResponse, err error) {
+	r.scope = cmp.Or(req.Scope, r.scope)
+	out = &v1.SpellingsResponse{Index: r.index()}
+	if out.Subjects, err = r.spellNames(&subjectField, req.Subjects, req.Exact); err != nil {
+		return nil, err
+	}
+	if out.Predicates, err = r.spellNames(&predicateField, req.Predicates, req.Exact); err != nil {
+		return nil, err
+	}
+	out.Sources, err = r.spellSources(req.Sources, req.Exact)
+	return out, err
+}
+
+func (r Reader) spellNames(field *nameField, names []string, exact bool) ([]v1.Spelling, error) {
+	similar, first := r.similarNames(field), map[string]string{}
+	inUse := func(name string) (bool, error) {
+		n, err := r.uses(field, name, 1)
+		return n > 0, err
+	}
+	return spellEach(field.label, names, func(given string) (s v1.Spelling, err error) {
+		name := norm.NFC.String(given)
+		if used, err := inUse(name); used || err != nil {
+			return s, err
+		}
+		spellings, err := field.spellings(r.view, name)
+		if err != nil {
+			return s, err
+		}
+		if key := field.same(name, r.scope); !exact {
+			same := slices.DeleteFunc(slices.Clone(spellings[name]), func(other string) bool { return field.same(other, r.scope) != key })
+			if s.Use, err = r.mostUsed(field, same); s.Use != "" || err != nil {
+				return s, err
+			}
+			if s.Use = first[key]; s.Use != "" {
+				return s, nil
+			}
+			first[key] = given
+		}
+		alike, err := similar(name)
+		if err != nil {
+			return s, err
+		}
+		s.Similar, err = keep(union(spellings[name], alike), maxWarnedSpellings, inUse)
+		return s, err
+	})
+}
+
+// spellEach calls spell once for each distinct name, and completes its results. A result without
+// Use keeps the name. So does a name that no claim could have, because the write will say why.
+func spellEach(label string, names []string, spell func(string) (v1.Spelling, error)) ([]v1.Spelling, error) {
+	out, done := make([]v1.Spelling, len(names)), map[string]v1.Spelling{}
+	for i, name := range names {
+		s, ok := done[name]
+		if !ok && name != "" && len(name) <= assertion.MaxURIBytes && !strings.ContainsRune(name, 0) {
+			var err error
+			if s, err = spell(name); err != nil {
+				return nil, err
+			}
+		}
+		s.Given, s.Use = name, cmp.Or(s.Use, name)
+		if s.Changed = s.Use != name; s.Changed {
+			s.Note = fmt.Sprintf("using the %s %q, which is another spelling of %q", label, s.Use, name)
+		}
+		out[i], done[name] = s, s
+	}
+	return out, nil
+}
+
+// uses counts the visible claims in the reader's scope that have a name, up to most. An alias or a
+// description counts as one.
+func (r Reader) uses(field *nameField, name string, most int) (n int, err error) {
+	f, ok := field.claims(r.scope, name)
+	if !ok {
+		return 0, nil
+	}
+	_, err = r.walk(f, shortScan, func(*assertion.Claim) bool {
+		n++
+		return n < most
+	})
+	if n > 0 || err != nil {
+		return n, err
+	}
+	if declared, err := field.declared(r, name); !declared || err != nil {
+		return 0, err
+	}
+	return 1, nil
+}
+
+// mostUsed returns the name with the most claims, or "" if none is in use.
+func (r Reader) mostUsed(field *nameField, names []string) (best string, _ error) {
+	const enough = 100
+	most := 0
+	for _, name := range names {
+		n, err := r.uses(field, name, min(enough, 1+enough*(len(names)-1)))
+		if err != nil {
+			return "", err
+		}
+		if n > most {
+			best, most = name, n
+		}
+	}
+	return best, nil
+}
+
+// otherSpellings returns the questions with claims that differ from the asked one only in
+// spelling, and are not read together with it.
+func (r Reader) otherSpellings(a Ask) (others []v1.Suggestion, err error) {
+	subjects, _, err := r.entity(a)
+	if err != nil {
+		return nil, err
+	}
+	predicates, _, err := r.predicateNames(a.Filter.Predicate)
+	if err != nil {
+		return nil, err
+	}
+	allSubjects, err := r.withSpellings(&subjectField, subjects)
+	if err != nil {
+		return nil, err
+	}
+	allPredicates, err := r.withSpellings(&predicateField, predicates)
+	if err != nil {
+		return nil, err
+	}
+	checks := 0
+	for i, subject := range allSubjects {
+		for j, predicate := range allPredicates {
+			if i < len(subjects) && j < len(predicates) || !r.sees(subject) {
+				continue
+			}
+			if checks++; checks > shortScan || len(others) == maxOtherSpellings {
+				return others, nil
+			}
+			if found, err := r.exists(a.about(subject, predicate).Filter); err != nil {
+				return nil, err
+			} else if found {
+				others = append(others, v1.Suggestion{Subject: subject, Predicate: predicate})
+			}
+		}
+	}
+	return others, nil
+}
+
+// maxOtherSpellings bounds the other spellings that an answer names.
+const maxOtherSpellings = 10
+
+// withSpellings returns names, followed by their other spellings. Short subjects have some too,
+// because naming them joins nothing. Other scopes are never named.
+func (r Reader) withSpellings(field *nameField, names []string) ([]string, error) {
+	spellings, err := field.spellings(r.view, names...)
+	all := slices.Clone(names)
+	for _, name := range names {
+		scope := name[:strings.IndexByte(name, '/')+1]
+		all = union(all, slices.DeleteFunc(spellings[name], func(other string) bool {
+			return spelling.Same(other) != spelling.Same(name) || field == &subjectField && !strings.HasPrefix(other, scope)
+		}))
+	}
+	return all, err
+}
