@@ -105,13 +105,25 @@ type Filter struct {
 	Source *Hash
 	// MinConfidence is the least stated confidence, before decay.
 	MinConfidence float64
-	// AsOf is the latest timestamp, unix seconds; nil is no bound.
+	// AsOf is the latest timestamp, unix seconds; nil is no bound. The index gives the claims as
+	// they stood then: transitions and supersessions with a later timestamp have no effect.
 	AsOf *uint64
 	// Superseded and Retracted select superseded claims and claims on retracted
 	// sources too.
 	Superseded, Retracted bool
 	// Quarantined selects claims that the content defence hides too.
 	Quarantined bool
+
+	// The fields below are left out of the JSON that ties a cursor to its filter unless they are
+	// set, so that nodes of every version read each other's cursors.
+
+	// Timed also selects claims that were made after AsOf, as they stand now, if they hold for a
+	// limited time.
+	Timed bool `json:",omitempty"`
+	// Current makes AsOf a mere bound on timestamps: claims are taken as they stand now.
+	Current bool `json:",omitempty"`
+	// Transitions selects lifecycle transitions too.
+	Transitions bool `json:",omitempty"`
 }
 
 // Match reports whether f selects c.
@@ -126,11 +138,11 @@ func (f Filter) Match(c *Claim) bool {
 		f.SourceClass != nil && c.SourceClass != *f.SourceClass,
 		f.Agent != nil && !c.HasSigner(*f.Agent),
 		f.Source != nil && c.SourceHash != *f.Source,
-		f.AsOf != nil && c.Timestamp > *f.AsOf,
+		f.AsOf != nil && c.Timestamp > *f.AsOf && (!f.Timed || !c.Qualifiers().Timed()),
 		c.Superseded && !f.Superseded,
 		c.SourceRetracted && !f.Retracted,
 		c.Review.Hides() && !f.Quarantined,
-		c.Transition(),
+		c.Transition() && !f.Transitions,
 		c.Confidence < f.MinConfidence:
 		return false
 	}

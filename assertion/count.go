@@ -21,6 +21,9 @@ type Counting struct {
 	// with its support, and returns for each the place of the one that it counts
 	// for, its own if for none; what others count for counts for itself.
 	Join func(values []ValueTally) []int
+	// NoListsOrCopies asks stored sums not to answer if a claim belongs to a list or is derived
+	// from another one, because the caller weighs those by rules of its own. Count ignores it.
+	NoListsOrCopies bool
 }
 
 // EffectiveTime is the time from which a claim ages: when it was made, but not later

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -161,7 +162,7 @@ func TestPagesOfSettlementsAndDescriptionsSeek(t *testing.T) {
 	var first float64
 	for i, want := range names[1:] {
 		keys := keysRead(t, s.db, func(v *View) error {
-			settled, err := v.Settlements(assertion.Question{Subject: "pump", Predicate: names[i]}, 1)
+			settled, err := v.Settlements(assertion.Question{Subject: "pump", Predicate: names[i]}, math.MaxUint64, 1)
 			if err != nil || len(settled) != 1 || settled[0].Entry.Predicate != want {
 				return fmt.Errorf("settled after %q: %+v, %v", names[i], settled, err)
 			}

@@ -137,15 +137,15 @@ func (v *View) Epoch(h assertion.Hash) (assertion.Recorded[*assertion.Epoch], er
 
 // SupersededEpochs returns the epochs whose claims a later epoch replaces or
 // retracts, each with the first one that does. An epoch by a key that nobody owns
-// does neither.
-func (v *View) SupersededEpochs() (map[assertion.Hash]assertion.Hash, error) {
+// does neither, nor does one with a timestamp after until.
+func (v *View) SupersededEpochs(until uint64) (map[assertion.Hash]assertion.Hash, error) {
 	epochs, err := all[*assertion.Epoch](v, lookup(aboutEpoch))
 	if err != nil {
 		return nil, err
 	}
 	superseded := make(map[assertion.Hash]assertion.Hash, len(epochs))
 	for _, e := range epochs {
-		if _, known := superseded[*e.Entry.Supersedes]; !known && e.Entry.SupersessionType.Hides() && !e.Entry.AgentID.Ownerless() {
+		if _, known := superseded[*e.Entry.Supersedes]; !known && e.Entry.Timestamp <= until && e.Entry.SupersessionType.Hides() && !e.Entry.AgentID.Ownerless() {
 			superseded[*e.Entry.Supersedes] = e.Entry.Hash()
 		}
 	}

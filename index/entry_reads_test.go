@@ -123,7 +123,7 @@ func remembered(t *rapid.T, v *View) string {
 		slices.Sort(names)
 		say("%s is %s", name, strings.Join(names, " "))
 	}
-	epochs, err := v.SupersededEpochs()
+	epochs, err := v.SupersededEpochs(math.MaxUint64)
 	must(err)
 	for _, old := range slices.SortedFunc(mapKeys(epochs), compareHashes) {
 		say("epoch %s by %s", old, epochs[old])

@@ -2,6 +2,7 @@ package index
 
 import (
 	"errors"
+	"math"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -56,28 +57,33 @@ func (v *View) rewind(s *storedClaim) (known bool, err error) {
 			return false, err
 		}
 	}
-	if s.moved {
-		if c.Stage, err = v.stageThen(c); err != nil {
-			return false, err
-		}
-	}
-	if c.Superseded || s.moved {
-		all, err := v.Supersessions(c.Hash)
-		if err != nil {
-			return false, err
-		}
-		c.Superseded = false
-		for _, r := range all {
-			if r.Entry.Type != assertion.Refines {
-				c.Superseded = r.Entry.Type.Hides()
-			}
-		}
-	}
-	return true, nil
+	return true, v.rewindState(s, math.MaxUint64)
 }
 
-// stageThen is the stage that the transitions known then gave a claim.
-func (v *View) stageThen(c *assertion.Claim) (assertion.Lifecycle, error) {
+// rewindState gives a claim the stage, and hides or shows it, as the transitions and supersessions
+// say that the view knows and that have a timestamp up to until.
+func (v *View) rewindState(s *storedClaim, until uint64) (err error) {
+	c := &s.claim
+	if s.moved {
+		if c.Stage, err = v.stageThen(c, until); err != nil {
+			return err
+		}
+	}
+	if !c.Superseded && !s.moved {
+		return nil
+	}
+	all, err := v.Supersessions(c.Hash)
+	c.Superseded = false
+	for _, r := range all {
+		if r.Entry.Type != assertion.Refines && r.Entry.Timestamp <= until {
+			c.Superseded = r.Entry.Type.Hides()
+		}
+	}
+	return err
+}
+
+// stageThen is the stage that the transitions known then, and made until a time, gave a claim.
+func (v *View) stageThen(c *assertion.Claim, until uint64) (assertion.Lifecycle, error) {
 	stage := c.Lifecycle
 	prefix := key(spaceChild, c.Hash[:])
 	err := v.db.groups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
@@ -92,7 +98,9 @@ func (v *View) stageThen(c *assertion.Claim) (assertion.Lifecycle, error) {
 		if child == nil { // in log order: no later one was known either
 			return false, errStop
 		}
-		stage = child.Lifecycle
+		if child.Timestamp <= until {
+			stage = child.Lifecycle
+		}
 		return false, nil
 	})
 	return stage, err

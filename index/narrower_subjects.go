@@ -2,7 +2,9 @@ package index
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -57,11 +59,12 @@ func (v *View) Narrower(subject, predicate string, limit int) (subjects []string
 	return subjects, false, nil
 }
 
-// Since counts the claims on a question that were committed after a place in the log, up
-// to most, as far as the view knows them. It looks at the newest claims by their own time.
-func (v *View) Since(subject, predicate string, after assertion.Position, most int) (n int, err error) {
+// Since counts the claims on a question that were committed after a place in the log and have
+// a timestamp up to until, as far as the view knows them. It stops at most, and looks at the newest claims by their own time.
+func (v *View) Since(subject, predicate string, after assertion.Position, until uint64, most int) (n int, err error) {
 	prefix, past := key(spaceQuestion, question(subject, predicate)), newSeq(after)
-	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
+	newest := binary.BigEndian.AppendUint64(slices.Clip(prefix), ^until)
+	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: newest, UpperBound: upperBound(prefix)})
 	if err != nil {
 		return 0, v.db.explain(err)
 	}

@@ -141,14 +141,25 @@ func (v *View) Settlement(subject, predicate string) (*assertion.Recorded[*asser
 	return &assertion.Recorded[*assertion.Settlement]{Entry: s, Commit: e.Commit, Authority: e.Authority}, nil
 }
 
-// Settlements returns up to limit questions that are settled, in their order, after one.
-func (v *View) Settlements(after assertion.Question, limit int) (out []assertion.Recorded[*assertion.Settlement], err error) {
+// SettlementAt returns the decision that was in force at a time, nil if the question was open.
+// A decision has no timestamp of its own, so it is in force from when it was committed.
+func (v *View) SettlementAt(subject, predicate string, at uint64) (*assertion.Recorded[*assertion.Settlement], error) {
+	if at >= v.head.applied.CommittedAt || v.known != nil && at >= *v.known {
+		return v.Settlement(subject, predicate)
+	}
+	then := *v
+	then.known = new(at)
+	return then.Settlement(subject, predicate)
+}
+
+// Settlements returns up to limit questions that were settled at a time, in their order, after one.
+func (v *View) Settlements(after assertion.Question, at uint64, limit int) (out []assertion.Recorded[*assertion.Settlement], err error) {
 	prefix := lookup(aboutSettlement)
 	start := upperBound(lookup(aboutSettlement, question(after.Subject, after.Predicate)))
 	err = v.db.groupsFrom(v.snapshot, prefix, start, seqLen, func(k, _ []byte) (bool, error) {
 		q := k[len(prefix) : len(k)-seqLen]
 		subject, predicate, _ := bytes.Cut(q[:len(q)-1], zero)
-		held, err := v.Settlement(string(subject), string(predicate))
+		held, err := v.SettlementAt(string(subject), string(predicate), at)
 		if held != nil {
 			out = append(out, *held)
 		}

@@ -59,7 +59,7 @@ func (v *View) scanAfter(f assertion.Filter, after []byte) *Iterator {
 	prefix := prefixOf(&f)
 	it := &Iterator{view: v, filter: f, resume: after, bySigner: prefix[0] == spaceAgent}
 	lower := prefix
-	if f.AsOf != nil && !f.SubjectPrefix { // the newest that may match comes first
+	if f.AsOf != nil && !f.Timed && !f.SubjectPrefix { // the newest that may match comes first
 		lower = binary.BigEndian.AppendUint64(bytes.Clone(prefix), ^*f.AsOf)
 	}
 	it.iter, it.err = v.snapshot.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upperBound(prefix)})
@@ -156,6 +156,9 @@ func (it *Iterator) read(s seq) (*assertion.Claim, error) {
 	c, err := it.view.asKnown(stored)
 	if err != nil || c == nil || it.bySigner && !c.HasSigner(*it.filter.Agent) {
 		return nil, err
+	}
+	if f := &it.filter; f.AsOf != nil && !f.Current && c.Timestamp <= *f.AsOf {
+		return c, it.view.rewindState(stored, *f.AsOf)
 	}
 	return c, nil
 }

@@ -23,7 +23,8 @@ const maxSplit = 10_000
 // state, another half-life than those of the classes, agents as voices, claims that hold
 // at that time and not always or deny a value, retracted sources together with derived claims,
 // derived claims that are still looked at, and more than 10,000 sources and agents that may
-// give several of the values that are joined. Confidences below 2^-96 add nothing.
+// give several of the values that are joined. If the caller asks for that, it also reports false
+// for lists and copies. Confidences below 2^-96 add nothing.
 func (v *View) Support(subject, predicate string, at uint64, how assertion.Counting) (t *assertion.Tally, ok bool, err error) {
 	t = &assertion.Tally{Subject: subject, Predicate: predicate, At: at}
 	if v.known != nil || how.Agents || !how.Decay.ByClass() && !how.Decay.None() {
@@ -53,6 +54,11 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 	}
 	if err := c.read(); err != nil {
 		return nil, false, v.db.explain(err)
+	}
+	if how.NoListsOrCopies {
+		if found, err := c.anyListOrCopy(); err != nil || found {
+			return nil, false, err
+		}
 	}
 	retracted, err := c.takeRetracted()
 	if err != nil {
@@ -85,6 +91,8 @@ type counter struct {
 	many     bool
 	values   []*counted // in the order of their canonical bytes
 	byID     map[valueID]*counted
+	// replaced says that an agent may have given several values on one source.
+	replaced bool
 	// gone are the retracted sources with claims on the question, and on how many of
 	// them an agent states a value.
 	gone  map[assertion.Hash]struct{}
@@ -150,7 +158,7 @@ func (c *counter) read() error {
 		if one.object, err = s.object(); err != nil {
 			break
 		}
-		c.byID[id] = one
+		c.byID[id], c.replaced = one, c.replaced || s.many != nil
 		if !one.tally.empty() {
 			c.values = append(c.values, one)
 		}

@@ -14,6 +14,7 @@ import (
 type usedKinds struct {
 	lookups  [256]atomic.Bool // by their letter
 	children atomic.Bool
+	derived  atomic.Bool
 }
 
 // mark returns the mark for the kind of a key or prefix, nil if it has none.
@@ -23,6 +24,8 @@ func (u *usedKinds) mark(k []byte) *atomic.Bool {
 		return &u.lookups[k[1]]
 	case spaceChild:
 		return &u.children
+	case spaceDerived:
+		return &u.derived
 	}
 	return nil
 }
@@ -46,9 +49,14 @@ func (d *DB) readUsedKinds() error {
 	if err := it.Close(); err != nil {
 		return d.explain(err)
 	}
-	found, err := d.any(d.db, []byte{spaceChild})
-	d.used.children.Store(found)
-	return err
+	for _, space := range [][]byte{{spaceChild}, {spaceDerived}} {
+		found, err := d.any(d.db, space)
+		if err != nil {
+			return err
+		}
+		d.used.mark(space).Store(found)
+	}
+	return nil
 }
 
 // unused reports that there certainly is no key of the kind of a key or prefix.

@@ -1,6 +1,8 @@
 package query
 
 import (
+	"math"
+
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
 )
@@ -38,6 +40,24 @@ func (a Ask) about(subject, predicate string) Ask {
 func Narrowed(f assertion.Filter) bool {
 	return f.Lifecycles != nil || f.Epoch != nil || f.SourceClass != nil || f.Agent != nil || f.Source != nil || f.MinConfidence > 0 ||
 		f.AsOf != nil || f.Superseded || f.Retracted || f.Quarantined
+}
+
+// heedsDecisions reports whether a decision overrides the lens. It does not if the reader asks
+// what only some of the claims say, but it does for a past time.
+func (a Ask) heedsDecisions() bool {
+	a.Filter.AsOf = nil
+	return !Narrowed(a.Filter)
+}
+
+// forever is the bound on time that leaves nothing out.
+const forever = math.MaxUint64
+
+// until is the last second that counts for an as_of, which may be nil.
+func until(asOf *uint64) uint64 {
+	if asOf == nil {
+		return forever
+	}
+	return *asOf
 }
 
 // Under selects the visible claims on a predicate ("" for any) of subjects with a prefix.

@@ -49,7 +49,7 @@ func (r Reader) resolveOne(a Ask, l lens.Lens) (*resolved, error) {
 		}
 	}
 	// A decision overrides the lens, unless the reader asks what some of the claims say.
-	if out.settled, err = r.decision(a, in); out.settled != nil && !Narrowed(a.Filter) {
+	if out.settled, err = r.decision(a, in); out.settled != nil && a.heedsDecisions() {
 		if !resolution.Explanation.Many {
 			out.held, out.lost = nil, append(out.lost, out.held...)
 		}

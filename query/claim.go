@@ -3,7 +3,6 @@ package query
 import (
 	"errors"
 	"fmt"
-	"math"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -17,20 +16,13 @@ type ClaimRequest struct {
 	AsOf *uint64
 }
 
-func (req ClaimRequest) until() uint64 {
-	if req.AsOf != nil {
-		return *req.AsOf
-	}
-	return math.MaxUint64
-}
-
 // Claim returns a claim with its signatures, votes, lifecycle, supersessions and source.
 func (r Reader) Claim(req ClaimRequest) (*v1.AssertionDetail, error) {
-	claim, err := r.claim(req.Hash, req.until())
+	claim, err := r.claim(req.Hash, until(req.AsOf))
 	if err != nil {
 		return nil, err
 	}
-	return r.detail(claim, req.until())
+	return r.detail(claim, until(req.AsOf))
 }
 
 // claim is a claim that was made by then, within the scope of the key.

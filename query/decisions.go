@@ -13,27 +13,28 @@ import (
 	"github.com/stemedb/stemedb/lens"
 )
 
-// decision returns the newest decision under any name of a question, nil if it is open.
+// decision returns the newest decision under any name of a question, nil if it is open. With
+// as_of it is the one that was in force then, by the time at which it was stored.
 func (r Reader) decision(a Ask, in lens.Input) (*v1.Settled, error) {
 	names := in.Aliases
 	if names == nil {
 		names = []string{a.Filter.Subject}
 	}
-	stored, err := r.settlements(names, in.Predicate, in.Rules.Description)
+	stored, err := r.settlements(names, in.Predicate, in.Rules.Description, until(a.Filter.AsOf))
 	if err != nil || len(stored) == 0 {
 		return nil, err
 	}
-	return r.settled(slices.MaxFunc(stored, func(a, b settlement) int { return a.Commit.Compare(b.Commit.Position) }), names)
+	return r.settled(slices.MaxFunc(stored, func(a, b settlement) int { return a.Commit.Compare(b.Commit.Position) }), names, until(a.Filter.AsOf))
 }
 
 type settlement = *assertion.Recorded[*assertion.Settlement]
 
-// settlements are the decisions that stand on a question, under each name of its subject and predicate.
-func (r Reader) settlements(subjects []string, predicate string, described *assertion.Predicate) (stored []settlement, err error) {
+// settlements are the decisions that stand on a question at a time, under each name of its subject and predicate.
+func (r Reader) settlements(subjects []string, predicate string, described *assertion.Predicate, at uint64) (stored []settlement, err error) {
 	predicates := namesOf(predicate, described)
 	for _, subject := range subjects {
 		for _, predicate := range predicates {
-			one, err := r.view.Settlement(subject, predicate)
+			one, err := r.view.SettlementAt(subject, predicate, at)
 			if err != nil {
 				return nil, err
 			}
@@ -45,8 +46,8 @@ func (r Reader) settlements(subjects []string, predicate string, described *asse
 	return stored, nil
 }
 
-// settled is a decision as answers show it, given the names that its subject is read under.
-func (r Reader) settled(stored settlement, subjects []string) (*v1.Settled, error) {
+// settled is a decision as answers show it at a time, given the names that its subject is read under.
+func (r Reader) settled(stored settlement, subjects []string, at uint64) (*v1.Settled, error) {
 	s := stored.Entry
 	out := &v1.Settled{Value: *s.Value, Reason: s.Reason, By: cmp.Or(s.By, stored.Authority), Authority: stored.Authority, Evidence: s.Evidence, At: stored.Commit.At}
 	predicates, _, err := r.predicateNames(s.Predicate)
@@ -55,7 +56,7 @@ func (r Reader) settled(stored settlement, subjects []string) (*v1.Settled, erro
 	}
 	for _, subject := range subjects {
 		for _, predicate := range predicates {
-			since, err := r.view.Since(subject, predicate, stored.Commit.Position, maxSince-out.Since)
+			since, err := r.view.Since(subject, predicate, stored.Commit.Position, at, maxSince-out.Since)
 			if err != nil {
 				return nil, err
 			}
@@ -89,7 +90,7 @@ func (r Reader) Decisions(req DecisionsRequest) (*v1.DecisionsResponse, error) {
 	after := req.After
 	out := &v1.DecisionsResponse{Decisions: []v1.SettledQuestion{}, Index: r.index()}
 	for budget := paging.NewBudget(req.Limit); ; {
-		stored, err := r.view.Settlements(after, 1)
+		stored, err := r.view.Settlements(after, forever, 1)
 		if err != nil || len(stored) == 0 {
 			return out, err
 		}
@@ -102,7 +103,7 @@ func (r Reader) Decisions(req DecisionsRequest) (*v1.DecisionsResponse, error) {
 		if err != nil {
 			return nil, err
 		}
-		settled, err := r.settled(&stored[0], names)
+		settled, err := r.settled(&stored[0], names, forever)
 		if err != nil {
 			return nil, err
 		}
@@ -122,7 +123,7 @@ func (r Reader) SettledAs(q assertion.Question) ([]assertion.Question, error) {
 	if err != nil {
 		return nil, err
 	}
-	decisions, err := r.settlements(subjects, q.Predicate, description)
+	decisions, err := r.settlements(subjects, q.Predicate, description, forever)
 	names := make([]assertion.Question, len(decisions))
 	for i, d := range decisions {
 		names[i] = assertion.Question{Subject: d.Entry.Subject, Predicate: d.Entry.Predicate}

@@ -95,7 +95,7 @@ func (r Reader) onlyHidden(a Ask, predicate string) (bool, error) {
 	}
 	for _, subject := range subjects {
 		f := a.about(subject, predicate).Filter
-		f.AsOf = nil // a claim that holds for a time may have been made later
+		f.Timed = true // a claim that holds for a time may have been made later
 		if none, err := r.walk(f, shortScan, func(*assertion.Claim) bool { return false }); err != nil || !none {
 			return false, err
 		}

@@ -106,11 +106,51 @@ func (t *touched) narrowToPrefix() error {
 	return nil
 }
 
-// byTimestamp reads the claims that are dated in between, and returns where the next stretch
-// begins, "" if there is none.
-func (t *touched) byTimestamp(cursor string) (string, error) {
+// inEntries begins a stretch along as_of that lies behind all claims, at a position in the log.
+const inEntries = "@"
+
+// byTimestamp reads the claims and then the other entries that are dated in between, and returns
+// where the next stretch begins, "" if there is none.
+func (t *touched) byTimestamp(stretch string) (next string, err error) {
+	start, claimsDone := strings.CutPrefix(stretch, inEntries)
+	if !claimsDone {
+		if next, err = t.datedClaims(stretch); next != "" || err != nil {
+			return next, err
+		}
+		start = ""
+	}
+	// An entry may be committed long after its timestamp, but only a little before it.
+	const clockAhead = 24 * 60 * 60
+	next, err = t.feed(start, t.diff.From-min(t.diff.From, clockAhead), func(e *assertion.Event) bool {
+		at := timestampOf(e.Entry, e.Commit)
+		return t.diff.From < at && at <= t.diff.To
+	}, assertion.KindSupersession, assertion.KindEpoch, assertion.KindSettlement, assertion.KindVote, assertion.KindTombstone)
+	if next != "" {
+		next = inEntries + next
+	}
+	return next, err
+}
+
+// timestampOf is the time from which an entry counts for as_of.
+func timestampOf(entry assertion.Entry, commit assertion.Commit) uint64 {
+	switch e := entry.(type) {
+	case *assertion.Supersession:
+		return e.Timestamp
+	case *assertion.Epoch:
+		return e.Timestamp
+	case *assertion.Vote:
+		return e.Timestamp
+	case *assertion.Tombstone:
+		return e.Timestamp
+	}
+	return commit.At
+}
+
+// datedClaims reads the claims and transitions that are dated in between.
+func (t *touched) datedClaims(cursor string) (string, error) {
 	f := t.diff.Filter
 	f.Subject, f.SubjectPrefix, f.AsOf = "", false, &t.diff.To // with a prefix they would come by name
+	f.Transitions, f.Lifecycles = true, assertion.Lifecycles()
 	if len(t.predicates) > 1 {
 		f.Predicate = ""
 	}
@@ -134,7 +174,13 @@ func (t *touched) byTimestamp(cursor string) (string, error) {
 
 // byCommit does the same for the events that were committed in between.
 func (t *touched) byCommit(start string) (string, error) {
-	at, err := t.view.PositionBefore(t.diff.From + 1)
+	return t.feed(start, t.diff.From+1, func(*assertion.Event) bool { return true })
+}
+
+// feed adds the questions of the wanted events of some kinds, or of all. It begins behind the
+// position start or, without one, with what was committed at the time since.
+func (t *touched) feed(start string, since uint64, wanted func(*assertion.Event) bool, kinds ...assertion.Kind) (string, error) {
+	at, err := t.view.PositionBefore(since)
 	if err != nil {
 		return "", err
 	}
@@ -144,7 +190,7 @@ func (t *touched) byCommit(start string) (string, error) {
 		}
 	}
 	for {
-		events, _, err := t.view.Feed(at, eventsPerRead)
+		events, _, err := t.view.Feed(at, eventsPerRead, kinds...)
 		if err = cmp.Or(err, t.ctx.Err()); err != nil || len(events) == 0 {
 			return "", err
 		}
@@ -156,10 +202,12 @@ func (t *touched) byCommit(start string) (string, error) {
 			if t.records++; t.records > diffStretch {
 				return v1.FormatPosition(at), nil
 			}
+			if at = e.Commit.Position; !wanted(e) {
+				continue
+			}
 			if err := t.event(e); err != nil {
 				return "", err
 			}
-			at = e.Commit.Position
 		}
 	}
 }

@@ -19,7 +19,7 @@ func (r Reader) Epoch(hash assertion.Hash) (*v1.Epoch, error) {
 		return nil, err
 	}
 	out := &v1.Epoch{Hash: hash, Epoch: *epoch.Entry, Authority: epoch.Authority, Commit: v1.FromCommit(epoch.Commit)}
-	superseded, err := r.view.SupersededEpochs()
+	superseded, err := r.view.SupersededEpochs(forever)
 	if by, ok := superseded[hash]; ok {
 		out.SupersededBy = &by
 	}

@@ -27,7 +27,7 @@ type claimed struct {
 // scanClaimed reads up to scan claims per name of the predicate.
 func (r Reader) scanClaimed(f assertion.Filter, c *condition, scan int) (claimed, error) {
 	out := claimed{questions: map[assertion.Question]bool{}, complete: true}
-	f.AsOf = nil // a claim that holds for a time may have been made later
+	f.Timed = true // a claim that holds for a time may have been made later
 	for _, f.Predicate = range c.predicates {
 		complete, err := r.walk(f, scan, func(claim *assertion.Claim) bool {
 			if c.accepts(claim.Object) {
@@ -41,7 +41,7 @@ func (r Reader) scanClaimed(f assertion.Filter, c *condition, scan int) (claimed
 		out.complete = out.complete && complete
 	}
 	// A decision may have a value that no claim has.
-	decisions, err := r.view.Settlements(assertion.Question{Subject: f.Subject}, scan)
+	decisions, err := r.view.Settlements(assertion.Question{Subject: f.Subject}, until(f.AsOf), scan)
 	for _, decision := range decisions {
 		d := decision.Entry
 		if !strings.HasPrefix(d.Subject, f.Subject) {

@@ -50,7 +50,7 @@ func (r Reader) indexedCount(predicate, prefix string, wait bool) (count int, cu
 // addIndexed adds the questions that the search index has for a condition, and those of
 // claims that it has not seen yet.
 func (r Reader) addIndexed(f assertion.Filter, c *condition, found *claimed) (err error) {
-	if r.known != nil || f.Lifecycles != nil || f.Superseded || f.Retracted || f.Quarantined {
+	if r.known != nil || f.AsOf != nil || f.Lifecycles != nil || f.Superseded || f.Retracted || f.Quarantined {
 		return nil // the index has only what is visible now
 	}
 	// Waiting makes the index write a small batch, so try without it first.

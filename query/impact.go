@@ -86,7 +86,7 @@ func (r Reader) questionImpact(a Ask, names []string, h assertion.Hash, l lens.L
 		return nil, err
 	}
 	in.Index = r.index()
-	if err := r.provide(&in, l.Needs()); err != nil {
+	if err := r.provide(a, &in, l.Needs()); err != nil {
 		return nil, err
 	}
 	outcome := func(drops func(*assertion.Claim) bool) (*v1.Outcome, error) {

@@ -89,7 +89,7 @@ func (r Reader) input(a Ask, needs lens.Needs) (lens.Input, error) {
 		return in, err
 	}
 	in.Subject, in.Index, in.Parameters, in.Aliases = a.Filter.Subject, r.index(), parameters(a, r), aliasNames(names, joins)
-	return in, r.provide(&in, needs)
+	return in, r.provide(a, &in, needs)
 }
 
 // count takes the cheapest way to the voices on some questions, which are one under several names.
@@ -168,7 +168,12 @@ func (r Reader) read(a Ask, names []string) (rules lens.Rules, questions []asser
 
 // sums reads the support of a question's values; false if the claims have to be read.
 func (r Reader) sums(a Ask, q assertion.Question, rules lens.Rules, needs lens.Needs) (in lens.Input, ok bool, err error) {
-	tally, ok, err := r.view.Support(q.Subject, q.Predicate, r.at, rules.Counting(q.Predicate, a.Grouping))
+	if rules.Description != nil && rules.Description.Changes { // the sums do not know the order of claims
+		return in, false, nil
+	}
+	how := rules.Counting(q.Predicate, a.Grouping)
+	how.NoListsOrCopies = true
+	tally, ok, err := r.view.Support(q.Subject, q.Predicate, r.at, how)
 	if err != nil || !ok {
 		return in, ok, err
 	}
@@ -191,7 +196,7 @@ func (r Reader) newestClaim(f assertion.Filter, tally *assertion.Tally) (newest 
 	for i := range tally.Values {
 		at = max(at, tally.Values[i].Newest())
 	}
-	f.AsOf = &at
+	f.AsOf, f.Current = &at, true
 	limit := 1
 	for cursor, more := "", len(tally.Values) > 0; more; more = cursor != "" {
 		if err := r.ctx.Err(); err != nil {
@@ -230,19 +235,12 @@ func (r Reader) scan(a Ask, questions []assertion.Question, rules lens.Rules) (i
 			if err != nil {
 				return in, err
 			}
-			if qualified > 0 {
-				f.AsOf = nil
-			}
+			f.Timed = qualified > 0
 		}
 		most := cmp.Or(a.scan, v1.MaxScannedClaims)
 		more, read, cut, err := r.view.Claims(f, most-len(claims), most)
 		if err != nil {
 			return in, err
-		}
-		if f.AsOf == nil && a.Filter.AsOf != nil {
-			more = slices.DeleteFunc(more, func(c *assertion.Claim) bool {
-				return c.Timestamp > *a.Filter.AsOf && !c.Qualifiers().Timed()
-			})
 		}
 		claims = append(claims, more...)
 		scanned, truncated = scanned+read, truncated || cut
@@ -269,14 +267,14 @@ func (r Reader) pathOf(name string) string {
 }
 
 // provide reads what a lens needs besides the claims.
-func (r Reader) provide(in *lens.Input, needs lens.Needs) (err error) {
+func (r Reader) provide(a Ask, in *lens.Input, needs lens.Needs) (err error) {
 	if needs&lens.NeedsVotes != 0 {
 		if in.Votes, err = r.votesOn(in.Stated); err != nil {
 			return err
 		}
 	}
 	if needs&lens.NeedsEpochs != 0 {
-		if in.SupersededEpochs, err = r.view.SupersededEpochs(); err != nil {
+		if in.SupersededEpochs, err = r.view.SupersededEpochs(until(a.Filter.AsOf)); err != nil {
 			return err
 		}
 	}

@@ -23,7 +23,7 @@ type TraceRequest struct {
 // Trace walks the chain of a claim by distance: its parent, what it is derived
 // from, and what supersedes or refines it, as far as it was made by then.
 func (r Reader) Trace(req TraceRequest) (*v1.TraceResponse, error) {
-	root, until := req.Hash, req.until()
+	root, until := req.Hash, until(req.AsOf)
 	if _, err := r.claim(root, until); err != nil {
 		return nil, err
 	}

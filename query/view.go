@@ -57,8 +57,9 @@ type SumView interface {
 	// Outline says how many values a question has, and how many of its claims hold only for a
 	// time or deny a value. Both are 0 if no claim answers it.
 	Outline(subject, predicate string) (values, qualified uint64, err error)
-	// Since counts the claims on a question that came after a position in the log, up to most.
-	Since(subject, predicate string, after assertion.Position, most int) (int, error)
+	// Since counts the claims on a question that came after a position in the log and have a
+	// timestamp up to until. It stops at most.
+	Since(subject, predicate string, after assertion.Position, until uint64, most int) (int, error)
 	// Opinions is how many values an agent gives on a question.
 	Opinions(subject, predicate string, agent assertion.AgentID) (values uint64, err error)
 	// WalkOthers visits the visible claims of an agent on the question of a that state another value.
@@ -106,10 +107,13 @@ type HashView interface {
 type QuestionView interface {
 	// Predicate returns the description of a predicate by any of its names, or nil.
 	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
-	// Settlement returns the decision on a question, or nil.
+	// Settlement returns the decision on a question, or nil. SettlementAt returns the one that was
+	// in force at a time.
 	Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error)
-	// Settlements returns up to limit decisions, in the order of their questions, after one.
-	Settlements(after assertion.Question, limit int) ([]assertion.Recorded[*assertion.Settlement], error)
+	SettlementAt(subject, predicate string, at uint64) (*assertion.Recorded[*assertion.Settlement], error)
+	// Settlements returns up to limit decisions that were in force at a time, in the order of their
+	// questions, after one.
+	Settlements(after assertion.Question, at uint64, limit int) ([]assertion.Recorded[*assertion.Settlement], error)
 }
 
 // ProvenanceView reads where a claim comes from and what has happened to it.
@@ -123,8 +127,8 @@ type ProvenanceView interface {
 	// Supersessions returns those that name a claim, in log order.
 	Supersessions(claim assertion.Hash) ([]assertion.Recorded[*assertion.Supersession], error)
 	Epoch(h assertion.Hash) (assertion.Recorded[*assertion.Epoch], error)
-	// SupersededEpochs maps each epoch that is replaced or retracted to the one that does so.
-	SupersededEpochs() (map[assertion.Hash]assertion.Hash, error)
+	// SupersededEpochs maps each epoch that is replaced or retracted by a time to the one that does so.
+	SupersededEpochs(until uint64) (map[assertion.Hash]assertion.Hash, error)
 	Source(h assertion.Hash) (assertion.SourceRecord, error)
 	// Sources returns up to limit registered sources, in order, after one.
 	Sources(after *assertion.Hash, limit int) ([]assertion.Hash, error)
