@@ -5,13 +5,13 @@
 //
 //   - The routes. Each is declared once, next to its parser: who may call it, its parameters,
 //     responses and problems. Both the server and /openapi.json are made from that declaration.
-//     A file holds the routes on one topic, and routes.go lists them all.
+//     A file route_*.go holds the routes on one topic, and routes.go lists them all.
 //   - Parsing: media types, the limits of bodies, and strict query parameters.
 //   - Access: which API key or console session a request has (authenticate.go, sessions.go), what
 //     that may do (authorize.go), and what the request costs (quotas.go).
 //   - Errors: each becomes an HTTP response in errors.go, by the table in error_codes.go.
 //   - The port: time-outs, the number of open connections, and which host names and origins may
-//     use it (origins.go).
+//     use it (cors_origins.go).
 //   - Request ids, the access log, the audit of reads, and the metrics of HTTP and queries.
 //
 // # Invariants
@@ -31,9 +31,9 @@
 //
 // Write a function that returns the route, and add it to the list in routes.go. There are three kinds:
 //
-//   - read makes a route from a parser and a method of query.Reader; answers.go has short ones.
-//   - accept makes a route that stores one entry, such as a vote; see entries.go.
-//   - Any other route names a method of Server as its handler; see admin.go.
+//   - read makes a route from a parser and a method of query.Reader; route_answers.go has short ones.
+//   - accept makes a route that stores one entry, such as a vote; see route_entries.go.
+//   - Any other route names a method of Server as its handler; see route_admin.go.
 //
 // # What it must never do
 //

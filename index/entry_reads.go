@@ -122,41 +122,6 @@ func (v *View) Endorsements(by *assertion.AgentID) ([]assertion.Recorded[*assert
 	return newestOfEach[*assertion.Endorsement](v, prefix, math.MaxUint64)
 }
 
-// Epoch returns an epoch by its hash, or ErrNotFound.
-func (v *View) Epoch(h assertion.Hash) (assertion.Recorded[*assertion.Epoch], error) {
-	e, found, err := v.latest(lookup(aboutHash, h[:]))
-	if err != nil {
-		return assertion.Recorded[*assertion.Epoch]{}, err
-	}
-	epoch, ok := e.Entry.(*assertion.Epoch)
-	if !found || !ok {
-		return assertion.Recorded[*assertion.Epoch]{}, fmt.Errorf("%w: epoch %s", cluster.ErrNotFound, h)
-	}
-	return assertion.Recorded[*assertion.Epoch]{Entry: epoch, Commit: e.Commit, Authority: e.Authority}, nil
-}
-
-// SupersededEpochs returns the epochs whose claims a later epoch replaces or
-// retracts, each with the first one that does. An epoch by a key that nobody owns
-// does neither.
-func (v *View) SupersededEpochs() (map[assertion.Hash]assertion.Hash, error) {
-	epochs, err := all[*assertion.Epoch](v, lookup(aboutEpoch))
-	if err != nil {
-		return nil, err
-	}
-	superseded := make(map[assertion.Hash]assertion.Hash, len(epochs))
-	for _, e := range epochs {
-		if _, known := superseded[*e.Entry.Supersedes]; !known && e.Entry.SupersessionType.Hides() && !e.Entry.AgentID.Ownerless() {
-			superseded[*e.Entry.Supersedes] = e.Entry.Hash()
-		}
-	}
-	return superseded, nil
-}
-
-// Supersessions returns those that name a claim, in log order.
-func (v *View) Supersessions(claim assertion.Hash) ([]assertion.Recorded[*assertion.Supersession], error) {
-	return all[*assertion.Supersession](v, lookup(aboutSupersession, claim[:]))
-}
-
 // Transitions returns the claims that name a claim as their parent, in log
 // order.
 func (v *View) Transitions(claim assertion.Hash) ([]*assertion.Claim, error) {
@@ -192,123 +157,8 @@ func (v *View) claimsBelow(prefix []byte, limit int) (out []*assertion.Claim, er
 	return out, err
 }
 
-// Source returns what is known of a source; both fields are empty if that is
-// nothing.
-func (v *View) Source(h assertion.Hash) (out assertion.SourceRecord, err error) {
-	if out.Statuses, err = all[*assertion.SourceStatus](v, lookup(aboutStatus, h[:])); err != nil {
-		return out, err
-	}
-	e, found, err := v.latest(lookup(aboutSource, h[:]))
-	if source, ok := e.Entry.(*assertion.Source); found && ok {
-		out.Source = &assertion.Recorded[*assertion.Source]{Entry: source, Commit: e.Commit}
-	}
-	return out, err
-}
-
-// Sources returns up to limit hashes of registered sources in their order,
-// beginning after one.
-func (v *View) Sources(after *assertion.Hash, limit int) (hashes []assertion.Hash, err error) {
-	prefix := lookup(aboutSource)
-	err = v.db.groups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
-		h := assertion.Hash(k[len(prefix) : len(k)-seqLen])
-		if after != nil && bytes.Compare(h[:], after[:]) <= 0 {
-			return true, nil
-		}
-		s, err := seqAtEnd(k)
-		if err != nil {
-			return false, err
-		}
-		_, known, err := entryOf[*assertion.Source](v, s)
-		if err != nil {
-			return false, err
-		}
-		if known {
-			if len(hashes) == limit {
-				return false, errStop
-			}
-			hashes = append(hashes, h)
-		}
-		return true, nil // the first description decides: later ones were known later
-	})
-	return hashes, err
-}
-
 // maxAliases bounds the names that one entity is read under.
 const maxAliases = 64
-
-// CommonName is one of the names that aliases join with a name, the same for all of them;
-// "" if there is none.
-func (v *View) CommonName(name string) string {
-	names, joins, err := v.Aliases(name)
-	if err != nil || len(joins) == 0 { // a value that cannot be placed stays a value of its own
-		return ""
-	}
-	return slices.Min(names)
-}
-
-// Aliases returns every name of the entity that a name belongs to, itself
-// first, and the aliases that join them; at most 64 names.
-func (v *View) Aliases(name string) (names []string, joins []assertion.Recorded[*assertion.Alias], err error) {
-	names = []string{name}
-	seen := map[string]bool{name: true}
-	joined := map[assertion.Alias]bool{}
-	for i := 0; i < len(names); i++ {
-		for _, about := range []byte{aboutAlias, aboutCanonical} {
-			near, err := v.joined(lookup(about, []byte(names[i]), zero))
-			if err != nil {
-				return nil, nil, err
-			}
-			for _, a := range near {
-				if !joined[*a.Entry] {
-					joined[*a.Entry] = true
-					joins = append(joins, a)
-				}
-				for _, other := range []string{a.Entry.Name, a.Entry.Canonical} {
-					if !seen[other] && len(names) < maxAliases {
-						seen[other] = true
-						names = append(names, other)
-					}
-				}
-			}
-		}
-	}
-	return names, joins, nil
-}
-
-// AliasPage returns up to limit aliases that hold, by name and canonical name,
-// beginning after one.
-func (v *View) AliasPage(after *assertion.Alias, limit int) (out []assertion.Recorded[*assertion.Alias], err error) {
-	aliases, err := v.joined(lookup(aboutAlias))
-	if err != nil {
-		return nil, err
-	}
-	for _, a := range aliases {
-		if after != nil && (a.Entry.Name < after.Name || a.Entry.Name == after.Name && a.Entry.Canonical <= after.Canonical) {
-			continue
-		}
-		if len(out) == limit {
-			break
-		}
-		out = append(out, a)
-	}
-	return out, nil
-}
-
-// joined returns the aliases below a prefix that hold: the newest record of a
-// pair of names does not remove it.
-func (v *View) joined(prefix []byte) (out []assertion.Recorded[*assertion.Alias], err error) {
-	records, err := all[*assertion.Alias](v, prefix)
-	if err != nil {
-		return nil, err
-	}
-	for i, a := range records { // a pair's records follow each other in log order
-		last := i+1 == len(records) || records[i+1].Entry.Name != a.Entry.Name || records[i+1].Entry.Canonical != a.Entry.Canonical
-		if last && !a.Entry.Removed {
-			out = append(out, a)
-		}
-	}
-	return out, nil
-}
 
 // Labels returns the newest gold label of each question, by question, without
 // those that were taken back.
@@ -371,46 +221,6 @@ func (v *View) NewestTrustChange() (p assertion.Position, err error) {
 		return p, err
 	}
 	return seq(raw).position(), nil
-}
-
-// APIKeys returns the newest state of every API key, by id. Keys are not a
-// matter of what was known: it is the state of now.
-func (v *View) APIKeys() (newest []*assertion.APIKey, err error) {
-	states, err := v.APIKeyStates()
-	for i, state := range states {
-		if i+1 == len(states) || states[i+1].ID != state.ID {
-			newest = append(newest, state)
-		}
-	}
-	return newest, err
-}
-
-// APIKeyStates returns every state that an API key has had, by id and then by revision.
-func (v *View) APIKeyStates() ([]*assertion.APIKey, error) {
-	return v.apiKeyStates(lookup(aboutAPIKey))
-}
-
-// APIKey returns the newest state of one API key, or cluster.ErrNotFound.
-func (v *View) APIKey(id string) (*assertion.APIKey, error) {
-	states, err := v.apiKeyStates(lookup(aboutAPIKey, []byte(id), zero))
-	if err != nil {
-		return nil, err
-	}
-	if len(states) == 0 {
-		return nil, cluster.ErrNotFound
-	}
-	return states[len(states)-1], nil
-}
-
-func (v *View) apiKeyStates(prefix []byte) ([]*assertion.APIKey, error) {
-	present := *v
-	present.known = nil
-	recorded, err := all[*assertion.APIKey](&present, prefix)
-	states := make([]*assertion.APIKey, len(recorded))
-	for i := range recorded {
-		states[i] = recorded[i].Entry
-	}
-	return states, err
 }
 
 // NodeKeys returns every key that a node ever signed receipts with, by node and

@@ -7,8 +7,8 @@
 // the cluster. The console holds no state: sessions and the time of the last visit are cookies
 // that any node can read.
 //
-// A page is a function from a [visit] to a [page], in a file named like its template.
-// console.go lists the routes, actions.go has the plain forms, and script.go the routes
+// A page is a function from a [visit] to a [page], in a file page_*.go named like its template.
+// console.go lists the routes, actions.go has the plain forms, and script_routes.go the routes
 // through which static/console.js, bundled from sdk/typescript, signs and follows changes.
 //
 // Invariants:

@@ -12,14 +12,14 @@
 //     its requests, and an agent pays for what its valid signature adds to the cluster. Nobody can
 //     therefore use up another's quota by sending claims that are already stored.
 //   - The quota of each principal (quota_meter.go), which depends on its tier of trust (tiers.go).
-//   - The circuit breakers, which keep out senders that keep failing (breaker.go,
-//     breaker_state.go).
+//   - The circuit breakers, which keep out senders that keep failing (circuit_breaker.go,
+//     circuit_breaker_state.go).
 //   - The proof of work that new agents owe, unless an API key pays for their first claims
 //     (proof_of_work.go).
 //   - The rate of each API key (rate_limit.go), and when it was last used on any node
 //     (last_used.go).
 //   - The encoding in which the nodes report all this to each other (shared_encoding.go,
-//     quota_meter_shared.go, breaker_shared.go).
+//     quota_meter_shared.go, circuit_breaker_shared.go).
 //
 // # Invariants
 //

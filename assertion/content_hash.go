@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"math"
 	"sync"
+
+	"github.com/zeebo/blake3"
 )
 
 // contentContext separates assertion content from everything else that is
@@ -123,4 +125,25 @@ func (r *cborReader) vector() []float32 {
 		vector[i] = math.Float32frombits(binary.LittleEndian.Uint32(s[4*i:]))
 	}
 	return vector
+}
+
+// contentHashers keeps hashers by context: making one costs 11 kB of memory and
+// more time than hashing an ordinary claim.
+var contentHashers sync.Map // string → *sync.Pool of *blake3.Hasher
+
+// hashContent hashes under a context, with BLAKE3 in derive-key mode. Hashes made
+// under different contexts never meet, so a signature over one kind of content can
+// never be replayed as a signature over another.
+func hashContent(context string, content []byte) (h Hash) {
+	held, ok := contentHashers.Load(context)
+	if !ok {
+		held, _ = contentHashers.LoadOrStore(context, &sync.Pool{New: func() any { return blake3.NewDeriveKey(context) }})
+	}
+	pool := held.(*sync.Pool)             //nolint:forcetypeassert // contentHashers holds nothing else
+	hasher := pool.Get().(*blake3.Hasher) //nolint:forcetypeassert // nor does the pool
+	defer pool.Put(hasher)
+	hasher.Reset()
+	_, _ = hasher.Write(content) // a hash never fails
+	hasher.Sum(h[:0])
+	return h
 }

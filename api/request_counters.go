@@ -2,12 +2,9 @@ package api
 
 import (
 	"fmt"
-	"net/http"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-
-	"github.com/stemedb/stemedb/guard/auth"
 )
 
 type metrics struct {
@@ -49,17 +46,4 @@ func newMetrics(config Config) (*metrics, error) {
 func (m *metrics) asked(endpoint string, began time.Time) {
 	m.queries.WithLabelValues(endpoint).Inc()
 	m.latency.WithLabelValues(endpoint).Observe(time.Since(began).Seconds())
-}
-
-func metricsRoute() route {
-	return route{
-		method: http.MethodGet, path: "/metrics", access: auth.Metrics, handler: (*Server).serveMetrics, lenient: true,
-		id: "metrics", tag: tagOperations, summary: "Metrics in Prometheus' text format",
-		answers: []answerDoc{{http.StatusOK, "Metrics", "text/plain", ""}},
-	}
-}
-
-func (s *Server) serveMetrics(c *call) error {
-	s.config.Metrics.ServeHTTP(c.Response(), c.Request())
-	return nil
 }

@@ -4,9 +4,6 @@ import (
 	"encoding/hex"
 	"fmt"
 	"strings"
-	"sync"
-
-	"github.com/zeebo/blake3"
 )
 
 // Hash is a BLAKE3-256 hash: the identity of an assertion, a vote, an epoch, a
@@ -79,27 +76,6 @@ func (s SignatureBytes) MarshalText() ([]byte, error) { return hex.AppendEncode(
 
 // UnmarshalText reads the text form.
 func (s *SignatureBytes) UnmarshalText(text []byte) error { return decodeHex(s[:], text) }
-
-// contentHashers keeps hashers by context: making one costs 11 kB of memory and
-// more time than hashing an ordinary claim.
-var contentHashers sync.Map // string → *sync.Pool of *blake3.Hasher
-
-// hashContent hashes under a context, with BLAKE3 in derive-key mode. Hashes made
-// under different contexts never meet, so a signature over one kind of content can
-// never be replayed as a signature over another.
-func hashContent(context string, content []byte) (h Hash) {
-	held, ok := contentHashers.Load(context)
-	if !ok {
-		held, _ = contentHashers.LoadOrStore(context, &sync.Pool{New: func() any { return blake3.NewDeriveKey(context) }})
-	}
-	pool := held.(*sync.Pool)             //nolint:forcetypeassert // contentHashers holds nothing else
-	hasher := pool.Get().(*blake3.Hasher) //nolint:forcetypeassert // nor does the pool
-	defer pool.Put(hasher)
-	hasher.Reset()
-	_, _ = hasher.Write(content) // a hash never fails
-	hasher.Sum(h[:0])
-	return h
-}
 
 const lowerHex = "0123456789abcdef"
 

@@ -76,3 +76,16 @@ func (s *Server) readyz(c *call) error {
 	}
 	return s.ok(c, r)
 }
+
+func metricsRoute() route {
+	return route{
+		method: http.MethodGet, path: "/metrics", access: auth.Metrics, handler: (*Server).serveMetrics, lenient: true,
+		id: "metrics", tag: tagOperations, summary: "Metrics in Prometheus' text format",
+		answers: []answerDoc{{http.StatusOK, "Metrics", "text/plain", ""}},
+	}
+}
+
+func (s *Server) serveMetrics(c *call) error {
+	s.config.Metrics.ServeHTTP(c.Response(), c.Request())
+	return nil
+}

@@ -31,18 +31,6 @@ const (
 	settles
 )
 
-// tool declares one tool.
-type tool struct {
-	name, summary string
-	// example is the JSON arguments of a call. The description and errors show it.
-	example string
-	params  []param
-	effect  effect
-	// v01 marks a tool of version 0.1, which is not listed and answers in JSON.
-	v01 bool
-	run func(*call, context.Context) (string, error)
-}
-
 // call is one use of a tool.
 type call struct {
 	Config
@@ -51,25 +39,6 @@ type call struct {
 	args arguments
 	// sourceTitles caches the registered titles of sources.
 	sourceTitles map[assertion.Hash]string
-}
-
-func (t tool) declaration() *sdk.Tool {
-	declared := &sdk.Tool{Name: t.name, Description: t.summary + " E.g. " + t.example, InputSchema: objectSchema(t.params)}
-	if t.effect == reads {
-		declared.Annotations = &sdk.ToolAnnotations{ReadOnlyHint: true, IdempotentHint: true}
-	}
-	return declared
-}
-
-// available says why a server cannot run the tool, if it cannot.
-func (t tool) available(config Config) error {
-	switch {
-	case t.effect == signs && config.Key == nil:
-		return errors.New("this server has no signing key; to write, ask the user to run: stemectl mcp --key FILE")
-	case t.effect == settles && !config.Settle:
-		return errors.New("forbidden: settle needs an admin API key and a server that is not read-only; ask an administrator")
-	}
-	return nil
 }
 
 func (t tool) handler(config Config) sdk.ToolHandler {

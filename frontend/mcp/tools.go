@@ -1,0 +1,61 @@
+package mcp
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+)
+
+// tools returns every tool, listed or not.
+func tools() []tool {
+	return append([]tool{
+		searchTool(), describeTool(), askTool(), findTool(), conflictsTool(), traceTool(), changesTool(),
+		stateTool(), correctTool(), retractTool(), voteTool(), settleTool(),
+	}, v01Tools()...)
+}
+
+// hideTools leaves tools out of the list; they can still be called.
+func hideTools(hidden map[string]bool) sdk.Middleware {
+	return func(next sdk.MethodHandler) sdk.MethodHandler {
+		return func(ctx context.Context, method string, request sdk.Request) (sdk.Result, error) {
+			result, err := next(ctx, method, request)
+			if list, ok := result.(*sdk.ListToolsResult); ok && err == nil {
+				list.Tools = slices.DeleteFunc(list.Tools, func(t *sdk.Tool) bool { return hidden[t.Name] })
+			}
+			return result, err
+		}
+	}
+}
+
+// tool declares one tool.
+type tool struct {
+	name, summary string
+	// example is the JSON arguments of a call. The description and errors show it.
+	example string
+	params  []param
+	effect  effect
+	// v01 marks a tool of version 0.1, which is not listed and answers in JSON.
+	v01 bool
+	run func(*call, context.Context) (string, error)
+}
+
+func (t tool) declaration() *sdk.Tool {
+	declared := &sdk.Tool{Name: t.name, Description: t.summary + " E.g. " + t.example, InputSchema: objectSchema(t.params)}
+	if t.effect == reads {
+		declared.Annotations = &sdk.ToolAnnotations{ReadOnlyHint: true, IdempotentHint: true}
+	}
+	return declared
+}
+
+// available says why a server cannot run the tool, if it cannot.
+func (t tool) available(config Config) error {
+	switch {
+	case t.effect == signs && config.Key == nil:
+		return errors.New("this server has no signing key; to write, ask the user to run: stemectl mcp --key FILE")
+	case t.effect == settles && !config.Settle:
+		return errors.New("forbidden: settle needs an admin API key and a server that is not read-only; ask an administrator")
+	}
+	return nil
+}

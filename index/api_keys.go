@@ -1,0 +1,72 @@
+package index
+
+import (
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// judgeAPIKey lets a state follow only from the one with the revision before
+// it, so that of two changes at once one is refused, and lets none follow from
+// a revocation.
+func (b *Batch) judgeAPIKey(k *assertion.APIKey, record []byte) (cluster.Outcome, error) {
+	prefix := lookup(aboutAPIKey, []byte(k.ID), zero)
+	newest, found, err := b.newest(prefix)
+	if err != nil {
+		return 0, err
+	}
+	if !found {
+		if k.Revision != 1 {
+			return cluster.Outdated, nil
+		}
+		return cluster.Created, nil
+	}
+	held, ok := newest.Entry.(*assertion.APIKey)
+	if ok && !held.Revoked && k.Revision == held.Revision+1 {
+		return cluster.Created, nil
+	}
+	outcome, err := b.unlessCurrent(prefix, k.Kind(), record)
+	if outcome == cluster.Created {
+		outcome = cluster.Outdated
+	}
+	return outcome, err
+}
+
+// APIKeys returns the newest state of every API key, by id. Keys are not a
+// matter of what was known: it is the state of now.
+func (v *View) APIKeys() (newest []*assertion.APIKey, err error) {
+	states, err := v.APIKeyStates()
+	for i, state := range states {
+		if i+1 == len(states) || states[i+1].ID != state.ID {
+			newest = append(newest, state)
+		}
+	}
+	return newest, err
+}
+
+// APIKeyStates returns every state that an API key has had, by id and then by revision.
+func (v *View) APIKeyStates() ([]*assertion.APIKey, error) {
+	return v.apiKeyStates(lookup(aboutAPIKey))
+}
+
+// APIKey returns the newest state of one API key, or cluster.ErrNotFound.
+func (v *View) APIKey(id string) (*assertion.APIKey, error) {
+	states, err := v.apiKeyStates(lookup(aboutAPIKey, []byte(id), zero))
+	if err != nil {
+		return nil, err
+	}
+	if len(states) == 0 {
+		return nil, cluster.ErrNotFound
+	}
+	return states[len(states)-1], nil
+}
+
+func (v *View) apiKeyStates(prefix []byte) ([]*assertion.APIKey, error) {
+	present := *v
+	present.known = nil
+	recorded, err := all[*assertion.APIKey](&present, prefix)
+	states := make([]*assertion.APIKey, len(recorded))
+	for i := range recorded {
+		states[i] = recorded[i].Entry
+	}
+	return states, err
+}

@@ -1,0 +1,297 @@
+package index
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// Assert stores a claim, adds its signers to the one that is there, or refuses
+// it. The claim must be normalised, valid and verified, and h its content hash;
+// admission is what the node that took it in concluded about it. An error means that
+// the index can no longer be trusted.
+func (b *Batch) Assert(a *assertion.Assertion, h assertion.Hash, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
+	return b.assert(a, h, nil, c, admission)
+}
+
+// AssertRecord is Assert for a claim as the log has it, and saves encoding it again.
+func (b *Batch) AssertRecord(record []byte, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, assertion.Hash, error) {
+	a, h, err := assertion.DecodeRecord(record)
+	if err != nil {
+		return 0, h, err
+	}
+	outcome, err := b.assert(a, h, record, c, admission)
+	return outcome, h, err
+}
+
+func (b *Batch) assert(a *assertion.Assertion, h assertion.Hash, record []byte, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
+	raw, err := b.seek(hashKey(h))
+	if err == nil {
+		at, err := b.db.place(h, raw)
+		if err != nil {
+			return 0, err
+		}
+		return b.cosign(at, a, c, admission)
+	}
+	if !errors.Is(err, pebble.ErrNotFound) {
+		return 0, err
+	}
+	if refused, err := b.refuses(a, c); err != nil || refused {
+		return cluster.Erased, err
+	}
+	var parent *storedClaim
+	ruling := ""
+	if a.ParentHash != nil {
+		parent, err = b.find(*a.ParentHash)
+		if errors.Is(err, pebble.ErrNotFound) {
+			return cluster.ParentNotFound, nil
+		}
+		if err != nil {
+			return 0, err
+		}
+		outcome := judgeTransition(&parent.claim, a)
+		if outcome == cluster.NotOwner && admission.Authority != "" {
+			outcome, ruling = cluster.Created, admission.Authority
+		}
+		if outcome != cluster.Created {
+			return outcome, nil
+		}
+	}
+	if outcome, err := b.spend(&admission, c.At); err != nil || outcome != cluster.Created {
+		return outcome, err
+	}
+	s := &storedClaim{seq: newSeq(c.Position), record: record}
+	s.claim = assertion.Claim{Assertion: *a, Hash: h, Commit: c, Stage: a.Lifecycle, Findings: admission.Findings, Authority: ruling}
+	if admission.Quarantine {
+		s.claim.Review = assertion.ReviewPending
+	}
+	for range a.Signatures {
+		s.claim.SignatureCommits = append(s.claim.SignatureCommits, c)
+	}
+	if err := b.create(s); err != nil {
+		return 0, err
+	}
+	if parent != nil {
+		if err := b.transition(parent, s); err != nil {
+			return 0, err
+		}
+	}
+	if s.claim.Review.Hides() {
+		return cluster.Quarantined, nil
+	}
+	return cluster.Created, nil
+}
+
+// judgeTransition lets only an owner of a claim move it to another stage, unless
+// an administrator has ruled on it, by a claim that says the same: it would else
+// affect something that it is not about.
+func judgeTransition(parent *assertion.Claim, a *assertion.Assertion) cluster.Outcome {
+	switch {
+	case a.Subject != parent.Subject, a.Predicate != parent.Predicate, a.Object != parent.Object, a.SourceHash != parent.SourceHash:
+		return cluster.ParentDiffers
+	case parent.Ruled, !slices.ContainsFunc(a.Signatures, func(s assertion.Signature) bool { return parent.Owner(s.AgentID) }):
+		return cluster.NotOwner
+	}
+	return cluster.Created
+}
+
+func sharesSigner(a, b []assertion.Signature) bool {
+	return slices.ContainsFunc(a, func(x assertion.Signature) bool {
+		return slices.ContainsFunc(b, func(y assertion.Signature) bool { return x.AgentID == y.AgentID })
+	})
+}
+
+// find returns the stored claim of a hash, or pebble.ErrNotFound.
+func (b *Batch) find(h assertion.Hash) (*storedClaim, error) {
+	raw, err := b.db.get(b.recall, hashKey(h))
+	if err != nil {
+		return nil, err
+	}
+	at, err := b.db.place(h, raw)
+	if err != nil {
+		return nil, err
+	}
+	return b.load(at)
+}
+
+func (b *Batch) load(s seq) (*storedClaim, error) { return b.db.load(b.recall, s) }
+
+// list writes the keys that find a new claim by what it says, and by whom.
+func (b *Batch) list(s *storedClaim) error {
+	c, o := &s.claim, s.order()
+	err := errors.Join(
+		b.blind.Set(key(spaceQuestion, question(c.Subject, c.Predicate), o[:]), nil, nil),
+		b.blind.Set(key(spacePredicate, []byte(c.Predicate), zero, o[:]), nil, nil),
+		b.blind.Set(key(spaceSource, c.SourceHash[:], o[:]), nil, nil),
+		b.blind.Set(key(spaceAll, o[:]), nil, nil))
+	for i := range c.Signatures {
+		err = errors.Join(err, b.blind.Set(key(spaceAgent, c.Signatures[i].AgentID[:], o[:]), nil, nil))
+	}
+	if c.ParentHash != nil {
+		err = errors.Join(err, b.blind.Set(childKey(*c.ParentHash, s.seq), nil, nil))
+	}
+	for _, from := range c.DerivedFrom {
+		err = errors.Join(err, b.blind.Set(derivedKey(from, s.seq), nil, nil))
+	}
+	return err
+}
+
+func (b *Batch) create(s *storedClaim) error {
+	c := &s.claim
+	if err := b.list(s); err != nil {
+		return err
+	}
+	if err := b.noteReview(s, assertion.NotQuarantined); err != nil {
+		return err
+	}
+	if err := b.recall.Set(hashKey(c.Hash), s.seq[:], nil); err != nil {
+		return err
+	}
+	b.sources[c.SourceHash] = struct{}{}
+	b.head.count++
+	if err := b.save(s); err != nil {
+		return err
+	}
+	if err := b.noteDerived(s); err != nil {
+		return err
+	}
+	if !c.Visible() {
+		return nil
+	}
+	for i := range c.Signatures {
+		if err := b.legacy.addVoice(s, c.Signatures[i].AgentID); err != nil {
+			return err
+		}
+	}
+	if err := b.show(s); err != nil || len(b.awaited[c.Hash]) == 0 {
+		return err
+	}
+	return b.follow(s)
+}
+
+// forget takes a stored claim out of the digest, before a change to it.
+func (b *Batch) forget(s *storedClaim) { b.head.digest.Remove(b.db.writer.elements.claim(&s.claim)) }
+
+// save writes a stored claim and puts it into the digest.
+func (b *Batch) save(s *storedClaim) error {
+	b.head.digest.Add(b.db.writer.elements.claim(&s.claim))
+	raw, err := s.append(b.db.writer.scratch[:0])
+	if err != nil {
+		return err
+	}
+	b.db.writer.scratch = raw
+	return b.recall.Set(claimKey(s.seq), raw, nil)
+}
+
+// cosign adds the signers of a that the stored claim does not have yet. A
+// co-signature cannot be quarantined by itself: one that the content defence
+// would quarantine is refused, unless a reviewer has approved the claim. One that
+// it passes ends a quarantine that nobody has reviewed: its signer could state
+// the same in other words, and nobody can hide a claim by stating it first.
+func (b *Batch) cosign(at seq, a *assertion.Assertion, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
+	s, err := b.load(at)
+	if err != nil {
+		return 0, err
+	}
+	var fresh []assertion.Signature
+	for _, signature := range a.Signatures {
+		if !sharesSigner(s.claim.Signatures, []assertion.Signature{signature}) {
+			fresh = append(fresh, signature)
+		}
+	}
+	v2 := slices.ContainsFunc(s.claim.Signatures, func(x assertion.Signature) bool { return x.Version != assertion.SignatureV1 })
+	switch {
+	case len(fresh) == 0 && s.claim.Review.Hides():
+		return cluster.Held, nil
+	case len(fresh) == 0:
+		return cluster.Exists, nil
+	case fresh[0].Version == assertion.SignatureV1 && v2:
+		return cluster.V1Cosign, nil
+	case len(fresh)+len(s.claim.Signatures) > assertion.MaxSignatures:
+		return cluster.TooManySigners, nil
+	case admission.Quarantine && s.claim.Review != assertion.ReviewApproved:
+		return cluster.Unreviewable, nil
+	}
+	if outcome, err := b.spend(&admission, c.At); err != nil || outcome != cluster.Created {
+		return outcome, err
+	}
+	if s.claim.Review == assertion.ReviewPending {
+		if err := b.release(s, len(s.claim.Signatures)); err != nil {
+			return 0, err
+		}
+	}
+	b.forget(s)
+	for _, signature := range fresh {
+		s.claim.Signatures = append(s.claim.Signatures, signature)
+		s.claim.SignatureCommits = append(s.claim.SignatureCommits, c)
+	}
+	if err := b.save(s); err != nil {
+		return 0, err
+	}
+	if err := b.noteCosignature(s, fresh, c); err != nil {
+		return 0, err
+	}
+	o := s.order()
+	for _, signature := range fresh {
+		if err := b.blind.Set(key(spaceAgent, signature.AgentID[:], o[:]), nil, nil); err != nil {
+			return 0, err
+		}
+		if s.claim.Visible() {
+			if err := errors.Join(b.legacy.addVoice(s, signature.AgentID), b.join(s, signature.AgentID)); err != nil {
+				return 0, err
+			}
+		}
+	}
+	if s.claim.Review.Hides() { // a reviewer has rejected it
+		return cluster.Quarantined, nil
+	}
+	return cluster.Cosigned, nil
+}
+
+// transition gives the parent the child's stage.
+func (b *Batch) transition(parent, child *storedClaim) error {
+	return b.change(parent, func() {
+		parent.claim.Stage = child.claim.Lifecycle
+		parent.claim.Ruled = parent.claim.Ruled || child.claim.Authority != ""
+		parent.moved = true
+	})
+}
+
+// change rewrites a stored claim, and adds or removes its voices if that shows
+// or hides it.
+func (b *Batch) change(s *storedClaim, edit func()) error {
+	was := s.claim.Visible()
+	b.forget(s)
+	edit()
+	if err := b.save(s); err != nil {
+		return err
+	}
+	if was == s.claim.Visible() {
+		return nil
+	}
+	turn := b.show
+	if was {
+		turn = b.hide
+	}
+	if err := errors.Join(turn(s), b.follow(s)); err != nil {
+		return err
+	}
+	for i := range s.claim.Signatures {
+		agent := s.claim.Signatures[i].AgentID
+		var err error
+		switch now := s.claim.Visible(); {
+		case was && !now:
+			err = b.legacy.removeVoice(s, agent)
+		case !was && now:
+			err = b.legacy.addVoice(s, agent)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,58 @@
+package index
+
+import (
+	"errors"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// judgeSupersession lets only an owner of a claim supersede it.
+func (b *Batch) judgeSupersession(e *assertion.Supersession) (cluster.Outcome, error) {
+	target, err := b.find(e.Superseded)
+	if errors.Is(err, pebble.ErrNotFound) {
+		return cluster.TargetNotFound, nil
+	}
+	if err != nil {
+		return 0, err
+	}
+	if e.By != nil {
+		if outcome, err := b.exists(*e.By); err != nil || outcome != cluster.Created {
+			return outcome, err
+		}
+	}
+	if e.Type == assertion.Restores {
+		ruled, err := b.ruledOut(e.Superseded)
+		if err != nil || ruled {
+			return cluster.NotOwner, err
+		}
+	}
+	if !target.claim.Owner(e.AgentID) {
+		return cluster.NotOwner, nil
+	}
+	return cluster.Created, nil
+}
+
+// ruledOut reports whether an administrator has superseded a claim, and none has restored
+// it since: then its owners do not bring it back, whatever they have said meanwhile.
+func (b *Batch) ruledOut(claim assertion.Hash) (ruled bool, err error) {
+	err = b.each(lookup(aboutSupersession, claim[:]), func(k, _ []byte) error {
+		s, err := seqAtEnd(k)
+		if err != nil {
+			return err
+		}
+		e, err := b.db.entryAt(b.recall, s)
+		if supersession, ok := e.Entry.(*assertion.Supersession); ok && e.Authority != "" && (supersession.Type.Hides() || supersession.Type == assertion.Restores) {
+			ruled = supersession.Type.Hides()
+		}
+		return err
+	})
+	return ruled, err
+}
+
+// Supersessions returns those that name a claim, in log order.
+func (v *View) Supersessions(claim assertion.Hash) ([]assertion.Recorded[*assertion.Supersession], error) {
+	return all[*assertion.Supersession](v, lookup(aboutSupersession, claim[:]))
+}
