@@ -32,7 +32,7 @@ func assertRoute() route {
 }
 
 func assert(c *call, body []byte) (*v1.AssertResponse, error) {
-	return c.server.writer.Assert(c.bounded(), c.writeRequest(), body)
+	return c.server.writer.Assert(c.Request().Context(), c.writeRequest(), body)
 }
 
 func batchRoute() route {
@@ -57,7 +57,7 @@ func (s *Server) batch(c *call) error {
 	if err != nil {
 		return err
 	}
-	answer, err := s.writer.AssertBatch(c.bounded(), c.writeRequest(), lines)
+	answer, err := s.writer.AssertBatch(c.Request().Context(), c.writeRequest(), lines)
 	c.showQuota()
 	if err != nil {
 		return err

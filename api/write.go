@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"net/http"
 	"slices"
 
@@ -29,7 +30,7 @@ func accept(limit int64, decode func(c *call, body []byte) (assertion.Entry, err
 		if err != nil {
 			return nil, err
 		}
-		return c.server.writer.Put(c.bounded(), c.writeRequest(), entry)
+		return c.server.writer.Put(c.Request().Context(), c.writeRequest(), entry)
 	})
 	return r
 }
@@ -66,8 +67,13 @@ func storeBody(limit int64, store func(c *call, body []byte) (*v1.AssertResponse
 func (c *call) writeRequest() ingest.Request {
 	header := c.Request().Header
 	return ingest.Request{Caller: c.server.caller(c), Key: c.key, Account: c.account, Bytes: max(c.read, 0),
-		Nonce: header.Get(v1.HeaderPoWNonce), Timestamp: header.Get(v1.HeaderPoWTimestamp)}
+		Nonce: header.Get(v1.HeaderPoWNonce), Timestamp: header.Get(v1.HeaderPoWTimestamp), TimeLimit: timeLimit{c}}
 }
+
+// timeLimit lets package ingest start the time of a call.
+type timeLimit struct{ call *call }
+
+func (t timeLimit) Start() context.Context { return t.call.bounded() }
 
 // decoded adapts a decoder that needs nothing of the request but its body.
 func decoded[E assertion.Entry](decode func([]byte) (E, error)) func(*call, []byte) (assertion.Entry, error) {

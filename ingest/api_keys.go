@@ -79,7 +79,7 @@ func (w *Writer) RotateAPIKey(ctx context.Context, req Request, id string, want 
 // that does not expire, because nothing would bring one back.
 func (w *write) changeAPIKey(id, secret string, change func(*assertion.APIKey)) (none APIKeyChange, _ error) {
 	var keys []*assertion.APIKey
-	err := w.config.Open.With(w.ctx, cluster.Consistency{}, func(v View) (err error) {
+	err := w.config.Open.With(w.bounded(), cluster.Consistency{}, func(v View) (err error) {
 		keys, err = v.APIKeys()
 		return err
 	})
@@ -119,7 +119,7 @@ func (w *write) storeAPIKey(key *assertion.APIKey, secret string) (none APIKeyCh
 	if result.Results[0].Outcome == cluster.Outdated {
 		return none, &fault.Error{Code: v1.CodeKeyConflict, Field: "id", Detail: "the key was changed meanwhile", Fix: "look at it again, then repeat the change"}
 	}
-	if err := w.config.Store.WaitApplied(w.ctx, result.Index); err != nil {
+	if err := w.config.Store.WaitApplied(w.bounded(), result.Index); err != nil {
 		return none, err
 	}
 	return APIKeyChange{Key: key, Secret: secret, Index: result.Index}, nil

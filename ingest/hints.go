@@ -16,7 +16,7 @@ import (
 // afterWrite calls look with this node's current state, to add hints to the response to a
 // write. The write has succeeded, so a failure is only logged.
 func (w *write) afterWrite(look func(query.Reader) error) {
-	ctx := trace.ContextWithSpan(w.ctx, tracing.None()) // a local view is no step of a write
+	ctx := trace.ContextWithSpan(w.bounded(), tracing.None()) // a local view is no step of a write
 	err := w.config.Engine.With(ctx, query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, Scope: auth.Scope(w.Key)}, look)
 	if err != nil {
 		w.config.Logger.Warn("a write succeeded, but its warnings could not be read", "error", err)

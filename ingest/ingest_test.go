@@ -105,3 +105,23 @@ func TestTheLastAdminKeyStays(t *testing.T) {
 		t.Errorf("revoking one of two gives %+v, %v", revoked, err)
 	}
 }
+
+// timeLimit notes whether its time was started.
+type timeLimit struct{ started bool }
+
+func (l *timeLimit) Start() context.Context {
+	l.started = true
+	return context.Background()
+}
+
+func TestTheTimeLimitStartsAfterVerification(t *testing.T) {
+	w, _ := newWriter(t)
+	var limit timeLimit
+	request := ingest.Request{TimeLimit: &limit}
+	if _, err := w.Assert(t.Context(), request, text(t, forged())); err == nil || limit.started {
+		t.Errorf("a forged claim: %v, time started: %t", err, limit.started)
+	}
+	if _, err := w.Assert(t.Context(), request, text(t, claimtest.Claim(1))); err != nil || !limit.started {
+		t.Errorf("a valid claim: %v, time started: %t", err, limit.started)
+	}
+}

@@ -45,7 +45,7 @@ func (w *write) registerSourceNames(entries []assertion.Entry, results []limits.
 	// Most sources are known here already. For the others, this node may just not have
 	// applied the description yet, which must not be replaced.
 	for _, level := range []cluster.Level{cluster.Local, cluster.Linearizable} {
-		err = w.config.Open.With(w.ctx, cluster.Consistency{Level: level}, func(v View) error {
+		err = w.config.Open.With(w.bounded(), cluster.Consistency{Level: level}, func(v View) error {
 			sources, err = undescribed(v, sources)
 			return err
 		})
@@ -53,7 +53,7 @@ func (w *write) registerSourceNames(entries []assertion.Entry, results []limits.
 			return err
 		}
 	}
-	_, err = w.config.Store.Write(w.ctx, w.Caller, sources...)
+	_, err = w.config.Store.Write(w.bounded(), w.Caller, sources...)
 	return err
 }
 

@@ -66,7 +66,7 @@ func (w *write) subjectOf(h assertion.Hash) (string, error) {
 	if w.corrected != nil && w.corrected.Claim.ContentHash() == h {
 		return w.corrected.Claim.Subject, nil
 	}
-	view, err := w.config.Open(w.ctx, cluster.Consistency{})
+	view, err := w.config.Open(w.bounded(), cluster.Consistency{})
 	if err != nil {
 		return "", err
 	}

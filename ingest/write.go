@@ -22,7 +22,7 @@ type writeResult struct {
 // store takes verified entries through charging and inspection to the cluster. An entry that a
 // quota refuses says so in its result, and the others go on.
 func (w *write) store(entries []assertion.Entry) (out writeResult, err error) {
-	ctx, span := tracing.Start(w.ctx, w.config.Tracer, "admit")
+	ctx, span := tracing.Start(w.bounded(), w.config.Tracer, "admit")
 	bill := limits.Write{Entries: entries, Bytes: w.Bytes, Lines: int64(max(w.lines, 1)), Nonce: w.Nonce, Timestamp: w.Timestamp}
 	if out.Results, err = w.Account.AdmitWrite(ctx, bill); err == nil {
 		err = w.inspect(ctx, entries, out.Results)
@@ -59,7 +59,7 @@ func (w *write) propose(entries []assertion.Entry, results []limits.Entry) (inde
 	if len(sent) == 0 {
 		return 0, nil
 	}
-	ctx := w.ctx
+	ctx := w.bounded()
 	written, err := w.config.Store.Write(ctx, w.Caller, sent...)
 	switch {
 	case err != nil && ctx.Err() != nil && !fault.FromCluster(err):

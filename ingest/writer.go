@@ -90,6 +90,15 @@ type Request struct {
 	Bytes int64
 	// Nonce and Timestamp are the proof of work that the request brings, in decimal.
 	Nonce, Timestamp string
+	// TimeLimit bounds the waits for the cluster. If it is nil, only the context of the call does.
+	TimeLimit TimeLimit
+}
+
+// TimeLimit is the time that a request may wait for the cluster. It starts with the first wait, so
+// decoding claims and verifying their signatures do not use it up.
+type TimeLimit interface {
+	// Start returns the context for all waits. Only the first call starts the time.
+	Start() context.Context
 }
 
 // write is one request while it is taken in.
@@ -108,4 +117,12 @@ type write struct {
 
 func (w *Writer) begin(ctx context.Context, req Request) *write {
 	return &write{Writer: w, Request: req, ctx: ctx}
+}
+
+// bounded returns the context in which the write waits for the cluster.
+func (w *write) bounded() context.Context {
+	if w.TimeLimit == nil {
+		return w.ctx
+	}
+	return w.TimeLimit.Start()
 }
