@@ -115,7 +115,9 @@ func (l *learner) learn(ctx context.Context, n Node) (*learner, error) {
 	}
 	var pacer pace.Pacer
 	model, err := learnFrom(view, func() error {
-		if !n.Leads() { // the view would hold up a snapshot from the next leader
+		// Learning stops when the node loses leadership, because the view would hold up a snapshot
+		// from the next leader. It also stops when the leader is stopping or has disk trouble.
+		if !n.Leads() {
 			return cluster.ErrNoLeader
 		}
 		return pacer.Step(ctx)
