@@ -17,7 +17,7 @@ func assertCommand(a *app) *cobra.Command {
 	var keyFiles, corrects []string
 	var reason string
 	cmd := &cobra.Command{
-		Use: "assert", Short: "Sign a claim and store it", SuggestFor: []string{"add", "put", "write"},
+		Use: "assert", Short: "Sign a claim and store it", SuggestFor: []string{"add", "put", "write", "claim"},
 		Long: `Sign a claim and store it. A claim needs a subject, a predicate, a source and one value: --text,
 --number, --boolean or --reference.
 

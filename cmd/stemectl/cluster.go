@@ -165,7 +165,7 @@ func raiseFormatCommand(a *app) *cobra.Command {
 
 func membersCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "members", Short: "List the members of the cluster",
+		Use: "members", Short: "List the members of the cluster", SuggestFor: []string{"list"},
 		Example: "  stemectl cluster members",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			answer, err := a.cluster(cmd)

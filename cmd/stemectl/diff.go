@@ -18,7 +18,7 @@ func diffCommand(a *app) *cobra.Command {
 	var subject, predicate, from, to, lens string
 	var asOf, noAliases bool
 	cmd := &cobra.Command{
-		Use: "diff", Short: "Show which answers have changed since a given time",
+		Use: "diff", Short: "Show which answers have changed since a given time", SuggestFor: []string{"history"},
 		Example: "  stemectl diff --from today\n  stemectl diff --subject 'Sema*' --from 2026-01-01 --to 2026-02-01",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q := f.query()

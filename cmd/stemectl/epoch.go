@@ -15,7 +15,7 @@ func epochCommand(a *app) *cobra.Command {
 	var f signFlags
 	var supersedes, kind string
 	cmd := &cobra.Command{
-		Use: "epoch NAME", Short: "Declare an epoch, a named period to which claims can belong",
+		Use: "epoch NAME", Short: "Declare an epoch, a named state of knowledge to which claims can belong",
 		Example: `  stemectl epoch "guideline 2025" --key me.pem
   stemectl epoch "guideline 2026" --key me.pem --supersedes 9c1f27d5a3e8`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {

@@ -3,10 +3,12 @@ package main
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 func TestExitCodes(t *testing.T) {
@@ -26,6 +28,27 @@ func TestExitCodes(t *testing.T) {
 	} {
 		if got := exitCode(tc.err); got != tc.want {
 			t.Errorf("%v gives %d, want %d", tc.err, got, tc.want)
+		}
+	}
+}
+
+func TestWrongCommandLinesAreExplained(t *testing.T) {
+	for line, want := range map[string]string{
+		"assert":                     "give one of --text, --number, --boolean, --reference or --file",
+		"assert --text a --number 1": "--text and --number cannot be used together",
+		"cluster join n4":            "this command needs --cluster-addr",
+		"skeptic":                    "a question needs --subject and --predicate",
+		"layered --subject a":        "a question needs --subject and --predicate",
+		"query --subjet a":           `Run "stemectl query --help"`,
+		"query --as-of 2024-06-01":   "such as 2024-06-01T00:00:00Z",
+		"settle --object 48":         `such as '{"Number":48}'`,
+		"cluster list":               "Did you mean this?\n  stemectl cluster members\n\n",
+		"members":                    "stemectl cluster members",
+	} {
+		root := rootCommand()
+		root.SetArgs(strings.Fields(line))
+		if err := cli.Execute(t.Context(), root); exitCode(err) != exitUsage || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: exit code %d, %v; want %d and %q", line, exitCode(err), err, exitUsage, want)
 		}
 	}
 }

@@ -80,6 +80,14 @@ func (f *selectFlags) add(cmd *cobra.Command) {
 	hashFlag(cmd, v1.HashOfSource, "source-hash")
 }
 
+// question is query for the commands that answer exactly one question.
+func (f *selectFlags) question() (client.Query, error) {
+	if err := required(f.subject != "" && f.predicate != "", "a question needs --subject and --predicate"); err != nil {
+		return client.Query{}, err
+	}
+	return f.query()
+}
+
 func (f *selectFlags) query() (client.Query, error) {
 	q := client.Query{Subject: f.subject, Predicate: f.predicate, MinConfidence: f.minConfidence, Limit: f.limit, Consistency: f.consistency()}
 	bad := func(flag string, err error) (client.Query, error) {

@@ -15,7 +15,7 @@ import (
 func getCommand(a *app) *cobra.Command {
 	var f readFlags
 	cmd := &cobra.Command{
-		Use: "get HASH", Short: "Show one claim by its hash", SuggestFor: []string{"show"},
+		Use: "get HASH", Short: "Show one claim by its hash", SuggestFor: []string{"show", "claim"},
 		Example:     "  stemectl get 40b0e8ce4901",
 		Annotations: hashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {

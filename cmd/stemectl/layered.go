@@ -17,7 +17,7 @@ func layeredCommand(a *app) *cobra.Command {
 		Use: "layered", Short: "Show each source class's answer to one question",
 		Example: "  stemectl layered --subject Semaglutide --predicate nausea_rate",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			q, err := f.query()
+			q, err := f.question()
 			if err != nil {
 				return err
 			}

@@ -34,7 +34,7 @@ HTTP. The agent's claims are signed with the signing key in --key (docs/use/mcp.
 Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 ` + mcpTokenVariable + `; otherwise a new one is generated and printed at each start.`,
 		Example: `  stemectl mcp --key agent.pem
-  stemectl mcp --key agent.pem --listen 127.0.0.1:18190
+  stemectl mcp --key agent.pem --listen 127.0.0.1:18170
   stemectl mcp --read-only`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := required((keyFile == "") == readOnly, "give --key for the agent to sign with, or --read-only"); err != nil {
@@ -73,7 +73,7 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 func mcpAddress(listen, token string) (*net.TCPAddr, error) {
 	address, err := net.ResolveTCPAddr("tcp", listen)
 	if err != nil {
-		return nil, fmt.Errorf("--listen: %w; give HOST:PORT, such as 127.0.0.1:18190", err)
+		return nil, fmt.Errorf("--listen: %w; give HOST:PORT, such as 127.0.0.1:18170", err)
 	}
 	if address.IP == nil {
 		address.IP = net.IPv4(127, 0, 0, 1)

@@ -8,6 +8,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 func queryCommand(a *app) *cobra.Command {
@@ -76,7 +77,7 @@ func resolution(w io.Writer, r *v1.Resolution) {
 	row(w, "confidence", fmt.Sprintf("%.4f", r.Confidence))
 	row(w, "status", fmt.Sprintf("%s (conflict %.3f, disagreement %.3f)", r.Status, r.ConflictScore, r.Disagreement))
 	for _, c := range r.RunnersUp {
-		row(w, "runner-up", fmt.Sprintf("%s (%s, %d voices)", c.Object, percent(c.Share), c.Voices))
+		row(w, "runner-up", fmt.Sprintf("%s (%s, %s)", c.Object, percent(c.Share), table.Count(int(c.Voices), "voice")))
 	}
 }
 

@@ -133,7 +133,7 @@ func (r *restoring) run(cmd *cobra.Command) (err error) {
 // agreed asks, unless --yes says so already.
 func (r *restoring) agreed(cmd *cobra.Command, state *fsm.FSM, into *v1.Cluster) error {
 	at, digest, count := state.Current()
-	fmt.Fprintf(cmd.ErrOrStderr(), "the backup holds %d assertions at log index %d, digest %s\nthe cluster %s holds %d assertions; nothing that is added can be taken back, and erasures in the backup apply here too\n", count, at, digest, into.ClusterID, into.AssertionsCount)
+	fmt.Fprintf(cmd.ErrOrStderr(), "the backup holds %d claims at log index %d, digest %s\nthe cluster %s holds %d claims; nothing that is added can be taken back, and erasures in the backup apply here too\n", count, at, digest, into.ClusterID, into.AssertionsCount)
 	if r.yes {
 		return nil
 	}

@@ -26,7 +26,7 @@ func settleCommand(a *app) *cobra.Command {
 			}
 			s.Value = new(assertion.ObjectValue)
 			if err := s.Value.UnmarshalJSON([]byte(object)); err != nil {
-				return &usageError{fmt.Errorf("--object: %w", err)}
+				return &usageError{fmt.Errorf(`--object takes a typed value, such as '{"Number":48}' or '{"Text":"yes"}': %w`, err)}
 			}
 			for _, text := range evidence {
 				h, err := assertion.ParseHash(text)

@@ -10,6 +10,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 func skepticCommand(a *app) *cobra.Command {
@@ -18,7 +19,7 @@ func skepticCommand(a *app) *cobra.Command {
 		Use: "skeptic", Short: "Show all values claimed for one question, and how contested it is",
 		Example: "  stemectl skeptic --subject Semaglutide --predicate nausea_rate",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			q, err := f.query()
+			q, err := f.question()
 			if err != nil {
 				return err
 			}
@@ -29,7 +30,7 @@ func skepticCommand(a *app) *cobra.Command {
 				row(w, "status", answer.Status)
 				row(w, "conflict score", fmt.Sprintf("%.4f", answer.ConflictScore))
 				row(w, "disagreement", fmt.Sprintf("%.4f", answer.Disagreement))
-				row(w, "voices", fmt.Sprintf("%d for %d values", answer.Voices, answer.Values))
+				row(w, "voices", fmt.Sprintf("%d for %s", answer.Voices, table.Count(answer.Values, "value")))
 				row(w)
 				row(w, "VALUE", "SHARE", "SUPPORT", "VOICES", "KEYS", "CLASSES")
 				for i := range answer.Claims {

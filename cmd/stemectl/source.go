@@ -98,7 +98,7 @@ func sourceStatusCommand(a *app, retract bool) *cobra.Command {
 
 func sourceShowCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "show SOURCE", Short: "Show what is known about a source",
+		Use: "show SOURCE", Short: "Show what is known about a source", SuggestFor: []string{"list"},
 		Example: `  stemectl source show "Ozempic label"`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			h, err := a.sourceArg(cmd, args[0])

@@ -16,7 +16,7 @@ func traceCommand(a *app) *cobra.Command {
 	var f selectFlags
 	var depth int
 	cmd := &cobra.Command{
-		Use: "trace HASH", Short: "Show where a claim comes from and what became of it",
+		Use: "trace HASH", Short: "Show where a claim comes from and what became of it", SuggestFor: []string{"history"},
 		Example:     "  stemectl trace 40b0e8ce4901",
 		Annotations: hashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {

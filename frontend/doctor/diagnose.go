@@ -293,7 +293,7 @@ func (d *Diagnosis) leader(views []*v1.Cluster) {
 	if len(leaders) > 1 || leaders[orNone("")] {
 		verdict = Fail
 	}
-	d.add("leader", "", verdict, "start the voters that are missing; what the others wait for is in their readiness; if a majority is gone for good: docs/runbooks/quorum-lost.md", "%s, as %d nodes see it", names, len(views))
+	d.add("leader", "", verdict, "start the voters that are missing; what the others wait for is in their readiness; if a majority is gone for good: docs/runbooks/quorum-lost.md", "%s, according to %d of the nodes", names, len(views))
 }
 
 // members judges the members as the leader sees them, if it answers.

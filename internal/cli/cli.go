@@ -1,5 +1,6 @@
 // Package cli holds the rules that the command lines of all programs share: groups in the
-// help, --version, and the errors for an unknown command or a wrong number of arguments.
+// help, --version, and the errors for an unknown command, a wrong number of arguments, and
+// flags that are unknown, missing or in conflict.
 //
 // A command declares its arguments only in its Use line. NAME is required, [NAME] is
 // optional, and [NAME...] may be repeated. Flags may follow the arguments.
@@ -12,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/stemedb/stemedb/internal/version"
 )
@@ -19,7 +21,7 @@ import (
 // The help lists commands in the order in which they were added.
 func init() { cobra.EnableCommandSorting = false }
 
-// UsageError reports an unknown command or a wrong number of arguments.
+// UsageError reports a wrong command, flag or number of arguments.
 type UsageError string
 
 func (e UsageError) Error() string { return string(e) }
@@ -57,10 +59,11 @@ func AddGroup(parent *cobra.Command, heading string, commands ...*cobra.Command)
 func Execute(ctx context.Context, root *cobra.Command) error {
 	root.SilenceUsage, root.SilenceErrors = true, true
 	root.SetVersionTemplate("{{.Version}}\n")
+	root.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return flagError(cmd, err.Error()) })
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	for _, cmd := range Tree(root) {
-		cmd.Args = checkArguments
+		cmd.Args = cobra.MatchAll(checkArguments, checkFlags)
 		switch path := cmd.CommandPath(); {
 		case cmd.Name() == "help":
 			cmd.Args, cmd.Example = checkHelpTopic, "  "+path+" version"
@@ -112,6 +115,48 @@ func checkArguments(cmd *cobra.Command, args []string) error {
 		cmd.CommandPath(), expected, given, cmd.UseLine(), cmd.Example))
 }
 
+// checkFlags enforces the rules that a command declares with cobra's MarkFlag methods. Cobra would
+// do so later, but in its own jargon and with an error that is not a UsageError.
+func checkFlags(cmd *cobra.Command, _ []string) (err error) {
+	flags := cmd.Flags()
+	given := func(group string) []string {
+		return slices.DeleteFunc(strings.Fields(group), func(name string) bool { return !flags.Changed(name) })
+	}
+	var missing []string
+	flags.VisitAll(func(flag *pflag.Flag) {
+		if flag.Annotations[cobra.BashCompOneRequiredFlag] != nil && !flag.Changed {
+			missing = append(missing, flag.Name)
+		}
+		for _, group := range flag.Annotations["cobra_annotation_one_required"] {
+			if len(given(group)) == 0 {
+				err = flagError(cmd, "give one of "+flagList(strings.Fields(group), "or"))
+			}
+		}
+		for _, group := range flag.Annotations["cobra_annotation_mutually_exclusive"] {
+			if names := given(group); len(names) > 1 {
+				err = flagError(cmd, flagList(names, "and")+" cannot be used together")
+			}
+		}
+	})
+	if len(missing) > 0 {
+		return flagError(cmd, "this command needs "+flagList(missing, "and"))
+	}
+	return err
+}
+
+// flagList names flags as in "--a, --b or --c".
+func flagList(names []string, conjunction string) string {
+	last := len(names) - 1
+	if last == 0 {
+		return "--" + names[0]
+	}
+	return fmt.Sprintf("--%s %s --%s", strings.Join(names[:last], ", --"), conjunction, names[last])
+}
+
+func flagError(cmd *cobra.Command, problem string) error {
+	return UsageError(fmt.Sprintf("%s\n\nRun \"%s --help\" for a list of flags.", problem, cmd.CommandPath()))
+}
+
 func checkHelpTopic(help *cobra.Command, topic []string) error {
 	cmd, rest, err := help.Root().Find(topic)
 	if err != nil {
@@ -121,7 +166,8 @@ func checkHelpTopic(help *cobra.Command, topic []string) error {
 }
 
 // checkSubcommand fails if arguments are left over for a command that has subcommands.
-// It suggests those with a similar name, and commands elsewhere with the same name.
+// It suggests those with a similar name, and commands with the same name outside other groups.
+// For the program itself, it looks into all groups.
 func checkSubcommand(cmd *cobra.Command, args []string) error {
 	if !cmd.HasSubCommands() || len(args) == 0 {
 		return nil
@@ -129,7 +175,8 @@ func checkSubcommand(cmd *cobra.Command, args []string) error {
 	cmd.SuggestionsMinimumDistance = 2
 	similar, suggestions := cmd.SuggestionsFor(args[0]), ""
 	for _, other := range Tree(cmd.Root()) {
-		if other.Name() == args[0] || other.Parent() == cmd && slices.Contains(similar, other.Name()) {
+		nearby := !cmd.HasParent() || other.Parent() == cmd.Root()
+		if nearby && other.Name() == args[0] || other.Parent() == cmd && slices.Contains(similar, other.Name()) {
 			suggestions += "\n  " + other.CommandPath()
 		}
 	}

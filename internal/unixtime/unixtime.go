@@ -15,7 +15,7 @@ func Parse(text string) (uint64, error) {
 	}
 	t, err := time.Parse(time.RFC3339, text)
 	if err != nil || t.Unix() < 0 {
-		return 0, fmt.Errorf("%q is neither unix seconds nor an RFC 3339 time", text)
+		return 0, fmt.Errorf("%q is neither unix seconds nor an RFC 3339 time, such as 2024-06-01T00:00:00Z", text)
 	}
 	return uint64(t.Unix()), nil
 }

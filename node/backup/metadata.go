@@ -216,6 +216,10 @@ func (m *Metadata) Summary() string {
 	if m.Kind == Log {
 		what = fmt.Sprintf("log entries %d to %d", m.FirstIndex, m.Index)
 	}
-	return fmt.Sprintf("%s backup of cluster %s: %s, committed %s, %d assertions, digest %s, %d bytes in %d files", m.Kind, m.ClusterID, what,
-		time.Unix(int64(m.CommittedAt), 0).UTC().Format(time.RFC3339), m.AssertionCount, m.Digest, m.TotalBytes, m.FileCount)
+	files := "files"
+	if m.FileCount == 1 {
+		files = "file"
+	}
+	return fmt.Sprintf("%s backup of cluster %s: %s, committed %s, %d claims, digest %s, %d bytes in %d %s", m.Kind, m.ClusterID, what,
+		time.Unix(int64(m.CommittedAt), 0).UTC().Format(time.RFC3339), m.AssertionCount, m.Digest, m.TotalBytes, m.FileCount, files)
 }

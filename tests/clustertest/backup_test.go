@@ -303,7 +303,7 @@ func backupOfAStoppedNode(t *testing.T, settings map[string]string) {
 	if output, exit := offline(c, n, "backup", "--output", dir, "--log-only"); exit != 0 || !strings.Contains(output, "log entries 1 to ") {
 		t.Fatalf("log backup: exit code %d, %s", exit, output)
 	}
-	if output, exit := offline(c, n, "backup", "--output", dir); exit != 0 || !strings.Contains(output, "50 assertions") {
+	if output, exit := offline(c, n, "backup", "--output", dir); exit != 0 || !strings.Contains(output, "50 claims") {
 		t.Fatalf("backup: exit code %d, %s", exit, output)
 	}
 	if output, exit := offline(c, n, "backup", "--output", dir, "--log-only"); exit != 0 || !strings.Contains(output, "nothing new") {
@@ -479,7 +479,7 @@ func TestBackupScripts(t *testing.T) {
 		return string(out), cmd.ProcessState.ExitCode()
 	}
 	first := c.Write(0, 20)
-	if output, exit := run("backup-stemedb.sh"); exit != 0 || !strings.Contains(output, "backups/stemedb-backup-") || !strings.Contains(output, "20 assertions") ||
+	if output, exit := run("backup-stemedb.sh"); exit != 0 || !strings.Contains(output, "backups/stemedb-backup-") || !strings.Contains(output, "20 claims") ||
 		!strings.Contains(output, "(100 %)") {
 		t.Fatalf("backup of a running cluster: exit code %d, %s", exit, output)
 	}
@@ -496,7 +496,7 @@ func TestBackupScripts(t *testing.T) {
 	nothingNew()
 	third := c.Write(200, 20)
 	c.KillAll()
-	if output, exit := run("backup-stemedb.sh", "--wal-only", "--data-dir", n.DataDir); exit != 0 || !strings.Contains(output, "60 assertions") {
+	if output, exit := run("backup-stemedb.sh", "--wal-only", "--data-dir", n.DataDir); exit != 0 || !strings.Contains(output, "60 claims") {
 		t.Fatalf("log backup of a stopped node: exit code %d, %s", exit, output)
 	}
 	nothingNew("--data-dir", n.DataDir)
