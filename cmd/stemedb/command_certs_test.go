@@ -308,11 +308,11 @@ func TestWrongCertsCommandsAreExplained(t *testing.T) {
 		code int
 		want string
 	}{
-		{[]string{"certs", "ca"}, exitUsage, `"out" not set`},
+		{[]string{"certs", "ca"}, exitUsage, "needs --out"},
 		{[]string{"certs", "ca", "--out", dir, "--days=0"}, exitUsage, "--days 0"},
 		{[]string{"certs", "ca", "--out", ca}, exitError, "--force"},
 		{node("--name=node1", "--host=a"), exitError, "--force"},
-		{node("--name=node2"), exitUsage, `"host" not set`},
+		{node("--name=node2"), exitUsage, "needs --host"},
 		{node("--name=node2", "--host=http://a"), exitError, "without scheme"},
 		{node("--name=../node2", "--host=a"), exitError, "the node's name"},
 		{node("--name=node2", "--host=a", "--days=4000"), exitError, "the CA expires"},
