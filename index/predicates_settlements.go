@@ -87,7 +87,7 @@ type description struct {
 }
 
 func describe(p *assertion.Predicate) *description {
-	d := &description{Predicate: p, values: measure.NewReader(p)}
+	d := &description{Predicate: p, values: measure.NewLegacyReader(p)}
 	if p.Tolerance != "" {
 		rules := lens.Rules{Description: p}
 		d.join = rules.Counting(p.Name, lens.Grouping{}).Join
@@ -113,7 +113,7 @@ func (w *writer) many(predicate string) bool {
 
 // readDescribed reads the descriptions that the writer needs.
 func (d *DB) readDescribed() error {
-	d.writer.described, d.writer.undescribed = map[string]*description{}, measure.NewReader(nil)
+	d.writer.described, d.writer.undescribed = map[string]*description{}, measure.NewLegacyReader(nil)
 	prefix := lookup(aboutPredicate)
 	return d.groups(d.db, prefix, seqLen, func(k, _ []byte) (bool, error) {
 		s, err := seqAtEnd(k)

@@ -15,7 +15,7 @@ import (
 // tolerance of a stronger one; ranges, for the strongest value inside; and concept
 // paths, for the strongest below.
 func (r *Rules) joiner(g Grouping) func([]assertion.ValueTally) []int {
-	reader, alias := measure.NewReader(r.Description), r.Alias
+	reader, alias := measure.NewLegacyReader(r.Description), r.Alias
 	if r.Description != nil && r.Description.Type != "" && r.Description.Type != assertion.TypeText && r.Description.Type != assertion.TypeEntity {
 		alias = nil
 	}

@@ -64,7 +64,7 @@ func (r *Rules) Counting(predicate string, g Grouping) assertion.Counting {
 // Numbers returns a function that reads a value as one number, in the predicate's unit;
 // NaN if it is none. Texts are numbers only where the predicate is described so.
 func (r *Rules) Numbers() func(assertion.ObjectValue) float64 {
-	reader := measure.NewReader(r.Description)
+	reader := measure.NewLegacyReader(r.Description)
 	return func(v assertion.ObjectValue) float64 {
 		reading := reader.Read(v)
 		if reading.Type == assertion.TypeNumber && reading.Low == reading.High {

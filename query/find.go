@@ -1,13 +1,10 @@
 package query
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
-	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // FindRequest asks for the subjects whose answers meet conditions. Its filter has the subject prefix.
@@ -36,6 +33,9 @@ func (r Reader) Find(f FindRequest) (*v1.FindResponse, error) {
 		if err != nil {
 			return nil, err
 		}
+		if err := r.assumeUnit(f.Filter, c); err != nil {
+			return nil, err
+		}
 		conditions, columns = append(conditions, c), union(columns, []string{c.predicate})
 	}
 	for _, predicate := range append([]string{f.Sort}, f.Show...) {
@@ -53,7 +53,7 @@ func (r Reader) Find(f FindRequest) (*v1.FindResponse, error) {
 			return nil, err
 		}
 	}
-	if err := r.sortMatches(f, subjects); err != nil {
+	if err := r.sortMatches(f, subjects, out); err != nil {
 		return nil, err
 	}
 	out.Matches, err = fillWindow(&f.Window, subjects, func(subject string) (v1.FindMatch, error) {
@@ -87,51 +87,4 @@ func (r Reader) meeting(f FindRequest, c *condition, subjects []string, out *v1.
 		out.Notes = append(out.Notes, outweighedNote(c, outweighed))
 	}
 	return met, err
-}
-
-// sortKey orders answers: by scale (numbers, dates, texts, no answer), then within it.
-type sortKey struct {
-	scale     int
-	low, high float64
-	text      string
-}
-
-func sortKeyOf(scales []*measure.Reader, held []assertion.ObjectValue) sortKey {
-	if len(held) == 0 {
-		return sortKey{scale: len(scales) + 1}
-	}
-	for i, scale := range scales {
-		if reading := scale.Read(held[0]); reading.Type != "" {
-			return sortKey{scale: i, low: reading.Low, high: reading.High}
-		}
-	}
-	return sortKey{scale: len(scales), text: measure.Fold(held[0])}
-}
-
-func (r Reader) sortMatches(f FindRequest, subjects []string) error {
-	slices.Sort(subjects)
-	if f.Sort == "" {
-		return nil
-	}
-	_, description, err := r.predicateNames(f.Sort)
-	if err != nil {
-		return err
-	}
-	scales, keys := scalesOf(description), make(map[string]sortKey, len(subjects))
-	for _, subject := range subjects {
-		q, err := r.resolveOne(f.Ask.about(subject, f.Sort), f.Lens)
-		if err != nil {
-			return err
-		}
-		keys[subject] = sortKeyOf(scales, q.held)
-	}
-	slices.SortStableFunc(subjects, func(x, y string) int {
-		a, b := keys[x], keys[y]
-		order := cmp.Or(cmp.Compare(a.high, b.high), cmp.Compare(a.low, b.low), cmp.Compare(a.text, b.text))
-		if f.Descending {
-			order = -order
-		}
-		return cmp.Or(a.scale-b.scale, order)
-	})
-	return nil
 }

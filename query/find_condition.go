@@ -1,7 +1,9 @@
 package query
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -68,6 +70,8 @@ type condition struct {
 	equals []measure.Reading
 	// bounds are the operand on each scale that it has a place on.
 	bounds []scaleBound
+	// note says which unit was assumed for the operand, if there was a choice.
+	note string
 }
 
 type scaleBound struct {
@@ -106,7 +110,7 @@ func (r Reader) parseCondition(text string) (*condition, error) {
 	c, err := r.newCondition(chosen)
 	if err == nil && c.isOrdering() && len(c.bounds) == 0 {
 		return nil, fault.Invalid("where", fmt.Sprintf("%.80q is not a number or date that %.80q can be compared with", c.operand, c.predicate),
-			"give a plain number, or a date as in 2026-01-31; a unit must convert to the one in the predicate's description")
+			"give a number, an amount as in 200 EUR, or a date as in 2026-01-31; a unit must convert to the one in the predicate's description")
 	}
 	return c, err
 }
@@ -126,11 +130,49 @@ func (r Reader) newCondition(written clause) (c *condition, err error) {
 		c.equals = append(c.equals, c.values.Read(assertion.Text(name)))
 	}
 	for _, scale := range scalesOf(c.description) {
-		if reading := scale.Read(assertion.Text(c.operand)); reading.Type != "" {
+		if reading := scale.Read(assertion.Text(c.operand)); reading.Type != "" && (reading.Unit == "" || !c.hasUnit()) {
 			c.bounds = append(c.bounds, scaleBound{scale, reading})
 		}
 	}
 	return c, nil
+}
+
+// hasUnit reports whether the description says what a plain number means.
+func (c *condition) hasUnit() bool { return c.description != nil && c.description.Unit != "" }
+
+// assumeUnit lets a plain number be compared with amounts, as in price<200. The number is taken
+// to be in the unit that is written most often in a sample of the claims.
+func (r Reader) assumeUnit(f assertion.Filter, c *condition) error {
+	if !c.isOrdering() || c.hasUnit() || c.bounds[0].Type != assertion.TypeNumber || c.bounds[0].Unit != "" {
+		return nil
+	}
+	scale, counts, sawAll := c.bounds[0].scale, map[string]int{}, true
+	for _, f.Predicate = range c.predicates {
+		complete, err := r.walk(f, shortScan, func(claim *assertion.Claim) bool {
+			if unit := scale.UnitOf(claim.Object); unit != "" && len(claim.Findings) == 0 {
+				counts[unit]++
+			}
+			return true
+		})
+		if err != nil {
+			return err
+		}
+		sawAll = sawAll && complete
+	}
+	units := slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) })
+	if len(units) == 0 {
+		return nil
+	}
+	with := func(unit string) measure.Reading { return scale.Read(assertion.Text(c.operand + " " + unit)) }
+	assumed := with(units[0])
+	if assumed.Unit == "" {
+		return nil
+	}
+	c.bounds = append(c.bounds, scaleBound{scale, assumed})
+	if !sawAll || slices.ContainsFunc(units, func(unit string) bool { return with(unit) != assumed }) {
+		c.note = fmt.Sprintf("%s was taken to mean %s %s, in the most common unit; write a unit to choose another", c.clause, c.operand, units[0])
+	}
+	return nil
 }
 
 func (c *condition) concerns(predicate string) bool {
@@ -169,9 +211,14 @@ func (c *condition) equal(value assertion.ObjectValue) bool {
 	if c.predicate == "" { // the operand is the name of an entity
 		return false
 	}
+	if reading.Comparable(c.equals[0]) {
+		converts := false
+		c.values.Conversions([]assertion.ObjectValue{assertion.Text(c.operand), value}, func(int, int) { converts = true })
+		return converts
+	}
 	// An operand has no type, so 20.0 has to find the number 20, and yes the boolean true.
 	if number, ok := value.Number(); ok && len(c.bounds) > 0 {
-		return c.bounds[0].Type == assertion.TypeNumber && c.bounds[0].Low <= number && number <= c.bounds[0].High
+		return c.bounds[0].Type == assertion.TypeNumber && c.bounds[0].Unit == "" && c.bounds[0].Low <= number && number <= c.bounds[0].High
 	}
 	_, isBoolean := value.Boolean()
 	return isBoolean && booleanReader.Read(value) == booleanReader.Read(assertion.Text(c.operand))
@@ -182,7 +229,7 @@ func (c *condition) equal(value assertion.ObjectValue) bool {
 func (c *condition) compare(value assertion.ObjectValue) (inOrder, ok bool) {
 	for _, bound := range c.bounds {
 		reading := bound.scale.Read(value)
-		if reading.Type == "" {
+		if !reading.Comparable(bound.Reading) {
 			continue
 		}
 		switch c.operator {

@@ -57,6 +57,9 @@ func (r Reader) addHints(a Ask, conditions []*condition, columns []string, out *
 		}
 	}
 	for _, c := range conditions {
+		if c.note != "" {
+			out.Notes = append(out.Notes, c.note)
+		}
 		if c.isOrdering() || c.isEquality() && out.Total == 0 {
 			if err := r.addValueHints(a.Filter, c, out); err != nil {
 				return err

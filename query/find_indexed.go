@@ -106,7 +106,7 @@ func (r Reader) addUnindexed(after uint64, prefix string, c *condition, found *c
 
 // indexedExactly reports whether valueQuery selects hardly more than the condition accepts.
 func (c *condition) indexedExactly() bool {
-	typed := len(c.bounds) > 0 && c.equals[0].Type == c.bounds[0].Type
+	typed := len(c.bounds) > 0 && c.equals[0].Type == c.bounds[0].Type && c.bounds[0].scale != dateReader
 	return c.operator == "" || c.isEquality() && (typed || len(c.bounds) == 0) || c.isOrdering() && typed
 }
 
@@ -125,16 +125,27 @@ func (c *condition) valueQuery(prefix string) search.ValueQuery {
 	if c.isEquality() {
 		q.Folds = append(q.Folds, booleanReader.Read(assertion.Text(c.operand)).Text)
 	}
-	if len(c.bounds) == 0 || c.bounds[0].scale == dateReader { // the index orders dates only if they are described
-		return q
+	include := func(low, high float64) {
+		if q.Range != nil {
+			low, high = min(low, q.Range.Low), max(high, q.Range.High)
+		}
+		q.Range = &search.Range{Low: low, High: high}
 	}
-	switch bound := c.bounds[0]; {
-	case c.isEquality():
-		q.Range = &search.Range{Low: bound.Low, High: bound.High}
-	case strings.HasPrefix(c.operator, "<"):
-		q.Range = &search.Range{Low: math.Inf(-1), High: bound.High}
-	case strings.HasPrefix(c.operator, ">"):
-		q.Range = &search.Range{Low: bound.Low, High: math.Inf(1)}
+	for _, reading := range c.equals {
+		if c.isEquality() && (reading.Type == assertion.TypeNumber || reading.Type == assertion.TypeDate) {
+			include(c.values.Reach(reading))
+		}
+	}
+	for _, bound := range c.bounds {
+		switch {
+		case bound.scale == dateReader: // the index orders dates only if they are described
+		case c.isEquality():
+			include(bound.Low, bound.High)
+		case strings.HasPrefix(c.operator, "<"):
+			include(math.Inf(-1), bound.High)
+		case strings.HasPrefix(c.operator, ">"):
+			include(bound.Low, math.Inf(1))
+		}
 	}
 	return q
 }

@@ -66,7 +66,7 @@ type claimChecker struct {
 
 func (claimChecker) misfit(claim *assertion.Claim, d *assertion.Predicate) (string, error) {
 	name, _ := claim.Object.Reference()
-	if d == nil || d.Type == "" || name == lens.NoValue || name == lens.UnknownValue || measure.NewReader(d).Read(claim.Object).Type != "" {
+	if d == nil || name == lens.NoValue || name == lens.UnknownValue || measure.NewReader(d).Fits(claim.Object) {
 		return "", nil
 	}
 	problem := fmt.Sprintf("%q is not of type %s", fault.Excerpt(claim.Object.String()), d.Type)

@@ -62,7 +62,7 @@ func (r Reader) predicate(name string) (*v1.Predicate, error) {
 			continue
 		}
 		seen[claim.Object] = true
-		if values.Read(claim.Object).Type == "" {
+		if !values.Fits(claim.Object) {
 			out.Misfits = append(out.Misfits, claim.Object)
 		}
 	}

@@ -142,7 +142,7 @@ func numberOf(reader *measure.Reader, object assertion.ObjectValue) (float64, bo
 		return n, true
 	}
 	reading := reader.Read(object)
-	return reading.Low, reading.Type == assertion.TypeNumber && reading.Low == reading.High
+	return reading.Low, reading.Type == assertion.TypeNumber && reading.Unit == "" && reading.Low == reading.High
 }
 
 // axis is a linear scale from first×step to last×step, where step is a round number.

@@ -118,11 +118,13 @@ func (d *document) addValues(f *facts) {
 			d.add(termValue + bounded(reading.Text))
 		}
 		low, high := reading.Low, reading.High
-		if reading.Type != assertion.TypeNumber && reading.Type != assertion.TypeDate {
+		// Dates share the scale with numbers, so they are ordered only if all values should be dates.
+		ordered := reading.Type == assertion.TypeDate && f.description != nil && f.description.Type == assertion.TypeDate
+		if reading.Type != assertion.TypeNumber && !ordered {
 			if !strings.ContainsFunc(folded, unicode.IsDigit) {
 				continue
 			}
-			// A text such as "5 kg" may be any number, depending on the unit that is asked for.
+			// A text such as "1,200" or "<5" has a place only once a condition asks for a number.
 			low, high = math.Inf(-1), math.Inf(1)
 			if n, err := strconv.ParseFloat(folded, 64); err == nil {
 				low, high = n, n

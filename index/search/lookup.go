@@ -40,7 +40,7 @@ func (s *Snapshot) NearSubjects(name, prefix string, limit int) (subjects []stri
 }
 
 // Range is an interval with both ends included, which may be infinite: of numbers in the
-// unit of a predicate's description, or of unix seconds.
+// unit of their measure.Reading, whichever that is, or of unix seconds.
 type Range struct{ Low, High float64 }
 
 // ValueQuery selects questions by the values that are claimed or settled for them: one of

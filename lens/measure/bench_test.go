@@ -28,6 +28,7 @@ func BenchmarkRead(b *testing.B) {
 		text string
 	}{
 		"plain": {number, "44.2"}, "same unit": {number, "44.2 mg/kg"}, "other unit": {number, "44.2 µg/g"}, "range": {number, "40–48 micrograms per gram"}, "misfit": {number, "no effect was seen in any of the trials"},
+		"word": {nil, "approved"}, "code": {nil, "GLP-1 receptor agonist"}, "amount": {nil, "42 days"}, "money": {nil, "150k EUR"},
 		"day": {date, "2024-03-05"}, "words": {date, "March 5, 2024"}, "time": {date, "2024-03-05T10:00:00Z"},
 	} {
 		r, v := NewReader(test.p), assertion.Text(test.text)

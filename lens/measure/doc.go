@@ -2,7 +2,7 @@
 // the same can be compared. It never changes a value: package lens groups values
 // by their readings when a question is asked.
 //
-// Without a description of the predicate, Fold is a value's identity:
+// Without a description of the predicate, most values are read as their Fold:
 //   - Letter case, white space around and repeated inside, and compatibility forms
 //     of characters do not matter, where the form says nothing: full-width digits
 //     are digits, but 10² is not 102 and 1½ is not 11/2.
@@ -10,15 +10,25 @@
 //   - A number or boolean equals a text that is its shortest spelling without an
 //     exponent: 44.2 and "44.2", true and "true", but not 3.1 and "3.10".
 //
+// These need no description either:
+//   - A number or range with a unit or a currency is an amount: 42 days is 6 weeks,
+//     and 150k EUR is €150,000. Currencies are not converted, and $ is not USD.
+//   - A unit is read as people mean it, or not at all. 500 MG is 500 mg, but 5 MT,
+//     8 Gb, 4K, 09L and 1.200 EUR stay texts. In a text, a unit after a number keeps
+//     its case where that matters: "5 mW peak" is not "5 MW peak".
+//   - A complete date that can mean only one day or time is a date.
+//
+// Equal readings are exact. Reader.Conversions finds the amounts that agree only after
+// rounding, such as 8848 m and 29,029 ft.
+//
 // With a description (assertion.Predicate), a Reader reads values by its type:
 //   - Numbers may be texts, in the description's unit or one that converts to it:
 //     "44.2 %" and 44.2 are equal where the unit is %, and "0.442" is 0.442 % there.
-//     Where the description has no unit, a number with one is no number.
+//     A number with any other unit is an amount, but does not fit the description.
 //   - Units are UCUM codes, usual symbols and English names, and products and
-//     quotients of them: µg/kg, mmHg, miles per hour. 1 h 30 min is 1.5 h. What
-//     differs only in case is tried last: MG is mg. ML and Mg are read only where
-//     the description says so, since most who write them mean mL and mg. Currencies
-//     are no units.
+//     quotients of them: µg/kg, mmHg, miles per hour. 1 h 30 min is 1.5 h. Codes
+//     that most people write for something else (ML, Mg, mt, ct) are read only where
+//     the description has them. Currencies are no units of a description.
 //   - 1,234.5, 1 234.5 and 1'234.5 have thousands. A single comma or point before
 //     three digits may be either mark: 1,234 is 1234, and 1.234 is a little more than
 //     one, unless the description has decimal_comma, which swaps the two. 44,2 is 44.2
@@ -28,12 +38,14 @@
 //   - Dates are those of ISO 8601 and RFC 3339, 5 March 2024, March 5, 2024, and
 //     05/03/2024 where the description has date_order or one of the two is above 12.
 //     A year or month is the range of its days, and a day that of its times, in UTC.
-//     A time at midnight is its day.
+//     A time at midnight is its day. Years keep their sign (-1200 or 1200 BC), 1880s is
+//     a decade, and Wikidata's +1883-00-00T00:00:00Z is a year.
 //   - Booleans may be the texts true, false, yes and no in any letter case.
 //   - Codes are equal if every character is; texts and entities if their folds are.
-//   - A value that is none of the type is read as its Fold.
+//   - A value that is none of the type is read as a text.
 //
 // The package is pure, and no text makes it panic or take long: one of more than
 // 128 bytes is no number and no date. A change of what a value reads as changes
-// answers, so it is a new version of the rules that receipts name.
+// answers, so it is a new version of the rules that receipts name. NewLegacyReader
+// keeps the readings of version 0.2.
 package measure

@@ -11,8 +11,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Fold is the identity of a value whose predicate has no description: two values
-// are the same answer exactly if their folds are equal. Letter case, white space
+// Fold is the identity of a value that is read as a text: two such values
+// are the same answer if their folds are equal. Letter case, white space
 // around and repeated inside, and compatibility forms of characters do not matter,
 // and neither does the kind of the value: a number counts as the shortest text
 // without an exponent, a boolean as true or false, a reference as its name. The

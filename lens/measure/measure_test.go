@@ -37,6 +37,11 @@ func TestNumbers(t *testing.T) {
 		{comma, map[string]string{"1,234": "1.2340", "1.234": "1234", "44.2": "44.2", "1,234.5": "1234.5", "1.234.567": "1.234567e+06"}},
 		{numbers("%"), map[string]string{"44.2 %": "44.2", "44.2%": "44.2", "0.442": "0.442", "44.2 percent": "44.2", "5 ‰": "0.5", "40–48 %": "40 to 48", "40%-48%": "40 to 48", "<0.1 %": "<0.1", "44.2 mg": ""}},
 		{numbers("mg"), map[string]string{"10 mg 5 mg": "", "10 mg 2": "", "10 mg 5 µg": "10.0050", "1 g": "1000", "44.2 µg": "0.0442", "5 mcg": "0.005", "5 MG": "5", "5 milligrams": "5", "1 oz": "28349.523125", "500 mg–1 g": "500 to 1000", "5mg-10mg": "5 to 10", "5 mL": "", "5 Mg": ""}},
+		{numbers("kg"), map[string]string{"3 t": "3000", "3 Mt": "3e+09", "2 million tonnes": "2e+09", "3 KG": "3", "3 mt": "", "3 MT": "", "3 mts": "", "3 ct": "", "3 pt": "", "3 kt": ""}},
+		{numbers("g/L"), map[string]string{"3 mg/ML": "3", "3 MG/ML": "3", "3 Mg/mL": "", "3 Mg/L": ""}},
+		{numbers("m"), map[string]string{"3 MM": "0.003", "3 Mm": "", "3 Nm": "", "3 NM": "", "3 pm": "3e-12"}},
+		{numbers("mSv"), map[string]string{"3 Sv": "3000", "3 microsieverts": "0.003"}},
+		{numbers("uF"), map[string]string{"3 nF": "0.003", "3 F": "3e+06", "3 MF": ""}},
 		{numbers("g"), map[string]string{"44.2 mg": "0.0442", "<100 mg": "<0.1", "0.1 kg": "100"}},
 		{numbers("h"), map[string]string{"90 min": "1.5", "90 minutes": "1.5", "2 days": "48", "2 hrs": "2", "1 wk": "168", "3600 s": "1", "1 h 30 min": "1.5", "2h15m36s": "", "2h15min36s": "2.26", "1 h 90 min": "", "1 h 30": "", "1 h 30 min to 2 h": "1.5 to 2", "1-2 h": "1 to 2"}},
 		{numbers("a"), map[string]string{"18 months": "1.5", "2 years": "2", "1 yr": "1"}},
@@ -58,7 +63,7 @@ func TestNumbers(t *testing.T) {
 		r := NewReader(test.p)
 		for text, want := range test.texts {
 			got := r.Read(assertion.Text(text))
-			if want == "" && got != (Reading{Text: Fold(assertion.Text(text))}) || want != "" && (got.Type != assertion.TypeNumber || got.String() != want) {
+			if want == "" && r.Fits(assertion.Text(text)) || want != "" && (got.Type != assertion.TypeNumber || got.String() != want) {
 				t.Errorf("unit %q: %q reads as %s %q, want %q", test.p.Unit, text, got.Type, got, want)
 			}
 		}
@@ -76,6 +81,9 @@ func TestDates(t *testing.T) {
 			"25/03/2024": "2024-03-25", "03/25/2024": "2024-03-25", "03/03/2024": "2024-03-03", "29.02.2024": "2024-02-29",
 			"2024-03-05T10:30:00Z": "2024-03-05T10:30:00Z", "2024-03-05T10:30:00.5+02:00": "2024-03-05T08:30:00Z", "2024-03-05 10:30": "2024-03-05T10:30:00Z",
 			"2024-03-05T00:00:00Z": "2024-03-05", "2024-03-05T00:00:00+02:00": "2024-03-05",
+			"+1756-01-27T00:00:00Z": "1756-01-27", "+1756-01-00T00:00:00Z": "1756-01", "+1756-00-00T00:00:00Z": "1756", "1920s": "1920s", "1700s": "1700s", "490s BC": "-490s",
+			"-0753": "-0753", "753 BC": "-0753", "21 April 753 BCE": "-0753-04-21", "-0753-04-21T00:00:00Z": "-0753-04-21", "AD 79": "0079", "476": "0476", "4 September 476": "0476-09-04", "-10000": "-10000",
+			"-0": "", "12": "", "1925s": "", "-5 March 2024": "", "1756-00-27": "", "-2024/03/05": "",
 			"05/03/2024": "", "5/3/24": "", "1709632800": "", "2024-02-30": "", "2024-13": "", "2024-00": "", "20240001": "", "25/13/2024": "", "March": "", "5 March": "", "5 Marchy 2024": "", "0000": "",
 			"2024-03-05T25:00:00Z": "", "": "", "5 6 7 2024": "", "March March 2024": "", "soon": "", "....-..-....": "",
 		},
@@ -211,10 +219,10 @@ func checkReading(t rapid.TB, v assertion.ObjectValue) {
 			t.Fatalf("%+v: %q reads as %+v", p, v, got)
 		}
 		if got.Type == "" {
-			if got != (Reading{Text: fold}) {
+			if got != (Reading{Text: got.Text}) || foldText(got.Text) != fold {
 				t.Fatalf("%+v: %q has no reading but %+v", p, v, got)
 			}
-		} else if again := r.Read(assertion.Text(got.String())); again != got {
+		} else if again := r.Read(assertion.Text(got.String())); again != got && got.Unit == "" {
 			t.Fatalf("%+v: %q reads as %+v, and its spelling %q as %+v", p, v, got, got, again)
 		}
 	}

@@ -1,12 +1,14 @@
 package measure
 
 import (
+	"bytes"
+	"math"
 	"strconv"
 	"strings"
 )
 
 // number reads the number that s begins with and returns what follows it.
-func (r *Reader) number(s string) (v float64, rest string, ok bool) {
+func (p *parser) number(s string) (v float64, rest string, ok bool) {
 	s = strings.TrimLeft(s, " ")
 	text := make([]byte, 0, 32)
 	if s != "" && (s[0] == '-' || s[0] == '+') {
@@ -19,14 +21,25 @@ func (r *Reader) number(s string) (v float64, rest string, ok bool) {
 	if mantissa == "10" && exponent != "" && s[end] == '^' {
 		mantissa = "1"
 	}
-	if text, ok = appendDecimal(text, mantissa, r.comma, exponent != ""); !ok {
+	if text, ok = appendDecimal(text, mantissa, p.comma, exponent != ""); !ok || p.free && !p.isAmount(mantissa, rest) {
 		return 0, "", false
 	}
+	p.step = lastDigit(text)
 	if exponent != "" {
+		power, _ := strconv.Atoi(exponent) // the largest if it is too large, and then so is the number
+		p.step *= math.Pow10(power)
 		text = append(append(text, 'e'), exponent...)
 	}
 	v, err := strconv.ParseFloat(string(text), 64)
 	return v + 0, rest, err == nil // + 0 drops the sign of negative zero
+}
+
+// lastDigit is the value of the last digit of a decimal number: 0.01 for 1.50.
+func lastDigit(number []byte) float64 {
+	if point := bytes.IndexByte(number, '.'); point >= 0 {
+		return math.Pow10(point + 1 - len(number))
+	}
+	return 1
 }
 
 // mantissaEnd is where the digits of a number end, with the points, commas,

@@ -34,14 +34,13 @@ func (b bound) interval(v float64) (low, high float64) {
 	return min(v, outside), max(v, outside)
 }
 
-// interval reads a tidy text as a number or a range of numbers, in the unit of the
-// description.
-func (r *Reader) interval(s string) (low, high float64, ok bool) {
+// interval reads a tidy text as a number or a range of numbers, in the target unit.
+func (p *parser) interval(s string) (low, high float64, ok bool) {
 	for _, b := range bounds {
 		if rest, found := cutWord(s, b.word); found {
-			v, after, ok := r.number(rest)
+			v, after, ok := p.number(rest)
 			if ok {
-				v, ok = r.inUnit(v, after)
+				v, ok = p.inUnit(v, after)
 			}
 			low, high = b.interval(v)
 			return low, high, ok && !(math.IsInf(low, 0) && math.IsInf(high, 0))
@@ -52,20 +51,20 @@ func (r *Reader) interval(s string) (low, high float64, ok bool) {
 	if rest, found := cutWord(s, "between "); found {
 		s, joint, hasTwo = rest, " and ", true
 	}
-	first, after, ok := r.number(s)
+	first, after, ok := p.number(s)
 	if !ok {
 		return 0, 0, false
 	}
 	if unit, second, found := strings.Cut(after, joint); found {
-		return r.between(first, unit, second)
+		return p.between(first, unit, second)
 	}
-	if v, ok := r.inUnit(first, after); ok {
+	if v, ok := p.inUnit(first, after); ok {
 		return v, v, !hasTwo
 	}
 	// A hyphen may be the range's, or belong to the unit that stands before: s-1.
 	for i, tries := 0, 3; i < len(after) && tries > 0; i++ {
 		if after[i] == '-' {
-			if low, high, ok := r.between(first, after[:i], after[i+1:]); ok {
+			if low, high, ok := p.between(first, after[:i], after[i+1:]); ok {
 				return low, high, true
 			}
 			tries--
@@ -76,8 +75,8 @@ func (r *Reader) interval(s string) (low, high float64, ok bool) {
 
 // between reads the rest of a range: the first number's unit, and the text of the
 // second number. A unit that stands once is that of both.
-func (r *Reader) between(first float64, firstUnit, s string) (low, high float64, ok bool) {
-	second, secondUnit, ok := r.number(s)
+func (p *parser) between(first float64, firstUnit, s string) (low, high float64, ok bool) {
+	second, secondUnit, ok := p.number(s)
 	if !ok {
 		return 0, 0, false
 	}
@@ -86,52 +85,79 @@ func (r *Reader) between(first float64, firstUnit, s string) (low, high float64,
 	} else if strings.Trim(secondUnit, " ") == "" {
 		secondUnit = firstUnit
 	}
-	low, lowOK := r.inUnit(first, firstUnit)
-	high, highOK := r.inUnit(second, secondUnit)
+	low, lowOK := p.inUnit(first, firstUnit)
+	high, highOK := p.inUnit(second, secondUnit)
 	return low, high, lowOK && highOK && low <= high
 }
 
-// inUnit converts a number with the unit that a text gives it, if any, to the unit
-// of the description.
-func (r *Reader) inUnit(v float64, text string) (float64, bool) {
+// inUnit converts a number with the unit that a text gives it, if any, to the target unit.
+func (p *parser) inUnit(v float64, text string) (float64, bool) {
 	text = strings.Trim(text, " ")
+	if !p.legacy && (p.free || p.hasUnit) {
+		var factor float64
+		if factor, text = cutMultiplier(text, p.money); factor != 1 {
+			v, p.step = rounded(v*factor), p.step*factor
+		}
+	}
 	switch {
-	case text == "" || text == r.code:
+	case math.IsInf(v, 0):
+		return 0, false
+	case p.money:
+		v = rounded(v * p.written.factor)
+		return v, text == "" && !math.IsInf(v, 0)
+	case p.free && text == "":
+		return 0, false
+	case !p.free && (text == "" || text == p.code):
+		p.written = p.unit
 		return v, true
-	case !r.hasUnit, text == "ML", text == "Mg": // seldom meant as megalitre and megagram
+	case !p.free && !p.hasUnit, p.legacy && (text == "ML" || text == "Mg"):
 		return 0, false
 	}
-	if v, ok := r.convertText(v, text); ok {
-		return v, true
+	for attempt := range 2 {
+		u, ok := p.unitOf(text, attempt)
+		if !ok {
+			continue
+		}
+		if !p.hasTarget {
+			p.target, p.hasTarget = u.base(), true
+		}
+		if v, ok := convert(v, u, p.target); ok {
+			p.written, p.symbol = u, text
+			return v, true
+		}
 	}
-	if v, ok := r.convertText(v, strings.ToLower(text)); ok {
-		return v, true
-	}
-	return r.sum(v, text)
+	return p.sum(v, text)
 }
 
-func (r *Reader) convertText(v float64, text string) (float64, bool) {
-	u, ok := unitOfText(text)
-	if !ok {
-		return 0, false
+// unitOf reads a unit. The second attempt is for when the first gave none of the right dimension.
+func (p *parser) unitOf(text string, attempt int) (unit, bool) {
+	switch {
+	case p.legacy && attempt == 0:
+		return unitOfText(text, unitOfWord)
+	case p.legacy:
+		return unitOfText(strings.ToLower(text), unitOfWord)
+	case attempt == 0:
+		return p.usualUnit(text)
+	case p.free:
+		return unit{}, false
 	}
-	return convert(v, u, r.unit)
+	return unitOfText(text, p.describedWord)
 }
 
 // sum reads what goes on in a smaller unit, as 1 h 30 min does after the 1. Less
 // than one of the larger unit must follow.
-func (r *Reader) sum(v float64, text string) (float64, bool) {
+func (p *parser) sum(v float64, text string) (float64, bool) {
 	end := strings.IndexAny(text, "0123456789")
 	if end < 1 || v < 0 {
 		return 0, false
 	}
-	whole, wholeOK := r.inUnit(v, text[:end])
-	one, _ := r.inUnit(1, text[:end])
-	more, unit, ok := r.number(text[end:])
+	whole, wholeOK := p.inUnit(v, text[:end])
+	one, _ := p.inUnit(1, text[:end])
+	more, unit, ok := p.number(text[end:])
 	if !ok || !wholeOK || strings.Trim(unit, " ") == "" {
 		return 0, false
 	}
-	part, ok := r.inUnit(more, unit)
+	part, ok := p.inUnit(more, unit)
 	return rounded(whole + part), ok && 0 <= part && part < one
 }
 

@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"fmt"
 	"math"
 	"strconv"
 	"strings"
@@ -15,35 +16,53 @@ const maxText = 128
 // Reading is what a value says. Two values of a predicate say the same exactly if
 // their readings are ==; a reading may be a map key.
 type Reading struct {
-	// Type is the one that the predicate's description states. It is empty if the
-	// description states none, or if the value is none of that type: then Text is
-	// the value's Fold.
+	// Type is the one that the predicate's description states. Without one, an amount
+	// is a number and a complete date is a date. Type is empty for all other values.
 	Type assertion.ValueType
 	// Text is what a value without a place on a scale says.
 	Text string
+	// Unit is the currency or the base unit of an amount, such as EUR, g or m.s-1.
+	// It is empty for a number in the unit of the description. Only readings with the
+	// same Unit can be compared.
+	Unit string
 	// Low and High are the least and the greatest that a number or date may be,
 	// both included: equal for an exact one, infinite at an open end. Numbers are in
-	// the unit of the description, dates in unix seconds.
+	// Unit or the unit of the description, dates in unix seconds.
 	Low, High float64
 }
 
 // Contains reports whether o is a more precise reading of the same: 44.2 of 40 to
 // 48, or 5 March 2024 of 2024. No reading contains itself.
 func (r Reading) Contains(o Reading) bool {
-	return r.scale() && r.Type == o.Type && r != o && r.Low <= o.Low && o.High <= r.High
+	return r.Comparable(o) && r != o && r.Low <= o.Low && o.High <= r.High
+}
+
+// Overlaps reports whether two different readings can both be true, as a range and a number
+// inside it can.
+func (r Reading) Overlaps(o Reading) bool {
+	return r.Comparable(o) && r.Low <= o.High && o.Low <= r.High
+}
+
+// Comparable reports whether two readings lie on one scale: both are dates, or numbers of
+// one dimension or currency.
+func (r Reading) Comparable(o Reading) bool {
+	return r.scale() && r.Type == o.Type && r.Unit == o.Unit
 }
 
 func (r Reading) scale() bool {
 	return r.Type == assertion.TypeNumber || r.Type == assertion.TypeDate
 }
 
-// String spells the reading in a way that reads as the same.
+// String spells the reading in a way that reads as the same. An amount is
+// spelled in its base unit, which may be one that people do not write.
 func (r Reading) String() string {
 	switch {
 	case r.Type == assertion.TypeDate:
 		return spellDate(r.Low, r.High)
 	case !r.scale():
 		return r.Text
+	case r.Unit != "":
+		return Reading{Type: r.Type, Low: r.Low, High: r.High}.String() + " " + r.Unit
 	case r.Low == r.High:
 		return spellNumber(r.Low)
 	case math.IsInf(r.Low, 0):
@@ -62,10 +81,11 @@ type Reader struct {
 	hasUnit   bool
 	comma     bool
 	dateOrder string
+	legacy    bool
 }
 
-// NewReader returns the reader of a predicate's values. Without a description,
-// nil or a removed one, it reads every value as its Fold.
+// NewReader returns the reader of a predicate's values. The description may be nil or a
+// removed one.
 func NewReader(p *assertion.Predicate) *Reader {
 	if p == nil || p.Removed {
 		return &Reader{}
@@ -75,30 +95,75 @@ func NewReader(p *assertion.Predicate) *Reader {
 	return r
 }
 
+// NewLegacyReader returns a reader with the rules of version 0.2, which its receipts need. It
+// reads no amounts and no dates without a description, and takes every UCUM code at its word.
+func NewLegacyReader(p *assertion.Predicate) *Reader {
+	r := NewReader(p)
+	r.legacy = true
+	return r
+}
+
 // Read says what a value says. Equal values have equal readings.
 func (r *Reader) Read(v assertion.ObjectValue) Reading {
-	out := Reading{Type: r.kind}
-	ok := false
-	switch r.kind {
+	p := parser{Reader: r}
+	return p.value(v)
+}
+
+// Fits reports whether a value has the type that the description states, and a unit that
+// converts to the description's.
+func (r *Reader) Fits(v assertion.ObjectValue) bool {
+	reading := r.Read(v)
+	return r.kind == "" || reading.Type == r.kind && reading.Unit == ""
+}
+
+func (p *parser) value(v assertion.ObjectValue) Reading {
+	number, isNumber := v.Number()
+	if isNumber && p.kind == assertion.TypeNumber {
+		return Reading{Type: p.kind, Low: number, High: number}
+	}
+	out, s, ok := Reading{Type: p.kind}, spelling(v), false
+	switch p.kind {
 	case assertion.TypeNumber:
-		if out.Low, ok = v.Number(); ok {
-			out.High = out.Low
-		} else if _, boolean := v.Boolean(); !boolean {
-			out.Low, out.High, ok = r.interval(tidy(spelling(v)))
-		}
+		out, ok = p.read(tidy(s))
 	case assertion.TypeDate:
-		out.Low, out.High, ok = readDate(tidy(spelling(v)), r.dateOrder)
+		if p.legacy {
+			out.Low, out.High, ok = readDate(tidy(s), p.dateOrder)
+		} else {
+			out.Low, out.High, ok = readAnyDate(tidy(s), p.dateOrder)
+		}
 	case assertion.TypeBoolean:
 		out.Text, ok = readBoolean(v)
 	case assertion.TypeCode:
-		out.Text, ok = spelling(v), true
+		out.Text, ok = s, true
 	case assertion.TypeText, assertion.TypeEntity:
-		out.Text, ok = Fold(v), true
+		out.Text, ok = foldText(s), true
+	default:
+		if p.legacy || isNumber || !mayHaveNumber(s) {
+			return Reading{Text: foldText(s)}
+		}
+		tidied := tidy(s)
+		if low, high, ok := readCompleteDate(tidied, p.dateOrder); ok {
+			return Reading{Type: assertion.TypeDate, Low: low, High: high}
+		}
+		out, ok = p.read(tidied)
 	}
-	if !ok {
-		return Reading{Text: Fold(v)}
+	switch {
+	case ok:
+		return out
+	case p.legacy:
+		return Reading{Text: foldText(s)}
 	}
-	return out
+	return Reading{Text: foldKeepingUnits(s)}
+}
+
+// mayHaveNumber reports whether a text has a digit, or a character that tidy turns into one.
+func mayHaveNumber(s string) bool {
+	for _, c := range s {
+		if '0' <= c && c <= '9' || '¼' <= c && c <= '¾' || '０' <= c && c <= '９' {
+			return true
+		}
+	}
+	return false
 }
 
 func readBoolean(v assertion.ObjectValue) (text string, ok bool) {
@@ -132,13 +197,21 @@ func spellBound(sign string, end, outside float64) string {
 
 func spellDate(low, high float64) string {
 	start := time.Unix(int64(low), 0).UTC()
-	switch end := start.AddDate(0, 0, 1); {
-	case low == high:
-		return start.Format(time.RFC3339)
-	case int64(high) < end.Unix():
-		return start.Format(time.DateOnly)
-	case int64(high) < start.AddDate(0, 1, 0).Unix():
-		return start.Format("2006-01")
+	year := fmt.Sprintf("%04d", start.Year())
+	if start.Year() < 0 || start.Year() > 9999 {
+		year = fmt.Sprintf("%+05d", start.Year())
 	}
-	return start.Format("2006")
+	switch last := time.Unix(int64(high), 0).UTC(); {
+	case low == high:
+		return year + start.Format("-01-02T15:04:05Z")
+	case high-low < daySeconds:
+		return year + start.Format("-01-02")
+	case last.Year() < 0 && last.Year() != start.Year():
+		return strconv.Itoa(last.Year()) + "s"
+	case last.Year() != start.Year():
+		return year + "s"
+	case last.Month() == start.Month():
+		return year + start.Format("-01")
+	}
+	return year
 }

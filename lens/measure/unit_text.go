@@ -4,9 +4,9 @@ import "strings"
 
 // unitOfText reads a unit as people write it: a UCUM code, a usual symbol or an
 // English name, in products and quotients.
-func unitOfText(text string) (unit, bool) {
-	if code, ok := symbols[text]; ok {
-		return unitOfCode(code)
+func unitOfText(text string, unitOfWord func(string) (unit, bool)) (unit, bool) {
+	if _, ok := symbols[text]; ok {
+		return unitOfWord(text)
 	}
 	if strings.Contains(text, "^") {
 		text = strings.ReplaceAll(strings.ReplaceAll(text, "10^", "10*"), "^", "")
@@ -67,7 +67,8 @@ var metricNames = map[string]string{
 }
 
 // symbols are the usual English spellings that are no UCUM codes, or mean
-// something else there (ft, B). They go before the codes.
+// something else there (ft, B). They go before the codes. Receipts of version 0.2
+// depend on this table and on the others, so new spellings belong in moreSymbols.
 var symbols = map[string]string{
 	"percent": "%", "per cent": "%", "pct": "%", "ppm": "[ppm]", "ppb": "[ppb]", "mcg": "ug", "gm": "g", "hz": "Hz", "khz": "kHz", "mhz": "MHz", "ghz": "GHz", "kpa": "kPa",
 	"sec": "s", "minute": "min", "hr": "h", "hour": "h", "day": "d", "week": "wk", "month": "mo", "year": "a", "yr": "a", "y": "a",

@@ -1,0 +1,141 @@
+package measure
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// maxDigits is how many digits survive a conversion. A longer number is no amount, since it
+// could come out equal to its neighbour.
+const maxDigits = 14
+
+// parser holds what is learnt while one text is read as a number or a range.
+type parser struct {
+	*Reader
+	// free says that the text must bring its own unit, since no description gives one.
+	free bool
+	// money says that a currency was taken out of the text.
+	money bool
+	// target is the unit of the result. In a free text, the first unit decides it.
+	target    unit
+	hasTarget bool
+	// written is the unit of the last number, symbol its spelling, and step the value of that
+	// number's last digit.
+	written unit
+	symbol  string
+	step    float64
+}
+
+// read reads a tidy text as a number in the description's unit, or else as an amount.
+func (p *parser) read(s string) (out Reading, ok bool) {
+	out.Type = assertion.TypeNumber
+	if p.kind == assertion.TypeNumber {
+		p.target, p.hasTarget, p.written = p.unit, p.hasUnit, p.unit
+		if out.Low, out.High, ok = p.interval(s); ok || p.legacy {
+			return out, ok
+		}
+	}
+	if strings.Trim(s, "0123456789.,+- ") == "" {
+		return out, false
+	}
+	*p = parser{Reader: p.Reader, free: true}
+	if out.Low, out.High, ok = p.interval(s); ok {
+		out.Unit = p.target.name()
+		return out, true
+	}
+	return p.readMoney(s)
+}
+
+// baseNames are the codes of the base units, in the order of a dimension.
+var baseNames = func() (names []string) {
+	for _, row := range unitTable {
+		if row.of == "" {
+			names = append(names, row.code)
+		}
+	}
+	return append(names, "{radiation}")
+}()
+
+// base is the unit in which amounts of u's dimension are compared.
+func (u unit) base() unit {
+	if u.dim == (dimension{}) {
+		return atoms["%"].unit
+	}
+	return unit{factor: 1, dim: u.dim}
+}
+
+// name spells a unit that base returned.
+func (u unit) name() string {
+	var factors []string
+	for i, power := range u.dim {
+		if power == 1 {
+			factors = append(factors, baseNames[i])
+		} else if power != 0 {
+			factors = append(factors, baseNames[i]+strconv.Itoa(int(power)))
+		}
+	}
+	if len(factors) == 0 {
+		return "%"
+	}
+	return strings.Join(factors, ".")
+}
+
+// isAmount reports whether a number can be that of an amount, by its digits and the text after it.
+func (p *parser) isAmount(mantissa, rest string) bool {
+	digits := 0
+	for i := range len(strings.TrimRight(mantissa, "0.,' ")) {
+		if isDigit(mantissa, i) && (digits > 0 || mantissa[i] != '0') {
+			digits++
+		}
+	}
+	if digits > maxDigits || mantissa[0] == '0' && isDigit(mantissa, 1) { // 09L is a runway
+		return false
+	}
+	if p.money { // 1.200 EUR is a thousand times more in Berlin than in Dublin
+		factor, _ := cutMultiplier(rest, true)
+		return p.comma || factor != 1 || strings.Count(mantissa, ".") != 1 || !groups(mantissa, '.')
+	}
+	if letters(rest) != 1 {
+		return true
+	}
+	// One letter directly after a number often makes a code (4K, 12A, 3D) or a decade.
+	return strings.Contains("mgGhHlLvVwW", rest[:1]) || rest[0] == 's' && len(mantissa) < 4
+}
+
+// letters counts the ASCII letters that s begins with.
+func letters(s string) (n int) {
+	for n < len(s) && 'a' <= s[n]|0x20 && s[n]|0x20 <= 'z' {
+		n++
+	}
+	return n
+}
+
+// cutMultiplier takes a word such as million off the beginning of s. The short ones count
+// only in sums of money, since 5 m is otherwise a length.
+func cutMultiplier(s string, money bool) (factor float64, rest string) {
+	s = strings.TrimLeft(s, " ")
+	n := letters(s)
+	if n < len("million") && !money {
+		return 1, s
+	}
+	if factor, ok := multipliers[strings.ToLower(s[:n])]; ok {
+		return factor, strings.TrimLeft(s[n:], " ")
+	}
+	return 1, s
+}
+
+var multipliers = map[string]float64{
+	"k": 1e3, "thousand": 1e3, "m": 1e6, "mn": 1e6, "mio": 1e6, "million": 1e6, "b": 1e9, "bn": 1e9, "billion": 1e9, "tn": 1e12, "trillion": 1e12,
+}
+
+// UnitOf returns the unit or currency of an amount in a spelling that may follow another
+// number. It is empty for other values, and for those in the unit of a description.
+func (r *Reader) UnitOf(v assertion.ObjectValue) string {
+	p := parser{Reader: r}
+	if p.value(v).Unit == "" {
+		return ""
+	}
+	return p.symbol
+}
