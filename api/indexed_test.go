@@ -3,6 +3,7 @@ package api_test
 import (
 	"context"
 	"fmt"
+	"net/url"
 	"strings"
 	"testing"
 
@@ -62,5 +63,18 @@ func TestAskingThroughTheSearchIndex(t *testing.T) {
 	f.record(&assertion.SourceStatus{Source: fact("HiddenBySource", "treats", "obesity").SourceHash, Reason: "genuine"})
 	if got := obesity(); !strings.Contains(got, "HiddenBySource") && !strings.HasSuffix(got, "true") {
 		t.Errorf("a reinstated claim is missing, and the answer is not truncated: %s", got)
+	}
+}
+
+func TestFindingAmountsThroughTheSearchIndex(t *testing.T) {
+	f := newFixture(t)
+	f.record(fact("A", "height", "900 m"), fact("B", "height", "4808 m"), fact("C", "height", "1.2 km"), fact("D", "height", "9000 m"),
+		fact("A", "climbed", "1865-07-14"), fact("B", "climbed", "8 August 1786"), fact("C", "climbed", "1900-01-02"))
+	f.server.Attach("n1", shortSighted{f.store})
+	f.startSearch(search.Embedder{})
+	for where, want := range map[string]string{
+		"height=1200 m": "[C]", "height=15,774 ft": "[B]", "height<5 km": "[A B C]", "climbed=1786-08-08": "[B]", "climbed<1900": "[A B]",
+	} {
+		prints(t, where, matchedSubjects(fetched[v1.FindResponse](f, "/v1/find?where="+url.QueryEscape(where))), want)
 	}
 }

@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
@@ -97,12 +98,20 @@ func (p *parser) isAmount(mantissa, rest string) bool {
 		factor, _ := cutMultiplier(rest, true)
 		return p.comma || factor != 1 || strings.Count(mantissa, ".") != 1 || !groups(mantissa, '.')
 	}
-	if letters(rest) != 1 {
+	// Letters directly after a number often make a code (4K, 12A, 63IN, 8G3) or a decade.
+	switch word := rest[:letters(rest)]; {
+	case word == "":
 		return true
+	case word == strings.ToUpper(word):
+		return slices.Contains(attachedCapitals, word) && !isDigit(rest, len(word))
+	case len(word) == 1:
+		return strings.Contains("mghlvw", word) || word == "s" && len(mantissa) < 4
 	}
-	// One letter directly after a number often makes a code (4K, 12A, 3D) or a decade.
-	return strings.Contains("mgGhHlLvVwW", rest[:1]) || rest[0] == 's' && len(mantissa) < 4
+	return true
 }
+
+// attachedCapitals are the units that people write in capitals directly after a number.
+var attachedCapitals = strings.Fields("G H L V W MG MCG KG LB LBS OZ ML IU MM CM KM FT KB MB GB TB KV MV KW MW GW KWH MAH HZ KHZ MHZ GHZ")
 
 // letters counts the ASCII letters that s begins with.
 func letters(s string) (n int) {

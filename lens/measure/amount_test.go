@@ -19,7 +19,7 @@ func texts(all ...string) (values []assertion.ObjectValue) {
 func TestEqualWithoutDescription(t *testing.T) {
 	rows := [][]string{
 		{"28 days", "4 weeks", "4 Weeks", "672 h", "4 wks"}, {"18 months", "1.5 years"}, {"1 month"}, {"30 days"}, {"1 h 30 min", "90 minutes"},
-		{"250 mg", "250 MG", "250mg", "0.25 g", "250,000 mcg", "２５０ mg"}, {"250 Mg"}, {"250 mL", "250 ML", "¼ l"}, {"250"}, {"250 %", "250 percent"},
+		{"250 mg", "250 MG", "250mg", "250MG", "0.25 g", "250,000 mcg", "２５０ mg"}, {"250 Mg"}, {"250 mL", "250 ML", "¼ l"}, {"250"}, {"250 %", "250 percent"},
 		{"2 mg/mL", "2 MG/ML", "2 g per litre"}, {"10-20 mg", "10 mg to 0.02 g", "between 10 and 20 mg"}, {"10-20"}, {"<3 kg", "under 3000 g"},
 		{"3 mW"}, {"3 MW", "3000 kW", "3000 KW"}, {"3 mw"}, {"3 mW peak", " 3  mW  PEAK "}, {"3 MW peak"}, {"3 mM"}, {"3 mm", "3 MM"}, {"3 mA"}, {"3 MA"}, {"3 mΩ"}, {"3 MΩ"},
 		{"16 Gb"}, {"16 GB", "16 gb", "16000 MB"}, {"2 GB"}, {"16 Gb RAM"}, {"16 GB RAM", "16 gb ram"}, {"16 Mbps"}, {"16 MBps"}, {"2 Gy"}, {"2 Sv", "2000 mSv"},
@@ -29,7 +29,7 @@ func TestEqualWithoutDescription(t *testing.T) {
 		{"€0.30/kWh", "300 EUR per MWh"}, {"$3 per 1M tokens", "$3.00/1M tokens"}, {"$3"}, {"1234567890123456 EUR"}, {"1234567890123457 EUR"},
 		{"2023-11-25", "25 November 2023", "Nov 25, 2023", "11/25/2023", "25.11.2023", "+2023-11-25T00:00:00Z"}, {"20231125"}, {"2023.11.25"}, {"2023-11-05"}, {"05/11/2023"}, {"11/05/2023"},
 		{"2023-11-25T10:00:00.1Z"}, {"2023-11-25T10:00:00.2Z"}, {"2023-11"}, {"November 2023"},
-		{"1.1"}, {"1.10"}, {"007"}, {"7"}, {"09L"}, {"9L"}, {"4K", "4k"}, {"3D", "3d"}, {"PHP 8.1"}, {"PHP 8.10"}, {"120/80"}, {"3/2"}, {"1980s"}, {"33 min"}, {"5 pm", "5 PM"},
+		{"1.1"}, {"1.10"}, {"007"}, {"7"}, {"09L"}, {"9L"}, {"4K", "4k"}, {"6G"}, {"6G1", "6g1"}, {"24IN"}, {"2 ft", "2FT"}, {"3D", "3d"}, {"PHP 8.1"}, {"PHP 8.10"}, {"120/80"}, {"3/2"}, {"1980s"}, {"33 min"}, {"5 pm", "5 PM"},
 	}
 	r, seen := NewReader(nil), map[Reading]string{}
 	for _, row := range rows {

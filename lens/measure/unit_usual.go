@@ -83,7 +83,7 @@ func (p *parser) usualUnit(text string) (unit, bool) {
 	for i := range len(text) {
 		// A number is no unit: 120/80 is no quotient, and 10 mg-20 no power.
 		startsFactor := i == 0 || text[i-1] == '/' || text[i-1] == '.'
-		if text[i] == '{' || isDigit(text, i) && (startsFactor || isDigit(text, i+1) || text[i] > '3' || text[i] == '0') {
+		if text[i] == '{' || isDigit(text, i) && (startsFactor || isDigit(text, i+1) || text[i] > '3' || text[i] == '0' || text[i] == '1' && text[i-1] != '-') {
 			return unit{}, false
 		}
 	}
