@@ -52,7 +52,7 @@ func TestDiffOfManySubjects(t *testing.T) {
 		between + "&subject=b:unsourced":                   "b:unsourced",
 		between + "&predicate=price":                       "",
 		fmt.Sprintf("from=%d", now+10):                     "c:late",
-		fmt.Sprintf("from=%d&axis=as_of&limit=1", now-100): "a:new c:late",
+		fmt.Sprintf("from=%d&axis=as_of&limit=1", now-100): "a:new a:retracted c:late",
 	} {
 		if got := f.changedSubjects(query); got != want {
 			t.Errorf("%s: %q, want %q", query, got, want)

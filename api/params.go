@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/unixtime"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -20,9 +21,11 @@ import (
 type queryString struct {
 	url.Values
 	err error
+	now time.Time // when the request arrived, so that a date means one time throughout
 }
 
-func readQuery(text string) (q queryString) {
+func readQuery(text string, now time.Time) (q queryString) {
+	q.now = now
 	if text == "" {
 		return q
 	}
@@ -147,11 +150,32 @@ func (q *queryString) instant(name string) *uint64 {
 	return &seconds
 }
 
-// required reads a time that must be given.
-func (q *queryString) required(name string) uint64 {
+// end reads the time up to which something counts: an instant, or a date, which means the end of
+// that day. Present says that the day is not over, so that the time is now.
+func (q *queryString) end(name string) (at *uint64, present bool) {
+	if !q.Has(name) {
+		return nil, false
+	}
+	if day, ok := unixtime.ParseDay(q.Get(name), q.now); ok {
+		return &day.End, day.Open
+	}
+	return q.instant(name), false
+}
+
+// asOf reads as_of, nil if it is not given.
+func (q *queryString) asOf() *uint64 {
+	at, _ := q.end("as_of")
+	return at
+}
+
+// start reads the time at which a period begins, which must be given. A date means the start of that day.
+func (q *queryString) start(name string) uint64 {
+	if day, ok := unixtime.ParseDay(q.Get(name), q.now); ok {
+		return day.Start
+	}
 	at := q.instant(name)
 	if at == nil {
-		q.refuse(missing(name, "give a time: unix seconds, or RFC 3339"))
+		q.refuse(missing(name, "give a time: a date, unix seconds, or RFC 3339"))
 		return 0
 	}
 	return *at

@@ -176,7 +176,7 @@ func (q *queryString) narrow(f *assertion.Filter) {
 		f.Source = new(assertion.Hash(blake3.Sum256([]byte(q.Get("source")))))
 	}
 	f.Agent = q.agent("")
-	f.AsOf = q.instant("as_of")
+	f.AsOf = q.asOf()
 	if q.Has("include") {
 		q.include(f)
 	}

@@ -91,7 +91,9 @@ func (q *queryString) consistency() (c cluster.Consistency) {
 			q.refuse(fault.Invalid("min_index", "not a log index", "give the index of an earlier answer"))
 		}
 	}
-	c.KnownAt = q.instant("known_at")
+	if at, present := q.end("known_at"); !present {
+		c.KnownAt = at
+	}
 	c.Receipt = q.flag("receipt", false)
 	return c
 }
@@ -131,20 +133,23 @@ func consistencyParams() []paramDoc {
 // now.
 func (q *queryString) decayTime(now uint64) uint64 {
 	for _, name := range []string{"as_of", "known_at"} {
-		if at := q.instant(name); at != nil {
+		if at, _ := q.end(name); at != nil {
 			return *at
 		}
 	}
 	return now
 }
 
+// endForms describes what queryString.end reads.
+const endForms = "Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner."
+
 // pastParams choose a past state.
 func pastParams() []paramDoc {
 	return []paramDoc{
 		{in: inQuery, name: "as_of", schema: `{"type":"string"}`,
-			description: "Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then."},
+			description: "Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. " + endForms},
 		{in: inQuery, name: "known_at", schema: `{"type":"string"}`,
-			description: "Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later."},
+			description: "The state as it was committed by then. For a time that has passed, the answer never changes. " + endForms},
 	}
 }
 

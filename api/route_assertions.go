@@ -24,7 +24,7 @@ func claimRoute() route {
 }
 
 func parseClaim(c *call) query.ClaimRequest {
-	return query.ClaimRequest{Hash: c.hashInPath(), AsOf: c.query.instant("as_of")}
+	return query.ClaimRequest{Hash: c.hashInPath(), AsOf: c.query.asOf()}
 }
 
 func traceRoute() route {
@@ -42,7 +42,7 @@ func traceRoute() route {
 
 func parseTrace(c *call) query.TraceRequest {
 	hash, depth := c.hashInPath(), c.query.number("depth", defaultTraceDepth, 0, maxTraceDepth)
-	return query.TraceRequest{ClaimRequest: query.ClaimRequest{Hash: hash, AsOf: c.query.instant("as_of")}, Depth: depth}
+	return query.TraceRequest{ClaimRequest: query.ClaimRequest{Hash: hash, AsOf: c.query.asOf()}, Depth: depth}
 }
 
 // The bounds of a trace.

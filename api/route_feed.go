@@ -62,8 +62,8 @@ func diffRoute() route {
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Exact, or a prefix with `*`; by default all."},
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "One predicate; by default all."},
-			{in: inQuery, name: "from", schema: `{"type":"string"}`, required: true, example: "2026-01-01T00:00:00Z", description: "Unix seconds or RFC 3339."},
-			{in: inQuery, name: "to", schema: `{"type":"string"}`, example: "2026-02-01T00:00:00Z", description: "Unix seconds or RFC 3339; by default now."},
+			{in: inQuery, name: "from", schema: `{"type":"string"}`, required: true, example: "2026-01-01T00:00:00Z", description: "Unix seconds, RFC 3339, or a date, which means the start of that day in UTC."},
+			{in: inQuery, name: "to", schema: `{"type":"string"}`, example: "2026-02-01T00:00:00Z", description: endForms + " By default now."},
 			{in: inQuery, name: "axis", schema: `{"type":"string","enum":["known_at","as_of"],"default":"known_at"}`, example: "known_at",
 				description: "known_at compares what was known, as_of what was claimed by then, as known now."},
 			lensParamDoc(), cursorParam(),
@@ -78,9 +78,9 @@ func parseDiff(q *queryString, now uint64) query.DiffRequest {
 	if q.Has("cursor") && !d.Paged() {
 		q.refuse(cluster.ErrBadCursor)
 	}
-	d.From = q.required("from")
+	d.From = q.start("from")
 	d.To, d.ToPresent = max(now, d.From), true
-	if to := q.instant("to"); to != nil {
+	if to, present := q.end("to"); to != nil && !present {
 		d.To, d.ToPresent = *to, false
 	}
 	if d.From > d.To {

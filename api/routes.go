@@ -77,7 +77,7 @@ func routes() []route {
 func (s *Server) serve(r route) echo.HandlerFunc {
 	return func(ctx echo.Context) error {
 		c := ctx.(*call) // as observe has made it
-		c.store, c.timeout, c.query = s.attached.Load().store, s.config.RequestTimeout, readQuery(c.Request().URL.RawQuery)
+		c.store, c.timeout, c.query = s.attached.Load().store, s.config.RequestTimeout, readQuery(c.Request().URL.RawQuery, s.config.Now())
 		defer func() {
 			if c.end != nil {
 				c.end()

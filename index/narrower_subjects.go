@@ -16,8 +16,8 @@ const maxNarrower = 10_000
 
 // Narrower returns up to limit subjects below one that have visible claims on a
 // predicate, in their order, and whether there may be more. "a:b" and "a:b:c" are below
-// "a"; "https://x" is below nothing.
-func (v *View) Narrower(subject, predicate string, limit int) (subjects []string, more bool, err error) {
+// "a"; "https://x" is below nothing. With past, subjects whose claims are all hidden now are included.
+func (v *View) Narrower(subject, predicate string, past bool, limit int) (subjects []string, more bool, err error) {
 	prefix := questionStateKey([]byte(subject + ":"))
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
@@ -48,7 +48,7 @@ func (v *View) Narrower(subject, predicate string, limit int) (subjects []string
 		if err != nil {
 			return nil, false, v.db.explain(err)
 		}
-		if t.values+t.qualified > 0 || v.known != nil { // what was visible then may be hidden now
+		if t.values+t.qualified > 0 || past || v.known != nil { // what was visible then may be hidden now
 			if len(subjects) == limit {
 				return subjects, true, nil
 			}

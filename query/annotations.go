@@ -26,7 +26,7 @@ func (r Reader) annotate(a Ask, in lens.Input, out *v1.Beside) error {
 	if d := in.Rules.Description; d != nil {
 		out.Unit = d.Unit
 	}
-	below, more, err := r.view.Narrower(a.Filter.Subject, in.Predicate, maxNarrower)
+	below, more, err := r.view.Narrower(a.Filter.Subject, in.Predicate, a.Filter.AsOf != nil, maxNarrower)
 	if err != nil {
 		return err
 	}

@@ -96,6 +96,17 @@ func TestAsOfCountsWhatWasHiddenOnlyLater(t *testing.T) {
 	}
 }
 
+func TestAsOfListsANarrowerSubjectThatWasRetractedLater(t *testing.T) {
+	f := newFixture(t)
+	room := rent("loft:attic", 300, "advert", now-900)
+	f.write(room, supersede(room, assertion.Retracts, now-600))
+	for at, want := range map[uint64]int{now - 601: 1, now - 600: 0} {
+		if got := run(f, query.Reader.Skeptic, query.SkepticRequest{Ask: f.asOf("loft", at), Limit: 10}).Narrower; len(got) != want {
+			t.Errorf("%d seconds ago the narrower subjects are %+v, want %d", now-at, got, want)
+		}
+	}
+}
+
 func overTheWire[T any](t *testing.T, sent *T) (received *T) {
 	raw, err := json.Marshal(sent)
 	if err == nil {

@@ -74,8 +74,8 @@ type NameView interface {
 	// Subjects returns up to limit subjects that begin with a prefix, and the cursor of the next page.
 	Subjects(begin, cursor string, limit int) (subjects []string, next string, err error)
 	// Narrower returns up to limit subjects below one, as "a:b" is below "a", that have visible
-	// claims on a predicate, and whether there are more.
-	Narrower(subject, predicate string, limit int) (subjects []string, more bool, err error)
+	// claims on a predicate, and whether there are more. With past, hidden claims count too.
+	Narrower(subject, predicate string, past bool, limit int) (subjects []string, more bool, err error)
 	// Predicates lists those of a subject. StatedPredicates includes those of hidden claims.
 	Predicates(subject string, limit int) ([]string, error)
 	StatedPredicates(subject string, limit int) ([]string, error)

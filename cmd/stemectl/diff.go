@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
 func diffCommand(a *app) *cobra.Command {
@@ -30,12 +32,15 @@ func diffCommand(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			end, err := pastTime("to", cmp.Or(to, "now"))
+			if day, ok := unixtime.ParseDay(from, time.Now()); ok { // in UTC, like --to
+				begin = day.Start
+			}
+			end, present, err := unixtime.ParseEnd(cmp.Or(to, "now"), time.Now())
 			if err != nil {
-				return err
+				return &usageError{fmt.Errorf("--to: %w", err)}
 			}
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DiffResponse, error) {
-				if to == "" && !asOf {
+				if present && !asOf {
 					return c.Changes(ctx, q, begin)
 				}
 				return c.Diff(ctx, q, begin, end, asOf)
@@ -47,7 +52,7 @@ func diffCommand(a *app) *cobra.Command {
 	flags.StringVar(&subject, "subject", "", "subject, or prefix with * (default: all)")
 	flags.StringVar(&predicate, "predicate", "", "one predicate (default: all)")
 	flags.StringVar(&from, "from", "", pastTimes)
-	flags.StringVar(&to, "to", "", "end of the period, in the same forms as --from (default: now)")
+	flags.StringVar(&to, "to", "", "end of the period, in the same forms as --from; a date includes that day in UTC (default: now)")
 	flags.StringVar(&lens, "lens", "", "lens that resolves the questions (default: consensus)")
 	flags.BoolVar(&asOf, "by-timestamp", false, "compare by the claims' own timestamps instead of when they were stored")
 	flags.BoolVar(&noAliases, "no-aliases", false, "do not include claims that were made under an alias")

@@ -48,8 +48,8 @@ type selectFlags struct {
 
 // past adds the flags that choose a past state.
 func (f *selectFlags) past(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.asOf, "as-of", "", "only claims with a timestamp up to this time, aged as of then: unix seconds or RFC 3339")
-	cmd.Flags().StringVar(&f.knownAt, "known-at", "", "only what was committed by this time: unix seconds or RFC 3339")
+	cmd.Flags().StringVar(&f.asOf, "as-of", "", "only claims with a timestamp up to this time, aged as of then: "+endTimes)
+	cmd.Flags().StringVar(&f.knownAt, "known-at", "", "only what was committed by this time, in the same forms as --as-of")
 }
 
 func (f *selectFlags) add(cmd *cobra.Command) {
@@ -95,17 +95,8 @@ func (f *selectFlags) query() (client.Query, error) {
 	}
 	q.Decay, q.AgentVoices = f.decay, f.agentVoices
 	q.NoAliases, q.Tolerance, q.Hierarchy, q.Explain, q.Receipt = f.noAliases, f.tolerance, f.hierarchy, f.explain, f.receipt
-	for _, t := range []struct {
-		text string
-		into **uint64
-	}{{f.asOf, &q.AsOf}, {f.knownAt, &q.KnownAt}} {
-		if t.text != "" {
-			at, err := parseTime(t.text)
-			if err != nil {
-				return q, err
-			}
-			*t.into = &at
-		}
+	if err := q.SetPast(f.asOf, f.knownAt, time.Now()); err != nil {
+		return q, &usageError{err}
 	}
 	if f.include != "" {
 		for _, what := range strings.Split(f.include, ",") {

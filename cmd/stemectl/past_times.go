@@ -11,6 +11,9 @@ import (
 
 const pastTimes = unixtime.PastForms
 
+// endTimes are the forms of a time up to which something counts.
+const endTimes = pastTimes + "; a date means the end of that day in UTC"
+
 // pastTime reads a flag that says how far to look back.
 func pastTime(flag, text string) (uint64, error) {
 	at, err := unixtime.ParsePast(text, time.Now())

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -124,30 +123,10 @@ func (v *visit) askedQuestion() (q question, query client.Query, err error) {
 	q = question{v.Param("subject"), v.Param("predicate")}
 	query = v.about(q, shownValues)
 	query.Lens, query.Decay = cmp.Or(v.Param("lens"), defaultLens), v.Param("decay")
-	if query.AsOf, err = parseTime("as_of", v.Param("as_of")); err != nil {
-		return q, query, err
+	if err := query.SetPast(v.Param("as_of"), v.Param("known_at"), v.now); err != nil {
+		return q, query, badRequest("The date cannot be read (%v).", err)
 	}
-	query.KnownAt, err = parseTime("known_at", v.Param("known_at"))
-	if query.KnownAt != nil && *query.KnownAt > uint64(v.now.Unix()) {
-		query.KnownAt = nil // today is not over yet
-	}
-	return q, query, err
-}
-
-// parseTime reads a date as the end of that day in UTC, and the API's two forms of time.
-func parseTime(name, text string) (*uint64, error) {
-	if text == "" {
-		return nil, nil
-	}
-	if seconds, err := strconv.ParseUint(text, 10, 64); err == nil {
-		return &seconds, nil
-	}
-	for _, candidate := range []string{text, text + "T23:59:59Z"} {
-		if t, err := time.Parse(time.RFC3339, candidate); err == nil && t.Unix() >= 0 {
-			return new(uint64(t.Unix())), nil
-		}
-	}
-	return nil, badRequest("The date %q for %s cannot be read. Give one from 1970 on, such as 2024-03-05.", clip(40, text), name)
+	return q, query, nil
 }
 
 // TimeInput is the type of input that can hold a time parameter without changing it.

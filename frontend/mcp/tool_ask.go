@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
@@ -103,10 +104,7 @@ func (c *call) query() (q client.Query, err error) {
 		Tolerance: c.args.text("tolerance"), Decay: c.args.text("decay"), MinConfidence: argument(c.args, "min_confidence", 0.0),
 		Limit: c.from.size, Cursor: c.from.page,
 	}
-	if q.AsOf, err = c.args.instant("as_of"); err != nil {
-		return q, err
-	}
-	q.KnownAt, err = c.args.instant("known_at")
+	err = q.SetPast(c.args.text("as_of"), c.args.text("known_at"), time.Now())
 	return q, err
 }
 

@@ -93,7 +93,7 @@ func TestViewsOfAQuestion(t *testing.T) {
 	for _, lens := range elements(elements(p.root, "select")[0], "option") {
 		b.open(address+"&lens="+text(lens)).status(http.StatusOK).lacks("No answer", "Adds no voice")
 	}
-	for _, bad := range []string{"&lens=nope", "&as_of=yesterday", "&decay=-1", "&cursor=x"} {
+	for _, bad := range []string{"&lens=nope", "&as_of=soon", "&decay=-1", "&cursor=x"} {
 		b.open(address + bad).status(http.StatusBadRequest)
 	}
 

@@ -1,0 +1,31 @@
+package client
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/stemedb/stemedb/internal/unixtime"
+)
+
+// SetPast sets AsOf and KnownAt from times as people write them: a date, an age such as 10d,
+// RFC 3339 or unix seconds. A date means the end of that day in UTC, or now if that is sooner.
+// An empty text changes nothing.
+func (q *Query) SetPast(asOf, knownAt string, now time.Time) error {
+	if asOf != "" {
+		at, _, err := unixtime.ParseEnd(asOf, now)
+		if err != nil {
+			return fmt.Errorf("as_of: %w", err)
+		}
+		q.AsOf = &at
+	}
+	if knownAt != "" {
+		at, present, err := unixtime.ParseEnd(knownAt, now)
+		if err != nil {
+			return fmt.Errorf("known_at: %w", err)
+		}
+		if q.KnownAt = &at; present { // a node whose clock is behind ours would refuse it
+			q.KnownAt = nil
+		}
+	}
+	return nil
+}
