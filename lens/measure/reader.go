@@ -121,7 +121,8 @@ func (p *parser) value(v assertion.ObjectValue) Reading {
 	if isNumber && p.kind == assertion.TypeNumber {
 		return Reading{Type: p.kind, Low: number, High: number}
 	}
-	out, s, ok := Reading{Type: p.kind}, spelling(v), false
+	out, s := Reading{Type: p.kind}, spelling(v)
+	var ok bool
 	switch p.kind {
 	case assertion.TypeNumber:
 		out, ok = p.read(tidy(s))
