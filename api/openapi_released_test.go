@@ -17,6 +17,14 @@ import (
 var restatedInDocument = map[string]string{
 	"/components/schemas/AssertionInput/properties/source_metadata/description no longer mentions 8":    "8 KiB is given as 8192 bytes",
 	"/components/schemas/PreparedAssertion/properties/source_metadata/description no longer mentions 8": "8 KiB is given as 8192 bytes",
+
+	"/paths//v1/lint/get/parameters/kind/schema/pattern is " + kindsPattern("near_subjects|near_sources") +
+		", not " + kindsPattern("near_subjects"): "it accepts one more kind",
+}
+
+func kindsPattern(near string) string {
+	kinds := "(near_predicates|" + near + "|misfit|stale|orphaned)"
+	return "^" + kinds + "(," + kinds + ")*$"
 }
 
 // The document keeps every constraint, default, example and description of 0.2. TestReleasedRoutes

@@ -419,6 +419,10 @@ func calls(t *testing.T) map[string][]call {
 		},
 		"GET /v1/conflicts": {{target: "/v1/conflicts"}, {target: "/v1/conflicts?cursor=!"}},
 		"GET /v1/search":    {{target: "/v1/search?q=nausea", prepare: searchable}, {target: "/v1/search?q=nausea"}, {target: "/v1/search?cursor=!"}},
+		"POST /v1/spellings": {
+			{target: "/v1/spellings", body: `{"subjects":["semaglutide"],"sources":["label"]}`, headers: []string{jsonType}},
+			{target: "/v1/spellings", body: `{"subject":"x"}`, headers: []string{jsonType}},
+		},
 		"POST /v1/search": {
 			{target: "/v1/search", body: `{"q":"nausea","vector":[1,2]}`, headers: []string{jsonType}, prepare: searchable},
 			{target: "/v1/search", body: `{"vector":[0]}`, headers: []string{jsonType}},

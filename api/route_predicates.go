@@ -69,7 +69,7 @@ func parseDirectory(c *call) query.DirectoryRequest {
 	return query.DirectoryRequest{Prefix: c.subjectPrefix(), Window: c.query.window(), Lens: c.query.lens("consensus")}
 }
 
-var lintKinds = []string{v1.LintNearPredicates, v1.LintNearSubjects, v1.LintMisfit, v1.LintStale, v1.LintOrphaned}
+var lintKinds = []string{v1.LintNearPredicates, v1.LintNearSubjects, v1.LintNearSources, v1.LintMisfit, v1.LintStale, v1.LintOrphaned}
 
 func lintRoute() route {
 	kind := "(" + strings.Join(lintKinds, "|") + ")"

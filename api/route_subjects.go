@@ -88,9 +88,10 @@ func joinNamesRoute() route {
 	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeAliasJSON), route{
 		path: "/v1/concepts/aliases", access: auth.Admin,
 		id: "alias", tag: tagKnowledge, summary: "Join two names of one entity",
-		description: "Questions are read under all names of their subject. With `removed` the names are parted again.",
-		body:        entryBody("AliasContent", `{"alias": "Ozempic", "canonical": "Semaglutide"}`),
-		codes:       []string{assertion.CodeAliasInvalid},
+		description: "Questions are read under all names of their subject. With `removed` the alias is taken back, and " +
+			"`still_joined_by` says if others still join the names.",
+		body:  entryBody("AliasContent", `{"alias": "Ozempic", "canonical": "Semaglutide"}`),
+		codes: []string{assertion.CodeAliasInvalid},
 	})
 }
 

@@ -36,7 +36,7 @@ func parseSpellings(c *call) (req v1.SpellingsRequest) {
 		q.refuse(&fault.Error{Code: assertion.CodeInvalidField, Detail: fmt.Sprintf("more than %d subjects, predicates or sources", v1.MaxSpellings),
 			Fix: "send them in several requests"})
 	}
-	if req.Scope = norm.NFC.String(req.Scope); req.Scope != "" {
+	if req.Scope = norm.NFC.String(req.Scope); req.Scope != "" && c.key != nil {
 		if err := auth.CheckSubject(c.key, req.Scope); err != nil {
 			q.refuse(fault.OutOfScope("scope", err.Error(), "name a scope within that of the key, or leave it out"))
 		}

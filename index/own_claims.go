@@ -42,6 +42,27 @@ func (v *View) Opinions(subject, predicate string, agent assertion.AgentID) (val
 	return r.values, v.db.explain(err)
 }
 
+// Statements is how many statements a source makes on a question, counting each signer and value
+// once. Like Opinions, it is for hints.
+func (v *View) Statements(subject, predicate string, source assertion.Hash) (uint64, error) {
+	raw, err := v.db.get(v.snapshot, questionStateKey(question(subject, predicate)))
+	if err == nil {
+		t, undecoded := decodeQuestionState(raw)
+		if undecoded != nil {
+			return 0, v.db.explain(undecoded)
+		}
+		raw, err = v.db.get(v.snapshot, supportKey(supportSource, t.id[:], source[:]))
+	}
+	if errors.Is(err, pebble.ErrNotFound) {
+		return 0, nil
+	}
+	if err != nil {
+		return 0, err
+	}
+	record, err := decodeSource(raw)
+	return max(record.kept, 1), v.db.explain(err)
+}
+
 // WalkOthers visits the visible claims of an agent on the question of a that state another
 // value, newest first, until visit returns false. It reads at most scan claims.
 func (v *View) WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) error {

@@ -70,7 +70,7 @@ func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
 			result.Status, result.Findings = status(outcome.Outcome), outcome.Admission.Findings
 		}
 	}
-	w.warnBatch(claims, indexes, results)
+	w.warnBatch(index, claims, indexes, results)
 	w.hintBatch(results)
 	return &v1.BatchResponse{Results: results, Index: index}, nil
 }

@@ -15,9 +15,12 @@ import (
 
 // afterWrite calls look with this node's current state, to add hints to the response to a
 // write. The write has succeeded, so a failure is only logged.
-func (w *write) afterWrite(look func(query.Reader) error) {
+func (w *write) afterWrite(look func(query.Reader) error) { w.afterApplied(0, look) }
+
+// afterApplied is afterWrite once this node has applied a log index.
+func (w *write) afterApplied(index uint64, look func(query.Reader) error) {
 	ctx := trace.ContextWithSpan(w.bounded(), tracing.None()) // a local view is no step of a write
-	err := w.config.Engine.With(ctx, query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, Scope: auth.Scope(w.Key)}, look)
+	err := w.config.Engine.With(ctx, query.Options{Consistency: cluster.Consistency{Level: cluster.Local, MinIndex: index}, Scope: auth.Scope(w.Key)}, look)
 	if err != nil {
 		w.config.Logger.Warn("a write succeeded, but its warnings could not be read", "error", err)
 	}
@@ -31,8 +34,16 @@ func (w *write) addHints(claim *assertion.Assertion, answer *v1.AssertResponse) 
 				return err
 			}
 		}
-		if answer.OwnClaims, err = r.OwnClaims(claim, answer.Index, w.corrected); err != nil || answer.Status != v1.StatusCreated {
+		var several bool
+		if answer.OwnClaims, several, err = r.OwnClaims(claim, answer.Index, w.corrected); err != nil || answer.Status != v1.StatusCreated {
 			return err
+		}
+		if several {
+			replaced, err := r.Replaced(answer.Index, claim)
+			if err != nil {
+				return err
+			}
+			answer.Replaced = replaced[claim]
 		}
 		warnings, err := r.NameWarnings(claim)
 		answer.Warnings = warnings[claim]
@@ -40,8 +51,17 @@ func (w *write) addHints(claim *assertion.Assertion, answer *v1.AssertResponse) 
 	})
 }
 
-// warnBatch adds warnings to the results of a batch; indexes are those of claims in results.
-func (w *write) warnBatch(claims []*assertion.Assertion, indexes []int, results []v1.BatchResult) {
+// warnStillJoined says in the response to the removal of an alias which others still join its names.
+func (w *write) warnStillJoined(removed *assertion.Alias, answer *v1.AssertResponse) {
+	w.afterApplied(answer.Index, func(r query.Reader) (err error) {
+		answer.StillJoinedBy, answer.Warnings, err = r.StillJoined(removed)
+		return err
+	})
+}
+
+// warnBatch adds warnings and replaced values to the results of a batch, which was written at a log
+// index; indexes are those of claims in results.
+func (w *write) warnBatch(index uint64, claims []*assertion.Assertion, indexes []int, results []v1.BatchResult) {
 	created := make([]*assertion.Assertion, 0, len(claims))
 	for i, claim := range claims {
 		if results[indexes[i]].Status == v1.StatusCreated {
@@ -52,9 +72,13 @@ func (w *write) warnBatch(claims []*assertion.Assertion, indexes []int, results 
 		return
 	}
 	w.afterWrite(func(r query.Reader) error {
+		replaced, err := r.Replaced(index, created...)
+		if err != nil {
+			return err
+		}
 		warnings, err := r.NameWarnings(created...)
 		for i, claim := range claims {
-			results[indexes[i]].Warnings = warnings[claim]
+			results[indexes[i]].Warnings, results[indexes[i]].Replaced = warnings[claim], replaced[claim]
 		}
 		return err
 	})

@@ -131,5 +131,8 @@ func (w *write) put(entry assertion.Entry, along ...assertion.Entry) (*v1.Assert
 	if claim, ok := entry.(*assertion.Assertion); ok && answer.Status != v1.StatusQuarantined {
 		w.addHints(claim, answer)
 	}
+	if alias, ok := entry.(*assertion.Alias); ok && alias.Removed {
+		w.warnStillJoined(alias, answer)
+	}
 	return answer, nil
 }

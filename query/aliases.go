@@ -3,6 +3,9 @@ package query
 import (
 	"encoding/base64"
 	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -42,6 +45,39 @@ func (r Reader) Aliases(req AliasesRequest) (*v1.AliasesResponse, error) {
 		out.NextCursor = base64.RawURLEncoding.EncodeToString(raw)
 	}
 	return out, nil
+}
+
+// StillJoined returns a shortest chain of aliases between the names of a removed one, and a warning
+// that names them. Both are nil if the names are separate.
+func (r Reader) StillJoined(removed *assertion.Alias) (chain []assertion.Alias, _ []v1.NameWarning, _ error) {
+	_, joins, err := r.view.Aliases(removed.Name)
+	if err != nil {
+		return nil, nil, err
+	}
+	chains := map[string][]assertion.Alias{removed.Name: {}}
+	for queue := []string{removed.Name}; len(queue) > 0; queue = queue[1:] {
+		for _, join := range joins {
+			for _, step := range [][2]string{{join.Entry.Name, join.Entry.Canonical}, {join.Entry.Canonical, join.Entry.Name}} {
+				if from, to := step[0], step[1]; from == queue[0] && chains[to] == nil {
+					chains[to], queue = append(slices.Clone(chains[from]), *join.Entry), append(queue, to)
+				}
+			}
+		}
+	}
+	if chain = chains[removed.Canonical]; chain == nil {
+		return nil, nil, nil
+	}
+	links := make([]string, len(chain))
+	for i, link := range chain {
+		links[i] = fmt.Sprintf("%q is an alias of %q", link.Name, link.Canonical)
+	}
+	fix := "remove one of these aliases"
+	if len(chain) == 1 {
+		fix = "remove that alias"
+	}
+	return chain, []v1.NameWarning{{Field: subjectField.label, Name: removed.Name, Existing: []string{removed.Canonical},
+		Message: fmt.Sprintf("%q and %q are still joined, because %s; to separate them, %s",
+			removed.Name, removed.Canonical, strings.Join(links, " and "), fix)}}, nil
 }
 
 func fromAliases(stored []assertion.Recorded[*assertion.Alias]) []v1.Alias {

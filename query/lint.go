@@ -33,7 +33,7 @@ func (l linter) wants(kind string) bool { return slices.Contains(l.kinds, kind) 
 
 // lintStages each check the chunk at a cursor, and return the cursor of the next one.
 var lintStages = []func(l linter, chunk string) (findings []v1.LintFinding, next string, err error){
-	linter.checkPredicates, linter.checkSubjects, linter.checkClaims,
+	linter.checkPredicates, linter.checkSubjects, linter.checkClaims, linter.checkSources,
 }
 
 // Lint looks for similar names, values that do not fit their predicate, and stale or orphaned

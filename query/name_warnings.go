@@ -39,7 +39,7 @@ func (n *recentNames) add(scope, field, name string) bool {
 }
 
 // NameWarnings returns the warnings for the claims that one request has created, each on
-// the first claim with the name. Unless there is another spelling, it reads only keys.
+// the first claim with the name. Unless there is a near name, it reads only keys.
 func (r Reader) NameWarnings(created ...*assertion.Assertion) (map[*assertion.Assertion][]v1.NameWarning, error) {
 	var warnings map[*assertion.Assertion][]v1.NameWarning
 	var written map[assertion.Hash]int
@@ -53,11 +53,24 @@ func (r Reader) NameWarnings(created ...*assertion.Assertion) (map[*assertion.As
 		if len(names) == 0 {
 			continue
 		}
-		spellings, err := field.spellings(r.view, sortedSet(names)...)
+		spellings, err := field.spellings(r.view, sortedSet(slices.Clone(names))...)
 		if err != nil {
 			return nil, err
 		}
-		if len(spellings) > 0 && written == nil {
+		similar, alike := r.similarNames(field), map[string][]string(nil)
+		for _, name := range names {
+			others, err := similar(name)
+			if err != nil {
+				return nil, err
+			}
+			if others = slices.DeleteFunc(others, func(other string) bool { return slices.Contains(spellings[name], other) }); len(others) > 0 {
+				if alike == nil {
+					alike = map[string][]string{}
+				}
+				alike[name] = others
+			}
+		}
+		if len(spellings)+len(alike) > 0 && written == nil {
 			warnings, written = map[*assertion.Assertion][]v1.NameWarning{}, map[assertion.Hash]int{}
 			for i, claim := range created {
 				written[claim.ContentHash()] = i
@@ -65,21 +78,25 @@ func (r Reader) NameWarnings(created ...*assertion.Assertion) (map[*assertion.As
 		}
 		for i, claim := range created {
 			name := field.of(claim)
-			if spellings[name] == nil {
-				continue
-			}
-			existing, err := r.earlierSpellings(field, name, spellings[name], func(h assertion.Hash) bool {
-				at, inRequest := written[h]
-				return !inRequest || at < i
-			})
-			if err != nil {
-				return nil, err
-			}
-			delete(spellings, name)
-			if len(existing) > 0 {
-				warnings[claim] = append(warnings[claim], v1.NameWarning{Field: field.label, Name: name, Existing: existing,
-					Message: fmt.Sprintf("the new %s %q differs only in spelling from %s; their claims are not read together",
-						field.label, name, quoteAll(existing))})
+			for _, near := range [...]struct {
+				names    map[string][]string
+				relation string
+			}{{spellings, "differs only in spelling from"}, {alike, "is similar to"}} {
+				if near.names[name] == nil {
+					continue
+				}
+				existing, err := r.earlierSpellings(field, name, near.names[name], func(h assertion.Hash) bool {
+					at, inRequest := written[h]
+					return !inRequest || at < i
+				})
+				if err != nil {
+					return nil, err
+				}
+				delete(near.names, name)
+				if len(existing) > 0 {
+					warnings[claim] = append(warnings[claim], v1.NameWarning{Field: field.label, Name: name, Existing: existing,
+						Message: fmt.Sprintf("the new %s %q %s %s; their claims are not read together", field.label, name, near.relation, quoteAll(existing))})
+				}
 			}
 		}
 	}

@@ -18,11 +18,13 @@ const (
 )
 
 // OwnClaims returns the other claims of a's signers on its question that still count and state
-// another value. An agent that corrects itself usually wants to retract these.
+// another value. An agent that corrects itself usually wants to retract these. The claims that a
+// replaces, and those of its own list, are not among them.
 //
-// Claims are read only for an agent that gives several values. A follower may not have applied
-// the write yet, which has the given index, nor the correction that came with it.
-func (r Reader) OwnClaims(a *assertion.Assertion, index uint64, with *assertion.Correction) (own []v1.OwnClaim, err error) {
+// Claims are read only if a signer may give several values where one counts, which several
+// reports. A follower may not have applied the write yet,
+// which has the given index, nor the correction that came with it.
+func (r Reader) OwnClaims(a *assertion.Assertion, index uint64, with *assertion.Correction) (own []v1.OwnClaim, several bool, err error) {
 	var unapplied uint64
 	if r.view.Applied().Index < index {
 		unapplied = 1
@@ -33,27 +35,27 @@ func (r Reader) OwnClaims(a *assertion.Assertion, index uint64, with *assertion.
 		agent := a.Signatures[i].AgentID
 		if values, err := r.view.Opinions(a.Subject, a.Predicate, agent); err != nil || values+unapplied < 2 {
 			if err != nil {
-				return nil, err
+				return nil, false, err
 			}
 			continue
 		}
 		if readings == nil {
 			described, err := r.view.Predicate(a.Predicate)
 			if err != nil {
-				return nil, err
+				return nil, false, err
 			}
 			var description *assertion.Predicate
 			if described != nil {
 				description = described.Entry
 			}
 			if assertion.ManyValued(a.Predicate, description) {
-				return nil, nil // several values may hold at once
+				return nil, false, nil // several values may hold at once
 			}
 			readings = measure.NewReader(description)
 			stated = readings.Read(a.Object)
 		}
 		err := r.view.WalkOthers(a, agent, scannedForOwn, func(other *assertion.Claim) bool {
-			replaced := other.SourceHash == a.SourceHash && other.Timestamp <= a.Timestamp
+			replaced := other.SourceHash == a.SourceHash && (other.Timestamp <= a.Timestamp || a.List() != "" && other.List() == a.List())
 			corrected := with != nil && slices.ContainsFunc(with.Supersessions, func(s *assertion.Supersession) bool { return s.Superseded == other.Hash })
 			if !replaced && !corrected && readings.Read(other.Object) != stated {
 				own = append(own, v1.OwnClaim{Hash: other.Hash, Object: other.Object, Timestamp: other.Timestamp})
@@ -61,10 +63,10 @@ func (r Reader) OwnClaims(a *assertion.Assertion, index uint64, with *assertion.
 			return len(own) < maxOwnClaims
 		})
 		if err != nil || len(own) == maxOwnClaims {
-			return own, err
+			return own, true, err
 		}
 	}
-	return own, nil
+	return own, readings != nil, nil
 }
 
 // RestoreHint says how to bring back a retracted claim that was sent again. It is "" for any other claim.

@@ -12,7 +12,7 @@ const (
 	// maxComparedNames bounds the new names of one request for which similar ones are looked up.
 	maxComparedNames = 50
 	// comparedPredicates and comparedNeighbours bound the names that each is compared with.
-	comparedPredicates = 2000
+	comparedPredicates = 200
 	comparedNeighbours = 32
 )
 
@@ -20,28 +20,38 @@ const (
 // spelling.Alike. They may have no visible claims. The function serves one request.
 func (r Reader) similarNames(field *nameField) func(name string) ([]string, error) {
 	left := maxComparedNames
-	var stored []string
+	var stored []string // all predicates, if there are few
 	return func(name string) (alike []string, err error) {
 		// Subjects with digits are mostly identifiers, which come in great numbers.
 		if left == 0 || field == &subjectField && strings.ContainsFunc(name, unicode.IsDigit) {
 			return nil, nil
 		}
 		left--
-		if field == &subjectField {
-			stored, err = r.neighbours(name)
-		} else if stored == nil {
-			stored, err = r.view.PredicateNames("", comparedPredicates)
+		if field == &predicateField && stored == nil {
+			if stored, err = r.view.PredicateNames("", comparedPredicates); err != nil {
+				return nil, err
+			}
 		}
-		return spelling.Alike(name, stored), err
+		if field == &predicateField && len(stored) < comparedPredicates {
+			return spelling.Alike(name, stored), nil
+		}
+		near, err := r.neighbours(field, name)
+		return spelling.Alike(name, near), err
 	}
 }
 
-// neighbours returns some subjects of the same scope that begin like a name.
-func (r Reader) neighbours(name string) (names []string, _ error) {
-	if !r.sees(name) {
-		return nil, nil
+// neighbours returns some names that begin like one. Subjects are those of the same scope.
+func (r Reader) neighbours(field *nameField, name string) (names []string, _ error) {
+	scope, list := "", func(begin string) ([]string, error) { return r.view.PredicateNames(begin, comparedNeighbours) }
+	if field == &subjectField {
+		if !r.sees(name) {
+			return nil, nil
+		}
+		scope, list = name[:max(len(r.scope), strings.LastIndexByte(name, '/')+1)], func(begin string) ([]string, error) {
+			found, _, err := r.view.Subjects(begin, "", comparedNeighbours)
+			return found, err
+		}
 	}
-	scope := name[:max(len(r.scope), strings.LastIndexByte(name, '/')+1)]
 	rest := []rune(name[len(scope):])
 	if len(rest) < 3 {
 		return nil, nil
@@ -49,7 +59,7 @@ func (r Reader) neighbours(name string) (names []string, _ error) {
 	start := strings.ToLower(string(rest[:3]))
 	capitalized := string(unicode.ToUpper(rest[0])) + strings.ToLower(string(rest[1:3]))
 	for _, begin := range slices.Compact([]string{string(rest[:max(3, len(rest)*2/3)]), string(rest[:max(3, len(rest)/2)]), capitalized, start}) {
-		found, _, err := r.view.Subjects(scope+begin, "", comparedNeighbours)
+		found, err := list(scope + begin)
 		if err != nil {
 			return nil, err
 		}

@@ -92,12 +92,14 @@ func (r Reader) registrations(key string) ([]assertion.Position, error) {
 	return s.lookup(key), nil
 }
 
+func sourceHash(text string) assertion.Hash { return blake3.Sum256([]byte(text)) }
+
 // sourceText returns the text that a registered source's hash was made from, or "" if the
 // registration does not have it.
 func sourceText(e assertion.Entry) string {
 	if source, ok := e.(*assertion.Source); ok {
 		for _, text := range []string{source.Title, source.URI} {
-			if blake3.Sum256([]byte(text)) == source.Hash {
+			if sourceHash(text) == source.Hash {
 				return text
 			}
 		}
@@ -133,15 +135,26 @@ func (r Reader) sourcesLike(name string) (names []string, _ error) {
 // sourceInUse reports whether a claim in the reader's scope rests on a source, whatever has become
 // of the two. Without a scope, it is enough that the source is registered.
 func (r Reader) sourceInUse(name string) (bool, error) {
-	hash := assertion.Hash(blake3.Sum256([]byte(name)))
+	hash := sourceHash(name)
 	if r.scope == "" {
 		if record, err := r.view.Source(hash); record.Source != nil || err != nil {
 			return err == nil, err
 		}
 	}
-	f := onSource(hash)
-	f.Subject, f.SubjectPrefix = r.scope, r.scope != ""
-	return r.exists(f)
+	return r.citedInScope(onSource(hash))
+}
+
+// citedInScope reports whether a short scan finds a claim in the reader's scope among those on a source.
+func (r Reader) citedInScope(onSource assertion.Filter) (found bool, _ error) {
+	complete, err := r.walk(onSource, shortScan, func(c *assertion.Claim) bool {
+		found = r.sees(c.Subject)
+		return !found
+	})
+	if found || complete || err != nil {
+		return found, err
+	}
+	onSource.Subject, onSource.SubjectPrefix = r.scope, r.scope != "" // the scope may have fewer claims
+	return r.exists(onSource)
 }
 
 func (r Reader) spellSources(names []string, exact bool) ([]v1.Spelling, error) {

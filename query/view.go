@@ -62,6 +62,8 @@ type SumView interface {
 	Since(subject, predicate string, after assertion.Position, until uint64, most int) (int, error)
 	// Opinions is how many values an agent gives on a question.
 	Opinions(subject, predicate string, agent assertion.AgentID) (values uint64, err error)
+	// Statements is how many values the signers of a source give on a question, added up.
+	Statements(subject, predicate string, source assertion.Hash) (uint64, error)
 	// WalkOthers visits the visible claims of an agent on the question of a that state another value.
 	WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) error
 	// Contested returns up to limit questions with several values, roughly the most contested

@@ -8,6 +8,8 @@ const (
 	LintNearSubjects = "near_subjects"
 	// LintNearPredicates: the same for predicates.
 	LintNearPredicates = "near_predicates"
+	// LintNearSources: sources that are forms of one DOI.
+	LintNearSources = "near_sources"
 	// LintMisfit: a value that does not fit its predicate's description.
 	LintMisfit = "misfit"
 	// LintStale: a question whose evidence has all decayed or expired.
@@ -27,7 +29,7 @@ type LintResponse struct {
 
 // LintFinding is something in the data that probably needs attention.
 type LintFinding struct {
-	// Kind is one of near_subjects, near_predicates, misfit, stale and orphaned.
+	// Kind is one of near_subjects, near_predicates, near_sources, misfit, stale and orphaned.
 	Kind string `json:"kind"`
 	// Message says what was found.
 	Message string `json:"message"`

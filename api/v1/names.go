@@ -22,13 +22,14 @@ func (s Suggestion) String() string {
 }
 
 // NameWarning says that a stored claim is the first with its subject or predicate, while the
-// same name is in use with another spelling.
+// same name is in use with another spelling, or a similar name is. In the answer to the removal of
+// an alias, it says that the names are still joined.
 type NameWarning struct {
 	// Field is either subject or predicate.
 	Field string `json:"field"`
 	// Name is the spelling in the claim.
 	Name string `json:"name"`
-	// Existing are the other spellings, at most 5.
+	// Existing are the other names, at most 5.
 	Existing []string `json:"existing"`
 	// Message says all of this in a sentence.
 	Message string `json:"message"`

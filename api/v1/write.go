@@ -35,13 +35,19 @@ type AssertResponse struct {
 	// OwnClaims are other claims that a signer of this one has made on the question, which state
 	// another value and still count. The newest comes first.
 	OwnClaims []OwnClaim `json:"own_claims,omitempty" constraint:"maxItems=10"`
-	// Warnings are present if the claim introduces another spelling of a name in use.
+	// Replaced are the values that stop counting, because a signer of this claim gave them for the
+	// same source before. What a list replaces is named with its first claim.
+	Replaced []OwnClaim `json:"replaced,omitempty" constraint:"maxItems=10"`
+	// Warnings are present if the claim introduces a name that resembles one in use, or if the names
+	// of a removed alias are still joined.
 	Warnings []NameWarning `json:"warnings,omitempty"`
 	// Hint says how to bring back a claim that exists but was retracted.
 	Hint string `json:"hint,omitempty"`
+	// StillJoinedBy is a chain of other aliases that still joins the two names of a removed alias.
+	StillJoinedBy []assertion.Alias `json:"still_joined_by,omitempty"`
 }
 
-// OwnClaim is a claim that its signer contradicts.
+// OwnClaim is a claim that its signer contradicts or replaces.
 type OwnClaim struct {
 	Hash      assertion.Hash        `json:"hash"`
 	Object    assertion.ObjectValue `json:"object"`
@@ -92,7 +98,10 @@ type BatchResult struct {
 	Field  string `json:"field,omitempty"`
 	Detail string `json:"detail,omitempty"`
 	Fix    string `json:"fix,omitempty"`
-	// Warnings are present if the claim introduces another spelling of a name in use.
+	// Replaced are the values that stop counting, because a signer of this claim gave them for the
+	// same source before. What a list replaces is named with its first claim.
+	Replaced []OwnClaim `json:"replaced,omitempty" constraint:"maxItems=10"`
+	// Warnings are present if the claim introduces a name that resembles one in use.
 	Warnings []NameWarning `json:"warnings,omitempty"`
 	// Hint says how to bring back a claim that exists but was retracted.
 	Hint string `json:"hint,omitempty"`

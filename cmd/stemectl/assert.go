@@ -16,6 +16,7 @@ func assertCommand(a *app) *cobra.Command {
 	var f claimFlags
 	var keyFiles, corrects []string
 	var reason string
+	var adopt bool
 	cmd := &cobra.Command{
 		Use: "assert", Short: "Sign a claim and store it", SuggestFor: []string{"add", "put", "write", "claim"},
 		Long: `Sign a claim and store it. A claim needs a subject, a predicate, a source and one value: --text,
@@ -34,11 +35,21 @@ signing key that signed the original, or an admin API key.`,
 			if len(keyFiles) == 0 && len(claim.Signatures) == 0 {
 				return &usageError{errors.New("a claim needs a signature: give --key, or a signed claim by --file")}
 			}
-			for _, file := range keyFiles {
-				key, err := client.LoadKey(file)
-				if err != nil {
+			keys := make([]assertion.PrivateKey, len(keyFiles))
+			for i, file := range keyFiles {
+				if keys[i], err = client.LoadKey(file); err != nil {
 					return err
 				}
+			}
+			if f.file == "" {
+				names := client.Names{Subject: claim.Subject, Predicate: claim.Predicate, Source: f.source}
+				if err := a.adoptSpellings(cmd, client.Spelling{Exact: !adopt}, &names); err != nil {
+					return err
+				}
+				claim.Subject, claim.Predicate, f.source = names.Subject, names.Predicate, names.Source
+				claim.SourceHash = client.SourceHash(f.source)
+			}
+			for _, key := range keys {
 				claim.Sign(key, uint64(time.Now().Unix()))
 			}
 			others, err := corrected(claim, keyFiles, corrects, reason)
@@ -54,6 +65,8 @@ signing key that signed the original, or an admin API key.`,
 		},
 	}
 	f.add(cmd)
+	cmd.Flags().BoolVar(&adopt, "adopt", false, adoptUsage)
+	cmd.MarkFlagsMutuallyExclusive("adopt", "file")
 	cmd.Flags().StringSliceVar(&corrects, "corrects", nil, "hashes of your earlier claims that this one replaces")
 	hashFlag(cmd, v1.HashOfClaim, "corrects")
 	cmd.Flags().StringVar(&reason, "reason", "", "why the earlier claims are replaced (with --corrects)")

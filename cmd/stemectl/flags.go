@@ -78,6 +78,7 @@ func (f *selectFlags) add(cmd *cobra.Command) {
 	hashFlag(cmd, v1.HashOfEpoch, "epoch")
 	hashFlag(cmd, v1.HashOfAgent, "agent")
 	hashFlag(cmd, v1.HashOfSource, "source-hash")
+	sourceFlag(cmd)
 }
 
 // question is query for the commands that answer exactly one question.

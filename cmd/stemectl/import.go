@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -146,9 +147,22 @@ func (f *importFlags) send(a *app, cmd *cobra.Command, plan *importer.Plan, path
 	stderr := cmd.ErrOrStderr()
 	printUnderstood(stderr, plan.Understood)
 	meter := newImportMeter(stderr, "rows")
+	var notes []string
+	unlisted := 0
 	summary, err := importer.Run(cmd.Context(), plan, keys, c, importer.Options{
-		BatchSize: f.batch, Workers: f.workers, StatePath: f.state,
+		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Speller: c, Adopt: f.adopt,
 		Progress: func(s importer.Summary) { meter.show(s.Rows-s.Skipped, s.Skipped, plan.Rows) },
+		Warned: func(note string) {
+			switch {
+			case slices.Contains(notes, note):
+			case len(notes) == shownRefusals:
+				unlisted++
+			default:
+				notes = append(notes, note)
+				meter.endLine()
+				fmt.Fprintln(stderr, "note:", note)
+			}
+		},
 		Refused: func(r importer.Refusal) error {
 			if refusals.count < shownRefusals {
 				meter.endLine()
@@ -158,14 +172,18 @@ func (f *importFlags) send(a *app, cmd *cobra.Command, plan *importer.Plan, path
 		},
 	})
 	meter.endLine()
+	if unlisted > 0 {
+		fmt.Fprintf(stderr, "and %s about names; stemectl lint lists similar names\n", table.Count(unlisted, "more note"))
+	}
 	if err = errors.Join(err, refusals.finish(stderr, cmd.Flags())); err != nil {
 		return fmt.Errorf("%w (%d rows done, %d claims acknowledged; importing again adds only what is missing)", err, summary.Rows, summary.Claims)
 	}
 	result := struct {
 		importer.Summary
 		Understood  []string `json:"understood"`
+		Notes       []string `json:"notes,omitempty"`
 		RefusedFile string   `json:"refused_file,omitempty"`
-	}{summary, plan.Understood, refusals.name()}
+	}{summary, plan.Understood, notes, refusals.name()}
 	if err := a.show(cmd, result, func(w io.Writer) {
 		row(w, "rows", summary.Rows)
 		row(w, "claims", summary.Claims)
@@ -173,6 +191,9 @@ func (f *importFlags) send(a *app, cmd *cobra.Command, plan *importer.Plan, path
 		row(w, "existed", summary.Exists)
 		row(w, "cosigned", summary.Cosigned)
 		row(w, "quarantined", summary.Quarantined)
+		if summary.Replaced > 0 {
+			row(w, "replaced values", summary.Replaced)
+		}
 		row(w, "empty values", summary.Nulls)
 		row(w, "skipped rows", summary.Skipped)
 		row(w, "refused", summary.Refused)

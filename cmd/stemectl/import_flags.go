@@ -18,8 +18,9 @@ type importFlags struct {
 	batch       int
 	workers     int
 	dryRun      bool
+	adopt       bool
 	// Each of these is VALUE or COLUMN=VALUE.
-	objectTypes, decimalMarks, missing []string
+	objectTypes, decimalMarks, missing, splits []string
 }
 
 func (f *importFlags) declare(flags *pflag.FlagSet) {
@@ -50,6 +51,8 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&f.objectTypes, "object-type", nil, "text (default), number, boolean, reference or auto; COLUMN=TYPE for one column")
 	flags.StringArrayVar(&f.decimalMarks, "decimal-mark", nil, "point or comma; COLUMN=MARK for one column (default: detected)")
 	flags.StringArrayVar(&f.missing, "missing", nil, "a whole cell that means no value, such as NA; COLUMN=TEXT for one column (default: detected)")
+	flags.StringArrayVar(&f.splits, "split", nil, "text between the values of a list in a cell, or json for arrays; COLUMN=TEXT for one column")
+	flags.BoolVar(&f.adopt, "adopt", false, adoptUsage)
 	flags.StringVar((*string)(&m.DateFormat), "date-format", "", "dmy, mdy, ymd, year, unix, unix-ms or excel (default: detected)")
 	flags.StringVar(&m.Timezone, "timezone", "", "time zone of times that have none, such as Europe/Berlin (default: UTC)")
 
@@ -78,7 +81,7 @@ func (f *importFlags) resolveMapping(given *pflag.FlagSet) (importer.Mapping, er
 		m = overlay(given, file, f.mapping)
 	}
 	// The options for all columns stand under the empty name for now.
-	columns := map[string]importer.ColumnOptions{"": {ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing}}
+	columns := map[string]importer.ColumnOptions{"": {ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split}}
 	maps.Copy(columns, m.Columns)
 	apply := func(arguments []string, set func(o *importer.ColumnOptions, value string)) {
 		for _, argument := range arguments {
@@ -93,9 +96,10 @@ func (f *importFlags) resolveMapping(given *pflag.FlagSet) (importer.Mapping, er
 	apply(f.decimalMarks, func(o *importer.ColumnOptions, value string) { o.DecimalMark = value })
 	apply(f.missing, func(o *importer.ColumnOptions, _ string) { o.Missing = nil })
 	apply(f.missing, func(o *importer.ColumnOptions, value string) { o.Missing = append(o.Missing, value) })
+	apply(f.splits, func(o *importer.ColumnOptions, value string) { o.Split = value })
 	all := columns[""]
 	delete(columns, "")
-	m.ObjectType, m.DecimalMark, m.Missing, m.Columns = all.ObjectType, all.DecimalMark, all.Missing, columns
+	m.ObjectType, m.DecimalMark, m.Missing, m.Split, m.Columns = all.ObjectType, all.DecimalMark, all.Missing, all.Split, columns
 	return m, nil
 }
 

@@ -44,7 +44,7 @@ func lintCommand(a *app) *cobra.Command {
 	f.add(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&f.subject, "subject", "", "only subjects with this prefix")
-	flags.StringSliceVar(&f.kinds, "kind", nil, "near_subjects, near_predicates, misfit, stale, orphaned (default: all)")
+	flags.StringSliceVar(&f.kinds, "kind", nil, "near_subjects, near_predicates, near_sources, misfit, stale, orphaned (default: all)")
 	flags.IntVar(&f.limit, "limit", 100, "maximum number of findings to list of each kind; the rest are counted")
 	flags.BoolVar(&f.join, "join", false, "join names that differ only in case, spaces or _ (needs an admin API key)")
 	return cmd

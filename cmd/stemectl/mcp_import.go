@@ -59,6 +59,7 @@ signing key with --key, so that the agent can correct these claims.`,
 	}
 	cmd.Flags().StringVar(&keyFile, "key", "", "signing key (default: mcp-memory.pem in the keyring, made if it is missing)")
 	cmd.Flags().StringVar(&source, "source", "MCP memory", "name of the source of all claims")
+	sourceFlag(cmd)
 	return cmd
 }
 

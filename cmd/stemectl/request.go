@@ -33,6 +33,9 @@ func (a *app) store(cmd *cobra.Command, write func(context.Context, *client.Clie
 		if answer.Hint != "" {
 			row(w, "hint", answer.Hint)
 		}
+		for _, old := range answer.Replaced {
+			row(w, "replaces", fmt.Sprintf("%s (%s), which you gave for the same source", value(&old.Object), day(old.Timestamp)))
+		}
 		for _, own := range answer.OwnClaims {
 			row(w, "you also say", fmt.Sprintf("%s (%s); to replace it, add --corrects %s", value(&own.Object), day(own.Timestamp), own.Hash.Short()))
 		}

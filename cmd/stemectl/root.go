@@ -50,6 +50,9 @@ Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by 
 			if err := a.check(); err != nil {
 				return err
 			}
+			if err := a.respellSource(cmd); err != nil {
+				return err
+			}
 			return a.expandHashes(cmd, args)
 		},
 		PersistentPostRun: func(*cobra.Command, []string) {

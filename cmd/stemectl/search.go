@@ -56,6 +56,7 @@ Without words, list the questions that match the filters.`,
 	flags.StringVar(&f.cursor, "cursor", "", "continue from the cursor that the previous page printed")
 	cmd.MarkFlagsMutuallyExclusive("source", "source-hash")
 	hashFlag(cmd, v1.HashOfSource, "source-hash")
+	sourceFlag(cmd)
 	hashFlag(cmd, v1.HashOfAgent, "agent")
 	return cmd
 }

@@ -106,6 +106,9 @@ func (a *app) sourceArg(cmd *cobra.Command, text string) (assertion.Hash, error)
 		return assertion.Hash{}, err
 	}
 	defer c.Close()
+	if text, err = a.sourceInUse(cmd, text); err != nil {
+		return assertion.Hash{}, err
+	}
 	named := client.SourceHash(text)
 	_, unknown := c.Source(cmd.Context(), named, client.Query{})
 	if !errors.Is(unknown, client.Code(v1.CodeNotFound)) {

@@ -52,28 +52,12 @@ func (p *Plan) mapRow(read table.Row) MappedRow {
 		return row
 	}
 	for _, object := range p.objects {
-		column, cell := p.objectCell(read, object)
-		value, err := column.Read(cell)
-		if err != nil {
-			row.refuseCell(object, err.Error())
-			continue
-		}
-		if value.Type == "" {
-			row.Nulls++
-			continue
-		}
-		claim := shared
-		if claim.Object = column.object(value); p.mapper.mapping.ObjectColumn == "" {
-			claim.Predicate = object.name
-		}
-		if err = claim.Normalize(); err == nil {
-			err = claim.Validate()
-		}
+		claims, err := p.cellClaims(read, object, &shared, source)
 		switch invalid, _ := errors.AsType[*assertion.Error](err); {
+		case err == nil && len(claims) == 0:
+			row.Nulls++
 		case err == nil:
-			row.Claims = append(row.Claims, Unsigned{
-				Line: row.Line, Column: object.name, Source: source, Claim: &claim, field: object, typedBy: column, value: value,
-			})
+			row.Claims = append(row.Claims, claims...)
 		case invalid != nil && invalid.Field == "subject":
 			row.refuseRow(p.subject.name, err.Error())
 			return row
@@ -84,6 +68,42 @@ func (p *Plan) mapRow(read table.Row) MappedRow {
 		}
 	}
 	return row
+}
+
+// cellClaims makes a claim of each value in a cell. A list is taken whole or not at all, because
+// a part of it would say that the source does not give the rest.
+func (p *Plan) cellClaims(row table.Row, object field, shared *assertion.Assertion, source string) (claims []Unsigned, _ error) {
+	column, cells := p.objectCells(row, object)
+	for _, cell := range cells {
+		value, err := column.Read(cell)
+		if err != nil {
+			return nil, err
+		}
+		if value.Type == "" {
+			continue
+		}
+		claim := *shared
+		if claim.Object = column.object(value); p.mapper.mapping.ObjectColumn == "" {
+			claim.Predicate = object.name
+		}
+		if err = claim.Normalize(); err == nil {
+			err = claim.Validate()
+		}
+		if err != nil {
+			return nil, err
+		}
+		claims = append(claims, Unsigned{
+			Line: row.Line, Column: object.name, Source: source, Claim: &claim, field: object, typedBy: column, value: value,
+		})
+	}
+	if len(claims) < 2 {
+		return claims, nil
+	}
+	list := make([]*assertion.Assertion, len(claims))
+	for i := range claims {
+		list[i] = claims[i].Claim
+	}
+	return claims, assertion.MarkLists(list...)
 }
 
 // sharedParts reads what all claims of a row have in common, or refuses the row.
@@ -131,20 +151,32 @@ func readField[T any](row *MappedRow, f field, fixed T, parse func(string) (T, e
 	return fixed
 }
 
-// objectCell returns a cell after the null pattern and the normalisations, with
-// the column that types it.
-func (p *Plan) objectCell(row table.Row, object field) (*valueColumn, table.Cell) {
+// objectCells returns the values in a cell, with the column that types them.
+func (p *Plan) objectCells(row table.Row, object field) (*valueColumn, []table.Cell) {
 	name := object.name
 	if p.predicate.name != "" {
 		name = table.CleanName(row.Cell(p.predicate.index).Text)
 	}
 	column, cell := p.columns.named(name), row.Cell(object.index)
+	if slices.Contains(column.Missing, cell.Trimmed()) {
+		return column, []table.Cell{cell}
+	}
+	column.lists = column.lists || cell.List
+	cells := cell.Items(column.split)
+	for i := range cells {
+		cells[i] = p.cleaned(column, cells[i])
+	}
+	return column, cells
+}
+
+// cleaned applies the null pattern and the normalisations to a value.
+func (p *Plan) cleaned(column *valueColumn, cell table.Cell) table.Cell {
 	text := cell.Trimmed()
 	if text == "" || slices.Contains(column.Missing, text) {
-		return column, cell
+		return cell
 	}
 	if p.mapper.null != nil && p.mapper.null.MatchString(text) {
-		return column, table.Cell{}
+		return table.Cell{}
 	}
 	for _, r := range p.mapper.rules {
 		text = r.apply(text)
@@ -152,5 +184,5 @@ func (p *Plan) objectCell(row table.Row, object field) (*valueColumn, table.Cell
 	if text != cell.Trimmed() {
 		cell.Text, cell.Kind = text, table.Untyped
 	}
-	return column, cell
+	return cell
 }

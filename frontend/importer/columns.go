@@ -18,6 +18,8 @@ const maxValueColumns = 10_000
 type valueColumn struct {
 	table.Column
 	reference bool
+	split     string             // as in Mapping
+	lists     bool               // the file itself has lists in it
 	counts    map[table.Type]int // of the claims, for the report
 }
 
@@ -56,6 +58,7 @@ func (v *valueColumns) named(name string) *valueColumn {
 	o := m.columnDefaults()
 	for _, more := range []ColumnOptions{m.optionsOf(m.ObjectColumn), m.optionsOf(m.Predicate), m.optionsOf(name)} {
 		o.ObjectType, o.DecimalMark = cmp.Or(more.ObjectType, o.ObjectType), cmp.Or(more.DecimalMark, o.DecimalMark)
+		o.Split = cmp.Or(more.Split, o.Split)
 		if more.Missing != nil {
 			o.Missing = more.Missing
 		}
@@ -65,6 +68,7 @@ func (v *valueColumns) named(name string) *valueColumn {
 			Name: strings.Clone(name), Type: objectTypes[o.ObjectType], DecimalMark: decimalMarks[o.DecimalMark], Missing: o.Missing,
 		},
 		reference: o.ObjectType == referenceType,
+		split:     o.Split,
 		counts:    map[table.Type]int{},
 	}
 	v.byName[c.Name], v.inOrder = c, append(v.inOrder, c)

@@ -10,6 +10,7 @@
 //   - A file and a mapping always give the same claims, so importing again adds nothing.
 //   - Claims with the same question, source and time reach the log in the order of
 //     their rows, so the last row counts.
+//   - The values of a list in one cell are marked as a list, so they all count.
 //   - A bad cell or row is refused, and the import goes on. A fault of the file, the
 //     keyring or the cluster stops the import.
 //   - An import is resumable: a state file records how many rows were answered without

@@ -249,7 +249,7 @@ func TestRowsThatAreWrong(t *testing.T) {
 		{"a column that no row has", `{"s":"x","a":"1"}`, wide, nil, `no column "b"`, 0},
 		{"something follows", `{"s":"x","a":"1","b":"2"} {}`, wide, nil, "something follows", 0},
 		{"null", `{"s":"x","a":"1","b":"2"}` + "\nnull", wide, map[int]string{2: "not a JSON object"}, "", 2},
-		{"a list", `{"s":"x","a":[1],"b":"2"}` + "\n" + `{"s":"x","a":"1","b":"2"}`, wide, map[int]string{1: "a list or an object"}, "", 2},
+		{"an object", `{"s":"x","a":{"n":1},"b":"2"}` + "\n" + `{"s":"x","a":"1","b":"2"}`, wide, map[int]string{1: "an object"}, "", 2},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			to := &memory{claims: map[assertion.Hash]*assertion.Assertion{}}

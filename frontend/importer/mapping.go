@@ -55,7 +55,9 @@ type Mapping struct {
 	DecimalMark string `yaml:"decimal_mark,omitempty" json:",omitzero"`
 	// Missing are whole cells that stand for no value; nil to detect them.
 	Missing []string `yaml:"missing,omitempty" json:",omitzero"`
-	// Columns override the type, decimal mark and missing marks by column, or by
+	// Split is the text between the values of a list in one cell, or json for JSON arrays in text.
+	Split string `yaml:"split,omitempty" json:",omitzero"`
+	// Columns override the type, decimal mark, missing marks and Split by column, or by
 	// predicate if there is a predicate column.
 	Columns map[string]ColumnOptions `yaml:"columns,omitempty" json:",omitempty"`
 	// DateFormat and Timezone say how to read timestamps; empty to detect the
@@ -71,6 +73,7 @@ type ColumnOptions struct {
 	ObjectType  string   `yaml:"object_type,omitempty"`
 	DecimalMark string   `yaml:"decimal_mark,omitempty"`
 	Missing     []string `yaml:"missing,omitempty"`
+	Split       string   `yaml:"split,omitempty" json:",omitzero"`
 }
 
 const referenceType = "reference"
@@ -133,7 +136,7 @@ func (m *Mapping) validate() error {
 }
 
 func (m *Mapping) columnDefaults() ColumnOptions {
-	return ColumnOptions{ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing}
+	return ColumnOptions{ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split}
 }
 
 // objectColumns are the columns whose cells become the objects of claims.

@@ -98,8 +98,10 @@ func (p *Plan) infer(ctx context.Context) error {
 			dates.Add(row.Line, row.Cell(p.timestamp.index).Trimmed())
 		}
 		for _, object := range p.objects {
-			column, cell := p.objectCell(row, object)
-			to(&column.Column, cell)
+			column, cells := p.objectCells(row, object)
+			for _, cell := range cells {
+				to(&column.Column, cell)
+			}
 		}
 	})
 	if err == nil && detectDates {

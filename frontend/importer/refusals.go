@@ -60,13 +60,19 @@ func (p *Plan) RefusalMapping() Mapping {
 	m.File, m.DateFormat = table.Options{Separator: m.File.Separator}, p.dateFormat
 	m.Columns = maps.Clone(m.Columns)
 	for _, c := range p.columns.inOrder {
-		if c.reference || len(c.counts) != 1 || c.counts[c.Type] == 0 {
-			continue
+		o, pinned := m.optionsOf(c.Name), false
+		if !c.reference && len(c.counts) == 1 && c.counts[c.Type] > 0 {
+			o, pinned = ColumnOptions{ObjectType: string(c.Type), DecimalMark: c.DecimalMark, Missing: c.Missing, Split: c.split}, true
 		}
-		if m.Columns == nil {
-			m.Columns = map[string]ColumnOptions{}
+		if c.lists && p.table.Format == table.Parquet { // its refusals are text
+			o.Split, pinned = table.SplitJSON, true
 		}
-		m.Columns[c.Name] = ColumnOptions{ObjectType: string(c.Type), DecimalMark: c.DecimalMark, Missing: c.Missing}
+		if pinned {
+			if m.Columns == nil {
+				m.Columns = map[string]ColumnOptions{}
+			}
+			m.Columns[c.Name] = o
+		}
 	}
 	return m
 }

@@ -15,6 +15,11 @@ type Sender interface {
 	AssertBatchWithSources(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (*v1.BatchResponse, error)
 }
 
+// Speller is what an import needs of a client to find the names in use.
+type Speller interface {
+	AdoptSpellings(ctx context.Context, how client.Spelling, names ...*client.Names) (notes []string, err error)
+}
+
 // Options control a run.
 type Options struct {
 	BatchSize int // most claims in a request, 1 to 1000
@@ -23,6 +28,12 @@ type Options struct {
 	// they are skipped when the same input is imported by the same mapping again.
 	// More rows may follow by then; other rows are an error.
 	StatePath string
+	// Speller, if set, finds the form in which a DOI is in use as a source. With Adopt, other
+	// sources, subjects and predicates get the spelling in use too.
+	Speller Speller
+	Adopt   bool
+	// Warned, if set, hears of new names that resemble those in use, and of adopted spellings.
+	Warned func(message string)
 	// Progress, if set, hears of each acknowledged batch.
 	Progress func(Summary)
 	// Refused, if set, hears of each row or cell that was not taken, in the order
@@ -42,6 +53,8 @@ type Summary struct {
 	// Quarantined claims are stored and wait for a review.
 	Quarantined int `json:"quarantined"`
 	Refused     int `json:"refused"` // rows and cells
+	// Replaced counts the values that stopped counting, because their source now gives another.
+	Replaced int `json:"replaced,omitempty"`
 }
 
 // A batch also ends at these sizes, which bound rows that give few claims or none.
@@ -55,6 +68,7 @@ type batch struct {
 	rows                         []MappedRow
 	claims, claimBytes, rowBytes int
 	slots                        map[slot]bool
+	spellings                    map[spelled]string
 	through                      mark
 
 	done    chan struct{} // closed once results and err are set
@@ -66,6 +80,10 @@ type batch struct {
 type slot struct {
 	subject, predicate, source string
 	timestamp                  uint64
+}
+
+func slotOf(u *Unsigned) slot {
+	return slot{u.Claim.Subject, u.Claim.Predicate, u.Source, u.Claim.Timestamp}
 }
 
 func newBatch() *batch { return &batch{slots: map[slot]bool{}, done: make(chan struct{})} }
@@ -80,7 +98,7 @@ func (b *batch) add(row MappedRow) {
 	for _, u := range row.Claims {
 		b.claims++
 		b.claimBytes += wireSize(u.Claim)
-		b.slots[slot{u.Claim.Subject, u.Claim.Predicate, u.Source, u.Claim.Timestamp}] = true
+		b.slots[slotOf(&u)] = true
 	}
 }
 
@@ -119,6 +137,8 @@ type run struct {
 	inFlight []*batch // the oldest first
 	senders  sync.WaitGroup
 	summary  Summary
+	// settledSource is the last source that kept its name. Most tables have only one.
+	settledSource string
 }
 
 func (r *run) read(ctx context.Context, plan *Plan) error {
@@ -158,6 +178,9 @@ func (r *run) read(ctx context.Context, plan *Plan) error {
 // start sends a batch as soon as the window has space, and no batch that it must follow
 // is still in flight.
 func (r *run) start(ctx context.Context, b *batch) error {
+	if err := r.adoptSpellings(ctx, b); err != nil {
+		return err
+	}
 	keys, err := r.signers.keysFor(ctx, b.rows)
 	if err != nil {
 		return err
@@ -166,12 +189,7 @@ func (r *run) start(ctx context.Context, b *batch) error {
 	if r.summary.Claims == 0 { // one at a time until the line and the node are known to work
 		wait = len(r.inFlight)
 	}
-	for i, earlier := range r.inFlight {
-		if i >= wait && b.sharesSlot(earlier) {
-			wait = i + 1
-		}
-	}
-	if err := r.collect(wait); err != nil {
+	if err := r.collectThrough(wait, b.sharesSlot); err != nil {
 		return err
 	}
 	r.inFlight = append(r.inFlight, b)
@@ -189,6 +207,22 @@ func (r *run) start(ctx context.Context, b *batch) error {
 		b.results, b.err = r.paced.send(ctx, claims, sources)
 	})
 	return nil
+}
+
+// collectThrough collects the n oldest batches, and all up to the last one that must come first.
+func (r *run) collectThrough(n int, first func(*batch) bool) error {
+	for i, earlier := range r.inFlight {
+		if i >= n && first(earlier) {
+			n = i + 1
+		}
+	}
+	return r.collect(n)
+}
+
+func (r *run) warn(message string) {
+	if r.options.Warned != nil {
+		r.options.Warned(message)
+	}
 }
 
 // collect waits for the n oldest batches and records their outcome.
@@ -237,6 +271,10 @@ func (r *run) tally(row MappedRow, results []v1.BatchResult) error {
 			s.Quarantined++
 		}
 		s.Claims++
+		s.Replaced += len(result.Replaced)
+		for _, warning := range result.Warnings {
+			r.warn(warning.Message)
+		}
 	}
 	for _, refusal := range row.Refusals {
 		if s.Refused++; r.options.Refused != nil {

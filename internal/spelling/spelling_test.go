@@ -70,3 +70,23 @@ func TestVariantsTakeFewSeeks(t *testing.T) {
 		t.Errorf("found %q in %d seeks", got, seeks)
 	}
 }
+
+func TestWhatToolsTreatAsOneSource(t *testing.T) {
+	for _, tc := range []struct {
+		a, b string
+		same bool
+	}{
+		{"Pilot Book", "pilot_book", true},
+		{"Pilot Book", "PilotBook", false},
+		{"10.4321/a(b)", "https://dx.doi.org/10.4321/A%28B%29", true},
+		{"DOI: 10.4321/a", "doi.org/10.4321/a", true},
+		{"10.4321/a-b", "10.4321/a_b", false},
+		{"10.4321/a", "https://example.org/10.4321/a", false},
+		{"example.org/Page", "example.org/page", false},
+		{"www.a-b.de", "www.a_b.de", false},
+	} {
+		if got := SameSource(tc.a) == SameSource(tc.b); got != tc.same {
+			t.Errorf("%q and %q: same is %v", tc.a, tc.b, got)
+		}
+	}
+}

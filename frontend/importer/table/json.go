@@ -79,7 +79,7 @@ func jsonRow(line int, raw string, index map[string]int) Row {
 		if column, ok := index[m.name]; ok {
 			cell := jsonCell(m.value)
 			if earlier := row.Cells[column]; earlier.Kind != Absent && earlier != cell {
-				cell.Problem = "the object has this key twice, with different values"
+				cell.List, cell.Problem = false, "the object has this key twice, with different values"
 			}
 			row.Cells[column] = cell
 		}
@@ -161,8 +161,10 @@ func jsonCell(value json.RawMessage) Cell {
 			cell.Problem = `the string has a \u escape that is only half a character`
 		}
 		return cell
-	case '{', '[':
-		return Cell{Text: text, Kind: StringCell, Problem: "it holds a list or an object, not a single value"}
+	case '[':
+		return listCell(text)
+	case '{':
+		return Cell{Text: text, Kind: StringCell, Problem: "it holds an object, not a single value"}
 	case 't', 'f':
 		return Cell{Text: text, Kind: BooleanCell}
 	case 'n':

@@ -27,6 +27,7 @@ func (t *Table) openParquet() error {
 		}
 		for _, path := range file.Schema().Columns() {
 			leaf, _ := file.Schema().Lookup(path...)
+			leaf.Path = path
 			name, _, _ := strings.Cut(strings.Join(path, "."), ".list.")
 			leaves, t.Columns = append(leaves, leaf), append(t.Columns, name)
 		}
@@ -72,7 +73,7 @@ type parquetReader struct {
 // readGroup decodes only the wanted columns, one page of each at a time.
 func (r *parquetReader) readGroup(ctx context.Context, index int, visit func(Row) error) error {
 	group := r.file.RowGroups()[index]
-	readers := map[int]parquet.ColumnChunkValueReader{}
+	readers := map[int]*columnReader{}
 	defer func() {
 		for _, reader := range readers {
 			reader.Close()
@@ -81,8 +82,8 @@ func (r *parquetReader) readGroup(ctx context.Context, index int, visit func(Row
 	err := guardParquet(func() error {
 		var chunks []format.ColumnChunk
 		for i, leaf := range r.leaves {
-			if leaf.MaxRepetitionLevel == 0 && (len(r.table.wanted) == 0 || slices.Contains(r.table.wanted, i)) {
-				readers[i] = parquet.NewColumnChunkValueReader(group.ColumnChunks()[i])
+			if (leaf.MaxRepetitionLevel == 0 || isList(leaf)) && (len(r.table.wanted) == 0 || slices.Contains(r.table.wanted, i)) {
+				readers[i] = &columnReader{ColumnChunkValueReader: parquet.NewColumnChunkValueReader(group.ColumnChunks()[i]), leaf: leaf}
 				chunks = append(chunks, r.file.Metadata().RowGroups[index].Columns[i])
 			}
 		}
@@ -98,19 +99,62 @@ func (r *parquetReader) readGroup(ctx context.Context, index int, visit func(Row
 	return err
 }
 
-func (r *parquetReader) fill(row Row, readers map[int]parquet.ColumnChunkValueReader) error {
-	var value [1]parquet.Value
+func (r *parquetReader) fill(row Row, readers map[int]*columnReader) (err error) {
 	for i, leaf := range r.leaves {
-		if leaf.MaxRepetitionLevel > 0 {
-			row.Cells[i] = Cell{Kind: StringCell, Problem: "it holds a list or a map, not a single value"}
-		} else if reader := readers[i]; reader != nil {
-			if n, err := reader.ReadValues(value[:]); n == 0 {
-				return fmt.Errorf("row %d, column %s: %w", row.Line, Name(r.table.Columns[i]), cmp.Or(err, io.ErrNoProgress))
+		if reader := readers[i]; reader != nil {
+			if row.Cells[i], err = reader.cell(); err != nil {
+				return fmt.Errorf("row %d, column %s: %w", row.Line, Name(r.table.Columns[i]), err)
 			}
-			row.Cells[i] = parquetCell(value[0], leaf.Node.Type().LogicalType())
+		} else if leaf.MaxRepetitionLevel > 0 {
+			row.Cells[i] = Cell{Kind: StringCell, Problem: "it holds a map, or a list of lists or structs"}
 		}
 	}
 	return nil
+}
+
+// isList reports whether a leaf holds a list of single values in each row.
+func isList(leaf parquet.LeafColumn) bool {
+	n := len(leaf.Path)
+	return leaf.MaxRepetitionLevel == 1 && (leaf.Node.Repeated() || n >= 3 && leaf.Path[n-2] == "list")
+}
+
+// columnReader reads the cells of one column of a row group.
+type columnReader struct {
+	parquet.ColumnChunkValueReader
+	leaf  parquet.LeafColumn
+	value [1]parquet.Value
+	ahead bool // value is the first of the next row
+}
+
+func (r *columnReader) cell() (Cell, error) {
+	const hopeless = 1000 * maxListItems // a few bytes can encode a list without end
+	if !r.ahead {
+		if n, err := r.ReadValues(r.value[:]); n == 0 {
+			return Cell{}, cmp.Or(err, io.ErrNoProgress)
+		}
+	}
+	logical := r.leaf.Node.Type().LogicalType()
+	first := parquetCell(r.value[0], logical)
+	if r.leaf.MaxRepetitionLevel == 0 {
+		return first, nil
+	}
+	items := []Cell{first}
+	for range hopeless {
+		n, err := r.ReadValues(r.value[:])
+		if n == 0 && !errors.Is(err, io.EOF) {
+			return Cell{}, cmp.Or(err, io.ErrNoProgress)
+		}
+		if r.ahead = n > 0; !r.ahead || r.value[0].RepetitionLevel() == 0 {
+			if len(items) > maxListItems {
+				return Cell{Kind: StringCell, Problem: longList}, nil
+			}
+			return listOf(items), nil
+		}
+		if len(items) <= maxListItems {
+			items = append(items, parquetCell(r.value[0], logical))
+		}
+	}
+	return Cell{}, errors.New(longList)
 }
 
 func parquetCell(v parquet.Value, logical *format.LogicalType) Cell {

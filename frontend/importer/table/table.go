@@ -27,6 +27,8 @@ const (
 type Cell struct {
 	Text string
 	Kind Kind
+	// List says that Text is a JSON array, which Items reads.
+	List bool
 	// Problem says why the cell cannot be used, if so.
 	Problem string
 }

@@ -1,0 +1,94 @@
+package importer
+
+import (
+	"context"
+
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/spelling"
+)
+
+// spelled is a name of a subject, a predicate or a source, whatever its spelling.
+type spelled struct {
+	field int
+	key   string
+}
+
+// noteSpellings records the names that a lookup may change.
+func (b *batch) noteSpellings(adopt bool) {
+	b.spellings = map[spelled]string{}
+	note := func(field int, key func(string) string, name string) {
+		at := spelled{field, key(name)}
+		if known, ok := b.spellings[at]; ok && known != name {
+			name = "" // several, which differs from each
+		}
+		b.spellings[at] = name
+	}
+	var last client.Names
+	for _, row := range b.rows {
+		for _, u := range row.Claims {
+			if adopt && u.Claim.Subject != last.Subject {
+				note(0, spelling.Same, u.Claim.Subject)
+			}
+			if adopt {
+				note(1, spelling.Same, u.Claim.Predicate)
+			}
+			if u.Source != last.Source {
+				note(2, spelling.SameSource, u.Source)
+			}
+			last = client.Names{Subject: u.Claim.Subject, Source: u.Source}
+		}
+	}
+}
+
+// respells reports whether b may write a name of another batch differently. The cluster can only
+// say which spelling to use once that batch is stored.
+func (b *batch) respells(other *batch) bool {
+	for at, name := range b.spellings {
+		if theirs, ok := other.spellings[at]; ok && (theirs != name || name == "") {
+			return true
+		}
+	}
+	return false
+}
+
+// adoptSpellings gives the claims of a batch the names that are in use.
+func (r *run) adoptSpellings(ctx context.Context, b *batch) error {
+	if r.options.Speller == nil {
+		return nil
+	}
+	b.noteSpellings(r.options.Adopt)
+	if err := r.collectThrough(0, b.respells); err != nil {
+		return err
+	}
+	var names []*client.Names
+	for _, row := range b.rows {
+		for _, u := range row.Claims {
+			each := &client.Names{Subject: u.Claim.Subject, Predicate: u.Claim.Predicate}
+			if u.Source != r.settledSource {
+				each.Source = u.Source
+			}
+			names = append(names, each)
+		}
+	}
+	notes, err := r.options.Speller.AdoptSpellings(ctx, client.Spelling{Exact: !r.options.Adopt}, names...)
+	if err != nil {
+		return err
+	}
+	for _, note := range notes {
+		r.warn(note)
+	}
+	clear(b.slots)
+	for _, row := range b.rows {
+		for i := range row.Claims {
+			u, use := &row.Claims[i], names[0]
+			u.Claim.Subject, u.Claim.Predicate, names = use.Subject, use.Predicate, names[1:]
+			if use.Source == u.Source {
+				r.settledSource = u.Source
+			} else if use.Source != "" {
+				u.Source, u.Claim.SourceHash = use.Source, client.SourceHash(use.Source)
+			}
+			b.slots[slotOf(u)] = true
+		}
+	}
+	return nil
+}

@@ -1,0 +1,65 @@
+package table
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"unicode/utf8"
+)
+
+// maxListItems bounds the values in one cell.
+const maxListItems = 1000
+
+// SplitJSON is the separator of Cell.Items that reads text as a JSON array.
+const SplitJSON = "json"
+
+var longList = fmt.Sprintf("its list has more than %d values", maxListItems)
+
+// listCell is a cell with a JSON array. Its problem is for those who need a single value.
+func listCell(array string) Cell {
+	return Cell{Text: array, Kind: StringCell, List: true, Problem: "it holds a list, not a single value"}
+}
+
+// listOf makes one cell of several.
+func listOf(items []Cell) Cell {
+	texts := make([]string, len(items))
+	for i, item := range items {
+		switch {
+		case item.Problem != "":
+			return item
+		case !utf8.ValidString(item.Text):
+			return Cell{Kind: StringCell, Problem: "a value in its list is not UTF-8"}
+		case (item.Kind == NumberCell || item.Kind == BooleanCell) && json.Valid([]byte(item.Text)):
+			texts[i] = item.Text
+		default:
+			texts[i] = jsonString(item.Text)
+		}
+	}
+	return listCell("[" + strings.Join(texts, ",") + "]")
+}
+
+// Items returns the values in a cell: those of its list, the parts of its text between separators,
+// or the cell itself. An empty separator splits nothing.
+func (c Cell) Items(separator string) (items []Cell) {
+	text := c.Trimmed()
+	switch {
+	case c.List || c.Problem == "" && separator == SplitJSON && strings.HasPrefix(text, "["):
+		var values []json.RawMessage
+		if err := json.Unmarshal([]byte(text), &values); err != nil {
+			return []Cell{{Text: text, Kind: StringCell, Problem: fmt.Sprintf("%s is not a JSON array", Quote(text))}}
+		}
+		for _, value := range values[:min(len(values), maxListItems+1)] {
+			items = append(items, jsonCell(value))
+		}
+	case c.Problem != "" || separator == "" || separator == SplitJSON || c.Kind != Untyped && c.Kind != StringCell:
+		return []Cell{c}
+	default:
+		for _, part := range strings.SplitN(text, separator, maxListItems+1) {
+			items = append(items, Cell{Text: part, Kind: Untyped})
+		}
+	}
+	if len(items) > maxListItems {
+		return []Cell{{Kind: StringCell, Problem: longList}}
+	}
+	return items
+}
