@@ -2,7 +2,6 @@ package lens
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -34,7 +33,7 @@ func (l authority) Resolve(in Input) (*Resolution, error) {
 			tieRule(&a, &b))
 	})
 	r := resolve(l, in, all)
-	if r.Winner == nil {
+	if !r.supported() {
 		return r, nil
 	}
 	class := r.Winner.Tiers[0].Class
@@ -42,7 +41,7 @@ func (l authority) Resolve(in Input) (*Resolution, error) {
 		r.Explanation.TieBreak = ""
 	}
 	r.Confidence = r.Winner.Score
-	r.Explanation.Decision = fmt.Sprintf("%s is the strongest source class present; its claim for %s has the highest effective confidence, %.6g",
-		class, quoted(r.Winner), r.Winner.Score)
+	r.because("%s is the strongest source class present; its claim for %s has the highest effective confidence, %.6g",
+		class, in.asWritten(r.Winner), r.Winner.Score)
 	return r, nil
 }

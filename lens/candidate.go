@@ -36,7 +36,7 @@ type Candidate struct {
 	// Claim is the claim that decided, for lenses that pick one.
 	Claim *assertion.Hash
 
-	// The rest is known by RulesV2 alone.
+	// The rest is known from RulesV2 on.
 
 	// Stated is the support without decay.
 	Stated float64
@@ -54,7 +54,11 @@ type Candidate struct {
 // Denial is what those bring forward who say that a value is not the answer.
 type Denial struct {
 	Support, Stated float64
-	Voices          uint64
+	Voices, Newest  uint64
+}
+
+func denialOf(v *assertion.ValueTally) Denial {
+	return Denial{Support: v.Support(), Stated: v.Stated(), Voices: v.Voices(), Newest: v.Newest()}
 }
 
 // outdone reports whether more stands against the value itself than for it.
@@ -82,7 +86,7 @@ func (in *Input) candidates() []Candidate {
 		c, v := &all[i], &in.Tally.Values[i]
 		c.Others = in.Tally.Others[v.Object]
 		if d := denied[v.Object]; d != nil {
-			c.Denied = Denial{Support: d.Support(), Stated: d.Stated(), Voices: d.Voices()}
+			c.Denied = denialOf(d)
 		}
 	}
 	return all
@@ -104,11 +108,11 @@ func Undenied(in Input) *assertion.Tally {
 	return &t
 }
 
-// markAnswers puts last what cannot be the answer while something else is: values that are
+// markAnswers, which only RulesV2 has, puts last what cannot be the answer while something else is: values that are
 // denied with more support than they have, and the word that nobody knows. It marks
 // those that hold.
 func (in *Input) markAnswers(ranked []Candidate) {
-	if in.Version < RulesV2 {
+	if in.Version != RulesV2 {
 		return
 	}
 	last := func(c *Candidate) int {
@@ -161,7 +165,7 @@ func share(all []Candidate) {
 		if support > 0 {
 			all[i].Share = all[i].Support / support
 		} else {
-			all[i].Share = float64(all[i].Voices) / float64(voices)
+			all[i].Share = float64(all[i].Voices) / float64(max(voices, 1))
 		}
 	}
 }

@@ -1,10 +1,6 @@
 package lens
 
-import (
-	"fmt"
-
-	"github.com/stemedb/stemedb/assertion"
-)
+import "github.com/stemedb/stemedb/assertion"
 
 // confidence answers with the value of the claim that has the highest effective
 // confidence. That is a value's score, and the winner's is the lens's
@@ -22,10 +18,10 @@ func (l confidence) Resolve(in Input) (*Resolution, error) {
 	strongest(all, in, func(*assertion.Claim) bool { return true })
 	rank(all)
 	r := resolve(l, in, all)
-	if r.Winner != nil {
+	if r.supported() {
 		r.Confidence = r.Winner.Score
-		r.Explanation.Decision = fmt.Sprintf("a claim for %s has the highest effective confidence, %.6g",
-			quoted(r.Winner), r.Winner.Score)
+		r.because("a claim for %s has the highest effective confidence, %.6g",
+			in.asWritten(r.Winner), r.Winner.Score)
 	}
 	return r, nil
 }

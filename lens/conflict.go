@@ -1,8 +1,6 @@
 package lens
 
-import (
-	"github.com/stemedb/stemedb/assertion"
-)
+import "github.com/stemedb/stemedb/assertion"
 
 // Status says in a word how contested a question is.
 type Status string
@@ -14,9 +12,9 @@ const (
 	// Unanimous: there is one value, or several that nobody denies where values can
 	// coexist.
 	Unanimous Status = "Unanimous"
-	// Agreed: a conflict score below 0.5.
+	// Agreed: the verdict Leading; before RulesV3, a conflict score below 0.5.
 	Agreed Status = "Agreed"
-	// Contested: one of 0.5 or more.
+	// Contested: the verdict Disputed or Tied; before RulesV3, a score of 0.5 or more.
 	Contested Status = "Contested"
 )
 

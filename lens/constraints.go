@@ -148,11 +148,16 @@ func (l constraints) Resolve(in Input) (*Resolution, error) {
 			ErrNotForQuestion, MustUse, Forbidden, Requires, cut(in.Predicate))
 	}
 	ranked := bySupport(in.Tally)
+	if in.Version >= RulesV3 {
+		ranked = in.bySupport()
+	}
 	r := resolve(l, in, ranked)
-	if r.Winner != nil {
+	if r.supported() {
 		r.Confidence = 1
-		r.Conflict = Conflict{Status: Unanimous}
-		r.Explanation.Decision = fmt.Sprintf("%s by %s; %s has the largest support",
+		if in.Version < RulesV3 {
+			r.Conflict = Conflict{Status: Unanimous}
+		}
+		r.because("%s by %s; %s has the largest support",
 			plural(uint64(len(ranked)), "constraint"), plural(r.Explanation.Voices, "voice"), quoted(r.Winner))
 	}
 	return r, nil

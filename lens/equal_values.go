@@ -10,15 +10,12 @@ import (
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
-// joiner says which values count as one, in this order: those that say the same, as
-// package measure reads them, and names that aliases join; numbers within the
-// tolerance of a stronger one; ranges, for the strongest value inside; and concept
-// paths, for the strongest below.
-func (r *Rules) joiner(g Grouping) func([]assertion.ValueTally) []int {
-	reader, alias := measure.NewLegacyReader(r.Description), r.Alias
-	if r.Description != nil && r.Description.Type != "" && r.Description.Type != assertion.TypeText && r.Description.Type != assertion.TypeEntity {
-		alias = nil
-	}
+// joiner says which values count as one, in this order: those that say the same, as package
+// measure reads them, and names that aliases join; rounded conversions, from RulesV3 on; numbers
+// within the tolerance of a stronger one; before RulesV3, ranges, for the strongest value inside;
+// and concept paths, for the strongest below.
+func (r *Rules) joiner(g Grouping, version int) func([]assertion.ValueTally) []int {
+	reader, alias := r.reader(version), r.valueAlias()
 	if d := r.Description; d != nil && !d.Removed && d.Tolerance != "" && g.Tolerance == (Tolerance{}) {
 		if t, err := ParseTolerance(d.Tolerance); err == nil {
 			g.Tolerance = t
@@ -30,10 +27,15 @@ func (r *Rules) joiner(g Grouping) func([]assertion.ValueTally) []int {
 		}
 		j := joining{candidates: bySupport(&assertion.Tally{Values: values}), stands: map[assertion.ObjectValue]assertion.ObjectValue{}}
 		readings := j.joinSame(reader, alias)
+		if version >= RulesV3 {
+			j.joinConversions(reader)
+		}
 		if (g.Tolerance != Tolerance{}) {
 			j.joinNear(g.Tolerance, readings)
 		}
-		j.joinRanges(readings)
+		if version < RulesV3 {
+			j.joinRanges(readings)
+		}
 		if g.Hierarchy {
 			g.joinPaths(j.candidates, j.stands)
 		}
@@ -87,6 +89,19 @@ func nameOf(v assertion.ObjectValue) string {
 	}
 	name, _ := v.Text()
 	return name
+}
+
+// joinConversions joins amounts that are rounded conversions of a stronger one.
+func (j *joining) joinConversions(reader *measure.Reader) {
+	if !slices.ContainsFunc(j.candidates, func(c Candidate) bool { return c.Object.Kind() == assertion.KindText }) {
+		return
+	}
+	values := make([]assertion.ObjectValue, len(j.candidates))
+	for i := range values {
+		values[i] = j.candidates[i].Object
+	}
+	reader.Conversions(values, func(from, to int) { j.stands[values[from]] = values[to] })
+	j.merge()
 }
 
 // joinNear joins numbers that are near to a stronger one.

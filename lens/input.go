@@ -31,6 +31,12 @@ func (in Input) Without(drops func(*assertion.Claim) bool) (out Input, dropped i
 		}
 		kept = append(kept, c)
 	}
+	if in.Version >= RulesV3 {
+		out = Weigh(in.Subject, in.Predicate, kept, in.At, in.Grouping, in.Rules)
+		out.Parameters, out.Votes, out.Trust, out.Truth, out.SupersededEpochs = in.Parameters, in.Votes, in.Trust, in.Truth, in.SupersededEpochs
+		out.Aliases, out.Index, out.Source, out.Scanned, out.Truncated = in.Aliases, in.Index, in.Source, in.Scanned, in.Truncated
+		return out, dropped
+	}
 	again := FromClaims(in.Subject, in.Predicate, kept, in.At, in.Grouping)
 	if in.Version >= RulesV2 {
 		again = Read(in.Subject, in.Predicate, kept, in.At, in.Grouping, in.Rules)

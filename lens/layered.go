@@ -19,6 +19,8 @@ type LayeredResult struct {
 	// value that wins it. 0 if all tiers agree, 0..1.
 	CrossTierConflict float64
 	Explanation       Explanation
+	// Judgement is nil before RulesV3.
+	Judgement *Judgement
 }
 
 // TierResult is the answer of one source class.
@@ -35,7 +37,7 @@ type TierResult struct {
 
 // Layered resolves each source class on its own. It reads the tally only.
 func Layered(in Input) LayeredResult {
-	result, _ := layered{}.layers(in)
+	result, _ := layered{}.resolve(in)
 	return result
 }
 
@@ -51,13 +53,25 @@ func (layered) Rule() string {
 func (layered) Needs() Needs { return NeedsTally }
 
 func (l layered) Resolve(in Input) (*Resolution, error) {
+	_, r := l.resolve(in)
+	return r, nil
+}
+
+func (l layered) resolve(in Input) (LayeredResult, *Resolution) {
 	result, ranked := l.layers(in)
 	r := resolve(l, in, ranked)
-	r.Explanation = result.Explanation
-	if r.Winner != nil {
-		r.Confidence = result.Tiers[0].Winner.Share
+	if in.Version < RulesV3 {
+		r.Explanation = result.Explanation
 	}
-	return r, nil
+	if r.supported() {
+		r.because("%s", result.Explanation.Decision)
+		r.Explanation.TieBreak, r.Confidence = result.Explanation.TieBreak, result.Tiers[0].Winner.Share
+		if in.Version >= RulesV3 {
+			r.Confidence = r.Winner.Score
+		}
+	}
+	result.Winner, result.Explanation, result.Judgement = r.Winner, r.Explanation, r.Judgement
+	return result, r
 }
 
 // layers returns the result, and the candidates of all tiers in the lens's

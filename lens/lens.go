@@ -69,6 +69,11 @@ type Input struct {
 	Elsewhen int
 	// heard are the claims behind the voices, by RulesV2.
 	heard []voice
+	// statements are those that count, by RulesV3. The others were replaced by their own source,
+	// overtaken by one of updates, or held in a period that has ended.
+	statements, replaced, overtaken, updates, ended []statement
+	// rankOnly asks for the lens's order without a Judgement.
+	rankOnly bool
 	// Votes are the newest of each agent on each claim of Stated that are not
 	// later than At; claims without votes are absent.
 	Votes map[assertion.Hash][]assertion.Vote

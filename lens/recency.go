@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
 )
 
 // recency answers with the newest claim: by timestamp, then by log position.
@@ -48,8 +50,13 @@ func (l recency) Resolve(in Input) (*Resolution, error) {
 	if len(all) > 1 && all[1].Newest == winner.Newest {
 		r.Explanation.TieBreak = tieByLogIndex
 	}
+	if in.Version >= RulesV3 && r.Winner.Object != object { // the newest value was ruled out
+		if i := slices.IndexFunc(in.Claims, func(c *assertion.Claim) bool { return c.Object == r.Winner.Object }); i >= 0 {
+			newest = in.Claims[i]
+		}
+	}
 	r.Confidence = in.left(newest)
-	r.Explanation.Decision = fmt.Sprintf("the newest claim, of %d at log index %d, says %s",
-		newest.Timestamp, newest.Commit.Index, quoted(r.Winner))
+	r.because("the newest claim, of %d at log index %d, says %s",
+		newest.Timestamp, newest.Commit.Index, in.asWritten(r.Winner))
 	return r, nil
 }

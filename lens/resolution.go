@@ -2,6 +2,9 @@ package lens
 
 import (
 	"fmt"
+	"slices"
+	"strconv"
+	"unicode/utf8"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -18,6 +21,19 @@ type Resolution struct {
 	// Conflict is the skeptic's view of the same claims.
 	Conflict    Conflict
 	Explanation Explanation
+	// Judgement is the answer with its verdict. It is nil before RulesV3.
+	Judgement *Judgement
+}
+
+// supported reports whether the lens has ranked a winner. A question with denials alone has a
+// Winner too, but that neither holds nor has any voices.
+func (r *Resolution) supported() bool { return r.Winner != nil && r.Winner.Voices > 0 }
+
+// because gives the lens's reason, unless the judgement has given one that is truer.
+func (r *Resolution) because(format string, values ...any) {
+	if r.Explanation.Decision == "" {
+		r.Explanation.Decision = fmt.Sprintf(format, values...)
+	}
 }
 
 // Explanation says how an answer came about.
@@ -85,7 +101,14 @@ func explain(l Lens, in Input, values []Candidate) Explanation {
 // reason are the lens's to fill in where there is a winner.
 func resolve(l Lens, in Input, ranked []Candidate) *Resolution {
 	in.markAnswers(ranked)
-	r := &Resolution{Conflict: in.conflict(ranked), Explanation: explain(l, in, ranked), RunnersUp: []Candidate{}}
+	r := &Resolution{Explanation: explain(l, in, ranked), RunnersUp: []Candidate{}}
+	switch {
+	case in.Version < RulesV3:
+		r.Conflict = in.conflict(ranked)
+	case !in.rankOnly:
+		ranked = in.judge(l, ranked, r)
+		r.Explanation.Values = len(ranked)
+	}
 	if len(ranked) > 0 {
 		r.Winner = &ranked[0]
 		r.RunnersUp = ranked[1:]
@@ -102,12 +125,24 @@ func plural(n uint64, noun string) string {
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
-// quoted is a value for a sentence, cut where it is long.
-func quoted(c *Candidate) string {
-	const most = 80
-	s := []rune(c.Object.String())
-	if len(s) > most {
-		return fmt.Sprintf("%q…", string(s[:most]))
+// quoted is a value for a sentence.
+func quoted(c *Candidate) string { return quoteText(c.Object.String()) }
+
+// asWritten quotes the claim that a lens has picked for a candidate, in its own spelling.
+func (in *Input) asWritten(c *Candidate) string {
+	for _, claims := range [][]*assertion.Claim{in.Stated, in.Claims} {
+		if i := slices.IndexFunc(claims, func(claim *assertion.Claim) bool { return c.Claim != nil && claim.Hash == *c.Claim }); i >= 0 {
+			return quoteText(claims[i].Object.String())
+		}
 	}
-	return fmt.Sprintf("%q", string(s))
+	return quoted(c)
+}
+
+// quoteText quotes a text, and cuts it if it is long.
+func quoteText(text string) string {
+	const most = 80
+	if utf8.RuneCountInString(text) > most {
+		return strconv.Quote(string([]rune(text)[:most])) + "…"
+	}
+	return strconv.Quote(text)
 }

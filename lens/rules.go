@@ -18,9 +18,10 @@ const (
 const (
 	RulesV1 = 1 // those of FromClaims: every signer on a source is a voice, only equal values are one, conflict ages
 	RulesV2 = 2 // those of Read
+	RulesV3 = 3 // those of Weigh, whose resolutions have a Judgement
 )
 
-// Rules say how a question is read by RulesV2, in addition to what the reader joins by a
+// Rules say how a question is read from RulesV2 on, in addition to what the reader joins by a
 // Grouping. The zero value is the usual way.
 type Rules struct {
 	// Description is that of the predicate, nil if there is none.
@@ -34,6 +35,42 @@ type Rules struct {
 	// Alias, if not nil, gives every name that aliases join the same one of them, and
 	// "" a name that has no alias.
 	Alias func(name string) string
+
+	// The rest is read by RulesV3 alone.
+
+	// Decision, if not nil, settles the question.
+	Decision *Decision
+	// Originals are the claims on the question that no longer count, but from which others are
+	// derived, by their hashes. They keep their copies one voice.
+	Originals map[assertion.Hash]Original
+}
+
+// Decision is the value that an administrator has settled a question on, at a log index.
+type Decision struct {
+	Value assertion.ObjectValue
+	Index uint64
+}
+
+// Original is what is known of a claim that was withdrawn.
+type Original struct {
+	Source      assertion.Hash
+	DerivedFrom []assertion.Hash
+}
+
+// valueAlias is Alias for values. It is nil if values of the predicate's type are not names.
+func (r *Rules) valueAlias() func(string) string {
+	if d := r.Description; d != nil && d.Type != "" && d.Type != assertion.TypeText && d.Type != assertion.TypeEntity {
+		return nil
+	}
+	return r.Alias
+}
+
+// reader reads values by a version of the rules.
+func (r *Rules) reader(version int) *measure.Reader {
+	if version < RulesV3 {
+		return measure.NewLegacyReader(r.Description)
+	}
+	return measure.NewReader(r.Description)
 }
 
 // many reports whether the values of a predicate can coexist.
@@ -54,17 +91,31 @@ func (r *Rules) decay() (d assertion.Decay, chosen bool) {
 	return d, err == nil
 }
 
-// Counting is how the claims on a question are counted, with the values joined that
+// Counting is how the claims on a question are counted by RulesV2, with the values joined that
 // count as one.
 func (r *Rules) Counting(predicate string, g Grouping) assertion.Counting {
-	d, _ := r.decay()
-	return assertion.Counting{Many: r.many(predicate), Agents: r.Agents, Decay: d, Join: r.joiner(g)}
+	return r.counting(predicate, g, RulesV2)
 }
 
-// Numbers returns a function that reads a value as one number, in the predicate's unit;
-// NaN if it is none. Texts are numbers only where the predicate is described so.
-func (r *Rules) Numbers() func(assertion.ObjectValue) float64 {
-	reader := measure.NewLegacyReader(r.Description)
+// Summing is Counting by RulesV3, for FromSums.
+func (r *Rules) Summing(predicate string, g Grouping) assertion.Counting {
+	return r.counting(predicate, g, RulesV3)
+}
+
+func (r *Rules) counting(predicate string, g Grouping, version int) assertion.Counting {
+	d, _ := r.decay()
+	return assertion.Counting{Many: r.many(predicate), Agents: r.Agents, Decay: d, Join: r.joiner(g, version)}
+}
+
+// Numbers returns a function that reads a value as one number, in the predicate's unit, and
+// returns NaN if it is none. Texts are numbers only where the predicate is described so.
+func (r *Rules) Numbers() func(assertion.ObjectValue) float64 { return r.numbers(RulesV3) }
+
+func (r *Rules) numbers(version int) func(assertion.ObjectValue) float64 {
+	if r.Description == nil || r.Description.Type != assertion.TypeNumber {
+		version = RulesV2 // amounts of different units are on no common scale
+	}
+	reader := r.reader(version)
 	return func(v assertion.ObjectValue) float64 {
 		reading := reader.Read(v)
 		if reading.Type == assertion.TypeNumber && reading.Low == reading.High {

@@ -1,10 +1,6 @@
 package lens
 
-import (
-	"fmt"
-
-	"github.com/stemedb/stemedb/assertion"
-)
+import "github.com/stemedb/stemedb/assertion"
 
 // SkepticResult is every value of a question with what stands behind it.
 type SkepticResult struct {
@@ -12,12 +8,14 @@ type SkepticResult struct {
 	// Values are all values by falling share, the tie rule among equals.
 	Values      []Candidate
 	Explanation Explanation
+	// Judgement is nil before RulesV3.
+	Judgement *Judgement
 }
 
 // Skeptic weighs every value of a question. It reads the tally only.
 func Skeptic(in Input) SkepticResult {
 	r := skeptic{}.weigh(in)
-	result := SkepticResult{Conflict: r.Conflict, Explanation: r.Explanation, Values: []Candidate{}}
+	result := SkepticResult{Conflict: r.Conflict, Explanation: r.Explanation, Values: []Candidate{}, Judgement: r.Judgement}
 	if r.Winner != nil {
 		result.Values = append(append(result.Values, *r.Winner), r.RunnersUp...)
 	}
@@ -39,9 +37,9 @@ func (l skeptic) Resolve(in Input) (*Resolution, error) { return l.weigh(in), ni
 func (l skeptic) weigh(in Input) *Resolution {
 	ranked := in.bySupport()
 	r := resolve(l, in, ranked)
-	if r.Winner != nil {
+	if r.supported() {
 		r.Confidence = r.Winner.Share
-		r.Explanation.Decision = fmt.Sprintf("%s by %s; %s has the largest share, %.6g",
+		r.because("%s by %s; %s has the largest share, %.6g",
 			plural(uint64(len(ranked)), "value"), plural(r.Explanation.Voices, "voice"), quoted(r.Winner), r.Winner.Share)
 	}
 	return r

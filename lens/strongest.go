@@ -1,8 +1,6 @@
 package lens
 
-import (
-	"github.com/stemedb/stemedb/assertion"
-)
+import "github.com/stemedb/stemedb/assertion"
 
 // strongest fills in each candidate's score and claim from the claim for its
 // value that has the highest effective confidence; of equals the newest. Claims

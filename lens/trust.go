@@ -1,7 +1,7 @@
 package lens
 
 import (
-	"fmt"
+	"math"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -13,9 +13,11 @@ import (
 type trust struct{}
 
 func (trust) Name() string { return "trust" }
+
 func (trust) Rule() string {
 	return "the value with the largest sum of confidence × trust in the agent on the predicate wins; each voice counts once"
 }
+
 func (trust) Needs() Needs { return NeedsTally | NeedsClaims | NeedsTrust }
 
 func (l trust) Resolve(in Input) (*Resolution, error) {
@@ -35,11 +37,11 @@ func (l trust) Resolve(in Input) (*Resolution, error) {
 	r := resolve(l, in, all)
 	hash := in.Trust.Hash()
 	r.Explanation.TrustHash = &hash
-	if r.Winner != nil {
+	if r.supported() {
 		if total > 0 {
 			r.Confidence = r.Winner.Score / total
 		}
-		r.Explanation.Decision = fmt.Sprintf("%s has %.6g of %.6g of trusted confidence", quoted(r.Winner), r.Winner.Score, total)
+		r.because("%s has %.6g of %.6g of trusted confidence", quoted(r.Winner), r.Winner.Score, total)
 	}
 	return r, nil
 }
@@ -51,4 +53,14 @@ func positionsOf(all []Candidate) map[assertion.ObjectValue]int {
 		positions[all[i].Object] = i
 	}
 	return positions
+}
+
+// trustedAlike reports whether all voices have the same trust.
+func (in *Input) trustedAlike() bool {
+	least, most := math.Inf(1), math.Inf(-1)
+	for v := range in.voices() {
+		value := in.Trust.Trust(v.agent, v.claim.Predicate).Value
+		least, most = min(least, value), max(most, value)
+	}
+	return least >= most
 }

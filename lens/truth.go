@@ -1,7 +1,6 @@
 package lens
 
 import (
-	"fmt"
 	"math"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -80,16 +79,16 @@ func (l truth) Resolve(in Input) (*Resolution, error) {
 	r := resolve(l, in, all)
 	hash := in.Truth.Hash()
 	r.Explanation.TruthHash, r.Explanation.Method, r.Explanation.MethodChoice = &hash, verdict.Method, verdict.Choice
-	if r.Winner != nil {
+	if r.supported() {
 		r.Confidence = r.Winner.Score
-		r.Explanation.Decision = fmt.Sprintf("%s has probability %.6g by %s", quoted(r.Winner), r.Winner.Score, verdict.Method)
+		r.because("%s has probability %.6g by %s", quoted(r.Winner), r.Winner.Score, verdict.Method)
 	}
 	return r, nil
 }
 
 // weighed asks the model about the voices of an input, in the order of voices.
 func weighed(in Input, all []Candidate) TruthVerdict {
-	positions, numberOf := positionsOf(all), in.Rules.Numbers()
+	positions, numberOf := positionsOf(all), in.Rules.numbers(in.Version)
 	var heard []TruthVoice
 	for v := range in.voices() {
 		voice := TruthVoice{Agent: v.agent, Value: positions[v.claim.Object], Confidence: v.claim.Confidence}

@@ -1,7 +1,6 @@
 package lens
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -39,12 +38,12 @@ func (l votes) Resolve(in Input) (*Resolution, error) {
 	rank(all)
 	r := resolve(l, in, all)
 	switch {
-	case r.Winner == nil:
+	case !r.supported():
 	case total == 0:
-		r.Explanation.Decision = fmt.Sprintf("nobody has voted; %s leads by the tie rule", quoted(r.Winner))
+		r.because("nobody has voted; %s leads by the tie rule", quoted(r.Winner))
 	default:
 		r.Confidence = r.Winner.Score / total
-		r.Explanation.Decision = fmt.Sprintf("%s has %.6g of the %.6g that %s give", quoted(r.Winner), r.Winner.Score, total, plural(voters, "vote"))
+		r.because("%s has %.6g of the %.6g that %s give", quoted(r.Winner), r.Winner.Score, total, plural(voters, "vote"))
 	}
 	return r, nil
 }

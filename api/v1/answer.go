@@ -37,9 +37,12 @@ type Answer struct {
 	Shown []AnswerValue `json:"shown" constraint:"optional"`
 	// Against are the rivals of the shown values, strongest first; at most 10.
 	Against []AnswerValue `json:"against,omitempty"`
+	// Compatible are further claimed values that contradict no shown one, such as a range around
+	// the shown number; at most 10.
+	Compatible []AnswerValue `json:"compatible,omitempty"`
 	// Previously are values that held before, newest first; at most 10.
 	Previously []AnswerValue `json:"previously,omitempty"`
-	// Unlisted counts the values that did not fit into Shown and Against.
+	// Unlisted counts the values that did not fit into these lists.
 	Unlisted int `json:"unlisted,omitempty"`
 	// Newer is the value of the newest evidence, if that contradicts the shown value.
 	Newer *assertion.ObjectValue `json:"newer,omitempty"`

@@ -1,0 +1,389 @@
+package lens
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// Judgement is the answer to a question by RulesV3. A lens only ranks the values; what is shown of
+// them, and with which verdict, is worked out in the same way for every lens.
+type Judgement struct {
+	// Shown are the values that answer the question, a decided one first.
+	Shown []Value
+	// Rivals contradict a shown value, and Compatible are the other values that are claimed. Both
+	// are in the lens's order.
+	Rivals, Compatible []Value
+	// Previous held before the shown values did, newest first.
+	Previous []Value
+	// Newer is the rival that has the newest evidence, if that is newer than all for a shown value.
+	Newer *assertion.ObjectValue
+	// Verdict and Dissent are the worst among the shown values.
+	Verdict AnswerVerdict
+	Dissent float64
+	// Reason says in plain sentences why this is the answer.
+	Reason string
+}
+
+// Value is one value of a Judgement.
+type Value struct {
+	Object assertion.ObjectValue
+	// Denied says that this stands for "not Object". The figures are then those of the denials.
+	Denied bool
+	// Verdict and Dissent are set for shown values.
+	Verdict AnswerVerdict
+	Dissent float64
+	// Support, Share, Voices and Newest are as in a Candidate.
+	Support, Share float64
+	Voices, Newest uint64
+}
+
+// judge makes the Judgement of the values that a lens has ranked.
+type judge struct {
+	in     *Input
+	lens   Lens
+	values relations
+	// ranked are the stated values in the lens's order, and none is "no value" among them, if stated.
+	ranked, none []Candidate
+	// deniedOnly are the values that nobody states, but somebody denies.
+	deniedOnly []Candidate
+	// denials says how the denials of a value fare against it.
+	denials map[assertion.ObjectValue]outcome
+	// ballots are the answers of the sources; nil unless one of them is a list.
+	ballots []ballotOfSource
+	// outdated are the values that only a rival has overtaken. They cannot win, but they are dissent.
+	outdated []Candidate
+	// byValue indexes in.statements.
+	byValue map[side][]statement
+}
+
+type side struct {
+	value  assertion.ObjectValue
+	denies bool
+}
+
+// shown is a value that answers the question.
+type shown struct {
+	*Candidate
+	denied, tied bool
+}
+
+// judge completes a Resolution whose values a lens has ranked. It moves back those that cannot be
+// the answer. If the lens's usual reason would then be false, it gives the reason itself.
+func (in *Input) judge(l Lens, ranked []Candidate, r *Resolution) []Candidate {
+	j := judge{in: in, lens: l, values: in.relations(), ranked: ranked, ballots: in.ballots()}
+	var first assertion.ObjectValue
+	if len(ranked) > 0 {
+		first = ranked[0].Object
+	}
+	j.weighDenials()
+	j.reorder()
+	answer := j.choose()
+	for i, s := range answer {
+		s.Holds = !s.denied && !isUnknown(s.Object) && (i == 0 || !j.contradict(answer[0].Object, s.Object))
+	}
+	judgement, balances := j.judgement(answer)
+	r.Conflict = j.conflict(judgement, balances)
+	judgement.Reason = j.reason(judgement, balances, first)
+	if len(answer) > 1 || len(answer) == 1 && (answer[0].denied || answer[0].Object != first) {
+		r.Explanation.Decision = judgement.Reason
+	}
+	if r.Judgement = judgement; in.Rules.Decision != nil {
+		r.Judgement = j.decided(answer, judgement)
+	}
+	if len(ranked) == 0 {
+		return j.deniedOnly
+	}
+	return ranked
+}
+
+// reorder moves back the values that are ruled out by their denials, and "unknown" behind those.
+// Of values that the lens does not separate, the more precise comes first.
+func (j *judge) reorder() {
+	rank := func(c *Candidate) int {
+		switch {
+		case isUnknown(c.Object):
+			return 2
+		case j.denials[c.Object] == lost:
+			return 1
+		}
+		return 0
+	}
+	slices.SortStableFunc(j.ranked, func(a, b Candidate) int { return cmp.Compare(rank(&a), rank(&b)) })
+	for i := 1; i < len(j.ranked) && rank(&j.ranked[i]) == 0; i++ {
+		if first, c := &j.ranked[0], &j.ranked[i]; tied(j.lens, first, c) && j.values.contains(first.Object, c.Object) {
+			*first, *c = *c, *first
+		}
+	}
+	if i := slices.IndexFunc(j.ranked, func(c Candidate) bool { return isNone(c.Object) }); i >= 0 {
+		j.none = j.ranked[i : i+1]
+	}
+}
+
+// choose returns the values that answer the question by the evidence.
+func (j *judge) choose() (answer []shown) {
+	open := 0
+	for open < len(j.ranked) && !isUnknown(j.ranked[open].Object) && j.denials[j.ranked[open].Object] != lost {
+		open++
+	}
+	if open > 0 {
+		answer = j.chooseAmong(j.ranked[:open])
+	}
+	for i, n := 0, len(answer); i < n; i++ {
+		if j.denials[answer[i].Object] == drawn {
+			answer[i].tied = true
+			answer = append(answer, shown{answer[i].Candidate, true, true})
+		}
+	}
+	if open == 0 || j.values.many { // otherwise the answer implies that the other values do not hold
+		for _, denied := range [][]Candidate{j.ranked[open:], j.deniedOnly} {
+			for i := range denied {
+				if c := &denied[i]; c.Voices == 0 || j.denials[c.Object] == lost {
+					answer = append(answer, shown{Candidate: c, denied: true})
+				}
+			}
+		}
+	}
+	if len(answer) == 0 && len(j.ranked) > 0 {
+		answer = append(answer, shown{Candidate: &j.ranked[0]}) // nobody knows
+	}
+	return answer
+}
+
+// chooseAmong returns the lens's winner, what is tied with it, and what can hold together with it.
+func (j *judge) chooseAmong(open []Candidate) []shown {
+	first := &open[0]
+	answer, afterNone := []shown{{Candidate: first}}, isNone(first.Object)
+	for i := 1; i < len(open); i++ {
+		switch c := &open[i]; {
+		case tied(j.lens, first, c) && j.contradict(first.Object, c.Object):
+			answer[0].tied, answer = true, append(answer, shown{Candidate: c, tied: true})
+		case j.values.many:
+			if afterNone = afterNone || isNone(c.Object); !afterNone || !isNone(c.Object) && tied(j.lens, c, &j.none[0]) {
+				answer = append(answer, shown{Candidate: c})
+			}
+		case j.listed(c.Object) && j.holdsInList(c):
+			answer = append(answer, shown{Candidate: c})
+		}
+	}
+	if answer[0].tied && j.ballots != nil { // the other values of the winner's list are as tied as it is
+		for i := range open {
+			if c := &open[i]; tied(j.lens, first, c) && j.listed(c.Object) && !isShown(answer, c.Object, false) {
+				answer = append(answer, shown{Candidate: c, tied: true})
+			}
+		}
+	}
+	return answer
+}
+
+func isShown(answer []shown, value assertion.ObjectValue, denied bool) bool {
+	return slices.ContainsFunc(answer, func(s shown) bool { return s.Object == value && s.denied == denied })
+}
+
+func (c *Candidate) value(denied bool) Value {
+	if denied {
+		return Value{Object: c.Object, Denied: true, Support: c.Denied.Support, Voices: c.Denied.Voices, Newest: c.Denied.Newest}
+	}
+	return Value{Object: c.Object, Support: c.Support, Share: c.Share, Voices: c.Voices, Newest: c.Newest}
+}
+
+// judgement gives the shown values their verdicts, and sorts the others. The balances are
+// parallel to the shown values.
+func (j *judge) judgement(answer []shown) (*Judgement, []balance) {
+	out, balances := &Judgement{Verdict: Unclaimed}, make([]balance, len(answer))
+	showing := make(map[side]bool, len(answer))
+	for _, s := range answer {
+		showing[side{s.Object, s.denied}] = true
+	}
+	replaced := j.sortOvertaken(showing)
+	for i, s := range answer {
+		balances[i] = j.balanceOf(s.Candidate, s.denied)
+		v := s.value(s.denied)
+		v.Verdict, v.Dissent = j.verdictOf(s, balances[i]), j.dissent(balances[i])
+		if i == 0 || slices.Index(worstFirst, v.Verdict) < slices.Index(worstFirst, out.Verdict) {
+			out.Verdict = v.Verdict
+		}
+		out.Shown, out.Dissent = append(out.Shown, v), max(out.Dissent, v.Dissent)
+	}
+	if len(answer) > 0 {
+		j.addOthers(out, answer, showing)
+	}
+	j.addPrevious(out, showing, replaced)
+	return out, balances
+}
+
+// addOthers adds the values that are not shown.
+func (j *judge) addOthers(out *Judgement, answer []shown, showing map[side]bool) {
+	first, newest := answer[0], uint64(0)
+	for _, s := range answer {
+		newest = max(newest, s.value(s.denied).Newest)
+	}
+	var inside []*Candidate
+	if !j.values.many && j.ballots == nil {
+		_, inside = j.insideBy(first.Object, func(c *Candidate) float64 { return c.Support })
+	}
+	for _, others := range [][]Candidate{j.ranked, j.deniedOnly, j.outdated} {
+		for i := range others {
+			c := &others[i]
+			held, denied := showing[side{c.Object, false}], showing[side{c.Object, true}]
+			if c.Denied.Voices > 0 && !denied && (held || !first.denied && j.values.contains(c.Object, first.Object)) {
+				out.Rivals = append(out.Rivals, c.value(true))
+			}
+			switch {
+			case held, c.Voices == 0:
+			case denied, j.values.many && !isUnknown(c.Object), j.values.exclude(first.Object, c.Object), slices.Contains(inside, c):
+				if c.Newest > newest && !denied {
+					out.Newer, newest = &c.Object, c.Newest
+				}
+				out.Rivals = append(out.Rivals, c.value(false))
+			default:
+				out.Compatible = append(out.Compatible, c.value(false))
+			}
+		}
+	}
+	if len(j.outdated) > 0 { // a value may be both current and outdated
+		seen := map[side]bool{}
+		out.Rivals = slices.DeleteFunc(out.Rivals, func(v Value) bool {
+			again := seen[side{v.Object, v.Denied}]
+			seen[side{v.Object, v.Denied}] = true
+			return again
+		})
+	}
+}
+
+// sortOvertaken returns the statements that a shown value has overtaken. Those that only a rival
+// has overtaken stay dissent, or else one more rival could improve the verdict.
+func (j *judge) sortOvertaken(showing map[side]bool) (replaced []statement) {
+	if len(j.in.overtaken) == 0 {
+		return nil
+	}
+	var outdated []statement
+	overtakes := j.in.overtaking(func(v assertion.ObjectValue) bool { return showing[side{v, false}] })
+	for _, s := range j.in.overtaken {
+		if overtakes(&s) {
+			replaced = append(replaced, s)
+		} else if !showing[side{s.value, false}] {
+			outdated = append(outdated, s)
+		}
+	}
+	j.outdated = candidates(j.in.tally(outdated, false))
+	for i := range j.outdated {
+		j.outdated[i].Share = 0
+	}
+	return replaced
+}
+
+// addPrevious adds what held before: values whose period has ended, that a shown value has
+// overtaken, or that a source gave before it gave a shown one. No source may still give them.
+func (j *judge) addPrevious(out *Judgement, showing map[side]bool, overtaken []statement) {
+	if len(overtaken)+len(j.in.ended)+len(j.in.replaced) == 0 {
+		return
+	}
+	agreeing := map[assertion.Hash]bool{}
+	for _, s := range j.in.statements {
+		if showing[side{s.value, s.denies}] {
+			agreeing[s.claim.SourceHash] = true
+		}
+	}
+	replaced := slices.DeleteFunc(slices.Clone(j.in.replaced), func(s statement) bool { return !agreeing[s.claim.SourceHash] })
+	current := map[assertion.ObjectValue]bool{}
+	for _, v := range slices.Concat(out.Shown, out.Rivals, out.Compatible) {
+		current[v.Object] = true
+	}
+	for _, c := range candidates(j.in.tally(slices.Concat(overtaken, j.in.ended, replaced), false)) {
+		if !current[c.Object] && !isUnknown(c.Object) {
+			out.Previous = append(out.Previous, Value{Object: c.Object, Support: c.Support, Voices: c.Voices, Newest: c.Newest})
+		}
+	}
+	slices.SortStableFunc(out.Previous, func(a, b Value) int { return cmp.Compare(b.Newest, a.Newest) })
+}
+
+// conflict has the status of a verdict. Its figures are those of the values that contradict each other.
+func (j *judge) conflict(judgement *Judgement, balances []balance) (c Conflict) {
+	contradicting := j.ranked
+	if len(judgement.Compatible) > 0 {
+		compatible := map[assertion.ObjectValue]bool{}
+		for _, v := range judgement.Compatible {
+			compatible[v.Object] = true
+		}
+		contradicting = slices.DeleteFunc(slices.Clone(j.ranked), func(c Candidate) bool { return compatible[c.Object] })
+	}
+	if j.ballots == nil {
+		c = j.in.conflict(contradicting)
+	}
+	_, chosen := j.in.Rules.decay()
+	aged := 0.0
+	for _, b := range balances {
+		aged = max(aged, b.agedDissent())
+		if j.ballots == nil || b.contra.voices == 0 {
+			continue
+		}
+		sides := []weight{{b.pro.stated, b.pro.voices}, {b.contra.stated, b.contra.voices}}
+		if chosen {
+			sides[0].support, sides[1].support = b.pro.aged, b.contra.aged
+		}
+		if one := conflictAmong(sides); one.Score >= c.Score {
+			c = one
+		}
+	}
+	c.Status, c.Aged = judgement.Verdict.status(), judgement.Verdict == Disputed && aged < DisputedFrom
+	return c
+}
+
+// decided returns the judgement with the decision first. Other values stay if they can hold with it.
+func (j *judge) decided(answer []shown, undecided *Judgement) *Judgement {
+	d := j.in.Rules.Decision
+	decided := &Candidate{Object: j.in.countsAs(d.Value)}
+	for _, known := range [][]Candidate{j.deniedOnly, j.ranked} {
+		if i := slices.IndexFunc(known, func(c Candidate) bool { return c.Object == decided.Object }); i >= 0 {
+			decided = &known[i]
+		}
+	}
+	with := []shown{{Candidate: decided}}
+	for _, s := range answer {
+		coexists := j.values.many || j.listed(s.Object)
+		if coexists && s.Object != decided.Object && !isUnknown(s.Object) && !j.contradict(decided.Object, s.Object) {
+			with = append(with, s)
+		}
+	}
+	out, _ := j.judgement(with)
+	out.Verdict, out.Newer = Settled, nil
+	if slices.ContainsFunc(j.contrary(decided.Object), func(s statement) bool { return s.claim.Commit.Index > d.Index }) {
+		out.Verdict = Challenged
+	}
+	out.Shown[0].Object, out.Shown[0].Verdict = d.Value, out.Verdict
+	out.Reason = j.decidedReason(out, undecided, isShown(answer, decided.Object, false))
+	return out
+}
+
+// Behind returns the claims behind a value of a Judgement, as they were written: one for each
+// source, strongest first. For a value that no longer counts, it returns the claims that gave it.
+// The input must hold its claims.
+func (in *Input) Behind(v Value) (claims []*assertion.Claim) {
+	among := func(value assertion.ObjectValue, lists ...[]statement) (found []statement) {
+		for _, statements := range lists {
+			for i := range statements {
+				if statements[i].value == value && statements[i].denies == v.Denied {
+					found = append(found, statements[i])
+				}
+			}
+		}
+		return found
+	}
+	found := among(v.Object, in.statements)
+	if len(found) == 0 { // a decision may spell its value in another way
+		found = among(in.countsAs(v.Object), in.statements)
+	}
+	if len(found) == 0 && v.Voices > 0 {
+		found = among(v.Object, in.overtaken, in.ended, in.replaced)
+	}
+	slices.SortStableFunc(found, in.compareStrength)
+	sources := map[assertion.Hash]bool{}
+	for _, s := range found {
+		if !sources[s.claim.SourceHash] {
+			sources[s.claim.SourceHash], claims = true, append(claims, s.claim)
+		}
+	}
+	return claims
+}

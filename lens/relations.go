@@ -1,0 +1,54 @@
+package lens
+
+import (
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/measure"
+)
+
+func isUnknown(v assertion.ObjectValue) bool { return v == assertion.Reference(UnknownValue) }
+func isNone(v assertion.ObjectValue) bool    { return v == assertion.Reference(NoValue) }
+
+// relations says how different values of one question relate to each other.
+type relations struct {
+	description *assertion.Predicate
+	many        bool
+	reader      *measure.Reader
+	readings    map[assertion.ObjectValue]measure.Reading
+}
+
+func (in *Input) relations() relations {
+	return relations{description: in.Rules.Description, many: in.Rules.many(in.Predicate)}
+}
+
+func (r *relations) read(v assertion.ObjectValue) measure.Reading {
+	if r.reader == nil {
+		r.reader, r.readings = measure.NewReader(r.description), map[assertion.ObjectValue]measure.Reading{}
+	}
+	reading, ok := r.readings[v]
+	if !ok {
+		reading = r.reader.Read(v)
+		r.readings[v] = reading
+	}
+	return reading
+}
+
+// plainNumbers saves reading the values of the commonest questions.
+func plainNumbers(a, b assertion.ObjectValue) bool {
+	return a.Kind() == assertion.KindNumber && b.Kind() == assertion.KindNumber
+}
+
+// exclude reports whether two values cannot both be true.
+func (r *relations) exclude(a, b assertion.ObjectValue) bool {
+	switch {
+	case a == b, isUnknown(a), isUnknown(b):
+		return false
+	case r.many:
+		return isNone(a) || isNone(b)
+	}
+	return plainNumbers(a, b) || !r.read(a).Overlaps(r.read(b))
+}
+
+// contains reports whether inner is a more precise form of outer, as a number in a range is.
+func (r *relations) contains(outer, inner assertion.ObjectValue) bool {
+	return !plainNumbers(outer, inner) && r.read(outer).Contains(r.read(inner))
+}

@@ -1,0 +1,212 @@
+package lens
+
+import (
+	"math"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// AnswerVerdict says in a word how well the shown values of an answer are supported.
+type AnswerVerdict string
+
+// The verdicts.
+const (
+	// Confirmed means two or more independent sources, and no dissent.
+	Confirmed AnswerVerdict = "confirmed"
+	// SingleSource means one source, and no dissent.
+	SingleSource AnswerVerdict = "single_source"
+	// Leading means dissent below DisputedFrom, or an update that no second source has confirmed.
+	Leading AnswerVerdict = "leading"
+	// Disputed means more dissent.
+	Disputed AnswerVerdict = "disputed"
+	// Tied means that values which exclude each other have about the same support.
+	Tied AnswerVerdict = "tied"
+	// Settled means that an administrator has decided.
+	Settled AnswerVerdict = "settled"
+	// Challenged means that a claim against the decision was stored after it.
+	Challenged AnswerVerdict = "challenged"
+	// Unclaimed means that nothing is claimed.
+	Unclaimed AnswerVerdict = "none"
+)
+
+// DisputedFrom is the dissent from which a value is Disputed.
+const DisputedFrom = 0.11
+
+// tiedWithin is the part by which the support of tied values may differ.
+const tiedWithin = 0.01
+
+// worstFirst are the verdicts that follow from the evidence.
+var worstFirst = []AnswerVerdict{Tied, Disputed, Leading, SingleSource, Confirmed}
+
+// status is a verdict of the evidence in the words of version 0.2.
+func (v AnswerVerdict) status() Status {
+	switch v {
+	case Confirmed, SingleSource:
+		return Unanimous
+	case Leading:
+		return Agreed
+	case Unclaimed:
+		return NoClaims
+	}
+	return Contested
+}
+
+// backing is what some voices weigh: with their age, and as they were stated.
+type backing struct {
+	aged, stated float64
+	voices       uint64
+}
+
+func (b *backing) add(o backing) {
+	b.aged, b.stated, b.voices = b.aged+o.aged, b.stated+o.stated, b.voices+o.voices
+}
+
+func (c *Candidate) backing() backing { return backing{c.Support, c.Stated, c.Voices} }
+func (d Denial) backing() backing     { return backing{d.Support, d.Stated, d.Voices} }
+
+func backingOf(v *assertion.ValueTally) backing { return backing{v.Support(), v.Stated(), v.Voices()} }
+
+// balance is what stands for and against a value.
+type balance struct{ pro, contra backing }
+
+// part is the part of the weight that is against. Where nothing has any weight, voices count.
+func (b balance) part(pro, contra float64) float64 {
+	if pro+contra == 0 {
+		pro, contra = float64(b.pro.voices), float64(b.contra.voices)
+	}
+	if contra == 0 {
+		return 0
+	}
+	return rounded(contra / (pro + contra))
+}
+
+func (b balance) agedDissent() float64 { return b.part(b.pro.aged, b.contra.aged) }
+
+// dissent is the aged figure if somebody has chosen a decay. Otherwise it is the larger of the aged
+// and the unaged one, since a contradiction does not go away by getting old.
+func (j *judge) dissent(b balance) float64 {
+	if _, chosen := j.in.Rules.decay(); chosen {
+		return b.agedDissent()
+	}
+	return max(b.agedDissent(), b.part(b.pro.stated, b.contra.stated))
+}
+
+// balanceOf weighs a shown value against what contradicts it.
+func (j *judge) balanceOf(c *Candidate, denied bool) balance {
+	if denied {
+		return balance{c.Denied.backing(), c.backing()}
+	}
+	b := balance{pro: c.backing()}
+	for i := 0; j.in.Denied != nil && i < len(j.in.Denied.Values); i++ {
+		if d := &j.in.Denied.Values[i]; d.Object == c.Object || j.values.contains(d.Object, c.Object) {
+			b.contra.add(backingOf(d))
+		}
+	}
+	b.contra.add(j.against(c.Object, j.outdated))
+	if j.ballots == nil {
+		b.contra.add(j.against(c.Object, j.ranked))
+	} else if t := j.in.tally(j.answersWithout(c.Object), false); len(t.Values) > 0 {
+		b.contra.add(backingOf(&t.Values[0]))
+	}
+	b.contra.add(j.contradictionsInside(c.Object))
+	return b
+}
+
+// against adds up the candidates that exclude a value.
+func (j *judge) against(value assertion.ObjectValue, others []Candidate) (sum backing) {
+	if j.values.many && !isNone(value) { // only "none" excludes it, and most predicates have no such claim
+		others = j.none
+	}
+	for i := range others {
+		switch other := others[i].backing(); {
+		case !j.values.exclude(value, others[i].Object):
+		case j.values.many: // one source may stand behind all of them
+			sum = backing{max(sum.aged, other.aged), max(sum.stated, other.stated), max(sum.voices, other.voices)}
+		default:
+			sum.add(other)
+		}
+	}
+	return sum
+}
+
+// contradictionsInside adds up the values inside a range that contradict the strongest one there.
+func (j *judge) contradictionsInside(value assertion.ObjectValue) backing {
+	if j.values.many || j.ballots != nil {
+		return backing{}
+	}
+	aged, _ := j.insideBy(value, func(c *Candidate) float64 { return c.Support })
+	stated, _ := j.insideBy(value, func(c *Candidate) float64 { return c.Stated })
+	return backing{aged.aged, stated.stated, max(aged.voices, stated.voices)}
+}
+
+// insideBy returns the values inside a range that contradict the strongest one by some measure,
+// and their sum. If the strongest is a range too, the same goes for the values inside that.
+func (j *judge) insideBy(value assertion.ObjectValue, strength func(*Candidate) float64) (sum backing, contrary []*Candidate) {
+	var inside []*Candidate
+	for i := range j.ranked {
+		if c := &j.ranked[i]; j.values.contains(value, c.Object) {
+			inside = append(inside, c)
+		}
+	}
+	slices.SortStableFunc(inside, func(a, b *Candidate) int { return compareSums(strength(b), strength(a)) })
+	for _, c := range inside {
+		if j.values.exclude(value, c.Object) {
+			sum.add(c.backing())
+			contrary = append(contrary, c)
+		} else if j.values.contains(value, c.Object) {
+			value = c.Object
+		}
+	}
+	return sum, contrary
+}
+
+// verdictOf is the verdict on one shown value by the evidence.
+func (j *judge) verdictOf(s shown, b balance) AnswerVerdict {
+	switch sources := j.sources(s, b.pro.voices); {
+	case s.tied:
+		return Tied
+	case j.dissent(b) >= DisputedFrom:
+		return Disputed
+	case b.contra.voices > 0, sources < 2 && j.overtookOthers(s):
+		return Leading
+	case sources < 2:
+		return SingleSource
+	}
+	return Confirmed
+}
+
+// sources counts the independent sources among the voices of a shown value.
+func (j *judge) sources(s shown, voices uint64) int {
+	if !j.in.Rules.Agents {
+		return int(min(voices, math.MaxInt32))
+	}
+	origins := map[assertion.Hash]bool{}
+	for _, one := range j.statementsOn(s.Object, s.denied) {
+		origins[one.origin] = true
+	}
+	return len(origins)
+}
+
+// overtookOthers reports whether a shown value has overtaken what another source gave.
+func (j *judge) overtookOthers(s shown) bool {
+	if len(j.in.overtaken) == 0 || s.denied {
+		return false
+	}
+	overtakes := j.in.overtaking(func(v assertion.ObjectValue) bool { return v == s.Object })
+	return slices.ContainsFunc(j.in.overtaken, func(old statement) bool { return overtakes(&old) })
+}
+
+// tied reports whether two values have about the same support, and the lens does not separate them.
+func tied(l Lens, a, b *Candidate) bool {
+	near := func(x, y float64) bool { return math.Abs(x-y) <= tiedWithin*max(x, y) }
+	switch l.(type) {
+	case recency: // the log orders claims of the same second
+		return false
+	case authority:
+		if a.Tiers[0].Class != b.Tiers[0].Class {
+			return false
+		}
+	}
+	return near(a.Support, b.Support) && near(a.Score, b.Score)
+}

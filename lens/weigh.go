@@ -1,0 +1,252 @@
+package lens
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// Weigh makes the Input of a question out of the claims that were read for it, by RulesV3. The
+// claims are those of the question, filtered, in any order. The caller fills in Index, Scanned and
+// Truncated, and what its lens needs.
+func Weigh(subject, predicate string, claims []*assertion.Claim, at uint64, g Grouping, rules Rules) Input {
+	in := Input{Subject: subject, Predicate: predicate, At: at, Stated: claims, Source: FromScan, Grouping: g, Version: RulesV3, Rules: rules}
+	timely := in.timely()
+	current := in.unreplaced(timely)
+	if in.changes() {
+		current = in.latestReadings(timely, current)
+	}
+	others := in.joinValues(current, timely)
+	in.traceCopies(current, timely)
+	if in.changes() {
+		current = in.notOvertaken(current)
+	}
+	in.count(current)
+	in.Tally.Others = others
+	in.Joined = joinedIn(in.Tally)
+	for i := range timely { // a vote stays with a value when its source repeats it
+		if s := &timely[i]; !s.denies && (i == 0 || timely[i-1].claim != s.claim) {
+			in.counted = append(in.counted, s.counted())
+		}
+	}
+	return in
+}
+
+// FromSums makes the Input of a question by RulesV3 from a tally that was counted with
+// Rules.Summing. That is only right for a question without denials, periods, lists or copies, whose
+// predicate does not change, and on which nothing was stored after a decision.
+func FromSums(t *assertion.Tally, g Grouping, rules Rules) Input {
+	in := FromCount(t, g, rules)
+	in.Version = RulesV3
+	return in
+}
+
+// statement is what one signer of a claim says.
+type statement struct {
+	claim *assertion.Claim
+	agent assertion.AgentID
+	// value is the one that the claim's own counts for.
+	value  assertion.ObjectValue
+	denies bool
+	list   string
+	// origin is the claim's source, or that of the original if the claim is a copy.
+	origin assertion.Hash
+	// since is when the source began to give this value. It is set only for a fact that changes.
+	since uint64
+}
+
+// speaker is one voice.
+type speaker struct {
+	source assertion.Hash
+	agent  assertion.AgentID // zero unless agents are voices
+}
+
+func (in *Input) speakerOf(s *statement) speaker {
+	if in.Rules.Agents {
+		return speaker{s.claim.SourceHash, s.agent}
+	}
+	return speaker{source: s.origin}
+}
+
+// counted returns the claim with the value that it counts for.
+func (s *statement) counted() *assertion.Claim {
+	if s.value == s.claim.Object {
+		return s.claim
+	}
+	same := *s.claim
+	same.Object = s.value
+	return &same
+}
+
+// timely returns the statements that hold at the time of the answer, newest first. Those whose
+// period has ended go to in.ended.
+func (in *Input) timely() []statement {
+	timely := make([]statement, 0, len(in.Stated))
+	for _, c := range slices.SortedFunc(slices.Values(in.Stated), assertion.NewestFirst) {
+		q, into := c.Qualifiers(), &timely
+		if !q.HoldsAt(in.At) {
+			in.Elsewhen++
+			if into = &in.ended; q.Denies || q.Until == nil || *q.Until > int64(in.At) {
+				continue
+			}
+		}
+		list := c.List()
+		for i := range c.Signatures {
+			if agent := c.Signatures[i].AgentID; !agent.Ownerless() {
+				*into = append(*into, statement{claim: c, agent: agent, value: c.Object, denies: q.Denies, list: list, origin: c.SourceHash})
+			}
+		}
+	}
+	return timely
+}
+
+// joinValues gives every statement the value that its own counts for. The current statements
+// decide which values those are. It returns the result as in Tally.Others.
+func (in *Input) joinValues(current, timely []statement) (others map[assertion.ObjectValue][]assertion.ObjectValue) {
+	stated := in.tally(current, false)
+	countsFor := map[assertion.ObjectValue]assertion.ObjectValue{}
+	for i, to := range in.Rules.joiner(in.Grouping, RulesV3)(stated.Values) {
+		from, into := stated.Values[i].Object, stated.Values[to].Object
+		if countsFor[from] = into; from != into {
+			if others == nil {
+				others = map[assertion.ObjectValue][]assertion.ObjectValue{}
+			}
+			others[into] = append(others[into], from)
+		}
+	}
+	// Values that are only denied, or no longer stated, join the others but draw none to themselves.
+	all := stated.Values
+	for _, statements := range [][]statement{timely, in.ended} {
+		for i := range statements {
+			if value := statements[i].value; countsFor[value].IsZero() {
+				countsFor[value], all = value, append(all, assertion.ValueTally{Object: value})
+			}
+		}
+	}
+	if len(all) > len(stated.Values) {
+		for i, to := range in.Rules.joiner(in.Grouping, RulesV3)(all)[len(stated.Values):] {
+			countsFor[all[len(stated.Values)+i].Object] = countsFor[all[to].Object]
+		}
+	}
+	for _, statements := range [][]statement{current, timely, in.ended, in.replaced} {
+		for i := range statements {
+			statements[i].value = countsFor[statements[i].claim.Object]
+		}
+	}
+	return others
+}
+
+// countsAs returns the value of the input that another one counts for, or the value itself.
+func (in *Input) countsAs(value assertion.ObjectValue) assertion.ObjectValue {
+	all := slices.Clone(in.Tally.Values)
+	if in.Denied != nil {
+		all = append(all, in.Denied.Values...)
+	}
+	value = rootOf(countsFor(in.Tally), value)
+	if slices.ContainsFunc(all, func(v assertion.ValueTally) bool { return v.Object == value }) {
+		return value
+	}
+	all = append(all, assertion.ValueTally{Object: value})
+	slices.SortStableFunc(all[:len(all)-1], func(a, b assertion.ValueTally) int { return compareValues(a.Object, b.Object) })
+	all = slices.CompactFunc(all, func(a, b assertion.ValueTally) bool { return a.Object == b.Object })
+	return all[in.Rules.joiner(in.Grouping, RulesV3)(all)[len(all)-1]].Object
+}
+
+func compareValues(a, b assertion.ObjectValue) int {
+	return bytes.Compare(a.Canonical(), b.Canonical())
+}
+
+// count makes the parts of an Input that lenses read from the statements that count, newest first.
+func (in *Input) count(current []statement) {
+	in.statements, in.Tally, in.Denied, in.Claims, in.heard = current, in.tally(current, false), nil, nil, nil
+	var last *assertion.Claim
+	for i := range current {
+		switch s := &current[i]; {
+		case s.denies && in.Denied == nil:
+			in.Denied = in.tally(current, true)
+		case !s.denies && s.claim != last:
+			last, in.Claims = s.claim, append(in.Claims, s.counted())
+		}
+	}
+	for _, s := range in.strongestOfEachVoice(current) {
+		if !s.denies {
+			in.heard = append(in.heard, voice{s.counted(), s.agent})
+		}
+	}
+}
+
+// compareStrength orders statements by source class and then by the confidence that is left.
+func (in *Input) compareStrength(a, b statement) int {
+	return cmp.Or(cmp.Compare(a.claim.SourceClass, b.claim.SourceClass), cmp.Compare(in.left(b.claim), in.left(a.claim)))
+}
+
+// strongestOfEachVoice keeps one statement of each voice for each value, and one against it.
+func (in *Input) strongestOfEachVoice(statements []statement) (kept []statement) {
+	type key struct {
+		speaker
+		value  assertion.ObjectValue
+		denies bool
+	}
+	positions := make(map[key]int, len(statements))
+	for _, s := range statements {
+		k := key{in.speakerOf(&s), s.value, s.denies}
+		if at, ok := positions[k]; !ok {
+			positions[k], kept = len(kept), append(kept, s)
+		} else if in.compareStrength(s, kept[at]) < 0 {
+			kept[at] = s
+		}
+	}
+	return kept
+}
+
+// tally adds up the statements for each value, or those against it. A voice counts once for a
+// value, in its strongest class, with the most confidence that it has there.
+func (in *Input) tally(statements []statement, denials bool) *assertion.Tally {
+	type key struct {
+		speaker
+		value int
+	}
+	type strength struct {
+		value        int
+		class        assertion.SourceClass
+		left, stated float64
+	}
+	t := &assertion.Tally{Subject: in.Subject, Predicate: in.Predicate, At: in.At}
+	var strengths []strength // in the order of the statements, because sums of floats depend on it
+	values, voices, agents := map[assertion.ObjectValue]int{}, map[key]int{}, map[key]bool{}
+	for i := range statements {
+		s := &statements[i]
+		if s.denies != denials {
+			continue
+		}
+		at, known := values[s.value]
+		if !known {
+			at = len(t.Values)
+			values[s.value], t.Values = at, append(t.Values, assertion.ValueTally{Object: s.value})
+		}
+		v, own := &t.Values[at], strength{at, s.claim.SourceClass, in.left(s.claim), s.claim.Confidence}
+		v.Tiers[own.class].Newest = max(v.Tiers[own.class].Newest, s.claim.Timestamp)
+		if agent := (key{speaker{agent: s.agent}, at}); !agents[agent] {
+			agents[agent] = true
+			v.Keys++
+		}
+		who := key{in.speakerOf(s), at}
+		n, heard := voices[who]
+		switch {
+		case !heard:
+			voices[who], strengths = len(strengths), append(strengths, own)
+		case own.class < strengths[n].class:
+			strengths[n] = own
+		case own.class == strengths[n].class:
+			strengths[n].left, strengths[n].stated = max(strengths[n].left, own.left), max(strengths[n].stated, own.stated)
+		}
+	}
+	for _, s := range strengths {
+		tier := &t.Values[s.value].Tiers[s.class]
+		tier.Voices, tier.Confidence, tier.Stated = tier.Voices+1, tier.Confidence+s.left, tier.Stated+s.stated
+	}
+	slices.SortFunc(t.Values, func(a, b assertion.ValueTally) int { return compareValues(a.Object, b.Object) })
+	return t
+}
