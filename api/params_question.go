@@ -96,7 +96,7 @@ func (q *queryString) lens(absent string) lens.Lens {
 }
 
 func lensParamDoc() paramDoc {
-	return paramDoc{in: inQuery, name: "lens", schema: `{"type":"string","default":"consensus"}`, example: "consensus", description: "The lens that resolves."}
+	return paramDoc{in: inQuery, name: "lens", schema: `{"type":"string","default":"skeptic"}`, example: "skeptic", description: "The lens that ranks the values."}
 }
 
 // question reads subject and predicate where both must be given exactly.
@@ -223,6 +223,10 @@ func filterParams() []paramDoc {
 
 // briefParams are the parameters of routes that give short answers.
 func briefParams() []paramDoc {
-	reading := slices.DeleteFunc(askParams(), func(p paramDoc) bool { return p.name == "explain" })
-	return slices.Concat([]paramDoc{lensParamDoc()}, filterParams(), reading, pastParams(), listParams(), []paramDoc{cursorParam()})
+	return slices.Concat([]paramDoc{lensParamDoc()}, filterParams(), shortAskParams(), pastParams(), listParams(), []paramDoc{cursorParam()})
+}
+
+// shortAskParams are askParams for routes whose answers have no explanation.
+func shortAskParams() []paramDoc {
+	return slices.DeleteFunc(askParams(), func(p paramDoc) bool { return p.name == "explain" })
 }

@@ -9,6 +9,21 @@ import (
 	"github.com/stemedb/stemedb/query"
 )
 
+func answerRoute() route {
+	return read(parseAnswer, query.Reader.Answer, route{
+		path: "/v1/answer", access: auth.Read, scope: oneSubject, endpoint: "answer",
+		id: "answer", tag: tagAnswers, summary: "The answer to a question",
+		description: "The value or values that answer the question, their rivals, the sources behind each, what was true before, a verdict, and the reason. Every other route that answers a question gives the same answer.",
+		params:      slices.Concat(questionParams(), []paramDoc{lensParamDoc()}, filterParams(), shortAskParams(), receiptParam(), pastParams()),
+		answers:     []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "AnswerResponse"}},
+		codes:       []string{v1.CodeUnknownLens},
+	})
+}
+
+func parseAnswer(c *call) query.AnswerRequest {
+	return query.AnswerRequest{Ask: c.query.askForReceipt(), Lens: c.query.lens(query.DefaultLens)}
+}
+
 func skepticRoute() route {
 	return read(parseSkeptic, query.Reader.Skeptic, route{
 		path: "/v1/skeptic", access: auth.Read, scope: oneSubject, endpoint: "skeptic",

@@ -74,7 +74,7 @@ func diffRoute() route {
 }
 
 func parseDiff(q *queryString, now uint64) query.DiffRequest {
-	d := query.DiffRequest{Ask: q.askOf(q.selection()), Lens: q.lens("consensus"), Cursor: cursor(q, query.ParseDiffCursor), Axis: query.AxisKnown}
+	d := query.DiffRequest{Ask: q.askOf(q.selection()), Lens: q.lens(query.DefaultLens), Cursor: cursor(q, query.ParseDiffCursor), Axis: query.AxisKnown}
 	if q.Has("cursor") && !d.Paged() {
 		q.refuse(cluster.ErrBadCursor)
 	}

@@ -41,7 +41,7 @@ func parseFind(c *call) query.FindRequest {
 	q := &c.query
 	filter := query.Under(c.subjectPrefix(), "")
 	q.narrow(&filter)
-	f := query.FindRequest{Ask: q.askOf(filter), Lens: q.lens("consensus"), Where: q.terms("where"), Show: q.terms("show"), Window: q.window()}
+	f := query.FindRequest{Ask: q.askOf(filter), Lens: q.lens(query.DefaultLens), Where: q.terms("where"), Show: q.terms("show"), Window: q.window()}
 	for _, term := range q.terms("sort") {
 		if f.Sort, f.Descending = strings.CutPrefix(term, "-"); f.Sort == "" {
 			q.refuse(fault.Invalid("sort", "the predicate is missing", "write sort=price, or sort=-price for the highest first"))

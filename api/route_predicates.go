@@ -58,7 +58,7 @@ func directoryRoute() route {
 	return read(parseDirectory, query.Reader.Directory, route{
 		path: "/v1/directory", access: auth.Read, scope: optionalPrefix, endpoint: "directory",
 		id: "directory", tag: tagAnswers, summary: "The predicates in use, with examples",
-		description: "Each predicate with its description, its number of subjects, and some of them with their answers by consensus.",
+		description: "Each predicate with its description, its number of subjects, and some of them with their answers.",
 		params:      append(listParams(), subjectPrefixParam(), cursorParam()),
 		answers:     []answerDoc{{http.StatusOK, "The predicates, sorted by name.", v1.MediaJSON, "DirectoryResponse"}},
 		codes:       []string{v1.CodeBadCursor},
@@ -66,7 +66,7 @@ func directoryRoute() route {
 }
 
 func parseDirectory(c *call) query.DirectoryRequest {
-	return query.DirectoryRequest{Prefix: c.subjectPrefix(), Window: c.query.window(), Lens: c.query.lens("consensus")}
+	return query.DirectoryRequest{Prefix: c.subjectPrefix(), Window: c.query.window(), Lens: c.query.lens(query.DefaultLens)}
 }
 
 var lintKinds = []string{v1.LintNearPredicates, v1.LintNearSubjects, v1.LintNearSources, v1.LintMisfit, v1.LintStale, v1.LintOrphaned}

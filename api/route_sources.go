@@ -85,5 +85,5 @@ func impactRoute() route {
 }
 
 func parseImpact(c *call) query.ImpactRequest {
-	return query.ImpactRequest{Source: c.hashInPath(), Limit: c.query.limit(), Lens: c.query.lens("consensus")}
+	return query.ImpactRequest{Source: c.hashInPath(), Limit: c.query.limit(), Lens: c.query.lens(query.DefaultLens)}
 }

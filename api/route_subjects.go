@@ -60,7 +60,7 @@ func parseDescribe(c *call) query.DescribeRequest {
 		q.refuse(fault.Invalid("name", "not the name of a subject", "give a percent-encoded UTF-8 name, or see /v1/directory"))
 	}
 	q.narrow(&f)
-	return query.DescribeRequest{Ask: q.askOf(f), Lens: q.lens("consensus"), Window: q.window()}
+	return query.DescribeRequest{Ask: q.askOf(f), Lens: q.lens(query.DefaultLens), Window: q.window()}
 }
 
 func conceptRoute() route {

@@ -53,7 +53,7 @@ func routes() []route {
 		aliasesRoute(), joinNamesRoute(), conceptRoute(), spellingsRoute(), predicatesRoute(), describeRoute(), decisionsRoute(), settleRoute(),
 		// Answers.
 		searchRoute(), searchByVectorRoute(),
-		claimRoute(), queryRoute(), skepticRoute(), layeredRoute(), constraintsRoute(), conflictsRoute(), subjectsRoute(), lensesRoute(),
+		answerRoute(), claimRoute(), queryRoute(), skepticRoute(), layeredRoute(), constraintsRoute(), conflictsRoute(), subjectsRoute(), lensesRoute(),
 		hashRoute(),
 		describeSubjectRoute(), directoryRoute(), findRoute(), lintRoute(),
 		// History.

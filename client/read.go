@@ -205,6 +205,12 @@ func (c *Client) Resolve(ctx context.Context, lens string, q Query) (*v1.Resolut
 	return answer.Resolution, nil
 }
 
+// Answer returns the answer to one question, with its verdict and sources. Without q.Lens the
+// skeptic ranks the values. It needs a node of version 0.3 or later.
+func (c *Client) Answer(ctx context.Context, q Query) (*v1.AnswerResponse, error) {
+	return get[v1.AnswerResponse](ctx, c, "/v1/answer", c.values(q))
+}
+
 // Skeptic returns every value of one question with its share, and how contested
 // the question is.
 func (c *Client) Skeptic(ctx context.Context, q Query) (*v1.SkepticResponse, error) {

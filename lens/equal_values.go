@@ -111,7 +111,7 @@ func (j *joining) joinNear(t Tolerance, readings map[assertion.ObjectValue]measu
 		object := j.candidates[i].Object
 		number, ok := object.Number()
 		if r := readings[object]; r.Type == assertion.TypeNumber {
-			number, ok = r.Low, r.Low == r.High
+			number, ok = r.Low, r.Low == r.High && r.Unit == ""
 		}
 		if ok {
 			scale = append(scale, point{number, i})

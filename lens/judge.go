@@ -387,3 +387,25 @@ func (in *Input) Behind(v Value) (claims []*assertion.Claim) {
 	}
 	return claims
 }
+
+// Previous returns the values that held before those of a Judgement, which may have been made from
+// sums while this input has some of the claims.
+func (in *Input) Previous(of *Judgement) []Value {
+	out, showing := *of, map[side]bool{}
+	for _, v := range of.Shown {
+		showing[side{in.countsAs(v.Object), v.Denied}] = true
+	}
+	out.Previous = nil
+	(&judge{in: in}).addPrevious(&out, showing, nil)
+	return out.Previous
+}
+
+// StrongestClass returns the strongest source class behind the first shown value of a Judgement.
+func (in *Input) StrongestClass(j *Judgement) (class assertion.SourceClass, ok bool) {
+	for _, c := range in.candidates() {
+		if len(j.Shown) > 0 && c.Object == j.Shown[0].Object {
+			return c.Tiers[0].Class, true
+		}
+	}
+	return class, false
+}

@@ -1,6 +1,8 @@
 package query
 
 import (
+	"slices"
+
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/lens"
 )
@@ -15,38 +17,52 @@ const (
 	maxSince = 1000
 )
 
-// annotate adds what an answer says in addition to the values: what was decided on the question, and
-// how narrower subjects answer it.
-func (r Reader) annotate(a Ask, in lens.Input, out *v1.Beside) error {
-	settled, err := r.decision(a, in)
-	if err != nil {
-		return err
-	}
-	out.Settled = settled
-	if d := in.Rules.Description; d != nil {
+// annotate adds what the routes of version 0.2 say in addition to the lens's values.
+func (r Reader) annotate(a Ask, q *question, j *lens.Judgement, out *v1.Beside) (err error) {
+	out.Verdict, out.Dissent, out.Settled = string(j.Verdict), j.Dissent, q.settled
+	if d := q.Rules.Description; d != nil {
 		out.Unit = d.Unit
 	}
-	below, more, err := r.view.Narrower(a.Filter.Subject, in.Predicate, a.Filter.AsOf != nil, maxNarrower)
-	if err != nil {
-		return err
+	out.Narrower, out.NarrowerTruncated, err = r.narrower(a, q)
+	return err
+}
+
+// narrower returns how the subjects below any name of a question's subject answer it.
+func (r Reader) narrower(a Ask, q *question) (answers []v1.NarrowerAnswer, truncated bool, err error) {
+	var below []string
+	subjects := q.Aliases
+	if subjects == nil {
+		subjects = []string{a.Filter.Subject}
 	}
-	out.NarrowerTruncated = more
-	for _, subject := range below {
-		each := Ask{Filter: a.Filter, Decay: a.Decay, AgentVoices: a.AgentVoices, Grouping: a.Grouping, scan: scannedInList}
-		each.Filter.Subject = subject
-		narrower, err := r.input(each, lens.NeedsTally)
-		if err != nil {
-			return err
+	for _, subject := range subjects {
+		for _, predicate := range namesOf(q.Predicate, q.Rules.Description) {
+			found, more, err := r.view.Narrower(subject, predicate, a.Filter.AsOf != nil, maxNarrower)
+			if err != nil {
+				return nil, false, err
+			}
+			below, truncated = append(below, found...), truncated || more
 		}
-		if narrower.Truncated { // a part of the claims answers nothing
-			out.NarrowerTruncated = true
+	}
+	answered := slices.Clone(subjects)
+	for _, subject := range sortedSet(below) {
+		if slices.Contains(answered, subject) { // under another of its names
 			continue
 		}
-		if answer := lens.Skeptic(narrower); len(answer.Values) > 0 {
-			leading := &answer.Values[0]
-			out.Narrower = append(out.Narrower, v1.NarrowerAnswer{Subject: subject, Leading: leading.Object, Share: leading.Share,
-				ConflictScore: answer.Conflict.Score, Status: string(answer.Conflict.Status)})
+		if len(answers) == maxNarrower {
+			return answers, true, nil
+		}
+		each := Ask{Filter: a.Filter, Aliases: a.Aliases, Decay: a.Decay, AgentVoices: a.AgentVoices, Grouping: a.Grouping, scan: scannedInList}
+		narrower, resolution, err := r.resolve(each.about(subject, a.Filter.Predicate), defaultLens)
+		if err != nil {
+			return nil, false, err
+		}
+		answered = append(answered, narrower.Aliases...)
+		if narrower.Truncated { // a part of the claims answers nothing
+			truncated = true
+		} else if j := resolution.Judgement; len(j.Shown) > 0 {
+			answers = append(answers, v1.NarrowerAnswer{Subject: subject, Text: narrower.Rules.Text(j, maxWords), Verdict: string(j.Verdict),
+				Leading: j.Shown[0].Object, Share: j.Shown[0].Share, ConflictScore: resolution.Conflict.Score, Status: string(resolution.Conflict.Status)})
 		}
 	}
-	return nil
+	return answers, truncated, nil
 }

@@ -25,8 +25,8 @@ type Ask struct {
 
 	// scan is how many claims are read at most where sums do not answer; 0 is v1.MaxScannedClaims.
 	scan int
-	// claims, if not nil, are all that the filter selects, read already.
-	claims []*assertion.Claim
+	// sources asks for the claims that name the sources of an answer.
+	sources bool
 }
 
 // about returns the Ask for another question, read in the same way.

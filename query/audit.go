@@ -58,7 +58,7 @@ func (r Reader) claimsBehind(request, response any) ([]assertion.Hash, error) {
 				hashes = append(hashes, *finding.Claim)
 			}
 		}
-	case *v1.SkepticResponse, *v1.LayeredResponse:
+	case *v1.AnswerResponse, *v1.SkepticResponse, *v1.LayeredResponse:
 		return r.newestOn(a, a.Filter.Predicate)
 	case *v1.ConstraintsResponse:
 		return r.newestOn(a, lens.ConstraintPredicates()...)

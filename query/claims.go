@@ -37,7 +37,7 @@ func (r Reader) resolvedPage(a Ask, l lens.Lens, cursor string, limit int) (*v1.
 	if err != nil {
 		return nil, err
 	}
-	signed, err := r.receipt(a, l, in, resolution)
+	signed, err := r.receipt(a, l, &in, resolution)
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +50,7 @@ func (r Reader) resolvedPage(a Ask, l lens.Lens, cursor string, limit int) (*v1.
 		left := a.SourceClass.EffectiveConfidence(a.Confidence, a.Timestamp, r.at)
 		a.EffectiveConfidence = &left
 	}
-	found, err := r.findings(a, in)
+	found, err := r.findings(a, in.Input)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +61,7 @@ func (r Reader) resolvedPage(a Ask, l lens.Lens, cursor string, limit int) (*v1.
 			return nil, err
 		}
 	}
-	return page, r.annotate(a, in, &page.Resolution.Beside)
+	return page, r.annotate(a, &in, resolution.Judgement, &page.Resolution.Beside)
 }
 
 // page reads one page of the claims that a question or a selection has. Under

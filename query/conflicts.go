@@ -66,11 +66,11 @@ func (r Reader) contested(q assertion.Question) (*v1.ContestedQuestion, error) {
 	if err != nil {
 		return nil, err
 	}
-	result := lens.Skeptic(in)
+	result := lens.Skeptic(in.Input)
 	if s := result.Conflict.Status; s == lens.NoClaims || s == lens.Unanimous {
 		return nil, nil
 	}
-	found, err := r.findings(Ask{Filter: assertion.Filter{Predicate: q.Predicate}}, in)
+	found, err := r.findings(Ask{Filter: assertion.Filter{Predicate: q.Predicate}}, in.Input)
 	if err != nil {
 		return nil, err
 	}

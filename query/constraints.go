@@ -16,7 +16,7 @@ func (r Reader) Constraints(a Ask) (*v1.ConstraintsResponse, error) {
 		if err != nil {
 			return nil, err
 		}
-		tallies[predicate] = lens.Undenied(in)
+		tallies[predicate] = lens.Undenied(in.Input)
 	}
 	out := fromConstraints(a.Filter.Subject, r.index(), lens.Constraints(tallies))
 	var err error

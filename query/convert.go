@@ -89,12 +89,3 @@ func fromWeights(all []lens.VoiceWeight) []v1.VoiceWeight {
 	}
 	return out
 }
-
-func fromOutcome(r *lens.Resolution) *v1.Outcome {
-	out := &v1.Outcome{Confidence: r.Confidence, ConflictScore: r.Conflict.Score, Status: string(r.Conflict.Status),
-		Values: r.Explanation.Values, Voices: r.Explanation.Voices}
-	if r.Winner != nil {
-		out.Winner = &r.Winner.Object
-	}
-	return out
-}

@@ -10,17 +10,12 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/paging"
-	"github.com/stemedb/stemedb/lens"
 )
 
 // decision returns the newest decision under any name of a question, nil if it is open. With
 // as_of it is the one that was in force then, by the time at which it was stored.
-func (r Reader) decision(a Ask, in lens.Input) (*v1.Settled, error) {
-	names := in.Aliases
-	if names == nil {
-		names = []string{a.Filter.Subject}
-	}
-	stored, err := r.settlements(names, in.Predicate, in.Rules.Description, until(a.Filter.AsOf))
+func (r Reader) decision(a Ask, names []string, description *assertion.Predicate) (*v1.Settled, error) {
+	stored, err := r.settlements(names, a.Filter.Predicate, description, until(a.Filter.AsOf))
 	if err != nil || len(stored) == 0 {
 		return nil, err
 	}
@@ -49,7 +44,7 @@ func (r Reader) settlements(subjects []string, predicate string, described *asse
 // settled is a decision as answers show it at a time, given the names that its subject is read under.
 func (r Reader) settled(stored settlement, subjects []string, at uint64) (*v1.Settled, error) {
 	s := stored.Entry
-	out := &v1.Settled{Value: *s.Value, Reason: s.Reason, By: cmp.Or(s.By, stored.Authority), Authority: stored.Authority, Evidence: s.Evidence, At: stored.Commit.At}
+	out := &v1.Settled{Value: *s.Value, Reason: s.Reason, By: cmp.Or(s.By, stored.Authority), Authority: stored.Authority, Evidence: s.Evidence, At: stored.Commit.At, LogIndex: stored.Commit.Index}
 	predicates, _, err := r.predicateNames(s.Predicate)
 	if err != nil {
 		return nil, err

@@ -38,7 +38,7 @@ func (r Reader) Describe(req DescribeRequest) (*v1.DescribeResponse, error) {
 	if err != nil {
 		return nil, err
 	}
-	answers, err := fillWindow(&w, predicates, func(predicate string) (*v1.Answer, error) { return r.brief(a.about(names[0], predicate), l) })
+	answers, err := fillWindow(&w, predicates, func(predicate string) (*v1.Answer, error) { return r.answer(a.about(names[0], predicate), l) })
 	if err != nil {
 		return nil, err
 	}
@@ -79,11 +79,42 @@ func (r Reader) answeredPredicates(a Ask, l lens.Lens) (predicates []string, com
 			mainNames = append(mainNames, names[0])
 		}
 	}
-	predicates, err = keep(sortedSet(mainNames), maxNames, func(predicate string) (bool, error) {
-		q, err := r.resolveOne(a.about(a.Filter.Subject, predicate), l)
-		return err == nil && q.resolution.Winner != nil, err
+	settled, err := r.settledPredicates(a)
+	if err != nil {
+		return nil, false, err
+	}
+	predicates, err = keep(sortedSet(append(mainNames, settled...)), maxNames, func(predicate string) (bool, error) {
+		_, resolution, err := r.resolveOneOfMany(a.about(a.Filter.Subject, predicate), l)
+		return err == nil && resolution.Judgement.Verdict != lens.Unclaimed, err
 	})
 	return predicates, complete, err
+}
+
+// settledPredicates returns the main names of the predicates on which an entity has a decision.
+// That answers a question even if no claim does.
+func (r Reader) settledPredicates(a Ask) (predicates []string, err error) {
+	subjects, _, err := r.entity(a)
+	if err != nil {
+		return nil, err
+	}
+	for _, subject := range subjects {
+		for after := (assertion.Question{Subject: subject}); len(predicates) < maxNames; {
+			next, err := r.view.Settlements(after, until(a.Filter.AsOf), 1)
+			if err != nil {
+				return nil, err
+			}
+			if len(next) == 0 || next[0].Entry.Subject != subject {
+				break
+			}
+			after.Predicate = next[0].Entry.Predicate
+			names, _, err := r.predicateNames(after.Predicate)
+			if err != nil {
+				return nil, err
+			}
+			predicates = append(predicates, names[0])
+		}
+	}
+	return predicates, nil
 }
 
 // onlyHidden reports whether it is certain that the reader sees no claim on an entity under
@@ -142,13 +173,13 @@ func (r Reader) referrers(a Ask, l lens.Lens) (referrers []v1.Referrer, complete
 		return nil, false, err
 	}
 	for _, question := range firstN(questions, v1.MaxFindCandidates) {
-		q, err := r.resolveOne(a.about(question.Subject, question.Predicate), l)
+		q, err := r.toTest(a.about(question.Subject, question.Predicate), l)
 		if err != nil {
 			return nil, false, err
 		}
 		if holds := isEntity.metBy(q.held); holds || isEntity.metBy(q.lost) {
 			referrers = append(referrers, v1.Referrer{Subject: question.Subject, Predicate: question.Predicate,
-				Holds: holds, Status: string(q.resolution.Conflict.Status)})
+				Holds: holds, Status: string(q.status)})
 		}
 	}
 	return referrers, found.complete && len(questions) <= v1.MaxFindCandidates, nil

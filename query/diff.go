@@ -181,7 +181,7 @@ func (d *DiffRequest) question(before, after Reader, q assertion.Question) (out 
 		return nil, false, err
 	}
 	short = had.Truncated || has.Truncated
-	out = &v1.QuestionDiff{Subject: q.Subject, Predicate: q.Predicate, Before: *then, After: *now, Changed: !then.SameWinner(now), Truncated: short}
+	out = &v1.QuestionDiff{Subject: q.Subject, Predicate: q.Predicate, Before: *then, After: *now, Changed: !then.SameWinner(now) || then.Answer.Text != now.Answer.Text, Truncated: short}
 	var cut bool
 	out.Added, cut = d.missingFrom(had.Stated, has.Stated)
 	out.Truncated = out.Truncated || cut

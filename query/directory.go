@@ -113,15 +113,12 @@ func (d *directory) entry(predicate string, scan int) (v1.DirectoryEntry, error)
 	subjects = sortedSet(subjects)
 	out.Subjects = max(out.Subjects, len(subjects))
 	for _, subject := range firstN(subjects, maxExamples) {
-		answer, err := d.brief(Ask{Aliases: true}.about(subject, predicate), d.lens)
+		answer, err := d.answer(Ask{Aliases: true}.about(subject, predicate), d.lens)
 		if err != nil {
 			return out, err
 		}
 		// An example has no room for caveats.
 		if answer != nil && !answer.Denied && len(answer.Findings) == 0 {
-			if answer.Settled != nil {
-				answer.Value = answer.Settled.Value
-			}
 			out.Examples = append(out.Examples, v1.Example{Subject: subject, Value: answer.Value})
 		}
 	}

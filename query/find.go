@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
 )
 
@@ -57,7 +58,7 @@ func (r Reader) Find(f FindRequest) (*v1.FindResponse, error) {
 		return nil, err
 	}
 	out.Matches, err = fillWindow(&f.Window, subjects, func(subject string) (v1.FindMatch, error) {
-		answers, err := r.briefs(f.Ask, f.Lens, subject, columns)
+		answers, err := r.answers(f.Ask, f.Lens, subject, columns)
 		return v1.FindMatch{Subject: subject, Answers: answers}, err
 	})
 	if err != nil {
@@ -72,11 +73,11 @@ func (r Reader) Find(f FindRequest) (*v1.FindResponse, error) {
 func (r Reader) meeting(f FindRequest, c *condition, subjects []string, out *v1.FindResponse) ([]string, error) {
 	var outweighed []string
 	met, err := keep(subjects, len(subjects), func(subject string) (bool, error) {
-		q, err := r.resolveOne(f.Ask.about(subject, c.predicate), f.Lens)
+		q, err := r.toTest(f.Ask.about(subject, c.predicate), f.Lens)
 		if err != nil {
 			return false, err
 		}
-		out.Truncated = out.Truncated || q.input.Truncated
+		out.Truncated = out.Truncated || q.truncated
 		ok := c.metBy(q.held)
 		if !ok && c.metBy(q.lost) {
 			outweighed = append(outweighed, subject)
@@ -87,4 +88,31 @@ func (r Reader) meeting(f FindRequest, c *condition, subjects []string, out *v1.
 		out.Notes = append(out.Notes, outweighedNote(c, outweighed))
 	}
 	return met, err
+}
+
+// tested are the values of a question that a condition is tested on.
+type tested struct {
+	// held are the shown values that are neither denied nor unknown, and lost are all others.
+	held, lost []assertion.ObjectValue
+	status     lens.Status
+	truncated  bool
+}
+
+func (r Reader) toTest(a Ask, l lens.Lens) (out tested, err error) {
+	q, resolution, err := r.resolveOneOfMany(a, l)
+	if err != nil {
+		return out, err
+	}
+	j := resolution.Judgement
+	for i, v := range slices.Concat(j.Shown, j.Rivals, j.Compatible) {
+		switch {
+		case v.Denied:
+		case i < len(j.Shown) && v.Object != assertion.Reference(lens.UnknownValue):
+			out.held = append(out.held, v.Object)
+		default:
+			out.lost = append(out.lost, v.Object)
+		}
+	}
+	out.status, out.truncated = resolution.Conflict.Status, q.Truncated
+	return out, nil
 }

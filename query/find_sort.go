@@ -46,7 +46,7 @@ func (r Reader) sortMatches(f FindRequest, subjects []string, out *v1.FindRespon
 	}
 	scales, keys := scalesOf(description), make(map[string]sortKey, len(subjects))
 	for _, subject := range subjects {
-		q, err := r.resolveOne(f.Ask.about(subject, f.Sort), f.Lens)
+		q, err := r.toTest(f.Ask.about(subject, f.Sort), f.Lens)
 		if err != nil {
 			return err
 		}

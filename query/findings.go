@@ -40,11 +40,7 @@ func (r Reader) findings(a Ask, in lens.Input) (findings, error) {
 		if all == nil {
 			all = findings{}
 		}
-		for _, f := range c.Findings {
-			if !slices.Contains(all[key], f) {
-				all[key] = append(all[key], f)
-			}
-		}
+		all[key] = withFindings(all[key], c.Findings)
 	}
 	return all, nil
 }
@@ -65,4 +61,14 @@ func (f findings) mark(r *v1.Resolution) {
 	for i := range r.RunnersUp {
 		r.RunnersUp[i].Findings = f.of(r.RunnersUp[i].Object)
 	}
+}
+
+// withFindings adds the findings that are not there yet.
+func withFindings(all, more []assertion.Finding) []assertion.Finding {
+	for _, f := range more {
+		if !slices.Contains(all, f) {
+			all = append(all, f)
+		}
+	}
+	return all
 }

@@ -89,13 +89,9 @@ func (r Reader) questionImpact(a Ask, names []string, h assertion.Hash, l lens.L
 	if err := r.provide(a, &in, l.Needs()); err != nil {
 		return nil, err
 	}
-	outcome := func(drops func(*assertion.Claim) bool) (*v1.Outcome, error) {
+	outcome := func(drops func(*assertion.Claim) bool) (*lens.Resolution, error) {
 		kept, _ := in.Without(drops)
-		resolution, err := resolveBy(l, kept)
-		if err != nil {
-			return nil, err
-		}
-		return fromOutcome(resolution), nil
+		return resolveBy(l, kept)
 	}
 	with, err := outcome(func(c *assertion.Claim) bool { return c.SourceRetracted && c.SourceHash != h })
 	if err != nil {
@@ -106,5 +102,5 @@ func (r Reader) questionImpact(a Ask, names []string, h assertion.Hash, l lens.L
 		return nil, err
 	}
 	return &v1.QuestionImpact{Subject: a.Filter.Subject, Predicate: a.Filter.Predicate,
-		With: with.Winner, Without: without.Winner, Changes: !with.SameWinner(without)}, nil
+		With: winnerOf(with), Without: winnerOf(without), Changes: rules.Text(with.Judgement, maxShown) != rules.Text(without.Judgement, maxShown)}, nil
 }

@@ -11,15 +11,15 @@ func (r Reader) Layered(a Ask) (*v1.LayeredResponse, error) {
 	if err != nil {
 		return nil, err
 	}
-	result := lens.Layered(in)
+	result := lens.Layered(in.Input)
 	if a.Explain {
-		lens.Explain(in, &result.Explanation)
+		lens.Explain(in.Input, &result.Explanation)
 	}
-	found, err := r.findings(a, in)
+	found, err := r.findings(a, in.Input)
 	if err != nil {
 		return nil, err
 	}
-	answer := fromLayered(in, result)
+	answer := fromLayered(in.Input, result)
 	if answer.Winner != nil {
 		answer.Winner.Findings = found.of(answer.Winner.Object)
 	}
@@ -32,7 +32,7 @@ func (r Reader) Layered(a Ask) (*v1.LayeredResponse, error) {
 		}
 	}
 	answer.Receipt = signed
-	return &answer, r.annotate(a, in, &answer.Beside)
+	return &answer, r.annotate(a, &in, result.Judgement, &answer.Beside)
 }
 
 func fromLayered(in lens.Input, r lens.LayeredResult) v1.LayeredResponse {

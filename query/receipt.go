@@ -11,13 +11,13 @@ import (
 )
 
 // receipt is the node's signed statement of an answer; nil if none is wanted.
-func (r Reader) receipt(a Ask, l lens.Lens, in lens.Input, resolution *lens.Resolution) (*v1.Receipt, error) {
+func (r Reader) receipt(a Ask, l lens.Lens, q *question, resolution *lens.Resolution) (*v1.Receipt, error) {
 	if !a.Receipt {
 		return nil, nil
 	}
 	applied := r.view.Applied()
-	state := receipt.State{ClusterID: r.view.ClusterID(), Index: applied.Index, CommittedAt: applied.CommittedAt, Digest: r.view.Digest()}
-	signed, err := receipt.Make(in, l, resolution, state, r.counted, r.engine.sign)
+	state := receipt.State{ClusterID: r.view.ClusterID(), Index: applied.Index, CommittedAt: applied.CommittedAt, Digest: r.view.Digest(), Settled: q.settled}
+	signed, err := receipt.Make(q.Input, l, resolution, state, r.counted, r.engine.sign)
 	if errors.Is(err, receipt.ErrTooManyClaims) {
 		return nil, fault.Invalid("receipt", err.Error(), "narrow the question by a filter, or ask without a receipt")
 	}

@@ -8,28 +8,38 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
 )
 
-// resolve answers a question by a lens, with the voices if the reader wants an
-// explanation.
-func (r Reader) resolve(a Ask, l lens.Lens) (in lens.Input, resolution *lens.Resolution, err error) {
-	if in, err = r.input(a, l.Needs()); err != nil {
-		return in, nil, err
+// question is what was read of one question.
+type question struct {
+	lens.Input
+	// settled is the decision on it, or nil.
+	settled *v1.Settled
+	// sample has its newest claims, if the reader wants sources and the input is from sums.
+	sample *lens.Input
+}
+
+// resolve answers a question by a lens, with the voices if the reader wants an explanation. Every
+// answer comes from here.
+func (r Reader) resolve(a Ask, l lens.Lens) (q question, resolution *lens.Resolution, err error) {
+	if q, err = r.input(a, l.Needs()); err != nil {
+		return q, nil, err
 	}
-	if resolution, err = resolveBy(l, in); err != nil {
-		return in, nil, err
+	if resolution, err = resolveBy(l, q.Input); err != nil {
+		return q, nil, err
 	}
 	if a.Explain {
-		lens.Explain(in, &resolution.Explanation)
+		lens.Explain(q.Input, &resolution.Explanation)
 	}
-	return in, resolution, nil
+	return q, resolution, nil
 }
 
 // fullInput reads the input of a question whose full answer says more than a
 // winner, and the receipt of what the lens of that name makes of it, if wanted.
-func (r Reader) fullInput(a Ask, name string) (in lens.Input, signed *v1.Receipt, err error) {
+func (r Reader) fullInput(a Ask, name string) (in question, signed *v1.Receipt, err error) {
 	l, err := lens.Parse(name)
 	if err != nil {
 		return in, nil, err
@@ -37,11 +47,11 @@ func (r Reader) fullInput(a Ask, name string) (in lens.Input, signed *v1.Receipt
 	if in, err = r.input(a, l.Needs()); err != nil || !a.Receipt {
 		return in, nil, err
 	}
-	resolution, err := l.Resolve(in)
+	resolution, err := l.Resolve(in.Input)
 	if err != nil {
 		return in, nil, err
 	}
-	signed, err = r.receipt(a, l, in, resolution)
+	signed, err = r.receipt(a, l, &in, resolution)
 	return in, signed, err
 }
 
@@ -58,53 +68,54 @@ func resolveBy(l lens.Lens, in lens.Input) (*lens.Resolution, error) {
 	return resolution, nil
 }
 
-// outcome resolves a question and says in short how. The input also holds what more asks for.
-func (r Reader) outcome(a Ask, l lens.Lens, more lens.Needs) (lens.Input, *v1.Outcome, error) {
-	in, err := r.input(a, l.Needs()|more)
-	if err != nil {
-		return in, nil, err
-	}
-	resolution, err := resolveBy(l, in)
-	if err != nil {
-		return in, nil, err
-	}
-	out := fromOutcome(resolution)
-	out.Settled, err = r.decision(a, in)
-	return in, out, err
-}
-
-// input reads what a lens needs of a question: from sums where they can answer, else by
-// a scan of at most v1.MaxScannedClaims.
-func (r Reader) input(a Ask, needs lens.Needs) (lens.Input, error) {
+// input reads what a lens needs of a question: from sums where they can answer, else by a scan of
+// at most v1.MaxScannedClaims.
+func (r Reader) input(a Ask, needs lens.Needs) (q question, err error) {
 	names, joins, err := r.entity(a)
 	if err != nil {
-		return lens.Input{}, err
+		return q, err
 	}
 	rules, questions, err := r.read(a, names)
 	if err != nil {
-		return lens.Input{}, err
+		return q, err
 	}
-	in, err := r.count(a, questions, rules, needs)
-	if err != nil {
-		return in, err
+	if q.settled, err = r.decision(a, names, rules.Description); err != nil {
+		return q, err
 	}
-	in.Subject, in.Index, in.Parameters, in.Aliases = a.Filter.Subject, r.index(), parameters(a, r), aliasNames(names, joins)
-	return in, r.provide(a, &in, needs)
+	whenever := a.Filter
+	whenever.AsOf = nil
+	// A decision does not override a reader who asks what some of the claims say.
+	if q.settled != nil && !Narrowed(whenever) {
+		rules.Decision = &lens.Decision{Value: q.settled.Value, Index: q.settled.LogIndex}
+		if q.settled.Since > 0 { // one of them may challenge it
+			needs |= lens.NeedsClaims
+		}
+	}
+	if err := r.count(&q, a, questions, rules, needs); err != nil {
+		return q, err
+	}
+	q.Subject, q.Index, q.Parameters, q.Aliases = a.Filter.Subject, r.index(), parameters(a, r), aliasNames(names, joins)
+	return q, r.provide(a, &q.Input, needs)
 }
 
 // count takes the cheapest way to the voices on some questions, which are one under several names.
-func (r Reader) count(a Ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) (lens.Input, error) {
-	a.Grouping.Path = r.pathOf
-	switch {
-	case len(questions) > 1:
-	case a.claims != nil:
-		return lens.Read(a.Filter.Subject, a.Filter.Predicate, a.claims, r.at, a.Grouping, rules), nil
-	case r.known == nil && !Narrowed(a.Filter) && !a.Explain && !a.Receipt && needs&^(lens.NeedsTally|lens.NeedsNewest) == 0:
-		if in, ok, err := r.sums(a, questions[0], rules, needs); ok || err != nil {
-			return in, err
+func (r Reader) count(q *question, a Ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) (err error) {
+	if a.sources {
+		few, err := r.weigh(a, questions, rules, sampledForSources)
+		if q.Input = few; err != nil || !few.Truncated {
+			return err
+		}
+		q.sample = &few
+	}
+	if len(questions) == 1 && r.known == nil && !Narrowed(a.Filter) && !a.Explain && !a.Receipt && needs&^(lens.NeedsTally|lens.NeedsNewest) == 0 {
+		var ok bool
+		if q.Input, ok, err = r.sums(a, questions[0], rules, needs); ok || err != nil {
+			return err
 		}
 	}
-	return r.scan(a, questions, rules)
+	q.sample = nil
+	q.Input, err = r.scan(a, questions, rules)
+	return err
 }
 
 // entity is the names that a question's subject is read under.
@@ -171,13 +182,14 @@ func (r Reader) sums(a Ask, q assertion.Question, rules lens.Rules, needs lens.N
 	if rules.Description != nil && rules.Description.Changes { // the sums do not know the order of claims
 		return in, false, nil
 	}
-	how := rules.Counting(q.Predicate, a.Grouping)
+	a.Grouping.Path = r.pathOf
+	how := rules.Summing(q.Predicate, a.Grouping)
 	how.NoListsOrCopies = true
 	tally, ok, err := r.view.Support(q.Subject, q.Predicate, r.at, how)
 	if err != nil || !ok {
 		return in, ok, err
 	}
-	in = lens.FromCount(tally, a.Grouping, rules)
+	in = lens.FromSums(tally, a.Grouping, rules)
 	if needs&lens.NeedsNewest != 0 {
 		f := a.Filter
 		f.Subject, f.Predicate = q.Subject, q.Predicate
@@ -225,6 +237,11 @@ func (r Reader) scan(a Ask, questions []assertion.Question, rules lens.Rules) (i
 		return in, r.ctx.Err()
 	}
 	defer func() { <-r.engine.scans }()
+	return r.weigh(a, questions, rules, cmp.Or(a.scan, v1.MaxScannedClaims))
+}
+
+// weigh reads up to most claims on some questions, and makes one input of them.
+func (r Reader) weigh(a Ask, questions []assertion.Question, rules lens.Rules, most int) (in lens.Input, err error) {
 	var claims []*assertion.Claim
 	scanned, truncated := 0, false
 	for _, q := range questions {
@@ -237,7 +254,6 @@ func (r Reader) scan(a Ask, questions []assertion.Question, rules lens.Rules) (i
 			}
 			f.Timed = qualified > 0
 		}
-		most := cmp.Or(a.scan, v1.MaxScannedClaims)
 		more, read, cut, err := r.view.Claims(f, most-len(claims), most)
 		if err != nil {
 			return in, err
@@ -245,10 +261,50 @@ func (r Reader) scan(a Ask, questions []assertion.Question, rules lens.Rules) (i
 		claims = append(claims, more...)
 		scanned, truncated = scanned+read, truncated || cut
 	}
+	if rules.Originals, err = r.originals(a, claims, rules.Description); err != nil {
+		return in, err
+	}
 	a.Grouping.Path = r.pathOf
-	in = lens.Read(a.Filter.Subject, questions[0].Predicate, claims, r.at, a.Grouping, rules)
+	in = lens.Weigh(a.Filter.Subject, questions[0].Predicate, claims, r.at, a.Grouping, rules)
 	in.Scanned, in.Truncated = scanned, truncated
 	return in, nil
+}
+
+// originals finds the claims on the same question that some claims are derived from, directly or
+// not, but that are not among them. An erased claim counts as one, since its question is unknown.
+func (r Reader) originals(a Ask, claims []*assertion.Claim, description *assertion.Predicate) (map[assertion.Hash]lens.Original, error) {
+	var wanted []assertion.Hash
+	for _, c := range claims {
+		wanted = append(wanted, c.DerivedFrom...)
+	}
+	if len(wanted) == 0 {
+		return nil, nil
+	}
+	subjects, _, err := r.entity(a)
+	if err != nil {
+		return nil, err
+	}
+	predicates, found, seen := namesOf(a.Filter.Predicate, description), map[assertion.Hash]lens.Original{}, map[assertion.Hash]bool{}
+	for _, c := range claims {
+		seen[c.Hash] = true
+	}
+	for ; len(wanted) > 0 && len(seen) < len(claims)+v1.MaxScannedClaims; wanted = wanted[1:] {
+		h := wanted[0]
+		if seen[h] {
+			continue
+		}
+		seen[h] = true
+		switch c, err := r.view.Get(h); {
+		case errors.Is(err, cluster.ErrErased):
+			found[h] = lens.Original{Source: h}
+		case errors.Is(err, cluster.ErrNotFound):
+		case err != nil:
+			return nil, err
+		case slices.Contains(subjects, c.Subject) && slices.Contains(predicates, c.Predicate):
+			found[h], wanted = lens.Original{Source: c.SourceHash, DerivedFrom: c.DerivedFrom}, append(wanted, c.DerivedFrom...)
+		}
+	}
+	return found, nil
 }
 
 // pathOf is the concept path that a name is an alias of, "" if there is none.

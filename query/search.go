@@ -164,7 +164,7 @@ func (p *SearchRequest) confirm(r Reader, result *search.Result, c search.Candid
 	if err != nil || confirmed == nil {
 		return nil, err
 	}
-	hit, err := r.searchHit(c, confirmed.Claims)
+	hit, err := r.searchHit(c)
 	if err != nil {
 		return nil, err
 	}
@@ -178,42 +178,33 @@ func (p *SearchRequest) confirm(r Reader, result *search.Result, c search.Candid
 	return hit, nil
 }
 
-func (r Reader) searchHit(c search.Candidate, claims []*assertion.Claim) (*v1.SearchHit, error) {
-	a := Ask{Filter: assertion.Filter{Subject: c.Subject, Predicate: c.Predicate}, Aliases: true, scan: scannedForBrief}
-	if len(claims) == 1 { // spares reading the sums; with more claims, shares could differ from theirs in the last digit
-		a.claims = claims
-	}
-	in, err := r.input(a, lens.NeedsTally)
+func (r Reader) searchHit(c search.Candidate) (*v1.SearchHit, error) {
+	a := Ask{Aliases: true, sources: true}.about(c.Subject, c.Predicate)
+	q, resolution, err := r.resolveOneOfMany(a, defaultLens)
 	if err != nil {
 		return nil, err
 	}
-	answer := lens.Skeptic(in)
+	answer, err := r.answerFrom(a, &q, resolution)
+	if err != nil {
+		return nil, err
+	}
 	hit := &v1.SearchHit{
-		Subject: c.Subject, Predicate: c.Predicate, Score: c.Score, Top: []v1.SearchValue{}, Matched: []v1.SearchMatch{},
-		Status: string(answer.Conflict.Status), ConflictScore: answer.Conflict.Score, Aged: answer.Conflict.Aged,
-		Many: answer.Explanation.Many, Values: answer.Explanation.Values, Voices: answer.Explanation.Voices,
+		Subject: c.Subject, Predicate: c.Predicate, Score: c.Score, Answer: answer, Top: []v1.SearchValue{}, Matched: []v1.SearchMatch{},
+		Status: answer.Status, ConflictScore: answer.ConflictScore, Aged: answer.Aged, Unit: answer.Unit, Settled: answer.Settled,
+		Many: resolution.Explanation.Many, Values: answer.Values, Voices: answer.Voices,
 	}
-	if in.Rules.Description != nil {
-		hit.Unit = in.Rules.Description.Unit
+	if resolution.Winner == nil {
+		return hit, nil
 	}
-	for _, value := range answer.Values[:min(len(answer.Values), topValues)] {
-		hit.Top = append(hit.Top, v1.SearchValue{Object: value.Object, Share: value.Share, Voices: value.Voices, Holds: value.Holds})
-		if value.Holds && hit.Leading == nil {
-			hit.Leading, hit.Share = &value.Object, value.Share
+	if resolution.Winner.Holds {
+		hit.Leading, hit.Share = &resolution.Winner.Object, resolution.Winner.Share
+	}
+	found, err := r.findings(a, q.Input)
+	for _, value := range append([]lens.Candidate{*resolution.Winner}, resolution.RunnersUp...) {
+		if len(hit.Top) < topValues {
+			hit.Top = append(hit.Top, v1.SearchValue{Object: value.Object, Share: value.Share, Voices: value.Voices, Holds: value.Holds})
 		}
+		hit.Findings = withFindings(hit.Findings, found.of(value.Object)) // any value may be quoted as the reason for the hit
 	}
-	// Of all values, since any of them may be quoted as the reason for the hit.
-	found, err := r.findings(a, in)
-	if err != nil {
-		return nil, err
-	}
-	for i := 0; len(found) > 0 && i < len(answer.Values); i++ {
-		for _, finding := range found.of(answer.Values[i].Object) {
-			if !slices.Contains(hit.Findings, finding) {
-				hit.Findings = append(hit.Findings, finding)
-			}
-		}
-	}
-	hit.Settled, err = r.decision(a, in)
 	return hit, err
 }

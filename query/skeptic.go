@@ -19,15 +19,15 @@ func (r Reader) Skeptic(req SkepticRequest) (*v1.SkepticResponse, error) {
 	if err != nil {
 		return nil, err
 	}
-	result := lens.Skeptic(in)
+	result := lens.Skeptic(in.Input)
 	if a.Explain {
-		lens.Explain(in, &result.Explanation)
+		lens.Explain(in.Input, &result.Explanation)
 	}
-	found, err := r.findings(a, in)
+	found, err := r.findings(a, in.Input)
 	if err != nil {
 		return nil, err
 	}
-	answer := fromSkeptic(in, result, req.Limit)
+	answer := fromSkeptic(in.Input, result, req.Limit)
 	for i := range answer.Claims {
 		answer.Claims[i].Findings = found.of(answer.Claims[i].Object)
 	}
@@ -37,7 +37,7 @@ func (r Reader) Skeptic(req SkepticRequest) (*v1.SkepticResponse, error) {
 		}
 	}
 	answer.Receipt = signed
-	return &answer, r.annotate(a, in, &answer.Beside)
+	return &answer, r.annotate(a, &in, result.Judgement, &answer.Beside)
 }
 
 func fromSkeptic(in lens.Input, r lens.SkepticResult, limit int) v1.SkepticResponse {

@@ -17,7 +17,7 @@ import (
 )
 
 // Version is that of the first receipts, whose claims are counted by lens.RulesV1. Those
-// that a node makes now are of version 2, by lens.RulesV2.
+// that a node makes now are of version 3, by lens.RulesV3.
 const Version = lens.RulesV1
 
 // MaxClaims bounds the claims of a receipt.
@@ -38,6 +38,8 @@ type State struct {
 	ClusterID          string
 	Index, CommittedAt uint64
 	Digest             assertion.Hash
+	// Settled is the decision that the input was given, if any.
+	Settled *v1.Settled
 }
 
 // Votes returns the newest vote of each agent on a claim.
@@ -56,7 +58,7 @@ func Make(in lens.Input, l lens.Lens, r *lens.Resolution, s State, votes Votes, 
 	out := &v1.Receipt{Statement: v1.ReceiptStatement{
 		Version: max(in.Version, Version), ClusterID: s.ClusterID, Subject: in.Subject, Predicate: in.Predicate, Lens: l.Name(), Parameters: in.Parameters,
 		Hierarchy: in.Grouping.Hierarchy, Names: in.Aliases, At: in.At, Index: s.Index, CommittedAt: s.CommittedAt, Digest: s.Digest,
-		Answer: answerOf(r), TrustHash: r.Explanation.TrustHash, TruthHash: r.Explanation.TruthHash, Claims: []assertion.Hash{},
+		Answer: answerOf(&in, r), TrustHash: r.Explanation.TrustHash, TruthHash: r.Explanation.TruthHash, Claims: []assertion.Hash{},
 	}, Evidence: v1.ReceiptEvidence{Claims: []v1.Assertion{}}}
 	if (in.Grouping.Tolerance != lens.Tolerance{}) {
 		out.Statement.Tolerance = in.Grouping.Tolerance.String()
@@ -66,6 +68,9 @@ func Make(in lens.Input, l lens.Lens, r *lens.Resolution, s State, votes Votes, 
 		if in.Rules.Decay != nil {
 			out.Statement.Decay = in.Rules.Decay.String()
 		}
+	}
+	if in.Rules.Decision != nil {
+		out.Statement.Settled = s.Settled
 	}
 	if err := gather(out, in, l.Needs(), votes); err != nil {
 		return nil, err
@@ -82,11 +87,17 @@ func Make(in lens.Input, l lens.Lens, r *lens.Resolution, s State, votes Votes, 
 	return out, nil
 }
 
-func answerOf(r *lens.Resolution) v1.ReceiptAnswer {
+func answerOf(in *lens.Input, r *lens.Resolution) v1.ReceiptAnswer {
 	a := v1.ReceiptAnswer{Confidence: r.Confidence, ConflictScore: r.Conflict.Score, Disagreement: r.Conflict.Disagreement,
 		Status: string(r.Conflict.Status), Values: r.Explanation.Values, Voices: r.Explanation.Voices}
 	if r.Winner != nil {
 		a.Object = &r.Winner.Object
+	}
+	if j := r.Judgement; j != nil {
+		a.Text, a.Verdict, a.Dissent = in.Rules.Text(j, len(j.Shown)), string(j.Verdict), j.Dissent
+		if len(j.Shown) > 0 {
+			a.Object, a.Denied = &j.Shown[0].Object, j.Shown[0].Denied
+		}
 	}
 	return a
 }
@@ -116,18 +127,32 @@ func gather(out *v1.Receipt, in lens.Input, needs lens.Needs, votes Votes) error
 				e.SupersededEpochs[c.Epoch.String()] = by
 			}
 		}
-		text, ok := c.Object.Text()
-		if !ok {
-			text, ok = c.Object.Reference()
+		noteNames(e, &in, c.Object)
+	}
+	if d := in.Rules.Decision; d != nil {
+		noteNames(e, &in, d.Value)
+	}
+	for hash, original := range in.Rules.Originals {
+		if e.Originals == nil {
+			e.Originals = map[string]v1.ReceiptOriginal{}
 		}
-		if ok && in.Grouping.Hierarchy {
-			note(&e.Paths, text, in.Grouping.Path)
-		}
-		if ok {
-			note(&e.Aliases, text, in.Rules.Alias)
-		}
+		e.Originals[hash.String()] = v1.ReceiptOriginal{SourceHash: original.Source, DerivedFrom: original.DerivedFrom}
 	}
 	return gatherScores(e, in, needs, func(a assertion.AgentID) bool { return agents[a] })
+}
+
+// noteNames keeps the aliases and the concept path of a value.
+func noteNames(e *v1.ReceiptEvidence, in *lens.Input, value assertion.ObjectValue) {
+	text, ok := value.Text()
+	if !ok {
+		text, ok = value.Reference()
+	}
+	if ok && in.Grouping.Hierarchy {
+		note(&e.Paths, text, in.Grouping.Path)
+	}
+	if ok {
+		note(&e.Aliases, text, in.Rules.Alias)
+	}
 }
 
 // note keeps what a function says of a text, if it says anything.

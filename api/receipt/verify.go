@@ -34,7 +34,7 @@ type Report struct {
 // caller to check, against the cluster's list. The error wraps ErrInvalid.
 func Verify(r *v1.Receipt) (*Report, error) {
 	s := &r.Statement
-	if s.Version != lens.RulesV1 && s.Version != lens.RulesV2 {
+	if s.Version < lens.RulesV1 || s.Version > lens.RulesV3 {
 		return nil, invalid("version %d is not known here: a newer stemectl may know it", s.Version)
 	}
 	message, err := digest(statementContext, s)
@@ -58,7 +58,7 @@ func Verify(r *v1.Receipt) (*Report, error) {
 	if report.Resolution, err = l.Resolve(in); err != nil {
 		return nil, invalid("the lens %s: %v", s.Lens, err)
 	}
-	if err = compare(s.Answer, answerOf(report.Resolution)); err != nil && report.Ownerless > 0 {
+	if err = compare(s.Answer, answerOf(&in, report.Resolution)); err != nil && report.Ownerless > 0 {
 		err = fmt.Errorf("%w; %d of its signatures are not valid, because nobody owns their keys, and do not count", err, report.Ownerless)
 	}
 	return report, err
@@ -115,7 +115,21 @@ func counted(r *v1.Receipt, claims []*assertion.Claim, g lens.Grouping) (in lens
 		}
 		rules.Decay = &d
 	}
-	return lens.Read(s.Subject, s.Predicate, claims, s.At, g, rules), nil
+	if s.Version == lens.RulesV2 {
+		return lens.Read(s.Subject, s.Predicate, claims, s.At, g, rules), nil
+	}
+	if s.Settled != nil {
+		rules.Decision = &lens.Decision{Value: s.Settled.Value, Index: s.Settled.LogIndex}
+	}
+	rules.Originals = map[assertion.Hash]lens.Original{}
+	for text, original := range r.Evidence.Originals {
+		hash, err := assertion.ParseHash(text)
+		if err != nil {
+			return in, invalid("an original: %v", err)
+		}
+		rules.Originals[hash] = lens.Original{Source: original.SourceHash, DerivedFrom: original.DerivedFrom}
+	}
+	return lens.Weigh(s.Subject, s.Predicate, claims, s.At, g, rules), nil
 }
 
 // claimsOf checks each claim's hash, signatures and place.
@@ -228,7 +242,7 @@ func scoresOf(r *v1.Receipt, in *lens.Input) error {
 func compare(stated, computed v1.ReceiptAnswer) error {
 	for name, pair := range map[string][2]float64{
 		"confidence": {stated.Confidence, computed.Confidence}, "conflict_score": {stated.ConflictScore, computed.ConflictScore},
-		"disagreement": {stated.Disagreement, computed.Disagreement},
+		"disagreement": {stated.Disagreement, computed.Disagreement}, "dissent": {stated.Dissent, computed.Dissent},
 	} {
 		if !(math.Abs(pair[0]-pair[1]) <= 1e-9) {
 			return invalid("the %s follows as %v from the claims, not %v", name, pair[1], pair[0])
@@ -237,6 +251,8 @@ func compare(stated, computed v1.ReceiptAnswer) error {
 	switch {
 	case (stated.Object == nil) != (computed.Object == nil), stated.Object != nil && *stated.Object != *computed.Object:
 		return invalid("another answer follows from the claims: %s", text(computed.Object))
+	case stated.Text != computed.Text, stated.Denied != computed.Denied, stated.Verdict != computed.Verdict:
+		return invalid("from the claims follows %q with the verdict %s, not %q with %s", computed.Text, computed.Verdict, stated.Text, stated.Verdict)
 	case stated.Status != computed.Status, stated.Values != computed.Values, stated.Voices != computed.Voices:
 		return invalid("from the claims follow %s, %d values, %d voices; stated are %s, %d, %d",
 			computed.Status, computed.Values, computed.Voices, stated.Status, stated.Values, stated.Voices)

@@ -110,6 +110,7 @@ func bodies() []any {
 		v1.Readiness{},
 		v1.ReceiptAnswer{},
 		v1.ReceiptEvidence{},
+		v1.ReceiptOriginal{},
 		v1.ReceiptStatement{},
 		v1.Receipt{},
 		v1.Referrer{},

@@ -47,8 +47,8 @@ type Answer struct {
 	// Newer is the value of the newest evidence, if that contradicts the shown value.
 	Newer *assertion.ObjectValue `json:"newer,omitempty"`
 
-	// Value is the first of the shown values. It is absent only if the verdict is none.
-	Value assertion.ObjectValue `json:"value,omitzero"`
+	// Value is the first of the shown values. If the verdict is none, it is the reference stemedb:unknown.
+	Value assertion.ObjectValue `json:"value"`
 	// Unit is the unit in the predicate's description. It applies to values of type Number.
 	Unit string `json:"unit,omitempty"`
 	// Also are further values that hold together with Value; at most 100.

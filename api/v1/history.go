@@ -294,9 +294,11 @@ type QuestionDiff struct {
 
 // Outcome is the short form of a resolution.
 type Outcome struct {
+	// Answer is the whole answer. The other fields are a part of it, for clients of version 0.2.
+	Answer *Answer `json:"answer,omitempty"`
 	// Settled is an administrator's decision on the question.
 	Settled *Settled `json:"settled,omitempty"`
-	// Winner is absent if nothing answered the question.
+	// Winner is the lens's winner. It is absent if nothing answered the question, or if the value is denied.
 	Winner        *assertion.ObjectValue `json:"winner,omitempty"`
 	Confidence    float64                `json:"confidence"`
 	ConflictScore float64                `json:"conflict_score"`
@@ -313,9 +315,12 @@ func (o *Outcome) SameWinner(other *Outcome) bool {
 	return *o.Winner == *other.Winner
 }
 
-// SameAnswer reports whether two outcomes have the same winner, status and decided value: what
-// a watch of an answer tells apart.
+// SameAnswer reports whether two outcomes have the same shown values, verdict, winner, status and
+// decided value. A watch of an answer reports when one of these changes.
 func (o *Outcome) SameAnswer(other *Outcome) bool {
+	if a, b := o.Answer, other.Answer; a != nil && b != nil && (a.Text != b.Text || a.Verdict != b.Verdict) {
+		return false
+	}
 	sameDecision := o.Settled == other.Settled || o.Settled != nil && other.Settled != nil && o.Settled.Value == other.Settled.Value
 	return sameDecision && o.Status == other.Status && o.SameWinner(other)
 }

@@ -33,6 +33,8 @@ type ReceiptStatement struct {
 	Decay string `json:"decay,omitempty"`
 	// AgentVoices says that every signer on a source was a voice; since version 2.
 	AgentVoices bool `json:"agent_voices,omitempty"`
+	// Settled is the decision on the question, from version 3 on.
+	Settled *Settled `json:"settled,omitempty"`
 	// Names are the names that the question was read under, if there are several.
 	Names []string `json:"names,omitempty"`
 	// At is the time that confidences decayed to, in Unix seconds.
@@ -55,7 +57,16 @@ type ReceiptStatement struct {
 
 // ReceiptAnswer is the short form of the answer.
 type ReceiptAnswer struct {
-	// Object is the winner; absent if there are no claims.
+	// Text is the answer in words, with every shown value. It is there from version 3 on.
+	Text string `json:"text,omitempty"`
+	// Verdict is as in an Answer, from version 3 on.
+	Verdict string `json:"verdict,omitempty"`
+	// Dissent is as in an Answer, from version 3 on.
+	Dissent float64 `json:"dissent,omitempty" constraint:"minimum=0,maximum=1"`
+	// Denied says that the answer is "not Object".
+	Denied bool `json:"denied,omitempty"`
+	// Object is the first shown value, a decided one if there is a decision. Before version 3 it is
+	// the lens's winner. It is absent if nothing answers the question.
 	Object *assertion.ObjectValue `json:"object,omitempty"`
 	// Confidence is the lens's own confidence in the winner.
 	Confidence float64 `json:"confidence"`
@@ -88,4 +99,12 @@ type ReceiptEvidence struct {
 	Paths map[string]string `json:"paths,omitempty"`
 	// Aliases are the names that values joined by aliases have in common.
 	Aliases map[string]string `json:"aliases,omitempty"`
+	// Originals are the withdrawn claims that others are copies of, by their hashes.
+	Originals map[string]ReceiptOriginal `json:"originals,omitempty"`
+}
+
+// ReceiptOriginal is what a node attests of a claim that no longer counts.
+type ReceiptOriginal struct {
+	SourceHash  assertion.Hash   `json:"source_hash"`
+	DerivedFrom []assertion.Hash `json:"derived_from,omitempty"`
 }

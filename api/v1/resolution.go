@@ -41,6 +41,10 @@ type Resolution struct {
 // Beside holds the annotations of an answer. It is embedded first, so that a decision comes first
 // in the JSON.
 type Beside struct {
+	// Verdict is that of the question's Answer under the same lens.
+	Verdict string `json:"verdict,omitempty" constraint:"enum=confirmed|single_source|leading|disputed|tied|settled|challenged|none"`
+	// Dissent is that of the same Answer.
+	Dissent float64 `json:"dissent,omitempty" constraint:"minimum=0,maximum=1"`
 	// Settled is an administrator's decision on the question.
 	Settled *Settled `json:"settled,omitempty"`
 	// Unit is the unit of values of type Number, if the predicate's description has one.
@@ -66,12 +70,18 @@ type Settled struct {
 	Evidence  []assertion.Hash `json:"evidence,omitempty"`
 	// At is the time of the decision, in Unix seconds.
 	At uint64 `json:"at"`
+	// LogIndex is the log entry of the decision.
+	LogIndex uint64 `json:"log_index,omitempty"`
 	// Since counts the claims that have come since the decision, up to 1000.
 	Since int `json:"since"`
 }
 
 // NarrowerAnswer is the skeptic's answer to the same predicate for a narrower subject.
 type NarrowerAnswer struct {
+	// Text is the answer in a few words.
+	Text string `json:"text,omitempty"`
+	// Verdict is as in an Answer.
+	Verdict       string                `json:"verdict,omitempty" constraint:"enum=confirmed|single_source|leading|disputed|tied|settled|challenged"`
 	Subject       string                `json:"subject" constraint:"name"`
 	Leading       assertion.ObjectValue `json:"leading"`
 	Share         float64               `json:"share" constraint:"minimum=0,maximum=1"`

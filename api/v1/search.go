@@ -34,8 +34,10 @@ type SearchResponse struct {
 
 // SearchHit is a question that a search found, with the skeptic's answer to it.
 type SearchHit struct {
-	Subject   string `json:"subject"`
-	Predicate string `json:"predicate"`
+	// Answer is the whole answer. The fields from Leading on are a part of it, for clients of version 0.2.
+	Answer    *Answer `json:"answer,omitempty"`
+	Subject   string  `json:"subject"`
+	Predicate string  `json:"predicate"`
 	// Score orders the hits of one search. It means nothing across searches.
 	Score float64 `json:"score"`
 	// Leading is the value with the most support. It is absent if no value holds now, as when every

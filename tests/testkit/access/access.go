@@ -36,6 +36,7 @@ func Expected() map[string]auth.Access {
 		"GET /v1/search":                auth.Read,
 		"POST /v1/spellings":            auth.Read,
 		"POST /v1/search":               auth.Read,
+		"GET /v1/answer":                auth.Read,
 		"GET /v1/skeptic":               auth.Read,
 		"GET /v1/sources":               auth.Read,
 		"GET /v1/sources/{hash}":        auth.Read,

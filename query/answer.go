@@ -1,0 +1,225 @@
+package query
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// The bounds of an Answer.
+const (
+	maxShown   = 100
+	maxOthers  = 10
+	maxRivals  = 3 // in the field of version 0.2
+	maxSources = 5
+	// maxWords bounds the values in its text.
+	maxWords = 10
+	// sampledForSources bounds the claims that are read only to name the sources.
+	sampledForSources = 200
+	// scannedForOneOfMany bounds the claims read for one of many questions in a response.
+	scannedForOneOfMany = 10_000
+)
+
+// DefaultLens ranks the values wherever a request names no lens.
+const DefaultLens = "skeptic"
+
+// defaultLens is for the reads that take no lens.
+var defaultLens, _ = lens.Parse(DefaultLens)
+
+// AnswerRequest asks for the answer to one question.
+type AnswerRequest struct {
+	Ask
+	Lens lens.Lens
+}
+
+// Answer returns the answer to a question, with what else its reader may want to know.
+func (r Reader) Answer(req AnswerRequest) (*v1.AnswerResponse, error) {
+	a := req.Ask
+	a.sources = true
+	q, resolution, err := r.resolve(a, req.Lens)
+	if err != nil {
+		return nil, err
+	}
+	answer, err := r.answerFrom(a, &q, resolution)
+	if err != nil {
+		return nil, err
+	}
+	out := &v1.AnswerResponse{Answer: *answer, Index: r.index()}
+	if out.Receipt, err = r.receipt(a, req.Lens, &q, resolution); err != nil {
+		return nil, err
+	}
+	if out.Narrower, out.NarrowerTruncated, err = r.narrower(req.Ask, &q); err != nil {
+		return nil, err
+	}
+	if answer.Verdict == v1.VerdictNone {
+		out.DidYouMean, err = r.suggest(req.Ask)
+	}
+	return out, err
+}
+
+// resolveOneOfMany is resolve for one of many questions in a response.
+func (r Reader) resolveOneOfMany(a Ask, l lens.Lens) (question, *lens.Resolution, error) {
+	if err := r.ctx.Err(); err != nil {
+		return question{}, nil, err
+	}
+	a.scan = cmp.Or(a.scan, scannedForOneOfMany)
+	return r.resolve(a, l)
+}
+
+// answer returns the Answer to one of many questions in a response, nil if its verdict is none.
+func (r Reader) answer(a Ask, l lens.Lens) (*v1.Answer, error) {
+	a.sources = true
+	q, resolution, err := r.resolveOneOfMany(a, l)
+	if err != nil || resolution.Judgement.Verdict == lens.Unclaimed {
+		return nil, err
+	}
+	return r.answerFrom(a, &q, resolution)
+}
+
+// answers returns the answers of a subject, without the predicates that have none.
+func (r Reader) answers(a Ask, l lens.Lens, subject string, predicates []string) ([]v1.Answer, error) {
+	answers := []v1.Answer{}
+	for _, predicate := range predicates {
+		answer, err := r.answer(a.about(subject, predicate), l)
+		if err != nil {
+			return nil, err
+		}
+		if answer != nil {
+			answers = append(answers, *answer)
+		}
+	}
+	return answers, nil
+}
+
+// outcome returns the Answer to a question in the form that diffs and watches have.
+func (r Reader) outcome(a Ask, l lens.Lens, more lens.Needs) (lens.Input, *v1.Outcome, error) {
+	a.sources = true
+	q, err := r.input(a, l.Needs()|more)
+	if err != nil {
+		return q.Input, nil, err
+	}
+	resolution, err := resolveBy(l, q.Input)
+	if err != nil {
+		return q.Input, nil, err
+	}
+	out := &v1.Outcome{Settled: q.settled, Winner: winnerOf(resolution), Confidence: resolution.Confidence, ConflictScore: resolution.Conflict.Score,
+		Status: string(resolution.Conflict.Status), Values: resolution.Explanation.Values, Voices: resolution.Explanation.Voices}
+	out.Answer, err = r.answerFrom(a, &q, resolution)
+	return q.Input, out, err
+}
+
+// winnerOf is the lens's winner, or nil if there is none or it is denied.
+func winnerOf(r *lens.Resolution) *assertion.ObjectValue {
+	if r.Winner == nil || !r.Winner.Holds && r.Winner.Denied.Voices > 0 {
+		return nil
+	}
+	return &r.Winner.Object
+}
+
+// answerFrom makes the one Answer out of a resolved question. It adds the names of the sources and
+// what the content defence found, and decides nothing.
+func (r Reader) answerFrom(a Ask, q *question, resolution *lens.Resolution) (*v1.Answer, error) {
+	j, conflict := resolution.Judgement, resolution.Conflict
+	out := &v1.Answer{
+		Subject: a.Filter.Subject, Predicate: a.Filter.Predicate, Text: q.Rules.Text(j, maxWords), Lens: resolution.Explanation.Lens,
+		Verdict: string(j.Verdict), Dissent: j.Dissent, Reason: j.Reason, Newer: j.Newer, Settled: q.settled, Truncated: q.Truncated,
+		Status: string(conflict.Status), ConflictScore: conflict.Score, Aged: conflict.Aged,
+		Values: resolution.Explanation.Values, Voices: resolution.Explanation.Voices, Shown: []v1.AnswerValue{},
+	}
+	if d := q.Rules.Description; d != nil {
+		out.Unit = d.Unit
+	}
+	found, err := r.findings(a, q.Input)
+	if err != nil {
+		return nil, err
+	}
+	evidence, previous, err := r.evidence(a, q, j)
+	if err != nil {
+		return nil, err
+	}
+	names := map[assertion.Hash]string{}
+	for _, list := range []struct {
+		into   *[]v1.AnswerValue
+		values []lens.Value
+		most   int
+	}{{&out.Shown, j.Shown, maxShown}, {&out.Against, j.Rivals, maxOthers}, {&out.Compatible, j.Compatible, maxOthers}, {&out.Previously, previous, maxOthers}} {
+		out.Unlisted += max(len(list.values)-list.most, 0)
+		for _, v := range firstN(list.values, list.most) {
+			one := v1.AnswerValue{Value: v.Object, Denied: v.Denied, Text: q.Rules.Words(v), Verdict: string(v.Verdict), Dissent: v.Dissent,
+				Support: v.Support, Voices: v.Voices, Newest: v.Newest, Findings: found.of(v.Object)}
+			if one.Sources, err = r.sourcesOf(evidence.Behind(v), names); err != nil {
+				return nil, err
+			}
+			*list.into, out.Findings = append(*list.into, one), withFindings(out.Findings, one.Findings)
+		}
+	}
+	fillReleasedFields(out, j)
+	return out, nil
+}
+
+// fillReleasedFields says the same in the fields that an Answer had in version 0.2.
+func fillReleasedFields(out *v1.Answer, j *lens.Judgement) {
+	var rivals []lens.Value
+	out.Value = assertion.Reference(lens.UnknownValue)
+	for i, v := range j.Shown {
+		switch {
+		case i == 0:
+			out.Value, out.Denied, out.Share = v.Object, v.Denied, v.Share
+		case v.Denied:
+		case v.Verdict == lens.Tied && len(j.Shown) == 2:
+			rivals = append(rivals, v)
+		case len(out.Also) < maxShown:
+			out.Also = append(out.Also, v.Object)
+		}
+	}
+	for _, v := range slices.Concat(rivals, j.Rivals) {
+		if !v.Denied && v.Object != out.Value && len(out.Rivals) < maxRivals {
+			out.Rivals = append(out.Rivals, v.Object)
+		}
+	}
+	for _, v := range slices.Concat(j.Shown, j.Rivals, j.Compatible) {
+		out.Newest = max(out.Newest, v.Newest)
+	}
+}
+
+// evidence returns the input that has the claims behind a judgement, and the previous values. Sums
+// have neither, so for them both come from the newest claims. If those lack the first shown
+// value, the newest claims of its strongest source class are read too.
+func (r Reader) evidence(a Ask, q *question, j *lens.Judgement) (*lens.Input, []lens.Value, error) {
+	if q.sample == nil {
+		return &q.Input, j.Previous, nil
+	}
+	sample := q.sample
+	if class, ok := q.StrongestClass(j); ok && len(sample.Behind(j.Shown[0])) == 0 {
+		f := a.Filter
+		f.Subject, f.Predicate, f.SourceClass = q.Tally.Subject, q.Tally.Predicate, &class
+		older, _, _, err := r.view.Claims(f, sampledForSources, scannedForOneOfMany)
+		if err != nil {
+			return nil, nil, err
+		}
+		sample = new(lens.Weigh(f.Subject, f.Predicate, slices.Concat(sample.Stated, older), r.at, sample.Grouping, sample.Rules))
+	}
+	return sample, sample.Previous(j), nil
+}
+
+// sourcesOf names the sources of the first few claims. names remembers those of one answer.
+func (r Reader) sourcesOf(claims []*assertion.Claim, names map[assertion.Hash]string) ([]v1.AnswerSource, error) {
+	sources := make([]v1.AnswerSource, 0, min(len(claims), maxSources))
+	for _, c := range firstN(claims, maxSources) {
+		if names[c.SourceHash] == "" {
+			record, err := r.view.Source(c.SourceHash)
+			if err != nil {
+				return nil, err
+			}
+			if names[c.SourceHash] = c.SourceHash.Short(); record.Source != nil {
+				names[c.SourceHash] = cmp.Or(record.Source.Entry.Title, record.Source.Entry.URI, c.SourceHash.Short())
+			}
+		}
+		sources = append(sources, v1.AnswerSource{Hash: c.SourceHash, Name: names[c.SourceHash], SourceClass: c.SourceClass,
+			Claim: c.Hash, Wrote: c.Object, Timestamp: c.Timestamp})
+	}
+	return sources, nil
+}
