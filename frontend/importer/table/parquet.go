@@ -83,7 +83,8 @@ func (r *parquetReader) readGroup(ctx context.Context, index int, visit func(Row
 		var chunks []format.ColumnChunk
 		for i, leaf := range r.leaves {
 			if (leaf.MaxRepetitionLevel == 0 || isList(leaf)) && (len(r.table.wanted) == 0 || slices.Contains(r.table.wanted, i)) {
-				readers[i] = &columnReader{ColumnChunkValueReader: parquet.NewColumnChunkValueReader(group.ColumnChunks()[i]), leaf: leaf}
+				chunk := group.ColumnChunks()[i]
+				readers[i] = &columnReader{ColumnChunkValueReader: parquet.NewColumnChunkValueReader(chunk), leaf: leaf, left: chunk.NumValues()}
 				chunks = append(chunks, r.file.Metadata().RowGroups[index].Columns[i])
 			}
 		}
@@ -123,14 +124,23 @@ type columnReader struct {
 	parquet.ColumnChunkValueReader
 	leaf  parquet.LeafColumn
 	value [1]parquet.Value
-	ahead bool // value is the first of the next row
+	left  int64 // values that are not read yet
+	ahead bool  // value is the first of the next row
+}
+
+func (r *columnReader) next() error {
+	if n, err := r.ReadValues(r.value[:]); n == 0 {
+		return cmp.Or(err, io.ErrNoProgress)
+	}
+	r.left--
+	return nil
 }
 
 func (r *columnReader) cell() (Cell, error) {
 	const hopeless = 1000 * maxListItems // a few bytes can encode a list without end
 	if !r.ahead {
-		if n, err := r.ReadValues(r.value[:]); n == 0 {
-			return Cell{}, cmp.Or(err, io.ErrNoProgress)
+		if err := r.next(); err != nil {
+			return Cell{}, err
 		}
 	}
 	logical := r.leaf.Node.Type().LogicalType()
@@ -140,11 +150,13 @@ func (r *columnReader) cell() (Cell, error) {
 	}
 	items := []Cell{first}
 	for range hopeless {
-		n, err := r.ReadValues(r.value[:])
-		if n == 0 && !errors.Is(err, io.EOF) {
-			return Cell{}, cmp.Or(err, io.ErrNoProgress)
+		// The end is not found by reading on: pyarrow may write an empty last page, on which parquet-go panics.
+		if r.ahead = r.left > 0; r.ahead {
+			if err := r.next(); err != nil {
+				return Cell{}, err
+			}
 		}
-		if r.ahead = n > 0; !r.ahead || r.value[0].RepetitionLevel() == 0 {
+		if !r.ahead || r.value[0].RepetitionLevel() == 0 {
 			if len(items) > maxListItems {
 				return Cell{Kind: StringCell, Problem: longList}, nil
 			}
