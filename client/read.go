@@ -59,6 +59,10 @@ type Query struct {
 	Explain bool
 	// Receipt asks for the node's signed statement of the answer.
 	Receipt bool
+	// Sort is the order of Conflicts: v1.SortByConflict, the default, or v1.SortByDissent.
+	Sort string
+	// OmitSettled makes Conflicts leave out the questions whose verdict is settled.
+	OmitSettled bool
 	// Limit is 1 to 1000; 0 is the server's default.
 	Limit  int
 	Cursor string
@@ -295,9 +299,17 @@ func (c *Client) Diff(ctx context.Context, q Query, from, to uint64, asOf bool) 
 	return get[v1.DiffResponse](ctx, c, "/v1/diff", v)
 }
 
-// Conflicts returns one page of the most contested questions.
+// Conflicts returns one page of the questions on which sources disagree, each with its answer.
+// q's Subject, Predicate, Source and OmitSettled select among them, and its Sort orders them.
 func (c *Client) Conflicts(ctx context.Context, q Query) (*v1.ConflictsResponse, error) {
-	return get[v1.ConflictsResponse](ctx, c, "/v1/conflicts", c.values(q))
+	v := c.values(q)
+	if q.Sort != "" {
+		v.Set("sort", q.Sort)
+	}
+	if q.OmitSettled {
+		v.Set("settled", "false")
+	}
+	return get[v1.ConflictsResponse](ctx, c, "/v1/conflicts", v)
 }
 
 // Subjects returns one page of the subjects that begin with a prefix.

@@ -15,8 +15,14 @@ const pagesOfConflicts = 10
 
 // ConflictsRequest asks for a page of the contested questions.
 type ConflictsRequest struct {
-	Limit  int
-	Cursor string
+	// Filter may name a subject or prefix, a predicate and a source.
+	Filter assertion.Filter
+	// OmitSettled leaves out the questions whose verdict is settled.
+	OmitSettled bool
+	// ByDissent orders by dissent and gap instead of by conflict score.
+	ByDissent bool
+	Limit     int
+	Cursor    string
 }
 
 // Conflicts lists the most contested questions. The pages come in the order of the conflicts at
@@ -31,6 +37,7 @@ func (r Reader) Conflicts(req ConflictsRequest) (*v1.ConflictsResponse, error) {
 		}
 	}
 	slices.SortStableFunc(out.Questions, func(a, b v1.ContestedQuestion) int { return cmp.Compare(b.ConflictScore, a.ConflictScore) })
+	out.Total = len(out.Questions)
 	return &out, nil
 }
 
@@ -74,9 +81,13 @@ func (r Reader) contested(q assertion.Question) (*v1.ContestedQuestion, error) {
 	if err != nil {
 		return nil, err
 	}
+	answer, err := r.answer(Ask{Aliases: true}.about(q.Subject, q.Predicate), defaultLens)
+	if err != nil {
+		return nil, err
+	}
 	leading := &result.Values[0]
 	return &v1.ContestedQuestion{
-		Findings: found.of(leading.Object), Subject: q.Subject, Predicate: q.Predicate,
+		Findings: found.of(leading.Object), Subject: q.Subject, Predicate: q.Predicate, Answer: answer,
 		ConflictScore: result.Conflict.Score, Disagreement: result.Conflict.Disagreement, Status: string(result.Conflict.Status),
 		Leading: leading.Object, Share: leading.Share, Values: result.Explanation.Values, Voices: result.Explanation.Voices,
 	}, nil

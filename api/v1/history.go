@@ -325,29 +325,6 @@ func (o *Outcome) SameAnswer(other *Outcome) bool {
 	return sameDecision && o.Status == other.Status && o.SameWinner(other)
 }
 
-// ConflictsResponse answers GET /v1/conflicts.
-type ConflictsResponse struct {
-	Questions  []ContestedQuestion `json:"questions"`
-	NextCursor string              `json:"next_cursor,omitempty"`
-	Index      uint64              `json:"index"`
-}
-
-// ContestedQuestion is a question with several values.
-type ContestedQuestion struct {
-	Subject       string                `json:"subject"`
-	Predicate     string                `json:"predicate"`
-	ConflictScore float64               `json:"conflict_score"`
-	Disagreement  float64               `json:"disagreement"`
-	Status        string                `json:"status"`
-	Leading       assertion.ObjectValue `json:"leading"`
-	// Share is the leading value's part of all support.
-	Share  float64 `json:"share"`
-	Values int     `json:"values"`
-	Voices uint64  `json:"voices"`
-	// Findings are what the content defence found in claims for the leading value.
-	Findings []assertion.Finding `json:"findings,omitempty"`
-}
-
 // SubjectsResponse answers GET /v1/subjects.
 type SubjectsResponse struct {
 	Subjects   []Subject `json:"subjects"`

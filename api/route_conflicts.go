@@ -1,0 +1,42 @@
+package api
+
+import (
+	"cmp"
+	"net/http"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
+)
+
+func conflictsRoute() route {
+	return read(parseConflicts, query.Reader.Conflicts, route{
+		path: "/v1/conflicts", access: auth.Read, endpoint: "conflicts",
+		id: "conflicts", tag: tagAnswers, summary: "The questions on which sources disagree",
+		description: "Every question whose status is Agreed or Contested, once, under the main names of its subject and predicate, with its answer. The read waits until the list has caught up with the log.",
+		params: slices.Concat([]paramDoc{
+			{in: inQuery, name: "subject", schema: nameSchema, description: "Any name of one subject, or a prefix that ends in *."},
+			{in: inQuery, name: "predicate", schema: nameSchema, description: "Any name of one predicate."},
+			{in: inQuery, name: "source_hash", schema: hashSchema, description: "Questions with a claim on this source."},
+			{in: inQuery, name: "source", schema: nameSchema, description: "Questions with a claim on the source with this text, such as a URL; instead of `source_hash`."},
+			{in: inQuery, name: "settled", schema: `{"type":"boolean","default":true}`, example: "true",
+				description: "With false, questions whose verdict is settled are left out. Challenged ones stay."},
+			{in: inQuery, name: "sort", schema: `{"type":"string","enum":["conflict_score","dissent"],"default":"conflict_score"}`, example: "dissent",
+				description: "Highest first. Questions of equal dissent are ordered by the relative gap between their numbers or amounts."},
+		}, listParams(), []paramDoc{cursorParam()}),
+		answers: []answerDoc{{http.StatusOK, "The questions.", v1.MediaJSON, "ConflictsResponse"}},
+		codes:   []string{v1.CodeBadCursor},
+	})
+}
+
+func parseConflicts(c *call) query.ConflictsRequest {
+	q := &c.query
+	order := cmp.Or(q.Get("sort"), v1.SortByConflict)
+	if order != v1.SortByConflict && order != v1.SortByDissent {
+		q.refuse(fault.Invalid("sort", "neither conflict_score nor dissent", "use conflict_score or dissent"))
+	}
+	return query.ConflictsRequest{Filter: q.selection(), OmitSettled: !q.flag("settled", true), ByDissent: order == v1.SortByDissent,
+		Limit: q.limit(), Cursor: q.Get("cursor")}
+}

@@ -1,0 +1,41 @@
+package v1
+
+import "github.com/stemedb/stemedb/assertion"
+
+// The orders of GET /v1/conflicts.
+const (
+	// SortByConflict puts the highest conflict score first. It is the default.
+	SortByConflict = "conflict_score"
+	// SortByDissent puts the most dissent first, and then the widest gap between the values.
+	SortByDissent = "dissent"
+)
+
+// ConflictsResponse answers GET /v1/conflicts.
+type ConflictsResponse struct {
+	Questions []ContestedQuestion `json:"questions"`
+	// Total counts the questions that pass the filters, on all pages.
+	Total      int    `json:"total" constraint:"optional"`
+	NextCursor string `json:"next_cursor,omitempty"`
+	Index      uint64 `json:"index"`
+}
+
+// ContestedQuestion is a question on which sources disagree, under the main names of its subject
+// and predicate.
+type ContestedQuestion struct {
+	Subject   string `json:"subject"`
+	Predicate string `json:"predicate"`
+	// Answer is the answer to the question, with its decision if it is settled. Nodes before
+	// version 0.3 leave it out.
+	Answer        *Answer `json:"answer,omitempty"`
+	ConflictScore float64 `json:"conflict_score"`
+	Disagreement  float64 `json:"disagreement"`
+	Status        string  `json:"status"`
+	// Leading is the value with the most support, whatever was decided.
+	Leading assertion.ObjectValue `json:"leading"`
+	// Share is the leading value's part of all support.
+	Share  float64 `json:"share"`
+	Values int     `json:"values"`
+	Voices uint64  `json:"voices"`
+	// Findings are what the content defence found in claims for the leading value.
+	Findings []assertion.Finding `json:"findings,omitempty"`
+}
