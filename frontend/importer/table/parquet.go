@@ -83,8 +83,7 @@ func (r *parquetReader) readGroup(ctx context.Context, index int, visit func(Row
 		var chunks []format.ColumnChunk
 		for i, leaf := range r.leaves {
 			if (leaf.MaxRepetitionLevel == 0 || isList(leaf)) && (len(r.table.wanted) == 0 || slices.Contains(r.table.wanted, i)) {
-				chunk := group.ColumnChunks()[i]
-				readers[i] = &columnReader{ColumnChunkValueReader: parquet.NewColumnChunkValueReader(chunk), leaf: leaf, left: chunk.NumValues()}
+				readers[i] = &columnReader{ColumnChunkValueReader: parquet.NewColumnChunkValueReader(group.ColumnChunks()[i]), leaf: leaf}
 				chunks = append(chunks, r.file.Metadata().RowGroups[index].Columns[i])
 			}
 		}
@@ -124,23 +123,14 @@ type columnReader struct {
 	parquet.ColumnChunkValueReader
 	leaf  parquet.LeafColumn
 	value [1]parquet.Value
-	left  int64 // values that are not read yet
-	ahead bool  // value is the first of the next row
-}
-
-func (r *columnReader) next() error {
-	if n, err := r.ReadValues(r.value[:]); n == 0 {
-		return cmp.Or(err, io.ErrNoProgress)
-	}
-	r.left--
-	return nil
+	ahead bool // value is the first of the next row
 }
 
 func (r *columnReader) cell() (Cell, error) {
 	const hopeless = 1000 * maxListItems // a few bytes can encode a list without end
 	if !r.ahead {
-		if err := r.next(); err != nil {
-			return Cell{}, err
+		if n, err := r.ReadValues(r.value[:]); n == 0 {
+			return Cell{}, cmp.Or(err, io.ErrNoProgress)
 		}
 	}
 	logical := r.leaf.Node.Type().LogicalType()
@@ -150,13 +140,11 @@ func (r *columnReader) cell() (Cell, error) {
 	}
 	items := []Cell{first}
 	for range hopeless {
-		// The end is not found by reading on: pyarrow may write an empty last page, on which parquet-go panics.
-		if r.ahead = r.left > 0; r.ahead {
-			if err := r.next(); err != nil {
-				return Cell{}, err
-			}
+		n, err := r.ReadValues(r.value[:])
+		if n == 0 && !errors.Is(err, io.EOF) {
+			return Cell{}, cmp.Or(err, io.ErrNoProgress)
 		}
-		if !r.ahead || r.value[0].RepetitionLevel() == 0 {
+		if r.ahead = n > 0; !r.ahead || r.value[0].RepetitionLevel() == 0 {
 			if len(items) > maxListItems {
 				return Cell{Kind: StringCell, Problem: longList}, nil
 			}
