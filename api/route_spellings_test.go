@@ -78,6 +78,20 @@ func TestSpellingsInUse(t *testing.T) {
 	refused(t, f.do(http.MethodPost, "/v1/spellings", `{"scope":"bob/"}`, key, jsonType), http.StatusForbidden, v1.CodeOutOfScope)
 }
 
+func TestAnswersNameOtherSpellings(t *testing.T) {
+	f := newFixture(t)
+	for _, q := range [][2]string{{"North Quay", "berth_depth"}, {"north-quay", "Berth depth"}, {"North Quay", "berth-depth"},
+		{"NORTH QUAY", "berth_depth"}, {"north_quay", "length"}, {"NorthQuay", "berth_depth"}, {"ann/Tea", "p"}, {"Ann/Tea", "p"}} {
+		f.cite(q[0], q[1], "survey")
+	}
+	f.record(&assertion.Alias{Name: "NORTH QUAY", Canonical: "North Quay"})
+	others := func(query string) []v1.Suggestion {
+		return fetched[v1.AnswerResponse](f, "/v1/answer?"+query).OtherSpellings
+	}
+	prints(t, "those that are not joined", others("subject=North+Quay&predicate=berth_depth"), "[North Quay/berth-depth north-quay/Berth depth]")
+	prints(t, "another scope", others("subject=ann/Tea&predicate=p"), "[]")
+}
+
 func TestLintNamesTheFormsOfOneDOI(t *testing.T) {
 	f := newFixture(t)
 	for _, source := range []string{"10.4321/tide.7", "https://doi.org/10.4321/TIDE.7", "10.4321/tide.8"} {

@@ -54,6 +54,9 @@ func (r Reader) Answer(req AnswerRequest) (*v1.AnswerResponse, error) {
 	if out.Narrower, out.NarrowerTruncated, err = r.narrower(req.Ask, &q); err != nil {
 		return nil, err
 	}
+	if out.OtherSpellings, err = r.otherSpellings(req.Ask); err != nil {
+		return nil, err
+	}
 	if answer.Verdict == v1.VerdictNone {
 		out.DidYouMean, err = r.suggest(req.Ask)
 	}
