@@ -119,7 +119,7 @@ func TestWritesPointToSimilarNames(t *testing.T) {
 }
 
 func TestWritesSayWhatTheyReplace(t *testing.T) {
-	f, at := newFixture(t), uint64(now-100)
+	f, at := newFixture(t), now-100
 	state := func(source string, marked bool, values ...string) (claims []*assertion.Assertion) {
 		at++
 		for _, value := range values {

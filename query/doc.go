@@ -15,7 +15,10 @@
 //     goes through this one path, so that all reads agree. The lenses do the arithmetic.
 //   - Asking without exact names: describe, find, search, lint and did_you_mean. A scan or the
 //     search index only offers candidates, and the view decides.
-//   - The hints that come with the response to a write (own_claims.go and name_warnings.go).
+//   - The hints that come with the response to a write (own_claims.go, replaced_claims.go and
+//     name_warnings.go).
+//   - Which spelling of a name is in use (spellings.go). Sources are found by spelling through a
+//     table in memory that follows the log (source_spellings.go).
 //   - Cursors, and where a page ends.
 //
 // # Invariants
