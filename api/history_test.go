@@ -333,7 +333,7 @@ func TestRetractedSource(t *testing.T) {
 	post := read[v1.QueryResponse](t, f.get("/v1/query?"+question+"&source_class=Anecdotal"), http.StatusOK).Assertions[0].SourceHash
 	then := f.store.Clock
 	f.store.Clock += 100
-	impact := read[v1.ImpactResponse](t, f.get("/v1/sources/"+post.String()+"/impact"), http.StatusOK)
+	impact := read[v1.ImpactResponse](t, f.get("/v1/sources/"+post.String()+"/impact?lens=consensus"), http.StatusOK)
 	if impact.Claims != 1 || impact.Agents != 1 || len(impact.Questions) != 1 || impact.Changed != 1 ||
 		*impact.Questions[0].With != assertion.Number(60) || *impact.Questions[0].Without != assertion.Number(44.2) {
 		t.Errorf("impact %+v", impact)
@@ -355,7 +355,7 @@ func TestRetractedSource(t *testing.T) {
 	if got := f.skeptic(fmt.Sprintf("&known_at=%d", then)); got.Values != before.Values || got.ConflictScore != before.ConflictScore {
 		t.Errorf("as known before: %+v", got)
 	}
-	diff := read[v1.DiffResponse](t, f.get(fmt.Sprintf("/v1/diff?subject=Semaglutide&from=%d&to=%d", then, then+100)), http.StatusOK)
+	diff := read[v1.DiffResponse](t, f.get(fmt.Sprintf("/v1/diff?lens=consensus&subject=Semaglutide&from=%d&to=%d", then, then+100)), http.StatusOK)
 	if len(diff.Questions) != 1 || !diff.Questions[0].Changed || len(diff.Questions[0].Removed) != 1 || len(diff.Questions[0].Added) != 0 ||
 		*diff.Questions[0].Before.Winner != assertion.Number(60) || *diff.Questions[0].After.Winner != assertion.Number(44.2) {
 		t.Errorf("diff %+v", diff)

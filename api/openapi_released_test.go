@@ -49,7 +49,7 @@ func TestDocumentLosesNothing(t *testing.T) {
 	delete(released["info"].(map[string]any), "version")
 	schemas := today["components"].(map[string]any)["schemas"].(map[string]any)
 	for _, loss := range documentLosses("", released, today, today, schemas) {
-		if restatedInDocument[loss] == "" {
+		if restatedInDocument[loss] == "" && !defaultLensChanged.MatchString(loss) {
 			t.Error(loss)
 		}
 	}

@@ -219,6 +219,10 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/query?lens=none&" + question}, {target: "/v1/query?cursor=x"}, {target: "/v1/query?nope=1"},
 			{target: "/v1/query", prepare: noLeader}, {target: "/v1/query", prepare: tooLate}, {target: "/v1/query", prepare: detached},
 		},
+		"GET /v1/answer": {
+			{target: "/v1/answer?" + question}, {target: "/v1/answer?lens=authority&receipt=true&" + question},
+			{target: "/v1/answer?subject=Semaglutid&predicate=nausea_rate"}, {target: "/v1/answer?lens=nope&" + question},
+		},
 		"GET /v1/skeptic": {
 			{target: "/v1/skeptic?" + question}, {target: "/v1/skeptic?limit=1&" + question}, {target: "/v1/skeptic?receipt=true&" + question}, {target: "/v1/skeptic?min_confidence=0.5&" + question},
 			{target: "/v1/skeptic?subject=Nothing&predicate=p"}, {target: "/v1/skeptic"}, {target: "/v1/skeptic?" + question, prepare: noLeader},

@@ -47,7 +47,7 @@ func TestReleasedRoutes(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, change := range breaks(t, released, newFixture(t).get("/openapi.json").Body) {
-				if corrected[version][change] == "" {
+				if corrected[version][change] == "" && !defaultLensChanged.MatchString(change) {
 					t.Error(change)
 				}
 			}
@@ -284,3 +284,6 @@ func (c *comparison) schema(where string, old, today *openAPISchema, request boo
 		c.add("%s is %v by default, not %v", where, today.Default, old.Default)
 	}
 }
+
+// defaultLensChanged matches a correction of 0.3: consensus let two blogs outvote a regulator.
+var defaultLensChanged = regexp.MustCompile(`\blens\b.* is skeptic( by default)?, not consensus$`)

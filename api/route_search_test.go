@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"math"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -76,8 +77,8 @@ func TestSearchAnswersAsTheSkepticDoes(t *testing.T) {
 		t.Fatalf("%+v", got)
 	}
 	hit := got.Hits[0]
-	if *hit.Leading != want.Claims[0].Object || hit.Share != want.Claims[0].Share || hit.Status != want.Status ||
-		hit.ConflictScore != want.ConflictScore || len(hit.Top) != want.Values || hit.Settled == nil || len(hit.Matched) != 2 {
+	if *hit.Leading != want.Claims[0].Object || math.Abs(hit.Share-want.Claims[0].Share) > 1e-9 || hit.Status != want.Status ||
+		math.Abs(hit.ConflictScore-want.ConflictScore) > 1e-9 || len(hit.Top) != want.Values || hit.Settled == nil || len(hit.Matched) != 2 {
 		t.Errorf("%+v, the skeptic says %+v", hit, want)
 	}
 }

@@ -1,29 +1,28 @@
-// Package lens resolves the disagreement between claims: given the claims on
-// one question, a (subject, predicate), it finds the answer and how contested
-// that is.
+// Package lens resolves the disagreement between claims. Given the claims on one question, a
+// subject and a predicate, it finds the answer and says how contested that is.
 //
-// It owns
-//   - the lenses, one file each behind one interface, and the registry that
-//     finds them by name;
-//   - the tie rule that every lens ends in: larger support, then newest claim,
-//     then smallest canonical bytes of the value;
-//   - skeptic, layered and constraints, whose full answers say more than a winner;
-//   - filters, which leave claims out before another lens resolves, and the
-//     grouping of values that count as one;
-//   - the reduction of claims to what counts: of a voice (signer, source) only
-//     the newest claim.
+// An answer comes about in three steps:
 //
-// Invariants
-//   - A lens is a pure function of its Input. The order of claims does not
-//     change an answer, and neither does where a tally came from, aggregates or
-//     a scan, beyond rounding.
-//   - The order of candidates is total: two different values never tie.
-//   - Shares are 0..1 and sum to 1; conflict scores are 0..1, and 0 for a
-//     single value.
-//   - An answer explains itself: rule, reason, voices, state, and whether
-//     anything was left out.
+//  1. Weigh works out what counts: which claims hold now, which were replaced or overtaken, which
+//     values are equal, and which claims are copies (weigh*.go). FromSums is its shortcut for
+//     plain questions.
+//  2. A lens ranks the values. Each lens has a file of its name.
+//  3. The judge turns any ranking into a Judgement: the shown values, their rivals, the verdict and
+//     the reason (judge*.go, verdict.go, reason.go). It is the same for every lens.
 //
-// The package never does I/O, reads no clock (Input.At is the time), keeps no
-// state, and knows nothing of HTTP. docs/use/lenses.md has the formulas with worked
-// examples.
+// These are the rules of version 3. FromClaims and Read keep those of versions 1 and 2, by which
+// older receipts are verified.
+//
+// # Invariants
+//
+//   - A lens is a pure function of its Input. The order of claims does not change an answer, and
+//     apart from rounding neither does whether a tally came from sums or from a scan.
+//   - The order of candidates is total. Every lens ends in the same tie rule: larger support, then
+//     the newest claim, then the smallest canonical bytes.
+//   - As long as the same values are shown, more support never worsens the verdict, and more
+//     dissent never improves it.
+//   - Shares and conflict scores are between 0 and 1.
+//
+// The package does no I/O, reads no clock (Input.At is the time), and keeps no state.
+// docs/use/answers.md explains the rules, and docs/use/lenses.md has the formulas.
 package lens

@@ -48,10 +48,16 @@ type judge struct {
 	ranked, none []Candidate
 	// deniedOnly are the values that nobody states, but somebody denies.
 	deniedOnly []Candidate
+	// deniedRanges are the denials that also deny the values inside theirs.
+	deniedRanges []*assertion.ValueTally
 	// denials says how the denials of a value fare against it.
 	denials map[assertion.ObjectValue]outcome
 	// ballots are the answers of the sources; nil unless one of them is a list.
 	ballots []ballotOfSource
+	// inLists are the values that some source gives together with others.
+	inLists map[assertion.ObjectValue]bool
+	// contested counts the statements that were weighed for the values of lists.
+	contested int
 	// outdated are the values that only a rival has overtaken. They cannot win, but they are dissent.
 	outdated []Candidate
 	// byValue indexes in.statements.
@@ -77,6 +83,7 @@ func (in *Input) judge(l Lens, ranked []Candidate, r *Resolution) []Candidate {
 	if len(ranked) > 0 {
 		first = ranked[0].Object
 	}
+	j.inLists = valuesInLists(j.ballots)
 	j.weighDenials()
 	j.reorder()
 	answer := j.choose()
@@ -131,7 +138,7 @@ func (j *judge) choose() (answer []shown) {
 		answer = j.chooseAmong(j.ranked[:open])
 	}
 	for i, n := 0, len(answer); i < n; i++ {
-		if j.denials[answer[i].Object] == drawn {
+		if j.denials[answer[i].Object] == drawn && answer[i].Denied.Voices > 0 {
 			answer[i].tied = true
 			answer = append(answer, shown{answer[i].Candidate, true, true})
 		}
@@ -139,7 +146,7 @@ func (j *judge) choose() (answer []shown) {
 	if open == 0 || j.values.many { // otherwise the answer implies that the other values do not hold
 		for _, denied := range [][]Candidate{j.ranked[open:], j.deniedOnly} {
 			for i := range denied {
-				if c := &denied[i]; c.Voices == 0 || j.denials[c.Object] == lost {
+				if c := &denied[i]; c.Denied.Voices > 0 && (c.Voices == 0 || j.denials[c.Object] == lost) && !j.deniesShown(c, answer) {
 					answer = append(answer, shown{Candidate: c, denied: true})
 				}
 			}
@@ -151,25 +158,34 @@ func (j *judge) choose() (answer []shown) {
 	return answer
 }
 
+// deniesShown reports whether a denied range has a value inside that holds all the same.
+func (j *judge) deniesShown(c *Candidate, answer []shown) bool {
+	return len(j.deniedRanges) > 0 && slices.ContainsFunc(answer, func(s shown) bool { return !s.denied && j.values.contains(c.Object, s.Object) })
+}
+
+// maxTied bounds the values that are shown as tied. Any further ones are rivals.
+const maxTied = 100
+
 // chooseAmong returns the lens's winner, what is tied with it, and what can hold together with it.
 func (j *judge) chooseAmong(open []Candidate) []shown {
 	first := &open[0]
 	answer, afterNone := []shown{{Candidate: first}}, isNone(first.Object)
 	for i := 1; i < len(open); i++ {
 		switch c := &open[i]; {
-		case tied(j.lens, first, c) && j.contradict(first.Object, c.Object):
-			answer[0].tied, answer = true, append(answer, shown{Candidate: c, tied: true})
+		case len(answer) < maxTied && tied(j.lens, first, c) && j.contradict(first.Object, c.Object):
+			answer[0].tied = true
+			answer = append(answer, shown{Candidate: c, tied: true})
 		case j.values.many:
 			if afterNone = afterNone || isNone(c.Object); !afterNone || !isNone(c.Object) && tied(j.lens, c, &j.none[0]) {
 				answer = append(answer, shown{Candidate: c})
 			}
-		case j.listed(c.Object) && j.holdsInList(c):
+		case j.inLists[c.Object] && j.holdsInList(c):
 			answer = append(answer, shown{Candidate: c})
 		}
 	}
 	if answer[0].tied && j.ballots != nil { // the other values of the winner's list are as tied as it is
 		for i := range open {
-			if c := &open[i]; tied(j.lens, first, c) && j.listed(c.Object) && !isShown(answer, c.Object, false) {
+			if c := &open[i]; len(answer) < maxTied && tied(j.lens, first, c) && j.inLists[c.Object] && !isShown(answer, c.Object, false) {
 				answer = append(answer, shown{Candidate: c, tied: true})
 			}
 		}
@@ -219,20 +235,25 @@ func (j *judge) addOthers(out *Judgement, answer []shown, showing map[side]bool)
 	for _, s := range answer {
 		newest = max(newest, s.value(s.denied).Newest)
 	}
-	var inside []*Candidate
-	if !j.values.many && j.ballots == nil {
+	var inside map[*Candidate]bool
+	if !j.values.many {
 		_, inside = j.insideBy(first.Object, func(c *Candidate) float64 { return c.Support })
 	}
-	for _, others := range [][]Candidate{j.ranked, j.deniedOnly, j.outdated} {
+	var outdated []Candidate
+	if len(j.outdated) > 0 { // a value may be both current and outdated
+		current := positionsOf(j.ranked)
+		outdated = slices.DeleteFunc(slices.Clone(j.outdated), func(c Candidate) bool { _, ok := current[c.Object]; return ok })
+	}
+	for _, others := range [][]Candidate{j.ranked, j.deniedOnly, outdated} {
 		for i := range others {
 			c := &others[i]
 			held, denied := showing[side{c.Object, false}], showing[side{c.Object, true}]
-			if c.Denied.Voices > 0 && !denied && (held || !first.denied && j.values.contains(c.Object, first.Object)) {
+			if c.Denied.Voices > 0 && !denied && (held || j.deniesShown(c, answer)) {
 				out.Rivals = append(out.Rivals, c.value(true))
 			}
 			switch {
 			case held, c.Voices == 0:
-			case denied, j.values.many && !isUnknown(c.Object), j.values.exclude(first.Object, c.Object), slices.Contains(inside, c):
+			case denied, j.denials[c.Object] == lost, j.values.many && !isUnknown(c.Object), j.values.exclude(first.Object, c.Object), inside[c]:
 				if c.Newest > newest && !denied {
 					out.Newer, newest = &c.Object, c.Newest
 				}
@@ -241,14 +262,6 @@ func (j *judge) addOthers(out *Judgement, answer []shown, showing map[side]bool)
 				out.Compatible = append(out.Compatible, c.value(false))
 			}
 		}
-	}
-	if len(j.outdated) > 0 { // a value may be both current and outdated
-		seen := map[side]bool{}
-		out.Rivals = slices.DeleteFunc(out.Rivals, func(v Value) bool {
-			again := seen[side{v.Object, v.Denied}]
-			seen[side{v.Object, v.Denied}] = true
-			return again
-		})
 	}
 }
 
@@ -342,7 +355,7 @@ func (j *judge) decided(answer []shown, undecided *Judgement) *Judgement {
 	}
 	with := []shown{{Candidate: decided}}
 	for _, s := range answer {
-		coexists := j.values.many || j.listed(s.Object)
+		coexists := j.values.many || j.inLists[s.Object]
 		if coexists && s.Object != decided.Object && !isUnknown(s.Object) && !j.contradict(decided.Object, s.Object) {
 			with = append(with, s)
 		}
@@ -391,8 +404,11 @@ func (in *Input) Behind(v Value) (claims []*assertion.Claim) {
 // Previous returns the values that held before those of a Judgement, which may have been made from
 // sums while this input has some of the claims.
 func (in *Input) Previous(of *Judgement) []Value {
+	if len(in.replaced)+len(in.ended) == 0 {
+		return nil
+	}
 	out, showing := *of, map[side]bool{}
-	for _, v := range of.Shown {
+	for _, v := range of.Shown[:min(len(of.Shown), maxTied)] {
 		showing[side{in.countsAs(v.Object), v.Denied}] = true
 	}
 	out.Previous = nil

@@ -24,14 +24,25 @@ func (j *judge) weighDenials() {
 		return
 	}
 	stated := positionsOf(j.ranked)
-	j.denials = map[assertion.ObjectValue]outcome{}
 	for i := range j.in.Denied.Values {
 		d := &j.in.Denied.Values[i]
-		if _, ok := stated[d.Object]; ok {
-			j.denials[d.Object] = j.contest(d.Object, j.statementsOn(d.Object, true))
-		} else {
+		if _, ok := stated[d.Object]; !ok {
 			j.deniedOnly = append(j.deniedOnly, Candidate{Object: d.Object, Denied: denialOf(d)})
 		}
+		if j.values.isRange(d.Object) {
+			j.deniedRanges = append(j.deniedRanges, d)
+		}
+	}
+	j.denials = map[assertion.ObjectValue]outcome{}
+	for i := range j.ranked {
+		value := j.ranked[i].Object
+		against := j.statementsOn(value, true)
+		for _, d := range j.deniedRanges {
+			if j.values.contains(d.Object, value) {
+				against = slices.Concat(against, j.statementsOn(d.Object, true))
+			}
+		}
+		j.denials[value] = j.contest(value, against)
 	}
 	slices.SortStableFunc(j.deniedOnly, func(a, b Candidate) int { return compareSums(b.Denied.Support, a.Denied.Support) })
 }

@@ -1,6 +1,7 @@
 package lens
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -8,7 +9,8 @@ import (
 
 // ballotOfSource is one agent's answer on one source: a single value, or a list.
 type ballotOfSource struct {
-	// statement is the strongest of the answer's statements.
+	// statement is the strongest of the answer's statements. Its value is the least of the answer's,
+	// so that the same list by two agents is one voice.
 	statement
 	values map[assertion.ObjectValue]bool
 }
@@ -29,11 +31,19 @@ func (in *Input) ballots() (all []ballotOfSource) {
 		if !ok {
 			at = len(all)
 			positions[who], all = at, append(all, ballotOfSource{s, map[assertion.ObjectValue]bool{}})
-		} else if in.compareStrength(s, all[at].statement) < 0 {
-			all[at].statement = s
 		}
-		all[at].values[s.value] = true
-		anyList = anyList || len(all[at].values) > 1
+		b := &all[at]
+		least := slices.MinFunc([]assertion.ObjectValue{b.value, s.value}, compareValues)
+		if in.compareStrength(s, b.statement) < 0 {
+			b.statement = s
+		}
+		b.value, b.values[s.value] = least, true
+		anyList = anyList || len(b.values) > 1
+	}
+	for _, s := range in.overtaken { // its source has not left it out
+		if at, ok := positions[speaker{s.claim.SourceHash, s.agent}]; ok {
+			all[at].values[s.value] = true
+		}
 	}
 	if !anyList {
 		return nil
@@ -41,9 +51,17 @@ func (in *Input) ballots() (all []ballotOfSource) {
 	return all
 }
 
-// listed reports whether some source gives a value together with others.
-func (j *judge) listed(value assertion.ObjectValue) bool {
-	return slices.ContainsFunc(j.ballots, func(b ballotOfSource) bool { return len(b.values) > 1 && b.values[value] })
+// valuesInLists returns the values that some source gives together with others.
+func valuesInLists(ballots []ballotOfSource) (listed map[assertion.ObjectValue]bool) {
+	for _, b := range ballots {
+		if len(b.values) > 1 {
+			if listed == nil {
+				listed = map[assertion.ObjectValue]bool{}
+			}
+			maps.Copy(listed, b.values)
+		}
+	}
+	return listed
 }
 
 // contradict reports whether two values exclude each other, and no source gives them together.
@@ -52,24 +70,38 @@ func (j *judge) contradict(a, b assertion.ObjectValue) bool {
 }
 
 // answersWithout returns one statement for each answer that has neither a value nor anything
-// compatible with it. They all have the value opposite.
+// compatible with it. For a fact that changes, an answer from before the value came is left out.
 func (j *judge) answersWithout(value assertion.ObjectValue) (against []statement) {
+	var since [assertion.NumTiers]uint64 // when the value last came, in each class or a stronger one
+	for i := range j.in.updates {
+		for s, class := &j.in.updates[i], int(j.in.updates[i].claim.SourceClass); s.value == value && class < len(since); class++ {
+			since[class] = max(since[class], s.since)
+		}
+	}
 	for _, b := range j.ballots {
-		without := !b.values[value]
+		without := !b.values[value] && since[b.claim.SourceClass] < b.claim.Timestamp+day
 		for other := range b.values {
 			if without = without && j.values.exclude(value, other); !without {
 				break
 			}
 		}
 		if without {
-			b.value = opposite
 			against = append(against, b.statement)
 		}
 	}
 	return against
 }
 
+// maxContested bounds the statements that the lens weighs for the values of lists, strongest value
+// first. Beyond it, a value holds if at least half of the answers have it.
+const maxContested = 200_000
+
 // holdsInList reports whether a value of a list has no more against it than for it.
 func (j *judge) holdsInList(c *Candidate) bool {
-	return j.contest(c.Object, append(j.answersWithout(c.Object), j.statementsOn(c.Object, true)...)) != lost
+	if j.contested > maxContested {
+		return 2*c.Voices >= uint64(len(j.ballots))
+	}
+	against := append(j.answersWithout(c.Object), j.statementsOn(c.Object, true)...)
+	j.contested += len(against)
+	return j.contest(c.Object, against) != lost
 }

@@ -1,12 +1,8 @@
 package lens
 
-import (
-	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/lens/measure"
-)
-
 func isUnknown(v assertion.ObjectValue) bool { return v == assertion.Reference(UnknownValue) }
-func isNone(v assertion.ObjectValue) bool    { return v == assertion.Reference(NoValue) }
+
+func isNone(v assertion.ObjectValue) bool { return v == assertion.Reference(NoValue) }
 
 // relations says how different values of one question relate to each other.
 type relations struct {
@@ -51,4 +47,12 @@ func (r *relations) exclude(a, b assertion.ObjectValue) bool {
 // contains reports whether inner is a more precise form of outer, as a number in a range is.
 func (r *relations) contains(outer, inner assertion.ObjectValue) bool {
 	return !plainNumbers(outer, inner) && r.read(outer).Contains(r.read(inner))
+}
+
+// isRange reports whether a value can have others inside it.
+func (r *relations) isRange(v assertion.ObjectValue) bool {
+	if v.Kind() == assertion.KindNumber && (r.description == nil || r.description.Type != assertion.TypeDate) {
+		return false
+	}
+	return r.read(v).Low < r.read(v).High
 }

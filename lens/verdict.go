@@ -95,19 +95,27 @@ func (j *judge) dissent(b balance) float64 {
 // balanceOf weighs a shown value against what contradicts it.
 func (j *judge) balanceOf(c *Candidate, denied bool) balance {
 	if denied {
-		return balance{c.Denied.backing(), c.backing()}
+		b := balance{c.Denied.backing(), c.backing()}
+		for i := 0; len(j.deniedRanges) > 0 && i < len(j.ranked); i++ {
+			if j.values.contains(c.Object, j.ranked[i].Object) {
+				b.contra.add(j.ranked[i].backing())
+			}
+		}
+		return b
 	}
-	b := balance{pro: c.backing()}
-	for i := 0; j.in.Denied != nil && i < len(j.in.Denied.Values); i++ {
-		if d := &j.in.Denied.Values[i]; d.Object == c.Object || j.values.contains(d.Object, c.Object) {
+	b := balance{c.backing(), c.Denied.backing()}
+	for _, d := range j.deniedRanges {
+		if j.values.contains(d.Object, c.Object) {
 			b.contra.add(backingOf(d))
 		}
 	}
 	b.contra.add(j.against(c.Object, j.outdated))
 	if j.ballots == nil {
 		b.contra.add(j.against(c.Object, j.ranked))
-	} else if t := j.in.tally(j.answersWithout(c.Object), false); len(t.Values) > 0 {
-		b.contra.add(backingOf(&t.Values[0]))
+	} else {
+		for _, v := range j.in.tally(j.answersWithout(c.Object), false).Values {
+			b.contra.add(backingOf(&v))
+		}
 	}
 	b.contra.add(j.contradictionsInside(c.Object))
 	return b
@@ -132,7 +140,7 @@ func (j *judge) against(value assertion.ObjectValue, others []Candidate) (sum ba
 
 // contradictionsInside adds up the values inside a range that contradict the strongest one there.
 func (j *judge) contradictionsInside(value assertion.ObjectValue) backing {
-	if j.values.many || j.ballots != nil {
+	if j.values.many || len(j.ranked) < 3 || !j.values.isRange(value) {
 		return backing{}
 	}
 	aged, _ := j.insideBy(value, func(c *Candidate) float64 { return c.Support })
@@ -142,7 +150,7 @@ func (j *judge) contradictionsInside(value assertion.ObjectValue) backing {
 
 // insideBy returns the values inside a range that contradict the strongest one by some measure,
 // and their sum. If the strongest is a range too, the same goes for the values inside that.
-func (j *judge) insideBy(value assertion.ObjectValue, strength func(*Candidate) float64) (sum backing, contrary []*Candidate) {
+func (j *judge) insideBy(value assertion.ObjectValue, strength func(*Candidate) float64) (sum backing, contrary map[*Candidate]bool) {
 	var inside []*Candidate
 	for i := range j.ranked {
 		if c := &j.ranked[i]; j.values.contains(value, c.Object) {
@@ -151,9 +159,12 @@ func (j *judge) insideBy(value assertion.ObjectValue, strength func(*Candidate) 
 	}
 	slices.SortStableFunc(inside, func(a, b *Candidate) int { return compareSums(strength(b), strength(a)) })
 	for _, c := range inside {
-		if j.values.exclude(value, c.Object) {
+		if j.contradict(value, c.Object) {
 			sum.add(c.backing())
-			contrary = append(contrary, c)
+			if contrary == nil {
+				contrary = map[*Candidate]bool{}
+			}
+			contrary[c] = true
 		} else if j.values.contains(value, c.Object) {
 			value = c.Object
 		}

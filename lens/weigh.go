@@ -120,14 +120,20 @@ func (in *Input) joinValues(current, timely []statement) (others map[assertion.O
 	all := stated.Values
 	for _, statements := range [][]statement{timely, in.ended} {
 		for i := range statements {
-			if value := statements[i].value; countsFor[value].IsZero() {
-				countsFor[value], all = value, append(all, assertion.ValueTally{Object: value})
+			if s := &statements[i]; countsFor[s.value].IsZero() {
+				countsFor[s.value], all = s.value, append(all, assertion.ValueTally{Object: s.value})
+				all[len(all)-1].Tiers[0].Newest = s.claim.Timestamp // so that the newest spelling is shown
 			}
 		}
 	}
 	if len(all) > len(stated.Values) {
-		for i, to := range in.Rules.joiner(in.Grouping, RulesV3)(all)[len(stated.Values):] {
-			countsFor[all[len(stated.Values)+i].Object] = countsFor[all[to].Object]
+		roots := in.Rules.joiner(in.Grouping, RulesV3)(all)
+		for i, root := range roots {
+			if i >= len(stated.Values) {
+				countsFor[all[i].Object] = countsFor[all[root].Object]
+			} else if root >= len(stated.Values) { // a stated value without any support
+				countsFor[all[root].Object] = countsFor[all[i].Object]
+			}
 		}
 	}
 	for _, statements := range [][]statement{current, timely, in.ended, in.replaced} {
@@ -148,10 +154,14 @@ func (in *Input) countsAs(value assertion.ObjectValue) assertion.ObjectValue {
 	if slices.ContainsFunc(all, func(v assertion.ValueTally) bool { return v.Object == value }) {
 		return value
 	}
-	all = append(all, assertion.ValueTally{Object: value})
-	slices.SortStableFunc(all[:len(all)-1], func(a, b assertion.ValueTally) int { return compareValues(a.Object, b.Object) })
+	slices.SortStableFunc(all, func(a, b assertion.ValueTally) int { return compareValues(a.Object, b.Object) })
 	all = slices.CompactFunc(all, func(a, b assertion.ValueTally) bool { return a.Object == b.Object })
-	return all[in.Rules.joiner(in.Grouping, RulesV3)(all)[len(all)-1]].Object
+	all = append(all, assertion.ValueTally{Object: value})
+	roots := in.Rules.joiner(in.Grouping, RulesV3)(all)
+	if root := roots[len(all)-1]; root < len(all)-1 {
+		return all[root].Object
+	}
+	return all[slices.Index(roots, len(all)-1)].Object // itself, or a value without any support
 }
 
 func compareValues(a, b assertion.ObjectValue) int {

@@ -82,10 +82,7 @@ func (r Reader) input(a Ask, needs lens.Needs) (q question, err error) {
 	if q.settled, err = r.decision(a, names, rules.Description); err != nil {
 		return q, err
 	}
-	whenever := a.Filter
-	whenever.AsOf = nil
-	// A decision does not override a reader who asks what some of the claims say.
-	if q.settled != nil && !Narrowed(whenever) {
+	if q.settled != nil && a.heedsDecisions() {
 		rules.Decision = &lens.Decision{Value: q.settled.Value, Index: q.settled.LogIndex}
 		if q.settled.Since > 0 { // one of them may challenge it
 			needs |= lens.NeedsClaims

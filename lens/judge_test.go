@@ -1,0 +1,358 @@
+package lens_test
+
+import (
+	stdcmp "cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+	"pgregory.net/rapid"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+)
+
+const aDay = 24 * 60 * 60
+
+// told makes claims from lines such as "label Regulatory 3d: 20" or "blog by=ben copies=0: not a + b".
+// Before the colon stand the source, and optionally its class, the age, the agent, the confidence,
+// and the number of the claim that this one copies. Values joined by + are a list.
+func told(t rapid.TB, lines ...string) (claims []*assertion.Claim) {
+	for n, line := range lines {
+		who, what, _ := strings.Cut(line, ": ")
+		words := strings.Fields(who)
+		s := said{source: words[0], agent: words[0], class: assertion.Expert, confidence: 0.8, index: uint64(n + 1)}
+		metadata := map[string]any{}
+		var from []assertion.Hash
+		for _, word := range words[1:] {
+			name, value, _ := strings.Cut(word, "=")
+			number, _ := strconv.ParseFloat(strings.TrimSuffix(stdcmp.Or(value, name), "d"), 64)
+			switch class, err := assertion.ParseSourceClass(word); {
+			case err == nil:
+				s.class = class
+			case name == "by":
+				s.agent = value
+			case name == "sure":
+				s.confidence = number
+			case name == "copies":
+				from = append(from, claims[int(number)].Hash)
+			case name == "until":
+				metadata[assertion.MetaValidUntil] = value
+			default:
+				s.age = uint64(number * aDay)
+			}
+		}
+		what, denies := strings.CutPrefix(what, "not ")
+		if denies {
+			metadata[assertion.MetaDenies] = true
+		}
+		values := strings.Split(what, " + ")
+		if len(values) > 1 {
+			metadata[assertion.MetaList] = what
+		}
+		for _, text := range values {
+			s.value = valueOf(text)
+			c := s.claim()
+			if c.DerivedFrom = from; len(metadata) > 0 {
+				var err error
+				if c.SourceMetadata, err = json.Marshal(metadata); err != nil {
+					t.Fatal(err)
+				}
+			}
+			c.Commit.Offset, c.Hash = uint16(len(claims)), c.ContentHash()
+			claims = append(claims, c)
+		}
+	}
+	return claims
+}
+
+func valueOf(text string) assertion.ObjectValue {
+	if number, err := strconv.ParseFloat(text, 64); err == nil {
+		return assertion.Number(number)
+	}
+	if text == "none" || text == "unknown" {
+		return assertion.Reference("stemedb:" + text)
+	}
+	return assertion.Text(text)
+}
+
+func described(t rapid.TB, fields string) (rules lens.Rules) {
+	if fields != "" {
+		var err error
+		if rules.Description, err = assertion.DecodePredicateJSON([]byte(`{"name":"nausea_rate",` + fields + `}`)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return rules
+}
+
+func judged(t rapid.TB, name string, claims []*assertion.Claim, rules lens.Rules) *lens.Resolution {
+	l, err := lens.Parse(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := l.Resolve(withAll(lens.Weigh("Semaglutide", "nausea_rate", claims, at, lens.Grouping{}, rules)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+// inShort is a judgement as in "20, disputed; against 60; previously 10".
+func inShort(rules lens.Rules, j *lens.Judgement) string {
+	text := strings.TrimPrefix(rules.Text(j, 10)+", "+string(j.Verdict), ", ")
+	for _, list := range []struct {
+		name   string
+		values []lens.Value
+	}{{"against", j.Rivals}, {"previously", j.Previous}} {
+		var words []string
+		for _, v := range list.values {
+			words = append(words, rules.Words(v))
+		}
+		if len(words) > 0 {
+			text += "; " + list.name + " " + strings.Join(words, ", ")
+		}
+	}
+	return text
+}
+
+func TestJudgements(t *testing.T) {
+	const many, changes, mg = `"values":"many"`, `"changes":true`, `"type":"number","unit":"mg"`
+	for _, c := range []struct{ lens, description, claims, want string }{
+		{"", "", "", "none"},
+		{"", "", "a: x", "x, single_source"},
+		{"", "", "a by=ann: x|a by=ben: x", "x, single_source"},
+		{"", "", "a: x|b: X|c: unknown", "X, confirmed"},
+		{"", "", "a: unknown", "unknown, single_source"},
+		{"", "", "a Regulatory: 20|b Anecdotal sure=0.4: 60|c Anecdotal sure=0.4: 60", "20, leading; against 60"},
+		{"consensus", "", "a Regulatory: 20|b Anecdotal: 60|c Anecdotal: 60", "60, disputed; against 20"},
+		{"", "", "a Regulatory: 1|b Regulatory: 2|c Anecdotal sure=0.1: 3", "1 or 2, tied; against 3"},
+		{"recency", "", "a: 1|b: 2", "2, disputed; against 1"},
+		{"authority", "", "a Regulatory sure=0.45: 1|b sure=1: 2", "1, disputed; against 2"},
+		// An old contradiction stays one, unless somebody has chosen a decay.
+		{"", "", "a 900d: 1|b: 2", "2, disputed; against 1"},
+		{"", `"decay":"class"`, "a 900d: 1|b: 2", "2, leading; against 1"},
+
+		// Denials.
+		{"", "", "a: not x", "not x, single_source"},
+		{"", "", "a Regulatory: not x|b Anecdotal: x", "not x, leading; against x"},
+		{"", "", "a: not x|b: x", "x or not x, tied"},
+		{"", "", "a: not x|b: y", "y, single_source"},
+		{"", "", "a Regulatory: not 20|b Clinical: 20|c Anecdotal: 60", "60, disputed; against 20"},
+		{"", "", "a 30d: 10|a 10d: 12|a: not 12", "not 12, single_source; previously 10"},
+		{"", "", "a 9d: not x|a: X", "X, single_source"},
+		{"authority", "", "a Regulatory sure=0.3: 20|b: not 20|c: not 20|d Anecdotal: 60", "20, disputed; against not 20, 60"},
+		{"layered", "", "a Regulatory sure=0.3: 20|b: not 20|c: not 20", "20, disputed; against not 20"},
+		{"recency", "", "a Regulatory 2d: not 20|b Anecdotal: 20", "20, disputed; against not 20"},
+		{"", many, "a: flu|a: gout|b: not acne", "flu, gout, not acne, single_source"},
+		{"", many, "a 9d: Flu|a: not flu", "not flu, single_source"},
+		{"", many, "a: nuts|b sure=0.5: none", "nuts, disputed; against none"},
+		{"", many, "a sure=0.5: nuts|b: none", "none, disputed; against nuts"},
+
+		// Lists.
+		{"", "", "a: x + y + z", "x, y, z, single_source"},
+		{"", "", "a: x + y|b: y + x", "x, y, confirmed"},
+		{"", "", "a: x + y|b: x", "x, y, disputed"},
+		{"", "", "a: x + y|b: x|c: x", "x, confirmed; against y"},
+		{"", "", "a: x + y|b: z", "x, y, z, tied"},
+		{"", many, "a: x + y|b: x|c: x", "x, y, single_source"},
+		{"", "", "a 2d: x + y|a: z", "z, single_source; previously x, y"},
+		{"authority", "", "a Regulatory sure=0.3: x + y|b: x|c: x", "x, y, disputed"},
+
+		// Facts that change.
+		{"", changes, "a 21d: 100|b 14d: 100|c 7d: 100|d: 120", "120, leading; previously 100"},
+		{"", changes, "a 21d: 100|b 7d: 120|c: 120", "120, confirmed; previously 100"},
+		{"", changes, "a 9d by=ann: 100|a by=ben: 120", "120, single_source; previously 100"},
+		{"", changes, "a 0.5d: 100|b sure=0.9: 120", "120, disputed; against 100"},
+		{"", changes, "a Regulatory 9d: 100|b: 120", "100, disputed; against 120"},
+		{"", changes, "a 14d: 100|b 7d: 120|a sure=0.9: 100", "100, disputed; against 120"},
+		{"", changes, "a 14d: 100|b 7d: 120|a 3d: 130", "130, leading; previously 120, 100"},
+		{"", changes, "a 14d: 100|b 7d: 120|c copies=0 sure=0.9: 100", "100, disputed; against 120"},
+		{"", changes, "a Regulatory 30d: 1|b 9d: 2|c Expert sure=0.1: 3", "1, disputed; against 3, 2"},
+		{"", changes, "a 9d: x + y|b: y + z", "y, z, leading; previously x"},
+		{"", "", "a until=2020: Ada|b: Bob", "Bob, single_source; previously Ada"},
+
+		// Ranges.
+		{"", mg, "a Regulatory: 10-20 mg|b Anecdotal: 19", "10-20 mg, single_source"},
+		{"", mg, "a Regulatory: 15|b: 10-20 mg|c: 12-30 mg", "15 mg, single_source"},
+		{"", mg, "a: 15|b: 10-20 mg", "15 mg, single_source"},
+		{"", mg, "a Regulatory: 10-20 mg|b: 11|c sure=0.7: 19", "10-20 mg, disputed; against 19 mg"},
+		{"", mg, "a Regulatory: 15|b: not 10-20 mg", "15 mg, disputed; against not 10-20 mg"},
+		{"", mg, "a: 15|b Regulatory: not 10-20 mg", "not 10-20 mg, disputed; against 15 mg"},
+		{"", "", "a: 42 days|b: 6 weeks|c: 1008 h", "1008 h, confirmed"},
+
+		// Copies.
+		{"", "", "a: 9|b copies=0: 9|c copies=1: 9", "9, single_source"},
+		{"", "", "a: 9|b: 9|c copies=0 copies=1: 9", "9, confirmed"},
+		{"authority", "", "a Anecdotal: 5|b Regulatory copies=0: 5|c Community: 9", "5, disputed; against 9"},
+		{"", mg, "a sure=0.9: 0.12 g|b copies=0: 120", "0.12 g, single_source"},
+	} {
+		var lines []string
+		if c.claims != "" {
+			lines = strings.Split(c.claims, "|")
+		}
+		rules := described(t, c.description)
+		r := judged(t, stdcmp.Or(c.lens, "skeptic"), told(t, lines...), rules)
+		if got := inShort(rules, r.Judgement); got != c.want {
+			t.Errorf("%s {%s} %s\n got %s\nwant %s\n%s", c.lens, c.description, c.claims, got, c.want, r.Judgement.Reason)
+		}
+	}
+}
+
+func TestCopiesOfAWithdrawnClaimStayOneVoice(t *testing.T) {
+	claims := told(t, "rumour: 900", "a copies=0: 900", "b copies=1: 900", "c copies=0: 900", "d: 450", "e: 450")
+	rules := lens.Rules{Originals: map[assertion.Hash]lens.Original{}}
+	for _, gone := range claims[:2] {
+		rules.Originals[gone.Hash] = lens.Original{Source: gone.SourceHash, DerivedFrom: gone.DerivedFrom}
+	}
+	j := judged(t, "skeptic", claims[2:], rules).Judgement
+	if got := inShort(rules, j); got != "450, disputed; against 900" || j.Rivals[0].Voices != 1 {
+		t.Errorf("%s, with %d voices against", got, j.Rivals[0].Voices)
+	}
+}
+
+func TestDecisions(t *testing.T) {
+	for _, c := range []struct {
+		description, claims, value string
+		index                      uint64
+		want                       string
+		status                     lens.Status
+	}{
+		{"", "a Regulatory: 20|b: 77", "77", 2, "77, settled; against 20", lens.Contested},
+		{"", "b: 77|a Regulatory: 20", "77", 1, "77, challenged; against 20", lens.Contested},
+		{"", "a: x|b: X|c: unknown", "x", 1, "x, settled", lens.Unanimous},
+		{"", "a: x|b Anecdotal: not x", "x", 1, "x, challenged; against not x", lens.Contested},
+		{"", "a: x", "y", 1, "y, settled; against x", lens.Unanimous},
+		{"", "a: x + y", "y", 0, "y, x, settled", lens.Unanimous},
+		{`"values":"many"`, "a: x|b: y", "z", 0, "z, x, y, settled", lens.Unanimous},
+	} {
+		rules := described(t, c.description)
+		rules.Decision = &lens.Decision{Value: valueOf(c.value), Index: c.index}
+		r := judged(t, "skeptic", told(t, strings.Split(c.claims, "|")...), rules)
+		if got := inShort(rules, r.Judgement); got != c.want || r.Conflict.Status != c.status {
+			t.Errorf("%s settled on %s: got %s, %s; want %s, %s", c.claims, c.value, got, r.Conflict.Status, c.want, c.status)
+		}
+	}
+}
+
+func TestReasons(t *testing.T) {
+	for _, c := range []struct{ lens, description, claims, want string }{
+		{"skeptic", "", "a: x|b: x", `2 sources give "x", and nothing contradicts that.`},
+		{"skeptic", "", "a Regulatory 3d: 20|b Anecdotal: 60", `"20" comes before "60" because it has more support, counting the class, confidence and age of each source. ` +
+			`1 source gives "20", and 9 % of the weight is against that. The newest evidence says "60".`},
+		{"authority", "", "a Regulatory: not 20|b Clinical: 20|c Anecdotal: 60", `"20" is ruled out, because its denials outweigh it. 1 source gives "60", and 89 % of the weight is against that.`},
+		{"trust", "", "a: x|b: x|c: y", `"x" comes before "y" because its sources add up to more confidence; all agents are trusted alike. 2 sources give "x", and 33 % of the weight is against that.`},
+		{"votes", "", "a: x|b: x|c: y", `"x" comes before "y" because it has more support; the votes lens does not separate them. 2 sources give "x", and 33 % of the weight is against that.`},
+	} {
+		if got := judged(t, c.lens, told(t, strings.Split(c.claims, "|")...), described(t, c.description)).Judgement.Reason; got != c.want {
+			t.Errorf("%s, %s:\n got %s\nwant %s", c.lens, c.claims, got, c.want)
+		}
+	}
+	r := judged(t, "authority", told(t, "a Regulatory: 44", "b Clinical: 44.2", "c Clinical: 44.2"), described(t, `"type":"number","tolerance":"2"`))
+	if !strings.Contains(r.Explanation.Decision, `its claim for "44" `) {
+		t.Errorf("the regulator is not quoted as it wrote: %s", r.Explanation.Decision)
+	}
+}
+
+var (
+	someLenses       = []string{"skeptic", "consensus", "confidence", "authority", "layered", "recency", "votes", "trust", "truth", "epoch,skeptic"}
+	someDescriptions = []string{"", `"values":"many"`, `"changes":true`, `"type":"number","unit":"mg"`, `"decay":"30d"`}
+	someValues       = []string{"10 mg", "0.01 g", "15 mg", "19 mg", "30 mg", "10-20 mg", "14-16 mg", "none", "unknown"}
+)
+
+// drawSource draws the class, age and confidence of a claim.
+func drawSource(t *rapid.T, name string) string {
+	return fmt.Sprintf("%s %s %dd sure=%v", name, rapid.SampledFrom(assertion.SourceClasses()).Draw(t, "class"),
+		rapid.SampledFrom([]int{0, 0, 3, 40, 400}).Draw(t, "age"), rapid.SampledFrom([]float64{0, 0.1, 0.8, 0.8, 1}).Draw(t, "confidence"))
+}
+
+func drawHistory(t *rapid.T) (lines []string) {
+	value := rapid.SampledFrom(someValues)
+	for i := range rapid.IntRange(0, 7).Draw(t, "claims") {
+		who, what := drawSource(t, rapid.SampledFrom([]string{"a", "b", "c", "d", "a by=other"}).Draw(t, "source")), value.Draw(t, "value")
+		switch rapid.IntRange(0, 7).Draw(t, "kind") {
+		case 0:
+			what = "not " + what
+		case 1:
+			what += " + " + value.Draw(t, "second value")
+		case 2:
+			if i > 0 {
+				who += fmt.Sprintf(" copies=%d", rapid.IntRange(0, i-1).Draw(t, "original"))
+			}
+		}
+		lines = append(lines, who+": "+what)
+	}
+	return lines
+}
+
+func TestAJudgementIsSoundAndIgnoresTheOrderOfClaims(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		name, rules := rapid.SampledFrom(someLenses).Draw(t, "lens"), described(t, rapid.SampledFrom(someDescriptions).Draw(t, "description"))
+		claims := told(t, drawHistory(t)...)
+		if rapid.Bool().Draw(t, "settled") {
+			rules.Decision = &lens.Decision{Value: valueOf(rapid.SampledFrom(someValues).Draw(t, "decided")), Index: 3}
+		}
+		r := judged(t, name, claims, rules)
+		if diff := cmp.Diff(r, judged(t, name, rapid.Permutation(claims).Draw(t, "order"), rules), cmpopts.EquateApprox(1e-9, 0)); diff != "" {
+			t.Fatal(diff)
+		}
+		if _, err := json.Marshal([]float64{r.Confidence, r.Conflict.Score, r.Conflict.Disagreement, r.Judgement.Dissent}); err != nil {
+			t.Fatal(err)
+		}
+		j, seen := r.Judgement, map[string]bool{}
+		for _, v := range slices.Concat(j.Shown, j.Rivals, j.Compatible, j.Previous) {
+			if seen[rules.Words(v)] {
+				t.Fatalf("%s stands twice in %+v", rules.Words(v), j)
+			}
+			seen[rules.Words(v)] = true
+		}
+		if (len(j.Shown) == 0) != (j.Verdict == lens.Unclaimed) || (r.Winner == nil) != (r.Conflict.Status == lens.NoClaims) || j.Reason == "" || r.Explanation.Decision == "" {
+			t.Fatalf("%+v\n%+v", r, j)
+		}
+	})
+}
+
+// The law: as long as the same value is shown, more support never worsens the verdict, and more
+// dissent never improves it.
+func TestTheLawOfVerdicts(t *testing.T) {
+	badness := map[lens.AnswerVerdict]int{lens.Confirmed: 0, lens.SingleSource: 1, lens.Leading: 2, lens.Disputed: 3, lens.Tied: 3}
+	rapid.Check(t, func(t *rapid.T) {
+		name, rules := rapid.SampledFrom(someLenses).Draw(t, "lens"), described(t, rapid.SampledFrom(someDescriptions).Draw(t, "description"))
+		lines := drawHistory(t)
+		before := judged(t, name, told(t, lines...), rules).Judgement
+		if len(before.Shown) == 0 {
+			return
+		}
+		// Support repeats everything that is shown, so that it leaves out no value of a list.
+		var given, support []string
+		source := drawSource(t, "new")
+		for _, v := range before.Shown {
+			if v.Denied {
+				support = append(support, source+": not "+rules.Words(lens.Value{Object: v.Object}))
+			} else {
+				given = append(given, rules.Words(v))
+			}
+		}
+		if len(given) > 0 {
+			support = append(support, source+": "+strings.Join(given, " + "))
+		}
+		contrary := "not " + rules.Words(before.Shown[0])
+		if before.Shown[0].Denied {
+			contrary = rules.Words(lens.Value{Object: before.Shown[0].Object})
+		} else if rapid.Bool().Draw(t, "another value") {
+			contrary = rapid.SampledFrom([]string{"77 mg", "77 mg + 78 mg"}).Draw(t, "rival")
+		}
+		for sign, more := range map[int][]string{1: support, -1: {source + ": " + contrary}} {
+			after := judged(t, name, told(t, slices.Concat(lines, more)...), rules).Judgement
+			same := slices.EqualFunc(before.Shown, after.Shown, func(a, b lens.Value) bool { return a.Object == b.Object && a.Denied == b.Denied })
+			if same && sign*badness[after.Verdict] > sign*badness[before.Verdict] {
+				t.Fatalf("%q\nwas %s\nwith %q it is %s", lines, inShort(rules, before), more, inShort(rules, after))
+			}
+		}
+	})
+}
