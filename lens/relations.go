@@ -1,5 +1,10 @@
 package lens
 
+import (
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/measure"
+)
+
 func isUnknown(v assertion.ObjectValue) bool { return v == assertion.Reference(UnknownValue) }
 
 func isNone(v assertion.ObjectValue) bool { return v == assertion.Reference(NoValue) }
