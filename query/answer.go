@@ -217,9 +217,12 @@ func (r Reader) sourcesOf(claims []*assertion.Claim, names map[assertion.Hash]st
 			if err != nil {
 				return nil, err
 			}
-			if names[c.SourceHash] = c.SourceHash.Short(); record.Source != nil {
-				names[c.SourceHash] = cmp.Or(record.Source.Entry.Title, record.Source.Entry.URI, c.SourceHash.Short())
-			}
+			names[c.SourceHash] = v1.SourceName(c.SourceHash, c.SourceMetadata, func() string {
+				if record.Source == nil {
+					return ""
+				}
+				return cmp.Or(record.Source.Entry.Title, record.Source.Entry.URI)
+			})
 		}
 		sources = append(sources, v1.AnswerSource{Hash: c.SourceHash, Name: names[c.SourceHash], SourceClass: c.SourceClass,
 			Claim: c.Hash, Wrote: c.Object, Timestamp: c.Timestamp})

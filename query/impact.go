@@ -102,5 +102,7 @@ func (r Reader) questionImpact(a Ask, names []string, h assertion.Hash, l lens.L
 		return nil, err
 	}
 	return &v1.QuestionImpact{Subject: a.Filter.Subject, Predicate: a.Filter.Predicate,
-		With: winnerOf(with), Without: winnerOf(without), Changes: rules.Text(with.Judgement, maxShown) != rules.Text(without.Judgement, maxShown)}, nil
+		With: winnerOf(with), WithText: rules.Text(with.Judgement, maxWords),
+		Without: winnerOf(without), WithoutText: rules.Text(without.Judgement, maxWords),
+		Changes: rules.Text(with.Judgement, maxShown) != rules.Text(without.Judgement, maxShown)}, nil
 }

@@ -105,7 +105,8 @@ type AnswerValue struct {
 // AnswerSource is one source behind a value.
 type AnswerSource struct {
 	Hash assertion.Hash `json:"hash"`
-	// Name is the source's title or URI, or the first digits of its hash if it has neither.
+	// Name is the source's title or URI, as the claim gives it or as it is registered. Without
+	// either, it is the first digits of the hash.
 	Name        string                `json:"name"`
 	SourceClass assertion.SourceClass `json:"source_class"`
 	// Claim is the claim that counts for this source.

@@ -163,7 +163,11 @@ type QuestionImpact struct {
 	With *assertion.ObjectValue `json:"with,omitempty"`
 	// Without is the winner without the source. It is absent if no claim is left.
 	Without *assertion.ObjectValue `json:"without,omitempty"`
-	Changes bool                   `json:"changes"`
+	// WithText is the text of the Answer with the source. It is absent if no claim is left.
+	WithText string `json:"with_text,omitempty"`
+	// WithoutText is the text of the Answer without the source. It is absent if no claim is left.
+	WithoutText string `json:"without_text,omitempty"`
+	Changes     bool   `json:"changes"`
 }
 
 // Alias is an alias in an answer.
