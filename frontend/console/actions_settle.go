@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -38,34 +39,33 @@ func settle(v *visit, form url.Values) error {
 	}
 	query := v.about(q, v1.MaxLimit)
 	query.Explain = true
-	answer, err := v.api.Skeptic(v.ctx, query)
+	ranked, err := v.api.Skeptic(v.ctx, query)
 	if err != nil {
 		return err
 	}
-	if s.Value = chosenValue(answer, choice); typed != "" {
+	if typed != "" {
 		s.Value = new(parseValue(typed))
+		choice = valueKey(*s.Value)
 	}
-	if s.Value == nil {
-		return errChanged
-	}
-	for _, voice := range answer.Explanation.Weights {
-		if len(s.Evidence) < maxEvidence && v.sameValue(q.Predicate, *cmp.Or(voice.Counted, &voice.Object), *s.Value) {
-			s.Evidence = append(s.Evidence, voice.Claim)
+	for _, voice := range ranked.Explanation.Weights {
+		if counted := cmp.Or(voice.Counted, &voice.Object); valueKey(*counted) == choice || valueKey(voice.Object) == choice {
+			s.Value, s.Evidence = cmp.Or(s.Value, counted), first(maxEvidence, append(s.Evidence, voice.Claim))
 		}
+	}
+	if s.Value == nil { // it may be a value that no longer has a voice
+		a, err := v.answer(q)
+		if err != nil {
+			return err
+		}
+		listed := a.Listed()
+		i := slices.IndexFunc(listed, func(x answerValue) bool { return valueKey(x.Value) == choice })
+		if i < 0 {
+			return errChanged
+		}
+		s.Value = &listed[i].Value
 	}
 	_, err = v.api.Settle(v.ctx, s)
 	return err
-}
-
-func chosenValue(answer *v1.SkepticResponse, key string) *assertion.ObjectValue {
-	for _, c := range answer.Claims {
-		for _, spelling := range append([]assertion.ObjectValue{c.Object}, c.Others...) {
-			if valueKey(spelling) == key {
-				return &spelling
-			}
-		}
-	}
-	return nil
 }
 
 // parseValue reads a number or boolean only if that loses nothing: 2.10 and 007 stay texts.
@@ -84,11 +84,11 @@ var confirmation = regexp.MustCompile(` \(confirmed [^()]*\)$`)
 // keepDecision makes the same decision again, so that the claims since count as seen.
 func keepDecision(v *visit, form url.Values) error {
 	q, s := v.settlement(form)
-	answer, err := v.api.Skeptic(v.ctx, v.about(q, 1))
+	a, err := v.answer(q)
 	if err != nil {
 		return err
 	}
-	held := answer.Settled
+	held := a.Settled
 	if held == nil || valueKey(held.Value) != form.Get("choice") {
 		return errChanged
 	}

@@ -12,6 +12,7 @@
 // through which static/console.js, bundled from sdk/typescript, signs and follows changes.
 //
 // Invariants:
+//   - A page prints the v1.Answer that the API gives, and works out no answer, verdict or reason.
 //   - Stored text reaches a page only through html/template, after clip or visible, and
 //     inside an element that isolates its direction.
 //   - There is no inline script or style. Pictures are SVG, placed by attributes.

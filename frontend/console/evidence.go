@@ -8,7 +8,6 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/lens/measure"
 )
 
 const (
@@ -44,41 +43,45 @@ type evidenceRow struct {
 // weighedClaim is a claim with its part in the answer.
 type weighedClaim struct {
 	*v1.Assertion
-	// group is the value that the claim counts for; candidate is nil if the answer lacks it.
-	group     assertion.ObjectValue
-	candidate *v1.Candidate
-	weight    float64
+	// group is the value that the claim counts for.
+	group  assertion.ObjectValue
+	weight float64
 	// left is the part of the weight that decay has left.
 	left   float64
 	silent bool
-	recent bool
+	// leads says that the claim is for a shown value, and recent that it came after the decision.
+	leads, recent bool
 }
 
-func (v *visit) evidence(query client.Query, answer *v1.QueryResponse) (*evidenceView, error) {
-	resolution, listed := answer.Resolution, answer
+func (v *visit) evidence(query client.Query, a answer) (*evidenceView, error) {
+	explained := query
+	explained.Explain, explained.Cursor = true, v.Param("cursor")
+	listed, err := v.largeQuery(explained)
+	if err != nil {
+		return nil, err
+	}
+	resolution := listed.Resolution
 	if v.Param("withdrawn") != "" {
-		var err error
 		if listed, err = v.everyClaim(query, v.Param("cursor")); err != nil {
 			return nil, err
 		}
 	}
-	claims := weigh(listed.Assertions, resolution, measure.NewReader(v.description(query.Predicate)))
+	claims := withWeights(listed.Assertions, resolution, a)
 	view := &evidenceView{
-		Line: v.numberLine(query.Predicate, claims, resolution), Older: v.next(listed.NextCursor),
+		Line: v.numberLine(claims, a), Older: v.next(listed.NextCursor),
 		Partial: listed.NextCursor != "" || v.Param("cursor") != "",
 	}
 	view.tally(claims)
 	if key := v.Param("value"); key != "" {
-		claims = v.choose(view, query.Predicate, key, claims, resolution.Settled)
+		claims = v.choose(view, query.Predicate, key, claims, a)
 	}
 	if v.Param("new") != "" {
 		claims = slices.DeleteFunc(claims, func(c weighedClaim) bool { return !c.recent })
 	}
 	premises := map[assertion.Hash]string{}
 	for _, c := range v.paginate(view, claims) {
-		row := evidenceRow{claimRow: v.claimRow(c.Assertion), Weight: c.weight, New: c.recent}
-		row.Leads = c.candidate != nil && c.candidate.Holds && !c.silent && !row.Denies
-		row.Against = append(row.Against, c.objections(resolution.Explanation.At)...)
+		row := evidenceRow{claimRow: v.claimRow(c.Assertion), Weight: c.weight, Leads: c.leads, New: c.recent}
+		row.Against = append(row.Against, c.remarks()...)
 		if flaw := v.flawedPremise(c.DerivedFrom, premises); flaw != "" {
 			row.Against = append(row.Against, flaw)
 		}
@@ -98,44 +101,33 @@ func withWithdrawn(query client.Query) client.Query {
 	return query
 }
 
-// weigh joins claims with the explanation of their answer, heaviest first.
-func weigh(claims []v1.Assertion, r *v1.Resolution, reader *measure.Reader) []weighedClaim {
+// withWeights joins claims with the weights that the server has given them, heaviest first.
+func withWeights(claims []v1.Assertion, r *v1.Resolution, a answer) []weighedClaim {
 	voices := map[assertion.Hash]*v1.VoiceWeight{}
 	for i := range r.Explanation.Weights {
 		voices[r.Explanation.Weights[i].Claim] = &r.Explanation.Weights[i]
 	}
-	groups := map[measure.Reading]*v1.Candidate{}
-	for _, c := range candidates(r) {
-		groups[reader.Read(c.Object)] = &c
-		for _, other := range c.Others {
-			groups[reader.Read(other)] = &c
+	groups := map[assertion.ObjectValue]assertion.ObjectValue{}
+	for _, joined := range r.Explanation.Joined {
+		for _, spelling := range joined.Values {
+			groups[spelling] = joined.Object
 		}
 	}
+	groupOf := func(x assertion.ObjectValue) assertion.ObjectValue { return cmp.Or(groups[x], x) }
 	weighed := make([]weighedClaim, len(claims))
 	for i := range claims {
-		c := weighedClaim{Assertion: &claims[i], group: claims[i].Object, left: 1}
-		switch voice := voices[c.Hash]; {
-		case voice != nil:
-			c.weight, c.left, c.group = voice.Support, voice.Decay, *cmp.Or(voice.Counted, &c.Object)
-		case withdrawn(c.Assertion) != "":
-			c.silent = true
-		case c.EffectiveConfidence != nil && (r.Explanation.Unlisted > 0 || qualifiers(c.Assertion).Denies):
-			c.weight = *c.EffectiveConfidence * c.SourceClass.Weight() // explanations do not list these
-		default:
-			c.silent = true
+		c := weighedClaim{Assertion: &claims[i], group: groupOf(claims[i].Object), left: 1}
+		denies := qualifiers(c.Assertion).Denies
+		if voice := voices[c.Hash]; voice != nil {
+			c.weight, c.left, c.group = voice.Support, voice.Decay, *cmp.Or(voice.Counted, &c.group)
+		} else { // an explanation lists neither denials nor the lightest of very many voices
+			c.silent = withdrawn(c.Assertion) != "" || r.Explanation.Unlisted == 0 && !denies
 		}
-		if c.candidate = groups[reader.Read(c.group)]; c.candidate != nil {
-			c.group = c.candidate.Object
-		}
+		c.leads = !c.silent && slices.ContainsFunc(a.Shown, func(x v1.AnswerValue) bool {
+			return x.Denied == denies && (groupOf(x.Value) == c.group || len(x.Sources) > 0 && groupOf(x.Sources[0].Wrote) == c.group)
+		})
+		c.recent = a.Settled != nil && c.LogIndex > a.Settled.LogIndex
 		weighed[i] = c
-	}
-	if r.Settled != nil {
-		// Times are whole seconds, so within the decision's own second only the count tells.
-		slices.SortStableFunc(weighed, func(a, b weighedClaim) int { return cmp.Compare(b.LogIndex, a.LogIndex) })
-		for i := range weighed {
-			at := weighed[i].CommittedAt
-			weighed[i].recent = at > r.Settled.At || at == r.Settled.At && i < r.Settled.Since
-		}
 	}
 	slices.SortStableFunc(weighed, func(a, b weighedClaim) int { return cmp.Compare(b.weight, a.weight) })
 	return weighed
@@ -157,7 +149,7 @@ func (view *evidenceView) tally(claims []weighedClaim) {
 }
 
 // choose keeps the claims that state the value of a key, or count for it.
-func (v *visit) choose(view *evidenceView, predicate, key string, claims []weighedClaim, decision *v1.Settled) []weighedClaim {
+func (v *visit) choose(view *evidenceView, predicate, key string, claims []weighedClaim, a answer) []weighedClaim {
 	var chosen assertion.ObjectValue
 	matches := func(object assertion.ObjectValue) bool {
 		if valueKey(object) == key {
@@ -166,7 +158,7 @@ func (v *visit) choose(view *evidenceView, predicate, key string, claims []weigh
 		return object == chosen
 	}
 	claims = slices.DeleteFunc(claims, func(c weighedClaim) bool { return !matches(c.group) && !matches(c.Object) })
-	if len(claims) > 0 || decision != nil && matches(decision.Value) {
+	if len(claims) > 0 || slices.ContainsFunc(a.Listed(), func(x answerValue) bool { return matches(x.Value) }) {
 		if view.Chosen = new(v.value(predicate, chosen)); view.Chosen.Cut {
 			view.FullText = chosen.String()
 		}
@@ -195,23 +187,21 @@ func (v *visit) pageNumber(pages int) int {
 	return max(min(asked, pages), 1)
 }
 
-// objections lists what speaks against a claim in an answer for the given time.
-func (c weighedClaim) objections(at uint64) (found []string) {
+// remarks say for which period a claim is made, and whether it has lost weight.
+func (c weighedClaim) remarks() (found []string) {
 	q := qualifiers(c.Assertion)
+	if q.From != nil {
+		found = append(found, "Holds from "+day(uint64(*q.From)))
+	}
+	if q.Until != nil {
+		found = append(found, "Holds until "+day(uint64(*q.Until)))
+	}
 	switch {
 	case withdrawn(c.Assertion) != "":
-		return nil
-	case q.From != nil && *q.From > int64(at):
-		found = append(found, "Holds only from "+day(uint64(*q.From)))
-	case q.Until != nil && *q.Until <= int64(at):
-		found = append(found, "Held only until "+day(uint64(*q.Until)))
-	case c.silent && !q.Denies:
-		found = append(found, "Adds no voice: another claim speaks for its source")
+	case c.silent:
+		found = append(found, "Adds no voice")
 	case c.left < 0.5:
 		found = append(found, "Aged: "+percent(c.left)+" of its weight is left")
-	}
-	if c.candidate != nil && c.candidate.Denied != nil && !q.Denies {
-		found = append(found, "Denied by "+count(c.candidate.Denied.Voices, "source"))
 	}
 	return found
 }

@@ -41,8 +41,13 @@ func (x value) Long() bool { return utf8.RuneCountInString(x.Text) > 32 }
 
 func valueKey(object assertion.ObjectValue) string { return object.Key().String()[:20] }
 
+func textValue(text string) (x value) {
+	x.Text, x.Cut = excerpt(valueLength, cmp.Or(text, "(empty)"))
+	return x
+}
+
 func (v *visit) value(predicate string, object assertion.ObjectValue) value {
-	x, text := value{Key: valueKey(object)}, object.String()
+	text, entity := object.String(), ""
 	if n, ok := object.Number(); ok {
 		text = number(n)
 		if unit := v.unit(predicate); unit != "" && unit != "1" {
@@ -56,9 +61,10 @@ func (v *visit) value(predicate string, object assertion.ObjectValue) value {
 	case name == "stemedb:unknown":
 		text = "(unknown)"
 	default:
-		text, x.Entity = name, name
+		text, entity = name, name
 	}
-	x.Text, x.Cut = excerpt(valueLength, cmp.Or(text, "(empty)"))
+	x := textValue(text)
+	x.Key, x.Entity = valueKey(object), entity
 	return x
 }
 
@@ -128,20 +134,19 @@ func cited(claim *v1.Assertion, fields ...string) string {
 	return ""
 }
 
-// sourceTitle is what a claim calls its source, or else what is registered for it.
+// sourceTitle is the name of a claim's source, as in answers.
 func (v *visit) sourceTitle(claim *v1.Assertion) string {
-	if title := cited(claim, "title"); title != "" {
-		return title
-	}
-	registered, known := v.sources[claim.SourceHash]
-	if !known {
-		// Unlike the source's own route, this one omits its text and serves restricted keys.
-		if detail, err := v.api.Get(v.ctx, claim.Hash, v.consistency()); err == nil && detail.Source != nil {
-			registered = cmp.Or(detail.Source.Title, detail.Source.URI)
+	return v1.SourceName(claim.SourceHash, claim.SourceMetadata, func() string {
+		registered, known := v.sources[claim.SourceHash]
+		if !known {
+			// Unlike the source's own route, this one omits its text and serves restricted keys.
+			if detail, err := v.api.Get(v.ctx, claim.Hash, v.consistency()); err == nil && detail.Source != nil {
+				registered = cmp.Or(detail.Source.Title, detail.Source.URI)
+			}
+			v.sources[claim.SourceHash] = registered
 		}
-		v.sources[claim.SourceHash] = registered
-	}
-	return cmp.Or(registered, cited(claim, "source", "name", "url", "uri"), "Source "+claim.SourceHash.Short())
+		return registered
+	})
 }
 
 // claimRow is a claim in a table.

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 
-	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens/measure"
 )
@@ -27,7 +26,8 @@ type numberLine struct {
 	Baseline, Height float64
 	Ticks            []tick
 	Dots             []dot
-	Answer           *tick
+	// Marks are the numbers that the answer shows.
+	Marks []tick
 	// Omitted counts claims without a place on the line, such as ranges and denials.
 	Omitted int
 }
@@ -57,7 +57,8 @@ func (d dot) Attributes() template.HTMLAttr {
 }
 
 // numberLine draws a dot for each claim. It is nil unless most claims state a number.
-func (v *visit) numberLine(predicate string, claims []weighedClaim, r *v1.Resolution) *numberLine {
+func (v *visit) numberLine(claims []weighedClaim, a answer) *numberLine {
+	predicate := a.Predicate
 	reader := measure.NewReader(v.description(predicate))
 	var plotted []weighedClaim
 	var numbers []float64
@@ -70,24 +71,24 @@ func (v *visit) numberLine(predicate string, claims []weighedClaim, r *v1.Resolu
 			plotted, numbers = append(plotted, c), append(numbers, n)
 		}
 	}
-	if 2*len(plotted) <= len(claims) || r.Winner == nil {
+	if 2*len(plotted) <= len(claims) {
 		return nil
 	}
-	answer, label := r.Winner.Object, "answer"
-	if r.Settled != nil {
-		answer, label = r.Settled.Value, "settled"
-	}
-	marked, isNumber := numberOf(reader, answer)
-	if isNumber {
-		numbers = append(numbers, marked)
+	for _, x := range a.Shown {
+		if n, ok := numberOf(reader, x.Value); ok && !x.Denied {
+			numbers = append(numbers, n)
+		}
 	}
 	scale, ok := newAxis(slices.Min(numbers), slices.Max(numbers))
 	if !ok {
 		return nil
 	}
 	line := &numberLine{Ticks: scale.ticks(), Omitted: len(claims) - len(plotted)}
-	if isNumber {
-		line.Answer = &tick{scale.x(marked), label}
+	for _, n := range numbers[len(plotted):] {
+		line.Marks = append(line.Marks, tick{X: scale.x(n)})
+	}
+	if len(line.Marks) == 1 { // several labels could cover each other
+		line.Marks[0].Label = "answer"
 	}
 	largest := max(13*math.Sqrt(crowd/float64(max(len(plotted), crowd))), 5)
 	heaviest := max(plotted[0].weight, math.SmallestNonzeroFloat64)

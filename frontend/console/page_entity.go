@@ -7,7 +7,7 @@ import (
 
 type entityView struct {
 	*v1.DescribeResponse
-	Known, Referrers []summary
+	Known, Referrers []answer
 	// Joins are the aliases that an administrator can take back.
 	Joins []v1.Alias
 	Next  string
@@ -24,19 +24,17 @@ func entityPage(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	var questions []question
-	for _, answer := range entity.Answers {
-		questions = append(questions, question{name, answer.Predicate})
+	view := entityView{DescribeResponse: entity, Next: v.next(entity.NextCursor)}
+	for i := range entity.Answers {
+		view.Known = append(view.Known, answer{&entity.Answers[i]})
 	}
 	for _, referrer := range entity.ReferredBy {
-		questions = append(questions, question{referrer.Subject, referrer.Predicate})
+		a, err := v.answer(question{referrer.Subject, referrer.Predicate})
+		if err != nil {
+			return nil, err
+		}
+		view.Referrers = append(view.Referrers, a)
 	}
-	all, err := v.summaries(questions)
-	if err != nil {
-		return nil, err
-	}
-	own := len(entity.Answers)
-	view := entityView{DescribeResponse: entity, Known: all[:own], Referrers: all[own:], Next: v.next(entity.NextCursor)}
 	if v.Admin() && len(entity.Aliases) > 0 {
 		concept, err := v.api.Concept(v.ctx, name, client.Query{Consistency: v.consistency()})
 		if err != nil {

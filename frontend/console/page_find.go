@@ -18,11 +18,11 @@ const (
 type findView struct {
 	Heading string
 	Notes   []string
-	Hits    []summary
+	Hits    []answer
 	Next    string
 }
 
-type frontView struct{ Contested, Newest []summary }
+type frontView struct{ Disputed, Newest []answer }
 
 func findPage(v *visit) (*page, error) {
 	text := strings.TrimSpace(v.Param("q"))
@@ -50,12 +50,12 @@ func (v *visit) search(text string) (*findView, error) {
 	if found.Truncated {
 		view.Heading = "Up to " + view.Heading
 	}
-	var questions []question
 	for _, hit := range found.Hits {
-		questions = append(questions, question{hit.Subject, hit.Predicate})
+		if hit.Answer != nil {
+			view.Hits = append(view.Hits, answer{hit.Answer})
+		}
 	}
-	view.Hits, err = v.summaries(questions)
-	return view, err
+	return view, nil
 }
 
 // searchByPrefix keeps the search field useful on a node without a search index.
@@ -70,7 +70,7 @@ func (v *visit) searchByPrefix(text string) (*findView, error) {
 		Heading: "Subjects that begin with your text", Next: v.next(claims.NextCursor),
 		Notes: []string{"The search index of this node is switched off or being rebuilt, so spelling must match exactly"},
 	}
-	view.Hits, err = v.summaries(questionsOf(claims.Assertions))
+	view.Hits, err = v.answers(questionsOf(claims.Assertions))
 	return view, err
 }
 
@@ -102,17 +102,9 @@ func frontPage(v *visit) (*page, error) {
 	})
 	view := &frontView{}
 	p := &page{Template: "front", Title: "Find", Poll: livePoll, Data: view}
-	if view.Newest, err = v.summaries(first(frontPageHits, newest)); err != nil || v.Scoped() {
+	if view.Newest, err = v.answers(first(frontPageHits, newest)); err != nil || v.Scoped() {
 		return p, err
 	}
-	conflicts, err := v.api.Conflicts(v.ctx, client.Query{Limit: frontPageHits, Consistency: v.consistency()})
-	if err != nil {
-		return nil, err
-	}
-	var questions []question
-	for _, c := range conflicts.Questions {
-		questions = append(questions, question{c.Subject, c.Predicate})
-	}
-	view.Contested, err = v.summaries(questions)
+	view.Disputed, _, err = v.disputes(frontPageHits, "")
 	return p, err
 }

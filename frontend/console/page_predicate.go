@@ -12,7 +12,7 @@ import (
 type predicateView struct {
 	*v1.Predicate
 	Form      *assertion.Predicate
-	Questions []summary
+	Questions []answer
 	Next      string
 }
 
@@ -34,7 +34,7 @@ func predicatePage(v *visit) (*page, error) {
 		}
 	}
 	view.Form = editable(view.Predicate)
-	view.Questions, err = v.summaries(questionsOf(claims.Assertions))
+	view.Questions, err = v.answers(questionsOf(claims.Assertions))
 	return &page{Template: "predicate", Title: name, Data: view}, err
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -13,25 +12,10 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-const (
-	// defaultLens ranks by support, as the lists and their bars do.
-	defaultLens = "skeptic"
-	// shownValues bounds the values that are offered as filters and for a decision.
-	shownValues = 12
-)
+// defaultLens is what the server ranks by. The list of claims has weights only if a lens is named.
+const defaultLens = "skeptic"
 
-// lensReasons says for each lens on offer why its winner has won.
-var lensReasons = map[string]string{
-	"skeptic":    "has the most support",
-	"consensus":  "is stated by the most sources",
-	"authority":  "comes from the strongest class of source",
-	"layered":    "leads within the strongest class of source",
-	"recency":    "is what the newest claim says",
-	"confidence": "is what the most confident claim says",
-	"votes":      "has the most votes",
-	"trust":      "is stated by the most trusted agents",
-	"truth":      "is most likely right, given how reliable each agent has been",
-}
+var lensOptions = []string{"authority", "confidence", "consensus", "layered", "recency", defaultLens, "trust", "truth", "votes"}
 
 type option struct{ Value, Label string }
 
@@ -50,83 +34,70 @@ type questionView struct {
 	// Past says that the page shows an earlier state, in which nothing should be settled.
 	Past bool
 
-	*v1.Resolution
-	Verdict verdict
-	// Answer is the decision if there is one, else the values that hold.
-	Answer []value
-	// Values begin with the lens's winner, for which Why gives the reason.
-	Values     []valueView
-	MoreValues int
-	Why        string
-	Narrower   []narrowerView
-	DidYouMean []question
-	Receipt    string
+	Answer answer
+	// Respelled says that the page reads other names than its address gives, and Exact is the
+	// address that reads those.
+	Respelled []string
+	Exact     string
+
+	OtherSpellings, DidYouMean []question
+	Narrower                   []narrowerView
+	NarrowerTruncated          bool
+	Receipt                    string
 
 	// One of these two is shown.
 	Evidence *evidenceView
 	History  *historyView
 }
 
-type valueView struct {
-	v1.Candidate
-	Value value
-	Bar   []classSegment
-}
-
-// classSegment is the support from one class of source, in percent of all support.
-type classSegment struct {
-	X, Width float64
-	Tier     int
-}
-
 type narrowerView struct {
-	Name, URL string
-	Value     value
+	Name, URL, Text string
+	Word            verdict
 }
 
 func questionPage(v *visit) (*page, error) {
-	q, query, err := v.askedQuestion()
+	query, err := v.askedQuestion()
 	if err != nil {
 		return nil, err
 	}
-	explained := query
-	explained.Explain, explained.Cursor = true, v.Param("cursor")
-	answer, err := v.largeQuery(explained)
+	found, err := v.api.Answer(v.ctx, query)
 	if err != nil {
 		return nil, err
 	}
 	query.Consistency = v.consistency()
-	resolution := answer.Resolution
-	if resolution.Explanation.Truncated { // without weights, the node may answer from its sums
-		if resolution, err = v.api.Resolve(v.ctx, query.Lens, query); err != nil {
+	view := &questionView{Exact: v.With("exact", "true")}
+	// The names of a question that has claims are in use, and need no lookup.
+	if found.Verdict == v1.VerdictNone && v.Param("exact") == "" && !v.Leaderless {
+		if view.Respelled, err = v.api.AdoptQuery(v.ctx, client.Spelling{}, &query, ""); err == nil && len(view.Respelled) > 0 {
+			v.params.Set("subject", query.Subject)
+			v.params.Set("predicate", query.Predicate)
+			found, err = v.api.Answer(v.ctx, query)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
-	view := v.questionView(q, query, resolution)
-	for _, s := range answer.DidYouMean {
-		view.DidYouMean = append(view.DidYouMean, question{cmp.Or(s.Subject, q.Subject), cmp.Or(s.Predicate, q.Predicate)})
-	}
-	p := &page{Template: "question", Title: q.title(), Data: view}
+	view.fill(v, query, found)
+	p := &page{Template: "question", Title: view.Question.title(), Data: view}
 	if axis := v.Param("history"); axis != "" {
-		view.History, err = v.history(query, axis == "known_at", resolution)
+		view.History, err = v.history(query, axis == "known_at", view.Answer)
 		return p, err
 	}
 	if query.KnownAt == nil {
-		p.Watch, p.Poll = q.watch(answer.Index), livePoll
+		p.Watch, p.Poll = view.Question.watch(found.Index), livePoll
 	}
-	view.Evidence, err = v.evidence(query, answer)
+	view.Evidence, err = v.evidence(query, view.Answer)
 	return p, err
 }
 
 // askedQuestion reads the question, and how to answer it, from the page's address.
-func (v *visit) askedQuestion() (q question, query client.Query, err error) {
-	q = question{v.Param("subject"), v.Param("predicate")}
-	query = v.about(q, shownValues)
+func (v *visit) askedQuestion() (client.Query, error) {
+	query := v.about(question{v.Param("subject"), v.Param("predicate")}, 0)
 	query.Lens, query.Decay = cmp.Or(v.Param("lens"), defaultLens), v.Param("decay")
 	if err := query.SetPast(v.Param("as_of"), v.Param("known_at"), v.now); err != nil {
-		return q, query, badRequest("The date cannot be read (%v).", err)
+		return query, badRequest("The date cannot be read (%v).", err)
 	}
-	return q, query, nil
+	return query, nil
 }
 
 // TimeInput is the type of input that can hold a time parameter without changing it.
@@ -137,15 +108,14 @@ func (v *visit) TimeInput(name string) string {
 	return "date"
 }
 
-func (v *visit) questionView(q question, query client.Query, r *v1.Resolution) *questionView {
-	v.units[q.Predicate] = r.Unit
-	view := &questionView{
-		Question: q, Resolution: r, Verdict: verdictOf(r.Status, r.Beside), Why: why(r),
-		Lens: query.Lens, Lenses: slices.Sorted(maps.Keys(lensReasons)), Decays: decayOptions,
-		Past: query.AsOf != nil || query.KnownAt != nil, Receipt: "/console/receipt?" + v.params.Encode(),
-	}
+func (view *questionView) fill(v *visit, query client.Query, found *v1.AnswerResponse) {
+	q := question{query.Subject, query.Predicate}
+	v.units[q.Predicate] = found.Unit
+	view.Question, view.Answer, view.Receipt = q, answer{&found.Answer}, "/console/receipt?"+v.params.Encode()
+	view.Lens, view.Lenses, view.Decays = query.Lens, lensOptions, decayOptions
+	view.Past = query.AsOf != nil || query.KnownAt != nil
 	if !slices.Contains(view.Lenses, query.Lens) {
-		view.Lenses = append(view.Lenses, query.Lens)
+		view.Lenses = append(slices.Clone(lensOptions), query.Lens)
 	}
 	if !slices.ContainsFunc(decayOptions, func(o option) bool { return o.Value == query.Decay }) {
 		view.Decays = append(slices.Clone(decayOptions), option{query.Decay, "halves in " + query.Decay})
@@ -153,120 +123,39 @@ func (v *visit) questionView(q question, query client.Query, r *v1.Resolution) *
 	if p := v.predicate(q.Predicate); p.Description != nil {
 		view.Description, view.DescribedBy = p.Description.Description, p.Authority
 	}
-	for _, c := range first(shownValues, candidates(r)) {
-		x := v.value(q.Predicate, c.Object)
-		view.Values = append(view.Values, valueView{Candidate: c, Value: x, Bar: classBar(c)})
-		if c.Holds {
-			view.Answer = append(view.Answer, x)
-		}
-	}
-	view.MoreValues = max(r.Explanation.Values-len(view.Values), 0)
-	if r.Settled != nil {
-		view.Answer = []value{v.value(q.Predicate, r.Settled.Value)}
-	}
-	for _, n := range r.Narrower {
+	view.OtherSpellings, view.DidYouMean = q.amended(found.OtherSpellings), q.amended(found.DidYouMean)
+	view.NarrowerTruncated = found.NarrowerTruncated
+	for _, n := range found.Narrower {
 		view.Narrower = append(view.Narrower, narrowerView{
-			Name:  cmp.Or(strings.TrimLeft(strings.TrimPrefix(n.Subject, q.Subject), ":/"), n.Subject),
-			URL:   v.With("subject", n.Subject, "value", "", "page", "", "cursor", ""),
-			Value: v.value(q.Predicate, n.Leading),
+			Name: cmp.Or(strings.TrimLeft(strings.TrimPrefix(n.Subject, q.Subject), ":/"), n.Subject),
+			URL:  v.With("subject", n.Subject, "value", "", "page", "", "cursor", ""),
+			Text: n.Text, Word: verdict(n.Verdict),
 		})
 	}
-	return view
 }
 
-func candidates(r *v1.Resolution) []v1.Candidate {
-	if r.Winner == nil {
-		return nil
+// amended returns the question with the names of each suggestion.
+func (q question) amended(suggestions []v1.Suggestion) (questions []question) {
+	for _, s := range suggestions {
+		questions = append(questions, question{cmp.Or(s.Subject, q.Subject), cmp.Or(s.Predicate, q.Predicate)})
 	}
-	return append([]v1.Candidate{*r.Winner}, r.RunnersUp...)
-}
-
-func first[T any](n int, all []T) []T { return all[:min(n, len(all))] }
-
-func classBar(c v1.Candidate) (bar []classSegment) {
-	x := 0.0
-	for _, tier := range c.Tiers {
-		if tier.Support > 0 && c.Support > 0 {
-			width := 100 * c.Share * tier.Support / c.Support
-			bar = append(bar, classSegment{X: x, Width: width, Tier: tier.Tier})
-			x += width
-		}
-	}
-	return bar
-}
-
-// why continues a sentence that begins with the lens's winner.
-func why(r *v1.Resolution) string {
-	winner := r.Winner
-	if winner == nil {
-		return ""
-	}
-	reason := cmp.Or(lensReasons[r.Lens], "is the answer of this lens")
-	switch learnt := r.Explanation.TruthHash; {
-	case winner.Denied != nil && !winner.Holds:
-		return fmt.Sprintf("is denied by %s, which outweighs its support", count(winner.Denied.Voices, "source"))
-	case r.Explanation.Values == 1:
-		reason = "is the only value stated"
-	case r.Explanation.TieBreak != "":
-		reason = "ties with another value and leads only by the tie rule"
-	case r.Lens == "truth" && (learnt == nil || learnt.IsZero()):
-		reason = lensReasons["consensus"] + " (no reliability has been learnt yet)"
-	}
-	reason += ": it rests on " + backing(winner.Tiers)
-	if winner.Denied != nil {
-		reason += " and is denied by " + count(winner.Denied.Voices, "source")
-	}
-	return reason
-}
-
-// Margin compares the weight of the winner with that of its next rival, "" if it has none.
-// It is a ratio, because percentages are confusing next to values that are percentages.
-func (view *questionView) Margin() string {
-	if len(view.Values) < 2 || view.Explanation.Many || !view.Winner.Holds {
-		return ""
-	}
-	switch winner, rival := view.Values[0].Share, view.Values[1].Share; {
-	case winner > 20*rival:
-		return "far more than"
-	case winner > 1.05*rival:
-		return fmt.Sprintf("%.1f times as much as", winner/rival)
-	case winner < 0.95*rival:
-		return "less than"
-	}
-	return "about as much as"
-}
-
-// backing counts sources by class: "1 regulatory and 2 clinical sources".
-func backing(tiers []v1.TierSupport) string {
-	if len(tiers) == 0 {
-		return "no source"
-	}
-	var parts []string
-	last := tiers[len(tiers)-1]
-	for _, tier := range tiers[:len(tiers)-1] {
-		parts = append(parts, fmt.Sprintf("%d %s", tier.Voices, tier.SourceClass))
-	}
-	text := count(last.Voices, last.SourceClass.String()+" source")
-	if len(parts) > 0 {
-		text = strings.Join(parts, ", ") + " and " + text
-	}
-	return strings.ToLower(text)
+	return questions
 }
 
 // downloadReceipt sends the node's signed statement of an answer, for `stemectl verify-receipt`.
 func downloadReceipt(v *visit) (*page, error) {
-	_, query, err := v.askedQuestion()
+	query, err := v.askedQuestion()
 	if err != nil {
 		return nil, err
 	}
 	query.Receipt = true
-	answer, err := v.api.Query(v.ctx, query)
+	found, err := v.api.Answer(v.ctx, query)
 	if err != nil {
 		return nil, err
 	}
 	v.w.Header().Set("Content-Type", v1.MediaJSON)
-	v.w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="receipt-%d.json"`, answer.Index))
+	v.w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="receipt-%d.json"`, found.Index))
 	encoder := json.NewEncoder(v.w)
 	encoder.SetEscapeHTML(false) // source_metadata must stay as it was signed
-	return nil, encoder.Encode(answer.Receipt)
+	return nil, encoder.Encode(found.Receipt)
 }

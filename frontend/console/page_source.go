@@ -29,8 +29,8 @@ type sourceView struct {
 }
 
 type impactRow struct {
-	Question      question
-	With, Without string
+	Question question
+	v1.QuestionImpact
 }
 
 func sourcePage(v *visit) (*page, error) {
@@ -40,7 +40,7 @@ func sourcePage(v *visit) (*page, error) {
 	}
 	impact := &v1.ImpactResponse{Source: v1.Source{Hash: hash}}
 	if !v.Scoped() { // the impact covers all subjects
-		query := client.Query{Lens: defaultLens, Limit: impactQuestions, Consistency: v.consistency()}
+		query := client.Query{Limit: impactQuestions, Consistency: v.consistency()}
 		if impact, err = v.api.Impact(v.ctx, hash, query); err != nil {
 			return nil, err
 		}
@@ -63,22 +63,13 @@ func sourcePage(v *visit) (*page, error) {
 	view.Title, view.Link = cmp.Or(view.Title, view.URI, "Source "+hash.Short()), webLink(view.URI)
 	for _, q := range impact.Questions {
 		if q.Changes {
-			view.Changes = append(view.Changes, impactRow{
-				question{q.Subject, q.Predicate}, v.answerText(q.Predicate, q.With), v.answerText(q.Predicate, q.Without),
-			})
+			view.Changes = append(view.Changes, impactRow{question{q.Subject, q.Predicate}, q})
 		}
 	}
 	if impact.Source.ContentBytes > 0 {
 		view.Text, view.ReadOn, err = v.sourceText(hash)
 	}
 	return &page{Template: "source", Title: view.Title, Data: view}, err
-}
-
-func (v *visit) answerText(predicate string, winner *assertion.ObjectValue) string {
-	if winner == nil {
-		return "(no answer)"
-	}
-	return v.value(predicate, *winner).Text
 }
 
 // sourceText returns one page of a source's text, and the address of the next.

@@ -1,7 +1,7 @@
 package console
 
 import (
-	"fmt"
+	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -9,8 +9,6 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/lens"
-	"github.com/stemedb/stemedb/lens/measure"
 )
 
 const (
@@ -18,6 +16,8 @@ const (
 	tasksPerKind = 10
 	// pagesPerKind bounds the search for them.
 	pagesPerKind = 10
+	// sidesPerTask bounds the values that an entry puts side by side.
+	sidesPerTask = 4
 )
 
 // task is an entry of the work list.
@@ -26,15 +26,18 @@ type task struct {
 	Question question
 	Why      string
 	Sides    []side
-	// Claim is set for a claim in quarantine, Near for near names.
-	Claim *claimRow
-	Near  *v1.LintFinding
+	// Answer is set for a question, Claim for a claim in quarantine, and Near for near names.
+	Answer *answer
+	Claim  *claimRow
+	Near   *v1.LintFinding
 }
 
-// side is one of the two values that a task puts side by side.
+// side is one of the values that a task puts side by side.
 type side struct {
 	Value value
 	Note  string
+	// Backed is set for a value of an answer.
+	Backed *answerValue
 	// Choice says that the question can be settled on this value.
 	Choice bool
 }
@@ -46,12 +49,12 @@ type workKind struct {
 }
 
 // workKinds are most urgent first: a decision binds every reader, a quarantined claim is
-// missing from answers, while a contested answer at least says that it is.
+// missing from answers, while a disputed answer at least says that it is.
 var workKinds = []workKind{
 	{"decision", "Challenged decisions", (*workView).challengedDecisions},
 	{"quarantine", "Quarantine", (*workView).quarantined},
-	{"new", "Newly contested", (*workView).newlyContested},
-	{"contested", "Most contested", (*workView).mostContested},
+	{"new", "Newly disputed", (*workView).newlyDisputed},
+	{"contested", "Most disputed", (*workView).mostDisputed},
 	{"names", "Near names", (*workView).nearNames},
 }
 
@@ -105,7 +108,7 @@ func (w *workView) collect(kind workKind, cursor string) (err error) {
 	return nil
 }
 
-// HasNew reports whether the list holds a newly contested question.
+// HasNew reports whether the list holds a newly disputed question.
 func (w *workView) HasNew() bool {
 	return slices.ContainsFunc(w.Tasks, func(t task) bool { return t.Kind == "new" })
 }
@@ -121,8 +124,12 @@ func (w *workView) challengedDecisions(cursor string) (string, error) {
 	examined := 0
 	for i, d := range found.Decisions {
 		if d.Since > 0 {
-			if err := w.addChallenge(question{d.Subject, d.Predicate}); err != nil {
+			a, err := w.v.answer(question{d.Subject, d.Predicate})
+			if err != nil {
 				return "", err
+			}
+			if a.Verdict == v1.VerdictChallenged {
+				w.addQuestion("decision", a)
 			}
 			examined++
 		}
@@ -131,53 +138,6 @@ func (w *workView) challengedDecisions(cursor string) (string, error) {
 		}
 	}
 	return "", nil
-}
-
-// addChallenge lists a decision if a later claim denies its value or states a rival.
-func (w *workView) addChallenge(q question) error {
-	v := w.v
-	query := v.about(q, v1.MaxLimit)
-	query.Lens, query.Explain = defaultLens, true
-	answer, err := v.largeQuery(query)
-	if err != nil || answer.Resolution.Settled == nil {
-		return err
-	}
-	// Large claims take several pages, and weigh needs them together.
-	for answer.NextCursor != "" && len(answer.Assertions) < v1.MaxLimit {
-		query.Cursor, query.Explain = answer.NextCursor, false
-		page, err := v.largeQuery(query)
-		if err != nil {
-			return err
-		}
-		answer.Assertions, answer.NextCursor = append(answer.Assertions, page.Assertions...), page.NextCursor
-	}
-	r := answer.Resolution
-	for _, c := range weigh(answer.Assertions, r, measure.NewReader(v.description(q.Predicate))) {
-		if !c.recent || c.silent {
-			continue
-		}
-		group := v1.SkepticClaim{Object: c.group}
-		if c.candidate != nil {
-			group.Backing = c.candidate.Backing
-		}
-		note, same := "stated since", v.countsFor(q.Predicate, r.Settled.Value, group)
-		switch denies := qualifiers(c.Assertion).Denies; {
-		case denies && same:
-			note = "denied since"
-		case denies, same, r.Explanation.Many:
-			continue
-		}
-		w.Tasks = append(w.Tasks, task{
-			Kind: "decision", Question: q,
-			Why: fmt.Sprintf("New %s evidence speaks against the decision of %s", strings.ToLower(c.SourceClass.String()), day(r.Settled.At)),
-			Sides: []side{
-				{Value: v.value(q.Predicate, r.Settled.Value), Note: "settled"},
-				{Value: v.value(q.Predicate, c.Object), Note: note},
-			},
-		})
-		break
-	}
-	return nil
 }
 
 func (w *workView) quarantined(cursor string) (string, error) {
@@ -192,86 +152,74 @@ func (w *workView) quarantined(cursor string) (string, error) {
 			Kind: "quarantine", Question: row.Question, Claim: &row, Why: strings.Join(row.Against, ". "),
 			Sides: []side{{Value: row.Value, Note: "held back since " + day(row.CommittedAt)}},
 		}
-		answer, err := v.api.Skeptic(v.ctx, v.about(row.Question, 1))
+		a, err := v.answer(row.Question)
 		if err != nil {
 			return "", err
 		}
-		if s := v.summarize(row.Question, answer); len(s.Values) > 0 && !s.Denied {
-			t.Sides = append(t.Sides, side{Value: s.Values[0], Note: "the answer now"})
+		if a.Verdict != v1.VerdictNone {
+			t.Sides = append(t.Sides, side{Value: a.Headline(), Note: "the answer now: " + a.Word().String()})
 		}
 		w.Tasks = append(w.Tasks, t)
 	}
 	return found.NextCursor, nil
 }
 
-func (w *workView) newlyContested(cursor string) (string, error) {
-	query := client.Query{Lens: defaultLens, Limit: 3 * tasksPerKind, Cursor: cursor, Consistency: w.v.consistency()}
+func (w *workView) newlyDisputed(cursor string) (string, error) {
+	query := client.Query{Limit: 3 * tasksPerKind, Cursor: cursor, Consistency: w.v.consistency()}
 	found, err := w.v.api.Changes(w.v.ctx, query, w.Since)
 	if err != nil {
 		return "", err
 	}
+	disputed := func(a *v1.Answer) bool { return a != nil && verdict(a.Verdict).Disputed() }
 	for _, change := range found.Questions {
-		if change.After.Status == string(lens.Contested) && change.Before.Status != change.After.Status {
-			if err := w.addContested("new", question{change.Subject, change.Predicate}); err != nil {
-				return "", err
-			}
+		if disputed(change.After.Answer) && !disputed(change.Before.Answer) {
+			w.addQuestion("new", answer{change.After.Answer})
 		}
 	}
 	return found.NextCursor, nil
 }
 
-func (w *workView) mostContested(cursor string) (string, error) {
-	found, err := w.v.api.Conflicts(w.v.ctx, client.Query{Limit: tasksPerKind, Cursor: cursor, Consistency: w.v.consistency()})
-	if err != nil {
-		return "", err
-	}
-	for _, c := range found.Questions {
-		if c.Status == string(lens.Contested) {
-			if err := w.addContested("contested", question{c.Subject, c.Predicate}); err != nil {
-				return "", err
-			}
+func (w *workView) mostDisputed(cursor string) (string, error) {
+	disputes, next, err := w.v.disputes(tasksPerKind, cursor)
+	for _, a := range disputes {
+		if a.Word().Disputed() {
+			w.addQuestion("contested", a)
 		}
 	}
-	return found.NextCursor, nil
+	return next, err
 }
 
-// addContested lists a question unless it is settled, or listed under any of its names.
-func (w *workView) addContested(kind string, q question) error {
-	v := w.v
-	answer, err := v.api.Skeptic(v.ctx, v.about(q, summaryValues))
-	if err != nil {
-		return err
+// addQuestion lists a question, unless it is listed already.
+func (w *workView) addQuestion(kind string, a answer) {
+	if slices.ContainsFunc(w.Tasks, func(t task) bool { return t.Answer != nil && sameQuestion(*t.Answer, a) }) {
+		return
 	}
-	names := append([]string{q.Subject}, answer.Explanation.Aliases...)
-	listed := slices.ContainsFunc(w.Tasks, func(t task) bool {
-		return t.Claim == nil && t.Question.Predicate == q.Predicate && slices.Contains(names, t.Question.Subject)
-	})
-	state := verdictOf(answer.Status, answer.Beside)
-	if listed || state != contested && state != oldDisagreement {
-		return nil
+	t := task{Kind: kind, Question: a.Question(), Answer: &a}
+	// A decision names one value, so the values of a list are offered on the question's page only.
+	single := len(a.Shown) == 1 || a.Verdict == v1.VerdictTied
+	rivals := inRole("Against", a.Against)
+	if a.Settled != nil { // the administrator has seen the older ones
+		slices.SortStableFunc(rivals, func(x, y answerValue) int { return cmp.Compare(y.Newest, x.Newest) })
 	}
-	if kind == "new" {
-		state = "Contested since your last visit"
+	values := slices.Concat(inRole("Answer", a.Shown), rivals)
+	if !single && a.Settled == nil {
+		t.Sides, values = []side{{Value: a.Headline()}}, rivals
 	}
-	w.Tasks = append(w.Tasks, task{
-		Kind: kind, Question: q, Sides: v.sides(q.Predicate, answer),
-		Why: fmt.Sprintf("%s: %s from %s", state, count(answer.Values, "value"), count(answer.Voices, "source")),
-	})
-	return nil
+	for _, x := range first(sidesPerTask-len(t.Sides), values) {
+		t.Sides = append(t.Sides, side{Value: x.Label(), Backed: &x, Choice: single && !x.Denied})
+	}
+	w.Tasks = append(w.Tasks, t)
 }
 
-// sides are the two strongest values, or where values are no rivals, one and its denial.
-func (v *visit) sides(predicate string, answer *v1.SkepticResponse) (sides []side) {
-	v.units[predicate] = answer.Unit
-	many := answer.Explanation.Many
-	for _, c := range answer.Claims {
-		stated := side{Value: v.value(predicate, c.Object), Note: backing(c.Tiers), Choice: !many}
-		if c.Denied != nil && (many || len(answer.Claims) == 1) {
-			return []side{stated, {Value: value{Text: "denied"}, Note: "by " + count(c.Denied.Voices, "source")}}
+// sameQuestion also recognises a question under an alias, because a claim belongs to only one.
+func sameQuestion(a, b answer) bool {
+	claim := func(a answer) (hash assertion.Hash) {
+		if len(a.Shown) > 0 && len(a.Shown[0].Sources) > 0 {
+			hash = a.Shown[0].Sources[0].Claim
 		}
-		sides = append(sides, stated)
+		return hash
 	}
-	return first(2, sides)
+	return a.Question() == b.Question() || !claim(a).IsZero() && claim(a) == claim(b)
 }
 
 func (w *workView) nearNames(cursor string) (string, error) {

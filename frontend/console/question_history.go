@@ -24,11 +24,9 @@ type historyView struct {
 
 // period is a stretch of time with one answer and one verdict.
 type period struct {
-	From    uint64
-	Value   value
-	Verdict verdict
-	Voices  uint64
-	URL     string
+	From   uint64
+	Answer answer
+	URL    string
 	// Latest says that no claim began the period: age, a retraction or a decision did, at
 	// some time up to From.
 	Latest bool
@@ -37,7 +35,7 @@ type period struct {
 }
 
 // history resolves a question at the times of its claims, up to the current answer.
-func (v *visit) history(query client.Query, known bool, current *v1.Resolution) (*historyView, error) {
+func (v *visit) history(query client.Query, known bool, current answer) (*historyView, error) {
 	claims, err := v.everyClaim(query, "")
 	if err != nil {
 		return nil, err
@@ -48,37 +46,26 @@ func (v *visit) history(query client.Query, known bool, current *v1.Resolution) 
 	}
 	end := *cmp.Or(*bound, new(uint64(v.now.Unix())))
 	times := changeTimes(claims.Assertions, known, end)
-	if known && current.Settled != nil {
+	if current.Settled != nil {
 		times = append(times, min(current.Settled.At, end))
 	}
 	slices.Sort(times)
 	times = slices.Compact(times)
 
 	view := &historyView{Known: known, Sampled: len(times) > historySamples || claims.NextCursor != ""}
-	record := func(at uint64, r *v1.Resolution, latest bool) {
-		annotations := r.Beside
-		if annotations.Settled != nil && annotations.Settled.At > at {
-			annotations.Settled = nil
-		}
-		p := period{From: at, Verdict: verdictOf(r.Status, annotations), Voices: r.Explanation.Voices, Latest: latest}
-		if annotations.Settled != nil {
-			p.Value = v.value(query.Predicate, annotations.Settled.Value)
-		} else if r.Winner != nil {
-			p.Value = v.value(query.Predicate, r.Winner.Object)
-		}
-		p.URL = v.With("history", "", axis, time.Unix(int64(at), 0).UTC().Format(time.RFC3339))
-		if len(view.Periods) == 0 || view.Periods[0].Value != p.Value || view.Periods[0].Verdict != p.Verdict {
-			view.Periods = slices.Insert(view.Periods, 0, p)
+	record := func(at uint64, a answer, latest bool) {
+		if len(view.Periods) == 0 || view.Periods[0].Answer.Text != a.Text || view.Periods[0].Answer.Verdict != a.Verdict {
+			url := v.With("history", "", axis, time.Unix(int64(at), 0).UTC().Format(time.RFC3339))
+			view.Periods = slices.Insert(view.Periods, 0, period{From: at, Answer: a, URL: url, Latest: latest})
 		}
 	}
-	query.Limit = 1
 	for _, at := range sample(times, historySamples) {
 		*bound = &at
-		r, err := v.api.Resolve(v.ctx, query.Lens, query)
+		then, err := v.api.Answer(v.ctx, query)
 		if err != nil {
 			return nil, err
 		}
-		record(at, r, false)
+		record(at, answer{&then.Answer}, false)
 	}
 	record(end, current, true)
 	view.place(end)

@@ -16,6 +16,7 @@ var scriptRoutes = []string{
 	"POST /v1/assert",
 	"POST /v1/assert/batch",
 	"POST /v1/sources",
+	"POST /v1/spellings",
 	"POST /v1/supersede",
 	"POST /v1/vote",
 	"GET /v1/admission/status",

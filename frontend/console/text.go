@@ -123,3 +123,5 @@ var findingTexts = map[string]string{
 }
 
 func findingText(f assertion.Finding) string { return cmp.Or(findingTexts[f.Code], f.String()) }
+
+func first[T any](n int, all []T) []T { return all[:min(n, len(all))] }

@@ -36,7 +36,7 @@ func TestWhoSaidWhatIsOneClickAway(t *testing.T) {
 		b.open("/").click(fmt.Sprintf("drug%d · rate", i)).in("claims").
 			shows("20 The label Clinical Ada Lovelace", "44 The trial Clinical "+claimtest.Agent("ben").Short())
 	}
-	b.open("/?q=DRUG3+rates").shows("drug3 · rate 20 Contested")
+	b.open("/?q=DRUG3+rates").shows("drug3 · rate 20 Disputed From The label Against: 44")
 	b.open("/?q="+claimtest.Agent("ada").Short()).shows("Ada Lovelace", "All predicates 0.50", "drug3 · rate")
 	s.must(s.api.SetGold(t.Context(), &assertion.Label{Subject: "drug3", Predicate: "rate", Object: assertion.Number(20)}))
 	s.WaitFor("trust on the predicate", func() bool {
@@ -79,15 +79,15 @@ func TestViewsOfAQuestion(t *testing.T) {
 	s.state("ben", draft("brand", "contains", assertion.Reference("drug"), "New trial"))
 	address := question("drug", "dose")
 
-	p := b.open(address).shows("25 has the most support", "Narrower child 5", "Aged")
-	p.in("picture").click("10").in("claims").shows("Old trial").lacks("New trial")
-	p.click("History of the evidence").in("history").shows("1 Jan 2022 25 Contested", "1 Jan 2020 10 Agreed")
+	p := b.open(address).shows("25 Disputed", "because it has more support", "Narrower child 5 One source", "Aged")
+	p.in("values").click("10").in("claims").shows("Old trial").lacks("New trial")
+	p.click("History of the evidence").in("history").shows("1 Jan 2022 25 Disputed", "1 Jan 2020 10 One source")
 	p.click("drug").shows("dose 25", "drug:child", "brand · contains")
 	p.in("claims").click("25").in("provenance").shows("Old trial", "basis of", "New trial")
 	p.in("claims").click("New trial").in("impact").shows("drug · dose 25 10")
-	b.open(address + "&decay=none").shows("10 has the most support")
-	b.open(address + "&as_of=2020-01-01").shows("10 is the only value").lacks("Settle")
-	p.click("History as known").in("history").shows("25 Contested")
+	b.open(address + "&decay=none").shows("10 Disputed")
+	b.open(address + "&as_of=2020-01-01").shows("10 One source").lacks("Settle")
+	p.click("History as known").in("history").shows("25 Disputed")
 	b.open(address + "&known_at=2021-01-01").shows("No answer")
 	b.open(question("DRUG", "dose")).shows("Did you mean").click("drug · dose").shows("New trial")
 	for _, lens := range elements(elements(p.root, "select")[0], "option") {

@@ -14,25 +14,25 @@ func TestTheLifeOfADecision(t *testing.T) {
 	b := s.signIn(rootKey)
 	b.open("/console/work").shows("Nothing is waiting")
 	address := s.dispute("drug")
-	b.open("/console/work").shows("Contested since your last visit").
-		press("Mark as seen").shows("Contested: 2 values").lacks("since your last visit").
+	b.open("/console/work").shows("Disputed since your last visit").
+		press("Mark as seen").shows("Disputed", "20 Answer, from The label 44 Against, from The trial").lacks("since your last visit").
 		press("Settle on 44").shows("The question is settled", "Nothing is waiting")
-	b.open(address).shows("44 Settled", "By the evidence alone, 20", "No new claims", "Evidence:")
+	b.open(address).shows("44 Settled", "Without the decision, the answer would be", "No new claims", "Evidence:")
 
 	s.state("cy", draft("drug", "rate", assertion.Text("44"), "A replication"))
 	b.open("/console/work").shows("Nothing is waiting")
 	s.state("cy", draft("drug", "rate", assertion.Number(31), "A cohort"))
 	b.open(address).click("2 new claims").in("claims").shows("A cohort", "A replication").lacks("The label")
-	stale := b.open("/console/work").shows("speaks against the decision", "44 settled 31 stated since")
+	stale := b.open("/console/work").shows("Challenged", "44 Answer", "31 Against, from A cohort")
 	stale.press("Keep").shows("Nothing is waiting")
 
-	b.open(address).press("Reopen").shows("Contested").
+	b.open(address).press("Reopen").shows("Disputed").
 		press("Settle", "value", "2.10", "reason", "By the book").shows("2.10 Settled", "By the book")
 	stale.press("Keep").status(http.StatusConflict)
 	b.open(address).press("Settle").status(http.StatusBadRequest)
 
-	s.state("cy", draft("drug", "rate", assertion.Text("2.10"), "An erratum").Metadata(map[string]bool{"denies": true}))
-	b.open("/console/work").shows("denied since")
+	s.state("cy", draft("drug", "rate", assertion.Text("2.10"), "An erratum").Confidence(1).Metadata(map[string]any{"title": "An erratum", "denies": true}))
+	b.open("/console/work").shows("Challenged", "not 2.10 Against, from An erratum")
 }
 
 func TestReviewingAndTidying(t *testing.T) {
@@ -52,10 +52,10 @@ func TestReviewingAndTidying(t *testing.T) {
 	s.state("cy", draft("Aspirin", "Max Dose", assertion.Number(4000), "A handbook"))
 	b.open(names).press("Join them").shows("Nothing is waiting")
 
-	form := b.open(question("Aspirin", "max_dose")).shows("3 claims", "Contested").click("max dose")
+	form := b.open(question("Aspirin", "max_dose")).shows("3 claims", "Disputed").click("max dose")
 	form.press("Save", "type", "number", "values", "one", "unit", "handfuls").status(http.StatusBadRequest).shows("UCUM")
 	form.press("Save", "type", "number", "values", "one", "unit", "mg", "aliases", "Max Dose\r\n").shows("saved")
-	entity := b.open(question("Aspirin", "max_dose")).shows("4000 mg Agreed 3 claims").click("Aspirin")
+	entity := b.open(question("Aspirin", "max_dose")).shows("4000 mg Confirmed 3 claims").click("Aspirin")
 	entity.press("Separate").lacks("Also known as").press("Join", "name", "ASA").shows("Also known as", "ASA")
 
 	s.state("ada", draft("Polish", "kind", assertion.Text("language"), "A dictionary"))
@@ -74,5 +74,5 @@ func TestAChallengeBehindAPageOfLargeClaims(t *testing.T) {
 	for i := range 20 {
 		s.state("ada", draft("logbook", "entry", value, fmt.Sprint("Copy ", i)))
 	}
-	s.signIn(rootKey).open("/console/work?kind=decision").shows("speaks against the decision", "calm stated since")
+	s.signIn(rootKey).open("/console/work?kind=decision").shows("Challenged", "calm Against")
 }

@@ -1,6 +1,7 @@
 // What each kind of <form data-sign> signs and sends.
 import { type Key, reference, type Schemas, signClaim, signVote, type Value } from "stemedb";
-import { api } from "./session.js";
+import { noteForNextPage } from "./notes.js";
+import { api, spellings } from "./session.js";
 
 type Form = Record<string, string | undefined>;
 
@@ -25,18 +26,35 @@ export const actions: Record<string, Action> = {
     return undefined;
   },
 
-  async claim(key, { subject = "", predicate = "", value = "", type, source, quote, source_class, confidence, date }) {
+  async claim(key, form) {
+    const { value = "", type, quote, source_class, confidence, date } = form;
+    const typed = typedValue(value, type);
+    const { subjects, predicates, sources } = await spellings({
+      subjects: [form.subject ?? ""],
+      predicates: [form.predicate ?? ""],
+      sources: [form.source ?? ""],
+      exact: form.exact !== undefined,
+    });
+    const names = [...subjects, ...predicates, ...sources];
+    const [subject = "", predicate = "", source] = names.map(({ use }) => use);
     const claim = await signClaim(key, {
       subject,
       predicate,
-      value: typedValue(value, type),
+      value: typed,
       source,
       source_class: source_class as Schemas["SourceClass"],
       source_metadata: { source, quote: quote || undefined },
       confidence: confidence ? Number(confidence) : 0.8,
       timestamp: date ? startOfDay(date) : undefined,
     });
-    return `/console/claim/${(await api.assert(claim)).hash}`;
+    const { hash, replaced = [], warnings = [], hint } = await api.assert(claim);
+    noteForNextPage([
+      ...names.map(({ note }) => note),
+      ...replaced.map(({ object }) => `this replaces “${object.value}”, which you gave for the same source before`),
+      ...warnings.map(({ message }) => message),
+      hint,
+    ]);
+    return `/console/claim/${hash}`;
   },
 
   async name(key, { name }) {

@@ -1,8 +1,8 @@
 // The import page. The node reads the table and proposes claims, and the browser signs and sends them. The node
 // keeps nothing in between, so every request carries the file.
-import { cosign, type Key, type SignedClaim } from "stemedb";
+import { cosign, type Key, type SignedClaim, sourceHash } from "stemedb";
 import { all, say, sayProblem, sentence } from "./dom.js";
-import { api, withKey } from "./session.js";
+import { api, spellings, withKey } from "./session.js";
 
 interface Cell {
   line: number;
@@ -16,7 +16,7 @@ const REPORT = "#import-report";
 const MAX_FILE_BYTES = 16 * 2 ** 20;
 const BATCH_CLAIMS = 200;
 const BATCH_LENGTH = 100_000;
-const MAX_LISTED_REFUSALS = 100;
+const MAX_REMARKS = 100;
 
 export function setUpImportPage(): void {
   const form = document.querySelector<HTMLFormElement>("form[data-import]");
@@ -27,7 +27,7 @@ export function setUpImportPage(): void {
 class ImportPage {
   readonly #output = document.querySelector("main output");
   readonly #progress = document.querySelector("progress");
-  readonly #refusals = document.querySelector("[data-import-refused]");
+  readonly #remarks = document.querySelector("[data-import-remarks]");
   #previewing = new AbortController();
   #importing = false;
 
@@ -66,7 +66,7 @@ class ImportPage {
     this.#previewing = new AbortController();
     const { signal } = this.#previewing;
     this.#allowStart(false); // only what the visitor has seen may be imported
-    this.#refusals?.replaceChildren();
+    this.#remarks?.replaceChildren();
     if (newFile) document.querySelector(REPORT)?.replaceChildren();
     const file = this.picker.files?.[0];
     if (!file) return;
@@ -110,7 +110,7 @@ class ImportPage {
 
   async #import(key: Key, body: FormData): Promise<void> {
     say(this.#output, "Signing and sending…");
-    this.#refusals?.replaceChildren();
+    this.#remarks?.replaceChildren();
     const response = await fetch("/console/import/claims", { method: "POST", body });
     if (!response.ok || response.redirected) throw problemOn(await pageOf(response));
     const { claims: cells, refused }: { claims: Cell[]; refused: number } = await response.json();
@@ -121,16 +121,20 @@ class ImportPage {
       `${counts.quarantined} quarantined, ${counts.refused} refused`;
     const stopped = (why: unknown) =>
       new Error(`stopped after ${summary()}. ${sentence(why)} Importing again adds only what is missing`);
+    const sourcesInUse = new Map<string, string>();
     let done = 0;
     // One batch at a time, because the order of arrival decides between rows of the same date.
     for (const batch of batchesOf(cells)) {
+      await this.#citeAsInUse(batch, sourcesInUse).catch((error) => Promise.reject(stopped(error)));
       const signed = await Promise.all(
         batch.map(async ({ claim, source }) => ({ ...(await cosign(key, claim)), source })),
       );
       const { results } = await api.assertBatch(signed).catch((error) => Promise.reject(stopped(error.cause)));
-      for (const [i, { status, detail }] of results.entries()) {
+      for (const [i, { status, detail = "", warnings = [], replaced = [] }] of results.entries()) {
         counts[status]++;
-        if (status === "refused") this.#listRefusal(batch[i], detail);
+        if (status === "refused") this.#remark(detail, batch[i]);
+        for (const { message } of warnings) this.#remark(message, batch[i]);
+        for (const { object } of replaced) this.#remark(`replaces “${object.value}” from the same source`, batch[i]);
       }
       const overQuota = results.find(({ code }) => code === "quota_exceeded");
       if (overQuota) throw stopped(overQuota.detail);
@@ -140,10 +144,24 @@ class ImportPage {
     say(this.#output, summary());
   }
 
-  #listRefusal(cell: Cell | undefined, detail = ""): void {
-    if (!cell || !this.#refusals || this.#refusals.childElementCount >= MAX_LISTED_REFUSALS) return;
-    const item = this.#refusals.appendChild(document.createElement("li"));
-    item.textContent = `line ${cell.line}${cell.column ? `, column ${cell.column}` : ""}: ${detail}`;
+  /** An import keeps its spellings, but a DOI and its doi.org address are one source. */
+  async #citeAsInUse(batch: Cell[], inUse: Map<string, string>): Promise<void> {
+    const sources = [...new Set(batch.flatMap(({ source }) => (source && !inUse.has(source) ? [source] : [])))];
+    for (const { given, use, note } of sources.length > 0 ? (await spellings({ sources, exact: true })).sources : []) {
+      inUse.set(given, use);
+      if (note) this.#remark(note);
+    }
+    for (const cell of batch) {
+      const use = inUse.get(cell.source ?? "");
+      if (use && use !== cell.source) [cell.source, cell.claim.source_hash] = [use, sourceHash(use)];
+    }
+  }
+
+  #remark(text: string, cell?: Cell): void {
+    if (!this.#remarks || this.#remarks.childElementCount > MAX_REMARKS) return;
+    const item = this.#remarks.appendChild(document.createElement("li"));
+    const place = cell ? `line ${cell.line}${cell.column ? `, column ${cell.column}` : ""}: ` : "";
+    item.textContent = this.#remarks.childElementCount > MAX_REMARKS ? "There are more remarks." : place + text;
   }
 }
 

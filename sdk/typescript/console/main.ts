@@ -5,12 +5,14 @@ import { enableSignedForms, handleSignedForms } from "./forms.js";
 import { setUpImportPage } from "./import.js";
 import { setUpKeyPage } from "./key.js";
 import { followChanges } from "./live.js";
+import { showNotes } from "./notes.js";
 
 function enhance(): void {
   if (isSecureContext) enableSignedForms();
   else for (const note of all("[data-insecure]")) note.hidden = false;
 }
 
+showNotes();
 handleSignedForms();
 setUpImportPage();
 followChanges(enhance);

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { sourceHash } from "stemedb";
 import { questionPage, type Scenarios } from "./site.js";
 
 export const importing: Scenarios = {
@@ -37,5 +38,20 @@ export const importing: Scenarios = {
     await importWithoutCrew();
     await visitor.sees("output", "0 created, 240 existed");
     assert.equal((await site.db.query({ agent_id: agentId, limit: 1000 })).assertions.length, 240);
+  },
+
+  async "an import keeps its spellings and warns, but cites a DOI as it is in use"(t, site) {
+    await site.state("South Quay", 3, { predicate: "cranes", source: "10.5555/quays" });
+    const visitor = await site.visitor(t);
+    await visitor.makeKey();
+    await visitor.follow("Import");
+    const buffer = Buffer.from("quay,cranes,source\nsouth quay,4,https://doi.org/10.5555/quays\n");
+    await visitor.page.setInputFiles("[name=file]", { name: "quays.csv", mimeType: "text/csv", buffer });
+    await visitor.sees("#import-claims", "south quay");
+    await visitor.click(visitor.page.locator("[data-import-start]"));
+    await visitor.sees("output", "1 created");
+    await visitor.sees("[data-import-remarks]", "South Quay");
+    const [claim] = (await site.db.query({ subject: "south quay" })).assertions;
+    assert.equal(claim?.source_hash, sourceHash("10.5555/quays"));
   },
 };

@@ -16,15 +16,17 @@ async function pagesOf(site: Site): Promise<[path: string, text: string][]> {
   await site.state("Oban", SPAM, { predicate: "verdict", source: "Forum" });
   await site.state("Oban:Marina", 4);
   await site.state("Island ferry", reference("Oban"), { predicate: "calls_at" });
+  await site.contest("Tobermory");
   await site.db.settle({ subject: "Oban", predicate: PREDICATE, value: 12, reason: "Dredged last spring" });
   return [
-    ["/", "Most contested"],
-    ["/?q=oban", "settled"],
+    ["/", "Most disputed"],
+    ["/?q=oban", "Settled"],
     ["/?q=xyzzy", "Nothing matches"],
     [questionPage("Oban"), "Dredged last spring"],
     [`${questionPage("Oban")}&history=as_of`, "2024"],
     [questionPage("Oban", "verdict"), "Too shallow at low tide"],
     [questionPage("oban"), "Did you mean"],
+    [questionPage("TOBERMORY"), "Use my spelling"],
     ["/console/work", SPAM],
     [address("entity", { name: "Oban" }), "Island ferry"],
     [address("predicate", { name: "verdict" }), "Oban"],
@@ -77,7 +79,7 @@ export const readingTasks: Scenarios = {
   async "who said what, on which source, is one click away for the ten most contested questions"(t, site) {
     const ports = "Aberdeen Bristol Cardiff Dover Exeter Falmouth Grimsby Harwich Ipswich Jarrow Kirkwall Leith";
     for (const subject of ports.split(" ")) await site.contest(subject);
-    const { questions } = await site.db.conflicts({ limit: 10 });
+    const { questions } = await site.db.request("get", "/v1/conflicts", { query: { sort: "dissent", limit: 10 } });
     assert.equal(questions.length, 10);
     const visitor = await site.visitor(t, { access: { role: "read-only" } });
     for (const { subject } of questions) {

@@ -49,6 +49,31 @@ export function signing(place: string): Scenarios {
 }
 
 export const keys: Scenarios = {
+  async "a claim takes the spellings in use unless told not to, and says what it replaces"(t, site) {
+    await site.state("Outer Harbour", 5, { predicate: "berth_count", source: "10.5555/harbours" });
+    const visitor = await site.visitor(t);
+    await visitor.makeKey();
+    const state = async (value: string, exact = false) => {
+      await visitor.open(address("state", { subject: "outer_harbour", predicate: "Berth count" }));
+      await visitor.fill({ value, source: "https://doi.org/10.5555/harbours" });
+      await visitor.page.setChecked("[name=exact]", exact);
+      await visitor.follow("Sign and state");
+    };
+    await state("5");
+    await visitor.sees(".notice", /outer_harbour.*Outer Harbour|Outer Harbour.*outer_harbour/);
+    assert.equal((await site.db.skeptic({ subject: "Outer Harbour", predicate: "berth_count" })).voices, 1);
+    await state("6");
+    await visitor.sees(".notice", "replaces “5”");
+    await visitor.audit();
+    await state("7", true);
+    await visitor.sees(".notice", "Outer Harbour");
+    const { assertions } = await site.db.query({ subject: "outer_harbour", predicate: "Berth count" });
+    assert.deepEqual(
+      assertions.map(({ source_hash }) => source_hash),
+      [sourceHash("10.5555/harbours")],
+    );
+  },
+
   async "a key file signs, never leaves the browser, and can be removed"(t, site) {
     const seed = Buffer.from(crypto.getRandomValues(new Uint8Array(32)));
     const key = await Key.fromSeed(seed);

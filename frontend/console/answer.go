@@ -1,0 +1,123 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+)
+
+// This file lays out a v1.Answer. The server has decided everything in it.
+
+// verdict is one of the verdicts of api/v1. It prints as a word for people.
+type verdict string
+
+var verdictWords = map[verdict]string{
+	v1.VerdictConfirmed:    "Confirmed",
+	v1.VerdictSingleSource: "One source",
+	v1.VerdictLeading:      "Leading",
+	v1.VerdictDisputed:     "Disputed",
+	v1.VerdictTied:         "Tied",
+	v1.VerdictSettled:      "Settled",
+	v1.VerdictChallenged:   "Challenged",
+	v1.VerdictNone:         "No claims",
+}
+
+func (w verdict) String() string { return cmp.Or(verdictWords[w], string(w)) }
+
+// Disputed reports whether the sources disagree and nobody has decided.
+func (w verdict) Disputed() bool { return w == v1.VerdictDisputed || w == v1.VerdictTied }
+
+// Waits reports whether the question waits for a person.
+func (w verdict) Waits() bool { return w.Disputed() || w == v1.VerdictChallenged }
+
+// answer is what templates print of a question.
+type answer struct{ *v1.Answer }
+
+func (a answer) Question() question { return question{a.Subject, a.Predicate} }
+
+func (a answer) Word() verdict { return verdict(a.Verdict) }
+
+// Headline is the answer's text. That of a single value can link to an entity or to its full text.
+func (a answer) Headline() value {
+	if len(a.Shown) == 1 {
+		return answerValue{AnswerValue: a.Shown[0]}.Label()
+	}
+	return textValue(a.Text)
+}
+
+// answerValue is a value of an answer, with the part that it plays there.
+type answerValue struct {
+	v1.AnswerValue
+	Role string
+}
+
+// Listed are all values of the answer, the shown ones first.
+func (a answer) Listed() []answerValue {
+	return slices.Concat(inRole("Answer", a.Shown), inRole("Against", a.Against),
+		inRole("Compatible", a.Compatible), inRole("Previously", a.Previously))
+}
+
+func inRole(role string, values []v1.AnswerValue) []answerValue {
+	listed := make([]answerValue, len(values))
+	for i, x := range values {
+		listed[i] = answerValue{x, role}
+	}
+	return listed
+}
+
+func (x answerValue) Word() verdict { return verdict(x.Verdict) }
+
+func (x answerValue) Label() value {
+	label := textValue(x.Text)
+	if name, ok := x.Value.Reference(); ok && name == x.Text {
+		label.Entity = name
+	}
+	label.Key = valueKey(x.Value)
+	return label
+}
+
+// Besides counts the value's sources other than the strongest.
+func (x answerValue) Besides() int { return max(int(x.Voices), len(x.Sources), 1) - 1 }
+
+// Unnamed counts the value's sources that the answer does not name.
+func (x answerValue) Unnamed() int { return max(int(x.Voices)-len(x.Sources), 0) }
+
+// answers asks questions for which a list has brought no answer.
+func (v *visit) answers(questions []question) ([]answer, error) {
+	all := make([]answer, len(questions))
+	for i, q := range questions {
+		var err error
+		if all[i], err = v.answer(q); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+func (v *visit) answer(q question) (answer, error) {
+	found, err := v.api.Answer(v.ctx, v.about(q, 0))
+	if err != nil {
+		return answer{}, err
+	}
+	return answer{&found.Answer}, nil
+}
+
+// disputes returns one page of the questions that wait for a person, those with most dissent first.
+func (v *visit) disputes(limit int, cursor string) (waiting []answer, next string, err error) {
+	found, err := v.api.Conflicts(v.ctx, client.Query{
+		Sort: v1.SortByDissent, OmitSettled: true, Limit: limit, Cursor: cursor, Consistency: v.consistency(),
+	})
+	if err != nil {
+		return nil, "", err
+	}
+	for _, c := range found.Questions {
+		if a := (answer{c.Answer}); a.Word().Waits() {
+			waiting = append(waiting, a)
+		} else { // the rest have even less dissent
+			found.NextCursor = ""
+		}
+	}
+	return waiting, found.NextCursor, nil
+}
