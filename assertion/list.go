@@ -54,7 +54,7 @@ func MarkLists(claims ...*Assertion) error {
 		}
 		hash := blake3.Sum256(bytes.Join(values, nil))
 		for _, a := range list {
-			if err := a.markList(hex.EncodeToString(hash[:8])); err != nil {
+			if err := a.JoinList(hex.EncodeToString(hash[:8])); err != nil {
 				return err
 			}
 		}
@@ -62,7 +62,8 @@ func MarkLists(claims ...*Assertion) error {
 	return nil
 }
 
-func (a *Assertion) markList(mark string) (err error) {
+// JoinList gives an unsigned claim the mark of a list, as when it corrects one of that list's values.
+func (a *Assertion) JoinList(mark string) (err error) {
 	var fields map[string]json.RawMessage
 	if len(a.SourceMetadata) > 0 {
 		if err := json.Unmarshal(a.SourceMetadata, &fields); err != nil {
@@ -72,7 +73,9 @@ func (a *Assertion) markList(mark string) (err error) {
 	if fields == nil {
 		fields = map[string]json.RawMessage{}
 	}
-	fields[MetaList] = json.RawMessage(`"` + mark + `"`)
+	if fields[MetaList], err = json.Marshal(mark); err != nil {
+		return err
+	}
 	if a.SourceMetadata, err = json.Marshal(fields); err != nil {
 		return err
 	}

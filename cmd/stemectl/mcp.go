@@ -25,7 +25,7 @@ const (
 
 func mcpCommand(a *app) *cobra.Command {
 	var keyFile, listen string
-	var readOnly bool
+	var readOnly, exactNames bool
 	cmd := &cobra.Command{
 		Use: "mcp", Short: "Serve the cluster to AI agents over the Model Context Protocol",
 		Long: `Serve the Model Context Protocol on standard input and output, or with --listen over streamable
@@ -45,7 +45,7 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 				return err
 			}
 			logger := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelWarn}))
-			config := mcp.Config{Client: c, Settle: !readOnly, Logger: logger}
+			config := mcp.Config{Client: c, Settle: !readOnly, ExactNames: exactNames, Logger: logger}
 			if !readOnly {
 				if config.Key, err = client.LoadKey(keyFile); err != nil {
 					return err
@@ -63,6 +63,7 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 	}
 	cmd.Flags().StringVar(&keyFile, "key", "", "signing key of the agent")
 	cmd.Flags().BoolVar(&readOnly, "read-only", false, "offer only the tools that read")
+	cmd.Flags().BoolVar(&exactNames, "exact-names", false, "read and write names as given, instead of under the spelling in use")
 	cmd.Flags().StringVar(&listen, "listen", "", "serve HTTP at [HOST]:PORT instead of standard input and output (default host: 127.0.0.1)")
 	cmd.AddCommand(mcpInstallCommand(a), mcpImportCommand(a))
 	return cmd

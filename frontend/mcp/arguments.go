@@ -122,6 +122,20 @@ func (p param) decode(raw json.RawMessage) (any, error) {
 		return decodeList(raw, func(item json.RawMessage) (arguments, error) {
 			return decodeArguments(p.fields, json.RawMessage(plainText(item)))
 		})
+	case valuesKind:
+		one := param{kind: valueKind}
+		if raw[0] != '[' {
+			return one.decode(raw)
+		}
+		values, err := decodeList(raw, func(item json.RawMessage) (string, error) {
+			value, err := one.decode(item)
+			text, _ := value.(string)
+			return text, err
+		})
+		if err == nil && (len(values) == 0 || slices.Contains(values, "")) {
+			err = errors.New("the list or one of its values is empty")
+		}
+		return values, err
 	case valueKind:
 		// A JSON number is meant as a number however it is spelled: 4.20, 1e3.
 		if n, err := parseExactNumber(string(raw)); err == nil {

@@ -13,6 +13,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 )
 
 const (
@@ -37,6 +38,8 @@ type call struct {
 	layout
 	tool string
 	args arguments
+	// notes say which names were replaced by the spelling in use.
+	notes []string
 	// sourceTitles caches the registered titles of sources.
 	sourceTitles map[assertion.Hash]string
 }
@@ -69,7 +72,13 @@ func (t tool) answer(ctx context.Context, config Config, raw json.RawMessage) (t
 	defer cancel()
 	ctx, stop := requireNode(ctx, config.Client)
 	defer stop()
-	if text, err = t.run(c, ctx); err == nil {
+	if err = c.adoptArguments(ctx, t.effect, argument(args, "claims", []arguments{args})...); err == nil {
+		text, err = t.run(c, ctx)
+	}
+	if t.effect != reads && !t.v01 { // render places the notes of a read
+		text = strings.Join(append([]string{text}, c.notes...), "\n")
+	}
+	if err == nil {
 		return text, false
 	}
 	if cause := context.Cause(ctx); errors.Is(cause, errNoNode) {
@@ -97,6 +106,21 @@ func callText(tool string, args arguments) string {
 // hash expands a hash as answers show it, or any other unique prefix.
 func (c *call) hash(ctx context.Context, kind v1.HashKind, text string) (assertion.Hash, error) {
 	return c.Client.ExpandHash(ctx, kind, strings.TrimLeft(text, "#@"))
+}
+
+// source reads the argument source as a hash or else as a name; nil if it was left out.
+func (c *call) source(ctx context.Context) (*assertion.Hash, error) {
+	name := c.args.text("source")
+	if name == "" {
+		return nil, nil
+	}
+	source, err := c.hash(ctx, v1.HashOfSource, name)
+	if errors.Is(err, client.Code(v1.CodeHashAmbiguous)) {
+		return nil, fmt.Errorf("source: %w", err)
+	} else if err != nil {
+		source = client.SourceHash(name)
+	}
+	return &source, nil
 }
 
 // claimHashes expands the hashes in a list argument.

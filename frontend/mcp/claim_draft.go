@@ -15,9 +15,11 @@ import (
 const defaultConfidence = 0.8
 
 // claimParams are the arguments that make up a claim.
-func claimParams() []param {
+func claimParams(valueAs kind) []param {
+	value := valueParam
+	value.kind = valueAs
 	return []param{
-		subjectParam, predicateParam, valueParam, sourceParam,
+		subjectParam, predicateParam, value, sourceParam,
 		{name: "source_class", description: "Strongest first, e.g. Regulatory, Clinical, Observational, Expert, Community, Anecdotal (default)"},
 		{name: "confidence", kind: numberKind, description: "0 to 1, e.g. 0.8"},
 		{name: "type", description: "Force, e.g. Text, Number, Boolean, Reference"},
@@ -34,11 +36,55 @@ type draft struct {
 	// corrects are the agent's claims that it replaces, for the given reason.
 	corrects []assertion.Hash
 	reason   string
+	// source and time are the arguments of those names.
+	source, time string
+	// list is the mark of a corrected claim from the same source, if that was one of a list.
+	list string
 }
 
-// newDraft reads the arguments of claimParams.
-func (c *call) newDraft(ctx context.Context, args arguments) (d draft, err error) {
-	value, err := parseValue(args.text("value"), args.text("type"))
+func (d draft) question() assertion.Question {
+	return assertion.Question{Subject: d.claim.Subject, Predicate: d.claim.Predicate}
+}
+
+// newDrafts reads the arguments of claimParams, and returns a draft for each value.
+func (c *call) newDrafts(ctx context.Context, args arguments) (drafts []draft, err error) {
+	for _, text := range argument(args, "value", []string{args.text("value")}) {
+		d, err := c.newDraft(ctx, args, text)
+		if err != nil {
+			return nil, err
+		}
+		if len(drafts) > 0 {
+			d.corrects = nil // the first has replaced them
+		}
+		drafts = append(drafts, d)
+	}
+	return drafts, nil
+}
+
+// markLists marks the values that a source gives together. Values that were observed at different
+// times are a history, not a list. A single value that corrects one of a list takes its place there.
+func markLists(drafts []draft) error {
+	byTime := map[string][]*assertion.Assertion{}
+	for _, d := range drafts {
+		byTime[d.time] = append(byTime[d.time], d.claim)
+	}
+	for _, claims := range byTime {
+		if err := assertion.MarkLists(claims...); err != nil {
+			return err
+		}
+	}
+	for _, d := range drafts {
+		if d.list != "" && d.claim.List() == "" && !d.claim.Qualifiers().Denies {
+			if err := d.claim.JoinList(d.list); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (c *call) newDraft(ctx context.Context, args arguments, text string) (d draft, err error) {
+	value, err := parseValue(text, args.text("type"))
 	if err != nil {
 		return d, fmt.Errorf("value: %w", err)
 	}
@@ -71,13 +117,17 @@ func (c *call) newDraft(ctx context.Context, args arguments) (d draft, err error
 	if d.claim, err = builder.Metadata(metadata).Build(); err != nil {
 		return d, err
 	}
-	d.reason = args.text("reason")
+	d.reason, d.source, d.time = args.text("reason"), args.text("source"), args.text("time")
 	if d.corrects, err = c.claimHashes(ctx, args, "corrects"); err != nil {
 		return d, err
 	}
 	for _, h := range d.corrects {
-		if _, err := c.ownClaim(ctx, h); err != nil {
+		old, err := c.ownClaim(ctx, h)
+		if err != nil {
 			return d, fmt.Errorf("corrects %s: %w", hashText(h), err)
+		}
+		if old.SourceHash == d.claim.SourceHash && old.Subject == d.claim.Subject && old.Predicate == d.claim.Predicate {
+			d.list = cmp.Or(d.list, old.Signed().List())
 		}
 	}
 	return d, nil

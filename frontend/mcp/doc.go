@@ -13,7 +13,8 @@
 //     tools of version 0.1 answer in JSON.
 //   - Stored text cannot forge a line or a part of one: it is quoted if it contains
 //     a separator or anything unprintable. Quarantined text is never shown.
-//   - A decision on a question comes before the evidence.
+//   - Every tool prints a question's v1.Answer through answerRow, and judges nothing itself.
+//   - Names are looked up before a tool runs, so that it reads and signs the spelling in use.
 //   - A refusal is an error of the tool, not of the protocol, and names the next call.
 //
 // # What it must never do

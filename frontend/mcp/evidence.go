@@ -41,6 +41,12 @@ func (c *call) claimRow(ctx context.Context, claim *v1.Assertion, withQuestion b
 	return r
 }
 
+// value shows a value and reports whether it had to be cut.
+func (l layout) value(v assertion.ObjectValue) (text string, cut bool) {
+	text = excerpt(valueText(v), l.valueWidth())
+	return text, strings.HasSuffix(text, "…")
+}
+
 func quarantined(claim *v1.Assertion) bool {
 	return claim.Review != "" && claim.Review != assertion.ReviewApproved.String()
 }

@@ -124,6 +124,14 @@ func TestNodeEndpoint(t *testing.T) {
 		admin.Call(settle, "flow = 5 (settled", " by key ")
 		admin.Refused("state "+stateTool().example, "stemectl mcp --key")
 	})
+	t.Run("exact names", func(t *testing.T) {
+		const ask = `ask {"subject":"ours/pump","predicate":"Flow"}`
+		mcptest.OverHTTP(t, url, testSecret).Call(ask, "flow = ")
+		mcptest.OverHTTP(t, url+"?exact_names=true", testSecret).Call(ask, "Flow = nothing")
+		if got := send(t, http.MethodPost, url+"?exact_names=maybe", listTools); got.StatusCode != http.StatusBadRequest {
+			t.Errorf("a bad option: %s", got.Status)
+		}
+	})
 	t.Run("scope", func(t *testing.T) {
 		agent := mcptest.OverHTTP(t, url, newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "ours/"}))
 		agent.Refused(`ask {"subject":"theirs/pump","predicate":"flow"}`, "out_of_scope")
@@ -143,7 +151,7 @@ func TestNodeEndpoint(t *testing.T) {
 		agent.Refused(`state {"subject":"theirs`+claim+`"1"}`, "out_of_scope")
 		agent.Call(`state {"subject":"ours`+claim+`"1"}`, "size = 1")
 		corrected := firstHash(agent.Call(`correct {"subject":"ours`+claim+`"2"}`, "size = 2"))
-		agent.Call(`retract {"hash":"`+corrected+`"}`, "NoClaims")
+		agent.Call(`retract {"hash":"`+corrected+`"}`, "nothing (none)")
 		agent.Refused("settle "+settleTool().example, "forbidden")
 	})
 	t.Run("rate", func(t *testing.T) {

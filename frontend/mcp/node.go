@@ -1,6 +1,7 @@
 package mcp
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -15,6 +16,9 @@ import (
 
 // maxNodeMessageBytes fits the longest text that the prompt takes.
 const maxNodeMessageBytes = 512 << 10
+
+// exactNamesParam, in the endpoint's URL, sets Config.ExactNames.
+const exactNamesParam = "exact_names"
 
 // API is the HTTP API of the node that serves MCP.
 type API interface {
@@ -57,7 +61,14 @@ func (n NodeHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		relay(w, r, err)
 		return
 	}
-	serveMessage(w, r, New(Config{Client: c, Settle: n.maySettle(r.Context(), secret)}), maxNodeMessageBytes)
+	config := Config{Client: c, Settle: n.maySettle(r.Context(), secret)}
+	if config.ExactNames, err = parseBoolean(cmp.Or(r.URL.Query().Get(exactNamesParam), "false")); err != nil {
+		refuse(w, r, v1.Problem{
+			Status: http.StatusBadRequest, Code: v1.CodeInvalidParameter, Field: exactNamesParam, Detail: err.Error(), Fix: "give true or false",
+		})
+		return
+	}
+	serveMessage(w, r, New(config), maxNodeMessageBytes)
 }
 
 // maySettle only decides whether the tool is offered; the API checks the role again.

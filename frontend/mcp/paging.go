@@ -117,7 +117,7 @@ func (c *call) render(p page) string {
 	if c.firstPage() {
 		lines = p.head
 	}
-	used := len(strings.Join(lines, "\n"))
+	used := len(strings.Join(slices.Concat(lines, c.notes), "\n"))
 	end, readOn := min(c.from.skip, len(p.rows)), ""
 	for i, r := range p.rows[end:] {
 		used += len(r.text) + len("\n")
@@ -127,7 +127,7 @@ func (c *call) render(p page) string {
 		}
 		lines, end, readOn = append(lines, r.text), end+1, cmp.Or(readOn, r.readOn)
 	}
-	return cmp.Or(strings.Join(slices.Concat(lines, c.footer(p, end, readOn)), "\n"), "End of the list.")
+	return cmp.Or(strings.Join(slices.Concat(lines, c.notes, c.footer(p, end, readOn)), "\n"), "End of the list.")
 }
 
 // footer has the calls that continue an answer which stops before the row end.

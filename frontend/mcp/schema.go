@@ -6,6 +6,7 @@ type kind int
 const (
 	textKind    kind = iota
 	valueKind        // the value of a claim: a string, for which clients also send numbers
+	valuesKind       // a valueKind, or a JSON array of them; the schema cannot say both
 	jsonKind         // a string of JSON, for which clients also send the object itself
 	numberKind       // finite
 	integerKind      // not negative
@@ -82,7 +83,7 @@ func objectSchema(params []param) *schema {
 func (p param) schema() *schema {
 	s := &schema{Description: p.description}
 	switch p.kind {
-	case textKind, valueKind, jsonKind:
+	case textKind, valueKind, valuesKind, jsonKind:
 		s.Type = "string"
 	case numberKind:
 		s.Type = "number"

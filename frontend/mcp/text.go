@@ -11,7 +11,7 @@ import (
 )
 
 // separators give the lines of an answer their structure.
-const separators = `|=(),;"…`
+const separators = `|=()[],;"…`
 
 // quote makes stored text safe to put into a line. Most needs no quotes.
 func quote(text string) string {

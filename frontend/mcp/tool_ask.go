@@ -1,10 +1,9 @@
 package mcp
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
+	"net/http"
 	"strings"
 	"time"
 
@@ -12,15 +11,14 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-// defaultLens picks the value with the most support. Search and every status rest on the
-// same measure, so two tools never give different answers to one question.
+// defaultLens is named where leaving the lens out would only list claims.
 const defaultLens = "skeptic"
 
 const askExample = `{"subject":"Aspirin","predicate":"dose","lens":"recency"}`
 
 func askTool() tool {
 	return tool{
-		name: "ask", summary: "Answer one question, with the reason and who says what.", example: askExample,
+		name: "ask", summary: "Answer one question, with the verdict, the reason and who says what.", example: askExample,
 		params: paged(subjectParam, predicateParam,
 			param{name: "lens", description: "Default: most support; or e.g. consensus, authority, recency, votes, trust, truth, layered"},
 			param{name: "as_of", description: "Past time, e.g. 2026-01-31"},
@@ -35,49 +33,44 @@ func (c *call) ask(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	got, err := c.resolve(ctx, q)
+	var p page
+	if q.Cursor == "" {
+		if err := c.addAnswer(ctx, &p, q); err != nil {
+			return "", err
+		}
+	}
+	q.Lens, q.Tolerance, q.Decay = "", "", "" // they apply to answers only
+	got, err := withinScope(ctx, q, c.Client.Query)
 	if err != nil {
 		return "", err
 	}
-	p, r := page{next: got.NextCursor}, got.Resolution
-	if r.Winner == nil && r.Settled == nil {
-		p.say("%s: %s", questionText(q.Subject, q.Predicate), oneLine(r.Explanation.Decision))
-		p.suggest(got.DidYouMean, callText("search", arguments{"query": q.Subject + " " + q.Predicate}))
-	} else if q.Cursor == "" {
-		p.add("%s", c.summaryRow(summarizeResolution(q.Subject, q.Predicate, r)).text)
-		p.add("Why (%s): %s", r.Lens, reason(r))
-	}
-	if q.Cursor == "" {
-		if err := c.addClasses(ctx, &p, q); err != nil {
-			return "", err
-		}
-		if len(r.Narrower) > 0 {
-			name := func(n v1.NarrowerAnswer) string { return quote(n.Subject) }
-			p.add("Narrower subjects with their own answer: %s", enumerate(r.Narrower, 0, c.budget/4, name))
-		}
-	}
+	p.next = got.NextCursor
 	for i := range got.Assertions {
 		p.rows = append(p.rows, c.claimRow(ctx, &got.Assertions[i], false))
 	}
 	return c.render(p), nil
 }
 
-// reason says in a sentence why the winner won. It counts agents as well as sources,
-// because one agent with many sources may have made them up.
-func reason(r *v1.Resolution) string {
-	winner := r.Winner
-	if winner == nil {
-		return oneLine(r.Explanation.Decision) + "."
+// addAnswer adds the lines that come before the claims.
+func (c *call) addAnswer(ctx context.Context, p *page, q client.Query) error {
+	got, err := c.answer(ctx, q)
+	if err != nil {
+		return err
 	}
-	backing := count(winner.Voices, "source") + " read by " + count(winner.Keys, "agent")
-	switch {
-	case r.Explanation.Many:
-		return "these values do not exclude each other; the first rests on " + backing + "."
-	case r.Lens == defaultLens && winner.Holds:
-		return fmt.Sprintf("%s has %.0f%% of the support, weighted by source class, confidence and age, from %s.",
-			excerpt(valueText(winner.Object), minValueWidth), 100*winner.Share, backing)
+	p.add("%s", c.answerRow(q.Subject, q.Predicate, &got.Answer).text) // the claims say how to read on
+	p.add("Why (%s): %s", got.Lens, oneLine(got.Reason))
+	if len(got.OtherSpellings) > 0 {
+		name := func(s v1.Suggestion) string { return questionText(s.Subject, s.Predicate) }
+		p.add("Other spellings with their own claims: %s", enumerate(got.OtherSpellings, 0, c.budget/4, name))
 	}
-	return oneLine(r.Explanation.Decision) + "; it rests on " + backing + "."
+	if len(got.Narrower) > 0 {
+		name := func(n v1.NarrowerAnswer) string { return quote(n.Subject) }
+		p.add("Narrower subjects with their own answer: %s", enumerate(got.Narrower, 0, c.budget/4, name))
+	}
+	if got.Verdict == v1.VerdictNone {
+		p.suggest(got.DidYouMean, callText("search", arguments{"query": q.Subject + " " + q.Predicate}))
+	}
+	return c.addClasses(ctx, p, q)
 }
 
 // addClasses adds the answer of each source class if the lens is layered.
@@ -100,7 +93,7 @@ func (c *call) addClasses(ctx context.Context, p *page, q client.Query) error {
 // query collects the arguments that reading tools have in common.
 func (c *call) query() (q client.Query, err error) {
 	q = client.Query{
-		Subject: c.args.text("subject"), Predicate: c.args.text("predicate"), Lens: cmp.Or(strings.ToLower(c.args.text("lens")), defaultLens),
+		Subject: c.args.text("subject"), Predicate: c.args.text("predicate"), Lens: strings.ToLower(c.args.text("lens")),
 		Tolerance: c.args.text("tolerance"), Decay: c.args.text("decay"), MinConfidence: argument(c.args, "min_confidence", 0.0),
 		Limit: c.from.size, Cursor: c.from.page,
 	}
@@ -117,14 +110,14 @@ func (c *call) resolve(ctx context.Context, q client.Query) (*v1.QueryResponse, 
 	return got, err
 }
 
-// current is the present answer to a question.
-func (c *call) current(ctx context.Context, subject, predicate string) (summary, error) {
-	const rivals = 3
-	got, err := c.resolve(ctx, client.Query{Subject: subject, Predicate: predicate, Lens: defaultLens, Limit: rivals})
-	if err != nil {
-		return summary{}, err
+// answer reads the answer to one question.
+func (c *call) answer(ctx context.Context, q client.Query) (*v1.AnswerResponse, error) {
+	q.Limit, q.Cursor = 0, ""
+	got, err := withinScope(ctx, q, c.Client.Answer)
+	if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Status == http.StatusNotFound {
+		return nil, errOldNode
 	}
-	return summarizeResolution(subject, predicate, got.Resolution), nil
+	return got, err
 }
 
 // withinScope repeats a read without aliases if the API key may not follow them.

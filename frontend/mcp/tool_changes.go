@@ -50,7 +50,8 @@ func (c *call) changes(ctx context.Context) (string, error) {
 		p.say("Note: too much to compare it all; give a subject or a later time")
 	}
 	for i := range got.Questions {
-		p.rows = append(p.rows, c.summaryRow(c.summarizeChange(&got.Questions[i])))
+		change := &got.Questions[i]
+		p.rows = append(p.rows, c.answerRow(change.Subject, change.Predicate, change.After.Answer, c.changeNotes(change)...))
 	}
 	if len(got.DidYouMean) > 0 {
 		p.suggest(got.DidYouMean, "")
@@ -58,32 +59,32 @@ func (c *call) changes(ctx context.Context) (string, error) {
 	return c.render(p), nil
 }
 
-func (l layout) summarizeChange(change *v1.QuestionDiff) summary {
-	before, after := &change.Before, &change.After
-	s := summary{subject: change.Subject, predicate: change.Predicate, status: after.Status, settled: after.Settled}
-	if after.Winner != nil {
-		s.addValue(*after.Winner, true)
-	}
+// changeNotes say how the answer differs from the earlier one, and which claims came and went.
+func (l layout) changeNotes(change *v1.QuestionDiff) (notes []string) {
+	before, after := change.Before.Answer, change.After.Answer
 	switch {
-	case before.Winner == nil:
-		s.notes = append(s.notes, "new")
-	case !before.SameWinner(after):
-		s.notes = append(s.notes, "was "+excerpt(valueText(*before.Winner), l.valueWidth()))
-	case before.Status != after.Status:
-		s.notes = append(s.notes, "was "+before.Status)
+	case before == nil || after == nil:
+		return nil
+	case before.Verdict == v1.VerdictNone:
+		notes = append(notes, "new")
+	case len(after.Previously) > 0 && after.Previously[0].Text == before.Text: // the answer says so
+	case before.Text != after.Text:
+		notes = append(notes, "was "+shownText(before, l.valueWidth(), l.words))
+	case before.Verdict != after.Verdict:
+		notes = append(notes, "was "+before.Verdict)
 	}
 	if before.Settled != nil && after.Settled == nil {
-		s.notes = append(s.notes, "reopened")
+		notes = append(notes, "reopened")
 	}
 	value := func(claim v1.Assertion) string { return excerpt(valueText(claim.Object), l.valueWidth()) }
-	if len(change.Added) > 0 && (before.SameWinner(after) || after.Values > 1) {
-		s.notes = append(s.notes, "stated "+enumerate(change.Added, 0, l.valueWidth(), value))
+	if len(change.Added) > 0 && (before.Text == after.Text || after.Values > 1) {
+		notes = append(notes, "stated "+enumerate(change.Added, 0, l.valueWidth(), value))
 	}
 	if len(change.Removed) > 0 {
-		s.notes = append(s.notes, count(len(change.Removed), "claim")+" withdrawn")
+		notes = append(notes, count(len(change.Removed), "claim")+" withdrawn")
 	}
 	for _, claim := range slices.Concat(change.Added, change.Removed) {
-		s.findings = append(s.findings, claim.Findings...)
+		notes = append(notes, warnings(claim.Findings)...)
 	}
-	return s
+	return slices.Concat(notes, warnings(before.Findings))
 }

@@ -3,45 +3,44 @@ package mcp
 import (
 	"context"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 )
 
 func conflictsTool() tool {
 	return tool{
-		name: "conflicts", summary: "Questions on which sources disagree.", example: `{"subject":"Asp*"}`,
-		params: paged(prefixParam),
-		run:    (*call).conflicts,
+		name: "conflicts", summary: "Where sources disagree, most dissent first.", example: `{"subject":"Asp*"}`,
+		params: paged(prefixParam, predicateParam.optional(), sourceParam.optional(),
+			param{name: "settled", kind: booleanKind, description: "Include settled ones, e.g. false"}),
+		run: (*call).conflicts,
 	}
 }
 
 func (c *call) conflicts(ctx context.Context) (string, error) {
-	subject := c.args.text("subject")
-	if subject == "" {
-		if text, err := c.rankedConflicts(ctx); !outOfScope(err) {
-			return text, err
-		}
-	}
-	// The ranking covers all subjects. For some of them, search has the same questions.
-	return c.listHits(ctx, client.Search{Subject: subject, Status: []string{"Contested", "Agreed"}, Limit: c.from.size, Cursor: c.from.page})
-}
-
-func (c *call) rankedConflicts(ctx context.Context) (string, error) {
-	got, err := c.Client.Conflicts(ctx, client.Query{Limit: c.from.size, Cursor: c.from.page})
+	q, err := c.query()
 	if err != nil {
 		return "", err
 	}
-	p := page{next: got.NextCursor, rows: make([]row, len(got.Questions))}
-	// Rivals and decisions take a request per question, so fill only the rows that can be shown.
-	for i, used := c.from.skip, 0; i < len(p.rows) && used <= c.budget; i++ {
-		answer, err := c.current(ctx, got.Questions[i].Subject, got.Questions[i].Predicate)
-		if err != nil {
-			return "", err
-		}
-		p.rows[i] = c.summaryRow(answer)
-		used += len(p.rows[i].text)
+	q.Sort, q.OmitSettled = v1.SortByDissent, !argument(c.args, "settled", true)
+	if q.Source, err = c.source(ctx); err != nil {
+		return "", err
 	}
-	if len(p.rows) == 0 && p.next == "" {
-		p.say("No question is contested.")
+	got, err := c.Client.Conflicts(ctx, q)
+	if outOfScope(err) { // the list covers all subjects; search has the same questions within a key's scope
+		return c.listHits(ctx, client.Search{
+			Subject: q.Subject, Predicate: q.Predicate, Source: q.Source, Status: []string{"Contested", "Agreed"}, Limit: q.Limit, Cursor: q.Cursor,
+		})
+	}
+	if err != nil {
+		return "", err
+	}
+	p, noun := page{next: got.NextCursor}, "dispute"
+	if q.OmitSettled {
+		noun = "open dispute"
+	}
+	p.say("%s", count(got.Total, noun))
+	for _, question := range got.Questions {
+		p.rows = append(p.rows, c.answerRow(question.Subject, question.Predicate, question.Answer))
 	}
 	return c.render(p), nil
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -16,7 +17,7 @@ import (
 const maxOwnClaims = 1000
 
 func correctTool() tool {
-	params := append(claimParams(), budgetParam)
+	params := append(claimParams(valuesKind), budgetParam)
 	for i, p := range params {
 		switch {
 		case p.name == "corrects":
@@ -38,25 +39,27 @@ func correctTool() tool {
 }
 
 func (c *call) correct(ctx context.Context) (string, error) {
-	d, err := c.newDraft(ctx, c.args)
+	drafts, err := c.newDrafts(ctx, c.args)
+	if err == nil {
+		err = markLists(drafts)
+	}
 	if err != nil {
 		return "", err
 	}
-	own, err := c.ownClaims(ctx, d.claim)
+	own, err := c.ownClaims(ctx, drafts[0].claim)
 	if err != nil {
 		return "", err
 	}
-	c.follow(d.claim, own.Assertions)
-	if len(d.corrects) == 0 {
-		if d.corrects, err = c.outdated(d.claim, own); err != nil {
+	for _, d := range drafts {
+		c.follow(d.claim, own.Assertions)
+	}
+	if len(drafts[0].corrects) == 0 {
+		if drafts[0].corrects, err = c.outdated(drafts, own); err != nil {
 			return "", err
 		}
 	}
-	stored, err := c.store(ctx, d)
-	if err != nil {
-		return "", err
-	}
-	return c.report(ctx, d, stored), nil
+	reports, err := c.storeAll(ctx, drafts)
+	return strings.Join(reports, "\n"), err
 }
 
 // ownClaims reads up to maxOwnClaims of the agent's claims on the question of a claim. Large
@@ -81,9 +84,9 @@ func (c *call) ownClaims(ctx context.Context, claim *assertion.Assertion) (*v1.Q
 	return own, nil
 }
 
-// outdated picks the agent's claims that state another value than the new one, or that it
-// repeats. The same value from another source stays: that is a second voice.
-func (c *call) outdated(claim *assertion.Assertion, own *v1.QueryResponse) ([]assertion.Hash, error) {
+// outdated picks the agent's claims that state another value than the new ones, or that they
+// repeat. The same value from another source stays: that is a second voice.
+func (c *call) outdated(drafts []draft, own *v1.QueryResponse) ([]assertion.Hash, error) {
 	if len(own.Assertions) == 0 {
 		if len(own.DidYouMean) > 0 {
 			near := own.DidYouMean[0]
@@ -93,20 +96,23 @@ func (c *call) outdated(claim *assertion.Assertion, own *v1.QueryResponse) ([]as
 	}
 	var hashes []assertion.Hash
 	var shown []string
-	hash := claim.ContentHash()
-	values := map[assertion.ObjectValue]bool{}
+	stated := map[assertion.ObjectValue]assertion.Hash{}
+	for _, d := range drafts {
+		stated[d.claim.Object] = d.claim.ContentHash()
+	}
+	values, many := map[assertion.ObjectValue]bool{}, own.Resolution.Explanation.Many
 	for _, earlier := range own.Assertions {
 		if earlier.Superseded || !c.owns(&earlier) {
 			continue
 		}
-		values[earlier.Object] = true
-		if earlier.Object != claim.Object || earlier.SourceHash == claim.SourceHash && earlier.Hash != hash {
+		values[earlier.Object], many = true, many || earlier.Signed().List() != ""
+		if hash, again := stated[earlier.Object]; !again || earlier.SourceHash == drafts[0].claim.SourceHash && earlier.Hash != hash {
 			hashes = append(hashes, earlier.Hash)
 			shown = append(shown, hashText(earlier.Hash)+" "+excerpt(valueText(earlier.Object), minValueWidth))
 		}
 	}
-	if own.Resolution.Explanation.Many && len(values) > 1 {
-		return nil, fmt.Errorf("corrects is missing: this predicate has many values, so say which to replace: %s",
+	if many && len(values) > 1 && c.args.list("value") == nil {
+		return nil, fmt.Errorf("corrects is missing: you have stated several values, so give the whole new list as value, or say which to replace: %s",
 			enumerate(shown, 0, c.budget/2, oneLine))
 	}
 	return hashes, nil

@@ -46,7 +46,7 @@ func (c *call) describe(ctx context.Context) (string, error) {
 		p.say("Note: too much is known to list it all; narrow it down with search")
 	}
 	for i := range got.Answers {
-		p.rows = append(p.rows, c.summaryCell(summarizeAnswer(got.Subject, &got.Answers[i])))
+		p.rows = append(p.rows, c.answerCell(got.Subject, got.Answers[i].Predicate, &got.Answers[i]))
 	}
 	for _, subject := range got.Narrower {
 		p.add("Narrower: %s", quote(subject))
@@ -56,7 +56,7 @@ func (c *call) describe(ctx context.Context) (string, error) {
 		if !r.Holds {
 			role = "Losing value"
 		}
-		p.add("%s of: %s (%s)", role, questionText(r.Subject, r.Predicate), r.Status)
+		p.add("%s of: %s", role, questionText(r.Subject, r.Predicate))
 	}
 	if len(p.rows) == 0 || len(got.DidYouMean) > 0 {
 		p.suggest(got.DidYouMean, callText("search", arguments{"query": name}))
@@ -96,6 +96,9 @@ func (l layout) predicateText(entry *v1.DirectoryEntry) string {
 		}
 		if d.Values == assertion.ValuesMany {
 			notes = append(notes, "many values")
+		}
+		if d.Changes {
+			notes = append(notes, "changes, so the newest value holds")
 		}
 		if entry.Authority != "" {
 			notes = append(notes, "described "+v1.Attribution("", entry.Authority))

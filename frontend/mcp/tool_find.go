@@ -25,7 +25,11 @@ func (c *call) find(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	got, err := c.Client.Find(ctx, client.FindQuery{Where: c.args.list("where"), Sort: c.args.text("sort"), Show: c.args.list("show"), Query: q})
+	find := client.FindQuery{Where: c.args.list("where"), Sort: c.args.text("sort"), Show: c.args.list("show"), Query: q}
+	if err := c.adoptInFind(ctx, &find); err != nil {
+		return "", err
+	}
+	got, err := c.Client.Find(ctx, find)
 	if err != nil {
 		return "", err
 	}
@@ -41,7 +45,7 @@ func (c *call) find(ctx context.Context) (string, error) {
 		line := row{text: quote(match.Subject)}
 		for i := range match.Answers {
 			share := layout{budget: c.budget / len(match.Answers)}
-			cell := share.summaryCell(summarizeAnswer(match.Subject, &match.Answers[i]))
+			cell := share.answerCell(match.Subject, match.Answers[i].Predicate, &match.Answers[i])
 			line = row{text: line.text + " | " + cell.text, readOn: cmp.Or(line.readOn, cell.readOn)}
 		}
 		p.rows = append(p.rows, line)

@@ -45,14 +45,8 @@ func (c *call) searchRequest(ctx context.Context) (s client.Search, err error) {
 		Text: c.args.text("query"), Subject: c.args.text("subject"), Predicate: c.args.text("predicate"),
 		Status: c.args.list("status"), Limit: c.from.size, Cursor: c.from.page,
 	}
-	if name := c.args.text("source"); name != "" {
-		source, err := c.hash(ctx, v1.HashOfSource, name)
-		if errors.Is(err, client.Code(v1.CodeHashAmbiguous)) {
-			return s, fmt.Errorf("source: %w", err)
-		} else if err != nil { // not a hash, so a name
-			source = client.SourceHash(name)
-		}
-		s.Source = &source
+	if s.Source, err = c.source(ctx); err != nil {
+		return s, err
 	}
 	if name := c.args.text("agent"); name == "me" {
 		if c.Key == nil {
@@ -138,7 +132,7 @@ func (c *call) listHits(ctx context.Context, s client.Search) (string, error) {
 		p.say("Note: %s", oneLine(warning))
 	}
 	for i := range got.Hits {
-		p.rows = append(p.rows, c.summaryRow(c.summarizeHit(&got.Hits[i])))
+		p.rows = append(p.rows, c.hitRow(&got.Hits[i]))
 	}
 	if got.Total == 0 {
 		p.add("Next: describe {} lists what is stored")
@@ -146,24 +140,17 @@ func (c *call) listHits(ctx context.Context, s client.Search) (string, error) {
 	return c.render(p), nil
 }
 
-func (l layout) summarizeHit(hit *v1.SearchHit) summary {
-	s := summary{
-		subject: hit.Subject, predicate: hit.Predicate, unit: hit.Unit, values: hit.Values, many: hit.Many,
-		status: hit.Status, voices: hit.Voices, settled: hit.Settled, findings: hit.Findings,
-	}
-	for _, value := range hit.Top {
-		s.addValue(value.Object, value.Holds)
-	}
-	s.addCaveats(hit.Aged, false)
-
-	// Say why it matched only where the line does not show that.
-	line := strings.ToLower(l.summaryRow(s).text)
+// hitRow says why a question matched only where its answer does not show that.
+func (l layout) hitRow(hit *v1.SearchHit) row {
+	notes := warnings(hit.Findings) // the matched text may be of a value that the answer does not list
+	r := l.answerRow(hit.Subject, hit.Predicate, hit.Answer, notes...)
+	line := strings.ToLower(r.text)
 	unseen := func(text string) bool { return !strings.Contains(line, strings.ToLower(text)) }
 	for _, match := range hit.Matched {
 		if match.Field != "description" && unseen(match.Text) && slices.ContainsFunc(match.Words, unseen) {
-			s.notes = append(s.notes, "matched "+match.Field+" "+excerpt(match.Text, l.valueWidth()))
-			break
+			matched := "matched " + match.Field + " " + excerpt(match.Text, l.valueWidth())
+			return l.answerRow(hit.Subject, hit.Predicate, hit.Answer, append([]string{matched}, notes...)...)
 		}
 	}
-	return s
+	return r
 }

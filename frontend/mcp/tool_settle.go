@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -40,8 +41,10 @@ func (c *call) settle(ctx context.Context) (string, error) {
 		}
 		s.Value, done = &value, "settled"
 	}
-	if _, err := c.Client.Settle(ctx, s); err != nil {
+	stored, err := c.Client.Settle(ctx, s)
+	if err != nil {
 		return "", err
 	}
-	return done + "; " + c.answerNow(ctx, s.Subject, s.Predicate), nil
+	lines := append([]string{done + "; " + c.answerNow(ctx, s.Subject, s.Predicate)}, nameWarnings(stored)...)
+	return strings.Join(lines, "\n  "), nil
 }

@@ -15,10 +15,10 @@ import (
 
 func stateTool() tool {
 	return tool{
-		name: "state", summary: "Store what you learned; nothing is overwritten.", effect: signs,
+		name: "state", summary: "Store what you learned. A source's values in one call form a list; a later call replaces them.", effect: signs,
 		example: `{"claims":[{"subject":"Aspirin","predicate":"dose","value":"100","source":"FDA label"}]}`,
 		params: []param{
-			{name: "claims", kind: objectsKind, fields: claimParams(), description: "Up to 100 facts, e.g. as above", required: true},
+			{name: "claims", kind: objectsKind, fields: claimParams(valuesKind), description: "Up to 100 facts, e.g. as above", required: true},
 			budgetParam.unlisted(),
 		},
 		run: func(c *call, ctx context.Context) (string, error) {
@@ -34,26 +34,47 @@ func (c *call) state(ctx context.Context, claims []arguments) (string, error) {
 	if len(claims) == 0 {
 		return "", errors.New("claims is empty")
 	}
-	drafts := make([]draft, len(claims))
+	var drafts []draft
+	var numbers []int // of each draft's claim in the call
 	for i, args := range claims {
-		var err error
-		if drafts[i], err = c.newDraft(ctx, args); err != nil {
+		some, err := c.newDrafts(ctx, args)
+		if err == nil && len(drafts)+len(some) > maxListItems {
+			err = fmt.Errorf("more than %d values; split them over several calls, keeping each list in one", maxListItems)
+		}
+		if err != nil {
 			return "Nothing was stored.", fmt.Errorf("claim %d: %w", i+1, err)
 		}
+		drafts, numbers = append(drafts, some...), append(numbers, slices.Repeat([]int{i + 1}, len(some))...)
 	}
+	if err := markLists(drafts); err != nil {
+		return "Nothing was stored.", err
+	}
+	lines, err := c.storeAll(ctx, drafts)
+	if err != nil && len(drafts) > 1 {
+		lines = append(lines, fmt.Sprintf("Stopped at claim %d of %d; send it and the rest again, with all values of an unfinished list.",
+			numbers[len(lines)], len(claims)))
+	}
+	return strings.Join(lines, "\n"), err
+}
+
+// storeAll returns a report for each draft, up to the first that the cluster refuses.
+func (c *call) storeAll(ctx context.Context, drafts []draft) (reports []string, err error) {
 	c.budget /= len(drafts)
-	var lines []string
 	for i, d := range drafts {
 		stored, err := c.store(ctx, d)
 		if err != nil {
-			if len(drafts) > 1 {
-				lines = append(lines, fmt.Sprintf("Stopped at claim %d of %d; send it and the rest again.", i+1, len(drafts)))
-			}
-			return strings.Join(lines, "\n"), err
+			return reports, err
 		}
-		lines = append(lines, c.report(ctx, d, stored))
+		// The node has not seen the rest of a list yet, which may give an earlier value again.
+		later := slices.DeleteFunc(slices.Clone(drafts[i+1:]), func(l draft) bool { return l.question() != d.question() })
+		stored.Replaced = slices.DeleteFunc(stored.Replaced, func(old v1.OwnClaim) bool {
+			return slices.Contains(d.corrects, old.Hash) || slices.ContainsFunc(later, func(l draft) bool {
+				return l.claim.SourceHash == d.claim.SourceHash && l.claim.Object == old.Object
+			})
+		})
+		reports = append(reports, c.report(ctx, d, stored, len(later) == 0))
 	}
-	return strings.Join(lines, "\n"), nil
+	return reports, nil
 }
 
 // store signs a claim and sends it with its corrections. Each request is all or nothing;
@@ -61,14 +82,14 @@ func (c *call) state(ctx context.Context, claims []arguments) (string, error) {
 func (c *call) store(ctx context.Context, d draft) (stored *v1.AssertResponse, err error) {
 	d.claim.Sign(c.Key, now())
 	if len(d.corrects) == 0 {
-		return c.Client.Assert(ctx, d.claim)
+		return c.Client.AssertWithSource(ctx, d.claim, d.source)
 	}
 	supersessions, err := client.SupersedeBy(c.Key, d.claim, d.reason, d.corrects...)
 	if err != nil {
 		return nil, err
 	}
 	for part := range slices.Chunk(supersessions, assertion.MaxCorrected) {
-		got, err := c.Client.Correct(ctx, d.claim, part...)
+		got, err := c.Client.AssertWithSource(ctx, d.claim, d.source, part...)
 		if err != nil {
 			return nil, err
 		}
@@ -81,8 +102,9 @@ func (c *call) store(ctx context.Context, d draft) (stored *v1.AssertResponse, e
 }
 
 // report says what became of a claim, and what its author should know. The budget never
-// drops a warning; it only drops an answer that nobody disputes.
-func (c *call) report(ctx context.Context, d draft, stored *v1.AssertResponse) string {
+// drops a warning; it only drops an answer that nobody disputes. The answer follows the
+// last of a call's claims on a question.
+func (c *call) report(ctx context.Context, d draft, stored *v1.AssertResponse, last bool) string {
 	parts := append([]string{string(stored.Status) + " " + hashText(stored.Hash)}, warnings(stored.Findings)...)
 	if len(d.corrects) > 0 {
 		parts = append(parts, "replaces "+enumerate(d.corrects, 0, c.valueWidth(), hashText))
@@ -90,19 +112,21 @@ func (c *call) report(ctx context.Context, d draft, stored *v1.AssertResponse) s
 	if stored.Status == v1.StatusQuarantined {
 		return strings.Join(append(parts, "left out of answers until an administrator approves it"), "; ")
 	}
-	if answer, err := c.current(ctx, d.claim.Subject, d.claim.Predicate); err != nil {
-		parts = append(parts, unreadAnswer)
-	} else if text := "now " + c.summaryRow(answer).text; len(parts[0]+text) < c.budget || len(answer.rivals) > 0 || answer.settled != nil {
-		parts = append(parts, text)
-	}
-	lines := []string{strings.Join(parts, "; ")}
-	for _, warning := range stored.Warnings {
-		lines = append(lines, "Warning: "+oneLine(shorten(warning.Message, maxErrorBytes)))
-	}
-	if len(stored.OwnClaims) > 0 {
-		own := func(o v1.OwnClaim) string {
-			return hashText(o.Hash) + " " + excerpt(valueText(o.Object), minValueWidth)
+	if last {
+		text, notable := c.current(ctx, d.claim.Subject, d.claim.Predicate)
+		if notable || len(parts[0]+text) < c.budget {
+			parts = append(parts, text)
 		}
+	}
+	lines := append([]string{strings.Join(parts, "; ")}, nameWarnings(stored)...)
+	own := func(o v1.OwnClaim) string {
+		return hashText(o.Hash) + " " + excerpt(valueText(o.Object), minValueWidth)
+	}
+	if len(stored.Replaced) > 0 {
+		lines = append(lines, "It replaces what this source said before: "+enumerate(stored.Replaced, 0, c.budget/2, own)+
+			". If they hold together, state them all in one call.")
+	}
+	if last && len(stored.OwnClaims) > 0 {
 		lines = append(lines, "Your own claims still count against it: "+enumerate(stored.OwnClaims, 0, c.budget/2, own)+
 			". If they are wrong or outdated, call correct with this claim.")
 	}
@@ -115,16 +139,29 @@ func (c *call) report(ctx context.Context, d draft, stored *v1.AssertResponse) s
 	return strings.Join(lines, "\n  ")
 }
 
-// unreadAnswer is no error of the tool, which would deny that the write has succeeded.
-const unreadAnswer = "the current answer could not be read: call ask"
-
-// answerNow shows the present answer to a question as an aside.
-func (c *call) answerNow(ctx context.Context, subject, predicate string) string {
-	answer, err := c.current(ctx, subject, predicate)
-	if err != nil {
-		return unreadAnswer
+// nameWarnings point to names in use that resemble a new one.
+func nameWarnings(stored *v1.AssertResponse) (lines []string) {
+	for _, warning := range stored.Warnings {
+		lines = append(lines, "Warning: "+oneLine(shorten(warning.Message, maxErrorBytes)))
 	}
-	return "now " + c.summaryRow(answer).text
+	return lines
+}
+
+// current shows the present answer to a question as an aside, and reports whether it needs
+// attention. A failure is no error of the tool, which would deny that a write has succeeded.
+func (c *call) current(ctx context.Context, subject, predicate string) (text string, notable bool) {
+	got, err := c.answer(ctx, client.Query{Subject: subject, Predicate: predicate})
+	if err != nil {
+		return "the current answer could not be read: call ask", true
+	}
+	undisputed := got.Verdict == v1.VerdictConfirmed || got.Verdict == v1.VerdictSingleSource
+	return "now " + c.answerRow(subject, predicate, &got.Answer).text, !undisputed || len(got.Against) > 0
+}
+
+// answerNow is the text of current.
+func (c *call) answerNow(ctx context.Context, subject, predicate string) string {
+	text, _ := c.current(ctx, subject, predicate)
+	return text
 }
 
 func now() uint64 { return uint64(time.Now().Unix()) }

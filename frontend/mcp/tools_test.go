@@ -37,6 +37,7 @@ func TestTools(t *testing.T) {
 	c := clustertest.Start(t, clustertest.Options{Nodes: 1}).Client()
 	for name, test := range map[string]func(*testing.T, *client.Client){
 		"disagreement": testDisagreement, "decision": testDecision, "correction": testCorrection, "many values": testManyValues,
+		"lists": testLists, "spellings": testSpellings, "denial": testDenial,
 		"near names": testNearNames, "bad input": testBadInput, "poison": testPoison, "prompt": testPrompt, "tools of 0.1": testV01Tools,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, c) })
@@ -47,19 +48,19 @@ func testDisagreement(t *testing.T, c *client.Client) {
 	ada, bob := signingAgent(t, c, "ada"), signingAgent(t, c, "bob")
 	const question = `"subject":"Mill Bridge","predicate":"span"`
 	survey := firstHash(ada.Call(`state {"claims":[{`+question+`,"value":"48","source":"county survey","source_class":"regulatory"},
-		{"subject":"Toll Bridge","predicate":"span","value":"31","source":"county survey"}]}`, "created #", "Toll Bridge | span = 31 (Unanimous)"))
-	const answer = "Mill Bridge | span = 48 (Contested; vs 52; 2 sources)"
+		{"subject":"Toll Bridge","predicate":"span","value":"31","source":"county survey"}]}`, "created #", "Toll Bridge | span = 31 (single_source; from county survey)"))
+	const answer = "Mill Bridge | span = 48 (disputed; from county survey; vs 52 [thesis])"
 	thesis := firstHash(bob.Call(`state {`+question+`,"value":52,"source":"thesis","source_class":"Clinical","confidence":"0.7",
 		"metadata":"{\"page\":3}","derived_from":["`+survey+`"]}`, answer))
 
-	text := ada.Call(`ask {`+question+`}`, answer, "Why (skeptic): 48 has", survey+" 48 (from county survey; Regulatory 0.8;")
+	text := ada.Call(`ask {`+question+`}`, answer, `Why (skeptic): "48" comes before "52"`, survey+" 48 (from county survey; Regulatory 0.8;")
 	if line := survey + mcptest.After(text, survey); len(line) > 40*bytesPerToken {
 		t.Errorf("a claim takes more than 40 tokens: %s", line)
 	}
-	ada.Call(`ask {`+question+`,"lens":"recency"}`, "span = 52 (Contested; vs 48")
-	ada.Call(`ask {`+question+`,"as_of":"2001-01-01"}`, "no claim")
+	ada.Call(`ask {`+question+`,"lens":"recency"}`, "span = 52 (disputed; from thesis; vs 48")
+	ada.Call(`ask {`+question+`,"as_of":"2001-01-01"}`, "nothing (none)", "No claim")
 	ada.Call(`ask {`+question+`,"limit":"1","lens":null}`, "Why (skeptic)", "More: ask")
-	ada.Call(`ask {`+question+`,"tolerance":"20%"}`, "Unanimous")
+	ada.Call(`ask {`+question+`,"tolerance":"20%"}`, "nothing contradicts")
 	ada.Call(`ask {`+question+`,"lens":"layered"}`, "Regulatory: 48 (1 of 1 source)\nClinical: 52")
 	ada.Call(`vote {"hash":"` + thesis + `","weight":0.25}`)
 	ada.Call(`vote {"hash":"` + thesis + `","weight":0.5}`)
@@ -69,12 +70,12 @@ func testDisagreement(t *testing.T, c *client.Client) {
 	ada.Call(`changes {"since":"1h","subject":"Mill*"}`, "Mill Bridge | span = 48", "new")
 	mustLack(t, ada.Call(`search {"source":"thesis"}`, "span = 52"), survey)
 	mustLack(t, ada.Call(`search {"agent":"me"}`, survey), thesis)
-	ada.Call(`describe {"subject":"Mill Bridge"}`, "span = 48 (Contested; vs 52")
+	ada.Call(`describe {"subject":"Mill Bridge"}`, "span = 48 (disputed; from county survey; vs 52")
 	ada.Call(`describe {}`, "span (2 subjects; e.g.")
 	ada.Call(`find {"sort":"-span"}`, "2 subjects\n"+answer+"\nToll Bridge")
 	mustLack(t, ada.Call(`find {"where":["span<40"]}`, "Toll Bridge"), "Mill")
 	ada.Call(`search {"query":"span of the mill brigde"}`, "hits\n"+answer)
-	ada.Call(`search {"source":"County Survey"}`, "Did you mean: county survey")
+	ada.Call(`search {"source":"the county survey"}`, "Did you mean: county survey")
 }
 
 func testDecision(t *testing.T, c *client.Client) {
@@ -82,17 +83,17 @@ func testDecision(t *testing.T, c *client.Client) {
 	const question = `"subject":"Kiln","predicate":"firing_hours"`
 	manual := firstHash(agent.Call(`state {` + question + `,"value":"9","source":"manual"}`))
 	agent.Call(`state {"subject":"Kiln:glaze","predicate":"firing_hours","value":"6","source":"manual"}`)
-	const settled = "firing_hours = 10 (settled "
-	agent.Call(`settle {`+question+`,"value":"10","reason":"test firing","evidence":["`+manual+`"]}`, settled)
+	const settled = "firing_hours = 10 (challenged; settled "
+	agent.Call(`settle {`+question+`,"value":"10","reason":"test firing","evidence":["`+manual+`"]}`, "firing_hours = 10 (settled ")
 	agent.Call(`state {`+question+`,"value":"12","source":"forum","confidence":0.7}`, settled, "1 claim since")
 	for _, call := range []string{
 		`ask {` + question + `}`, `conflicts {}`, `trace {"hash":"` + manual + `"}`, `changes {"since":"1h","subject":"Kiln"}`,
 		`describe {"subject":"Kiln"}`, `find {"where":["firing_hours>8"]}`, `search {"query":"kiln"}`, `conflicts {"subject":"Kiln"}`,
 	} {
-		agent.Call(call, settled, "test firing", "evidence says 9")
+		agent.Call(call, settled, "test firing", "vs 9 [manual]")
 	}
 	agent.Refused(`settle {`+question+`,"reason":"forgot the value"}`, "either value or reopen")
-	agent.Call(`settle {`+question+`,"reason":"new kiln","reopen":true}`, "firing_hours = 9 (Contested")
+	agent.Call(`settle {`+question+`,"reason":"new kiln","reopen":true}`, "firing_hours = 9 (disputed")
 	agent.Call(`ask {`+question+`}`, "Kiln:glaze")
 }
 
@@ -108,12 +109,12 @@ func testCorrection(t *testing.T, c *client.Client) {
 	other.Refused(`correct `+open, "you have no claim")
 	other.Refused(`correct {`+question+`,"value":"open","source":"camera","corrects":"`+locked+`"}`, "not_owner", "call state")
 	other.Refused(`retract {"hash":"`+locked+`"}`, "not_owner")
-	mustLack(t, agent.Call(`correct `+open, "position = open (Unanimous)"), "Your own")
-	agent.Call(`correct {`+question+`,"value":"ajar","source":"camera","source_class":"Expert"}`, "position = ajar (Unanimous)")
-	agent.Call(`correct `+open, "position = open (Unanimous)")
-	last := firstHash(agent.Call(`correct {`+question+`,"value":"ajar","source":"camera"}`, "position = ajar (Unanimous)"))
+	mustLack(t, agent.Call(`correct `+open, "position = open (single_source; from camera)"), "Your own")
+	agent.Call(`correct {`+question+`,"value":"ajar","source":"camera","source_class":"Expert"}`, "position = ajar (single_source; from camera)")
+	agent.Call(`correct `+open, "position = open (single_source; from camera)")
+	last := firstHash(agent.Call(`correct {`+question+`,"value":"ajar","source":"camera"}`, "position = ajar (single_source; from camera)"))
 	for range 2 {
-		agent.Call(`retract {"hash":"`+last+`","reason":"wrong door"}`, "NoClaims")
+		agent.Call(`retract {"hash":"`+last+`","reason":"wrong door"}`, "nothing (none)")
 		agent.Call(`retract {"hash":"`+last+`","restore":true}`, "position = ajar")
 	}
 	agent.Call(`trace {"hash":"`+last+`"}`, "Expert", "retracts it: wrong door", "restores it")
@@ -131,7 +132,7 @@ func testManyValues(t *testing.T, c *client.Client) {
 	agent := signingAgent(t, c, "")
 	const question = `"subject":"pancake","predicate":"requires","source":"recipe"`
 	salt := firstHash(agent.Call(`state {` + question + `,"value":"salt"}`))
-	agent.Call(`state {`+question+`,"value":"flour"}`, "Unanimous")
+	agent.Call(`state {`+question+`,"value":"flour"}`, "single_source")
 	agent.Refused(`correct {`+question+`,"value":"sugar"}`, "corrects is missing", salt+" salt")
 	mustLack(t, agent.Call(`correct {`+question+`,"value":"sugar","corrects":["`+salt+`"]}`, "flour", "sugar"), "salt")
 }
@@ -139,11 +140,11 @@ func testManyValues(t *testing.T, c *client.Client) {
 func testNearNames(t *testing.T, c *client.Client) {
 	agent := signingAgent(t, c, "")
 	agent.Call(`state {"subject":"Harbour Bakery","predicate":"seats","value":14,"source":"visit"}`)
-	agent.Call(`state {"subject":"Harbour Bakery ","predicate":" seats","value":" 14","source":"guide"}`, "(Unanimous; 2 sources)")
-	agent.Call(`ask {"subject":"harbour bakery","predicate":"seat"}`, "Did you mean: Harbour Bakery | seats")
+	agent.Call(`state {"subject":"Harbour Bakery ","predicate":" seats","value":" 14","source":"guide"}`, "(confirmed; from ")
+	agent.Call(`ask {"subject":"Harbour Bakery","predicate":"seat"}`, "Did you mean: Harbour Bakery | seats")
 	agent.Call(`describe {"subject":"Harbor Bakery"}`, "Did you mean: Harbour Bakery")
 	agent.Call(`find {"where":["seets>3"]}`, "Did you mean: seats>3")
-	agent.Call(`state {"subject":"harbour_bakery","predicate":"seats","value":"14","source":"blog"}`, "Warning: ", "Harbour Bakery")
+	agent.Call(`state {"subject":"Harbor Bakery","predicate":"seats","value":"14","source":"blog"}`, "Warning: ", "Harbour Bakery")
 }
 
 func testBadInput(t *testing.T, c *client.Client) {
@@ -157,7 +158,7 @@ func testBadInput(t *testing.T, c *client.Client) {
 	} {
 		agent.Refused(`state {"claims":[{`+claim+`},{`+claim+`,`+field+`}]}`, "Nothing was stored", "claim 2", want, "Next: ")
 	}
-	agent.Call(`ask {`+question+`}`, "no claim")
+	agent.Call(`ask {`+question+`}`, "nothing (none)", "No claim")
 	agent.Refused(`state {"claims":[{`+claim+`},{`+claim+`,"time":"2999-01-01"}]}`, "created #", "Stopped at claim 2 of 2")
 	agent.Refused(`ask {`+question+`,"lens":"majority"}`, "unknown_lens", "Next: a call like ask {")
 	agent.Refused(`ask {`+question+`,"cursor":"next"}`, "cursor")

@@ -9,11 +9,8 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-// The defaults of the tools of version 0.1.
-const (
-	v01Lens  = "consensus"
-	v01Limit = 20
-)
+// v01Limit is how many claims the tools of version 0.1 list by default.
+const v01Limit = 20
 
 // v01Tools are those of version 0.1. Programs read their JSON results, so these
 // keep their shape. They take no space in the tool list.
@@ -25,7 +22,7 @@ func v01Tools() []tool {
 		{
 			name: "assert", v01: true, effect: signs,
 			example: `{"subject":"Aspirin","predicate":"dose","value":100,"source":"FDA label"}`,
-			params:  append(claimParams(), param{name: "reference", kind: booleanKind}),
+			params:  append(claimParams(valueKind), param{name: "reference", kind: booleanKind}),
 			run:     (*call).v01Assert,
 		},
 	}
@@ -47,13 +44,13 @@ func v01QuestionTool(name string, answer func(*call, context.Context, client.Que
 				return "", err
 			}
 			result["subject"], result["predicate"] = q.Subject, q.Predicate
-			return result.encode()
+			return result.optional(jsonObject{"notes": c.notesJSON()}).encode()
 		},
 	}
 }
 
 func (c *call) v01Query(ctx context.Context, q client.Query) (jsonObject, error) {
-	q.Lens = cmp.Or(q.Lens, v01Lens)
+	q.Lens = cmp.Or(q.Lens, defaultLens)
 	got, err := c.resolve(ctx, q)
 	if err != nil {
 		return nil, err
@@ -112,8 +109,11 @@ func (c *call) v01Assert(ctx context.Context) (string, error) {
 	if argument(c.args, "reference", false) {
 		c.args["type"] = "Reference"
 	}
-	d, err := c.newDraft(ctx, c.args)
+	d, err := c.newDraft(ctx, c.args, c.args.text("value"))
 	if err != nil {
+		return "", err
+	}
+	if err := markLists([]draft{d}); err != nil {
 		return "", err
 	}
 	stored, err := c.store(ctx, d)
@@ -122,11 +122,18 @@ func (c *call) v01Assert(ctx context.Context) (string, error) {
 	}
 	result := jsonObject{"hash": stored.Hash.String(), "status": stored.Status, "index": stored.Index, "signer": assertion.AgentOf(c.Key).String()}
 	r := &v1.Resolution{}
-	if got, err := c.resolve(ctx, client.Query{Subject: d.claim.Subject, Predicate: d.claim.Predicate, Lens: v01Lens, Limit: 1}); err != nil {
+	if got, err := c.resolve(ctx, client.Query{Subject: d.claim.Subject, Predicate: d.claim.Predicate, Lens: defaultLens, Limit: 1}); err != nil {
 		result["unread"] = errorText(err) // an error of the tool would deny that the claim is stored
 	} else {
 		r = got.Resolution
 	}
 	result["lens"], result["conflict"] = r.Lens, resolutionConflictJSON(r)
-	return result.optional(jsonObject{"answer": candidateJSON(r.Winner), "own_claims": jsonList(stored.OwnClaims, ownClaimJSON)}).encode()
+	return result.optional(jsonObject{
+		"answer": candidateJSON(r.Winner), "own_claims": jsonList(stored.OwnClaims, ownClaimJSON),
+		"replaced": jsonList(stored.Replaced, ownClaimJSON), "notes": c.notesJSON(),
+	}).encode()
+}
+
+func (c *call) notesJSON() []any {
+	return jsonList(c.notes, func(note *string) string { return *note })
 }

@@ -21,7 +21,7 @@ func testV01Tools(t *testing.T, c *client.Client) {
 	}
 	const second = question + `,"value":5,"source":"gauge","source_class":"Clinical","metadata":{"page":3},"time":"2024-05-04T10:00:00Z"`
 	agent.Call(`assert {`+second+`}`, `"own_claims":[{"hash":"`+first.Hash)
-	agent.Call(`query {`+question+`,"limit":"1","lens":null}`, `"lens":"consensus"`, `"more":true`, `"signers":["`+first.Signer)
+	agent.Call(`query {`+question+`,"limit":"1","lens":null}`, `"lens":"skeptic"`, `"more":true`, `"signers":["`+first.Signer)
 	agent.Call(`skeptic {`+question+`,"tolerance":"20%"}`, `"status":"Unanimous"`, `"values":[{`, `"source":{"page":3,"source":"gauge"}`)
 	agent.Call(`layered {`+question+`}`, `"cross_tier_conflict":`, `"conflict":0,"source_class":"Clinical","values":1,"voices":1}]`)
 	mustLack(t, agent.Call(`assert {`+second+`,"corrects":["`+first.Hash+`"]}`, `"value":5`, `"status":"Unanimous"`), "own_claims")

@@ -15,18 +15,21 @@ type fact struct {
 const field = `((?:"(?:\\.|[^"\\])*"|[^|=()"])+)`
 
 var (
-	factPattern = regexp.MustCompile(`^(#\w+ )?(?:` + field + ` \| )?(?:` + field + ` = )?` + field + ` \(((?:"(?:\\.|[^"\\])*"|[^)"])*)\)(?: \||$)`)
-	notePattern = regexp.MustCompile(`(?:"(?:\\.|[^"\\])*"|[^;"])+`)
+	factPattern      = regexp.MustCompile(`^(#\w+ )?(?:` + field + ` \| )?(?:` + field + ` = )?` + field + ` \(((?:"(?:\\.|[^"\\])*"|[^)"])*)\)(?: \||$)`)
+	sourceInBrackets = regexp.MustCompile(` \[[^]]*\]`)
+	notePattern      = regexp.MustCompile(`(?:"(?:\\.|[^"\\])*"|[^;"])+`)
 )
 
 func readFacts(text string) (facts []fact) {
 	for line := range strings.SplitSeq(text, "\n") {
 		if m := factPattern.FindStringSubmatch(line); m != nil {
-			facts = append(facts, fact{m[1], unquote(m[2]), unquote(m[3]), m[4], notePattern.FindAllString(m[5], -1)})
+			facts = append(facts, fact{m[1], unquote(m[2]), unquote(m[3]), withoutSources(m[4]), notePattern.FindAllString(m[5], -1)})
 		}
 	}
 	return facts
 }
+
+func withoutSources(values string) string { return sourceInBrackets.ReplaceAllString(values, "") }
 
 func unquote(text string) string { return strings.Trim(text, `"`) }
 

@@ -181,9 +181,9 @@ func (s *stranger) dispute(verb string, asked []string) string {
 	if !ok {
 		return unknown
 	}
-	reply, rivals := "no", f.note("vs ")
-	if asksForAgreement := verb == "agree" || verb == "unanimous"; asksForAgreement == (rivals == "") {
+	reply, rivals := "no", withoutSources(f.note("vs "))
+	if asksForAgreement := verb == "agree" || verb == "unanimous"; asksForAgreement == (rivals == "" && f.notes[0] != "tied") {
 		reply = "yes"
 	}
-	return strings.TrimRight(reply+": "+cmp.Or(f.note("evidence says "), f.value)+", "+rivals, ", ")
+	return strings.TrimRight(reply+": "+f.value+", "+rivals, ", ")
 }

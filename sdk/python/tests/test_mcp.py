@@ -104,7 +104,7 @@ def test_reading(session: Session, server: str, large_question: dict[str, str]) 
             for unlisted in ("query", "skeptic"):
                 assert "harbour" in await call(client, unlisted, **large_question)
             assert (await client.call_tool("ask", {})).is_error
-            assert "Contested" in await call(client, "search", query="port logbook")
+            assert "(tied" in await call(client, "search", query="port logbook")
             prompt = await client.get_prompt("extract_claims", {"text": "The port closed."})
             assert "logbook" in prompt.model_dump_json()
 
@@ -119,8 +119,8 @@ def test_writing(session: Session, name: str) -> None:
         async with session as client:
             claims = [{**question, "value": value, "source": f"chart {value}"} for value in "78"]
             first = re.findall(r"#([0-9a-f]{12})", await call(client, "state", claims=claims))[0]
-            assert "Contested" in await call(client, "ask", **question)
+            assert "(tied" in await call(client, "ask", **question)
             await call(client, "retract", hash=first, reason="an old chart")
-            assert "= 8 (Unanimous" in await call(client, "ask", **question)
+            assert "= 8 (single_source" in await call(client, "ask", **question)
 
     asyncio.run(main())

@@ -61,9 +61,9 @@ for (const server of ["stdio", "listen"] as const) {
     const question = { subject: `Basin ${server}`, predicate: "depth" };
     const claims = ["7", "8"].map((value) => ({ ...question, value, source: `chart ${value}` }));
     const hash = /#([0-9a-f]{12})/.exec(await call(client, "state", { claims }))?.[1];
-    assert.match(await call(client, "ask", question), /Contested/);
+    assert.match(await call(client, "ask", question), /\(tied/);
     await call(client, "retract", { hash, reason: "an old chart" });
-    assert.match(await call(client, "ask", question), /= 8 \(Unanimous/);
+    assert.match(await call(client, "ask", question), /= 8 \(single_source/);
   });
 }
 
@@ -82,7 +82,7 @@ test("twenty claims of 60 KB leave the connection usable", async (t) => {
       assert.ok((await call(client, "ask", question)).length < 8000);
       assert.match(await call(client, "ask", { ...question, max_tokens: 10_000_000 }), /harbour/);
       for (const unlisted of ["query", "skeptic"]) assert.match(await call(client, unlisted, question), /harbour/);
-      assert.match(await call(client, "search", { query: "port logbook" }), /Contested/);
+      assert.match(await call(client, "search", { query: "port logbook" }), /\(tied/);
       const prompt = await client.getPrompt({ name: "extract_claims", arguments: { text: "The port closed." } });
       assert.match(JSON.stringify(prompt), /logbook/);
     });

@@ -1,0 +1,160 @@
+package mcp
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// errOldNode is met while a cluster is being upgraded.
+var errOldNode = errors.New("the node is older than version 0.3 and gives no verdict; upgrade it, or call skeptic")
+
+// answerRow prints an answer as every tool does, with the tool's own notes at the end:
+//
+//	Aspirin | dose = 100 mg (disputed; from FDA label, leaflet; vs 75 mg [forum]; previously 50 mg)
+func (l layout) answerRow(subject, predicate string, a *v1.Answer, notes ...string) row {
+	r := l.answerCell(subject, predicate, a, notes...)
+	r.text = quote(subject) + " | " + r.text
+	return r
+}
+
+// answerCell is an answerRow without the subject.
+func (l layout) answerCell(subject, predicate string, a *v1.Answer, more ...string) (r row) {
+	if a == nil || a.Verdict == "" {
+		return row{text: quote(predicate) + ": " + errOldNode.Error()}
+	}
+	words := func(v v1.AnswerValue) string {
+		text := l.words(v)
+		if strings.HasSuffix(text, "…") {
+			r.readOn = callText("ask", arguments{"subject": subject, "predicate": predicate})
+		}
+		return text
+	}
+	withSource := func(v v1.AnswerValue) string {
+		if len(v.Sources) == 0 {
+			return words(v)
+		}
+		return words(v) + " [" + sourcesText(0, v) + "]"
+	}
+	notes := []string{l.verdictText(a)}
+	note := func(label, text string) {
+		if text != "" {
+			notes = append(notes, label+text)
+		}
+	}
+	shown := words
+	if a.Verdict == v1.VerdictTied { // no value leads, so each is printed like a rival
+		shown = withSource
+	} else {
+		note("from ", sourcesText(l.valueWidth()/3, a.Shown...))
+	}
+	note("vs ", enumerate(a.Against, 0, l.valueWidth(), withSource))
+	note("compatible with ", enumerate(a.Compatible, 0, l.valueWidth(), words))
+	note("previously ", enumerate(a.Previously, 0, l.valueWidth()/2, words))
+	if a.Newer != nil {
+		note("newest evidence says ", excerpt(valueText(*a.Newer), minValueWidth))
+	}
+	if a.Unlisted > 0 {
+		notes = append(notes, count(a.Unlisted, "more value"))
+	}
+	if a.Aged {
+		notes = append(notes, "only old evidence disagrees")
+	}
+	if a.Truncated {
+		notes = append(notes, "newest claims only")
+	}
+	for _, note := range slices.Concat(more, warnings(a.Findings)) {
+		if !slices.Contains(notes, note) {
+			notes = append(notes, note)
+		}
+	}
+	text := shownText(a, l.budget/3, shown)
+	r.text = fmt.Sprintf("%s = %s (%s)", quote(predicate), text, strings.Join(notes, "; "))
+	return r
+}
+
+// shownText is Answer.Text with each value quoted by itself.
+func shownText(a *v1.Answer, width int, words func(v1.AnswerValue) string) string {
+	if len(a.Shown) == 2 && a.Text == a.Shown[0].Text+" or "+a.Shown[1].Text {
+		return words(a.Shown[0]) + " or " + words(a.Shown[1])
+	}
+	return cmp.Or(enumerate(a.Shown, 0, width, words), "nothing")
+}
+
+// words shows a value with its unit. Only a denial begins with a "not" outside quotes.
+func (l layout) words(v v1.AnswerValue) string {
+	if v.Denied {
+		return "not " + excerpt(strings.TrimPrefix(v.Text, "not "), l.valueWidth())
+	}
+	text := excerpt(v.Text, l.valueWidth())
+	if strings.HasPrefix(text, "not ") {
+		return `"` + text + `"`
+	}
+	return text
+}
+
+// verdictText adds the decision, or else names the values of a list that the verdict is due to.
+func (l layout) verdictText(a *v1.Answer) string {
+	if a.Settled != nil && a.Verdict == v1.VerdictSettled {
+		return l.decision(a.Settled)
+	}
+	text := a.Verdict
+	due := slices.DeleteFunc(slices.Clone(a.Shown), func(v v1.AnswerValue) bool { return v.Verdict != a.Verdict })
+	if len(due) > 0 && len(due) < len(a.Shown) {
+		text += " for " + enumerate(due, 0, minValueWidth, layout{}.words)
+	}
+	if a.Settled != nil {
+		text += "; " + l.decision(a.Settled)
+	}
+	return text
+}
+
+func (l layout) decision(d *v1.Settled) string {
+	text := "settled " + dateText(d.At)
+	if who := v1.Attribution(d.By, d.Authority); who != "" {
+		text += " " + who
+	}
+	text += ": " + excerpt(d.Reason, l.valueWidth())
+	if d.Since > 0 {
+		text += "; " + count(d.Since, "claim") + " since"
+	}
+	return text
+}
+
+// sourcesText names the sources of some values, at least one and each once, and counts the rest.
+func sourcesText(width int, values ...v1.AnswerValue) string {
+	var sources []v1.AnswerSource
+	var voices uint64
+	for _, v := range values {
+		voices = max(voices, v.Voices)
+		for _, s := range v.Sources {
+			if !slices.ContainsFunc(sources, func(seen v1.AnswerSource) bool { return seen.Hash == s.Hash }) {
+				sources = append(sources, s)
+			}
+		}
+	}
+	if len(sources) == 0 {
+		return ""
+	}
+	return enumerate(sources, int(voices), width, func(s v1.AnswerSource) string {
+		if s.Name == s.Hash.Short() {
+			return hashText(s.Hash)
+		}
+		return excerpt(s.Name, max(width, minValueWidth))
+	})
+}
+
+// warnings names what the content defence has found, each kind once.
+func warnings(findings []assertion.Finding) (notes []string) {
+	for _, finding := range findings {
+		if note := "warning: " + finding.Code; !slices.Contains(notes, note) {
+			notes = append(notes, note)
+		}
+	}
+	return notes
+}

@@ -1,0 +1,67 @@
+package mcp
+
+import (
+	"context"
+	"strings"
+
+	"github.com/stemedb/stemedb/client"
+)
+
+// adopt replaces names by the spellings in use, and keeps the notes that say so for the answer.
+func (c *call) adopt(ctx context.Context, names ...*client.Names) error {
+	notes, err := c.Client.AdoptSpellings(ctx, client.Spelling{Exact: c.ExactNames}, names...)
+	for _, note := range notes {
+		c.notes = append(c.notes, "Note: "+oneLine(shorten(note, maxErrorBytes)))
+	}
+	return err
+}
+
+// adoptArguments changes the subject, predicate and source among each set of arguments. A subject
+// of a reading tool that ends in * is a prefix, and stays.
+func (c *call) adoptArguments(ctx context.Context, e effect, sets ...arguments) error {
+	names := make([]*client.Names, len(sets))
+	for i, args := range sets {
+		names[i] = &client.Names{Subject: args.text("subject"), Predicate: args.text("predicate"), Source: args.text("source")}
+		if e == reads && strings.HasSuffix(names[i].Subject, "*") {
+			names[i].Subject = ""
+		}
+	}
+	if err := c.adopt(ctx, names...); err != nil {
+		return err
+	}
+	for i, n := range names {
+		for name, text := range map[string]string{"subject": n.Subject, "predicate": n.Predicate, "source": n.Source} {
+			if text != "" {
+				sets[i][name] = text
+			}
+		}
+	}
+	return nil
+}
+
+// adoptInFind changes the predicates in the conditions, the order and the columns of find.
+func (c *call) adoptInFind(ctx context.Context, q *client.FindQuery) error {
+	type place struct {
+		text       *string
+		start, end int
+	}
+	places := []place{{&q.Sort, len(q.Sort) - len(strings.TrimPrefix(q.Sort, "-")), len(q.Sort)}}
+	for i, name := range q.Show {
+		places = append(places, place{&q.Show[i], 0, len(name)})
+	}
+	for i, condition := range q.Where {
+		name := condition[:strings.IndexAny(condition+":", ":=!<>~")]
+		places = append(places, place{&q.Where[i], 0, len(strings.TrimRight(name, " "))})
+	}
+	names := make([]*client.Names, len(places))
+	for i, p := range places {
+		names[i] = &client.Names{Predicate: (*p.text)[p.start:p.end]}
+	}
+	if err := c.adopt(ctx, names...); err != nil {
+		return err
+	}
+	for i, p := range places {
+		*p.text = (*p.text)[:p.start] + names[i].Predicate + (*p.text)[p.end:]
+	}
+	return nil
+}
