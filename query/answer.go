@@ -152,7 +152,7 @@ func (r Reader) answerFrom(a Ask, q *question, resolution *lens.Resolution) (*v1
 		out.Unlisted += max(len(list.values)-list.most, 0)
 		for _, v := range firstN(list.values, list.most) {
 			one := v1.AnswerValue{Value: v.Object, Denied: v.Denied, Text: q.Rules.Words(v), Verdict: string(v.Verdict), Dissent: v.Dissent,
-				Support: v.Support, Voices: v.Voices, Newest: v.Newest, Findings: found.of(v.Object)}
+				Support: v.Support, Share: v.Share, Voices: v.Voices, Newest: v.Newest, Findings: found.of(v.Object)}
 			if one.Sources, err = r.sourcesOf(evidence.Behind(v), names); err != nil {
 				return nil, err
 			}

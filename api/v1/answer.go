@@ -91,6 +91,8 @@ type AnswerValue struct {
 	Dissent float64 `json:"dissent,omitempty" constraint:"minimum=0,maximum=1"`
 	// Support is the sum over its voices of confidence, age and the weight of the source class.
 	Support float64 `json:"support"`
+	// Share is the part of all support that it has, 0 to 1.
+	Share float64 `json:"share" constraint:"optional"`
 	// Voices counts its independent sources. A claim and its declared copies are one.
 	Voices uint64 `json:"voices"`
 	// Newest is the timestamp of its newest claim, in Unix seconds.

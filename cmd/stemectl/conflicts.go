@@ -12,22 +12,47 @@ import (
 )
 
 func conflictsCommand(a *app) *cobra.Command {
-	var f pageFlags
+	var f selectFlags
+	var cursor, sort string
+	var open bool
 	cmd := &cobra.Command{
-		Use: "conflicts", Short: "List the most contested questions",
-		Example: "  stemectl conflicts --limit 10",
+		Use: "conflicts", Short: "List the questions on which sources disagree", SuggestFor: []string{"disputes"},
+		Example: "  stemectl conflicts --limit 10\n  stemectl conflicts --predicate nausea_rate --open",
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			q, err := f.query()
+			if err != nil {
+				return err
+			}
+			q.Cursor, q.Sort, q.OmitSettled = cursor, sort, open
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ConflictsResponse, error) {
-				return c.Conflicts(ctx, f.query())
-			}, func(w io.Writer, got *v1.ConflictsResponse) {
-				row(w, "SUBJECT", "PREDICATE", "CONFLICT", "STATUS", "LEADING", "SHARE", "VALUES", "VOICES")
-				for _, q := range got.Questions {
-					row(w, q.Subject, q.Predicate, fmt.Sprintf("%.4f", q.ConflictScore), q.Status, shorten(q.Leading.String(), 60), percent(q.Share), q.Values, q.Voices)
-				}
-				more(w, got.NextCursor)
-			})
+				return c.Conflicts(ctx, q)
+			}, conflictTable)
 		},
 	}
-	f.add(cmd)
+	f.readFlags.add(cmd)
+	flags := cmd.Flags()
+	flags.StringVar(&f.subject, "subject", "", "only this subject; a trailing * makes it a prefix")
+	flags.StringVar(&f.predicate, "predicate", "", "only this predicate")
+	flags.StringVar(&f.sourceText, "source", "", "only questions with a claim from this source, given by name or URL")
+	flags.StringVar(&f.source, "source-hash", "", "only questions with a claim from the source with this hash")
+	flags.BoolVar(&open, "open", false, "leave out settled questions, unless they are challenged")
+	flags.StringVar(&sort, "sort", v1.SortByDissent, "what to order by, highest first: dissent or conflict_score")
+	flags.IntVar(&f.limit, "limit", 0, "maximum number of entries (1 to 1000)")
+	flags.StringVar(&cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	cmd.MarkFlagsMutuallyExclusive("source", "source-hash")
+	hashFlag(cmd, v1.HashOfSource, "source-hash")
+	sourceFlag(cmd)
 	return cmd
+}
+
+func conflictTable(w io.Writer, got *v1.ConflictsResponse) {
+	if len(got.Questions) > 0 {
+		row(w, "SUBJECT", "PREDICATE", "ANSWER", "VERDICT", "DISSENT", "VOICES", "AGAINST")
+	}
+	for _, q := range got.Questions {
+		a := orReleased(q.Answer, &q.Leading, q.Status)
+		row(w, q.Subject, q.Predicate, answerText(a, cellWidth), a.Verdict, percent(a.Dissent), q.Voices, rivalsCell(a))
+	}
+	row(w, fmt.Sprintf("%d found", got.Total))
+	more(w, got.NextCursor)
 }

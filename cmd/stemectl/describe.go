@@ -61,10 +61,11 @@ func entityTable(w io.Writer, got *v1.DescribeResponse) {
 	}
 	if len(got.Answers) > 0 {
 		row(w)
-		row(w, "PREDICATE", "ANSWER", "STATUS", "VOICES", "NEWEST", "ALSO CLAIMED")
+		row(w, "PREDICATE", "ANSWER", "VERDICT", "VOICES", "NEWEST", "AGAINST")
 	}
 	for _, answer := range got.Answers {
-		row(w, answer.Predicate, answerText(answer), answer.Status, answer.Voices, day(answer.Newest), valueList(answer.Unit, answer.Rivals...))
+		a := orReleased(&answer, &answer.Value, answer.Status)
+		row(w, answer.Predicate, answerText(a, cellWidth), a.Verdict, answer.Voices, day(answer.Newest), rivalsCell(a))
 	}
 	if got.Truncated {
 		row(w, "truncated: the lists may be incomplete")

@@ -53,7 +53,7 @@ func diffCommand(a *app) *cobra.Command {
 	flags.StringVar(&predicate, "predicate", "", "one predicate (default: all)")
 	flags.StringVar(&from, "from", "", pastTimes)
 	flags.StringVar(&to, "to", "", "end of the period, in the same forms as --from; a date includes that day in UTC (default: now)")
-	flags.StringVar(&lens, "lens", "", "lens that resolves the questions (default: consensus)")
+	flags.StringVar(&lens, "lens", "", lensUsage)
 	flags.BoolVar(&asOf, "by-timestamp", false, "compare by the claims' own timestamps instead of when they were stored")
 	flags.BoolVar(&noAliases, "no-aliases", false, "do not include claims that were made under an alias")
 	return cmd
@@ -87,8 +87,5 @@ func printDiff(w io.Writer, got *v1.DiffResponse) {
 }
 
 func outcomeText(o *v1.Outcome) string {
-	if o.Settled != nil {
-		return value(&o.Settled.Value) + " (settled)"
-	}
-	return value(o.Winner)
+	return answerCell(orReleased(o.Answer, o.Winner, o.Status))
 }

@@ -33,7 +33,7 @@ The command prints the content digest, which is equal for two clusters with the 
 compare clusters without keeping files, export to - and discard standard output.
 
 As csv or xlsx, the export has a row for each claim that queries show. With --answers, in any
-format, it has a row for each answer. A read-only API key is enough for both.`,
+format, it has a row for each value of each answer. A read-only API key is enough for both.`,
 		Example: "  stemectl export all.ndjson\n  stemectl export answers.xlsx --answers --lens authority",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := required(len(args) == 1 || format == "csv" || format == "ndjson", "FILE is missing: name a file, or - for standard output"); err != nil {
@@ -47,22 +47,20 @@ format, it has a row for each answer. A read-only API key is enough for both.`,
 			if err := required(format == "csv" || format == "ndjson" || format == "xlsx", "--format takes csv, ndjson or xlsx"); err != nil {
 				return err
 			}
-			if answers {
-				lens = cmp.Or(lens, "consensus")
-			}
+			answers = answers || lens != ""
 			q.Consistency = f.consistency()
 			c, err := a.client()
 			if err != nil {
 				return err
 			}
-			if format == "ndjson" && lens == "" {
+			if format == "ndjson" && !answers {
 				return a.exportSigned(cmd, c, q, path)
 			}
 			if err := required(q.Since == 0, "--since is for signed exports; stemectl diff shows which answers changed"); err != nil {
 				return err
 			}
-			rows := tableExport{client: c, lens: lens, query: client.Query{
-				Subject: q.Subject, Predicate: q.Predicate, NoAliases: noAliases, Limit: v1.MaxLimit, Consistency: q.Consistency,
+			rows := tableExport{client: c, ofAnswers: answers, query: client.Query{
+				Lens: lens, Subject: q.Subject, Predicate: q.Predicate, NoAliases: noAliases, Limit: v1.MaxLimit, Consistency: q.Consistency,
 			}}
 			return rows.run(cmd, path, format)
 		},
@@ -74,7 +72,7 @@ format, it has a row for each answer. A read-only API key is enough for both.`,
 	flags.Uint64Var(&q.Since, "since", 0, "only what was committed after this log index, such as that of an earlier export")
 	flags.StringVar(&format, "format", "", "csv, ndjson or xlsx (default: by the file's extension, else ndjson)")
 	flags.BoolVar(&answers, "answers", false, "write resolved answers instead of claims")
-	flags.StringVar(&lens, "lens", "", "lens that resolves the questions (default: consensus); implies --answers")
+	flags.StringVar(&lens, "lens", "", lensUsage+"; implies --answers")
 	flags.BoolVar(&noAliases, "no-aliases", false, "in a table, do not include claims that were made under an alias")
 	return cmd
 }

@@ -18,29 +18,28 @@ import (
 	"github.com/stemedb/stemedb/internal/sheet"
 )
 
-var (
-	claimColumns  = []string{"subject", "predicate", "value", "type", "source", "source_class", "confidence", "timestamp", "agents", "metadata", "source_hash", "hash"}
-	answerColumns = []string{"subject", "predicate", "settled", "value", "type", "share", "voices", "status", "conflict_score", "lens"}
-)
+var claimColumns = []string{"subject", "predicate", "value", "type", "source", "source_class", "confidence", "timestamp", "agents", "metadata", "source_hash", "hash"}
 
 // rememberedSources bounds the names of sources that an export holds in memory.
 const rememberedSources = 50_000
 
-// tableExport writes the claims that queries show, or with a lens their answers, as rows.
+// tableExport writes the claims that queries show, or their answers, as rows.
 type tableExport struct {
-	client  *client.Client
-	query   client.Query
-	lens    string
-	row     func(cells ...any) error
-	sources map[assertion.Hash]string
+	client    *client.Client
+	query     client.Query
+	ofAnswers bool
+	log       io.Writer
+	row       func(cells ...any) error
+	sources   map[assertion.Hash]string
 }
 
 func (t *tableExport) run(cmd *cobra.Command, path, format string) error {
 	columns, fill := claimColumns, t.claims
-	if t.lens != "" {
+	if t.ofAnswers {
 		columns, fill = answerColumns, t.answers
 	}
 	rows := 0
+	t.log = cmd.ErrOrStderr()
 	err := writeOutput(cmd, path, func(w io.Writer) error {
 		out, err := sheet.New(w, format, columns...)
 		if err != nil {
@@ -107,70 +106,6 @@ func (t *tableExport) sourceOf(ctx context.Context, claim *v1.Assertion) (string
 	}
 	t.sources[claim.SourceHash] = name
 	return name, nil
-}
-
-func (t *tableExport) answers(ctx context.Context) error {
-	prefix, many := strings.CutSuffix(cmp.Or(t.query.Subject, "*"), "*")
-	if !many {
-		return t.subject(ctx, prefix)
-	}
-	page := client.Query{Limit: v1.MaxLimit, Consistency: t.query.Consistency}
-	for more := true; more; more = page.Cursor != "" {
-		listed, err := t.client.Subjects(ctx, prefix, page)
-		if err != nil {
-			return err
-		}
-		for _, s := range listed.Subjects {
-			if err := t.subject(ctx, s.Subject); err != nil {
-				return err
-			}
-		}
-		page.Cursor = listed.NextCursor
-	}
-	return nil
-}
-
-// subject writes the answers on one subject.
-func (t *tableExport) subject(ctx context.Context, name string) error {
-	if t.query.Predicate != "" {
-		return t.answer(ctx, name, t.query.Predicate)
-	}
-	q, answered := t.query, map[string]bool{}
-	q.Subject = name
-	for claim, err := range t.client.All(ctx, q) {
-		if err == nil && !answered[claim.Predicate] {
-			answered[claim.Predicate] = true
-			err = t.answer(ctx, name, claim.Predicate)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// answer writes the winner, and where a predicate has many values each one that holds.
-func (t *tableExport) answer(ctx context.Context, subject, predicate string) error {
-	q := t.query
-	q.Subject, q.Predicate = subject, predicate
-	r, err := t.client.Resolve(ctx, t.lens, q)
-	if err != nil || r.Winner == nil {
-		return err
-	}
-	var settled any
-	if r.Settled != nil {
-		settled, _ = cellOf(r.Settled.Value)
-	}
-	for i, c := range append([]v1.Candidate{*r.Winner}, r.RunnersUp...) {
-		if i > 0 && !c.Holds {
-			continue
-		}
-		value, kind := cellOf(c.Object)
-		if err := t.row(subject, predicate, settled, value, kind, c.Share, c.Voices, r.Status, r.ConflictScore, r.Lens); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // cellOf is a value as a cell, and the name of its type.

@@ -22,7 +22,7 @@ func findCommand(a *app) *cobra.Command {
 A condition is a predicate, one of : = != < <= > >= ~ (contains), and a value.
 A predicate alone asks for any answer. Quote < and > for the shell.`,
 		Example: `  stemectl find 'nausea_rate<20' --sort nausea_rate --lens authority
-  stemectl find treats:obesity --show nausea_rate`,
+  stemectl find drug_class:GLP1ReceptorAgonist --show nausea_rate`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			q.Where = append(q.Where, args...)
 			if err := required(len(q.Where) > 0 || q.Sort != "", "give a condition such as treats:obesity, or --sort"); err != nil {
@@ -59,7 +59,7 @@ func matchTable(w io.Writer, got *v1.FindResponse) {
 		cells := slices.Repeat([]any{value(nil)}, len(header))
 		cells[0] = match.Subject
 		for _, answer := range match.Answers {
-			cells[column[answer.Predicate]] = fmt.Sprintf("%s (%s)", answerText(answer), answer.Status)
+			cells[column[answer.Predicate]] = answerCell(orReleased(&answer, &answer.Value, answer.Status))
 		}
 		row(w, cells...)
 	}

@@ -22,6 +22,8 @@ type readFlags struct {
 	cluster  string
 }
 
+const lensUsage = "lens that ranks the values (default: skeptic; see stemectl lenses)"
+
 const clusterIDUsage = "id of the cluster that a position or log index came from; fail on another, such as a restored one"
 
 func (f *readFlags) add(cmd *cobra.Command) {
@@ -79,6 +81,17 @@ func (f *selectFlags) add(cmd *cobra.Command) {
 	hashFlag(cmd, v1.HashOfAgent, "agent")
 	hashFlag(cmd, v1.HashOfSource, "source-hash")
 	sourceFlag(cmd)
+}
+
+// addExcept is add without the flags that a command has no use for.
+func (f *selectFlags) addExcept(cmd *cobra.Command, unused ...string) {
+	var all cobra.Command
+	f.add(&all)
+	all.Flags().VisitAll(func(flag *pflag.Flag) {
+		if !slices.Contains(unused, flag.Name) {
+			cmd.Flags().AddFlag(flag)
+		}
+	})
 }
 
 // question is query for the commands that answer exactly one question.
@@ -192,17 +205,11 @@ type answerFlags struct {
 }
 
 func (f *answerFlags) add(cmd *cobra.Command) {
-	var all cobra.Command
-	f.selectFlags.add(&all)
+	f.addExcept(cmd, "predicate", "receipt", "explain")
 	flags := cmd.Flags()
-	all.Flags().VisitAll(func(flag *pflag.Flag) {
-		if !slices.Contains([]string{"predicate", "receipt", "explain"}, flag.Name) {
-			flags.AddFlag(flag)
-		}
-	})
 	flags.Lookup("subject").Usage = "only subjects with this prefix"
 	flags.Lookup("limit").Usage = "maximum number of entries in a list (1 to 1000)"
-	flags.StringVar(&f.lens, "lens", "", "lens that resolves the questions (default: consensus)")
+	flags.StringVar(&f.lens, "lens", "", lensUsage)
 	flags.StringVar(&f.cursor, "cursor", "", "continue from the cursor that the previous page printed")
 }
 

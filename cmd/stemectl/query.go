@@ -8,7 +8,6 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 func queryCommand(a *app) *cobra.Command {
@@ -16,7 +15,7 @@ func queryCommand(a *app) *cobra.Command {
 	var lens, cursor string
 	var all bool
 	cmd := &cobra.Command{
-		Use: "query", Short: "List claims, or answer one question through a lens", SuggestFor: []string{"ask", "claims"},
+		Use: "query", Short: "List claims, or answer one question through a lens", SuggestFor: []string{"claims"},
 		Long: `List the claims that match the flags, newest first. With --lens, --subject and --predicate, also
 resolve that question to one answer and give the reason for it.`,
 		Example: `  stemectl query --subject Semaglutide
@@ -45,9 +44,15 @@ resolve that question to one answer and give the reason for it.`,
 				next = page.NextCursor
 				answer.NextCursor = next
 			}
+			var head *v1.AnswerResponse
+			if r := answer.Resolution; r != nil {
+				if head, err = a.answerBeside(cmd.Context(), c, q, r.Verdict); err != nil {
+					return err
+				}
+			}
 			return a.show(cmd, answer, func(w io.Writer) {
 				if answer.Resolution != nil {
-					resolution(w, answer.Resolution)
+					resolution(w, answer.Resolution, head)
 					row(w)
 				}
 				claimTable(w, answer.Assertions, a.agentNames(cmd, signersOf(answer.Assertions...)...))
@@ -65,19 +70,19 @@ resolve that question to one answer and give the reason for it.`,
 	return cmd
 }
 
-func resolution(w io.Writer, r *v1.Resolution) {
-	printAnnotations(w, &r.Beside)
-	row(w, "lens", r.Lens)
-	if r.Winner == nil {
-		row(w, "answer", "none: there is no claim")
-		return
+// resolution prints the answer under a lens, and the lens's own figures.
+func resolution(w io.Writer, r *v1.Resolution, head *v1.AnswerResponse) {
+	if head != nil {
+		printVerdict(w, &head.Answer)
+	} else if printDecision(w, r.Settled); r.Winner != nil {
+		row(w, "winner", r.Winner.Object)
 	}
-	row(w, "answer", r.Winner.Object)
-	row(w, "because", r.Explanation.Decision)
+	row(w, "lens", r.Lens)
 	row(w, "confidence", fmt.Sprintf("%.4f", r.Confidence))
 	row(w, "status", fmt.Sprintf("%s (conflict %.3f, disagreement %.3f)", r.Status, r.ConflictScore, r.Disagreement))
-	for _, c := range r.RunnersUp {
-		row(w, "runner-up", fmt.Sprintf("%s (%s, %s)", c.Object, percent(c.Share), table.Count(int(c.Voices), "voice")))
+	if head != nil {
+		printSources(w, &head.Answer)
+		printRelated(w, head)
 	}
 }
 

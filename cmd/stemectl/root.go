@@ -37,8 +37,8 @@ func rootCommand() *cobra.Command {
 
 Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by the server,
 5 no node could answer, 6 an import or restore left something out, 7 a check of doctor failed.`,
-		Example: `  stemectl search semaglutide nausea
-  stemectl skeptic --subject Semaglutide --predicate nausea_rate`,
+		Example: `  stemectl ask Semaglutide nausea_rate
+  stemectl search semaglutide nausea`,
 		Version: cli.Version("stemectl"),
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
 			a.onWait = waitNotice(cmd.ErrOrStderr())
@@ -69,7 +69,7 @@ Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by 
 	flags.DurationVar(&a.timeout, "timeout", 0, "time limit for the whole command (default: none)")
 	flags.Lookup("api-key").DefValue, flags.Lookup("ca").DefValue = "", ""
 	cli.AddGroup(root, "Most used commands",
-		assertCommand(a), importCommand(a), queryCommand(a), skepticCommand(a), describeCommand(a),
+		askCommand(a), assertCommand(a), importCommand(a), queryCommand(a), skepticCommand(a), describeCommand(a),
 		searchCommand(a), findCommand(a), getCommand(a), keysCommand(a), doctorCommand(a))
 	cli.AddGroup(root, "Explore answers",
 		conflictsCommand(a), layeredCommand(a), constraintsCommand(a), subjectsCommand(a), conceptCommand(a), lensesCommand(a))

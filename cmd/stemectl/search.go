@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -107,7 +106,7 @@ func readVector(cmd *cobra.Command, given string) (vector []float32, err error) 
 
 func hitTable(w io.Writer, got *v1.SearchResponse) {
 	if len(got.Hits) > 0 {
-		row(w, "SUBJECT", "PREDICATE", "ANSWER", "STATUS", "VOICES", "MATCHED")
+		row(w, "SUBJECT", "PREDICATE", "ANSWER", "VERDICT", "VOICES", "MATCHED")
 	}
 	for _, hit := range got.Hits {
 		var reasons []string
@@ -120,7 +119,8 @@ func hitTable(w io.Writer, got *v1.SearchResponse) {
 			}
 			reasons = append(reasons, reason)
 		}
-		row(w, hit.Subject, hit.Predicate, hitAnswer(hit), hit.Status, hit.Voices, strings.Join(reasons, ", "))
+		a := orReleased(hit.Answer, hit.Leading, hit.Status)
+		row(w, hit.Subject, hit.Predicate, answerText(a, cellWidth), a.Verdict, hit.Voices, strings.Join(reasons, ", "))
 	}
 	if got.Truncated {
 		row(w, fmt.Sprintf("at most %d found", got.Total))
@@ -131,22 +131,4 @@ func hitTable(w io.Writer, got *v1.SearchResponse) {
 		row(w, "note: "+warning)
 	}
 	more(w, got.NextCursor)
-}
-
-// hitAnswer writes the answer of a hit as describe and find write theirs.
-func hitAnswer(hit v1.SearchHit) string {
-	if len(hit.Top) == 0 {
-		return value(nil)
-	}
-	first := max(slices.IndexFunc(hit.Top, func(v v1.SearchValue) bool { return v.Holds }), 0)
-	answer := v1.Answer{Value: hit.Top[first].Object, Denied: hit.Leading == nil, Unit: hit.Unit, Settled: hit.Settled, Findings: hit.Findings}
-	for _, other := range hit.Top[first+1:] {
-		if other.Holds {
-			answer.Also = append(answer.Also, other.Object)
-		}
-	}
-	if hit.Many && hit.Values > len(hit.Top) {
-		return answerText(answer) + ", …"
-	}
-	return answerText(answer)
 }

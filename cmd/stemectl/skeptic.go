@@ -23,10 +23,22 @@ func skepticCommand(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			var head *v1.AnswerResponse
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SkepticResponse, error) {
-				return c.Skeptic(ctx, q)
+				answer, err := c.Skeptic(ctx, q)
+				if err == nil {
+					head, err = a.answerBeside(ctx, c, q, answer.Verdict)
+				}
+				return answer, err
 			}, func(w io.Writer, answer *v1.SkepticResponse) {
-				printAnnotations(w, &answer.Beside)
+				if head != nil {
+					printVerdict(w, &head.Answer)
+				} else {
+					printDecision(w, answer.Settled)
+				}
+				if answer.Aged {
+					row(w, "aged", "only old evidence keeps this contested")
+				}
 				row(w, "status", answer.Status)
 				row(w, "conflict score", fmt.Sprintf("%.4f", answer.ConflictScore))
 				row(w, "disagreement", fmt.Sprintf("%.4f", answer.Disagreement))
@@ -36,6 +48,9 @@ func skepticCommand(a *app) *cobra.Command {
 				for i := range answer.Claims {
 					v := &answer.Claims[i]
 					row(w, shorten(v.Object.String(), 60), percent(v.Share), fmt.Sprintf("%.4f", v.Support), v.Voices, v.Keys, classes(v.Tiers))
+				}
+				if head != nil {
+					printRelated(w, head)
 				}
 				didYouMean(w, answer.DidYouMean)
 			})

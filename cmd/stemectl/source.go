@@ -143,6 +143,6 @@ func sourceImpactCommand(a *app) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&lens, "lens", "", "lens that resolves the questions (default: consensus)")
+	cmd.Flags().StringVar(&lens, "lens", "", lensUsage)
 	return cmd
 }

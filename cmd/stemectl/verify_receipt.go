@@ -32,7 +32,7 @@ claims. FILE may be - for standard input.
 
 The node key that signed the receipt must be in the list given by --keys, or equal --node-key.`,
 		Example: `  stemectl cluster keys -o json > node-keys.json
-  stemectl skeptic --subject Semaglutide --predicate nausea_rate --receipt -o json > answer.json
+  stemectl ask Semaglutide nausea_rate --receipt -o json > answer.json
   stemectl verify-receipt answer.json --keys node-keys.json`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			known := 0
@@ -44,11 +44,14 @@ The node key that signed the receipt must be in the list given by --keys, or equ
 			if known != 1 {
 				return &usageError{errors.New("say which node keys to trust: one of --keys FILE, --node-key KEY or --any-key")}
 			}
-			r, err := readReceipt(cmd, args[0])
+			r, around, err := readReceipt(cmd, args[0])
 			if err != nil {
 				return err
 			}
 			report, err := receipt.Verify(r)
+			if err == nil && around != nil {
+				err = sameAnswer(around, &r.Statement, report.Resolution)
+			}
 			if err != nil {
 				return err
 			}
@@ -65,70 +68,29 @@ The node key that signed the receipt must be in the list given by --keys, or equ
 	return cmd
 }
 
-// readReceipt reads a receipt, by itself or within an answer.
-func readReceipt(cmd *cobra.Command, path string) (*v1.Receipt, error) {
+// readReceipt reads a receipt, by itself or within an answer, which it then returns too.
+func readReceipt(cmd *cobra.Command, path string) (r *v1.Receipt, around []byte, err error) {
 	raw, err := readInput(cmd, path, maxReceiptBytes+1)
 	if err == nil && len(raw) > maxReceiptBytes {
 		err = fmt.Errorf("%s has more than %d bytes", path, maxReceiptBytes)
 	}
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	var answer struct {
 		Receipt *v1.Receipt `json:"receipt"`
 	}
 	if err := json.Unmarshal(raw, &answer); err != nil {
-		return nil, fmt.Errorf("%s is not a receipt: %w", path, err)
+		return nil, nil, fmt.Errorf("%s is not a receipt: %w", path, err)
 	}
 	if answer.Receipt != nil {
-		return answer.Receipt, sameAnswer(raw, &answer.Receipt.Statement)
+		return answer.Receipt, raw, nil
 	}
 	alone := new(v1.Receipt)
 	if err := json.Unmarshal(raw, alone); err != nil || alone.Statement.Version == 0 {
-		return nil, fmt.Errorf("%s holds no receipt: ask with --receipt -o json", path)
+		return nil, nil, fmt.Errorf("%s holds no receipt: ask with --receipt -o json", path)
 	}
-	return alone, nil
-}
-
-// sameAnswer refuses an answer that says something else than the receipt in it:
-// whoever reads the answer would be shown what nobody signed.
-func sameAnswer(raw []byte, statement *v1.ReceiptStatement) error {
-	var around struct {
-		Resolution *struct {
-			Winner     *struct{ Object assertion.ObjectValue } `json:"winner"`
-			Confidence float64                                 `json:"confidence"`
-		} `json:"resolution"`
-		Assertions    []v1.Assertion                           `json:"assertions"`
-		Status        *string                                  `json:"status"`
-		ConflictScore *float64                                 `json:"conflict_score"`
-		Claims        []struct{ Object assertion.ObjectValue } `json:"claims"`
-		Winner        *struct{ Object assertion.ObjectValue }  `json:"winner"`
-	}
-	if err := json.Unmarshal(raw, &around); err != nil {
-		return fmt.Errorf("the answer around the receipt cannot be read: %w", err)
-	}
-	differs := func(what string) error {
-		return fmt.Errorf("%w: the answer around it says something else: %s", receipt.ErrInvalid, what)
-	}
-	for i := range around.Assertions {
-		a := &around.Assertions[i]
-		if a.Signed().ContentHash() != a.Hash || !slices.Contains(statement.Claims, a.Hash) {
-			return differs("a claim that is not among those of the receipt")
-		}
-	}
-	signed, winner := &statement.Answer, around.Winner
-	if r := around.Resolution; r != nil {
-		if winner = r.Winner; r.Confidence != signed.Confidence || (winner == nil) != (signed.Object == nil) {
-			return differs("another winner or confidence")
-		}
-	}
-	switch {
-	case winner != nil && (signed.Object == nil || winner.Object != *signed.Object), len(around.Claims) > 0 && (signed.Object == nil || around.Claims[0].Object != *signed.Object):
-		return differs("another winner")
-	case around.Status != nil && *around.Status != signed.Status, around.ConflictScore != nil && *around.ConflictScore != signed.ConflictScore:
-		return differs("another conflict")
-	}
-	return nil
+	return alone, nil, nil
 }
 
 // nodeOf checks that the receipt's node key is trusted and returns the name of its node,
@@ -202,9 +164,12 @@ func receiptTable(w io.Writer, r *v1.Receipt, report *receipt.Report, node strin
 		row(w, "asked under", strings.Join(s.Names, ", "))
 	}
 	row(w, "lens", s.Lens)
-	if s.Answer.Object != nil {
+	switch {
+	case s.Answer.Verdict != "":
+		printVerdict(w, &v1.Answer{Text: s.Answer.Text, Verdict: s.Answer.Verdict, Dissent: s.Answer.Dissent, Settled: s.Settled})
+	case s.Answer.Object != nil:
 		row(w, "answer", *s.Answer.Object)
-	} else {
+	default:
 		row(w, "answer", "none: there is no claim")
 	}
 	row(w, "confidence", fmt.Sprintf("%.4f", s.Answer.Confidence))

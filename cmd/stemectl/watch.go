@@ -25,7 +25,7 @@ restored from a backup, the watch ends with the error history_mismatch.
 
 With --webhook, each change of an answer is posted as JSON. You can watch one question, a subject, a
 prefix or everything. When you run the same command again, it resumes where it stopped.`,
-		Example: `  stemectl watch --subject Semaglutide --predicate nausea_rate --lens consensus
+		Example: `  stemectl watch --subject Semaglutide --predicate nausea_rate --lens skeptic
   stemectl watch --subject 'Semaglutide*' --webhook http://localhost:8080/changes`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := required(relay.URL != "" || q.Lens == "" || q.Subject != "" && q.Predicate != "", "--lens needs --subject and --predicate"); err != nil {
@@ -55,7 +55,7 @@ prefix or everything. When you run the same command again, it resumes where it s
 	flags.StringVar(&after, "after", "", "position to continue after (default: now)")
 	flags.StringVar(&q.ClusterID, "cluster-id", "", clusterIDUsage)
 	flags.StringVar(&since, "since", "", "time to start at: "+pastTimes)
-	flags.StringVar(&q.Lens, "lens", "", "report only changes of the answer under this lens (default with --webhook: consensus)")
+	flags.StringVar(&q.Lens, "lens", "", "report only changes of the answer under this lens (default with --webhook: skeptic)")
 	flags.StringVar(&relay.URL, "webhook", "", "post each change of an answer to this URL")
 	flags.StringVar(&relay.StateFile, "state", "", "file that keeps the webhook's progress (default: one in the user's configuration folder)")
 	return cmd

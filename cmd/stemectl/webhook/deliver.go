@@ -88,11 +88,11 @@ func summary(d *v1.QuestionDiff) string {
 }
 
 func answer(o *v1.Outcome) string {
-	switch {
-	case o.Settled != nil:
-		return fmt.Sprintf("%.200s (settled)", o.Settled.Value)
-	case o.Winner == nil:
-		return "no answer"
+	switch a := o.Answer; {
+	case a != nil && a.Verdict != v1.VerdictNone:
+		return fmt.Sprintf("%.200s (%s)", a.Text, a.Verdict)
+	case a == nil && o.Winner != nil: // from a node of version 0.2
+		return fmt.Sprintf("%.200s (%s)", o.Winner, o.Status)
 	}
-	return fmt.Sprintf("%.200s (%s)", o.Winner, strings.ToLower(o.Status))
+	return "no answer"
 }

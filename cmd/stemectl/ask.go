@@ -1,0 +1,68 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+)
+
+func askCommand(a *app) *cobra.Command {
+	var f selectFlags
+	var lens string
+	cmd := &cobra.Command{
+		Use: "ask SUBJECT PREDICATE", Short: "Answer one question, with a verdict and the sources", SuggestFor: []string{"answer"},
+		Long: `Answer one question. The output has the answer, a verdict on how well it is supported, the reason
+for it, and the sources for and against it.
+
+The verdict is confirmed, single_source, leading, disputed or tied. After a decision it is settled or
+challenged, and without any claim it is none.`,
+		Example: `  stemectl ask Semaglutide nausea_rate
+  stemectl ask Semaglutide nausea_rate --lens authority --as-of 2021-03-01`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := required(args[0] != "" && args[1] != "", "the subject and the predicate must not be empty"); err != nil {
+				return err
+			}
+			q, err := f.query()
+			if err != nil {
+				return err
+			}
+			q.Subject, q.Predicate, q.Lens = args[0], args[1], lens
+			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AnswerResponse, error) {
+				return ask(ctx, c, q)
+			}, func(w io.Writer, got *v1.AnswerResponse) {
+				printVerdict(w, &got.Answer)
+				printSources(w, &got.Answer)
+				printRelated(w, got)
+				didYouMean(w, got.DidYouMean)
+			})
+		},
+	}
+	f.addExcept(cmd, "subject", "predicate", "limit", "explain")
+	cmd.Flags().StringVar(&lens, "lens", "", lensUsage)
+	return cmd
+}
+
+// ask returns the answer to a question.
+func ask(ctx context.Context, c *client.Client, q client.Query) (*v1.AnswerResponse, error) {
+	got, err := c.Answer(ctx, q)
+	if errors.Is(err, client.Code(v1.CodeRouteNotFound)) {
+		err = fmt.Errorf("this node is older than version 0.3: name an upgraded one with --url, or use stemectl skeptic: %w", err)
+	}
+	return got, err
+}
+
+// answerBeside returns the answer that heads the table of another read of the same question. It is
+// nil if the output is JSON, if that read has no verdict because the node is of version 0.2, or on an error.
+func (a *app) answerBeside(ctx context.Context, c *client.Client, q client.Query, verdict string) (*v1.AnswerResponse, error) {
+	if a.output == "json" || verdict == "" {
+		return nil, nil
+	}
+	q.Limit, q.Cursor, q.Explain, q.Receipt = 0, "", false, false
+	return ask(ctx, c, q)
+}
