@@ -24,7 +24,11 @@ func ingest(ctx context.Context, o options) (*report, error) {
 	if o.dryRun {
 		return planned(entries), nil
 	}
-	claims, err := sign(entries, o.keyring)
+	keys, err := client.OpenKeyring(o.keyring)
+	if err != nil {
+		return nil, err
+	}
+	claims, err := sign(entries, keys)
 	if err != nil {
 		return nil, err
 	}
@@ -40,6 +44,9 @@ func ingest(ctx context.Context, o options) (*report, error) {
 	}
 	r := answered(entries, answer)
 	r.Predicates = described
+	if err == nil {
+		r.Names = name(ctx, db, keys, entries)
+	}
 	if err == nil && r.Summary.Refused > 0 {
 		err = &exitcode.Error{Code: exitRefused, Err: fmt.Errorf("%d of %d claims were refused", r.Summary.Refused, len(entries))}
 	}
@@ -87,11 +94,7 @@ func (p *predicates) send(ctx context.Context, db *client.Client, list []*assert
 }
 
 // sign signs every claim with the key of its organisation.
-func sign(entries []corpus.Entry, keyring string) ([]*assertion.Assertion, error) {
-	keys, err := client.OpenKeyring(keyring)
-	if err != nil {
-		return nil, err
-	}
+func sign(entries []corpus.Entry, keys *client.Keyring) ([]*assertion.Assertion, error) {
 	now := uint64(time.Now().Unix())
 	claims := make([]*assertion.Assertion, len(entries))
 	for i, e := range entries {

@@ -34,12 +34,16 @@ type cluster struct {
 	refuse  string // predicate whose claims are refused
 	// described are the predicates by name; nil refuses descriptions.
 	described map[string]*assertion.Predicate
-	status    int // if set, every request fails with it
+	// names are the agents' names by the hash of their claim, and sources the registered sources.
+	names   map[string]string
+	sources []v1.Source
+	status  int // if set, every request fails with it
 }
 
 func (c *cluster) start(t *testing.T) string {
 	t.Helper()
 	c.signers = map[assertion.Hash][]assertion.AgentID{}
+	c.names = map[string]string{}
 	s := httptest.NewServer(c)
 	t.Cleanup(s.Close)
 	return s.URL
@@ -51,6 +55,15 @@ func (c *cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c.apiKeys = append(c.apiKeys, r.Header.Get("X-API-Key"))
 	if r.URL.Path == "/v1/predicates" && c.described != nil {
 		c.predicates(w, r)
+		return
+	}
+	if r.URL.Path == "/v1/sources" {
+		if r.Method == http.MethodPost {
+			var s v1.Source
+			_ = json.NewDecoder(r.Body).Decode(&s)
+			c.sources = append(c.sources, s)
+		}
+		_ = json.NewEncoder(w).Encode(v1.SourcesResponse{Sources: c.sources})
 		return
 	}
 	if c.status != 0 || r.Method != http.MethodPost || r.URL.Path != "/v1/assert/batch" {
@@ -98,6 +111,9 @@ func (c *cluster) assert(body []byte) v1.BatchResult {
 	h, agent := a.ContentHash(), a.Signatures[0].AgentID
 	status := v1.StatusCreated
 	switch known := c.signers[h]; {
+	case a.Subject == client.AgentSubjectPrefix+agent.String():
+		c.names[h.String()] = a.Object.String()
+		return v1.BatchResult{Hash: &h, Status: status}
 	case a.Predicate == c.refuse:
 		return v1.BatchResult{Hash: &h, Status: v1.StatusRefused, Code: "test_refused", Detail: "not this one"}
 	case slices.Contains(known, agent):
@@ -174,8 +190,8 @@ func TestClaimsAreListedOnRequestOnly(t *testing.T) {
 	fake := &cluster{described: map[string]*assertion.Predicate{}}
 	args := []string{"--api-url", fake.start(t), "--keyring", t.TempDir()}
 	all := corpusSize(t, false)
-	if out, err := run(t, args...); err != nil || strings.Count(out, "\n") != 2 || !strings.Contains(out, fmt.Sprintf("%d created", all)) {
-		t.Errorf("want a summary of two lines, got %v:\n%s", err, out)
+	if out, err := run(t, args...); err != nil || strings.Count(out, "\n") != 3 || !strings.Contains(out, fmt.Sprintf("%d created", all)) {
+		t.Errorf("want a summary of three lines, got %v:\n%s", err, out)
 	}
 	if out, err := run(t, append(args, "--verbose")...); err != nil || strings.Count(out, "\nexists ") != all {
 		t.Errorf("want %d rows, got %v:\n%s", all, err, out)
@@ -197,6 +213,31 @@ func TestPredicatesAreDescribedOnce(t *testing.T) {
 	}
 	if fake.described[own.Name] != own {
 		t.Error("a description that was there is replaced")
+	}
+}
+
+func TestAgentsAndSourcesAreNamedOnce(t *testing.T) {
+	own := v1.Source{Hash: client.SourceHash("10.1056/NEJMoa2032183"), Title: "ours"}
+	fake := &cluster{sources: []v1.Source{own}}
+	args := []string{"--api-url", fake.start(t), "--keyring", t.TempDir(), "--with-conflicts"}
+	for range 2 {
+		r, err := runJSON(t, args...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		organisations, sources := map[string]bool{}, map[string]bool{}
+		for _, l := range r.Claims {
+			organisations[l.Organisation], sources[l.Citation.Identifier] = true, true
+		}
+		want := names{Agents: len(organisations), Sources: len(sources)}
+		if *r.Names != want || len(fake.names) != want.Agents || len(fake.sources) != want.Sources {
+			t.Errorf("reported %+v, stored %d names and %d sources; want %+v", *r.Names, len(fake.names), len(fake.sources), want)
+		}
+	}
+	for _, s := range fake.sources {
+		if strings.Contains(s.URI, "/synthetic/") != strings.HasPrefix(s.Title, "Made up: ") {
+			t.Errorf("%s has the title %q", s.URI, s.Title)
+		}
 	}
 }
 

@@ -25,6 +25,16 @@ type report struct {
 	Summary summary `json:"summary"`
 	// Predicates is absent in a dry run.
 	Predicates *predicates `json:"predicates,omitempty"`
+	// Names is absent in a dry run.
+	Names *names `json:"names,omitempty"`
+}
+
+// names counts the agents and the sources of the corpus that have a name in the cluster.
+type names struct {
+	Agents  int `json:"agents"`
+	Sources int `json:"sources"`
+	// Problem is why the others have none.
+	Problem string `json:"problem,omitempty"`
 }
 
 // predicates says what became of the descriptions of predicates.
@@ -140,6 +150,12 @@ func writeTable(w io.Writer, r *report, verbose bool) error {
 		fmt.Fprintf(t, "%d predicates described, %d already had a description\n", p.Described, p.Exist)
 		if p.Problem != "" {
 			fmt.Fprintf(t, "the other predicates could not be described: %s\n", p.Problem)
+		}
+	}
+	if n := r.Names; n != nil {
+		fmt.Fprintf(t, "%d agents and %d sources have names\n", n.Agents, n.Sources)
+		if n.Problem != "" {
+			fmt.Fprintf(t, "the others could not be named: %s\n", n.Problem)
 		}
 	}
 	s := r.Summary

@@ -12,7 +12,11 @@ import (
 
 // printVerdict prints what an answer says, how well that is supported, and why.
 func printVerdict(w io.Writer, a *v1.Answer) {
-	row(w, "answer", answerText(a, 400))
+	if a.Verdict == v1.VerdictNone {
+		row(w, "answer", "none: there is no claim")
+	} else {
+		row(w, "answer", answerText(a, 4*cellWidth))
+	}
 	if a.Dissent > 0 {
 		row(w, "verdict", fmt.Sprintf("%s (dissent %s)", a.Verdict, percent(a.Dissent)))
 	} else {
@@ -53,7 +57,7 @@ func printValues(w io.Writer, label string, values []v1.AnswerValue) {
 		var lines []string
 		for _, s := range v.Sources {
 			line := fmt.Sprintf("%s (%s, %s)", shorten(s.Name, 80), s.SourceClass, day(s.Timestamp))
-			if s.Wrote != v.Value {
+			if s.Wrote != v.Value && s.Wrote.String() != v.Text {
 				line += fmt.Sprintf(` wrote "%s"`, value(&s.Wrote))
 			}
 			lines = append(lines, line)

@@ -50,9 +50,9 @@ func TestOneNodeWithADataDirAndNothingElse(t *testing.T) {
 		t.Error("no claims about Semaglutide")
 	}
 	var skeptic v1.SkepticResponse
-	get(t, url+"/v1/skeptic?subject=Metformin:Type2Diabetes&predicate=mortality_relative_risk", &skeptic)
+	get(t, url+"/v1/skeptic?subject=Semaglutide&predicate=nausea_rate", &skeptic)
 	if skeptic.ConflictScore <= 0 || len(skeptic.Claims) < 2 || skeptic.Claims[0].Share <= 0 || skeptic.Claims[0].Voices == 0 {
-		t.Errorf("mortality with metformin is not contested: %+v", skeptic)
+		t.Errorf("nausea with semaglutide is not contested: %+v", skeptic)
 	}
 
 	kill()

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -16,7 +17,6 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
-	"github.com/stemedb/stemedb/lens"
 )
 
 const (
@@ -131,24 +131,25 @@ func (d *demo) query(ctx context.Context) error {
 	return nil
 }
 
-func (d *demo) skeptic(ctx context.Context) error {
-	s, err := d.client.Skeptic(ctx, mortality)
-	if err != nil {
-		return err
+// ask runs stemectl ask, shows what it prints and checks the verdict.
+func (d *demo) ask(ctx context.Context, q client.Query, verdict string) error {
+	say("$ stemectl ask %s %s", q.Subject, q.Predicate)
+	out, err := exec.CommandContext(ctx, filepath.Join(d.bin, "stemectl"), "ask", q.Subject, q.Predicate, "--url", strings.Join(d.cluster.URLs(), ",")).CombinedOutput()
+	for line := range strings.SplitSeq(strings.TrimSpace(string(out)), "\n") {
+		say("%s", line)
 	}
-	say("status %s, conflict_score %.3f, disagreement %.3f, %d voices", s.Status, s.ConflictScore, s.Disagreement, s.Voices)
-	for i := range s.Claims {
-		c := &s.Claims[i]
-		var classes []string
-		for _, t := range c.Tiers {
-			classes = append(classes, t.SourceClass.String())
-		}
-		say("relative risk %-5s share %5.1f %%  voices %d  %s", c.Object, 100*c.Share, c.Voices, strings.Join(classes, ", "))
+	if err == nil && !regexp.MustCompile(`(?m)^verdict +`+verdict).Match(out) {
+		err = fmt.Errorf("the verdict is not %s, but it should be", verdict)
 	}
-	if s.Status != string(lens.Contested) {
-		return errors.New("the question is not contested, but it should be")
-	}
-	return nil
+	return err
+}
+
+func (d *demo) askNausea(ctx context.Context) error {
+	return d.ask(ctx, client.Query{Subject: "Semaglutide", Predicate: "nausea_rate"}, v1.VerdictDisputed)
+}
+
+func (d *demo) askMortality(ctx context.Context) error {
+	return d.ask(ctx, mortality, "(tied|disputed)")
 }
 
 // settle settles the question. The claims stay, and so does the conflict.
@@ -158,15 +159,7 @@ func (d *demo) settle(ctx context.Context) error {
 		Reason: "the review covers more trials", By: "demo reader"}); err != nil {
 		return err
 	}
-	s, err := d.client.Skeptic(ctx, mortality)
-	if err != nil {
-		return err
-	}
-	if s.Settled == nil {
-		return errors.New("the answer does not show the decision")
-	}
-	say("settled: %s (%s); the claims are still %s", s.Settled.Value, s.Settled.Reason, s.Status)
-	return nil
+	return d.ask(ctx, mortality, v1.VerdictSettled)
 }
 
 func (d *demo) layered(ctx context.Context) error {

@@ -130,7 +130,7 @@ func pipelineRows() []Row {
 			Script: checks + "query.sh",
 			Fault:  fault{"claims are filed under no subject", []edit{{"index/claim_writes.go", "key(spaceQuestion, question(c.Subject, c.Predicate), o[:]),", `key(spaceQuestion, question("", c.Predicate), o[:]),`}}, "FAILED: its nausea rates"}},
 		{Name: "skeptic", Area: areaPipeline,
-			Shows:  "GET /v1/skeptic distinguishes unanimous from contested questions",
+			Shows:  "GET /v1/skeptic distinguishes unanimous from contested questions, and finds the dispute on Semaglutide nausea_rate after pharma-ingest --with-conflicts",
 			Script: checks + "skeptic.sh",
 			Fault:  fault{"the conflict of one value alone is scored", []edit{{"lens/conflict.go", "assertion.ConflictScore(shares)", "assertion.ConflictScore(shares[:1])"}}, "FAILED: the status of two values"}},
 		{Name: "health", Area: areaPipeline,

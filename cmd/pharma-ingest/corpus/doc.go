@@ -17,7 +17,8 @@
 //   - What is made up says so: its source is synthetic, and no source of the
 //     class Community or Anecdotal is anything else.
 //   - Where a figure depends on a dose or a population, the subject names it: two
-//     figures on one question contradict each other.
+//     figures on one question contradict each other. The exception is Semaglutide's
+//     nausea_rate, which shows the dispute that comes of leaving the dose out.
 //   - Of one organisation, no two claims on one question share an identifier:
 //     they would be one voice, of which only the newest claim counts.
 //

@@ -9,14 +9,15 @@ start
 ingest
 claims=$(summary claims)
 [ "$claims" -gt 0 ] || fail "pharma-ingest has sent nothing"
+stored=$((claims + $(field agents <"$work/ingest"))) # each agent also claims its name
 same "claims created at first" "$(summary created)" "$claims"
-same "the number of claims" "$(get /v1/health | field assertions_count)" "$claims"
+same "the number of claims" "$(get /v1/health | field assertions_count)" "$stored"
 ingest
 same "claims that were there the second time" "$(summary exists)" "$claims"
-same "the number of claims after the second time" "$(get /v1/health | field assertions_count)" "$claims"
+same "the number of claims after the second time" "$(get /v1/health | field assertions_count)" "$stored"
 crash
 start
 ingest
 same "claims that were there after kill -9" "$(summary exists)" "$claims"
-same "the number of claims after kill -9" "$(get /v1/health | field assertions_count)" "$claims"
+same "the number of claims after kill -9" "$(get /v1/health | field assertions_count)" "$stored"
 echo "$claims claims were sent three times and are there once"
