@@ -9,7 +9,7 @@ from contextlib import contextmanager
 
 from langchain_core.tools import BaseTool, StructuredTool, ToolException
 
-from stemedb import Memory, StemeDBError
+from stemedb import Memory, Remembered, StemeDBError
 
 
 @contextmanager
@@ -18,6 +18,10 @@ def errors_go_to_the_model() -> Iterator[None]:
         yield
     except StemeDBError as error:
         raise ToolException(str(error)) from error
+
+
+def outcome(stored: Remembered) -> str:
+    return "; ".join([stored["status"], *stored.get("notes", ())])
 
 
 def memory_tools(memory: Memory) -> list[BaseTool]:
@@ -31,11 +35,11 @@ def memory_tools(memory: Memory) -> list[BaseTool]:
 
     def remember(subject: str, predicate: str, value: str, source: str) -> str:
         """Store a fact with its source, such as: Acme, headquarters, Oslo, annual report."""
-        return memory.remember(subject, predicate, value, source)["status"]
+        return outcome(memory.remember(subject, predicate, value, source))
 
     def correct(subject: str, predicate: str, value: str, source: str) -> str:
         """Replace what you stored earlier on this subject and predicate."""
-        return memory.correct(subject, predicate, value, source)["status"]
+        return outcome(memory.correct(subject, predicate, value, source))
 
     return [
         StructuredTool.from_function(errors_go_to_the_model()(function), handle_tool_error=True)

@@ -55,7 +55,7 @@ async def check(project: str) -> None:
     readers = {source: agent for agent, (source, _) in ASSIGNMENTS.items()}
     async with AsyncMemory(agent="checker", scope=project) as checker:
         for fact in await checker.recall("Kestrel"):
-            if len(fact.candidates) == 1:
+            if not fact.against and len(fact.shown) == 1:
                 continue
             question = await checker.explain(fact.subject, fact.predicate)
             for claim in question.evidence:

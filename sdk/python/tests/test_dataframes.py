@@ -31,6 +31,12 @@ def test_round_trip(db: Client, key: Key, name: str) -> None:
     assert from_dataframe(to_dataframe([]), key) == []
 
 
+def test_a_list_in_a_cell(db: Client, key: Key, name: str) -> None:
+    frame = pd.DataFrame({"subject": [name, "other"], "colours": [["red", "teal"], []]})
+    db.assert_batch(from_dataframe(frame, key, source="catalogue"))
+    assert {each["text"] for each in db.answer(name, "colours")["shown"]} == {"red", "teal"}
+
+
 def test_an_error_names_its_row(key: Key) -> None:
     with pytest.raises(InvalidError, match="subject: row 1"):
         from_dataframe(pd.DataFrame({"subject": ["a", None], "p": [1, 2]}), key, source="list")

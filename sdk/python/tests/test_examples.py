@@ -11,11 +11,11 @@ from stemedb import Memory
 OUTPUT = {
     "research_team": [
         'misread weight: "type approval" (Regulatory) says 1.84',
-        "weight = 1840 (Unanimous)",
-        "battery = 64 (Unanimous)",
-        "range = 412 (Contested",
+        "weight = 1840 (confirmed",
+        "battery = 64 (confirmed",
+        "range = 412 (disputed",
     ],
-    "langchain_tools": ["Contested", "Oslo", "Bergen"],
+    "langchain_tools": ["tied", "Oslo", "Bergen"],
 }
 
 
@@ -42,5 +42,5 @@ def test_tool_calls_as_a_model_makes_them(url: str, name: str) -> None:
 
     assert call("remember", value="Bergen", source="memo") == "created"
     assert call("correct", value="Oslo", source="register") == "created"
-    assert '"Oslo" (Unanimous)' in call("explain")
+    assert '"Oslo" (single_source' in call("explain")
     assert "subject_invalid" in call("explain", subject="")

@@ -1,8 +1,13 @@
 """Memory against real nodes."""
 
+import time
+from datetime import UTC, date, datetime
+
 import pytest
 
-from stemedb import APIError, Client, InvalidError, Keyring, Memory, Reference
+from stemedb import APIError, Client, InvalidError, Keyring, Memory, Reference, verify_receipt
+
+DAY = 86400
 
 
 def test_the_key_is_made_at_first_use_and_kept(url: str, name: str) -> None:
@@ -25,6 +30,7 @@ def test_an_agent_changes_only_its_own_claims(url: str, name: str) -> None:
     ada.client.settle(f"{name}/Acme", "staff", 55, "counted")
     for fact in (ada.recall("acme")[0], ada.explain("Acme", "staff")):
         assert (fact.status, fact.value) == ("Settled", 55)
+        assert str(fact).startswith("Acme staff = 55 (settled; against: ")
 
 
 @pytest.mark.parametrize("method", ["remember", "correct"])
@@ -45,7 +51,8 @@ def test_correcting_more_than_one_request_holds(url: str, name: str) -> None:
         memory.remember("s", "p", n, f"source {n}")
     memory.correct("s", "p", False, "review")
     assert str(memory.explain("s", "p")).splitlines() == [
-        "s p = false (Unanimous)",
+        's p = false (single_source; from "review")',
+        "  " + memory.client.answer(f"{name}/s", "p")["reason"],
         '  "review" (Anecdotal) says false',
     ]
 
@@ -56,7 +63,7 @@ def test_units_and_unknown_values(url: str, name: str) -> None:
     memory.remember("tablet", name, 120, "label")
     memory.remember("tablet", name, Reference("stemedb:unknown"), "leaflet")
     for fact in (memory.recall("tablet")[0], memory.explain("tablet", name)):
-        assert "= 120 mg (Unanimous" in str(fact)
+        assert "= 120 mg (single_source" in str(fact)
 
 
 def test_scopes_are_separate(url: str, name: str) -> None:
@@ -70,6 +77,68 @@ def test_scopes_are_separate(url: str, name: str) -> None:
         assert not theirs.remember("user", "employer", "Globex", "chat").get("warnings")
     (fact,) = mine.recall("employer")
     assert (fact.subject, fact.value, fact.status) == ("user", Reference("Acme"), "Unanimous")
+    assert name not in str(mine.explain("user", "employer"))
+
+
+def test_a_list_counts_as_a_whole_until_it_is_replaced(url: str, name: str) -> None:
+    memory = Memory(url, scope=name)
+    for stops in (["Alta", "Bodo", "Alta"], ["Bodo", "Cork"], ["Bodo", "Alta"]):
+        stored = memory.remember("ferry", "stops", stops, "timetable")
+        for fact in (memory.recall("ferry")[0], memory.explain("ferry", "stops")):
+            assert {each.value for each in fact.shown} == set(stops)
+            assert (fact.verdict, fact.sources) == ("single_source", ["timetable"])
+    assert stored["notes"] == ['this replaces "Cork", which the same source gave before']
+    assert len(memory.remember("ferry", "stops", "Cork", "timetable")["replaced"]) == 2
+    assert memory.explain("ferry", "stops").text == "Cork"
+
+    memory.remember("ferry", "decks", [1, 2], "plan", timestamp=1_700_000_000)
+    again = memory.remember("ferry", "decks", (2.0, 1), "plan", timestamp=1_700_000_000)
+    assert again["status"] == "exists"
+    with pytest.raises(InvalidError, match="empty"):
+        memory.remember("ferry", "decks", [], "plan")
+
+
+def test_a_denial_is_an_answer(url: str, name: str) -> None:
+    memory = Memory(url, scope=name)
+    memory.remember("rash", "cause", "measles", "lab", denies=True)
+    for fact in (memory.recall("rash")[0], memory.explain("rash", "cause")):
+        assert fact.value is None
+        assert str(fact).startswith('rash cause = "not measles" (single_source; from "lab")')
+
+
+def test_newer_evidence_and_facts_that_change(url: str, name: str) -> None:
+    memory, now = Memory(url, scope=name), int(time.time())
+    for age, rent in ((20, 900), (10, 900), (0, 950)):
+        memory.remember("flat", name, rent, f"letter {age}", timestamp=now - age * DAY)
+    assert str(memory.recall("flat")[0]).endswith(
+        'against: 950 from "letter 0"; the newest evidence says 950)'
+    )
+    memory.client.describe_predicate(name, changes=True)
+    (fact,) = memory.recall("flat")
+    assert (fact.text, fact.verdict, fact.newer) == ("950", "leading", None)
+    assert "previously: 900 from" in str(fact)
+    then: date = datetime.fromtimestamp(now - 20 * DAY, UTC).date()
+    past = memory.client.answer(f"{name}/flat", name, as_of=then, receipt=True)
+    assert verify_receipt(past, memory.client.node_keys()).statement["answer"]["text"] == "900"
+
+
+def test_the_spelling_in_use_is_written_and_read(url: str, name: str) -> None:
+    ada, bob = (Memory(url, agent=agent, scope=name) for agent in ("ada", "bob"))
+    ada.remember("North Pier", "max_depth", 7, f"Chart {name}")
+    notes = bob.remember("north-pier", "Max Depth", 9, f"chart_{name}")["notes"]
+    assert len(notes) == 3
+    assert notes[0] == 'using the subject "North Pier", which is another spelling of "north-pier"'
+    fact = ada.explain("NORTH PIER", "max-depth")
+    assert (fact.subject, len(fact.notes)) == ("North Pier", 2)
+    assert [each.source for each in fact.evidence] == [f"Chart {name}"] * 2
+    assert bob.forget("north_pier", "MAX_DEPTH") == 1
+
+    exact = Memory(url, scope=name, exact_names=True)
+    exact.remember("north pier", "max_depth", 8, f"10.1000/{name}")
+    exact.remember("north pier", "max_depth", 8, f"https://doi.org/10.1000/{name}")
+    fact = exact.explain("north pier", "max_depth")
+    assert (fact.value, fact.verdict) == (8, "single_source")
+    assert fact.notes == ['claims on "North Pier" "max_depth" are not part of this answer']
 
 
 @pytest.mark.parametrize("scope", ["", " ", "a/b", "a*"])

@@ -49,11 +49,12 @@ export class Client {
   /** Stores a claim in place of up to 16 earlier ones of the same agent. All of it takes effect, or nothing. */
   async correct(
     key: Signer,
-    claim: SignedClaim,
+    claim: SignedClaim & { source?: string },
     corrects: string | readonly string[],
     { reason, ...options }: ReasonOptions = {},
   ): Promise<Stored> {
-    const by = encodeClaim(claim).hash;
+    const { source: _name, ...signed } = claim; // the name of the source is sent, but not signed
+    const by = encodeClaim(signed).hash;
     const supersessions = [];
     for (const hash of [corrects].flat()) {
       const superseded = await this.expandHash(hash, options);
@@ -141,6 +142,14 @@ export class Client {
     } while (cursor);
   }
 
+  /**
+   * The answer to a question, with its verdict, sources, rivals and reason. A date in `as_of`, such as `"2024-05-31"`,
+   * means the end of that day in UTC, or now if that is sooner.
+   */
+  answer(query: Query<"/v1/answer">, options?: CallOptions): Promise<Answer<"/v1/answer">> {
+    return this.#read("/v1/answer", query, options);
+  }
+
   /** All values of a question, and how contested it is. */
   skeptic(query: Query<"/v1/skeptic">, options?: CallOptions): Promise<Answer<"/v1/skeptic">> {
     return this.#read("/v1/skeptic", query, options);
@@ -156,9 +165,19 @@ export class Client {
     return this.#read("/v1/constraints", query, options);
   }
 
-  /** The most contested questions. */
+  /** The questions on which sources disagree, and their total. `sort: "dissent"` puts the most disputed first. */
   conflicts(query?: Query<"/v1/conflicts">, options?: CallOptions): Promise<Answer<"/v1/conflicts">> {
     return this.#read("/v1/conflicts", query, options);
+  }
+
+  /** The spellings that are in use for up to 1,000 subjects, predicates and sources each. */
+  spellings(
+    names: Body<"/v1/spellings">,
+    query?: Query<"/v1/spellings", "post">,
+    options?: CallOptions,
+  ): Promise<Answer<"/v1/spellings", "post">> {
+    const body = JSON.stringify(names);
+    return this.#transport.json({ ...options, method: "POST", path: "/v1/spellings", ...this.#fresh(query), body });
   }
 
   /** Questions by words, best first, each with its leading value. */

@@ -309,6 +309,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/answer": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The answer to a question
+         * @description The value or values that answer the question, their rivals, the sources behind each, what was true before, a verdict, and the reason. Every other route that answers a question gives the same answer. With authentication on: the role read-only.
+         */
+        get: operations["answer"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/assert": {
         parameters: {
             query?: never;
@@ -708,7 +728,7 @@ export interface paths {
         put?: never;
         /**
          * Join two names of one entity
-         * @description Questions are read under all names of their subject. With `removed` the names are parted again. With authentication on: the role admin.
+         * @description Questions are read under all names of their subject. With `removed` the alias is taken back, and `still_joined_by` says if others still join the names. With authentication on: the role admin.
          */
         post: operations["alias"];
         delete?: never;
@@ -745,8 +765,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * The most contested questions
-         * @description The pages come in the order of the conflict at the last change of each question; the figures are those of now. Where they cannot be read from sums, the newest 1,000 claims on the question count. With authentication on: the role read-only.
+         * The questions on which sources disagree
+         * @description Every question whose status is Agreed or Contested, once, under the main names of its subject and predicate, with its answer. The read waits until the list has caught up with the log. With authentication on: the role read-only.
          */
         get: operations["conflicts"];
         put?: never;
@@ -830,7 +850,7 @@ export interface paths {
         };
         /**
          * The predicates in use, with examples
-         * @description Each predicate with its description, its number of subjects, and some of them with their answers by consensus. With authentication on: the role read-only.
+         * @description Each predicate with its description, its number of subjects, and some of them with their answers. With authentication on: the role read-only.
          */
         get: operations["directory"];
         put?: never;
@@ -1325,6 +1345,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/spellings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * The spellings of names that are in use
+         * @description Says under which spelling to write or read subjects, predicates and sources. All other routes take names exactly as they are given. Stores nothing. With authentication on: the role read-only.
+         */
+        post: operations["spellings"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/subjects": {
         parameters: {
             query?: never;
@@ -1560,36 +1600,168 @@ export interface components {
             index: number;
             next_cursor?: string;
         };
-        /** @description The short form of a resolved question. */
+        /** @description What StemeDB makes of all the claims on one question. Every route that answers a question gives the same one. */
         Answer: {
+            /** @description The rivals of the shown values, strongest first; at most 10. */
+            against?: components["schemas"]["AnswerValue"][];
             /** @description Only old evidence keeps the question contested. */
             aged?: boolean;
-            /** @description Further values that hold, if the predicate has many; at most 100. */
+            /** @description Further values that hold together with `value`; at most 100. */
             also?: components["schemas"]["Object"][];
+            /** @description Further claimed values that contradict no shown one, such as a range around the shown number; at most 10. */
+            compatible?: components["schemas"]["AnswerValue"][];
             conflict_score: number;
             /** @description `value` does not hold, because its denials outweigh it. */
             denied?: boolean;
+            /** @description The support against the shown value, divided by the support for and against it. Of several values it is the largest. */
+            dissent?: number;
             /** @description What the content defence found in claims for the listed values. */
             findings?: components["schemas"]["Finding"][];
+            /** @description The lens that ranked the values. */
+            lens?: string;
+            /** @description The value of the newest evidence, if that contradicts the shown value. */
+            newer?: components["schemas"]["Object"];
             /** @description The timestamp of the newest claim that counts, in Unix seconds. */
             newest: number;
             predicate: string;
+            /** @description Values that held before, newest first; at most 10. */
+            previously?: components["schemas"]["AnswerValue"][];
+            /** @description In a sentence or two why this is the answer. */
+            reason?: string;
             /** @description The strongest values that do not hold, at most 3. */
             rivals?: components["schemas"]["Object"][];
             /** @description An administrator's decision on the question. */
             settled?: components["schemas"]["Settled"];
-            /** @description The winner's part of all support, 0 to 1. */
+            /** @description The part of all support that `value` has, 0 to 1. */
             share: number;
-            /** @description One of Unanimous, Agreed and Contested. */
+            /** @description The values that answer the question, a decided one first; at most 100. */
+            shown?: components["schemas"]["AnswerValue"][];
+            /** @description The verdict in the words of version 0.2, ignoring any decision: Unanimous, Agreed, Contested, or NoClaims. */
             status: string;
+            subject?: string;
+            /** @description The answer in a few words, such as "20 mg", "peanuts, soy" or "not flu". It is empty if the verdict is none. */
+            text?: string;
             /** @description The answer rests on the newest claims only. */
             truncated?: boolean;
             /** @description The unit in the predicate's description. It applies to values of type Number. */
             unit?: string;
-            /** @description The lens's winner. */
+            /** @description Counts the values that did not fit into these lists. */
+            unlisted?: number;
+            /** @description The first of the shown values. If the verdict is none, it is the reference stemedb:unknown. */
             value: components["schemas"]["Object"];
             /** @description Counts all distinct values, listed or not. */
             values: number;
+            /**
+             * @description How well the shown values are supported. Several values take the worst verdict.
+             * @enum {string}
+             */
+            verdict?: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none";
+            voices: number;
+        };
+        /** @description Answers GET /v1/answer. */
+        AnswerResponse: {
+            /** @description The rivals of the shown values, strongest first; at most 10. */
+            against?: components["schemas"]["AnswerValue"][];
+            /** @description Only old evidence keeps the question contested. */
+            aged?: boolean;
+            /** @description Further values that hold together with `value`; at most 100. */
+            also?: components["schemas"]["Object"][];
+            /** @description Further claimed values that contradict no shown one, such as a range around the shown number; at most 10. */
+            compatible?: components["schemas"]["AnswerValue"][];
+            conflict_score: number;
+            /** @description `value` does not hold, because its denials outweigh it. */
+            denied?: boolean;
+            /** @description Similar questions that have claims, if this one has none. */
+            did_you_mean?: components["schemas"]["Suggestion"][];
+            /** @description The support against the shown value, divided by the support for and against it. Of several values it is the largest. */
+            dissent?: number;
+            /** @description What the content defence found in claims for the listed values. */
+            findings?: components["schemas"]["Finding"][];
+            index: number;
+            /** @description The lens that ranked the values. */
+            lens?: string;
+            /** @description The narrower subjects that have an answer of their own, in order. */
+            narrower?: components["schemas"]["NarrowerAnswer"][];
+            /** @description There are more narrower subjects. */
+            narrower_truncated?: boolean;
+            /** @description The value of the newest evidence, if that contradicts the shown value. */
+            newer?: components["schemas"]["Object"];
+            /** @description The timestamp of the newest claim that counts, in Unix seconds. */
+            newest: number;
+            /** @description Questions with claims whose names differ from this one's only in letter case or in the choice among space, _ and -. Their claims are not part of the answer. */
+            other_spellings?: components["schemas"]["Suggestion"][];
+            predicate: string;
+            /** @description Values that held before, newest first; at most 10. */
+            previously?: components["schemas"]["AnswerValue"][];
+            /** @description In a sentence or two why this is the answer. */
+            reason?: string;
+            /** @description Present if one was asked for. */
+            receipt?: components["schemas"]["Receipt"];
+            /** @description The strongest values that do not hold, at most 3. */
+            rivals?: components["schemas"]["Object"][];
+            /** @description An administrator's decision on the question. */
+            settled?: components["schemas"]["Settled"];
+            /** @description The part of all support that `value` has, 0 to 1. */
+            share: number;
+            /** @description The values that answer the question, a decided one first; at most 100. */
+            shown?: components["schemas"]["AnswerValue"][];
+            /** @description The verdict in the words of version 0.2, ignoring any decision: Unanimous, Agreed, Contested, or NoClaims. */
+            status: string;
+            subject?: string;
+            /** @description The answer in a few words, such as "20 mg", "peanuts, soy" or "not flu". It is empty if the verdict is none. */
+            text?: string;
+            /** @description The answer rests on the newest claims only. */
+            truncated?: boolean;
+            /** @description The unit in the predicate's description. It applies to values of type Number. */
+            unit?: string;
+            /** @description Counts the values that did not fit into these lists. */
+            unlisted?: number;
+            /** @description The first of the shown values. If the verdict is none, it is the reference stemedb:unknown. */
+            value: components["schemas"]["Object"];
+            /** @description Counts all distinct values, listed or not. */
+            values: number;
+            /**
+             * @description How well the shown values are supported. Several values take the worst verdict.
+             * @enum {string}
+             */
+            verdict?: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none";
+            voices: number;
+        };
+        /** @description One source behind a value. */
+        AnswerSource: {
+            /** @description The claim that counts for this source. */
+            claim: components["schemas"]["Hash"];
+            hash: components["schemas"]["Hash"];
+            /** @description The source's title or URI, or the first digits of its hash if it has neither. */
+            name: string;
+            source_class: components["schemas"]["SourceClass"];
+            timestamp: number;
+            /** @description The value as that claim has it, which may be another spelling or unit. */
+            wrote: components["schemas"]["Object"];
+        };
+        /** @description One value of an answer, with the sources behind it. */
+        AnswerValue: {
+            /** @description This stands for "not `value`", and that the sources are those that deny it. */
+            denied?: boolean;
+            /** @description That of this value by itself. Only shown values have one. */
+            dissent?: number;
+            /** @description What the content defence found in claims for the value. */
+            findings?: components["schemas"]["Finding"][];
+            /** @description The timestamp of its newest claim, in Unix seconds. */
+            newest: number;
+            /** @description The strongest of its sources, at most 5. For a question with more than 200 claims, they may be chosen from the newest 200. */
+            sources: components["schemas"]["AnswerSource"][];
+            /** @description The sum over its voices of confidence, age and the weight of the source class. */
+            support: number;
+            /** @description The value in words, with its unit, and with "not" before a denied one. */
+            text: string;
+            value: components["schemas"]["Object"];
+            /**
+             * @description That of this value by itself. Only shown values have one.
+             * @enum {string}
+             */
+            verdict?: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged";
+            /** @description Counts its independent sources. A claim and its declared copies are one. */
             voices: number;
         };
         /** @description Answers POST /v1/assert. The HTTP status is 201 if the claim was created, 202 if it was quarantined, and 200 otherwise. */
@@ -1603,9 +1775,13 @@ export interface components {
             index: number;
             /** @description Other claims that a signer of this one has made on the question, which state another value and still count. The newest comes first. */
             own_claims?: components["schemas"]["OwnClaim"][];
+            /** @description The values that stop counting, because a signer of this claim gave them for the same source before. What a list replaces is named with its first claim. */
+            replaced?: components["schemas"]["OwnClaim"][];
             /** @enum {string} */
             status: "created" | "exists" | "cosigned" | "quarantined";
-            /** @description Present if the claim introduces another spelling of a name in use. */
+            /** @description A chain of other aliases that still joins the two names of a removed alias. */
+            still_joined_by?: components["schemas"]["AliasContent"][];
+            /** @description Present if the claim introduces a name that resembles one in use, or if the names of a removed alias are still joined. */
             warnings?: components["schemas"]["NameWarning"][];
         };
         /** @description A claim in an answer: its content, who signed it, and what the cluster knows about it. */
@@ -1858,9 +2034,11 @@ export interface components {
             hint?: string;
             /** @description The claim's line in NDJSON, or its place in an array, from 1. */
             line: number;
+            /** @description The values that stop counting, because a signer of this claim gave them for the same source before. What a list replaces is named with its first claim. */
+            replaced?: components["schemas"]["OwnClaim"][];
             /** @enum {string} */
             status: "created" | "exists" | "cosigned" | "quarantined" | "refused";
-            /** @description Present if the claim introduces another spelling of a name in use. */
+            /** @description Present if the claim introduces a name that resembles one in use. */
             warnings?: components["schemas"]["NameWarning"][];
         };
         /** @description One value that claims give to a question. */
@@ -2011,6 +2189,8 @@ export interface components {
             index: number;
             next_cursor?: string;
             questions: components["schemas"]["ContestedQuestion"][];
+            /** @description Counts the questions that pass the filters, on all pages. */
+            total?: number;
         };
         /** @description One thing that a subject must use, must not use or requires. */
         Constraint: {
@@ -2036,12 +2216,15 @@ export interface components {
             index: number;
             subject: string;
         };
-        /** @description A question with several values. */
+        /** @description A question on which sources disagree, under the main names of its subject and predicate. */
         ContestedQuestion: {
+            /** @description The answer to the question, with its decision if it is settled. Nodes before version 0.3 leave it out. */
+            answer?: components["schemas"]["Answer"];
             conflict_score: number;
             disagreement: number;
             /** @description What the content defence found in claims for the leading value. */
             findings?: components["schemas"]["Finding"][];
+            /** @description The value with the most support, whatever was decided. */
             leading: components["schemas"]["Object"];
             predicate: string;
             /** @description The leading value's part of all support. */
@@ -2668,6 +2851,8 @@ export interface components {
             cross_tier_conflict: number;
             /** @description Lists similar names that have an answer, if these have none. */
             did_you_mean?: components["schemas"]["Suggestion"][];
+            /** @description That of the same Answer. */
+            dissent?: number;
             explanation: components["schemas"]["Explanation"];
             index: number;
             /** @description The narrower subjects that have an answer of their own, in order. */
@@ -2687,6 +2872,11 @@ export interface components {
             /** @description The unit of values of type Number, if the predicate's description has one. */
             unit?: string;
             values: number;
+            /**
+             * @description That of the question's Answer under the same lens.
+             * @enum {string}
+             */
+            verdict?: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none";
             voices: number;
             /** @description The winner of the strongest tier that has claims. It is absent if there are no claims. */
             winner?: components["schemas"]["Candidate"];
@@ -2721,7 +2911,7 @@ export interface components {
             fix: string;
             /** @description The names differ only in case, spaces or underscores. */
             joinable?: boolean;
-            /** @description One of near_subjects, near_predicates, misfit, stale and orphaned. */
+            /** @description One of near_subjects, near_predicates, near_sources, misfit, stale and orphaned. */
             kind: string;
             /** @description What was found. */
             message: string;
@@ -2775,9 +2965,9 @@ export interface components {
             suffrage: "voter" | "nonvoter" | "none";
             version: string;
         };
-        /** @description A stored claim is the first with its subject or predicate, while the same name is in use with another spelling. */
+        /** @description A stored claim is the first with its subject or predicate, while the same name is in use with another spelling, or a similar name is. In the answer to the removal of an alias, it says that the names are still joined. */
         NameWarning: {
-            /** @description The other spellings, at most 5. */
+            /** @description The other names, at most 5. */
             existing: string[];
             /** @description Either subject or predicate. */
             field: string;
@@ -2795,6 +2985,13 @@ export interface components {
             status: "NoClaims" | "Unanimous" | "Agreed" | "Contested";
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
+            /** @description The answer in a few words. */
+            text?: string;
+            /**
+             * @description As in an Answer.
+             * @enum {string}
+             */
+            verdict?: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged";
         };
         /** @description A node key with its commit. */
         NodeKey: {
@@ -2846,6 +3043,8 @@ export interface components {
         };
         /** @description The short form of a resolution. */
         Outcome: {
+            /** @description The whole answer. The other fields are a part of it, for clients of version 0.2. */
+            answer?: components["schemas"]["Answer"];
             confidence: number;
             conflict_score: number;
             /** @description An administrator's decision on the question. */
@@ -2853,10 +3052,10 @@ export interface components {
             status: string;
             values: number;
             voices: number;
-            /** @description Absent if nothing answered the question. */
+            /** @description The lens's winner. It is absent if nothing answered the question, or if the value is denied. */
             winner?: components["schemas"]["Object"];
         };
-        /** @description A claim that its signer contradicts. */
+        /** @description A claim that its signer contradicts or replaces. */
         OwnClaim: {
             hash: components["schemas"]["Hash"];
             object: components["schemas"]["Object"];
@@ -2891,6 +3090,8 @@ export interface components {
         PredicateContent: {
             /** @description Other names that ask for this predicate: sorted, each once, at most 32. */
             aliases?: string[];
+            /** @description The value changes over time, so that the newest one holds and older ones are shown as previous values. It cannot be combined with many values, and needs command format 5. */
+            changes?: boolean;
             /**
              * @description The order of day and month, either dmy or mdy. Without it, 05/03/2024 is not read as a date.
              * @enum {string}
@@ -3187,13 +3388,21 @@ export interface components {
             confidence: number;
             /** @description The skeptic's conflict score. */
             conflict_score: number;
+            /** @description The answer is "not `object`". */
+            denied?: boolean;
             /** @description The skeptic's measure of disagreement. */
             disagreement: number;
-            /** @description The winner; absent if there are no claims. */
+            /** @description As in an Answer, from version 3 on. */
+            dissent?: number;
+            /** @description The first shown value, a decided one if there is a decision. Before version 3 it is the lens's winner. It is absent if nothing answers the question. */
             object?: components["schemas"]["Object"];
             status: string;
+            /** @description The answer in words, with every shown value. It is there from version 3 on. */
+            text?: string;
             /** @description Counts the distinct values. */
             values: number;
+            /** @description As in an Answer, from version 3 on. */
+            verdict?: string;
             /** @description Counts the voices for all values. */
             voices: number;
         };
@@ -3205,6 +3414,10 @@ export interface components {
             };
             /** @description The claims that the statement lists, in the same order. */
             claims: components["schemas"]["Assertion"][];
+            /** @description The withdrawn claims that others are copies of, by their hashes. */
+            originals?: {
+                [key: string]: components["schemas"]["ReceiptOriginal"];
+            };
             /** @description The concept paths that values stand for by alias. */
             paths?: {
                 [key: string]: string;
@@ -3219,6 +3432,11 @@ export interface components {
             truth?: string;
             /** @description The newest vote of each agent on each claim, for a lens that counts them. */
             votes?: components["schemas"]["VoteContent"][];
+        };
+        /** @description What a node attests of a claim that no longer counts. */
+        ReceiptOriginal: {
+            derived_from?: components["schemas"]["Hash"][];
+            source_hash: components["schemas"]["Hash"];
         };
         /** @description What the node signs. */
         ReceiptStatement: {
@@ -3249,6 +3467,8 @@ export interface components {
             /** @description What was asked for in addition to the question. */
             parameters?: Record<string, unknown>;
             predicate: string;
+            /** @description The decision on the question, from version 3 on. */
+            settled?: components["schemas"]["Settled"];
             subject: string;
             /** @description How far apart numbers may be and still count as one value. */
             tolerance?: string;
@@ -3280,6 +3500,8 @@ export interface components {
             conflict_score: number;
             /** @description The skeptic's measure of disagreement. */
             disagreement: number;
+            /** @description That of the same Answer. */
+            dissent?: number;
             explanation: components["schemas"]["Explanation"];
             lens: string;
             /** @description The narrower subjects that have an answer of their own, in order. */
@@ -3297,6 +3519,11 @@ export interface components {
             status: "NoClaims" | "Unanimous" | "Agreed" | "Contested";
             /** @description The unit of values of type Number, if the predicate's description has one. */
             unit?: string;
+            /**
+             * @description That of the question's Answer under the same lens.
+             * @enum {string}
+             */
+            verdict?: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none";
             /** @description The lens's answer; absent if there are no claims. */
             winner?: components["schemas"]["Candidate"];
         };
@@ -3337,6 +3564,8 @@ export interface components {
         SearchHit: {
             /** @description Only old evidence keeps the question contested. */
             aged?: boolean;
+            /** @description The whole answer. The fields from `leading` on are a part of it, for clients of version 0.2. */
+            answer?: components["schemas"]["Answer"];
             conflict_score: number;
             /** @description What the content defence found in claims for any of the values. */
             findings?: components["schemas"]["Finding"][];
@@ -3437,6 +3666,8 @@ export interface components {
             /** @description Who settled the question, as the administrator wrote it, or the id of the API key. */
             by?: string;
             evidence?: components["schemas"]["Hash"][];
+            /** @description The log entry of the decision. */
+            log_index?: number;
             reason: string;
             /** @description Counts the claims that have come since the decision, up to 1000. */
             since: number;
@@ -3451,6 +3682,8 @@ export interface components {
             /** @description Who settled the question, as the administrator wrote it, or the id of the API key. */
             by?: string;
             evidence?: components["schemas"]["Hash"][];
+            /** @description The log entry of the decision. */
+            log_index?: number;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             predicate: string;
             reason: string;
@@ -3548,6 +3781,8 @@ export interface components {
             did_you_mean?: components["schemas"]["Suggestion"][];
             /** @description 1 − the largest share. */
             disagreement: number;
+            /** @description That of the same Answer. */
+            dissent?: number;
             explanation: components["schemas"]["Explanation"];
             index: number;
             /** @description The narrower subjects that have an answer of their own, in order. */
@@ -3568,6 +3803,11 @@ export interface components {
             unit?: string;
             /** @description Counts all values, regardless of the limit. */
             values: number;
+            /**
+             * @description That of the question's Answer under the same lens.
+             * @enum {string}
+             */
+            verdict?: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none";
             /** @description Counts all voices, regardless of the limit. */
             voices: number;
         };
@@ -3667,6 +3907,37 @@ export interface components {
             index: number;
             next_cursor?: string;
             sources: components["schemas"]["Source"][];
+        };
+        /** @description How to write one name. */
+        Spelling: {
+            /** @description `use` is another name than `given`. */
+            changed?: boolean;
+            /** @description The name as it was sent. */
+            given?: string;
+            /** @description A sentence to show to the user. It says that the name was changed, or that a source which was kept has another spelling. */
+            note?: string;
+            /** @description Up to 5 names in use that resemble a new name, and are not joined with it. For subjects and predicates, the answer to the write warns of them too. */
+            similar?: string[];
+            /** @description The name to write and to read. */
+            use?: string;
+        };
+        /** @description The body of POST /v1/spellings. It asks under which spelling to write or read some names. A tool sends it before it signs claims, and before it asks a question. Nodes of version 0.2 answer 404; use the names as given then. */
+        SpellingsRequest: {
+            /** @description Keeps every name as it is, except that the forms of a DOI are still one source. */
+            exact?: boolean;
+            predicates?: string[];
+            /** @description What the subjects begin with, such as "alice/". Only the names in claims on such subjects count as in use. The default is the API key's prefix. */
+            scope?: string;
+            /** @description The texts that source hashes are made from. */
+            sources?: string[];
+            subjects?: string[];
+        };
+        /** @description Answers POST /v1/spellings. Each list has one entry per name sent, in order. */
+        SpellingsResponse: {
+            index: number;
+            predicates: components["schemas"]["Spelling"][];
+            sources: components["schemas"]["Spelling"][];
+            subjects: components["schemas"]["Spelling"][];
         };
         /** @description A subject with the predicates that claims state of it. */
         Subject: {
@@ -4118,7 +4389,7 @@ export interface operations {
     goldLabels: {
         parameters: {
             query?: {
-                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -4416,6 +4687,115 @@ export interface operations {
             };
         };
     };
+    answer: {
+        parameters: {
+            query: {
+                /**
+                 * @description Exact.
+                 * @example Semaglutide
+                 */
+                subject: string;
+                /**
+                 * @description Exact.
+                 * @example nausea_rate
+                 */
+                predicate: string;
+                /**
+                 * @description The lens that ranks the values.
+                 * @example skeptic
+                 */
+                lens?: string;
+                /**
+                 * @description Current stages, separated by commas. Default: all but Deprecated and Rejected.
+                 * @example Proposed,Approved
+                 */
+                lifecycle?: string;
+                /** @description Claims of this epoch. */
+                epoch?: string;
+                /**
+                 * @description Claims of this source class.
+                 * @example Clinical
+                 */
+                source_class?: string;
+                /** @description Claims that this agent signed. */
+                agent_id?: string;
+                /** @description Claims on this source. */
+                source_hash?: string;
+                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                source?: string;
+                /**
+                 * @description Least stated confidence, before decay.
+                 * @example 0.5
+                 */
+                min_confidence?: number;
+                /**
+                 * @description Shows superseded claims, claims on retracted sources, quarantined claims, or several of these.
+                 * @example superseded,retracted,quarantined
+                 */
+                include?: string;
+                /**
+                 * @description Reads the question under every name of its subject; the explanation lists them.
+                 * @example true
+                 */
+                aliases?: boolean;
+                /**
+                 * @description Numbers this far apart count as one value: a distance (0.5) or a part of the larger magnitude (1%).
+                 * @example 1%
+                 */
+                tolerance?: string;
+                /**
+                 * @description A concept path does not contradict the paths below it, but counts for the strongest of them.
+                 * @example false
+                 */
+                hierarchy?: boolean;
+                /**
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one the answer is weighed by class, and status and conflict_score ignore age.
+                 * @example none
+                 */
+                decay?: string;
+                /**
+                 * @description What is one voice: a source, however many agents read it, or each agent on each source.
+                 * @example sources
+                 */
+                voices?: "sources" | "agents";
+                /**
+                 * @description Adds the node's signed statement of the answer with the claims that it follows from, at most 1000; `stemectl verify-receipt` checks it without a node.
+                 * @example true
+                 */
+                receipt?: boolean;
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                as_of?: string;
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                known_at?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The answer. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AnswerResponse"];
+                };
+            };
+        };
+    };
     assert: {
         parameters: {
             query?: never;
@@ -4576,9 +4956,9 @@ export interface operations {
     assertion: {
         parameters: {
             query?: {
-                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 as_of?: string;
-                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -5059,7 +5439,7 @@ export interface operations {
                 limit?: number;
                 /** @description `next_cursor` of the page before. */
                 cursor?: string;
-                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -5133,7 +5513,7 @@ export interface operations {
     concept: {
         parameters: {
             query?: {
-                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -5173,6 +5553,24 @@ export interface operations {
     conflicts: {
         parameters: {
             query?: {
+                /** @description Any name of one subject, or a prefix that ends in *. */
+                subject?: string;
+                /** @description Any name of one predicate. */
+                predicate?: string;
+                /** @description Questions with a claim on this source. */
+                source_hash?: string;
+                /** @description Questions with a claim on the source with this text, such as a URL; instead of `source_hash`. */
+                source?: string;
+                /**
+                 * @description With false, questions whose verdict is settled are left out. Challenged ones stay.
+                 * @example true
+                 */
+                settled?: boolean;
+                /**
+                 * @description Highest first. Questions of equal dissent are ordered by the relative gap between their numbers or amounts.
+                 * @example dissent
+                 */
+                sort?: "conflict_score" | "dissent";
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
@@ -5198,7 +5596,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description The answer. */
+            /** @description The questions. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -5250,9 +5648,9 @@ export interface operations {
                  * @example true
                  */
                 aliases?: boolean;
-                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 as_of?: string;
-                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -5391,12 +5789,12 @@ export interface operations {
                  */
                 predicate?: string;
                 /**
-                 * @description Unix seconds or RFC 3339.
+                 * @description Unix seconds, RFC 3339, or a date, which means the start of that day in UTC.
                  * @example 2026-01-01T00:00:00Z
                  */
                 from: string;
                 /**
-                 * @description Unix seconds or RFC 3339; by default now.
+                 * @description Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. By default now.
                  * @example 2026-02-01T00:00:00Z
                  */
                 to?: string;
@@ -5406,8 +5804,8 @@ export interface operations {
                  */
                 axis?: "known_at" | "as_of";
                 /**
-                 * @description The lens that resolves.
-                 * @example consensus
+                 * @description The lens that ranks the values.
+                 * @example skeptic
                  */
                 lens?: string;
                 /** @description `next_cursor` of the page before. */
@@ -5578,9 +5976,9 @@ export interface operations {
     readEpoch: {
         parameters: {
             query?: {
-                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 as_of?: string;
-                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -5797,8 +6195,8 @@ export interface operations {
                  */
                 subject?: string;
                 /**
-                 * @description The lens that resolves.
-                 * @example consensus
+                 * @description The lens that ranks the values.
+                 * @example skeptic
                  */
                 lens?: string;
                 /**
@@ -5854,9 +6252,9 @@ export interface operations {
                  * @example sources
                  */
                 voices?: "sources" | "agents";
-                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 as_of?: string;
-                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -6183,9 +6581,9 @@ export interface operations {
                  * @example true
                  */
                 receipt?: boolean;
-                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 as_of?: string;
-                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -6252,7 +6650,7 @@ export interface operations {
                 /** @description `next_cursor` of the page before. */
                 cursor?: string;
                 /**
-                 * @description Kinds of finding, separated by commas: near_predicates, near_subjects, misfit, stale, orphaned. Default: all.
+                 * @description Kinds of finding, separated by commas: near_predicates, near_subjects, near_sources, misfit, stale, orphaned. Default: all.
                  * @example near_subjects
                  */
                 kind?: string;
@@ -6459,9 +6857,9 @@ export interface operations {
                  * @example true
                  */
                 receipt?: boolean;
-                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 as_of?: string;
-                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -6718,9 +7116,9 @@ export interface operations {
                  * @example true
                  */
                 receipt?: boolean;
-                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 as_of?: string;
-                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -6766,7 +7164,7 @@ export interface operations {
                 limit?: number;
                 /** @description `next_cursor` of the page before. */
                 cursor?: string;
-                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -6842,7 +7240,7 @@ export interface operations {
     source: {
         parameters: {
             query?: {
-                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -6883,8 +7281,8 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description The lens that resolves.
-                 * @example consensus
+                 * @description The lens that ranks the values.
+                 * @example skeptic
                  */
                 lens?: string;
                 /**
@@ -7017,6 +7415,53 @@ export interface operations {
             };
         };
     };
+    spellings: {
+        parameters: {
+            query?: {
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The names. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "subjects": [
+                 *         "semaglutide"
+                 *       ],
+                 *       "predicates": [
+                 *         "Nausea rate"
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["SpellingsRequest"];
+            };
+        };
+        responses: {
+            /** @description The names to use. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SpellingsResponse"];
+                };
+            };
+        };
+    };
     subjects: {
         parameters: {
             query?: {
@@ -7065,8 +7510,8 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description The lens that resolves.
-                 * @example consensus
+                 * @description The lens that ranks the values.
+                 * @example skeptic
                  */
                 lens?: string;
                 /**
@@ -7122,9 +7567,9 @@ export interface operations {
                  * @example sources
                  */
                 voices?: "sources" | "agents";
-                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 as_of?: string;
-                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
@@ -7220,9 +7665,9 @@ export interface operations {
                  * @example 8
                  */
                 depth?: number;
-                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 as_of?: string;
-                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
@@ -7349,9 +7794,9 @@ export interface operations {
                  * @example nausea_rate
                  */
                 predicate?: string;
-                /** @description Unix seconds or RFC 3339: only claims and votes made by then, confidences decayed to then. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 as_of?: string;
-                /** @description Unix seconds or RFC 3339: the state as it was committed by then. The answer never changes later. */
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.

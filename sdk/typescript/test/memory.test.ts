@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { Client, Memory, type MemoryOptions, reference } from "stemedb";
+import { Client, Memory, type MemoryOptions, reference, verifyReceipt } from "stemedb";
 import { Cluster } from "./support/cluster.js";
 import { temporaryFolder } from "./support/system.js";
 
@@ -20,8 +20,11 @@ test("agents disagree, correct only themselves, and forget", async () => {
   assert.ok(answer.contested);
   assert.deepEqual(answer.evidence.map(({ source, value }) => `${source} ${value}`).sort(), ["chart 12", "sonar 9"]);
   assert.equal(await ada.forget("Harbour", "depth_m"), 1);
-  assert.equal(String(await ada.recall("harbuor")), "Harbour depth_m = 9 (Unanimous)");
-  assert.match(String(await ada.explain("harbour", "depth_m")), /is unknown\n {2}did you mean Harbour depth_m\?/);
+  assert.equal(String(await ada.recall("harbuor")), 'Harbour depth_m = 9 (single_source; from "sonar")');
+  assert.match(
+    String(await memoryOf("ada", { exactNames: true }).explain("harbour", "depth_m")),
+    /is unknown\n {2}did you mean Harbour depth_m\?/,
+  );
 });
 
 test("going back to an earlier value at once takes effect", async () => {
@@ -45,7 +48,7 @@ test("a decision comes before the leading value", async () => {
   const memory = memoryOf("ada");
   await memory.remember("quay", "number", 1, "map");
   await admin.settle({ subject: "quay", predicate: "number", value: 2, reason: "renumbered" });
-  assert.equal(String(await memory.recall("quay")), "quay number = 2 (Settled: 1 100%)");
+  assert.equal(String(await memory.recall("quay")), 'quay number = 2 (settled; against: 1 from "map")');
   assert.equal((await memory.explain("quay", "number")).reason, "renumbered");
 });
 
@@ -55,10 +58,68 @@ test("scopes keep users apart, with or without an API key that enforces them", a
   await ann.remember("user", "home", reference("Oslo"), "chat");
   await anna.remember("user", "home", reference("Lima"), "chat");
   await ann.correct("user", "home", reference("Bergen"), "chat");
-  assert.equal(String(await ann.recall("home")), 'user home = "Bergen" (Unanimous)');
-  assert.equal(String(await anna.recall("home")), 'user home = "Lima" (Unanimous)');
+  assert.equal(String(await ann.recall("home")), 'user home = "Bergen" (single_source; from "chat")');
+  assert.equal(String(await anna.recall("home")), 'user home = "Lima" (single_source; from "chat")');
   assert.deepEqual((await memoryOf("ada", { scope: "an" }).explain("user", "home")).did_you_mean, []);
   assert.equal(await ann.forget("user", "home"), 1);
   for (const scope of ["", "a/b", "a*"]) assert.throws(() => memoryOf("ada", { scope }), { field: "scope" });
   await assert.rejects(anna.forget("*", "home"), { code: "subject_invalid" });
+});
+
+test("a list counts as a whole until it is replaced", async () => {
+  const memory = memoryOf("ada", { scope: "lists" });
+  const notes = [];
+  for (const stops of [
+    ["Alta", "Bodo", "Alta"],
+    ["Bodo", "Cork"],
+    ["Bodo", "Alta"],
+  ]) {
+    notes.push((await memory.remember("ferry", "stops", stops, "timetable")).notes?.[0]);
+    const { shown, verdict } = await memory.explain("ferry", "stops");
+    assert.deepEqual([new Set(shown.map(({ value }) => value)), verdict], [new Set(stops), "single_source"]);
+  }
+  assert.equal(notes[2], 'this replaces "Cork", which the same source gave before');
+  await memory.remember("ferry", "decks", [1, 2], "plan", { timestamp: 1_700_000_000 });
+  const again = await memory.remember("ferry", "decks", [2, 1], "plan", { timestamp: 1_700_000_000 });
+  assert.equal(again.status, "exists");
+  await assert.rejects(memory.remember("ferry", "decks", [], "plan"), { code: "object_invalid" });
+});
+
+test("denials, newer evidence and facts that change", async () => {
+  const memory = memoryOf("ada", { scope: "time" });
+  await memory.remember("rash", "cause", "measles", "lab", { source_metadata: { denies: true } });
+  assert.equal(String(await memory.recall("rash")), 'rash cause = "not measles" (single_source; from "lab")');
+
+  const daysAgo = (days: number) => new Date(Date.now() - days * 86_400_000);
+  for (const age of [20, 10, 0]) {
+    await memory.remember("flat", "rent", age ? 900 : 950, `letter ${age}`, { timestamp: daysAgo(age) });
+  }
+  assert.match(String(await memory.recall("flat")), /against: 950 from "letter 0"; the newest evidence says 950\)$/);
+  await admin.describePredicate({ name: "rent", values: "one", changes: true });
+  assert.match(String(await memory.recall("flat")), /= 950 \(leading; from "letter 0"; previously: 900 from/);
+  const as_of = daysAgo(20).toISOString().slice(0, 10);
+  const { text, receipt } = await admin.answer({ subject: "time/flat", predicate: "rent", as_of, receipt: true });
+  assert.ok(receipt);
+  assert.deepEqual([text, (await verifyReceipt(receipt, await admin.nodeKeys())).claims], ["900", 1]);
+});
+
+test("the spelling in use is written and read", async () => {
+  const [ada, ben] = [memoryOf("ada", { scope: "names" }), memoryOf("ben", { scope: "names" })];
+  await ada.remember("North Pier", "max_depth", 7, "Sea Chart");
+  const { notes = [] } = await ben.remember("north-pier", "Max Depth", 9, "sea_chart");
+  assert.equal(notes.length, 3);
+  assert.equal(notes[0], 'using the subject "North Pier", which is another spelling of "north-pier"');
+  const { evidence } = await ada.explain("NORTH PIER", "max-depth");
+  assert.deepEqual(
+    evidence.map(({ source }) => source),
+    ["Sea Chart", "Sea Chart"],
+  );
+  assert.equal(await ben.forget("north_pier", "MAX_DEPTH"), 1);
+
+  const exact = memoryOf("ada", { scope: "names", exactNames: true });
+  for (const doi of ["10.1000/pier", "https://doi.org/10.1000/pier"])
+    await exact.remember("north pier", "max_depth", 8, doi);
+  const fact = await exact.explain("north pier", "max_depth");
+  assert.deepEqual([fact.value, fact.verdict], [8, "single_source"]);
+  assert.deepEqual(fact.notes, ['claims on "North Pier" "max_depth" are not part of this answer']);
 });

@@ -70,7 +70,7 @@ test("Chromium, on a page of another origin", async (t) => {
       const { privateKey } = await new bundled.sdk.BrowserKeyring().key("default");
       return [String(await memory.recall("ferry")), privateKey.extractable];
     }, demanding);
-    assert.deepEqual(seen, ["ferry berth = 4 (Unanimous)", false]);
+    assert.deepEqual(seen, ['ferry berth = 4 (single_source; from "notice")', false]);
   });
 
   await t.test("reads work on a node of version 0.2, which does not allow the cluster's header", async (t) => {

@@ -17,7 +17,7 @@ from .errors import (
     VerificationError,
 )
 from .export import ExportReport, verify_export
-from .facts import Explanation, Fact
+from .facts import Explanation, Fact, Remembered
 from .keys import Key, Keyring
 from .memory import AsyncMemory, Memory
 from .receipt import ReceiptReport, verify_receipt
@@ -41,6 +41,7 @@ __all__ = [
     "Memory",
     "ReceiptReport",
     "Reference",
+    "Remembered",
     "Signature",
     "StemeDBError",
     "Supersession",

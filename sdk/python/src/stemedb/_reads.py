@@ -59,8 +59,15 @@ class Reads:
                 return
             options["cursor"] = page["next_cursor"]
 
+    async def answer(
+        self, subject: str, predicate: str, *, lens: str | None = None, **options: Unpack[Read]
+    ) -> types.AnswerResponse:
+        """Return the answer to a question, with its verdict, sources, rivals and reason."""
+        query = {"subject": subject, "predicate": predicate, "lens": lens}
+        return await self._get(types.AnswerResponse, "/v1/answer", options, **query)
+
     async def resolve(
-        self, subject: str, predicate: str, lens: str = "consensus", **options: Unpack[Read]
+        self, subject: str, predicate: str, lens: str = "skeptic", **options: Unpack[Read]
     ) -> types.Resolution:
         """Return a lens's answer. `query` with a lens adds claims, receipt and `did_you_mean`."""
         return (await self.query(subject, predicate, lens=lens, **options))["resolution"]
@@ -87,9 +94,40 @@ class Reads:
             types.ConstraintsResponse, "/v1/constraints", options, subject=subject
         )
 
-    async def conflicts(self, **options: Unpack[Read]) -> types.ConflictsResponse:
-        """Return a page of the most contested questions."""
-        return await self._get(types.ConflictsResponse, "/v1/conflicts", options)
+    async def conflicts(
+        self,
+        *,
+        subject: str | None = None,
+        predicate: str | None = None,
+        settled: bool | None = None,
+        sort: Literal["conflict_score", "dissent"] | None = None,
+        **options: Unpack[Read],
+    ) -> types.ConflictsResponse:
+        """Return a page of the questions on which sources disagree, and their total.
+
+        `source` selects those with a claim on a source. `settled=False` leaves settled ones out.
+        """
+        query = {"subject": subject, "predicate": predicate, "settled": settled, "sort": sort}
+        return await self._get(types.ConflictsResponse, "/v1/conflicts", options, **query)
+
+    async def spellings(
+        self,
+        subjects: Sequence[str] = (),
+        predicates: Sequence[str] = (),
+        sources: Sequence[str] = (),
+        *,
+        scope: str = "",
+        exact: bool = False,
+        **options: Unpack[Consistency],
+    ) -> types.SpellingsResponse:
+        """Return the spellings that are in use for up to 1,000 names of each kind.
+
+        `scope` is what the subjects begin with. `exact` changes only the form of a DOI.
+        """
+        names = {"subjects": subjects, "predicates": predicates, "sources": sources}
+        body = encode_json({**names, "scope": scope, "exact": exact})
+        call = Call("POST", "/v1/spellings", options, body, fresh=True)
+        return cast(types.SpellingsResponse, await self._cluster.send(call, read_json))
 
     async def search(
         self, words: str = "", *, vector: Iterable[float] | None = None, **options: Unpack[Search]
@@ -257,9 +295,9 @@ class Reads:
         return _watch.follow(self._cluster, {**query, **filters}, cluster_id)
 
     def watch_answer(
-        self, subject: str, predicate: str, lens: str = "consensus", **filters: Unpack[Filters]
+        self, subject: str, predicate: str, lens: str = "skeptic", **filters: Unpack[Filters]
     ) -> AsyncGenerator[types.ResolutionChange, None]:
-        """Yield the current answer, and then each one with a different winner or status."""
+        """Yield the current answer, and then each one with other values or another verdict."""
         query = {"subject": subject, "predicate": predicate, "lens": lens, **filters}
         return _watch.without_repeats(_watch.follow(self._cluster, query))
 

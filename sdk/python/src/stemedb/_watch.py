@@ -77,11 +77,23 @@ async def without_repeats(
         async for change in changes:
             answer = change["after"]
             if change.get("first") and last is not None:
-                if (last.get("winner"), last["status"]) == (answer.get("winner"), answer["status"]):
+                if _same_answer(last, answer):
                     continue
                 change["first"], change["before"] = False, last
             last = answer
             yield change
+
+
+def _same_answer(a: Outcome, b: Outcome) -> bool:
+    """Compare as a node does before it reports a change. Those of version 0.2 send no `answer`."""
+
+    def part(outcome: Mapping[str, Any], name: str, member: str) -> object:
+        return outcome.get(name, {}).get(member)
+
+    parts = [("winner", "type"), ("winner", "value"), ("settled", "value")]
+    if "answer" in a and "answer" in b:
+        parts += [("answer", "text"), ("answer", "verdict")]
+    return a["status"] == b["status"] and all(part(a, *each) == part(b, *each) for each in parts)
 
 
 async def _events(chunks: AsyncIterator[bytes]) -> AsyncGenerator[dict[str, str], None]:

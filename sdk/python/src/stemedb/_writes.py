@@ -83,7 +83,10 @@ class Writes(Reads):
         return await self._store("/v1/concepts/aliases", body)
 
     async def describe_predicate(self, /, name: str, **description: Any) -> AssertResponse:
-        """Say how values compare, as in `type="number", unit="%"`. Needs an admin API key."""
+        """Say how values compare, as in `type="number", unit="%"`. Needs an admin API key.
+
+        With `changes=True`, the newest value holds and older ones become previous values.
+        """
         return await self._store("/v1/predicates", {"name": name, "values": "one", **description})
 
     async def settle(

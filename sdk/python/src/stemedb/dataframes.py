@@ -2,8 +2,9 @@
 
 from collections.abc import Iterable, Iterator
 from datetime import date
-from typing import TYPE_CHECKING, Any, Unpack
+from typing import TYPE_CHECKING, Any, Unpack, cast
 
+from . import _lists
 from .claim import Claim, ClaimOptions
 from .errors import InvalidError
 from .keys import Key
@@ -55,6 +56,7 @@ def from_dataframe(
     A table with the columns `predicate` and `value` gives a claim per row. Any other gives one
     per cell, with the column as its predicate. Columns named `source` or like an option of Claim
     override the defaults. Missing values give no claim, and dates become ISO 8601 text.
+    A list in a cell gives a claim for each value, marked so that they all count.
     """
     if subject not in frame.columns:
         raise ValueError(f"there is no column {subject!r}; name that of the subjects in subject=")
@@ -85,7 +87,13 @@ def _row_claims(
     if long:
         cells = {cells.get("predicate", ""): cells["value"]} if "value" in cells else {}
     for predicate, cell in cells.items():
-        yield Claim(subject, _name(predicate), _value(cell), **{**defaults, **own})
+        listed = isinstance(cell, list | tuple) or getattr(cell, "ndim", 0) == 1
+        values = [_value(each) for each in (cell if listed else [cell])]
+        options = {**defaults, **own}
+        source = options.pop("source")
+        if values:
+            values, marked = _lists.marked(values, cast(ClaimOptions, options))
+            yield from (Claim(subject, _name(predicate), each, source, **marked) for each in values)
 
 
 def _name(cell: object) -> str:

@@ -1,9 +1,21 @@
 """What Memory answers. str() gives short text for a prompt, with stored text in quotes."""
 
 import json
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import KW_ONLY, dataclass, field
+from typing import Any
 
+from . import types
+from ._scope import Scope
+from .claim import source_hash
 from .values import Value
+
+
+class Remembered(types.AssertResponse, total=False):
+    """What became of a value. For a list, `hash` is that of its first value."""
+
+    notes: list[str]  # which spellings were used instead, and which values were replaced
+    results: list[types.BatchResult]  # for each value of a list
 
 
 @dataclass(frozen=True)
@@ -17,16 +29,43 @@ class Candidate:
 
 
 @dataclass(frozen=True)
+class SourcedValue:
+    """One value of an answer, with the names of its strongest sources."""
+
+    value: Value
+    denied: bool  # it stands for "not value"
+    text: str  # with its unit, and with "not" if it is denied
+    sources: list[str]
+
+    def __str__(self) -> str:
+        text = _words(self.text, [self.value])
+        return f"{text} from {' and '.join(map(_show, self.sources))}" if self.sources else text
+
+
+@dataclass(frozen=True)
 class Fact:
-    """The answer to one question, with the values that compete for it."""
+    """The answer to one question, as the node gave it."""
 
     subject: str
     predicate: str
     status: str  # Unanimous, Agreed, Contested, Settled, or Unknown if nothing answers
-    value: Value | None  # the settled value, or else the leading one
+    value: Value | None  # the first shown value, unless that is denied
     unit: str  # of numbers, if the predicate is described
     candidates: list[Candidate]
     flags: list[str]  # what the content defence found, such as prompt_injection
+    _: KW_ONLY
+    text: str = ""  # such as "20 mg", "peanuts, soy" or "not flu"
+    verdict: str = "none"  # such as confirmed, disputed or settled; see docs/use/answers.md
+    shown: list[SourcedValue] = field(default_factory=list)  # a decided value first
+    against: list[SourcedValue] = field(default_factory=list)
+    previously: list[SourcedValue] = field(default_factory=list)
+    newer: Value | None = None  # what the newest evidence says, if it contradicts the answer
+    incomplete: bool = False  # there are further values, or claims that were not read
+
+    @property
+    def sources(self) -> list[str]:
+        """The names of the strongest sources of the shown values."""
+        return list(dict.fromkeys(name for each in self.shown for name in each.sources))
 
     @property
     def contested(self) -> bool:
@@ -34,16 +73,23 @@ class Fact:
         return self.status == "Contested"
 
     def __str__(self) -> str:
-        if self.value is None:
+        if not self.shown and self.value is None:
             return f"{self.subject} {self.predicate} is unknown"
-        notes = self.status
-        if any(each.value != self.value for each in self.candidates):
-            shares = (f"{_show(each.value)} {each.share:.0%}" for each in self.candidates)
-            notes += ": " + ", ".join(shares)
+        notes = [self.verdict if self.shown else self.status]
+        if self.sources:
+            notes.append("from " + " and ".join(map(_show, self.sources)))
+        for label, others in (("against", self.against), ("previously", self.previously)):
+            if others:
+                notes.append(f"{label}: {', '.join(map(str, others))}")
+        if self.newer is not None:
+            notes.append(f"the newest evidence says {_show(self.newer)}")
+        if self.incomplete:
+            notes.append("more is not listed")
         if self.flags:
-            notes += "; flagged as " + ", ".join(self.flags)
-        unit = f" {self.unit}" if self.unit and isinstance(self.value, float) else ""
-        return f"{self.subject} {self.predicate} = {_show(self.value)}{unit} ({notes})"
+            notes.append("flagged as " + ", ".join(self.flags))
+        values = [each.value for each in self.shown]
+        text = _words(self.text, values) if self.shown else _show(self.value)
+        return f"{self.subject} {self.predicate} = {text} ({'; '.join(notes)})"
 
 
 @dataclass(frozen=True)
@@ -67,14 +113,110 @@ class Evidence:
 class Explanation(Fact):
     """An answer with the reason for it and the newest claims on the question."""
 
-    reason: str
+    reason: str  # that of the decision, if there is one
     evidence: list[Evidence]
     did_you_mean: list[tuple[str, str]]  # near questions, if nothing answers this one
+    _: KW_ONLY
+    notes: list[str] = field(default_factory=list)  # on other spellings of the question
 
     def __str__(self) -> str:
+        reason = self.reason if self.status != "Settled" else f"decided: {_show(self.reason)}"
+        lines = [super().__str__(), *([reason] if self.shown else []), *map(str, self.evidence)]
         near = [f"did you mean {subject} {predicate}?" for subject, predicate in self.did_you_mean]
-        return "\n  ".join([super().__str__(), *map(str, self.evidence), *near])
+        return "\n  ".join([*lines, *near, *self.notes])
 
 
-def _show(value: Value) -> str:
+def _fact(scope: Scope, answer: Mapping[str, Any], values: Sequence[Mapping[str, Any]]) -> Fact:
+    """Copy an Answer, and the values of a search hit or of the skeptic."""
+
+    def sourced(name: str) -> list[SourcedValue]:
+        return [
+            SourcedValue(
+                scope.shown_value(each["value"]),
+                each.get("denied", False),
+                _unscoped(scope, each["text"], answer),
+                [source["name"] for source in each["sources"]],
+            )
+            for each in answer.get(name, ())
+        ]
+
+    shown = sourced("shown")
+    status = answer["status"] if shown and answer["status"] != "NoClaims" else "Unknown"
+    findings = (found for part in (answer, *values) for found in part.get("findings", ()))
+    return Fact(
+        subject=scope.shown_name(answer["subject"]),
+        predicate=answer["predicate"],
+        status="Settled" if "settled" in answer else status,
+        value=shown[0].value if shown and not shown[0].denied else None,
+        unit=answer.get("unit", ""),
+        candidates=[
+            Candidate(
+                scope.shown_value(each["object"]), each["share"], each["voices"], each["holds"]
+            )
+            for each in values
+        ],
+        flags=sorted({found["code"] for found in findings}),
+        text=_unscoped(scope, answer.get("text", ""), answer),
+        verdict=answer.get("verdict", "none"),
+        shown=shown,
+        against=sourced("against"),
+        previously=sourced("previously"),
+        newer=scope.shown_value(answer["newer"]) if "newer" in answer else None,
+        incomplete=bool(answer.get("unlisted") or answer.get("truncated")),
+    )
+
+
+def _explanation(
+    scope: Scope,
+    answer: Mapping[str, Any],
+    values: Sequence[Mapping[str, Any]],
+    claims: Sequence[types.Assertion],
+    notes: Sequence[str],
+) -> Explanation:
+    def questions(name: str) -> list[tuple[str, str]]:
+        return [
+            (scope.shown_name(near["subject"]), near.get("predicate", answer["predicate"]))
+            for near in answer.get(name, ())
+            if "subject" in near and scope.contains(near["subject"])
+        ]
+
+    others = [
+        f"claims on {_show(subject)} {_show(predicate)} are not part of this answer"
+        for subject, predicate in questions("other_spellings")
+    ]
+    return Explanation(
+        **vars(_fact(scope, answer, values)),
+        reason=answer.get("settled", {}).get("reason", _unscoped(scope, answer["reason"], answer)),
+        evidence=[_evidence(scope, claim) for claim in claims],
+        did_you_mean=questions("did_you_mean"),
+        notes=[*notes, *others],
+    )
+
+
+def _evidence(scope: Scope, claim: types.Assertion) -> Evidence:
+    metadata = claim.get("source_metadata", {})
+    name = str(metadata.get("source"))
+    return Evidence(
+        hash=claim["hash"],
+        value=scope.shown_value(claim["object"]),
+        denies=metadata.get("denies") is True,
+        source=name if source_hash(name) == claim["source_hash"] else claim["source_hash"],
+        source_class=claim["source_class"],
+        agent_id=claim["signatures"][0]["agent_id"],
+        timestamp=claim["timestamp"],
+    )
+
+
+def _unscoped(scope: Scope, text: str, answer: Mapping[str, Any]) -> str:
+    lists = (answer.get(name, ()) for name in ("shown", "against", "compatible", "previously"))
+    values = (each["value"] for listed in lists for each in listed)
+    return scope.shown_text(text, *(v["value"] for v in values if v["type"] == "Reference"))
+
+
+def _words(text: str, values: Sequence[Value]) -> str:
+    """Quote the text of some values, unless they are all numbers or booleans."""
+    return text if all(isinstance(each, float | bool) for each in values) else _show(text)
+
+
+def _show(value: Value | None) -> str:
     return json.dumps(value, ensure_ascii=False, default=str).removesuffix(".0")

@@ -1,23 +1,43 @@
 """A memory for agents that keeps track of who said what, and of who disagrees."""
 
 import time
-from collections.abc import Mapping, Sequence
-from typing import Any, ClassVar, Self, Unpack
+from collections.abc import Sequence
+from contextlib import aclosing
+from typing import Any, ClassVar, NamedTuple, Self, Unpack, cast
 
-from . import _normalize, types
+from . import _lists, types
 from ._io import blocking
-from .claim import Claim, ClaimOptions, source_hash
+from ._scope import Scope
+from .claim import Claim, ClaimOptions
 from .client import AsyncClient, Client, _BlockingCore
 from .entries import Supersession
-from .errors import InvalidError
-from .facts import Candidate, Evidence, Explanation, Fact
+from .errors import APIError, BatchError, StemeDBError
+from .facts import Explanation, Fact, Remembered, _explanation, _fact, _show
 from .keys import Key, Keyring
 from .options import Connection, Read
-from .values import Reference, Value, value_of
+from .values import Value
 
 _CONFIDENCE = 0.8  # above it, the content defence quarantines claims of little-trusted agents
-_RESERVED_REFERENCES = ("stemedb:none", "stemedb:unknown")  # the same in every scope
 _MAX_CORRECTED = 16  # by one request
+_NO_ROUTE = (404, 405)  # how a node of version 0.2 answers for a newer route
+_OLD_NODE = "the node is of version 0.2 and gives no verdicts; upgrade it, or use Client.skeptic"
+
+
+class _Names(NamedTuple):
+    """Names in the spelling that is in use, with notes on those that differ from the given ones."""
+
+    question: tuple[str, str]
+    source: str
+    notes: list[str]
+
+
+class _NamedClaim(Claim):
+    """A claim that is sent with the name of its source, which answers then show."""
+
+    def to_json(self) -> dict[str, Any]:
+        body = super().to_json()
+        name = body["source_metadata"]["source"]
+        return {**body, "source": name} if name else body
 
 
 class AsyncMemory:
@@ -32,11 +52,10 @@ class AsyncMemory:
         agent: str = "default",
         scope: str | None = None,
         key: Key | None = None,
+        exact_names: bool = False,
         **options: Unpack[Connection],
     ) -> None:
-        self._prefix = "" if scope is None else _scope_prefix(scope)
-        # An alias could lead out of the scope.
-        self._reading: Read = {"aliases": False} if self._prefix else {}
+        self._scope, self._exact_names = Scope(scope), exact_names
         self._agent, self._key = agent, key
         self.client = self._client_type(url, **options)
 
@@ -65,16 +84,22 @@ class AsyncMemory:
         self,
         subject: str,
         predicate: str,
-        value: Value,
+        value: Value | Sequence[Value],
         source: str,
         **options: Unpack[ClaimOptions],
-    ) -> types.AssertResponse:
-        """Sign and store that `source` gives this value. What others said stays.
+    ) -> Remembered:
+        """Sign and store that `source` gives this value, or all values of a list.
 
-        If the answer's `status` is quarantined, the claim is hidden until somebody reviews it.
+        This replaces what this agent said before for that source. What others said stays. If the
+        answer's `status` is quarantined, a claim is hidden until somebody reviews it.
         """
-        claim = await self._next_claim(self._question(subject, predicate), value, source, options)
-        return self._within_scope(await self.client.assert_claim(claim.sign(self.key)))
+        listed = isinstance(value, list | tuple)
+        values = cast(Sequence[Value], value if listed else [value])
+        names = await self._names(subject, predicate, source)
+        claims = [each.sign(self.key) for each in await self._next_claims(names, values, options)]
+        if not listed:
+            return self._remembered(await self.client.assert_claim(claims[0]), names)
+        return self._remembered(_as_one(await self.client.assert_batch(claims)), names)
 
     async def correct(
         self,
@@ -84,85 +109,106 @@ class AsyncMemory:
         source: str,
         reason: str = "",
         **options: Unpack[ClaimOptions],
-    ) -> types.AssertResponse:
+    ) -> Remembered:
         """Replace everything that this agent has said on the question."""
-        question = self._question(subject, predicate)
-        claim = await self._next_claim(question, value, source, options)
-        earlier = [each for each in await self._own_hashes(question) if each != claim.hash]
+        names = await self._names(subject, predicate, source)
+        (claim,) = await self._next_claims(names, [value], options)
+        earlier = [each for each in await self._own_hashes(names.question) if each != claim.hash]
         answer = await self.client.correct(claim, earlier[:_MAX_CORRECTED], self.key, reason)
         if answer["status"] != "quarantined":
             for each in earlier[_MAX_CORRECTED:]:
                 replacement = Supersession(each, "Replaces", claim.hash, reason)
                 await self.client.submit(replacement.sign(self.key))
-        return self._within_scope(answer)
+        return self._remembered(answer, names)
 
     async def forget(self, subject: str, predicate: str, reason: str = "") -> int:
         """Retract this agent's claims on the question, and count them. The history keeps them."""
-        hashes = await self._own_hashes(self._question(subject, predicate))
+        hashes = await self._own_hashes((await self._names(subject, predicate)).question)
         for each in hashes:
             await self.client.retract(each, self.key, reason)
         return len(hashes)
 
     async def recall(self, words: str, limit: int = 10) -> list[Fact]:
         """Return the answers that match the words best, whichever agent wrote them."""
-        within = self._prefix + "*" if self._prefix else None
-        found = await self.client.search(words, subject=within, limit=limit)
-        return [self._fact(hit, hit["top"]) for hit in found["hits"]]
+        within = self._scope.prefix + "*" if self._scope.prefix else None
+        hits = (await self.client.search(words, subject=within, limit=limit))["hits"]
+        if any("answer" not in hit and ("leading" in hit or "settled" in hit) for hit in hits):
+            raise StemeDBError(_OLD_NODE)
+        return [_fact(self._scope, hit.get("answer", hit), hit["top"]) for hit in hits]
 
     async def explain(self, subject: str, predicate: str, limit: int = 20) -> Explanation:
-        """Return the answer to a question, with up to `limit` values and claims."""
-        question = self._question(subject, predicate)
-        reading: Read = {**self._reading, "limit": limit}
-        answer = await self.client.skeptic(*question, **reading)
-        page = await self.client.query(*question, **reading)
-        settled = answer.get("settled")
-        return Explanation(
-            **vars(self._fact(answer, answer["claims"])),
-            reason=settled["reason"] if settled else answer["explanation"]["decision"],
-            evidence=[self._evidence(claim) for claim in page["assertions"]],
-            did_you_mean=[
-                (near["subject"].removeprefix(self._prefix), near.get("predicate", predicate))
-                for near in answer.get("did_you_mean", ())
-                if "subject" in near and near["subject"].startswith(self._prefix)
-            ],
-        )
+        """Return the answer to a question, with up to `limit` candidates and claims."""
+        question, _, notes = await self._names(subject, predicate)
+        try:
+            answer = await self.client.answer(*question, **self._scope.reading)
+        except APIError as error:
+            if error.status in _NO_ROUTE:
+                raise StemeDBError(_OLD_NODE) from error
+            raise
+        reading: Read = {**self._scope.reading, "limit": limit}
+        values = (await self.client.skeptic(*question, **reading))["claims"]
+        claims = (await self.client.query(*question, **reading))["assertions"]
+        return _explanation(self._scope, answer, values, claims, notes)
 
-    def _question(self, subject: str, predicate: str) -> tuple[str, str]:
-        subject = _trimmed_name(subject, "subject")
-        if subject.endswith("*"):
-            detail = "ends in *, which reads take for a wildcard; rename it"
-            raise InvalidError("subject_invalid", "subject", detail)
-        return self._prefix + subject, _trimmed_name(predicate, "predicate")
+    async def _names(self, subject: str, predicate: str, source: str = "") -> _Names:
+        subject, predicate = self._scope.question(subject, predicate)
+        sources = [source] if source and isinstance(source, str) else []
+        given = _Names((subject, predicate), source, [])
+        if self._exact_names and not sources:  # the forms of a DOI are one source even so
+            return given
+        try:
+            found = await self.client.spellings(
+                [subject], [predicate], sources, scope=self._scope.prefix, exact=self._exact_names
+            )
+        except APIError as error:
+            if error.status in _NO_ROUTE:
+                return given
+            raise
+        spellings = [*found["subjects"], *found["predicates"], *found["sources"]]
+        used = [each["use"] for each in spellings]
+        notes = [
+            self._scope.shown_text(each["note"], subject, used[0])
+            for each in spellings
+            if "note" in each
+        ]
+        return _Names((used[0], used[1]), used[2] if sources else source, notes)
 
-    async def _next_claim(
-        self, question: tuple[str, str], value: Value, source: str, options: ClaimOptions
-    ) -> Claim:
-        """Build a claim that will be this agent's newest on the question."""
-        if isinstance(value, Reference) and value.name not in _RESERVED_REFERENCES:
-            value = Reference(self._prefix + _trimmed_name(value.name, "object"))
+    async def _next_claims(
+        self, names: _Names, values: Sequence[Value], options: ClaimOptions
+    ) -> list[Claim]:
+        """Build the claims that will be this agent's newest on the question."""
+        values, options = _lists.marked(map(self._scope.stored_value, values), options)
         # Naming the agent keeps the claim its own: it could not correct one that it only co-signed.
-        origin = {"source": source, "agent": self.key.agent_id[:12]}
+        origin = {"source": names.source, "agent": self.key.agent_id[:12]}
         options["source_metadata"] = {**options.get("source_metadata", {}), **origin}
         options.setdefault("confidence", _CONFIDENCE)
-        claim = Claim(*question, value, source, **options)
+
+        def build() -> list[Claim]:
+            return [_NamedClaim(*names.question, each, names.source, **options) for each in values]
+
         if "timestamp" in options:
-            return claim
+            return build()
 
         # Going back to a value within a second would repeat an outdated claim, to no effect.
-        page = await self.client.query(
-            *question, agent_id=self.key.agent_id, include="superseded", aliases=False
-        )
-        own = page["assertions"]
-        outdated = {each["hash"] for each in own if each is not own[0] or each.get("superseded")}
-        options["timestamp"] = now = max(int(time.time()), own[0]["timestamp"] if own else 0)
-        if Claim(*question, value, source, **options).hash in outdated:
+        now, own = int(time.time()), list[types.Assertion]()
+        mine: Read = {"agent_id": self.key.agent_id, "include": "superseded", "aliases": False}
+        async with aclosing(self.client.claims(*names.question, **mine)) as earlier:
+            async for each in earlier:
+                if each["timestamp"] < now:
+                    break
+                now = each["timestamp"]
+                own.append(each)
+        options["timestamp"] = now
+        hashes = {claim.hash for claim in build()}
+        repeated = [each for each in own if each["hash"] in hashes]
+        if repeated and (repeated[0] is not own[0] or any(c.get("superseded") for c in repeated)):
             options["timestamp"] = now + 1
-        return Claim(*question, value, source, **options)
+        return build()
 
     async def _own_hashes(self, question: tuple[str, str]) -> list[str]:
         """The agent's current claims, without those that it only co-signed later."""
         agent_id = self.key.agent_id
-        reading: Read = {**self._reading, "agent_id": agent_id}
+        reading: Read = {**self._scope.reading, "agent_id": agent_id}
         return [
             claim["hash"]
             async for claim in self.client.claims(*question, **reading)
@@ -170,49 +216,41 @@ class AsyncMemory:
             if (signature["agent_id"], signature["log_index"]) == (agent_id, claim["log_index"])
         ]
 
-    def _within_scope(self, answer: types.AssertResponse) -> types.AssertResponse:
-        """Drop the warnings that name a subject of another scope."""
+    def _remembered(self, stored: types.AssertResponse, names: _Names) -> Remembered:
+        """Add the notes, and drop the warnings that name a subject of another scope."""
+        answer = cast(Remembered, stored)
         if "warnings" in answer:
             answer["warnings"] = [
                 warning
                 for warning in answer["warnings"]
                 if warning["field"] != "subject"
-                or all(name.startswith(self._prefix) for name in warning["existing"])
+                or all(map(self._scope.contains, warning["existing"]))
             ]
+        replaced = [
+            f"this replaces {_show(self._scope.shown_value(each['object']))}, "
+            "which the same source gave before"
+            for each in answer.get("replaced", ())
+        ]
+        if names.notes or replaced:
+            answer["notes"] = names.notes + replaced
         return answer
 
-    def _value(self, stored: Mapping[str, Any]) -> Value:
-        value = value_of(stored)
-        if isinstance(value, Reference):
-            return Reference(value.name.removeprefix(self._prefix))
-        return value
 
-    def _fact(self, answer: Mapping[str, Any], values: Sequence[Mapping[str, Any]]) -> Fact:
-        candidates = [
-            Candidate(self._value(each["object"]), each["share"], each["voices"], each["holds"])
-            for each in values
-        ]
-        value = next((each.value for each in candidates if each.holds), None)
-        status = answer["status"] if candidates else "Unknown"
-        if "settled" in answer:
-            status, value = "Settled", self._value(answer["settled"]["value"])
-        flags = {found["code"] for part in (answer, *values) for found in part.get("findings", ())}
-        subject = answer["subject"].removeprefix(self._prefix)
-        unit = answer.get("unit", "")
-        return Fact(subject, answer["predicate"], status, value, unit, candidates, sorted(flags))
-
-    def _evidence(self, claim: types.Assertion) -> Evidence:
-        metadata = claim.get("source_metadata", {})
-        name = str(metadata.get("source"))
-        return Evidence(
-            hash=claim["hash"],
-            value=self._value(claim["object"]),
-            denies=metadata.get("denies") is True,
-            source=name if source_hash(name) == claim["source_hash"] else claim["source_hash"],
-            source_class=claim["source_class"],
-            agent_id=claim["signatures"][0]["agent_id"],
-            timestamp=claim["timestamp"],
-        )
+def _as_one(batch: types.BatchResponse) -> Remembered:
+    """Report on the claims of a list as on a single one."""
+    results = batch["results"]
+    for result in results:
+        if result["status"] == "refused":
+            why = f"{result['code']}: {result.get('detail')}; {result.get('fix')}"
+            raise BatchError(f"value {result['line']} of the list was refused: {why}", results)
+    statuses = {result["status"] for result in results}
+    status = next(s for s in ("quarantined", "created", "cosigned", "exists") if s in statuses)
+    answer: dict[str, Any] = {**results[0], "status": status, "index": batch["index"]}
+    del answer["line"]
+    for name in ("findings", "replaced"):
+        if merged := [each for result in results for each in cast(Any, result).get(name, ())]:
+            answer[name] = merged
+    return cast(Remembered, {**answer, "results": results})
 
 
 class _BlockingMemory(AsyncMemory):
@@ -223,8 +261,9 @@ class Memory:
     """The memory of one agent, shared with all agents that use the same cluster and scope.
 
     `agent` names a key in the default Keyring, unless you give a `key`. `scope` separates users:
-    subjects are stored as "scope/subject", and only those are read. The other arguments are those
-    of Client.
+    subjects are stored as "scope/subject", and only those are read. A new name that differs from
+    one in use only in case, spaces, _ or - is replaced by that one, unless `exact_names` is set.
+    The other arguments are those of Client.
     """
 
     def __init__(
@@ -234,9 +273,12 @@ class Memory:
         agent: str = "default",
         scope: str | None = None,
         key: Key | None = None,
+        exact_names: bool = False,
         **options: Unpack[Connection],
     ) -> None:
-        self._core = _BlockingMemory(url, agent=agent, scope=scope, key=key, **options)
+        self._core = _BlockingMemory(
+            url, agent=agent, scope=scope, key=key, exact_names=exact_names, **options
+        )
         self.client = Client._around(self._core.client)
 
     def __enter__(self) -> Self:
@@ -256,16 +298,3 @@ class Memory:
     forget = blocking(AsyncMemory.forget)
     recall = blocking(AsyncMemory.recall)
     explain = blocking(AsyncMemory.explain)
-
-
-def _trimmed_name(name: str, field: str) -> str:
-    code = f"{field}_invalid"
-    return _normalize.name(_normalize.text(name, field, code).strip(), field, code)
-
-
-def _scope_prefix(scope: str) -> str:
-    name = _normalize.name(scope, "scope", "subject_invalid")
-    if "/" in name or "*" in name or name != name.strip():
-        detail = "give a name without /, * or surrounding spaces"
-        raise InvalidError("subject_invalid", "scope", detail)
-    return name + "/"

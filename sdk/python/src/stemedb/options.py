@@ -3,7 +3,7 @@
 import os
 import ssl
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import Literal, TypeAlias, TypedDict
 
 Time: TypeAlias = int | str | datetime  # unix seconds, RFC 3339, or a datetime (UTC if naive)
@@ -62,7 +62,7 @@ class Filters(Provenance, total=False):
 class Read(Filters, Page, total=False):
     """The parameters of questions. A node refuses those that a route does not take."""
 
-    as_of: Time
+    as_of: Time | date  # a date means the end of that day in UTC, or now if that is sooner
     known_at: Time
     explain: bool
     receipt: bool

@@ -378,6 +378,7 @@ class PredicateContent(TypedDict):
     decay: NotRequired[str]
     decimal_comma: NotRequired[bool]
     date_order: NotRequired[Literal["dmy", "mdy"]]
+    changes: NotRequired[bool]
     removed: NotRequired[bool]
 
 
@@ -426,6 +427,10 @@ class Reason(TypedDict):
 
 
 class ReceiptAnswer(TypedDict):
+    text: NotRequired[str]
+    verdict: NotRequired[str]
+    dissent: NotRequired[float]
+    denied: NotRequired[bool]
     object: NotRequired[Object]
     confidence: float
     conflict_score: float
@@ -435,28 +440,9 @@ class ReceiptAnswer(TypedDict):
     voices: int
 
 
-class ReceiptStatement(TypedDict):
-    version: Literal[1, 2]
-    cluster_id: str
-    subject: str
-    predicate: str
-    lens: str
-    parameters: NotRequired[dict[str, Any]]
-    tolerance: NotRequired[str]
-    hierarchy: NotRequired[bool]
-    description: NotRequired[PredicateContent]
-    decay: NotRequired[str]
-    agent_voices: NotRequired[bool]
-    names: NotRequired[list[str]]
-    at: int
-    index: int
-    committed_at: int
-    digest: Hash
-    answer: ReceiptAnswer
-    trust_hash: NotRequired[Hash]
-    truth_hash: NotRequired[Hash]
-    claims: list[Hash]
-    evidence_hash: Hash
+class ReceiptOriginal(TypedDict):
+    source_hash: Hash
+    derived_from: NotRequired[list[Hash]]
 
 
 class Referrer(TypedDict):
@@ -526,6 +512,7 @@ class Settled(TypedDict):
     authority: NotRequired[str]
     evidence: NotRequired[list[Hash]]
     at: int
+    log_index: NotRequired[int]
     since: int
 
 
@@ -538,6 +525,7 @@ class SettledQuestion(TypedDict):
     authority: NotRequired[str]
     evidence: NotRequired[list[Hash]]
     at: int
+    log_index: NotRequired[int]
     since: int
 
 
@@ -614,6 +602,29 @@ class SourceStatusContent(TypedDict):
     source: Hash
     retracted: bool
     reason: str
+
+
+class Spelling(TypedDict):
+    given: NotRequired[str]
+    use: NotRequired[str]
+    changed: NotRequired[bool]
+    similar: NotRequired[list[str]]
+    note: NotRequired[str]
+
+
+class SpellingsRequest(TypedDict):
+    subjects: NotRequired[list[str]]
+    predicates: NotRequired[list[str]]
+    sources: NotRequired[list[str]]
+    scope: NotRequired[str]
+    exact: NotRequired[bool]
+
+
+class SpellingsResponse(TypedDict):
+    subjects: list[Spelling]
+    predicates: list[Spelling]
+    sources: list[Spelling]
+    index: int
 
 
 class Subject(TypedDict):
@@ -774,23 +785,30 @@ class AdmissionStatus(TypedDict):
     index: int
 
 
-class Answer(TypedDict):
-    predicate: str
+class AnswerSource(TypedDict):
+    hash: Hash
+    name: str
+    source_class: SourceClass
+    claim: Hash
+    wrote: Object
+    timestamp: int
+
+
+class AnswerValue(TypedDict):
     value: Object
-    unit: NotRequired[str]
-    also: NotRequired[list[Object]]
-    rivals: NotRequired[list[Object]]
     denied: NotRequired[bool]
-    status: str
-    conflict_score: float
-    share: float
-    values: int
+    text: str
+    verdict: NotRequired[
+        Literal[
+            "confirmed", "single_source", "leading", "disputed", "tied", "settled", "challenged"
+        ]
+    ]
+    dissent: NotRequired[float]
+    support: float
     voices: int
     newest: int
-    aged: NotRequired[bool]
-    settled: NotRequired[Settled]
+    sources: list[AnswerSource]
     findings: NotRequired[list[Finding]]
-    truncated: NotRequired[bool]
 
 
 class AssertResponse(TypedDict):
@@ -799,8 +817,10 @@ class AssertResponse(TypedDict):
     index: int
     findings: NotRequired[list[Finding]]
     own_claims: NotRequired[list[OwnClaim]]
+    replaced: NotRequired[list[OwnClaim]]
     warnings: NotRequired[list[NameWarning]]
     hint: NotRequired[str]
+    still_joined_by: NotRequired[list[AliasContent]]
 
 
 class Assertion(TypedDict):
@@ -905,6 +925,7 @@ class BatchResult(TypedDict):
     field: NotRequired[str]
     detail: NotRequired[str]
     fix: NotRequired[str]
+    replaced: NotRequired[list[OwnClaim]]
     warnings: NotRequired[list[NameWarning]]
     hint: NotRequired[str]
 
@@ -960,19 +981,6 @@ class ConceptResponse(TypedDict):
     index: int
 
 
-class ContestedQuestion(TypedDict):
-    subject: str
-    predicate: str
-    conflict_score: float
-    disagreement: float
-    status: str
-    leading: Object
-    share: float
-    values: int
-    voices: int
-    findings: NotRequired[list[Finding]]
-
-
 class DecisionContent(TypedDict):
     assertion_hash: Hash
     approved: bool
@@ -989,21 +997,6 @@ class DecisionResponse(TypedDict):
 
 class DecisionsResponse(TypedDict):
     decisions: list[SettledQuestion]
-    next_cursor: NotRequired[str]
-    index: int
-
-
-class DescribeResponse(TypedDict):
-    subject: str
-    canonical: str
-    aliases: list[str]
-    lens: str
-    answers: list[Answer]
-    narrower: list[str]
-    referred_by: list[Referrer]
-    totals: DescribeTotals
-    truncated: NotRequired[bool]
-    did_you_mean: NotRequired[list[Suggestion]]
     next_cursor: NotRequired[str]
     index: int
 
@@ -1061,23 +1054,6 @@ class Example(TypedDict):
     value: Object
 
 
-class FindMatch(TypedDict):
-    subject: str
-    answers: list[Answer]
-
-
-class FindResponse(TypedDict):
-    matches: list[FindMatch]
-    total: int
-    lens: str
-    candidates: int
-    truncated: NotRequired[bool]
-    notes: NotRequired[list[str]]
-    did_you_mean: NotRequired[list[Suggestion]]
-    next_cursor: NotRequired[str]
-    index: int
-
-
 class GoldLabel(TypedDict):
     subject: str
     predicate: str
@@ -1132,21 +1108,17 @@ class LintResponse(TypedDict):
 
 
 class NarrowerAnswer(TypedDict):
+    text: NotRequired[str]
+    verdict: NotRequired[
+        Literal[
+            "confirmed", "single_source", "leading", "disputed", "tied", "settled", "challenged"
+        ]
+    ]
     subject: str
     leading: Object
     share: float
     conflict_score: float
     status: Literal["NoClaims", "Unanimous", "Agreed", "Contested"]
-
-
-class Outcome(TypedDict):
-    settled: NotRequired[Settled]
-    winner: NotRequired[Object]
-    confidence: float
-    conflict_score: float
-    status: str
-    values: int
-    voices: int
 
 
 class Predicate(TypedDict):
@@ -1234,17 +1206,6 @@ class QuarantinedClaim(TypedDict):
     decisions: list[Decision]
 
 
-class QuestionDiff(TypedDict):
-    subject: str
-    predicate: str
-    changed: bool
-    before: Outcome
-    after: Outcome
-    added: list[Assertion]
-    removed: list[Assertion]
-    truncated: NotRequired[bool]
-
-
 class ReceiptEvidence(TypedDict):
     claims: list[Assertion]
     votes: NotRequired[list[VoteContent]]
@@ -1253,46 +1214,32 @@ class ReceiptEvidence(TypedDict):
     truth: NotRequired[str]
     paths: NotRequired[dict[str, str]]
     aliases: NotRequired[dict[str, str]]
+    originals: NotRequired[dict[str, ReceiptOriginal]]
 
 
-class ResolutionChange(TypedDict):
-    position: str
+class ReceiptStatement(TypedDict):
+    version: Literal[1, 2]
+    cluster_id: str
     subject: str
     predicate: str
-    first: NotRequired[bool]
     lens: str
-    before: NotRequired[Outcome]
-    after: Outcome
-    did_you_mean: NotRequired[list[Suggestion]]
-
-
-class SearchHit(TypedDict):
-    subject: str
-    predicate: str
-    score: float
-    leading: NotRequired[Object]
-    share: float
-    unit: NotRequired[str]
-    top: list[SearchValue]
-    many: NotRequired[bool]
-    status: Literal["NoClaims", "Unanimous", "Agreed", "Contested"]
-    conflict_score: float
-    aged: NotRequired[bool]
-    values: int
-    voices: int
+    parameters: NotRequired[dict[str, Any]]
+    tolerance: NotRequired[str]
+    hierarchy: NotRequired[bool]
+    description: NotRequired[PredicateContent]
+    decay: NotRequired[str]
+    agent_voices: NotRequired[bool]
     settled: NotRequired[Settled]
-    matched: list[SearchMatch]
-    findings: NotRequired[list[Finding]]
-
-
-class SearchResponse(TypedDict):
-    hits: list[SearchHit]
-    total: int
-    truncated: NotRequired[bool]
-    next_cursor: NotRequired[str]
-    warnings: NotRequired[list[str]]
+    names: NotRequired[list[str]]
+    at: int
     index: int
-    search_index: int
+    committed_at: int
+    digest: Hash
+    answer: ReceiptAnswer
+    trust_hash: NotRequired[Hash]
+    truth_hash: NotRequired[Hash]
+    claims: list[Hash]
+    evidence_hash: Hash
 
 
 class Side(TypedDict):
@@ -1378,6 +1325,48 @@ class TrustResponse(TypedDict):
     index: int
 
 
+class Answer(TypedDict):
+    subject: NotRequired[str]
+    predicate: str
+    text: NotRequired[str]
+    verdict: NotRequired[
+        Literal[
+            "confirmed",
+            "single_source",
+            "leading",
+            "disputed",
+            "tied",
+            "settled",
+            "challenged",
+            "none",
+        ]
+    ]
+    dissent: NotRequired[float]
+    reason: NotRequired[str]
+    lens: NotRequired[str]
+    shown: NotRequired[list[AnswerValue]]
+    against: NotRequired[list[AnswerValue]]
+    compatible: NotRequired[list[AnswerValue]]
+    previously: NotRequired[list[AnswerValue]]
+    unlisted: NotRequired[int]
+    newer: NotRequired[Object]
+    value: Object
+    unit: NotRequired[str]
+    also: NotRequired[list[Object]]
+    rivals: NotRequired[list[Object]]
+    denied: NotRequired[bool]
+    status: str
+    conflict_score: float
+    share: float
+    values: int
+    voices: int
+    newest: int
+    aged: NotRequired[bool]
+    settled: NotRequired[Settled]
+    findings: NotRequired[list[Finding]]
+    truncated: NotRequired[bool]
+
+
 class AssertionDetail(TypedDict):
     hash: Hash
     subject: str
@@ -1421,12 +1410,6 @@ class BatchResponse(TypedDict):
     index: int
 
 
-class ConflictsResponse(TypedDict):
-    questions: list[ContestedQuestion]
-    next_cursor: NotRequired[str]
-    index: int
-
-
 class Constraint(TypedDict):
     object: Object
     verdict: str
@@ -1443,22 +1426,33 @@ class ConstraintsResponse(TypedDict):
     did_you_mean: NotRequired[list[Suggestion]]
 
 
-DiffResponse = TypedDict(
-    "DiffResponse",
-    {
-        "subject": str,
-        "from": int,
-        "to": int,
-        "axis": str,
-        "lens": str,
-        "questions": list[QuestionDiff],
-        "unchanged": int,
-        "next_cursor": NotRequired[str],
-        "truncated": NotRequired[bool],
-        "index": int,
-        "did_you_mean": NotRequired[list[Suggestion]],
-    },
-)
+class ContestedQuestion(TypedDict):
+    subject: str
+    predicate: str
+    answer: NotRequired[Answer]
+    conflict_score: float
+    disagreement: float
+    status: str
+    leading: Object
+    share: float
+    values: int
+    voices: int
+    findings: NotRequired[list[Finding]]
+
+
+class DescribeResponse(TypedDict):
+    subject: str
+    canonical: str
+    aliases: list[str]
+    lens: str
+    answers: list[Answer]
+    narrower: list[str]
+    referred_by: list[Referrer]
+    totals: DescribeTotals
+    truncated: NotRequired[bool]
+    did_you_mean: NotRequired[list[Suggestion]]
+    next_cursor: NotRequired[str]
+    index: int
 
 
 class DirectoryEntry(TypedDict):
@@ -1538,6 +1532,23 @@ class FeedResponse(TypedDict):
     cluster_id: NotRequired[str]
 
 
+class FindMatch(TypedDict):
+    subject: str
+    answers: list[Answer]
+
+
+class FindResponse(TypedDict):
+    matches: list[FindMatch]
+    total: int
+    lens: str
+    candidates: int
+    truncated: NotRequired[bool]
+    notes: NotRequired[list[str]]
+    did_you_mean: NotRequired[list[Suggestion]]
+    next_cursor: NotRequired[str]
+    index: int
+
+
 class ImpactResponse(TypedDict):
     source: Source
     claims: int
@@ -1547,6 +1558,17 @@ class ImpactResponse(TypedDict):
     changed: int
     truncated: NotRequired[bool]
     index: int
+
+
+class Outcome(TypedDict):
+    answer: NotRequired[Answer]
+    settled: NotRequired[Settled]
+    winner: NotRequired[Object]
+    confidence: float
+    conflict_score: float
+    status: str
+    values: int
+    voices: int
 
 
 class PrepareResponse(TypedDict):
@@ -1575,6 +1597,17 @@ class QuarantineResponse(TypedDict):
     index: int
 
 
+class QuestionDiff(TypedDict):
+    subject: str
+    predicate: str
+    changed: bool
+    before: Outcome
+    after: Outcome
+    added: list[Assertion]
+    removed: list[Assertion]
+    truncated: NotRequired[bool]
+
+
 class Receipt(TypedDict):
     statement: ReceiptStatement
     evidence: ReceiptEvidence
@@ -1583,6 +1616,19 @@ class Receipt(TypedDict):
 
 
 class Resolution(TypedDict):
+    verdict: NotRequired[
+        Literal[
+            "confirmed",
+            "single_source",
+            "leading",
+            "disputed",
+            "tied",
+            "settled",
+            "challenged",
+            "none",
+        ]
+    ]
+    dissent: NotRequired[float]
     settled: NotRequired[Settled]
     unit: NotRequired[str]
     aged: NotRequired[bool]
@@ -1598,7 +1644,61 @@ class Resolution(TypedDict):
     explanation: Explanation
 
 
+class ResolutionChange(TypedDict):
+    position: str
+    subject: str
+    predicate: str
+    first: NotRequired[bool]
+    lens: str
+    before: NotRequired[Outcome]
+    after: Outcome
+    did_you_mean: NotRequired[list[Suggestion]]
+
+
+class SearchHit(TypedDict):
+    answer: NotRequired[Answer]
+    subject: str
+    predicate: str
+    score: float
+    leading: NotRequired[Object]
+    share: float
+    unit: NotRequired[str]
+    top: list[SearchValue]
+    many: NotRequired[bool]
+    status: Literal["NoClaims", "Unanimous", "Agreed", "Contested"]
+    conflict_score: float
+    aged: NotRequired[bool]
+    values: int
+    voices: int
+    settled: NotRequired[Settled]
+    matched: list[SearchMatch]
+    findings: NotRequired[list[Finding]]
+
+
+class SearchResponse(TypedDict):
+    hits: list[SearchHit]
+    total: int
+    truncated: NotRequired[bool]
+    next_cursor: NotRequired[str]
+    warnings: NotRequired[list[str]]
+    index: int
+    search_index: int
+
+
 class SkepticResponse(TypedDict):
+    verdict: NotRequired[
+        Literal[
+            "confirmed",
+            "single_source",
+            "leading",
+            "disputed",
+            "tied",
+            "settled",
+            "challenged",
+            "none",
+        ]
+    ]
+    dissent: NotRequired[float]
     settled: NotRequired[Settled]
     unit: NotRequired[str]
     aged: NotRequired[bool]
@@ -1618,7 +1718,93 @@ class SkepticResponse(TypedDict):
     did_you_mean: NotRequired[list[Suggestion]]
 
 
+class AnswerResponse(TypedDict):
+    subject: NotRequired[str]
+    predicate: str
+    text: NotRequired[str]
+    verdict: NotRequired[
+        Literal[
+            "confirmed",
+            "single_source",
+            "leading",
+            "disputed",
+            "tied",
+            "settled",
+            "challenged",
+            "none",
+        ]
+    ]
+    dissent: NotRequired[float]
+    reason: NotRequired[str]
+    lens: NotRequired[str]
+    shown: NotRequired[list[AnswerValue]]
+    against: NotRequired[list[AnswerValue]]
+    compatible: NotRequired[list[AnswerValue]]
+    previously: NotRequired[list[AnswerValue]]
+    unlisted: NotRequired[int]
+    newer: NotRequired[Object]
+    value: Object
+    unit: NotRequired[str]
+    also: NotRequired[list[Object]]
+    rivals: NotRequired[list[Object]]
+    denied: NotRequired[bool]
+    status: str
+    conflict_score: float
+    share: float
+    values: int
+    voices: int
+    newest: int
+    aged: NotRequired[bool]
+    settled: NotRequired[Settled]
+    findings: NotRequired[list[Finding]]
+    truncated: NotRequired[bool]
+    other_spellings: NotRequired[list[Suggestion]]
+    narrower: NotRequired[list[NarrowerAnswer]]
+    narrower_truncated: NotRequired[bool]
+    did_you_mean: NotRequired[list[Suggestion]]
+    receipt: NotRequired[Receipt]
+    index: int
+
+
+class ConflictsResponse(TypedDict):
+    questions: list[ContestedQuestion]
+    total: NotRequired[int]
+    next_cursor: NotRequired[str]
+    index: int
+
+
+DiffResponse = TypedDict(
+    "DiffResponse",
+    {
+        "subject": str,
+        "from": int,
+        "to": int,
+        "axis": str,
+        "lens": str,
+        "questions": list[QuestionDiff],
+        "unchanged": int,
+        "next_cursor": NotRequired[str],
+        "truncated": NotRequired[bool],
+        "index": int,
+        "did_you_mean": NotRequired[list[Suggestion]],
+    },
+)
+
+
 class LayeredResponse(TypedDict):
+    verdict: NotRequired[
+        Literal[
+            "confirmed",
+            "single_source",
+            "leading",
+            "disputed",
+            "tied",
+            "settled",
+            "challenged",
+            "none",
+        ]
+    ]
+    dissent: NotRequired[float]
     settled: NotRequired[Settled]
     unit: NotRequired[str]
     aged: NotRequired[bool]

@@ -116,6 +116,9 @@ async function* connect(
   }
 }
 
+/** Compares as a node does before it reports a change. Those of version 0.2 send no `answer`. */
 function sameAnswer(a: Schemas["Outcome"], b: Schemas["Outcome"]): boolean {
-  return a.status === b.status && a.winner?.type === b.winner?.type && a.winner?.value === b.winner?.value;
+  if (a.answer && b.answer && (a.answer.text !== b.answer.text || a.answer.verdict !== b.answer.verdict)) return false;
+  const same = (x?: Schemas["Object"], y?: Schemas["Object"]) => x?.type === y?.type && x?.value === y?.value;
+  return a.status === b.status && same(a.winner, b.winner) && same(a.settled?.value, b.settled?.value);
 }

@@ -25,38 +25,92 @@ export interface Evidence {
   timestamp: number;
 }
 
-const show = (value: Value) => JSON.stringify(typeof value === "object" ? value.value : value);
+/** One value of an answer, with the names of its strongest sources. */
+export interface SourcedValue {
+  value: Value;
+  /** Whether it stands for "not value". */
+  denied: boolean;
+  /** With its unit, and with "not" if it is denied. */
+  text: string;
+  sources: string[];
+}
 
-/** The answer to one question, with the values that compete for it. */
+/** An Answer. A search hit that nothing answers has only the first three. */
+type Answer = Pick<Schemas["Answer"], "subject" | "predicate"> & { status: string } & Partial<
+    Omit<Schemas["Answer"], "status">
+  >;
+type Values = (Schemas["SearchValue"] & { findings?: Schemas["Finding"][] })[];
+
+export const show = (value: Value) => JSON.stringify(typeof value === "object" ? value.value : value);
+
+/** Quotes the text of some values, unless they are all numbers or booleans. */
+const words = (text: string, values: SourcedValue[]) =>
+  values.every(({ value }) => typeof value === "number" || typeof value === "boolean") ? text : show(text);
+
+const from = (sources: string[]) => (sources.length > 0 ? [`from ${sources.map(show).join(" and ")}`] : []);
+
+function unscoped(scope: Scope, text: string, { shown = [], against = [], compatible = [], previously = [] }: Answer) {
+  const listed = [...shown, ...against, ...compatible, ...previously];
+  const subjects = listed.flatMap(({ value }) => (value.type === "Reference" ? [value.value] : []));
+  return scope.shownText(text, subjects);
+}
+
+/** The answer to one question, as the node gave it. */
 export class Fact {
   readonly subject: string;
   readonly predicate: string;
+  /** Such as "20 mg", "peanuts, soy" or "not flu". */
+  readonly text: string;
+  readonly verdict: NonNullable<Schemas["Answer"]["verdict"]>;
+  /** The values that answer the question, a decided one first. */
+  readonly shown: SourcedValue[];
+  readonly against: SourcedValue[];
+  readonly previously: SourcedValue[];
+  /** What the newest evidence says, if it contradicts the answer. */
+  readonly newer: Value | undefined;
+  /** Whether there are further values, or claims that were not read. */
+  readonly incomplete: boolean;
   readonly status: "Unanimous" | "Agreed" | "Contested" | "Settled" | "Unknown";
-  /** The settled value, or else the leading one. */
+  /** The first shown value, unless that is denied. */
   readonly value: Value | undefined;
   readonly candidates: Candidate[];
   /** What the content defence found, such as `prompt_injection`. */
   readonly flags: string[];
 
-  constructor(scope: Scope, answer: Schemas["SearchHit"] | Schemas["SkepticResponse"]) {
-    const values = "top" in answer ? answer.top : answer.claims;
-    const findings = "top" in answer ? answer.findings : answer.claims.flatMap((value) => value.findings ?? []);
-    this.subject = scope.shownName(answer.subject);
+  constructor(scope: Scope, answer: Answer, values: Values) {
+    const sourced = (list: Schemas["AnswerValue"][] = []) =>
+      list.map(({ value, denied = false, text, sources }) => ({
+        value: scope.shownValue(value),
+        denied,
+        text: unscoped(scope, text, answer),
+        sources: sources.map(({ name }) => name),
+      }));
+    this.subject = scope.shownName(answer.subject ?? "");
     this.predicate = answer.predicate;
+    this.text = unscoped(scope, answer.text ?? "", answer);
+    this.verdict = answer.verdict ?? "none";
+    this.shown = sourced(answer.shown);
+    this.against = sourced(answer.against);
+    this.previously = sourced(answer.previously);
+    this.newer = answer.newer && scope.shownValue(answer.newer);
+    this.incomplete = Boolean(answer.unlisted || answer.truncated);
+    const [first] = this.shown;
+    const status = first && answer.status !== "NoClaims" ? (answer.status as Fact["status"]) : "Unknown";
+    this.status = answer.settled ? "Settled" : status;
+    this.value = first?.denied ? undefined : first?.value;
     this.candidates = values.map(({ object, share, voices, holds }) => ({
       value: scope.shownValue(object),
       share,
       voices,
       holds,
     }));
-    this.flags = [...new Set(findings?.map(({ code }) => code))].sort();
-    if (answer.settled) {
-      this.status = "Settled";
-      this.value = scope.shownValue(answer.settled.value);
-    } else {
-      this.status = values.length > 0 ? (answer.status as Fact["status"]) : "Unknown";
-      this.value = this.candidates.find(({ holds }) => holds)?.value;
-    }
+    const findings = [answer, ...values].flatMap((part) => part.findings ?? []);
+    this.flags = [...new Set(findings.map(({ code }) => code))].sort();
+  }
+
+  /** The names of the strongest sources of the shown values. */
+  get sources(): string[] {
+    return [...new Set(this.shown.flatMap(({ sources }) => sources))];
   }
 
   /** Whether the sources disagree and nobody has settled the question. */
@@ -65,40 +119,60 @@ export class Fact {
   }
 
   toString(): string {
-    if (this.value === undefined) return `${this.subject} ${this.predicate} is unknown`;
-    const answer = show(this.value);
-    let notes: string = this.status;
-    if (this.candidates.some(({ value }) => show(value) !== answer)) {
-      notes += `: ${this.candidates.map(({ value, share }) => `${show(value)} ${Math.round(100 * share)}%`).join(", ")}`;
+    if (this.shown.length === 0) return `${this.subject} ${this.predicate} is unknown`;
+    const notes = [this.verdict, ...from(this.sources)];
+    for (const label of ["against", "previously"] as const) {
+      const others = this[label].map((other) => [words(other.text, [other]), ...from(other.sources)].join(" "));
+      if (others.length > 0) notes.push(`${label}: ${others.join(", ")}`);
     }
-    if (this.flags.length > 0) notes += `; flagged as ${this.flags.join(", ")}`;
-    return `${this.subject} ${this.predicate} = ${answer} (${notes})`;
+    if (this.newer !== undefined) notes.push(`the newest evidence says ${show(this.newer)}`);
+    if (this.incomplete) notes.push("more is not listed");
+    if (this.flags.length > 0) notes.push(`flagged as ${this.flags.join(", ")}`);
+    return `${this.subject} ${this.predicate} = ${words(this.text, this.shown)} (${notes.join("; ")})`;
   }
 }
 
 /** An answer with the reason for it and the newest claims on the question. */
 export class Explanation extends Fact {
+  /** That of the decision, if there is one. */
   readonly reason: string;
   readonly evidence: Evidence[];
   /** Near questions, if nothing answers this one. */
   readonly did_you_mean: Question[];
+  /** On other spellings of the question. */
+  readonly notes: string[];
 
-  constructor(scope: Scope, answer: Schemas["SkepticResponse"], claims: Schemas["Assertion"][]) {
-    super(scope, answer);
-    this.reason = answer.settled?.reason ?? answer.explanation.decision;
+  constructor(
+    scope: Scope,
+    answer: Schemas["AnswerResponse"],
+    values: Values,
+    claims: Schemas["Assertion"][],
+    notes: string[],
+  ) {
+    super(scope, answer, values);
+    const questions = (list: Schemas["Suggestion"][] = []) =>
+      list.flatMap(({ subject, predicate = answer.predicate }) =>
+        subject && scope.contains(subject) ? [{ subject: scope.shownName(subject), predicate }] : [],
+      );
+    this.reason = answer.settled?.reason ?? unscoped(scope, answer.reason ?? "", answer);
     this.evidence = claims.map((claim) => evidenceOf(scope, claim));
-    this.did_you_mean = (answer.did_you_mean ?? []).flatMap(({ subject, predicate = answer.predicate }) =>
-      subject && scope.contains(subject) ? [{ subject: scope.shownName(subject), predicate }] : [],
+    this.did_you_mean = questions(answer.did_you_mean);
+    const others = questions(answer.other_spellings).map(
+      ({ subject, predicate }) => `claims on ${show(subject)} ${show(predicate)} are not part of this answer`,
     );
+    this.notes = [...notes, ...others];
   }
 
   override toString(): string {
+    const reason = this.status === "Settled" ? `decided: ${show(this.reason)}` : this.reason;
     const evidence = this.evidence.map(
       ({ source, source_class, denies, value }) =>
         `${show(source)} (${source_class}) ${denies ? "denies" : "says"} ${show(value)}`,
     );
     const near = this.did_you_mean.map(({ subject, predicate }) => `did you mean ${subject} ${predicate}?`);
-    return [super.toString(), ...evidence, ...near].join("\n  ");
+    return [super.toString(), ...(this.shown.length > 0 ? [reason] : []), ...evidence, ...near, ...this.notes].join(
+      "\n  ",
+    );
   }
 }
 

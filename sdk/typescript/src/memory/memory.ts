@@ -1,11 +1,13 @@
 import { DefaultKeyring, setting } from "#platform";
 import { Client, type ClientOptions } from "../client.js";
+import { ApiError, BatchError, StemeDBError } from "../errors.js";
 import { encodeClaim, type SignedClaim } from "../signing/claim.js";
 import type { Signer } from "../signing/key.js";
-import { type ClaimDraft, signClaim, signSupersession } from "../signing/sign.js";
+import { markList } from "../signing/list.js";
+import { type ClaimDraft, signClaim, signSupersession, unixSeconds } from "../signing/sign.js";
 import type { Value } from "../signing/value.js";
 import type { Schemas } from "../types.js";
-import { Explanation, Fact } from "./facts.js";
+import { Explanation, Fact, show } from "./facts.js";
 import { type Question, Scope } from "./scope.js";
 
 export interface MemoryOptions extends ClientOptions {
@@ -17,27 +19,48 @@ export interface MemoryOptions extends ClientOptions {
   key?: Signer;
   /** Separates users: subjects are stored as `scope/subject`, and only those are read. */
   scope?: string;
+  /** Keeps a new name as it is, even if one in use differs from it only in case, spaces, `_` or `-`. */
+  exactNames?: boolean;
 }
 
 /** Further fields of the claim, such as `source_class`, `confidence` (by default 0.8) or `timestamp`. */
 export type RememberOptions = Omit<ClaimDraft, "subject" | "predicate" | "value" | "source" | "source_hash">;
 
-type Stored = Schemas["AssertResponse"];
+/** What became of a value. For a list, `hash` is that of its first value. */
+export type Remembered = Schemas["AssertResponse"] & {
+  /** Which spellings were used instead, and which values were replaced. */
+  notes?: string[];
+  /** For each value of a list. */
+  results?: Schemas["BatchResult"][];
+};
+
+/** Names in the spelling that is in use, with notes on those that differ from the given ones. */
+interface Names {
+  question: Question;
+  source: string;
+  notes: string[];
+}
 
 /** Above this, the content defence quarantines the claims of agents with little trust. */
 const DEFAULT_CONFIDENCE = 0.8;
 const MAX_CORRECTED_AT_ONCE = 16;
+const OLD_NODE = "the node is of version 0.2 and gives no verdicts; upgrade it, or use client.skeptic";
+
+/** Whether a node of version 0.2 has refused a newer route. */
+const lacksRoute = (error: unknown) => error instanceof ApiError && (error.status === 404 || error.status === 405);
 
 /** The memory of one agent, shared with all agents that use the same cluster and scope. */
 export class Memory {
   readonly client: Client;
   readonly #scope: Scope;
   readonly #agent: string;
+  readonly #exactNames: boolean;
   #key?: Signer;
 
   /** @param options the options, or just the URL */
   constructor(options: MemoryOptions | string = {}) {
-    const { url, agent, key, scope, ...connection } = typeof options === "string" ? { url: options } : options;
+    const { url, agent, key, scope, exactNames, ...connection } =
+      typeof options === "string" ? { url: options } : options;
     this.client = new Client(url ?? setting("STEMEDB_URL") ?? "http://localhost:18180", {
       readYourWrites: true,
       ...connection,
@@ -45,6 +68,7 @@ export class Memory {
     });
     this.#scope = new Scope(scope);
     this.#agent = agent ?? "default";
+    this.#exactNames = exactNames ?? false;
     this.#key = key;
   }
 
@@ -55,18 +79,22 @@ export class Memory {
   }
 
   /**
-   * Signs and stores that `source` gives this value. What others said stays. If the status of the answer is
-   * `quarantined`, the claim is hidden until somebody reviews it.
+   * Signs and stores that `source` gives this value, or all values of a list. This replaces what this agent said before
+   * for that source. What others said stays. If the status of the answer is `quarantined`, a claim is hidden until
+   * somebody reviews it.
    */
   async remember(
     subject: string,
     predicate: string,
-    value: Value,
+    value: Value | readonly Value[],
     source: string,
     options?: RememberOptions,
-  ): Promise<Stored> {
-    const claim = await this.#nextClaim(this.#scope.question(subject, predicate), value, source, options);
-    return this.#withinScope(await this.client.assert(claim));
+  ): Promise<Remembered> {
+    const names = await this.#names(subject, predicate, source);
+    const claims = await this.#nextClaims(names, Array.isArray(value) ? value : [value as Value], options);
+    const named = claims.map((claim) => withSourceName(claim, names));
+    if (Array.isArray(value)) return this.#remembered(asOne(await this.client.assertBatch(named)), names);
+    return this.#remembered(await this.client.assert(named[0] as SignedClaim), names);
   }
 
   /** Replaces everything that this agent has said on the question. */
@@ -76,24 +104,29 @@ export class Memory {
     value: Value,
     source: string,
     { reason, ...options }: RememberOptions & { reason?: string } = {},
-  ): Promise<Stored> {
-    const question = this.#scope.question(subject, predicate);
+  ): Promise<Remembered> {
+    const names = await this.#names(subject, predicate, source);
     const key = await this.key();
-    const claim = await this.#nextClaim(question, value, source, options);
+    const [claim] = (await this.#nextClaims(names, [value], options)) as [SignedClaim];
     const by = encodeClaim(claim).hash;
-    const earlier = (await this.#ownHashes(question)).filter((hash) => hash !== by);
-    const answer = await this.client.correct(key, claim, earlier.slice(0, MAX_CORRECTED_AT_ONCE), { reason });
+    const earlier = (await this.#ownHashes(names.question)).filter((hash) => hash !== by);
+    const answer = await this.client.correct(
+      key,
+      withSourceName(claim, names),
+      earlier.slice(0, MAX_CORRECTED_AT_ONCE),
+      { reason },
+    );
     if (answer.status !== "quarantined") {
       for (const superseded of earlier.slice(MAX_CORRECTED_AT_ONCE)) {
         await this.client.supersede(await signSupersession(key, { superseded, by, type: "Replaces", reason }));
       }
     }
-    return this.#withinScope(answer);
+    return this.#remembered(answer, names);
   }
 
   /** Retracts this agent's claims on the question, and returns how many there were. The history keeps them. */
   async forget(subject: string, predicate: string, options?: { reason?: string }): Promise<number> {
-    const hashes = await this.#ownHashes(this.#scope.question(subject, predicate));
+    const hashes = await this.#ownHashes((await this.#names(subject, predicate)).question);
     for (const hash of hashes) await this.client.retract(await this.key(), hash, options);
     return hashes.length;
   }
@@ -102,42 +135,92 @@ export class Memory {
   async recall(words: string, { limit = 10 } = {}): Promise<Fact[]> {
     const subject = this.#scope.prefix ? `${this.#scope.prefix}*` : undefined;
     const { hits } = await this.client.search({ q: words.trim() || undefined, subject, limit });
-    return hits.map((hit) => new Fact(this.#scope, hit));
+    if (hits.some((hit) => !hit.answer && (hit.leading || hit.settled))) {
+      throw new StemeDBError("unexpected_answer", OLD_NODE);
+    }
+    return hits.map(
+      ({ subject, predicate, status, answer = { subject, predicate, status }, top }) =>
+        new Fact(this.#scope, answer, top),
+    );
   }
 
-  /** The answer to a question, with up to `limit` values and claims. */
+  /** The answer to a question, with up to `limit` candidates and claims. */
   async explain(subject: string, predicate: string, { limit = 20 } = {}): Promise<Explanation> {
-    const query = { ...this.#scope.question(subject, predicate), ...this.#scope.reading, limit };
-    const [answer, page] = await Promise.all([this.client.skeptic(query), this.client.query(query)]);
-    return new Explanation(this.#scope, answer, page.assertions);
+    const { question, notes } = await this.#names(subject, predicate);
+    const query = { ...question, ...this.#scope.reading };
+    const [answer, { claims }, { assertions }] = await Promise.all([
+      this.client.answer(query).catch((cause) => {
+        throw lacksRoute(cause) ? new StemeDBError("unexpected_answer", OLD_NODE, { cause }) : cause;
+      }),
+      this.client.skeptic({ ...query, limit }),
+      this.client.query({ ...query, limit }),
+    ]);
+    return new Explanation(this.#scope, answer, claims, assertions, notes);
   }
 
-  /** Signs a claim that will be this agent's newest on the question. */
-  async #nextClaim(
-    question: Question,
-    value: Value,
-    source: string,
+  async #names(subject: string, predicate: string, source = ""): Promise<Names> {
+    const question = this.#scope.question(subject, predicate);
+    const sources = source && typeof source === "string" ? [source] : [];
+    const given = { question, source, notes: [] };
+    if (this.#exactNames && sources.length === 0) return given; // the forms of a DOI are one source even so
+    let found: Schemas["SpellingsResponse"];
+    try {
+      found = await this.client.spellings({
+        subjects: [question.subject],
+        predicates: [question.predicate],
+        sources,
+        scope: this.#scope.prefix,
+        exact: this.#exactNames,
+      });
+    } catch (error) {
+      if (lacksRoute(error)) return given;
+      throw error;
+    }
+    const used = {
+      subject: found.subjects[0]?.use ?? question.subject,
+      predicate: found.predicates[0]?.use ?? question.predicate,
+    };
+    const notes = [...found.subjects, ...found.predicates, ...found.sources].flatMap(({ note }) =>
+      note ? [this.#scope.shownText(note, [question.subject, used.subject])] : [],
+    );
+    return { question: used, source: found.sources[0]?.use ?? source, notes };
+  }
+
+  /** Signs the claims that will be this agent's newest on the question. */
+  async #nextClaims(
+    { question, source }: Names,
+    list: readonly Value[],
     options: RememberOptions = {},
-  ): Promise<SignedClaim> {
+  ): Promise<SignedClaim[]> {
     const key = await this.key();
-    const draft: ClaimDraft = {
+    const stored = list.map((value) => this.#scope.storedValue(value));
+    const { values, metadata } = markList(stored, options.source_metadata);
+    const draft = {
       ...options,
       ...question,
-      value: this.#scope.storedValue(value),
       source,
       confidence: options.confidence ?? DEFAULT_CONFIDENCE,
       // Naming the agent keeps the claim its own: it could not correct one that it only co-signed.
-      source_metadata: { ...options.source_metadata, source, agent: key.agentId.slice(0, 12) },
+      source_metadata: { ...metadata, source, agent: key.agentId.slice(0, 12) },
     };
-    const claim = await signClaim(key, draft);
-    if (options.timestamp !== undefined) return claim;
+    const sign = (timestamp: Date | number) =>
+      Promise.all(values.map((value) => signClaim(key, { ...draft, value, timestamp })));
+    if (options.timestamp !== undefined) return sign(options.timestamp);
 
     // Going back to a value within a second would repeat an outdated claim, to no effect.
-    const own = await this.client.query({ ...question, agent_id: key.agentId, include: "superseded", aliases: false });
-    let timestamp = Math.max(claim.timestamp, own.assertions[0]?.timestamp ?? 0);
-    const { hash } = encodeClaim({ ...claim, timestamp });
-    if (own.assertions.some((earlier, i) => earlier.hash === hash && (i > 0 || earlier.superseded))) timestamp++;
-    return timestamp === claim.timestamp ? claim : signClaim(key, { ...draft, timestamp });
+    let now = unixSeconds();
+    const own: Schemas["Assertion"][] = [];
+    const mine = { ...question, agent_id: key.agentId, include: "superseded", aliases: false };
+    for await (const claim of this.client.all(mine)) {
+      if (claim.timestamp < now) break;
+      now = claim.timestamp;
+      own.push(claim);
+    }
+    const claims = await sign(now);
+    const hashes = new Set(claims.map((claim) => encodeClaim(claim).hash));
+    const repeated = own.filter(({ hash }) => hashes.has(hash));
+    const outdated = repeated.length > 0 && (repeated[0] !== own[0] || repeated.some(({ superseded }) => superseded));
+    return outdated ? sign(now + 1) : claims;
   }
 
   /** The agent's current claims, without those that it only co-signed later. */
@@ -151,11 +234,38 @@ export class Memory {
     return hashes;
   }
 
-  /** Drops the warnings that name a subject of another scope. */
-  #withinScope(answer: Stored): Stored {
+  /** Adds the notes, and drops the warnings that name a subject of another scope. */
+  #remembered(answer: Remembered, names: Names): Remembered {
     answer.warnings &&= answer.warnings.filter(
       ({ field, existing }) => field !== "subject" || existing.every((name) => this.#scope.contains(name)),
     );
-    return answer;
+    const replaced = (answer.replaced ?? []).map(
+      ({ object }) => `this replaces ${show(this.#scope.shownValue(object))}, which the same source gave before`,
+    );
+    const notes = [...names.notes, ...replaced];
+    return notes.length > 0 ? { ...answer, notes } : answer;
   }
+}
+
+/** A claim to send with the name of its source, which answers then show. */
+const withSourceName = (claim: SignedClaim, { source }: Names) => ({ ...claim, source });
+
+/** Reports on the claims of a list as on a single one. */
+function asOne({ results, index }: Schemas["BatchResponse"]): Remembered {
+  const refused = results.find(({ status }) => status === "refused");
+  if (refused) {
+    const { line, code = "refused", detail, fix } = refused;
+    const error = new BatchError(results, new StemeDBError(code, `${detail}; ${fix}`));
+    error.message = `value ${line} of the list was refused: ${code}: ${detail}; ${fix}`;
+    throw error;
+  }
+  const { hash = "", warnings, hint } = results[0] ?? {};
+  const statuses = ["quarantined", "created", "cosigned"] as const;
+  const status = statuses.find((wanted) => results.some(({ status }) => status === wanted)) ?? "exists";
+  const answer: Remembered = { hash, status, index, results, ...(warnings && { warnings }), ...(hint && { hint }) };
+  for (const { findings, replaced } of results) {
+    if (findings) answer.findings = [...(answer.findings ?? []), ...findings];
+    if (replaced) answer.replaced = [...(answer.replaced ?? []), ...replaced];
+  }
+  return answer;
 }

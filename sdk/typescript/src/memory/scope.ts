@@ -46,6 +46,11 @@ export class Scope {
     return this.contains(subject) ? subject.slice(this.prefix.length) : subject;
   }
 
+  /** Takes the scope off these subjects in a text that a node wrote. */
+  shownText(text: string, subjects: string[]): string {
+    return subjects.reduce((shown, subject) => shown.split(subject).join(this.shownName(subject)), text);
+  }
+
   shownValue(object: ObjectValue): Value {
     return object.type === "Reference" ? reference(this.shownName(object.value)) : object.value;
   }
