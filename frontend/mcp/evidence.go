@@ -32,7 +32,7 @@ func (c *call) claimRow(ctx context.Context, claim *v1.Assertion, withQuestion b
 	var metadata map[string]any
 	_ = json.Unmarshal(claim.SourceMetadata, &metadata) // an object, or absent
 	notes := slices.Concat(qualifiers(claim, metadata), []string{
-		"from " + c.sourceName(ctx, claim.SourceHash, metadata),
+		"from " + c.sourceName(ctx, claim, metadata),
 		fmt.Sprintf("%s %.3g", claim.SourceClass, claim.Confidence),
 		dateText(claim.Timestamp),
 		"by " + enumerate(claim.Signatures, 0, minValueWidth, signerText),
@@ -80,20 +80,19 @@ func qualifiers(claim *v1.Assertion, metadata map[string]any) (notes []string) {
 	return notes
 }
 
-// sourceName is what the claim calls its source, else the registered title. The hash is
-// added unless it is that of the name, so that search can be given one or the other.
-func (c *call) sourceName(ctx context.Context, source assertion.Hash, metadata arguments) string {
-	names := []string{metadata.text("source"), metadata.text("title"), metadata.text("identifier"), metadata.text("url")}
-	for _, name := range names {
-		if client.SourceHash(name) == source && len(name) <= c.valueWidth() {
-			return quote(name)
-		}
+// sourceName adds the hash unless it is that of the name, so that search can be given one or the other.
+func (c *call) sourceName(ctx context.Context, claim *v1.Assertion, metadata arguments) string {
+	name := metadata.text("source")
+	if client.SourceHash(name) != claim.SourceHash {
+		name = v1.SourceName(claim.SourceHash, claim.SourceMetadata, func() string { return c.sourceTitle(ctx, claim.SourceHash) })
 	}
-	name := cmp.Or(names...)
-	if name == "" {
-		name = c.sourceTitle(ctx, source)
+	switch {
+	case client.SourceHash(name) == claim.SourceHash && len(name) <= c.valueWidth():
+		return quote(name)
+	case name == claim.SourceHash.Short():
+		name = "source"
 	}
-	return excerpt(cmp.Or(name, "source"), max(c.valueWidth()/2, minValueWidth)) + " " + hashText(source)
+	return excerpt(name, max(c.valueWidth()/2, minValueWidth)) + " " + hashText(claim.SourceHash)
 }
 
 // sourceTitle is "" if the source is not registered or this key may not read it.
