@@ -15,7 +15,7 @@ func conflictsRoute() route {
 	return read(parseConflicts, query.Reader.Conflicts, route{
 		path: "/v1/conflicts", access: auth.Read, endpoint: "conflicts",
 		id: "conflicts", tag: tagAnswers, summary: "The questions on which sources disagree",
-		description: "Every question whose status is Agreed or Contested, once, under the main names of its subject and predicate, with its answer. The read waits until the list has caught up with the log.",
+		description: "Every question whose status is Agreed or Contested, or whose decision is challenged, once, under the main names of its subject and predicate, with its answer. The read waits until the list has caught up with the log.",
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "subject", schema: nameSchema, description: "Any name of one subject, or a prefix that ends in *."},
 			{in: inQuery, name: "predicate", schema: nameSchema, description: "Any name of one predicate."},

@@ -10,7 +10,6 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // Batch collects the effect of some log entries and commits it at once. Later
@@ -43,9 +42,6 @@ type writer struct {
 	head     *head       // as committed
 	elements *expander   // of claims
 	entries  *expander   // of the rest
-	// described are the descriptions of predicates.
-	described   map[string]*description
-	undescribed *measure.Reader
 	// supported says that spaceSupport counts every claim. Only legacyBatch needs to know.
 	supported bool
 	// owes says that there may be derived claims that have yet to be looked at.

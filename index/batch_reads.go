@@ -3,13 +3,9 @@ package index
 import (
 	"bytes"
 	"errors"
-	"fmt"
-	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/batchrepr"
-
-	"github.com/stemedb/stemedb/assertion"
 )
 
 // A batch answers most of its lookups from memory: from the hashFilter and the supportCache.
@@ -48,46 +44,6 @@ func (b *Batch) seekStored(key []byte) (value []byte, err error) {
 		b.recollection.SetOptions(&unlikely) // shows what was written to recall meanwhile
 	}
 	return b.db.seek(b.recollection, key)
-}
-
-// eachWeight visits the values of a question as recall shows them, in the order of their ids. The
-// values themselves are read only if objects is true.
-func (b *Batch) eachWeight(question seq, objects bool, visit func(valueID, weight, assertion.ObjectValue)) error {
-	if err := b.observeRecall(); err != nil {
-		return err
-	}
-	var stored sums
-	visitStored := func(k, raw []byte) error {
-		var object assertion.ObjectValue
-		err := stored.read(numbers{b: raw, skipSums: true})
-		if err == nil && objects {
-			object, err = stored.object()
-		}
-		if err == nil {
-			visit(valueID(k[questionPrefixLen:]), stored.weight(), object)
-		}
-		return b.db.explain(err)
-	}
-	list, known := b.db.writer.support.weights(question)
-	if !known {
-		return b.each(supportKey(supportSums, question[:]), visitStored)
-	}
-	for listed := range slices.Chunk(list, listedLen) {
-		id, w := decodeListed(listed)
-		if !objects {
-			visit(id, w, assertion.ObjectValue{})
-			continue
-		}
-		k := supportKey(supportSums, question[:], id[:])
-		raw, err := b.seek(k)
-		if err != nil {
-			return fmt.Errorf("read the support of value %x: %w", listed[:len(id)], err)
-		}
-		if err := visitStored(k, raw); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // observeRecall observes what was written to recall since the last call.

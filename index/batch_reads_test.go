@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"testing"
 
@@ -49,7 +48,6 @@ func checkSupportCache(t *testing.T, hashMask uint32) {
 			}
 			value, known := db.writer.support.get(k)
 			answers[fmt.Sprintf("known=%t found=%t", known, len(value) > 0)]++
-			checkWeights(t, b, question)
 		}
 		b.SetApplied(cluster.Applied{Index: index, Term: 1})
 		if random.IntN(60) > 0 {
@@ -85,43 +83,10 @@ func writeAtRandom(b *Batch, random *rand.Rand, question seq) (err error) {
 	switch n := random.IntN(500); {
 	case n == 0:
 		return to.DeleteRange(prefix, upperBound(prefix), nil)
-	case n == 1:
-		for i := range fewValues + 3 {
-			err = errors.Join(err, set(valueID{byte(i)}))
-		}
-		return err
 	case n < 150:
 		return to.Delete(append(prefix, id[:]...), nil)
 	}
 	return set(id)
-}
-
-func checkWeights(t *testing.T, b *Batch, question seq) {
-	t.Helper()
-	type value struct {
-		id     valueID
-		weight weight
-		object assertion.ObjectValue
-	}
-	for _, objects := range []bool{false, true} {
-		var got, want []value
-		gotErr := b.eachWeight(question, objects, func(id valueID, w weight, object assertion.ObjectValue) {
-			got = append(got, value{id, w, object})
-		})
-		wantErr := b.each(supportKey(supportSums, question[:]), func(k, raw []byte) error {
-			var s sums
-			var object assertion.ObjectValue
-			err := s.decode(raw)
-			if err == nil && objects {
-				object, err = s.object()
-			}
-			want = append(want, value{valueID(k[questionPrefixLen:]), s.weight(), object})
-			return err
-		})
-		if err := errors.Join(gotErr, wantErr); err != nil || !slices.Equal(got, want) {
-			t.Fatalf("the values of question %x: %v, %v; Pebble has %v", question, got, err, want)
-		}
-	}
 }
 
 // A key whose slot another one has taken is unknown for as long as its question could be complete:

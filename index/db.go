@@ -123,7 +123,7 @@ func Open(dir string, o Options) (*DB, error) {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
 	d.writer.support = newSupportCache(supportBytes, d.writer.head.applied.Index)
-	if err := errors.Join(d.readUsedKinds(), d.readDescribed(), d.readErased(), d.adoptLegacy()); err != nil {
+	if err := errors.Join(d.readUsedKinds(), d.readErased(), d.adoptLegacy()); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
 	d.writer.owes = true // the last process may have left derived claims to look at

@@ -15,7 +15,8 @@
 //     view can therefore show what was known at any committed_at (known_at.go), and the feed is a
 //     plain walk.
 //   - Console sessions that were signed out, in one bounded record for each identity (signouts.go).
-//   - The list of contested questions (contested.go), a hint that each node keeps for itself.
+//   - A mark on each question with several values, from which version 0.2 lists its conflicts
+//     (several_values.go).
 //   - The number of claims, and a set digest (LtHash) of all records, which does not depend on
 //     their order or on the log that they came through (digest.go).
 //   - The applied entries at which the raft term changed, which tell two histories apart
@@ -23,9 +24,8 @@
 //   - Batches (one writer), views (any number of readers), iterators, cursors and checkpoints.
 //     Readers do not wait for an open batch. Only hints may wait for an update of the cache.
 //   - A filter of the stored hashes, at two bytes for each claim, and a cache of recently written
-//     support. They save the writer most of its reads (batch_reads.go). Conflict scores
-//     (support_weights.go) and the hints in the response to a write (own_claims_cache.go) also come
-//     from that cache.
+//     support. They save the writer most of its reads (batch_reads.go). The hints in the response
+//     to a write (own_claims_cache.go) also come from that cache.
 //   - How flushes and compactions write (table_buffer.go), and how fast they run while requests are
 //     served (flush_pace.go, compaction_pace.go).
 //

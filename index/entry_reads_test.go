@@ -233,15 +233,15 @@ func put(t rapid.TB, db *DB, e assertion.Entry, c assertion.Commit, admission as
 }
 
 // checkTallies holds the aggregates of every question to the plain scan, and
-// the list of contested questions to those that have several values.
+// the marks to the questions that have several values.
 func checkTallies(t *rapid.T, v *View) {
-	contested := map[assertion.Question]bool{}
-	listed, _, err := v.Contested("", 100)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, q := range listed {
-		contested[q] = true
+	marked := map[string]bool{}
+	err := v.db.groups(v.snapshot, supportKey(supportSeveral), 0, func(k, _ []byte) (bool, error) {
+		marked[string(k[len(markKey(0, nil)):])] = true
+		return false, nil
+	})
+	if several, err2 := v.HasSeveralValues(); err != nil || err2 != nil || several != (len(marked) > 0) {
+		t.Fatalf("several values: %t, with the marks %v: %v, %v", several, marked, err, err2)
 	}
 	for _, subject := range []string{"a", "ab", "b"} {
 		for _, predicate := range []string{"p", "q"} {
@@ -262,8 +262,8 @@ func checkTallies(t *rapid.T, v *View) {
 				if diff := tallyDiff(got, want); diff != "" {
 					t.Fatalf("%s %s at %d: %s", subject, predicate, at, diff)
 				}
-				if len(got.Values) > 1 && !contested[assertion.Question{Subject: subject, Predicate: predicate}] {
-					t.Fatalf("%s %s has %d values and is not among the contested questions", subject, predicate, len(got.Values))
+				if len(got.Values) > 1 && !marked[string(question(subject, predicate))] {
+					t.Fatalf("%s %s has %d values and no mark", subject, predicate, len(got.Values))
 				}
 			}
 		}

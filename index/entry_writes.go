@@ -215,8 +215,6 @@ func (b *Batch) takeEffect(e assertion.Entry) error {
 		return b.applyReview(e)
 	case *assertion.Tombstone:
 		return errors.Join(b.bar(e.Hash), b.takeEffect(e.StandIn()))
-	case *assertion.Predicate:
-		b.db.writer.described[e.Name] = describe(e) // of a batch that fails nothing is read any more
 	case *assertion.SourceStatus:
 		k := lookup(aboutRetracted, e.Source[:])
 		if e.Retracted {

@@ -1,7 +1,6 @@
 package index
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
@@ -236,52 +235,6 @@ func TestManyDerivedClaims(t *testing.T) {
 			t.Errorf("%s: %d voices, want %d", step.kind, got, step.want)
 		}
 	}
-}
-
-// Questions are listed by what somebody denies too, and not by what held at other times.
-func TestContestedByDenial(t *testing.T) {
-	s := newLedger(t)
-	state := func(k int, subject, predicate, value, metadata string) {
-		a := claimOf(k, 0)
-		a.Subject, a.Predicate, a.Object, a.SourceHash = subject, predicate, assertion.Text(value), assertion.Hash{byte(k)}
-		if metadata != "" {
-			a.SourceMetadata = []byte(metadata)
-		}
-		a.Signatures = nil
-		a.Sign(testSigningKeys[k], shelfTime)
-		if got := s.put(a, ""); got != cluster.Created {
-			t.Fatal(got)
-		}
-	}
-	state(0, "chief", "is", "Ada", `{"valid_until":"2001"}`)
-	state(1, "chief", "is", "Bob", "")
-	state(0, "app", assertion.MustUse, "tls", "")
-	state(1, "app", assertion.MustUse, "http2", "")
-	state(0, "api", assertion.MustUse, "tls", "")
-	state(1, "api", assertion.MustUse, "tls", `{"denies":true}`)
-	state(0, "pump", "is", "on", "")
-	state(1, "pump", "is", "on", `{"denies":true}`)
-	s.view(func(v *View) {
-		got, _, err := v.Contested("", 10)
-		if want := []assertion.Question{{Subject: "api", Predicate: assertion.MustUse}, {Subject: "pump", Predicate: "is"}}; err != nil || !slices.Equal(got, want) {
-			t.Errorf("%v, %v", got, err)
-		}
-	})
-}
-
-// A description changes how a value reads. Weighing the question must still see one value.
-func TestAValueIsDeniedAfterItsPredicateGotATolerance(t *testing.T) {
-	s := newLedger(t)
-	s.put(claimOf(0, 1), "")
-	s.put(&assertion.Predicate{Name: "state", Type: assertion.TypeNumber, Tolerance: "1", Values: assertion.ValuesOne}, "")
-	denial := claimOf(1, 1)
-	denial.SourceMetadata = []byte(`{"denies":true}`)
-	s.put(denial, "")
-	s.view(func(v *View) {
-		if contested, _, err := v.Contested("", 10); err != nil || len(contested) != 1 {
-			t.Errorf("contested: %v, %v", contested, err)
-		}
-	})
 }
 
 func TestPredicatesAndSettlements(t *testing.T) {

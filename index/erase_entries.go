@@ -108,17 +108,10 @@ func (b *Batch) redact(r assertion.Redaction, c assertion.Commit) error {
 			return err
 		}
 	}
-	switch entry := e.Entry.(type) {
+	switch e.Entry.(type) {
 	case *assertion.Label, *assertion.Computed: // the leader computes trust again
 		s := newSeq(c.Position)
 		return b.blind.Set(keyTrust, s[:], nil)
-	case *assertion.Predicate:
-		delete(b.db.writer.described, entry.Name)
-		newest, found, err := b.newest(lookup(aboutPredicate, []byte(entry.Name), zero))
-		if err != nil || !found {
-			return err
-		}
-		return b.takeEffect(newest.Entry)
 	}
 	return nil
 }

@@ -11,8 +11,6 @@ import (
 type numbers struct {
 	b   []byte
 	err error
-	// skipSums leaves out the decaying sums, which take longest to read.
-	skipSums bool
 }
 
 func (n *numbers) fail() {
@@ -56,10 +54,8 @@ func (n *numbers) sum(s *sum) {
 		return
 	}
 	n.b = n.b[length:]
-	if magnitude := n.take(n.uvarint()); !n.skipSums {
-		s.shift = int32(shift)
-		s.magnitude.SetBytes(magnitude)
-	}
+	s.shift = int32(shift)
+	s.magnitude.SetBytes(n.take(n.uvarint()))
 }
 
 func appendFloat(b []byte, f float64) []byte {

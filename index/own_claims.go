@@ -109,8 +109,8 @@ func (v *View) readStatements(q []byte, agent assertion.AgentID) (said []stateme
 	if err != nil {
 		return nil, false, err
 	}
-	t, err := decodeQuestionState(raw) // a source adds about 1 at most to the total
-	if err != nil || t.qualified > 0 || t.total > fewSources {
+	t, err := decodeQuestionState(raw)
+	if err != nil || t.qualified > 0 || t.values > fewSources {
 		return nil, false, v.db.explain(err)
 	}
 	sources, repeated := supportKey(supportSource, t.id[:]), supportKey(supportEarlier, t.id[:])

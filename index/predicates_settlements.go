@@ -8,8 +8,6 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/lens"
-	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // Predicate returns the description of a predicate by its name or another one, as was
@@ -75,57 +73,6 @@ func (v *View) DescribedPredicates(after string, limit int) (out []assertion.Rec
 		return true, err
 	})
 	return out, err
-}
-
-// description is that of a predicate with the reader of its values.
-type description struct {
-	*assertion.Predicate
-	values *measure.Reader
-	// join says which values count as one, if a tolerance joins more than those that
-	// read the same; nil if none does.
-	join func([]assertion.ValueTally) []int
-}
-
-func describe(p *assertion.Predicate) *description {
-	d := &description{Predicate: p, values: measure.NewLegacyReader(p)}
-	if p.Tolerance != "" {
-		rules := lens.Rules{Description: p}
-		d.join = rules.Counting(p.Name, lens.Grouping{}).Join
-	}
-	return d
-}
-
-// reader reads the values of a predicate, which may have no description.
-func (w *writer) reader(predicate string) *measure.Reader {
-	if d := w.described[predicate]; d != nil {
-		return d.values
-	}
-	return w.undescribed
-}
-
-// many reports whether the values of a predicate can coexist.
-func (w *writer) many(predicate string) bool {
-	if d := w.described[predicate]; d != nil {
-		return assertion.ManyValued(predicate, d.Predicate)
-	}
-	return assertion.ManyValued(predicate, nil)
-}
-
-// readDescribed reads the descriptions that the writer needs.
-func (d *DB) readDescribed() error {
-	d.writer.described, d.writer.undescribed = map[string]*description{}, measure.NewLegacyReader(nil)
-	prefix := lookup(aboutPredicate)
-	return d.groups(d.db, prefix, seqLen, func(k, _ []byte) (bool, error) {
-		s, err := seqAtEnd(k)
-		if err != nil {
-			return false, err
-		}
-		e, err := d.entryAt(d.db, s)
-		if p, ok := e.Entry.(*assertion.Predicate); ok { // in log order, so that the newest stays
-			d.writer.described[p.Name] = describe(p)
-		}
-		return false, err
-	})
 }
 
 // Settlement returns what was decided on a question, nil if it is open.

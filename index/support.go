@@ -32,7 +32,7 @@ const (
 	supportAgent     = 'a' // question, agent, value → on how many sources the agent states the value
 	supportSplit     = 'm' // question, 'o' or 'a', value, source or agent: those that may give several values
 	supportQualified = 'q' // question, ^time ^sequence: visible claims that hold for a time only, or deny a value
-	supportContested = 'x' // ^conflict score, question's names: questions of several values
+	supportSeveral   = 'x' // ^rank, question's names: questions of several values
 	supportDerived   = 'd' // question, claim's hash, sequence of a claim that is derived from it and repeats it
 	supportOwed      = 'y' // question, claim's hash → the sequence from which on those have to be looked at
 )
@@ -189,11 +189,9 @@ type sums struct {
 	canonical []byte // the value; the writer hardly ever needs it decoded
 	one       tally
 	many      *tally
-	// alike names what the value says by itself: values of a question with the same name
-	// are one answer, but for what a reader or aliases join.
+	// alike is only for version 0.2, which ranks the values of a question that share it as one.
 	alike uint64
-	fresh bool    // not in the index when the batch began
-	was   float64 // the support of one, without decay, when it was read
+	fresh bool // not in the index when the batch began
 }
 
 // tally is the support of one value by source class.
@@ -241,16 +239,6 @@ func (s *sums) exchange(was, now *sourceSupport) error {
 		err = errors.Join(err, s.many.exchange(&was.many, &now.many))
 	}
 	return err
-}
-
-// support is what the value has without decay.
-func (t *tally) support() (support float64) {
-	for i := range t.tiers {
-		if t.tiers[i].voices > 0 {
-			support += t.tiers[i].stated.sum() * assertion.SourceClass(i).Weight()
-		}
-	}
-	return support
 }
 
 // exchange takes out what a source had added, and puts in what it adds now.
@@ -311,9 +299,8 @@ func (s *sums) append(b []byte) []byte {
 }
 
 // decode overwrites s with what append wrote. s.canonical is then a part of raw.
-func (s *sums) decode(raw []byte) error { return s.read(numbers{b: raw}) }
-
-func (s *sums) read(n numbers) error {
+func (s *sums) decode(raw []byte) error {
+	n := numbers{b: raw}
 	s.canonical, s.many = n.take(n.uvarint()), nil
 	if alike := n.take(8); alike != nil {
 		s.alike = binary.BigEndian.Uint64(alike)
@@ -433,7 +420,7 @@ func (b *Batch) sumsOf(question seq, id valueID, first *assertion.Claim) (*sums,
 	var read *sums
 	switch {
 	case errors.Is(err, pebble.ErrNotFound) && first != nil:
-		read = &sums{canonical: first.Object.Canonical(), alike: b.alike(first.Predicate, first.Object), fresh: true}
+		read = &sums{canonical: first.Object.Canonical(), alike: binary.BigEndian.Uint64(id[:]), fresh: true}
 	case errors.Is(err, pebble.ErrNotFound):
 		return nil, b.db.explain(fmt.Errorf("%w: value %x has no support", ErrCorrupt, id))
 	case err != nil:
@@ -443,7 +430,6 @@ func (b *Batch) sumsOf(question seq, id valueID, first *assertion.Claim) (*sums,
 		if err := read.decode(bytes.Clone(raw)); err != nil {
 			return nil, b.db.explain(err)
 		}
-		read.was = read.one.support()
 	}
 	b.sums[name] = read
 	return read, nil

@@ -93,8 +93,6 @@ func (c *supportCache) write(k, value []byte) error {
 		c.store(k, value)
 	}
 	switch k[1] {
-	case supportSums:
-		return c.noteSums(seq(k[2:]), valueID(k[questionPrefixLen:]), value)
 	case supportSource:
 		return c.noteSource(seq(k[2:]), value)
 	case supportEarlier, supportQualified:

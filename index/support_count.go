@@ -15,6 +15,9 @@ import (
 // values which count as one.
 const maxSplit = 10_000
 
+// maxQualified is how many claims with a period or a denial are looked at.
+const maxQualified = 1024
+
 // Support counts the visible claims on a question at a time, not before the last
 // commit, from sums: its cost grows with the distinct values, not with the claims. It
 // equals assertion.Count over them within 1e-9.
@@ -199,7 +202,7 @@ func (c *counter) anyHolds(at uint64) (holds bool, err error) {
 			return err
 		}
 		s, err := c.view.db.load(c.view.snapshot, o.seq())
-		if looked++; err == nil && (looked > someValues || s.claim.Qualifiers().HoldsAt(at)) {
+		if looked++; err == nil && (looked > maxQualified || s.claim.Qualifiers().HoldsAt(at)) {
 			holds, err = true, errStop
 		}
 		return err

@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"math"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -22,38 +21,25 @@ type questionState struct {
 	qualified, owed uint64
 	// values is how many the visible claims give.
 	values uint64
-	// filed is its place among the contested ones, the conflict × 65535, 0 if it has none;
-	// weighed says that it was found with the values that there are. Since then so many
-	// have changed, by moved of the support, whose sum is total.
-	filed        uint16
-	weighed      bool
-	changes      uint64
-	moved, total float64
-	// turned says that the batch has changed qualified.
-	turned bool
+	// rank is that of its mark (several_values.go), 0 if it has none.
+	rank uint16
 }
 
 func questionStateKey(q []byte) []byte { return supportKey(supportQuestion, q) }
 
 func (t *questionState) encode() []byte {
 	b := append(make([]byte, 0, seqLen+32), t.id[:]...)
-	weighed := uint64(0)
-	if t.weighed {
-		weighed = 1
-	}
-	for _, n := range []uint64{t.qualified, t.owed, t.values, uint64(t.filed), weighed, t.changes} {
+	for _, n := range []uint64{t.qualified, t.owed, t.values, uint64(t.rank)} {
 		b = binary.AppendUvarint(b, n)
 	}
-	return appendFloat(appendFloat(b, t.moved), t.total)
+	// Version 0.2 expects two more numbers and two floats. Zeros tell it to work out the rank again.
+	return append(b, make([]byte, 2+16)...)
 }
 
 func decodeQuestionState(b []byte) (t questionState, err error) {
 	n := numbers{b: b}
 	copy(t.id[:], n.take(seqLen))
-	t.qualified, t.owed, t.values, t.filed, t.weighed, t.changes = n.uvarint(), n.uvarint(), n.uvarint(), uint16(n.uvarint()), n.uvarint() > 0, n.uvarint()
-	if floats := n.take(16); floats != nil {
-		t.moved, t.total = float(floats), float(floats[8:])
-	}
+	t.qualified, t.owed, t.values, t.rank = n.uvarint(), n.uvarint(), n.uvarint(), uint16(n.uvarint())
 	if n.err != nil {
 		return t, fmt.Errorf("a question: %w", n.err)
 	}
@@ -89,8 +75,7 @@ func (b *Batch) turn(s *storedClaim, each func(*Batch, seq, *storedClaim, assert
 		return err
 	}
 	if s.claim.Qualified() {
-		t.qualified, t.turned = t.qualified+by, true
-		t.changes, t.moved = t.changes+1, t.moved+s.claim.Confidence*s.claim.SourceClass.Weight()
+		t.qualified += by
 		o := s.order()
 		k := supportKey(supportQualified, t.id[:], o[:])
 		if by == 1 {
@@ -179,43 +164,23 @@ func (b *Batch) noteDerived(s *storedClaim) error {
 
 // writeSupport stores what the batch has changed of questions and their values.
 func (b *Batch) writeSupport() error {
-	type change struct {
-		values       int64
-		touched      []*sums
-		moved, total float64
-	}
-	changes := make(map[seq]*change, len(b.questionStates))
+	added := make(map[seq]int64, len(b.questionStates))
 	for name, s := range b.sums {
-		c := changes[name.question]
-		if c == nil {
-			c = new(change)
-			changes[name.question] = c
-		}
-		by := s.one.support() - s.was
-		c.touched, c.moved, c.total = append(c.touched, s), c.moved+math.Abs(by), c.total+by
 		empty := s.all().empty()
 		switch {
 		case empty && !s.fresh:
-			c.values--
+			added[name.question]--
 		case !empty && s.fresh:
-			c.values++
+			added[name.question]++
 		}
 		if err := b.writeSums(name, s, empty); err != nil {
 			return err
 		}
 	}
 	for q, t := range b.questionStates {
-		values := t.values
-		c := changes[t.id]
-		if c == nil && t.turned {
-			c = new(change)
-		}
-		if c != nil {
-			t.values = uint64(int64(values) + c.values)
-			t.changes, t.moved, t.total = t.changes+uint64(len(c.touched)), t.moved+c.moved, t.total+c.total
-			if err := b.file([]byte(q), t, values, c.touched); err != nil {
-				return err
-			}
+		t.values = uint64(int64(t.values) + added[t.id])
+		if err := b.mark([]byte(q), t); err != nil {
+			return err
 		}
 		if err := b.blind.Set(questionStateKey([]byte(q)), t.encode(), nil); err != nil {
 			return err

@@ -2,18 +2,20 @@ package query
 
 import (
 	"cmp"
+	"encoding/base64"
+	"encoding/json"
+	"math"
 	"slices"
+	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
-	"github.com/stemedb/stemedb/lens"
 )
 
-// pagesOfConflicts bounds the pages of questions that are looked at for one of answers.
-const pagesOfConflicts = 10
-
-// ConflictsRequest asks for a page of the contested questions.
+// ConflictsRequest asks for a page of the questions on which sources disagree.
 type ConflictsRequest struct {
 	// Filter may name a subject or prefix, a predicate and a source.
 	Filter assertion.Filter
@@ -25,70 +27,158 @@ type ConflictsRequest struct {
 	Cursor    string
 }
 
-// Conflicts lists the most contested questions. The pages come in the order of the conflicts at
-// their last change, while the figures and the order within a page are those of now. A question
-// whose conflict has gone since is left out.
-func (r Reader) Conflicts(req ConflictsRequest) (*v1.ConflictsResponse, error) {
-	out := v1.ConflictsResponse{Questions: []v1.ContestedQuestion{}, NextCursor: req.Cursor, Index: r.index()}
-	budget := paging.NewBudget(req.Limit)
-	for page := 0; page == 0 || page < pagesOfConflicts && !budget.Full() && out.NextCursor != ""; page++ {
-		if err := r.addContested(&out, &budget); err != nil {
-			return nil, err
-		}
+// Conflicts lists the disputes. The Engine's disputeList says which there are and in what order,
+// and the view answers each one on the page.
+func (r Reader) Conflicts(req ConflictsRequest) (out *v1.ConflictsResponse, err error) {
+	if r.known != nil || r.scope != "" {
+		return nil, fault.Invalid("known_at", "the list of conflicts is of the present state and of all subjects", "ask single questions instead")
 	}
-	slices.SortStableFunc(out.Questions, func(a, b v1.ContestedQuestion) int { return cmp.Compare(b.ConflictScore, a.ConflictScore) })
-	out.Total = len(out.Questions)
-	return &out, nil
-}
-
-// addContested looks at the questions after the cursor of out, adds those that are contested
-// while there is room, and moves the cursor behind the last one that it looked at.
-func (r Reader) addContested(out *v1.ConflictsResponse, budget *paging.Budget) error {
-	questions, next, err := r.view.Contested(out.NextCursor, budget.Items())
+	after, err := req.parseCursor()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	for i, question := range questions {
-		if budget.Full() {
-			_, out.NextCursor, err = r.view.Contested(out.NextCursor, i)
-			return err
-		}
-		contested, err := r.contested(question)
+	err = r.withDisputes(after == nil, func(r Reader, all []*dispute) error {
+		selected, err := req.selectFrom(r, all)
 		if err != nil {
 			return err
 		}
-		if contested != nil {
-			out.Questions = append(out.Questions, *contested)
-			budget.Add(jsonSize(contested))
-		}
-	}
-	out.NextCursor = next
-	return nil
+		out, err = req.page(r, selected, after)
+		return err
+	})
+	return out, err
 }
 
-// contested says how contested a question is, nil if nobody contests it.
-func (r Reader) contested(q assertion.Question) (*v1.ContestedQuestion, error) {
-	a := Ask{Filter: assertion.Filter{Subject: q.Subject, Predicate: q.Predicate}, scan: scannedInList}
-	in, err := r.input(a, lens.NeedsTally)
+// selectFrom keeps the disputes that pass the filters.
+func (req *ConflictsRequest) selectFrom(r Reader, all []*dispute) (selected []*dispute, err error) {
+	f := req.Filter
+	predicates, _, err := r.predicateNames(f.Predicate)
 	if err != nil {
 		return nil, err
 	}
-	result := lens.Skeptic(in.Input)
-	if s := result.Conflict.Status; s == lens.NoClaims || s == lens.Unanimous {
+	named := func(name string) bool {
+		return name == f.Subject || (f.SubjectPrefix || f.Subject == "") && strings.HasPrefix(name, f.Subject)
+	}
+	for _, d := range all {
+		if req.OmitSettled && d.settled || f.Predicate != "" && d.Predicate != predicates[0] || !slices.ContainsFunc(d.names, named) {
+			continue
+		}
+		cited := f.Source == nil
+		if !cited {
+			if cited, err = r.cites(d, *f.Source); err != nil {
+				return nil, err
+			}
+		}
+		if cited {
+			selected = append(selected, d)
+		}
+	}
+	return selected, nil
+}
+
+// cites reports whether a visible claim on a disputed question rests on a source.
+func (r Reader) cites(d *dispute, source assertion.Hash) (found bool, _ error) {
+	if d.sources != nil {
+		return slices.Contains(d.sources, shortSource(source)), nil
+	}
+	predicates, _, err := r.predicateNames(d.Predicate)
+	if err != nil {
+		return false, err
+	}
+	for _, subject := range d.names {
+		for _, predicate := range predicates {
+			f := assertion.Filter{Subject: subject, Predicate: predicate, Source: &source}
+			if _, err := r.walk(f, v1.MaxScannedClaims, func(*assertion.Claim) bool { found = true; return false }); found || err != nil {
+				return found, err
+			}
+		}
+	}
+	return false, nil
+}
+
+// page answers the disputes that follow a place, which is nil for the first page.
+func (req *ConflictsRequest) page(r Reader, disputes []*dispute, after *place) (*v1.ConflictsResponse, error) {
+	out := &v1.ConflictsResponse{Questions: []v1.ContestedQuestion{}, Total: len(disputes), Index: r.index()}
+	if after != nil {
+		// Ageing moves the figures a little, and nodes rank at different moments. So the page begins
+		// behind the last question itself, unless that has really moved.
+		const drift = 0.002
+		for _, d := range disputes {
+			if now := req.placeOf(d); now.Subject == after.Subject && now.Predicate == after.Predicate && math.Abs(now.Figure-after.Figure) < drift {
+				after.Figure = now.Figure
+			}
+		}
+		disputes = slices.DeleteFunc(disputes, func(d *dispute) bool { return req.placeOf(d).compare(*after) <= 0 })
+	}
+	slices.SortFunc(disputes, func(a, b *dispute) int { return req.placeOf(a).compare(req.placeOf(b)) })
+	budget := paging.NewBudget(req.Limit)
+	for i, d := range disputes {
+		if budget.Full() {
+			raw, err := json.Marshal(req.placeOf(disputes[i-1]))
+			out.NextCursor = base64.RawURLEncoding.EncodeToString(raw)
+			return out, err
+		}
+		contested, err := r.contested(d.Question)
+		if err != nil {
+			return nil, err
+		}
+		out.Questions = append(out.Questions, *contested)
+		budget.Add(jsonSize(contested))
+	}
+	return out, nil
+}
+
+// place is where a dispute stands in an order. A cursor is the place of the last one on a page.
+type place struct {
+	ByDissent          bool
+	Figure, Gap        float64
+	Subject, Predicate string
+}
+
+func (req *ConflictsRequest) placeOf(d *dispute) place {
+	if req.ByDissent {
+		return place{true, d.dissent, d.gap, d.Subject, d.Predicate}
+	}
+	return place{false, d.score, 0, d.Subject, d.Predicate}
+}
+
+func (p place) compare(o place) int {
+	if order := cmp.Or(cmp.Compare(o.Figure, p.Figure), cmp.Compare(o.Gap, p.Gap)); order != 0 {
+		return order
+	}
+	return cmp.Or(cmp.Compare(p.Subject, o.Subject), cmp.Compare(p.Predicate, o.Predicate))
+}
+
+func (req *ConflictsRequest) parseCursor() (*place, error) {
+	if req.Cursor == "" {
 		return nil, nil
 	}
-	found, err := r.findings(Ask{Filter: assertion.Filter{Predicate: q.Predicate}}, in.Input)
+	var after place
+	raw, err := base64.RawURLEncoding.DecodeString(req.Cursor)
+	if err != nil || json.Unmarshal(raw, &after) != nil || after.Subject == "" || after.ByDissent != req.ByDissent {
+		return nil, cluster.ErrBadCursor
+	}
+	return &after, nil
+}
+
+// contested answers a disputed question.
+func (r Reader) contested(disputed assertion.Question) (*v1.ContestedQuestion, error) {
+	a := askOfDispute(disputed)
+	q, resolution, err := r.resolveOneOfMany(a, defaultLens)
 	if err != nil {
 		return nil, err
 	}
-	answer, err := r.answer(Ask{Aliases: true}.about(q.Subject, q.Predicate), defaultLens)
+	answer, err := r.answerFrom(a, &q, resolution)
 	if err != nil {
 		return nil, err
 	}
-	leading := &result.Values[0]
-	return &v1.ContestedQuestion{
-		Findings: found.of(leading.Object), Subject: q.Subject, Predicate: q.Predicate, Answer: answer,
-		ConflictScore: result.Conflict.Score, Disagreement: result.Conflict.Disagreement, Status: string(result.Conflict.Status),
-		Leading: leading.Object, Share: leading.Share, Values: result.Explanation.Values, Voices: result.Explanation.Voices,
-	}, nil
+	out := &v1.ContestedQuestion{
+		Subject: disputed.Subject, Predicate: disputed.Predicate, Answer: answer, Leading: answer.Value, Values: answer.Values, Voices: answer.Voices,
+		ConflictScore: answer.ConflictScore, Disagreement: resolution.Conflict.Disagreement, Status: answer.Status,
+	}
+	if leading := resolution.Winner; leading != nil {
+		out.Leading, out.Share = leading.Object, leading.Share
+	}
+	found, err := r.findings(a, q.Input)
+	out.Findings = found.of(out.Leading)
+	return out, err
 }

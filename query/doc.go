@@ -15,6 +15,8 @@
 //     goes through this one path, so that all reads agree. The lenses do the arithmetic.
 //   - Asking without exact names: describe, find, search, lint and did_you_mean. A scan or the
 //     search index only offers candidates, and the view decides.
+//   - The list of disputes, which follows the log in memory and is made of the same answers
+//     (dispute_list.go).
 //   - The hints that come with the response to a write (own_claims.go, replaced_claims.go and
 //     name_warnings.go).
 //   - Which spelling of a name is in use (spellings.go). Sources are found by spelling through a

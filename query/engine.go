@@ -42,18 +42,19 @@ type Engine struct {
 	sign   receipt.Sign
 	tracer trace.Tracer
 
-	scans   chan struct{} // holds one element for each scan that runs
-	scores  atomic.Pointer[computed[trust.Scores]]
-	model   atomic.Pointer[computed[truth.Model]]
-	search  atomic.Pointer[search.Index]
-	written recentNames
-	sources sourceSpellings
+	scans    chan struct{} // holds one element for each scan that runs
+	scores   atomic.Pointer[computed[trust.Scores]]
+	model    atomic.Pointer[computed[truth.Model]]
+	search   atomic.Pointer[search.Index]
+	written  recentNames
+	sources  sourceSpellings
+	disputes disputeList
 }
 
 // New returns an Engine that reads the views of open and signs receipts with sign. The tracer may be nil.
 func New(open Opener[View], sign receipt.Sign, tracer trace.Tracer) *Engine {
 	return &Engine{open: open, sign: sign, tracer: tracing.OrNone(tracer), scans: make(chan struct{}, scanSlots),
-		sources: sourceSpellings{turn: make(chan struct{}, 1)}}
+		sources: sourceSpellings{turn: make(chan struct{}, 1)}, disputes: disputeList{turn: make(chan struct{}, 1)}}
 }
 
 // UseSearch gives the Engine the node's search index. Without one, search is switched off.

@@ -66,9 +66,6 @@ type SumView interface {
 	Statements(subject, predicate string, source assertion.Hash) (uint64, error)
 	// WalkOthers visits the visible claims of an agent on the question of a that state another value.
 	WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) error
-	// Contested returns up to limit questions with several values, roughly the most contested
-	// first, and the cursor of the next page.
-	Contested(cursor string, limit int) (questions []assertion.Question, next string, err error)
 }
 
 // NameView lists subjects and predicates, with their spellings and aliases.

@@ -140,8 +140,7 @@ func (l *learner) due(view *index.View) (bool, error) {
 				return false, err
 			}
 		}
-		contested, _, err := view.Contested("", 1)
-		return len(contested) > 0, err
+		return view.HasSeveralValues()
 	}
 	labels, err := view.Labels()
 	if err != nil {

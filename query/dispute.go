@@ -1,0 +1,147 @@
+package query
+
+import (
+	"encoding/binary"
+	"hash/maphash"
+	"math"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/lens/measure"
+)
+
+// dispute is what the disputeList keeps of a question on which sources disagree, or may come to
+// disagree without a new entry on it. It is never changed, so reads can share it.
+type dispute struct {
+	assertion.Question // under its main names
+	// names are all those of the subject.
+	names           []string
+	listed, settled bool
+	// score, dissent and gap order the list. They were worked out at the time rankedAt.
+	score, dissent, gap float64
+	rankedAt            uint64
+	// sources are those of its claims, or nil if it has too many claims to say.
+	sources []uint64
+	// turns is when the period of one of its claims next begins or ends, or forever.
+	turns uint64
+	// values has the names among its values, which an alias may join or part.
+	values nameFilter
+}
+
+func askOfDispute(q assertion.Question) Ask {
+	return Ask{Aliases: true, sources: true}.about(q.Subject, q.Predicate)
+}
+
+func shortSource(h assertion.Hash) uint64 { return binary.BigEndian.Uint64(h[:]) }
+
+// nameFilter is a set of names in 64 bits. It may seem to have names that were never added.
+type nameFilter uint64
+
+func (f *nameFilter) add(name string) { *f |= 1 << (maphash.String(recentSeed, name) % 64) }
+
+// notingView notes the names whose aliases an answer has looked up.
+type notingView struct {
+	View
+	subject string
+	names   *nameFilter
+}
+
+func (v notingView) CommonName(name string) string {
+	v.names.add(name)
+	return v.View.CommonName(name)
+}
+
+func (v notingView) Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error) {
+	if name != v.subject {
+		v.names.add(name)
+	}
+	return v.View.Aliases(name)
+}
+
+// dispute resolves a question, given all names of its subject and of its predicate, the main ones
+// first. It returns nil if only a new entry on the question can make it a dispute.
+func (r Reader) dispute(subjects, predicates []string) (*dispute, error) {
+	d := &dispute{Question: assertion.Question{Subject: subjects[0], Predicate: predicates[0]}, names: subjects, rankedAt: r.at, turns: forever}
+	if possible, err := r.outline(d, predicates); !possible || err != nil {
+		return nil, err
+	}
+	r.view = notingView{r.view, d.Subject, &d.values}
+	q, resolution, err := r.resolveOneOfMany(askOfDispute(d.Question), defaultLens)
+	if err != nil {
+		return nil, err
+	}
+	j, status := resolution.Judgement, resolution.Conflict.Status
+	if d.listed = status == lens.Agreed || status == lens.Contested || j.Verdict == lens.Challenged; !d.listed {
+		// Two ranges may both fit the shown value but not each other, and ageing may bring one to the top.
+		if d.turns == forever && d.values == 0 && len(j.Compatible) < 2 {
+			return nil, nil
+		}
+		return d, nil
+	}
+	// Claims that are minutes apart differ a little in age, and that must not come before the gap.
+	d.dissent, d.score = math.Round(j.Dissent*1e4)/1e4, math.Round(resolution.Conflict.Score*1e12)/1e12
+	d.gap, d.settled = gapOf(j, q.Rules.Description), j.Verdict == lens.Settled
+	if q.sample == nil && !q.Truncated && len(q.Stated) <= sampledForSources {
+		for _, c := range q.Stated {
+			if source := shortSource(c.SourceHash); !slices.Contains(d.sources, source) {
+				d.sources = append(d.sources, source)
+			}
+		}
+	}
+	return d, nil
+}
+
+// outline reports whether a question has enough for a dispute: two values, or one and a decision.
+// It also finds when the question turns.
+func (r Reader) outline(d *dispute, predicates []string) (possible bool, _ error) {
+	var sides uint64
+	for _, subject := range d.names {
+		for _, predicate := range predicates {
+			values, qualified, err := r.view.Outline(subject, predicate)
+			if err == nil && qualified > 0 {
+				_, err = r.walk(assertion.Filter{Subject: subject, Predicate: predicate}, scannedForOneOfMany, d.notePeriod)
+			}
+			if err != nil {
+				return false, err
+			}
+			sides += values + qualified
+		}
+	}
+	if sides != 1 {
+		return sides > 1, nil
+	}
+	decisions, err := r.settlements(d.names, d.Predicate, &assertion.Predicate{Name: d.Predicate, Aliases: predicates[1:]}, forever)
+	return len(decisions) > 0, err
+}
+
+func (d *dispute) notePeriod(c *assertion.Claim) bool {
+	period := c.Qualifiers()
+	for _, bound := range []*int64{period.From, period.Until} {
+		if bound != nil && *bound > int64(d.rankedAt) {
+			d.turns = min(d.turns, uint64(*bound))
+		}
+	}
+	return true
+}
+
+// gapOf is the widest distance from the first shown number or amount to a rival, as a part of the
+// larger of the two. It is 0 for other values.
+func gapOf(j *lens.Judgement, description *assertion.Predicate) (gap float64) {
+	reader := measure.NewReader(description)
+	shown := reader.Read(j.Shown[0].Object)
+	if shown.Type != assertion.TypeNumber {
+		return 0
+	}
+	for _, v := range slices.Concat(j.Shown[1:], j.Rivals) {
+		rival := reader.Read(v.Object)
+		if rival.Type != shown.Type || rival.Unit != shown.Unit || v.Verdict != "" && v.Verdict != lens.Tied {
+			continue
+		}
+		if low, high := min(shown.High, rival.High), max(shown.Low, rival.Low); low < high {
+			larger := max(math.Abs(low), math.Abs(high))
+			gap = max(gap, high/larger-low/larger)
+		}
+	}
+	return gap
+}
