@@ -45,7 +45,7 @@ func ingest(ctx context.Context, o options) (*report, error) {
 	r := answered(entries, answer)
 	r.Predicates = described
 	if err == nil {
-		r.Names = name(ctx, db, keys, entries)
+		r.Names = nameAgents(ctx, db, keys, entries)
 	}
 	if err == nil && r.Summary.Refused > 0 {
 		err = &exitcode.Error{Code: exitRefused, Err: fmt.Errorf("%d of %d claims were refused", r.Summary.Refused, len(entries))}

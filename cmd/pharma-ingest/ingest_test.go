@@ -34,10 +34,9 @@ type cluster struct {
 	refuse  string // predicate whose claims are refused
 	// described are the predicates by name; nil refuses descriptions.
 	described map[string]*assertion.Predicate
-	// names are the agents' names by the hash of their claim, and sources the registered sources.
-	names   map[string]string
-	sources []v1.Source
-	status  int // if set, every request fails with it
+	// names are the agents' names by the hash of their claim.
+	names  map[string]string
+	status int // if set, every request fails with it
 }
 
 func (c *cluster) start(t *testing.T) string {
@@ -55,15 +54,6 @@ func (c *cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c.apiKeys = append(c.apiKeys, r.Header.Get("X-API-Key"))
 	if r.URL.Path == "/v1/predicates" && c.described != nil {
 		c.predicates(w, r)
-		return
-	}
-	if r.URL.Path == "/v1/sources" {
-		if r.Method == http.MethodPost {
-			var s v1.Source
-			_ = json.NewDecoder(r.Body).Decode(&s)
-			c.sources = append(c.sources, s)
-		}
-		_ = json.NewEncoder(w).Encode(v1.SourcesResponse{Sources: c.sources})
 		return
 	}
 	if c.status != 0 || r.Method != http.MethodPost || r.URL.Path != "/v1/assert/batch" {
@@ -216,27 +206,20 @@ func TestPredicatesAreDescribedOnce(t *testing.T) {
 	}
 }
 
-func TestAgentsAndSourcesAreNamedOnce(t *testing.T) {
-	own := v1.Source{Hash: client.SourceHash("10.1056/NEJMoa2032183"), Title: "ours"}
-	fake := &cluster{sources: []v1.Source{own}}
+func TestAgentsAreNamedOnce(t *testing.T) {
+	fake := &cluster{}
 	args := []string{"--api-url", fake.start(t), "--keyring", t.TempDir(), "--with-conflicts"}
 	for range 2 {
 		r, err := runJSON(t, args...)
 		if err != nil {
 			t.Fatal(err)
 		}
-		organisations, sources := map[string]bool{}, map[string]bool{}
+		want := map[string]bool{}
 		for _, l := range r.Claims {
-			organisations[l.Organisation], sources[l.Citation.Identifier] = true, true
+			want[agentName(l.Organisation)] = true
 		}
-		want := names{Agents: len(organisations), Sources: len(sources)}
-		if *r.Names != want || len(fake.names) != want.Agents || len(fake.sources) != want.Sources {
-			t.Errorf("reported %+v, stored %d names and %d sources; want %+v", *r.Names, len(fake.names), len(fake.sources), want)
-		}
-	}
-	for _, s := range fake.sources {
-		if strings.Contains(s.URI, "/synthetic/") != strings.HasPrefix(s.Title, "Made up: ") {
-			t.Errorf("%s has the title %q", s.URI, s.Title)
+		if *r.Names != (names{Agents: len(want)}) || len(fake.names) != len(want) {
+			t.Errorf("reported %+v and stored %v, want %v", *r.Names, fake.names, want)
 		}
 	}
 }

@@ -24,21 +24,17 @@ func agentName(organisation string) string {
 	return cmp.Or(shortNames[organisation], strings.TrimSuffix(organisation, " (synthetic)")) + " reader"
 }
 
-// name gives the agents and the sources names, so that readers see more than hashes. The claims
-// are of use without them, so a failure is only reported.
-func name(ctx context.Context, db *client.Client, keys *client.Keyring, entries []corpus.Entry) *names {
+// nameAgents lets each agent sign its name, so that readers see more than ids. The claims are of
+// use without the names, so a failure is only reported.
+func nameAgents(ctx context.Context, db *client.Client, keys *client.Keyring, entries []corpus.Entry) *names {
 	out := &names{}
-	err := out.ofAgents(ctx, db, keys, entries)
-	if err == nil {
-		err = out.ofSources(ctx, db, entries)
-	}
-	if err != nil {
+	if err := out.send(ctx, db, keys, entries); err != nil {
 		out.Problem = err.Error()
 	}
 	return out
 }
 
-func (n *names) ofAgents(ctx context.Context, db *client.Client, keys *client.Keyring, entries []corpus.Entry) error {
+func (n *names) send(ctx context.Context, db *client.Client, keys *client.Keyring, entries []corpus.Entry) error {
 	var claims []*assertion.Assertion
 	seen := map[string]bool{}
 	for _, e := range entries {
@@ -71,33 +67,4 @@ func (n *names) ofAgents(ctx context.Context, db *client.Client, keys *client.Ke
 		}
 	}
 	return err
-}
-
-// ofSources registers the sources that nobody has described.
-func (n *names) ofSources(ctx context.Context, db *client.Client, entries []corpus.Entry) error {
-	untitled := map[assertion.Hash]bool{}
-	for _, e := range entries {
-		untitled[e.Source.Hash] = true
-	}
-	all := len(untitled)
-	defer func() { n.Sources = all - len(untitled) }()
-	for q, more := (client.Query{Limit: v1.MaxLimit}), true; more; more = q.Cursor != "" {
-		page, err := db.Sources(ctx, q)
-		if err != nil {
-			return err
-		}
-		for _, s := range page.Sources {
-			delete(untitled, s.Hash)
-		}
-		q.Cursor = page.NextCursor
-	}
-	for _, e := range entries {
-		if untitled[e.Source.Hash] {
-			if _, err := db.RegisterSource(ctx, e.Source); err != nil {
-				return err
-			}
-			delete(untitled, e.Source.Hash)
-		}
-	}
-	return nil
 }

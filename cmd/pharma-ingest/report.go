@@ -29,10 +29,9 @@ type report struct {
 	Names *names `json:"names,omitempty"`
 }
 
-// names counts the agents and the sources of the corpus that have a name in the cluster.
+// names counts the agents of the corpus that have a name in the cluster.
 type names struct {
-	Agents  int `json:"agents"`
-	Sources int `json:"sources"`
+	Agents int `json:"agents"`
 	// Problem is why the others have none.
 	Problem string `json:"problem,omitempty"`
 }
@@ -153,7 +152,7 @@ func writeTable(w io.Writer, r *report, verbose bool) error {
 		}
 	}
 	if n := r.Names; n != nil {
-		fmt.Fprintf(t, "%d agents and %d sources have names\n", n.Agents, n.Sources)
+		fmt.Fprintf(t, "%d agents have names\n", n.Agents)
 		if n.Problem != "" {
 			fmt.Fprintf(t, "the others could not be named: %s\n", n.Problem)
 		}

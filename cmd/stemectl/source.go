@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -138,7 +139,7 @@ func sourceImpactCommand(a *app) *cobra.Command {
 				row(w)
 				row(w, "SUBJECT", "PREDICATE", "WITH", "WITHOUT")
 				for _, q := range answer.Questions {
-					row(w, q.Subject, q.Predicate, value(q.With), value(q.Without))
+					row(w, q.Subject, q.Predicate, cmp.Or(shorten(q.WithText, cellWidth), value(q.With)), cmp.Or(shorten(q.WithoutText, cellWidth), value(q.Without)))
 				}
 			})
 		},

@@ -76,8 +76,6 @@ type Entry struct {
 	// Organisation names the key that signs the claim.
 	Organisation string
 	Citation     Citation
-	// Source describes the claim's source to readers.
-	Source *assertion.Source
 	// Conflict is set if the claim was written to disagree with others.
 	Conflict bool
 }
@@ -160,21 +158,15 @@ func (r Row) entry(s Source) (Entry, error) {
 		Title: s.Title, Identifier: s.Identifier, URL: s.url(), Kind: s.Kind, Organisation: s.Organisation,
 		Published: s.Published, Trial: s.Trial, Note: r.Note, Synthetic: s.Synthetic,
 	}
-	title := s.Title
 	if r.Locator != "" {
 		c.Identifier += " " + r.Locator
-		title += " " + r.Locator
-	}
-	if s.Synthetic {
-		title = "Made up: " + title
 	}
 	claim, err := client.NewClaim(r.Subject, r.Predicate, r.Object).
 		Source(c.Identifier, s.Class).Confidence(r.Confidence).At(uint64(day.Unix())).Metadata(c).Build()
 	if err != nil {
 		return Entry{}, err
 	}
-	source := &assertion.Source{Hash: claim.SourceHash, URI: c.URL, Title: title, SourceClass: s.Class}
-	return Entry{Claim: claim, Organisation: s.Organisation, Citation: c, Source: source}, nil
+	return Entry{Claim: claim, Organisation: s.Organisation, Citation: c}, nil
 }
 
 // url is where the source can be read; "" if neither it nor the identifier says.
