@@ -67,6 +67,8 @@ func testDisagreement(t *testing.T, c *client.Client) {
 	ada.Call(`ask {`+question+`,"lens":"votes"}`, "span = 52")
 	ada.Call(`trace {"hash":"`+thesis+`"}`, `"page":3`, "1 vote, total weight 0.5", "derived_from "+survey, answer)
 	ada.Call(`conflicts {}`, answer)
+	ada.Call(`conflicts {"subject":"Mill*","predicate":"span","source":"thesis"}`, "1 dispute\n"+answer)
+	ada.Call(`conflicts {"source":"nobody"}`, "0 disputes")
 	ada.Call(`changes {"since":"1h","subject":"Mill*"}`, "Mill Bridge | span = 48", "new")
 	mustLack(t, ada.Call(`search {"source":"thesis"}`, "span = 52"), survey)
 	mustLack(t, ada.Call(`search {"agent":"me"}`, survey), thesis)
@@ -85,6 +87,7 @@ func testDecision(t *testing.T, c *client.Client) {
 	agent.Call(`state {"subject":"Kiln:glaze","predicate":"firing_hours","value":"6","source":"manual"}`)
 	const settled = "firing_hours = 10 (challenged; settled "
 	agent.Call(`settle {`+question+`,"value":"10","reason":"test firing","evidence":["`+manual+`"]}`, "firing_hours = 10 (settled ")
+	agent.Call(`conflicts {"subject":"Kiln","settled":false}`, "0 open disputes")
 	agent.Call(`state {`+question+`,"value":"12","source":"forum","confidence":0.7}`, settled, "1 claim since")
 	for _, call := range []string{
 		`ask {` + question + `}`, `conflicts {}`, `trace {"hash":"` + manual + `"}`, `changes {"since":"1h","subject":"Kiln"}`,
