@@ -58,7 +58,7 @@ func Explain(in Input, e *Explanation) {
 			w.Votes = &sum
 		}
 		if in.Trust != nil {
-			score := in.Trust.Trust(v.agent, c.Predicate)
+			score := in.Trust.Trust(v.agent, in.LearntAs(c.Predicate))
 			w.Trust = &score
 		}
 		if weights != nil {

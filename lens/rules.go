@@ -1,6 +1,7 @@
 package lens
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -55,6 +56,35 @@ type Decision struct {
 type Original struct {
 	Source      assertion.Hash
 	DerivedFrom []assertion.Hash
+}
+
+// Question gives all names of a question the same one.
+func (r *Rules) Question(subject, predicate string) assertion.Question {
+	if r.Alias != nil {
+		subject = cmp.Or(r.Alias(subject), subject)
+	}
+	return assertion.Question{Subject: subject, Predicate: r.mainName(predicate)}
+}
+
+func (r *Rules) mainName(predicate string) string {
+	if d := r.Description; d != nil && !d.Removed && d.Name != "" {
+		return d.Name
+	}
+	return predicate
+}
+
+// LearntAs is the name under which trust and reliability on one of the input's predicates are kept.
+func (in *Input) LearntAs(predicate string) string {
+	if in.Version < RulesV3 {
+		return predicate
+	}
+	return in.Rules.mainName(predicate)
+}
+
+// Contains returns a test of whether inner is a more precise form of outer, as a number in a range is.
+func (r *Rules) Contains() func(outer, inner assertion.ObjectValue) bool {
+	values := relations{description: r.Description}
+	return values.contains
 }
 
 // valueAlias is Alias for values. It is nil if values of the predicate's type are not names.

@@ -29,7 +29,7 @@ func (l trust) Resolve(in Input) (*Resolution, error) {
 		if !ok {
 			continue
 		}
-		weight := v.claim.Confidence * in.Trust.Trust(v.agent, v.claim.Predicate).Value
+		weight := v.claim.Confidence * in.Trust.Trust(v.agent, in.LearntAs(v.claim.Predicate)).Value
 		all[place].Score += weight
 		total += weight
 	}
@@ -59,7 +59,7 @@ func positionsOf(all []Candidate) map[assertion.ObjectValue]int {
 func (in *Input) trustedAlike() bool {
 	least, most := math.Inf(1), math.Inf(-1)
 	for v := range in.voices() {
-		value := in.Trust.Trust(v.agent, v.claim.Predicate).Value
+		value := in.Trust.Trust(v.agent, in.LearntAs(v.claim.Predicate)).Value
 		least, most = min(least, value), max(most, value)
 	}
 	return least >= most

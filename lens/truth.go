@@ -100,5 +100,5 @@ func weighed(in Input, all []Candidate) TruthVerdict {
 	if len(all) == 0 {
 		return TruthVerdict{}
 	}
-	return in.Truth.Weigh(in.Predicate, len(all), heard)
+	return in.Truth.Weigh(in.LearntAs(in.Predicate), len(all), heard)
 }

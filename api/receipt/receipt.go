@@ -171,12 +171,12 @@ func note(said *map[string]string, text string, of func(string) string) {
 // gatherScores takes in the parts of the computations that the voices need.
 func gatherScores(e *v1.ReceiptEvidence, in lens.Input, needs lens.Needs, of func(assertion.AgentID) bool) (err error) {
 	if scores, ok := in.Trust.(*trust.Scores); ok && scores != nil && needs&lens.NeedsTrust != 0 {
-		if e.Trust, err = scores.Only(of, in.Predicate).Encode(); err != nil {
+		if e.Trust, err = scores.Only(of, in.LearntAs(in.Predicate)).Encode(); err != nil {
 			return err
 		}
 	}
 	if model, ok := in.Truth.(*truth.Model); ok && model != nil && needs&lens.NeedsTruth != 0 {
-		e.Truth, err = model.Only(of, in.Predicate).Encode()
+		e.Truth, err = model.Only(of, in.LearntAs(in.Predicate)).Encode()
 	}
 	return err
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Verdict is what a gold label says of an agent: whether the newest claim on
-// the question that the agent had made before the label was right. Later claims
+// Verdict is what a gold label says of an agent: whether the newest answer to
+// the question that the agent had given before the label was right. Later claims
 // do not count, for they may repeat the label.
 type Verdict struct {
 	Agent     assertion.AgentID

@@ -157,6 +157,13 @@ func (s *Scores) Hash() assertion.Hash {
 	return s.hash
 }
 
+// SameGrades reports whether gold labels say the same of every agent in both.
+func (s *Scores) SameGrades(other *Scores) bool {
+	return slices.EqualFunc(s.Records, other.Records, func(a, b Record) bool {
+		return compareRecords(a, b) == 0 && a.Right == b.Right && a.Wrong == b.Wrong
+	})
+}
+
 // Agent returns what is known of an agent.
 func (s *Scores) Agent(agent assertion.AgentID) (Agent, bool) {
 	if s == nil {

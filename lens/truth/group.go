@@ -42,13 +42,18 @@ func (b *Builder) group(place int) question {
 	}
 	predicate := b.predicates[q.predicate]
 	rules := b.rulesOf(predicate)
-	countsFor := rules.Counting(predicate, lens.Grouping{}).Join(values)
+	countsFor := rules.Summing(predicate, lens.Grouping{}).Join(values)
+
+	contains := rules.Contains()
+	vague := vagueValues(values, countsFor, contains)
 
 	groups, leaders := map[int]int{}, []int(nil)
-	voices := make([]voice, len(q.voices))
-	for i, v := range q.voices {
-		v.value = number(groups, &leaders, countsFor[v.value])
-		voices[i] = v
+	voices := make([]voice, 0, len(q.voices))
+	for _, v := range q.voices {
+		if leader := countsFor[v.value]; !vague[leader] {
+			v.value = number(groups, &leaders, leader)
+			voices = append(voices, v)
+		}
 	}
 	q.voices, q.values = voices, len(leaders)
 	numberOf := rules.Numbers()
@@ -58,7 +63,29 @@ func (b *Builder) group(place int) question {
 	if labelled {
 		if group, ok := groups[countsFor[gold]]; ok {
 			q.gold = group
+		} else if vague[countsFor[gold]] { // it does not say which of the values inside it is right
+			q.gold = unlabelled
 		}
 	}
 	return q
+}
+
+// maxCompared bounds the values that each value of a question is compared with.
+const maxCompared = 32
+
+// vagueValues marks the values that contain another one, as a range does. They are no rivals of
+// it, and no votes for it. Only the newest values and the last, which may be the label, are tried.
+func vagueValues(values []assertion.ValueTally, countsFor []int, contains func(outer, inner assertion.ObjectValue) bool) []bool {
+	vague := make([]bool, len(values))
+	for inner := range values {
+		if inner >= maxCompared && inner != len(values)-1 {
+			continue
+		}
+		for outer := range values {
+			if countsFor[outer] == outer && countsFor[inner] != outer && contains(values[outer].Object, values[inner].Object) {
+				vague[outer] = true
+			}
+		}
+	}
+	return vague
 }

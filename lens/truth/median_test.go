@@ -62,8 +62,8 @@ func TestAnotherUnitIsNoMistake(t *testing.T) {
 	reliability := func(m *Model) float64 {
 		return m.Weigh("length", 1, []lens.TruthVoice{{Agent: claimtest.Agent("kilo"), Confidence: 1}}).Weights[0].Reliability
 	}
-	if grouped, literal := reliability(w.learnInMetres(t)), reliability(w.learn(t)); grouped < 0.95 || literal != evenOdds {
-		t.Errorf("reliability %v with the description, %v without", grouped, literal)
+	if described, plain := reliability(w.learnInMetres(t)), reliability(w.learn(t)); described < 0.95 || plain < 0.95 {
+		t.Errorf("reliability %v with the description, %v without", described, plain)
 	}
 }
 

@@ -61,6 +61,7 @@ type Builder struct {
 	problem
 	claims    int
 	truncated bool
+	given     []assertion.Recorded[*assertion.Label] // until the first Add puts them into labels
 	labels    map[assertion.Question]assertion.Recorded[*assertion.Label]
 	agentAt   map[assertion.AgentID]int
 	predAt    map[string]int
@@ -72,6 +73,7 @@ type Builder struct {
 	values    [][]assertion.ObjectValue     // by question
 	valueAt   map[stated]int
 	heard     map[heard]struct{}
+	denied    map[denial]struct{}
 	rules     map[string]lens.Rules
 
 	firstVoices slab[voice]
@@ -82,23 +84,36 @@ type Builder struct {
 // heard names a voice on a question.
 type heard struct{ agent, source, question int }
 
+// denial is a voice's denial of a value.
+type denial struct {
+	heard
+	object assertion.ObjectValue
+}
+
 // stated names a value of a question.
 type stated struct {
 	question int
 	object   assertion.ObjectValue
 }
 
-// NewBuilder begins with the gold labels, in the order of the log: the newest
-// of a question counts.
+// NewBuilder begins with the gold labels. The newest under any name of a question counts.
 func NewBuilder(labels []assertion.Recorded[*assertion.Label]) *Builder {
-	b := &Builder{labels: map[assertion.Question]assertion.Recorded[*assertion.Label]{},
+	return &Builder{given: labels, labels: map[assertion.Question]assertion.Recorded[*assertion.Label]{},
 		agentAt: map[assertion.AgentID]int{}, predAt: map[string]int{}, keyAt: map[key]int{}, labelled: map[int]int{}, sourceAt: map[assertion.Hash]int{},
 		questAt: map[assertion.Hash]int{}, goldOf: map[int]assertion.ObjectValue{}, valueAt: map[stated]int{},
-		heard: map[heard]struct{}{}, rules: map[string]lens.Rules{}}
-	for _, l := range labels {
-		b.labels[assertion.Question{Subject: l.Entry.Subject, Predicate: l.Entry.Predicate}] = l
+		heard: map[heard]struct{}{}, denied: map[denial]struct{}{}, rules: map[string]lens.Rules{}}
+}
+
+// placeLabels finds the question of each label, which needs Rules.
+func (b *Builder) placeLabels() {
+	for _, l := range b.given {
+		rules := b.rulesOf(l.Entry.Predicate)
+		at := rules.Question(l.Entry.Subject, l.Entry.Predicate)
+		if other, labelled := b.labels[at]; !labelled || l.Commit.Compare(other.Commit.Position) >= 0 {
+			b.labels[at] = l
+		}
 	}
-	return b
+	b.given = nil
 }
 
 // Add takes in a claim. Claims come newest first, so that of each voice the
@@ -109,16 +124,19 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 		return false
 	}
 	b.claims++
-	if assertion.ManyValued(c.Predicate, b.rulesOf(c.Predicate).Description) || c.Qualifiers().Denies {
-		return true // neither is a vote for one value against the others
+	b.placeLabels()
+	rules, qualifiers := b.rulesOf(c.Predicate), c.Qualifiers()
+	if d := rules.Description; assertion.ManyValued(c.Predicate, d) || d != nil && d.Changes || qualifiers.Until != nil {
+		return true // values that differ may all be right, together or one after the other
 	}
-	at := assertion.Question{Subject: c.Subject, Predicate: c.Predicate}
-	id := assertion.Text(c.Subject + "\x00" + c.Predicate).Key()
+	abstains := c.List() != "" || c.Object == assertion.Reference(lens.UnknownValue)
+	at := rules.Question(c.Subject, c.Predicate)
+	id := assertion.Text(at.Subject + "\x00" + at.Predicate).Key()
 	place, known := b.questAt[id]
 	if !known {
 		place = len(b.questions)
 		b.questAt[id] = place
-		b.questions = append(b.questions, question{predicate: number(b.predAt, &b.predicates, c.Predicate), gold: unlabelled, voices: b.firstVoices.take()})
+		b.questions = append(b.questions, question{predicate: number(b.predAt, &b.predicates, at.Predicate), gold: unlabelled, voices: b.firstVoices.take()})
 		b.values = append(b.values, b.firstValues.take())
 		if label, labelled := b.labels[at]; labelled {
 			b.goldOf[place] = label.Entry.Object
@@ -144,7 +162,15 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 		if _, again := b.heard[name]; again {
 			continue
 		}
+		if qualifiers.Denies {
+			b.denied[denial{name, c.Object}] = struct{}{}
+			continue
+		}
 		b.heard[name] = struct{}{}
+		// These are no vote for one value against the others, but they replace the earlier vote.
+		if _, withdrawn := b.denied[denial{name, c.Object}]; withdrawn || abstains {
+			continue
+		}
 		value := b.valueOf(place, c.Object)
 		v := voice{agent: agent, value: value, weight: c.Confidence, key: number(b.keyAt, &b.keys, key{agent, q.predicate})}
 		q.voices = append(q.voices, v)

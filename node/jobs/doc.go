@@ -3,8 +3,8 @@
 //
 // # What it owns
 //
-//   - Trust in agents (trust.go), which is computed again when gold labels, endorsements or
-//     seeds have changed.
+//   - Trust in agents (trust.go), which is computed again when gold labels, aliases, descriptions,
+//     endorsements or seeds have changed.
 //   - The model of the truth lens (truth.go), which is learnt again when enough has been claimed
 //     or labelled.
 //   - Scheduled backups (scheduled_backups.go): when one is due, which old ones are removed, and

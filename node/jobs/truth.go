@@ -87,7 +87,7 @@ func (l *learner) refresh(ctx context.Context, n Node, log *slog.Logger) error {
 		return err
 	}
 	model := learnt.model
-	if model.Same(l.model) {
+	if model.Same(l.model) || l.model == nil && model.Questions == 0 {
 		learnt.model = l.model
 		*l = *learnt
 		return nil
@@ -130,6 +130,11 @@ func (l *learner) learn(ctx context.Context, n Node) (*learner, error) {
 
 // due reports whether a new model may say something new.
 func (l *learner) due(view *index.View) (bool, error) {
+	// An alias or a description may turn claims into rivals, or rivals into one value.
+	renamed, err := rulesChanged(view, l.index)
+	if err != nil {
+		return false, err
+	}
 	if l.at.IsZero() { // this node has just become the leader
 		computed, found, err := view.Computed(assertion.KindTruth)
 		if err != nil {
@@ -140,7 +145,8 @@ func (l *learner) due(view *index.View) (bool, error) {
 				return false, err
 			}
 		}
-		return view.HasSeveralValues()
+		several, err := view.HasSeveralValues()
+		return several || renamed, err
 	}
 	labels, err := view.Labels()
 	if err != nil {
@@ -150,7 +156,7 @@ func (l *learner) due(view *index.View) (bool, error) {
 	applied := view.Applied().Index
 	more := view.Count() - l.claims
 	grown := float64(more) > truthGrowth*float64(l.claims) || more > 0 && view.Count() <= truthSmall
-	return labelled || grown || applied > l.index && time.Since(l.at) > truthAge, nil
+	return labelled || renamed || grown || applied > l.index && time.Since(l.at) > truthAge, nil
 }
 
 // learnFrom learns from the newest claims that a view shows. It calls step after each.
@@ -162,11 +168,8 @@ func learnFrom(view *index.View, step func() error) (model *truth.Model, err err
 	builder := truth.NewBuilder(labels)
 	var unread error
 	builder.Rules = func(predicate string) lens.Rules {
-		rules := lens.Rules{Alias: view.CommonName}
-		described, err := view.Predicate(predicate)
-		if unread = cmp.Or(unread, err); described != nil {
-			rules.Description = described.Entry
-		}
+		rules, err := rulesOf(view, predicate)
+		unread = cmp.Or(unread, err)
 		return rules
 	}
 	it := view.Scan(assertion.Filter{})

@@ -50,12 +50,8 @@ func (d *Dataset) Learn(labels []assertion.Question, only string) (k Knowledge, 
 		recorded = append(recorded, assertion.Recorded[*assertion.Label]{
 			Entry:  &assertion.Label{Subject: q.Subject, Predicate: q.Predicate, Object: d.Gold[q]},
 			Commit: assertion.Commit{Position: assertion.Position{Index: d.claims + 1}, At: stated}})
-		judged := map[assertion.AgentID]bool{}
-		for _, c := range slices.Backward(d.Claims[q]) {
-			if agent := c.Signatures[0].AgentID; !judged[agent] {
-				judged[agent] = true
-				in.Verdicts = append(in.Verdicts, trust.Verdict{Agent: agent, Predicate: q.Predicate, Right: c.Object == d.Gold[q], At: stated})
-			}
+		for _, g := range new(lens.Rules).Grades(q.Predicate, d.Claims[q], stated, d.Gold[q]) {
+			in.Verdicts = append(in.Verdicts, trust.Verdict{Agent: g.Agent, Predicate: q.Predicate, Right: g.Right, At: stated})
 		}
 	}
 	if k.scores, err = trust.Compute(in); err != nil {
@@ -75,7 +71,7 @@ func (d *Dataset) Learn(labels []assertion.Question, only string) (k Knowledge, 
 
 // input is a question as a lens is given it.
 func (d *Dataset) input(q assertion.Question, k Knowledge) lens.Input {
-	in := lens.Read(q.Subject, q.Predicate, d.Claims[q], stated, lens.Grouping{}, lens.Rules{})
+	in := lens.Weigh(q.Subject, q.Predicate, d.Claims[q], stated, lens.Grouping{}, lens.Rules{})
 	in.Trust, in.Truth, in.Votes = k.scores, k.model, map[assertion.Hash][]assertion.Vote{}
 	return in
 }

@@ -63,7 +63,7 @@ func kindsOfFacts() []facts {
 	}
 }
 
-// Spelled counts how often the status of a question is right on a generated set, in which
+// Spelled counts how often the verdict on a question is right on a generated set, in which
 // several agents write the same facts in other units, spellings and dates. Half of the
 // questions are contradictions: two agents or more mean something else.
 type Spelled struct {
@@ -92,11 +92,11 @@ func Spell(seed uint64, questions int, today bool) (out Spelled) {
 			}
 			claims = append(claims, spelledClaim(r, i, agent, of.spellings[r.IntN(len(of.spellings))](f)))
 		}
-		in := lens.FromClaims("s", "p", claims, stated, lens.Grouping{})
+		contested := lens.Skeptic(lens.FromClaims("s", "p", claims, stated, lens.Grouping{})).Conflict.Status == lens.Contested
 		if today {
-			in = lens.Read("s", "p", claims, stated, lens.Grouping{}, lens.Rules{Description: &of.predicate})
+			verdict := lens.Skeptic(lens.Weigh("s", "p", claims, stated, lens.Grouping{}, lens.Rules{Description: &of.predicate})).Judgement.Verdict
+			contested = verdict == lens.Disputed || verdict == lens.Tied
 		}
-		contested := lens.Skeptic(in).Conflict.Status == lens.Contested
 		switch {
 		case against > 0:
 			out.Contradictions++

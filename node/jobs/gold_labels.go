@@ -1,0 +1,102 @@
+package jobs
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/lens/trust"
+)
+
+// maxJudged bounds the claims on one question that are compared with a gold label.
+const maxJudged = 100_000
+
+type label = assertion.Recorded[*assertion.Label]
+
+// goldVerdicts judges agents by the gold labels. Of several labels on one question under different
+// names, the newest counts.
+func goldVerdicts(view *index.View) (verdicts []trust.Verdict, err error) {
+	labels, err := view.Labels()
+	if err != nil {
+		return nil, err
+	}
+	slices.SortFunc(labels, func(a, b label) int { return b.Commit.Compare(a.Commit.Position) })
+	labelled := map[assertion.Question]bool{}
+	for _, l := range labels {
+		rules, err := rulesOf(view, l.Entry.Predicate)
+		if err != nil {
+			return nil, err
+		}
+		q := rules.Question(l.Entry.Subject, l.Entry.Predicate)
+		if labelled[q] {
+			continue
+		}
+		labelled[q] = true
+		claims, err := claimsBefore(view, l, rules.Description)
+		if err != nil {
+			return nil, err
+		}
+		for _, g := range rules.Grades(q.Predicate, claims, l.Commit.At, l.Entry.Object) {
+			verdicts = append(verdicts, trust.Verdict{Agent: g.Agent, Predicate: q.Predicate, Right: g.Right, At: l.Commit.At})
+		}
+	}
+	return verdicts, nil
+}
+
+// claimsBefore returns the claims on a label's question, under all names that it has now, as they
+// were known and signed when the label was committed. So a claim that was retracted after it
+// turned out wrong still counts.
+func claimsBefore(view *index.View, l label, description *assertion.Predicate) (claims []*assertion.Claim, err error) {
+	subjects, _, err := view.Aliases(l.Entry.Subject)
+	if err != nil {
+		return nil, err
+	}
+	predicates := []string{l.Entry.Predicate}
+	if description != nil {
+		predicates = append([]string{description.Name}, description.Aliases...)
+	}
+	view.KnownAt(l.Commit.At)
+	defer view.KnownAt(math.MaxUint64)
+	for _, subject := range subjects {
+		for _, predicate := range predicates {
+			more, _, _, err := view.Claims(assertion.Filter{Subject: subject, Predicate: predicate}, maxJudged-len(claims), maxJudged)
+			if err != nil {
+				return nil, err
+			}
+			claims = append(claims, more...)
+		}
+	}
+	for i, c := range claims {
+		earlier := *c
+		earlier.Signatures, earlier.SignatureCommits = nil, nil
+		for n, commit := range c.SignatureCommits {
+			if commit.Compare(l.Commit.Position) < 0 {
+				earlier.Signatures, earlier.SignatureCommits = append(earlier.Signatures, c.Signatures[n]), append(earlier.SignatureCommits, commit)
+			}
+		}
+		claims[i] = &earlier
+	}
+	return claims, nil
+}
+
+// rulesOf says how answers read a predicate.
+func rulesOf(view *index.View, predicate string) (rules lens.Rules, err error) {
+	described, err := view.Predicate(predicate)
+	if described != nil {
+		rules.Description = described.Entry
+	}
+	aliased, unread := view.HasAliases()
+	if aliased {
+		rules.Alias = view.CommonName
+	}
+	return rules, cmp.Or(err, unread)
+}
+
+// rulesChanged reports whether an alias or a description was committed after a log index.
+func rulesChanged(view *index.View, since uint64) (bool, error) {
+	events, _, err := view.Records(assertion.Position{Index: since, Offset: math.MaxUint16}, 1, assertion.KindAlias, assertion.KindPredicate)
+	return len(events) > 0, err
+}
