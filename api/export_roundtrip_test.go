@@ -114,7 +114,10 @@ func (h *chronicle) state() {
 		a.Timestamp, a.SourceMetadata = h.time(), h.metadata()
 	})
 	if len(h.claims) > 0 && h.sometimes("derived") {
-		a.DerivedFrom = []assertion.Hash{*h.earlierHash()}
+		// An export leaves out a hidden original, and its copies then count separately.
+		if original := h.earlier(); !isSpam(&original) {
+			a.DerivedFrom = []assertion.Hash{original.ContentHash()}
+		}
 	}
 	if len(h.epochs) > 0 && h.sometimes("in an epoch") {
 		a.Epoch = new(oneOf(h, "epoch", h.epochs...))
@@ -237,7 +240,7 @@ func importInto(t testing.TB, fail rapid.TB, from, to *fixture, selection string
 var logIndex = regexp.MustCompile(`log index \d+`)
 
 // answerOf is an answer without what only tells of the node's own log and keys. That includes
-// the number of claims since a decision, which an import starts anew (see docs/use/export.md).
+// the number of claims since a decision, which counts those that an export leaves out.
 func answerOf(fail rapid.TB, f *fixture, target string) (answer any) {
 	w := f.do(http.MethodGet, target, "", asRoot)
 	if err := json.Unmarshal(logIndex.ReplaceAll(w.Body.Bytes(), nil), &answer); err != nil || w.Code != http.StatusOK {
@@ -251,7 +254,8 @@ func answerOf(fail rapid.TB, f *fixture, target string) (answer any) {
 				delete(part, own)
 			}
 			if explanation, ok := part["explanation"].(map[string]any); ok {
-				delete(explanation, "source") // whether it was read from sums or from claims
+				delete(explanation, "source")   // whether it was read from sums or from claims
+				delete(explanation, "elsewhen") // the sums count those on retracted sources too
 			}
 			for name, inner := range part {
 				if number, ok := inner.(float64); ok { // those two ways differ in the last digits
@@ -284,7 +288,7 @@ func everyQuestion(lensName string) []string {
 		targets = append(targets, "/v1/subjects/"+subject)
 		for _, predicate := range historyPredicates {
 			question := "?subject=" + subject + "&predicate=" + predicate
-			targets = append(targets, "/v1/skeptic"+question, "/v1/layered"+question+"&aliases=false", "/v1/query"+question+"&lens="+lensName)
+			targets = append(targets, "/v1/answer"+question, "/v1/skeptic"+question, "/v1/layered"+question+"&aliases=false", "/v1/query"+question+"&lens="+lensName)
 		}
 	}
 	return targets
@@ -315,7 +319,35 @@ func TestAnExportGivesTheSameAnswers(t *testing.T) {
 			importAll(scope, rt, h.node, fresh, "", 500)
 		}
 		sameAnswers(rt, h.node, fresh, everyQuestion(oneOf(h, "lens", lenses...))...)
+
+		question := "?subject=" + oneOf(h, "subject", historySubjects...) + "&predicate=" + oneOf(h, "predicate", historyPredicates...)
+		part := waryNode(scope, true)
+		// A record that needs one outside the selection is refused, as docs/use/export.md says.
+		if refusals := importInto(scope, rt, h.node, part, question, 500); len(refusals) == 0 {
+			sameAnswers(rt, h.node, part, "/v1/answer"+question)
+		}
 	})
+}
+
+// A decision that a later claim has challenged stays challenged, and one that none has stays settled.
+func TestAnImportKeepsADecisionInItsPlace(t *testing.T) {
+	origin := waryNode(t, true)
+	stating := func(subject string, value float64) *assertion.Assertion {
+		return signed(claim(func(a *assertion.Assertion) { a.Subject, a.Object = subject, assertion.Number(value) }), "ann")
+	}
+	settling := func(subject string) *assertion.Settlement {
+		return &assertion.Settlement{Subject: subject, Predicate: "nausea_rate", Value: new(assertion.Number(1)), Reason: "agreed", By: "the guild"}
+	}
+	for _, e := range []assertion.Entry{stating("calm", 2), settling("calm"), settling("stormy"), stating("stormy", 2)} {
+		origin.record(e)
+	}
+	fresh := imported(t, t, origin, "", true, 500)
+	importAll(t, t, origin, fresh, "", 500)
+	for subject, want := range map[string]string{"calm": "settled", "stormy": "challenged"} {
+		if got := fresh.do(http.MethodGet, "/v1/answer?predicate=nausea_rate&subject="+subject, "", asRoot).Body.String(); !strings.Contains(got, `"verdict":"`+want+`"`) {
+			t.Errorf("%s is not %s: %s", subject, want, got)
+		}
+	}
 }
 
 // These histories once gave other answers after an import.

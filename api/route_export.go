@@ -19,8 +19,8 @@ func exportRoute() route {
 		id: "export", tag: tagHistory, summary: "Everything signed, as a file that verifies offline",
 		description: "Streams the claims with all signatures, and what else answers rest on, at one log index, as NDJSON: a header, records, a trailer with counts and hashes. An answer that ends without a trailer is not whole. Claims that the content defence hides are left out, but not hidden transitions of exported claims, which are in effect. docs/use/export.md has the format.",
 		params: slices.Concat([]paramDoc{
-			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Only claims on this subject, or prefix with `*`, and what bears on them."},
-			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "Only claims on this predicate, and what bears on them."},
+			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Only claims on this subject, or prefix with `*`, under any of its names, and what bears on them."},
+			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "Only claims on this predicate, under any of its names, and what bears on them."},
 			{in: inQuery, name: "since", schema: `{"type":"integer","minimum":0}`, example: "0", description: "Only what was committed after this log index, such as that of an earlier export."},
 		}, consistencyParams()),
 		answers: []answerDoc{{http.StatusOK, "The lines of an export.", v1.MediaNDJSON, ""}},

@@ -1,14 +1,13 @@
 package query
 
 import (
-	"cmp"
 	"errors"
 	"io"
-	"math"
 	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/api/export"
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
@@ -21,6 +20,7 @@ type ExportView interface {
 	StateView
 	Get(h assertion.Hash) (*assertion.Claim, error)
 	Page(f assertion.Filter, cursor string, limit int) (claims []*assertion.Claim, next string, err error)
+	Derived(claim assertion.Hash, limit int) ([]*assertion.Claim, error)
 	Source(h assertion.Hash) (assertion.SourceRecord, error)
 	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
 	Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error)
@@ -33,7 +33,8 @@ type ExportView interface {
 
 // ExportRequest says what to export. The zero value exports everything.
 type ExportRequest struct {
-	// Filter may name a subject or a prefix of subjects, and a predicate.
+	// Filter may name a subject or a prefix of subjects, and a predicate. Their other names are
+	// selected too.
 	Filter assertion.Filter
 	// Since leaves out what was committed up to this log index.
 	Since uint64
@@ -51,6 +52,11 @@ type exporting struct {
 	to   *export.Writer
 	// left are the claims that are left out because what they are about is.
 	left map[assertion.Hash]bool
+	// otherSubjects are the names that only aliases select, and predicates all names of the selected
+	// predicate, if there is one.
+	otherSubjects map[string]bool
+	predicates    []string
+	aliases       []assertion.Recorded[*assertion.Alias]
 }
 
 // Export writes everything that is signed, and whatever else answers rest on, in the format of
@@ -73,9 +79,10 @@ func Export(view ExportView, to io.Writer, req ExportRequest) (trailer *export.T
 		x.to.Check()
 	}
 	for _, section := range []func() error{
+		x.findNames,
 		func() error { return x.each(x.keepsSource, assertion.KindSource) },
 		func() error { return x.each(nil, assertion.KindEpoch) },
-		x.aliases,
+		func() error { return addSorted(x, x.aliases, func(*assertion.Alias) bool { return true }) },
 		func() error {
 			return x.each(x.keepsClaim, assertion.KindAssertion, assertion.KindCosignature)
 		},
@@ -94,42 +101,34 @@ func Export(view ExportView, to io.Writer, req ExportRequest) (trailer *export.T
 	return x.to.Close()
 }
 
-// narrowed reports whether claims are chosen by what they are about.
-func (x *exporting) narrowed() bool {
-	return x.Filter.Subject != "" || x.Filter.SubjectPrefix || x.Filter.Predicate != ""
-}
-
-// about reports whether claims on a question are selected.
-func (x *exporting) about(subject, predicate string) bool {
-	return x.Filter.Match(&assertion.Claim{Assertion: assertion.Assertion{Subject: subject, Predicate: cmp.Or(predicate, x.Filter.Predicate)}})
-}
-
 // each writes the events of some kinds that are to be kept, in the order of the
 // log; all if keep is nil.
 func (x *exporting) each(keep func(*assertion.Event) (bool, error), kinds ...assertion.Kind) error {
-	after := EndOf(x.Since)
-	wanted := append(slices.Clone(kinds), assertion.KindTombstone)
-	for {
-		events, more, err := x.view.Records(after, exportPage, wanted...)
+	return x.records(x.Since, func(e *assertion.Event) (err error) {
+		kept := true
+		if t, ok := e.Entry.(*assertion.Tombstone); ok {
+			kept, err = x.keepsTombstone(t, kinds)
+		} else if keep != nil {
+			kept, err = keep(e)
+		}
+		if err != nil || !kept {
+			return err
+		}
+		return x.add(e)
+	}, append(slices.Clone(kinds), assertion.KindTombstone)...)
+}
+
+// records visits the events of some kinds after a log index.
+func (x *exporting) records(since uint64, visit func(*assertion.Event) error, kinds ...assertion.Kind) error {
+	for after := EndOf(since); ; {
+		events, more, err := x.view.Records(after, exportPage, kinds...)
 		if err != nil {
 			return err
 		}
 		for i := range events {
-			e := &events[i]
-			after = e.Commit.Position
-			kept := true
-			if t, ok := e.Entry.(*assertion.Tombstone); ok {
-				kept, err = x.keepsTombstone(t, kinds)
-			} else if keep != nil {
-				kept, err = keep(e)
-			}
-			if err != nil {
+			after = events[i].Commit.Position
+			if err := visit(&events[i]); err != nil {
 				return err
-			}
-			if kept {
-				if err := x.add(e); err != nil {
-					return err
-				}
 			}
 		}
 		if !more {
@@ -147,6 +146,10 @@ func (x *exporting) keepsTombstone(t *assertion.Tombstone, kinds []assertion.Kin
 		return false, nil
 	case kind == assertion.KindSupersession && t.Supersedes != nil:
 		return x.kept(*t.Supersedes)
+	case kind == assertion.KindAssertion && x.narrowed(): // an erased original keeps its copies one voice
+		derived, err := x.view.Derived(t.Hash, v1.MaxLimit+1)
+		selected := slices.ContainsFunc(derived, func(c *assertion.Claim) bool { return x.about(c.Subject, c.Predicate) })
+		return selected || len(derived) > v1.MaxLimit, err
 	}
 	return kind == assertion.KindEpoch || !x.narrowed(), nil
 }
@@ -247,7 +250,7 @@ func (x *exporting) keepsReview(e *assertion.Event) (bool, error) {
 // keepsDescription keeps the description of a selected predicate that counts.
 func (x *exporting) keepsDescription(e *assertion.Event) (bool, error) {
 	p, ok := e.Entry.(*assertion.Predicate)
-	if !ok || x.Filter.Predicate != "" && !p.Has(x.Filter.Predicate) {
+	if !ok || x.predicates != nil && !slices.ContainsFunc(x.predicates, p.Has) {
 		return false, nil
 	}
 	stored, err := x.view.Predicate(p.Name)
@@ -299,22 +302,18 @@ func (x *exporting) rests(h assertion.Hash, registered bool) (bool, error) {
 	}
 	on := x.Filter
 	on.Source = &h
+	limit := 1
+	if len(x.otherSubjects) > 0 || len(x.predicates) > 1 { // no filter selects several names
+		on.Subject, on.SubjectPrefix, on.Predicate, limit = "", false, "", exportPage
+	}
 	for cursor := ""; ; {
-		claims, next, err := x.view.Page(on, cursor, 1)
-		if err != nil || len(claims) > 0 || next == "" {
-			return len(claims) > 0, err
+		claims, next, err := x.view.Page(on, cursor, limit)
+		found := slices.ContainsFunc(claims, func(c *assertion.Claim) bool { return x.about(c.Subject, c.Predicate) })
+		if err != nil || found || next == "" {
+			return found, err
 		}
 		cursor = next
 	}
-}
-
-// aliases writes those that hold, and lead to or from a selected subject.
-func (x *exporting) aliases() error {
-	all, err := x.view.AliasPage(nil, math.MaxInt)
-	if err != nil {
-		return err
-	}
-	return addSorted(x, all, func(a *assertion.Alias) bool { return x.about(a.Name, "") || x.about(a.Canonical, "") })
 }
 
 // trust writes what trust rests on: endorsements, gold labels and seeds. All but

@@ -1,7 +1,6 @@
 package query_test
 
 import (
-	"bytes"
 	"context"
 	"crypto/ed25519"
 	"slices"
@@ -163,21 +162,5 @@ func TestAWatchContinuesWhereItsClientWasFull(t *testing.T) {
 	}
 	if got := strings.Join(kinds, " "); got != "assertion assertion alias" || watch.After.Index != 1 {
 		t.Errorf("events %q, and then the position %v", got, watch.After)
-	}
-}
-
-func TestAnExportHasOnlyWhatIsSelected(t *testing.T) {
-	f := newFixture(t)
-	view, err := f.log.Read(t.Context(), cluster.Consistency{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer view.Close()
-	var file bytes.Buffer
-	if _, err := query.Export(view, &file, query.ExportRequest{Filter: assertion.Filter{Subject: "Oz", SubjectPrefix: true}}); err != nil {
-		t.Fatal(err)
-	}
-	if text := file.String(); !strings.Contains(text, f.blog.ContentHash().String()) || strings.Contains(text, f.label.ContentHash().String()) {
-		t.Errorf("the export should have the claim on Ozempic only:\n%s", text)
 	}
 }

@@ -67,14 +67,18 @@ type SignedSummary struct {
 
 // Signed imports an export into a cluster. Nothing is sent before the whole file
 // holds; the error then wraps export.ErrInvalid. Claims go in the order of the
-// file, which decides ties, the rest side by side where the order does not
-// matter.
+// file, which decides ties, with each decision at its place among them. The rest goes
+// side by side where the order does not matter.
 func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (SignedSummary, error) {
 	approvals, replacements := map[assertion.Hash]*assertion.Decision{}, map[assertion.Hash]bool{}
+	var decisions []export.Record
 	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
 		for i := range records {
 			if d, ok := records[i].Entry.(*assertion.Decision); ok {
 				approvals[d.Claim] = d
+			}
+			if records[i].Kind == assertion.KindSettlement {
+				decisions = append(decisions, records[i])
 			}
 			if s, ok := records[i].Entry.(*assertion.Supersession); ok && s.By != nil {
 				replacements[*s.By] = false
@@ -97,7 +101,8 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 		return SignedSummary{}, err
 	}
 	state.Input = whole
-	s := &signedRun{options: o, to: to, paced: newPacer(to), state: state, approvals: approvals, replacements: replacements, partial: report.Header.Selection != nil}
+	s := &signedRun{options: o, to: to, paced: newPacer(to), state: state, approvals: approvals, replacements: replacements,
+		decisions: decisions, partial: report.Header.Selection != nil}
 	s.summary.Records, s.summary.Digest = report.Trailer.Lines-1, report.Trailer.Digest
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -136,6 +141,10 @@ type signedRun struct {
 	// replacements are the claims that supersessions name in By, and whether the file has them.
 	replacements map[assertion.Hash]bool
 	partial      bool // the file is a selection
+	// decisions are those of the whole file that wait for their place among the claims. The ones up to
+	// the line decided were sent there.
+	decisions []export.Record
+	decided   int
 
 	mu      sync.Mutex
 	summary SignedSummary
@@ -176,6 +185,9 @@ func (s *signedRun) send(ctx context.Context, p part) error {
 			continue
 		}
 		if export.Section(r.Kind) == export.Section(assertion.KindAssertion) {
+			if err := s.decideBefore(ctx, &r); err != nil {
+				return err
+			}
 			s.claims = append(s.claims, r)
 			at++
 			if len(s.claims) >= s.options.BatchSize || s.endsBatch(&r) {
@@ -200,6 +212,21 @@ func (s *signedRun) send(ctx context.Context, p part) error {
 			return err
 		}
 		at = end
+	}
+	return nil
+}
+
+// decideBefore sends the decisions that were made before a claim. They come last in the file, but
+// only a claim that is stored after a decision challenges it.
+func (s *signedRun) decideBefore(ctx context.Context, claim *export.Record) error {
+	for ; len(s.decisions) > 0 && s.decisions[0].Commit.Index < claim.Commit.Index; s.decisions = s.decisions[1:] {
+		if err := s.flush(ctx); err != nil {
+			return err
+		}
+		s.decided = s.decisions[0].Line
+		if err := s.put(ctx, &s.decisions[0]); err != nil {
+			return fmt.Errorf("line %d: %w", s.decided, err)
+		}
 	}
 	return nil
 }
@@ -249,7 +276,8 @@ func (s *signedRun) sideBySide(ctx context.Context, records []export.Record) err
 	for lane := range lanes {
 		running.Go(func() {
 			for i := range records {
-				if laneOf(records[i].Entry, lanes) != lane || ctx.Err() != nil {
+				sent := records[i].Kind == assertion.KindSettlement && records[i].Line <= s.decided
+				if sent || laneOf(records[i].Entry, lanes) != lane || ctx.Err() != nil {
 					continue
 				}
 				if err := s.put(ctx, &records[i]); err != nil {
