@@ -102,7 +102,10 @@ func TestImpactReadsAllNames(t *testing.T) {
 	f := newFixture(t)
 	source := claim().SourceHash
 	f.put(signed(claim(), "x"), signed(claim(func(a *assertion.Assertion) { a.Subject = "Ozempic" }), "x"))
-	f.put(valued("y", 5, func(a *assertion.Assertion) { a.Subject = "Ozempic" }), valued("z", 5, func(a *assertion.Assertion) { a.Subject = "Ozempic" }))
+	f.put(valued("y", 5, func(a *assertion.Assertion) { a.Subject = "Ozempic" }),
+		signed(claim(func(a *assertion.Assertion) {
+			a.Subject, a.Object, a.SourceHash = "Ozempic", assertion.Number(5), assertion.Hash{6}
+		}), "z"))
 	impact := func() v1.ImpactResponse {
 		return read[v1.ImpactResponse](t, f.get("/v1/sources/"+source.String()+"/impact"), http.StatusOK)
 	}

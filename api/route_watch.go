@@ -184,7 +184,7 @@ func (w *watch) choose(q *queryString) {
 		return
 	}
 	q.withoutLens()
-	w.Claims = q.watched()
+	w.Claims, w.Aliases = q.watched(), q.flag("aliases", true)
 	if questions := q.selection(); !query.Narrowed(questions) {
 		w.Decisions = &questions
 	}

@@ -152,8 +152,7 @@ func (d *DiffRequest) predicates(before, after Reader) (all []string, err error)
 			all = union(union(all, more), hidden)
 		}
 	}
-	slices.Sort(all)
-	return all, nil
+	return after.mainPredicates(all)
 }
 
 // hiddenPredicates are those of a subject that are not visible now, but have a claim for the

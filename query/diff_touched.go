@@ -57,7 +57,7 @@ func (d *DiffRequest) touchedPage(r Reader, out *v1.DiffResponse) ([]assertion.Q
 	if err != nil {
 		return nil, err
 	}
-	if err := t.narrowToPrefix(); err != nil {
+	if err := t.joinNames(); err != nil {
 		return nil, err
 	}
 	out.Truncated = t.truncated
@@ -86,23 +86,27 @@ func (t *touched) add(subject, predicate string) {
 	}
 }
 
-// narrowToPrefix drops the questions on other subjects, or renames them to an alias that has
-// the prefix.
-func (t *touched) narrowToPrefix() error {
+// joinNames gives each question one name: the main one, or else the first that has the prefix. It
+// drops the questions that have no such name.
+func (t *touched) joinNames() error {
 	outside := func(subject string) bool { return !strings.HasPrefix(subject, t.diff.Filter.Subject) }
+	joined := make(map[assertion.Question]bool, len(t.questions))
 	for q := range t.questions {
-		if !outside(q.Subject) {
-			continue
+		subjects, predicates, err := []string{q.Subject}, []string{q.Predicate}, t.ctx.Err()
+		if err == nil && t.diff.Aliases {
+			subjects, err = subjectField.joined(t.Reader, q.Subject)
 		}
-		delete(t.questions, q)
-		names, _, err := t.entity(t.diff.Ask.about(q.Subject, q.Predicate))
+		if err == nil && t.diff.Filter.Predicate == "" {
+			predicates, _, err = t.predicateNames(q.Predicate)
+		}
 		if err != nil {
 			return err
 		}
-		if names = slices.DeleteFunc(names, outside); len(names) > 0 {
-			t.add(slices.Min(names), q.Predicate)
+		if subjects = slices.DeleteFunc(subjects, outside); len(subjects) > 0 {
+			joined[assertion.Question{Subject: subjects[0], Predicate: predicates[0]}] = true
 		}
 	}
+	t.questions = joined
 	return nil
 }
 

@@ -80,14 +80,8 @@ func (d *directory) predicates() (names []string, complete bool, err error) {
 	if err != nil {
 		return nil, false, err
 	}
-	for i, name := range names {
-		joined, _, err := d.predicateNames(name)
-		if err != nil {
-			return nil, false, err
-		}
-		names[i] = joined[0]
-	}
-	return sortedSet(names), complete, nil
+	names, err = d.mainPredicates(names)
+	return names, complete, err
 }
 
 // entry describes one predicate, reading up to scan claims for each of its names.
@@ -111,7 +105,13 @@ func (d *directory) entry(predicate string, scan int) (v1.DirectoryEntry, error)
 		subjects = slices.AppendSeq(subjects, maps.Keys(d.seen[name]))
 	}
 	subjects = sortedSet(subjects)
-	out.Subjects = max(out.Subjects, len(subjects))
+	named := len(subjects)
+	if subjects, err = d.oneNameEach(subjects); err != nil {
+		return out, err
+	}
+	// The search index counts names, of which not all were seen here.
+	out.Approximate = out.Approximate || out.Subjects > named && named > len(subjects)
+	out.Subjects = max(out.Subjects, named) - (named - len(subjects))
 	for _, subject := range firstN(subjects, maxExamples) {
 		answer, err := d.answer(Ask{Aliases: true}.about(subject, predicate), d.lens)
 		if err != nil {
@@ -123,6 +123,20 @@ func (d *directory) entry(predicate string, scan int) (v1.DirectoryEntry, error)
 		}
 	}
 	return out, nil
+}
+
+// oneNameEach drops the subjects that are other names of an earlier one.
+func (d *directory) oneNameEach(subjects []string) ([]string, error) {
+	if aliased, err := d.view.HasAliases(); err != nil || !aliased {
+		return subjects, err
+	}
+	seen := map[string]bool{}
+	return slices.DeleteFunc(subjects, func(subject string) bool {
+		name := cmp.Or(d.view.CommonName(subject), subject)
+		again := seen[name]
+		seen[name] = true
+		return again
+	}), d.ctx.Err()
 }
 
 // count adds subjects with one name of a predicate to seen. If there are many, it returns the

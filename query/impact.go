@@ -58,8 +58,14 @@ func (r Reader) Impact(req ImpactRequest) (*v1.ImpactResponse, error) {
 		if err != nil {
 			return nil, err
 		}
+		predicates, _, err := r.predicateNames(question.Predicate)
+		if err != nil {
+			return nil, err
+		}
 		for _, name := range names { // under another name it is the same question
-			asked[assertion.Question{Subject: name, Predicate: question.Predicate}] = true
+			for _, predicate := range predicates {
+				asked[assertion.Question{Subject: name, Predicate: predicate}] = true
+			}
 		}
 		impact, err := r.questionImpact(a, names, h, req.Lens)
 		if err != nil {

@@ -82,6 +82,18 @@ func (r Reader) predicateNames(name string) ([]string, *assertion.Predicate, err
 	return namesOf(name, described.Entry), described.Entry, nil
 }
 
+// mainPredicates replaces names of predicates by their main names, and returns each once, sorted.
+func (r Reader) mainPredicates(names []string) ([]string, error) {
+	for i, name := range names {
+		joined, _, err := r.predicateNames(name)
+		if err != nil {
+			return nil, err
+		}
+		names[i] = joined[0]
+	}
+	return sortedSet(names), nil
+}
+
 // namesOf returns all names of a predicate, the main one first. Its description may be nil.
 func namesOf(predicate string, description *assertion.Predicate) []string {
 	if description == nil {

@@ -19,13 +19,16 @@ type Watch struct {
 	// Claims selects the claims of interest; nil selects every event. Decisions selects the
 	// decisions that are reported with those claims; nil selects none.
 	Claims, Decisions *assertion.Filter
+	// Aliases makes both select the other names of an exact subject too.
+	Aliases bool
 	// Lens, if not nil, reports only changes of the answer to Ask instead.
 	Lens lens.Lens
 	Ask  Ask
 
 	// These describe the last answer.
-	last       *v1.Outcome
-	purged     uint64
+	last   *v1.Outcome
+	purged uint64
+	// These are all names of what is watched.
 	subjects   []string
 	predicates []string
 }
@@ -37,6 +40,12 @@ func (r Reader) WatchEvents(w *Watch, send func(v1.Event) (full bool, err error)
 	events, more, err := r.view.Feed(w.After, eventsPerRead)
 	if err != nil {
 		return false, false, err
+	}
+	if w.Lens == nil && w.Claims != nil && len(events) > 0 {
+		f := *w.Claims
+		if err := r.watchNames(w, Ask{Filter: f, Aliases: w.Aliases && f.Subject != "" && !f.SubjectPrefix}); err != nil {
+			return false, false, err
+		}
 	}
 	for i := range events {
 		e := &events[i]
@@ -82,7 +91,7 @@ func (w *Watch) bears(e *assertion.Event) bool {
 // the filter selects, or a decision on a question that it selects.
 func (w *Watch) matches(e *assertion.Event) bool {
 	if s, ok := e.Entry.(*assertion.Settlement); ok {
-		return w.Decisions != nil && w.Decisions.Match(&assertion.Claim{Assertion: assertion.Assertion{Subject: s.Subject, Predicate: s.Predicate}})
+		return w.Decisions != nil && w.selects(*w.Decisions, &assertion.Claim{Assertion: assertion.Assertion{Subject: s.Subject, Predicate: s.Predicate}})
 	}
 	var claim assertion.Claim
 	if e.Claim != nil {
@@ -95,16 +104,32 @@ func (w *Watch) matches(e *assertion.Event) bool {
 		claim = assertion.Claim{Assertion: *cosigned.Assertion, Hash: cosigned.Hash, Stage: cosigned.Assertion.Lifecycle}
 	}
 	claim.ParentHash = nil // a transition is an event of what it is about
-	return w.Claims.Match(&claim)
+	return w.selects(*w.Claims, &claim)
+}
+
+// selects is f.Match under every name of what is watched.
+func (w *Watch) selects(f assertion.Filter, c *assertion.Claim) bool {
+	if slices.Contains(w.subjects, c.Subject) {
+		f.Subject = c.Subject
+	}
+	if slices.Contains(w.predicates, c.Predicate) {
+		f.Predicate = c.Predicate
+	}
+	return f.Match(c)
+}
+
+// watchNames notes the names that a watched subject and predicate have now.
+func (r Reader) watchNames(w *Watch, a Ask) (err error) {
+	if w.predicates, _, err = r.predicateNames(a.Filter.Predicate); err == nil {
+		w.subjects, _, err = r.entity(a)
+	}
+	return err
 }
 
 // WatchAnswer answers the watched question. It returns nil if the answer is the same as the last
 // one. The watch continues after the state that was read.
 func (r Reader) WatchAnswer(w *Watch) (_ *v1.ResolutionChange, err error) {
-	if w.predicates, _, err = r.predicateNames(w.Ask.Filter.Predicate); err != nil {
-		return nil, err
-	}
-	if w.subjects, _, err = r.entity(w.Ask); err != nil {
+	if err := r.watchNames(w, w.Ask); err != nil {
 		return nil, err
 	}
 	_, outcome, err := r.outcome(w.Ask, w.Lens, 0)
