@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -51,9 +52,8 @@ func (v *visit) search(text string) (*findView, error) {
 		view.Heading = "Up to " + view.Heading
 	}
 	for _, hit := range found.Hits {
-		if hit.Answer != nil {
-			view.Hits = append(view.Hits, answer{hit.Answer})
-		}
+		unanswered := &v1.Answer{Subject: hit.Subject, Predicate: hit.Predicate, Verdict: v1.VerdictNone}
+		view.Hits = append(view.Hits, answer{cmp.Or(hit.Answer, unanswered)})
 	}
 	return view, nil
 }

@@ -56,7 +56,7 @@ func run(o options) error {
 	}
 	question := url.Values{"subject": {subject}, "predicate": {"nausea_rate"}}
 	for _, p := range []picture{
-		{name: "question", path: "/console/question?" + question.Encode(), height: 1030},
+		{name: "question", path: "/console/question?" + question.Encode(), height: 1170},
 		{name: "find", path: "/?q=nausea", height: 520},
 		{name: "work", path: "/console/work", height: 760},
 		{name: "claim", path: "/console/claim/" + derived.String(), height: 800},
