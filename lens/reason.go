@@ -22,7 +22,7 @@ func (r *Rules) Words(v Value) string {
 		if text = v.Object.String(); math.Abs(number) >= 1e-6 && math.Abs(number) < 1e15 {
 			text = strconv.FormatFloat(number, 'f', -1, 64)
 		}
-		if d := r.Description; d != nil && !d.Removed && d.Unit != "" {
+		if d := r.Description; d != nil && !d.Removed && d.Unit != "" && d.Unit != "1" { // UCUM writes 1 for a plain number
 			text += " " + d.Unit
 		}
 	case !isReference:
