@@ -1,7 +1,7 @@
 // What each kind of <form data-sign> signs and sends.
 import { type Key, reference, type Schemas, signClaim, signVote, type Value } from "stemedb";
 import { noteForNextPage } from "./notes.js";
-import { api, spellings } from "./session.js";
+import { api } from "./session.js";
 
 type Form = Record<string, string | undefined>;
 
@@ -29,7 +29,7 @@ export const actions: Record<string, Action> = {
   async claim(key, form) {
     const { value = "", type, quote, source_class, confidence, date } = form;
     const typed = typedValue(value, type);
-    const { subjects, predicates, sources } = await spellings({
+    const { subjects, predicates, sources } = await api.spellings({
       subjects: [form.subject ?? ""],
       predicates: [form.predicate ?? ""],
       sources: [form.source ?? ""],

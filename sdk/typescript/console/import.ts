@@ -2,7 +2,7 @@
 // keeps nothing in between, so every request carries the file.
 import { cosign, type Key, type SignedClaim, sourceHash } from "stemedb";
 import { all, say, sayProblem, sentence } from "./dom.js";
-import { api, spellings, withKey } from "./session.js";
+import { api, withKey } from "./session.js";
 
 interface Cell {
   line: number;
@@ -147,7 +147,8 @@ class ImportPage {
   /** An import keeps its spellings, but a DOI and its doi.org address are one source. */
   async #citeAsInUse(batch: Cell[], inUse: Map<string, string>): Promise<void> {
     const sources = [...new Set(batch.flatMap(({ source }) => (source && !inUse.has(source) ? [source] : [])))];
-    for (const { given, use, note } of sources.length > 0 ? (await spellings({ sources, exact: true })).sources : []) {
+    const spellings = sources.length > 0 ? (await api.spellings({ sources, exact: true })).sources : [];
+    for (const { given, use, note } of spellings) {
       inUse.set(given, use);
       if (note) this.#remark(note);
     }

@@ -1,15 +1,10 @@
 // What every signed write needs: the visitor's session and key.
-import { ApiError, Client, type Key, type Schemas } from "stemedb";
+import { ApiError, Client, type Key } from "stemedb";
 import { link, sayProblem, sentence } from "./dom.js";
 import { currentKey } from "./key.js";
 
 /** The part of the API that takes the session cookie. */
 export const api = new Client(`${location.origin}/console/api`);
-
-/** Asks under which spelling to write some names. */
-export function spellings(body: Schemas["SpellingsRequest"]): Promise<Schemas["SpellingsResponse"]> {
-  return api.request("post", "/v1/spellings", { body });
-}
 
 /** Runs a write with the visitor's key, and explains in `output` if that is missing or the write fails. */
 export async function withKey(output: Element | null, write: (key: Key) => Promise<void>): Promise<void> {

@@ -79,7 +79,7 @@ export const readingTasks: Scenarios = {
   async "who said what, on which source, is one click away for the ten most contested questions"(t, site) {
     const ports = "Aberdeen Bristol Cardiff Dover Exeter Falmouth Grimsby Harwich Ipswich Jarrow Kirkwall Leith";
     for (const subject of ports.split(" ")) await site.contest(subject);
-    const { questions } = await site.db.request("get", "/v1/conflicts", { query: { sort: "dissent", limit: 10 } });
+    const { questions } = await site.db.conflicts({ sort: "dissent", limit: 10 });
     assert.equal(questions.length, 10);
     const visitor = await site.visitor(t, { access: { role: "read-only" } });
     for (const { subject } of questions) {
