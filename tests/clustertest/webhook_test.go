@@ -80,9 +80,9 @@ func TestAWebhookResumesWhereItStopped(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() { ended <- run(ctx, "") }()
 	want := []string{
-		"pump 1 / pressure: no answer → 4 (unanimous)",
-		"pump &lt;2&gt; / pressure: no answer → 5 (unanimous)",
-		"pump 1 / pressure: 4 (unanimous) → 6 (unanimous)",
+		"pump 1 / pressure: no answer → 4 (single_source)",
+		"pump &lt;2&gt; / pressure: no answer → 5 (single_source)",
+		"pump 1 / pressure: 4 (single_source) → 6 (single_source)",
 	}
 	c.WaitFor("the posts", func() bool { return len(hook.texts()) >= len(want) })
 	stop()

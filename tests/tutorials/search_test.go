@@ -85,8 +85,8 @@ func askBySDK(t *testing.T, node, morning string) []string {
 
 // gist reduces a response to its names and leading values, as the table shows them.
 func gist(t *testing.T, body string) string {
-	// normalise takes a fraction of twelve digits for a hash.
-	body = strings.ReplaceAll(body, ".<hash>", ".0")
+	// normalise has replaced the hashes, and takes a fraction of twelve digits for one too.
+	body = strings.NewReplacer(".<hash>", ".0", "<hash>", assertion.Hash{}.String()).Replace(body)
 	var response struct {
 		Answers               []v1.Answer
 		Matches               []v1.FindMatch
