@@ -80,6 +80,7 @@ def test_settle_and_reopen(db: Client, key: Key, name: str) -> None:
     assert db.resolve(name, name)["winner"]["voices"] == 2
     assert db.predicates(after=name[:-1], limit=1)["predicates"][0]["name"] == name
     assert name in [question["subject"] for question in db.conflicts()["questions"]]
+    assert db.conflicts(subject=name, settled=False, sort="dissent")["total"] == 1
     db.settle(name, name, 0, "withdrawn", [claims[0].hash])
     assert db.skeptic(name, name)["settled"]["value"]["value"] == 0
     assert db.decisions((name, "a"))["decisions"][0]["subject"] == name

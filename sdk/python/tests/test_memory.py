@@ -5,7 +5,17 @@ from datetime import UTC, date, datetime
 
 import pytest
 
-from stemedb import APIError, Client, InvalidError, Keyring, Memory, Reference, verify_receipt
+from fake_node import Answer, FakeNodes, problem
+from stemedb import (
+    APIError,
+    Client,
+    InvalidError,
+    Keyring,
+    Memory,
+    Reference,
+    StemeDBError,
+    verify_receipt,
+)
 
 DAY = 86400
 
@@ -139,6 +149,21 @@ def test_the_spelling_in_use_is_written_and_read(url: str, name: str) -> None:
     fact = exact.explain("north pier", "max_depth")
     assert (fact.value, fact.verdict) == (8, "single_source")
     assert fact.notes == ['claims on "North Pier" "max_depth" are not part of this answer']
+
+
+def test_an_older_node_takes_writes_and_gives_no_verdicts(fake: FakeNodes) -> None:
+    no_route, hits = problem(404, "not_found"), Answer({"hits": [{"leading": {"Number": 1}}]})
+    memory = Memory(fake.play(no_route, Answer({"status": "created"}), no_route, no_route, hits))
+    assert memory.remember("s", "p", 1, "chat", timestamp=5)["status"] == "created"
+    with pytest.raises(StemeDBError, match="upgrade"):
+        memory.explain("s", "p")
+    with pytest.raises(StemeDBError, match="upgrade"):
+        memory.recall("s")
+
+
+def test_a_refused_value_of_a_list_is_an_error(url: str, name: str) -> None:
+    with pytest.raises(StemeDBError, match="value 1 of the list was refused: timestamp"):
+        Memory(url, scope=name).remember("s", "p", [1, 2], "chat", timestamp=int(time.time()) + DAY)
 
 
 @pytest.mark.parametrize("scope", ["", " ", "a/b", "a*"])

@@ -1732,7 +1732,7 @@ export interface components {
             /** @description The claim that counts for this source. */
             claim: components["schemas"]["Hash"];
             hash: components["schemas"]["Hash"];
-            /** @description The source's title or URI, or the first digits of its hash if it has neither. */
+            /** @description The source's title or URI, as the claim gives it or as it is registered. Without either, it is the first digits of the hash. */
             name: string;
             source_class: components["schemas"]["SourceClass"];
             timestamp: number;
@@ -1749,6 +1749,8 @@ export interface components {
             findings?: components["schemas"]["Finding"][];
             /** @description The timestamp of its newest claim, in Unix seconds. */
             newest: number;
+            /** @description The part of all support that it has, 0 to 1. */
+            share?: number;
             /** @description The strongest of its sources, at most 5. For a question with more than 200 claims, they may be chosen from the newest 200. */
             sources: components["schemas"]["AnswerSource"][];
             /** @description The sum over its voices of confidence, age and the weight of the source class. */
@@ -3352,8 +3354,12 @@ export interface components {
             subject: string;
             /** @description The winner with the source. It is absent if no claim is left. */
             with?: components["schemas"]["Object"];
+            /** @description The text of the Answer with the source. It is absent if no claim is left. */
+            with_text?: string;
             /** @description The winner without the source. It is absent if no claim is left. */
             without?: components["schemas"]["Object"];
+            /** @description The text of the Answer without the source. It is absent if no claim is left. */
+            without_text?: string;
         };
         /** @description An hourly allowance and what is left of it. */
         Quota: {

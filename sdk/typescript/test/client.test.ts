@@ -74,6 +74,7 @@ test("questions are settled and reopened", async () => {
   const question = { subject: "pier", predicate };
   await db.assertBatch([await claimOf("pier", 0), await claimOf("pier", 5, { source: "blog" })]);
   assert.ok((await db.conflicts()).questions.some(({ subject }) => subject === "pier"));
+  assert.equal((await db.conflicts({ subject: "pier", settled: false, sort: "dissent" })).total, 1);
   await db.settle({ ...question, value: 0, reason: "measured" });
   assert.equal((await db.layered(question)).settled?.value.value, 0);
   assert.equal((await db.decisions()).decisions.length, 1);

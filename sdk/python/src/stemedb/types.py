@@ -406,6 +406,8 @@ QuestionImpact = TypedDict(
         "predicate": str,
         "with": NotRequired[Object],
         "without": NotRequired[Object],
+        "with_text": NotRequired[str],
+        "without_text": NotRequired[str],
         "changes": bool,
     },
 )
@@ -805,6 +807,7 @@ class AnswerValue(TypedDict):
     ]
     dissent: NotRequired[float]
     support: float
+    share: NotRequired[float]
     voices: int
     newest: int
     sources: list[AnswerSource]
