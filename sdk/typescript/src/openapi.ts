@@ -3486,7 +3486,7 @@ export interface components {
              * @description The version of the rules by which the claims are counted.
              * @enum {integer}
              */
-            version: 1 | 2;
+            version: 1 | 2 | 3;
         };
         /** @description A question that has an entity among its values. */
         Referrer: {

@@ -1221,7 +1221,7 @@ class ReceiptEvidence(TypedDict):
 
 
 class ReceiptStatement(TypedDict):
-    version: Literal[1, 2]
+    version: Literal[1, 2, 3]
     cluster_id: str
     subject: str
     predicate: str
