@@ -1,0 +1,9 @@
+// Package answers checks that every way of asking a question gives the same answer. It stores
+// seeded random histories on a real node, with aliases, lists, denials, periods, copies,
+// corrections and decisions all mixed, and compares the routes and the front ends. It has no code
+// of its own.
+//
+//	go test ./tests/answers -histories 2000 -timeout 30m
+//
+// runs more histories than make test does, and -seed chooses others.
+package answers
