@@ -63,6 +63,8 @@ type Query struct {
 	Sort string
 	// OmitSettled makes Conflicts leave out the questions whose verdict is settled.
 	OmitSettled bool
+	// OmitRelated makes Describe leave out narrower subjects, referrers and suggestions.
+	OmitRelated bool
 	// Limit is 1 to 1000; 0 is the server's default.
 	Limit  int
 	Cursor string

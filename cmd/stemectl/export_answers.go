@@ -54,7 +54,7 @@ func (t *tableExport) answers(ctx context.Context) error {
 // entity writes the answers on one entity under the name that label chooses, and returns its other names.
 func (t *tableExport) entity(ctx context.Context, name string, label func(canonical string) string) (aliases []string, err error) {
 	q := t.query
-	q.Subject, q.Predicate = "", ""
+	q.Subject, q.Predicate, q.OmitRelated = "", "", true
 	if t.query.Predicate != "" {
 		one, err := t.ask(ctx, name, t.query.Predicate)
 		if err != nil || one.Verdict == v1.VerdictNone {
@@ -83,9 +83,9 @@ func (t *tableExport) entity(ctx context.Context, name string, label func(canoni
 				return nil, err
 			}
 		}
-		if q.Cursor = got.NextCursor; q.Cursor == "" || len(got.Answers) == 0 {
+		if q.Cursor = got.NextCursor; q.Cursor == "" {
 			if got.Truncated {
-				fmt.Fprintf(t.log, "warning: more is known of %q than a node describes at once, so predicates may be missing; --predicate exports one for certain\n", name)
+				fmt.Fprintf(t.log, "warning: %q has more predicates than a node lists, so some are missing; export them with --predicate\n", name)
 			}
 			return got.Aliases, nil
 		}
