@@ -766,7 +766,7 @@ export interface paths {
         };
         /**
          * The questions on which sources disagree
-         * @description Every question whose status is Agreed or Contested, once, under the main names of its subject and predicate, with its answer. The read waits until the list has caught up with the log. With authentication on: the role read-only.
+         * @description Every question whose status is Agreed or Contested, or whose decision is challenged, once, under the main names of its subject and predicate, with its answer. The read waits until the list has caught up with the log. With authentication on: the role read-only.
          */
         get: operations["conflicts"];
         put?: never;
@@ -6091,12 +6091,12 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description Only claims on this subject, or prefix with `*`, and what bears on them.
+                 * @description Only claims on this subject, or prefix with `*`, under any of its names, and what bears on them.
                  * @example Semaglutide
                  */
                 subject?: string;
                 /**
-                 * @description Only claims on this predicate, and what bears on them.
+                 * @description Only claims on this predicate, under any of its names, and what bears on them.
                  * @example nausea_rate
                  */
                 predicate?: string;
