@@ -54,16 +54,16 @@ func budgets() []Budget {
 		{"a request of 1,000 claims", Syncs, 4},
 
 		// fsm: each of another voice, on one of seven questions.
-		{"apply one claim", Allocations, 45.3},
-		{"apply one claim", Bytes, 7031},
+		{"apply one claim", Allocations, 38},
+		{"apply one claim", Bytes, 6290},
 		{"apply one entry", Batches, 1},
 		{"apply one entry", Syncs, 0},
-		{"apply a claim of 64 entries of 1", Allocations, 34.8},
-		{"apply a claim of 64 entries of 1", Bytes, 3442},
+		{"apply a claim of 64 entries of 1", Allocations, 32.8},
+		{"apply a claim of 64 entries of 1", Bytes, 3249},
 		{"apply 64 entries at once", Batches, 1},
 		{"apply 64 entries at once", Syncs, 0},
-		{"apply a claim of an entry of 100", Allocations, 29.1},
-		{"apply a claim of an entry of 100", Bytes, 2797},
+		{"apply a claim of an entry of 100", Allocations, 28},
+		{"apply a claim of an entry of 100", Bytes, 2673},
 
 		// index: whatever number of claims is stored; opening a view takes none.
 		{"point read", KeysRead, 2},
