@@ -142,6 +142,8 @@ def test_the_spelling_in_use_is_written_and_read(url: str, name: str) -> None:
     assert (fact.subject, len(fact.notes)) == ("North Pier", 2)
     assert [each.source for each in fact.evidence] == [f"Chart {name}"] * 2
     assert bob.forget("north_pier", "MAX_DEPTH") == 1
+    with pytest.raises(APIError, match="subjects: contains null"):
+        bob.client.request("POST", "/v1/spellings", {"subjects": [None]})
 
     exact = Memory(url, scope=name, exact_names=True)
     exact.remember("north pier", "max_depth", 8, f"10.1000/{name}")
