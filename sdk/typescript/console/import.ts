@@ -148,7 +148,7 @@ class ImportPage {
   async #citeAsInUse(batch: Cell[], inUse: Map<string, string>): Promise<void> {
     const sources = [...new Set(batch.flatMap(({ source }) => (source && !inUse.has(source) ? [source] : [])))];
     const spellings = sources.length > 0 ? (await api.spellings({ sources, exact: true })).sources : [];
-    for (const { given, use, note } of spellings) {
+    for (const { given = "", use = given, note } of spellings) {
       inUse.set(given, use);
       if (note) this.#remark(note);
     }
