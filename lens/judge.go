@@ -18,7 +18,7 @@ type Judgement struct {
 	// Previous held before the shown values did, newest first.
 	Previous []Value
 	// Newer is the rival that has the newest evidence, if that is newer than all for a shown value.
-	Newer *assertion.ObjectValue
+	Newer *Value
 	// Verdict and Dissent are the worst among the shown values.
 	Verdict AnswerVerdict
 	Dissent float64
@@ -56,7 +56,7 @@ type judge struct {
 	ballots []ballotOfSource
 	// inLists are the values that some source gives together with others.
 	inLists map[assertion.ObjectValue]bool
-	// contested counts the statements that were weighed for the values of lists.
+	// contested counts the statements that were weighed against single values.
 	contested int
 	// outdated are the values that only a rival has overtaken. They cannot win, but they are dissent.
 	outdated []Candidate
@@ -170,6 +170,7 @@ const maxTied = 100
 func (j *judge) chooseAmong(open []Candidate) []shown {
 	first := &open[0]
 	answer, afterNone := []shown{{Candidate: first}}, isNone(first.Object)
+	withFirst := j.alwaysWith(first.Object)
 	for i := 1; i < len(open); i++ {
 		switch c := &open[i]; {
 		case len(answer) < maxTied && tied(j.lens, first, c) && j.contradict(first.Object, c.Object):
@@ -179,7 +180,7 @@ func (j *judge) chooseAmong(open []Candidate) []shown {
 			if afterNone = afterNone || isNone(c.Object); !afterNone || !isNone(c.Object) && tied(j.lens, c, &j.none[0]) {
 				answer = append(answer, shown{Candidate: c})
 			}
-		case j.inLists[c.Object] && j.holdsInList(c):
+		case withFirst[c.Object] && c.Denied.Voices == 0, j.inLists[c.Object] && j.holdsInList(c):
 			answer = append(answer, shown{Candidate: c})
 		}
 	}
@@ -239,6 +240,11 @@ func (j *judge) addOthers(out *Judgement, answer []shown, showing map[side]bool)
 	if !j.values.many {
 		_, inside = j.insideBy(first.Object, func(c *Candidate) float64 { return c.Support })
 	}
+	addRival := func(v Value, refuted uint64) {
+		if out.Rivals = append(out.Rivals, v); v.Newest > max(newest, refuted) {
+			out.Newer, newest = &v, v.Newest
+		}
+	}
 	var outdated []Candidate
 	if len(j.outdated) > 0 { // a value may be both current and outdated
 		current := positionsOf(j.ranked)
@@ -249,15 +255,12 @@ func (j *judge) addOthers(out *Judgement, answer []shown, showing map[side]bool)
 			c := &others[i]
 			held, denied := showing[side{c.Object, false}], showing[side{c.Object, true}]
 			if c.Denied.Voices > 0 && !denied && (held || j.deniesShown(c, answer)) {
-				out.Rivals = append(out.Rivals, c.value(true))
+				addRival(c.value(true), 0)
 			}
 			switch {
 			case held, c.Voices == 0:
 			case denied, j.denials[c.Object] == lost, j.values.many && !isUnknown(c.Object), j.values.exclude(first.Object, c.Object), inside[c]:
-				if c.Newest > newest && !denied {
-					out.Newer, newest = &c.Object, c.Newest
-				}
-				out.Rivals = append(out.Rivals, c.value(false))
+				addRival(c.value(false), c.Denied.Newest)
 			default:
 				out.Compatible = append(out.Compatible, c.value(false))
 			}

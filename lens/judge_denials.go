@@ -15,8 +15,14 @@ const (
 	lost
 )
 
-// opposite stands for everything that contradicts a value, where a lens ranks the two.
-var opposite = assertion.Reference("stemedb:opposite")
+const (
+	// maxContested bounds the statements that the lens weighs against single values, strongest value
+	// first. Beyond it, support alone decides between a value and its denials, and a value of a list
+	// holds if at least half of the answers have it.
+	maxContested = 200_000
+	// maxDeniedRanges bounds the denied ranges, strongest first, that also deny the values inside.
+	maxDeniedRanges = 100
+)
 
 // weighDenials finds out which values their denials rule out.
 func (j *judge) weighDenials() {
@@ -33,18 +39,33 @@ func (j *judge) weighDenials() {
 			j.deniedRanges = append(j.deniedRanges, d)
 		}
 	}
+	slices.SortStableFunc(j.deniedRanges, func(a, b *assertion.ValueTally) int { return compareSums(b.Support(), a.Support()) })
+	j.deniedRanges = j.deniedRanges[:min(len(j.deniedRanges), maxDeniedRanges)]
 	j.denials = map[assertion.ObjectValue]outcome{}
 	for i := range j.ranked {
-		value := j.ranked[i].Object
-		against := j.statementsOn(value, true)
-		for _, d := range j.deniedRanges {
-			if j.values.contains(d.Object, value) {
-				against = slices.Concat(against, j.statementsOn(d.Object, true))
-			}
-		}
-		j.denials[value] = j.contest(value, against)
+		j.denials[j.ranked[i].Object] = j.againstDenials(&j.ranked[i])
 	}
 	slices.SortStableFunc(j.deniedOnly, func(a, b Candidate) int { return compareSums(b.Denied.Support, a.Denied.Support) })
+}
+
+// againstDenials is how a value fares against its denials and those of the ranges that it lies in.
+func (j *judge) againstDenials(c *Candidate) outcome {
+	denials, support := [][]statement{j.statementsOn(c.Object, true)}, c.Denied.Support
+	for _, d := range j.deniedRanges {
+		if j.values.contains(d.Object, c.Object) {
+			denials, support = append(denials, j.statementsOn(d.Object, true)), support+d.Support()
+		}
+	}
+	for _, statements := range denials {
+		j.contested += len(statements)
+	}
+	switch {
+	case j.contested <= maxContested:
+		return j.contest(c.Object, slices.Concat(denials...))
+	case support > c.Support:
+		return lost
+	}
+	return won
 }
 
 // statementsOn returns those that give a value, or those that deny it.
@@ -64,6 +85,7 @@ func (j *judge) contest(value assertion.ObjectValue, against []statement) outcom
 	if len(against) == 0 {
 		return won
 	}
+	opposite := assertion.Boolean(value != assertion.Boolean(true)) // any other value can stand for what is against
 	both := slices.Clone(j.statementsOn(value, false))
 	for _, s := range against {
 		s.value, s.denies = opposite, false

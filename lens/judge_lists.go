@@ -64,6 +64,21 @@ func valuesInLists(ballots []ballotOfSource) (listed map[assertion.ObjectValue]b
 	return listed
 }
 
+// alwaysWith returns the values that are in every answer which has a certain one. They have the same
+// answers for and against them, so a list is not torn apart where it is the strongest answer.
+func (j *judge) alwaysWith(value assertion.ObjectValue) (common map[assertion.ObjectValue]bool) {
+	for _, b := range j.ballots {
+		switch {
+		case !b.values[value]:
+		case common == nil:
+			common = maps.Clone(b.values)
+		default:
+			maps.DeleteFunc(common, func(v assertion.ObjectValue, _ bool) bool { return !b.values[v] })
+		}
+	}
+	return common
+}
+
 // contradict reports whether two values exclude each other, and no source gives them together.
 func (j *judge) contradict(a, b assertion.ObjectValue) bool {
 	return j.values.exclude(a, b) && !slices.ContainsFunc(j.ballots, func(one ballotOfSource) bool { return one.values[a] && one.values[b] })
@@ -92,16 +107,10 @@ func (j *judge) answersWithout(value assertion.ObjectValue) (against []statement
 	return against
 }
 
-// maxContested bounds the statements that the lens weighs for the values of lists, strongest value
-// first. Beyond it, a value holds if at least half of the answers have it.
-const maxContested = 200_000
-
 // holdsInList reports whether a value of a list has no more against it than for it.
 func (j *judge) holdsInList(c *Candidate) bool {
-	if j.contested > maxContested {
+	if j.contested += len(j.ballots) + len(j.in.updates); j.contested > maxContested {
 		return 2*c.Voices >= uint64(len(j.ballots))
 	}
-	against := append(j.answersWithout(c.Object), j.statementsOn(c.Object, true)...)
-	j.contested += len(against)
-	return j.contest(c.Object, against) != lost
+	return j.contest(c.Object, append(j.answersWithout(c.Object), j.statementsOn(c.Object, true)...)) != lost
 }

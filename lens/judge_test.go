@@ -75,6 +75,9 @@ func valueOf(text string) assertion.ObjectValue {
 	if number, err := strconv.ParseFloat(text, 64); err == nil {
 		return assertion.Number(number)
 	}
+	if text == "true" {
+		return assertion.Boolean(true)
+	}
 	if text == "none" || text == "unknown" {
 		return assertion.Reference("stemedb:" + text)
 	}
@@ -142,6 +145,7 @@ func TestJudgements(t *testing.T) {
 		{"", "", "a: not x", "not x, single_source"},
 		{"", "", "a Regulatory: not x|b Anecdotal: x", "not x, leading; against x"},
 		{"", "", "a: not x|b: x", "x or not x, tied"},
+		{"", "", "a: true|b Regulatory: not true", "not true, disputed; against true"},
 		{"", "", "a: not x|b: y", "y, single_source"},
 		{"", "", "a Regulatory: not 20|b Clinical: 20|c Anecdotal: 60", "60, disputed; against 20"},
 		{"", "", "a 30d: 10|a 10d: 12|a: not 12", "not 12, single_source; previously 10"},
@@ -160,6 +164,7 @@ func TestJudgements(t *testing.T) {
 		{"", "", "a: x + y|b: x", "x, y, disputed"},
 		{"", "", "a: x + y|b: x|c: x", "x, confirmed; against y"},
 		{"", "", "a: x + y|b: z", "x, y, z, tied"},
+		{"", "", "a: x + y + z|b sure=0.7: v|c sure=0.7: w", "x, y, z, disputed; against v, w"},
 		{"", many, "a: x + y|b: x|c: x", "x, y, single_source"},
 		{"", "", "a 2d: x + y|a: z", "z, single_source; previously x, y"},
 		{"authority", "", "a Regulatory sure=0.3: x + y|b: x|c: x", "x, y, disputed"},
@@ -175,6 +180,7 @@ func TestJudgements(t *testing.T) {
 		{"", changes, "a 14d: 100|b 7d: 120|c copies=0 sure=0.9: 100", "100, disputed; against 120"},
 		{"", changes, "a Regulatory 30d: 1|b 9d: 2|c Expert sure=0.1: 3", "1, disputed; against 3, 2"},
 		{"", changes, "a 9d: x + y|b: y + z", "y, z, leading; previously x"},
+		{"", changes, "a 9d: 100|b: 120|c Regulatory: not 120", "100, disputed; against 120"},
 		{"", "", "a until=2020: Ada|b: Bob", "Bob, single_source; previously Ada"},
 
 		// Ranges.
@@ -189,6 +195,9 @@ func TestJudgements(t *testing.T) {
 		// Copies.
 		{"", "", "a: 9|b copies=0: 9|c copies=1: 9", "9, single_source"},
 		{"", "", "a: 9|b: 9|c copies=0 copies=1: 9", "9, confirmed"},
+		{"", "", "a 9d: x|b 5d: x|b copies=0: x", "x, confirmed"},
+		{"", "", "a until=2020: 6 weeks|b copies=0: 42 days|c copies=0: 42 days", "42 days, single_source"},
+		{"", "", "a until=2020: 5|b copies=0: 9|c copies=0: 9", "9, confirmed; previously 5"},
 		{"authority", "", "a Anecdotal: 5|b Regulatory copies=0: 5|c Community: 9", "5, disputed; against 9"},
 		{"", mg, "a sure=0.9: 0.12 g|b copies=0: 120", "0.12 g, single_source"},
 	} {
@@ -208,11 +217,15 @@ func TestCopiesOfAWithdrawnClaimStayOneVoice(t *testing.T) {
 	claims := told(t, "rumour: 900", "a copies=0: 900", "b copies=1: 900", "c copies=0: 900", "d: 450", "e: 450")
 	rules := lens.Rules{Originals: map[assertion.Hash]lens.Original{}}
 	for _, gone := range claims[:2] {
-		rules.Originals[gone.Hash] = lens.Original{Source: gone.SourceHash, DerivedFrom: gone.DerivedFrom}
+		rules.Originals[gone.Hash] = lens.OriginalOf(gone)
 	}
 	j := judged(t, "skeptic", claims[2:], rules).Judgement
 	if got := inShort(rules, j); got != "450, disputed; against 900" || j.Rivals[0].Voices != 1 {
 		t.Errorf("%s, with %d voices against", got, j.Rivals[0].Voices)
+	}
+	corrections := told(t, "rumour: 900", "a copies=0: 450", "b copies=0: 450")[1:]
+	if got := inShort(rules, judged(t, "skeptic", corrections, rules).Judgement); got != "450, confirmed" {
+		t.Errorf("claims that correct a withdrawn one are no copies of it, but the answer is %s", got)
 	}
 }
 
@@ -246,6 +259,7 @@ func TestReasons(t *testing.T) {
 		{"skeptic", "", "a Regulatory 3d: 20|b Anecdotal: 60", `"20" comes before "60" because it has more support, counting the class, confidence and age of each source. ` +
 			`1 source gives "20", and 9 % of the weight is against that. The newest evidence says "60".`},
 		{"authority", "", "a Regulatory: not 20|b Clinical: 20|c Anecdotal: 60", `"20" is ruled out, because its denials outweigh it. 1 source gives "60", and 89 % of the weight is against that.`},
+		{"skeptic", "", "a Regulatory 3d: 20|b Anecdotal: not 20", `1 source gives "20", and 9 % of the weight is against that. The newest evidence says not "20".`},
 		{"trust", "", "a: x|b: x|c: y", `"x" comes before "y" because its sources add up to more confidence; all agents are trusted alike. 2 sources give "x", and 33 % of the weight is against that.`},
 		{"votes", "", "a: x|b: x|c: y", `"x" comes before "y" because it has more support; the votes lens does not separate them. 2 sources give "x", and 33 % of the weight is against that.`},
 	} {

@@ -106,7 +106,7 @@ func (j *judge) reason(out *Judgement, balances []balance, first assertion.Objec
 		sentences = append(sentences, "It has overtaken older sources, and no second source has confirmed it yet.")
 	}
 	if out.Newer != nil {
-		sentences = append(sentences, "The newest evidence says "+j.quote(*out.Newer)+".")
+		sentences = append(sentences, "The newest evidence says "+j.quoteSome([]Value{*out.Newer})+".")
 	}
 	return strings.Join(sentences, " ")
 }

@@ -56,6 +56,18 @@ type Decision struct {
 type Original struct {
 	Source      assertion.Hash
 	DerivedFrom []assertion.Hash
+	// Value is zero if it is erased or hidden. Whatever is derived from the claim is then a copy.
+	Value  assertion.ObjectValue
+	Denies bool
+}
+
+// OriginalOf returns what may be told of a claim that no longer counts.
+func OriginalOf(c *assertion.Claim) Original {
+	o := Original{Source: c.SourceHash, DerivedFrom: c.DerivedFrom}
+	if !c.Review.Hides() {
+		o.Value, o.Denies = c.Object, c.Qualifiers().Denies
+	}
+	return o
 }
 
 // Question gives all names of a question the same one.

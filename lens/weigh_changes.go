@@ -11,6 +11,9 @@ import (
 // day is how much later, in seconds, a value must be given to overtake another.
 const day = 24 * 60 * 60
 
+// maxUpdates bounds the values of each source class, newest first, that can overtake others.
+const maxUpdates = 100
+
 // changes reports whether the newest value of the predicate holds.
 func (in *Input) changes() bool {
 	d := in.Rules.Description
@@ -58,9 +61,19 @@ func (in *Input) latestReadings(timely, current []statement) []statement {
 }
 
 // notOvertaken returns the statements that no other has overtaken. The rest go to in.overtaken.
+// A value that its denials outweigh overtakes nothing.
 func (in *Input) notOvertaken(current []statement) (kept []statement) {
+	balance := map[assertion.ObjectValue]float64{} // of support and denials
+	if denied := in.tally(current, true).Values; len(denied) > 0 {
+		for _, v := range in.tally(current, false).Values {
+			balance[v.Object] = v.Support()
+		}
+		for _, v := range denied {
+			balance[v.Object] -= v.Support()
+		}
+	}
 	in.updates = slices.DeleteFunc(slices.Clone(current), func(s statement) bool {
-		return s.denies || isUnknown(s.value) || s.origin != s.claim.SourceHash // a copy only repeats
+		return s.denies || isUnknown(s.value) || rounded(balance[s.value]) < 0 || s.origin != s.claim.SourceHash // a copy only repeats
 	})
 	slices.SortStableFunc(in.updates, func(a, b statement) int { return cmp.Compare(b.since, a.since) })
 	overtakes := in.overtaking(func(assertion.ObjectValue) bool { return true })
@@ -87,7 +100,7 @@ func (in *Input) overtaking(by func(assertion.ObjectValue) bool) func(*statement
 	for i := range in.updates {
 		s := &in.updates[i]
 		u, class := update{s.value, s.list}, s.claim.SourceClass
-		if listed[u] = true; by(s.value) && !known[class][u] {
+		if listed[u] = true; by(s.value) && !known[class][u] && len(byClass[class]) < maxUpdates {
 			if known[class] == nil {
 				known[class] = map[update]bool{}
 			}

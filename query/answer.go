@@ -128,9 +128,12 @@ func (r Reader) answerFrom(a Ask, q *question, resolution *lens.Resolution) (*v1
 	j, conflict := resolution.Judgement, resolution.Conflict
 	out := &v1.Answer{
 		Subject: a.Filter.Subject, Predicate: a.Filter.Predicate, Text: q.Rules.Text(j, maxWords), Lens: resolution.Explanation.Lens,
-		Verdict: string(j.Verdict), Dissent: j.Dissent, Reason: j.Reason, Newer: j.Newer, Settled: q.settled, Truncated: q.Truncated,
+		Verdict: string(j.Verdict), Dissent: j.Dissent, Reason: j.Reason, Settled: q.settled, Truncated: q.Truncated,
 		Status: string(conflict.Status), ConflictScore: conflict.Score, Aged: conflict.Aged,
 		Values: resolution.Explanation.Values, Voices: resolution.Explanation.Voices, Shown: []v1.AnswerValue{},
+	}
+	if j.Newer != nil && !j.Newer.Denied {
+		out.Newer = &j.Newer.Object
 	}
 	if d := q.Rules.Description; d != nil {
 		out.Unit = d.Unit

@@ -298,7 +298,7 @@ func (r Reader) originals(a Ask, claims []*assertion.Claim, description *asserti
 		case err != nil:
 			return nil, err
 		case slices.Contains(subjects, c.Subject) && slices.Contains(predicates, c.Predicate):
-			found[h], wanted = lens.Original{Source: c.SourceHash, DerivedFrom: c.DerivedFrom}, append(wanted, c.DerivedFrom...)
+			found[h], wanted = lens.OriginalOf(c), append(wanted, c.DerivedFrom...)
 		}
 	}
 	return found, nil

@@ -98,6 +98,9 @@ func answerOf(in *lens.Input, r *lens.Resolution) v1.ReceiptAnswer {
 		if len(j.Shown) > 0 {
 			a.Object, a.Denied = &j.Shown[0].Object, j.Shown[0].Denied
 		}
+		if in.Rules.Decision != nil { // the lens's confidence is in its own winner
+			a.Confidence = j.Shown[0].Share
+		}
 	}
 	return a
 }
@@ -136,7 +139,10 @@ func gather(out *v1.Receipt, in lens.Input, needs lens.Needs, votes Votes) error
 		if e.Originals == nil {
 			e.Originals = map[string]v1.ReceiptOriginal{}
 		}
-		e.Originals[hash.String()] = v1.ReceiptOriginal{SourceHash: original.Source, DerivedFrom: original.DerivedFrom}
+		e.Originals[hash.String()] = v1.ReceiptOriginal{SourceHash: original.Source, DerivedFrom: original.DerivedFrom, Object: original.Value, Denies: original.Denies}
+		if !original.Value.IsZero() {
+			noteNames(e, &in, original.Value)
+		}
 	}
 	return gatherScores(e, in, needs, func(a assertion.AgentID) bool { return agents[a] })
 }

@@ -127,7 +127,7 @@ func counted(r *v1.Receipt, claims []*assertion.Claim, g lens.Grouping) (in lens
 		if err != nil {
 			return in, invalid("an original: %v", err)
 		}
-		rules.Originals[hash] = lens.Original{Source: original.SourceHash, DerivedFrom: original.DerivedFrom}
+		rules.Originals[hash] = lens.Original{Source: original.SourceHash, DerivedFrom: original.DerivedFrom, Value: original.Object, Denies: original.Denies}
 	}
 	return lens.Weigh(s.Subject, s.Predicate, claims, s.At, g, rules), nil
 }

@@ -107,4 +107,7 @@ type ReceiptEvidence struct {
 type ReceiptOriginal struct {
 	SourceHash  assertion.Hash   `json:"source_hash"`
 	DerivedFrom []assertion.Hash `json:"derived_from,omitempty"`
+	// Object is absent if the claim is erased or in quarantine.
+	Object assertion.ObjectValue `json:"object,omitzero"`
+	Denies bool                  `json:"denies,omitempty"`
 }
