@@ -199,18 +199,7 @@ func (d *DB) any(from pebble.Reader, prefix []byte) (found bool, err error) {
 func (b *Batch) takeEffect(e assertion.Entry) error {
 	switch e := e.(type) {
 	case *assertion.Supersession:
-		hides := e.Type.Hides()
-		if !hides && e.Type != assertion.Restores {
-			return nil
-		}
-		target, err := b.find(e.Superseded)
-		if err != nil || target.claim.Superseded == hides {
-			return err
-		}
-		return b.change(target, func() {
-			target.claim.Superseded = hides
-			target.moved = target.moved || !hides // so that a view of the past looks what was known
-		})
+		return b.applySupersession(e)
 	case *assertion.Decision:
 		return b.applyReview(e)
 	case *assertion.Tombstone:

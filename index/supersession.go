@@ -52,6 +52,22 @@ func (b *Batch) ruledOut(claim assertion.Hash) (ruled bool, err error) {
 	return ruled, err
 }
 
+// applySupersession hides the claim that a supersession names, or brings it back.
+func (b *Batch) applySupersession(e *assertion.Supersession) error {
+	hides := e.Type.Hides()
+	if !hides && e.Type != assertion.Restores {
+		return nil
+	}
+	target, err := b.find(e.Superseded)
+	if err != nil || target.claim.Superseded == hides {
+		return err
+	}
+	return b.change(target, func() {
+		target.claim.Superseded = hides
+		target.moved = target.moved || !hides // so that a view of the past looks what was known
+	})
+}
+
 // Supersessions returns those that name a claim, in log order.
 func (v *View) Supersessions(claim assertion.Hash) ([]assertion.Recorded[*assertion.Supersession], error) {
 	return all[*assertion.Supersession](v, lookup(aboutSupersession, claim[:]))
