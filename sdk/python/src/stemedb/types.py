@@ -445,6 +445,8 @@ class ReceiptAnswer(TypedDict):
 class ReceiptOriginal(TypedDict):
     source_hash: Hash
     derived_from: NotRequired[list[Hash]]
+    object: NotRequired[Object]
+    denies: NotRequired[bool]
 
 
 class Referrer(TypedDict):
