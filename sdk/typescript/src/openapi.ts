@@ -3441,7 +3441,10 @@ export interface components {
         };
         /** @description What a node attests of a claim that no longer counts. */
         ReceiptOriginal: {
+            denies?: boolean;
             derived_from?: components["schemas"]["Hash"][];
+            /** @description Absent if the claim is erased or in quarantine. */
+            object?: components["schemas"]["Object"];
             source_hash: components["schemas"]["Hash"];
         };
         /** @description What the node signs. */
