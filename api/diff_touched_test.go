@@ -74,8 +74,8 @@ func TestChangesUnderOtherNames(t *testing.T) {
 	f.record(fact("Aspirin", "price", 3)) // moves the log past that second
 
 	for query, want := range map[string]string{
-		"predicate=nausea_rate":            "Ozempic",
-		"predicate=nausea_rate&axis=as_of": "Ozempic",
+		"predicate=nausea_rate":            "Semaglutide",
+		"predicate=nausea_rate&axis=as_of": "Semaglutide",
 		"subject=Sema*":                    "Semaglutide",
 		"subject=Sema*&aliases=false":      "",
 	} {
