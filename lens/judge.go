@@ -12,7 +12,7 @@ import (
 type Judgement struct {
 	// Shown are the values that answer the question, a decided one first.
 	Shown []Value
-	// Rivals contradict a shown value, and Compatible are the other values that are claimed. Both
+	// Rivals contradict a shown value, and Compatible are the other values and denials. Both
 	// are in the lens's order.
 	Rivals, Compatible []Value
 	// Previous held before the shown values did, newest first.
@@ -88,7 +88,7 @@ func (in *Input) judge(l Lens, ranked []Candidate, r *Resolution) []Candidate {
 	j.reorder()
 	answer := j.choose()
 	for i, s := range answer {
-		s.Holds = !s.denied && !isUnknown(s.Object) && (i == 0 || !j.contradict(answer[0].Object, s.Object))
+		s.Holds = !s.denied && !IsUnknown(s.Object) && (i == 0 || !j.contradict(answer[0].Object, s.Object))
 	}
 	judgement, balances := j.judgement(answer)
 	r.Conflict = j.conflict(judgement, balances)
@@ -110,7 +110,7 @@ func (in *Input) judge(l Lens, ranked []Candidate, r *Resolution) []Candidate {
 func (j *judge) reorder() {
 	rank := func(c *Candidate) int {
 		switch {
-		case isUnknown(c.Object):
+		case IsUnknown(c.Object):
 			return 2
 		case j.denials[c.Object] == lost:
 			return 1
@@ -131,7 +131,7 @@ func (j *judge) reorder() {
 // choose returns the values that answer the question by the evidence.
 func (j *judge) choose() (answer []shown) {
 	open := 0
-	for open < len(j.ranked) && !isUnknown(j.ranked[open].Object) && j.denials[j.ranked[open].Object] != lost {
+	for open < len(j.ranked) && !IsUnknown(j.ranked[open].Object) && j.denials[j.ranked[open].Object] != lost {
 		open++
 	}
 	if open > 0 {
@@ -187,8 +187,11 @@ func (j *judge) chooseAmong(open []Candidate) []shown {
 	if answer[0].tied && j.ballots != nil { // the other values of the winner's list are as tied as it is
 		for i := range open {
 			if c := &open[i]; len(answer) < maxTied && tied(j.lens, first, c) && j.inLists[c.Object] && !isShown(answer, c.Object, false) {
-				answer = append(answer, shown{Candidate: c, tied: true})
+				answer = append(answer, shown{Candidate: c})
 			}
+		}
+		for i := range answer {
+			answer[i].tied = tied(j.lens, first, answer[i].Candidate)
 		}
 	}
 	return answer
@@ -254,12 +257,16 @@ func (j *judge) addOthers(out *Judgement, answer []shown, showing map[side]bool)
 		for i := range others {
 			c := &others[i]
 			held, denied := showing[side{c.Object, false}], showing[side{c.Object, true}]
-			if c.Denied.Voices > 0 && !denied && (held || j.deniesShown(c, answer)) {
+			switch {
+			case c.Denied.Voices == 0, denied:
+			case held, j.deniesShown(c, answer):
 				addRival(c.value(true), 0)
+			default:
+				out.Compatible = append(out.Compatible, c.value(true))
 			}
 			switch {
 			case held, c.Voices == 0:
-			case denied, j.denials[c.Object] == lost, j.values.many && !isUnknown(c.Object), j.values.exclude(first.Object, c.Object), inside[c]:
+			case denied, j.denials[c.Object] == lost, j.values.many && !IsUnknown(c.Object), j.values.exclude(first.Object, c.Object), inside[c]:
 				addRival(c.value(false), c.Denied.Newest)
 			default:
 				out.Compatible = append(out.Compatible, c.value(false))
@@ -304,11 +311,13 @@ func (j *judge) addPrevious(out *Judgement, showing map[side]bool, overtaken []s
 	}
 	replaced := slices.DeleteFunc(slices.Clone(j.in.replaced), func(s statement) bool { return !agreeing[s.claim.SourceHash] })
 	current := map[assertion.ObjectValue]bool{}
-	for _, v := range slices.Concat(out.Shown, out.Rivals, out.Compatible) {
-		current[v.Object] = true
+	for i, v := range slices.Concat(out.Shown, out.Rivals, out.Compatible) {
+		if i < len(out.Shown) || !v.Denied {
+			current[v.Object] = true
+		}
 	}
 	for _, c := range candidates(j.in.tally(slices.Concat(overtaken, j.in.ended, replaced), false)) {
-		if !current[c.Object] && !isUnknown(c.Object) {
+		if !current[c.Object] && !IsUnknown(c.Object) {
 			out.Previous = append(out.Previous, Value{Object: c.Object, Support: c.Support, Voices: c.Voices, Newest: c.Newest})
 		}
 	}
@@ -321,7 +330,7 @@ func (j *judge) conflict(judgement *Judgement, balances []balance) (c Conflict) 
 	if len(judgement.Compatible) > 0 {
 		compatible := map[assertion.ObjectValue]bool{}
 		for _, v := range judgement.Compatible {
-			compatible[v.Object] = true
+			compatible[v.Object] = compatible[v.Object] || !v.Denied
 		}
 		contradicting = slices.DeleteFunc(slices.Clone(j.ranked), func(c Candidate) bool { return compatible[c.Object] })
 	}
@@ -359,7 +368,7 @@ func (j *judge) decided(answer []shown, undecided *Judgement) *Judgement {
 	with := []shown{{Candidate: decided}}
 	for _, s := range answer {
 		coexists := j.values.many || j.inLists[s.Object]
-		if coexists && s.Object != decided.Object && !isUnknown(s.Object) && !j.contradict(decided.Object, s.Object) {
+		if coexists && s.Object != decided.Object && !IsUnknown(s.Object) && !j.contradict(decided.Object, s.Object) {
 			with = append(with, s)
 		}
 	}

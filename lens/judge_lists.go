@@ -23,7 +23,7 @@ func (in *Input) ballots() (all []ballotOfSource) {
 	}
 	positions, anyList := map[speaker]int{}, false
 	for _, s := range in.statements {
-		if s.denies || isUnknown(s.value) {
+		if s.denies || IsUnknown(s.value) {
 			continue
 		}
 		who := speaker{s.claim.SourceHash, s.agent}

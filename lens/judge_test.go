@@ -131,6 +131,9 @@ func TestJudgements(t *testing.T) {
 		{"", "", "a: x", "x, single_source"},
 		{"", "", "a by=ann: x|a by=ben: x", "x, single_source"},
 		{"", "", "a: x|b: X|c: unknown", "X, confirmed"},
+		{"", "", "a Regulatory: Unknown|b: 20|c: unknown", "20, single_source"},
+		{"", many, "a: nuts|b sure=0.5: None", "nuts, disputed; against none"},
+		{"", changes, "a 9d: 100|b: UNKNOWN|c sure=0: 999", "100, leading; against 999"},
 		{"", "", "a: unknown", "unknown, single_source"},
 		{"", "", "a Regulatory: 20|b Anecdotal sure=0.4: 60|c Anecdotal sure=0.4: 60", "20, leading; against 60"},
 		{"consensus", "", "a Regulatory: 20|b Anecdotal: 60|c Anecdotal: 60", "60, disputed; against 20"},
@@ -190,6 +193,10 @@ func TestJudgements(t *testing.T) {
 		{"", mg, "a Regulatory: 10-20 mg|b: 11|c sure=0.7: 19", "10-20 mg, disputed; against 19 mg"},
 		{"", mg, "a Regulatory: 15|b: not 10-20 mg", "15 mg, disputed; against not 10-20 mg"},
 		{"", mg, "a: 15|b Regulatory: not 10-20 mg", "not 10-20 mg, disputed; against 15 mg"},
+		{"", "", "a: 15|b: 10 to 20|c: <30", "15, single_source"},
+		{"", "", "a: 25|b sure=0.5: between 10 and 20", "25, disputed; against between 10 and 20"},
+		{"", "", "a: 2-3|b: 1-4", "1-4 or 2-3, tied"},
+		{"", "", "a: 5 pA|b: 5 Pa", "5 Pa or 5 pA, tied"},
 		{"", "", "a: 42 days|b: 6 weeks|c: 1008 h", "1008 h, confirmed"},
 
 		// Copies.
@@ -210,6 +217,20 @@ func TestJudgements(t *testing.T) {
 		if got := inShort(rules, r.Judgement); got != c.want {
 			t.Errorf("%s {%s} %s\n got %s\nwant %s\n%s", c.lens, c.description, c.claims, got, c.want, r.Judgement.Reason)
 		}
+	}
+}
+
+func TestADenialThatRulesOutARivalIsListed(t *testing.T) {
+	j := judged(t, "skeptic", told(t, "a: flu", "b Regulatory: not flu", "c Anecdotal: cold"), lens.Rules{}).Judgement
+	if len(j.Compatible) != 1 || !j.Compatible[0].Denied || j.Compatible[0].Object != assertion.Text("flu") {
+		t.Errorf("compatible with the answer: %+v", j.Compatible)
+	}
+}
+
+func TestAllValuesOfTiedListsAreTied(t *testing.T) {
+	j := judged(t, "skeptic", told(t, "a: soy + nuts", "b: milk + egg"), lens.Rules{}).Judgement
+	if len(j.Shown) != 4 || slices.ContainsFunc(j.Shown, func(v lens.Value) bool { return v.Verdict != lens.Tied }) {
+		t.Errorf("shown: %+v", j.Shown)
 	}
 }
 

@@ -16,7 +16,7 @@ func (r *Rules) Words(v Value) string {
 	switch number, isNumber := v.Object.Number(); {
 	case isNone(v.Object):
 		text = "none"
-	case isUnknown(v.Object):
+	case IsUnknown(v.Object):
 		text = "unknown"
 	case isNumber:
 		if text = v.Object.String(); math.Abs(number) >= 1e-6 && math.Abs(number) < 1e15 {

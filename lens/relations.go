@@ -5,9 +5,10 @@ import (
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
-func isUnknown(v assertion.ObjectValue) bool { return v == assertion.Reference(UnknownValue) }
+// IsUnknown reports whether a value says that its source does not know.
+func IsUnknown(v assertion.ObjectValue) bool { return measure.Says(v, "unknown") }
 
-func isNone(v assertion.ObjectValue) bool { return v == assertion.Reference(NoValue) }
+func isNone(v assertion.ObjectValue) bool { return measure.Says(v, "none") }
 
 // relations says how different values of one question relate to each other.
 type relations struct {
@@ -27,7 +28,7 @@ func (r *relations) read(v assertion.ObjectValue) measure.Reading {
 	}
 	reading, ok := r.readings[v]
 	if !ok {
-		reading = r.reader.Read(v)
+		reading = r.reader.Span(v)
 		r.readings[v] = reading
 	}
 	return reading
@@ -41,7 +42,7 @@ func plainNumbers(a, b assertion.ObjectValue) bool {
 // exclude reports whether two values cannot both be true.
 func (r *relations) exclude(a, b assertion.ObjectValue) bool {
 	switch {
-	case a == b, isUnknown(a), isUnknown(b):
+	case a == b, IsUnknown(a), IsUnknown(b):
 		return false
 	case r.many:
 		return isNone(a) || isNone(b)

@@ -61,7 +61,7 @@ func (in *Input) latestReadings(timely, current []statement) []statement {
 }
 
 // notOvertaken returns the statements that no other has overtaken. The rest go to in.overtaken.
-// A value that its denials outweigh overtakes nothing.
+// A value without any confidence, or that its denials outweigh, overtakes nothing.
 func (in *Input) notOvertaken(current []statement) (kept []statement) {
 	balance := map[assertion.ObjectValue]float64{} // of support and denials
 	if denied := in.tally(current, true).Values; len(denied) > 0 {
@@ -73,7 +73,7 @@ func (in *Input) notOvertaken(current []statement) (kept []statement) {
 		}
 	}
 	in.updates = slices.DeleteFunc(slices.Clone(current), func(s statement) bool {
-		return s.denies || isUnknown(s.value) || rounded(balance[s.value]) < 0 || s.origin != s.claim.SourceHash // a copy only repeats
+		return s.denies || IsUnknown(s.value) || s.claim.Confidence == 0 || rounded(balance[s.value]) < 0 || s.origin != s.claim.SourceHash // a copy only repeats
 	})
 	slices.SortStableFunc(in.updates, func(a, b statement) int { return cmp.Compare(b.since, a.since) })
 	overtakes := in.overtaking(func(assertion.ObjectValue) bool { return true })

@@ -9,7 +9,6 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
@@ -65,8 +64,7 @@ type claimChecker struct {
 }
 
 func (claimChecker) misfit(claim *assertion.Claim, d *assertion.Predicate) (string, error) {
-	name, _ := claim.Object.Reference()
-	if d == nil || name == lens.NoValue || name == lens.UnknownValue || measure.NewReader(d).Fits(claim.Object) {
+	if d == nil || measure.NewReader(d).Fits(claim.Object) {
 		return "", nil
 	}
 	problem := fmt.Sprintf("%q is not of type %s", fault.Excerpt(claim.Object.String()), d.Type)

@@ -37,8 +37,8 @@ type Answer struct {
 	Shown []AnswerValue `json:"shown" constraint:"optional"`
 	// Against are the rivals of the shown values, strongest first; at most 10.
 	Against []AnswerValue `json:"against,omitempty"`
-	// Compatible are further claimed values that contradict no shown one, such as a range around
-	// the shown number; at most 10.
+	// Compatible are further claims that contradict no shown value, such as a range around the
+	// shown number or the denial of a rival; at most 10.
 	Compatible []AnswerValue `json:"compatible,omitempty"`
 	// Previously are values that held before, newest first; at most 10.
 	Previously []AnswerValue `json:"previously,omitempty"`

@@ -68,7 +68,7 @@ type ReceiptAnswer struct {
 	// Object is the first shown value, a decided one if there is a decision. Before version 3 it is
 	// the lens's winner. It is absent if nothing answers the question.
 	Object *assertion.ObjectValue `json:"object,omitempty"`
-	// Confidence is the lens's own confidence in the winner.
+	// Confidence is the lens's own confidence in the winner, or the share of a decided value.
 	Confidence float64 `json:"confidence"`
 	// ConflictScore is the skeptic's conflict score.
 	ConflictScore float64 `json:"conflict_score" constraint:"minimum=0,maximum=1"`

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/receipt"
@@ -55,7 +56,8 @@ func (w *wrapper) difference(statement *v1.ReceiptStatement, again *lens.Resolut
 	}
 	signed := &statement.Answer
 	if r := w.Resolution; r != nil {
-		if r.Confidence != signed.Confidence || (r.Winner == nil) != (again.Winner == nil) {
+		// A receipt signs the confidence in a decided value, and a resolution has that in the lens's winner.
+		if math.Abs(r.Confidence-again.Confidence) > 1e-9 || (r.Winner == nil) != (again.Winner == nil) {
 			return "another winner or confidence"
 		}
 		if what := r.difference(statement, again); what != "" {

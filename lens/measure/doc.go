@@ -16,6 +16,8 @@
 //   - A unit is read as people mean it, or not at all. 500 MG is 500 mg, but 5 MT,
 //     8 Gb, 4K, 09L and 1.200 EUR stay texts. In a text, a unit after a number keeps
 //     its case where that matters: "5 mW peak" is not "5 MW peak".
+//   - The words unknown and none equal the references stemedb:unknown and stemedb:none,
+//     and fit every type.
 //   - A complete date that can mean only one day or time is a date.
 //
 // Equal readings are exact. Reader.Conversions finds the amounts that agree only after

@@ -109,17 +109,49 @@ func (r *Reader) Read(v assertion.ObjectValue) Reading {
 	return p.value(v)
 }
 
+// Span is Read for telling whether values can both be true. Without a description, it also puts
+// plain numbers on a scale, and ranges such as "10 to 20" and "<5". "10-20" may be a score or a code.
+func (r *Reader) Span(v assertion.ObjectValue) Reading {
+	reading := r.Read(v)
+	if r.kind != "" || reading.Type != "" || !mayHaveNumber(reading.Text) {
+		return reading
+	}
+	if number, err := strconv.ParseFloat(reading.Text, 64); err == nil && spelling(assertion.Number(number)) == reading.Text {
+		return Reading{Type: assertion.TypeNumber, Low: number, High: number}
+	}
+	p, s := parser{Reader: &Reader{kind: assertion.TypeNumber}}, tidy(spelling(v))
+	if low, high, ok := p.interval(s); ok && low < high && strings.Trim(s, "0123456789.,+- ") != "" {
+		return Reading{Type: assertion.TypeNumber, Low: low, High: high}
+	}
+	return reading
+}
+
+// Says reports whether a value is a reserved word such as "unknown": as a text in any letter case, or
+// as the reference stemedb:unknown.
+func Says(v assertion.ObjectValue, word string) bool {
+	s, ok := v.Text()
+	if !ok {
+		s, _ = v.Reference()
+	}
+	return strings.EqualFold(strings.TrimPrefix(strings.TrimSpace(s), "stemedb:"), word)
+}
+
 // Fits reports whether a value has the type that the description states, and a unit that
 // converts to the description's.
 func (r *Reader) Fits(v assertion.ObjectValue) bool {
 	reading := r.Read(v)
-	return r.kind == "" || reading.Type == r.kind && reading.Unit == ""
+	return r.kind == "" || reading.Type == r.kind && reading.Unit == "" || !r.legacy && (Says(v, "unknown") || Says(v, "none"))
 }
 
 func (p *parser) value(v assertion.ObjectValue) Reading {
 	number, isNumber := v.Number()
 	if isNumber && p.kind == assertion.TypeNumber {
 		return Reading{Type: p.kind, Low: number, High: number}
+	}
+	for _, word := range []string{"unknown", "none"} {
+		if !p.legacy && Says(v, word) {
+			return Reading{Text: word}
+		}
 	}
 	out, s := Reading{Type: p.kind}, spelling(v)
 	var ok bool

@@ -28,7 +28,7 @@ var moreSymbols = map[string]string{
 // taken for GB. Those that are no usual spellings are not read at all.
 var caseMatters = func() map[string]bool {
 	set := map[string]bool{}
-	for word := range strings.FieldsSeq("mW mWh mV mJ mHz mPa meV mOhm mN mS mT mG mM uM nM pM mIU mU mBq Mg Mm Mt Nm Kb Mb Gb Tb Pb KBps kBps MBps GBps") {
+	for word := range strings.FieldsSeq("mW mWh mV mJ mHz mPa meV mOhm mN mS mT mG mM uM nM pM mIU mU mBq pA Mg Mm Mt Nm Kb Mb Gb Tb Pb KBps kBps MBps GBps") {
 		set[word] = true
 	}
 	return set

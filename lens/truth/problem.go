@@ -129,7 +129,7 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 	if d := rules.Description; assertion.ManyValued(c.Predicate, d) || d != nil && d.Changes || qualifiers.Until != nil {
 		return true // values that differ may all be right, together or one after the other
 	}
-	abstains := c.List() != "" || c.Object == assertion.Reference(lens.UnknownValue)
+	abstains := c.List() != "" || lens.IsUnknown(c.Object)
 	at := rules.Question(c.Subject, c.Predicate)
 	id := assertion.Text(at.Subject + "\x00" + at.Predicate).Key()
 	place, known := b.questAt[id]

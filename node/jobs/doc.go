@@ -3,9 +3,9 @@
 //
 // # What it owns
 //
-//   - Trust in agents (trust.go), which is computed again when gold labels, aliases, descriptions,
+//   - Trust in agents (trust_refresh.go), which is computed again when gold labels, aliases, descriptions,
 //     endorsements or seeds have changed.
-//   - The model of the truth lens (truth.go), which is learnt again when enough has been claimed
+//   - The model of the truth lens (truth_refresh.go), which is learnt again when enough has been claimed
 //     or labelled.
 //   - Scheduled backups (scheduled_backups.go): when one is due, which old ones are removed, and
 //     the metrics stemedb_backup_….
