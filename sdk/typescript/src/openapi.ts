@@ -1608,7 +1608,7 @@ export interface components {
             aged?: boolean;
             /** @description Further values that hold together with `value`; at most 100. */
             also?: components["schemas"]["Object"][];
-            /** @description Further claimed values that contradict no shown one, such as a range around the shown number; at most 10. */
+            /** @description Further claims that contradict no shown value, such as a range around the shown number or the denial of a rival; at most 10. */
             compatible?: components["schemas"]["AnswerValue"][];
             conflict_score: number;
             /** @description `value` does not hold, because its denials outweigh it. */
@@ -1666,7 +1666,7 @@ export interface components {
             aged?: boolean;
             /** @description Further values that hold together with `value`; at most 100. */
             also?: components["schemas"]["Object"][];
-            /** @description Further claimed values that contradict no shown one, such as a range around the shown number; at most 10. */
+            /** @description Further claims that contradict no shown value, such as a range around the shown number or the denial of a rival; at most 10. */
             compatible?: components["schemas"]["AnswerValue"][];
             conflict_score: number;
             /** @description `value` does not hold, because its denials outweigh it. */
@@ -3390,7 +3390,7 @@ export interface components {
         };
         /** @description The short form of the answer. */
         ReceiptAnswer: {
-            /** @description The lens's own confidence in the winner. */
+            /** @description The lens's own confidence in the winner, or the share of a decided value. */
             confidence: number;
             /** @description The skeptic's conflict score. */
             conflict_score: number;
