@@ -75,6 +75,10 @@ func TestSpellingsInUse(t *testing.T) {
 	key := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "ann/"}).Secret
 	prints(t, "with a scoped key", f.spell(v1.SpellingsRequest{Subjects: names{"north quay", "ann/green tea"}, Sources: names{"about north quay", "about ann/green tea"}}, key),
 		"north quay|ann/Green Tea|about north quay|About ann/Green Tea")
+	narrow := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "ann/team"}).Secret
+	f.record(signed(claim(func(a *assertion.Assertion) { a.Subject = "ann/team Harbour" }), "x"))
+	prints(t, "with a key for a part of the scope", f.spell(v1.SpellingsRequest{Subjects: names{"ann/team harbour", "ann/green tea"}, Scope: "ann/"}, narrow),
+		"ann/team Harbour|ann/green tea")
 	refused(t, f.do(http.MethodPost, "/v1/spellings", `{"scope":"bob/"}`, key, jsonType), http.StatusForbidden, v1.CodeOutOfScope)
 }
 

@@ -3,6 +3,7 @@ package api
 import (
 	"fmt"
 	"net/http"
+	"strings"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -55,7 +56,9 @@ func parseSpellings(c *call) (req v1.SpellingsRequest) {
 			Fix: "send them in several requests"})
 	}
 	if req.Scope = norm.NFC.String(req.Scope); req.Scope != "" && c.key != nil {
-		if err := auth.CheckSubject(c.key, req.Scope); err != nil {
+		if strings.HasPrefix(c.key.SubjectPrefix, req.Scope) { // the key sees only a part of the scope
+			req.Scope = c.key.SubjectPrefix
+		} else if err := auth.CheckSubject(c.key, req.Scope); err != nil {
 			q.refuse(fault.OutOfScope("scope", err.Error(), "name a scope within that of the key, or leave it out"))
 		}
 	}
