@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -77,6 +78,49 @@ func markLists(drafts []draft) error {
 		if d.list != "" && d.claim.List() == "" && !d.claim.Qualifiers().Denies {
 			if err := d.claim.JoinList(d.list); err != nil {
 				return err
+			}
+		}
+	}
+	return nil
+}
+
+// stampLast gives the drafts without a time the timestamp that makes them the agent's last word on
+// their question. Going back to a value within a second would repeat an outdated claim, to no effect.
+func (c *call) stampLast(ctx context.Context, drafts []draft) error {
+	undated := map[assertion.Question][]*assertion.Assertion{}
+	for _, d := range drafts {
+		if d.time == "" {
+			undated[d.question()] = append(undated[d.question()], d.claim)
+		}
+	}
+	for question, claims := range undated {
+		at := now()
+		stamp := func() (hashes []assertion.Hash) {
+			for _, claim := range claims {
+				claim.Timestamp = at
+				hashes = append(hashes, claim.ContentHash())
+			}
+			return hashes
+		}
+		hashes, overtaken := stamp(), false
+		q := client.Query{Subject: question.Subject, Predicate: question.Predicate, Agent: new(assertion.AgentOf(c.Key)), IncludeSuperseded: true, Limit: 10}
+		for own, err := range c.Client.All(ctx, q) { // newest first
+			if err != nil {
+				return err
+			}
+			if own.Timestamp < at {
+				break
+			}
+			if own.Timestamp > at {
+				at = own.Timestamp
+				hashes = stamp()
+			}
+			if !slices.Contains(hashes, own.Hash) {
+				overtaken = true
+			} else if overtaken || own.Superseded {
+				at++
+				stamp()
+				break
 			}
 		}
 	}

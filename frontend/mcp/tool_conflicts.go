@@ -2,6 +2,7 @@ package mcp
 
 import (
 	"context"
+	"errors"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
@@ -26,6 +27,10 @@ func (c *call) conflicts(ctx context.Context) (string, error) {
 		return "", err
 	}
 	got, err := c.Client.Conflicts(ctx, q)
+	if errors.Is(err, client.Code(v1.CodeUnknownParameter)) { // version 0.2 has only one order
+		q.Sort = ""
+		got, err = c.Client.Conflicts(ctx, q)
+	}
 	if outOfScope(err) { // the list covers all subjects; search has the same questions within a key's scope
 		return c.listHits(ctx, client.Search{
 			Subject: q.Subject, Predicate: q.Predicate, Source: q.Source, Status: []string{"Contested", "Agreed"}, Limit: q.Limit, Cursor: q.Cursor,

@@ -53,6 +53,9 @@ func (c *call) correct(ctx context.Context) (string, error) {
 	for _, d := range drafts {
 		c.follow(d.claim, own.Assertions)
 	}
+	if err := c.stampLast(ctx, drafts); err != nil {
+		return "", err
+	}
 	if len(drafts[0].corrects) == 0 {
 		if drafts[0].corrects, err = c.outdated(drafts, own); err != nil {
 			return "", err
@@ -128,13 +131,5 @@ func (c *call) follow(claim *assertion.Assertion, earlier []v1.Assertion) {
 		if c.args["confidence"] == nil {
 			claim.Confidence = earlier[i].Confidence
 		}
-	}
-	// Going back to a value within a second would repeat a claim that is withdrawn.
-	withdrawn := map[assertion.Hash]bool{}
-	for _, e := range earlier {
-		withdrawn[e.Hash] = e.Superseded
-	}
-	for c.args["time"] == nil && withdrawn[claim.ContentHash()] {
-		claim.Timestamp++
 	}
 }

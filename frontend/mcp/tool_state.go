@@ -49,6 +49,9 @@ func (c *call) state(ctx context.Context, claims []arguments) (string, error) {
 	if err := markLists(drafts); err != nil {
 		return "Nothing was stored.", err
 	}
+	if err := c.stampLast(ctx, drafts); err != nil {
+		return "Nothing was stored.", err
+	}
 	lines, err := c.storeAll(ctx, drafts)
 	if err != nil && len(drafts) > 1 {
 		lines = append(lines, fmt.Sprintf("Stopped at claim %d of %d; send it and the rest again, with all values of an unfinished list.",
@@ -113,9 +116,13 @@ func (c *call) report(ctx context.Context, d draft, stored *v1.AssertResponse, l
 		return strings.Join(append(parts, "left out of answers until an administrator approves it"), "; ")
 	}
 	if last {
-		text, notable := c.current(ctx, d.claim.Subject, d.claim.Predicate)
-		if notable || len(parts[0]+text) < c.budget {
+		text, a := c.current(ctx, d.claim.Subject, d.claim.Predicate)
+		undisputed := a != nil && len(a.Against) == 0 && (a.Verdict == v1.VerdictConfirmed || a.Verdict == v1.VerdictSingleSource)
+		if !undisputed || len(parts[0]+text) < c.budget {
 			parts = append(parts, text)
+		}
+		if a != nil {
+			stored.OwnClaims = slices.DeleteFunc(stored.OwnClaims, func(own v1.OwnClaim) bool { return !opposes(a, own, d.claim) })
 		}
 	}
 	lines := append([]string{strings.Join(parts, "; ")}, nameWarnings(stored)...)
@@ -139,6 +146,23 @@ func (c *call) report(ctx context.Context, d draft, stored *v1.AssertResponse, l
 	return strings.Join(lines, "\n  ")
 }
 
+// opposes reports whether an answer sets an earlier claim against a new one: the earlier one is a
+// rival of what is shown, or it is shown and the new one is its rival or ties with it.
+func opposes(a *v1.Answer, earlier v1.OwnClaim, claim *assertion.Assertion) bool {
+	isEarlier := func(v v1.AnswerValue) bool { return standsFor(v, earlier.Hash, earlier.Object) }
+	isNew := func(v v1.AnswerValue) bool { return standsFor(v, claim.ContentHash(), claim.Object) }
+	tied := slices.DeleteFunc(slices.Clone(a.Shown), func(v v1.AnswerValue) bool { return v.Verdict != v1.VerdictTied })
+	return slices.ContainsFunc(a.Against, isEarlier) ||
+		slices.ContainsFunc(a.Shown, isEarlier) && slices.ContainsFunc(a.Against, isNew) ||
+		slices.ContainsFunc(tied, isEarlier) && slices.ContainsFunc(tied, isNew)
+}
+
+// standsFor reports whether a value of an answer is that of a claim, which may spell it differently.
+func standsFor(v v1.AnswerValue, claim assertion.Hash, object assertion.ObjectValue) bool {
+	return !v.Denied && v.Value == object ||
+		slices.ContainsFunc(v.Sources, func(s v1.AnswerSource) bool { return s.Claim == claim || !v.Denied && s.Wrote == object })
+}
+
 // nameWarnings point to names in use that resemble a new one.
 func nameWarnings(stored *v1.AssertResponse) (lines []string) {
 	for _, warning := range stored.Warnings {
@@ -147,15 +171,14 @@ func nameWarnings(stored *v1.AssertResponse) (lines []string) {
 	return lines
 }
 
-// current shows the present answer to a question as an aside, and reports whether it needs
-// attention. A failure is no error of the tool, which would deny that a write has succeeded.
-func (c *call) current(ctx context.Context, subject, predicate string) (text string, notable bool) {
+// current shows the present answer to a question as an aside. The answer is nil if it could not be
+// read. That is no error of the tool, which would deny that a write has succeeded.
+func (c *call) current(ctx context.Context, subject, predicate string) (string, *v1.Answer) {
 	got, err := c.answer(ctx, client.Query{Subject: subject, Predicate: predicate})
 	if err != nil {
-		return "the current answer could not be read: call ask", true
+		return "the current answer could not be read: call ask", nil
 	}
-	undisputed := got.Verdict == v1.VerdictConfirmed || got.Verdict == v1.VerdictSingleSource
-	return "now " + c.answerRow(subject, predicate, &got.Answer).text, !undisputed || len(got.Against) > 0
+	return "now " + c.answerRow(subject, predicate, &got.Answer).text, &got.Answer
 }
 
 // answerNow is the text of current.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"net/http/httptest"
 	"regexp"
 	"slices"
@@ -37,7 +38,7 @@ func TestTools(t *testing.T) {
 	c := clustertest.Start(t, clustertest.Options{Nodes: 1}).Client()
 	for name, test := range map[string]func(*testing.T, *client.Client){
 		"disagreement": testDisagreement, "decision": testDecision, "correction": testCorrection, "many values": testManyValues,
-		"lists": testLists, "spellings": testSpellings, "denial": testDenial,
+		"lists": testLists, "own claims": testOwnClaims, "last word": testLastWord, "spellings": testSpellings, "denial": testDenial,
 		"near names": testNearNames, "bad input": testBadInput, "poison": testPoison, "prompt": testPrompt, "tools of 0.1": testV01Tools,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, c) })
@@ -129,6 +130,57 @@ func testCorrection(t *testing.T, c *client.Client) {
 	mustLack(t, other.Call(`correct {"subject":"south door","predicate":"position","value":"shut","source":"camera"}`), "replaces")
 	agent.Call(retract)
 	agent.Call(dated, "exists", `"restore":true`)
+}
+
+func testOwnClaims(t *testing.T, c *client.Client) {
+	agent := signingAgent(t, c, "")
+	for _, claim := range []string{
+		`"predicate":"contains","value":["oats","honey"],"source":"wrapper"`,
+		`"predicate":"contains","value":["oats","honey"],"source":"catalogue"`,
+		`"predicate":"maker","value":"Birch","source":"catalogue","time":"2024-06-01"`,
+		`"predicate":"maker","value":"Alder","source":"catalogue","time":"2024-05-01"`,
+		`"predicate":"grams","value":40,"source":"wrapper","time":"2024-05-01"`,
+	} {
+		mustLack(t, agent.Call(`state {"subject":"Muesli bar",`+claim+`}`), "Your own")
+	}
+	const grams = `state {"subject":"Muesli bar","predicate":"grams","time":"2024-05-01",`
+	agent.Call(grams+`"value":45,"source":"catalogue"}`, "(tied", "Your own claims")
+	agent.Call(grams+`"value":50,"source":"scale","source_class":"Regulatory"}`, "grams = 50", "Your own claims")
+}
+
+func testLastWord(t *testing.T, c *client.Client) {
+	agent := signingAgent(t, c, "")
+	for predicate, values := range map[string][]string{
+		"level": {"10", "12", "10", "10", "11", "12", "10"},
+		"gates": {"[1,2]", "[1,3]", "[1,2]", "[1,2]", "4", "[1,3]", "[1,2]"},
+	} {
+		for _, value := range values {
+			text := agent.Call(fmt.Sprintf(`state {"subject":"Weir","predicate":%q,"value":%s,"source":"gauge"}`, predicate, value))
+			_, shown, _ := strings.Cut(text, predicate+" = ")
+			shown, _, _ = strings.Cut(shown, " (single_source")
+			if got := slices.Sorted(strings.SplitSeq(shown, ", ")); strings.Join(got, ",") != strings.Trim(value, "[]") {
+				t.Errorf("after stating %s: %s", value, text)
+			}
+		}
+	}
+}
+
+func TestConflictsOfAnOlderNode(t *testing.T) {
+	old := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Query().Has("sort") {
+			w.Header().Set("Content-Type", "application/problem+json")
+			w.WriteHeader(http.StatusBadRequest)
+			fmt.Fprint(w, `{"status":400,"code":"unknown_parameter","field":"sort"}`)
+			return
+		}
+		fmt.Fprint(w, `{"total":1,"questions":[{"subject":"Scarf","predicate":"fibre","leading":{"type":"Text","value":"wool"}}]}`)
+	}))
+	defer old.Close()
+	c, err := client.New([]string{old.URL})
+	if err != nil {
+		t.Fatal(err)
+	}
+	signingAgent(t, c, "").Call(`conflicts {}`, "1 dispute\nScarf | fibre")
 }
 
 func testManyValues(t *testing.T, c *client.Client) {
