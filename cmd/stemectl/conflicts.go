@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
@@ -25,7 +26,12 @@ func conflictsCommand(a *app) *cobra.Command {
 			}
 			q.Cursor, q.Sort, q.OmitSettled = cursor, sort, open
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ConflictsResponse, error) {
-				return c.Conflicts(ctx, q)
+				got, err := c.Conflicts(ctx, q)
+				if errors.Is(err, client.Code(v1.CodeUnknownParameter)) && !cmd.Flags().Changed("sort") {
+					q.Sort = "" // version 0.2 has only one order
+					return c.Conflicts(ctx, q)
+				}
+				return got, err
 			}, conflictTable)
 		},
 	}

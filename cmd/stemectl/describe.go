@@ -65,7 +65,11 @@ func entityTable(w io.Writer, got *v1.DescribeResponse) {
 	}
 	for _, answer := range got.Answers {
 		a := orReleased(&answer, &answer.Value, answer.Status)
-		row(w, answer.Predicate, answerText(a, cellWidth), a.Verdict, answer.Voices, day(answer.Newest), rivalsCell(a))
+		newest := "–" // a decision may answer a question that has no claims
+		if answer.Newest > 0 {
+			newest = day(answer.Newest)
+		}
+		row(w, answer.Predicate, answerText(a, cellWidth), a.Verdict, answer.Voices, newest, rivalsCell(a))
 	}
 	if got.Truncated {
 		row(w, "truncated: the lists may be incomplete")

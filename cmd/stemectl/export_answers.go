@@ -9,10 +9,13 @@ import (
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
 
 var answerColumns = []string{"subject", "predicate", "settled", "value", "type", "share", "voices", "status", "conflict_score", "lens", "verdict", "dissent"}
+
+var errNoVerdicts = errors.New("this node is older than version 0.3 and gives no verdicts: name an upgraded one with --url")
 
 // answers writes the answers on every entity once, under its canonical name if that is selected.
 func (t *tableExport) answers(ctx context.Context) error {
@@ -22,33 +25,79 @@ func (t *tableExport) answers(ctx context.Context) error {
 		return err
 	}
 	written := map[string]bool{} // the other names of the entities so far
+	return t.eachSubject(ctx, prefix, func(subject string) error {
+		if written[subject] {
+			delete(written, subject)
+			return nil
+		}
+		aliases, err := t.entity(ctx, subject, func(canonical string) string {
+			if strings.HasPrefix(canonical, prefix) {
+				return canonical
+			}
+			return subject
+		})
+		for _, alias := range aliases {
+			written[alias] = true
+		}
+		return err
+	})
+}
+
+// eachSubject visits the subjects with a prefix that have a claim or a decision, in order.
+func (t *tableExport) eachSubject(ctx context.Context, prefix string, visit func(string) error) error {
+	decided, err := t.decidedSubjects(ctx, prefix)
+	if err != nil {
+		return err
+	}
 	page := client.Query{Limit: v1.MaxLimit, Consistency: t.query.Consistency}
 	for more := true; more; more = page.Cursor != "" {
 		listed, err := t.client.Subjects(ctx, prefix, page)
 		if err != nil {
 			return err
 		}
+		page.Cursor = listed.NextCursor
+		var names []string
 		for _, s := range listed.Subjects {
-			if written[s.Subject] {
-				delete(written, s.Subject)
-				continue
-			}
-			aliases, err := t.entity(ctx, s.Subject, func(canonical string) string {
-				if strings.HasPrefix(canonical, prefix) {
-					return canonical
-				}
-				return s.Subject
-			})
-			if err != nil {
+			names = append(names, s.Subject)
+		}
+		last := len(names) - 1
+		for len(decided) > 0 && (page.Cursor == "" || last >= 0 && decided[0] <= names[last]) {
+			names, decided = append(names, decided[0]), decided[1:]
+		}
+		slices.Sort(names)
+		for _, name := range slices.Compact(names) {
+			if err := visit(name); err != nil {
 				return err
 			}
-			for _, alias := range aliases {
-				written[alias] = true
-			}
 		}
-		page.Cursor = listed.NextCursor
 	}
 	return nil
+}
+
+// decidedSubjects returns the subjects with a prefix that have a decision, in order.
+func (t *tableExport) decidedSubjects(ctx context.Context, prefix string) (subjects []string, _ error) {
+	for after := (assertion.Question{Subject: prefix}); ; {
+		page, more, err := t.client.DecisionsPage(ctx, after, v1.MaxLimit)
+		if errors.Is(err, client.Code(v1.CodeOutOfScope)) {
+			fmt.Fprintln(t.log, "warning: this API key cannot list decisions, so any subject that has a decision but no claims is left out; export it with --subject")
+			return nil, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		for _, d := range page.Decisions {
+			if !strings.HasPrefix(d.Subject, prefix) {
+				return subjects, nil
+			}
+			if len(subjects) == 0 || d.Subject != after.Subject {
+				subjects = append(subjects, d.Subject)
+			}
+			after = assertion.Question{Subject: d.Subject, Predicate: d.Predicate}
+		}
+		if !more {
+			return subjects, nil
+		}
+	}
 }
 
 // entity writes the answers on one entity under the name that label chooses, and returns its other names.
@@ -69,6 +118,9 @@ func (t *tableExport) entity(ctx context.Context, name string, label func(canoni
 	}
 	for {
 		got, err := t.client.Describe(ctx, name, q)
+		if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Code == v1.CodeUnknownParameter && refusal.Field == "related" {
+			return nil, errNoVerdicts
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -105,7 +157,7 @@ func (t *tableExport) ask(ctx context.Context, subject, predicate string) (*v1.A
 // answer writes a row for each value of an answer.
 func (t *tableExport) answer(ctx context.Context, subject string, a *v1.Answer) error {
 	if a.Verdict == "" {
-		return errors.New("this node is older than version 0.3 and gives no verdicts: name an upgraded one with --url")
+		return errNoVerdicts
 	}
 	values, err := t.allValues(ctx, subject, a)
 	if err != nil {

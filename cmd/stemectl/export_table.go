@@ -41,18 +41,32 @@ func (t *tableExport) run(cmd *cobra.Command, path, format string) error {
 	rows := 0
 	t.log = cmd.ErrOrStderr()
 	err := writeOutput(cmd, path, func(w io.Writer) error {
-		out, err := sheet.New(w, format, columns...)
-		if err != nil {
+		// The header waits for the first row, so that an export that is refused writes nothing.
+		var out sheet.Writer
+		begin := func() (err error) {
+			if out == nil {
+				out, err = sheet.New(w, format, columns...)
+			}
 			return err
 		}
 		counted := progressOf(cmd.ErrOrStderr(), "rows")
 		defer counted.finish()
 		t.row = func(cells ...any) error {
+			if err := begin(); err != nil {
+				return err
+			}
 			rows++
 			counted.show(rows)
 			return out.Row(cells...)
 		}
-		return errors.Join(fill(cmd.Context()), out.Close())
+		err := fill(cmd.Context())
+		if err == nil {
+			err = begin()
+		}
+		if out == nil {
+			return err
+		}
+		return errors.Join(err, out.Close())
 	})
 	if err == nil {
 		fmt.Fprintf(cmd.ErrOrStderr(), "rows written: %d\n", rows)

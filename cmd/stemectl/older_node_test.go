@@ -1,0 +1,44 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+)
+
+func TestCommandsOnAnOlderNode(t *testing.T) {
+	old := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		for _, name := range []string{"sort", "related"} {
+			if r.URL.Query().Has(name) {
+				w.Header().Set("Content-Type", "application/problem+json")
+				w.WriteHeader(http.StatusBadRequest)
+				fmt.Fprintf(w, `{"status":400,"code":"unknown_parameter","field":%q}`, name)
+				return
+			}
+		}
+		fmt.Fprint(w, `{"subjects":[{"subject":"Scarf"}],"total":1,
+			"questions":[{"subject":"Scarf","predicate":"fibre","status":"Contested","leading":{"type":"Text","value":"wool"}}]}`)
+	}))
+	defer old.Close()
+	run := func(line string) (string, error) {
+		var out strings.Builder
+		root := rootCommand()
+		root.SetOut(&out)
+		root.SilenceUsage, root.SilenceErrors = true, true
+		root.SetArgs(strings.Fields(line + " --url " + old.URL))
+		err := root.ExecuteContext(t.Context())
+		return out.String(), err
+	}
+	if out, err := run("conflicts"); err != nil || !strings.Contains(out, "wool") {
+		t.Errorf("conflicts: %q, %v", out, err)
+	}
+	if out, err := run("conflicts --sort dissent"); err == nil {
+		t.Errorf("an order that was asked for is ignored: %q", out)
+	}
+	if out, err := run("export --answers --format csv"); !errors.Is(err, errNoVerdicts) || out != "" {
+		t.Errorf("export: %q, %v", out, err)
+	}
+}
