@@ -1,10 +1,13 @@
 package index
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 
 	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/stemedb/stemedb/assertion"
 )
 
 // A question with several values is marked, whatever the values mean. Version 0.2 takes these marks
@@ -38,4 +41,23 @@ func (v *View) HasSeveralValues() (bool, error) {
 	}
 	found := it.First()
 	return found, v.db.explain(errors.Join(it.Error(), it.Close()))
+}
+
+// SeveralValues returns up to limit such questions of subjects with a prefix, in no order.
+func (v *View) SeveralValues(prefix string, limit int) (questions []assertion.Question, err error) {
+	marks := supportKey(supportSeveral)
+	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: marks, UpperBound: upperBound(marks)})
+	if err != nil {
+		return nil, v.db.explain(err)
+	}
+	for more := it.First(); more && len(questions) < limit; {
+		rank := bytes.Clone(it.Key()[:len(markKey(0, nil))])
+		first := append(bytes.Clone(rank), prefix...)
+		for it.SeekGE(first); it.Valid() && bytes.HasPrefix(it.Key(), first) && len(questions) < limit; it.Next() {
+			subject, predicate, _ := bytes.Cut(it.Key()[len(rank):], zero)
+			questions = append(questions, assertion.Question{Subject: string(subject), Predicate: string(bytes.TrimSuffix(predicate, zero))})
+		}
+		more = it.Error() == nil && it.SeekGE(upperBound(rank))
+	}
+	return questions, v.db.explain(errors.Join(it.Error(), it.Close()))
 }

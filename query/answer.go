@@ -98,20 +98,20 @@ func (r Reader) answers(a Ask, l lens.Lens, subject string, predicates []string)
 }
 
 // outcome returns the Answer to a question in the form that diffs and watches have.
-func (r Reader) outcome(a Ask, l lens.Lens, more lens.Needs) (lens.Input, *v1.Outcome, error) {
+func (r Reader) outcome(a Ask, l lens.Lens, more lens.Needs) (lens.Input, answered, error) {
 	a.sources = true
 	q, err := r.input(a, l.Needs()|more)
 	if err != nil {
-		return q.Input, nil, err
+		return q.Input, answered{}, err
 	}
 	resolution, err := resolveBy(l, q.Input)
 	if err != nil {
-		return q.Input, nil, err
+		return q.Input, answered{}, err
 	}
 	out := &v1.Outcome{Settled: q.settled, Winner: winnerOf(resolution), Confidence: resolution.Confidence, ConflictScore: resolution.Conflict.Score,
 		Status: string(resolution.Conflict.Status), Values: resolution.Explanation.Values, Voices: resolution.Explanation.Voices}
 	out.Answer, err = r.answerFrom(a, &q, resolution)
-	return q.Input, out, err
+	return q.Input, answered{out, resolution.Judgement.Shown}, err
 }
 
 // winnerOf is the lens's winner, or nil if there is none or it is denied.

@@ -27,6 +27,8 @@ type Ask struct {
 	scan int
 	// sources asks for the claims that name the sources of an answer.
 	sources bool
+	// decided lets a decision override the lens whatever the filter selects.
+	decided bool
 }
 
 // about returns the Ask for another question, read in the same way.
@@ -46,7 +48,7 @@ func Narrowed(f assertion.Filter) bool {
 // what only some of the claims say, but it does for a past time.
 func (a Ask) heedsDecisions() bool {
 	a.Filter.AsOf = nil
-	return !Narrowed(a.Filter)
+	return a.decided || !Narrowed(a.Filter)
 }
 
 // forever is the bound on time that leaves nothing out.

@@ -100,7 +100,7 @@ func (d *DiffRequest) compare(before, after Reader) (*v1.DiffResponse, error) {
 		}
 		budget.Add(jsonSize(question))
 		out.Truncated = out.Truncated || short
-		if question.Before.SameAnswer(&question.After) && len(question.Added) == 0 && len(question.Removed) == 0 {
+		if question.SameAnswer() && len(question.Added) == 0 && len(question.Removed) == 0 {
 			out.Unchanged++
 			continue
 		}
@@ -180,7 +180,7 @@ func (d *DiffRequest) question(before, after Reader, q assertion.Question) (out 
 		return nil, false, err
 	}
 	short = had.Truncated || has.Truncated
-	out = &v1.QuestionDiff{Subject: q.Subject, Predicate: q.Predicate, Before: *then, After: *now, Changed: !then.SameWinner(now) || then.Answer.Text != now.Answer.Text, Truncated: short}
+	out = &v1.QuestionDiff{Subject: q.Subject, Predicate: q.Predicate, Before: *then.Outcome, After: *now.Outcome, Changed: !sameValues(&has, then, now), Truncated: short}
 	var cut bool
 	out.Added, cut = d.missingFrom(had.Stated, has.Stated)
 	out.Truncated = out.Truncated || cut
@@ -190,7 +190,7 @@ func (d *DiffRequest) question(before, after Reader, q assertion.Question) (out 
 }
 
 // side reads and resolves a question at one of the times.
-func (d *DiffRequest) side(r Reader, q assertion.Question) (lens.Input, *v1.Outcome, error) {
+func (d *DiffRequest) side(r Reader, q assertion.Question) (lens.Input, answered, error) {
 	a := d.Ask
 	a.Filter.Subject, a.Filter.SubjectPrefix, a.Filter.Predicate = q.Subject, false, q.Predicate
 	if d.Axis == AxisAsOf {

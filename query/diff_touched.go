@@ -57,6 +57,9 @@ func (d *DiffRequest) touchedPage(r Reader, out *v1.DiffResponse) ([]assertion.Q
 	if err != nil {
 		return nil, err
 	}
+	if err := t.renamedValues(); err != nil {
+		return nil, err
+	}
 	if err := t.joinNames(); err != nil {
 		return nil, err
 	}
@@ -76,7 +79,8 @@ type touched struct {
 	diff       *DiffRequest
 	predicates []string // all names of the one that is asked for
 	questions  map[assertion.Question]bool
-	records    int // read so far
+	renamed    []string // the names in its aliases
+	records    int      // read so far
 	truncated  bool
 }
 
@@ -242,6 +246,7 @@ func (t *touched) event(e *assertion.Event) error {
 			}
 		}
 	case *assertion.Alias:
+		t.renamed = append(t.renamed, entry.Name, entry.Canonical)
 		return errors.Join(t.claims(assertion.Filter{Subject: entry.Name}), t.claims(assertion.Filter{Subject: entry.Canonical}))
 	case *assertion.Tombstone:
 		return t.event(&assertion.Event{Entry: entry.StandIn()})

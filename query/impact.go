@@ -53,7 +53,7 @@ func (r Reader) Impact(req ImpactRequest) (*v1.ImpactResponse, error) {
 		if asked[question] || !claim.Visible() || len(out.Questions) == req.Limit {
 			continue
 		}
-		a := Ask{Filter: assertion.Filter{Subject: question.Subject, Predicate: question.Predicate, Retracted: true}, Aliases: true}
+		a := Ask{Filter: assertion.Filter{Subject: question.Subject, Predicate: question.Predicate, Retracted: true}, Aliases: true, decided: true}
 		names, _, err := r.entity(a)
 		if err != nil {
 			return nil, err
@@ -67,7 +67,7 @@ func (r Reader) Impact(req ImpactRequest) (*v1.ImpactResponse, error) {
 				asked[assertion.Question{Subject: name, Predicate: predicate}] = true
 			}
 		}
-		impact, err := r.questionImpact(a, names, h, req.Lens)
+		impact, err := r.questionImpact(a, h, req.Lens)
 		if err != nil {
 			return nil, err
 		}
@@ -82,17 +82,9 @@ func (r Reader) Impact(req ImpactRequest) (*v1.ImpactResponse, error) {
 
 // questionImpact reads the claims on a question under its names once and
 // resolves them with those on the source and without.
-func (r Reader) questionImpact(a Ask, names []string, h assertion.Hash, l lens.Lens) (*v1.QuestionImpact, error) {
-	rules, questions, err := r.read(a, names)
+func (r Reader) questionImpact(a Ask, h assertion.Hash, l lens.Lens) (*v1.QuestionImpact, error) {
+	in, err := r.input(a, l.Needs()|lens.NeedsClaims)
 	if err != nil {
-		return nil, err
-	}
-	in, err := r.scan(a, questions, rules)
-	if err != nil {
-		return nil, err
-	}
-	in.Index = r.index()
-	if err := r.provide(a, &in, l.Needs()); err != nil {
 		return nil, err
 	}
 	outcome := func(drops func(*assertion.Claim) bool) (*lens.Resolution, error) {
@@ -108,7 +100,7 @@ func (r Reader) questionImpact(a Ask, names []string, h assertion.Hash, l lens.L
 		return nil, err
 	}
 	return &v1.QuestionImpact{Subject: a.Filter.Subject, Predicate: a.Filter.Predicate,
-		With: winnerOf(with), WithText: rules.Text(with.Judgement, maxWords),
-		Without: winnerOf(without), WithoutText: rules.Text(without.Judgement, maxWords),
-		Changes: rules.Text(with.Judgement, maxShown) != rules.Text(without.Judgement, maxShown)}, nil
+		With: winnerOf(with), WithText: in.Rules.Text(with.Judgement, maxWords),
+		Without: winnerOf(without), WithoutText: in.Rules.Text(without.Judgement, maxWords),
+		Changes: !in.SameValues(with.Judgement.Shown, without.Judgement.Shown)}, nil
 }

@@ -57,6 +57,9 @@ type SumView interface {
 	// Outline says how many values a question has, and how many of its claims hold only for a
 	// time or deny a value. Both are 0 if no claim answers it.
 	Outline(subject, predicate string) (values, qualified uint64, err error)
+	// SeveralValues returns up to limit questions of subjects with a prefix that have several values
+	// now, whatever time the view is of.
+	SeveralValues(prefix string, limit int) ([]assertion.Question, error)
 	// Since counts the claims on a question that came after a position in the log and have a
 	// timestamp up to until. It stops at most.
 	Since(subject, predicate string, after assertion.Position, until uint64, most int) (int, error)

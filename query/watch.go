@@ -25,8 +25,10 @@ type Watch struct {
 	Lens lens.Lens
 	Ask  Ask
 
-	// These describe the last answer.
+	// last is the answer as it was last read, and told as it was last reported. Comparing with told
+	// keeps a value from creeping away in steps that are each within a tolerance.
 	last   *v1.Outcome
+	told   answered
 	purged uint64
 	// These are all names of what is watched.
 	subjects   []string
@@ -132,7 +134,7 @@ func (r Reader) WatchAnswer(w *Watch) (_ *v1.ResolutionChange, err error) {
 	if err := r.watchNames(w, w.Ask); err != nil {
 		return nil, err
 	}
-	_, outcome, err := r.outcome(w.Ask, w.Lens, 0)
+	in, outcome, err := r.outcome(w.Ask, w.Lens, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -141,13 +143,16 @@ func (r Reader) WatchAnswer(w *Watch) (_ *v1.ResolutionChange, err error) {
 	if err != nil {
 		return nil, err
 	}
-	first, erased := w.last == nil, purged != w.purged
-	w.purged = purged
-	if !first && w.last.SameAnswer(outcome) {
+	before, first, erased := w.last, w.last == nil, purged != w.purged
+	same := !first && w.told.SameVerdict(outcome.Outcome) && sameValues(&in, w.told, outcome)
+	if w.last, w.purged = outcome.Outcome, purged; !same || erased {
+		w.told = outcome
+	}
+	if same {
 		return nil, nil
 	}
 	change := &v1.ResolutionChange{Position: v1.FormatPosition(w.After), Subject: w.Ask.Filter.Subject, Predicate: w.Ask.Filter.Predicate,
-		First: first, Lens: w.Lens.Name(), Before: w.last, After: *outcome}
+		First: first, Lens: w.Lens.Name(), Before: before, After: *outcome.Outcome}
 	if erased && !first { // the last answer may hold what was erased
 		change.Before = new(v1.Outcome)
 	}
@@ -160,6 +165,5 @@ func (r Reader) WatchAnswer(w *Watch) (_ *v1.ResolutionChange, err error) {
 			change.DidYouMean = &near
 		}
 	}
-	w.last = outcome
 	return change, nil
 }

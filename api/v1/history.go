@@ -1,6 +1,8 @@
 package v1
 
 import (
+	"slices"
+
 	"github.com/stemedb/stemedb/assertion"
 )
 
@@ -167,7 +169,8 @@ type QuestionImpact struct {
 	WithText string `json:"with_text,omitempty"`
 	// WithoutText is the text of the Answer without the source. It is absent if no claim is left.
 	WithoutText string `json:"without_text,omitempty"`
-	Changes     bool   `json:"changes"`
+	// Changes says that the Answer shows other values without the source.
+	Changes bool `json:"changes"`
 }
 
 // Alias is an alias in an answer.
@@ -281,7 +284,8 @@ type DiffResponse struct {
 type QuestionDiff struct {
 	Subject   string `json:"subject"`
 	Predicate string `json:"predicate"`
-	// Changed says that the resolution has another winner.
+	// Changed says that the shown values or the winner are different. Their order does not count,
+	// nor does another way to write an equal value.
 	Changed bool    `json:"changed"`
 	Before  Outcome `json:"before"`
 	After   Outcome `json:"after"`
@@ -295,6 +299,9 @@ type QuestionDiff struct {
 	// than were compared.
 	Truncated bool `json:"truncated,omitempty"`
 }
+
+// SameAnswer reports whether the answer is the same at both times, whatever claims came and went.
+func (d *QuestionDiff) SameAnswer() bool { return !d.Changed && d.Before.SameVerdict(&d.After) }
 
 // Outcome is the short form of a resolution.
 type Outcome struct {
@@ -319,14 +326,35 @@ func (o *Outcome) SameWinner(other *Outcome) bool {
 	return *o.Winner == *other.Winner
 }
 
-// SameAnswer reports whether two outcomes have the same shown values, verdict, winner, status and
-// decided value. A watch of an answer reports when one of these changes.
-func (o *Outcome) SameAnswer(other *Outcome) bool {
-	if a, b := o.Answer, other.Answer; a != nil && b != nil && (a.Text != b.Text || a.Verdict != b.Verdict) {
+// SameVerdict reports whether two outcomes have the same verdict, status and decided value.
+func (o *Outcome) SameVerdict(other *Outcome) bool {
+	if o.Answer != nil && other.Answer != nil && o.Answer.Verdict != other.Answer.Verdict {
 		return false
 	}
 	sameDecision := o.Settled == other.Settled || o.Settled != nil && other.Settled != nil && o.Settled.Value == other.Settled.Value
-	return sameDecision && o.Status == other.Status && o.SameWinner(other)
+	return sameDecision && o.Status == other.Status
+}
+
+// SameAnswer reports whether two outcomes have the same verdict, status and decided value, the same
+// shown values in any order, and the same winner unless both show theirs. A watch of an answer
+// reports when one of these changes. Only a node also knows which spellings are one value.
+func (o *Outcome) SameAnswer(other *Outcome) bool {
+	if o.Answer == nil || other.Answer == nil { // from a node of version 0.2
+		return o.SameVerdict(other) && o.SameWinner(other)
+	}
+	return o.SameVerdict(other) && slices.Equal(o.shownTexts(), other.shownTexts()) && (o.showsWinner() && other.showsWinner() || o.SameWinner(other))
+}
+
+func (o *Outcome) shownTexts() (sorted []string) {
+	for i := range o.Answer.Shown {
+		sorted = append(sorted, o.Answer.Shown[i].Text)
+	}
+	slices.Sort(sorted)
+	return sorted
+}
+
+func (o *Outcome) showsWinner() bool {
+	return o.Winner != nil && slices.ContainsFunc(o.Answer.Shown, func(v AnswerValue) bool { return v.Value == *o.Winner })
 }
 
 // SubjectsResponse answers GET /v1/subjects.

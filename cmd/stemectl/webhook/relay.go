@@ -96,7 +96,7 @@ func (r *Relay) second(ctx context.Context, first *v1.Event) error {
 		}
 		for i := range diff.Questions {
 			d := &diff.Questions[i]
-			if d.Before.SameAnswer(&d.After) {
+			if d.SameAnswer() {
 				continue
 			}
 			if changes++; changes <= r.state.Posted {

@@ -1,0 +1,36 @@
+package query
+
+import (
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// answered is an outcome with all of its shown values, of which an Answer lists only the first.
+type answered struct {
+	*v1.Outcome
+	shown []lens.Value
+}
+
+// sameValues reports whether two answers to a question have the same shown values and winner, by
+// the rules of the later one's input. Which of several shown values is the winner does not matter.
+func sameValues(in *lens.Input, then, now answered) bool {
+	isNumber := func(v lens.Value) bool { return v.Object.Kind() == assertion.KindNumber }
+	if then.Answer.Unit != now.Answer.Unit && slices.ContainsFunc(then.shown, isNumber) {
+		return false
+	}
+	return in.SameValues(then.shown, now.shown) && (then.showsWinner() && now.showsWinner() || in.SameValues(then.winner(), now.winner()))
+}
+
+func (a answered) showsWinner() bool {
+	return a.Winner != nil && slices.ContainsFunc(a.shown, func(v lens.Value) bool { return v.Object == *a.Winner })
+}
+
+func (a answered) winner() []lens.Value {
+	if a.Winner == nil {
+		return nil
+	}
+	return []lens.Value{{Object: *a.Winner}}
+}
