@@ -67,6 +67,16 @@ def test_correcting_more_than_one_request_holds(url: str, name: str) -> None:
     ]
 
 
+def test_a_replaced_claim_is_explained_as_past(url: str, name: str) -> None:
+    memory = Memory(url, scope=name)
+    for keeper in ("Ines", "Omar"):
+        memory.remember("lighthouse", "keeper", keeper, "roster")
+    assert [str(each) for each in memory.explain("lighthouse", "keeper").evidence] == [
+        '"roster" (Anecdotal) says "Omar"',
+        '"roster" (Anecdotal) previously said "Ines"',
+    ]
+
+
 def test_units_and_unknown_values(url: str, name: str) -> None:
     memory = Memory(url, scope=name)
     memory.client.describe_predicate(name, type="number", unit="mg")

@@ -103,9 +103,10 @@ class Evidence:
     source_class: str
     agent_id: str
     timestamp: int
+    previous: bool = False  # the answer lists its value as one that held before
 
     def __str__(self) -> str:
-        verb = "denies" if self.denies else "says"
+        verb = "denies" if self.denies else "previously said" if self.previous else "says"
         return f"{_show(self.source)} ({self.source_class}) {verb} {_show(self.value)}"
 
 
@@ -187,23 +188,30 @@ def _explanation(
     return Explanation(
         **vars(_fact(scope, answer, values)),
         reason=answer.get("settled", {}).get("reason", _unscoped(scope, answer["reason"], answer)),
-        evidence=[_evidence(scope, claim) for claim in claims],
+        evidence=[_evidence(scope, claim, answer) for claim in claims],
         did_you_mean=questions("did_you_mean"),
         notes=[*notes, *others],
     )
 
 
-def _evidence(scope: Scope, claim: types.Assertion) -> Evidence:
+def _evidence(scope: Scope, claim: types.Assertion, answer: Mapping[str, Any]) -> Evidence:
     metadata = claim.get("source_metadata", {})
     name = str(metadata.get("source"))
+    denies = metadata.get("denies") is True
+    previous = [
+        spelling
+        for each in answer.get("previously", ())
+        for spelling in (each["value"], *(source["wrote"] for source in each["sources"]))
+    ]
     return Evidence(
         hash=claim["hash"],
         value=scope.shown_value(claim["object"]),
-        denies=metadata.get("denies") is True,
+        denies=denies,
         source=name if source_hash(name) == claim["source_hash"] else claim["source_hash"],
         source_class=claim["source_class"],
         agent_id=claim["signatures"][0]["agent_id"],
         timestamp=claim["timestamp"],
+        previous=not denies and claim["object"] in previous,
     )
 
 
