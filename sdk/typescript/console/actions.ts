@@ -45,7 +45,8 @@ export const actions: Record<string, Action> = {
       source_class: source_class as Schemas["SourceClass"],
       source_metadata: { source, quote: quote || undefined },
       confidence: confidence ? Number(confidence) : 0.8,
-      timestamp: date ? startOfDay(date) : undefined,
+      // Going back to a value within a second would repeat an outdated claim, to no effect.
+      timestamp: date ? startOfDay(date) : nextSecond("claim"),
     });
     const { hash, replaced = [], warnings = [], hint } = await api.assert(claim);
     noteForNextPage([

@@ -37,6 +37,17 @@ test("going back to an earlier value at once takes effect", async () => {
   }
 });
 
+test("a replaced claim is explained as past", async () => {
+  const memory = memoryOf("ada");
+  for (const keeper of ["Ines", "Omar"]) await memory.remember("lighthouse", "keeper", keeper, "roster");
+  assert.deepEqual(
+    String(await memory.explain("lighthouse", "keeper"))
+      .split("\n  ")
+      .slice(-2),
+    ['"roster" (Anecdotal) says "Omar"', '"roster" (Anecdotal) previously said "Ines"'],
+  );
+});
+
 test("a correction replaces more claims than one request can", async () => {
   const memory = memoryOf("ada");
   for (let i = 0; i < 18; i++) await memory.remember("crane", "load", i, `log ${i}`);

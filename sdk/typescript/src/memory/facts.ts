@@ -23,6 +23,8 @@ export interface Evidence {
   source_class: Schemas["SourceClass"];
   agent_id: string;
   timestamp: number;
+  /** Set if the answer lists its value as one that held before. */
+  previous?: boolean;
 }
 
 /** One value of an answer, with the names of its strongest sources. */
@@ -155,7 +157,7 @@ export class Explanation extends Fact {
         subject && scope.contains(subject) ? [{ subject: scope.shownName(subject), predicate }] : [],
       );
     this.reason = answer.settled?.reason ?? unscoped(scope, answer.reason ?? "", answer);
-    this.evidence = claims.map((claim) => evidenceOf(scope, claim));
+    this.evidence = claims.map((claim) => evidenceOf(scope, claim, answer));
     this.did_you_mean = questions(answer.did_you_mean);
     const others = questions(answer.other_spellings).map(
       ({ subject, predicate }) => `claims on ${show(subject)} ${show(predicate)} are not part of this answer`,
@@ -165,10 +167,10 @@ export class Explanation extends Fact {
 
   override toString(): string {
     const reason = this.status === "Settled" ? `decided: ${show(this.reason)}` : this.reason;
-    const evidence = this.evidence.map(
-      ({ source, source_class, denies, value }) =>
-        `${show(source)} (${source_class}) ${denies ? "denies" : "says"} ${show(value)}`,
-    );
+    const evidence = this.evidence.map(({ source, source_class, denies, previous, value }) => {
+      const says = previous ? "previously said" : "says";
+      return `${show(source)} (${source_class}) ${denies ? "denies" : says} ${show(value)}`;
+    });
     const near = this.did_you_mean.map(({ subject, predicate }) => `did you mean ${subject} ${predicate}?`);
     return [super.toString(), ...(this.shown.length > 0 ? [reason] : []), ...evidence, ...near, ...this.notes].join(
       "\n  ",
@@ -176,8 +178,11 @@ export class Explanation extends Fact {
   }
 }
 
-function evidenceOf(scope: Scope, claim: Schemas["Assertion"]): Evidence {
+function evidenceOf(scope: Scope, claim: Schemas["Assertion"], { previously = [] }: Answer): Evidence {
   const { source, denies } = claim.source_metadata ?? {};
+  const previous = previously
+    .flatMap(({ value, sources }) => [value, ...sources.map(({ wrote }) => wrote)])
+    .some(({ type, value }) => type === claim.object.type && value === claim.object.value);
   return {
     hash: claim.hash,
     value: scope.shownValue(claim.object),
@@ -187,5 +192,6 @@ function evidenceOf(scope: Scope, claim: Schemas["Assertion"]): Evidence {
     source_class: claim.source_class,
     agent_id: claim.signatures[0]?.agent_id ?? "",
     timestamp: claim.timestamp,
+    ...(previous && denies !== true && { previous }),
   };
 }

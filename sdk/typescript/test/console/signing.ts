@@ -74,6 +74,19 @@ export const keys: Scenarios = {
     );
   },
 
+  async "going back to a value within a second takes effect"(t, site) {
+    const visitor = await site.visitor(t);
+    await visitor.makeKey();
+    await visitor.page.clock.setFixedTime(Date.now());
+    const question = { subject: "Sluice", predicate: "level" };
+    for (const value of ["10", "12", "10"]) {
+      await visitor.open(address("state", question));
+      await visitor.fill({ value, source: "Gauge" });
+      await visitor.follow("Sign and state");
+      assert.equal((await site.db.answer(question)).text, value);
+    }
+  },
+
   async "a key file signs, never leaves the browser, and can be removed"(t, site) {
     const seed = Buffer.from(crypto.getRandomValues(new Uint8Array(32)));
     const key = await Key.fromSeed(seed);
