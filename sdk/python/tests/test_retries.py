@@ -133,6 +133,18 @@ def test_a_watched_answer_is_not_repeated(fake: FakeNodes) -> None:
     assert (change["before"]["status"], change["after"]["status"]) == ("Agreed", "Contested")
 
 
+def test_the_order_of_a_watched_list_is_no_change(fake: FakeNodes) -> None:
+    def listing(*items: str) -> dict[str, object]:
+        shown = [{"text": item, "value": {"type": "Text", "value": item}} for item in items]
+        answer = {"text": "a few words", "verdict": "confirmed", "shown": shown}
+        return {"status": "Agreed", "winner": shown[0]["value"], "answer": answer}
+
+    lists = (listing("egg", "soy"), listing("soy", "egg"), listing("egg", "rye"))
+    streams = [events("resolution", {"first": True, "after": each}) for each in lists]
+    _, change = islice(Client(fake.play(Answer({"index": 1}), *streams)).watch_answer("s", "p"), 2)
+    assert dict(change["after"]) == lists[2]
+
+
 def test_a_broken_export_leaves_no_file(fake: FakeNodes, tmp_path: Path) -> None:
     with pytest.raises(UnreachableError, match="trailer"):
         Client(fake.play(Answer('{"stemedb_export":1}\n')), attempts=1).export(tmp_path / "export")

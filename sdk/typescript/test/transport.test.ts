@@ -150,6 +150,19 @@ test("a batch repeats lines whose proof was spent, and keeps its results when it
   assert.deepEqual([error.name, error.code, error.results.length], ["BatchError", "forbidden", 1000]);
 });
 
+test("the order of a watched list is no change", async (t) => {
+  const list = (id: string, ...items: string[]) => {
+    const shown = items.map((text) => ({ text, value: { type: "Text", value: text } }));
+    const answer = { text: "a few words", verdict: "confirmed", shown };
+    return events(event("resolution", id, { first: true, after: { winner: shown[0]?.value, answer } }));
+  };
+  const node = await scripted(t, ok, list("8.0", "egg", "soy"), list("9.0", "soy", "egg"), list("10.0", "egg", "rye"));
+  const watch = new Client(node.url).watch();
+  assert.equal((await watch.next()).value.position, "8.0");
+  assert.equal((await watch.next()).value.position, "10.0");
+  await watch.return(undefined);
+});
+
 test("a watch resumes after its last whole event, and does not repeat an answer", async (t) => {
   const answer = (id: string, status: string) => event("resolution", id, { first: true, after: { status } });
   const node = await scripted(

@@ -90,10 +90,22 @@ def _same_answer(a: Outcome, b: Outcome) -> bool:
     def part(outcome: Mapping[str, Any], name: str, member: str) -> object:
         return outcome.get(name, {}).get(member)
 
-    parts = [("winner", "type"), ("winner", "value"), ("settled", "value")]
+    def shown(outcome: Outcome, member: str) -> list[Any]:
+        values: Any = part(outcome, "answer", "shown")
+        return [each[member] for each in values or []]
+
+    def shows_winner(outcome: Outcome) -> bool:
+        return outcome.get("winner") in shown(outcome, "value")
+
+    same_winner = a.get("winner") == b.get("winner")
     if "answer" in a and "answer" in b:
-        parts += [("answer", "text"), ("answer", "verdict")]
-    return a["status"] == b["status"] and all(part(a, *each) == part(b, *each) for each in parts)
+        if part(a, "answer", "verdict") != part(b, "answer", "verdict"):
+            return False
+        if sorted(shown(a, "text")) != sorted(shown(b, "text")):
+            return False
+        same_winner = same_winner or (shows_winner(a) and shows_winner(b))
+    same_decision = part(a, "settled", "value") == part(b, "settled", "value")
+    return a["status"] == b["status"] and same_winner and same_decision
 
 
 async def _events(chunks: AsyncIterator[bytes]) -> AsyncGenerator[dict[str, str], None]:

@@ -118,7 +118,14 @@ async function* connect(
 
 /** Compares as a node does before it reports a change. Those of version 0.2 send no `answer`. */
 function sameAnswer(a: Schemas["Outcome"], b: Schemas["Outcome"]): boolean {
-  if (a.answer && b.answer && (a.answer.text !== b.answer.text || a.answer.verdict !== b.answer.verdict)) return false;
   const same = (x?: Schemas["Object"], y?: Schemas["Object"]) => x?.type === y?.type && x?.value === y?.value;
-  return a.status === b.status && same(a.winner, b.winner) && same(a.settled?.value, b.settled?.value);
+  const shown = (o: Schemas["Outcome"]) => o.answer?.shown ?? [];
+  const texts = (o: Schemas["Outcome"]) => shown(o).map((each) => each.text);
+  const showsWinner = (o: Schemas["Outcome"]) => shown(o).some((each) => same(each.value, o.winner));
+  if (a.answer && b.answer) {
+    if (a.answer.verdict !== b.answer.verdict) return false;
+    if (JSON.stringify(texts(a).sort()) !== JSON.stringify(texts(b).sort())) return false;
+  }
+  const sameWinner = same(a.winner, b.winner) || (showsWinner(a) && showsWinner(b));
+  return a.status === b.status && sameWinner && same(a.settled?.value, b.settled?.value);
 }
