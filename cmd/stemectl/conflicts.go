@@ -57,8 +57,14 @@ func conflictTable(w io.Writer, got *v1.ConflictsResponse) {
 	}
 	for _, q := range got.Questions {
 		a := orReleased(q.Answer, &q.Leading, q.Status)
-		row(w, q.Subject, q.Predicate, answerText(a, cellWidth), a.Verdict, percent(a.Dissent), q.Voices, rivalsCell(a))
+		dissent := "–"
+		if q.Answer != nil {
+			dissent = percent(a.Dissent)
+		}
+		row(w, q.Subject, q.Predicate, answerText(a, cellWidth), a.Verdict, dissent, q.Voices, rivalsCell(a))
 	}
-	row(w, fmt.Sprintf("%d found", got.Total))
+	if got.Total >= len(got.Questions) { // version 0.2 gives no total
+		row(w, fmt.Sprintf("%d found", got.Total))
+	}
 	more(w, got.NextCursor)
 }

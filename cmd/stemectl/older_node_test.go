@@ -19,7 +19,7 @@ func TestCommandsOnAnOlderNode(t *testing.T) {
 				return
 			}
 		}
-		fmt.Fprint(w, `{"subjects":[{"subject":"Scarf"}],"total":1,
+		fmt.Fprint(w, `{"subjects":[{"subject":"Scarf"}],
 			"questions":[{"subject":"Scarf","predicate":"fibre","status":"Contested","leading":{"type":"Text","value":"wool"}}]}`)
 	}))
 	defer old.Close()
@@ -32,7 +32,7 @@ func TestCommandsOnAnOlderNode(t *testing.T) {
 		err := root.ExecuteContext(t.Context())
 		return out.String(), err
 	}
-	if out, err := run("conflicts"); err != nil || !strings.Contains(out, "wool") {
+	if out, err := run("conflicts"); err != nil || !strings.Contains(out, "wool") || strings.Contains(out, "0 found") || strings.Contains(out, "%") {
 		t.Errorf("conflicts: %q, %v", out, err)
 	}
 	if out, err := run("conflicts --sort dissent"); err == nil {

@@ -43,7 +43,9 @@ func (c *call) conflicts(ctx context.Context) (string, error) {
 	if q.OmitSettled {
 		noun = "open dispute"
 	}
-	p.say("%s", count(got.Total, noun))
+	if got.Total >= len(got.Questions) { // version 0.2 gives no total
+		p.say("%s", count(got.Total, noun))
+	}
 	for _, question := range got.Questions {
 		p.rows = append(p.rows, c.answerRow(question.Subject, question.Predicate, question.Answer))
 	}

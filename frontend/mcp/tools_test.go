@@ -173,14 +173,14 @@ func TestConflictsOfAnOlderNode(t *testing.T) {
 			fmt.Fprint(w, `{"status":400,"code":"unknown_parameter","field":"sort"}`)
 			return
 		}
-		fmt.Fprint(w, `{"total":1,"questions":[{"subject":"Scarf","predicate":"fibre","leading":{"type":"Text","value":"wool"}}]}`)
+		fmt.Fprint(w, `{"questions":[{"subject":"Scarf","predicate":"fibre","leading":{"type":"Text","value":"wool"}}]}`)
 	}))
 	defer old.Close()
 	c, err := client.New([]string{old.URL})
 	if err != nil {
 		t.Fatal(err)
 	}
-	signingAgent(t, c, "").Call(`conflicts {}`, "1 dispute\nScarf | fibre")
+	mustLack(t, signingAgent(t, c, "").Call(`conflicts {}`, "Scarf | fibre"), "0 disputes")
 }
 
 func testManyValues(t *testing.T, c *client.Client) {
