@@ -3338,7 +3338,7 @@ export interface components {
             added: components["schemas"]["Assertion"][];
             after: components["schemas"]["Outcome"];
             before: components["schemas"]["Outcome"];
-            /** @description The resolution has another winner. */
+            /** @description The shown values or the winner are different. Their order does not count, nor does another way to write an equal value. */
             changed: boolean;
             predicate: string;
             /** @description The claims that are no longer selected, because they are hidden, superseded or retracted. A claim whose signers have stated something newer stays. */
@@ -3349,6 +3349,7 @@ export interface components {
         };
         /** @description A question with and without a source, under a lens. */
         QuestionImpact: {
+            /** @description The Answer shows other values without the source. */
             changes: boolean;
             predicate: string;
             subject: string;
