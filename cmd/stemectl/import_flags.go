@@ -52,8 +52,9 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&f.decimalMarks, "decimal-mark", nil, "point or comma; COLUMN=MARK for one column (default: detected)")
 	flags.StringArrayVar(&f.missing, "missing", nil, "a whole cell that means no value, such as NA; COLUMN=TEXT for one column (default: detected)")
 	flags.StringArrayVar(&f.splits, "split", nil, "text between the values of a list in a cell, or json for arrays; COLUMN=TEXT for one column")
+	flags.BoolVar(&m.RowsAsList, "rows-as-list", false, "read rows with the same subject, source and time as a list (default: the last one counts)")
 	flags.BoolVar(&f.adopt, "adopt", false, adoptUsage)
-	flags.StringVar((*string)(&m.DateFormat), "date-format", "", "dmy, mdy, ymd, year, unix, unix-ms or excel (default: detected)")
+	flags.StringVar((*string)(&m.DateFormat), "date-format", "", "dmy, mdy, ymd, month, year, unix, unix-ms or excel (default: detected)")
 	flags.StringVar(&m.Timezone, "timezone", "", "time zone of times that have none, such as Europe/Berlin (default: UTC)")
 
 	file := &m.File
@@ -121,6 +122,7 @@ func overlay(given *pflag.FlagSet, file, flags importer.Mapping) importer.Mappin
 		"timestamp":         func() { file.Timestamp = flags.Timestamp },
 		"null-pattern":      func() { file.NullPattern = flags.NullPattern },
 		"normalize":         func() { file.Normalize = flags.Normalize },
+		"rows-as-list":      func() { file.RowsAsList = flags.RowsAsList },
 		"date-format":       func() { file.DateFormat = flags.DateFormat },
 		"timezone":          func() { file.Timezone = flags.Timezone },
 		"format":            func() { file.File.Format = flags.File.Format },

@@ -91,6 +91,11 @@ func (r *refusalFile) finish(w io.Writer, flags *pflag.FlagSet) error {
 	if err = errors.Join(err, r.file.Close()); err != nil || !info.Mode().IsRegular() {
 		return err
 	}
+	if r.plan.RefusalMapping().RowsAsList {
+		fmt.Fprintf(w, "all refusals are in %s; correct them in the original and import that again, "+
+			"because a part of a list would replace the rest\n", r.name())
+		return nil
+	}
 	mapping, err := yaml.Marshal(r.plan.RefusalMapping())
 	if err != nil {
 		return err

@@ -169,7 +169,7 @@ func (f *importForm) mapper(file table.Options) (*importer.Mapper, error) {
 		SourceClassColumn: f.Get("source_class_column"), SourceClass: f.Get("source_class"),
 		ConfidenceColumn: f.Get("confidence_column"), Confidence: confidence,
 		TimestampColumn: f.Get("timestamp_column"), Timestamp: f.Get("timestamp"),
-		DateFormat: table.DateFormat(f.Get("date_format")), Timezone: f.Get("timezone"),
+		DateFormat: table.DateFormat(f.Get("date_format")), Timezone: f.Get("timezone"), RowsAsList: f.Get("rows_as_list") != "",
 		Columns: map[string]importer.ColumnOptions{}, File: file,
 	}
 	for _, column := range f.ValueColumns() {

@@ -9,7 +9,9 @@
 //   - Nothing is sent before the whole input has been read without ambiguity.
 //   - A file and a mapping always give the same claims, so importing again adds nothing.
 //   - Claims with the same question, source and time reach the log in the order of
-//     their rows, so the last row counts.
+//     their rows, so the last row counts. The report names such rows if their values
+//     differ, and Mapping.RowsAsList makes them a list.
+//   - A plan refuses all that a node would refuse for the claim alone, such as a future time.
 //   - The values of a list in one cell are marked as a list, so they all count.
 //   - A bad cell or row is refused, and the import goes on. A fault of the file, the
 //     keyring or the cluster stops the import.

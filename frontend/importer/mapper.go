@@ -21,6 +21,7 @@ type Mapper struct {
 	class     assertion.SourceClass
 	zone      *time.Location
 	timestamp uint64
+	now       uint64 // read once, so that every pass over a file refuses the same rows
 }
 
 // NewMapper checks a mapping. The error says which part is missing or wrong.
@@ -29,7 +30,7 @@ func NewMapper(m Mapping) (*Mapper, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &Mapper{mapping: m}
+	c := &Mapper{mapping: m, now: uint64(time.Now().Unix())}
 	if m.NullPattern != "" {
 		if c.null, err = regexp.Compile(m.NullPattern); err != nil {
 			return nil, fmt.Errorf("null pattern: %w", err)
@@ -63,11 +64,14 @@ func (c *Mapper) fixedTimestamp() (uint64, error) {
 	var survey table.DateSurvey
 	survey.Add(1, text)
 	detected, _ := survey.Format() // if it is ambiguous, parsing fails below
-	timestamp, err := c.parseTimestamp(text, cmp.Or(c.mapping.DateFormat, detected))
-	if seconds, notSeconds := strconv.ParseUint(text, 10, 64); err != nil && notSeconds == nil {
-		return seconds, nil
+	moment, err := table.ParseTime(text, cmp.Or(c.mapping.DateFormat, detected), c.zone)
+	if seconds, notSeconds := strconv.ParseInt(text, 10, 64); err != nil && notSeconds == nil {
+		moment, err = time.Unix(seconds, 0), nil
 	}
-	return timestamp, err
+	if err != nil {
+		return 0, err
+	}
+	return c.claimTime(text, moment)
 }
 
 func (c *Mapper) parseTimestamp(text string, format table.DateFormat) (uint64, error) {
@@ -75,10 +79,22 @@ func (c *Mapper) parseTimestamp(text string, format table.DateFormat) (uint64, e
 	if err != nil {
 		return 0, err
 	}
-	if moment.Unix() < 0 {
-		return 0, fmt.Errorf("%s is before 1970, the earliest time of a claim", table.Quote(text))
+	return c.claimTime(text, moment)
+}
+
+// claimTime refuses a moment at which no claim can have been made. text is how it was written.
+func (c *Mapper) claimTime(text string, moment time.Time) (uint64, error) {
+	var problem string
+	switch claim := (assertion.Assertion{Timestamp: uint64(moment.Unix())}); {
+	case moment.Unix() < 0:
+		problem = "before 1970, the earliest time of a claim"
+	case claim.CheckTimestamp(c.now) != nil:
+		problem = "in the future"
+	default:
+		return claim.Timestamp, nil
 	}
-	return uint64(moment.Unix()), nil
+	return 0, fmt.Errorf("%s (%s) is %s: a timestamp says when the source made the claim; "+
+		"when the fact holds belongs in the claim's valid_from, or in a value column", table.Quote(text), moment.UTC().Format(time.RFC3339), problem)
 }
 
 // parseClass reads a source class in any letter case.

@@ -57,6 +57,8 @@ type Mapping struct {
 	Missing []string `yaml:"missing,omitempty" json:",omitzero"`
 	// Split is the text between the values of a list in one cell, or json for JSON arrays in text.
 	Split string `yaml:"split,omitempty" json:",omitzero"`
+	// RowsAsList reads the values of rows with the same subject, predicate, source and time as a list.
+	RowsAsList bool `yaml:"rows_as_list,omitempty" json:",omitzero"`
 	// Columns override the type, decimal mark, missing marks and Split by column, or by
 	// predicate if there is a predicate column.
 	Columns map[string]ColumnOptions `yaml:"columns,omitempty" json:",omitempty"`

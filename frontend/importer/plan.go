@@ -41,6 +41,7 @@ type Plan struct {
 	// repeated has a bit for each claim, set if the same claim comes again later.
 	repeated         []byte
 	earliest, latest uint64
+	shared           *sharedKeys
 }
 
 // field is a column that the mapping names. Without a name it is not in use.
@@ -79,7 +80,7 @@ func NewPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, erro
 	if err := p.infer(ctx); err != nil {
 		return nil, err
 	}
-	if err := p.rehearse(ctx, file.TempDir); err != nil {
+	if err := p.rehearse(ctx, file); err != nil {
 		return nil, err
 	}
 	p.Understood = p.report()
@@ -115,9 +116,10 @@ func (p *Plan) infer(ctx context.Context) error {
 // rehearse makes all claims once, to count them and to find those that occur twice.
 // Only the last occurrence is sent: of the values A, B, A the cluster would ignore
 // the second A as known, and B would count.
-func (p *Plan) rehearse(ctx context.Context, tempDir string) error {
-	hashes := spill.New(tempDir)
+func (p *Plan) rehearse(ctx context.Context, file *table.File) error {
+	hashes, keys := spill.New(file.TempDir), spill.New(file.TempDir)
 	defer hashes.Close()
+	defer keys.Close()
 	err := p.table.Each(ctx, func(read table.Row) error {
 		row := p.mapRow(read)
 		p.Rows++
@@ -133,6 +135,9 @@ func (p *Plan) rehearse(ctx context.Context, tempDir string) error {
 			if err := hashes.Add(hash[:16], binary.AppendUvarint(nil, uint64(p.Claims))); err != nil {
 				return err
 			}
+			if err := addKey(keys, p.Claims, u); err != nil {
+				return err
+			}
 			p.Claims++
 			u.typedBy.counts[u.value.Type]++
 		}
@@ -140,6 +145,15 @@ func (p *Plan) rehearse(ctx context.Context, tempDir string) error {
 	})
 	if err != nil {
 		return err
+	}
+	if p.shared, err = findSharedKeys(ctx, keys, file, p.mapper.mapping.RowsAsList); err != nil {
+		return err
+	}
+	mark := p.shared.marker()
+	for _, u := range p.FirstClaims {
+		if err := mark(u.Claim); err != nil {
+			return err
+		}
 	}
 	p.repeated = make([]byte, p.Claims/8+1)
 	return hashes.Repeats(ctx, func(_, previous, _ string) {
@@ -156,7 +170,7 @@ var errChanged = errors.New("the file changed while it was being imported: impor
 
 // Each calls visit with what each row gives. Claims must be stored in this order.
 func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
-	n := 0
+	n, mark := 0, p.shared.marker()
 	err := p.table.Each(ctx, func(read table.Row) error {
 		row := p.mapRow(read)
 		if n+len(row.Claims) > p.Claims {
@@ -165,6 +179,9 @@ func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
 		all := row.Claims
 		row.Claims = all[:0]
 		for _, u := range all {
+			if err := mark(u.Claim); err != nil {
+				return err
+			}
 			if p.repeated[n/8]&(1<<(n%8)) != 0 {
 				row.Repeated++
 			} else {

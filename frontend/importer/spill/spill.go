@@ -56,32 +56,55 @@ func (l *Log) Add(key, value []byte) (err error) {
 // previous value of that key. Calls for one key come in the order of Add.
 func (l *Log) Repeats(ctx context.Context, visit func(key, previous, value string)) error {
 	latest := map[string]string{}
-	replay := func(records []byte) {
-		for len(records) > 0 {
-			var key, value string
-			key, records = cutField(records)
-			value, records = cutField(records)
+	return l.Partitions(ctx, func(each Replay) error {
+		clear(latest)
+		return each(func(key, value string) error {
 			if previous, ok := latest[key]; ok {
 				visit(key, previous, value)
 			}
 			latest[key] = value
-		}
-	}
+			return nil
+		})
+	})
+}
+
+// Replay calls visit for the records of a partition in the order of Add, until it fails.
+type Replay func(visit func(key, value string) error) error
+
+// Partitions calls visit for each of the small parts into which the keys are divided. All records
+// with one key are in the same part, which can be replayed any number of times.
+func (l *Log) Partitions(ctx context.Context, visit func(Replay) error) error {
 	for p := range partitions {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		for _, b := range l.written[p] {
-			records := make([]byte, b.length)
-			if _, err := l.file.ReadAt(records, b.offset); err != nil {
-				return fmt.Errorf("read a temporary file: %w", err)
-			}
-			replay(records)
+		if err := visit(func(record func(key, value string) error) error { return l.replay(p, record) }); err != nil {
+			return err
 		}
-		replay(l.pending[p])
-		clear(latest)
 	}
 	return nil
+}
+
+func (l *Log) replay(partition int, visit func(key, value string) error) error {
+	each := func(records []byte) (err error) {
+		for len(records) > 0 && err == nil {
+			var key, value string
+			key, records = cutField(records)
+			value, records = cutField(records)
+			err = visit(key, value)
+		}
+		return err
+	}
+	for _, b := range l.written[partition] {
+		records := make([]byte, b.length)
+		if _, err := l.file.ReadAt(records, b.offset); err != nil {
+			return fmt.Errorf("read a temporary file: %w", err)
+		}
+		if err := each(records); err != nil {
+			return err
+		}
+	}
+	return each(l.pending[partition])
 }
 
 // Close removes the temporary file.

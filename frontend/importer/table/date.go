@@ -18,6 +18,7 @@ const (
 	DayFirst    DateFormat = "dmy"
 	MonthFirst  DateFormat = "mdy"
 	YearFirst   DateFormat = "ymd"
+	Month       DateFormat = "month"
 	Year        DateFormat = "year"
 	UnixSeconds DateFormat = "unix"
 	UnixMillis  DateFormat = "unix-ms"
@@ -26,14 +27,14 @@ const (
 
 // DateFormats lists the date formats.
 func DateFormats() []DateFormat {
-	return []DateFormat{DayFirst, MonthFirst, YearFirst, Year, UnixSeconds, UnixMillis, ExcelSerial}
+	return []DateFormat{DayFirst, MonthFirst, YearFirst, Month, Year, UnixSeconds, UnixMillis, ExcelSerial}
 }
 
 const localTimeLayout = "2006-01-02T15:04:05.999999999"
 
 // These patterns expect lower case.
 var (
-	bareNumber  = regexp.MustCompile(`^(\d+)(?:[.,]\d+)?$`)
+	bareNumber  = regexp.MustCompile(`^(-?\d+)(?:[.,]\d+)?$`)
 	numericDate = regexp.MustCompile(`^(\d{1,4})[-/.年] ?(\d{1,2})[-/.月] ?(\d{1,4})[.日]?$`)
 	timeOfDay   = regexp.MustCompile(`(?:t|,? (?:at )?)(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,]\d+)?)? ?(?:([ap])\.?m\.?)?` +
 		` ?(z|utc|gmt)?(?:([+-])([01]?\d):?([0-5]\d)?)?(?: utc)?$`)
@@ -59,19 +60,22 @@ var namedMonthLayouts = []string{
 	"2 Jan 2006", "2 January 2006", "Jan 2 2006", "January 2 2006", "2006 Jan 2", "2 Jan 06", "2Jan2006",
 }
 
-// ParseTime reads a date with an optional time of day. zone applies if the text
-// names none.
+// ParseTime reads a date with an optional time of day, or a year, quarter or month as its
+// first moment. zone applies if the text names none.
 func ParseTime(text string, format DateFormat, zone *time.Location) (time.Time, error) {
 	if moment, ok := parseTime(text, format, zone); ok {
 		return moment, nil
 	}
-	return time.Time{}, fmt.Errorf("%s is not a clear date: write it as 2024-01-31, in RFC 3339 or in unix seconds, "+
+	return time.Time{}, fmt.Errorf("%s is not a clear date: write it as 2024-01-31 or 2024-01, in RFC 3339 or in unix seconds, "+
 		"or see --date-format", Quote(text))
 }
 
 func parseTime(text string, format DateFormat, zone *time.Location) (time.Time, bool) {
 	if len(text) > 100 {
 		return time.Time{}, false
+	}
+	if moment, ok := parsePeriod(text, format, zone); ok {
+		return moment, true
 	}
 	if match := bareNumber.FindStringSubmatch(text); match != nil {
 		return parseNumericTime(text, match[1], format, zone)
@@ -141,7 +145,7 @@ func parseNumericTime(text, whole string, format DateFormat, zone *time.Location
 		return time.Time{}, false
 	}
 	const compact = "20060102150405"
-	layout, digits := "", len(whole)
+	layout, digits := "", len(strings.TrimPrefix(whole, "-"))
 	switch {
 	case format == UnixSeconds:
 		return time.Unix(count, 0), true
@@ -158,7 +162,9 @@ func parseNumericTime(text, whole string, format DateFormat, zone *time.Location
 	case digits == 8 || digits == 12 || digits == 14 || digits == 4 && format == Year:
 		layout = compact[:digits]
 	}
-	if moment, err := time.ParseInLocation(layout, whole, zone); err == nil && moment.Year() >= 1900 && moment.Year() < 2100 {
+	moment, err := time.ParseInLocation(layout, whole, zone)
+	// Twelve digits are unix milliseconds unless they give a likely year.
+	if year := moment.Year(); err == nil && year >= 1000 && (digits != 12 || year >= 1900 && year < 2100) {
 		return moment, true
 	}
 	switch digits {
@@ -192,7 +198,8 @@ var (
 // DateSurvey finds the format of a column of dates. The zero value is ready for use.
 type DateSurvey struct {
 	certain   int
-	numbers   tally                  // too small to be told apart: years, serials, seconds
+	numbers   tally                  // too small to be told apart: months, serials, seconds
+	spans     tally                  // such as 2012-13, beside which 2011-12 is no month
 	ambiguous tally                  // dates that differ between orders
 	against   [len(dateOrders)]tally // dates that only other orders can read
 	ordered   bool
@@ -204,6 +211,9 @@ func (s *DateSurvey) Add(line int, text string) {
 	if _, ok := parseTime(text, "", time.UTC); ok {
 		s.certain++
 		return
+	}
+	if spansYears(text) {
+		s.spans.add(line, text)
 	}
 	if bareNumber.MatchString(text) {
 		s.numbers.add(line, text)
@@ -234,8 +244,12 @@ func (s *DateSurvey) Add(line int, text string) {
 // Format returns the one format that fits all cells, or an error if there is doubt.
 func (s *DateSurvey) Format() (DateFormat, error) {
 	if s.numbers.count > s.certain {
-		return "", fmt.Errorf("%s may be a year, a spreadsheet's day number or unix seconds: write dates as 2024-01-31, "+
-			"or choose --date-format year, excel, unix, dmy or mdy", s.numbers.example())
+		return "", fmt.Errorf("%s may be a month, a year, a spreadsheet's day number or unix seconds: write dates as 2024-01-31, "+
+			"or choose --date-format month, year, excel, unix, dmy or mdy", s.numbers.example())
+	}
+	if s.spans.count > 0 && s.certain > 0 {
+		return "", fmt.Errorf("%s looks like a span of two years, so that 2011-12 would be no month: write dates as 2024-01-31, "+
+			"or choose --date-format month", s.spans.example())
 	}
 	var fitting []string
 	for i, order := range dateOrders {

@@ -100,12 +100,12 @@ func (f *File) unzip(ctx context.Context, member string) (packed bool, err error
 		return false, fmt.Errorf("the zip archive or workbook is damaged or incomplete: %w", err)
 	}
 	for _, entry := range archive.File {
-		if entry.Name == workbookPart {
-			return false, nil
-		}
 		if what, ok := foreignZipParts[entry.Name]; ok {
 			return false, unsupported(what)
 		}
+	}
+	if slices.ContainsFunc(archive.File, marksWorkbook) {
+		return false, nil
 	}
 	entry, err := chooseMember(archive.File, member)
 	if err != nil {
@@ -156,7 +156,7 @@ func chooseMember(entries []*zip.File, member string) (*zip.File, error) {
 
 // replace makes a copy of r the content.
 func (f *File) replace(ctx context.Context, r io.Reader) error {
-	file, err := f.createTemp()
+	file, err := f.CreateTemp()
 	if err != nil {
 		return err
 	}
@@ -177,7 +177,8 @@ func (f *File) tooLarge() error {
 	return fmt.Errorf("the content is larger than %d MiB when unpacked: split the table", f.MaxBytes>>20)
 }
 
-func (f *File) createTemp() (*os.File, error) {
+// CreateTemp returns a temporary file that lasts until Close.
+func (f *File) CreateTemp() (*os.File, error) {
 	file, err := spill.CreateTemp(f.TempDir)
 	if err != nil {
 		return nil, err

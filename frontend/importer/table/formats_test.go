@@ -42,7 +42,7 @@ func TestArchives(t *testing.T) {
 		expectError(t, packed[:len(packed)-3], Options{}, "incomplete")
 		expectError(t, gzipped(gzipped(gzipped(packed))), Options{}, "archives within archives")
 		expectError(t, gzipped(huge), Options{}, "larger than 4 MiB")
-		expectError(t, zipped(workbookPart, huge), Options{}, "larger than 4 MiB")
+		expectError(t, zipped(usualWorkbookPart, huge), Options{}, "larger than 4 MiB")
 	})
 	if left, _ := os.ReadDir(dir); len(left) > 0 {
 		t.Errorf("left behind: %v", left)
@@ -89,7 +89,7 @@ func TestWorkbook(t *testing.T) {
 
 func TestFlawedWorkbook(t *testing.T) {
 	book := func(rows string) string {
-		return zipped(workbookPart, `<workbook><sheets><sheet name="S" id="1"/></sheets></workbook>`,
+		return zipped(usualWorkbookPart, `<workbook><sheets><sheet name="S" id="1"/></sheets></workbook>`,
 			"xl/_rels/workbook.xml.rels", `<Relationships><Relationship Id="1" Target="/s.xml"/></Relationships>`,
 			"s.xml", `<sheetData><row><c><is><t>a</t></is></c><c><is><r><t>b</t></r></is></c></row>`+rows+`</sheetData>`)
 	}

@@ -7,13 +7,13 @@ import (
 	"unicode/utf8"
 )
 
-// maxListItems bounds the values in one cell.
-const maxListItems = 1000
+// MaxListItems bounds the values in one cell.
+const MaxListItems = 1000
 
 // SplitJSON is the separator of Cell.Items that reads text as a JSON array.
 const SplitJSON = "json"
 
-var longList = fmt.Sprintf("its list has more than %d values", maxListItems)
+var longList = fmt.Sprintf("its list has more than %d values", MaxListItems)
 
 // listCell is a cell with a JSON array. Its problem is for those who need a single value.
 func listCell(array string) Cell {
@@ -48,17 +48,17 @@ func (c Cell) Items(separator string) (items []Cell) {
 		if err := json.Unmarshal([]byte(text), &values); err != nil {
 			return []Cell{{Text: text, Kind: StringCell, Problem: fmt.Sprintf("%s is not a JSON array", Quote(text))}}
 		}
-		for _, value := range values[:min(len(values), maxListItems+1)] {
+		for _, value := range values[:min(len(values), MaxListItems+1)] {
 			items = append(items, jsonCell(value))
 		}
 	case c.Problem != "" || separator == "" || separator == SplitJSON || c.Kind != Untyped && c.Kind != StringCell:
 		return []Cell{c}
 	default:
-		for _, part := range strings.SplitN(text, separator, maxListItems+1) {
+		for _, part := range strings.SplitN(text, separator, MaxListItems+1) {
 			items = append(items, Cell{Text: part, Kind: Untyped})
 		}
 	}
-	if len(items) > maxListItems {
+	if len(items) > MaxListItems {
 		return []Cell{{Kind: StringCell, Problem: longList}}
 	}
 	return items

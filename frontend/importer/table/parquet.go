@@ -21,6 +21,7 @@ import (
 func (t *Table) openParquet() error {
 	var file *parquet.File
 	var leaves []parquet.LeafColumn
+	var meanings map[string]countMeaning
 	err := guardParquet(func() (err error) {
 		if file, err = openBoundedParquet(t.file); err != nil {
 			return err
@@ -31,7 +32,10 @@ func (t *Table) openParquet() error {
 			name, _, _ := strings.Cut(strings.Join(path, "."), ".list.")
 			leaves, t.Columns = append(leaves, leaf), append(t.Columns, name)
 		}
-		return nil
+		if schema, ok := file.Lookup(arrowSchemaKey); ok {
+			meanings, err = arrowMeanings(schema)
+		}
+		return err
 	})
 	if err != nil {
 		return err
@@ -39,7 +43,7 @@ func (t *Table) openParquet() error {
 	t.Format = Parquet
 	t.describe("%s", Count(len(leaves), "column"))
 	t.source = func(ctx context.Context, visit func(Row) error) error {
-		r := parquetReader{table: t, file: file, leaves: leaves}
+		r := parquetReader{table: t, file: file, leaves: leaves, meanings: meanings}
 		for group := range file.RowGroups() {
 			if err := r.readGroup(ctx, group, visit); err != nil {
 				return err
@@ -64,10 +68,11 @@ func guardParquet(read func() error) (err error) {
 }
 
 type parquetReader struct {
-	table  *Table
-	file   *parquet.File
-	leaves []parquet.LeafColumn
-	line   int
+	table    *Table
+	file     *parquet.File
+	leaves   []parquet.LeafColumn
+	meanings map[string]countMeaning
+	line     int
 }
 
 // readGroup decodes only the wanted columns, one page of each at a time.
@@ -84,6 +89,7 @@ func (r *parquetReader) readGroup(ctx context.Context, index int, visit func(Row
 		for i, leaf := range r.leaves {
 			if (leaf.MaxRepetitionLevel == 0 || isList(leaf)) && (len(r.table.wanted) == 0 || slices.Contains(r.table.wanted, i)) {
 				readers[i] = &columnReader{ColumnChunkValueReader: parquet.NewColumnChunkValueReader(group.ColumnChunks()[i]), leaf: leaf}
+				readers[i].meaning = r.meanings[r.table.Columns[i]]
 				chunks = append(chunks, r.file.Metadata().RowGroups[index].Columns[i])
 			}
 		}
@@ -121,20 +127,20 @@ func isList(leaf parquet.LeafColumn) bool {
 // columnReader reads the cells of one column of a row group.
 type columnReader struct {
 	parquet.ColumnChunkValueReader
-	leaf  parquet.LeafColumn
-	value [1]parquet.Value
-	ahead bool // value is the first of the next row
+	leaf    parquet.LeafColumn
+	meaning countMeaning // nil for most columns
+	value   [1]parquet.Value
+	ahead   bool // value is the first of the next row
 }
 
 func (r *columnReader) cell() (Cell, error) {
-	const hopeless = 1000 * maxListItems // a few bytes can encode a list without end
+	const hopeless = 1000 * MaxListItems // a few bytes can encode a list without end
 	if !r.ahead {
 		if n, err := r.ReadValues(r.value[:]); n == 0 {
 			return Cell{}, cmp.Or(err, io.ErrNoProgress)
 		}
 	}
-	logical := r.leaf.Node.Type().LogicalType()
-	first := parquetCell(r.value[0], logical)
+	first := r.current()
 	if r.leaf.MaxRepetitionLevel == 0 {
 		return first, nil
 	}
@@ -145,16 +151,25 @@ func (r *columnReader) cell() (Cell, error) {
 			return Cell{}, cmp.Or(err, io.ErrNoProgress)
 		}
 		if r.ahead = n > 0; !r.ahead || r.value[0].RepetitionLevel() == 0 {
-			if len(items) > maxListItems {
+			if len(items) > MaxListItems {
 				return Cell{Kind: StringCell, Problem: longList}, nil
 			}
 			return listOf(items), nil
 		}
-		if len(items) <= maxListItems {
-			items = append(items, parquetCell(r.value[0], logical))
+		if len(items) <= MaxListItems {
+			items = append(items, r.current())
 		}
 	}
 	return Cell{}, errors.New(longList)
+}
+
+func (r *columnReader) current() Cell {
+	v := r.value[0]
+	cell := parquetCell(v, r.leaf.Node.Type().LogicalType())
+	if r.meaning != nil && cell.Kind == NumberCell && v.Kind() == parquet.Int64 {
+		return r.meaning(v.Int64())
+	}
+	return cell
 }
 
 func parquetCell(v parquet.Value, logical *format.LogicalType) Cell {
@@ -169,6 +184,9 @@ func parquetCell(v parquet.Value, logical *format.LogicalType) Cell {
 	case *format.DateType:
 		return timeCell(time.Unix(int64(v.Int32())*secondsPerDay, 0), time.DateOnly)
 	case *format.TimeType:
+		if tick := meaning.Unit.Value.Duration(); v.Int64() < 0 || v.Int64() >= int64(24*time.Hour/tick) {
+			return durationCell(v.Int64(), tick) // fastparquet writes durations as times of day
+		}
 		return timeCell(afterEpoch(v.Int64(), meaning.Unit), "15:04:05.999999999")
 	case *format.TimestampType:
 		if meaning.IsAdjustedToUTC {

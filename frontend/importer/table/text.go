@@ -58,7 +58,7 @@ func (f *File) PlainText(ctx context.Context) (io.ReadSeeker, error) {
 	if c.assumed && !strings.Contains(f.head(), "\r") {
 		return f.reader(), nil
 	}
-	file, err := f.createTemp()
+	file, err := f.CreateTemp()
 	if err != nil {
 		return nil, err
 	}

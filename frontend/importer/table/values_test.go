@@ -93,7 +93,7 @@ func TestParseTime(t *testing.T) {
 			"Sat Feb 03 2024 08:30:00 GMT-0500 (Eastern Standard Time)", "2024-02-03 07:30:00.5 -0600 CST",
 			"2024-02-03T22:30+09:00[Asia/Tokyo]", "20240203T143000", "20240203 14:30:00",
 		},
-		"": {"2024", "45325", "20241340", "2024-02-30", "03/02/2024", "2024-02-03 25:00", "2024-02-03 10:00 CST", "soon", ""},
+		"": {"45325", "20241340", "2024-02-30", "03/02/2024", "2024-02-03 25:00", "2024-02-03 10:00 CST", "soon", ""},
 	} {
 		for _, text := range spellings {
 			got := ""
@@ -116,6 +116,7 @@ func TestDateSurvey(t *testing.T) {
 	for cells, want := range map[string]string{
 		"01/02/2024 13/02/2024 junk": "[dmy]", "1/2/24 2/13/24": "[mdy]", "01.02.24": "[dmy]", "2024-02-01 2024-02-02 7": "[] <nil>",
 		"01/02/2024": "dmy or mdy", "13/02/24": "dmy or ymd", "13/02/2024 02/13/2024": "different orders", "45325": "excel",
+		"2023 2024": "[] <nil>", "202401": "--date-format month", "2011-12 2012-01": "[] <nil>", "2011-12 2012-13": "span of two years",
 	} {
 		var survey DateSurvey
 		for i, cell := range strings.Fields(cells) {

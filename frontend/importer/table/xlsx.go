@@ -10,12 +10,10 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"path"
 	"strings"
 )
 
 const (
-	workbookPart = "xl/workbook.xml"
 	// maxElementBytes bounds the XML of one row, string or list of styles.
 	maxElementBytes = 8 << 20
 	maxXMLDepth     = 64
@@ -26,7 +24,7 @@ const (
 // cannot be told from a number, and takes malformed XML for the end of the sheet.
 type workbook struct {
 	file     *File
-	parts    map[string]*zip.File // by lower-case name
+	parts    map[string]*zip.File // by partKey
 	sheets   []sheet
 	date1904 bool
 	formats  []numberFormat // by style
@@ -68,6 +66,8 @@ func (t *Table) openWorkbook(ctx context.Context, wanted []string) error {
 		}
 	}
 	switch {
+	case len(all) == 0:
+		return unsupported("an Office document without sheets")
 	case t.source == nil:
 		return fmt.Errorf("the workbook has the sheets %s: choose one with --sheet", List(all))
 	case len(fitting) > 1:
@@ -96,43 +96,30 @@ func readWorkbook(ctx context.Context, f *File) (*workbook, error) {
 			return nil, f.tooLarge()
 		}
 		left -= part.UncompressedSize64
-		w.parts[strings.ToLower(part.Name)] = part
+		w.parts[partKey(part.Name)] = part
 	}
-	type relationships struct {
-		All []struct {
-			ID     string `xml:"Id,attr"`
-			Type   string `xml:"Type,attr"`
-			Target string `xml:"Target,attr"`
-		} `xml:"Relationship"`
+	main, err := w.mainPart(ctx)
+	if err != nil {
+		return nil, err
 	}
-	partByID, partByType := map[string]string{}, map[string]string{}
-	err = eachElement(ctx, w, "xl/_rels/workbook.xml.rels", "Relationships", func(links relationships) error {
-		for _, link := range links.All {
-			part, absolute := strings.CutPrefix(link.Target, "/")
-			if !absolute {
-				part = path.Join("xl", part)
-			}
-			partByID[link.ID], partByType[path.Base(link.Type)] = part, part
-		}
-		return nil
-	})
+	partByID, partByType, err := w.links(ctx, main)
 	if err != nil {
 		return nil, err
 	}
 	return w, errors.Join(
-		w.readSheetList(ctx, partByID),
+		w.readSheetList(ctx, main, partByID),
 		w.readStyles(ctx, partByType["styles"]),
 		w.readSharedStrings(ctx, partByType["sharedStrings"]))
 }
 
-func (w *workbook) readSheetList(ctx context.Context, partByID map[string]string) error {
+func (w *workbook) readSheetList(ctx context.Context, part string, partByID map[string]string) error {
 	type contents struct {
 		Properties struct {
 			Date1904 bool `xml:"date1904,attr"`
 		} `xml:"workbookPr"`
 		Sheets []sheet `xml:"sheets>sheet"`
 	}
-	return eachElement(ctx, w, workbookPart, "workbook", func(c contents) error {
+	return eachElement(ctx, w, part, "workbook", func(c contents) error {
 		w.date1904, w.sheets = c.Properties.Date1904, c.Sheets
 		for i, s := range w.sheets {
 			w.sheets[i].part = partByID[s.ID]
@@ -145,10 +132,10 @@ func (w *workbook) readSharedStrings(ctx context.Context, part string) (err erro
 	if part == "" {
 		return nil
 	}
-	if w.texts, err = w.file.createTemp(); err != nil {
+	if w.texts, err = w.file.CreateTemp(); err != nil {
 		return err
 	}
-	if w.offsets, err = w.file.createTemp(); err != nil {
+	if w.offsets, err = w.file.CreateTemp(); err != nil {
 		return err
 	}
 	texts, offsets := bufio.NewWriter(w.texts), bufio.NewWriter(w.offsets)
@@ -175,7 +162,7 @@ func (w *workbook) sharedString(index uint32) (string, error) {
 
 // eachElement decodes the elements with a given name in a part, one at a time.
 func eachElement[T any](ctx context.Context, w *workbook, part, name string, visit func(T) error) error {
-	entry := w.parts[strings.ToLower(part)]
+	entry := w.parts[partKey(part)]
 	if entry == nil {
 		return fmt.Errorf("the workbook is damaged: its part %s is missing", Quote(part))
 	}

@@ -121,7 +121,7 @@ func (w *workbook) cell(c sheetCell) (Cell, error) {
 // numberFormat is the part of a cell's format that changes what its number means.
 type numberFormat struct {
 	date, clock bool
-	padding     int // digits, as in the format 00000 for postal codes
+	code        codeFormat
 }
 
 // formatLiteral matches what a format code holds besides placeholders: quoted and
@@ -137,8 +137,8 @@ func parseNumberFormat(id int, code string) numberFormat {
 			clock: id >= 18 && id <= 21 || id == 32 || id == 33 || id >= 45 && id <= 47,
 		}
 	}
-	if strings.Trim(code, "0") == "" {
-		return numberFormat{padding: len(code)}
+	if format := parseCodeFormat(code); format != nil {
+		return numberFormat{code: format}
 	}
 	code = formatLiteral.ReplaceAllString(strings.ToLower(code), "")
 	return numberFormat{
@@ -149,7 +149,7 @@ func parseNumberFormat(id int, code string) numberFormat {
 
 func (f numberFormat) cell(stored string, date1904 bool) Cell {
 	value, err := strconv.ParseFloat(stored, 64)
-	switch {
+	switch code := f.code.show(value); {
 	case err != nil || math.IsNaN(value) || math.IsInf(value, 0):
 		return Cell{Text: stored, Kind: Untyped}
 	case f.date || f.clock && value > 10_000: // a moment shown as a time of day, not a duration
@@ -161,8 +161,8 @@ func (f numberFormat) cell(stored string, date1904 bool) Cell {
 	case f.clock && value >= 0:
 		seconds := int(math.Round(value * 24 * 60 * 60))
 		return Cell{Text: fmt.Sprintf("%02d:%02d:%02d", seconds/3600, seconds/60%60, seconds%60), Kind: StringCell}
-	case isDigits(stored) && len(stored) < f.padding:
-		return Cell{Text: strings.Repeat("0", f.padding-len(stored)) + stored, Kind: Untyped}
+	case code != "" && value < 1<<53:
+		return Cell{Text: code, Kind: Untyped}
 	case isDigits(strings.TrimPrefix(stored, "-")):
 		return Cell{Text: stored, Kind: NumberCell}
 	}

@@ -1,0 +1,98 @@
+package importer
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func shelfMapping(asList bool) Mapping {
+	return Mapping{SubjectColumn: "s", ValueColumns: []string{"v", "w"}, SourceColumn: "src", TimestampColumn: "at",
+		Confidence: 1, Split: ";", RowsAsList: asList}
+}
+
+const shelfHeader = "s,v,w,src,at\n"
+
+func TestReportNamesRowsWithOneKey(t *testing.T) {
+	var many strings.Builder
+	for i := range 6000 {
+		fmt.Fprintf(&many, "k%d,%d,,x,2020\n", i%30, i)
+	}
+	for _, tc := range []struct {
+		name, rows string
+		want       []string
+	}{
+		{"the same values", "a,1;2,3,x,2020\na,2;1,3,x,2020\n", nil},
+		{"another source or time", "a,1,,x,2020\na,2,,y,2020\na,3,,x,2021\n", nil},
+		{"one column", "a,1,3,x,2020\nb,1,3,x,2020\na,2,3,x,2020\n", []string{"on 1 question;", "--rows-as-list", "a (line 2, line 4): v\n"}},
+		{"back to the first", "a,1,3,x,2020\na,2,4,x,2020\na,1,3,x,2020\n", []string{"a (line 2, line 3, line 4): v, w\n"}},
+		{"a part of a list", "a,1;2,,x,2020\na,2,,x,2020\n", []string{"a (line 2, line 3): v\n"}},
+		{"many", many.String(), []string{"on 30 questions", "k0 (line 2, line 32,", "and 194 more): v\n  k1 (", "k19 (", "only the first 20"}},
+	} {
+		plan, err := planOf(shelfMapping(false), shelfHeader+tc.rows)
+		if err != nil {
+			t.Fatal(err)
+		}
+		report := strings.Join(plan.Understood, "\n")
+		if strings.Contains(report, "differ") != (tc.want != nil) ||
+			slices.ContainsFunc(tc.want, func(part string) bool { return !strings.Contains(report, part) }) {
+			t.Errorf("%s: want %q in\n%s", tc.name, tc.want, report)
+		}
+	}
+}
+
+func TestRowsAsList(t *testing.T) {
+	marks := func(rows string) (all []string) {
+		plan, err := planOf(shelfMapping(true), shelfHeader+rows)
+		if err == nil {
+			err = plan.Each(t.Context(), func(row MappedRow) error {
+				for _, u := range row.Claims {
+					all = append(all, u.Claim.List())
+				}
+				return nil
+			})
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return all
+	}
+	got := marks("a,1,,x,2020\nb,1,,x,2020\na,2;3,,x,2020\na,4,,y,2020\n")
+	if list := got[0]; list == "" || !slices.Equal(got, []string{list, "", list, list, ""}) {
+		t.Errorf("marks %q", got)
+	}
+	if again := marks("a,3,,x,2020\na,2,,x,2020\na,3,,x,2020\na,1,,x,2020\n"); !slices.Equal(again, []string{got[0], got[0], got[0]}) {
+		t.Errorf("the same values in another order have the marks %q, not %q", again, got[0])
+	}
+	if fewer := marks("a,1,,x,2020\na,2,,x,2020\n"); fewer[0] == got[0] {
+		t.Error("a shorter list has the same mark, so it would not replace the longer one")
+	}
+	rows := []byte(shelfHeader)
+	for i := range 1001 {
+		rows = fmt.Appendf(rows, "a,%d,,x,2020\n", i)
+	}
+	if _, err := planOf(shelfMapping(true), string(rows)); err == nil || !strings.Contains(err.Error(), "more than 1000 values") {
+		t.Errorf("a list without end: %v", err)
+	}
+}
+
+func TestPlanRefusesImpossibleTimes(t *testing.T) {
+	for text, want := range map[string]string{
+		"2150-01": "in the future", "99991231": "in the future", "1 May 67": "(2067-05-01T00:00:00Z) is in the future",
+		"1969-12-31": "before 1970", "1912": "before 1970", "18480315": "before 1970", "May 1945": "before 1970", "-1000000000": "before 1970",
+	} {
+		m := shelfMapping(false)
+		plan, err := planOf(m, shelfHeader+"a,1,,x,2020\nb,1,,x,"+text+"\n")
+		if err != nil {
+			t.Fatalf("%s: %v", text, err)
+		}
+		if got := fmt.Sprint(plan.FirstRefusals); plan.Claims != 1 || !strings.Contains(got, want) || !strings.Contains(got, "valid_from") {
+			t.Errorf("%s: %d claims, refused %s", text, plan.Claims, got)
+		}
+		m.TimestampColumn, m.Timestamp = "", text
+		if _, err := NewMapper(m); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("--timestamp %s: %v", text, err)
+		}
+	}
+}
