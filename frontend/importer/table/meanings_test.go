@@ -57,6 +57,15 @@ func TestDurationStoredAsTimeOfDay(t *testing.T) {
 	expect(t, parquetOf(t, &parquet.Snappy, record{3600e6, 90000e6}), Options{}, "1:01:00:00|90000 s")
 }
 
+func TestIntervals(t *testing.T) {
+	type record struct {
+		A [12]byte `parquet:"a,interval"`
+		B [12]byte `parquet:"b,interval"`
+	}
+	row := record{[12]byte{4: 1, 8: 250}, [12]byte{0: 1}} // months, days, milliseconds
+	expect(t, parquetOf(t, &parquet.Snappy, row), Options{}, "1:86400.25 s|!")
+}
+
 func TestCodeFormats(t *testing.T) {
 	for _, tc := range []struct{ format, stored, want string }{
 		{`00000\-0000`, "5010042", "00501-0042"},

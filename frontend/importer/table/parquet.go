@@ -3,6 +3,7 @@ package table
 import (
 	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/parquet-go/parquet-go"
+	"github.com/parquet-go/parquet-go/deprecated"
 	"github.com/parquet-go/parquet-go/format"
 )
 
@@ -164,8 +166,11 @@ func (r *columnReader) cell() (Cell, error) {
 }
 
 func (r *columnReader) current() Cell {
-	v := r.value[0]
-	cell := parquetCell(v, r.leaf.Node.Type().LogicalType())
+	v, stored := r.value[0], r.leaf.Node.Type()
+	if old := stored.ConvertedType(); old != nil && *old == deprecated.Interval && !v.IsNull() {
+		return intervalCell(v.ByteArray())
+	}
+	cell := parquetCell(v, stored.LogicalType())
 	if r.meaning != nil && cell.Kind == NumberCell && v.Kind() == parquet.Int64 {
 		return r.meaning(v.Int64())
 	}
@@ -231,6 +236,16 @@ func physicalCell(v parquet.Value) Cell {
 		return timeCell(day.Add(time.Duration(words[1])<<32|time.Duration(words[0])), time.RFC3339Nano)
 	}
 	return Cell{Text: string(v.ByteArray()), Kind: StringCell}
+}
+
+// intervalCell reads months, days and milliseconds, as DuckDB writes them.
+func intervalCell(b []byte) Cell {
+	part := func(i int) int64 { return int64(int32(binary.LittleEndian.Uint32(b[4*i:]))) }
+	months, milliseconds := part(0), part(1)*(24*time.Hour).Milliseconds()+part(2)
+	if months != 0 {
+		return Cell{Kind: StringCell, Problem: "a Parquet INTERVAL with months has no fixed length: cast the column to text"}
+	}
+	return durationCell(milliseconds, time.Millisecond)
 }
 
 func timeCell(moment time.Time, layout string) Cell {
