@@ -22,8 +22,8 @@ func importCommand(a *app) *cobra.Command {
 	var f importFlags
 	cmd := &cobra.Command{
 		Use: "import FILE", Short: "Import a table as signed claims, or import an export", SuggestFor: []string{"load"},
-		Long: `Turn the rows of a table into signed claims. FILE is CSV, TSV, JSON, .xlsx or Parquet, optionally in
-.gz or .zip, or - for standard input.
+		Long: `Turn the rows of a table into signed claims. FILE is CSV, TSV, JSON, YAML, .xlsx or Parquet, optionally
+in .gz or .zip, a folder of such files, or - for standard input.
 
 The command reads the whole file first and reports how it interprets it. If something is ambiguous,
 it stores nothing and names the flag that you need to give. Bad rows and cells are written to a file
@@ -62,11 +62,19 @@ func (f *importFlags) run(a *app, cmd *cobra.Command, path string) error {
 	if f.batch < 1 || f.batch > 1000 || f.workers < 1 {
 		return &usageError{fmt.Errorf("--batch must be 1 to 1000 and --workers at least 1")}
 	}
-	mapping, err := f.resolveMapping(cmd.Flags())
+	mapping, err := f.resolveMapping(cmd.Context(), cmd.Flags())
 	if err != nil {
 		return &usageError{err}
 	}
-	file, err := table.Unpack(cmd.Context(), in, path, mapping.File.Member, table.Resources{TempDir: f.tempDir()})
+	var file *table.File
+	resources := table.Resources{TempDir: f.tempDir()}
+	if info, statErr := os.Stat(path); path != "-" && statErr == nil && info.IsDir() {
+		if path, err = filepath.Abs(path); err == nil { // so that refusals go beside it, even if it is "."
+			file, modified, err = table.OpenFolder(path, mapping.File.Member, resources)
+		}
+	} else {
+		file, err = table.Unpack(cmd.Context(), in, path, mapping.File.Member, resources)
+	}
 	if err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)
 	}

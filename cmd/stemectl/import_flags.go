@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"maps"
 	"strings"
 
@@ -58,8 +59,9 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&m.Timezone, "timezone", "", "time zone of times that have none, such as Europe/Berlin (default: UTC)")
 
 	file := &m.File
-	flags.StringVar((*string)(&file.Format), "format", "", "csv, tsv, json, ndjson, xlsx or parquet (default: detected)")
-	flags.StringVar(&file.Member, "member", "", "file to read in a zip archive (default: the only table)")
+	flags.StringVar((*string)(&file.Format), "format", "", "csv, tsv, json, ndjson, yaml, xlsx or parquet (default: detected)")
+	flags.StringVar(&file.Member, "member", "", "file to read in a zip archive (default: the only table), or pattern for the files of a folder")
+	flags.StringVar(&file.Rows, "rows", "", "path to the records in JSON or YAML, such as data.items, or * for an object keyed by name")
 	flags.StringVar(&file.Sheet, "sheet", "", "sheet to read in a workbook (default: the one with the columns)")
 	flags.StringVar(&file.Encoding, "encoding", "", "encoding of a file that is not Unicode, such as windows-1252")
 	flags.StringVar(&file.Separator, "separator", "", "one character, or comma, semicolon, tab, pipe or space (default: detected)")
@@ -71,11 +73,11 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 }
 
 // resolveMapping puts the mapping file and the flags together.
-func (f *importFlags) resolveMapping(given *pflag.FlagSet) (importer.Mapping, error) {
+func (f *importFlags) resolveMapping(ctx context.Context, given *pflag.FlagSet) (importer.Mapping, error) {
 	m := f.mapping
 	m.ObjectType = "text"
 	if f.mappingFile != "" {
-		file, err := importer.LoadMapping(f.mappingFile)
+		file, err := importer.LoadMapping(ctx, f.mappingFile)
 		if err != nil {
 			return m, err
 		}
@@ -127,6 +129,7 @@ func overlay(given *pflag.FlagSet, file, flags importer.Mapping) importer.Mappin
 		"timezone":          func() { file.Timezone = flags.Timezone },
 		"format":            func() { file.File.Format = flags.File.Format },
 		"member":            func() { file.File.Member = flags.File.Member },
+		"rows":              func() { file.File.Rows = flags.File.Rows },
 		"sheet":             func() { file.File.Sheet = flags.File.Sheet },
 		"encoding":          func() { file.File.Encoding = flags.File.Encoding },
 		"separator":         func() { file.File.Separator = flags.File.Separator },

@@ -75,7 +75,7 @@ func (p *Plan) mapRow(read table.Row) MappedRow {
 func (p *Plan) cellClaims(row table.Row, object field, shared *assertion.Assertion, source string) (claims []Unsigned, _ error) {
 	column, cells := p.objectCells(row, object)
 	for _, cell := range cells {
-		value, err := column.Read(cell)
+		value, err := column.read(cell)
 		if err != nil {
 			return nil, err
 		}

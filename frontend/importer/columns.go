@@ -3,6 +3,7 @@ package importer
 import (
 	"cmp"
 	"maps"
+	"math/big"
 	"slices"
 	"strings"
 
@@ -18,6 +19,7 @@ const maxValueColumns = 10_000
 type valueColumn struct {
 	table.Column
 	reference bool
+	scale     *big.Rat           // nil for none
 	split     string             // as in Mapping
 	lists     bool               // the file itself has lists in it
 	counts    map[table.Type]int // of the claims, for the report
@@ -58,16 +60,20 @@ func (v *valueColumns) named(name string) *valueColumn {
 	o := m.columnDefaults()
 	for _, more := range []ColumnOptions{m.optionsOf(m.ObjectColumn), m.optionsOf(m.Predicate), m.optionsOf(name)} {
 		o.ObjectType, o.DecimalMark = cmp.Or(more.ObjectType, o.ObjectType), cmp.Or(more.DecimalMark, o.DecimalMark)
-		o.Split = cmp.Or(more.Split, o.Split)
+		o.Split, o.Scale = cmp.Or(more.Split, o.Split), cmp.Or(more.Scale, o.Scale)
 		if more.Missing != nil {
 			o.Missing = more.Missing
 		}
+	}
+	if o.Scale != "" {
+		o.ObjectType = string(table.Number)
 	}
 	c := &valueColumn{
 		Column: table.Column{
 			Name: strings.Clone(name), Type: objectTypes[o.ObjectType], DecimalMark: decimalMarks[o.DecimalMark], Missing: o.Missing,
 		},
 		reference: o.ObjectType == referenceType,
+		scale:     parseScale(o.Scale),
 		split:     o.Split,
 		counts:    map[table.Type]int{},
 	}

@@ -3,7 +3,8 @@
 //
 // NewPlan reads the whole table by a Mapping and reports what it understood. Run
 // then signs and sends the plan's claims; Plan.Each hands them to another signer.
-// Package table does the reading of files.
+// Package table does the reading of files. A mapping can compute further columns
+// (Field) and skip rows (Condition); refusals keep the file's own cells.
 //
 // Invariants
 //   - Nothing is sent before the whole input has been read without ambiguity.

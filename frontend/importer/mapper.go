@@ -18,6 +18,7 @@ type Mapper struct {
 	mapping   Mapping
 	null      *regexp.Regexp
 	rules     []rule
+	recipe    recipe
 	class     assertion.SourceClass
 	zone      *time.Location
 	timestamp uint64
@@ -42,6 +43,9 @@ func NewMapper(m Mapping) (*Mapper, error) {
 			return nil, err
 		}
 		c.rules = append(c.rules, r)
+	}
+	if c.recipe, err = compileRecipe(&m); err != nil {
+		return nil, err
 	}
 	if c.class, err = parseClass(cmp.Or(m.SourceClass, "Anecdotal")); err != nil {
 		return nil, err

@@ -1,10 +1,12 @@
 package importer
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"gopkg.in/yaml.v3"
@@ -66,6 +68,9 @@ type Mapping struct {
 	// format and assume UTC.
 	DateFormat table.DateFormat `yaml:"date_format,omitempty" json:",omitzero"`
 	Timezone   string           `yaml:"timezone,omitempty" json:",omitzero"`
+	// Fields are computed columns, by name. Skip leaves out the rows that meet any of its conditions.
+	Fields map[string]Field `yaml:"fields,omitempty" json:",omitempty"`
+	Skip   []Condition      `yaml:"skip,omitempty" json:",omitempty"`
 	// File says how to read the file.
 	File table.Options `yaml:",inline" json:"-"`
 }
@@ -76,6 +81,8 @@ type ColumnOptions struct {
 	DecimalMark string   `yaml:"decimal_mark,omitempty"`
 	Missing     []string `yaml:"missing,omitempty"`
 	Split       string   `yaml:"split,omitempty" json:",omitzero"`
+	// Scale multiplies the values, which must then be numbers.
+	Scale string `yaml:"scale,omitempty" json:",omitzero"`
 }
 
 const referenceType = "reference"
@@ -89,7 +96,7 @@ var (
 )
 
 // LoadMapping reads a mapping from a YAML file. Unknown keys are errors.
-func LoadMapping(path string) (Mapping, error) {
+func LoadMapping(ctx context.Context, path string) (Mapping, error) {
 	m := Mapping{Confidence: 1}
 	f, err := os.Open(path)
 	if err != nil {
@@ -98,7 +105,10 @@ func LoadMapping(path string) (Mapping, error) {
 	defer f.Close()
 	d := yaml.NewDecoder(f)
 	d.KnownFields(true)
-	if err := d.Decode(&m); err != nil {
+	if err = d.Decode(&m); err == nil {
+		err = m.readLookupFiles(ctx, filepath.Dir(path))
+	}
+	if err != nil {
 		return m, fmt.Errorf("%s: %w", path, err)
 	}
 	return m, nil
@@ -126,6 +136,9 @@ func (m *Mapping) validate() error {
 	for _, o := range append(slices.Collect(maps.Values(m.Columns)), m.columnDefaults()) {
 		if _, ok := objectTypes[o.ObjectType]; !ok {
 			return fmt.Errorf("object type %q: text, number, boolean, reference or auto", o.ObjectType)
+		}
+		if o.Scale != "" && (parseScale(o.Scale) == nil || !slices.Contains([]string{"", "number", "auto"}, o.ObjectType)) {
+			return fmt.Errorf("scale %q: give a factor such as 1000, 1e-6 or 1/60, for a column of numbers", o.Scale)
 		}
 		if _, ok := decimalMarks[o.DecimalMark]; !ok {
 			return fmt.Errorf("decimal mark %q: point or comma", o.DecimalMark)

@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/stemedb/stemedb/frontend/importer/spill"
 	"github.com/stemedb/stemedb/frontend/importer/table"
@@ -32,6 +31,7 @@ type Plan struct {
 
 	mapper *Mapper
 	table  *table.Table
+	fields *fieldTable
 
 	subject, predicate, source, class, confidence, timestamp field
 
@@ -54,7 +54,7 @@ type field struct {
 // fails if the file does not fit the mapping, or can be read in more than one way.
 func NewPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, error) {
 	m := &mapper.mapping
-	t, err := table.Open(ctx, file, m.File, m.usedColumns())
+	t, err := mapper.openTable(ctx, file)
 	if err != nil {
 		return nil, err
 	}
@@ -62,11 +62,11 @@ func NewPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, erro
 		if name == "" {
 			return field{index: -1}
 		}
-		index, _ := t.Index(name) // Open has found it
+		index, _ := t.index(name, "") // Open has found it
 		return field{table.CleanName(name), index}
 	}
 	p := &Plan{
-		mapper: mapper, table: t, columns: newValueColumns(m), dateFormat: m.DateFormat,
+		mapper: mapper, table: t.table, fields: t, columns: newValueColumns(m), dateFormat: m.DateFormat,
 		subject: locate(m.SubjectColumn), source: locate(m.SourceColumn), class: locate(m.SourceClassColumn),
 		confidence: locate(m.ConfidenceColumn), timestamp: locate(m.TimestampColumn), predicate: locate(""),
 		FirstClaims: []Unsigned{}, FirstRefusals: []Refusal{},
@@ -135,7 +135,7 @@ func (p *Plan) rehearse(ctx context.Context, file *table.File) error {
 			if err := hashes.Add(hash[:16], binary.AppendUvarint(nil, uint64(p.Claims))); err != nil {
 				return err
 			}
-			if err := addKey(keys, p.Claims, u); err != nil {
+			if err := addKey(keys, p.Claims, place{p.Rows, row.Line, row.File}, u); err != nil {
 				return err
 			}
 			p.Claims++
@@ -200,8 +200,4 @@ func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
 // sharedFields are the columns that all claims of a row draw on.
 func (p *Plan) sharedFields() []field {
 	return []field{p.subject, p.predicate, p.source, p.class, p.confidence, p.timestamp}
-}
-
-func hasColumn(fields []field, index int) bool {
-	return slices.ContainsFunc(fields, func(f field) bool { return f.index == index })
 }

@@ -4,13 +4,16 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"slices"
 
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 // Refusal is a row or a cell that did not become a stored claim.
 type Refusal struct {
-	Line int `json:"line"`
+	// File is set if the input is a folder.
+	File string `json:"file,omitempty"`
+	Line int    `json:"line"`
 	// Column is the one at fault, if a single one is.
 	Column string `json:"column,omitempty"`
 	Reason string `json:"reason"`
@@ -20,19 +23,23 @@ type Refusal struct {
 }
 
 func (r Refusal) String() string {
-	if r.Column == "" {
-		return fmt.Sprintf("line %d: %s", r.Line, r.Reason)
+	where := fmt.Sprintf("line %d", r.Line)
+	if r.File != "" {
+		where = table.Name(r.File) + ": " + where
 	}
-	return fmt.Sprintf("line %d: column %s: %s", r.Line, table.Name(r.Column), r.Reason)
+	if r.Column != "" {
+		where += ": column " + table.Name(r.Column)
+	}
+	return where + ": " + r.Reason
 }
 
 func (r *MappedRow) refuseRow(column, reason string) {
 	r.Claims, r.Nulls = nil, 0
-	r.Refusals = []Refusal{{Line: r.Line, Column: column, Reason: reason, row: r.Row}}
+	r.Refusals = []Refusal{{File: r.File, Line: r.Line, Column: column, Reason: reason, row: r.Row}}
 }
 
 func (r *MappedRow) refuseCell(f field, reason string) {
-	r.Refusals = append(r.Refusals, Refusal{Line: r.Line, Column: f.name, Reason: reason, row: r.Row, cell: &f})
+	r.Refusals = append(r.Refusals, Refusal{File: r.File, Line: r.Line, Column: f.name, Reason: reason, row: r.Row, cell: &f})
 }
 
 // RefusalWriter returns a function that writes refusals to out as a table in
@@ -41,10 +48,9 @@ func (p *Plan) RefusalWriter(out io.Writer) func(Refusal) error {
 	w := p.table.NewRejectWriter(out)
 	return func(r Refusal) error {
 		var omitted []int
-		for _, object := range p.objects {
-			if r.cell != nil && object.index != r.cell.index && !hasColumn(p.sharedFields(), object.index) {
-				omitted = append(omitted, object.index)
-			}
+		if r.cell != nil {
+			needed := p.fields.columnsBehind(append(p.sharedFields(), *r.cell))
+			omitted = slices.DeleteFunc(p.fields.columnsBehind(p.objects), func(column int) bool { return slices.Contains(needed, column) })
 		}
 		return w.Write(r.row, r.Column, r.Reason, omitted)
 	}
@@ -58,11 +64,14 @@ func (p *Plan) RefusalFormat() table.Format { return p.table.RejectFormat() }
 func (p *Plan) RefusalMapping() Mapping {
 	m := p.mapper.mapping
 	m.File, m.DateFormat = table.Options{Separator: m.File.Separator}, p.dateFormat
+	if p.table.IsFolder() { // its refusals have a separator of their own
+		m.File.Separator = ""
+	}
 	m.Columns = maps.Clone(m.Columns)
 	for _, c := range p.columns.inOrder {
 		o, pinned := m.optionsOf(c.Name), false
 		if !c.reference && len(c.counts) == 1 && c.counts[c.Type] > 0 {
-			o, pinned = ColumnOptions{ObjectType: string(c.Type), DecimalMark: c.DecimalMark, Missing: c.Missing, Split: c.split}, true
+			o.ObjectType, o.DecimalMark, o.Missing, o.Split, pinned = string(c.Type), c.DecimalMark, c.Missing, c.split, true
 		}
 		if c.lists && p.table.Format == table.Parquet { // its refusals are text
 			o.Split, pinned = table.SplitJSON, true

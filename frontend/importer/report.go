@@ -17,7 +17,7 @@ const reportedColumns = 30
 // report describes how the table is read, one subject to a line.
 func (p *Plan) report() []string {
 	lines := []string{p.table.Layout() + ", " + table.Count(p.Rows, "row")}
-	lines = slices.Concat(lines, p.reportValues(), p.reportHeader(), p.table.Notes(), p.shared.report())
+	lines = slices.Concat(lines, p.reportValues(), p.reportHeader(), p.fields.notes, p.table.Notes(), p.shared.report())
 	if null := p.mapper.null; null != nil && null.String() == regexp.QuoteMeta(null.String()) {
 		lines = append(lines, fmt.Sprintf("--null-pattern %s also drops values that only contain it; "+
 			"--missing %[1]s drops that value alone", table.Quote(null.String())))
@@ -67,12 +67,14 @@ func (p *Plan) reportHeader() (lines []string) {
 	fields := append(p.sharedFields(), p.objects...)
 	var renamed, unused []string
 	for _, f := range fields {
-		if f.name != "" && f.name != table.CleanName(p.table.Columns[f.index]) {
+		if f.name != "" && f.index < table.FirstComputed && f.name != table.CleanName(p.table.Columns[f.index]) {
 			renamed = append(renamed, table.Quote(p.table.Columns[f.index])+" as "+table.Name(f.name))
 		}
 	}
+	used := p.fields.columnsBehind(fields)
 	for i, name := range p.table.Columns {
-		if name = table.CleanName(name); name != "" && !hasColumn(fields, i) {
+		within := func(column int) bool { return column == i || strings.HasPrefix(p.table.Columns[column], name+".") }
+		if name = table.CleanName(name); name != "" && !strings.HasPrefix(name, "$") && !slices.ContainsFunc(used, within) {
 			unused = append(unused, name)
 		}
 	}

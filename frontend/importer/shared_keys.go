@@ -13,7 +13,6 @@ import (
 	"math"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/zeebo/blake3"
@@ -44,9 +43,22 @@ type sharedKeys struct {
 // clash is some rows of one subject, with the predicates on which they differ.
 type clash struct {
 	subject    string
-	lines      []int
+	lines      []place
 	rows       int
 	predicates []string
+}
+
+// place is where a row is. Several rows of JSON can share a line, and several files a line number.
+type place struct {
+	row, line int
+	file      string // within a folder
+}
+
+func (p place) String() string {
+	if p.file == "" {
+		return fmt.Sprintf("line %d", p.line)
+	}
+	return fmt.Sprintf("%s: line %d", table.Name(p.file), p.line)
 }
 
 type digest [8]byte
@@ -58,13 +70,14 @@ func digestOf(data []byte) digest {
 
 // keyedClaim is what is kept of a claim until the whole file has been read.
 type keyedClaim struct {
-	number, line int
+	number int
+	at     place
 	// value stands for the claim's own value, and cell for all values in its cell.
 	value, cell digest
 }
 
 // addKey records the claim with a given number in the file.
-func addKey(log *spill.Log, number int, u Unsigned) error {
+func addKey(log *spill.Log, number int, at place, u Unsigned) error {
 	a := u.Claim
 	origin := digestOf(binary.AppendUvarint(a.SourceHash[:], a.Timestamp))
 	value := digestOf(a.Object.Canonical())
@@ -72,15 +85,23 @@ func addKey(log *spill.Log, number int, u Unsigned) error {
 	if list := a.List(); list != "" {
 		cell = digestOf([]byte(list))
 	}
-	record := binary.AppendUvarint(binary.AppendUvarint(slices.Concat(value[:], cell[:]), uint64(number)), uint64(u.Line))
+	record := slices.Concat(value[:], cell[:])
+	for _, n := range []int{number, at.row, at.line} {
+		record = binary.AppendUvarint(record, uint64(n))
+	}
+	record = append(record, at.file...)
 	return log.Add(slices.Concat(origin[:], []byte(a.Subject+"\x00"+a.Predicate)), record)
 }
 
 func decodeKeyed(text string) keyedClaim {
 	record := []byte(text)
-	number, n := binary.Uvarint(record[16:])
-	line, _ := binary.Uvarint(record[16+n:])
-	return keyedClaim{number: int(number), line: int(line), value: digest(record), cell: digest(record[8:])}
+	c, rest := keyedClaim{value: digest(record), cell: digest(record[8:])}, record[16:]
+	for _, field := range []*int{&c.number, &c.at.row, &c.at.line} {
+		n, length := binary.Uvarint(rest)
+		*field, rest = int(n), rest[length:]
+	}
+	c.at.file = string(rest)
+	return c
 }
 
 func questionOf(key string) (subject, predicate string) {
@@ -91,8 +112,8 @@ func questionOf(key string) (subject, predicate string) {
 // keyGroup is the claims with one key.
 type keyGroup struct {
 	clash
-	lastLine int
-	values   map[digest]bool
+	lastRow int
+	values  map[digest]bool
 }
 
 // findSharedKeys goes through what addKey has recorded. The result is valid while file is open.
@@ -130,15 +151,15 @@ func (s *sharedKeys) gather(g *keyGroup, key, record string) error {
 		return nil
 	}
 	c := decodeKeyed(record)
-	if c.line != g.lastLine {
-		g.rows, g.lastLine, g.lines = g.rows+1, c.line, appendUpTo(reportedLines, g.lines, []int{c.line})
+	if c.at.row != g.lastRow {
+		g.rows, g.lastRow, g.lines = g.rows+1, c.at.row, appendUpTo(reportedLines, g.lines, []place{c.at})
 	}
 	if !s.asList {
 		return nil
 	}
 	if g.values[c.value] = true; len(g.values) > table.MaxListItems {
 		subject, predicate := questionOf(key)
-		return fmt.Errorf("the rows of %s from line %d on give more than %d values for %s, which is too many for a list: "+
+		return fmt.Errorf("the rows of %s from %s on give more than %d values for %s, which is too many for a list: "+
 			"check the subject column, or leave out --rows-as-list", table.Name(subject), g.lines[0], table.MaxListItems, table.Name(predicate))
 	}
 	return nil
@@ -150,7 +171,7 @@ func (s *sharedKeys) note(key string, c clash) {
 	subject, predicate := questionOf(key)
 	c.subject = subject
 	at, found := slices.BinarySearchFunc(s.first, c, func(a, b clash) int {
-		return cmp.Or(slices.Compare(a.lines, b.lines), a.rows-b.rows, strings.Compare(a.subject, b.subject))
+		return cmp.Or(slices.CompareFunc(a.lines, b.lines, func(a, b place) int { return a.row - b.row }), a.rows-b.rows, strings.Compare(a.subject, b.subject))
 	})
 	if !found {
 		s.first = slices.Insert(s.first, at, c)
@@ -217,9 +238,9 @@ func (s *sharedKeys) report() []string {
 	for _, c := range s.first {
 		numbers := make([]string, len(c.lines))
 		for i, line := range c.lines {
-			numbers[i] = strconv.Itoa(line)
+			numbers[i] = line.String()
 		}
-		where := "line " + strings.Join(numbers, ", line ")
+		where := strings.Join(numbers, ", ")
 		if c.rows > len(c.lines) {
 			where += fmt.Sprintf(" and %d more", c.rows-len(c.lines))
 		}

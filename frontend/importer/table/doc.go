@@ -1,5 +1,7 @@
 // Package table reads tables the way people save them: delimited text in any
-// encoding, JSON, Excel workbooks and Parquet, plain or inside gzip or zip.
+// encoding, JSON, YAML, Excel workbooks and Parquet, plain or inside gzip or zip.
+// In JSON and YAML, paths lead to nested records and values. OpenFolder makes one
+// table of many files.
 //
 // Unpack turns an input into a File that can be read many times. Open works out
 // its format, encoding, separator and header. Table.Each streams the rows.
@@ -12,7 +14,8 @@
 //     command-line flag.
 //   - A bad cell or row is marked as such, and reading goes on. Damage that hides
 //     where rows begin or end is an error.
-//   - Rows are streamed. Whatever grows with the input goes to temporary files,
+//   - Rows are streamed, except from YAML, whose size is bounded. Whatever else
+//     grows with the input goes to temporary files,
 //     which File.Close removes.
 //   - Text from the input is quoted and cut before it appears in a message.
 //

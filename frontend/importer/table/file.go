@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path"
 	"slices"
@@ -41,6 +42,9 @@ type File struct {
 	content   *io.SectionReader
 	archives  []string // what it was packed in, for people
 	temporary []*spill.TempFile
+	// A folder has members in place of content.
+	folder  fs.FS
+	members []string
 }
 
 // Unpack takes the input out of gzip and zip.
@@ -139,9 +143,7 @@ func chooseMember(entries []*zip.File, member string) (*zip.File, error) {
 			continue
 		}
 		names = append(names, entry.Name)
-		stem := strings.TrimSuffix(base, path.Ext(base))
-		documentation := stem == "readme" || stem == "license" || slices.Contains([]string{".md", ".pdf"}, path.Ext(base))
-		if member == "" && !documentation || strings.EqualFold(base, member) {
+		if member == "" && !isDocumentation(base) || strings.EqualFold(base, member) {
 			candidates = append(candidates, entry)
 		}
 	}
@@ -152,6 +154,12 @@ func chooseMember(entries []*zip.File, member string) (*zip.File, error) {
 		return nil, errors.New("the zip archive is empty")
 	}
 	return nil, fmt.Errorf("the zip archive holds %s: choose the table with --member", List(names))
+}
+
+func isDocumentation(name string) bool {
+	base := strings.ToLower(path.Base(name))
+	stem := strings.TrimSuffix(base, path.Ext(base))
+	return stem == "readme" || stem == "license" || slices.Contains([]string{".md", ".pdf"}, path.Ext(base))
 }
 
 // replace makes a copy of r the content.
@@ -201,7 +209,15 @@ func readHead(r io.Reader, length int64) string {
 // Digest identifies the unpacked content.
 func (f *File) Digest() (string, error) {
 	hasher := blake3.New()
-	if _, err := io.Copy(hasher, f.reader()); err != nil {
+	_, err := io.Copy(hasher, f.reader())
+	if f.folder != nil {
+		err = f.eachMember(context.Background(), func(name string, member *File) error {
+			digest, err := member.Digest()
+			fmt.Fprintf(hasher, "%q %s\n", name, digest)
+			return err
+		})
+	}
+	if err != nil {
 		return "", fmt.Errorf("read the file: %w", err)
 	}
 	return hex.EncodeToString(hasher.Sum(nil)), nil

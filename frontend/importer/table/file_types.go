@@ -84,5 +84,5 @@ func refuseForeign(head, text string) error {
 }
 
 func unsupported(what string) error {
-	return fmt.Errorf("this is %s: bring the table as CSV, TSV, JSON, .xlsx or Parquet, plain or in .gz or .zip", what)
+	return fmt.Errorf("this is %s: bring the table as CSV, TSV, JSON, YAML, .xlsx or Parquet, plain or in .gz or .zip", what)
 }

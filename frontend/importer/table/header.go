@@ -45,6 +45,8 @@ func foldedSet(names []string) map[string]bool {
 	return set
 }
 
+var errNoColumn = errors.New("there is no column")
+
 // Index finds a column by its exact name or, failing that, regardless of spaces
 // and letter case.
 func (t *Table) Index(name string) (int, error) {
@@ -73,11 +75,11 @@ func (t *Table) Index(name string) (int, error) {
 		hint = "; see --separator, --header-row and --column-names"
 	case XLSX:
 		hint = "; see --sheet and --header-row"
-	case JSON, NDJSON:
-		hint = "; if the rows are nested, extract them first, as with jq '.rows'"
+	case JSON, NDJSON, YAML:
+		hint = "; if the rows are nested or keyed by name, see --rows"
 	}
-	return 0, fmt.Errorf("there is no column %s: the columns are %s (read as %s%s)",
-		Quote(name), List(t.Columns), t.Layout(), hint)
+	return 0, fmt.Errorf("%w %s: the columns are %s (read as %s%s)",
+		errNoColumn, Quote(name), List(t.Columns), t.Layout(), hint)
 }
 
 func (t *Table) checkHeaderEncoding() error {

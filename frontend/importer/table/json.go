@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -21,16 +22,35 @@ var (
 	looseJSON = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\bNaN\b|,\s*\}`)
 )
 
-// openJSON reads the whole file once, since any object may bring a new column.
 func (t *Table) openJSON(ctx context.Context, head string, wanted []string) error {
 	array := strings.Contains(jsonStart.FindString(head), "[")
 	perLine := !array && objectOnOneLine.MatchString(head)
 	if t.Format = JSON; perLine {
 		t.Format = NDJSON
 	}
+	return t.openRecords(ctx, t.text, wanted)
+}
+
+// hasRecords reports whether the rows are objects, whose keys may differ.
+func (t *Table) hasRecords() bool { return t.Format == JSON || t.Format == NDJSON || t.Format == YAML }
+
+// openRecords reads the whole text once, since any object may bring a new column.
+func (t *Table) openRecords(ctx context.Context, text func(context.Context) io.Reader, wanted []string) error {
+	wanted = slices.Compact(slices.Sorted(slices.Values(wanted)))
 	records := func(ctx context.Context, visit func(line int, raw string) error) error {
-		s := jsonSplitter{in: bufio.NewReaderSize(t.text(ctx), 64<<10), line: 1, perLine: perLine}
-		return s.each(visit)
+		s := jsonSplitter{in: bufio.NewReaderSize(text(ctx), 64<<10), line: 1, perLine: t.Format == NDJSON}
+		if t.options.Rows == "" {
+			return s.each(visit)
+		}
+		finder := newRowFinder(t.options.Rows, wanted)
+		finder.visit = visit
+		finder.missed = func(line int) { t.notes.add(line, "has no rows at "+Quote(t.options.Rows)) }
+		err := finder.each(&s)
+		if err == nil && finder.rows == 0 && !t.options.inFolder {
+			return fmt.Errorf("--rows %s leads to no records: name a list or an object, as in data.items, or *.items within a list",
+				Quote(t.options.Rows))
+		}
+		return err
 	}
 	index, sought := map[string]int{}, foldedSet(wanted)
 	var firstProblem error
@@ -39,7 +59,7 @@ func (t *Table) openJSON(ctx context.Context, head string, wanted []string) erro
 		if err != nil && firstProblem == nil {
 			firstProblem = fmt.Errorf("line %d: %w", line, err)
 		}
-		for _, m := range members {
+		for _, m := range withPaths(members, wanted) {
 			if _, known := index[m.name]; known || len(index) == maxColumns {
 				continue
 			}
@@ -58,24 +78,24 @@ func (t *Table) openJSON(ctx context.Context, head string, wanted []string) erro
 		}
 		t.describe("empty")
 		for _, name := range wanted { // no object lacks them
-			if _, err := t.Index(name); err != nil {
+			if _, err := t.Index(name); err != nil && !t.options.inFolder {
 				t.Columns = append(t.Columns, name)
 			}
 		}
 	}
 	t.source = func(ctx context.Context, visit func(Row) error) error {
-		return records(ctx, func(line int, raw string) error { return visit(jsonRow(line, raw, index)) })
+		return records(ctx, func(line int, raw string) error { return visit(jsonRow(line, raw, index, wanted)) })
 	}
 	return nil
 }
 
-func jsonRow(line int, raw string, index map[string]int) Row {
+func jsonRow(line int, raw string, index map[string]int, paths []string) Row {
 	members, err := parseObject(raw)
 	if err != nil {
 		return Row{Line: line, Raw: raw, Problem: err.Error()}
 	}
 	row := Row{Line: line, Raw: raw, Cells: make([]Cell, len(index))}
-	for _, m := range members {
+	for _, m := range withPaths(members, paths) {
 		if column, ok := index[m.name]; ok {
 			cell := jsonCell(m.value)
 			if earlier := row.Cells[column]; earlier.Kind != Absent && earlier != cell {

@@ -20,8 +20,8 @@ func listCell(array string) Cell {
 	return Cell{Text: array, Kind: StringCell, List: true, Problem: "it holds a list, not a single value"}
 }
 
-// listOf makes one cell of several.
-func listOf(items []Cell) Cell {
+// ListOf makes one cell of several.
+func ListOf(items []Cell) Cell {
 	texts := make([]string, len(items))
 	for i, item := range items {
 		switch {

@@ -16,6 +16,7 @@ const (
 	TSV     Format = "tsv"
 	JSON    Format = "json"
 	NDJSON  Format = "ndjson"
+	YAML    Format = "yaml"
 	XLSX    Format = "xlsx"
 	Parquet Format = "parquet"
 )
@@ -31,7 +32,8 @@ const (
 // Options override what is otherwise detected. The zero value detects everything.
 type Options struct {
 	Format Format `yaml:"format,omitempty"`
-	// Member is the file to read in a zip archive, Sheet the sheet in a workbook.
+	// Member is the file to read in a zip archive, or a pattern for those of a folder.
+	// Sheet is the sheet in a workbook.
 	Member string `yaml:"member,omitempty"`
 	Sheet  string `yaml:"sheet,omitempty"`
 	// Encoding is a WHATWG or IANA name. A byte-order mark takes precedence.
@@ -47,6 +49,12 @@ type Options struct {
 	LastRow   int `yaml:"last_row,omitempty"`
 	// ColumnNames name the columns of a table without a header.
 	ColumnNames []string `yaml:"column_names,omitempty"`
+	// Rows is the path to the records in JSON or YAML; empty if they are at the top.
+	Rows string `yaml:"rows,omitempty"`
+	// Optional are those of the wanted columns that need not exist.
+	Optional []string `yaml:"-"`
+
+	inFolder bool // other files may have the keys that this one lacks
 }
 
 var separatorsByName = map[string]string{"comma": ",", "semicolon": ";", "tab": "\t", "pipe": "|", "space": " "}
@@ -54,8 +62,8 @@ var separatorsByName = map[string]string{"comma": ",", "semicolon": ";", "tab": 
 // Validate reports the first option that has no meaning.
 func (o Options) Validate() error {
 	switch separator := o.separator(); {
-	case !slices.Contains([]Format{"", CSV, TSV, JSON, NDJSON, XLSX, Parquet}, o.Format):
-		return fmt.Errorf("--format %q: use csv, tsv, json, ndjson, xlsx or parquet", o.Format)
+	case !slices.Contains([]Format{"", CSV, TSV, JSON, NDJSON, YAML, XLSX, Parquet}, o.Format):
+		return fmt.Errorf("--format %q: use csv, tsv, json, ndjson, yaml, xlsx or parquet", o.Format)
 	case !slices.Contains([]string{"", quotesDouble, quotesBackslash, quotesLine, quotesNone}, o.Quotes):
 		return fmt.Errorf("--quotes %q: use double, backslash, line or none", o.Quotes)
 	case utf8.RuneCountInString(separator) > 1 || strings.ContainsAny(separator, "\"\r\n"):

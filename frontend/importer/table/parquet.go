@@ -156,7 +156,7 @@ func (r *columnReader) cell() (Cell, error) {
 			if len(items) > MaxListItems {
 				return Cell{Kind: StringCell, Problem: longList}, nil
 			}
-			return listOf(items), nil
+			return ListOf(items), nil
 		}
 		if len(items) <= MaxListItems {
 			items = append(items, r.current())

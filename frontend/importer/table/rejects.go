@@ -31,10 +31,12 @@ type RejectWriter struct {
 // RejectFormat is the format that a RejectWriter of the table writes.
 func (t *Table) RejectFormat() Format {
 	switch t.Format {
-	case JSON, NDJSON:
+	case JSON, NDJSON, YAML:
 		return NDJSON
 	case TSV:
-		return TSV
+		if !t.IsFolder() {
+			return TSV
+		}
 	}
 	return CSV
 }

@@ -11,6 +11,9 @@ import (
 // maxColumns is Excel's limit.
 const maxColumns = 16384
 
+// FirstComputed is the number of the first column that is not in the file.
+const FirstComputed = 1 << 30
+
 // Kind is what the file itself says about the type of a cell.
 type Kind uint8
 
@@ -43,6 +46,10 @@ type Row struct {
 	// Line is where the row begins: a line of text, or a row number, from 1.
 	Line  int
 	Cells []Cell
+	// Computed are the cells that Table.Prepare has added, in the columns from FirstComputed on.
+	Computed []Cell
+	// File is the file that has the row, if the input is a folder.
+	File string
 	// Problem says why the row cannot be used, if so.
 	Problem string
 	// Raw is the text of a JSON record, or of a line that could not be split.
@@ -51,6 +58,9 @@ type Row struct {
 
 // Cell returns the cell in a column, which is Absent if the row is too short.
 func (r Row) Cell(column int) Cell {
+	if column >= FirstComputed && column-FirstComputed < len(r.Computed) {
+		return r.Computed[column-FirstComputed]
+	}
 	if column < 0 || column >= len(r.Cells) {
 		return Cell{}
 	}
@@ -68,6 +78,8 @@ type Table struct {
 	Format Format
 	// Columns are the names in the header.
 	Columns []string
+	// Prepare, if set, sees each sound row before it is visited. It may add computed cells, or drop the row.
+	Prepare func(*Row) (keep bool)
 
 	file       *File
 	options    Options
@@ -90,6 +102,8 @@ func Open(ctx context.Context, f *File, o Options, wanted []string) (*Table, err
 	}
 	t := &Table{file: f, options: o, layout: slices.Clone(f.archives), charset: charset{name: "UTF-8"}}
 	switch head := f.head(); {
+	case f.folder != nil:
+		err = t.openFolder(ctx, wanted)
 	case isZip(head) || o.Format == XLSX:
 		err = t.openWorkbook(ctx, wanted)
 	case isParquet(head) || o.Format == Parquet:
@@ -100,6 +114,9 @@ func Open(ctx context.Context, f *File, o Options, wanted []string) (*Table, err
 	if err != nil {
 		return nil, err
 	}
+	if o.Rows != "" && !t.hasRecords() {
+		return nil, fmt.Errorf("--rows is for JSON and YAML, but the file is read as %s: see --format", t.Layout())
+	}
 	if len(wanted) == 0 {
 		if err := t.checkHeaderEncoding(); err != nil {
 			return nil, err
@@ -107,6 +124,9 @@ func Open(ctx context.Context, f *File, o Options, wanted []string) (*Table, err
 	}
 	for _, name := range wanted {
 		column, err := t.Index(name)
+		if errors.Is(err, errNoColumn) && (slices.Contains(o.Optional, name) || o.inFolder && t.hasRecords()) {
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -123,6 +143,9 @@ func (t *Table) describe(format string, args ...any) {
 func (t *Table) Layout() string {
 	return strings.ToUpper(string(t.Format)) + ", " + strings.Join(t.layout, ", ")
 }
+
+// Note records an irregularity for Notes.
+func (t *Table) Note(line int, text string) { t.notes.add(line, text) }
 
 // Notes describes the irregularities that the last call of Each met.
 func (t *Table) Notes() []string { return t.notes.lines() }
@@ -149,10 +172,13 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 		if err := errors.Join(ctx.Err(), t.check(&row)); err != nil {
 			return err
 		}
+		if t.Prepare != nil && row.Problem == "" && !t.Prepare(&row) {
+			return nil
+		}
 		last = row
 		return visit(row)
 	})
-	if totalsLabel.MatchString(last.Cell(slices.IndexFunc(last.Cells, Cell.filled)).Trimmed()) {
+	if t.file.folder == nil && totalsLabel.MatchString(last.Cell(slices.IndexFunc(last.Cells, Cell.filled)).Trimmed()) {
 		t.notes.add(last.Line, fmt.Sprintf("looks like a row of totals; --last-row %d leaves it out", last.Line-1))
 	}
 	if errors.Is(err, errStop) {

@@ -15,7 +15,7 @@ import (
 // maxRowBytes bounds a line of text, a JSON object and a row of a sheet.
 const maxRowBytes = 16 << 20
 
-// openText reads delimited text or JSON.
+// openText reads delimited text, JSON or YAML.
 func (t *Table) openText(ctx context.Context, wanted []string) (err error) {
 	t.charset = detectCharset(t.file.head())
 	if t.options.Encoding != "" && t.charset.mark == "" {
@@ -35,6 +35,9 @@ func (t *Table) openText(ctx context.Context, wanted []string) (err error) {
 		t.describe("although the file looks like UTF-8")
 	}
 	format := t.options.Format
+	if extension := strings.ToLower(path.Ext(t.file.name)); format == YAML || format == "" && (extension == ".yaml" || extension == ".yml") {
+		return t.openYAML(ctx, wanted)
+	}
 	namedJSON := slices.Contains([]string{".ndjson", ".jsonl"}, strings.ToLower(path.Ext(t.file.name)))
 	if format == JSON || format == NDJSON || format == "" && (namedJSON || jsonStart.MatchString(head)) {
 		return t.openJSON(ctx, head, wanted)

@@ -1,0 +1,129 @@
+package importer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// fieldTable applies the fields and conditions of a mapping to the rows of one table.
+type fieldTable struct {
+	mapper *Mapper
+	table  *table.Table
+	inputs [][]int  // the columns of each field; -1 for an alternative that the file lacks
+	tested []int    // the column of each condition
+	notes  []string // for the report
+}
+
+// openTable opens a file so that its rows have the mapping's fields, and the skipped ones are gone.
+func (c *Mapper) openTable(ctx context.Context, file *table.File) (_ *fieldTable, err error) {
+	m := &c.mapping
+	wanted, options := m.usedColumns(), m.File
+	for _, condition := range m.Skip {
+		wanted = append(wanted, condition.Column)
+	}
+	wanted = slices.DeleteFunc(wanted, func(name string) bool { return m.isField(name, "") })
+	for _, f := range c.recipe.fields {
+		columns := slices.DeleteFunc(f.inputs(), func(name string) bool { return m.isField(name, f.name) })
+		if len(f.From) > 1 {
+			options.Optional = append(options.Optional, columns...)
+		} else {
+			wanted = append(wanted, columns...)
+		}
+	}
+	options.Optional = slices.DeleteFunc(options.Optional, func(name string) bool { return slices.Contains(wanted, name) })
+	t := &fieldTable{mapper: c}
+	if t.table, err = table.Open(ctx, file, options, append(wanted, options.Optional...)); err != nil {
+		return nil, err
+	}
+	for _, f := range c.recipe.fields {
+		var columns []int
+		var absent []string
+		for _, name := range f.inputs() {
+			var column int
+			if column, err = t.index(name, f.name); err != nil {
+				column, absent = -1, append(absent, name)
+			}
+			columns = append(columns, column)
+		}
+		if len(absent) == len(columns) {
+			return nil, fmt.Errorf("field %s: %w", table.Name(f.name), err)
+		}
+		if t.inputs = append(t.inputs, columns); len(absent) > 0 {
+			t.notes = append(t.notes, fmt.Sprintf("field %s: no row has %s", table.Name(f.name), table.List(absent)))
+		}
+	}
+	for _, condition := range m.Skip {
+		column, _ := t.index(condition.Column, "") // Open has found it
+		t.tested = append(t.tested, column)
+	}
+	t.table.Prepare = t.prepare
+	return t, nil
+}
+
+func (t *fieldTable) index(name, within string) (int, error) {
+	if t.mapper.mapping.isField(name, within) {
+		return table.FirstComputed + t.mapper.recipe.position(name), nil
+	}
+	return t.table.Index(name)
+}
+
+func (t *fieldTable) prepare(row *table.Row) (keep bool) {
+	m, r := &t.mapper.mapping, &t.mapper.recipe
+	var unlisted []string
+	for i, f := range r.fields {
+		inputs := make([]table.Cell, len(t.inputs[i]))
+		for j, column := range t.inputs[i] {
+			inputs[j] = row.Cell(column)
+		}
+		cell, lacking := f.compute(inputs, m.Missing)
+		if row.Computed = append(row.Computed, cell); lacking {
+			unlisted = append(unlisted, f.name)
+		}
+	}
+	for i, c := range m.Skip {
+		matches := func(item table.Cell) bool {
+			if item.Trimmed() == table.SQLNull {
+				item.Text = ""
+			}
+			return r.patterns[i].MatchString(table.CleanName(item.Text))
+		}
+		items := row.Cell(t.tested[i]).Items("")
+		if (slices.ContainsFunc(items, matches) || len(items) == 0 && matches(table.Cell{})) == (c.If != "") {
+			verb := map[bool]string{true: "matches", false: "does not match"}[c.If != ""]
+			t.table.Note(row.Line, fmt.Sprintf("is skipped, because %s %s %s", table.Name(c.Column), verb, table.Quote(c.If+c.Unless)))
+			return false
+		}
+	}
+	for _, name := range unlisted {
+		t.table.Note(row.Line, "has a value that is not in the lookup table of "+table.Name(name))
+	}
+	return true
+}
+
+// fileColumns returns the columns of the file that the given ones are, or are computed from.
+func (t *fieldTable) fileColumns(columns ...int) (found []int) {
+	seen := map[int]bool{}
+	for columns = slices.Clone(columns); len(columns) > 0; columns = columns[1:] {
+		switch column := columns[0]; {
+		case column < 0 || seen[column]:
+		case column >= table.FirstComputed:
+			columns = append(columns, t.inputs[column-table.FirstComputed]...)
+		default:
+			found = append(found, column)
+		}
+		seen[columns[0]] = true
+	}
+	return found
+}
+
+// columnsBehind returns the columns of the file that the fields and the conditions need.
+func (t *fieldTable) columnsBehind(fields []field) []int {
+	columns := slices.Clone(t.tested)
+	for _, f := range fields {
+		columns = append(columns, f.index)
+	}
+	return t.fileColumns(columns...)
+}

@@ -1,0 +1,101 @@
+package table
+
+import (
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// The steps of a path that are not names in the file.
+const (
+	everyStep  = "*"       // each member of an object, or element of a list
+	keyStep    = "$key"    // the name or position under which the record stands
+	valueStep  = "$value"  // the record itself
+	parentStep = "$parent" // the record around it
+	fileColumn = "$file"   // the file's name within a folder
+)
+
+// splitPath cuts a path at its dots. A name with a dot in it is written with `\.`.
+func splitPath(path string) []string {
+	steps := strings.Split(strings.ReplaceAll(path, `\.`, "\x00"), ".")
+	for i, step := range steps {
+		steps[i] = strings.ReplaceAll(step, "\x00", ".")
+	}
+	return steps
+}
+
+// withPaths adds what the paths lead to, unless the record has a member of that very name.
+func withPaths(members []member, paths []string) []member {
+	own := members
+	for _, path := range paths {
+		if !strings.Contains(path, ".") || slices.ContainsFunc(own, func(m member) bool { return m.name == path }) {
+			continue
+		}
+		steps := splitPath(path)
+		members = append(members, asMembers(path, steps, followMembers(own, steps))...)
+	}
+	return members
+}
+
+// asMembers names the values that a path has led to. They are one list if it has a *. Otherwise
+// there are several only if an object has a key twice, which jsonRow notices.
+func asMembers(name string, steps []string, values []json.RawMessage) (members []member) {
+	if len(values) > 0 && slices.Contains(steps, everyStep) {
+		texts := make([]string, len(values))
+		for i, value := range values {
+			texts[i] = string(value)
+		}
+		return []member{{name, json.RawMessage("[" + strings.Join(texts, ",") + "]")}}
+	}
+	for _, value := range values {
+		members = append(members, member{name, value})
+	}
+	return members
+}
+
+func followMembers(members []member, steps []string) (found []json.RawMessage) {
+	for _, m := range members {
+		if steps[0] == everyStep || steps[0] == m.name {
+			found = append(found, follow(m.value, steps[1:])...)
+		}
+	}
+	return found
+}
+
+// follow returns the values at the end of the steps. Positions count from 0, or from -1 at the end.
+func follow(value json.RawMessage, steps []string) (found []json.RawMessage) {
+	if len(steps) == 0 {
+		return []json.RawMessage{value}
+	}
+	if members, err := parseObject(string(value)); err == nil {
+		return followMembers(members, steps)
+	}
+	var elements []json.RawMessage
+	if json.Unmarshal(value, &elements) != nil {
+		return nil
+	}
+	position, err := strconv.Atoi(steps[0])
+	for i, element := range elements {
+		if steps[0] == everyStep || err == nil && (position == i || position == i-len(elements)) {
+			found = append(found, follow(element, steps[1:])...)
+		}
+	}
+	return found
+}
+
+// withMembers writes more members at the beginning of an object. Anything else stays as it is.
+func withMembers(raw string, members []member) string {
+	rest, isObject := strings.CutPrefix(raw, "{")
+	if !isObject || len(members) == 0 {
+		return raw
+	}
+	texts := make([]string, len(members))
+	for i, m := range members {
+		texts[i] = jsonString(m.name) + ":" + string(m.value)
+	}
+	if !strings.HasPrefix(strings.TrimSpace(rest), "}") {
+		rest = "," + rest
+	}
+	return "{" + strings.Join(texts, ",") + rest
+}
