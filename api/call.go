@@ -62,6 +62,9 @@ func (c *call) bounded() context.Context {
 	return c.waits
 }
 
+// patience is how long a read that can stop early may work, so that it still answers in time.
+func (c *call) patience() time.Duration { return c.timeout * 2 / 3 }
+
 // caller is on whose behalf a request is answered.
 func (s *Server) caller(c *call) cluster.Caller {
 	_, remote := s.clientAddr(c.Request())

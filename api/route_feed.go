@@ -66,6 +66,8 @@ func diffRoute() route {
 			{in: inQuery, name: "to", schema: `{"type":"string"}`, example: "2026-02-01T00:00:00Z", description: endForms + " By default now."},
 			{in: inQuery, name: "axis", schema: `{"type":"string","enum":["known_at","as_of"],"default":"known_at"}`, example: "known_at",
 				description: "known_at compares what was known, as_of what was claimed by then, as known now."},
+			{in: inQuery, name: "changed", schema: `{"type":"boolean","default":false}`, example: "true",
+				description: "Lists only the questions whose answer changed, and not those on which claims merely came or went."},
 			lensParamDoc(), cursorParam(),
 		}, filterParams(), askParams()[:3], listParams(), consistencyParams()),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "DiffResponse"}},
@@ -92,7 +94,7 @@ func parseDiff(q *queryString, now uint64) query.DiffRequest {
 	if d.Axis != query.AxisKnown && d.Axis != query.AxisAsOf {
 		q.refuse(fault.Invalid("axis", "neither known_at nor as_of", "use known_at or as_of"))
 	}
-	d.Limit = q.limit()
+	d.Limit, d.OnlyChanged = q.limit(), q.flag("changed", false)
 	return d
 }
 
@@ -101,6 +103,7 @@ func (s *Server) diff(c *call) error {
 	if c.query.err != nil {
 		return c.query.err
 	}
+	request.Patience = c.patience()
 	result, err := s.engine.Diff(c.bounded(), options, request)
 	if err != nil {
 		return err

@@ -20,8 +20,8 @@ func findRoute() route {
 	return read(parseFind, query.Reader.Find, route{
 		path: "/v1/find", access: auth.Read, scope: optionalPrefix, endpoint: "find",
 		id: "find", tag: tagAnswers, summary: "The subjects whose answers meet conditions",
-		description: "Conditions test what the lens resolves, not single claims. Up to 1,000 candidates are resolved; " +
-			"if there may be more, the response says `truncated`. Give `where`, `sort`, or both.",
+		description: "Conditions test what the lens resolves, not single claims. Conditions, sorting and `total` cover all subjects; " +
+			"if a limit such as that on time ends the search, the response says `truncated`. Give `where`, `sort`, or both.",
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "where", schema: list, repeated: true, example: "nausea_rate<30",
 				description: "A predicate, an operator (`:` `=` `!=` `<` `<=` `>` `>=`, or `~` for contains) and a value, as in `price<200`; " +
@@ -41,7 +41,8 @@ func parseFind(c *call) query.FindRequest {
 	q := &c.query
 	filter := query.Under(c.subjectPrefix(), "")
 	q.narrow(&filter)
-	f := query.FindRequest{Ask: q.askOf(filter), Lens: q.lens(query.DefaultLens), Where: q.terms("where"), Show: q.terms("show"), Window: q.window()}
+	f := query.FindRequest{Ask: q.askOf(filter), Lens: q.lens(query.DefaultLens), Where: q.terms("where"), Show: q.terms("show"), Window: q.window(),
+		Patience: c.patience()}
 	for _, term := range q.terms("sort") {
 		if f.Sort, f.Descending = strings.CutPrefix(term, "-"); f.Sort == "" {
 			q.refuse(fault.Invalid("sort", "the predicate is missing", "write sort=price, or sort=-price for the highest first"))

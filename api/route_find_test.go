@@ -94,14 +94,14 @@ func TestFindFollowsDecisionsAndTime(t *testing.T) {
 	}
 }
 
-func TestFindResolvesAThousandCandidates(t *testing.T) {
+func TestFindCountsEveryMatch(t *testing.T) {
 	f := newFixture(t)
 	var entries []assertion.Entry
 	for i := range 2100 {
 		entries = append(entries, fact(fmt.Sprint("item-", i), "price", i))
 	}
 	f.record(entries...)
-	for query, want := range map[string]string{"price<1000": "1000 false", "price<=1000": "1000 true", "price<1055&where=price>=1050": "5 false"} {
+	for query, want := range map[string]string{"price<1000": "1000 false", "price<=1000": "1001 false", "price<1055&where=price>=1050": "5 false"} {
 		got := fetched[v1.FindResponse](f, "/v1/find?where="+query)
 		prints(t, query, fmt.Sprint(got.Total, got.Truncated), want)
 	}

@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"net/url"
 	"strconv"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -10,9 +11,16 @@ import (
 // Changes returns one page of the questions that have changed after a time, in unix seconds.
 // The subject of q may be exact, a prefix ending in *, or empty for all.
 func (c *Client) Changes(ctx context.Context, q Query, since uint64) (*v1.DiffResponse, error) {
+	return get[v1.DiffResponse](ctx, c, "/v1/diff", c.diffValues(q, since))
+}
+
+func (c *Client) diffValues(q Query, from uint64) url.Values {
 	v := c.values(q)
-	v.Set("from", strconv.FormatUint(since, 10))
-	return get[v1.DiffResponse](ctx, c, "/v1/diff", v)
+	v.Set("from", strconv.FormatUint(from, 10))
+	if q.OnlyChanged {
+		v.Set("changed", "true")
+	}
+	return v
 }
 
 // FeedSince returns the first page of what was committed at or after a time, in unix seconds.

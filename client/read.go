@@ -63,6 +63,8 @@ type Query struct {
 	Sort string
 	// OmitSettled makes Conflicts leave out the questions whose verdict is settled.
 	OmitSettled bool
+	// OnlyChanged makes Diff and Changes leave out the questions whose answer stayed the same.
+	OnlyChanged bool
 	// OmitRelated makes Describe leave out narrower subjects, referrers and suggestions.
 	OmitRelated bool
 	// Limit is 1 to 1000; 0 is the server's default.
@@ -292,8 +294,7 @@ func (c *Client) Trace(ctx context.Context, h assertion.Hash, depth int, q Query
 // Diff returns what changed on q's subject between two times, unix seconds,
 // along the axis known_at or, if asOf, as_of.
 func (c *Client) Diff(ctx context.Context, q Query, from, to uint64, asOf bool) (*v1.DiffResponse, error) {
-	v := c.values(q)
-	v.Set("from", strconv.FormatUint(from, 10))
+	v := c.diffValues(q, from)
 	v.Set("to", strconv.FormatUint(to, 10))
 	if asOf {
 		v.Set("axis", "as_of")

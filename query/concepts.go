@@ -18,11 +18,11 @@ func (r Reader) Concept(name string) (*v1.ConceptResponse, error) {
 	out := &v1.ConceptResponse{Name: name, Names: names, Canonical: canonicalName(names, joins), Aliases: fromAliases(joins),
 		Children: []string{}, Predicates: []string{}, Path: assertion.IsConceptPath(name), Index: r.index()}
 	for _, n := range names {
-		predicates, err := r.view.Predicates(n, v1.MaxLimit)
+		predicates, err := r.view.Predicates(n, v1.MaxLimit+1)
 		if err != nil {
 			return nil, err
 		}
-		out.Predicates = union(out.Predicates, predicates)
+		out.Predicates, out.Truncated = union(out.Predicates, firstN(predicates, v1.MaxLimit)), out.Truncated || len(predicates) > v1.MaxLimit
 	}
 	if out.Path {
 		if class, ok := assertion.SchemeClass(name); ok {
@@ -34,6 +34,7 @@ func (r Reader) Concept(name string) (*v1.ConceptResponse, error) {
 		if out.Children, err = r.children(name); err != nil {
 			return nil, err
 		}
+		out.Children, out.Truncated = firstN(out.Children, v1.MaxLimit), out.Truncated || len(out.Children) > v1.MaxLimit
 	}
 	if len(names) == 1 && len(out.Predicates) == 0 && len(out.Children) == 0 {
 		return nil, r.unknownConcept(name)
@@ -70,11 +71,11 @@ func canonicalName(names []string, joins []assertion.Recorded[*assertion.Alias])
 }
 
 // children are the concept paths one segment below a path, of which there are
-// subjects, at most v1.MaxLimit.
+// subjects. It stops once it has more than v1.MaxLimit.
 func (r Reader) children(path string) ([]string, error) {
 	out := []string{}
 	begin, cursor := path+"/", ""
-	for len(out) < v1.MaxLimit {
+	for len(out) <= v1.MaxLimit {
 		subjects, next, err := r.view.Subjects(begin, cursor, v1.MaxLimit)
 		if err != nil {
 			return nil, err
@@ -90,5 +91,5 @@ func (r Reader) children(path string) ([]string, error) {
 		}
 		cursor = next
 	}
-	return out[:min(len(out), v1.MaxLimit)], nil
+	return out, nil
 }

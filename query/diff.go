@@ -5,6 +5,7 @@ import (
 	"errors"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -26,6 +27,9 @@ const maxDiffPredicates = 200
 // maxDiffClaims bounds the claims that a diff of many subjects lists for each question.
 const maxDiffClaims = 10
 
+// maxCompared bounds the questions that one page compares in search of changed answers.
+const maxCompared = 5000
+
 // DiffRequest asks what changed between two times, in unix seconds.
 type DiffRequest struct {
 	Ask
@@ -36,6 +40,10 @@ type DiffRequest struct {
 	Axis      string
 	Limit     int
 	Cursor    DiffCursor
+	// OnlyChanged leaves out the questions whose answer is the same, whatever claims came and went.
+	OnlyChanged bool
+	// Patience is how long a page may take to fill before it ends early; 0 is no limit.
+	Patience time.Duration
 
 	// listed bounds the claims in a diff of one subject, which has no further pages.
 	listed paging.Budget
@@ -84,13 +92,15 @@ func (d *DiffRequest) compare(before, after Reader) (*v1.DiffResponse, error) {
 	if d.Filter.SubjectPrefix {
 		out.Subject += "*"
 	}
+	hurried, cancel := after.within(d.Patience)
+	defer cancel()
 	questions, err := d.questions(before, after, out)
 	if err != nil {
 		return nil, err
 	}
 	budget := paging.NewBudget(d.Limit)
 	for i, q := range questions {
-		if d.Paged() && budget.Full() {
+		if d.Paged() && i > 0 && (budget.Full() || i == maxCompared || hurried.ctx.Err() != nil) {
 			out.NextCursor = DiffCursor{d.Cursor.stretch, questions[i-1]}.String()
 			break
 		}
@@ -98,9 +108,11 @@ func (d *DiffRequest) compare(before, after Reader) (*v1.DiffResponse, error) {
 		if err != nil {
 			return nil, err
 		}
-		budget.Add(jsonSize(question))
+		if !d.OnlyChanged || !question.SameAnswer() {
+			budget.Add(jsonSize(question))
+		}
 		out.Truncated = out.Truncated || short
-		if question.SameAnswer() && len(question.Added) == 0 && len(question.Removed) == 0 {
+		if question.SameAnswer() && (d.OnlyChanged || len(question.Added)+len(question.Removed) == 0) {
 			out.Unchanged++
 			continue
 		}

@@ -14,7 +14,8 @@ import (
 )
 
 // A diff of many subjects compares only the questions that something touched in between. It
-// reads that span in stretches of diffStretch records, and pages through each by name.
+// reads that span in stretches of diffStretch records, and pages through each by name. An
+// entry that bears on more claims than that, as the retraction of a source may, spans several stretches.
 const diffStretch = 10_000
 
 // DiffCursor is where such a diff continues.
@@ -82,7 +83,12 @@ type touched struct {
 	renamed    []string // the names in its aliases
 	records    int      // read so far
 	truncated  bool
+	// unread is where the claims that the current event bears on continue, "" if none are left.
+	unread string
 }
+
+// inEvent parts a position in the log from the place among the claims of the event behind it.
+const inEvent = "/"
 
 func (t *touched) add(subject, predicate string) {
 	if asked := t.diff.Filter.Predicate; asked == "" || slices.Contains(t.predicates, predicate) {
@@ -193,6 +199,7 @@ func (t *touched) feed(start string, since uint64, wanted func(*assertion.Event)
 		return "", err
 	}
 	if start != "" {
+		start, t.unread, _ = strings.Cut(start, inEvent)
 		if at, err = v1.ParsePosition(start); err != nil {
 			return "", cluster.ErrBadCursor
 		}
@@ -210,12 +217,16 @@ func (t *touched) feed(start string, since uint64, wanted func(*assertion.Event)
 			if t.records++; t.records > diffStretch {
 				return v1.FormatPosition(at), nil
 			}
-			if at = e.Commit.Position; !wanted(e) {
-				continue
+			resumed := t.unread
+			if wanted(e) {
+				if err := t.event(e); err != nil {
+					return "", err
+				}
 			}
-			if err := t.event(e); err != nil {
-				return "", err
+			if t.unread != "" && t.unread != resumed {
+				return v1.FormatPosition(at) + inEvent + t.unread, nil
 			}
+			at, t.unread = e.Commit.Position, ""
 		}
 	}
 }
@@ -238,16 +249,18 @@ func (t *touched) event(e *assertion.Event) error {
 	case *assertion.Decision:
 		return t.claim(entry.Claim)
 	case *assertion.SourceStatus:
-		return t.claims(onSource(entry.Source))
+		return t.claims(assertion.Filter{Source: &entry.Source})
 	case *assertion.Predicate:
-		for _, name := range append([]string{entry.Name}, entry.Aliases...) {
-			if err := t.claims(assertion.Filter{Predicate: name}); err != nil {
-				return err
-			}
+		filters := []assertion.Filter{{Predicate: entry.Name}}
+		for _, name := range entry.Aliases {
+			filters = append(filters, assertion.Filter{Predicate: name})
 		}
+		return t.claims(filters...)
 	case *assertion.Alias:
-		t.renamed = append(t.renamed, entry.Name, entry.Canonical)
-		return errors.Join(t.claims(assertion.Filter{Subject: entry.Name}), t.claims(assertion.Filter{Subject: entry.Canonical}))
+		if t.unread == "" {
+			t.renamed = append(t.renamed, entry.Name, entry.Canonical)
+		}
+		return t.claims(assertion.Filter{Subject: entry.Name}, assertion.Filter{Subject: entry.Canonical})
 	case *assertion.Tombstone:
 		return t.event(&assertion.Event{Entry: entry.StandIn()})
 	case *assertion.Epoch:
@@ -269,11 +282,34 @@ func (t *touched) claim(h assertion.Hash) error {
 	return err
 }
 
-func (t *touched) claims(f assertion.Filter) error {
-	claims, scanned, truncated, err := t.view.Claims(f, maxImpactClaims, v1.MaxScannedClaims)
-	for _, c := range claims {
-		t.add(c.Subject, c.Predicate)
+// claims adds the questions of the claims that some filters select, in whatever state they are. It
+// begins at t.unread, reads a stretch of them, and leaves in t.unread where the rest begins.
+func (t *touched) claims(filters ...assertion.Filter) error {
+	i, cursor, err := splitCursor(t.unread, len(filters))
+	if err != nil {
+		return err
 	}
-	t.records, t.truncated = t.records+scanned, t.truncated || truncated
-	return err
+	t.unread = ""
+	for end := t.records + diffStretch; i < len(filters); {
+		if t.records >= end {
+			t.unread = joinCursor(i, cursor)
+			break
+		}
+		f := filters[i]
+		f.Lifecycles, f.Superseded, f.Retracted = assertion.Lifecycles(), true, true
+		claims, next, err := t.view.Page(f, cursor, v1.DefaultLimit)
+		if err = cmp.Or(err, t.ctx.Err()); err != nil {
+			return err
+		}
+		for _, c := range claims {
+			t.add(c.Subject, c.Predicate)
+		}
+		t.records += len(claims)
+		if cursor = next; next == "" {
+			i++
+		} else if f.Epoch != nil && len(claims) < v1.DefaultLimit { // epochs have no index, so that was a long scan
+			t.records = max(t.records, end)
+		}
+	}
+	return nil
 }

@@ -211,7 +211,7 @@ func (s *disputeState) follow(r Reader) error {
 		if err != nil {
 			return err
 		}
-		if t.truncated {
+		if t.truncated || t.unread != "" {
 			s.restart(r)
 			return nil
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"sync/atomic"
+	"time"
 
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/trace"
@@ -96,6 +97,15 @@ func (e *Engine) With(ctx context.Context, o Options, read func(Reader) error) e
 		return err
 	}
 	return errors.Join(read(r), r.view.Close())
+}
+
+// within returns a Reader whose context ends after some time; 0 is no limit.
+func (r Reader) within(patience time.Duration) (Reader, context.CancelFunc) {
+	cancel := func() {}
+	if patience != 0 {
+		r.ctx, cancel = context.WithTimeout(r.ctx, patience)
+	}
+	return r, cancel
 }
 
 // index is the log index of the view.

@@ -1,7 +1,11 @@
 package query
 
 import (
+	"context"
+	"errors"
+	"fmt"
 	"slices"
+	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -20,6 +24,8 @@ type FindRequest struct {
 	Sort       string
 	Descending bool
 	Window     Window
+	// Patience is how long to look for matches before answering with those found so far; 0 is no limit.
+	Patience time.Duration
 }
 
 // Find returns the subjects whose resolved answers meet all conditions.
@@ -44,17 +50,9 @@ func (r Reader) Find(f FindRequest) (*v1.FindResponse, error) {
 			columns = append(columns, predicate)
 		}
 	}
-	subjects, complete, err := r.candidates(f.Ask, conditions)
+	out := &v1.FindResponse{Lens: f.Lens.Name(), Index: r.index()}
+	subjects, err := r.matching(f, conditions, out)
 	if err != nil {
-		return nil, err
-	}
-	out := &v1.FindResponse{Lens: f.Lens.Name(), Candidates: len(subjects), Truncated: !complete, Index: r.index()}
-	for _, c := range conditions {
-		if subjects, err = r.meeting(f, c, subjects, out); err != nil {
-			return nil, err
-		}
-	}
-	if err := r.sortMatches(f, subjects, out); err != nil {
 		return nil, err
 	}
 	out.Matches, err = fillWindow(&f.Window, subjects, func(subject string) (v1.FindMatch, error) {
@@ -64,30 +62,89 @@ func (r Reader) Find(f FindRequest) (*v1.FindResponse, error) {
 	if err != nil {
 		return nil, err
 	}
-	out.Total, out.NextCursor = len(subjects), f.Window.next(len(subjects))
+	out.NextCursor = f.Window.next(out.Total)
 	return out, r.addHints(f.Ask, conditions, columns, out)
 }
 
-// meeting returns the subjects whose answer meets a condition, and notes in out those on
-// which only a losing value does.
-func (r Reader) meeting(f FindRequest, c *condition, subjects []string, out *v1.FindResponse) ([]string, error) {
-	var outweighed []string
-	met, err := keep(subjects, len(subjects), func(subject string) (bool, error) {
-		q, err := r.toTest(f.Ask.about(subject, c.predicate), f.Lens)
-		if err != nil {
-			return false, err
-		}
-		out.Truncated = out.Truncated || q.truncated
-		ok := c.metBy(q.held)
-		if !ok && c.metBy(q.lost) {
-			outweighed = append(outweighed, subject)
-		}
-		return ok, nil
-	})
-	if len(outweighed) > 0 {
-		out.Notes = append(out.Notes, outweighedNote(c, outweighed))
+// matching tests every candidate, counts the matches in out, and returns them in order as far as
+// the end of the page.
+func (r Reader) matching(f FindRequest, conditions []*condition, out *v1.FindResponse) ([]string, error) {
+	_, description, err := r.predicateNames(f.Sort)
+	if err != nil {
+		return nil, err
 	}
-	return met, err
+	hurried, cancel := r.within(f.Patience)
+	defer cancel()
+	m := matcher{Reader: hurried, request: f, conditions: conditions, outweighed: make([]someNames, len(conditions)),
+		ranking: newRanking(scalesOf(description), f.Descending, f.Window.Offset+f.Window.Limit)}
+	var cut []string
+	switch err := hurried.eachCandidate(f.Ask, conditions, m.test); {
+	case errors.Is(err, context.DeadlineExceeded) && r.ctx.Err() == nil:
+		cut = append(cut, fmt.Sprintf("the time limit of %s ended the search", f.Patience.Round(time.Millisecond)))
+	case errors.Is(err, errTooManyCandidates):
+		cut = append(cut, err.Error())
+	case err != nil:
+		return nil, err
+	}
+	if m.partlyRead.count > 0 {
+		cut = append(cut, fmt.Sprintf("only the newest %d claims on a question were weighed for %s", scannedForOneOfMany, m.partlyRead))
+	}
+	out.Total, out.Candidates, out.Truncated, out.Notes = m.ranking.total, m.tested, len(cut) > 0, cut
+	for i, subjects := range m.outweighed {
+		if subjects.count > 0 {
+			out.Notes = append(out.Notes, outweighedNote(conditions[i], subjects))
+		}
+	}
+	out.Notes = append(out.Notes, m.ranking.notes(f.Sort)...)
+	return m.ranking.subjects(), nil
+}
+
+// matcher tests the candidates of one request.
+type matcher struct {
+	Reader
+	request    FindRequest
+	conditions []*condition
+	ranking    *ranking
+	tested     int
+	// outweighed has for each condition the subjects on which only a losing value meets it.
+	outweighed []someNames
+	// partlyRead are the subjects with a question that has more claims than were read.
+	partlyRead someNames
+}
+
+// test adds a subject to the ranking if its answers meet all conditions.
+func (m *matcher) test(subject string) error {
+	resolved, partly := map[string]tested{}, false
+	resolve := func(predicate string) (q tested, err error) {
+		q, ok := resolved[predicate]
+		if !ok && predicate != "" {
+			q, err = m.toTest(m.request.about(subject, predicate), m.request.Lens)
+			resolved[predicate] = q
+		}
+		if q.truncated && !partly {
+			partly = true
+			m.partlyRead.add(subject)
+		}
+		return q, err
+	}
+	for i, c := range m.conditions {
+		q, err := resolve(c.predicate)
+		if err != nil {
+			return err
+		}
+		if !c.metBy(q.held) {
+			if m.tested++; c.metBy(q.lost) {
+				m.outweighed[i].add(subject)
+			}
+			return nil
+		}
+	}
+	q, err := resolve(m.request.Sort)
+	if err == nil {
+		m.tested++
+		m.ranking.add(subject, q.held)
+	}
+	return err
 }
 
 // tested are the values of a question that a condition is tested on.

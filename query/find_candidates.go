@@ -2,10 +2,13 @@ package query
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -13,6 +16,11 @@ import (
 
 // maxClaimed bounds the questions that are collected for one condition.
 const maxClaimed = 20_000
+
+// maxCandidates bounds the subjects that one request remembers having tested, at 16 bytes each.
+const maxCandidates = 1_000_000
+
+var errTooManyCandidates = fmt.Errorf("one request tests at most %d subjects", maxCandidates)
 
 // claimed are questions on which some claim may meet a condition. Only resolving them
 // shows whether the answer does.
@@ -24,34 +32,49 @@ type claimed struct {
 	final bool
 }
 
-// scanClaimed reads up to scan claims per name of the predicate.
-func (r Reader) scanClaimed(f assertion.Filter, c *condition, scan int) (claimed, error) {
-	out := claimed{questions: map[assertion.Question]bool{}, complete: true}
+// walkClaimed visits the questions on which a claim or a decision meets a condition, some of them
+// several times, until visit returns false. It reads up to scan claims per name of the predicate and
+// as many decisions, and reports whether it reached the end.
+func (r Reader) walkClaimed(f assertion.Filter, c *condition, scan int, visit func(assertion.Question) bool) (complete bool, err error) {
+	complete, wanted := true, true
+	offer := func(subject, predicate string, value assertion.ObjectValue) bool {
+		wanted = r.ctx.Err() == nil && (!c.concerns(predicate) || !c.accepts(value) || visit(assertion.Question{Subject: subject, Predicate: predicate}))
+		return wanted
+	}
 	f.Timed = true // a claim that holds for a time may have been made later
 	for _, f.Predicate = range c.predicates {
-		complete, err := r.walk(f, scan, func(claim *assertion.Claim) bool {
-			if c.accepts(claim.Object) {
-				out.questions[assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}] = true
-			}
-			return len(out.questions) <= maxClaimed
-		})
-		if err != nil {
-			return out, err
+		all, err := r.walk(f, scan, func(claim *assertion.Claim) bool { return offer(claim.Subject, claim.Predicate, claim.Object) })
+		if err != nil || !wanted {
+			return false, cmp.Or(err, r.ctx.Err())
 		}
-		out.complete = out.complete && complete
+		complete = complete && all
 	}
 	// A decision may have a value that no claim has.
-	decisions, err := r.view.Settlements(assertion.Question{Subject: f.Subject}, until(f.AsOf), scan)
-	for _, decision := range decisions {
-		d := decision.Entry
-		if !strings.HasPrefix(d.Subject, f.Subject) {
-			return out, err
+	for after := (assertion.Question{Subject: f.Subject}); scan > 0; scan -= shortScan {
+		decisions, err := r.view.Settlements(after, until(f.AsOf), shortScan)
+		for _, decision := range decisions {
+			d := decision.Entry
+			if !strings.HasPrefix(d.Subject, f.Subject) {
+				return complete, err
+			}
+			if after = (assertion.Question{Subject: d.Subject, Predicate: d.Predicate}); !offer(d.Subject, d.Predicate, *d.Value) {
+				return false, r.ctx.Err()
+			}
 		}
-		if c.concerns(d.Predicate) && c.accepts(*d.Value) {
-			out.questions[assertion.Question{Subject: d.Subject, Predicate: d.Predicate}] = true
+		if err != nil || len(decisions) < shortScan {
+			return complete, err
 		}
 	}
-	out.complete = out.complete && len(decisions) < scan
+	return false, nil
+}
+
+// scanClaimed collects the questions that walkClaimed visits.
+func (r Reader) scanClaimed(f assertion.Filter, c *condition, scan int) (out claimed, err error) {
+	out.questions = map[assertion.Question]bool{}
+	out.complete, err = r.walkClaimed(f, c, scan, func(q assertion.Question) bool {
+		out.questions[q] = true
+		return len(out.questions) <= maxClaimed
+	})
 	return out, err
 }
 
@@ -64,61 +87,97 @@ func (r Reader) lookUpClaimed(f assertion.Filter, c *condition) (claimed, error)
 	return found, err
 }
 
-// scanAllClaimed is the last resort, a long scan.
+// scanAllClaimed makes a long scan.
 func (r Reader) scanAllClaimed(f assertion.Filter, c *condition) (claimed, error) {
 	return r.scanClaimed(f, c, v1.MaxScannedClaims)
 }
 
-// candidates returns the subjects to resolve for conditions, one name per entity and at
-// most v1.MaxFindCandidates, and whether no other subject can match.
-func (r Reader) candidates(a Ask, conditions []*condition) (subjects []string, complete bool, err error) {
-	// Resolving this many costs less than narrowing them by another condition.
-	const fewEnough = 100
+// eachCandidate calls test once for each entity that may meet the conditions, with its main name.
+func (r Reader) eachCandidate(a Ask, conditions []*condition, test func(subject string) error) error {
 	mainName, err := r.mainNames(a)
 	if err != nil {
-		return nil, false, err
+		return err
 	}
 	unseen, err := r.aliasedOutside(a)
 	if err != nil {
-		return nil, false, err
+		return err
 	}
-	// hits counts for each subject the lookups that found it.
-	hits, final := map[string]int{}, map[*condition]bool{}
+	few, err := r.fewCandidates(a, conditions, mainName, unseen)
+	if err != nil {
+		return err
+	}
+	if few != nil {
+		for _, subject := range slices.Sorted(maps.Keys(few)) {
+			if err := test(subject); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	// Every condition has too many to collect, so test them as the claims on one of them come by.
+	seen := map[[16]byte]bool{}
+	var failed error
+	visit := func(q assertion.Question) bool {
+		var name string
+		if name, failed = mainName(q.Subject); failed != nil {
+			return false
+		}
+		sum := blake3.Sum256([]byte(name))
+		switch id := [16]byte(sum[:]); {
+		case seen[id]:
+		case len(seen) == maxCandidates:
+			failed = errTooManyCandidates
+		default:
+			seen[id], failed = true, test(name)
+		}
+		return failed == nil
+	}
+	for q := range unseen {
+		if !visit(q) {
+			return failed
+		}
+	}
+	withValue := max(0, slices.IndexFunc(conditions, func(c *condition) bool { return c.operator != "" }))
+	_, err = r.walkClaimed(a.Filter, conditions[withValue], math.MaxInt, visit)
+	return cmp.Or(failed, err)
+}
+
+// fewCandidates returns the main names of all entities that may meet the conditions, or nil if no
+// condition narrows them to a set that can be collected.
+func (r Reader) fewCandidates(a Ask, conditions []*condition, mainName func(string) (string, error), unseen map[assertion.Question]bool) (few map[string]bool, err error) {
+	// Resolving this many costs less than narrowing them by another condition, or by a long scan.
+	const fewEnough, notWorthAScan = 100, 1000
+	final := map[*condition]bool{}
 	for _, lookUp := range []func(assertion.Filter, *condition) (claimed, error){r.lookUpClaimed, r.scanAllClaimed} {
 		for _, c := range conditions {
-			if final[c] || complete && len(hits) <= fewEnough {
+			if final[c] || few != nil && len(few) <= fewEnough {
 				continue
 			}
 			found, err := lookUp(a.Filter, c)
 			if err != nil {
-				return nil, false, err
+				return nil, err
 			}
-			final[c] = found.final
+			if final[c] = found.final; !found.complete {
+				continue
+			}
 			maps.Copy(found.questions, unseen)
-			entities := map[string]bool{}
+			narrowed := map[string]bool{}
 			for question := range found.questions {
 				name, err := mainName(question.Subject)
 				if err != nil {
-					return nil, false, err
+					return nil, err
 				}
-				entities[name] = true
-			}
-			for name := range entities {
-				if !complete || hits[name] > 0 {
-					hits[name]++
+				if few == nil || few[name] {
+					narrowed[name] = true
 				}
 			}
-			if found.complete {
-				complete = true
-				maps.DeleteFunc(hits, func(name string, _ int) bool { return !entities[name] })
-			}
+			few = narrowed
 		}
-		if complete && len(hits) <= v1.MaxFindCandidates {
+		if few != nil && len(few) <= notWorthAScan {
 			break
 		}
 	}
-	subjects = slices.SortedFunc(maps.Keys(hits), func(x, y string) int { return cmp.Or(hits[y]-hits[x], cmp.Compare(x, y)) })
-	return firstN(subjects, v1.MaxFindCandidates), complete && len(subjects) <= v1.MaxFindCandidates, nil
+	return few, nil
 }
 
 // aliasedOutside returns the subjects with the prefix of a that have an alias without it. A

@@ -17,14 +17,28 @@ const maxNoted = 3
 const maxHintBytes = 200
 
 func quoteSome(names []string) string {
-	if len(names) <= maxNoted {
-		return quoteAll(names)
-	}
-	return fmt.Sprintf("%s and %d more", quoteAll(names[:maxNoted]), len(names)-maxNoted)
+	return someNames{firstN(names, maxNoted), len(names)}.String()
 }
 
-func outweighedNote(c *condition, subjects []string) string {
-	note := fmt.Sprintf("%s is claimed for %s, but is not the answer", c.clause, quoteSome(subjects))
+// someNames counts names for a note, and keeps the few that it quotes.
+type someNames struct {
+	first []string
+	count int
+}
+
+func (s *someNames) add(name string) {
+	s.first, s.count = firstN(sortedSet(append(s.first, name)), maxNoted), s.count+1
+}
+
+func (s someNames) String() string {
+	if s.count <= len(s.first) {
+		return quoteAll(s.first)
+	}
+	return fmt.Sprintf("%s and %d more", quoteAll(s.first), s.count-len(s.first))
+}
+
+func outweighedNote(c *condition, subjects someNames) string {
+	note := fmt.Sprintf("%s is claimed for %s, but is not the answer", c.clause, subjects)
 	if c.isEquality() && c.description == nil {
 		note += fmt.Sprintf("; if %s can have several values, describe it with values=many", c.predicate)
 	}

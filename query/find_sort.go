@@ -3,10 +3,10 @@ package query
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
-	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens/measure"
@@ -35,58 +35,86 @@ func sortKeyOf(scales []*measure.Reader, held []assertion.ObjectValue) sortKey {
 	return sortKey{scale: len(scales), text: measure.Fold(held[0]), written: written}
 }
 
-func (r Reader) sortMatches(f FindRequest, subjects []string, out *v1.FindResponse) error {
-	slices.Sort(subjects)
-	if f.Sort == "" {
-		return nil
+// compare orders two answers. The scales and units keep their order when descending.
+func (a sortKey) compare(b sortKey, descending bool) int {
+	order := cmp.Or(cmp.Compare(a.high, b.high), cmp.Compare(a.low, b.low), cmp.Compare(a.text, b.text))
+	if descending {
+		order = -order
 	}
-	_, description, err := r.predicateNames(f.Sort)
-	if err != nil {
-		return err
-	}
-	scales, keys := scalesOf(description), make(map[string]sortKey, len(subjects))
-	for _, subject := range subjects {
-		q, err := r.toTest(f.Ask.about(subject, f.Sort), f.Lens)
-		if err != nil {
-			return err
-		}
-		keys[subject] = sortKeyOf(scales, q.held)
-	}
-	slices.SortStableFunc(subjects, func(x, y string) int {
-		a, b := keys[x], keys[y]
-		order := cmp.Or(cmp.Compare(a.high, b.high), cmp.Compare(a.low, b.low), cmp.Compare(a.text, b.text))
-		if f.Descending {
-			order = -order
-		}
-		return cmp.Or(a.scale-b.scale, cmp.Compare(a.unit, b.unit), order)
-	})
-	out.Notes = append(out.Notes, sortNotes(f.Sort, subjects, keys)...)
-	return nil
+	return cmp.Or(a.scale-b.scale, cmp.Compare(a.unit, b.unit), order)
 }
 
-// sortNotes says where the order of sorted subjects is not that of their amounts.
-func sortNotes(predicate string, subjects []string, keys map[string]sortKey) (notes []string) {
-	var kinds, texts []string // a value of each kind, and the texts that look like amounts
-	var last sortKey
+// ranking counts any number of matches, and keeps only the first ones in order.
+type ranking struct {
+	scales     []*measure.Reader
+	descending bool
+	most       int
+	total      int
+	kept       []ranked
+	// kinds has the first match of each scale and unit.
+	kinds map[sortKey]ranked
+	// texts are values that look like amounts but are sorted as texts.
+	texts someNames
+}
+
+type ranked struct {
+	subject string
+	key     sortKey
+}
+
+func newRanking(scales []*measure.Reader, descending bool, most int) *ranking {
+	return &ranking{scales: scales, descending: descending, most: most, kinds: map[sortKey]ranked{}}
+}
+
+func (r *ranking) compare(a, b ranked) int {
+	return cmp.Or(a.key.compare(b.key, r.descending), cmp.Compare(a.subject, b.subject))
+}
+
+// add takes a match with the values that it is sorted by.
+func (r *ranking) add(subject string, held []assertion.ObjectValue) {
+	key := sortKeyOf(r.scales, held)
+	match := ranked{subject, key}
+	if r.total, r.kept = r.total+1, append(r.kept, match); len(r.kept)/2 > r.most {
+		r.trim()
+	}
+	if key.written == "" {
+		return
+	}
+	kind := sortKey{scale: key.scale, unit: key.unit}
+	if first, ok := r.kinds[kind]; !ok || r.compare(match, first) < 0 {
+		r.kinds[kind] = match
+	}
+	if digit := strings.IndexAny(key.text, "0123456789"); digit == 0 || digit > 0 && strings.ContainsAny(key.text[:digit], "$€£") {
+		r.texts.add(key.written)
+	}
+}
+
+func (r *ranking) trim() {
+	slices.SortFunc(r.kept, r.compare)
+	r.kept = firstN(r.kept, r.most)
+}
+
+// subjects returns the first matches in order.
+func (r *ranking) subjects() (subjects []string) {
+	r.trim()
+	for _, match := range r.kept {
+		subjects = append(subjects, match.subject)
+	}
+	return subjects
+}
+
+// notes says where the order of the matches is not that of their amounts.
+func (r *ranking) notes(predicate string) (notes []string) {
+	var kinds []string
 	hasAmounts := false
-	for _, subject := range subjects {
-		key := keys[subject]
-		if key.written == "" {
-			continue
-		}
-		if len(kinds) == 0 || key.scale != last.scale || key.unit != last.unit {
-			kinds = append(kinds, key.written)
-		}
-		if digit := strings.IndexAny(key.text, "0123456789"); digit == 0 || digit > 0 && strings.ContainsAny(key.text[:digit], "$€£") {
-			texts = append(texts, key.written)
-		}
-		last, hasAmounts = key, hasAmounts || key.unit != ""
+	for _, first := range slices.SortedFunc(maps.Values(r.kinds), r.compare) {
+		kinds, hasAmounts = append(kinds, first.key.written), hasAmounts || first.key.unit != ""
 	}
 	if hasAmounts && len(kinds) > 1 {
 		notes = append(notes, fmt.Sprintf("%s has values that cannot be compared, such as %s; each kind is sorted by itself", predicate, quoteSome(kinds)))
 	}
-	if texts = sortedSet(texts); len(texts) > 1 {
-		notes = append(notes, fmt.Sprintf("%s has values that are sorted as texts, not as numbers, such as %s", predicate, quoteAll(firstN(texts, maxNoted))))
+	if len(r.texts.first) > 1 {
+		notes = append(notes, fmt.Sprintf("%s has values that are sorted as texts, not as numbers, such as %s", predicate, quoteAll(r.texts.first)))
 	}
 	return notes
 }

@@ -40,17 +40,22 @@ func (r Reader) Impact(req ImpactRequest) (*v1.ImpactResponse, error) {
 				agents[s.AgentID] = true
 			}
 		}
-		derived, err := r.view.Derived(claim.Hash, v1.MaxLimit)
+		derived, err := r.view.Derived(claim.Hash, v1.MaxLimit+1)
 		if err != nil {
 			return nil, err
 		}
+		out.Truncated = out.Truncated || len(derived) > v1.MaxLimit
 		for _, d := range derived {
 			if d.SourceHash != h {
 				out.Derived++
 			}
 		}
 		question := assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}
-		if asked[question] || !claim.Visible() || len(out.Questions) == req.Limit {
+		if asked[question] || !claim.Visible() {
+			continue
+		}
+		if len(out.Questions) == req.Limit {
+			out.MoreQuestions = true
 			continue
 		}
 		a := Ask{Filter: assertion.Filter{Subject: question.Subject, Predicate: question.Predicate, Retracted: true}, Aliases: true, decided: true}

@@ -17,8 +17,8 @@ func (r Reader) Subjects(req SubjectsRequest) (*v1.SubjectsResponse, error) {
 	}
 	out := &v1.SubjectsResponse{NextCursor: next, Index: r.index()}
 	out.Subjects, err = fillPage(subjects, req.Limit, func(s string) (v1.Subject, error) {
-		predicates, err := r.view.Predicates(s, v1.MaxLimit)
-		return v1.Subject{Subject: s, Predicates: append([]string{}, predicates...)}, err
+		predicates, err := r.view.Predicates(s, v1.MaxLimit+1)
+		return v1.Subject{Subject: s, Predicates: append([]string{}, firstN(predicates, v1.MaxLimit)...), Truncated: len(predicates) > v1.MaxLimit}, err
 	})
 	switch {
 	case err != nil:

@@ -2,7 +2,8 @@ package v1
 
 // The bounds of GET /v1/find.
 const (
-	// MaxFindCandidates bounds the subjects that one request resolves.
+	// MaxFindCandidates bounds the questions that are resolved to list what refers to an entity.
+	// It does not bound GET /v1/find.
 	MaxFindCandidates = 1000
 	// MaxFindConditions bounds how often where and show may each be given.
 	MaxFindConditions = 10
@@ -11,12 +12,13 @@ const (
 // FindResponse answers GET /v1/find.
 type FindResponse struct {
 	Matches []FindMatch `json:"matches"`
-	// Total counts the matches of all pages.
+	// Total counts the matches of all pages. It is exact unless Truncated is set.
 	Total int    `json:"total"`
 	Lens  string `json:"lens"`
 	// Candidates counts the subjects that were resolved.
 	Candidates int `json:"candidates"`
-	// Truncated says that other subjects may match too, and may sort before these.
+	// Truncated says that other subjects may match too, and may sort before these. Notes say
+	// which limit was reached.
 	Truncated bool `json:"truncated,omitempty"`
 	// Notes say why subjects that might be expected are missing.
 	Notes []string `json:"notes,omitempty"`

@@ -149,6 +149,8 @@ type ImpactResponse struct {
 	// Questions are the questions with a claim on the source that counts or would count, at most
 	// limit of them.
 	Questions []QuestionImpact `json:"questions"`
+	// MoreQuestions says that there are more questions than are listed.
+	MoreQuestions bool `json:"more_questions,omitempty"`
 	// Changed counts the questions listed whose winner depends on the source.
 	Changed int `json:"changed"`
 	// Truncated says that the source has more claims than were read, so that the
@@ -204,7 +206,9 @@ type ConceptResponse struct {
 	Children   []string `json:"children"`
 	Predicates []string `json:"predicates"`
 	Aliases    []Alias  `json:"aliases"`
-	Index      uint64   `json:"index"`
+	// Truncated says that a name has more than 1,000 predicates or children, of which only the first are listed.
+	Truncated bool   `json:"truncated,omitempty"`
+	Index     uint64 `json:"index"`
 }
 
 // TraceResponse answers GET /v1/trace/{hash}: where a claim comes from and what
@@ -268,7 +272,7 @@ type DiffResponse struct {
 	Lens string `json:"lens"`
 	// Questions are the questions with a change, ordered by name.
 	Questions []QuestionDiff `json:"questions"`
-	// Unchanged counts the other questions that were compared.
+	// Unchanged counts the other questions that were compared for this page.
 	Unchanged int `json:"unchanged"`
 	// NextCursor continues a diff of many subjects, also after a page without questions.
 	NextCursor string `json:"next_cursor,omitempty"`
@@ -370,4 +374,6 @@ type SubjectsResponse struct {
 type Subject struct {
 	Subject    string   `json:"subject"`
 	Predicates []string `json:"predicates"`
+	// Truncated says that the subject has more predicates than the 1,000 that are listed.
+	Truncated bool `json:"truncated,omitempty"`
 }

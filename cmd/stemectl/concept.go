@@ -26,6 +26,9 @@ func conceptCommand(a *app) *cobra.Command {
 					row(w, "parent", got.Parent)
 					row(w, "children", fmt.Sprint(got.Children))
 				}
+				if got.Truncated {
+					row(w, "truncated", "only the first 1,000 predicates or children are listed")
+				}
 			})
 		},
 	}

@@ -3,8 +3,10 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -18,7 +20,7 @@ import (
 func diffCommand(a *app) *cobra.Command {
 	var f pageFlags
 	var subject, predicate, from, to, lens string
-	var asOf, noAliases bool
+	var asOf, noAliases, changed bool
 	cmd := &cobra.Command{
 		Use: "diff", Short: "Show which answers have changed since a given time", SuggestFor: []string{"history"},
 		Example: "  stemectl diff --from today\n  stemectl diff --subject 'Sema*' --from 2026-01-01 --to 2026-02-01",
@@ -39,12 +41,24 @@ func diffCommand(a *app) *cobra.Command {
 			if err != nil {
 				return &usageError{fmt.Errorf("--to: %w", err)}
 			}
+			chosen := cmd.Flags().Changed("changed")
+			q.OnlyChanged = changed || !chosen && a.output != "json"
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DiffResponse, error) {
-				if present && !asOf {
-					return c.Changes(ctx, q, begin)
+				page := func(q client.Query) (*v1.DiffResponse, error) {
+					if present && !asOf {
+						return c.Changes(ctx, q, begin)
+					}
+					return c.Diff(ctx, q, begin, end, asOf)
 				}
-				return c.Diff(ctx, q, begin, end, asOf)
-			}, printDiff)
+				if q.OnlyChanged {
+					got, err := changedAnswers(q, page)
+					if chosen || !errors.Is(err, client.Code(v1.CodeUnknownParameter)) {
+						return got, err
+					}
+					q.OnlyChanged = false // a node of version 0.2 can only list everything
+				}
+				return page(q)
+			}, func(w io.Writer, got *v1.DiffResponse) { printDiff(w, got, q.OnlyChanged) })
 		},
 	}
 	f.add(cmd)
@@ -56,10 +70,32 @@ func diffCommand(a *app) *cobra.Command {
 	flags.StringVar(&lens, "lens", "", lensUsage)
 	flags.BoolVar(&asOf, "by-timestamp", false, "compare by the claims' own timestamps instead of when they were stored")
 	flags.BoolVar(&noAliases, "no-aliases", false, "do not include claims that were made under an alias")
+	flags.BoolVar(&changed, "changed", false, "list only the answers that changed, as the table does by default; --changed=false adds those whose claims changed")
 	return cmd
 }
 
-func printDiff(w io.Writer, got *v1.DiffResponse) {
+// changedAnswers joins pages until they hold as many questions as were asked for. A page ends after
+// a bounded number of comparisons, so it may be empty although changes follow.
+func changedAnswers(q client.Query, page func(client.Query) (*v1.DiffResponse, error)) (*v1.DiffResponse, error) {
+	limit := cmp.Or(q.Limit, v1.DefaultLimit)
+	all, err := page(q)
+	for err == nil && all.NextCursor != "" && len(all.Questions) < limit {
+		q.Cursor, q.Limit = all.NextCursor, limit-len(all.Questions)
+		next, err := page(q)
+		if err != nil {
+			return nil, err
+		}
+		for _, d := range next.Questions {
+			if !slices.ContainsFunc(all.Questions, func(e v1.QuestionDiff) bool { return e.Subject == d.Subject && e.Predicate == d.Predicate }) {
+				all.Questions, all.DidYouMean = append(all.Questions, d), nil
+			}
+		}
+		all.NextCursor, all.Unchanged, all.Truncated = next.NextCursor, all.Unchanged+next.Unchanged, all.Truncated || next.Truncated
+	}
+	return all, err
+}
+
+func printDiff(w io.Writer, got *v1.DiffResponse, onlyChanged bool) {
 	many := got.Subject == "" || strings.HasSuffix(got.Subject, "*")
 	line := func(cells ...any) {
 		if !many {
@@ -78,6 +114,8 @@ func printDiff(w io.Writer, got *v1.DiffResponse) {
 	}
 	if !many {
 		row(w, fmt.Sprintf("%d predicates unchanged", got.Unchanged))
+	} else if onlyChanged && got.Unchanged > 0 {
+		row(w, "answers that stayed the same are left out; --changed=false lists those whose claims changed")
 	}
 	if got.Truncated {
 		row(w, "there is more than is listed: name a --subject and a --predicate")

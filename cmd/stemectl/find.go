@@ -63,8 +63,10 @@ func matchTable(w io.Writer, got *v1.FindResponse) {
 		}
 		row(w, cells...)
 	}
-	row(w, fmt.Sprintf("%d found by %s", got.Total, got.Lens))
-	if got.Truncated {
+	if !got.Truncated {
+		row(w, fmt.Sprintf("%d found by %s", got.Total, got.Lens))
+	} else {
+		row(w, fmt.Sprintf("%d found by %s so far", got.Total, got.Lens))
 		row(w, fmt.Sprintf("truncated after %d candidates: others may match and sort first; add a condition or --subject", got.Candidates))
 	}
 	for _, note := range got.Notes {

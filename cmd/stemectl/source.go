@@ -136,6 +136,12 @@ func sourceImpactCommand(a *app) *cobra.Command {
 			}, func(w io.Writer, answer *v1.ImpactResponse) {
 				row(w, "claims", fmt.Sprintf("%d by %d agents; %d derived from them elsewhere", answer.Claims, answer.Agents, answer.Derived))
 				row(w, "answers", fmt.Sprintf("%d of %d depend on it", answer.Changed, len(answer.Questions)))
+				if answer.Truncated {
+					row(w, "truncated", "there are more claims than were read, so the counts are lower bounds")
+				}
+				if answer.MoreQuestions {
+					row(w, "truncated", fmt.Sprintf("it bears on more answers than the %d that were compared", len(answer.Questions)))
+				}
 				row(w)
 				row(w, "SUBJECT", "PREDICATE", "WITH", "WITHOUT")
 				for _, q := range answer.Questions {

@@ -25,6 +25,11 @@ func subjectsCommand(a *app) *cobra.Command {
 				for _, s := range got.Subjects {
 					row(w, s.Subject, fmt.Sprint(s.Predicates))
 				}
+				for _, s := range got.Subjects {
+					if s.Truncated {
+						row(w, fmt.Sprintf("%s has more predicates than the %d that are listed", s.Subject, len(s.Predicates)))
+					}
+				}
 				more(w, got.NextCursor)
 				didYouMean(w, got.DidYouMean)
 			})

@@ -53,7 +53,7 @@ func sourcePage(v *visit) (*page, error) {
 	}
 	view := &sourceView{
 		Impact: impact, Title: impact.Source.Title, URI: impact.Source.URI,
-		Partial: impact.Truncated || len(impact.Questions) == impactQuestions,
+		Partial: impact.Truncated || impact.MoreQuestions,
 		Claims:  v.claimRows(claims.Assertions), Next: v.next(claims.NextCursor),
 	}
 	if len(view.Claims) > 0 {

@@ -34,8 +34,10 @@ func (c *call) find(ctx context.Context) (string, error) {
 		return "", err
 	}
 	p := page{next: got.NextCursor}
-	p.say("%s", count(got.Total, "subject"))
-	if got.Truncated {
+	if !got.Truncated {
+		p.say("%s", count(got.Total, "subject"))
+	} else {
+		p.say("%s so far", count(got.Total, "subject"))
 		p.say("Note: truncated after %d candidates, others may match or rank first; add a condition", got.Candidates)
 	}
 	for _, note := range got.Notes {

@@ -974,7 +974,7 @@ export interface paths {
         };
         /**
          * The subjects whose answers meet conditions
-         * @description Conditions test what the lens resolves, not single claims. Up to 1,000 candidates are resolved; if there may be more, the response says `truncated`. Give `where`, `sort`, or both. With authentication on: the role read-only.
+         * @description Conditions test what the lens resolves, not single claims. Conditions, sorting and `total` cover all subjects; if a limit such as that on time ends the search, the response says `truncated`. Give `where`, `sort`, or both. With authentication on: the role read-only.
          */
         get: operations["find"];
         put?: never;
@@ -2185,6 +2185,8 @@ export interface components {
             predicates: string[];
             /** @description The default of the scheme, for a concept path. */
             source_class?: components["schemas"]["SourceClass"];
+            /** @description A name has more than 1,000 predicates or children, of which only the first are listed. */
+            truncated?: boolean;
         };
         /** @description Answers GET /v1/conflicts. */
         ConflictsResponse: {
@@ -2335,7 +2337,7 @@ export interface components {
             to: number;
             /** @description The subject has more predicates or claims than were compared. Lists cut at limit are marked at their question. */
             truncated?: boolean;
-            /** @description Counts the other questions that were compared. */
+            /** @description Counts the other questions that were compared for this page. */
             unchanged: number;
         };
         /** @description A predicate that has answers. */
@@ -2618,9 +2620,9 @@ export interface components {
             next_cursor?: string;
             /** @description Why subjects that might be expected are missing. */
             notes?: string[];
-            /** @description Counts the matches of all pages. */
+            /** @description Counts the matches of all pages. It is exact unless `truncated` is set. */
             total: number;
-            /** @description Other subjects may match too, and may sort before these. */
+            /** @description Other subjects may match too, and may sort before these. Notes say which limit was reached. */
             truncated?: boolean;
         };
         /** @description What the content defence found in a claim. It names rules and never repeats the claim's text. */
@@ -2696,6 +2698,8 @@ export interface components {
             /** @description Counts the claims elsewhere that name one of those claims in derived_from. */
             derived: number;
             index: number;
+            /** @description There are more questions than are listed. */
+            more_questions?: boolean;
             /** @description The questions with a claim on the source that counts or would count, at most limit of them. */
             questions: components["schemas"]["QuestionImpact"][];
             source: components["schemas"]["Source"];
@@ -3953,6 +3957,8 @@ export interface components {
         Subject: {
             predicates: string[];
             subject: string;
+            /** @description The subject has more predicates than the 1,000 that are listed. */
+            truncated?: boolean;
         };
         /** @description Answers GET /v1/subjects. */
         SubjectsResponse: {
@@ -5813,6 +5819,11 @@ export interface operations {
                  * @example known_at
                  */
                 axis?: "known_at" | "as_of";
+                /**
+                 * @description Lists only the questions whose answer changed, and not those on which claims merely came or went.
+                 * @example true
+                 */
+                changed?: boolean;
                 /**
                  * @description The lens that ranks the values.
                  * @example skeptic

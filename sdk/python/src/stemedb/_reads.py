@@ -248,12 +248,16 @@ class Reads:
         predicate: str | None = None,
         lens: str | None = None,
         axis: Literal["known_at", "as_of"] | None = None,
+        changed: bool | None = None,
         **options: Unpack[Read],
     ) -> types.DiffResponse:
-        """Return a page of the questions that changed since a time."""
-        query = {"from": since, "to": until, "axis": axis, "lens": lens, **options}
+        """Return a page of the questions with new or removed claims, or another answer.
+
+        With ``changed=True``, only those with another answer are listed.
+        """
+        query = {"from": since, "to": until, "axis": axis, "changed": changed, **options}
         return await self._get(
-            types.DiffResponse, "/v1/diff", query, subject=subject, predicate=predicate
+            types.DiffResponse, "/v1/diff", query, subject=subject, predicate=predicate, lens=lens
         )
 
     async def feed(

@@ -634,6 +634,7 @@ class SpellingsResponse(TypedDict):
 class Subject(TypedDict):
     subject: str
     predicates: list[str]
+    truncated: NotRequired[bool]
 
 
 class Suggestion(TypedDict):
@@ -983,6 +984,7 @@ class ConceptResponse(TypedDict):
     children: list[str]
     predicates: list[str]
     aliases: list[Alias]
+    truncated: NotRequired[bool]
     index: int
 
 
@@ -1560,6 +1562,7 @@ class ImpactResponse(TypedDict):
     agents: int
     derived: int
     questions: list[QuestionImpact]
+    more_questions: NotRequired[bool]
     changed: int
     truncated: NotRequired[bool]
     index: int
