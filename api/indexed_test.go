@@ -3,8 +3,10 @@ package api_test
 import (
 	"context"
 	"fmt"
+	"math"
 	"net/url"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stemedb/stemedb/api"
@@ -14,18 +16,35 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// shortSighted is a store whose scans across subjects end after the first claim, as in
-// a database too large to scan. The rest has to come from the search index.
-type shortSighted struct{ *store }
+// shortSighted is a store whose bounded scans across subjects end after the first claim, as in
+// a large database. The rest has to come from the search index, or from a scan without a bound.
+type shortSighted struct {
+	*store
+	fullScans *atomic.Int32
+}
 
 func (s shortSighted) Read(ctx context.Context, c cluster.Consistency) (api.View, error) {
 	v, err := s.store.Read(ctx, c)
-	return shortSightedView{v}, err
+	return shortSightedView{v, s.fullScans}, err
 }
 
-type shortSightedView struct{ api.View }
+// shortenScans makes the fixture's store short-sighted, and returns its count of scans without a bound.
+func (f *fixture) shortenScans() *atomic.Int32 {
+	s := shortSighted{f.store, new(atomic.Int32)}
+	f.server.Attach("n1", s)
+	return s.fullScans
+}
+
+type shortSightedView struct {
+	api.View
+	fullScans *atomic.Int32
+}
 
 func (v shortSightedView) Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) bool) (bool, error) {
+	if scan == math.MaxInt {
+		v.fullScans.Add(1)
+		return v.View.Walk(f, scan, visit)
+	}
 	if f.Subject != "" && !f.SubjectPrefix || f.Retracted {
 		return v.View.Walk(f, scan, visit)
 	}
@@ -41,12 +60,13 @@ func (v shortSightedView) Subjects(string, string, int) ([]string, string, error
 
 func TestAskingThroughTheSearchIndex(t *testing.T) {
 	f := drugs(newFixture(t))
-	f.server.Attach("n1", shortSighted{f.store})
+	fullScans := f.shortenScans()
 	obesity := func() string {
 		got := fetched[v1.FindResponse](f, "/v1/find?where=treats:obesity")
 		return fmt.Sprint(matchedSubjects(got), got.Truncated)
 	}
-	prints(t, "without the index", obesity(), "[] true")
+	prints(t, "without the index", obesity(), "[Liraglutide Orlistat Semaglutide] false")
+	prints(t, "full scans without the index", fullScans.Swap(0), "1")
 
 	follower := f.startSearch(search.Embedder{})
 	checkFindCases(f)
@@ -58,11 +78,12 @@ func TestAskingThroughTheSearchIndex(t *testing.T) {
 	follower.paused.Store(true)
 	f.record(fact("Tirzepatide", "treats", "obesity"), fact("Insulin", "treats", "diabetes"))
 	prints(t, "while the index lags", obesity(), "[Liraglutide Orlistat Semaglutide Tirzepatide] false")
+	prints(t, "full scans with the index", fullScans.Load(), "0")
 
 	// The log does not say which claims come back with a source.
 	f.record(&assertion.SourceStatus{Source: fact("HiddenBySource", "treats", "obesity").SourceHash, Reason: "genuine"})
-	if got := obesity(); !strings.Contains(got, "HiddenBySource") && !strings.HasSuffix(got, "true") {
-		t.Errorf("a reinstated claim is missing, and the answer is not truncated: %s", got)
+	if got := obesity(); !strings.Contains(got, "HiddenBySource") {
+		t.Errorf("a reinstated claim is missing: %s", got)
 	}
 }
 
@@ -70,11 +91,12 @@ func TestFindingAmountsThroughTheSearchIndex(t *testing.T) {
 	f := newFixture(t)
 	f.record(fact("A", "height", "900 m"), fact("B", "height", "4808 m"), fact("C", "height", "1.2 km"), fact("D", "height", "9000 m"),
 		fact("A", "climbed", "1865-07-14"), fact("B", "climbed", "8 August 1786"), fact("C", "climbed", "1900-01-02"))
-	f.server.Attach("n1", shortSighted{f.store})
+	fullScans := f.shortenScans()
 	f.startSearch(search.Embedder{})
 	for where, want := range map[string]string{
 		"height=1200 m": "[C]", "height=15,774 ft": "[B]", "height<5 km": "[A B C]", "climbed=1786-08-08": "[B]", "climbed<1900": "[A B]",
 	} {
 		prints(t, where, matchedSubjects(fetched[v1.FindResponse](f, "/v1/find?where="+url.QueryEscape(where))), want)
 	}
+	prints(t, "full scans", fullScans.Load(), "0")
 }
