@@ -196,15 +196,19 @@ func (q *queryString) flag(name string, absent bool) bool {
 }
 
 func (q *queryString) window() query.Window {
-	w := query.Window{Limit: q.limit()}
-	if q.Has("cursor") {
-		offset, err := strconv.ParseUint(q.Get("cursor"), 10, 30)
-		if err != nil {
-			q.refuse(cluster.ErrBadCursor)
-		}
-		w.Offset = int(offset)
+	return query.Window{Limit: q.limit(), Offset: q.offset()}
+}
+
+// offset reads the cursor of a window.
+func (q *queryString) offset() int {
+	if !q.Has("cursor") {
+		return 0
 	}
-	return w
+	offset, err := strconv.ParseUint(q.Get("cursor"), 10, 30)
+	if err != nil {
+		q.refuse(cluster.ErrBadCursor)
+	}
+	return int(offset)
 }
 
 // cursor reads the parameter cursor with the parser of its route. It is zero if it is not given.

@@ -87,7 +87,7 @@ func parseExport(q *queryString) query.ExportRequest {
 	return req
 }
 
-// exportStream is the answer that an export is written to.
+// exportStream is the answer that an export or a table is written to.
 type exportStream struct {
 	server *Server
 	call   *call

@@ -38,18 +38,24 @@ func findRoute() route {
 }
 
 func parseFind(c *call) query.FindRequest {
+	f := parseSelection(c, v1.MaxFindConditions)
+	f.Window, f.Patience = c.query.window(), c.patience()
+	if len(f.Where) == 0 && f.Sort == "" {
+		c.query.refuse(missing("where", query.ConditionFix))
+	}
+	return f
+}
+
+// parseSelection reads the parameters that /v1/find and /v1/table share.
+func parseSelection(c *call, mostShown int) query.FindRequest {
 	q := &c.query
 	filter := query.Under(c.subjectPrefix(), "")
 	q.narrow(&filter)
-	f := query.FindRequest{Ask: q.askOf(filter), Lens: q.lens(query.DefaultLens), Where: q.terms("where"), Show: q.terms("show"), Window: q.window(),
-		Patience: c.patience()}
-	for _, term := range q.terms("sort") {
+	f := query.FindRequest{Ask: q.askOf(filter), Lens: q.lens(query.DefaultLens), Where: q.terms("where", v1.MaxFindConditions), Show: q.terms("show", mostShown)}
+	for _, term := range q.terms("sort", 1) {
 		if f.Sort, f.Descending = strings.CutPrefix(term, "-"); f.Sort == "" {
 			q.refuse(fault.Invalid("sort", "the predicate is missing", "write sort=price, or sort=-price for the highest first"))
 		}
-	}
-	if len(f.Where) == 0 && f.Sort == "" {
-		q.refuse(missing("where", query.ConditionFix))
 	}
 	return f
 }
@@ -58,9 +64,9 @@ func parseFind(c *call) query.FindRequest {
 const maxConditionBytes = 2048
 
 // terms reads the values of a parameter of /v1/find.
-func (q *queryString) terms(name string) (terms []string) {
-	if len(q.Values[name]) > v1.MaxFindConditions {
-		q.refuse(fault.Invalid(name, fmt.Sprintf("given more than %d times", v1.MaxFindConditions), "give fewer"))
+func (q *queryString) terms(name string, most int) (terms []string) {
+	if len(q.Values[name]) > most {
+		q.refuse(fault.Invalid(name, fmt.Sprintf("given more than %d times", most), "give fewer"))
 	}
 	for _, term := range q.Values[name] {
 		term = strings.TrimSpace(term)

@@ -55,7 +55,7 @@ func routes() []route {
 		searchRoute(), searchByVectorRoute(),
 		answerRoute(), claimRoute(), queryRoute(), skepticRoute(), layeredRoute(), constraintsRoute(), conflictsRoute(), subjectsRoute(), lensesRoute(),
 		hashRoute(),
-		describeSubjectRoute(), directoryRoute(), findRoute(), lintRoute(),
+		describeSubjectRoute(), directoryRoute(), findRoute(), tableRoute(), lintRoute(),
 		// History.
 		traceRoute(), feedRoute(), diffRoute(), watchRoute(), exportRoute(), auditQueriesRoute(), auditQueryRoute(),
 		erasuresRoute(), eraseRoute(),

@@ -52,6 +52,7 @@ type Server struct {
 	engine   *query.Engine
 	writer   *ingest.Writer
 	exports  chan struct{} // holds one for each that runs
+	tables   chan struct{} // likewise
 	watches  chan struct{}
 	// lingering holds one for each refused request of which the body is read on.
 	lingering chan struct{}
@@ -84,7 +85,7 @@ func New(config Config) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{config: config, echo: echo.New(), kinds: byCode(), routes: routes(), patterns: map[string]struct{}{}, tracer: tracing.OrNone(config.Tracer), watches: make(chan struct{}, maxWatches), lingering: make(chan struct{}, lingerSlots), exports: make(chan struct{}, exportSlots)}
+	s := &Server{config: config, echo: echo.New(), kinds: byCode(), routes: routes(), patterns: map[string]struct{}{}, tracer: tracing.OrNone(config.Tracer), watches: make(chan struct{}, maxWatches), lingering: make(chan struct{}, lingerSlots), exports: make(chan struct{}, exportSlots), tables: make(chan struct{}, tableSlots)}
 	s.engine = query.New(func(ctx context.Context, c cluster.Consistency) (query.View, error) { return s.open(ctx, c) }, s.sign, s.tracer)
 	s.draining, s.drain = context.WithCancel(context.Background())
 	s.writer = ingest.New(ingest.Config{

@@ -40,10 +40,14 @@ type FindQuery struct {
 
 // Find returns one page of the subjects whose resolved answers meet the conditions.
 func (c *Client) Find(ctx context.Context, q FindQuery) (*v1.FindResponse, error) {
+	return get[v1.FindResponse](ctx, c, "/v1/find", c.findValues(q))
+}
+
+func (c *Client) findValues(q FindQuery) url.Values {
 	v := c.values(q.Query)
 	v["where"], v["show"] = q.Where, q.Show
 	if q.Sort != "" {
 		v.Set("sort", q.Sort)
 	}
-	return get[v1.FindResponse](ctx, c, "/v1/find", v)
+	return v
 }

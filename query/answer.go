@@ -154,8 +154,8 @@ func (r Reader) answerFrom(a Ask, q *question, resolution *lens.Resolution) (*v1
 	}{{&out.Shown, j.Shown, maxShown}, {&out.Against, j.Rivals, maxOthers}, {&out.Compatible, j.Compatible, maxOthers}, {&out.Previously, previous, maxOthers}} {
 		out.Unlisted += max(len(list.values)-list.most, 0)
 		for _, v := range firstN(list.values, list.most) {
-			one := v1.AnswerValue{Value: v.Object, Denied: v.Denied, Text: q.Rules.Words(v), Verdict: string(v.Verdict), Dissent: v.Dissent,
-				Support: v.Support, Share: v.Share, Voices: v.Voices, Newest: v.Newest, Findings: found.of(v.Object)}
+			one := answerValue(&q.Rules, v)
+			one.Findings = found.of(v.Object)
 			if one.Sources, err = r.sourcesOf(evidence.Behind(v), names); err != nil {
 				return nil, err
 			}
@@ -164,6 +164,12 @@ func (r Reader) answerFrom(a Ask, q *question, resolution *lens.Resolution) (*v1
 	}
 	fillReleasedFields(out, j)
 	return out, nil
+}
+
+// answerValue is a value of an Answer without its sources and findings.
+func answerValue(rules *lens.Rules, v lens.Value) v1.AnswerValue {
+	return v1.AnswerValue{Value: v.Object, Denied: v.Denied, Text: rules.Words(v), Verdict: string(v.Verdict), Dissent: v.Dissent,
+		Support: v.Support, Share: v.Share, Voices: v.Voices, Newest: v.Newest, Sources: []v1.AnswerSource{}}
 }
 
 // fillReleasedFields says the same in the fields that an Answer had in version 0.2.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"strings"
 	"time"
@@ -15,7 +14,6 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/sheet"
 )
 
 var claimColumns = []string{"subject", "predicate", "value", "type", "source", "source_class", "confidence", "timestamp", "agents", "metadata", "source_hash", "hash"}
@@ -38,40 +36,10 @@ func (t *tableExport) run(cmd *cobra.Command, path, format string) error {
 	if t.ofAnswers {
 		columns, fill = answerColumns, t.answers
 	}
-	rows := 0
-	t.log = cmd.ErrOrStderr()
-	err := writeOutput(cmd, path, func(w io.Writer) error {
-		// The header waits for the first row, so that an export that is refused writes nothing.
-		var out sheet.Writer
-		begin := func() (err error) {
-			if out == nil {
-				out, err = sheet.New(w, format, columns...)
-			}
-			return err
-		}
-		counted := progressOf(cmd.ErrOrStderr(), "rows")
-		defer counted.finish()
-		t.row = func(cells ...any) error {
-			if err := begin(); err != nil {
-				return err
-			}
-			rows++
-			counted.show(rows)
-			return out.Row(cells...)
-		}
-		err := fill(cmd.Context())
-		if err == nil {
-			err = begin()
-		}
-		if out == nil {
-			return err
-		}
-		return errors.Join(err, out.Close())
+	return writeRows(cmd, path, format, columns, func(out *rowOutput) error {
+		t.log, t.row = cmd.ErrOrStderr(), out.row
+		return fill(cmd.Context())
 	})
-	if err == nil {
-		fmt.Fprintf(cmd.ErrOrStderr(), "rows written: %d\n", rows)
-	}
-	return err
 }
 
 func (t *tableExport) claims(ctx context.Context) error {

@@ -11,6 +11,12 @@ import (
 
 func TestCommandsOnAnOlderNode(t *testing.T) {
 	old := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/v1/table" {
+			w.Header().Set("Content-Type", "application/problem+json")
+			w.WriteHeader(http.StatusNotFound)
+			fmt.Fprint(w, `{"status":404,"code":"not_found"}`)
+			return
+		}
 		for _, name := range []string{"sort", "related"} {
 			if r.URL.Query().Has(name) {
 				w.Header().Set("Content-Type", "application/problem+json")
@@ -38,7 +44,7 @@ func TestCommandsOnAnOlderNode(t *testing.T) {
 	if out, err := run("conflicts --sort dissent"); err == nil {
 		t.Errorf("an order that was asked for is ignored: %q", out)
 	}
-	if out, err := run("export --answers --format csv"); !errors.Is(err, errNoVerdicts) || out != "" {
+	if out, err := run("export --answers --format csv"); !errors.Is(err, errNoTables) || out != "" {
 		t.Errorf("export: %q, %v", out, err)
 	}
 }

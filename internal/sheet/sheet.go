@@ -13,23 +13,29 @@ import (
 
 // Writer takes rows until it is closed, which completes the output.
 type Writer interface {
-	// Row writes one cell for each column: a string, a number, a bool, a time.Time, or nil.
+	// Row writes one cell for each column: a string, a number, a bool, a time.Time, nil, or
+	// a []any of those.
 	Row(cells ...any) error
 	io.Closer
 }
 
-// New begins a table in the format csv, ndjson or xlsx.
+// New begins a table in the format csv, ndjson, parquet or xlsx.
 func New(w io.Writer, format string, columns ...string) (Writer, error) {
 	switch format {
 	case "csv":
-		out := csv.NewWriter(w)
-		return csvWriter{out}, out.Write(columns)
+		out, header := csv.NewWriter(w), make([]string, len(columns))
+		for i, name := range columns {
+			header[i] = asText(name)
+		}
+		return csvWriter{out}, out.Write(header)
+	case "parquet":
+		return newParquet(w, columns)
 	case "ndjson":
 		return jsonWriter{bufio.NewWriter(w), columns}, nil
 	case "xlsx":
 		return newWorkbook(w, columns)
 	}
-	return nil, fmt.Errorf("%q is no format: use csv, ndjson or xlsx", format)
+	return nil, fmt.Errorf("%q is no format: use csv, ndjson, parquet or xlsx", format)
 }
 
 type csvWriter struct{ out *csv.Writer }
@@ -37,19 +43,34 @@ type csvWriter struct{ out *csv.Writer }
 func (w csvWriter) Row(cells ...any) error {
 	record := make([]string, len(cells))
 	for i, cell := range cells {
-		switch cell := cell.(type) {
-		case nil:
-		case string:
-			record[i] = asText(cell)
-		case float64:
-			record[i] = strconv.FormatFloat(cell, 'f', -1, 64)
-		case time.Time:
-			record[i] = cell.Format(time.RFC3339)
-		default:
-			record[i] = fmt.Sprint(cell)
+		record[i] = textOf(cell)
+		switch cell.(type) {
+		case string, []any:
+			record[i] = asText(record[i])
 		}
 	}
 	return w.out.Write(record)
+}
+
+// textOf writes a cell where its type cannot be kept.
+func textOf(cell any) string {
+	switch cell := cell.(type) {
+	case nil:
+		return ""
+	case string:
+		return cell
+	case float64:
+		return strconv.FormatFloat(cell, 'f', -1, 64)
+	case time.Time:
+		return cell.Format(time.RFC3339)
+	case []any:
+		items := make([]string, len(cell))
+		for i, item := range cell {
+			items[i] = textOf(item)
+		}
+		return strings.Join(items, "; ")
+	}
+	return fmt.Sprint(cell)
 }
 
 func (w csvWriter) Close() error {

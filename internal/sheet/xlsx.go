@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"unicode/utf16"
 
 	"github.com/xuri/excelize/v2"
@@ -47,8 +48,13 @@ func (w *workbook) addSheet() (err error) {
 }
 
 func (w *workbook) Row(cells ...any) error {
-	for i, cell := range cells { // excelize would cut such a text without a word
-		if text, ok := cell.(string); ok && len(text) > excelize.TotalCellChars && len(utf16.Encode([]rune(text))) > excelize.TotalCellChars {
+	cells = slices.Clone(cells)
+	for i, cell := range cells {
+		if _, isList := cell.([]any); isList {
+			cells[i] = textOf(cell)
+		}
+		// excelize would cut such a text without a word
+		if text, ok := cells[i].(string); ok && len(text) > excelize.TotalCellChars && len(utf16.Encode([]rune(text))) > excelize.TotalCellChars {
 			return fmt.Errorf("the %s of %.80q is longer than the %d characters of an Excel cell: use csv or ndjson", w.header[i], cells[0], excelize.TotalCellChars)
 		}
 	}

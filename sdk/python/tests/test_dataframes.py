@@ -40,3 +40,17 @@ def test_a_list_in_a_cell(db: Client, key: Key, name: str) -> None:
 def test_an_error_names_its_row(key: Key) -> None:
     with pytest.raises(InvalidError, match="subject: row 1"):
         from_dataframe(pd.DataFrame({"subject": ["a", None], "p": [1, 2]}), key, source="list")
+
+
+def test_resolved_table(db: Client, key: Key, name: str) -> None:
+    stated = [("a", "depth", 3), ("b", "depth", 9), ("b", "berths", 2), ("c", "depth", 1)]
+    db.assert_batch([Claim(name + s, p, v, "chart").sign(key) for s, p, v in stated])
+    table = db.table("depth>2", subject=name, sort="-depth", sources=True)
+    frame = table.to_pandas(verdicts=True)
+    assert (table.total, list(frame.index)) == (2, [name + "b", name + "a"])
+    assert list(frame["depth"]) == [9, 3]
+    assert list(frame["berths.verdict"]) == ["single_source", "none"]
+    assert [len(names) for names in frame["berths.sources"]] == [1, 0]
+    page = db.table(subject=name, show=["depth", "berths"], limit=1)
+    assert (page.total, page.next_cursor) == (3, "1")
+    assert list(page.to_pandas().columns) == ["depth", "berths"]

@@ -33,7 +33,7 @@ def test_the_other_examples(url: str, tmp_path: Path) -> None:
     command = (sys.executable, "-c", "\n".join(readme_blocks("python")[1:]))
     printed = run(*command, cwd=tmp_path, STEMEDB_URL=url, PYTHONPATH=str(PACKAGE / "src"))
     assert re.match(r"410 single_source .*\n\[{'subject': 'Bridge'", printed)
-    assert printed.count("Tunnel") == 3
+    assert printed.count("Tunnel") == 5
 
 
 def wheel(folder: Path) -> str:

@@ -1,4 +1,5 @@
 import { assertBatch, type Claims } from "./http/batch.js";
+import { tableLines } from "./http/table.js";
 import { type Call, type CallOptions, Transport, type TransportOptions } from "./http/transport.js";
 import { type Change, watch } from "./http/watch.js";
 import { encodeClaim, type SignedClaim } from "./signing/claim.js";
@@ -198,6 +199,11 @@ export class Client {
   /** Subjects whose answers meet conditions, such as `where: ["treats:obesity", "nausea_rate<20"]`. */
   find(query: Query<"/v1/find">, options?: CallOptions): Promise<Answer<"/v1/find">> {
     return this.#read("/v1/find", query, options);
+  }
+
+  /** The answers of one state as they arrive: a header, a row for each entity, and the end. Throws if it is cut off. */
+  table(query?: Query<"/v1/table">, options?: CallOptions): AsyncGenerator<Schemas["TableLine"]> {
+    return tableLines(this.#transport.stream({ ...options, path: "/v1/table", ...this.#fresh(query) }));
   }
 
   /** Everything that is known of a subject. */

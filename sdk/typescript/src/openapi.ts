@@ -1425,6 +1425,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/table": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * All answers as a table, with a row for each entity
+         * @description Streams one state as NDJSON, a TableLine on each line: the header, a row for each entity under its main name, and the end with the total. A response without the end is incomplete. With authentication on: the role read-only.
+         */
+        get: operations["table"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/trace/{hash}": {
         parameters: {
             query?: never;
@@ -4011,6 +4031,58 @@ export interface components {
             timestamp: number;
             /** @enum {string} */
             type: "Replaces" | "Refines" | "Retracts" | "Restores";
+        };
+        /** @description The answer to one question. */
+        TableCell: {
+            /** @description The whole answer, if it was asked for. Its shown values are not limited to 100. */
+            answer?: components["schemas"]["Answer"];
+            /** @description The names of the strongest sources, at most 5 for each value, if they were asked for. */
+            sources?: string[];
+            /** @description A number, a boolean or a text, a list of those if several hold, or null if the answer is that nobody knows. Of tied values it is the first, and a denial is a text such as "not flu". */
+            value: unknown;
+            /** @enum {string} */
+            verdict: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged";
+        };
+        /** @description A predicate of a table. */
+        TableColumn: {
+            predicate: string;
+            /** @description The unit of its numbers, if its description has one. */
+            unit?: string;
+        };
+        /** @description The last line of a complete table. */
+        TableEnd: {
+            next_cursor?: string;
+            /** @description What a reader of the values alone would miss, such as ties. */
+            notes?: string[];
+            /** @description Counts the rows that were sent. */
+            rows: number;
+            /** @description Counts the rows of all pages. */
+            total: number;
+        };
+        /** @description Describes the rows of a table. */
+        TableHeader: {
+            columns: components["schemas"]["TableColumn"][];
+            /** @description The log index of the state that all rows come from. */
+            index: number;
+            lens: string;
+        };
+        /** @description One line of GET /v1/table. The header comes first, then the rows, then the end or an error. A line without any field only keeps the connection alive. */
+        TableLine: {
+            /** @description Closes a complete table. A stream without it was cut off. */
+            end?: components["schemas"]["TableEnd"];
+            /** @description Why the table cannot be completed. */
+            error?: string;
+            header?: components["schemas"]["TableHeader"];
+            row?: components["schemas"]["TableRow"];
+        };
+        /** @description Has the answers on one entity. */
+        TableRow: {
+            /** @description The answers by predicate. A predicate without an answer is left out. */
+            cells: {
+                [key: string]: components["schemas"]["TableCell"];
+            };
+            /** @description The entity's main name. */
+            subject: string;
         };
         /** @description The answer of one source class. */
         TierResult: {
@@ -7679,6 +7751,136 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    table: {
+        parameters: {
+            query?: {
+                /**
+                 * @description Only subjects with this prefix; a final `*` is optional. Default: all in the key's scope.
+                 * @example Sema*
+                 */
+                subject?: string;
+                /**
+                 * @description Takes `subject` as one name instead of a prefix.
+                 * @example false
+                 */
+                exact?: boolean;
+                /** @description A predicate to make a column of. May be repeated. Default: all that have an answer. */
+                show?: string[];
+                /**
+                 * @description A condition, as for /v1/find. Repeat it for conditions that must all hold.
+                 * @example [
+                 *       "nausea_rate<30"
+                 *     ]
+                 */
+                where?: string[];
+                /**
+                 * @description A predicate to sort by, descending with a leading `-`. Default: by subject.
+                 * @example nausea_rate
+                 */
+                sort?: string;
+                /**
+                 * @description Adds to each cell the names of its sources, or its whole answer.
+                 * @example sources
+                 */
+                with?: "sources" | "answers";
+                /**
+                 * @description The rows of a page. Default: all.
+                 * @example 100
+                 */
+                limit?: number;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description The lens that ranks the values.
+                 * @example skeptic
+                 */
+                lens?: string;
+                /**
+                 * @description Current stages, separated by commas. Default: all but Deprecated and Rejected.
+                 * @example Proposed,Approved
+                 */
+                lifecycle?: string;
+                /** @description Claims of this epoch. */
+                epoch?: string;
+                /**
+                 * @description Claims of this source class.
+                 * @example Clinical
+                 */
+                source_class?: string;
+                /** @description Claims that this agent signed. */
+                agent_id?: string;
+                /** @description Claims on this source. */
+                source_hash?: string;
+                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                source?: string;
+                /**
+                 * @description Least stated confidence, before decay.
+                 * @example 0.5
+                 */
+                min_confidence?: number;
+                /**
+                 * @description Shows superseded claims, claims on retracted sources, quarantined claims, or several of these.
+                 * @example superseded,retracted,quarantined
+                 */
+                include?: string;
+                /**
+                 * @description Reads the question under every name of its subject; the explanation lists them.
+                 * @example true
+                 */
+                aliases?: boolean;
+                /**
+                 * @description Numbers this far apart count as one value: a distance (0.5) or a part of the larger magnitude (1%).
+                 * @example 1%
+                 */
+                tolerance?: string;
+                /**
+                 * @description A concept path does not contradict the paths below it, but counts for the strongest of them.
+                 * @example false
+                 */
+                hierarchy?: boolean;
+                /**
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one the answer is weighed by class, and status and conflict_score ignore age.
+                 * @example none
+                 */
+                decay?: string;
+                /**
+                 * @description What is one voice: a source, however many agents read it, or each agent on each source.
+                 * @example sources
+                 */
+                voices?: "sources" | "agents";
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                as_of?: string;
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                known_at?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The lines of the table. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/x-ndjson": string;
                 };
             };
         };

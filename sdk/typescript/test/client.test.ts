@@ -149,6 +149,16 @@ test("receipts and an export of every kind of entry verify, here and with stemec
   assert.ok((await run(program("stemectl"), ["verify", file])).includes(digest));
 });
 
+test("a table has a row for each entity", async () => {
+  await db.assertBatch([await claimOf("pier/a", 3), await claimOf("pier/b", 9), await claimOf("pier/c", 1)]);
+  const seen = [];
+  for await (const { row, end } of db.table({ subject: "pier/", where: ["size>2"], sort: "-size" })) {
+    if (row) seen.push(row.subject, row.cells[predicate]?.value);
+    if (end) seen.push(end.total);
+  }
+  assert.deepEqual(seen, ["pier/b", 9, "pier/a", 3, 2]);
+});
+
 test("writes and a watch go on when the leader that they use is killed", async () => {
   const leader = await cluster.leader();
   const client = new Client([leader.url, ...cluster.urls], { apiKey: cluster.apiKey });

@@ -21,6 +21,7 @@ from .facts import Explanation, Fact, Remembered
 from .keys import Key, Keyring
 from .memory import AsyncMemory, Memory
 from .receipt import ReceiptReport, verify_receipt
+from .table import Table
 from .values import Reference, Value, value_of
 
 __all__ = [
@@ -45,6 +46,7 @@ __all__ = [
     "Signature",
     "StemeDBError",
     "Supersession",
+    "Table",
     "UnreachableError",
     "Value",
     "VerificationError",

@@ -12,6 +12,7 @@ from ._http import Call, encode_json, read_json, segment
 from ._io import Reply
 from .errors import UnreachableError
 from .options import Consistency, Filters, Page, Read, Search, Time
+from .table import Table, read_table
 
 T = TypeVar("T")
 
@@ -165,6 +166,22 @@ class Reads:
         """Return the subjects whose answers meet conditions such as "price<200"."""
         query = {"where": where, "subject": subject, "sort": sort, "show": show, "lens": lens}
         return await self._get(types.FindResponse, "/v1/find", options, **query)
+
+    async def table(
+        self,
+        *where: str,
+        subject: str | None = None,
+        sort: str | None = None,
+        show: str | Sequence[str] | None = None,
+        lens: str | None = None,
+        sources: bool = False,
+        **options: Unpack[Read],
+    ) -> Table:
+        """Return the answers of one state, a row for each entity that meets the conditions."""
+        query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
+        more = {"lens": lens, "with": "sources" if sources else None, **options}
+        call = Call("GET", "/v1/table", {**query, **more}, fresh=True)
+        return await self._cluster.send(call, read_table)
 
     async def lint(
         self, *kinds: str, subject: str | None = None, **options: Unpack[Page]

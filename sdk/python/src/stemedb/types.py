@@ -667,6 +667,24 @@ class SupersessionContent(TypedDict):
     signature: str
 
 
+class TableColumn(TypedDict):
+    predicate: str
+    unit: NotRequired[str]
+
+
+class TableEnd(TypedDict):
+    rows: int
+    total: int
+    next_cursor: NotRequired[str]
+    notes: NotRequired[list[str]]
+
+
+class TableHeader(TypedDict):
+    columns: list[TableColumn]
+    lens: str
+    index: int
+
+
 class Winner(TypedDict):
     object: Object
     share: float
@@ -1726,6 +1744,20 @@ class SkepticResponse(TypedDict):
     did_you_mean: NotRequired[list[Suggestion]]
 
 
+class TableCell(TypedDict):
+    value: Any
+    verdict: Literal[
+        "confirmed", "single_source", "leading", "disputed", "tied", "settled", "challenged"
+    ]
+    sources: NotRequired[list[str]]
+    answer: NotRequired[Answer]
+
+
+class TableRow(TypedDict):
+    subject: str
+    cells: dict[str, TableCell]
+
+
 class AnswerResponse(TypedDict):
     subject: NotRequired[str]
     predicate: str
@@ -1842,6 +1874,13 @@ class QueryResponse(TypedDict):
     next_cursor: NotRequired[str]
     index: int
     did_you_mean: NotRequired[list[Suggestion]]
+
+
+class TableLine(TypedDict):
+    header: NotRequired[TableHeader]
+    row: NotRequired[TableRow]
+    end: NotRequired[TableEnd]
+    error: NotRequired[str]
 
 
 PrepareAnswer: TypeAlias = PrepareResponse | PrepareBatchResponse

@@ -1,0 +1,144 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
+)
+
+const (
+	// tableSlots bounds the tables that are sent at once: each keeps a state of the index alive.
+	tableSlots = 8
+	// tablePulse is how long a table is silent at most.
+	tablePulse = time.Second
+)
+
+func tableRoute() route {
+	list := `{"type":"array","items":{"type":"string","minLength":1},"maxItems":%d}`
+	return route{
+		method: http.MethodGet, path: "/v1/table", access: auth.Read, scope: optionalPrefix, endpoint: "table", handler: (*Server).table,
+		id: "table", tag: tagAnswers, summary: "All answers as a table, with a row for each entity",
+		description: "Streams one state as NDJSON, a TableLine on each line: the header, a row for each entity under its main name, and the end with the total. " +
+			"A response without the end is incomplete.",
+		params: slices.Concat([]paramDoc{
+			subjectPrefixParam(),
+			{in: inQuery, name: "exact", schema: `{"type":"boolean","default":false}`, example: "false", description: "Takes `subject` as one name instead of a prefix."},
+			{in: inQuery, name: "show", schema: fmt.Sprintf(list, v1.MaxLimit), repeated: true,
+				description: "A predicate to make a column of. May be repeated. Default: all that have an answer."},
+			{in: inQuery, name: "where", schema: fmt.Sprintf(list, v1.MaxFindConditions), repeated: true, example: "nausea_rate<30",
+				description: "A condition, as for /v1/find. Repeat it for conditions that must all hold."},
+			{in: inQuery, name: "sort", schema: nameSchema, example: "nausea_rate",
+				description: "A predicate to sort by, descending with a leading `-`. Default: by subject."},
+			{in: inQuery, name: "with", schema: `{"type":"string","enum":["sources","answers"]}`, example: "sources",
+				description: "Adds to each cell the names of its sources, or its whole answer."},
+			{in: inQuery, name: "limit", schema: fmt.Sprintf(`{"type":"integer","minimum":1,"maximum":%d}`, math.MaxInt32), example: "100",
+				description: "The rows of a page. Default: all."},
+			cursorParam(), lensParamDoc(),
+		}, filterParams(), shortAskParams(), pastParams(), consistencyParams()),
+		answers: []answerDoc{{http.StatusOK, "The lines of the table.", v1.MediaNDJSON, ""}},
+		codes:   append(readCodes(), v1.CodeOverloaded, v1.CodeUnknownLens, v1.CodeBadCursor),
+	}
+}
+
+func parseTable(c *call) query.TableRequest {
+	q := &c.query
+	t := query.TableRequest{FindRequest: parseSelection(c, v1.MaxLimit), Exact: q.flag("exact", false)}
+	t.Window = query.Window{Offset: q.offset(), Limit: q.number("limit", 0, 1, math.MaxInt32)}
+	if t.Exact && (q.Get("subject") == "" || strings.HasSuffix(q.Get("subject"), "*")) {
+		q.refuse(fault.Invalid("exact", "it needs the name of one subject", "give subject without *, or leave exact out"))
+	}
+	t.Sources, t.Answers = q.Get("with") == v1.TableWithSources, q.Get("with") == v1.TableWithAnswers
+	if q.Has("with") && !t.Sources && !t.Answers {
+		q.refuse(fault.Invalid("with", "neither sources nor answers", "use sources or answers; every cell has its verdict"))
+	}
+	return t
+}
+
+// table is GET /v1/table. Only waiting for the state is subject to the timeout of a request.
+func (s *Server) table(c *call) error {
+	options, request := s.readOptions(c), parseTable(c)
+	if c.query.err != nil {
+		return c.query.err
+	}
+	select {
+	case s.tables <- struct{}{}:
+	default:
+		return &fault.Error{Code: v1.CodeOverloaded, Detail: fmt.Sprintf("%d tables are being sent by this node", tableSlots), Fix: "wait for one to end, or ask another node"}
+	}
+	defer func() { <-s.tables }()
+	options.Consistency.After = c.after
+	return s.engine.With(c.bounded(), options, func(r query.Reader) error {
+		table, err := r.Table(request)
+		if err != nil {
+			return err
+		}
+		if err := s.beginRead(c, table.Index(), options.Consistency.Level, nil); err != nil || !begin(c, v1.MediaNDJSON) {
+			return err
+		}
+		if err := s.streamTable(c, table); err != nil && c.Request().Context().Err() == nil {
+			s.config.Logger.WarnContext(c.Request().Context(), "a table was cut off", "error", err)
+		}
+		return nil
+	})
+}
+
+// streamTable sends the lines of a table. While none are ready, as during a sort, it sends empty
+// ones, so that the client keeps waiting and a stopping node or a revoked key ends the work.
+func (s *Server) streamTable(c *call, table *query.Table) error {
+	ctx, stop := context.WithCancelCause(c.Request().Context())
+	var mu sync.Mutex
+	to := &exportStream{server: s, call: c}
+	lines := json.NewEncoder(to)
+	lines.SetEscapeHTML(false)
+	var pulse sync.WaitGroup
+	pulse.Go(func() {
+		ticker := time.NewTicker(tablePulse)
+		defer ticker.Stop()
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-ticker.C:
+			}
+			mu.Lock()
+			if to.piece.Len() == 0 {
+				to.piece.WriteString("{}\n")
+			}
+			if err := to.push(); err != nil {
+				stop(err)
+			}
+			mu.Unlock()
+		}
+	})
+	err := table.Write(ctx, func(line v1.TableLine) error {
+		mu.Lock()
+		defer mu.Unlock()
+		return lines.Encode(line)
+	})
+	cause := context.Cause(ctx)
+	stop(nil)
+	pulse.Wait()
+	if cause != nil {
+		return cause
+	}
+	if err != nil {
+		why := "the node could not complete the table; its log says why"
+		if refusal, ok := errors.AsType[*fault.Error](err); ok {
+			why, err = refusal.Detail+": "+refusal.Fix, nil
+		}
+		err = errors.Join(err, lines.Encode(v1.TableLine{Error: why}))
+	}
+	return errors.Join(err, to.push())
+}

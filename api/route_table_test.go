@@ -1,0 +1,117 @@
+package api_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+type table struct {
+	v1.TableEnd
+	columns, subjects []string
+	rows              map[string]map[string]v1.TableCell
+}
+
+func tableOf(f *fixture, query string, headers ...string) table {
+	f.t.Helper()
+	w, got := f.do(http.MethodGet, "/v1/table?"+query, "", headers...), table{rows: map[string]map[string]v1.TableCell{}}
+	for lines := json.NewDecoder(w.Body); ; {
+		var line v1.TableLine
+		switch err := lines.Decode(&line); {
+		case err != nil || line.Error != "" || w.Code != http.StatusOK:
+			f.t.Fatalf("%s: status %d, %v, %s", query, w.Code, err, line.Error)
+		case line.Header != nil:
+			for _, c := range line.Header.Columns {
+				got.columns = append(got.columns, c.Predicate)
+			}
+		case line.Row != nil:
+			got.subjects, got.rows[line.Row.Subject] = append(got.subjects, line.Row.Subject), line.Row.Cells
+		case line.End != nil:
+			got.TableEnd = *line.End
+			return got
+		}
+	}
+}
+
+func TestTableHasTheAnswersOfEachEntity(t *testing.T) {
+	f := drugs(newFixture(t))
+	f.record(&assertion.Settlement{Subject: "Aspirin", Predicate: "price", Value: new(assertion.Number(3)), Reason: "counted"},
+		fact("Liraglutide", "price", 5), fact("Liraglutide", "price", 7))
+	got := tableOf(f, "with=answers")
+	prints(t, "rows", got.subjects, "[Aspirin Liraglutide Metformin Orlistat Semaglutide Semaglutide:oral]")
+	prints(t, "columns", got.columns, "[approved dc:source dose generic nausea_rate price successor treats]")
+	for subject, cells := range got.rows {
+		for _, predicate := range got.columns {
+			alone := fetched[v1.AnswerResponse](f, "/v1/answer?subject="+subject+"&predicate="+predicate).Answer
+			if cell, ok := cells[predicate]; ok != (alone.Verdict != v1.VerdictNone) || ok && text(t, cell.Answer) != text(t, alone) {
+				t.Errorf("%s %s: %s, but asked alone %s", subject, predicate, text(t, cell), text(t, alone))
+			}
+		}
+	}
+	got = tableOf(f, "with=sources")
+	for question, want := range map[string]string{
+		"Aspirin price": "float64 3 settled 0", "Semaglutide price": "float64 900 single_source 1", "Orlistat dose": "float64 120 single_source 1",
+		"Orlistat nausea_rate": "float64 8 single_source 1", "Orlistat generic": "bool true single_source 1",
+		"Liraglutide nausea_rate": "string 18-40 % single_source 1",
+	} {
+		subject, predicate, _ := strings.Cut(question, " ")
+		cell := got.rows[subject][predicate]
+		prints(t, question, fmt.Sprintf("%T %[1]v %s %d", cell.Value, cell.Verdict, len(cell.Sources)), want)
+	}
+	tie := got.rows["Liraglutide"]["price"]
+	prints(t, "a list and a tie", fmt.Sprintf("%T %T %s", got.rows["Semaglutide"]["treats"].Value, tie.Value, tie.Verdict), "[]interface {} float64 tied")
+	prints(t, "notes", got.Notes, "[tied cells hold the first of their values, and have the verdict tied: 1]")
+}
+
+func TestTableSelectsAsFindDoes(t *testing.T) {
+	f := drugs(newFixture(t))
+	for query, want := range findCases {
+		if strings.HasPrefix(query, "where") {
+			prints(t, query, tableOf(f, query).subjects, want)
+		}
+	}
+	for query, want := range map[string]string{
+		"limit=2":                        "[Liraglutide Metformin] 5 2",
+		"limit=2&cursor=4":               "[Semaglutide:oral] 5 ",
+		"sort=-dose&limit=3":             "[Orlistat Semaglutide:oral Liraglutide] 5 3",
+		"show=dose":                      "[Orlistat Semaglutide:oral] 2 ",
+		"subject=Semaglutide&exact=true": "[Semaglutide] 1 ",
+		"subject=Oz&aliases=false":       "[Ozempic] 1 ",
+		"as_of=1000":                     "[] 0 ",
+	} {
+		got := tableOf(f, query)
+		prints(t, query, fmt.Sprintf("%v %d %s", got.subjects, got.Total, got.NextCursor), want)
+	}
+	prints(t, "a typing error", tableOf(f, "show=prize").Notes, `[no claim with the predicate "prize" was found; check its spelling]`)
+	for _, query := range []string{"where=price<low", "limit=0", "with=all", "exact=true", "sort=-"} {
+		refused(t, f.get("/v1/table?"+query), http.StatusBadRequest, v1.CodeInvalidParameter)
+	}
+}
+
+func TestTableIsInOrderBeyondOnePageOfSubjects(t *testing.T) {
+	f := newFixture(t)
+	entries := []assertion.Entry{&assertion.Alias{Name: "peak-1050", Canonical: "peak-0003b"}, &assertion.Alias{Name: "peak-0001", Canonical: "peak-9"}}
+	for i := range 1100 {
+		entries = append(entries, fact(fmt.Sprintf("peak-%04d", i), "height", i))
+	}
+	f.record(entries...)
+	got := tableOf(f, "")
+	prints(t, "all", fmt.Sprint(got.Total, len(got.rows), slices.IsSorted(got.subjects), got.rows["peak-0003b"]["height"].Value), "1100 1100 true 1050")
+	prints(t, "the highest", tableOf(f, "sort=-height&limit=1&cursor=1").subjects, "[peak-1098]")
+}
+
+func TestTableKeepsToTheScopeOfAKey(t *testing.T) {
+	f := drugs(guarded(t))
+	key := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "Sema"}).Secret
+	got := tableOf(f, "", key)
+	prints(t, "in scope", fmt.Sprint(got.subjects, got.columns), "[Semaglutide Semaglutide:oral] [approved dose nausea_rate treats]")
+	for _, query := range []string{"subject=O", "subject=Ozempic&exact=true"} {
+		refused(t, f.do(http.MethodGet, "/v1/table?"+query, "", key), http.StatusForbidden, v1.CodeOutOfScope)
+	}
+}

@@ -1,0 +1,64 @@
+package v1
+
+// What the cells of GET /v1/table may carry besides their value and verdict.
+const (
+	TableWithSources = "sources"
+	TableWithAnswers = "answers"
+)
+
+// TableLine is one line of GET /v1/table. The header comes first, then the rows, then the end or
+// an error. A line without any field only keeps the connection alive.
+type TableLine struct {
+	Header *TableHeader `json:"header,omitempty"`
+	Row    *TableRow    `json:"row,omitempty"`
+	// End closes a complete table. A stream without it was cut off.
+	End *TableEnd `json:"end,omitempty"`
+	// Error says why the table cannot be completed.
+	Error string `json:"error,omitempty"`
+}
+
+// TableHeader describes the rows of a table.
+type TableHeader struct {
+	Columns []TableColumn `json:"columns"`
+	Lens    string        `json:"lens"`
+	// Index is the log index of the state that all rows come from.
+	Index uint64 `json:"index"`
+}
+
+// TableColumn is a predicate of a table.
+type TableColumn struct {
+	Predicate string `json:"predicate"`
+	// Unit is the unit of its numbers, if its description has one.
+	Unit string `json:"unit,omitempty"`
+}
+
+// TableRow has the answers on one entity.
+type TableRow struct {
+	// Subject is the entity's main name.
+	Subject string `json:"subject"`
+	// Cells are the answers by predicate. A predicate without an answer is left out.
+	Cells map[string]TableCell `json:"cells"`
+}
+
+// TableCell is the answer to one question.
+type TableCell struct {
+	// Value is a number, a boolean or a text, a list of those if several hold, or null if the answer
+	// is that nobody knows. Of tied values it is the first, and a denial is a text such as "not flu".
+	Value   any    `json:"value"`
+	Verdict string `json:"verdict" constraint:"enum=confirmed|single_source|leading|disputed|tied|settled|challenged"`
+	// Sources are the names of the strongest sources, at most 5 for each value, if they were asked for.
+	Sources []string `json:"sources,omitempty"`
+	// Answer is the whole answer, if it was asked for. Its shown values are not limited to 100.
+	Answer *Answer `json:"answer,omitempty"`
+}
+
+// TableEnd is the last line of a complete table.
+type TableEnd struct {
+	// Rows counts the rows that were sent.
+	Rows int `json:"rows"`
+	// Total counts the rows of all pages.
+	Total      int    `json:"total"`
+	NextCursor string `json:"next_cursor,omitempty"`
+	// Notes say what a reader of the values alone would miss, such as ties.
+	Notes []string `json:"notes,omitempty"`
+}

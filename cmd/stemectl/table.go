@@ -1,0 +1,154 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+)
+
+var errNoTables = errors.New("this node is older than version 0.3 and has no tables of answers: name an upgraded one with --url")
+
+func tableCommand(a *app) *cobra.Command {
+	var f answerFlags
+	var q client.TableQuery
+	var format string
+	var layout tableLayout
+	cmd := &cobra.Command{
+		Use: "table [FILE]", Short: "Write the answers as a table, with a row for each entity",
+		Long: `Write a row for each entity and a column for each predicate, all from one state and with decisions
+applied. The file appears only once it is complete. Without FILE, or with -, the table goes to standard
+output. Conditions and sorting are those of "stemectl find".`,
+		Example: `  stemectl table drugs.parquet --verdicts --sources
+  stemectl table --where 'nausea_rate<20' --sort -nausea_rate --show nausea_rate --limit 10`,
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			path := "-"
+			if len(args) == 1 {
+				path = args[0]
+			}
+			if format == "" && path == "-" && a.output == "json" {
+				format = "ndjson"
+			}
+			format = cmp.Or(format, strings.TrimPrefix(strings.ToLower(filepath.Ext(path)), "."), "csv")
+			if format == "jsonl" {
+				format = "ndjson"
+			}
+			if err := required(slices.Contains([]string{"csv", "ndjson", "parquet", "xlsx"}, format), "the file's extension or --format must be csv, ndjson, parquet or xlsx"); err != nil {
+				return err
+			}
+			if q.Query, err = f.query(); err != nil {
+				return err
+			}
+			if layout.sources {
+				q.With = v1.TableWithSources
+			}
+			c, err := a.client()
+			if err != nil {
+				return err
+			}
+			var end *v1.TableEnd
+			err = writeRows(cmd, path, format, nil, func(out *rowOutput) (err error) {
+				end, err = readTable(cmd.Context(), c, q, func(header *v1.TableHeader) error {
+					layout.columns = header.Columns
+					out.columns = layout.names()
+					return nil
+				}, func(r *v1.TableRow) error { return out.row(layout.cells(r)...) })
+				return err
+			})
+			if err != nil {
+				return err
+			}
+			if end.Total != end.Rows {
+				fmt.Fprintf(cmd.ErrOrStderr(), "rows in all pages: %d\n", end.Total)
+			}
+			printNotes(cmd.ErrOrStderr(), end)
+			more(cmd.ErrOrStderr(), end.NextCursor)
+			return nil
+		},
+	}
+	f.add(cmd)
+	flags := cmd.Flags()
+	flags.Lookup("limit").Usage = "maximum number of rows (default: all)"
+	flags.StringArrayVar(&q.Where, "where", nil, "a condition such as 'price<200'; may be repeated")
+	flags.StringVar(&q.Sort, "sort", "", "predicate to sort by; a leading - puts the highest first")
+	flags.StringArrayVar(&q.Show, "show", nil, "a predicate to make a column of; may be repeated (default: all)")
+	flags.BoolVar(&layout.verdicts, "verdicts", false, "add a column PREDICATE.verdict for each predicate")
+	flags.BoolVar(&layout.sources, "sources", false, "add a column PREDICATE.sources for each predicate")
+	flags.StringVar(&format, "format", "", "csv, ndjson, parquet or xlsx (default: by the file's extension, else csv)")
+	return cmd
+}
+
+// readTable is Client.Table, with advice if the node does not know the route.
+func readTable(ctx context.Context, c *client.Client, q client.TableQuery, header func(*v1.TableHeader) error, each func(*v1.TableRow) error) (*v1.TableEnd, error) {
+	end, err := c.Table(ctx, q, header, each)
+	if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Status == http.StatusNotFound {
+		return nil, errNoTables
+	}
+	return end, err
+}
+
+func printNotes(w io.Writer, end *v1.TableEnd) {
+	for _, note := range end.Notes {
+		row(w, "note: "+note)
+	}
+}
+
+// tableLayout spreads the cells of a table over the columns of a file.
+type tableLayout struct {
+	columns           []v1.TableColumn
+	verdicts, sources bool
+}
+
+// names returns the header. A name of ours gets underscores until it differs from every predicate.
+func (l *tableLayout) names() []string {
+	taken := map[string]bool{}
+	for _, c := range l.columns {
+		taken[c.Predicate] = true
+	}
+	free := func(name string) string {
+		for taken[name] {
+			name += "_"
+		}
+		return name
+	}
+	names := []string{free("subject")}
+	for _, c := range l.columns {
+		names = append(names, c.Predicate)
+		if l.verdicts {
+			names = append(names, free(c.Predicate+".verdict"))
+		}
+		if l.sources {
+			names = append(names, free(c.Predicate+".sources"))
+		}
+	}
+	return names
+}
+
+func (l *tableLayout) cells(r *v1.TableRow) []any {
+	cells := []any{r.Subject}
+	for _, c := range l.columns {
+		cell := r.Cells[c.Predicate]
+		cells = append(cells, cell.Value)
+		if l.verdicts {
+			cells = append(cells, cmp.Or(cell.Verdict, v1.VerdictNone))
+		}
+		if l.sources {
+			sources := make([]any, len(cell.Sources))
+			for i, name := range cell.Sources {
+				sources[i] = name
+			}
+			cells = append(cells, sources)
+		}
+	}
+	return cells
+}
