@@ -51,6 +51,16 @@ func (f *fixture) restarted() *fixture {
 	return &again
 }
 
+// advance does the least work on the list that can be asked for, and reports whether more remains.
+func (f *fixture) advance() bool {
+	f.Helper()
+	_, more, err := f.engine.AdvanceDisputes(f.Context(), f.options.At, func() bool { return true })
+	if err != nil {
+		f.Fatal(err)
+	}
+	return more
+}
+
 func TestConflictsAreSelectedAndOrdered(t *testing.T) {
 	f := newFixture(t)
 	for flat, values := range map[string][]string{"north/1": {"700 EUR", "710 EUR"}, "north/2": {"700 EUR", "1.4k EUR"}, "south/1": {"5", "5", "50"}, "south/2": {"5", "5"}} {
@@ -104,7 +114,11 @@ func TestConflictsFollowTheLog(t *testing.T) {
 		var claims []*assertion.Assertion
 		for step := range 40 {
 			f.write(randomChange(random, f.log.Clock, flats, predicates, &claims))
-			if f.options.At = f.log.Clock; random.IntN(2) == 0 {
+			f.options.At = f.log.Clock
+			for range seed % 4 {
+				f.advance()
+			}
+			if random.IntN(2) == 0 {
 				continue
 			}
 			all := query.ConflictsRequest{Limit: 100}
@@ -197,6 +211,39 @@ func TestConflictsKeepTheWorkOfReadsThatEndedEarly(t *testing.T) {
 			return
 		} else if !errors.Is(err, context.Canceled) || reads == 20 {
 			t.Fatalf("read %d: %+v, %v", reads, got.Response, err)
+		}
+	}
+}
+
+func TestConflictsAreListedAheadOfReads(t *testing.T) {
+	f, looked := newFixture(t), 0
+	f.engine = query.New(func(ctx context.Context, c cluster.Consistency) (query.View, error) {
+		view, err := f.log.Read(ctx, c)
+		return cancellingView{view, func() { looked++ }}, err
+	}, nil, nil)
+	for i := range 40 {
+		f.write(rent(fmt.Sprint("flat ", i/2), float64(i), fmt.Sprint("site ", i%2), now))
+	}
+	f.write(offer("loft", "pets", assertion.Text("cats"), "one", ""), offer("loft", "pets", assertion.Text("dogs"), "two", ""))
+	for _, c := range []struct {
+		description      *assertion.Predicate
+		disputes, atMost int
+	}{
+		{&assertion.Predicate{Name: "floor"}, 22, 60},
+		{&assertion.Predicate{Name: "animals", Aliases: []string{"pets"}, Values: assertion.ValuesMany}, 21, 4},
+		{&assertion.Predicate{Name: "animals", Values: assertion.ValuesMany}, 22, 4},
+	} {
+		f.write(c.description)
+		looked = 0
+		for more := true; more; {
+			before := looked
+			if more = f.advance(); looked > before+4 { // one question, under all of its names
+				t.Fatalf("one step looked at %d questions", looked-before)
+			}
+		}
+		ahead := looked
+		if total := run(f, query.Reader.Conflicts, query.ConflictsRequest{Limit: 1}).Total; total != c.disputes || ahead > c.atMost || looked > ahead {
+			t.Errorf("after %+v: %d disputes, with %d questions looked at ahead and %d by the read", c.description, total, ahead, looked-ahead)
 		}
 	}
 }

@@ -20,13 +20,16 @@ const (
 	// A first page ranks up to maxReranked disputes again whose figures are older than rankedFor seconds.
 	maxReranked = 10_000
 	rankedFor   = 600
+	// In a list of up to maxAligned, it also ranks again what AdvanceDisputes has ranked at other
+	// moments, so that equal disputes have equal figures.
+	maxAligned = 1000
 	// clockSlack is how many seconds a read's time may lie before the list's, as it does after a wait.
 	clockSlack = 120
 )
 
-// disputeList knows the questions on which sources disagree. It follows the log, and the read that
-// needs it brings it up to date. That work is done in small steps, so what a read has done before
-// its time ran out is there for the next one.
+// disputeList knows the questions on which sources disagree. It follows the log: AdvanceDisputes
+// keeps it close, and the read that needs it does the rest. That work is done in small steps, so
+// whatever one of them has done before its time ran out is there for the next.
 type disputeList struct {
 	turn chan struct{} // holds an element while the rest is in use
 	disputeState
@@ -45,12 +48,40 @@ type disputeState struct {
 	// stale are the questions that have yet to be resolved, under any of their names.
 	stale map[assertion.Question]bool
 	known map[assertion.Question]*dispute
+	// joined has, for the name of a predicate, all names that it was ever resolved together with.
+	joined map[string][]string
+	// advanced says that AdvanceDisputes has had a turn since the last first page.
+	advanced bool
 }
 
 type disputeBasis struct {
 	cluster string
 	purged  uint64
 	aliased bool // until then, answers look up no names
+}
+
+// AdvanceDisputes brings the list of disputes closer to this node's state at a time, so that reads
+// find little left to do. It asks enough between small steps, and stops when that is true. It
+// returns the log index of the state, and whether work remains. If a read is at work on the list,
+// it leaves the work to that read.
+func (e *Engine) AdvanceDisputes(ctx context.Context, at uint64, enough func() bool) (index uint64, more bool, err error) {
+	err = e.With(ctx, Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: at}, func(r Reader) error {
+		list := &e.disputes
+		select {
+		case list.turn <- struct{}{}:
+			defer func() { <-list.turn }()
+		default:
+			return nil
+		}
+		if index = r.index(); index < list.index || index == list.index && !list.behind() {
+			return nil
+		}
+		r.at, list.advanced = list.timeFor(at), true
+		err := list.update(r, false, enough)
+		more = list.behind()
+		return err
+	})
+	return index, more, err
 }
 
 // withDisputes passes on the disputes in no order, and a Reader of the state that they are of. That
@@ -73,9 +104,7 @@ func (r Reader) withDisputes(rerank bool, use func(Reader, []*dispute) error) (e
 			}
 			r.view = newer
 		}
-		if r.at+clockSlack >= list.at {
-			r.at = max(r.at, list.at)
-		}
+		r.at = list.timeFor(r.at)
 		return list.current(r, rerank)
 	}()
 	if newer != nil {
@@ -95,22 +124,23 @@ func stillListing(err error) error {
 	return err
 }
 
+// timeFor keeps the list's time from going back, unless the clock was really set back.
+func (s *disputeState) timeFor(at uint64) uint64 {
+	if at+clockSlack >= s.at {
+		return max(at, s.at)
+	}
+	return at
+}
+
+// behind reports whether work remains for the state that the list was last used with.
+func (s *disputeState) behind() bool {
+	return !s.swept || len(s.stale) > 0 || s.after.Compare(EndOf(s.index)) < 0
+}
+
 // current brings the list up to a Reader's state and time, and returns the disputes.
-func (s *disputeState) current(r Reader, rerank bool) (listed []*dispute, err error) {
-	basis := disputeBasis{cluster: r.view.ClusterID()}
-	if basis.purged, err = r.view.PurgeIndex(); err != nil {
+func (s *disputeState) current(r Reader, rerank bool) (listed []*dispute, _ error) {
+	if err := s.update(r, rerank, func() bool { return false }); err != nil {
 		return nil, err
-	}
-	if basis.aliased, err = r.view.HasAliases(); err != nil {
-		return nil, err
-	}
-	if s.known == nil || basis != s.basis || r.index() < s.index || r.at < s.at {
-		s.restart(r)
-	}
-	s.basis, s.index, s.at = basis, r.index(), r.at
-	s.expire(rerank)
-	if err := s.catchUp(r); err != nil {
-		return nil, fmt.Errorf("update the list of conflicts: %w", err)
 	}
 	for _, d := range s.known {
 		if d.listed {
@@ -120,18 +150,44 @@ func (s *disputeState) current(r Reader, rerank bool) (listed []*dispute, err er
 	return listed, nil
 }
 
+// update works towards a Reader's state and time until it is there or has done enough.
+func (s *disputeState) update(r Reader, rerank bool, enough func() bool) (err error) {
+	basis := disputeBasis{cluster: r.view.ClusterID()}
+	if basis.purged, err = r.view.PurgeIndex(); err != nil {
+		return err
+	}
+	if basis.aliased, err = r.view.HasAliases(); err != nil {
+		return err
+	}
+	if s.known == nil || basis != s.basis || r.index() < s.index || r.at < s.at {
+		s.restart(r)
+	}
+	s.basis, s.index, s.at = basis, r.index(), r.at
+	s.expire(rerank)
+	if err := s.catchUp(r, enough); err != nil {
+		return fmt.Errorf("update the list of conflicts: %w", err)
+	}
+	return nil
+}
+
 func (s *disputeState) restart(r Reader) {
 	s.after, s.subjects, s.swept = EndOf(r.index()), "", false
-	s.stale, s.known = map[assertion.Question]bool{}, map[assertion.Question]*dispute{}
+	s.stale, s.known, s.joined = map[assertion.Question]bool{}, map[assertion.Question]*dispute{}, map[string][]string{}
 }
 
 // expire marks the questions that time has changed.
 func (s *disputeState) expire(rerank bool) {
 	var aged []*dispute
+	lasts := uint64(rankedFor)
+	if rerank && s.advanced {
+		if s.advanced = false; len(s.known) <= maxAligned {
+			lasts = 0
+		}
+	}
 	for q, d := range s.known {
 		if d.turns <= s.at {
 			s.stale[q] = true
-		} else if rerank && d.rankedAt+rankedFor < s.at {
+		} else if rerank && d.rankedAt+lasts < s.at {
 			aged = append(aged, d)
 		}
 	}
@@ -141,18 +197,21 @@ func (s *disputeState) expire(rerank bool) {
 	}
 }
 
-func (s *disputeState) catchUp(r Reader) (err error) {
+func (s *disputeState) catchUp(r Reader, enough func() bool) (err error) {
 	for end := EndOf(r.index()); err == nil; {
 		switch err = r.ctx.Err(); {
 		case err != nil:
 		case len(s.stale) < maxStale && s.after.Compare(end) < 0:
 			err = s.follow(r)
 		case len(s.stale) > 0:
-			err = s.resolveStale(r)
+			err = s.resolveStale(r, enough)
 		case !s.swept:
 			err = s.sweep(r)
 		default:
 			return nil
+		}
+		if enough() {
+			break
 		}
 	}
 	return err
@@ -199,8 +258,8 @@ func (s *disputeState) follow(r Reader) error {
 			e.Entry = stone.StandIn()
 		}
 		switch entry := e.Entry.(type) {
-		case *assertion.Predicate: // it does not say which names it had before
-			t.truncated = true
+		case *assertion.Predicate:
+			err = s.markPredicate(&t, entry)
 		case *assertion.Alias:
 			renamed = append(renamed, entry.Name, entry.Canonical)
 		default:
@@ -226,6 +285,26 @@ func (s *disputeState) follow(r Reader) error {
 		s.after = EndOf(r.index())
 	} else if len(events) > 0 {
 		s.after = events[len(events)-1].Commit.Position
+	}
+	return nil
+}
+
+// markPredicate marks the questions under the names that a description has, or has taken away.
+func (s *disputeState) markPredicate(t *touched, description *assertion.Predicate) error {
+	names := namesOf(description.Name, description)
+	for _, name := range names {
+		names = append(names, s.joined[name]...)
+	}
+	names = sortedSet(names)
+	for q := range s.known {
+		if _, described := slices.BinarySearch(names, q.Predicate); described {
+			s.stale[q] = true
+		}
+	}
+	for _, name := range names {
+		if err := t.claims(assertion.Filter{Predicate: name}); err != nil || t.truncated {
+			return err
+		}
 	}
 	return nil
 }
@@ -257,7 +336,7 @@ func (s *disputeState) markAliases(r Reader, ends []string) error {
 }
 
 // resolveStale resolves the marked questions, each once, under its main names.
-func (s *disputeState) resolveStale(r Reader) error {
+func (s *disputeState) resolveStale(r Reader, enough func() bool) error {
 	subjects, predicates, done := map[string][]string{}, map[string][]string{}, map[assertion.Question]bool{}
 	names := func(field nameField, known map[string][]string, name string) (_ []string, err error) {
 		if known[name] == nil {
@@ -265,6 +344,11 @@ func (s *disputeState) resolveStale(r Reader) error {
 		}
 		return known[name], err
 	}
+	defer func() {
+		for _, together := range predicates {
+			s.noteJoined(together)
+		}
+	}()
 	for q := range s.stale {
 		subject, err1 := names(subjectField, subjects, q.Subject)
 		predicate, err2 := names(predicateField, predicates, q.Predicate)
@@ -284,8 +368,18 @@ func (s *disputeState) resolveStale(r Reader) error {
 		if q != main {
 			delete(s.known, q)
 		}
-		delete(s.stale, q)
+		if delete(s.stale, q); enough() && len(s.stale) > 0 {
+			return nil
+		}
 	}
 	s.stale = map[assertion.Question]bool{} // an emptied map keeps its memory
 	return nil
+}
+
+func (s *disputeState) noteJoined(predicates []string) {
+	if len(predicates) > 1 {
+		for _, name := range predicates {
+			s.joined[name] = sortedSet(slices.Concat(s.joined[name], predicates))
+		}
+	}
 }

@@ -16,7 +16,7 @@
 //   - Asking without exact names: describe, find, search, lint and did_you_mean. A scan or the
 //     search index only offers candidates, and the view decides.
 //   - The list of disputes, which follows the log in memory and is made of the same answers
-//     (dispute_list.go).
+//     (dispute_list.go). The caller keeps it close to the log with Engine.AdvanceDisputes.
 //   - The hints that come with the response to a write (own_claims.go, replaced_claims.go and
 //     name_warnings.go).
 //   - Which spelling of a name is in use (spellings.go). Sources are found by spelling through a

@@ -90,12 +90,13 @@ func (e *Engine) reader(ctx context.Context, o Options) (Reader, error) {
 }
 
 // With calls read with a Reader, which is valid until read returns.
-func (e *Engine) With(ctx context.Context, o Options, read func(Reader) error) error {
+func (e *Engine) With(ctx context.Context, o Options, read func(Reader) error) (err error) {
 	r, err := e.reader(ctx, o)
 	if err != nil {
 		return err
 	}
-	return errors.Join(read(r), r.view.Close())
+	defer func() { err = errors.Join(err, r.view.Close()) }()
+	return read(r)
 }
 
 // index is the log index of the view.

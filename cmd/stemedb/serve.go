@@ -74,7 +74,9 @@ type process struct {
 	webEnded chan error
 	node     atomic.Pointer[node.Node] // nil until it has started
 	search   *search.Index
-	signals  chan os.Signal
+	// stopDisputes ends the work on the list of disputes, and waits for it.
+	stopDisputes func()
+	signals      chan os.Signal
 	// again is why the node has to start over, nil while it has not. signalled is true
 	// if a signal came while it stopped for that: it does not start again then.
 	again     error
@@ -155,6 +157,7 @@ func (p *process) serve(ctx context.Context) error {
 	served, endRootKey := p.ensureRootKey(ctx, n)
 	defer endRootKey()
 	server.Attach(n.ID(), served)
+	p.stopDisputes = server.FollowDisputes()
 	audit, failure := p.openAudit(n) // behind the node's lock of the data directory
 	if audit != nil {
 		server.KeepAudit(audit)
@@ -297,6 +300,7 @@ func (p *process) stop(n *node.Node, graceful bool) error {
 	if err := p.web.Shutdown(ctx); err != nil {
 		errs = append(errs, fmt.Errorf("requests did not end within %v: %w", p.settings.ShutdownTimeout, err), p.web.Close())
 	}
+	p.stopDisputes()
 	p.stopSearch()
 	errs = append(errs, n.Stop(ctx))
 	if err := errors.Join(errs...); err != nil {

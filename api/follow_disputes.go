@@ -1,0 +1,73 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"sync"
+	"time"
+
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+const (
+	// The list of disputes is worked on for disputeSlice at a time, which is about as long as a read
+	// waits for it. A rest of the same length follows, or one that is restForWrites times as long if
+	// the log has grown meanwhile.
+	disputeSlice  = 25 * time.Millisecond
+	restForWrites = 19
+	// disputeInterval is the least rest when no work remains, and after an error.
+	disputeInterval    = time.Second
+	longestDisputeRest = 10 * time.Second
+)
+
+// FollowDisputes keeps the list behind /v1/conflicts close to the log, until stop is called, which
+// waits for the work to end. Without it, reads do all of that work.
+func (s *Server) FollowDisputes() (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	var following sync.WaitGroup
+	following.Go(func() { s.followDisputes(ctx) })
+	return func() {
+		cancel()
+		following.Wait()
+	}
+}
+
+func (s *Server) followDisputes(ctx context.Context) {
+	var seen uint64
+	for failing := false; ctx.Err() == nil; {
+		began := time.Now()
+		index, more, err := s.advanceDisputes(ctx, began.Add(disputeSlice))
+		rest := time.Since(began)
+		if index != seen {
+			seen, rest = index, rest*restForWrites
+		}
+		switch {
+		case ctx.Err() != nil, errors.Is(err, cluster.ErrRecovering), errors.Is(err, cluster.ErrStopping):
+			rest = disputeInterval
+		case err != nil:
+			if !failing {
+				s.config.Logger.Warn("the list of conflicts could not be updated; trying again", "error", err)
+			}
+			failing, rest = true, max(rest, disputeInterval)
+		case !more:
+			failing, rest = false, max(rest, disputeInterval)
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(min(rest, longestDisputeRest)):
+		}
+	}
+}
+
+// advanceDisputes turns a panic into an error, as a request would: otherwise one stored question
+// could end every node at each start.
+func (s *Server) advanceDisputes(ctx context.Context, until time.Time) (index uint64, more bool, err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
+		}
+	}()
+	return s.engine.AdvanceDisputes(ctx, s.now(), func() bool { return time.Now().After(until) })
+}
