@@ -30,6 +30,7 @@ type node struct {
 	api   *client.Client
 	url   string
 	mcp   *mcptest.Agent
+	sdks  []*sdk
 	began time.Time
 }
 
@@ -45,6 +46,7 @@ func TestEveryWayOfAskingAgrees(t *testing.T) {
 	cluster.WaitNodeKeys()
 	n := &node{T: t, api: cluster.Client(), url: cluster.URLs()[0], began: time.Now()}
 	n.mcp = mcptest.OverHTTP(t, n.url+"/mcp", "")
+	n.startSDKs()
 	cluster.WaitFor("the newest command format", func() bool { _, err := n.api.RaiseFormat(t.Context()); return err == nil })
 	for _, d := range descriptions {
 		n.must(nil, d.Normalize())
@@ -52,14 +54,19 @@ func TestEveryWayOfAskingAgrees(t *testing.T) {
 	}
 	n.must(n.api.SetAlias(t.Context(), &assertion.Alias{Name: "lots", Canonical: "Plenty"}))
 
-	answers, verdicts := map[*history]*v1.Answer{}, map[string]int{}
+	answers, verdicts, changed := map[*history]*v1.Answer{}, map[string]int{}, 0
 	for number := range *histories {
 		h := newHistory(n, number)
 		h.checkLaw()
 		answers[h] = h.answer(h.question())
 		verdicts[answers[h].Verdict]++
 		h.checkRoutes(answers[h])
+		h.checkChanges(answers[h])
 		h.checkFrontEnds(answers[h])
+		h.checkSDKs(answers[h])
+		if h.checkPast().Text != answers[h].Text {
+			changed++
+		}
 		if t.Failed() {
 			t.Fatalf("history %d:\n%s", number, strings.Join(h.steps, "\n"))
 		}
@@ -70,11 +77,14 @@ func TestEveryWayOfAskingAgrees(t *testing.T) {
 	if t.Log(verdicts); len(verdicts) < 6 {
 		t.Errorf("the histories gave too few kinds of verdict: %v", verdicts)
 	}
+	if t.Logf("%d answers were different in the past", changed); changed == 0 {
+		t.Error("as_of changed no answer")
+	}
 }
 
 // question names the history's question in one of its ways.
 func (h *history) question() client.Query {
-	return client.Query{Subject: pick(h, h.subjects...), Predicate: pick(h, h.predicates...)}
+	return client.Query{Subject: pick(h, h.subjects...), Predicate: pick(h, h.predicates...), AsOf: h.asOf}
 }
 
 func (h *history) answer(q client.Query) *v1.Answer {
@@ -101,16 +111,17 @@ func first(answers []v1.Answer) *v1.Answer {
 	return &answers[0]
 }
 
+// checkRoutes asks the routes that take as_of.
 func (h *history) checkRoutes(want *v1.Answer) {
 	ctx := h.Context()
 	h.same("another name", want, h.answer(h.question()))
 
-	described, err := h.api.Describe(ctx, h.question().Subject, client.Query{})
+	described, err := h.api.Describe(ctx, h.question().Subject, client.Query{AsOf: h.asOf})
 	h.must(nil, err)
 	h.same("describe", want, first(described.Answers))
 
-	// find and search list a question by its claims, and find only if a value holds.
-	found, err := h.api.Find(ctx, client.FindQuery{Where: []string{h.question().Predicate}, Query: client.Query{Subject: h.subjects[0] + "*"}})
+	// find lists a question only if a value holds.
+	found, err := h.api.Find(ctx, client.FindQuery{Where: []string{h.question().Predicate}, Query: client.Query{Subject: h.subjects[0] + "*", AsOf: h.asOf}})
 	h.must(nil, err)
 	holds := slices.ContainsFunc(want.Shown, func(v v1.AnswerValue) bool { return !v.Denied && v.Text != "unknown" })
 	if holds != (len(found.Matches) == 1) {
@@ -118,6 +129,21 @@ func (h *history) checkRoutes(want *v1.Answer) {
 	} else if holds {
 		h.same("find", want, first(found.Matches[0].Answers))
 	}
+
+	skeptic, err := h.api.Skeptic(ctx, h.question())
+	h.must(nil, err)
+	if skeptic.Verdict != want.Verdict || skeptic.Status != want.Status {
+		h.Errorf("/v1/skeptic says %s and %s, the answer %s and %s", skeptic.Verdict, skeptic.Status, want.Verdict, want.Status)
+	}
+	h.checkReceipt("", want)
+	other := h.question()
+	other.Lens = pick(h, "authority", "consensus", "recency", "layered", "confidence", "votes", "epoch,skeptic")
+	h.checkReceipt(other.Lens, h.answer(other))
+}
+
+// checkChanges asks the routes that follow the log.
+func (h *history) checkChanges(want *v1.Answer) {
+	ctx := h.Context()
 	q := h.question()
 	hits, err := h.api.Search(ctx, client.Search{Subject: q.Subject, Predicate: q.Predicate})
 	h.must(nil, err)
@@ -145,16 +171,6 @@ func (h *history) checkRoutes(want *v1.Answer) {
 		h.same("watch", want, change.Resolution.After.Answer)
 		break
 	}
-
-	skeptic, err := h.api.Skeptic(ctx, h.question())
-	h.must(nil, err)
-	if skeptic.Verdict != want.Verdict || skeptic.Status != want.Status {
-		h.Errorf("/v1/skeptic says %s and %s, the answer %s and %s", skeptic.Verdict, skeptic.Status, want.Verdict, want.Status)
-	}
-	h.checkReceipt("", want)
-	other := h.question()
-	other.Lens = pick(h, "authority", "consensus", "recency", "layered", "confidence", "votes", "epoch,skeptic")
-	h.checkReceipt(other.Lens, h.answer(other))
 }
 
 func (h *history) checkReceipt(lens string, want *v1.Answer) {

@@ -25,6 +25,37 @@ func (n *node) stemectl(ctx context.Context, arguments ...string) *exec.Cmd {
 	return exec.CommandContext(ctx, clustertest.Binary(n.T, "stemectl"), append([]string{"--url", n.url}, arguments...)...)
 }
 
+// parameters are the question as a user writes it.
+func (h *history) parameters() url.Values {
+	q := h.question()
+	parameters := url.Values{"subject": {q.Subject}, "predicate": {q.Predicate}}
+	if h.asOf != nil {
+		parameters.Set("as_of", h.asOfText)
+	}
+	return parameters
+}
+
+func (h *history) questionJSON() string {
+	fields := map[string]string{}
+	for name, values := range h.parameters() {
+		fields[name] = values[0]
+	}
+	text, err := json.Marshal(fields)
+	h.must(nil, err)
+	return string(text)
+}
+
+func (n *node) get(path string, parameters url.Values) []byte {
+	response, err := http.Get(n.url + path + "?" + parameters.Encode())
+	n.must(nil, err)
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	if n.must(nil, err); response.StatusCode != http.StatusOK {
+		n.Fatalf("%s %v: %s %s", path, parameters, response.Status, body)
+	}
+	return body
+}
+
 // prints checks that a front end shows each of some texts.
 func (h *history) prints(way, output string, texts ...string) {
 	h.Helper()
@@ -48,22 +79,18 @@ func (h *history) checkFrontEnds(want *v1.Answer) {
 		return
 	}
 	q := h.question()
-	printed, err := h.stemectl(h.Context(), "ask", q.Subject, q.Predicate).CombinedOutput()
+	printed, err := h.stemectl(h.Context(), "ask", q.Subject, q.Predicate, "--as-of="+h.asOfText).CombinedOutput()
 	h.must(nil, err)
 	h.prints("stemectl ask", strings.Join(strings.Fields(string(printed)), " "), want.Text, want.Verdict, want.Reason)
 
-	said := strings.ReplaceAll(h.mcp.Call(fmt.Sprintf(`ask {"subject":%q,"predicate":%q}`, q.Subject, q.Predicate)), `"`, "")
+	said := strings.ReplaceAll(h.mcp.Call("ask "+h.questionJSON()), `"`, "")
 	headline, _, _ := strings.Cut(said, "\n")
 	h.prints("MCP", headline, want.Verdict)
 	for _, v := range want.Shown {
 		h.prints("MCP", headline, v.Text)
 	}
 
-	page, err := http.Get(h.url + "/console/question?" + url.Values{"subject": {q.Subject}, "predicate": {q.Predicate}}.Encode())
-	h.must(nil, err)
-	defer page.Body.Close()
-	markup, err := io.ReadAll(page.Body)
-	h.must(nil, err)
+	markup := h.get("/console/question", h.parameters())
 	h.prints("the console", html.UnescapeString(tags.ReplaceAllString(string(markup), "")), want.Text, consoleWords[want.Verdict], want.Reason)
 }
 

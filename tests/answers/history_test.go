@@ -33,6 +33,9 @@ type history struct {
 	subjects, predicates []string
 	claims               []signedBy
 	steps                []string
+	// asOf is the time that is asked about, or nil for the present. asOfText is how a user writes it.
+	asOf     *uint64
+	asOfText string
 }
 
 type signedBy struct {
