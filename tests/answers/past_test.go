@@ -29,12 +29,15 @@ func (h *history) checkPast() *v1.Answer {
 	period := h.parameters()
 	period.Del("as_of")
 	period.Set("axis", "as_of")
-	period.Set("from", "2001-01-01")
+	period.Set("from", "1000000000")
 	period.Set("to", h.asOfText)
 	var diff v1.DiffResponse
 	h.must(nil, json.Unmarshal(h.get("/v1/diff", period), &diff))
-	if want.Verdict != v1.VerdictNone && len(diff.Questions) != 1 {
-		h.Errorf("the diff along as_of has %d questions", len(diff.Questions))
+	// A claim with a period counts whenever it was made, so there may be an answer even in 2001.
+	start := h.question()
+	start.AsOf = new(uint64(1_000_000_000))
+	if before := h.answer(start); before.Text != want.Text && len(diff.Questions) != 1 {
+		h.Errorf("the diff along as_of has %d questions, from %q to %q", len(diff.Questions), before.Text, want.Text)
 	}
 	for _, changed := range diff.Questions {
 		h.same("the diff along as_of", want, changed.After.Answer)
