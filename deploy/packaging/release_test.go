@@ -57,7 +57,7 @@ func inParallel(t *testing.T, name string, test func(*testing.T)) {
 func copySources(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
-	const script = `umask 077; cd ..; git -c safe.directory="$PWD" ls-files -z --cached --others --exclude-standard |
+	const script = `umask 077; cd ../..; git -c safe.directory="$PWD" ls-files -z --cached --others --exclude-standard |
 		tar -c --null --ignore-failed-read -T - | tar -x --touch --no-same-permissions --no-same-owner -C "$0"`
 	run(t, "bash", "-o", "pipefail", "-c", script, dir)
 	return dir
