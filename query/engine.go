@@ -91,12 +91,13 @@ func (e *Engine) reader(ctx context.Context, o Options) (Reader, error) {
 }
 
 // With calls read with a Reader, which is valid until read returns.
-func (e *Engine) With(ctx context.Context, o Options, read func(Reader) error) error {
+func (e *Engine) With(ctx context.Context, o Options, read func(Reader) error) (err error) {
 	r, err := e.reader(ctx, o)
 	if err != nil {
 		return err
 	}
-	return errors.Join(read(r), r.view.Close())
+	defer func() { err = errors.Join(err, r.view.Close()) }()
+	return read(r)
 }
 
 // within returns a Reader whose context ends after some time; 0 is no limit.
