@@ -39,9 +39,7 @@ func describeSubjectRoute() route {
 		description: "Its aliases, the answer for each predicate, narrower subjects, and the questions that have it as a value. " +
 			"`limit` and `cursor` page the three lists together. An unknown name gets empty lists and `did_you_mean`.",
 		params: append([]paramDoc{{in: inPath, name: "name", schema: nameSchema, required: true, example: "Semaglutide",
-			description: "Any name of the entity, percent-encoded."},
-			{in: inQuery, name: "related", schema: `{"type":"boolean","default":true}`, example: "true",
-				description: "False leaves out narrower subjects, referring questions and suggestions, which cost the most to find."}}, briefParams()...),
+			description: "Any name of the entity, percent-encoded."}}, briefParams()...),
 		answers: []answerDoc{{http.StatusOK, "What is known.", v1.MediaJSON, "DescribeResponse"}},
 		codes:   []string{v1.CodeUnknownLens, v1.CodeBadCursor},
 	})
@@ -62,7 +60,7 @@ func parseDescribe(c *call) query.DescribeRequest {
 		q.refuse(fault.Invalid("name", "not the name of a subject", "give a percent-encoded UTF-8 name, or see /v1/directory"))
 	}
 	q.narrow(&f)
-	return query.DescribeRequest{Ask: q.askOf(f), Lens: q.lens(query.DefaultLens), Window: q.window(), OmitRelated: !q.flag("related", true)}
+	return query.DescribeRequest{Ask: q.askOf(f), Lens: q.lens(query.DefaultLens), Window: q.window()}
 }
 
 func conceptRoute() route {

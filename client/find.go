@@ -11,11 +11,7 @@ import (
 // predicate, narrower subjects, and what refers to it. An unknown name is no error: the
 // lists are empty, and DidYouMean has similar names. Leave q.Subject and q.Predicate empty.
 func (c *Client) Describe(ctx context.Context, name string, q Query) (*v1.DescribeResponse, error) {
-	v := c.values(q)
-	if q.OmitRelated {
-		v.Set("related", "false")
-	}
-	return get[v1.DescribeResponse](ctx, c, "/v1/subjects/"+url.PathEscape(name), v)
+	return get[v1.DescribeResponse](ctx, c, "/v1/subjects/"+url.PathEscape(name), c.values(q))
 }
 
 // Directory returns one page of the predicates in use, with their number of subjects and

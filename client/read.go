@@ -65,8 +65,6 @@ type Query struct {
 	OmitSettled bool
 	// OnlyChanged makes Diff and Changes leave out the questions whose answer stayed the same.
 	OnlyChanged bool
-	// OmitRelated makes Describe leave out narrower subjects, referrers and suggestions.
-	OmitRelated bool
 	// Limit is 1 to 1000; 0 is the server's default.
 	Limit  int
 	Cursor string

@@ -15,8 +15,6 @@ type DescribeRequest struct {
 	Ask
 	Lens   lens.Lens
 	Window Window
-	// OmitRelated leaves out narrower subjects, referrers and suggestions.
-	OmitRelated bool
 }
 
 // Describe returns the aliases of an entity, the answer for each of its predicates, its narrower
@@ -32,14 +30,13 @@ func (r Reader) Describe(req DescribeRequest) (*v1.DescribeResponse, error) {
 	if err != nil {
 		return nil, err
 	}
-	narrower, referrers, allNarrower, allReferrers := []string{}, []v1.Referrer{}, true, true
-	if !req.OmitRelated {
-		if narrower, allNarrower, err = r.narrowerSubjects(a, names); err != nil {
-			return nil, err
-		}
-		if referrers, allReferrers, err = r.referrers(a, l); err != nil {
-			return nil, err
-		}
+	narrower, allNarrower, err := r.narrowerSubjects(a, names)
+	if err != nil {
+		return nil, err
+	}
+	referrers, allReferrers, err := r.referrers(a, l)
+	if err != nil {
+		return nil, err
 	}
 	answers, err := fillWindow(&w, predicates, func(predicate string) (*v1.Answer, error) { return r.answer(a.about(names[0], predicate), l) })
 	if err != nil {
@@ -52,7 +49,7 @@ func (r Reader) Describe(req DescribeRequest) (*v1.DescribeResponse, error) {
 		Truncated:  !allPredicates || !allNarrower || !allReferrers,
 		NextCursor: w.next(max(len(predicates), len(narrower), len(referrers))), Index: r.index(),
 	}
-	if len(predicates) == 0 && !req.OmitRelated {
+	if len(predicates) == 0 {
 		out.DidYouMean, err = r.suggest(a)
 	}
 	if len(referrers)+len(narrower) > 0 { // the name is in use, so it is not a typing error

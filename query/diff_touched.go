@@ -260,7 +260,9 @@ func (t *touched) event(e *assertion.Event) error {
 		if t.unread == "" {
 			t.renamed = append(t.renamed, entry.Name, entry.Canonical)
 		}
-		return t.claims(assertion.Filter{Subject: entry.Name}, assertion.Filter{Subject: entry.Canonical})
+		// A cursor would name the subject, and one outside a key's prefix does not count for that key.
+		filters := []assertion.Filter{{Subject: entry.Name}, {Subject: entry.Canonical}}
+		return t.claims(slices.DeleteFunc(filters, func(f assertion.Filter) bool { return !t.sees(f.Subject) })...)
 	case *assertion.Tombstone:
 		return t.event(&assertion.Event{Entry: entry.StandIn()})
 	case *assertion.Epoch:

@@ -3,6 +3,7 @@ package query
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -75,17 +76,13 @@ func (r Reader) unlistedMainNames(a Ask, mainName func(string) (string, error)) 
 		}
 		return cmp.Or(err, r.ctx.Err())
 	}
-	for after := (*assertion.Alias)(nil); a.Aliases; {
-		aliases, err := r.view.AliasPage(after, v1.MaxLimit)
+	if a.Aliases {
+		aliases, err := r.view.AliasPage(nil, math.MaxInt) // each page would read all of them
 		if err != nil {
 			return nil, err
 		}
-		if len(aliases) == 0 {
-			break
-		}
 		for _, alias := range aliases {
-			after = alias.Entry
-			if err := cmp.Or(consider(after.Name), consider(after.Canonical)); err != nil {
+			if err := cmp.Or(consider(alias.Entry.Name), consider(alias.Entry.Canonical)); err != nil {
 				return nil, err
 			}
 		}

@@ -17,13 +17,11 @@ func TestCommandsOnAnOlderNode(t *testing.T) {
 			fmt.Fprint(w, `{"status":404,"code":"not_found"}`)
 			return
 		}
-		for _, name := range []string{"sort", "related"} {
-			if r.URL.Query().Has(name) {
-				w.Header().Set("Content-Type", "application/problem+json")
-				w.WriteHeader(http.StatusBadRequest)
-				fmt.Fprintf(w, `{"status":400,"code":"unknown_parameter","field":%q}`, name)
-				return
-			}
+		if r.URL.Query().Has("sort") {
+			w.Header().Set("Content-Type", "application/problem+json")
+			w.WriteHeader(http.StatusBadRequest)
+			fmt.Fprint(w, `{"status":400,"code":"unknown_parameter","field":"sort"}`)
+			return
 		}
 		fmt.Fprint(w, `{"subjects":[{"subject":"Scarf"}],
 			"questions":[{"subject":"Scarf","predicate":"fibre","status":"Contested","leading":{"type":"Text","value":"wool"}}]}`)

@@ -7603,11 +7603,6 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description False leaves out narrower subjects, referring questions and suggestions, which cost the most to find.
-                 * @example true
-                 */
-                related?: boolean;
-                /**
                  * @description The lens that ranks the values.
                  * @example skeptic
                  */
