@@ -59,6 +59,9 @@ type compiledField struct {
 	Field
 	name  string
 	rules []rule
+	// isValue says that the field gives values of claims, and marks are those that its column drops.
+	isValue bool
+	marks   []string
 }
 
 func (f *Field) inputs() []string { return slices.Concat([]string(f.From), f.Join) }
@@ -97,6 +100,9 @@ func (r *recipe) add(m *Mapping, name string, users []string) error {
 	case f.Otherwise != nil && f.Lookup == nil:
 		return fmt.Errorf(`field %s: "otherwise" needs "lookup" or "lookup_file"`, table.Name(name))
 	}
+	if f.isValue = name == m.ObjectColumn || slices.Contains(m.ValueColumns, name); f.isValue {
+		f.marks = newValueColumns(m).named(name).Missing
+	}
 	for _, text := range f.Normalize {
 		rule, err := parseRule(text)
 		if err != nil {
@@ -125,15 +131,33 @@ func (m *Mapping) isField(name, within string) bool {
 	return defined && name != within
 }
 
+func isFilled(c table.Cell, missing []string) bool {
+	if c.List {
+		return len(c.Items("")) > 0
+	}
+	text := c.Trimmed()
+	return c.Problem != "" || text != "" && text != table.SQLNull && !slices.Contains(missing, text)
+}
+
+// passOver removes the leading alternatives that the field's column would drop, if a later one has a value.
+// doubt is a mark such as NA that stays in front of a value: only the whole column tells what it means.
+func (f *compiledField) passOver(inputs []table.Cell, missing []string, null *regexp.Regexp) (_ []table.Cell, doubt string) {
+	if len(f.From) < 2 || !f.isValue {
+		return inputs, ""
+	}
+	counts := func(c table.Cell) bool {
+		return isFilled(c, missing) && (c.List || isFilled(c, f.marks) && (c.Problem != "" || null == nil || !null.MatchString(c.Trimmed())))
+	}
+	inputs = inputs[max(slices.IndexFunc(inputs, counts), 0):]
+	if text := inputs[0].Trimmed(); f.marks == nil && table.LooksMissing(text) && slices.ContainsFunc(inputs[1:], counts) {
+		doubt = text
+	}
+	return inputs, doubt
+}
+
 // compute makes the field's cell from those of its inputs. unlisted says that Lookup lacked a value.
 func (f *compiledField) compute(inputs []table.Cell, missing []string) (cell table.Cell, unlisted bool) {
-	hasValue := func(c table.Cell) bool {
-		text := c.Trimmed()
-		if c.List {
-			return len(c.Items("")) > 0
-		}
-		return c.Problem != "" || text != "" && text != table.SQLNull && !slices.Contains(missing, text)
-	}
+	hasValue := func(c table.Cell) bool { return isFilled(c, missing) }
 	cell = table.Cell{Kind: table.Untyped}
 	if len(f.Join) > 0 && !slices.ContainsFunc(inputs, func(c table.Cell) bool { return !hasValue(c) }) {
 		cell = f.joined(inputs)
@@ -170,10 +194,13 @@ func (f *compiledField) compute(inputs []table.Cell, missing []string) (cell tab
 }
 
 func (f *compiledField) joined(parts []table.Cell) table.Cell {
-	texts := make([]string, len(parts))
+	texts, size := make([]string, len(parts)), -len(f.With)
 	for i, part := range parts {
 		if texts[i] = table.CleanName(part.Text); part.Problem != "" {
 			return table.Cell{Kind: table.StringCell, Problem: "its part " + table.Name(f.Join[i]) + ": " + part.Problem}
+		}
+		if size += len(f.With) + len(texts[i]); size > table.MaxRowBytes {
+			return table.Cell{Kind: table.StringCell, Problem: fmt.Sprintf("it would be longer than %d MiB: join fewer parts", table.MaxRowBytes>>20)}
 		}
 	}
 	return table.Cell{Text: strings.Join(texts, f.With), Kind: table.StringCell}

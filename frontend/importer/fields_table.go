@@ -72,15 +72,20 @@ func (t *fieldTable) index(name, within string) (int, error) {
 
 func (t *fieldTable) prepare(row *table.Row) (keep bool) {
 	m, r := &t.mapper.mapping, &t.mapper.recipe
-	var unlisted []string
+	var notes []string
 	for i, f := range r.fields {
 		inputs := make([]table.Cell, len(t.inputs[i]))
 		for j, column := range t.inputs[i] {
 			inputs[j] = row.Cell(column)
 		}
+		inputs, doubt := f.passOver(inputs, m.Missing, t.mapper.null)
+		if doubt != "" {
+			notes = append(notes, fmt.Sprintf("%s takes %s although a later alternative has a value: if it means no value, add --missing %[2]s",
+				table.Name(f.name), table.Quote(doubt)))
+		}
 		cell, lacking := f.compute(inputs, m.Missing)
 		if row.Computed = append(row.Computed, cell); lacking {
-			unlisted = append(unlisted, f.name)
+			notes = append(notes, "has a value that is not in the lookup table of "+table.Name(f.name))
 		}
 	}
 	for i, c := range m.Skip {
@@ -97,8 +102,8 @@ func (t *fieldTable) prepare(row *table.Row) (keep bool) {
 			return false
 		}
 	}
-	for _, name := range unlisted {
-		t.table.Note(row.Line, "has a value that is not in the lookup table of "+table.Name(name))
+	for _, note := range notes {
+		t.table.Note(row.Line, note)
 	}
 	return true
 }

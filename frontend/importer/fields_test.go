@@ -108,6 +108,18 @@ func TestMappingsReadRealFiles(t *testing.T) {
 		{name: "a folder of tables", mapping: "{subject_column: s, value_columns: [v, $file]}",
 			more: map[string]string{"in/a.csv": "s,v\na,1\n", "in/sub/b.tsv": "V\tS\n2\tb\n3\t\n", "in/README.md": "words", "in/.git/x": "y"},
 			want: "a v=1; a $file=a.csv; b v=2; b $file=sub/b.tsv; refused sub/b.tsv: line 3: column s", report: "left out: README.md"},
+		{name: "totals in a folder", mapping: plainMapping, more: map[string]string{"in/a": "s,v\nk,1\nTotal,1\n"},
+			want: "k v=1; Total v=1", report: `"skip" in a mapping file leaves it out`},
+		{name: "YAML codes that look like numbers", mapping: plainMapping + "format: yaml",
+			in: "- {s: 1E3, v: TRUE}\n- {s: 1e3, v: False}\n", want: "1E3 v=true; 1e3 v=false"},
+		{name: "an outer record without rows", mapping: plainMapping + "rows: '*.models.*.prices'",
+			in: `{"p":{"models":[{"prices":[{"s":"a","v":1}]}]},` + "\n" + `"q":{}}`, want: "a v=1", report: "line 2: has no rows"},
+		{name: "a flat key in another spelling", mapping: plainMapping + "fields: {v: {from: a.b}}",
+			in: `[{"s":"k","A.B":"flat","a":{"b":"nested"}},{"s":"l","a":{"b":"nested"}}]`, want: "k v=flat; l v=nested"},
+		{name: "a fallback behind marks", mapping: plainMapping + "fields: {v: {from: [v, u]}}\ncolumns: {v: {missing: [NA]}}\nnull_pattern: ^tbd",
+			in: "s,v,u\na,NA,3\nb,tbd,4\nc,1,5\nd,NA,\n", want: "a v=3; b v=4; c v=1"},
+		{name: "a fallback behind a doubtful mark", mapping: plainMapping + "fields: {v: {from: [v, u]}}",
+			in: "s,v,u\na,NA,Namibia\nb,PE,Peru\n", want: "a v=NA; b v=PE", report: `line 2: v takes "NA" although`},
 		{name: "one key in two files", mapping: plainMapping, more: map[string]string{"in/a": "s,v\nk,1\n", "in/b": "s,v\nk,2\n"},
 			want: "k v=1; k v=2", report: "k (a: line 2, b: line 2): v"},
 		{name: "a folder of records", mapping: plainMapping + "member: '*.yml'\nfields: {s: {from: $file, normalize: '^\\w+'}}",
@@ -164,6 +176,14 @@ func TestMappingsThatDoNotFit(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), tc.want) {
 			t.Errorf("%s: got %v, want %s", tc.mapping, err, tc.want)
 		}
+	}
+}
+
+func TestJoinsAreBounded(t *testing.T) {
+	f := compiledField{Field: Field{Join: []string{"a", "a"}, With: "/"}}
+	half := table.Cell{Text: strings.Repeat("x", table.MaxRowBytes/2)}
+	if cell := f.joined([]table.Cell{half, half}); cell.Text != "" || !strings.Contains(cell.Problem, "longer than") {
+		t.Errorf("got %d bytes and the problem %q", len(cell.Text), cell.Problem)
 	}
 }
 

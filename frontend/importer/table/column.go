@@ -105,7 +105,7 @@ func (c *Column) markFor(cell Cell) string {
 func (c *Column) readNumber(cell Cell) (Value, error) {
 	text := cell.Trimmed()
 	switch n, ok := parseNumber(text, c.markFor(cell)); {
-	case !ok && looksMissing(text):
+	case !ok && LooksMissing(text):
 		return Value{}, fmt.Errorf("%s is not a number: if it means no value, add --missing %[1]s", Quote(text))
 	case !ok:
 		return Value{}, fmt.Errorf("%s is not a number such as 1234%s5", Quote(text), c.markFor(cell))
@@ -116,7 +116,8 @@ func (c *Column) readNumber(cell Cell) (Value, error) {
 	}
 }
 
-func looksMissing(text string) bool {
+// LooksMissing reports whether a text is one of the usual marks for no value, such as NA.
+func LooksMissing(text string) bool {
 	return len(text) <= len("null") && slices.Contains(usualMissingMarks, strings.ToLower(text))
 }
 

@@ -197,19 +197,25 @@ var (
 
 // DateSurvey finds the format of a column of dates. The zero value is ready for use.
 type DateSurvey struct {
-	certain   int
-	numbers   tally                  // too small to be told apart: months, serials, seconds
-	spans     tally                  // such as 2012-13, beside which 2011-12 is no month
-	ambiguous tally                  // dates that differ between orders
-	against   [len(dateOrders)]tally // dates that only other orders can read
-	ordered   bool
-	undotted  bool
+	certain    int
+	numbers    tally                  // too small to be told apart: months, serials, seconds
+	spans      tally                  // such as 2012-13, beside which 2011-12 is no month
+	ambiguous  tally                  // dates that differ between orders
+	against    [len(dateOrders)]tally // dates that only other orders can read
+	seasons    tally                  // such as 2011-12, which is a month or a span
+	season     string                 // the latest of them
+	twoSeasons bool
+	ordered    bool
+	undotted   bool
 }
 
 // Add takes in one cell.
 func (s *DateSurvey) Add(line int, text string) {
 	if _, ok := parseTime(text, "", time.UTC); ok {
-		s.certain++
+		if s.certain++; spansYears(text) {
+			s.seasons.add(line, text)
+			s.season, s.twoSeasons = text, s.twoSeasons || s.season != "" && s.season != text
+		}
 		return
 	}
 	if spansYears(text) {
@@ -250,6 +256,10 @@ func (s *DateSurvey) Format() (DateFormat, error) {
 	if s.spans.count > 0 && s.certain > 0 {
 		return "", fmt.Errorf("%s looks like a span of two years, so that 2011-12 would be no month: write dates as 2024-01-31, "+
 			"or choose --date-format month", s.spans.example())
+	}
+	if s.twoSeasons && s.seasons.count == s.certain {
+		return "", fmt.Errorf("%s is ambiguous, every date may be a month or a span of two years: write dates as 2024-01-31, "+
+			"or choose --date-format month", s.seasons.example())
 	}
 	var fitting []string
 	for i, order := range dateOrders {

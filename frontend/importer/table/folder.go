@@ -40,7 +40,7 @@ func OpenFolder(dir, pattern string, r Resources) (_ *File, modified time.Time, 
 			return fmt.Errorf("--member %q: %w", pattern, err)
 		}
 		byName, _ := path.Match(pattern, path.Base(name))
-		info, err := fs.Stat(f.folder, name)
+		info, err := entry.Info() // of a symbolic link itself, which may lead out of the folder
 		if err != nil || !info.Mode().IsRegular() || !byPath && !byName && (pattern != "" || isDocumentation(name)) {
 			others = append(others, name)
 		} else if f.members = append(f.members, name); info.ModTime().After(modified) {
@@ -85,8 +85,11 @@ func (f *File) eachMember(ctx context.Context, visit func(name string, member *F
 
 // openFolder reads the files of a folder as one table, which has the columns of all of them.
 func (t *Table) openFolder(ctx context.Context, wanted []string) error {
+	if t.options.LastRow > 0 {
+		return errors.New(`--last-row would cut every file of the folder at the same line: leave rows out with "skip" in a mapping file`)
+	}
 	options := t.options
-	options.inFolder, t.options.LastRow = true, 0
+	options.inFolder = true
 	wanted = slices.DeleteFunc(slices.Clone(wanted), func(name string) bool { return name == fileColumn })
 	eachPart := func(ctx context.Context, visit func(name string, part *Table) error) error {
 		return t.file.eachMember(ctx, func(name string, member *File) error {

@@ -133,3 +133,9 @@ func TestParquet(t *testing.T) {
 	}
 	expectError(t, parquetOf(t, &parquet.Snappy, long{A: strings.Repeat("x", testMaxBytes)}), Options{}, "smaller pages")
 }
+
+func TestYAMLEscapesCountTowardsTheLimit(t *testing.T) {
+	// The text is a quarter of the limit, and six times as long once it is escaped.
+	content := `a: &a "` + strings.Repeat(`\0`, 1000) + "\"\nb: [" + strings.Repeat("*a,", testMaxBytes/4000) + "]\n"
+	expectError(t, content, Options{Format: YAML}, "aliases")
+}

@@ -214,6 +214,9 @@ func (h headerSet) matches(row Row) bool {
 func (t *Table) skipRepeatedHeader(row Row) error {
 	for _, column := range t.wanted {
 		if foldName(row.Cell(column).Text) != foldName(t.Columns[column]) {
+			if t.options.inFolder {
+				return fmt.Errorf("line %d repeats the header in another order: split the file there", row.Line)
+			}
 			return fmt.Errorf("line %d repeats the header in another order: read one part with --last-row %d "+
 				"and the other with --header-row %[1]d", row.Line, row.Line-1)
 		}

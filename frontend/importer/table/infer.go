@@ -91,7 +91,7 @@ func (c *Column) observe(line int, cell Cell) {
 	case text == "" || cell.Problem != "" || cell.Kind == BooleanCell:
 	case c.isMissing(cell):
 		seen.missing.add(line, text)
-	case c.Missing == nil && looksMissing(text):
+	case c.Missing == nil && LooksMissing(text):
 		if seen.markCount++; !slices.Contains(seen.marks, text) {
 			seen.marks = append(seen.marks, strings.Clone(text))
 		}

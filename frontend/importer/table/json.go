@@ -255,7 +255,7 @@ func (s *jsonSplitter) readRecord(c byte) (err error) {
 		if element && nesting == (jsonNesting{}) && (c == ',' || c == ']') {
 			return s.in.UnreadByte()
 		}
-		if s.record = append(s.record, c); len(s.record) > maxRowBytes {
+		if s.record = append(s.record, c); len(s.record) > MaxRowBytes {
 			return rowTooLong(start)
 		}
 		if nesting.step(c); bracketed && nesting.depth == 0 {

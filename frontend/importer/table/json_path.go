@@ -25,15 +25,23 @@ func splitPath(path string) []string {
 	return steps
 }
 
-// withPaths adds what the paths lead to, unless the record has a member of that very name.
+// withPaths adds what the paths lead to, unless the record has a member of that name.
+// As in Table.Index, the name may be spelled in another way.
 func withPaths(members []member, paths []string) []member {
 	own := members
 	for _, path := range paths {
 		if !strings.Contains(path, ".") || slices.ContainsFunc(own, func(m member) bool { return m.name == path }) {
 			continue
 		}
-		steps := splitPath(path)
-		members = append(members, asMembers(path, steps, followMembers(own, steps))...)
+		before := len(members)
+		for _, m := range own {
+			if strings.Contains(m.name, ".") && foldName(m.name) == foldName(path) {
+				members = append(members, member{path, m.value})
+			}
+		}
+		if steps := splitPath(path); len(members) == before {
+			members = append(members, asMembers(path, steps, followMembers(own, steps))...)
+		}
 	}
 	return members
 }

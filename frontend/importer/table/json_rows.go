@@ -19,9 +19,9 @@ type rowFinder struct {
 	// document, and each * leads one deeper.
 	outer [][]outerPath
 	visit func(line int, raw string) error
-	// missed hears of a record on the way that has no rows.
-	missed func(line int)
-	rows   int
+	// missed hears of the innermost records on the way that have no rows.
+	missed       func(line int)
+	rows, misses int
 }
 
 type outerPath struct {
@@ -105,8 +105,9 @@ func (f *rowFinder) enter(s *jsonSplitter, c byte, level int, key string, steps 
 	if raw != "" {
 		s = &jsonSplitter{in: bufio.NewReader(strings.NewReader(raw[1:])), line: line}
 	}
-	before := f.rows
-	if err = f.descend(s, c, level, steps, inherited); f.rows == before && !slices.Contains(steps[:len(steps)-1], everyStep) {
+	before := f.rows + f.misses
+	if err = f.descend(s, c, level, steps, inherited); f.rows+f.misses == before {
+		f.misses++
 		f.missed(line)
 	}
 	return err
@@ -179,7 +180,7 @@ func (s *jsonSplitter) readValue(c byte, keep bool) (_ string, err error) {
 	var nesting jsonNesting
 	for s.record = s.record[:0]; err == nil; c, err = s.readByte() {
 		if keep {
-			if s.record = append(s.record, c); len(s.record) > maxRowBytes {
+			if s.record = append(s.record, c); len(s.record) > MaxRowBytes {
 				return "", rowTooLong(start)
 			}
 		}

@@ -179,7 +179,11 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 		return visit(row)
 	})
 	if t.file.folder == nil && totalsLabel.MatchString(last.Cell(slices.IndexFunc(last.Cells, Cell.filled)).Trimmed()) {
-		t.notes.add(last.Line, fmt.Sprintf("looks like a row of totals; --last-row %d leaves it out", last.Line-1))
+		remedy := fmt.Sprintf("--last-row %d", last.Line-1)
+		if t.options.inFolder {
+			remedy = `"skip" in a mapping file`
+		}
+		t.notes.add(last.Line, "looks like a row of totals; "+remedy+" leaves it out")
 	}
 	if errors.Is(err, errStop) {
 		return nil

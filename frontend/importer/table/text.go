@@ -12,8 +12,8 @@ import (
 	"strings"
 )
 
-// maxRowBytes bounds a line of text, a JSON object and a row of a sheet.
-const maxRowBytes = 16 << 20
+// MaxRowBytes bounds a line of text, a JSON object and a row of a sheet.
+const MaxRowBytes = 16 << 20
 
 // openText reads delimited text, JSON or YAML.
 func (t *Table) openText(ctx context.Context, wanted []string) (err error) {
@@ -88,7 +88,7 @@ type lineReader struct {
 
 func newLineReader(r io.Reader) *lineReader {
 	scanner := bufio.NewScanner(r)
-	scanner.Buffer(nil, maxRowBytes)
+	scanner.Buffer(nil, MaxRowBytes)
 	scanner.Split(splitLines)
 	return &lineReader{scanner: scanner, number: 1}
 }
@@ -131,7 +131,7 @@ func (r *lineReader) err() error {
 }
 
 func rowTooLong(line int) error {
-	return fmt.Errorf("line %d: the row is longer than %d MiB: shorten or remove it", line, maxRowBytes>>20)
+	return fmt.Errorf("line %d: the row is longer than %d MiB: shorten or remove it", line, MaxRowBytes>>20)
 }
 
 // lineEnds names the kinds of line end in a text.

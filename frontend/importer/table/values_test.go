@@ -112,6 +112,18 @@ func TestParseTime(t *testing.T) {
 	}
 }
 
+func TestSeasonsAreNotTakenForMonths(t *testing.T) {
+	for dates, ambiguous := range map[string]bool{"2010-11 2011-12 2011-12": true, "2011-12 2011-12": false, "2010-11 2011-12 2012-01": false} {
+		var survey DateSurvey
+		for i, date := range strings.Fields(dates) {
+			survey.Add(i+1, date)
+		}
+		if _, err := survey.Format(); (err != nil) != ambiguous {
+			t.Errorf("%s: got %v", dates, err)
+		}
+	}
+}
+
 func TestDateSurvey(t *testing.T) {
 	for cells, want := range map[string]string{
 		"01/02/2024 13/02/2024 junk": "[dmy]", "1/2/24 2/13/24": "[mdy]", "01.02.24": "[dmy]", "2024-02-01 2024-02-02 7": "[] <nil>",

@@ -69,8 +69,8 @@ func (w *workbook) cells(stored []sheetCell) (cells []Cell, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if size += len(cell.Text); size > maxRowBytes || column < 1 || column > maxColumns {
-			return nil, fmt.Errorf("more than %d cells or %d MiB", maxColumns, maxRowBytes>>20)
+		if size += len(cell.Text); size > MaxRowBytes || column < 1 || column > maxColumns {
+			return nil, fmt.Errorf("more than %d cells or %d MiB", maxColumns, MaxRowBytes>>20)
 		}
 		if cell.filled() {
 			cells = withCell(cells, column-1, cell)

@@ -25,7 +25,7 @@ func (t *Table) openYAML(ctx context.Context, wanted []string) error {
 	if limit := min(maxYAMLBytes, t.file.MaxBytes/yamlGrowth); t.file.content.Size() > limit {
 		return fmt.Errorf("the YAML file is larger than %d KiB: split it, or bring it as JSON", limit>>10)
 	}
-	w := yamlWriter{line: 1, budget: int(min(maxYAMLExpanded, t.file.MaxBytes))}
+	w := yamlWriter{line: 1, limit: int(min(maxYAMLExpanded, t.file.MaxBytes))}
 	for decoder := yaml.NewDecoder(t.text(ctx)); ; {
 		var document yaml.Node
 		err := decoder.Decode(&document)
@@ -46,12 +46,14 @@ func (t *Table) openYAML(ctx context.Context, wanted []string) error {
 
 // yamlWriter writes JSON in which every value stands in the line that it has in the YAML.
 type yamlWriter struct {
-	out          bytes.Buffer
-	line, budget int
+	out  bytes.Buffer
+	line int
+	// limit bounds both out, which escapes make longer, and visited, which includes what merges pass over.
+	limit, visited int
 }
 
 func (w *yamlWriter) spend(n *yaml.Node, depth int) error {
-	if w.budget -= 1 + len(n.Value); w.budget < 0 || depth > maxYAMLDepth {
+	if w.visited += 1 + len(n.Value); max(w.visited, w.out.Len()) > w.limit || depth > maxYAMLDepth {
 		return fmt.Errorf("line %d: it is nested too deeply, or its aliases make it too large: write them out", n.Line)
 	}
 	return nil
@@ -139,7 +141,11 @@ func (w *yamlWriter) writeMembers(n *yaml.Node, depth int, written map[string]bo
 
 // yamlScalar keeps as text what JSON would not take for a number, such as 007 and 0x1F.
 func yamlScalar(n *yaml.Node) string {
-	switch tag, text := n.ShortTag(), strings.ToLower(n.Value); {
+	tag, text := n.ShortTag(), n.Value
+	if tag == "!!bool" {
+		text = strings.ToLower(text)
+	}
+	switch {
 	case tag == "!!null":
 		return "null"
 	case (tag == "!!bool" || tag == "!!int" || tag == "!!float") && json.Valid([]byte(text)):
