@@ -136,7 +136,8 @@ func (n *node) checkWebhook(answers map[*history]*v1.Answer) {
 			waiting[h.subjects[0]] = h
 		}
 	}
-	ctx, stop := context.WithTimeout(n.Context(), time.Minute+time.Duration(len(answers))*100*time.Millisecond)
+	// The relay makes a diff for each second in which the histories were written.
+	ctx, stop := context.WithTimeout(n.Context(), 2*time.Minute+time.Since(n.began))
 	defer stop()
 	relay := n.stemectl(ctx, "watch", "--webhook", receiver.URL, "--state", filepath.Join(n.TempDir(), "state"), "--since", fmt.Sprint(n.began.Unix()-10))
 	posted, err := relay.StdoutPipe() // it prints what the receiver has accepted
