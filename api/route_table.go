@@ -34,7 +34,7 @@ func tableRoute() route {
 			"A response without the end is incomplete.",
 		params: slices.Concat([]paramDoc{
 			subjectPrefixParam(),
-			{in: inQuery, name: "exact", schema: `{"type":"boolean","default":false}`, example: "false", description: "Takes `subject` as one name instead of a prefix."},
+			{in: inQuery, name: "exact", schema: `{"type":"boolean","default":false}`, example: "false", description: "Takes `subject` as one name instead of a prefix, unless it ends in `*`."},
 			{in: inQuery, name: "show", schema: fmt.Sprintf(list, v1.MaxLimit), repeated: true,
 				description: "A predicate to make a column of. May be repeated. Default: all that have an answer."},
 			{in: inQuery, name: "where", schema: fmt.Sprintf(list, v1.MaxFindConditions), repeated: true, example: "nausea_rate<30",
@@ -54,11 +54,9 @@ func tableRoute() route {
 
 func parseTable(c *call) query.TableRequest {
 	q := &c.query
-	t := query.TableRequest{FindRequest: parseSelection(c, v1.MaxLimit), Exact: q.flag("exact", false)}
+	t := query.TableRequest{FindRequest: parseSelection(c, v1.MaxLimit)}
 	t.Window = query.Window{Offset: q.offset(), Limit: q.number("limit", 0, 1, math.MaxInt32)}
-	if t.Exact && (q.Get("subject") == "" || strings.HasSuffix(q.Get("subject"), "*")) {
-		q.refuse(fault.Invalid("exact", "it needs the name of one subject", "give subject without *, or leave exact out"))
-	}
+	t.Exact = q.flag("exact", false) && q.Get("subject") != "" && !strings.HasSuffix(q.Get("subject"), "*")
 	t.Sources, t.Answers = q.Get("with") == v1.TableWithSources, q.Get("with") == v1.TableWithAnswers
 	if q.Has("with") && !t.Sources && !t.Answers {
 		q.refuse(fault.Invalid("with", "neither sources nor answers", "use sources or answers; every cell has its verdict"))

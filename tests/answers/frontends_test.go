@@ -140,6 +140,7 @@ func (n *node) checkWebhook(answers map[*history]*v1.Answer) {
 	ctx, stop := context.WithTimeout(n.Context(), 2*time.Minute+time.Since(n.began))
 	defer stop()
 	relay := n.stemectl(ctx, "watch", "--webhook", receiver.URL, "--state", filepath.Join(n.TempDir(), "state"), "--since", fmt.Sprint(n.began.Unix()-10))
+	relay.Stderr = n.Output()
 	posted, err := relay.StdoutPipe() // it prints what the receiver has accepted
 	n.must(nil, err)
 	n.must(nil, relay.Start())
