@@ -42,6 +42,7 @@ func TestDiffOfManySubjects(t *testing.T) {
 	f.post("/v1/decisions", map[string]any{"subject": "b:settled", "predicate": "nausea_rate", "value": assertion.Number(2), "reason": "checked"})
 	f.store.Clock += 10
 	f.put(about("c:late", now-10))
+	f.put(signed(about("c:late", now-10), "y")) // a co-signature of a claim that the span does not know
 
 	between := fmt.Sprintf("from=%d&to=%d", now+5, now+15)
 	for query, want := range map[string]string{

@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/paging"
 )
 
@@ -104,6 +105,9 @@ func (v *View) concealed(e assertion.Entry) (bool, error) {
 		return true, nil
 	case *assertion.Cosignature:
 		c, err := v.Get(e.Hash)
+		if v.known != nil && errors.Is(err, cluster.ErrNotFound) { // both came after the time of this view
+			return true, nil
+		}
 		return err == nil && c.Review.Hides(), err
 	}
 	return false, nil
