@@ -7759,7 +7759,7 @@ export interface operations {
                  */
                 subject?: string;
                 /**
-                 * @description Takes `subject` as one name instead of a prefix.
+                 * @description Takes `subject` as one name instead of a prefix, unless it ends in `*`.
                  * @example false
                  */
                 exact?: boolean;
