@@ -63,8 +63,8 @@ func ParseKind(s string) (Kind, error) {
 // descriptions of predicates record the API key that made them.
 const AttributionFormat uint16 = 5
 
-// changesFormat is the command format from which on a description may set Predicate.Changes.
-const changesFormat uint16 = 5
+// optionsFormat is the command format from which on a description may set Changes or LooseText.
+const optionsFormat uint16 = 5
 
 // FormatOf is the command format from which on the log may hold an entry: members of a
 // cluster that writes a lower one may not understand it.
@@ -75,8 +75,8 @@ func FormatOf(e Entry) uint16 {
 	case *Erasure, *Tombstone:
 		return ErasureFormat
 	case *Predicate:
-		if e.Changes {
-			return changesFormat
+		if e.Changes || e.LooseText {
+			return optionsFormat
 		}
 		return 3
 	case *Settlement, *Correction:

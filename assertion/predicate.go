@@ -50,7 +50,7 @@ const (
 	maxPredicateAliases     = 32
 	maxPredicateDescription = 1024
 	maxUnit                 = 64
-	predicateFields         = 11 // in a record without Changes
+	predicateFields         = 11 // in a record without Changes and LooseText
 )
 
 // Predicate describes a predicate: what it means, what else it is called, and
@@ -90,6 +90,9 @@ type Predicate struct {
 	// Changes says that the value changes over time, so that the newest one holds and older ones
 	// are shown as previous values. It cannot be combined with many values, and needs command format 5.
 	Changes bool `json:"changes,omitempty"`
+	// LooseText makes texts equal regardless of accents and punctuation, except where these belong
+	// to a number, as in 1.5 and -3. The type must be text, entity or none. It needs command format 5.
+	LooseText bool `json:"loose_text,omitempty"`
 	// Removed takes the description back.
 	Removed bool `json:"removed,omitempty"`
 }
@@ -120,6 +123,7 @@ func DecodePredicateJSON(b []byte) (*Predicate, error) {
 			{"decimal_comma", false, readBool(&p.DecimalComma)},
 			{"date_order", false, readString(&p.DateOrder)},
 			{"changes", false, readBool(&p.Changes)},
+			{"loose_text", false, readBool(&p.LooseText)},
 			{"removed", false, readBool(&p.Removed)},
 		})
 	})
@@ -179,6 +183,8 @@ func (p *Predicate) Validate() error {
 		return refuse("decimal_comma", "only numbers have a decimal comma", setNumber)
 	case p.DateOrder != "" && p.Type != TypeDate:
 		return refuse("date_order", "only dates have an order of day and month", "set type to date, or leave it out")
+	case p.LooseText && !slices.Contains([]ValueType{"", TypeText, TypeEntity}, p.Type):
+		return refuse("loose_text", "only texts and entities can be compared without accents and punctuation", "set type to text or entity, or leave it out")
 	case len(p.Unit) > maxUnit || strings.ContainsFunc(p.Unit, func(c rune) bool { return c <= ' ' || c > '~' }):
 		return refuse("unit", quoted(p.Unit)+" is no UCUM code", "use a code such as mg, %, mmol/L or [degF]")
 	case p.Values != ValuesOne && p.Values != ValuesMany:
@@ -236,18 +242,18 @@ func validTolerance(s string) bool {
 func (p *Predicate) Has(name string) bool { return name == p.Name || slices.Contains(p.Aliases, name) }
 
 // MarshalBinary returns the record, the array of the fields in the order of the
-// type, except that Changes comes last and only if it is set, so that other records
-// are those of version 0.2. The error is always nil.
+// type, except that Changes and LooseText come last, and only up to the last one that is set, so
+// that other records are those of version 0.2. The error is always nil.
 func (p *Predicate) MarshalBinary() ([]byte, error) {
 	size := 64 + len(p.Name) + len(p.Description) + len(p.Unit) + len(p.Tolerance) + len(p.Decay)
 	for _, alias := range p.Aliases {
 		size += 3 + len(alias)
 	}
-	fields := predicateFields
-	if p.Changes {
-		fields++
+	optional := []bool{p.Changes, p.LooseText}
+	for len(optional) > 0 && !optional[len(optional)-1] {
+		optional = optional[:len(optional)-1]
 	}
-	b := appendArray(beginRecord(size), fields)
+	b := appendArray(beginRecord(size), predicateFields+len(optional))
 	b = appendText(b, p.Name)
 	b = appendText(b, p.Description)
 	b = appendArray(b, len(p.Aliases))
@@ -260,8 +266,8 @@ func (p *Predicate) MarshalBinary() ([]byte, error) {
 	b = appendBool(b, p.DecimalComma)
 	b = appendText(b, p.DateOrder)
 	b = appendBool(b, p.Removed)
-	if p.Changes {
-		b = appendBool(b, true)
+	for _, set := range optional {
+		b = appendBool(b, set)
 	}
 	return b, nil
 }
@@ -274,7 +280,7 @@ func (p *Predicate) UnmarshalBinary(b []byte) error {
 	if err != nil {
 		return err
 	}
-	fields := r.array(predicateFields, predicateFields+1)
+	fields := r.array(predicateFields, predicateFields+2)
 	decoded.Name = r.text()
 	decoded.Description = r.text()
 	for i := range r.array(0, maxPredicateAliases) {
@@ -291,9 +297,9 @@ func (p *Predicate) UnmarshalBinary(b []byte) error {
 	decoded.DecimalComma = r.bool()
 	decoded.DateOrder = r.text()
 	decoded.Removed = r.bool()
-	if fields > predicateFields {
-		if decoded.Changes = r.bool(); !decoded.Changes {
-			r.fail("changes is written although it is not set")
+	for i, set := range []*bool{&decoded.Changes, &decoded.LooseText}[:max(fields-predicateFields, 0)] {
+		if *set = r.bool(); !*set && predicateFields+i+1 == fields {
+			r.fail("the last field is written although it is not set")
 		}
 	}
 	if err := r.done(); err != nil {

@@ -22,6 +22,8 @@ func genPredicate() *rapid.Generator[*Predicate] {
 		case TypeNumber:
 			p.Unit, p.DecimalComma = rapid.SampledFrom([]string{"", "%", "mm[Hg]"}).Draw(t, "unit"), rapid.Bool().Draw(t, "comma")
 			p.Tolerance = rapid.SampledFrom([]string{"", "0.5", "1%"}).Draw(t, "tolerance")
+		case "", TypeText, TypeEntity:
+			p.LooseText = rapid.Bool().Draw(t, "loose")
 		case TypeDate:
 			p.DateOrder = rapid.SampledFrom([]string{"", DateOrderDMY, DateOrderMDY}).Draw(t, "order")
 		}
@@ -79,7 +81,7 @@ func TestGoldenPredicate(t *testing.T) {
 	}
 }
 
-func TestRecordOfAPredicateThatChanges(t *testing.T) {
+func TestRecordOfAPredicateWithOptionalFields(t *testing.T) {
 	const fields = "6170" + "60" + "80" + "60" + "60" + "636f6e65" + "60" + "60" + "f4" + "60" + "f4"
 	record, err := (&Predicate{Name: "p", Values: ValuesOne, Changes: true}).MarshalBinary()
 	if got, want := hex.EncodeToString(record), "018c"+fields+"f5"; err != nil || got != want {
@@ -92,6 +94,17 @@ func TestRecordOfAPredicateThatChanges(t *testing.T) {
 	record[len(record)-1] = 0xf4
 	if err := p.UnmarshalBinary(record); codeOf(t, err) != CodeRecordInvalid {
 		t.Errorf("a second spelling of a description without changes: %v", err)
+	}
+	record, err = (&Predicate{Name: "p", Values: ValuesOne, LooseText: true}).MarshalBinary()
+	if got, want := hex.EncodeToString(record), "018d"+fields+"f4f5"; err != nil || got != want {
+		t.Fatalf("%s, %v; want %s", got, err, want)
+	}
+	if err := p.UnmarshalBinary(record); err != nil || p.Changes || !p.LooseText {
+		t.Errorf("read back as %+v, %v", p, err)
+	}
+	record[len(record)-1] = 0xf4
+	if err := p.UnmarshalBinary(record); codeOf(t, err) != CodeRecordInvalid {
+		t.Errorf("a second spelling of a description without loose_text: %v", err)
 	}
 }
 
@@ -115,6 +128,7 @@ func TestPredicateIsHeldToItsRules(t *testing.T) {
 		`"name":"p","values":"two"`:                                             "values",
 		`"name":"p","values":"many","changes":true`:                             "changes",
 		`"name":"p","changes":true`:                                             "",
+		`"name":"p","type":"code","loose_text":true`:                            "loose_text",
 		`"name":"p","tolerance":"1"`:                                            "tolerance",
 		`"name":"p","type":"number","tolerance":"100%"`:                         "tolerance",
 		`"name":"p","type":"number","tolerance":"-1"`:                           "tolerance",
@@ -156,7 +170,7 @@ func TestPredicateIsHeldToItsRules(t *testing.T) {
 func TestEntriesOfNewerFormats(t *testing.T) {
 	for want, entries := range map[uint16][]Entry{1: {&Assertion{}, &Vote{}, &Supersession{Type: Retracts}, &Admitted{Entry: &Alias{}}},
 		3: {&Predicate{}, &Settlement{}, &Correction{}, &Supersession{Type: Restores}, &Admitted{Entry: &Predicate{}}},
-		5: {&Predicate{Changes: true}, &Admitted{Entry: &Predicate{Changes: true}}}} {
+		5: {&Predicate{Changes: true}, &Predicate{LooseText: true}, &Admitted{Entry: &Predicate{Changes: true}}}} {
 		for _, e := range entries {
 			if got := FormatOf(e); got != want {
 				t.Errorf("%s needs command format %d, not %d", e.Kind(), want, got)

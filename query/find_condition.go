@@ -198,7 +198,7 @@ func (c *condition) accepts(value assertion.ObjectValue) bool {
 	case c.operator == "!=":
 		return !c.equal(value)
 	case c.operator == "~":
-		return strings.Contains(measure.Fold(value), measure.Fold(assertion.Text(c.operand)))
+		return c.values.HasText(value, c.operand)
 	}
 	return true
 }

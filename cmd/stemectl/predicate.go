@@ -45,6 +45,9 @@ func predicateListCommand(a *app) *cobra.Command {
 						if d.Changes {
 							values += ", changes"
 						}
+						if d.LooseText {
+							values += ", loose text"
+						}
 					}
 					var misfits []string
 					for _, v := range p.Misfits {
@@ -92,6 +95,7 @@ func predicateSetCommand(a *app) *cobra.Command {
 	flags.StringVar(&p.Unit, "unit", "", "unit of its numbers, a UCUM code such as mg, %, h")
 	flags.BoolVar(&many, "many", false, "a subject can have several values that do not contradict each other")
 	flags.BoolVar(&p.Changes, "changes", false, "the value changes over time, so the newest one holds; cannot be combined with --many")
+	flags.BoolVar(&p.LooseText, "loose-text", false, "texts that differ only in accents and punctuation count as the same value")
 	flags.StringVar(&p.Tolerance, "tolerance", "", "numbers within this distance count as the same value: 0.5 or 1%")
 	flags.StringVar(&p.Decay, "decay", "", "how its evidence ages: class, none, or a half-life as in 180d")
 	flags.BoolVar(&p.DecimalComma, "decimal-comma", false, "treat a comma in a number as the decimal mark")

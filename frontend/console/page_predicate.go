@@ -63,7 +63,7 @@ func describePredicate(v *visit, form url.Values) error {
 	return v.describe(&assertion.Predicate{
 		Name: form.Get("name"), Description: field("description"), Type: assertion.ValueType(field("type")),
 		Unit: field("unit"), Values: field("values"), Tolerance: field("tolerance"), Decay: field("decay"),
-		DecimalComma: form.Has("decimal_comma"), DateOrder: field("date_order"), Changes: form.Has("changes"),
+		DecimalComma: form.Has("decimal_comma"), DateOrder: field("date_order"), Changes: form.Has("changes"), LooseText: form.Has("loose_text"),
 		Aliases: strings.FieldsFunc(form.Get("aliases"), func(r rune) bool { return r == '\r' || r == '\n' }),
 	})
 }

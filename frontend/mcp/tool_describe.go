@@ -100,6 +100,9 @@ func (l layout) predicateText(entry *v1.DirectoryEntry) string {
 		if d.Changes {
 			notes = append(notes, "changes, so the newest value holds")
 		}
+		if d.LooseText {
+			notes = append(notes, "ignores accents and punctuation")
+		}
 		if entry.Authority != "" {
 			notes = append(notes, "described "+v1.Attribution("", entry.Authority))
 		}

@@ -44,6 +44,9 @@
 //     a decade, and Wikidata's +1883-00-00T00:00:00Z is a year.
 //   - Booleans may be the texts true, false, yes and no in any letter case.
 //   - Codes are equal if every character is; texts and entities if their folds are.
+//   - With loose_text, accents, punctuation and spaces do not matter either. Symbols do, and so
+//     does punctuation that belongs to a number (1.5, -3) or a short name (C#, A-). Marks stay in
+//     scripts in which they make another letter.
 //   - A value that is none of the type is read as a text.
 //
 // The package is pure, and no text makes it panic or take long: one of more than

@@ -81,6 +81,7 @@ type Reader struct {
 	hasUnit   bool
 	comma     bool
 	dateOrder string
+	loose     bool
 	legacy    bool
 }
 
@@ -90,7 +91,7 @@ func NewReader(p *assertion.Predicate) *Reader {
 	if p == nil || p.Removed {
 		return &Reader{}
 	}
-	r := &Reader{kind: p.Type, code: p.Unit, comma: p.DecimalComma, dateOrder: p.DateOrder}
+	r := &Reader{kind: p.Type, code: p.Unit, comma: p.DecimalComma, dateOrder: p.DateOrder, loose: p.LooseText}
 	r.unit, r.hasUnit = unitOfCode(p.Unit)
 	return r
 }
@@ -99,14 +100,25 @@ func NewReader(p *assertion.Predicate) *Reader {
 // reads no amounts and no dates without a description, and takes every UCUM code at its word.
 func NewLegacyReader(p *assertion.Predicate) *Reader {
 	r := NewReader(p)
-	r.legacy = true
+	r.legacy, r.loose = true, false
 	return r
 }
 
 // Read says what a value says. Equal values have equal readings.
 func (r *Reader) Read(v assertion.ObjectValue) Reading {
 	p := parser{Reader: r}
-	return p.value(v)
+	reading := p.value(v)
+	if r.loose && !reading.scale() {
+		reading.Text = loosen(reading.Text)
+	}
+	return reading
+}
+
+// HasText reports whether the text of a value contains a part, apart from what makes no
+// difference between texts.
+func (r *Reader) HasText(v assertion.ObjectValue, part string) bool {
+	text, part := Fold(v), foldText(part)
+	return strings.Contains(text, part) || r.loose && strings.Contains(loosen(text), loosen(part))
 }
 
 // Span is Read for telling whether values can both be true. Without a description, it also puts

@@ -17,11 +17,13 @@ var descriptions = []assertion.Predicate{
 	{Name: "price", Changes: true, Aliases: []string{"cost"}},
 	{Name: "dose", Type: assertion.TypeNumber, Unit: "mg", Tolerance: "1", Aliases: []string{"dosage"}},
 	{Name: "fading", Decay: "30d"},
+	{Name: "loose", LooseText: true},
 }
 
 var values = []assertion.ObjectValue{
 	assertion.Text("10 mg"), assertion.Text("0.01 g"), assertion.Text("15 mg"), assertion.Text("15 MG"), assertion.Text("15.5 mg"),
 	assertion.Text("19 mg"), assertion.Text("10-20 mg"), assertion.Number(30), assertion.Text("Plenty"), assertion.Text("lots"),
+	assertion.Text("Plénty!"),
 	assertion.Reference(lens.NoValue), assertion.Reference(lens.UnknownValue),
 }
 

@@ -3129,6 +3129,8 @@ export interface components {
             decimal_comma?: boolean;
             /** @description For people: NFC without NUL, up to 1,024 bytes. */
             description?: string;
+            /** @description Makes texts equal regardless of accents and punctuation, except where these belong to a number, as in 1.5 and -3. The type must be text, entity or none. It needs command format 5. */
+            loose_text?: boolean;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             name: string;
             /** @description Takes the description back. */

@@ -86,6 +86,7 @@ class Writes(Reads):
         """Say how values compare, as in `type="number", unit="%"`. Needs an admin API key.
 
         With `changes=True`, the newest value holds and older ones become previous values.
+        With `loose_text=True`, accents and punctuation make no difference between texts.
         """
         return await self._store("/v1/predicates", {"name": name, "values": "one", **description})
 

@@ -379,6 +379,7 @@ class PredicateContent(TypedDict):
     decimal_comma: NotRequired[bool]
     date_order: NotRequired[Literal["dmy", "mdy"]]
     changes: NotRequired[bool]
+    loose_text: NotRequired[bool]
     removed: NotRequired[bool]
 
 
