@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -51,30 +50,17 @@ func parseTime(text string) (uint64, error) {
 
 // readInput reads up to most bytes of a file, or of the standard input for -.
 func readInput(cmd *cobra.Command, path string, most int64) ([]byte, error) {
-	in := cmd.InOrStdin()
-	if path != "-" {
-		file, err := os.Open(path)
-		if err != nil {
-			return nil, err
-		}
-		defer file.Close()
-		in = file
+	in, err := openInput(cmd, path)
+	if err != nil {
+		return nil, err
 	}
+	defer in.Close()
 	return io.ReadAll(io.LimitReader(in, most))
 }
 
-func openInput(cmd *cobra.Command, path string) (io.ReadCloser, time.Time, error) {
+func openInput(cmd *cobra.Command, path string) (io.ReadCloser, error) {
 	if path == "-" {
-		return io.NopCloser(cmd.InOrStdin()), time.Time{}, nil
+		return io.NopCloser(cmd.InOrStdin()), nil
 	}
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, time.Time{}, err
-	}
-	info, err := file.Stat()
-	if err != nil {
-		file.Close()
-		return nil, time.Time{}, err
-	}
-	return file, info.ModTime(), nil
+	return os.Open(path)
 }

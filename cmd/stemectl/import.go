@@ -7,12 +7,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/api/export"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/table"
@@ -54,11 +52,6 @@ func defaultKeyring() string {
 }
 
 func (f *importFlags) run(a *app, cmd *cobra.Command, path string) error {
-	in, modified, err := openInput(cmd, path)
-	if err != nil {
-		return err
-	}
-	defer in.Close()
 	if f.batch < 1 || f.batch > 1000 || f.workers < 1 {
 		return &usageError{fmt.Errorf("--batch must be 1 to 1000 and --workers at least 1")}
 	}
@@ -66,33 +59,45 @@ func (f *importFlags) run(a *app, cmd *cobra.Command, path string) error {
 	if err != nil {
 		return &usageError{err}
 	}
-	var file *table.File
-	resources := table.Resources{TempDir: f.tempDir()}
-	if info, statErr := os.Stat(path); path != "-" && statErr == nil && info.IsDir() {
-		if path, err = filepath.Abs(path); err == nil { // so that refusals go beside it, even if it is "."
-			file, modified, err = table.OpenFolder(path, mapping.File.Member, resources)
-		}
-	} else {
-		file, err = table.Unpack(cmd.Context(), in, path, mapping.File.Member, resources)
-	}
+	in, err := f.open(cmd, path, mapping.File.Member)
 	if err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)
 	}
-	defer file.Close()
+	defer in.Close()
+	file := in.File
 	if file.HasPrefix(export.Magic) {
 		return f.signed(a, cmd, file)
 	}
 	if f.dryRun && mapping.SubjectColumn == "" {
 		return previewColumns(a, cmd, file, mapping.File)
 	}
-	plan, err := f.plan(cmd, file, mapping, modified)
-	if err != nil {
-		return err
+	plan, err := in.Plan(cmd.Context(), mapping, f.keyring)
+	if errors.As(err, new(importer.MappingError)) {
+		return &usageError{err}
+	} else if err != nil {
+		return fmt.Errorf("nothing was stored: %w", err)
 	}
 	if f.dryRun {
 		return previewPlan(a, cmd, plan)
 	}
-	return f.send(a, cmd, plan, path)
+	result, err := f.send(a, cmd, plan, in.Path)
+	if err != nil {
+		return err
+	}
+	if err := a.show(cmd, result, result.print); err != nil {
+		return err
+	}
+	return importOutcome(result.Summary)
+}
+
+func (f *importFlags) open(cmd *cobra.Command, path, member string) (*importer.Input, error) {
+	resources := table.Resources{TempDir: f.tempDir()}
+	if path != "-" {
+		return importer.OpenPath(cmd.Context(), path, member, resources)
+	}
+	// Standard input is copied even if it is a file, since a part of it may have been read.
+	file, err := table.Unpack(cmd.Context(), io.NopCloser(cmd.InOrStdin()), path, member, resources)
+	return &importer.Input{File: file, Path: path}, err
 }
 
 // tempDir falls back on the keyring's folder where there is no other, as in the container image.
@@ -103,55 +108,29 @@ func (f *importFlags) tempDir() string {
 	return os.TempDir()
 }
 
-// plan reads the whole table. Claims without a time get that of the file.
-func (f *importFlags) plan(cmd *cobra.Command, file *table.File, m importer.Mapping, modified time.Time) (
-	plan *importer.Plan, err error,
-) {
-	var fileTime importer.FileTime
-	origin := "the file's modification time"
-	if m.Timestamp == "" && m.TimestampColumn == "" {
-		if modified.IsZero() || time.Until(modified) > assertion.MaxFutureSeconds*time.Second {
-			modified, origin = time.Now(), "the current time"
-		}
-		if fileTime, err = importer.LookUpFileTime(f.keyring, file, modified); err != nil {
-			return nil, err
-		}
-		if m.Timestamp = fileTime.Timestamp; fileTime.Remembered {
-			origin = "remembered from the first import of this content"
-		}
-	}
-	mapper, err := importer.NewMapper(m)
-	if err != nil {
-		return nil, &usageError{err}
-	}
-	if plan, err = importer.NewPlan(cmd.Context(), file, mapper); err != nil {
-		return nil, fmt.Errorf("nothing was stored: %w", err)
-	}
-	if fileTime.Timestamp == "" {
-		return plan, nil
-	}
-	plan.Understood = append(plan.Understood, "that is "+origin+"; --timestamp sets another")
-	if !f.dryRun {
-		if err := fileTime.Remember(); err != nil { // a read-only keyring can still sign
-			plan.Understood = append(plan.Understood, fmt.Sprintf("it cannot be remembered, so a copy of the file needs --timestamp: %v", err))
-		}
-	}
-	return plan, nil
+// importResult is what the import of a table prints.
+type importResult struct {
+	importer.Summary
+	Understood  []string `json:"understood"`
+	Notes       []string `json:"notes,omitempty"`
+	RefusedFile string   `json:"refused_file,omitempty"`
 }
 
-func (f *importFlags) send(a *app, cmd *cobra.Command, plan *importer.Plan, path string) error {
+// send stores the claims of a plan, and reports on standard error while it does.
+func (f *importFlags) send(a *app, cmd *cobra.Command, plan *importer.Plan, path string) (*importResult, error) {
 	keys, err := client.OpenKeyring(f.keyring)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	c, err := a.client()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	refusals, err := newRefusalFile(plan, path, f.refused)
 	if err != nil {
-		return &usageError{err}
+		return nil, &usageError{err}
 	}
+	plan.RememberTime()
 	stderr := cmd.ErrOrStderr()
 	printUnderstood(stderr, plan.Understood)
 	meter := newImportMeter(stderr, "rows")
@@ -184,32 +163,30 @@ func (f *importFlags) send(a *app, cmd *cobra.Command, plan *importer.Plan, path
 		fmt.Fprintf(stderr, "and %s about names; stemectl lint lists similar names\n", table.Count(unlisted, "more note"))
 	}
 	if err = errors.Join(err, refusals.finish(stderr, cmd.Flags())); err != nil {
-		return fmt.Errorf("%w (%d rows done, %d claims acknowledged; importing again adds only what is missing)", err, summary.Rows, summary.Claims)
+		return nil, fmt.Errorf("%w (%d rows done, %d claims acknowledged; importing again adds only what is missing)", err, summary.Rows, summary.Claims)
 	}
-	result := struct {
-		importer.Summary
-		Understood  []string `json:"understood"`
-		Notes       []string `json:"notes,omitempty"`
-		RefusedFile string   `json:"refused_file,omitempty"`
-	}{summary, plan.Understood, notes, refusals.name()}
-	if err := a.show(cmd, result, func(w io.Writer) {
-		row(w, "rows", summary.Rows)
-		row(w, "claims", summary.Claims)
-		row(w, "created", summary.Created)
-		row(w, "existed", summary.Exists)
-		row(w, "cosigned", summary.Cosigned)
-		row(w, "quarantined", summary.Quarantined)
-		if summary.Replaced > 0 {
-			row(w, "replaced values", summary.Replaced)
-		}
-		row(w, "empty values", summary.Nulls)
-		row(w, "skipped rows", summary.Skipped)
-		row(w, "refused", summary.Refused)
-	}); err != nil {
-		return err
+	return &importResult{summary, plan.Understood, notes, refusals.name()}, nil
+}
+
+func (r *importResult) print(w io.Writer) {
+	row(w, "rows", r.Rows)
+	row(w, "claims", r.Claims)
+	row(w, "created", r.Created)
+	row(w, "existed", r.Exists)
+	row(w, "cosigned", r.Cosigned)
+	row(w, "quarantined", r.Quarantined)
+	if r.Replaced > 0 {
+		row(w, "replaced values", r.Replaced)
 	}
-	if summary.Refused > 0 {
-		return fmt.Errorf("%w: %d", errPartial, summary.Refused)
+	row(w, "empty values", r.Nulls)
+	row(w, "skipped rows", r.Skipped)
+	row(w, "refused", r.Refused)
+}
+
+// importOutcome is the error that decides the exit code of an import that went through.
+func importOutcome(s importer.Summary) error {
+	if s.Refused > 0 {
+		return fmt.Errorf("%w: %d", errPartial, s.Refused)
 	}
 	return nil
 }

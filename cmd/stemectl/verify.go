@@ -17,7 +17,7 @@ endorsement, as well as the order, number and overall hash of the lines. If it f
 line of the first error and the number of errors.`,
 		Example: "  stemectl verify all.ndjson",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			in, _, err := openInput(cmd, args[0])
+			in, err := openInput(cmd, args[0])
 			if err != nil {
 				return err
 			}

@@ -42,6 +42,7 @@ type Plan struct {
 	repeated         []byte
 	earliest, latest uint64
 	shared           *sharedKeys
+	fileTime         FileTime
 }
 
 // field is a column that the mapping names. Without a name it is not in use.

@@ -1,0 +1,101 @@
+package importer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// Input is a file, a folder or a stream that is open for an import.
+type Input struct {
+	File *table.File
+	// Path is absolute for a folder, so that files can be put beside it even if it was named ".".
+	Path string
+	// Modified is zero for a stream.
+	Modified time.Time
+	opened   io.Closer
+}
+
+// OpenPath opens a file or a folder. member is as in table.Options.
+func OpenPath(ctx context.Context, path, member string, resources table.Resources) (*Input, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	in := &Input{Path: path, opened: f}
+	switch info, statErr := f.Stat(); {
+	case statErr != nil:
+		err = statErr
+	case info.IsDir():
+		if in.Path, err = filepath.Abs(path); err == nil {
+			in.File, in.Modified, err = table.OpenFolder(in.Path, member, resources)
+		}
+	default:
+		in.Modified = info.ModTime()
+		in.File, err = table.Unpack(ctx, f, path, member, resources)
+	}
+	if err != nil {
+		f.Close()
+		return nil, err
+	}
+	return in, nil
+}
+
+// Close removes the temporary files of the input.
+func (in *Input) Close() error {
+	err := in.File.Close()
+	if in.opened != nil {
+		err = errors.Join(err, in.opened.Close())
+	}
+	return err
+}
+
+// MappingError is a fault of a mapping, as opposed to one of the file.
+type MappingError struct{ error }
+
+// Plan reads the whole input. Claims without a time get that of the file, as the keyring's
+// folder remembers it.
+func (in *Input) Plan(ctx context.Context, m Mapping, keyring string) (plan *Plan, err error) {
+	var fileTime FileTime
+	modified, origin := in.Modified, "the file's modification time"
+	if m.Timestamp == "" && m.TimestampColumn == "" {
+		if modified.IsZero() || time.Until(modified) > assertion.MaxFutureSeconds*time.Second {
+			modified, origin = time.Now(), "the current time"
+		}
+		if fileTime, err = LookUpFileTime(keyring, in.File, modified); err != nil {
+			return nil, err
+		}
+		if m.Timestamp = fileTime.Timestamp; fileTime.Remembered {
+			origin = "remembered from the first import of this content"
+		}
+	}
+	mapper, err := NewMapper(m)
+	if err != nil {
+		return nil, MappingError{err}
+	}
+	if plan, err = NewPlan(ctx, in.File, mapper); err != nil {
+		return nil, err
+	}
+	if plan.fileTime = fileTime; fileTime.Timestamp != "" {
+		plan.Understood = append(plan.Understood, "that is "+origin+"; --timestamp sets another")
+	}
+	return plan, nil
+}
+
+// RememberTime keeps the time that Input.Plan chose, if it did. Call it before the claims are
+// stored. A failure is only noted in Understood, because a read-only keyring can still sign.
+func (p *Plan) RememberTime() {
+	if p.fileTime.Timestamp == "" {
+		return
+	}
+	if err := p.fileTime.Remember(); err != nil {
+		p.Understood = append(p.Understood, fmt.Sprintf("it cannot be remembered, so a copy of the file needs --timestamp: %v", err))
+	}
+}
