@@ -42,6 +42,7 @@ func Explain(in Input, e *Explanation) {
 	all := make([]VoiceWeight, 0, len(in.Claims))
 	var weights []TruthWeight
 	if in.Truth != nil && in.Truth.Hash() != (assertion.Hash{}) {
+		in.heard = in.mostReliable()
 		weights = weighed(in, in.candidates()).Weights
 	}
 	for v := range in.voices() {

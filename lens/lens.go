@@ -79,7 +79,7 @@ type Input struct {
 	Votes map[assertion.Hash][]assertion.Vote
 	// Trust is the trust in the agents behind the claims.
 	Trust TrustSource
-	// Truth is what was learnt about the reliability of agents.
+	// Truth is what was learnt about the reliability of agents and their sources.
 	Truth TruthModel
 	// SupersededEpochs maps each epoch that is replaced or retracted to the one
 	// that does.

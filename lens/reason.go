@@ -153,7 +153,7 @@ func (j *judge) measure() string {
 	case votes:
 		return "it has more votes"
 	case truth:
-		return "the learnt reliability of the agents makes it more probable"
+		return "the learnt reliability of its sources makes it more probable"
 	case trust:
 		if j.in.trustedAlike() {
 			return "its sources add up to more confidence; all agents are trusted alike"

@@ -6,7 +6,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// TruthModel is what was learnt about the reliability of agents.
+// TruthModel is what was learnt about the reliability of agents and their sources.
 type TruthModel interface {
 	// Weigh says how far each of a question's values is believed, given its voices.
 	Weigh(predicate string, values int, voices []TruthVoice) TruthVerdict
@@ -17,6 +17,8 @@ type TruthModel interface {
 // TruthVoice is one voice as a TruthModel sees it.
 type TruthVoice struct {
 	Agent assertion.AgentID
+	// Source is the one that the agent cites. It is zero before RulesV3.
+	Source assertion.Hash
 	// Value is the number of the value that it states.
 	Value int
 	// Confidence is as stated, 0 to 1.
@@ -39,7 +41,7 @@ type TruthVerdict struct {
 
 // TruthWeight is what a voice weighs.
 type TruthWeight struct {
-	// Reliability is the method's figure for the agent on the predicate, 0 to 1;
+	// Reliability is the method's figure for the voice on the predicate, 0 to 1;
 	// Basis says what it rests on.
 	Reliability float64
 	Basis       string
@@ -55,7 +57,7 @@ type truth struct{}
 
 func (truth) Name() string { return "truth" }
 func (truth) Rule() string {
-	return "the value that the reliability of its voices makes most probable wins; reliability is learnt from the data per agent and predicate, and copies count for less"
+	return "the value that the reliability of its voices makes most probable wins; reliability is learnt from the data per signer, source and predicate, and copies count for less"
 }
 func (truth) Needs() Needs { return NeedsTally | NeedsClaims | NeedsTruth }
 
@@ -71,6 +73,7 @@ func (l truth) Resolve(in Input) (*Resolution, error) {
 		return r, nil
 	}
 	all := in.candidates()
+	in.heard = in.mostReliable()
 	verdict := weighed(in, all)
 	for i := range all {
 		all[i].Score = verdict.Beliefs[i]
@@ -92,6 +95,9 @@ func weighed(in Input, all []Candidate) TruthVerdict {
 	var heard []TruthVoice
 	for v := range in.voices() {
 		voice := TruthVoice{Agent: v.agent, Value: positions[v.claim.Object], Confidence: v.claim.Confidence}
+		if in.Version >= RulesV3 {
+			voice.Source = v.claim.SourceHash
+		}
 		if number := numberOf(v.claim.Object); in.Version >= RulesV2 && !math.IsNaN(number) {
 			voice.Number, voice.Numeric = number, true
 		}
@@ -101,4 +107,34 @@ func weighed(in Input, all []Candidate) TruthVerdict {
 		return TruthVerdict{}
 	}
 	return in.Truth.Weigh(in.LearntAs(in.Predicate), len(all), heard)
+}
+
+// mostReliable returns in.heard, but where several signers give one voice, with the one whose
+// reliability and confidence weigh most. Otherwise anybody could replace a source's record with
+// their own by repeating its claim.
+func (in *Input) mostReliable() []voice {
+	if in.Version < RulesV3 || len(in.statements) == len(in.heard) {
+		return in.heard
+	}
+	type key struct {
+		speaker
+		value assertion.ObjectValue
+	}
+	var heard []voice
+	var weights []float64
+	positions := map[key]int{}
+	for _, s := range in.statements {
+		if s.denies {
+			continue
+		}
+		alone := []TruthVoice{{Agent: s.agent, Source: s.claim.SourceHash, Confidence: s.claim.Confidence}}
+		weight := s.claim.Confidence * in.Truth.Weigh(in.LearntAs(in.Predicate), 1, alone).Weights[0].Reliability
+		k := key{in.speakerOf(&s), s.value}
+		if at, ok := positions[k]; !ok {
+			positions[k], heard, weights = len(heard), append(heard, voice{s.counted(), s.agent}), append(weights, weight)
+		} else if weight > weights[at] {
+			heard[at], weights[at] = voice{s.counted(), s.agent}, weight
+		}
+	}
+	return heard
 }

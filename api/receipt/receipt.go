@@ -182,7 +182,7 @@ func gatherScores(e *v1.ReceiptEvidence, in lens.Input, needs lens.Needs, of fun
 		}
 	}
 	if model, ok := in.Truth.(*truth.Model); ok && model != nil && needs&lens.NeedsTruth != 0 {
-		e.Truth, err = model.Only(of, in.LearntAs(in.Predicate)).Encode()
+		e.Truth, err = model.Only(in.Stated, in.LearntAs(in.Predicate)).Encode()
 	}
 	return err
 }

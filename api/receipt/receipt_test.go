@@ -63,6 +63,7 @@ func makeOf(t rapid.TB, in lens.Input, claims []*assertion.Claim, votes []assert
 		t.Fatal(err)
 	}
 	b := truth.NewBuilder(nil)
+	b.BySource = in.Version >= lens.RulesV3
 	for _, c := range claims {
 		b.Add(c)
 	}

@@ -227,8 +227,8 @@ type VoiceWeight struct {
 	Trust *float64 `json:"trust,omitempty"`
 	// TrustBasis is what Trust rests on.
 	TrustBasis string `json:"trust_basis,omitempty"`
-	// Reliability is the truth lens's figure for the agent on the predicate. Other lenses leave it
-	// out.
+	// Reliability is the truth lens's figure on the predicate for the agent on this source, or for
+	// the agent as a whole if that pair has few claims. Other lenses leave it out.
 	Reliability *float64 `json:"reliability,omitempty" constraint:"minimum=0,maximum=1"`
 	// ReliabilityBasis is what Reliability rests on.
 	ReliabilityBasis string `json:"reliability_basis,omitempty"`

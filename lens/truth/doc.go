@@ -1,6 +1,7 @@
-// Package truth learns from the claims themselves how reliable each agent is on
-// each predicate, and which agents copy from each other. It is what the truth
-// lens weighs voices by.
+// Package truth learns from the claims themselves how reliable each speaker is on
+// each predicate, and which speakers copy from each other. It is what the truth
+// lens weighs voices by. A speaker is a signer on one source if that pair has enough
+// claims, and otherwise the signer (speaker.go). The methods call it an agent.
 //
 // It owns
 //   - the methods: PopAccu, Accu, PooledInvestment and CRH, one file each, as
@@ -17,6 +18,9 @@
 // Invariants
 //   - The same claims and labels in the same order give the same model, to the
 //     last byte.
+//   - A record always belongs to a signer. Citing a source neither borrows nor changes
+//     the record that another signer has on it.
+//   - A model that was not learnt by source is encoded as version 0.2 reads it.
 //   - A gold label is used in two ways only: the beliefs on its own question are
 //     fixed to it while learning, and it measures a method from which it was
 //     hidden. A voice that spoke after the label earns nothing by agreeing.

@@ -41,7 +41,7 @@ func (b *Builder) group(place int) question {
 		}
 	}
 	predicate := b.predicates[q.predicate]
-	rules := b.rulesOf(predicate)
+	rules := b.RulesOf(predicate)
 	countsFor := rules.Summing(predicate, lens.Grouping{}).Join(values)
 
 	contains := rules.Contains()

@@ -15,8 +15,14 @@ import (
 	"github.com/stemedb/stemedb/lens"
 )
 
-// encodingVersion begins an encoded Model.
-const encodingVersion = 1
+// The versions that begin an encoded Model. The first knows signers only.
+const (
+	versionOfSigners = 1
+	versionOfSources = 2
+)
+
+// SourcesFormat is the command format from which every node can read a model that was learnt by source.
+const SourcesFormat = 5
 
 // MaxRecords bounds the records of a Model: those that rest on the most voices
 // are kept.
@@ -31,18 +37,19 @@ type Model struct {
 	Index uint64 `cbor:"1,keyasint"`
 	At    uint64 `cbor:"2,keyasint"`
 	// Claims is how many claims were read, Questions how many questions had
-	// voices to compare; Truncated says that older claims were left out.
+	// voices to compare; Truncated says that the claims were a sample.
 	Claims    int  `cbor:"3,keyasint"`
 	Questions int  `cbor:"4,keyasint"`
 	Truncated bool `cbor:"5,keyasint"`
-	// Predicates, Agents and Records are in order of name, of agent, and of both;
-	// Copies in order of both agents.
+	// Predicates, Agents and Records are in order of name, of speaker, and of both;
+	// Copies in order of both speakers.
 	Predicates []Predicate `cbor:"6,keyasint"`
 	Agents     []Agent     `cbor:"7,keyasint"`
 	Records    []Record    `cbor:"8,keyasint"`
 	Copies     []Copy      `cbor:"9,keyasint"`
 
-	hash assertion.Hash // of what was encoded or decoded
+	bySource bool
+	hash     assertion.Hash // of what was encoded or decoded
 }
 
 // Predicate is how one predicate is resolved.
@@ -65,16 +72,18 @@ type Predicate struct {
 	Absent float64 `cbor:"8,keyasint"`
 }
 
-// Agent is what the default method learnt of an agent over all predicates.
+// Agent is what the default method learnt of a speaker over all predicates.
 type Agent struct {
-	Agent assertion.AgentID `cbor:"1,keyasint"`
-	Rate  float64           `cbor:"2,keyasint"`
+	Speaker
+	Rate float64 `cbor:"2,keyasint"`
+	// Sole is the source of all of a signer's voices, if it has one, and enough voices.
+	Sole assertion.Hash `cbor:"3,keyasint,omitzero"`
 }
 
-// Record is the rate of an agent on a predicate, by the predicate's method.
+// Record is the rate of a speaker on a predicate, by the predicate's method.
 type Record struct {
-	Agent     assertion.AgentID `cbor:"1,keyasint"`
-	Predicate string            `cbor:"2,keyasint"`
+	Speaker
+	Predicate string `cbor:"2,keyasint"`
 	// Rate is 0 to 1: for popaccu and accu the probability that a voice is right,
 	// for crh the part of its voices that win, for pooled_investment the mean
 	// return of a voice over that of the best agent.
@@ -83,17 +92,22 @@ type Record struct {
 	Voices float64 `cbor:"4,keyasint"`
 }
 
-// Copy is two agents of whom one probably copies from the other, or both from
+// Copy is two speakers of whom one probably copies from the other, or both from
 // the same.
 type Copy struct {
 	A           assertion.AgentID `cbor:"1,keyasint"`
 	B           assertion.AgentID `cbor:"2,keyasint"`
 	Probability float64           `cbor:"3,keyasint"`
+	SourceOfA   assertion.Hash    `cbor:"4,keyasint,omitzero"`
+	SourceOfB   assertion.Hash    `cbor:"5,keyasint,omitzero"`
 }
+
+func (c Copy) speakers() (a, b Speaker) { return Speaker{c.A, c.SourceOfA}, Speaker{c.B, c.SourceOfB} }
 
 // Learn makes the model of what was collected, as of a log index and its time.
 func (b *Builder) Learn(index, at uint64) (*Model, error) {
 	p := b.grouped().corroborated()
+	sole := b.seat(p)
 	c := learnCopying(p)
 	choices, err := b.choices(p)
 	if err != nil {
@@ -105,9 +119,9 @@ func (b *Builder) Learn(index, at uint64) (*Model, error) {
 		learnt[0].learnPrecision(p, c)
 		fallBack(p, learnt[0], choices)
 	}
-	m := &Model{Index: index, At: at, Claims: b.claims, Questions: len(p.questions), Truncated: b.truncated,
+	m := &Model{Index: index, At: at, Claims: b.claims, Questions: len(p.questions), Truncated: b.Sampled, bySource: b.BySource,
 		Predicates: []Predicate{}, Agents: []Agent{}, Records: []Record{}, Copies: []Copy{}}
-	counted := make([]bool, len(p.predicates))
+	counted, overall := make([]bool, len(p.predicates)), make([]Record, len(p.agents))
 	for k, name := range p.keys {
 		choice := choices[name.predicate]
 		if learnt[choice.method] == nil {
@@ -117,7 +131,8 @@ func (b *Builder) Learn(index, at uint64) (*Model, error) {
 		// default method has heard.
 		if r := learnt[choice.method]; max(r.voices[k], learnt[0].voices[k]) > 0 {
 			counted[name.predicate] = true
-			m.Records = append(m.Records, Record{Agent: p.agents[name.agent], Predicate: p.predicates[name.predicate], Rate: r.of[k], Voices: max(r.voices[k], learnt[0].voices[k])})
+			m.Records = append(m.Records, Record{Speaker: p.agents[name.agent], Predicate: p.predicates[name.predicate], Rate: r.of[k], Voices: max(r.voices[k], learnt[0].voices[k])})
+			overall[name.agent] = Record{Speaker: p.agents[name.agent], Rate: learnt[0].overall[name.agent], Voices: overall[name.agent].Voices + learnt[0].voices[k]}
 		}
 	}
 	for i, name := range p.predicates {
@@ -133,8 +148,10 @@ func (b *Builder) Learn(index, at uint64) (*Model, error) {
 			Labels: chosen.labels, Right: chosen.right, Fallback: chosen.fallback, Norm: learnt[chosen.method].norm[i],
 			Absent: m.absent(name, chosen.method, absent)})
 	}
-	for a, agent := range p.agents {
-		m.Agents = append(m.Agents, Agent{Agent: agent, Rate: learnt[0].overall[a]})
+	m.Records, overall = withSigners(m.Records), withSigners(slices.DeleteFunc(overall, func(r Record) bool { return r.Voices == 0 }))
+	slices.SortFunc(overall, mostVoicesFirst)
+	for _, r := range overall {
+		m.Agents = append(m.Agents, Agent{Speaker: r.Speaker, Rate: r.Rate, Sole: sole[r.Speaker]})
 	}
 	for name, probability := range c.pairs {
 		m.Copies = append(m.Copies, newCopy(p.agents[name.a], p.agents[name.b], probability))
@@ -149,9 +166,11 @@ func (b *Builder) Learn(index, at uint64) (*Model, error) {
 
 // fit bounds the model, by fewer and fewer records until its encoding has at
 // most so many bytes, and returns that: long names of predicates stand in every
-// record.
+// record. Agents come with the most voices first.
 func (m *Model) fit(most int) (raw []byte, err error) {
+	agents := m.Agents
 	for records := MaxRecords; ; records /= 2 {
+		m.Agents = slices.Clone(agents[:min(len(agents), records)])
 		m.bound(records)
 		if raw, err = m.Encode(); err != nil || len(raw) <= most || records == 0 {
 			return raw, err
@@ -203,39 +222,47 @@ func (m *Model) absent(predicate string, method int, prior float64) float64 {
 	return mean(sum, n, prior)
 }
 
-func newCopy(a, b assertion.AgentID, probability float64) Copy {
-	if bytes.Compare(a[:], b[:]) > 0 {
+func newCopy(a, b Speaker, probability float64) Copy {
+	if compareSpeakers(a, b) > 0 {
 		a, b = b, a
 	}
-	return Copy{A: a, B: b, Probability: probability}
+	return Copy{A: a.Agent, SourceOfA: a.Source, B: b.Agent, SourceOfB: b.Source, Probability: probability}
 }
 
-// bound keeps the records that rest on most voices and what belongs to them, and
+// bound keeps the records that rest on most voices and their predicates, and
 // puts everything in order.
 func (m *Model) bound(records int) {
-	slices.SortFunc(m.Records, func(a, b Record) int {
-		return cmp.Or(cmp.Compare(b.Voices, a.Voices), compareRecords(a, b))
-	})
+	slices.SortFunc(m.Records, mostVoicesFirst)
 	m.Records = m.Records[:min(len(m.Records), records)]
 	slices.SortFunc(m.Records, compareRecords)
-	kept, predicates := map[assertion.AgentID]bool{}, map[string]bool{}
+	predicates := map[string]bool{}
 	for _, r := range m.Records {
-		kept[r.Agent], predicates[r.Predicate] = true, true
+		predicates[r.Predicate] = true
 	}
-	m.Agents = slices.DeleteFunc(m.Agents, func(a Agent) bool { return !kept[a.Agent] })
-	slices.SortFunc(m.Agents, func(a, b Agent) int { return bytes.Compare(a.Agent[:], b.Agent[:]) })
+	slices.SortFunc(m.Agents, compareAgents)
 	m.Predicates = slices.DeleteFunc(m.Predicates, func(p Predicate) bool { return !predicates[p.Name] })
 	slices.SortFunc(m.Predicates, func(a, b Predicate) int { return cmp.Compare(a.Name, b.Name) })
 	slices.SortFunc(m.Copies, compareCopies)
 }
 
-func compareRecords(a, b Record) int {
-	return cmp.Or(bytes.Compare(a.Agent[:], b.Agent[:]), cmp.Compare(a.Predicate, b.Predicate))
+func mostVoicesFirst(a, b Record) int {
+	return cmp.Or(cmp.Compare(b.Voices, a.Voices), compareRecords(a, b))
 }
 
-func compareCopies(a, b Copy) int {
-	return cmp.Or(bytes.Compare(a.A[:], b.A[:]), bytes.Compare(a.B[:], b.B[:]))
+func compareAgents(a, b Agent) int { return compareSpeakers(a.Speaker, b.Speaker) }
+
+func compareRecords(a, b Record) int {
+	return cmp.Or(compareSpeakers(a.Speaker, b.Speaker), cmp.Compare(a.Predicate, b.Predicate))
 }
+
+func compareCopies(x, y Copy) int {
+	xa, xb := x.speakers()
+	ya, yb := y.speakers()
+	return cmp.Or(compareSpeakers(xa, ya), compareSpeakers(xb, yb))
+}
+
+// BySource reports whether the model was learnt for signers on sources, or for signers only.
+func (m *Model) BySource() bool { return m.bySource }
 
 // Hash names the model: the BLAKE3-256 of its encoding. That of nil is zero.
 func (m *Model) Hash() assertion.Hash {
@@ -262,12 +289,15 @@ func (m *Model) Same(o *Model) bool {
 func (m *Model) Weigh(predicate string, values int, voices []lens.TruthVoice) lens.TruthVerdict {
 	k, used := m.method(predicate)
 	verdict := lens.TruthVerdict{Method: used.name(), Choice: k.choice(), Weights: make([]lens.TruthWeight, len(voices))}
-	agents, numbers := []assertion.AgentID(nil), map[assertion.AgentID]int{}
-	parts := independence(len(voices), func(i int) (agent, value int) { return number(numbers, &agents, voices[i].Agent), voices[i].Value },
-		func(a, b int) float64 { return m.dependence(agents[a], agents[b]) })
+	speakers, numbers, numberOf := []Speaker(nil), map[Speaker]int{}, make([]int, len(voices))
+	for i, v := range voices {
+		numberOf[i] = number(numbers, &speakers, m.speaker(Speaker{v.Agent, v.Source}))
+	}
+	parts := independence(len(voices), func(i int) (agent, value int) { return numberOf[i], voices[i].Value },
+		func(a, b int) float64 { return m.dependence(speakers[a], speakers[b]) })
 	in := make([]weighed, len(voices))
 	for i, v := range voices {
-		rate, basis := m.rate(v.Agent, k)
+		rate, basis := m.rate(speakers[numberOf[i]], k)
 		if !v.Agent.Owned() {
 			parts[i], basis = 0, "nobody owns the key"
 		}
@@ -278,9 +308,12 @@ func (m *Model) Weigh(predicate string, values int, voices []lens.TruthVoice) le
 	if numbers := numbersOf(values, voices); used == (popAccu{}) && k.Norm > 0 && values == len(voices) && measured(numbers) {
 		verdict.Method, verdict.Beliefs = medianName, medianBeliefs(numbers, in)
 		verdict.Choice = fmt.Sprintf("no two voices agree, and %.0f %% of those on the predicate are alone with their number", 100*k.Norm)
-		return verdict
+	} else {
+		verdict.Beliefs = used.beliefs(values, in, k.Norm)
 	}
-	verdict.Beliefs = used.beliefs(values, in, k.Norm)
+	if m.Truncated {
+		verdict.Choice += fmt.Sprintf("; learnt from a sample of %d claims", m.Claims)
+	}
 	return verdict
 }
 
@@ -295,9 +328,15 @@ func numbersOf(values int, voices []lens.TruthVoice) []float64 {
 	return numbers
 }
 
-// Only is the part of the model that weighs the voices of some agents on one
-// predicate.
-func (m *Model) Only(of func(assertion.AgentID) bool, predicate string) *Model {
+// Only is the part of the model that weighs the signers of some claims on one predicate. It names
+// no other source.
+func (m *Model) Only(claims []*assertion.Claim, predicate string) *Model {
+	of := map[Speaker]bool{}
+	for _, c := range claims {
+		for i := range c.Signatures {
+			of[m.speaker(Speaker{c.Signatures[i].AgentID, c.SourceHash})] = true
+		}
+	}
 	part := *m
 	part.Predicates, part.Agents, part.Records, part.Copies = []Predicate{}, []Agent{}, []Record{}, []Copy{}
 	for _, p := range m.Predicates {
@@ -306,17 +345,17 @@ func (m *Model) Only(of func(assertion.AgentID) bool, predicate string) *Model {
 		}
 	}
 	for _, a := range m.Agents {
-		if of(a.Agent) {
-			part.Agents = append(part.Agents, a)
+		if of[a.Speaker] {
+			part.Agents = append(part.Agents, Agent{Speaker: a.Speaker, Rate: a.Rate})
 		}
 	}
 	for _, r := range m.Records {
-		if r.Predicate == predicate && of(r.Agent) {
+		if r.Predicate == predicate && of[r.Speaker] {
 			part.Records = append(part.Records, r)
 		}
 	}
 	for _, c := range m.Copies {
-		if of(c.A) && of(c.B) {
+		if a, b := c.speakers(); of[a] && of[b] {
 			part.Copies = append(part.Copies, c)
 		}
 	}
@@ -352,21 +391,25 @@ func (k Predicate) choice() string {
 	return fmt.Sprintf("the default; fewer than %d gold labels to measure by", minLabels)
 }
 
-// rate is that of an agent on a predicate, and what it rests on.
-func (m *Model) rate(agent assertion.AgentID, k Predicate) (rate float64, basis string) {
-	if i, found := slices.BinarySearchFunc(m.Records, Record{Agent: agent, Predicate: k.Name}, compareRecords); found {
-		return m.Records[i].Rate, fmt.Sprintf("%.4g voices on the predicate", m.Records[i].Voices)
+// rate is that of a speaker on a predicate, and what it rests on.
+func (m *Model) rate(s Speaker, k Predicate) (rate float64, basis string) {
+	voices := "voices"
+	if !s.Source.IsZero() {
+		voices = "voices from this source"
+	}
+	if r, found := m.record(s, k.Name); found {
+		return r.Rate, fmt.Sprintf("%.6g %s on the predicate", math.Round(10*r.Voices)/10, voices)
 	}
 	if k.Method == methods()[0].name() && k.Norm == 0 { // accuracy elsewhere is no precision here
-		if i, found := slices.BinarySearchFunc(m.Agents, agent, func(a Agent, id assertion.AgentID) int { return bytes.Compare(a.Agent[:], id[:]) }); found {
-			return m.Agents[i].Rate, "voices on other predicates"
+		if a, found := m.agent(s); found {
+			return a.Rate, voices + " on other predicates"
 		}
 	}
 	return k.Absent, "nothing known"
 }
 
-// dependence is how probably one of two agents copies.
-func (m *Model) dependence(a, b assertion.AgentID) float64 {
+// dependence is how probably one of two speakers copies.
+func (m *Model) dependence(a, b Speaker) float64 {
 	want := newCopy(a, b, 0)
 	if i, found := slices.BinarySearchFunc(m.Copies, want, compareCopies); found {
 		return m.Copies[i].Probability
@@ -374,9 +417,16 @@ func (m *Model) dependence(a, b assertion.AgentID) float64 {
 	return 0
 }
 
+func (m *Model) version() byte {
+	if m.bySource {
+		return versionOfSources
+	}
+	return versionOfSigners
+}
+
 // Encode writes the model: a version byte, then deterministic CBOR.
 func (m *Model) Encode() ([]byte, error) {
-	raw, err := detcbor.Encode(encodingVersion, m)
+	raw, err := detcbor.Encode(m.version(), m)
 	if err != nil {
 		return nil, fmt.Errorf("encode a truth model: %w", err)
 	}
@@ -385,8 +435,8 @@ func (m *Model) Encode() ([]byte, error) {
 
 // Decode reads what Encode wrote, and nothing else: the error wraps ErrEncoding.
 func Decode(b []byte) (*Model, error) {
-	m := &Model{}
-	if err := detcbor.Decode(b, encodingVersion, MaxRecords, m); err != nil {
+	m := &Model{bySource: len(b) > 0 && b[0] == versionOfSources}
+	if err := detcbor.Decode(b, m.version(), MaxRecords, m); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrEncoding, err)
 	}
 	if !m.sound() {
@@ -399,11 +449,12 @@ func Decode(b []byte) (*Model, error) {
 // sound reports whether everything is known, in range and in order.
 func (m *Model) sound() bool {
 	unit := func(f float64) bool { return f >= 0 && f <= 1 }
+	allowed := func(source assertion.Hash) bool { return m.bySource || source.IsZero() }
 	if m.Predicates == nil || m.Agents == nil || m.Records == nil || m.Copies == nil {
 		return false
 	}
 	strictly := slices.IsSortedFunc(m.Predicates, func(a, b Predicate) int { return order(cmp.Compare(a.Name, b.Name)) }) &&
-		slices.IsSortedFunc(m.Agents, func(a, b Agent) int { return order(bytes.Compare(a.Agent[:], b.Agent[:])) }) &&
+		slices.IsSortedFunc(m.Agents, func(a, b Agent) int { return order(compareAgents(a, b)) }) &&
 		slices.IsSortedFunc(m.Records, func(a, b Record) int { return order(compareRecords(a, b)) }) &&
 		slices.IsSortedFunc(m.Copies, func(a, b Copy) int { return order(compareCopies(a, b)) })
 	for _, p := range m.Predicates {
@@ -413,13 +464,13 @@ func (m *Model) sound() bool {
 		}
 	}
 	for _, a := range m.Agents {
-		strictly = strictly && unit(a.Rate)
+		strictly = strictly && unit(a.Rate) && allowed(a.OfSource())
 	}
 	for _, r := range m.Records {
-		strictly = strictly && unit(r.Rate) && r.Voices > 0
+		strictly = strictly && unit(r.Rate) && r.Voices > 0 && allowed(r.Source)
 	}
 	for _, c := range m.Copies {
-		strictly = strictly && unit(c.Probability) && bytes.Compare(c.A[:], c.B[:]) < 0
+		strictly = strictly && unit(c.Probability) && compareSpeakers(c.speakers()) < 0 && allowed(c.SourceOfA) && allowed(c.SourceOfB)
 	}
 	return strictly
 }

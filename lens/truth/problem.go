@@ -7,7 +7,8 @@ import (
 
 // problem is what is learnt from: questions with their voices.
 type problem struct {
-	agents     []assertion.AgentID
+	// agents are the speakers: to the methods, a signer on a source is an agent like any other.
+	agents     []Speaker
 	predicates []string
 	// keys are the (agent, predicate) that have voices.
 	keys []key
@@ -47,7 +48,7 @@ type voice struct {
 	weight float64
 }
 
-// MaxClaims bounds the claims that a model is learnt from, newest first.
+// MaxClaims bounds the claims that a model is learnt from.
 const MaxClaims = 200_000
 
 // Builder collects what a model is learnt from.
@@ -57,24 +58,27 @@ type Builder struct {
 	Only string
 	// Rules, if not nil, says how answers read a predicate. Set it before the first Add.
 	Rules func(predicate string) lens.Rules
+	// BySource learns for each signer on each source. Nodes of version 0.2 cannot read such a model.
+	BySource bool
+	// Sampled says that claims which could have been compared were left out.
+	Sampled bool
 
-	problem
-	claims    int
-	truncated bool
-	given     []assertion.Recorded[*assertion.Label] // until the first Add puts them into labels
-	labels    map[assertion.Question]assertion.Recorded[*assertion.Label]
-	agentAt   map[assertion.AgentID]int
-	predAt    map[string]int
-	keyAt     map[key]int
-	labelled  map[int]int // questions with a label, by predicate
-	sourceAt  map[assertion.Hash]int
-	questAt   map[assertion.Hash]int        // by a hash of the names, which holds no pointer
-	goldOf    map[int]assertion.ObjectValue // by question
-	values    [][]assertion.ObjectValue     // by question
-	valueAt   map[stated]int
-	heard     map[heard]struct{}
-	denied    map[denial]struct{}
-	rules     map[string]lens.Rules
+	problem  // until seat, the agent of a voice is its place in pairs
+	pairs    []Speaker
+	claims   int
+	given    []assertion.Recorded[*assertion.Label] // until the first Add puts them into labels
+	labels   map[assertion.Question]assertion.Recorded[*assertion.Label]
+	pairAt   map[Speaker]int
+	owned    map[assertion.AgentID]bool
+	predAt   map[string]int
+	labelled map[int]int                   // questions with a label, by predicate
+	questAt  map[assertion.Hash]int        // by QuestionID
+	goldOf   map[int]assertion.ObjectValue // by question
+	values   [][]assertion.ObjectValue     // by question
+	valueAt  map[stated]int
+	heard    map[heard]struct{}
+	denied   map[denial]struct{}
+	rules    map[string]lens.Rules
 
 	firstVoices slab[voice]
 	firstValues slab[assertion.ObjectValue]
@@ -82,7 +86,7 @@ type Builder struct {
 }
 
 // heard names a voice on a question.
-type heard struct{ agent, source, question int }
+type heard struct{ pair, question int }
 
 // denial is a voice's denial of a value.
 type denial struct {
@@ -99,7 +103,7 @@ type stated struct {
 // NewBuilder begins with the gold labels. The newest under any name of a question counts.
 func NewBuilder(labels []assertion.Recorded[*assertion.Label]) *Builder {
 	return &Builder{given: labels, labels: map[assertion.Question]assertion.Recorded[*assertion.Label]{},
-		agentAt: map[assertion.AgentID]int{}, predAt: map[string]int{}, keyAt: map[key]int{}, labelled: map[int]int{}, sourceAt: map[assertion.Hash]int{},
+		pairAt: map[Speaker]int{}, owned: map[assertion.AgentID]bool{}, predAt: map[string]int{}, labelled: map[int]int{},
 		questAt: map[assertion.Hash]int{}, goldOf: map[int]assertion.ObjectValue{}, valueAt: map[stated]int{},
 		heard: map[heard]struct{}{}, denied: map[denial]struct{}{}, rules: map[string]lens.Rules{}}
 }
@@ -107,7 +111,7 @@ func NewBuilder(labels []assertion.Recorded[*assertion.Label]) *Builder {
 // placeLabels finds the question of each label, which needs Rules.
 func (b *Builder) placeLabels() {
 	for _, l := range b.given {
-		rules := b.rulesOf(l.Entry.Predicate)
+		rules := b.RulesOf(l.Entry.Predicate)
 		at := rules.Question(l.Entry.Subject, l.Entry.Predicate)
 		if other, labelled := b.labels[at]; !labelled || l.Commit.Compare(other.Commit.Position) >= 0 {
 			b.labels[at] = l
@@ -116,22 +120,33 @@ func (b *Builder) placeLabels() {
 	b.given = nil
 }
 
-// Add takes in a claim. Claims come newest first, so that of each voice the
+// Comparable reports whether a claim can tell anything about reliability. It cannot if values that
+// differ may all be right, together or one after the other.
+func Comparable(c *assertion.Claim, d *assertion.Predicate) bool {
+	return !assertion.ManyValued(c.Predicate, d) && (d == nil || !d.Changes) && c.Qualifiers().Until == nil
+}
+
+// QuestionID names a question by a hash, which holds no pointer.
+func QuestionID(q assertion.Question) assertion.Hash {
+	return assertion.Text(q.Subject + "\x00" + q.Predicate).Key()
+}
+
+// Add takes in a claim. Those on one question come newest first, so that of each voice the
 // newest is the one that counts. It reports whether there is room for more.
 func (b *Builder) Add(c *assertion.Claim) bool {
 	if b.claims == MaxClaims {
-		b.truncated = true
+		b.Sampled = true
 		return false
 	}
 	b.claims++
 	b.placeLabels()
-	rules, qualifiers := b.rulesOf(c.Predicate), c.Qualifiers()
-	if d := rules.Description; assertion.ManyValued(c.Predicate, d) || d != nil && d.Changes || qualifiers.Until != nil {
-		return true // values that differ may all be right, together or one after the other
+	rules, qualifiers := b.RulesOf(c.Predicate), c.Qualifiers()
+	if !Comparable(c, rules.Description) {
+		return true
 	}
 	abstains := c.List() != "" || lens.IsUnknown(c.Object)
 	at := rules.Question(c.Subject, c.Predicate)
-	id := assertion.Text(at.Subject + "\x00" + at.Predicate).Key()
+	id := QuestionID(at)
 	place, known := b.questAt[id]
 	if !known {
 		place = len(b.questions)
@@ -146,19 +161,19 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 		}
 	}
 	q := &b.questions[place]
-	source := number(b.sourceAt, nil, c.SourceHash)
 	for i := range c.Signatures {
 		id := c.Signatures[i].AgentID
-		if _, heard := b.agentAt[id]; !heard && !id.Owned() { // anyone can sign for it
+		if !b.owned[id] && !id.Owned() { // anyone can sign for it
 			continue
 		}
+		b.owned[id] = true
 		// Who speaks after the label repeats it, or takes back what was wrong: the
 		// claim before it counts.
 		if l, labelled := b.labels[at]; labelled && c.SignatureCommits[i].Compare(l.Commit.Position) >= 0 {
 			continue
 		}
-		agent := number(b.agentAt, &b.agents, id)
-		name := heard{agent, source, place}
+		pair := number(b.pairAt, &b.pairs, Speaker{id, c.SourceHash})
+		name := heard{pair, place}
 		if _, again := b.heard[name]; again {
 			continue
 		}
@@ -171,9 +186,7 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 		if _, withdrawn := b.denied[denial{name, c.Object}]; withdrawn || abstains {
 			continue
 		}
-		value := b.valueOf(place, c.Object)
-		v := voice{agent: agent, value: value, weight: c.Confidence, key: number(b.keyAt, &b.keys, key{agent, q.predicate})}
-		q.voices = append(q.voices, v)
+		q.voices = append(q.voices, voice{agent: pair, value: b.valueOf(place, c.Object), weight: c.Confidence})
 	}
 	return true
 }
@@ -193,8 +206,8 @@ func (b *Builder) valueOf(question int, object assertion.ObjectValue) int {
 	return len(values)
 }
 
-// rulesOf asks Rules once for each predicate.
-func (b *Builder) rulesOf(predicate string) lens.Rules {
+// RulesOf asks Rules once for each predicate.
+func (b *Builder) RulesOf(predicate string) lens.Rules {
 	rules, known := b.rules[predicate]
 	if !known && b.Rules != nil {
 		rules = b.Rules(predicate)
@@ -209,9 +222,7 @@ func number[T comparable](positions map[T]int, names *[]T, name T) int {
 	if !known {
 		place = len(positions)
 		positions[name] = place
-		if names != nil {
-			*names = append(*names, name)
-		}
+		*names = append(*names, name)
 	}
 	return place
 }
@@ -220,10 +231,6 @@ func number[T comparable](positions map[T]int, names *[]T, name T) int {
 // voice alone agrees with itself.
 func (p *problem) corroborated() *problem {
 	out := *p
-	out.keysOf = make([][]int, len(p.predicates))
-	for k, name := range p.keys {
-		out.keysOf[name.predicate] = append(out.keysOf[name.predicate], k)
-	}
 	out.questions = nil
 	for _, q := range p.questions {
 		if len(q.voices) > 1 {

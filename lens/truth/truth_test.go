@@ -97,13 +97,18 @@ func TestIndependenceWorked(t *testing.T) {
 
 // world is a made-up world whose right answers are known.
 type world struct {
-	claims []*assertion.Claim // oldest first
+	claims      []*assertion.Claim // oldest first
+	signersOnly bool
 }
 
 func (w *world) says(agent, subject, predicate, value string) {
+	w.cites(agent, agent, subject, predicate, value)
+}
+
+func (w *world) cites(agent, source, subject, predicate, value string) {
 	at := assertion.Commit{Position: assertion.Position{Index: uint64(len(w.claims) + 1)}, At: 1000}
 	a := assertion.Assertion{Subject: subject, Predicate: predicate, Object: assertion.Text(value), Confidence: 1, Timestamp: 1000,
-		SourceHash: blake3.Sum256([]byte(agent)), Signatures: []assertion.Signature{{AgentID: claimtest.Agent(agent), Version: 2}}}
+		SourceHash: blake3.Sum256([]byte(source)), Signatures: []assertion.Signature{{AgentID: claimtest.Agent(agent), Version: 2}}}
 	w.claims = append(w.claims, &assertion.Claim{Assertion: a, Hash: a.ContentHash(), Commit: at, SignatureCommits: []assertion.Commit{at}})
 }
 
@@ -116,7 +121,7 @@ func (w *world) learn(t rapid.TB, labels ...assertion.Recorded[*assertion.Label]
 func (w *world) learnBy(t rapid.TB, only string, labels []assertion.Recorded[*assertion.Label]) *Model {
 	t.Helper()
 	b := NewBuilder(labels)
-	b.Only = only
+	b.Only, b.BySource = only, !w.signersOnly
 	for _, c := range slices.Backward(w.claims) {
 		b.Add(c)
 	}
@@ -203,8 +208,8 @@ func TestReliabilityIsPerPredicate(t *testing.T) {
 	m := w.learn(t)
 	p, _ := m.method("p")
 	q, _ := m.method("q")
-	onP, _ := m.rate(claimtest.Agent("a0"), p)
-	onQ, _ := m.rate(claimtest.Agent("a0"), q)
+	onP, _ := m.rate(Speaker{Agent: claimtest.Agent("a0")}, p)
+	onQ, _ := m.rate(Speaker{Agent: claimtest.Agent("a0")}, q)
 	if onP < 0.85 || onQ != evenOdds {
 		t.Errorf("reliability %v on p, %v on q", onP, onQ)
 	}
@@ -263,8 +268,8 @@ func TestWhoRepeatsALabelEarnsNothing(t *testing.T) {
 	}
 	m := w.learn(t, labels...)
 	p, _ := m.method("p")
-	honest, _ := m.rate(claimtest.Agent("honest"), p)
-	parrot, basis := m.rate(claimtest.Agent("parrot"), p)
+	honest, _ := m.rate(Speaker{Agent: claimtest.Agent("honest")}, p)
+	parrot, basis := m.rate(Speaker{Agent: claimtest.Agent("parrot")}, p)
 	if parrot >= honest || basis == "12 voices on the predicate" {
 		t.Errorf("the parrot has %v by %s, the honest one %v", parrot, basis, honest)
 	}
@@ -291,7 +296,7 @@ func TestModelProperties(t *testing.T) {
 			subject, predicate := fmt.Sprint("s", i), fmt.Sprint("p", i%3)
 			for j := range agents {
 				if rapid.IntRange(0, 3).Draw(t, "speaks") > 0 {
-					w.says(fmt.Sprint("a", j), subject, predicate, fmt.Sprint("v", rapid.IntRange(0, 3).Draw(t, "value")))
+					w.cites(fmt.Sprint("a", j/2), fmt.Sprint("a", j), subject, predicate, fmt.Sprint("v", rapid.IntRange(0, 3).Draw(t, "value")))
 				}
 			}
 			if rapid.Bool().Draw(t, "labelled") {
@@ -342,7 +347,7 @@ func TestDecodeRefuses(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, bad := range map[string][]byte{
-		"nothing": nil, "a version to come": append([]byte{2}, raw[1:]...), "cut": raw[:len(raw)-1], "more": append(bytes.Clone(raw), 0),
+		"nothing": nil, "a version to come": append([]byte{3}, raw[1:]...), "cut": raw[:len(raw)-1], "more": append(bytes.Clone(raw), 0),
 	} {
 		if _, err := Decode(bad); !errors.Is(err, ErrEncoding) {
 			t.Errorf("%s: %v", name, err)
@@ -398,8 +403,8 @@ func TestTheModelFits(t *testing.T) {
 	m := &Model{Predicates: []Predicate{{Name: strings.Repeat("p", 200), Method: Methods()[0], Basis: bases[byDefault]}}, Agents: []Agent{}, Copies: []Copy{}}
 	for i := range 2000 {
 		agent := assertion.AgentID{byte(i >> 8), byte(i)}
-		m.Agents = append(m.Agents, Agent{Agent: agent, Rate: 0.5})
-		m.Records = append(m.Records, Record{Agent: agent, Predicate: m.Predicates[0].Name, Rate: 0.5, Voices: float64(i)})
+		m.Agents = append(m.Agents, Agent{Speaker: Speaker{Agent: agent}, Rate: 0.5})
+		m.Records = append(m.Records, Record{Speaker: Speaker{Agent: agent}, Predicate: m.Predicates[0].Name, Rate: 0.5, Voices: float64(i)})
 	}
 	const most = 64 << 10
 	raw, err := m.fit(most)
@@ -429,7 +434,7 @@ func TestTheModelFits(t *testing.T) {
 // 1.444032: probability 0.590840. With the third agent, who always differs, they
 // fall by 0.2 each time.
 func TestGoldenCopying(t *testing.T) {
-	p := &problem{agents: make([]assertion.AgentID, 3), keys: []key{{0, 0}, {1, 0}, {2, 0}}}
+	p := &problem{agents: make([]Speaker, 3), keys: []key{{0, 0}, {1, 0}, {2, 0}}}
 	var beliefs [][]float64
 	for range 6 {
 		p.questions = append(p.questions, question{values: 2, gold: unlabelled, voices: []voice{
@@ -450,7 +455,7 @@ func TestGoldenCopying(t *testing.T) {
 //	second = (0 + 2 × 4/7) / (1 + 2) = 8/21
 //	third  = the whole, 4/7
 func TestGoldenCalibration(t *testing.T) {
-	p := &problem{agents: make([]assertion.AgentID, 1), predicates: []string{"first", "second", "third"}, keys: []key{{0, 0}, {0, 1}, {0, 2}}, keysOf: [][]int{{0}, {1}, {2}}}
+	p := &problem{agents: make([]Speaker, 1), predicates: []string{"first", "second", "third"}, keys: []key{{0, 0}, {0, 1}, {0, 2}}, keysOf: [][]int{{0}, {1}, {2}}}
 	for i, gold := range []int{0, 0, 0, 1, 1, unlabelled} {
 		predicate := max(0, i-3)
 		p.questions = append(p.questions, question{predicate: predicate, values: 2, gold: gold, voices: []voice{{key: predicate, value: 0, weight: 1}}})

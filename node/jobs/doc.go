@@ -6,7 +6,7 @@
 //   - Trust in agents (trust_refresh.go), which is computed again when gold labels, aliases, descriptions,
 //     endorsements or seeds have changed.
 //   - The model of the truth lens (truth_refresh.go), which is learnt again when enough has been claimed
-//     or labelled.
+//     or labelled. Of too many claims it takes a sample in which every source is heard (truth_sample.go).
 //   - Scheduled backups (scheduled_backups.go): when one is due, which old ones are removed, and
 //     the metrics stemedb_backup_….
 //

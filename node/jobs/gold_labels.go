@@ -50,24 +50,14 @@ func goldVerdicts(view *index.View) (verdicts []trust.Verdict, err error) {
 // were known and signed when the label was committed. So a claim that was retracted after it
 // turned out wrong still counts.
 func claimsBefore(view *index.View, l label, description *assertion.Predicate) (claims []*assertion.Claim, err error) {
-	subjects, _, err := view.Aliases(l.Entry.Subject)
+	questions, err := namesOf(view, l.Entry.Subject, l.Entry.Predicate, description)
 	if err != nil {
 		return nil, err
 	}
-	predicates := []string{l.Entry.Predicate}
-	if description != nil {
-		predicates = append([]string{description.Name}, description.Aliases...)
-	}
 	view.KnownAt(l.Commit.At)
 	defer view.KnownAt(math.MaxUint64)
-	for _, subject := range subjects {
-		for _, predicate := range predicates {
-			more, _, _, err := view.Claims(assertion.Filter{Subject: subject, Predicate: predicate}, maxJudged-len(claims), maxJudged)
-			if err != nil {
-				return nil, err
-			}
-			claims = append(claims, more...)
-		}
+	if claims, _, err = claimsOn(view, questions, maxJudged); err != nil {
+		return nil, err
 	}
 	for i, c := range claims {
 		earlier := *c
@@ -80,6 +70,33 @@ func claimsBefore(view *index.View, l label, description *assertion.Predicate) (
 		claims[i] = &earlier
 	}
 	return claims, nil
+}
+
+// namesOf returns a question under all names of its subject and predicate.
+func namesOf(view *index.View, subject, predicate string, description *assertion.Predicate) (questions []assertion.Question, err error) {
+	subjects, _, err := view.Aliases(subject)
+	predicates := []string{predicate}
+	if description != nil {
+		predicates = append([]string{description.Name}, description.Aliases...)
+	}
+	for _, subject := range subjects {
+		for _, predicate := range predicates {
+			questions = append(questions, assertion.Question{Subject: subject, Predicate: predicate})
+		}
+	}
+	return questions, err
+}
+
+// claimsOn returns up to most claims on some questions, and whether there may be more.
+func claimsOn(view *index.View, questions []assertion.Question, most int) (claims []*assertion.Claim, cut bool, err error) {
+	for _, q := range questions {
+		more, _, truncated, err := view.Claims(assertion.Filter{Subject: q.Subject, Predicate: q.Predicate}, most-len(claims), most)
+		if err != nil {
+			return nil, false, err
+		}
+		claims, cut = append(claims, more...), cut || truncated
+	}
+	return claims, cut, nil
 }
 
 // rulesOf says how answers read a predicate.

@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/lens/truth"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
 )
@@ -164,7 +165,7 @@ func TestLearningReadsClaimsAsAnswersDo(t *testing.T) {
 	}
 	var beliefs [2][]float64
 	for i, h := range []history{plain, untidy} {
-		model, err := learnFrom(h.view(), func() error { return nil })
+		model, err := learnFrom(h.view(), truth.MaxClaims, func() error { return nil })
 		if err != nil {
 			t.Fatal(err)
 		}

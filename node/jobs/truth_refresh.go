@@ -21,6 +21,8 @@ const (
 	// new model; up to truthSmall claims one more is enough.
 	truthGrowth = 0.2
 	truthSmall  = 1000
+	// truthSettled is the growth that is enough once claims have stopped arriving, as after an import.
+	truthSettled = 0.02
 	// truthAge is after which time any change leads to a new model: retractions
 	// and supersessions do not make more claims.
 	truthAge = time.Hour
@@ -40,6 +42,8 @@ type learner struct {
 	at            time.Time     // when it was learnt
 	took          time.Duration // how long that took
 	model         *truth.Model
+	// midway says that claims were still arriving, and bySource that the cluster took such models.
+	midway, bySource bool
 }
 
 // resting reports whether it is too soon to learn again.
@@ -67,22 +71,24 @@ func KeepTruth(ctx context.Context, n Node, interval time.Duration, log *slog.Lo
 	forget := func() { l = learner{} } // another leader may learn meanwhile
 	load, gauge := writeLoad{released: time.Now()}, pace.NewGauge()
 	whileLeading(ctx, n, interval, forget, func() {
-		if load.postpones(n.Claims(), gauge.Busy(), time.Now()) {
+		claims := n.Claims()
+		quiet := claims == load.claims
+		if load.postpones(claims, gauge.Busy(), time.Now()) {
 			return
 		}
-		if err := l.refresh(ctx, n, log); err != nil && ctx.Err() == nil && !transient(err) {
+		if err := l.refresh(ctx, n, quiet, log); err != nil && ctx.Err() == nil && !transient(err) {
 			log.Warn("the model of the truth lens was not learnt anew", "error", err)
 		}
 	})
 }
 
 // refresh learns a new model if it is due, and writes it if it says
-// something new.
-func (l *learner) refresh(ctx context.Context, n Node, log *slog.Logger) error {
+// something new. quiet says that no claim has arrived since the last look.
+func (l *learner) refresh(ctx context.Context, n Node, quiet bool, log *slog.Logger) error {
 	if l.resting(time.Now()) {
 		return nil
 	}
-	learnt, err := l.learn(ctx, n)
+	learnt, err := l.learn(ctx, n, quiet)
 	if err != nil || learnt == nil {
 		return err
 	}
@@ -98,23 +104,23 @@ func (l *learner) refresh(ctx context.Context, n Node, log *slog.Logger) error {
 	}
 	*l = *learnt // only now: what was not written is learnt again
 	log.Info("learnt the model of the truth lens", "hash", model.Hash(), "claims", model.Claims, "questions", model.Questions,
-		"bytes", size, "took", learnt.took.Round(time.Millisecond).String())
+		"sampled", model.Truncated, "bytes", size, "took", learnt.took.Round(time.Millisecond).String())
 	return nil
 }
 
 // learn learns from the current state. It returns nil if no model is due.
-func (l *learner) learn(ctx context.Context, n Node) (*learner, error) {
+func (l *learner) learn(ctx context.Context, n Node, quiet bool) (*learner, error) {
 	began := time.Now()
 	view, err := n.View()
 	if err != nil {
 		return nil, err
 	}
 	defer view.Close()
-	if due, err := l.due(view); err != nil || !due {
+	if due, err := l.due(view, quiet); err != nil || !due {
 		return nil, err
 	}
 	var pacer pace.Pacer
-	model, err := learnFrom(view, func() error {
+	model, err := learnFrom(view, truth.MaxClaims, func() error {
 		// Learning stops when the node loses leadership, because the view would hold up a snapshot
 		// from the next leader. It also stops when the leader is stopping or has disk trouble.
 		if !n.Leads() {
@@ -125,11 +131,12 @@ func (l *learner) learn(ctx context.Context, n Node) (*learner, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &learner{index: view.Applied().Index, claims: view.Count(), at: time.Now(), took: time.Since(began) - pacer.Paused, model: model}, nil
+	return &learner{index: view.Applied().Index, claims: view.Count(), at: time.Now(), took: time.Since(began) - pacer.Paused, model: model,
+		midway: !quiet, bySource: model.BySource()}, nil
 }
 
 // due reports whether a new model may say something new.
-func (l *learner) due(view *index.View) (bool, error) {
+func (l *learner) due(view *index.View, quiet bool) (bool, error) {
 	// An alias or a description may turn claims into rivals, or rivals into one value.
 	renamed, err := rulesChanged(view, l.index)
 	if err != nil {
@@ -156,30 +163,38 @@ func (l *learner) due(view *index.View) (bool, error) {
 	applied := view.Applied().Index
 	more := view.Count() - l.claims
 	grown := float64(more) > truthGrowth*float64(l.claims) || more > 0 && view.Count() <= truthSmall
-	return labelled || renamed || grown || applied > l.index && time.Since(l.at) > truthAge, nil
+	settled := quiet && more > 0 && (l.midway || float64(more) > truthSettled*float64(l.claims))
+	upgraded := !l.bySource && view.Format() >= truth.SourcesFormat
+	return labelled || renamed || grown || settled || upgraded || applied > l.index && time.Since(l.at) > truthAge, nil
 }
 
-// learnFrom learns from the newest claims that a view shows. It calls step after each.
-func learnFrom(view *index.View, step func() error) (model *truth.Model, err error) {
+// learnFrom learns from the claims that a view shows, or from a sample if there are more than most.
+// It calls step after each.
+func learnFrom(view *index.View, most int, step func() error) (model *truth.Model, err error) {
 	labels, err := view.Labels()
 	if err != nil {
 		return nil, err
 	}
 	builder := truth.NewBuilder(labels)
+	builder.BySource = view.Format() >= truth.SourcesFormat
 	var unread error
 	builder.Rules = func(predicate string) lens.Rules {
 		rules, err := rulesOf(view, predicate)
 		unread = cmp.Or(unread, err)
 		return rules
 	}
-	it := view.Scan(assertion.Filter{})
-	defer func() { err = errors.Join(err, it.Close()) }()
-	for it.Next() && builder.Add(it.Claim()) {
-		if err := step(); err != nil {
-			return nil, err
+	if view.Count() > uint64(most) {
+		var complete bool
+		complete, err = (&sampler{view: view, builder: builder, step: step}).sample(most)
+		builder.Sampled = !complete
+	} else {
+		it := view.Scan(assertion.Filter{})
+		for err == nil && it.Next() && builder.Add(it.Claim()) {
+			err = step()
 		}
+		err = errors.Join(err, it.Close())
 	}
-	if err := cmp.Or(it.Err(), unread); err != nil {
+	if err := cmp.Or(err, unread); err != nil {
 		return nil, err
 	}
 	return builder.Learn(view.Applied().Index, view.Applied().CommittedAt)

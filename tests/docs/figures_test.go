@@ -27,7 +27,7 @@ func TestFigures(t *testing.T) {
 		},
 		"docs/use/receipts.md": {write("at most %d claims", receipt.MaxClaims)},
 		"docs/use/trust.md":    {write("At most %d agents and %d pairs", trust.MaxAgents, trust.MaxRecords)},
-		"docs/use/truth.md":    {write("the newest %d claims", truth.MaxClaims), write("At most %d pairs", truth.MaxRecords)},
+		"docs/use/truth.md":    {write("up to %d claims", truth.MaxClaims), write("At most %d rates", truth.MaxRecords), write("least %d claims", truth.MinVoices)},
 	}
 	for class := range assertion.SourceClass(assertion.NumTiers) {
 		halfLife := "none"

@@ -58,7 +58,7 @@ func (d *Dataset) Learn(labels []assertion.Question, only string) (k Knowledge, 
 		return k, err
 	}
 	b := truth.NewBuilder(recorded)
-	b.Only = only
+	b.Only, b.BySource = only, true
 	for _, q := range slices.Backward(d.Questions) {
 		for _, c := range slices.Backward(d.Claims[q]) {
 			b.Add(c)

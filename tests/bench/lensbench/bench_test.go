@@ -71,6 +71,40 @@ func TestFlights(t *testing.T) {
 	}
 }
 
+// One key for all sites does as well as a key for each.
+func TestFlightsUnderOneKey(t *testing.T) {
+	l, err := lens.Parse("truth")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, without := range [][]string{nil, {"aa", "ua", "CO"}} {
+		d, err := Flights(folder(t), without...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		right := func() int {
+			k, err := d.Learn(nil, "")
+			if err != nil {
+				t.Fatal(err)
+			}
+			row, err := d.Ask(l, k, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return row.Right
+		}
+		each, key := right(), d.Claims[d.Questions[0]][0].Signatures
+		for _, claims := range d.Claims {
+			for _, c := range claims {
+				c.Signatures = key
+			}
+		}
+		if one := right(); one != each {
+			t.Errorf("%s: %d right under one key, %d with a key for each site", d.Name, one, each)
+		}
+	}
+}
+
 // The report of a small made-up set has a line for every lens that answers
 // questions, and counts what is right.
 func TestReport(t *testing.T) {

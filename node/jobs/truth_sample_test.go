@@ -1,0 +1,96 @@
+package jobs
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/truth"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+)
+
+func (h history) raiseFormat() {
+	h.Helper()
+	batch, err := h.log.DB.NewBatch()
+	if err != nil {
+		h.Fatal(err)
+	}
+	defer batch.Close()
+	if err := batch.RaiseFormat(truth.SourcesFormat); err != nil {
+		h.Fatal(err)
+	}
+	if err := batch.Commit(); err != nil {
+		h.Fatal(err)
+	}
+}
+
+func (h history) learn(most int) *truth.Model {
+	h.Helper()
+	model, err := learnFrom(h.view(), most, func() error { return nil })
+	if err != nil {
+		h.Fatal(err)
+	}
+	return model
+}
+
+// lists states the heights of some hills.
+func (h history) lists(source, hills string, n int) {
+	for i := range n {
+		h.says(source, fmt.Sprint(hills, i), "height", saying{fmt.Sprint(i, " m")})
+	}
+}
+
+func TestASampleHearsEverySource(t *testing.T) {
+	h := newHistory(t)
+	h.raiseFormat()
+	h.write(&assertion.Alias{Name: "knoll 0", Canonical: "mound 0"})
+	h.lists("small", "knoll ", 1)
+	h.lists("old", "mound ", 1)
+	for _, source := range []string{"first", "second", "third"} {
+		h.lists(source, "hill ", 100)
+	}
+	h.lists("alone", "dune ", 100)
+	model := h.learn(90)
+	if !model.Truncated || model.Claims > 90 || model.Claims < 80 {
+		t.Errorf("learnt from %d claims, a sample: %v", model.Claims, model.Truncated)
+	}
+	for _, source := range []string{"small", "old", "first", "second", "third"} {
+		if _, known := model.Standing(truth.Speaker{Agent: claimtest.Agent(source)}); !known {
+			t.Errorf("nothing was learnt of %s", source)
+		}
+	}
+	if model = h.learn(350); model.Truncated || model.Claims != 302 {
+		t.Errorf("with room for all that can be compared: %d claims, a sample: %v", model.Claims, model.Truncated)
+	}
+}
+
+func TestSourcesAreLearntOnceEveryNodeCanReadThem(t *testing.T) {
+	h := newHistory(t)
+	h.lists("first", "hill ", 2)
+	l := learner{index: h.log.Entries, claims: 2, at: time.Now(), bySource: h.learn(10).BySource()}
+	if due, err := l.due(h.view(), true); l.bySource || due || err != nil {
+		t.Fatalf("before the format is raised: by source %v, due %v, %v", l.bySource, due, err)
+	}
+	h.raiseFormat()
+	if due, err := l.due(h.view(), true); !due || err != nil || !h.learn(10).BySource() {
+		t.Errorf("afterwards: due %v, %v", due, err)
+	}
+}
+
+func TestTheEndOfAnImportIsLearnt(t *testing.T) {
+	h := newHistory(t)
+	h.lists("first", "hill ", truthSmall+1)
+	for _, c := range []struct {
+		learnt             uint64
+		midway, quiet, due bool
+	}{
+		{truthSmall, true, true, true}, {truthSmall, true, false, false}, {truthSmall, false, true, false},
+		{truthSmall - 50, false, true, true}, {truthSmall + 1, true, true, false},
+	} {
+		l := learner{index: h.log.Entries, claims: c.learnt, at: time.Now(), midway: c.midway}
+		if due, err := l.due(h.view(), c.quiet); due != c.due || err != nil {
+			t.Errorf("%+v: due %v, %v", c, due, err)
+		}
+	}
+}
