@@ -9,9 +9,9 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"strings"
 	"time"
 
-	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/client"
@@ -25,6 +25,7 @@ const (
 
 func mcpCommand(a *app) *cobra.Command {
 	var keyFile, listen string
+	var apiKeyFile string
 	var readOnly, exactNames bool
 	cmd := &cobra.Command{
 		Use: "mcp", Short: "Serve the cluster to AI agents over the Model Context Protocol",
@@ -40,6 +41,13 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 			if err := required((keyFile == "") == readOnly, "give --key for the agent to sign with, or --read-only"); err != nil {
 				return err
 			}
+			if apiKeyFile != "" {
+				secret, err := os.ReadFile(apiKeyFile)
+				if err != nil {
+					return fmt.Errorf("--api-key-file: %w; run stemectl mcp install again with your API key", err)
+				}
+				a.apiKey = strings.TrimSpace(string(secret))
+			}
 			c, err := a.client()
 			if err != nil {
 				return err
@@ -54,7 +62,7 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 			if listen != "" {
 				return listenMCP(cmd, listen, config)
 			}
-			err = mcp.New(config).Run(cmd.Context(), mcp.DrainingTransport{Transport: &sdk.StdioTransport{}})
+			err = mcp.New(config).Run(cmd.Context(), mcp.Stdio{In: os.Stdin, Out: os.Stdout})
 			if errors.Is(err, context.Canceled) {
 				return nil // a signal ends it, as the end of the input does
 			}
@@ -65,6 +73,7 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 	cmd.Flags().BoolVar(&readOnly, "read-only", false, "offer only the tools that read")
 	cmd.Flags().BoolVar(&exactNames, "exact-names", false, "read and write names as given, instead of under the spelling in use")
 	cmd.Flags().StringVar(&listen, "listen", "", "serve HTTP at [HOST]:PORT instead of standard input and output (default host: 127.0.0.1)")
+	cmd.Flags().StringVar(&apiKeyFile, "api-key-file", "", "file with the API key, which takes the place of --api-key")
 	cmd.AddCommand(mcpInstallCommand(a), mcpImportCommand(a))
 	return cmd
 }

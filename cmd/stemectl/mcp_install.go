@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -25,7 +26,8 @@ func mcpInstallCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "install HOST", Short: "Add StemeDB to the configuration of an MCP host",
 		Long: `Show the entry that would be added to the configuration of an MCP host, or add it with --write.
-The entry contains the current --url, --ca and API key.
+The entry contains the current --url, --ca and API key. If the file may be shared, because --config
+names it or it lies in a git repository, the API key goes into a private file in the keyring instead.
 
 Hosts: ` + strings.Join(mcphost.Names(), ", "),
 		Example: `  stemectl mcp install cursor
@@ -63,8 +65,15 @@ func (f *mcpInstallFlags) run(a *app, cmd *cobra.Command, host mcphost.Host) (er
 	if err != nil {
 		return err
 	}
+	apiKeyFile := ""
+	if a.apiKey != "" && !host.Private(f.config) {
+		if apiKeyFile, err = apiKeyFileFor(host, f.config); err != nil {
+			return err
+		}
+		server.Args = append(server.Args, "--api-key-file", apiKeyFile)
+	}
 	masked := server
-	if a.apiKey != "" {
+	if a.apiKey != "" && apiKeyFile == "" {
 		server.Env, masked.Env = map[string]string{"STEMEDB_API_KEY": a.apiKey}, map[string]string{"STEMEDB_API_KEY": "(your API key)"}
 	}
 	preview, err := host.Add(nil, masked)
@@ -90,6 +99,12 @@ func (f *mcpInstallFlags) run(a *app, cmd *cobra.Command, host mcphost.Host) (er
 		if err := ensureKeyFile(f.key); err != nil {
 			return err
 		}
+	}
+	if apiKeyFile != "" {
+		if err := mcphost.Write(apiKeyFile, []byte(a.apiKey+"\n")); err != nil {
+			return fmt.Errorf("keep the API key: %w", err)
+		}
+		fmt.Fprintf(out, "%s may be shared with others, so the API key is kept in %s.\n", f.config, apiKeyFile)
 	}
 	if bytes.Equal(before, after) {
 		fmt.Fprintln(out, "The file has this entry already.")
@@ -125,6 +140,16 @@ func (f *mcpInstallFlags) server(a *app) (server mcphost.Server, err error) {
 		server.Args = append(server.Args, file.flag, path)
 	}
 	return server, nil
+}
+
+// apiKeyFileFor names a file in the keyring for each configuration, since projects may have different keys.
+func apiKeyFileFor(host mcphost.Host, config string) (string, error) {
+	config, err := filepath.Abs(config)
+	if err != nil {
+		return "", err
+	}
+	sum := sha256.Sum256([]byte(config))
+	return filepath.Abs(filepath.Join(defaultKeyring(), fmt.Sprintf("mcp-%s-%x.api-key", host.Name, sum[:4])))
 }
 
 // ensureKeyFile checks a key file, or makes it if there is none.

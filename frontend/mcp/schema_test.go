@@ -29,13 +29,18 @@ func TestToolListIsSmallAndPlain(t *testing.T) {
 	list, _ := json.Marshal(agent.List())
 	instructions := agent.InitializeResult().Instructions
 	t.Logf("tool list: %d tokens; instructions: %d bytes", len(list)/bytesPerToken, len(instructions))
-	if len(list) >= 2000*bytesPerToken || len(instructions) >= 2000 {
-		t.Error("the limits are 2,000 tokens and 2,000 bytes")
+	if len(list) >= 2600*bytesPerToken || len(instructions) >= 2000 {
+		t.Error("the limits are 2,600 tokens and 2,000 bytes")
 	}
 	for _, tool := range agent.List() {
 		readOnly := tool.Annotations != nil && tool.Annotations.ReadOnlyHint
 		if tool.OutputSchema != nil || readOnly != strings.Contains(readingTools, tool.Name) {
 			t.Errorf("%s: %+v", tool.Name, tool)
+		}
+		hints, withdraws := tool.Annotations, slices.Contains([]string{"correct", "retract", "settle"}, tool.Name)
+		destructive := !readOnly && (hints.DestructiveHint == nil || *hints.DestructiveHint) // as the protocol's defaults have it
+		if destructive != withdraws || hints.OpenWorldHint == nil || *hints.OpenWorldHint {
+			t.Errorf("%s: %+v", tool.Name, hints)
 		}
 		walkSchema(t, tool.Name, tool.InputSchema.(map[string]any))
 	}

@@ -31,7 +31,7 @@ func correctTool() tool {
 		}
 	}
 	return tool{
-		name: "correct", summary: "Replace your own claims on a question.", effect: signs,
+		name: "correct", summary: "Replace your own claims on a question.", effect: signs, destructive: true,
 		example: `{"subject":"Aspirin","predicate":"dose","value":"75","source":"FDA label"}`,
 		params:  params,
 		run:     (*call).correct,

@@ -36,17 +36,20 @@ type tool struct {
 	example string
 	params  []param
 	effect  effect
+	// destructive says that it takes something out of answers, where other tools only add.
+	destructive bool
 	// v01 marks a tool of version 0.1, which is not listed and answers in JSON.
 	v01 bool
 	run func(*call, context.Context) (string, error)
 }
 
 func (t tool) declaration() *sdk.Tool {
-	declared := &sdk.Tool{Name: t.name, Description: t.summary + " E.g. " + t.example, InputSchema: objectSchema(t.params)}
-	if t.effect == reads {
-		declared.Annotations = &sdk.ToolAnnotations{ReadOnlyHint: true, IdempotentHint: true}
+	// Without annotations, hosts assume that a tool destroys and reaches an open world, and ask the user each time.
+	hints := &sdk.ToolAnnotations{ReadOnlyHint: t.effect == reads, IdempotentHint: t.effect == reads, OpenWorldHint: new(false)}
+	if t.effect != reads {
+		hints.DestructiveHint = &t.destructive
 	}
-	return declared
+	return &sdk.Tool{Name: t.name, Description: t.summary + " E.g. " + t.example, InputSchema: objectSchema(t.params), Annotations: hints}
 }
 
 // available says why a server cannot run the tool, if it cannot.

@@ -12,7 +12,7 @@ import (
 
 func retractTool() tool {
 	return tool{
-		name: "retract", summary: "Take back your own claim.", example: `{"hash":"3f9a1c07be52"}`, effect: signs,
+		name: "retract", summary: "Take back your own claim.", example: `{"hash":"3f9a1c07be52"}`, effect: signs, destructive: true,
 		params: []param{hashParam, reasonParam, {name: "restore", kind: booleanKind, description: "Undo, e.g. true"}, budgetParam.unlisted()},
 		run:    (*call).retract,
 	}

@@ -11,7 +11,7 @@ import (
 
 func settleTool() tool {
 	return tool{
-		name: "settle", summary: "Settle a question for everyone (admin).", effect: settles,
+		name: "settle", summary: "Settle a question for everyone (admin).", effect: settles, destructive: true,
 		example: `{"subject":"Aspirin","predicate":"dose","value":"75","reason":"new label"}`,
 		params: []param{
 			subjectParam, predicateParam, valueParam.optional(),

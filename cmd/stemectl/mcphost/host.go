@@ -30,13 +30,24 @@ type Host struct {
 }
 
 var hosts = []Host{
-	{"claude-code", addToJSON("mcpServers", "stdio"), os.UserHomeDir, ".claude.json"},
+	{"claude-code", addToJSON("mcpServers", "stdio"), chosenBy("CLAUDE_CONFIG_DIR", ""), ".claude.json"},
 	{"claude-desktop", addToJSON("mcpServers", ""), os.UserConfigDir, "Claude/claude_desktop_config.json"},
-	{"codex", addToTOML, os.UserHomeDir, ".codex/config.toml"},
+	{"codex", addToTOML, chosenBy("CODEX_HOME", ".codex"), "config.toml"},
 	{"cursor", addToJSON("mcpServers", ""), os.UserHomeDir, ".cursor/mcp.json"},
 	{"gemini", addToJSON("mcpServers", ""), os.UserHomeDir, ".gemini/settings.json"},
 	{"vscode", addToJSON("servers", "stdio"), os.UserConfigDir, "Code/User/mcp.json"},
 	{"windsurf", addToJSON("mcpServers", ""), os.UserHomeDir, ".codeium/windsurf/mcp_config.json"},
+}
+
+// chosenBy finds the folder that a host's environment variable names, or else its usual one below the home folder.
+func chosenBy(variable, usual string) func() (string, error) {
+	return func() (string, error) {
+		if dir := os.Getenv(variable); dir != "" {
+			return filepath.Abs(dir)
+		}
+		home, err := os.UserHomeDir()
+		return filepath.Join(home, usual), err
+	}
 }
 
 // Names lists the known hosts.
@@ -61,6 +72,24 @@ func Lookup(name string) (Host, error) {
 func (h Host) Path() (string, error) {
 	base, err := h.base()
 	return filepath.Join(base, filepath.FromSlash(h.file)), err
+}
+
+// Private reports whether a configuration file may hold a secret. Only the host's file for the
+// current user may, and only if it is not in a git repository, as dotfiles often are.
+func (h Host) Private(path string) bool {
+	own, err := h.Path()
+	if given, absErr := filepath.Abs(path); err != nil || absErr != nil || given != own {
+		return false
+	}
+	for ; filepath.Dir(own) != own; own = filepath.Dir(own) {
+		if target, err := filepath.EvalSymlinks(own); err == nil {
+			own = target
+		}
+		if _, err := os.Stat(filepath.Join(own, ".git")); err == nil {
+			return false
+		}
+	}
+	return true
 }
 
 // Write replaces a file in one step, following a symbolic link. Only its owner can read
