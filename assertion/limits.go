@@ -19,6 +19,8 @@ const (
 	MaxVectorLen = 4096
 	// MaxDerivedFrom bounds the number of hashes in derived_from.
 	MaxDerivedFrom = 64
+	// MaxEntityNames bounds the names that one entity is read under, when aliases join them.
+	MaxEntityNames = 64
 	// MaxSignatures bounds the signatures on one assertion, co-signers
 	// included.
 	MaxSignatures = 16

@@ -34,7 +34,7 @@ func (v *View) Aliases(name string) (names []string, joins []assertion.Recorded[
 					joins = append(joins, a)
 				}
 				for _, other := range []string{a.Entry.Name, a.Entry.Canonical} {
-					if !seen[other] && len(names) < maxAliases {
+					if !seen[other] && len(names) < assertion.MaxEntityNames {
 						seen[other] = true
 						names = append(names, other)
 					}

@@ -157,9 +157,6 @@ func (v *View) claimsBelow(prefix []byte, limit int) (out []*assertion.Claim, er
 	return out, err
 }
 
-// maxAliases bounds the names that one entity is read under.
-const maxAliases = 64
-
 // Labels returns the newest gold label of each question, by question, without
 // those that were taken back.
 func (v *View) Labels() (out []assertion.Recorded[*assertion.Label], err error) {

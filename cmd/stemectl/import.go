@@ -19,7 +19,7 @@ import (
 func importCommand(a *app) *cobra.Command {
 	var f importFlags
 	cmd := &cobra.Command{
-		Use: "import FILE", Short: "Import a table as signed claims, or import an export", SuggestFor: []string{"load"},
+		Use: "import FILE", Short: "Import a table as signed claims, or import an export",
 		Long: `Turn the rows of a table into signed claims. FILE is CSV, TSV, JSON, YAML, .xlsx or Parquet, optionally
 in .gz or .zip, a folder of such files, or - for standard input.
 

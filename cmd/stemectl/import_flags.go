@@ -10,6 +10,12 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer"
 )
 
+const (
+	defaultBatch   = 500
+	defaultWorkers = 4
+	keyringUsage   = "folder with one signing key per source (STEMEDB_KEYRING)"
+)
+
 type importFlags struct {
 	mapping     importer.Mapping
 	mappingFile string
@@ -30,10 +36,10 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&f.refused, "refused", "", "file for refused rows and cells (default: NAME.refused.csv next to the input)")
 	m := &f.mapping
 	flags.StringVar(&f.mappingFile, "mapping", "", "YAML file with the mapping; the flags below replace parts of it")
-	flags.StringVar(&f.keyring, "keyring", defaultKeyring(), "folder with one signing key per source (STEMEDB_KEYRING)")
+	flags.StringVar(&f.keyring, "keyring", defaultKeyring(), keyringUsage)
 	flags.StringVar(&f.state, "resume", "", "file that records the progress, so that an interrupted import can continue")
-	flags.IntVar(&f.batch, "batch", 500, "maximum number of claims per request, 1 to 1000; fewer on a slow connection")
-	flags.IntVar(&f.workers, "workers", 4, "number of concurrent requests")
+	flags.IntVar(&f.batch, "batch", defaultBatch, "maximum number of claims per request, 1 to 1000; fewer on a slow connection")
+	flags.IntVar(&f.workers, "workers", defaultWorkers, "number of concurrent requests")
 	flags.StringVar(&m.SubjectColumn, "subject-column", "", "column of the subject")
 	flags.StringSliceVar(&m.ValueColumns, "value-columns", nil, "columns that become one claim each, with the column's name as the predicate")
 	flags.StringVar(&m.PredicateColumn, "predicate-column", "", "column of the predicate, if each row is one claim")

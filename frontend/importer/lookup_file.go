@@ -25,8 +25,9 @@ type LookupFile struct {
 	File table.Options `yaml:",inline"`
 }
 
-// readLookupFiles moves the entries of each LookupFile into its field, so that the mapping stands alone.
-func (m *Mapping) readLookupFiles(ctx context.Context, dir string) error {
+// ReadLookupFiles moves the entries of each LookupFile into its field, so that the mapping stands alone.
+// Relative paths start from dir.
+func (m *Mapping) ReadLookupFiles(ctx context.Context, dir string) error {
 	for _, name := range slices.Sorted(maps.Keys(m.Fields)) {
 		f := m.Fields[name]
 		if f.LookupFile == nil {

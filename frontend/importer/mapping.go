@@ -106,7 +106,7 @@ func LoadMapping(ctx context.Context, path string) (Mapping, error) {
 	d := yaml.NewDecoder(f)
 	d.KnownFields(true)
 	if err = d.Decode(&m); err == nil {
-		err = m.readLookupFiles(ctx, filepath.Dir(path))
+		err = m.ReadLookupFiles(ctx, filepath.Dir(path))
 	}
 	if err != nil {
 		return m, fmt.Errorf("%s: %w", path, err)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/spill"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
@@ -28,6 +29,8 @@ type Plan struct {
 	Refused       int        `json:"refused"`
 	FirstClaims   []Unsigned `json:"first_claims"`
 	FirstRefusals []Refusal  `json:"first_refusals"`
+	// Amend, if set, may add to each claim before Each hands it on.
+	Amend func(*assertion.Assertion) `json:"-"`
 
 	mapper *Mapper
 	table  *table.Table
@@ -182,6 +185,9 @@ func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
 		for _, u := range all {
 			if err := mark(u.Claim); err != nil {
 				return err
+			}
+			if p.Amend != nil {
+				p.Amend(u.Claim)
 			}
 			if p.repeated[n/8]&(1<<(n%8)) != 0 {
 				row.Repeated++

@@ -1,0 +1,145 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/job"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+func loadCommand(a *app) *cobra.Command {
+	f := importFlags{batch: defaultBatch, workers: defaultWorkers}
+	var dir string
+	var files []string
+	cmd := &cobra.Command{
+		Use: "load FILE", Short: "Load the sources, descriptions and aliases of a job file",
+		Long: `Bring the sources, predicates and aliases that a YAML file names to the state that it describes.
+Nothing is stored before all files have been read and compared with the cluster, and loading the same
+files again changes nothing. Descriptions and aliases need an admin API key if authentication is on.
+
+  sources:
+    survey:
+      file: survey.csv
+      class: Expert
+      mapping: {subject_column: well, value_columns: [depth], object_type: auto}
+    atlas: {file: atlas.json, mapping: atlas.yaml, copies: survey}
+  predicates:
+    depth: {type: number, unit: m, tolerance: 0.5}
+  aliases:
+    - {alias: Old Well, canonical: W-1}
+    - {file: names.csv, alias: local_name, canonical: well}
+
+A mapping has the keys of "stemectl import --mapping". In a table of aliases, alias and canonical
+are columns.`,
+		Example: `  stemectl load wells.yaml --dry-run
+  stemectl load wells.yaml --file survey=survey-june.csv`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			o := job.Options{Dir: dir, Files: map[string]string{}, Keyring: f.keyring, TempDir: f.tempDir()}
+			for _, argument := range files {
+				name, path, _ := strings.Cut(argument, "=")
+				if err := required(path != "" && o.Files[name] == "", "--file takes SOURCE=PATH, once for a source"); err != nil {
+					return err
+				}
+				o.Files[name] = path
+			}
+			return f.load(a, cmd, args[0], o)
+		},
+	}
+	flags := cmd.Flags()
+	flags.BoolVar(&f.dryRun, "dry-run", false, "show what would change, and store nothing")
+	flags.StringVar(&dir, "dir", "", "folder where the job's paths start (default: that of FILE)")
+	flags.StringArrayVar(&files, "file", nil, "SOURCE=PATH: read this file instead of the one in the job; may be repeated")
+	flags.StringVar(&f.keyring, "keyring", defaultKeyring(), keyringUsage)
+	return cmd
+}
+
+func (f *importFlags) load(a *app, cmd *cobra.Command, path string, o job.Options) error {
+	c, err := a.client()
+	if err != nil {
+		return err
+	}
+	j, err := job.Open(cmd.Context(), path, o)
+	if err != nil {
+		return fmt.Errorf("nothing was stored: %w", err)
+	}
+	defer j.Close()
+	report, err := j.Load(cmd.Context(), c, func(s *job.Source, dryRun bool) (importer.Summary, error) {
+		if dryRun {
+			return importer.Summary{Rows: s.Plan.Rows, Claims: s.Plan.Claims, Nulls: s.Plan.Nulls, Refused: s.Plan.Refused}, nil
+		}
+		r, err := f.send(a, cmd, s.Plan, s.Input.Path)
+		if err != nil {
+			return importer.Summary{}, err
+		}
+		return r.Summary, nil
+	}, f.dryRun)
+	if err != nil {
+		return err
+	}
+	if err := a.show(cmd, report, func(w io.Writer) { printLoad(w, report) }); err != nil {
+		return err
+	}
+	var all importer.Summary
+	for _, s := range report.Sources {
+		all.Refused, all.Quarantined = all.Refused+s.Refused, all.Quarantined+s.Quarantined
+	}
+	return importOutcome(all)
+}
+
+func printLoad(w io.Writer, r *job.Report) {
+	for _, change := range r.Predicates {
+		line := "predicate " + table.Name(change.After.Name) + ": " + descriptionKeys(change.After)
+		if change.Before != nil {
+			line += " (was " + descriptionKeys(change.Before) + ")"
+		}
+		row(w, line)
+	}
+	printAliases(w, "removed", r.Aliases.Removed)
+	printAliases(w, "added", r.Aliases.Added)
+	if n := r.Aliases.Unlisted; n > 0 {
+		row(w, fmt.Sprintf("aliases that the job does not list, but that lead to its names: %d; they stay until stemectl alias --remove", n))
+	}
+	for _, s := range r.Sources {
+		row(w, "source "+table.Name(s.Name)+":")
+		(&importResult{Summary: s.Summary}).print(w)
+	}
+	switch {
+	case !r.Changed:
+		row(w, "nothing to change: the cluster is as the job describes it")
+	case r.DryRun:
+		row(w, "dry run, nothing was stored")
+	}
+}
+
+// descriptionKeys writes a description with the keys of a job file, apart from its name and defaults.
+func descriptionKeys(p *assertion.Predicate) string {
+	var keys map[string]any
+	raw, _ := json.Marshal(p) // texts and booleans always encode and decode
+	_ = json.Unmarshal(raw, &keys)
+	var parts []string
+	for _, key := range slices.Sorted(maps.Keys(keys)) {
+		if key != "name" && (key != "values" || p.Values != assertion.ValuesOne) {
+			parts = append(parts, fmt.Sprintf("%s: %v", key, keys[key]))
+		}
+	}
+	return "{" + strings.Join(parts, ", ") + "}"
+}
+
+func printAliases(w io.Writer, change string, aliases []assertion.Alias) {
+	const shown = 10
+	for _, alias := range aliases[:min(len(aliases), shown)] {
+		row(w, fmt.Sprintf("alias %s: %s for %s", change, table.Name(alias.Name), table.Name(alias.Canonical)))
+	}
+	if len(aliases) > shown {
+		row(w, fmt.Sprintf("and %d more %s; -o json lists all", len(aliases)-shown, change))
+	}
+}

@@ -1,0 +1,210 @@
+package job
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+const (
+	// maxAliases bounds those of a job, which are held in memory.
+	maxAliases = 1_000_000
+	// aliasWriters is how many aliases are sent at a time, so that they share log entries.
+	aliasWriters = 16
+)
+
+// AliasChanges is how the job's aliases differ from the stored ones.
+type AliasChanges struct {
+	Added []assertion.Alias `json:"added"`
+	// Removed are stored aliases that the job contradicts.
+	Removed   []assertion.Alias `json:"removed"`
+	Unchanged int               `json:"unchanged"`
+	// Unlisted counts the other stored aliases of the job's canonical names. They stay, since
+	// somebody else may have set them.
+	Unlisted int `json:"unlisted"`
+}
+
+// aliasTable gives each alias of a job its canonical name.
+type aliasTable map[string]string
+
+func (j *Job) readAliases(ctx context.Context, specs []aliasSpec) error {
+	j.aliases = aliasTable{}
+	for i, s := range specs {
+		var err error
+		switch {
+		case len(s.Alias) == 0 || s.Canonical == "":
+			err = errors.New(`give "alias" and "canonical"`)
+		case s.File != "":
+			if err = j.readAliasFile(ctx, s); err != nil {
+				err = fmt.Errorf("%s: %w", s.File, err)
+			}
+		case s.Mapping != nil:
+			err = errors.New(`"mapping" needs a "file"`)
+		default:
+			for _, name := range s.Alias {
+				err = cmp.Or(err, j.aliases.add(name, s.Canonical))
+			}
+		}
+		if err != nil {
+			return fmt.Errorf("entry %d of aliases: %w", i+1, err)
+		}
+	}
+	return j.aliases.checkChains()
+}
+
+// readAliasFile reads the table as if it made claims about each canonical name, so that all
+// that a mapping can do applies.
+func (j *Job) readAliasFile(ctx context.Context, s aliasSpec) error {
+	m, err := j.mapping(ctx, s.Mapping)
+	if err != nil {
+		return err
+	}
+	if m.SubjectColumn != "" || m.ObjectColumn != "" || len(m.ValueColumns) > 0 {
+		return errors.New(`"alias" and "canonical" name the columns: leave those of subject and values out of the mapping`)
+	}
+	m.SubjectColumn, m.ValueColumns, m.ObjectType, m.Source, m.Timestamp = s.Canonical, s.Alias, "text", "aliases", "2000-01-01"
+	in, err := j.open(ctx, j.path(s.File), m)
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	plan, err := in.Plan(ctx, m, j.options.Keyring)
+	if err != nil {
+		return inJobTerms(err)
+	}
+	return plan.Each(ctx, func(row importer.MappedRow) error {
+		if len(row.Refusals) > 0 {
+			return fmt.Errorf(`%s; correct the row, or leave it out with "skip" in the mapping`, row.Refusals[0])
+		}
+		for _, u := range row.Claims {
+			if err := j.aliases.add(u.Value(), u.Claim.Subject); err != nil {
+				return fmt.Errorf("%s: %w", importer.Refusal{File: row.File, Line: row.Line, Reason: "column " + table.Name(u.Column)}, err)
+			}
+		}
+		return nil
+	})
+}
+
+func (t aliasTable) add(name, canonical string) error {
+	a := assertion.Alias{Name: table.CleanName(name), Canonical: table.CleanName(canonical)}
+	if a.Name == a.Canonical { // tables of names often list the main one too
+		return nil
+	}
+	if err := a.Validate(); err != nil {
+		return err
+	}
+	if earlier, known := t[a.Name]; known && earlier != a.Canonical {
+		return fmt.Errorf("%s is an alias of both %s and %s, which would make them one entity: keep one",
+			table.Quote(a.Name), table.Quote(earlier), table.Quote(a.Canonical))
+	}
+	if t[a.Name] = a.Canonical; len(t) > maxAliases {
+		return fmt.Errorf("a job may have %d aliases: divide them among several jobs", maxAliases)
+	}
+	return nil
+}
+
+// checkChains refuses aliases that lead in a circle, and more names than an entity is read under.
+func (t aliasTable) checkChains() error {
+	names := map[string]int{}
+	for _, name := range slices.Sorted(maps.Keys(t)) {
+		end := name
+		for range assertion.MaxEntityNames {
+			if end = cmp.Or(t[end], end); end == name {
+				return fmt.Errorf("the aliases of %s lead back to it: make one name the canonical one", table.Quote(name))
+			}
+		}
+		if names[end]++; names[end] >= assertion.MaxEntityNames {
+			return fmt.Errorf("%s has too many aliases: an entity may have %d names", table.Quote(end), assertion.MaxEntityNames)
+		}
+	}
+	return nil
+}
+
+// compare returns the changes, and the entities that there are once they are made.
+func (t aliasTable) compare(ctx context.Context, node Node) (AliasChanges, entities, error) {
+	changes, joined := AliasChanges{Added: []assertion.Alias{}, Removed: []assertion.Alias{}}, entities{}
+	missing, canonicals := maps.Clone(t), map[string]bool{}
+	for name, canonical := range t {
+		canonicals[canonical] = true
+		joined.join(name, canonical)
+	}
+	for q := (client.Query{Limit: 1000}); ; {
+		page, err := node.Aliases(ctx, q)
+		if err != nil {
+			return changes, nil, fmt.Errorf("read the aliases: %w", err)
+		}
+		for _, a := range page.Aliases {
+			switch wanted, listed := t[a.Name]; {
+			case wanted == a.Canonical:
+				changes.Unchanged++
+				delete(missing, a.Name)
+			case listed, canonicals[a.Name] && t[a.Canonical] != "" && t.end(a.Canonical) == a.Name:
+				changes.Removed = append(changes.Removed, assertion.Alias{Name: a.Name, Canonical: a.Canonical, Removed: true})
+			default:
+				if joined.join(a.Name, a.Canonical); canonicals[a.Canonical] {
+					changes.Unlisted++
+				}
+			}
+		}
+		if q.Cursor = page.NextCursor; q.Cursor == "" {
+			break
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(missing)) {
+		changes.Added = append(changes.Added, assertion.Alias{Name: name, Canonical: t[name]})
+	}
+	return changes, joined, nil
+}
+
+// end is the name that the aliases of a name lead to.
+func (t aliasTable) end(name string) string {
+	for t[name] != "" {
+		name = t[name]
+	}
+	return name
+}
+
+func storeAliases(ctx context.Context, node Node, aliases []assertion.Alias) error {
+	group, sending := errgroup.WithContext(ctx)
+	group.SetLimit(aliasWriters)
+	for _, a := range aliases {
+		if sending.Err() != nil {
+			break
+		}
+		group.Go(func() error {
+			if _, err := node.SetAlias(sending, &a); err != nil {
+				return fmt.Errorf("alias %s of %s: %w", table.Quote(a.Name), table.Quote(a.Canonical), err)
+			}
+			return nil
+		})
+	}
+	return cmp.Or(group.Wait(), ctx.Err())
+}
+
+// entities is a forest in which the names of each entity form one tree.
+type entities map[string]string
+
+func (e entities) join(a, b string) {
+	if a, b = e.root(a), e.root(b); a != b {
+		e[a] = b
+	}
+}
+
+// root is the same name for all names of an entity.
+func (e entities) root(name string) string {
+	for e[name] != "" {
+		e[name] = cmp.Or(e[e[name]], e[name])
+		name = e[name]
+	}
+	return name
+}

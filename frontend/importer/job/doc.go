@@ -1,0 +1,15 @@
+// Package job reads a job file, and brings a cluster to the state that it describes: sources
+// with their files and mappings, descriptions of predicates, and aliases.
+//
+// Open checks the job and reads all its files. Job.Load compares them with the cluster and
+// stores what differs. Package importer imports each source.
+//
+// Invariants
+//   - Nothing is written before all files have been read and compared with the cluster.
+//   - Loading the same files again writes nothing, and completes a load that was interrupted.
+//   - Descriptions and aliases are stored before claims, and an original before its copies.
+//   - A copy names the original's claims on the same question in derived_from. Whether their
+//     values are the same is decided when the question is answered, not here.
+//
+// It never changes a source, a predicate or a name that the job does not mention.
+package job

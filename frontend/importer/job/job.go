@@ -1,0 +1,187 @@
+package job
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/spelling"
+)
+
+// Options say where the files of a job are.
+type Options struct {
+	// Dir is where the job's relative paths start; empty for the folder of the job file.
+	Dir string
+	// Files replace the files of sources, by their names. They are not relative to Dir.
+	Files map[string]string
+	// Keyring is the folder that remembers the times of files.
+	Keyring string
+	TempDir string
+}
+
+// Job is a job file whose files have all been read. It must be closed.
+type Job struct {
+	options    Options
+	sources    []*Source // each after those that it copies
+	predicates []*assertion.Predicate
+	aliases    aliasTable
+}
+
+// Source is one source of a job, ready to be imported.
+type Source struct {
+	Name  string
+	Input *importer.Input
+	Plan  *importer.Plan
+
+	mapping importer.Mapping
+	path    string
+	copies  []*Source
+	copied  bool
+}
+
+// Open reads a job file and everything that it names. The job file is checked first, so that a
+// slip in it shows before the large files are read.
+func Open(ctx context.Context, path string, o Options) (*Job, error) {
+	o.Dir = cmp.Or(o.Dir, filepath.Dir(path))
+	j := &Job{options: o}
+	if err := j.read(ctx, path); err != nil {
+		return nil, errors.Join(fmt.Errorf("%s: %w", path, err), j.Close())
+	}
+	return j, nil
+}
+
+// Close closes the files of the job.
+func (j *Job) Close() (err error) {
+	for _, s := range j.sources {
+		if s.Input != nil {
+			err = errors.Join(err, s.Input.Close())
+		}
+	}
+	return err
+}
+
+func (j *Job) read(ctx context.Context, path string) error {
+	spec, err := readSpec(path)
+	if err != nil {
+		return err
+	}
+	if j.predicates, err = readPredicates(spec.Predicates); err != nil {
+		return err
+	}
+	if err := j.declareSources(ctx, spec.Sources); err != nil {
+		return err
+	}
+	if err := j.readAliases(ctx, spec.Aliases); err != nil {
+		return err
+	}
+	for _, s := range j.sources {
+		if s.Input, err = j.open(ctx, s.path, s.mapping); err == nil {
+			s.Plan, err = s.Input.Plan(ctx, s.mapping, j.options.Keyring)
+		}
+		if err != nil {
+			return fmt.Errorf("source %s: %w", table.Name(s.Name), inJobTerms(err))
+		}
+	}
+	return nil
+}
+
+func (j *Job) declareSources(ctx context.Context, specs map[string]sourceSpec) error {
+	names := slices.Sorted(maps.Keys(specs))
+	for _, name := range slices.Sorted(maps.Keys(j.options.Files)) {
+		if !slices.Contains(names, name) {
+			return fmt.Errorf("--file names the source %s, but the job has %s", table.Quote(name), cmp.Or(table.List(names), "none"))
+		}
+	}
+	declared, spellings := map[string]*Source{}, map[string]string{}
+	var declare func(name string, copiers []string) error
+	declare = func(name string, copiers []string) error {
+		if slices.Contains(copiers, name) {
+			return fmt.Errorf("%s copies itself, by way of %s: an original cannot be a copy of its copy", table.Name(name), table.List(copiers))
+		}
+		if declared[name] != nil {
+			return nil
+		}
+		s, err := j.declareSource(ctx, name, specs[name])
+		if err != nil {
+			return fmt.Errorf("source %s: %w", table.Name(name), err)
+		}
+		same := spelling.SameSource(s.Name)
+		if other, taken := spellings[same]; taken {
+			return fmt.Errorf("%s and %s are spellings of one source: put its files in one folder, or rename one", table.Quote(other), table.Quote(name))
+		}
+		spellings[same] = name
+		for _, original := range specs[name].Copies {
+			if !slices.Contains(names, original) {
+				return fmt.Errorf("%s copies %s, but the job's sources are %s", table.Name(name), table.Quote(original), table.List(names))
+			}
+			if err := declare(original, append(copiers, name)); err != nil {
+				return err
+			}
+			s.copies, declared[original].copied = append(s.copies, declared[original]), true
+		}
+		declared[name], j.sources = s, append(j.sources, s)
+		return nil
+	}
+	for _, name := range names {
+		if err := declare(name, nil); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (j *Job) declareSource(ctx context.Context, name string, spec sourceSpec) (*Source, error) {
+	given := j.options.Files[name]
+	switch {
+	case table.CleanName(name) == "":
+		return nil, errors.New("it needs a name")
+	case spec.File == "" && given == "" || spec.Mapping == nil:
+		return nil, errors.New(`give "file" and "mapping"`)
+	}
+	m, err := j.mapping(ctx, spec.Mapping)
+	if err != nil {
+		return nil, err
+	}
+	if m.SourceColumn != "" {
+		return nil, errors.New(`its mapping has a source_column, but a job names each source itself: ` +
+			`list the file once for each source, and choose its rows with "skip"`)
+	}
+	if m.Source = table.CleanName(name); spec.Class != "" {
+		m.SourceClass, m.SourceClassColumn = spec.Class, ""
+	}
+	trial := m
+	trial.Timestamp = cmp.Or(m.Timestamp, "2000-01-01") // the file will give one
+	if _, err := importer.NewMapper(trial); err != nil {
+		return nil, inJobTerms(err)
+	}
+	return &Source{Name: m.Source, mapping: m, path: cmp.Or(given, j.path(spec.File))}, nil
+}
+
+func (j *Job) mapping(ctx context.Context, spec *mappingSpec) (importer.Mapping, error) {
+	switch {
+	case spec == nil:
+		return importer.Mapping{Confidence: 1}, nil
+	case spec.path != "":
+		return importer.LoadMapping(ctx, j.path(spec.path))
+	}
+	err := spec.inline.ReadLookupFiles(ctx, j.options.Dir)
+	return spec.inline, err
+}
+
+func (j *Job) path(written string) string {
+	if filepath.IsAbs(written) {
+		return written
+	}
+	return filepath.Join(j.options.Dir, written)
+}
+
+func (j *Job) open(ctx context.Context, path string, m importer.Mapping) (*importer.Input, error) {
+	return importer.OpenPath(ctx, path, m.File.Member, table.Resources{TempDir: j.options.TempDir})
+}

@@ -1,0 +1,113 @@
+package job
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/lens/measure"
+)
+
+// PredicateChange is a description that differs from the stored one.
+type PredicateChange struct {
+	// Before is nil if the predicate has no description.
+	Before *assertion.Predicate `json:"before"`
+	After  *assertion.Predicate `json:"after"`
+}
+
+func readPredicates(specs map[string]map[string]yaml.Node) (all []*assertion.Predicate, _ error) {
+	owners := map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(specs)) {
+		p, err := readPredicate(table.CleanName(name), specs[name])
+		if err != nil {
+			return nil, fmt.Errorf("predicate %s: %w", table.Name(name), err)
+		}
+		for _, each := range append([]string{p.Name}, p.Aliases...) {
+			if owner, taken := owners[each]; taken {
+				return nil, fmt.Errorf("the predicates %s and %s both have the name %s: leave it to one",
+					table.Quote(owner), table.Quote(name), table.Quote(each))
+			}
+			owners[each] = name
+		}
+		all = append(all, p)
+	}
+	return all, nil
+}
+
+// readPredicate goes through the JSON form, so that a job has the keys and the checks of the HTTP API.
+func readPredicate(name string, keys map[string]yaml.Node) (*assertion.Predicate, error) {
+	fields := map[string]any{"name": name}
+	for _, key := range slices.Sorted(maps.Keys(keys)) {
+		node := keys[key]
+		if key == "name" {
+			return nil, fmt.Errorf(`line %d: its name is the key that it stands under: leave "name" out`, node.Line)
+		}
+		var err error
+		switch {
+		case key == "aliases":
+			fields[key], err = decodeAs[importer.OneOrMore](&node)
+		case node.ShortTag() == "!!bool":
+			fields[key], err = decodeAs[bool](&node)
+		default: // a tolerance is text, however much it looks like a number
+			fields[key], err = decodeAs[string](&node)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("line %d: %s has a list or keys where a value belongs", node.Line, table.Name(key))
+		}
+	}
+	raw, err := json.Marshal(fields)
+	if err != nil {
+		return nil, err
+	}
+	p, err := assertion.DecodePredicateJSON(raw)
+	if err != nil {
+		return nil, err
+	}
+	if err := p.Validate(); err != nil {
+		return nil, err
+	}
+	if p.Unit != "" && !measure.KnowsUnit(p.Unit) {
+		return nil, errors.New("the unit " + table.Quote(p.Unit) + " is unknown: use a UCUM code such as mg, % or [ft_i]; currencies are none")
+	}
+	return p, nil
+}
+
+func decodeAs[T any](node *yaml.Node) (value T, _ error) {
+	err := node.Decode(&value)
+	return value, err
+}
+
+// comparePredicates returns the descriptions that the cluster lacks.
+func comparePredicates(ctx context.Context, node Node, wanted []*assertion.Predicate) ([]PredicateChange, error) {
+	changes := []PredicateChange{}
+	for _, p := range wanted {
+		known, err := node.Predicate(ctx, p.Name, client.Consistency{})
+		if err != nil {
+			return nil, fmt.Errorf("read the description of %s: %w", table.Name(p.Name), err)
+		}
+		stored := known.Description
+		if stored != nil && stored.Name != p.Name { // that of a predicate which has this name as an alias
+			stored = nil
+		}
+		if stored == nil && !p.Removed || stored != nil && !sameDescription(stored, p) {
+			changes = append(changes, PredicateChange{stored, p})
+		}
+	}
+	return changes, nil
+}
+
+func sameDescription(a, b *assertion.Predicate) bool {
+	first, _ := a.MarshalBinary() // which never fails
+	second, _ := b.MarshalBinary()
+	return bytes.Equal(first, second)
+}
