@@ -20,6 +20,9 @@ func (v *View) CommonName(name string) string {
 // first, and the aliases that join them; at most 64 names.
 func (v *View) Aliases(name string) (names []string, joins []assertion.Recorded[*assertion.Alias], err error) {
 	names = []string{name}
+	if v.db.used.lacks(aboutAlias) {
+		return names, nil, nil
+	}
 	seen := map[string]bool{name: true}
 	joined := map[assertion.Alias]bool{}
 	for i := 0; i < len(names); i++ {

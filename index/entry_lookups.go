@@ -43,7 +43,11 @@ const (
 )
 
 func lookup(about byte, parts ...[]byte) []byte {
-	return key(spaceLookup, append([][]byte{{about}}, parts...)...)
+	k := append(make([]byte, 0, keyCapacity), spaceLookup, about)
+	for _, p := range parts {
+		k = append(k, p...)
+	}
+	return k
 }
 
 // lookups are the keys by which an entry is found, with its sequence at their

@@ -14,6 +14,13 @@ import (
 // known; nil if there is none. Another name belongs to the predicate whose description
 // has claimed it last.
 func (v *View) Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error) {
+	if p := v.pass; p != nil && p.known == v.known {
+		return p.predicates.get(name, func() (*assertion.Recorded[*assertion.Predicate], error) { return v.readPredicate(name) })
+	}
+	return v.readPredicate(name)
+}
+
+func (v *View) readPredicate(name string) (*assertion.Recorded[*assertion.Predicate], error) {
 	own, err := v.described(name)
 	if err != nil || own != nil {
 		return own, err
@@ -77,6 +84,9 @@ func (v *View) DescribedPredicates(after string, limit int) (out []assertion.Rec
 
 // Settlement returns what was decided on a question, nil if it is open.
 func (v *View) Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error) {
+	if v.db.used.lacks(aboutSettlement) {
+		return nil, nil
+	}
 	e, found, err := v.latest(lookup(aboutSettlement, question(subject, predicate)))
 	if err != nil || !found {
 		return nil, err
@@ -97,6 +107,11 @@ func (v *View) SettlementAt(subject, predicate string, at uint64) (*assertion.Re
 	then := *v
 	then.known = new(at)
 	return then.Settlement(subject, predicate)
+}
+
+// HasSettlements reports whether a question of a subject was ever settled, whatever time the view is of.
+func (v *View) HasSettlements(subject string) (bool, error) {
+	return v.has(lookup(aboutSettlement, []byte(subject), zero))
 }
 
 // Settlements returns up to limit questions that were settled at a time, in their order, after one.

@@ -22,6 +22,7 @@ type Iterator struct {
 	view     *View
 	filter   assertion.Filter
 	iter     *pebble.Iterator
+	ahead    []*aheadClaim // is walked instead if iter is nil, and begins with the current claim
 	started  bool
 	resume   []byte // key after which to begin
 	claim    *assertion.Claim
@@ -71,7 +72,10 @@ func (v *View) scanAfter(f assertion.Filter, after []byte) *Iterator {
 // scan for them (see StopAfter). Scanned is how many it read, truncated whether a
 // bound has cut off the rest.
 func (v *View) Claims(f assertion.Filter, most, scan int) (claims []*assertion.Claim, scanned int, truncated bool, err error) {
-	it := v.Scan(f)
+	it := v.scanAhead(f)
+	if it == nil {
+		it = v.Scan(f)
+	}
 	it.StopAfter(scan)
 	defer func() { err = errors.Join(err, it.Close()) }()
 	for it.Next() {
@@ -115,7 +119,7 @@ func (it *Iterator) Next() bool {
 		if !it.advance() {
 			return false
 		}
-		o, err := orderAtEnd(it.iter.Key())
+		o, err := it.order()
 		if err != nil {
 			it.err = it.view.db.explain(err)
 			return false
@@ -141,11 +145,7 @@ func (it *Iterator) read(s seq) (*assertion.Claim, error) {
 	if known, err := it.view.knewClaim(s); err != nil || !known {
 		return nil, err
 	}
-	var signer []byte
-	if it.filter.Agent != nil && it.view.known == nil {
-		signer = it.filter.Agent[:]
-	}
-	stored, err := it.view.db.loadContaining(it.view.snapshot, s, signer)
+	stored, err := it.load(s)
 	if err != nil {
 		return nil, err
 	}
@@ -163,7 +163,34 @@ func (it *Iterator) read(s seq) (*assertion.Claim, error) {
 	return c, nil
 }
 
+// load reads the current claim. It may return nil for one that the filter's agent has not signed.
+func (it *Iterator) load(s seq) (*storedClaim, error) {
+	if it.iter == nil && it.ahead[0].stored != nil {
+		stored, err := decodeStored(s, it.ahead[0].stored)
+		return stored, it.view.db.explain(err)
+	}
+	var signer []byte
+	if it.filter.Agent != nil && it.view.known == nil {
+		signer = it.filter.Agent[:]
+	}
+	return it.view.db.loadContaining(it.view.snapshot, s, signer)
+}
+
+func (it *Iterator) order() (order, error) {
+	if it.iter == nil {
+		return it.ahead[0].order, nil
+	}
+	return orderAtEnd(it.iter.Key())
+}
+
 func (it *Iterator) advance() bool {
+	if it.iter == nil {
+		if it.started && len(it.ahead) > 0 {
+			it.ahead = it.ahead[1:]
+		}
+		it.started = true
+		return len(it.ahead) > 0
+	}
 	var ok bool
 	switch {
 	case it.started:

@@ -33,7 +33,14 @@ func (b *Batch) judgeStatus(e *assertion.SourceStatus, record []byte) (cluster.O
 
 // Source returns what is known of a source; both fields are empty if that is
 // nothing.
-func (v *View) Source(h assertion.Hash) (out assertion.SourceRecord, err error) {
+func (v *View) Source(h assertion.Hash) (assertion.SourceRecord, error) {
+	if p := v.pass; p != nil && p.known == v.known {
+		return p.sources.get(h, func() (assertion.SourceRecord, error) { return v.readSource(h) })
+	}
+	return v.readSource(h)
+}
+
+func (v *View) readSource(h assertion.Hash) (out assertion.SourceRecord, err error) {
 	if out.Statuses, err = all[*assertion.SourceStatus](v, lookup(aboutStatus, h[:])); err != nil {
 		return out, err
 	}
@@ -43,6 +50,9 @@ func (v *View) Source(h assertion.Hash) (out assertion.SourceRecord, err error) 
 	}
 	return out, err
 }
+
+// HasRetractedSources reports whether any source is retracted now, whatever time the view is of.
+func (v *View) HasRetractedSources() (bool, error) { return v.has(lookup(aboutRetracted)) }
 
 // Sources returns up to limit hashes of registered sources in their order,
 // beginning after one.

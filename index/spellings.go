@@ -54,12 +54,19 @@ func (v *View) spellings(names []string, spaces ...[]byte) (found map[string][]s
 // StatedPredicates returns up to limit predicates of a subject, sorted. Unlike Predicates,
 // it includes those whose claims are all hidden now, which a past state may show.
 func (v *View) StatedPredicates(subject string, limit int) (predicates []string, err error) {
-	err = v.seekNames(namePrefix(spaceQuestion, subject), func(seek spelling.Seek) {
-		for name := seek(nil); name != nil && len(predicates) < limit; name = seek(append(bytes.Clone(name), 1)) {
-			predicates = append(predicates, string(name))
-		}
-	})
-	return predicates, err
+	var c *cursor
+	if v.pass != nil {
+		c = &v.pass.questions
+	} else {
+		c = new(cursor)
+		defer func() { err = errors.Join(err, v.db.explain(c.close())) }()
+	}
+	prefix := namePrefix(spaceQuestion, subject)
+	for target := prefix; len(predicates) < limit && c.seek(v, target, 1, nearKeys) && bytes.HasPrefix(c.Key(), prefix); {
+		name, _, _ := bytes.Cut(c.Key()[len(prefix):], zero)
+		predicates, target = append(predicates, string(name)), append(append(target[:len(prefix)], name...), 1)
+	}
+	return predicates, v.db.explain(c.err)
 }
 
 // seekNames lets use seek among the zero-terminated names that follow a key prefix.
@@ -82,7 +89,18 @@ func (v *View) seekNames(prefix []byte, use func(spelling.Seek)) error {
 
 // HasAliases reports whether any names were ever joined.
 func (v *View) HasAliases() (bool, error) {
-	prefix := lookup(aboutAlias)
+	if v.pass != nil && v.pass.aliased != nil {
+		return *v.pass.aliased, nil
+	}
+	aliased, err := v.has(lookup(aboutAlias))
+	if v.pass != nil && err == nil {
+		v.pass.aliased = new(aliased)
+	}
+	return aliased, err
+}
+
+// has reports whether there is a key with a prefix.
+func (v *View) has(prefix []byte) (bool, error) {
 	if v.unused(prefix) {
 		return false, nil
 	}

@@ -208,7 +208,7 @@ func (b *Batch) writeSums(name sumsName, s *sums, empty bool) error {
 // Outline says how many values the visible claims on a question give, and how many of
 // them hold for a time only or deny a value.
 func (v *View) Outline(subject, predicate string) (values, qualified uint64, err error) {
-	raw, err := v.db.get(v.snapshot, questionStateKey(question(subject, predicate)))
+	raw, err := v.stateOf(questionStateKey(question(subject, predicate)))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return 0, 0, nil
 	}

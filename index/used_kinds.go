@@ -30,6 +30,9 @@ func (u *usedKinds) mark(k []byte) *atomic.Bool {
 	return nil
 }
 
+// lacks reports that there is no lookup with a letter. It spares the commonest reads making a key.
+func (u *usedKinds) lacks(about byte) bool { return !u.lookups[about].Load() }
+
 // add notes a key that is stored or about to be.
 func (u *usedKinds) add(k []byte) {
 	if mark := u.mark(k); mark != nil {
@@ -59,8 +62,8 @@ func (d *DB) readUsedKinds() error {
 	return nil
 }
 
-// unused reports that there certainly is no key of the kind of a key or prefix.
+// unused reports that there certainly is no key with a prefix, mostly because there is none of its kind.
 func (v *View) unused(k []byte) bool {
 	mark := v.db.used.mark(k)
-	return mark != nil && !mark.Load()
+	return mark != nil && (!mark.Load() || v.lacksLookup(k))
 }

@@ -22,6 +22,10 @@ type View struct {
 	unknown *boundary
 	// retracted remembers which sources are retracted.
 	retracted map[assertion.Hash]bool
+	// pass is nil until a reader of many subjects asks for one (pass.go).
+	pass *pass
+	// forked says that the snapshot belongs to another view.
+	forked bool
 }
 
 // View opens a view of the newest state. ErrClosed if the index was closed.
@@ -112,9 +116,12 @@ func (v *View) Close() error {
 	if v.snapshot == nil {
 		return nil
 	}
-	err := v.snapshot.Close()
-	v.snapshot = nil
-	v.db.views.Done()
+	err := v.db.explain(v.pass.close())
+	if !v.forked {
+		err = errors.Join(err, v.snapshot.Close())
+		v.db.views.Done()
+	}
+	v.snapshot, v.pass = nil, nil
 	return err
 }
 

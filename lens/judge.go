@@ -92,7 +92,9 @@ func (in *Input) judge(l Lens, ranked []Candidate, r *Resolution) []Candidate {
 	}
 	judgement, balances := j.judgement(answer)
 	r.Conflict = j.conflict(judgement, balances)
-	judgement.Reason = j.reason(judgement, balances, first)
+	if !in.Terse {
+		judgement.Reason = j.reason(judgement, balances, first)
+	}
 	if len(answer) > 1 || len(answer) == 1 && (answer[0].denied || answer[0].Object != first) {
 		r.Explanation.Decision = judgement.Reason
 	}

@@ -69,6 +69,9 @@ type Input struct {
 	Elsewhen int
 	// heard are the claims behind the voices, by RulesV2.
 	heard []voice
+	// Terse leaves out the sentences that explain a result, for a reader that shows none.
+	Terse bool
+
 	// statements are those that count, by RulesV3. The others were replaced by their own source,
 	// overtaken by one of updates, or held in a period that has ended.
 	statements, replaced, overtaken, updates, ended []statement

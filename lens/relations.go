@@ -52,7 +52,7 @@ func (r *relations) exclude(a, b assertion.ObjectValue) bool {
 
 // contains reports whether inner is a more precise form of outer, as a number in a range is.
 func (r *relations) contains(outer, inner assertion.ObjectValue) bool {
-	return !plainNumbers(outer, inner) && r.read(outer).Contains(r.read(inner))
+	return outer != inner && !plainNumbers(outer, inner) && r.read(outer).Contains(r.read(inner))
 }
 
 // isRange reports whether a value can have others inside it.

@@ -38,7 +38,9 @@ func (l skeptic) weigh(in Input) *Resolution {
 	ranked := in.bySupport()
 	r := resolve(l, in, ranked)
 	if r.supported() {
-		r.Confidence = r.Winner.Share
+		if r.Confidence = r.Winner.Share; in.Terse {
+			return r
+		}
 		r.because("%s by %s; %s has the largest share, %.6g",
 			plural(uint64(len(ranked)), "value"), plural(r.Explanation.Voices, "voice"), quoted(r.Winner), r.Winner.Share)
 	}

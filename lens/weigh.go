@@ -105,6 +105,9 @@ func (in *Input) timely() []statement {
 // joinValues gives every statement the value that its own counts for. The current statements
 // decide which values those are. It returns the result as in Tally.Others.
 func (in *Input) joinValues(current, timely []statement) (others map[assertion.ObjectValue][]assertion.ObjectValue) {
+	if len(in.ended) == 0 && !slices.ContainsFunc(timely, func(s statement) bool { return s.value != timely[0].value }) {
+		return nil // as for most questions
+	}
 	stated := in.tally(current, false)
 	countsFor := map[assertion.ObjectValue]assertion.ObjectValue{}
 	for i, to := range in.Rules.joiner(in.Grouping, RulesV3)(stated.Values) {

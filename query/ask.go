@@ -27,6 +27,8 @@ type Ask struct {
 	scan int
 	// sources asks for the claims that name the sources of an answer.
 	sources bool
+	// terse is lens.Input.Terse.
+	terse bool
 	// decided lets a decision override the lens whatever the filter selects.
 	decided bool
 }

@@ -61,6 +61,24 @@ func (r Reader) settled(stored settlement, subjects []string, at uint64) (*v1.Se
 	return out, nil
 }
 
+// eachDecision visits the questions of subjects with a prefix that were settled at a time.
+func (r Reader) eachDecision(prefix string, at uint64, visit func(assertion.Question) error) error {
+	for after := (assertion.Question{Subject: prefix}); ; {
+		decisions, err := r.view.Settlements(after, at, v1.DefaultLimit)
+		if err = cmp.Or(err, r.ctx.Err()); err != nil || len(decisions) == 0 {
+			return err
+		}
+		for _, d := range decisions {
+			if after = (assertion.Question{Subject: d.Entry.Subject, Predicate: d.Entry.Predicate}); !strings.HasPrefix(after.Subject, prefix) {
+				return nil
+			}
+			if err := visit(after); err != nil {
+				return err
+			}
+		}
+	}
+}
+
 // DecisionsRequest asks for the decisions on the questions after one.
 type DecisionsRequest struct {
 	Limit int

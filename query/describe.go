@@ -98,7 +98,11 @@ func (r Reader) settledPredicates(a Ask) (predicates []string, err error) {
 		return nil, err
 	}
 	for _, subject := range subjects {
-		for after := (assertion.Question{Subject: subject}); len(predicates) < maxNames; {
+		ever, err := r.view.HasSettlements(subject)
+		if err != nil {
+			return nil, err
+		}
+		for after := (assertion.Question{Subject: subject}); ever && len(predicates) < maxNames; {
 			next, err := r.view.Settlements(after, until(a.Filter.AsOf), 1)
 			if err != nil {
 				return nil, err

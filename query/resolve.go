@@ -92,6 +92,7 @@ func (r Reader) input(a Ask, needs lens.Needs) (q question, err error) {
 		return q, err
 	}
 	q.Subject, q.Index, q.Parameters, q.Aliases = a.Filter.Subject, r.index(), parameters(a, r), aliasNames(names, joins)
+	q.Terse = a.terse
 	return q, r.provide(a, &q.Input, needs)
 }
 

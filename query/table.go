@@ -3,12 +3,11 @@ package query
 import (
 	"context"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
 )
 
@@ -29,6 +28,11 @@ type Table struct {
 	conditions []*condition
 	columns    map[string]*tableColumn
 	end        v1.TableEnd
+	// filled are the columns in which a row that was sent has an answer.
+	filled map[string]bool
+	// plain says that every visible claim counts, so that one without a period or a denial is enough
+	// for an answer.
+	plain bool
 	// tied and truncated count such cells among the rows that were sent.
 	tied, truncated int
 }
@@ -36,7 +40,13 @@ type Table struct {
 // Table checks a request, so that mistakes are reported before anything is sent.
 func (r Reader) Table(req TableRequest) (*Table, error) {
 	req.scan = v1.MaxScannedClaims // as for a question that is asked by itself
-	t := &Table{r: r, req: req, columns: map[string]*tableColumn{}}
+	req.sources, req.terse, req.Show = true, !req.Answers, union(nil, req.Show)
+	retracted, err := r.view.HasRetractedSources()
+	if err != nil {
+		return nil, err
+	}
+	t := &Table{r: r, req: req, columns: map[string]*tableColumn{}, filled: map[string]bool{}}
+	t.plain = !retracted && r.known == nil && !Narrowed(req.Filter) && req.Lens.Name() == DefaultLens
 	for _, text := range req.Where {
 		c, err := r.parseCondition(text)
 		if err != nil {
@@ -56,7 +66,7 @@ func (r Reader) Table(req TableRequest) (*Table, error) {
 func (t *Table) Index() uint64 { return t.r.index() }
 
 // Write sends the header, the rows and the end. It may take longer than other reads, so it has a
-// context of its own. It holds one row at a time, and the names of all rows only to sort them.
+// context of its own. It holds a few batches of rows, and the names of all rows only to sort them.
 func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error {
 	reader := t.r
 	reader.ctx = ctx
@@ -72,27 +82,26 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 	if err := send(v1.TableLine{Header: header}); err != nil {
 		return err
 	}
-	rows := t.matching(entities)
-	if t.req.Sort != "" {
-		if rows, err = t.sorted(rows); err != nil {
-			return err
-		}
-	}
 	page := t.req.Window
-	err = rows(func(name string) error {
-		wanted := t.end.Total >= page.Offset && (page.Limit == 0 || t.end.Rows < page.Limit)
-		cells, err := t.cells(name, wanted)
-		if err != nil || len(cells) == 0 && len(t.conditions) == 0 {
-			return err
-		}
-		if t.end.Total++; !wanted {
+	selects := len(t.conditions) > 0 || t.req.Sort != "" || page != Window{}
+	if selects {
+		entities = t.page(entities)
+	}
+	err = inOrder(t.r, entities, len(t.columns), t.row, func(name string, row tableRow) error {
+		if len(row.cells) == 0 && !selects {
 			return nil
 		}
-		t.end.Rows++
-		return send(v1.TableLine{Row: &v1.TableRow{Subject: name, Cells: cells}})
+		for predicate := range row.cells {
+			t.filled[predicate] = true
+		}
+		t.end.Rows, t.tied, t.truncated = t.end.Rows+1, t.tied+row.tied, t.truncated+row.truncated
+		return send(v1.TableLine{Row: &v1.TableRow{Subject: name, Cells: row.cells}})
 	})
 	if err != nil {
 		return err
+	}
+	if !selects {
+		t.end.Total = t.end.Rows
 	}
 	if page.Limit > 0 {
 		t.end.NextCursor = page.next(t.end.Total)
@@ -103,136 +112,115 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 	return send(v1.TableLine{End: &t.end})
 }
 
-// header chooses the columns. They do not depend on conditions or pages.
-func (t *Table) header(entities entityWalk) (*v1.TableHeader, error) {
-	names := union(nil, t.req.Show)
-	if len(names) == 0 {
-		answered := map[string]bool{}
-		err := entities(func(name string) error {
-			predicates, err := t.predicatesOf(name)
-			for _, predicate := range predicates {
-				if err == nil && !answered[predicate] {
-					var resolution *lens.Resolution
-					if _, resolution, err = t.r.resolveOneOfMany(t.req.about(name, predicate), t.req.Lens); err == nil && resolution.Judgement.Verdict != lens.Unclaimed {
-						answered[predicate] = true
-					}
-				}
-			}
-			return err
-		})
-		if err != nil {
-			return nil, err
-		}
-		names = slices.Sorted(maps.Keys(answered))
-	}
-	header := &v1.TableHeader{Columns: []v1.TableColumn{}, Lens: t.req.Lens.Name(), Index: t.Index()}
-	for _, name := range names {
-		_, description, err := t.r.predicateNames(name)
-		if err != nil {
-			return nil, err
-		}
-		t.columns[name] = newTableColumn(description)
-		header.Columns = append(header.Columns, v1.TableColumn{Predicate: name, Unit: t.columns[name].unit})
-	}
-	return header, nil
-}
-
-// predicatesOf returns the predicates that may have an answer for an entity.
-func (t *Table) predicatesOf(name string) ([]string, error) {
-	if len(t.req.Show) > 0 {
-		return union(nil, t.req.Show), nil
-	}
-	a := t.req.about(name, "")
-	stated, complete, err := t.r.statedPredicates(a)
-	if err != nil {
-		return nil, err
-	}
-	if !complete {
-		return nil, fault.Invalid("show", fmt.Sprintf("%.80q has more than %d predicates", name, maxNames), "name the predicates that you want")
-	}
-	settled, err := t.r.settledPredicates(a)
-	if err != nil {
-		return nil, err
-	}
-	for i, predicate := range stated {
-		if t.columns[predicate] == nil { // a column has its main name already
-			names, _, err := t.r.predicateNames(predicate)
-			if err != nil {
-				return nil, err
-			}
-			stated[i] = names[0]
-		}
-	}
-	return sortedSet(append(stated, settled...)), nil
-}
-
-// matching leaves out the entities that fail a condition.
-func (t *Table) matching(entities entityWalk) entityWalk {
+// page returns a walk over the entities on the page, in the order that Find gives them. The walk
+// also counts those on all pages.
+func (t *Table) page(entities entityWalk) entityWalk {
 	return func(visit func(string) error) error {
-		return entities(func(name string) error {
-			for _, c := range t.conditions {
-				q, err := t.r.toTest(t.req.about(name, c.predicate), t.req.Lens)
-				if err != nil || !c.metBy(q.held) {
-					return err
+		end := math.MaxInt
+		if t.req.Window.Limit > 0 {
+			end = t.req.Window.Offset + t.req.Window.Limit
+		}
+		if t.req.Sort != "" {
+			return t.sorted(entities, end, visit)
+		}
+		return inOrder(t.r, entities, 1, t.match, func(name string, m tableMatch) error {
+			if m.matches {
+				if t.end.Total++; t.end.Total > t.req.Window.Offset && t.end.Total <= end {
+					return visit(name)
 				}
 			}
-			return visit(name)
+			return nil
 		})
 	}
 }
 
-// sorted puts entities into the order that Find gives them.
-func (t *Table) sorted(entities entityWalk) (entityWalk, error) {
+// sorted visits the matches from the page's offset up to end.
+func (t *Table) sorted(entities entityWalk, end int, visit func(string) error) error {
 	_, description, err := t.r.predicateNames(t.req.Sort)
 	if err != nil {
-		return nil, err
-	}
-	order := newRanking(scalesOf(description), t.req.Descending, math.MaxInt)
-	err = entities(func(name string) error {
-		q, err := t.r.toTest(t.req.about(name, t.req.Sort), t.req.Lens)
-		order.add(name, q.held)
 		return err
-	})
-	t.end.Notes = append(t.end.Notes, order.notes(t.req.Sort)...)
-	return func(visit func(string) error) error {
-		for _, name := range order.subjects() {
-			if err := visit(name); err != nil {
-				return err
-			}
+	}
+	order := newRanking(scalesOf(description), t.req.Descending, end)
+	err = inOrder(t.r, entities, 1, t.match, func(name string, m tableMatch) error {
+		if m.matches {
+			order.add(name, m.sortedBy)
 		}
 		return nil
-	}, err
+	})
+	t.end.Total, t.end.Notes = order.total, append(t.end.Notes, order.notes(t.req.Sort)...)
+	names := order.subjects()
+	for i := t.req.Window.Offset; i < len(names) && err == nil; i++ {
+		err = visit(names[i])
+	}
+	return err
 }
 
-// cells answers the columns of an entity. For a row that is only counted, it stops at the first answer.
-func (t *Table) cells(name string, wanted bool) (map[string]v1.TableCell, error) {
-	predicates, err := t.predicatesOf(name)
-	if err != nil {
-		return nil, err
-	}
-	cells := make(map[string]v1.TableCell, len(predicates))
-	for _, predicate := range predicates {
-		column := t.columns[predicate]
-		if column == nil {
-			continue
-		}
+// tableMatch says whether an entity has a row, and by which values that is sorted.
+type tableMatch struct {
+	matches  bool
+	sortedBy []assertion.ObjectValue
+}
+
+// match gives a row to an entity that meets the conditions or, without any, has an answer in a column.
+func (t *Table) match(r Reader, name string) (m tableMatch, err error) {
+	held := func(predicate string) ([]assertion.ObjectValue, error) {
 		a := t.req.about(name, predicate)
-		a.sources = true
-		q, resolution, err := t.r.resolveOneOfMany(a, t.req.Lens)
-		if err != nil {
+		if err := r.readAhead(a, []string{predicate}); err != nil {
 			return nil, err
 		}
-		if resolution.Judgement.Verdict == lens.Unclaimed {
-			continue
-		}
-		if !wanted {
-			return map[string]v1.TableCell{predicate: {}}, nil
-		}
-		if cells[predicate], err = t.cell(a, column, &q, resolution); err != nil {
-			return nil, err
+		q, err := r.toTest(a, t.req.Lens)
+		return q.held, err
+	}
+	for _, c := range t.conditions {
+		if values, err := held(c.predicate); err != nil || !c.metBy(values) {
+			return m, err
 		}
 	}
-	return cells, nil
+	if t.req.Sort != "" {
+		if m.sortedBy, err = held(t.req.Sort); err != nil {
+			return m, err
+		}
+	}
+	if m.matches = len(t.conditions) > 0 || len(m.sortedBy) > 0 && t.columns[t.req.Sort] != nil; m.matches {
+		return m, nil
+	}
+	predicates, err := t.predicatesOf(r, name)
+	for i := 0; i < len(predicates) && err == nil && !m.matches; i++ {
+		if t.columns[predicates[i]] != nil {
+			m.matches, err = t.isAnswered(r, name, predicates[i])
+		}
+	}
+	return m, err
+}
+
+// tableRow has the cells of an entity, and counts those that a note mentions.
+type tableRow struct {
+	cells           map[string]v1.TableCell
+	tied, truncated int
+}
+
+// row answers the columns of an entity.
+func (t *Table) row(r Reader, name string) (row tableRow, err error) {
+	predicates, err := t.predicatesOf(r, name)
+	if err != nil {
+		return row, err
+	}
+	predicates = slices.DeleteFunc(slices.Clone(predicates), func(p string) bool { return t.columns[p] == nil })
+	if err := r.readAhead(t.req.about(name, ""), predicates); err != nil {
+		return row, err
+	}
+	row.cells = make(map[string]v1.TableCell, len(predicates))
+	for _, predicate := range predicates {
+		a := t.req.about(name, predicate)
+		q, resolution, err := r.resolveOneOfMany(a, t.req.Lens)
+		if err == nil && resolution.Judgement.Verdict != lens.Unclaimed {
+			row.cells[predicate], err = t.cell(r, a, &q, resolution, &row)
+		}
+		if err != nil {
+			return row, err
+		}
+	}
+	return row, nil
 }
 
 func (t *Table) addNotes() error {
@@ -247,7 +235,7 @@ func (t *Table) addNotes() error {
 		named = union(named, []string{c.predicate})
 	}
 	for _, predicate := range union(named, []string{t.req.Sort}) {
-		if column := t.columns[predicate]; predicate == "" || column != nil && column.filled {
+		if predicate == "" || t.filled[predicate] {
 			continue
 		}
 		inUse, err := t.r.hasClaims(Ask{Filter: Under(t.r.scope, predicate)})

@@ -16,8 +16,6 @@ type tableColumn struct {
 	many bool
 	// values reads texts as the described type; it is nil without a description.
 	values *measure.Reader
-	// filled says that a row that was sent has an answer in it.
-	filled bool
 }
 
 func newTableColumn(d *assertion.Predicate) *tableColumn {
@@ -55,15 +53,15 @@ func (c *tableColumn) plain(rules *lens.Rules, v lens.Value) any {
 }
 
 // cell puts a resolved question into the form of a table. It decides nothing.
-func (t *Table) cell(a Ask, column *tableColumn, q *question, resolution *lens.Resolution) (v1.TableCell, error) {
-	j := resolution.Judgement
+func (t *Table) cell(r Reader, a Ask, q *question, resolution *lens.Resolution, row *tableRow) (v1.TableCell, error) {
+	j, column := resolution.Judgement, t.columns[a.Filter.Predicate]
 	shown, cell := j.Shown, v1.TableCell{Verdict: string(j.Verdict)}
 	if len(shown) > 1 && shown[0].Verdict == lens.Tied && !column.many {
 		shown = shown[:1]
-		t.tied++
+		row.tied++
 	}
-	if column.filled = true; q.Truncated {
-		t.truncated++
+	if q.Truncated {
+		row.truncated++
 	}
 	values := make([]any, len(shown))
 	for i, v := range shown {
@@ -75,7 +73,7 @@ func (t *Table) cell(a Ask, column *tableColumn, q *question, resolution *lens.R
 	if !t.req.Sources && !t.req.Answers {
 		return cell, nil
 	}
-	answer, err := t.r.answerFrom(a, q, resolution)
+	answer, err := r.answerFrom(a, q, resolution)
 	if err != nil {
 		return cell, err
 	}

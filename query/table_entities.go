@@ -11,21 +11,18 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// entityWalk visits the main names of some entities in order, each once.
-type entityWalk func(visit func(name string) error) error
-
 // tableEntities returns a walk over the entities that have a name which the filter of a selects.
 // Some of them may have no answer.
 func (r Reader) tableEntities(a Ask, exact bool) (entityWalk, error) {
-	mainName, err := r.mainNames(a)
-	if err != nil {
-		return nil, err
-	}
 	if exact {
+		mainName, err := r.mainNames(a)
+		if err != nil {
+			return nil, err
+		}
 		name, err := mainName(a.Filter.Subject)
 		return func(visit func(string) error) error { return visit(name) }, err
 	}
-	unlisted, err := r.unlistedMainNames(a, mainName)
+	unlisted, err := r.unlistedMainNames(a)
 	return func(visit func(string) error) error {
 		waiting := unlisted
 		for cursor, more := "", true; more; more = cursor != "" {
@@ -33,10 +30,7 @@ func (r Reader) tableEntities(a Ask, exact bool) (entityWalk, error) {
 			if err != nil {
 				return err
 			}
-			names, err := keep(subjects, len(subjects), func(subject string) (bool, error) {
-				main, err := mainName(subject)
-				return main == subject, err
-			})
+			names, err := r.onlyMainNames(a, subjects)
 			if err != nil {
 				return err
 			}
@@ -58,9 +52,29 @@ func (r Reader) tableEntities(a Ask, exact bool) (entityWalk, error) {
 	}, err
 }
 
+// onlyMainNames leaves out the subjects that are other names of an entity.
+func (r Reader) onlyMainNames(a Ask, subjects []string) (_ []string, err error) {
+	r = r.forked()
+	defer func() { err = cmp.Or(err, r.view.Close()) }()
+	mainName, err := r.mainNames(a)
+	if err != nil {
+		return nil, err
+	}
+	return keep(subjects, len(subjects), func(subject string) (bool, error) {
+		main, err := mainName(subject)
+		return main == subject, err
+	})
+}
+
 // unlistedMainNames returns, sorted, the main names that a list of the subjects with a prefix
 // lacks: those that only an alias or a decision has, and those outside the prefix.
-func (r Reader) unlistedMainNames(a Ask, mainName func(string) (string, error)) ([]string, error) {
+func (r Reader) unlistedMainNames(a Ask) (_ []string, err error) {
+	r = r.forked()
+	defer func() { err = cmp.Or(err, r.view.Close()) }()
+	mainName, err := r.mainNames(a)
+	if err != nil {
+		return nil, err
+	}
 	prefix, unlisted := a.Filter.Subject, map[string]bool{}
 	consider := func(name string) error {
 		if !strings.HasPrefix(name, prefix) {
@@ -87,20 +101,6 @@ func (r Reader) unlistedMainNames(a Ask, mainName func(string) (string, error)) 
 			}
 		}
 	}
-	for after := (assertion.Question{Subject: prefix}); strings.HasPrefix(after.Subject, prefix); {
-		decisions, err := r.view.Settlements(after, until(a.Filter.AsOf), v1.MaxLimit)
-		if err != nil {
-			return nil, err
-		}
-		if len(decisions) == 0 {
-			break
-		}
-		for _, d := range decisions {
-			after = assertion.Question{Subject: d.Entry.Subject, Predicate: d.Entry.Predicate}
-			if err := consider(after.Subject); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return slices.Sorted(maps.Keys(unlisted)), nil
+	err = r.eachDecision(prefix, until(a.Filter.AsOf), func(q assertion.Question) error { return consider(q.Subject) })
+	return slices.Sorted(maps.Keys(unlisted)), err
 }

@@ -24,6 +24,7 @@ type View interface {
 	ComputedView
 	QuarantineView
 	LogView
+	PassView
 	io.Closer
 }
 
@@ -48,6 +49,14 @@ type ClaimView interface {
 	// Walk visits the claims that f selects until visit returns false. It reads up to scan claims,
 	// and reports whether it reached the end.
 	Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) bool) (complete bool, err error)
+}
+
+// PassView speeds up a read of many subjects in order. Neither method changes any result.
+type PassView interface {
+	// Fork returns a View of the same state, for another goroutine. It is to be closed soon, and first.
+	Fork() io.Closer
+	// ReadAhead says which questions Claims will be asked for next. The view is to be closed soon.
+	ReadAhead(questions []assertion.Question) error
 }
 
 // SumView tells about a question without reading all of its claims.
@@ -113,6 +122,8 @@ type QuestionView interface {
 	// in force at a time.
 	Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error)
 	SettlementAt(subject, predicate string, at uint64) (*assertion.Recorded[*assertion.Settlement], error)
+	// HasSettlements reports whether a question of a subject was ever settled.
+	HasSettlements(subject string) (bool, error)
 	// Settlements returns up to limit decisions that were in force at a time, in the order of their
 	// questions, after one.
 	Settlements(after assertion.Question, at uint64, limit int) ([]assertion.Recorded[*assertion.Settlement], error)
@@ -132,6 +143,8 @@ type ProvenanceView interface {
 	// SupersededEpochs maps each epoch that is replaced or retracted by a time to the one that does so.
 	SupersededEpochs(until uint64) (map[assertion.Hash]assertion.Hash, error)
 	Source(h assertion.Hash) (assertion.SourceRecord, error)
+	// HasRetractedSources reports whether any source is retracted now.
+	HasRetractedSources() (bool, error)
 	// Sources returns up to limit registered sources, in order, after one.
 	Sources(after *assertion.Hash, limit int) ([]assertion.Hash, error)
 }
