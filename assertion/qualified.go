@@ -39,7 +39,7 @@ func (a *Assertion) Qualifiers() (q Qualifiers) {
 	if json.Unmarshal(a.SourceMetadata, &named) != nil {
 		return q
 	}
-	q.From, q.Until = instant(named.From), instant(named.Until)
+	q.From, q.Until = ValidityBound(named.From), ValidityBound(named.Until)
 	q.Denies = named.Denies == true
 	return q
 }
@@ -65,8 +65,8 @@ func (q Qualifiers) HoldsAt(at uint64) bool {
 	return (q.From == nil || *q.From <= int64(at)) && (q.Until == nil || int64(at) < *q.Until)
 }
 
-// instant is a time that metadata give, in unix seconds; nil for what is none.
-func instant(v any) *int64 {
+// ValidityBound reads a value of MetaValidFrom or MetaValidUntil as unix seconds; nil for what is no time.
+func ValidityBound(v any) *int64 {
 	var text string
 	switch v := v.(type) {
 	case string:

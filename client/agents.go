@@ -1,11 +1,17 @@
 package client
 
 import (
+	"bytes"
+	"cmp"
 	"context"
+	"crypto/ed25519"
+	"maps"
+	"slices"
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/spelling"
 )
 
 // An agent names itself by signing a claim with the subject AgentSubjectPrefix + its id,
@@ -60,6 +66,60 @@ func (c *Client) AgentNames(ctx context.Context, agents []assertion.AgentID, wan
 		delete(missing, agent)
 	}
 	return names, nil
+}
+
+// maxNameClaims bounds the claims that NamedAgents reads.
+const maxNameClaims = 5000
+
+// NamedAgents are the agents that have given themselves a name.
+type NamedAgents struct {
+	// ByID has the newest name of each.
+	ByID map[assertion.AgentID]string
+	// Truncated says that there were more than 5,000 claims of names, so that some are missing.
+	Truncated bool
+
+	byName map[string][]assertion.AgentID
+}
+
+// Called returns the agents with a name, whatever its case and its choice among space, _ and -.
+// Anybody can choose any name, so there may be several.
+func (n *NamedAgents) Called(name string) []assertion.AgentID { return n.byName[spelling.Same(name)] }
+
+// Sorted returns all the agents, by name.
+func (n *NamedAgents) Sorted() []assertion.AgentID {
+	return slices.SortedFunc(maps.Keys(n.ByID), func(a, b assertion.AgentID) int {
+		return cmp.Or(cmp.Compare(n.ByID[a], n.ByID[b]), bytes.Compare(a[:], b[:]))
+	})
+}
+
+// NamedAgents reads the names of all agents, except names in which the content defence has found
+// instructions. With an error, the result holds the names found so far.
+func (c *Client) NamedAgents(ctx context.Context, want Consistency) (*NamedAgents, error) {
+	out := &NamedAgents{ByID: map[assertion.AgentID]string{}, byName: map[string][]assertion.AgentID{}}
+	q := Query{Subject: AgentSubjectPrefix + "*", Predicate: AgentNamePredicate, NoAliases: true, Limit: v1.MaxLimit, Consistency: want}
+	read := 0
+	for claim, err := range c.All(ctx, q) { // newest first for each subject
+		if read++; err != nil || read > maxNameClaims {
+			out.Truncated = err == nil
+			return out, err
+		}
+		instructs := slices.ContainsFunc(claim.Findings, func(f assertion.Finding) bool { return f.Code == "prompt_injection" })
+		if agent, name := ownName(claim); name != "" && out.ByID[agent] == "" && !instructs {
+			out.ByID[agent], out.byName[spelling.Same(name)] = name, append(out.Called(name), agent)
+		}
+	}
+	return out, nil
+}
+
+// NameAgent gives the agent of a signing key a name, in place of its earlier one.
+func (c *Client) NameAgent(ctx context.Context, key ed25519.PrivateKey, name string) error {
+	const confidence = 0.8 // the content defence quarantines more from a new agent
+	subject := AgentSubjectPrefix + assertion.AgentOf(key).String()
+	claim, err := NewClaim(subject, AgentNamePredicate, assertion.Text(name)).Source(subject, assertion.Anecdotal).Confidence(confidence).Sign(key)
+	if err == nil {
+		_, err = c.Assert(ctx, claim)
+	}
+	return err
 }
 
 // ownName is the name in a claim, "" unless the agent that it names has signed the name.

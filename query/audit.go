@@ -32,6 +32,9 @@ func (r Reader) claimsBehind(request, response any) ([]assertion.Hash, error) {
 		for i := range body.Nodes {
 			hashes = append(hashes, body.Nodes[i].Hash)
 		}
+		for i := range body.Conclusions {
+			hashes = append(hashes, body.Conclusions[i].Assertion.Hash)
+		}
 	case *v1.QuarantineResponse:
 		for i := range body.Claims {
 			hashes = append(hashes, body.Claims[i].Hash)

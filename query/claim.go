@@ -59,6 +59,18 @@ func (r Reader) detail(claim *assertion.Claim, until uint64) (*v1.AssertionDetai
 	return out, err
 }
 
+// claimAt is a claim with the stage that it had at a time, and superseded only if it was by then.
+func (r Reader) claimAt(claim *assertion.Claim, until uint64) (_ *assertion.Claim, err error) {
+	if until == forever {
+		return claim, nil
+	}
+	past := *claim
+	if _, past.Stage, err = r.transitions(claim, until); err == nil {
+		past.Superseded, err = r.supersessions(&v1.AssertionDetail{}, claim.Hash, until)
+	}
+	return &past, err
+}
+
 func (r Reader) votes(claim assertion.Hash, until uint64) (votes []v1.Vote, weight float64, err error) {
 	stored, err := r.view.Votes(claim, until)
 	votes = make([]v1.Vote, len(stored))

@@ -34,6 +34,7 @@ func (r Reader) Impact(req ImpactRequest) (*v1.ImpactResponse, error) {
 	}
 	out.Claims, out.Truncated = len(claims), truncated
 	agents, asked := map[assertion.AgentID]bool{}, map[assertion.Question]bool{}
+	var premises []assertion.Hash
 	for _, claim := range claims {
 		for _, s := range claim.Signatures {
 			if !s.AgentID.Ownerless() {
@@ -45,6 +46,9 @@ func (r Reader) Impact(req ImpactRequest) (*v1.ImpactResponse, error) {
 			return nil, err
 		}
 		out.Truncated = out.Truncated || len(derived) > v1.MaxLimit
+		if len(derived) > 0 {
+			premises = append(premises, claim.Hash)
+		}
 		for _, d := range derived {
 			if d.SourceHash != h {
 				out.Derived++
@@ -82,7 +86,9 @@ func (r Reader) Impact(req ImpactRequest) (*v1.ImpactResponse, error) {
 		out.Questions = append(out.Questions, *impact)
 	}
 	out.Agents = len(agents)
-	return out, nil
+	out.Conclusions, out.ConclusionsTruncated, err = r.conclusions(premises, forever)
+	out.ConclusionsTruncated = out.ConclusionsTruncated || truncated
+	return out, err
 }
 
 // questionImpact reads the claims on a question under its names once and

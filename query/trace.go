@@ -22,6 +22,7 @@ type TraceRequest struct {
 
 // Trace walks the chain of a claim by distance: its parent, what it is derived
 // from, and what supersedes or refines it, as far as it was made by then.
+// It also lists what was concluded from the claim.
 func (r Reader) Trace(req TraceRequest) (*v1.TraceResponse, error) {
 	root, until := req.Hash, until(req.AsOf)
 	if _, err := r.claim(root, until); err != nil {
@@ -60,7 +61,9 @@ func (r Reader) Trace(req TraceRequest) (*v1.TraceResponse, error) {
 		out.Truncated, seen[left.hash] = true, false
 	}
 	out.Edges = slices.DeleteFunc(out.Edges, func(e v1.TraceEdge) bool { return !seen[e.To] })
-	return out, nil
+	var err error
+	out.Conclusions, out.ConclusionsTruncated, err = r.conclusions([]assertion.Hash{root}, until)
+	return out, err
 }
 
 func (r Reader) traceNode(h assertion.Hash, until uint64, root bool) (*v1.TraceNode, []v1.TraceEdge, error) {

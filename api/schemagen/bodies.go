@@ -37,6 +37,7 @@ func bodies() []any {
 		v1.Commit{},
 		v1.ComputedRef{},
 		v1.ConceptResponse{},
+		v1.Conclusion{},
 		v1.ConflictsResponse{},
 		v1.ConstraintsResponse{},
 		v1.Constraint{},

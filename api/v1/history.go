@@ -146,6 +146,11 @@ type ImpactResponse struct {
 	Agents int `json:"agents"`
 	// Derived counts the claims elsewhere that name one of those claims in derived_from.
 	Derived int `json:"derived"`
+	// Conclusions are the claims that were derived from the source's claims, directly or not, and still count.
+	// The nearest come first; at most 100.
+	Conclusions []Conclusion `json:"conclusions,omitempty"`
+	// ConclusionsTruncated says that there may be more.
+	ConclusionsTruncated bool `json:"conclusions_truncated,omitempty"`
 	// Questions are the questions with a claim on the source that counts or would count, at most
 	// limit of them.
 	Questions []QuestionImpact `json:"questions"`
@@ -218,9 +223,21 @@ type TraceResponse struct {
 	// Nodes are the claims of the chain, the root first, then by distance.
 	Nodes []TraceNode `json:"nodes"`
 	Edges []TraceEdge `json:"edges"`
+	// Conclusions are the claims that were derived from the root, directly or not, and still count.
+	// The nearest come first; at most 100.
+	Conclusions []Conclusion `json:"conclusions,omitempty"`
+	// ConclusionsTruncated says that there may be more.
+	ConclusionsTruncated bool `json:"conclusions_truncated,omitempty"`
 	// Truncated says that the chain goes on beyond the bound of depth or size.
 	Truncated bool   `json:"truncated,omitempty"`
 	Index     uint64 `json:"index"`
+}
+
+// Conclusion is a claim that rests on another one through derived_from.
+type Conclusion struct {
+	Assertion Assertion `json:"assertion"`
+	// Depth is 1 for a claim that names the other one itself, 2 for one that is derived from that, and so on.
+	Depth int `json:"depth"`
 }
 
 // TraceNode is one claim of a chain.

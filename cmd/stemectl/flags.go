@@ -62,7 +62,7 @@ func (f *selectFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.lifecycle, "lifecycle", "", "only these stages, separated by commas (default: all except Deprecated and Rejected)")
 	flags.StringVar(&f.epoch, "epoch", "", "only claims in the epoch with this hash")
 	flags.StringVar(&f.class, "class", "", "only claims of this source class")
-	flags.StringVar(&f.agent, "agent", "", "only claims signed by this agent id")
+	flags.StringVar(&f.agent, "agent", "", "only claims signed by the agent with this id or name")
 	flags.StringVar(&f.source, "source-hash", "", "only claims from the source with this hash")
 	flags.StringVar(&f.sourceText, "source", "", "only claims from this source, given by name or URL")
 	cmd.MarkFlagsMutuallyExclusive("source", "source-hash")

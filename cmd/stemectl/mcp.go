@@ -25,7 +25,7 @@ const (
 
 func mcpCommand(a *app) *cobra.Command {
 	var keyFile, listen string
-	var apiKeyFile string
+	var apiKeyFile, name string
 	var readOnly, exactNames bool
 	cmd := &cobra.Command{
 		Use: "mcp", Short: "Serve the cluster to AI agents over the Model Context Protocol",
@@ -53,7 +53,7 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 				return err
 			}
 			logger := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelWarn}))
-			config := mcp.Config{Client: c, Settle: !readOnly, ExactNames: exactNames, Logger: logger}
+			config := mcp.Config{Client: c, Name: strings.TrimSpace(name), Settle: !readOnly, ExactNames: exactNames, Logger: logger}
 			if !readOnly {
 				if config.Key, err = client.LoadKey(keyFile); err != nil {
 					return err
@@ -74,6 +74,7 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 	cmd.Flags().BoolVar(&exactNames, "exact-names", false, "read and write names as given, instead of under the spelling in use")
 	cmd.Flags().StringVar(&listen, "listen", "", "serve HTTP at [HOST]:PORT instead of standard input and output (default host: 127.0.0.1)")
 	cmd.Flags().StringVar(&apiKeyFile, "api-key-file", "", "file with the API key, which takes the place of --api-key")
+	cmd.Flags().StringVar(&name, "name", "", "name of the agent, which other agents see beside its claims")
 	cmd.AddCommand(mcpInstallCommand(a), mcpImportCommand(a))
 	return cmd
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 
 type mcpInstallFlags struct {
 	config, key     string
+	name            string
 	readOnly, write bool
 }
 
@@ -45,6 +47,7 @@ Hosts: ` + strings.Join(mcphost.Names(), ", "),
 	cmd.Flags().BoolVar(&f.write, "write", false, "change the file instead of only showing the entry")
 	cmd.Flags().StringVar(&f.config, "config", "", "configuration file (default: the host's, for this user)")
 	cmd.Flags().StringVar(&f.key, "key", "", "signing key of the agent, made if it is missing (default: mcp-HOST.pem in the keyring)")
+	cmd.Flags().StringVar(&f.name, "name", "", "name of the agent, which other agents see beside its claims (default: HOST)")
 	cmd.Flags().BoolVar(&f.readOnly, "read-only", false, "offer only the tools that read")
 	return cmd
 }
@@ -64,6 +67,9 @@ func (f *mcpInstallFlags) run(a *app, cmd *cobra.Command, host mcphost.Host) (er
 	server, err := f.server(a)
 	if err != nil {
 		return err
+	}
+	if !f.readOnly {
+		server.Args = append(server.Args, "--name", cmp.Or(f.name, host.Name))
 	}
 	apiKeyFile := ""
 	if a.apiKey != "" && !host.Private(f.config) {

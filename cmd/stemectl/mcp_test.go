@@ -39,6 +39,7 @@ func TestMCP(t *testing.T) {
 	const claim = `{"subject":"Aspirin","predicate":"dose","source":"label","value":`
 	stdio := mcptest.Connect(t, &sdk.CommandTransport{Command: asStemectl(exec.Command(entry.Command, entry.Args...))})
 	stdio.Call(`state `+claim+`"100"}`, "created #")
+	stdio.Call(`search {"agent":"cursor"}`, "Aspirin | dose = 100", "by cursor @")
 
 	piped := asStemectl(exec.CommandContext(t.Context(), entry.Command, entry.Args...))
 	piped.Stdin = strings.NewReader(`{"jsonrpc":"2.0","id":1,"method":"initialize","params":{"protocolVersion":"2025-06-18"}}

@@ -44,7 +44,7 @@ Without words, list the questions that match the filters.`,
 	flags.StringVar(&f.predicate, "predicate", "", "only this predicate")
 	flags.StringVar(&f.sourceText, "source", "", "only questions with a claim from this source, given by name or URL")
 	flags.StringVar(&f.source, "source-hash", "", "only questions with a claim from the source with this hash")
-	flags.StringVar(&f.agent, "agent", "", "only questions with a claim by this agent id")
+	flags.StringVar(&f.agent, "agent", "", "only questions with a claim by the agent with this id or name")
 	flags.StringVar(&f.class, "class", "", "only questions with a claim of this source class")
 	flags.StringVar(&f.since, "since", "", "only questions with a claim stored at this time or later: "+pastTimes)
 	flags.StringVar(&f.until, "until", "", "only questions with a claim stored at this time or earlier")

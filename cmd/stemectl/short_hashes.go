@@ -89,7 +89,12 @@ func (a *app) expandHash(cmd *cobra.Command, kind v1.HashKind, text string) (ass
 	want.MinIndex, _ = cmd.Flags().GetUint64("min-index")
 	want.ClusterID, _ = cmd.Flags().GetString("cluster-id")
 	hash, err := c.ExpandHashAt(cmd.Context(), kind, text, want)
-	if malformed := new(assertion.Error); errors.As(err, &malformed) {
+	malformed := new(assertion.Error)
+	// A name is taken only to read: anybody can choose one, so it must not decide whom a command acts on.
+	if reads := cmd.Flags().Lookup("consistency") != nil; reads && kind == v1.HashOfAgent && errors.As(err, &malformed) {
+		hash, err = agentCalled(cmd.Context(), c, text, want, err)
+	}
+	if errors.As(err, &malformed) {
 		return hash, &usageError{err}
 	}
 	return hash, err

@@ -147,6 +147,7 @@ func sourceImpactCommand(a *app) *cobra.Command {
 				for _, q := range answer.Questions {
 					row(w, q.Subject, q.Predicate, cmp.Or(shorten(q.WithText, cellWidth), value(q.With)), cmp.Or(shorten(q.WithoutText, cellWidth), value(q.Without)))
 				}
+				printConclusions(w, answer.Conclusions, answer.ConclusionsTruncated)
 			})
 		},
 	}

@@ -62,4 +62,20 @@ func printTrace(w io.Writer, got *v1.TraceResponse) {
 		}
 		row(w, n.Depth, brief(n.Hash), text, relations[n.Hash], stage, len(n.Votes), source)
 	}
+	printConclusions(w, got.Conclusions, got.ConclusionsTruncated)
+}
+
+// printConclusions lists the claims that were derived from a claim or a source.
+func printConclusions(w io.Writer, conclusions []v1.Conclusion, truncated bool) {
+	if len(conclusions) > 0 {
+		row(w)
+		row(w, "DEPTH", "CONCLUSION", "SUBJECT", "PREDICATE", "VALUE")
+	}
+	for i := range conclusions {
+		c := &conclusions[i].Assertion
+		row(w, conclusions[i].Depth, brief(c.Hash), c.Subject, c.Predicate, value(&c.Object))
+	}
+	if truncated {
+		row(w, "truncated: there may be more conclusions; trace single claims to see theirs")
+	}
 }

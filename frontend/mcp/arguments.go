@@ -32,7 +32,7 @@ func argument[T any](a arguments, name string, fallback T) T {
 func (a arguments) text(name string) string   { return argument(a, name, "") }
 func (a arguments) list(name string) []string { return argument[[]string](a, name, nil) }
 
-// instant reads a time as unix seconds; nil if it was left out.
+// instant reads how far to look back, as unix seconds; nil if it was left out.
 func (a arguments) instant(name string) (*uint64, error) {
 	if a.text(name) == "" {
 		return nil, nil
@@ -42,6 +42,17 @@ func (a arguments) instant(name string) (*uint64, error) {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	return &at, nil
+}
+
+// refuseBareYears refuses times such as 2024 and 20240131, which as unix seconds would lie in 1970.
+func (a arguments) refuseBareYears(names ...string) error {
+	const secondsOf1970 = 365 * 24 * 60 * 60
+	for _, name := range names {
+		if n, err := strconv.ParseUint(a.text(name), 10, 64); err == nil && n < secondsOf1970 {
+			return fmt.Errorf("%s: %d would be read as unix seconds, in 1970; give a date such as 2026-01-31", name, n)
+		}
+	}
+	return nil
 }
 
 // decodeArguments is lenient about form and strict about meaning. It takes numbers as

@@ -40,6 +40,11 @@ type call struct {
 	args arguments
 	// notes say which names were replaced by the spelling in use.
 	notes []string
+	// agent is the one that the argument of that name stands for.
+	agent *assertion.AgentID
+	// names and namesErr are the result of reading the agents' names, once that was needed.
+	names    *client.NamedAgents
+	namesErr error
 	// sourceTitles caches the registered titles of sources.
 	sourceTitles map[assertion.Hash]string
 }
@@ -61,6 +66,9 @@ func (t tool) answer(ctx context.Context, config Config, raw json.RawMessage) (t
 		return err.Error(), true
 	}
 	args, err := decodeArguments(t.params, raw)
+	if err == nil && !t.v01 {
+		err = args.refuseBareYears("as_of", "known_at")
+	}
 	if err != nil {
 		return t.explain(err), true
 	}
@@ -73,7 +81,10 @@ func (t tool) answer(ctx context.Context, config Config, raw json.RawMessage) (t
 	ctx, stop := requireNode(ctx, config.Client)
 	defer stop()
 	if err = c.adoptArguments(ctx, t.effect, argument(args, "claims", []arguments{args})...); err == nil {
-		text, err = t.run(c, ctx)
+		text, err = c.forEachAgent(ctx, t.run)
+	}
+	if err == nil && t.effect == signs {
+		c.introduce(ctx)
 	}
 	if t.effect != reads && !t.v01 { // render places the notes of a read
 		text = strings.Join(append([]string{text}, c.notes...), "\n")

@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
 // defaultConfidence is the highest that the content defence accepts from any agent.
@@ -25,6 +28,8 @@ func claimParams(valueAs kind) []param {
 		{name: "confidence", kind: numberKind, description: "0 to 1, e.g. 0.8"},
 		{name: "type", description: "Force, e.g. Text, Number, Boolean, Reference"},
 		{name: "time", description: "Observed, e.g. 2026-01-31"},
+		{name: assertion.MetaValidFrom, description: "Holds from, e.g. 1998"},
+		{name: assertion.MetaValidUntil, description: "Holds before, e.g. 2026-03-01"},
 		{name: "metadata", kind: jsonKind, description: `JSON, e.g. {"page":3}`},
 		{name: "derived_from", kind: listKind, description: "Premises, e.g. 3f9a1c07be52"},
 		{name: "corrects", kind: listKind}, reasonParam.unlisted(),
@@ -39,6 +44,8 @@ type draft struct {
 	reason   string
 	// source and time are the arguments of those names.
 	source, time string
+	// period is valid_from and valid_until.
+	period [2]string
 	// list is the mark of a corrected claim from the same source, if that was one of a list.
 	list string
 }
@@ -63,11 +70,13 @@ func (c *call) newDrafts(ctx context.Context, args arguments) (drafts []draft, e
 }
 
 // markLists marks the values that a source gives together. Values that were observed at different
-// times are a history, not a list. A single value that corrects one of a list takes its place there.
+// times, or hold for different periods, are a history, not a list.
+// A single value that corrects one of a list takes its place there.
 func markLists(drafts []draft) error {
-	byTime := map[string][]*assertion.Assertion{}
+	byTime := map[[3]string][]*assertion.Assertion{}
 	for _, d := range drafts {
-		byTime[d.time] = append(byTime[d.time], d.claim)
+		when := [3]string{d.time, d.period[0], d.period[1]}
+		byTime[when] = append(byTime[when], d.claim)
 	}
 	for _, claims := range byTime {
 		if err := assertion.MarkLists(claims...); err != nil {
@@ -147,7 +156,10 @@ func (c *call) newDraft(ctx context.Context, args arguments, text string) (d dra
 	builder := client.NewClaim(args.text("subject"), args.text("predicate"), value).
 		Source(args.text("source"), class).Confidence(argument(args, "confidence", defaultConfidence)).
 		DerivedFrom(premises...)
-	at, err := args.instant("time")
+	if err := addPeriod(metadata, args); err != nil {
+		return d, err
+	}
+	at, err := observedAt(args)
 	if err != nil {
 		return d, err
 	}
@@ -162,6 +174,7 @@ func (c *call) newDraft(ctx context.Context, args arguments, text string) (d dra
 		return d, err
 	}
 	d.reason, d.source, d.time = args.text("reason"), args.text("source"), args.text("time")
+	d.period = [2]string{args.text(assertion.MetaValidFrom), args.text(assertion.MetaValidUntil)}
 	if d.corrects, err = c.claimHashes(ctx, args, "corrects"); err != nil {
 		return d, err
 	}
@@ -175,6 +188,43 @@ func (c *call) newDraft(ctx context.Context, args arguments, text string) (d dra
 		}
 	}
 	return d, nil
+}
+
+// observedAt reads the argument time; nil if it was left out.
+func observedAt(args arguments) (*uint64, error) {
+	if args.text("time") == "" {
+		return nil, nil
+	}
+	if err := args.refuseBareYears("time"); err != nil {
+		return nil, err
+	}
+	at, err := unixtime.ParseMoment(args.text("time"), time.Now())
+	if errors.Is(err, unixtime.ErrBefore1970) {
+		return nil, fmt.Errorf("time: %w; leave it out, and say when the value held with valid_from and valid_until", err)
+	} else if err != nil {
+		return nil, fmt.Errorf("time: %w", err)
+	}
+	return &at, nil
+}
+
+// addPeriod adds the period of validity. A bound that is no time is refused, since answers would ignore it.
+func addPeriod(metadata map[string]any, args arguments) error {
+	var bounds []int64
+	for _, name := range []string{assertion.MetaValidFrom, assertion.MetaValidUntil} {
+		text := args.text(name)
+		if text == "" {
+			continue
+		}
+		at := assertion.ValidityBound(text)
+		if at == nil {
+			return fmt.Errorf("%s: %.40q is no time; give a year, a month (2026-01), a date or RFC 3339", name, text)
+		}
+		metadata[name], bounds = text, append(bounds, *at)
+	}
+	if len(bounds) == 2 && bounds[0] >= bounds[1] {
+		return errors.New("valid_until: must be later than valid_from, because it is the first moment at which the value no longer holds")
+	}
+	return nil
 }
 
 // sourceMetadata adds the name of the source to the agent's metadata. That is checked as

@@ -15,7 +15,7 @@ import (
 
 // claimRow is a line such as
 //
-//	#3f9a1c07be52 100 (from FDA label; Regulatory 0.9; 2026-03-01; by @8c1d44e0a7b3)
+//	#3f9a1c07be52 100 (from FDA label; Regulatory 0.9; 2026-03-01; by heron @8c1d44e0a7b3)
 //
 // withQuestion puts the subject and predicate before the value.
 func (c *call) claimRow(ctx context.Context, claim *v1.Assertion, withQuestion bool) (r row) {
@@ -35,8 +35,11 @@ func (c *call) claimRow(ctx context.Context, claim *v1.Assertion, withQuestion b
 		"from " + c.sourceName(ctx, claim, metadata),
 		fmt.Sprintf("%s %.3g", claim.SourceClass, claim.Confidence),
 		dateText(claim.Timestamp),
-		"by " + enumerate(claim.Signatures, 0, minValueWidth, signerText),
+		"by " + c.signersText(ctx, *claim),
 	}, warnings(claim.Findings))
+	if len(claim.DerivedFrom) > 0 {
+		notes = append(notes, "derived from "+count(len(claim.DerivedFrom), "claim"))
+	}
 	r.text = fmt.Sprintf("%s %s (%s)", hashText(claim.Hash), value, strings.Join(notes, "; "))
 	return r
 }
@@ -49,13 +52,6 @@ func (l layout) value(v assertion.ObjectValue) (text string, cut bool) {
 
 func quarantined(claim *v1.Assertion) bool {
 	return claim.Review != "" && claim.Review != assertion.ReviewApproved.String()
-}
-
-func signerText(s v1.Signature) string {
-	if s.Ownerless {
-		return "a signing key that anybody can use"
-	}
-	return "@" + s.AgentID.Short()
 }
 
 // qualifiers are what changes the meaning of a claim, or keeps it from counting.

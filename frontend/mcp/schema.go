@@ -35,7 +35,10 @@ var (
 	hashParam      = param{name: "hash", description: "Claim, e.g. 3f9a1c07be52", required: true}
 	reasonParam    = param{name: "reason", description: "Why, e.g. typo"}
 	prefixParam    = param{name: "subject", description: "Name or prefix, e.g. Asp*"}
-	budgetParam    = param{name: "max_tokens", kind: integerKind, description: "Budget, e.g. 400"}
+	budgetParam    = param{name: "max_tokens", kind: integerKind, description: "Default 400, e.g. 1500"}
+	agentParam     = param{name: "agent", description: "Signer's name or id, e.g. me"}
+	asOfParam      = param{name: "as_of", description: "What held then, e.g. 2026-01-31"}
+	knownAtParam   = param{name: "known_at", description: "Only what was stored by then, e.g. 2026-01-31"}
 )
 
 func (p param) optional() param {

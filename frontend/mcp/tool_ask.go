@@ -21,8 +21,8 @@ func askTool() tool {
 		name: "ask", summary: "Answer one question, with the verdict, the reason and who says what.", example: askExample,
 		params: paged(subjectParam, predicateParam,
 			param{name: "lens", description: "Default: most support; or e.g. consensus, authority, recency, votes, trust, truth, layered"},
-			param{name: "as_of", description: "Past time, e.g. 2026-01-31"},
-			param{name: "known_at"}, param{name: "tolerance"}, param{name: "decay"}, param{name: "min_confidence", kind: numberKind},
+			asOfParam, knownAtParam, agentParam.unlisted(),
+			param{name: "tolerance"}, param{name: "decay"}, param{name: "min_confidence", kind: numberKind},
 		),
 		run: (*call).ask,
 	}
@@ -95,7 +95,7 @@ func (c *call) query() (q client.Query, err error) {
 	q = client.Query{
 		Subject: c.args.text("subject"), Predicate: c.args.text("predicate"), Lens: strings.ToLower(c.args.text("lens")),
 		Tolerance: c.args.text("tolerance"), Decay: c.args.text("decay"), MinConfidence: argument(c.args, "min_confidence", 0.0),
-		Limit: c.from.size, Cursor: c.from.page,
+		Agent: c.agent, Limit: c.from.size, Cursor: c.from.page,
 	}
 	err = q.SetPast(c.args.text("as_of"), c.args.text("known_at"), time.Now())
 	return q, err

@@ -13,7 +13,7 @@ func changesTool() tool {
 		name: "changes", summary: "What changed since a time.", example: `{"since":"8h","subject":"Asp*"}`,
 		params: paged(
 			param{name: "since", description: "Age or time, e.g. 2026-01-31", required: true},
-			prefixParam, param{name: "predicate"}, param{name: "lens"},
+			prefixParam, param{name: "predicate"}, param{name: "lens"}, agentParam.unlisted(),
 		),
 		run: (*call).changes,
 	}
@@ -34,7 +34,7 @@ func (c *call) changes(ctx context.Context) (string, error) {
 	})
 	if outOfScope(err) && q.Subject == "" {
 		// A diff must be told the key's scope, which the agent may not know. Search knows it.
-		text, err := c.listHits(ctx, client.Search{Predicate: q.Predicate, Since: since, Limit: q.Limit, Cursor: q.Cursor})
+		text, err := c.listHits(ctx, client.Search{Predicate: q.Predicate, Agent: q.Agent, Since: since, Limit: q.Limit, Cursor: q.Cursor})
 		return "Note: new claims only; give subject for all changes\n" + text, err
 	}
 	if err != nil {
@@ -51,7 +51,11 @@ func (c *call) changes(ctx context.Context) (string, error) {
 	}
 	for i := range got.Questions {
 		change := &got.Questions[i]
-		p.rows = append(p.rows, c.answerRow(change.Subject, change.Predicate, change.After.Answer, c.changeNotes(change)...))
+		notes := c.changeNotes(change)
+		if len(change.Added) > 0 {
+			notes = append(notes, "by "+c.signersText(ctx, change.Added...))
+		}
+		p.rows = append(p.rows, c.answerRow(change.Subject, change.Predicate, change.After.Answer, notes...))
 	}
 	if len(got.DidYouMean) > 0 {
 		p.suggest(got.DidYouMean, "")

@@ -15,7 +15,7 @@ func describeTool() tool {
 	return tool{
 		name: "describe", summary: "Everything known of a subject; without one, the predicates in use.",
 		example: `{"subject":"Aspirin"}`,
-		params:  paged(subjectParam.optional(), param{name: "lens"}, param{name: "as_of"}, param{name: "known_at"}),
+		params:  paged(subjectParam.optional(), param{name: "lens"}, asOfParam.unlisted(), knownAtParam.unlisted(), agentParam.unlisted()),
 		run:     (*call).describe,
 	}
 }
@@ -27,8 +27,8 @@ func (c *call) describe(ctx context.Context) (string, error) {
 	}
 	name := q.Subject
 	if name == "" || strings.HasSuffix(name, "*") {
-		if q.AsOf != nil || q.KnownAt != nil {
-			return "", errors.New("as_of and known_at need one subject")
+		if q.AsOf != nil || q.KnownAt != nil || q.Agent != nil {
+			return "", errors.New("as_of, known_at and agent need one subject")
 		}
 		return c.directory(ctx, name)
 	}
@@ -75,6 +75,10 @@ func (c *call) directory(ctx context.Context, prefix string) (string, error) {
 		p.say("At least %s", count(got.Total, "predicate"))
 	} else {
 		p.say("%s", count(got.Total, "predicate"))
+	}
+	if names := c.agentNames(ctx); prefix == "" && len(names.ByID) > 0 {
+		agent := func(id assertion.AgentID) string { return c.agentText(ctx, id) }
+		p.say("Agents: %s", enumerate(names.Sorted(), 0, c.budget/4, agent))
 	}
 	for i := range got.Predicates {
 		p.add("%s", c.predicateText(&got.Predicates[i]))

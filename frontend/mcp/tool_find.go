@@ -15,6 +15,7 @@ func findTool() tool {
 			param{name: "where", kind: listKind, description: "Operators : != < <= > >= ~ (contains), e.g. treats:pain"},
 			param{name: "sort", description: "Lowest first, or highest: e.g. -price"},
 			param{name: "show", kind: listKind}, prefixParam.unlisted(), param{name: "lens"}, param{name: "as_of"}, param{name: "known_at"},
+			agentParam.unlisted(),
 		),
 		run: (*call).find,
 	}

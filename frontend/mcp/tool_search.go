@@ -2,13 +2,10 @@ package mcp
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
 
@@ -19,7 +16,7 @@ func searchTool() tool {
 		params: paged(
 			param{name: "query", description: "Words, e.g. aspirin dose"}, prefixParam,
 			param{name: "source", description: "What rests on it, e.g. FDA label"},
-			param{name: "agent", description: "Signer, e.g. me"},
+			agentParam,
 			param{name: "predicate"}, param{name: "source_class"}, param{name: "since"}, param{name: "status", kind: listKind},
 		),
 		run: (*call).search,
@@ -48,18 +45,7 @@ func (c *call) searchRequest(ctx context.Context) (s client.Search, err error) {
 	if s.Source, err = c.source(ctx); err != nil {
 		return s, err
 	}
-	if name := c.args.text("agent"); name == "me" {
-		if c.Key == nil {
-			return s, errors.New("agent: this server has no signing key; give an id as ask shows it")
-		}
-		s.Agent = new(assertion.AgentOf(c.Key))
-	} else if name != "" {
-		agent, err := c.hash(ctx, v1.HashOfAgent, name)
-		if err != nil {
-			return s, fmt.Errorf("agent: %w", err)
-		}
-		s.Agent = new(assertion.AgentID(agent))
-	}
+	s.Agent = c.agent
 	if name := c.args.text("source_class"); name != "" {
 		class, err := parseSourceClass(name)
 		if err != nil {
@@ -84,6 +70,11 @@ func (c *call) listClaims(ctx context.Context, s client.Search) (string, error) 
 	p := page{next: got.NextCursor}
 	for i := range got.Assertions {
 		p.rows = append(p.rows, c.claimRow(ctx, &got.Assertions[i], true))
+	}
+	if s.Source != nil && p.next == "" {
+		if err := c.addConclusionsOf(ctx, &p, *s.Source); err != nil {
+			return "", err
+		}
 	}
 	if len(p.rows) == 0 && p.next == "" {
 		p.say("No claims. Filters take exact names.")

@@ -19,7 +19,7 @@ const defaultDepth = 10
 
 func traceTool() tool {
 	return tool{
-		name: "trace", summary: "A claim's origin, votes and history.", example: `{"hash":"3f9a1c07be52"}`,
+		name: "trace", summary: "A claim's origin, votes, history and conclusions.", example: `{"hash":"3f9a1c07be52"}`,
 		params: paged(hashParam,
 			param{name: "offset", kind: integerKind, description: "Read a cut value from here, e.g. 0"},
 			param{name: "depth", kind: integerKind},
@@ -63,6 +63,7 @@ func (c *call) trace(ctx context.Context) (string, error) {
 	if got.Truncated {
 		p.add("The chain goes on: trace its last claims")
 	}
+	c.addConclusions(ctx, &p, got.Conclusions, got.ConclusionsTruncated)
 	return c.render(p), nil
 }
 
@@ -94,13 +95,14 @@ func (c *call) addTraceNode(ctx context.Context, p *page, node *v1.TraceNode) {
 		for _, vote := range node.Votes {
 			weight += vote.Weight
 		}
-		p.add("  %s, total weight %.4g", count(len(node.Votes), "vote"), weight)
+		voter := func(vote v1.Vote) string { return c.agentText(ctx, vote.AgentID) }
+		p.add("  %s, total weight %.4g, by %s", count(len(node.Votes), "vote"), weight, enumerate(node.Votes, 0, c.valueWidth(), voter))
 	}
 	for _, t := range node.Transitions {
 		p.add("  %s became %s", dateText(t.CommittedAt), t.Lifecycle)
 	}
 	for _, s := range slices.Concat(node.Supersessions, node.Restorations) {
-		p.add("  %s @%s %s it: %s", dateText(s.CommittedAt), s.AgentID.Short(), strings.ToLower(s.Type.String()),
+		p.add("  %s %s %s it: %s", dateText(s.CommittedAt), c.agentText(ctx, s.AgentID), strings.ToLower(s.Type.String()),
 			excerpt(cmp.Or(s.Reason, "no reason given"), c.valueWidth()))
 	}
 }

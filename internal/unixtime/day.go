@@ -20,7 +20,7 @@ func ParseDay(text string, now time.Time) (d Day, ok bool) {
 	return Day{Start: uint64(start.Unix()), End: uint64(min(end, present)), Open: end >= present}, true
 }
 
-// ParseEnd reads the time up to which something counts, in the forms of ParsePast. A date, today
+// ParseEnd reads the time up to which something counts, in the forms of ParseMoment. A date, today
 // and yesterday mean the End of that Day. Present says that the text names no time that is over.
 func ParseEnd(text string, now time.Time) (seconds uint64, present bool, err error) {
 	switch text {
@@ -32,6 +32,6 @@ func ParseEnd(text string, now time.Time) (seconds uint64, present bool, err err
 	if day, ok := ParseDay(text, now); ok {
 		return day.End, day.Open, nil
 	}
-	seconds, err = ParsePast(text, now)
+	seconds, err = ParseMoment(text, now)
 	return seconds, false, err
 }

@@ -1,6 +1,7 @@
 package unixtime
 
 import (
+	"errors"
 	"testing"
 	"time"
 )
@@ -20,6 +21,11 @@ func TestParseEnd(t *testing.T) {
 		seconds, open, err := ParseEnd(text, now)
 		if got := time.Unix(int64(seconds), 0).UTC().Format(time.RFC3339); err != nil || got != want || open != (want == present) {
 			t.Errorf("%q is %s, present: %v (%v); want %s", text, got, open, err, want)
+		}
+	}
+	for _, text := range []string{"1912-04-15", "1969-12-31T23:59:59Z", "60000d"} {
+		if got, _, err := ParseEnd(text, now); !errors.Is(err, ErrBefore1970) {
+			t.Errorf("%q was read as %d (%v)", text, got, err)
 		}
 	}
 	if got, _, err := ParseEnd("2026-02-30", now); err == nil {

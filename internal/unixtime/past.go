@@ -1,6 +1,7 @@
 package unixtime
 
 import (
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -10,8 +11,11 @@ import (
 // PastForms lists what ParsePast reads, for help and errors.
 const PastForms = "an age (90m, 8h, 7d), today, yesterday, a date (2026-01-31), RFC 3339 or unix seconds"
 
-// ParsePast reads how far to look back from now. Days begin in the time zone of now.
-func ParsePast(text string, now time.Time) (uint64, error) {
+// ErrBefore1970 refuses a time that unix seconds cannot express.
+var ErrBefore1970 = errors.New("is before 1970, the earliest time that StemeDB can store or be asked about")
+
+// ParseMoment reads a time in one of PastForms. Days begin in the time zone of now.
+func ParseMoment(text string, now time.Time) (uint64, error) {
 	if seconds, err := Parse(text); err == nil {
 		return seconds, nil
 	}
@@ -19,7 +23,20 @@ func ParsePast(text string, now time.Time) (uint64, error) {
 	if !ok {
 		return 0, fmt.Errorf("%.40q is no time: give %s", text, PastForms)
 	}
-	return uint64(max(at.Unix(), 0)), nil
+	if at.Unix() < 0 {
+		return 0, fmt.Errorf("%.40q %w", text, ErrBefore1970)
+	}
+	return uint64(at.Unix()), nil
+}
+
+// ParsePast reads how far to look back from now. Nothing is older than 1970, so an earlier time
+// means the same. Use ParseMoment for a time that is stored or answered for.
+func ParsePast(text string, now time.Time) (uint64, error) {
+	seconds, err := ParseMoment(text, now)
+	if errors.Is(err, ErrBefore1970) {
+		return 0, nil
+	}
+	return seconds, err
 }
 
 func past(text string, now time.Time) (time.Time, bool) {
@@ -38,6 +55,9 @@ func past(text string, now time.Time) (time.Time, bool) {
 	}
 	if age, err := time.ParseDuration(text); err == nil {
 		return now.Add(-age), age >= 0
+	}
+	if at, err := time.Parse(time.RFC3339, text); err == nil {
+		return at, true
 	}
 	date, err := time.ParseInLocation(time.DateOnly, text, now.Location())
 	return date, err == nil

@@ -2208,6 +2208,12 @@ export interface components {
             /** @description A name has more than 1,000 predicates or children, of which only the first are listed. */
             truncated?: boolean;
         };
+        /** @description A claim that rests on another one through derived_from. */
+        Conclusion: {
+            assertion: components["schemas"]["Assertion"];
+            /** @description 1 for a claim that names the other one itself, 2 for one that is derived from that, and so on. */
+            depth: number;
+        };
         /** @description Answers GET /v1/conflicts. */
         ConflictsResponse: {
             index: number;
@@ -2715,6 +2721,10 @@ export interface components {
             changed: number;
             /** @description Counts the claims on the source. */
             claims: number;
+            /** @description The claims that were derived from the source's claims, directly or not, and still count. The nearest come first; at most 100. */
+            conclusions?: components["schemas"]["Conclusion"][];
+            /** @description There may be more. */
+            conclusions_truncated?: boolean;
             /** @description Counts the claims elsewhere that name one of those claims in derived_from. */
             derived: number;
             index: number;
@@ -4161,6 +4171,10 @@ export interface components {
         };
         /** @description Answers GET /v1/trace/{hash}: where a claim comes from and what became of it. */
         TraceResponse: {
+            /** @description The claims that were derived from the root, directly or not, and still count. The nearest come first; at most 100. */
+            conclusions?: components["schemas"]["Conclusion"][];
+            /** @description There may be more. */
+            conclusions_truncated?: boolean;
             edges: components["schemas"]["TraceEdge"][];
             index: number;
             /** @description The claims of the chain, the root first, then by distance. */
@@ -4231,7 +4245,7 @@ export interface components {
             /** @description The part of the voice that the truth lens does not take for a copy. */
             independence?: number;
             object: components["schemas"]["Object"];
-            /** @description The truth lens's figure for the agent on the predicate. Other lenses leave it out. */
+            /** @description The truth lens's figure on the predicate for the agent on this source, or for the agent as a whole if that pair has few claims. Other lenses leave it out. */
             reliability?: number;
             /** @description What `reliability` rests on. */
             reliability_basis?: string;

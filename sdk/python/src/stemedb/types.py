@@ -1007,6 +1007,11 @@ class ConceptResponse(TypedDict):
     index: int
 
 
+class Conclusion(TypedDict):
+    assertion: Assertion
+    depth: int
+
+
 class DecisionContent(TypedDict):
     assertion_hash: Hash
     approved: bool
@@ -1331,6 +1336,8 @@ class TraceResponse(TypedDict):
     root: Hash
     nodes: list[TraceNode]
     edges: list[TraceEdge]
+    conclusions: NotRequired[list[Conclusion]]
+    conclusions_truncated: NotRequired[bool]
     truncated: NotRequired[bool]
     index: int
 
@@ -1580,6 +1587,8 @@ class ImpactResponse(TypedDict):
     claims: int
     agents: int
     derived: int
+    conclusions: NotRequired[list[Conclusion]]
+    conclusions_truncated: NotRequired[bool]
     questions: list[QuestionImpact]
     more_questions: NotRequired[bool]
     changed: int
