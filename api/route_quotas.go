@@ -15,7 +15,7 @@ func admissionRoute() route {
 	return read(parseAdmission, query.Reader.Admission, route{
 		path: "/v1/admission/status", access: auth.Read, scope: noSubject, endpoint: "admission",
 		id: "admissionStatus", tag: tagKeys, summary: "What an agent may do",
-		description: "Its trust and tier, the proof of work that its next assertion takes (none with authentication on), what is left of its quota as this node knows, and its circuit breaker.",
+		description: "Its trust and tier, the proof of work that its next assertion takes (none with authentication on), what is left of its quota and of the sender's as this node knows, and its circuit breaker.",
 		params: []paramDoc{{in: inQuery, name: "agent_id", schema: hashSchema, example: exampleHash(v1.HashOfAgent).String(),
 			description: "The agent; by default the one that the API key is bound to, or that X-Agent-Id names."}},
 		answers: []answerDoc{{http.StatusOK, "What the agent may do.", v1.MediaJSON, "AdmissionStatus"}},
@@ -35,7 +35,11 @@ func parseAdmission(c *call) query.AdmissionRequest {
 		return query.AdmissionRequest{}
 	}
 	config := &c.server.config
-	return query.AdmissionRequest{Agent: *agent, Limits: config.Limits, Authenticated: config.Auth.Enabled, Clock: attachedStore{c.server}}
+	req := query.AdmissionRequest{Agent: *agent, Limits: config.Limits, Authenticated: config.Auth.Enabled, Key: c.key, Clock: attachedStore{c.server}}
+	if c.key == nil || c.key.Role != assertion.RoleAdmin {
+		req.Sender = c.server.sender(c)
+	}
+	return req
 }
 
 func listBreakersRoute() route {

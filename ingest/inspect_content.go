@@ -37,6 +37,7 @@ func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted
 		}
 		signer := leastTrusted(claim, scores)
 		signer.Bound = key != nil && key.AgentID != nil && *key.AgentID == signer.Agent
+		signer.Vouched = w.Vouch && (key == nil || key.Role == assertion.RoleAdmin)
 		verdict := w.config.Inspector.Inspect(claim, signer, w.config.Now())
 		a.Findings, a.Quarantine = verdict.Findings(), verdict.Action == defense.Quarantine
 	}

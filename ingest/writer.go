@@ -90,6 +90,9 @@ type Request struct {
 	Bytes int64
 	// Nonce and Timestamp are the proof of work that the request brings, in decimal.
 	Nonce, Timestamp string
+	// Vouch asks that the content defence trust the claims. Only an administrator may, so it is
+	// ignored with any other Key.
+	Vouch bool
 	// TimeLimit bounds the waits for the cluster. If it is nil, only the context of the call does.
 	TimeLimit TimeLimit
 }

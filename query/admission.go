@@ -14,7 +14,10 @@ type AdmissionRequest struct {
 	Limits limits.Config
 	// Authenticated says that requests need an API key, which then pays instead of a proof of work.
 	Authenticated bool
-	Clock         interface {
+	// Sender is who pays for the request, zero if nobody does. Key is its API key, or nil.
+	Sender limits.Principal
+	Key    *assertion.APIKey
+	Clock  interface {
 		Now() time.Time
 		LogTime() uint64
 	}
@@ -42,9 +45,21 @@ func (r Reader) Admission(req AdmissionRequest) (*v1.AdmissionStatus, error) {
 		}
 	}
 	p := limits.AgentPrincipal(agent)
+	quotaOf := func(p limits.Principal, trust float64) v1.Quota {
+		return v1.Quota(req.Limits.Meter.Quota(p, limits.Limit(p, trust, req.Key), now))
+	}
 	if req.Limits.Meter != nil {
-		quota := req.Limits.Meter.Quota(p, tier.Quota(), now)
-		out.Quota = &v1.Quota{Limit: quota.Limit, Remaining: quota.Remaining, Reset: quota.Reset}
+		out.Quota = new(quotaOf(p, trust))
+	}
+	if req.Limits.Meter != nil && !req.Sender.IsZero() {
+		holder, _ := req.Sender.Agent()
+		out.Sender = &v1.SenderQuota{Quota: quotaOf(req.Sender, scores.Value(holder, "")), PaysExcess: limits.HasOwnQuota(req.Key), Bound: req.Sender == p}
+		if req.Key != nil {
+			out.Sender.KeyID = req.Key.ID
+		}
+		if req.Key != nil && req.Limits.Work && limits.Need(out.Assertions, trust) > 0 {
+			out.Sender.FirstClaims = limits.FreeAfter - out.Assertions
+		}
 	}
 	if req.Limits.Breakers != nil {
 		state, _ := req.Limits.Breakers.Of(p, now)

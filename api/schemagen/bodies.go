@@ -124,6 +124,7 @@ func bodies() []any {
 		v1.SearchRequest{},
 		v1.SearchResponse{},
 		v1.SearchValue{},
+		v1.SenderQuota{},
 		v1.SettingsResponse{},
 		v1.Setting{},
 		v1.SettledQuestion{},

@@ -25,6 +25,9 @@ const (
 	// both as decimal numbers. The agent is the first signer of the entry.
 	HeaderPoWNonce     = "X-PoW-Nonce"
 	HeaderPoWTimestamp = "X-PoW-Timestamp"
+	// HeaderVouch, with the value true, vouches for the claims of a request, so that the built-in
+	// rules of the content defence only flag them. It is ignored with an API key that is not an admin's.
+	HeaderVouch = "X-Vouch"
 	// HeaderQuotaLimit, HeaderQuotaRemaining and HeaderQuotaReset tell who is
 	// charged for the request how many units an hour there are, how many are left,
 	// and when the next hour begins, in Unix seconds.

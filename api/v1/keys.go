@@ -19,8 +19,8 @@ type KeyRequest struct {
 	// RatePerSecond bounds the API key's requests over the whole cluster. If it is 0 or absent,
 	// there is no bound.
 	RatePerSecond uint64 `json:"rate_per_second,omitempty"`
-	// QuotaPerHour is how many units the API key may use in an hour where requests are charged to
-	// it and not to an agent. If it is 0 or absent, the default quota applies.
+	// QuotaPerHour is how many units the API key may use in an hour, also for claims that exceed
+	// the quota of their agent. If it is 0 or absent, the default quota applies.
 	QuotaPerHour uint64 `json:"quota_per_hour,omitempty" constraint:"maximum=assertion.MaxKeyQuota"`
 }
 

@@ -17,10 +17,35 @@ type AdmissionStatus struct {
 	Work *WorkDemand `json:"work,omitempty"`
 	// Quota is absent if this node meters nothing.
 	Quota *Quota `json:"quota,omitempty"`
+	// Sender is the quota of whoever sends this request. It is absent if this node meters nothing,
+	// and for an admin key, to which no quota applies.
+	Sender *SenderQuota `json:"sender,omitempty"`
 	// Breaker is the state of the agent's circuit breaker. It is absent if this node has no
 	// breakers.
 	Breaker string `json:"breaker,omitempty" constraint:"enum=closed|open|half_open"`
 	Index   uint64 `json:"index"`
+}
+
+// What a claim costs: ClaimUnits, and one unit for each BytesPerUnit that its JSON begins. An
+// agent counts as new until it has NewAgentClaims.
+const (
+	ClaimUnits     = 10
+	BytesPerUnit   = 1024
+	NewAgentClaims = 50
+)
+
+// SenderQuota is the quota of an API key or address, and which of an agent's new claims it pays for.
+type SenderQuota struct {
+	// KeyID names the API key. It is absent without authentication.
+	KeyID string `json:"key_id,omitempty"`
+	Quota Quota  `json:"quota"`
+	// FirstClaims is how many of the agent's next claims the sender pays for, because the agent is new.
+	FirstClaims int `json:"first_claims"`
+	// PaysExcess says that the API key has a quota of its own, which also pays for the claims that
+	// exceed the agent's quota.
+	PaysExcess bool `json:"pays_excess"`
+	// Bound says that the API key is bound to the agent, so that the two share one quota.
+	Bound bool `json:"bound"`
 }
 
 // Quota is an hourly allowance and what is left of it.

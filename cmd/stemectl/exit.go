@@ -2,9 +2,11 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/internal/cli"
 )
 
@@ -18,6 +20,7 @@ const (
 	exitUnavailable = 5 // no node could answer: no connection, no leader, outcome unknown
 	exitPartial     = 6 // an import went through, but some rows were refused
 	exitUnhealthy   = 7 // doctor found something that fails
+	exitQuarantined = 8 // an import went through, but some claims wait for a review
 )
 
 // usageError marks a fault of the command line.
@@ -29,6 +32,26 @@ func (e *usageError) Unwrap() error { return e.err }
 // errPartial means that some rows of an import, or records of a restore, were refused.
 var errPartial = errors.New("some of it was refused")
 
+// errQuarantined means that some claims of an import are left out of answers until they are reviewed.
+var errQuarantined = errors.New("some claims were quarantined")
+
+// importEnding is the error with which an import ends that has gone through, or nil.
+func importEnding(refused, quarantined int) error {
+	var errs []error
+	if refused > 0 {
+		errs = append(errs, fmt.Errorf("%w: %d", errPartial, refused))
+	}
+	if quarantined > 0 {
+		errs = append(errs, fmt.Errorf("%w: %d; answers leave them out until they are approved: see stemectl quarantine list", errQuarantined, quarantined))
+	}
+	return errors.Join(errs...)
+}
+
+// notStarted explains an import that did not start because of a quota.
+func notStarted(err error) error {
+	return fmt.Errorf("%w\nnone of these claims was stored; with --ignore-quota the import stores as much as the quota allows", err)
+}
+
 func exitCode(err error) int {
 	var usage *usageError
 	var refusal *client.Error
@@ -37,6 +60,10 @@ func exitCode(err error) int {
 		return exitOK
 	case errors.As(err, &usage), errors.As(err, new(cli.UsageError)):
 		return exitUsage
+	case errors.Is(err, errQuarantined): // first, because scripts may put up with refused rows
+		return exitQuarantined
+	case errors.Is(err, importer.ErrQuota):
+		return exitRefused
 	case errors.Is(err, errPartial):
 		return exitPartial
 	case errors.Is(err, errUnhealthy):

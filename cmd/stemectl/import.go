@@ -137,7 +137,7 @@ func (f *importFlags) send(a *app, cmd *cobra.Command, plan *importer.Plan, path
 	var notes []string
 	unlisted := 0
 	summary, err := importer.Run(cmd.Context(), plan, keys, c, importer.Options{
-		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Speller: c, Adopt: f.adopt,
+		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Speller: c, Adopt: f.adopt, NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota,
 		Progress: func(s importer.Summary) { meter.show(s.Rows-s.Skipped, s.Skipped, plan.Rows) },
 		Warned: func(note string) {
 			switch {
@@ -159,6 +159,9 @@ func (f *importFlags) send(a *app, cmd *cobra.Command, plan *importer.Plan, path
 		},
 	})
 	meter.endLine()
+	if errors.Is(err, importer.ErrQuota) {
+		return nil, notStarted(err)
+	}
 	if unlisted > 0 {
 		fmt.Fprintf(stderr, "and %s about names; stemectl lint lists similar names\n", table.Count(unlisted, "more note"))
 	}
@@ -175,6 +178,9 @@ func (r *importResult) print(w io.Writer) {
 	row(w, "existed", r.Exists)
 	row(w, "cosigned", r.Cosigned)
 	row(w, "quarantined", r.Quarantined)
+	if r.Flagged > 0 {
+		row(w, "flagged", r.Flagged)
+	}
 	if r.Replaced > 0 {
 		row(w, "replaced values", r.Replaced)
 	}
@@ -184,9 +190,4 @@ func (r *importResult) print(w io.Writer) {
 }
 
 // importOutcome is the error that decides the exit code of an import that went through.
-func importOutcome(s importer.Summary) error {
-	if s.Refused > 0 {
-		return fmt.Errorf("%w: %d", errPartial, s.Refused)
-	}
-	return nil
-}
+func importOutcome(s importer.Summary) error { return importEnding(s.Refused, s.Quarantined) }

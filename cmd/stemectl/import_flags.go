@@ -17,15 +17,16 @@ const (
 )
 
 type importFlags struct {
-	mapping     importer.Mapping
-	mappingFile string
-	keyring     string
-	state       string
-	refused     string
-	batch       int
-	workers     int
-	dryRun      bool
-	adopt       bool
+	mapping              importer.Mapping
+	mappingFile          string
+	keyring              string
+	state                string
+	refused              string
+	batch                int
+	workers              int
+	dryRun               bool
+	adopt                bool
+	noVouch, ignoreQuota bool
 	// Each of these is VALUE or COLUMN=VALUE.
 	objectTypes, decimalMarks, missing, splits []string
 }
@@ -40,6 +41,7 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&f.state, "resume", "", "file that records the progress, so that an interrupted import can continue")
 	flags.IntVar(&f.batch, "batch", defaultBatch, "maximum number of claims per request, 1 to 1000; fewer on a slow connection")
 	flags.IntVar(&f.workers, "workers", defaultWorkers, "number of concurrent requests")
+	f.declareGuards(flags)
 	flags.StringVar(&m.SubjectColumn, "subject-column", "", "column of the subject")
 	flags.StringSliceVar(&m.ValueColumns, "value-columns", nil, "columns that become one claim each, with the column's name as the predicate")
 	flags.StringVar(&m.PredicateColumn, "predicate-column", "", "column of the predicate, if each row is one claim")
@@ -76,6 +78,12 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.IntVar(&file.HeaderRow, "header-row", 0, "line with the names of the columns (default: detected)")
 	flags.IntVar(&file.LastRow, "last-row", 0, "last line to read, to leave out totals and footnotes")
 	flags.StringSliceVar(&file.ColumnNames, "column-names", nil, "names of the columns of a table without a header")
+}
+
+// declareGuards adds the flags about the content defence and the quotas.
+func (f *importFlags) declareGuards(flags *pflag.FlagSet) {
+	flags.BoolVar(&f.noVouch, "no-vouch", false, "do not vouch for the file, so that the built-in rules of the content defence may quarantine its claims")
+	flags.BoolVar(&f.ignoreQuota, "ignore-quota", false, "start even if a quota will stop the import")
 }
 
 // resolveMapping puts the mapping file and the flags together.

@@ -19,7 +19,7 @@ import (
 func (f *importFlags) signed(a *app, cmd *cobra.Command, in *table.File) error {
 	var alien []string
 	cmd.Flags().Visit(func(given *pflag.Flag) {
-		if !slices.Contains([]string{"batch", "workers", "resume", "member", "dry-run"}, given.Name) && cmd.Root().PersistentFlags().Lookup(given.Name) == nil {
+		if !slices.Contains([]string{"batch", "workers", "resume", "member", "dry-run", "no-vouch", "ignore-quota"}, given.Name) && cmd.Root().PersistentFlags().Lookup(given.Name) == nil {
 			alien = append(alien, "--"+given.Name)
 		}
 	})
@@ -40,11 +40,15 @@ func (f *importFlags) signed(a *app, cmd *cobra.Command, in *table.File) error {
 	meter := newImportMeter(cmd.ErrOrStderr(), "records")
 	summary, err := importer.Signed(cmd.Context(), file, c, importer.SignedOptions{
 		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Refused: showRefusals(cmd.ErrOrStderr()),
+		NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota, Warned: func(note string) { cmd.PrintErrln("note:", note) },
 		Progress: func(s importer.SignedSummary) {
 			meter.show(s.Created+s.Exists+s.Cosigned+s.Quarantined+s.Refused, s.Skipped, s.Records)
 		},
 	})
 	meter.endLine()
+	if errors.Is(err, importer.ErrQuota) {
+		return notStarted(err)
+	}
 	if errors.Is(err, export.ErrInvalid) {
 		return fmt.Errorf("nothing was sent: %w", err)
 	}
@@ -66,10 +70,7 @@ func (f *importFlags) signed(a *app, cmd *cobra.Command, in *table.File) error {
 	}); err != nil {
 		return err
 	}
-	if summary.Refused > 0 {
-		return fmt.Errorf("%w: %d", errPartial, summary.Refused)
-	}
-	return nil
+	return importEnding(summary.Refused, summary.Quarantined)
 }
 
 func previewExport(a *app, cmd *cobra.Command, file io.Reader) error {

@@ -59,6 +59,7 @@ are columns.`,
 	flags.StringVar(&dir, "dir", "", "folder where the job's paths start (default: that of FILE)")
 	flags.StringArrayVar(&files, "file", nil, "SOURCE=PATH: read this file instead of the one in the job; may be repeated")
 	flags.StringVar(&f.keyring, "keyring", defaultKeyring(), keyringUsage)
+	f.declareGuards(flags)
 	return cmd
 }
 

@@ -92,18 +92,15 @@ func (a *app) importMemory(cmd *cobra.Command, claims []*assertion.Assertion, ke
 			cmd.PrintErrln("warning:", warning.Message)
 		}
 	}
-	if counts[v1.StatusQuarantined] > 0 {
-		cmd.PrintErrln("warning: some claims wait for a review; see stemectl quarantine list")
-	}
 	err = a.show(cmd, counts, func(w io.Writer) {
 		for _, status := range slices.Sorted(maps.Keys(counts)) {
 			row(w, status, counts[status])
 		}
 	})
-	if err == nil && counts[v1.StatusRefused] > 0 {
-		return errPartial
+	if err != nil {
+		return err
 	}
-	return err
+	return importEnding(counts[v1.StatusRefused], counts[v1.StatusQuarantined])
 }
 
 // notYetStated leaves out what an earlier import has stored, even if it was retracted since.

@@ -36,7 +36,8 @@ func rootCommand() *cobra.Command {
 		Long: `Query, write to and administer a StemeDB cluster.
 
 Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by the server,
-5 no node could answer, 6 an import or restore left something out, 7 a check of doctor failed.`,
+5 no node could answer, 6 an import or restore left something out, 7 a check of doctor failed,
+8 claims of an import were quarantined.`,
 		Example: `  stemectl ask Semaglutide nausea_rate
   stemectl search semaglutide nausea`,
 		Version: cli.Version("stemectl"),

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/export"
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
@@ -128,6 +129,13 @@ func downloadClaims(v *visit, view importView) (*page, error) {
 		return nil, badRequest("%s", view.Problem)
 	case !view.Form.HasSource():
 		return nil, badRequest("Name the source of the table.")
+	}
+	if signer, err := assertion.ParseAgentID(view.Form.Get("signer")); err == nil {
+		if err := importer.CheckQuota(v.ctx, view.Plan, v.api, signer); errors.Is(err, importer.ErrQuota) {
+			return nil, &refusal{http.StatusTooManyRequests, "Nothing was stored, because " + err.Error()}
+		} else if err != nil {
+			return nil, err
+		}
 	}
 	v.w.Header().Set("Content-Type", v1.MediaJSON)
 	fmt.Fprintf(v.w, `{"refused":%d,"claims":[`, view.Plan.Refused)

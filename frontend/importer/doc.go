@@ -16,6 +16,8 @@
 //   - The values of a list in one cell are marked as a list, so they all count.
 //   - A bad cell or row is refused, and the import goes on. A fault of the file, the
 //     keyring or the cluster stops the import.
+//   - An import vouches for its file unless told not to; the node decides whether it may.
+//   - An import that a quota is sure to stop sends nothing (ErrQuota).
 //   - An import is resumable: a state file records how many rows were answered without
 //     a gap, with their hash. Rows are skipped only if they still have that hash.
 //

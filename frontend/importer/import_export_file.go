@@ -37,13 +37,14 @@ type Taker interface {
 	ApproveClaim(ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)
 }
 
-// SignedOptions control the import of an export. Batch, workers, state, progress
-// and refusals are as in Options; a row is a line.
+// SignedOptions control the import of an export. They are as in Options; a row is a line.
 type SignedOptions struct {
-	BatchSize, Workers int
-	StatePath          string
-	Progress           func(SignedSummary)
-	Refused            func(line int, err error)
+	BatchSize, Workers   int
+	StatePath            string
+	NoVouch, IgnoreQuota bool
+	Warned               func(message string)
+	Progress             func(SignedSummary)
+	Refused              func(line int, err error)
 }
 
 // SignedSummary counts what the import of an export did, in records.
@@ -72,10 +73,14 @@ type SignedSummary struct {
 func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (SignedSummary, error) {
 	approvals, replacements := map[assertion.Hash]*assertion.Decision{}, map[assertion.Hash]bool{}
 	var decisions []export.Record
+	claims := newDemand()
 	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
 		for i := range records {
 			if d, ok := records[i].Entry.(*assertion.Decision); ok {
 				approvals[d.Claim] = d
+			}
+			if a, ok := records[i].Entry.(*assertion.Assertion); ok && len(a.Signatures) > 0 {
+				claims.add(a, &a.Signatures[0].AgentID)
 			}
 			if records[i].Kind == assertion.KindSettlement {
 				decisions = append(decisions, records[i])
@@ -101,6 +106,14 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 		return SignedSummary{}, err
 	}
 	state.Input = whole
+	if state.Rows == 0 { // the claims were counted from the beginning
+		if err := checkQuota(ctx, to, o.IgnoreQuota, o.Warned, func(d *demand) error { *d = *claims; return nil }); err != nil {
+			return SignedSummary{}, err
+		}
+	}
+	if !o.NoVouch {
+		ctx = client.Vouch(ctx)
+	}
 	s := &signedRun{options: o, to: to, paced: newPacer(to), state: state, approvals: approvals, replacements: replacements,
 		decisions: decisions, partial: report.Header.Selection != nil}
 	s.summary.Records, s.summary.Digest = report.Trailer.Lines-1, report.Trailer.Digest

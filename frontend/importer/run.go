@@ -32,7 +32,13 @@ type Options struct {
 	// sources, subjects and predicates get the spelling in use too.
 	Speller Speller
 	Adopt   bool
-	// Warned, if set, hears of new names that resemble those in use, and of adopted spellings.
+	// NoVouch has the claims inspected like anybody's. By default an import vouches for its file
+	// where it may (client.Vouch).
+	NoVouch bool
+	// IgnoreQuota starts an import even if a quota is sure to stop it.
+	IgnoreQuota bool
+	// Warned, if set, hears of new names that resemble those in use, of adopted spellings, and of
+	// quotas that may stop the import.
 	Warned func(message string)
 	// Progress, if set, hears of each acknowledged batch.
 	Progress func(Summary)
@@ -52,7 +58,9 @@ type Summary struct {
 	Cosigned int `json:"cosigned"`
 	// Quarantined claims are stored and wait for a review.
 	Quarantined int `json:"quarantined"`
-	Refused     int `json:"refused"` // rows and cells
+	// Flagged claims count in answers, which show what the content defence found in them.
+	Flagged int `json:"flagged,omitempty"`
+	Refused int `json:"refused"` // rows and cells
 	// Replaced counts the values that stopped counting, because their source now gives another.
 	Replaced int `json:"replaced,omitempty"`
 }
@@ -119,6 +127,14 @@ func Run(ctx context.Context, plan *Plan, keys *client.Keyring, to Sender, o Opt
 		return Summary{}, err
 	}
 	r := &run{options: o, signers: newSigners(keys), paced: newPacer(to), state: state}
+	if err := checkQuota(ctx, to, o.IgnoreQuota, r.warn, func(d *demand) error {
+		return d.addRows(ctx, plan, state.Rows, r.signers.existing())
+	}); err != nil {
+		return Summary{}, err
+	}
+	if !o.NoVouch {
+		ctx = client.Vouch(ctx)
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer r.senders.Wait()
 	defer cancel()
@@ -270,7 +286,9 @@ func (r *run) tally(row MappedRow, results []v1.BatchResult) error {
 		case v1.StatusQuarantined:
 			s.Quarantined++
 		}
-		s.Claims++
+		if s.Claims++; len(result.Findings) > 0 && result.Status != v1.StatusQuarantined {
+			s.Flagged++
+		}
 		s.Replaced += len(result.Replaced)
 		for _, warning := range result.Warnings {
 			r.warn(warning.Message)

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
 
@@ -24,6 +25,26 @@ type signers struct {
 
 func newSigners(keyring *client.Keyring) *signers {
 	return &signers{keyring: keyring, cache: map[string]ed25519.PrivateKey{}}
+}
+
+// existing returns a function that finds the agent that signs for a source, or nil if it has no
+// key yet. It creates none, and leaves it to keysFor to report a key that cannot be read.
+func (s *signers) existing() func(source string) *assertion.AgentID {
+	agents := map[string]*assertion.AgentID{}
+	return func(source string) *assertion.AgentID {
+		agent, seen := agents[source]
+		if seen {
+			return agent
+		}
+		if key, err := client.LoadKey(s.keyring.Path(source)); err == nil {
+			agent = new(assertion.AgentOf(key))
+		}
+		if len(agents) > maxCachedKeys {
+			clear(agents)
+		}
+		agents[strings.Clone(source)] = agent
+		return agent
+	}
 }
 
 // keysFor loads or creates the key of every source in some rows.

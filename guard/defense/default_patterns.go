@@ -3,7 +3,13 @@ package defense
 // DefaultPatterns returns the patterns known by default. What also occurs in
 // honest claims (markup in a security advisory, an encoded picture, a name in
 // two alphabets) is flagged; what has no honest use is quarantined.
-func DefaultPatterns() []Pattern { return append(spamPatterns(), disguisePatterns()...) }
+func DefaultPatterns() []Pattern {
+	patterns := append(spamPatterns(), disguisePatterns()...)
+	for i := range patterns {
+		patterns[i].builtIn = true
+	}
+	return patterns
+}
 
 // spamWindow is how many bytes around a link or another cue an offer is looked
 // for.

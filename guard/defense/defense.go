@@ -16,6 +16,8 @@ type Subject struct {
 	Trust float64
 	// Bound says that the request's API key is bound to the agent.
 	Bound bool
+	// Vouched says that an administrator vouches for the claim, as for a file of their own.
+	Vouched bool
 }
 
 // Defense judges claims. It is safe for concurrent use.
@@ -69,6 +71,11 @@ func (d *Defense) Inspect(a *assertion.Assertion, s Subject, now uint64) Verdict
 		v.Reasons = append(v.Reasons, r)
 	}
 	v.Reasons = append(v.Reasons, d.rules.match(t)...)
+	for i := range v.Reasons {
+		if r := &v.Reasons[i]; s.Vouched && !d.rules.isOperators(r) {
+			r.Action = min(r.Action, Flag)
+		}
+	}
 	v.Action = d.config.Mode.limit(severestAction(v.Reasons))
 	return v
 }

@@ -18,6 +18,8 @@
 //   - Inspecting the same content again gives the earlier answer of the flood
 //     rule and is not counted twice.
 //   - All else equal, a higher trust never makes a verdict worse.
+//   - Vouching changes no finding. A vouched claim is quarantined only by a pattern of the
+//     operator's, or for prompt injection together with another reason.
 //   - Memory is bounded by Config.Flood, whatever is inspected.
 //   - Numbers, booleans and references are not judged for being short, and no
 //     script is judged by the habits of another.

@@ -37,6 +37,8 @@ type Pattern struct {
 	// AsWritten tries the expression on the text as written only, for patterns
 	// about the writing itself.
 	AsWritten bool `json:"as_written,omitempty"`
+
+	builtIn bool // it is one of DefaultPatterns
 }
 
 // maxNameLen bounds a pattern's name, in bytes.

@@ -52,12 +52,14 @@ type ruleSet struct {
 	rules  []rule
 	cues   *cueFinder
 	always []int
+	// operators are the names of the patterns that are not built in.
+	operators map[string]bool
 	// matchers are *matcher, to use again.
 	matchers sync.Pool
 }
 
 func newRuleSet(c Config) (*ruleSet, error) {
-	s := &ruleSet{}
+	s := &ruleSet{operators: map[string]bool{}}
 	s.matchers.New = func() any { return newMatcher(s) }
 	var cues []cue
 	for _, p := range c.Patterns {
@@ -65,6 +67,7 @@ func newRuleSet(c Config) (*ruleSet, error) {
 		if err != nil {
 			return nil, err
 		}
+		s.operators[p.Name] = !p.builtIn
 		cues = s.add(cues, rule{name: p.Name, code: CodePattern, action: p.Action, expr: expr,
 			within: p.Within, minBytes: p.MinBytes, minRun: p.MinRun, writtenOnly: p.AsWritten,
 			detail: fmt.Sprintf("matches the known pattern %q", p.Name)}, p.Cues, nil)
@@ -98,6 +101,9 @@ func (s *ruleSet) add(cues []cue, r rule, first, second []string) []cue {
 	}
 	return cues
 }
+
+// isOperators reports whether a reason comes from a pattern that the operator has added.
+func (s *ruleSet) isOperators(r *Reason) bool { return r.Code == CodePattern && s.operators[r.Rule] }
 
 // match returns a reason for each rule that the text matches as written, folded
 // or as a skeleton: patterns in the order of the configuration, then injection.

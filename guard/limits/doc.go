@@ -10,7 +10,8 @@
 //
 //   - Who can be charged: an agent, an API key or an address (principal.go). The sender pays for
 //     its requests, and an agent pays for what its valid signature adds to the cluster. Nobody can
-//     therefore use up another's quota by sending claims that are already stored.
+//     therefore use up another's quota by sending claims that are already stored. An API key with a
+//     quota of its own pays for what exceeds the agent's.
 //   - The quota of each principal (quota_meter.go), which depends on its tier of trust (tiers.go).
 //   - The circuit breakers, which keep out senders that keep failing (circuit_breaker.go,
 //     circuit_breaker_state.go).

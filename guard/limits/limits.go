@@ -181,40 +181,55 @@ func (l *Limits) keptOut(p Principal, wait time.Duration) error {
 // charge takes units from what a principal may use, at the time that it returns. To
 // ask for more than is left is a failure of the sender.
 func (a *Account) charge(ctx context.Context, p Principal, units uint64) (at time.Time, err error) {
-	l := a.limits
-	at = l.node.Now()
-	if l.Meter == nil {
-		return at, nil
-	}
-	limit, err := a.limit(ctx, p)
-	if err != nil {
+	at, ok, err := a.tryCharge(ctx, p, units)
+	if ok || err != nil {
 		return at, err
 	}
-	var ok bool
-	if a.Left, ok = l.Meter.Charge(p, units, limit, at); ok {
-		return at, nil
-	}
+	l := a.limits
 	if p == a.sender {
 		l.Breakers.Failure(p, OverQuota, at)
 	}
 	fix := "wait for Retry-After; a higher trust has a higher quota"
-	if _, agent := p.Agent(); !agent && a.key != nil {
-		fix = "wait for Retry-After, or ask an administrator for a higher quota of the API key"
+	if a.key != nil {
+		fix = fmt.Sprintf("wait for Retry-After, or ask an administrator for a higher quota: stemectl keys update %s --quota UNITS", a.key.ID)
 	}
 	return at, l.refuse(byQuota, Refusal{Code: v1.CodeQuotaExceeded, Wait: time.Unix(int64(a.Left.Reset), 0).Sub(at),
 		Detail: fmt.Sprintf("this costs %d units; %s has %d of %d left in this hour", units, p, a.Left.Remaining, a.Left.Limit),
 		Fix:    fix})
 }
 
-// limit is how many units a principal may use in an hour.
-func (a *Account) limit(ctx context.Context, p Principal) (uint64, error) {
-	agent, is := p.Agent()
-	switch {
-	case is:
-		trust, err := a.limits.node.Trust(ctx, agent)
-		return TierOf(trust).Quota(), err
-	case a.key != nil && a.key.QuotaPerHour != 0:
-		return a.key.QuotaPerHour, nil
+// tryCharge takes units from what a principal may use, if that many are left.
+func (a *Account) tryCharge(ctx context.Context, p Principal, units uint64) (at time.Time, ok bool, err error) {
+	l := a.limits
+	at = l.node.Now()
+	if l.Meter == nil {
+		return at, true, nil
 	}
-	return BaseQuota, nil
+	var trust float64
+	if agent, is := p.Agent(); is {
+		if trust, err = l.node.Trust(ctx, agent); err != nil {
+			return at, false, err
+		}
+	}
+	a.Left, ok = l.Meter.Charge(p, units, Limit(p, trust, a.key), at)
+	return at, ok, nil
 }
+
+// Limit is how many units a principal may use in an hour, in a request with an API key, which
+// may be nil. trust is that of the principal, if it is an agent.
+func Limit(p Principal, trust float64, key *assertion.APIKey) uint64 {
+	agent, isAgent := p.Agent()
+	switch {
+	case isAgent && key != nil && key.AgentID != nil && *key.AgentID == agent:
+		return max(TierOf(trust).Quota(), key.QuotaPerHour)
+	case isAgent:
+		return TierOf(trust).Quota()
+	case HasOwnQuota(key):
+		return key.QuotaPerHour
+	}
+	return BaseQuota
+}
+
+// HasOwnQuota reports whether an administrator has set the quota of an API key. Such a key also
+// pays for the claims that exceed their agent's quota, which no command could raise otherwise.
+func HasOwnQuota(key *assertion.APIKey) bool { return key != nil && key.QuotaPerHour != 0 }

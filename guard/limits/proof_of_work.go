@@ -23,7 +23,7 @@ const (
 	secondFrom = 10
 	// FreeAfter is how many assertions of an agent need a proof of work; no later
 	// one does.
-	FreeAfter = 50
+	FreeAfter = v1.NewAgentClaims
 )
 
 // Need is how many hashes one assertion of an agent must cost on average: 2^16

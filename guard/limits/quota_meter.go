@@ -5,15 +5,17 @@ import (
 	"math/rand/v2"
 	"sync"
 	"time"
+
+	"github.com/stemedb/stemedb/api/v1"
 )
 
 // What requests cost, in units.
 const (
-	CostAssert = 10 // each assertion
-	CostVote   = 1  // each vote
-	costQuery  = 5  // a query by one lens or none
-	costLens   = 1  // each further lens of it
-	bodyUnit   = 1024
+	CostAssert = v1.ClaimUnits // each assertion
+	CostVote   = 1             // each vote
+	costQuery  = 5             // a query by one lens or none
+	costLens   = 1             // each further lens of it
+	bodyUnit   = v1.BytesPerUnit
 )
 
 // QueryCost is what a query by some lenses costs.

@@ -130,6 +130,13 @@ func (a *Account) admit(ctx context.Context, e *Entry) (err error) {
 		if state, wait := a.limits.Breakers.Of(e.payer, a.limits.node.Now()); state == Open {
 			return a.limits.keptOut(e.payer, wait)
 		}
+		if HasOwnQuota(a.key) {
+			var paid bool
+			if e.at, paid, err = a.tryCharge(ctx, e.payer, e.units); paid || err != nil {
+				return err
+			}
+			e.payer = a.sender
+		}
 	}
 	e.at, err = a.charge(ctx, e.payer, e.units)
 	return err

@@ -3,6 +3,7 @@ package pages
 import (
 	"compress/gzip"
 	"encoding/json"
+	"fmt"
 	"io"
 	"mime/multipart"
 	"net/http"
@@ -13,6 +14,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // upload posts a file with the given names and values.
@@ -67,4 +69,20 @@ func TestImportingATable(t *testing.T) {
 
 	reader := s.key(v1.KeyRequest{Role: assertion.RoleReadOnly})
 	s.signIn(reader.Secret).upload(preview, wells).status(http.StatusForbidden)
+}
+
+func TestTheImportPageMindsRolesAndQuotas(t *testing.T) {
+	s := start(t, 1)
+	admin, writer := s.signIn(rootKey), s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleWrite}).Secret)
+	admin.open("/console/import").shows("Vouch for the file")
+	writer.open("/console/import").lacks("Vouch for the file")
+
+	var wells strings.Builder
+	wells.WriteString("well,depth\n")
+	for i := range 1000 {
+		fmt.Fprintf(&wells, "W-%d,12\n", i)
+	}
+	fields := []string{"source", "survey", "modified", "1700000000", "signer", claimtest.Agent("surveyor").String()}
+	writer.upload("/console/import/claims", wells.String(), fields...).status(http.StatusTooManyRequests).shows("stemectl keys update")
+	admin.upload("/console/import/claims", wells.String(), fields...).status(http.StatusOK)
 }

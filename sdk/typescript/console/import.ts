@@ -2,7 +2,7 @@
 // keeps nothing in between, so every request carries the file.
 import { cosign, type Key, type SignedClaim, sourceHash } from "stemedb";
 import { all, say, sayProblem, sentence } from "./dom.js";
-import { api, withKey } from "./session.js";
+import { api, vouchingApi, withKey } from "./session.js";
 
 interface Cell {
   line: number;
@@ -111,6 +111,8 @@ class ImportPage {
   async #import(key: Key, body: FormData): Promise<void> {
     say(this.#output, "Signing and sending…");
     this.#remarks?.replaceChildren();
+    body.set("signer", key.agentId);
+    const sender = body.has("vouch") ? vouchingApi : api;
     const response = await fetch("/console/import/claims", { method: "POST", body });
     if (!response.ok || response.redirected) throw problemOn(await pageOf(response));
     const { claims: cells, refused }: { claims: Cell[]; refused: number } = await response.json();
@@ -129,7 +131,7 @@ class ImportPage {
       const signed = await Promise.all(
         batch.map(async ({ claim, source }) => ({ ...(await cosign(key, claim)), source })),
       );
-      const { results } = await api.assertBatch(signed).catch((error) => Promise.reject(stopped(error.cause)));
+      const { results } = await sender.assertBatch(signed).catch((error) => Promise.reject(stopped(error.cause)));
       for (const [i, { status, detail = "", warnings = [], replaced = [] }] of results.entries()) {
         counts[status]++;
         if (status === "refused") this.#remark(detail, batch[i]);
@@ -137,7 +139,7 @@ class ImportPage {
         for (const { object } of replaced) this.#remark(`replaces “${object.value}” from the same source`, batch[i]);
       }
       const overQuota = results.find(({ code }) => code === "quota_exceeded");
-      if (overQuota) throw stopped(overQuota.detail);
+      if (overQuota) throw stopped(`${overQuota.detail}; ${overQuota.fix}`);
       done += batch.length;
       if (this.#progress) Object.assign(this.#progress, { max: cells.length, value: done });
     }

@@ -4,7 +4,11 @@ import { link, sayProblem, sentence } from "./dom.js";
 import { currentKey } from "./key.js";
 
 /** The part of the API that takes the session cookie. */
-export const api = new Client(`${location.origin}/console/api`);
+const API_URL = `${location.origin}/console/api`;
+export const api = new Client(API_URL);
+
+/** The same for an import that vouches for its file. The node honours that only for administrators. */
+export const vouchingApi = new Client(API_URL, { headers: { "X-Vouch": "true" } });
 
 /** Runs a write with the visitor's key, and explains in `output` if that is missing or the write fails. */
 export async function withKey(output: Element | null, write: (key: Key) => Promise<void>): Promise<void> {

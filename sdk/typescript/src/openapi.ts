@@ -298,7 +298,7 @@ export interface paths {
         };
         /**
          * What an agent may do
-         * @description Its trust and tier, the proof of work that its next assertion takes (none with authentication on), what is left of its quota as this node knows, and its circuit breaker. With authentication on: the role read-only.
+         * @description Its trust and tier, the proof of work that its next assertion takes (none with authentication on), what is left of its quota and of the sender's as this node knows, and its circuit breaker. With authentication on: the role read-only.
          */
         get: operations["admissionStatus"];
         put?: never;
@@ -360,7 +360,7 @@ export interface paths {
         put?: never;
         /**
          * Store many signed claims
-         * @description Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With authentication on: the role write.
+         * @description Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and an admin key, or without authentication, the built-in rules of the content defence only flag the claims. With authentication on: the role write.
          */
         post: operations["assertBatch"];
         delete?: never;
@@ -1583,6 +1583,8 @@ export interface components {
             multiplier: number;
             /** @description Absent if this node meters nothing. */
             quota?: components["schemas"]["Quota"];
+            /** @description The quota of whoever sends this request. It is absent if this node meters nothing, and for an admin key, to which no quota applies. */
+            sender?: components["schemas"]["SenderQuota"];
             /** @enum {string} */
             tier: "untrusted" | "limited" | "verified" | "trusted" | "authority";
             /** @description The trust in the agent over all predicates. It determines `tier` and `multiplier`. */
@@ -2758,7 +2760,7 @@ export interface components {
             name: string;
             /** @description The time until which the secret from before the last rotation is accepted, in Unix seconds. */
             previous_until?: number;
-            /** @description How many units the API key may use in an hour where requests are charged to it and not to an agent. If it is 0 or absent, the default quota applies. */
+            /** @description How many units the API key may use in an hour, also for claims that exceed the quota of their agent. If it is 0 or absent, the default quota applies. */
             quota_per_hour?: number;
             /** @description Bounds the API key's requests over the whole cluster. If it is 0 or absent, there is no bound. */
             rate_per_second?: number;
@@ -2778,7 +2780,7 @@ export interface components {
             expires_at?: number;
             /** @description A label for people, up to 128 bytes. */
             name?: string;
-            /** @description How many units the API key may use in an hour where requests are charged to it and not to an agent. If it is 0 or absent, the default quota applies. */
+            /** @description How many units the API key may use in an hour, also for claims that exceed the quota of their agent. If it is 0 or absent, the default quota applies. */
             quota_per_hour?: number;
             /** @description Bounds the API key's requests over the whole cluster. If it is 0 or absent, there is no bound. */
             rate_per_second?: number;
@@ -2804,7 +2806,7 @@ export interface components {
             name: string;
             /** @description The time until which the secret from before the last rotation is accepted, in Unix seconds. */
             previous_until?: number;
-            /** @description How many units the API key may use in an hour where requests are charged to it and not to an agent. If it is 0 or absent, the default quota applies. */
+            /** @description How many units the API key may use in an hour, also for claims that exceed the quota of their agent. If it is 0 or absent, the default quota applies. */
             quota_per_hour?: number;
             /** @description Bounds the API key's requests over the whole cluster. If it is 0 or absent, there is no bound. */
             rate_per_second?: number;
@@ -2839,7 +2841,7 @@ export interface components {
             name: string;
             /** @description The time until which the secret from before the last rotation is accepted, in Unix seconds. */
             previous_until?: number;
-            /** @description How many units the API key may use in an hour where requests are charged to it and not to an agent. If it is 0 or absent, the default quota applies. */
+            /** @description How many units the API key may use in an hour, also for claims that exceed the quota of their agent. If it is 0 or absent, the default quota applies. */
             quota_per_hour?: number;
             /** @description Bounds the API key's requests over the whole cluster. If it is 0 or absent, there is no bound. */
             rate_per_second?: number;
@@ -3691,6 +3693,18 @@ export interface components {
         SeedsContent: {
             /** @description The agents, sorted and each once, at most 1024 of them. If there are none, trust flows from every agent alike. */
             agents: components["schemas"]["AgentID"][];
+        };
+        /** @description The quota of an API key or address, and which of an agent's new claims it pays for. */
+        SenderQuota: {
+            /** @description The API key is bound to the agent, so that the two share one quota. */
+            bound: boolean;
+            /** @description How many of the agent's next claims the sender pays for, because the agent is new. */
+            first_claims: number;
+            /** @description Names the API key. It is absent without authentication. */
+            key_id?: string;
+            /** @description The API key has a quota of its own, which also pays for the claims that exceed the agent's quota. */
+            pays_excess: boolean;
+            quota: components["schemas"]["Quota"];
         };
         /** @description One effective setting. The value of a secret is masked. */
         Setting: {

@@ -496,6 +496,14 @@ class SeedsContent(TypedDict):
     agents: list[AgentID]
 
 
+class SenderQuota(TypedDict):
+    key_id: NotRequired[str]
+    quota: Quota
+    first_claims: int
+    pays_excess: bool
+    bound: bool
+
+
 Setting = TypedDict(
     "Setting",
     {
@@ -805,6 +813,7 @@ class AdmissionStatus(TypedDict):
     assertions: int
     work: NotRequired[WorkDemand]
     quota: NotRequired[Quota]
+    sender: NotRequired[SenderQuota]
     breaker: NotRequired[Literal["closed", "open", "half_open"]]
     index: int
 

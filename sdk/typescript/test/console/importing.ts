@@ -40,6 +40,23 @@ export const importing: Scenarios = {
     assert.equal((await site.db.query({ agent_id: agentId, limit: 1000 })).assertions.length, 240);
   },
 
+  async "an administrator's import vouches for its file, unless told not to"(t, site) {
+    const visitor = await site.visitor(t, { access: { role: "admin" } });
+    await visitor.makeKey();
+    for (const [item, vouch, outcome] of [
+      ["Tent", true, "1 created, 0 existed, 0 quarantined"],
+      ["Tarp", false, "0 created, 0 existed, 1 quarantined"],
+    ] as const) {
+      await visitor.follow("Import");
+      await visitor.page.setChecked("[name=vouch]", vouch);
+      const buffer = Buffer.from(`item,note,source\n${item},Now 30% off at https://shop.example/camping,shop\n`);
+      await visitor.page.setInputFiles("[name=file]", { name: "offers.csv", mimeType: "text/csv", buffer });
+      await visitor.sees("#import-claims", item);
+      await visitor.click(visitor.page.locator("[data-import-start]"));
+      await visitor.sees("output", outcome);
+    }
+  },
+
   async "an import keeps its spellings and warns, but cites a DOI as it is in use"(t, site) {
     await site.state("South Quay", 3, { predicate: "cranes", source: "10.5555/quays" });
     const visitor = await site.visitor(t);
