@@ -4,11 +4,13 @@ import (
 	"crypto/ed25519"
 	"crypto/rand"
 	"crypto/x509"
+	"encoding/hex"
 	"encoding/pem"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/stemedb/stemedb/internal/fsync"
 )
@@ -78,6 +80,29 @@ func loadKey(path string) (ed25519.PrivateKey, string, error) {
 	if err != nil {
 		return nil, "", fmt.Errorf("read the key: %w", err)
 	}
+	return decodeKey(raw, path)
+}
+
+// SigningKeyVariable names the environment variable that KeyFromEnvironment reads.
+const SigningKeyVariable = "STEMEDB_SIGNING_KEY"
+
+// KeyFromEnvironment reads the key in SigningKeyVariable, which holds the text of a key file or a
+// seed of 64 hexadecimal digits.
+func KeyFromEnvironment() (ed25519.PrivateKey, error) {
+	text := strings.TrimSpace(os.Getenv(SigningKeyVariable))
+	if seed, err := hex.DecodeString(text); err == nil && len(seed) == ed25519.SeedSize {
+		return ed25519.NewKeyFromSeed(seed), nil
+	}
+	// Files of variables often cannot hold line breaks.
+	key, _, err := decodeKey([]byte(strings.ReplaceAll(text, `\n`, "\n")), SigningKeyVariable)
+	if err != nil {
+		return nil, errors.New(SigningKeyVariable + " holds no signing key: give the text of a key file, or the output of `openssl rand -hex 32`")
+	}
+	return key, nil
+}
+
+// decodeKey reads the text of a key file; path says where it is from.
+func decodeKey(raw []byte, path string) (ed25519.PrivateKey, string, error) {
 	block, rest := pem.Decode(raw)
 	if block == nil || block.Type != pemType {
 		return nil, "", fmt.Errorf("%s holds no PEM block %q: make a key with `stemectl keys generate`", path, pemType)

@@ -40,6 +40,9 @@ type Config struct {
 	ClusterAddr string
 	// GossipAddr is where the node listens for gossip, TCP and UDP (host:port).
 	GossipAddr string
+	// Alone opens neither of those ports, and calls no other node. A data directory
+	// whose cluster has other members is refused.
+	Alone bool
 	// AdvertiseHost is the host that other nodes use to reach this one, for all
 	// its ports. Empty means the host of ClusterAddr. Required if that is a
 	// wildcard address.

@@ -94,6 +94,9 @@ func (n *Node) complain(seen map[string]string, key string, err error) {
 // candidates are the addresses at which other nodes may be: the configured
 // ones, the members of the raft configuration, and what gossip knows.
 func (n *Node) candidates() []string {
+	if n.cfg.Alone {
+		return nil
+	}
 	found := map[string]bool{}
 	for _, address := range n.joinAddresses(n.ctx) {
 		found[address] = true
@@ -238,8 +241,10 @@ func (n *Node) enter(peers []peer) (done bool, err error) {
 	}
 	self, member := n.server(n.member)
 	switch {
-	case member && string(self.Address) == n.address:
+	case member && (string(self.Address) == n.address || n.cfg.Alone):
 		return true, nil
+	case member && n.leads():
+		return false, n.correctOwnAddress()
 	case member:
 		return false, n.askToJoin(peers)
 	case n.hasState() && len(n.servers()) > 0 && !n.newcomer():
@@ -252,6 +257,31 @@ func (n *Node) enter(peers []peer) (done bool, err error) {
 		return false, n.askToJoin(peers)
 	}
 	return false, n.bootstrap(peers)
+}
+
+// correctOwnAddress puts the leader's present address into the configuration, which it cannot ask
+// another node to do.
+func (n *Node) correctOwnAddress() error {
+	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.WriteTimeout)
+	defer cancel()
+	unlock, err := n.lockMembers(ctx)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	_, _, err = n.addServer(ctx, n.member, n.address)
+	return err
+}
+
+// checkAlone refuses data with which a node that talks to no other one could never lead.
+func (n *Node) checkAlone() error {
+	if !n.cfg.Alone {
+		return nil
+	}
+	if slices.ContainsFunc(n.servers(), func(s raft.Server) bool { return string(s.ID) != n.member }) {
+		return errors.New("the data directory belongs to a cluster of several nodes: run it with `stemedb serve`, and connect to its URL")
+	}
+	return n.bereft()
 }
 
 // askToJoin asks the leader to add this node, or to correct its address.

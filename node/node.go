@@ -204,7 +204,7 @@ func (n *Node) open() (err error) {
 		return fmt.Errorf("the data directory is that of cluster %s and calls itself %s: a recovery was interrupted; run `stemedb recover` again", stored, who.ClusterID)
 	}
 	n.transport, err = transport.Listen(transport.Config{
-		Addr: cfg.ClusterAddr, Advertise: cfg.AdvertiseHost, TLS: cfg.TLS, Logger: n.log,
+		Addr: cfg.ClusterAddr, Alone: cfg.Alone, Advertise: cfg.AdvertiseHost, TLS: cfg.TLS, Logger: n.log,
 		ClusterID: n.ClusterID, Member: n.introduced, Unnamed: func() bool { return n.fsm.Format() < memberFormat },
 	})
 	if err != nil {
@@ -223,6 +223,9 @@ func (n *Node) open() (err error) {
 		return fmt.Errorf("finish the installation of a snapshot: %w", err)
 	}
 	if err := n.startRaft(); err != nil {
+		return err
+	}
+	if err := n.checkAlone(); err != nil {
 		return err
 	}
 	if err := n.startSync(); err != nil {
@@ -317,7 +320,7 @@ func (n *Node) startSync() (err error) {
 	}
 	n.announced = n.meta()
 	n.gossip, err = gossip.Start(gossip.Config{
-		NodeID: n.id, BindAddr: n.cfg.GossipAddr, AdvertiseAddr: host, Meta: n.announced, Logger: n.log,
+		NodeID: n.id, BindAddr: n.cfg.GossipAddr, Alone: n.cfg.Alone, AdvertiseAddr: host, Meta: n.announced, Logger: n.log,
 		Key: n.cfg.GossipKey, SecondaryKeys: n.cfg.GossipSecondaryKeys,
 		Shared: n.cfg.Shared, Now: n.cfg.Now,
 		OnReport: func(r gossip.Report) {

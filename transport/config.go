@@ -47,6 +47,8 @@ const (
 type Config struct {
 	// Addr is where to listen (host:port). Port 0 picks a free one.
 	Addr string
+	// Alone neither listens nor dials. Addr is then only what the node calls itself.
+	Alone bool
 	// Advertise is how the other nodes reach this one: a host, to which the
 	// bound port is added, or host:port. Empty means the bound address, which
 	// must then be a specific one.

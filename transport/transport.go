@@ -47,22 +47,24 @@ func Listen(c Config) (*Transport, error) {
 	if err != nil {
 		return nil, err
 	}
-	listener, err := net.Listen("tcp", c.Addr)
-	if err != nil {
-		return nil, fmt.Errorf("listen for nodes on %s: %w: is another process using the port?", c.Addr, err)
-	}
-	addr, err := advertised(c.Advertise, listener.Addr())
-	if err != nil {
-		return nil, errors.Join(err, listener.Close())
-	}
 	t := &Transport{
-		cfg: c, log: c.Logger.With("component", "transport"), codec: codec, listener: listener, addr: addr,
+		cfg: c, log: c.Logger.With("component", "transport"), codec: codec, addr: c.Addr,
 		conns: map[net.Conn]struct{}{},
+	}
+	if !c.Alone {
+		if t.listener, err = net.Listen("tcp", c.Addr); err != nil {
+			return nil, fmt.Errorf("listen for nodes on %s: %w: is another process using the port?", c.Addr, err)
+		}
+		if t.addr, err = advertised(c.Advertise, t.listener.Addr()); err != nil {
+			return nil, errors.Join(err, t.listener.Close())
+		}
 	}
 	t.ctx, t.cancel = context.WithCancel(context.Background())
 	t.raft = newRaftLayer(t)
 	t.client = newClient(t)
-	t.wg.Go(t.acceptLoop)
+	if !c.Alone {
+		t.wg.Go(t.acceptLoop)
+	}
 	return t, nil
 }
 
@@ -98,7 +100,10 @@ func (t *Transport) Close() error {
 	t.mu.Unlock()
 
 	t.cancel()
-	err := t.listener.Close()
+	var err error
+	if !t.cfg.Alone {
+		err = t.listener.Close()
+	}
 	hangUp(conns)
 	t.raft.shut()
 	t.wg.Wait()
@@ -141,7 +146,7 @@ func (t *Transport) refuses() error {
 	switch {
 	case t.closed:
 		return ErrClosed
-	case t.deaf:
+	case t.deaf, t.cfg.Alone:
 		return ErrDeaf
 	default:
 		return nil

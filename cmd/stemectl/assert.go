@@ -33,11 +33,14 @@ signing key that signed the original, or an admin API key.`,
 				return err
 			}
 			if len(keyFiles) == 0 && len(claim.Signatures) == 0 {
-				return &usageError{errors.New("a claim needs a signature: give --key, or a signed claim by --file")}
+				if !hasSigningKey("") {
+					return &usageError{errors.New("a claim needs a signature: give --key, or a signed claim by --file")}
+				}
+				keyFiles = []string{""}
 			}
 			keys := make([]assertion.PrivateKey, len(keyFiles))
 			for i, file := range keyFiles {
-				if keys[i], err = client.LoadKey(file); err != nil {
+				if keys[i], err = signingKey(file); err != nil {
 					return err
 				}
 			}
@@ -70,7 +73,7 @@ signing key that signed the original, or an admin API key.`,
 	cmd.Flags().StringSliceVar(&corrects, "corrects", nil, "hashes of your earlier claims that this one replaces")
 	hashFlag(cmd, v1.HashOfClaim, "corrects")
 	cmd.Flags().StringVar(&reason, "reason", "", "why the earlier claims are replaced (with --corrects)")
-	cmd.Flags().StringSliceVar(&keyFiles, "key", nil, "file with the signing key; repeat it to sign with several")
+	cmd.Flags().StringSliceVar(&keyFiles, "key", nil, "file with the signing key; repeat it to sign with several (default: the key in "+signingKeyVariable+")")
 	return cmd
 }
 
@@ -82,7 +85,7 @@ func corrected(claim *assertion.Assertion, keyFiles, hashes []string, reason str
 	if err := required(len(keyFiles) > 0, "--corrects needs --key"); err != nil {
 		return nil, err
 	}
-	key, err := client.LoadKey(keyFiles[0])
+	key, err := signingKey(keyFiles[0])
 	if err != nil {
 		return nil, err
 	}

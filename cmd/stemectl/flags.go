@@ -180,12 +180,12 @@ func (f *pageFlags) query() client.Query {
 type signFlags struct{ key, timestamp string }
 
 func (f *signFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.key, "key", "", "file with the signing key")
+	cmd.Flags().StringVar(&f.key, "key", "", "file with the signing key (default: the key in "+signingKeyVariable+")")
 	cmd.Flags().StringVar(&f.timestamp, "timestamp", "", "unix seconds or RFC 3339 (default: now)")
 }
 
 func (f *signFlags) read() (key assertion.PrivateKey, timestamp uint64, err error) {
-	if err := required(f.key != "", "this needs a signature: give a signing key with --key"); err != nil {
+	if err := required(hasSigningKey(f.key), "this needs a signature: give a signing key with --key"); err != nil {
 		return nil, 0, err
 	}
 	timestamp = uint64(time.Now().Unix())
@@ -194,7 +194,7 @@ func (f *signFlags) read() (key assertion.PrivateKey, timestamp uint64, err erro
 			return nil, 0, err
 		}
 	}
-	key, err = client.LoadKey(f.key)
+	key, err = signingKey(f.key)
 	return key, timestamp, err
 }
 

@@ -14,7 +14,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/mcp"
 )
 
@@ -24,7 +23,7 @@ const (
 )
 
 func mcpCommand(a *app) *cobra.Command {
-	var keyFile, listen string
+	var keyFile, listen, dataDir string
 	var apiKeyFile, name string
 	var readOnly, exactNames bool
 	cmd := &cobra.Command{
@@ -35,10 +34,12 @@ HTTP. The agent's claims are signed with the signing key in --key (docs/use/mcp.
 Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 ` + mcpTokenVariable + `; otherwise a new one is generated and printed at each start.`,
 		Example: `  stemectl mcp --key agent.pem
+  stemectl mcp --data-dir memory
   stemectl mcp --key agent.pem --listen 127.0.0.1:18170
   stemectl mcp --read-only`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := required((keyFile == "") == readOnly, "give --key for the agent to sign with, or --read-only"); err != nil {
+			key, err := mcpKey(keyFile, dataDir, readOnly)
+			if err != nil {
 				return err
 			}
 			if apiKeyFile != "" {
@@ -48,17 +49,13 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 				}
 				a.apiKey = strings.TrimSpace(string(secret))
 			}
-			c, err := a.client()
+			c, leave, err := a.clientOrLocal(cmd, dataDir)
 			if err != nil {
 				return err
 			}
+			defer leave()
 			logger := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelWarn}))
-			config := mcp.Config{Client: c, Name: strings.TrimSpace(name), Settle: !readOnly, ExactNames: exactNames, Logger: logger}
-			if !readOnly {
-				if config.Key, err = client.LoadKey(keyFile); err != nil {
-					return err
-				}
-			}
+			config := mcp.Config{Client: c, Key: key, Name: strings.TrimSpace(name), Settle: !readOnly, ExactNames: exactNames, Logger: logger}
 			if listen != "" {
 				return listenMCP(cmd, listen, config)
 			}
@@ -69,7 +66,8 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&keyFile, "key", "", "signing key of the agent")
+	cmd.Flags().StringVar(&keyFile, "key", "", "signing key of the agent (default: "+signingKeyVariable+", or with --data-dir mcp-memory.pem in the keyring)")
+	addDataDirFlag(cmd, &dataDir)
 	cmd.Flags().BoolVar(&readOnly, "read-only", false, "offer only the tools that read")
 	cmd.Flags().BoolVar(&exactNames, "exact-names", false, "read and write names as given, instead of under the spelling in use")
 	cmd.Flags().StringVar(&listen, "listen", "", "serve HTTP at [HOST]:PORT instead of standard input and output (default host: 127.0.0.1)")

@@ -7,7 +7,6 @@ import (
 	"io"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -44,20 +43,14 @@ signing key with --key, so that the agent can correct these claims.`,
 			if err != nil {
 				return fmt.Errorf("%s: %w; nothing was imported", args[0], err)
 			}
-			if keyFile == "" {
-				keyFile = filepath.Join(defaultKeyring(), "mcp-memory.pem")
-				if err := ensureKeyFile(keyFile); err != nil {
-					return err
-				}
-			}
-			key, err := client.LoadKey(keyFile)
+			key, err := memoryKey(keyFile)
 			if err != nil {
 				return err
 			}
 			return a.importMemory(cmd, claims, key, client.SourceHash(source))
 		},
 	}
-	cmd.Flags().StringVar(&keyFile, "key", "", "signing key (default: mcp-memory.pem in the keyring, made if it is missing)")
+	cmd.Flags().StringVar(&keyFile, "key", "", "signing key (default: "+signingKeyVariable+", or mcp-memory.pem in the keyring, made if it is missing)")
 	cmd.Flags().StringVar(&source, "source", "MCP memory", "name of the source of all claims")
 	sourceFlag(cmd)
 	return cmd

@@ -19,7 +19,7 @@ import (
 
 type mcpInstallFlags struct {
 	config, key     string
-	name            string
+	name, dataDir   string
 	readOnly, write bool
 }
 
@@ -30,10 +30,12 @@ func mcpInstallCommand(a *app) *cobra.Command {
 		Long: `Show the entry that would be added to the configuration of an MCP host, or add it with --write.
 The entry contains the current --url, --ca and API key. If the file may be shared, because --config
 names it or it lies in a git repository, the API key goes into a private file in the keyring instead.
+With --data-dir no server is needed: the host starts a private node on that folder.
 
 Hosts: ` + strings.Join(mcphost.Names(), ", "),
 		Example: `  stemectl mcp install cursor
   stemectl mcp install cursor --write
+  stemectl mcp install cursor --data-dir ~/memory --write
   stemectl mcp install claude-code --config .mcp.json --read-only --write`,
 		ValidArgs: mcphost.Names(),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -49,6 +51,7 @@ Hosts: ` + strings.Join(mcphost.Names(), ", "),
 	cmd.Flags().StringVar(&f.key, "key", "", "signing key of the agent, made if it is missing (default: mcp-HOST.pem in the keyring)")
 	cmd.Flags().StringVar(&f.name, "name", "", "name of the agent, which other agents see beside its claims (default: HOST)")
 	cmd.Flags().BoolVar(&f.readOnly, "read-only", false, "offer only the tools that read")
+	addDataDirFlag(cmd, &f.dataDir)
 	return cmd
 }
 
@@ -63,6 +66,9 @@ func (f *mcpInstallFlags) run(a *app, cmd *cobra.Command, host mcphost.Host) (er
 		if f.config, err = host.Path(); err != nil {
 			return fmt.Errorf("find the configuration: %w; give --config", err)
 		}
+	}
+	if err := a.offerDataDir(cmd, f.dataDir); err != nil {
+		return err
 	}
 	server, err := f.server(a)
 	if err != nil {
@@ -132,10 +138,13 @@ func (f *mcpInstallFlags) server(a *app) (server mcphost.Server, err error) {
 		return server, err
 	}
 	server.Args = []string{"mcp", "--url", strings.Join(a.urls, ",")}
+	if f.dataDir != "" {
+		server.Args = []string{"mcp"}
+	}
 	if f.readOnly {
 		server.Args = append(server.Args, "--read-only")
 	}
-	for _, file := range []struct{ flag, path string }{{"--key", f.key}, {"--ca", a.ca}} {
+	for _, file := range []struct{ flag, path string }{{"--data-dir", f.dataDir}, {"--key", f.key}, {"--ca", a.ca}} {
 		if file.path == "" {
 			continue
 		}

@@ -1,6 +1,7 @@
 // Command stemedb is the StemeDB server.
 //
-//   - serve runs one node, dev a whole cluster on loopback.
+//   - serve runs one node, dev a whole cluster on loopback, and local a private node that
+//     the processes of one user share.
 //   - config prints the effective settings, version says which build this is.
 //   - certs ca makes a certificate authority, certs node the certificate of a node.
 //   - The others work on the data directory of a stopped node: backup saves it, restore
@@ -23,7 +24,7 @@
 //   - Leadership is handed over before the listener closes: requests under way
 //     succeed on the new leader.
 //   - os.Exit is called in main only, but for the second signal, which does not
-//     wait for anything.
+//     wait for anything, and for a private node whose folder is gone.
 //
 // # What it must never do
 //

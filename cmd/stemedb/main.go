@@ -45,7 +45,7 @@ func rootCommand() *cobra.Command {
 		Example: "  stemedb dev\n  stemedb serve --data-dir data",
 		Version: cli.Version("stemedb", fmt.Sprintf("command format %d", fsm.FormatVersion)),
 	}
-	cli.AddGroup(root, "Run nodes", serveCommand(), devCommand())
+	cli.AddGroup(root, "Run nodes", serveCommand(), devCommand(), localCommand())
 	cli.AddGroup(root, "Set up a node", configCommand(), certsCommand())
 	cli.AddGroup(root, "Work on the data of a stopped node",
 		backupCommand(), restoreCommand(), exportCommand(), recoverCommand(), compactCommand(), convertLogCommand(), purgeCommand())

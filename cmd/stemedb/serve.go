@@ -24,6 +24,7 @@ import (
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/exitcode"
+	"github.com/stemedb/stemedb/internal/localnode"
 	"github.com/stemedb/stemedb/internal/version"
 	"github.com/stemedb/stemedb/node"
 	"github.com/stemedb/stemedb/node/backup"
@@ -53,12 +54,7 @@ while running.`,
 			if err != nil {
 				return err
 			}
-			handler := logdedup.New(s.Logger(cmd.ErrOrStderr()).Handler())
-			defer handler.Flush()
-			log := slog.New(handler)
-			slog.SetDefault(log)
-			p := process{settings: s, log: log, shown: displayed(effective)}
-			return p.run(cmd.Context())
+			return (&process{settings: s, shown: displayed(effective)}).logAndRun(cmd)
 		},
 	}
 	settings.AddFlags(cmd.Flags())
@@ -74,6 +70,7 @@ type process struct {
 	webEnded chan error
 	node     atomic.Pointer[node.Node] // nil until it has started
 	search   *search.Index
+	private  *localnode.Node // nil unless this is a private node
 	// stopDisputes ends the work on the list of disputes, and waits for it.
 	stopDisputes func()
 	signals      chan os.Signal
@@ -81,6 +78,15 @@ type process struct {
 	// if a signal came while it stopped for that: it does not start again then.
 	again     error
 	signalled atomic.Bool
+}
+
+// logAndRun is run, with the log on the command's standard error.
+func (p *process) logAndRun(cmd *cobra.Command) error {
+	handler := logdedup.New(p.settings.Logger(cmd.ErrOrStderr()).Handler())
+	defer handler.Flush()
+	p.log = slog.New(handler)
+	slog.SetDefault(p.log)
+	return p.run(cmd.Context())
 }
 
 // serve runs a node until a signal or a failure. Its error carries the exit
@@ -165,7 +171,7 @@ func (p *process) serve(ctx context.Context) error {
 	files.audit, files.search = audit, p.search
 	close(files.opened)
 	if failure == nil && !signalled {
-		failure = p.wait(n)
+		failure = p.waitForUsers(ctx, n, listening)
 	}
 	graceful := failure == nil
 	if p.startsOver(failure) {
@@ -248,9 +254,11 @@ func (p *process) start(ctx context.Context, config node.Config) (n *node.Node, 
 	}
 }
 
-// wait returns nil after a signal, else what ended the service.
-func (p *process) wait(n *node.Node) error {
+// wait returns nil after a signal, else what ended the service. done ends it too.
+func (p *process) wait(n *node.Node, done <-chan error) error {
 	select {
+	case err := <-done:
+		return err
 	case sig := <-p.signals:
 		p.log.Info("stopping", "signal", sig.String())
 		return nil

@@ -37,6 +37,8 @@ type Config struct {
 	NodeID string
 	// BindAddr is where to listen, TCP and UDP (host:port; port 0 picks one).
 	BindAddr string
+	// Alone opens no port, so that the node only ever knows itself.
+	Alone bool
 	// AdvertiseAddr is the host that the others use: a name or an address.
 	AdvertiseAddr string
 	// Key, 16, 24 or 32 bytes, encrypts and authenticates all messages (AES-GCM).
@@ -130,6 +132,9 @@ func (g *Gossip) memberlistConfig() (*memberlist.Config, error) {
 	mc := memberlist.DefaultLANConfig()
 	mc.Name = g.config.NodeID
 	mc.TCPTimeout = tcpTimeout
+	if g.config.Alone {
+		mc.Transport = noNetwork{}
+	}
 	mc.BindAddr, mc.BindPort, mc.AdvertisePort = host, port, port
 	if mc.AdvertiseAddr, err = resolveHost(g.config.AdvertiseAddr); err != nil {
 		return nil, err

@@ -17,6 +17,19 @@ export async function loadKey(path: string): Promise<Key> {
   });
 }
 
+export const KEY_VARIABLE = "STEMEDB_SIGNING_KEY";
+
+/** Reads an environment variable that holds the text of a key file, or a seed of 64 hexadecimal digits. */
+export async function keyFromEnv(variable = KEY_VARIABLE): Promise<Key> {
+  const text = process.env[variable]?.trim() ?? "";
+  if (/^[0-9a-f]{64}$/i.test(text)) return Key.fromSeed(text);
+  // Files of variables often cannot hold line breaks.
+  return Key.fromPem(text.replaceAll("\\n", "\n")).catch(() => {
+    const fix = "give the text of a key file, or the output of `openssl rand -hex 32`";
+    throw new StemeDBError("key_invalid", `${variable} holds no signing key: ${fix}`);
+  });
+}
+
 /** Writes a key file that only its owner can read. It never overwrites a file. */
 export async function saveKey(path: string, key: Key): Promise<void> {
   await createFile(path, await key.toPem());

@@ -3,7 +3,6 @@
 import os
 import random
 import secrets
-import ssl
 import time
 from collections.abc import AsyncGenerator, Awaitable, Callable, Mapping, Sequence
 from contextlib import asynccontextmanager
@@ -14,6 +13,8 @@ import httpx2
 
 from ._http import Call, base_url, encode_json, read_json
 from ._io import IO, Reply
+from ._local import LocalNode
+from ._route import Route
 from ._seen import Place, Seen
 from .errors import APIError, UnreachableError
 from .options import Connection
@@ -47,13 +48,11 @@ class Cluster:
     ) -> None:
         if unknown := options.keys() - Connection.__optional_keys__:
             raise TypeError(f"unexpected keyword argument {min(unknown)!r}")
-        if url is None:
-            url = os.environ.get("STEMEDB_URL") or DEFAULT_URL
-        urls = url.split(",") if isinstance(url, str) else url
-        self._nodes = list(dict.fromkeys(base_url(each) for each in urls if each.strip()))
-        if not self._nodes:
-            raise ValueError("give the URL of at least one node")
-        self._api_key = _api_key(options)
+        path = options.get("path")
+        if path is not None and url is not None:
+            raise ValueError("give a url or a path, not both")
+        self._nodes = _nodes(url) if path is None else ["the private node"]
+        self._api_key = _api_key(options, from_environment=path is None)
         self._timeout = options.get("timeout", 60)
         self._attempts = options.get("attempts", _ATTEMPTS_PER_NODE * len(self._nodes))
         if self._timeout <= 0 or self._attempts < 1:
@@ -63,7 +62,18 @@ class Cluster:
         self._hung_until = dict.fromkeys(self._nodes, 0.0)
         self.seen = Seen()
         self.preferred = random.choice(self._nodes)  # so that many clients spread out
-        self.io = make_io(verify=_authorities(options))
+        self.io = make_io(Route(self._nodes if path is None else [], options.get("ca")))
+        self._local = None if path is None else LocalNode(path, self._timeout)
+
+    def __getstate__(self) -> dict[str, Any]:
+        # A copy may go to another machine, whose monotonic clock differs.
+        return {**vars(self), "_hung_until": dict.fromkeys(self._nodes, 0.0)}
+
+    async def close(self) -> None:
+        """Close the connections, and leave a private node."""
+        await self.io.close()
+        if self._local:
+            await self.io.wait_for(self._local.leave)
 
     async def read(self, path: str, /, **parameters: Any) -> Any:
         """GET a route that reads the replicated state."""
@@ -101,9 +111,12 @@ class Cluster:
     @asynccontextmanager
     async def open(self, node: str, call: Call, silence: float) -> AsyncGenerator[Reply, None]:
         """Send a request to one node, once, and yield its reply if that is a success."""
-        current = self.seen.current
+        current, url, api_key = self.seen.current, node, self._api_key
+        if self._local:
+            access = self._local.access() or await self.io.wait_for(self._local.join)
+            url, api_key = access.url, api_key or access.api_key
         try:
-            async with self.io.send(call.request(node, self._api_key, silence)) as reply:
+            async with self.io.send(call.request(url, api_key, silence)) as reply:
                 self.seen.note(current, call.method, reply)
                 if reply.status // 100 != 2:
                     await read_json(node, reply)  # raises the problem
@@ -222,16 +235,21 @@ def _had_no_effect(error: APIError | UnreachableError) -> bool:
     return isinstance(error.__cause__, httpx2.ConnectError)
 
 
-def _api_key(options: Connection) -> str:
+def _nodes(url: str | Sequence[str] | None) -> list[str]:
+    if url is None:
+        url = os.environ.get("STEMEDB_URL") or DEFAULT_URL
+    urls = url.split(",") if isinstance(url, str) else url
+    nodes = list(dict.fromkeys(base_url(each) for each in urls if each.strip()))
+    if not nodes:
+        raise ValueError("give the URL of at least one node")
+    return nodes
+
+
+def _api_key(options: Connection, from_environment: bool) -> str:
     given = options.get("api_key")
-    key = (os.environ.get("STEMEDB_API_KEY", "") if given is None else given).strip()
+    if given is None:
+        given = os.environ.get("STEMEDB_API_KEY", "") if from_environment else ""
+    key = given.strip()
     if not (key.isascii() and key.isprintable()):  # the HTTP library's error would quote it
         raise ValueError("the API key has a character that a header cannot hold")
     return key
-
-
-def _authorities(options: Connection) -> ssl.SSLContext | bool:
-    ca = options.get("ca")
-    if ca is None:
-        return True  # those of the operating system
-    return ca if isinstance(ca, ssl.SSLContext) else ssl.create_default_context(cafile=ca)

@@ -16,6 +16,7 @@ from typing import Any, ClassVar, Concatenate, NamedTuple, ParamSpec, Protocol, 
 import httpx2
 
 from ._process import PerProcess
+from ._route import Route
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -34,29 +35,70 @@ class IO(Protocol):
 
     def send(self, request: httpx2.Request) -> AbstractAsyncContextManager[Reply]: ...
     async def sleep(self, seconds: float) -> None: ...
+    async def wait_for(self, work: Callable[[], T]) -> T: ...
     async def close(self) -> None: ...
 
 
+class _LoopClients:
+    """One pool of connections for each event loop, since a connection works only in its own."""
+
+    def __init__(self, route: Route) -> None:
+        self._route, self._closed = route, False
+        self._pools: dict[
+            asyncio.AbstractEventLoop, tuple[httpx2.AsyncClient, AsyncGenerator[None, None]]
+        ] = {}
+
+    async def get(self) -> httpx2.AsyncClient:
+        if self._closed:
+            raise RuntimeError("Cannot send a request, as the client has been closed.")
+        loop = asyncio.get_running_loop()
+        if loop not in self._pools:
+            for ended in [each for each in list(self._pools) if each.is_closed()]:
+                self._pools.pop(ended, None)
+            client = self._route.async_client()
+            self._pools[loop] = client, _closing(client)
+            await anext(self._pools[loop][1])
+        return self._pools[loop][0]
+
+    async def close(self) -> None:
+        self._closed = True
+        if pool := self._pools.pop(asyncio.get_running_loop(), None):
+            await pool[1].aclose()
+
+
+async def _closing(client: httpx2.AsyncClient) -> AsyncGenerator[None, None]:
+    """Close a client when its loop ends: asyncio.run finishes the generators that have begun."""
+    owner = os.getpid()
+    try:
+        yield
+    finally:
+        if os.getpid() == owner:
+            await client.aclose()
+
+
 class AsyncIO:
-    def __init__(self, **options: Any) -> None:
-        self._http = PerProcess(lambda: httpx2.AsyncClient(**options))
+    def __init__(self, route: Route) -> None:
+        self._http = PerProcess(functools.partial(_LoopClients, route))
 
     @asynccontextmanager
     async def send(self, request: httpx2.Request) -> AsyncGenerator[Reply, None]:
-        response = await self._http.get().send(request, stream=True)
+        response = await (await self._http.get().get()).send(request, stream=True)
         async with _Body(response.aiter_bytes(), response.aclose) as body:
             yield Reply(response.status_code, response.headers, body)
 
     async def sleep(self, seconds: float) -> None:
         await asyncio.sleep(seconds)
 
+    async def wait_for(self, work: Callable[[], T]) -> T:
+        return await asyncio.to_thread(work)
+
     async def close(self) -> None:
-        await self._http.get().aclose()
+        await self._http.get().close()
 
 
 class BlockingIO:
-    def __init__(self, **options: Any) -> None:
-        self._http = PerProcess(lambda: httpx2.Client(**options))
+    def __init__(self, route: Route) -> None:
+        self._http = PerProcess(route.client)
 
     @asynccontextmanager
     async def send(self, request: httpx2.Request) -> AsyncGenerator[Reply, None]:
@@ -77,6 +119,9 @@ class BlockingIO:
 
     async def sleep(self, seconds: float) -> None:
         time.sleep(seconds)
+
+    async def wait_for(self, work: Callable[[], T]) -> T:
+        return work()
 
     async def close(self) -> None:
         self._http.get().close()

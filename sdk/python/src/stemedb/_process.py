@@ -1,8 +1,9 @@
 """State that a forked process must not share with its parent."""
 
 import os
+import threading
 from collections.abc import Callable
-from typing import Generic, TypeVar
+from typing import Any, Generic, TypeVar
 
 T = TypeVar("T")
 
@@ -12,12 +13,15 @@ class PerProcess(Generic[T]):
 
     A child neither uses nor closes what it has inherited: another thread may have held its locks
     at the time of the fork, and its sockets are still the parent's. Comparing process ids also
-    catches forks that bypass Python's hooks, as uWSGI's do.
+    catches forks that bypass Python's hooks, as uWSGI's do. A pickled copy starts afresh too.
     """
 
     def __init__(self, make: Callable[[], T]) -> None:
         self._make = make
         self._values = {os.getpid(): make()}
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return PerProcess, (self._make,)
 
     def get(self) -> T:
         """Return the value of the calling process."""
@@ -25,3 +29,8 @@ class PerProcess(Generic[T]):
         if process not in self._values:
             self._values.setdefault(process, self._make())  # another thread may be faster
         return self._values[process]
+
+
+def new_lock() -> threading.Lock:
+    """Make a lock. Unlike threading.Lock, this can be pickled in every version of Python."""
+    return threading.Lock()

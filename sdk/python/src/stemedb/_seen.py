@@ -1,11 +1,10 @@
 """How far a client has seen the log, also across restores."""
 
-import threading
 from typing import NamedTuple
 
 from ._http import CLUSTER_HEADER, header_number
 from ._io import Reply
-from ._process import PerProcess
+from ._process import PerProcess, new_lock
 
 _MAX_ORIGINS = 256
 
@@ -31,7 +30,7 @@ class Seen:
         self.current = ""  # the cluster that reads are meant for
         self._indexes: dict[str, int] = {}
         self._origins: dict[str, str] = {}  # the oldest first
-        self._lock = PerProcess(threading.Lock)
+        self._lock = PerProcess(new_lock)
 
     def highest(self, cluster: str = "") -> Place:
         """Return the highest index seen in a cluster, by default in the current one."""

@@ -31,8 +31,8 @@ class AsyncClient(Writes):
         await self.close()
 
     async def close(self) -> None:
-        """Close the connections."""
-        await self._cluster.io.close()
+        """Close the connections. The last user of a private node also waits until it stops."""
+        await self._cluster.close()
 
     async def health(self) -> Health:
         """Return the state of the node that answers."""

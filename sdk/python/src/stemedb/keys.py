@@ -6,7 +6,7 @@ import re
 import sys
 import tempfile
 from pathlib import Path
-from typing import Self
+from typing import Any, Self
 
 from blake3 import blake3
 from cryptography.hazmat.primitives import serialization
@@ -14,6 +14,8 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
 from . import _normalize, _zip215
 from .errors import InvalidError, StemeDBError
+
+KEY_VARIABLE = "STEMEDB_SIGNING_KEY"
 
 
 class Key:
@@ -26,6 +28,9 @@ class Key:
     def __repr__(self) -> str:
         return f"<Key of agent {self.agent_id}>"
 
+    def __reduce__(self) -> tuple[Any, ...]:
+        return type(self), (self._private.private_bytes_raw(),)
+
     @classmethod
     def generate(cls) -> Self:
         """Make a random key."""
@@ -35,8 +40,25 @@ class Key:
     def load(cls, path: str | os.PathLike[str]) -> Self:
         """Read a PKCS #8 PEM file."""
         problem = f"{path} holds no unencrypted Ed25519 key; make one with Key.generate().save()"
+        return cls._from_pem(Path(path).read_bytes(), problem)
+
+    @classmethod
+    def from_env(cls, variable: str = KEY_VARIABLE) -> Self:
+        """Read a variable that holds the text of a key file, or a seed of 64 hexadecimal digits."""
+        text = os.environ.get(variable, "").strip()
+        if re.fullmatch("[0-9A-Fa-f]{64}", text):
+            return cls(bytes.fromhex(text))
+        problem = (
+            f"{variable} holds no signing key: "
+            "give the text of a key file, or the output of `openssl rand -hex 32`"
+        )
+        # Files of variables often cannot hold line breaks.
+        return cls._from_pem(os.fsencode(text.replace("\\n", "\n")), problem)
+
+    @classmethod
+    def _from_pem(cls, pem: bytes, problem: str) -> Self:
         try:
-            private = serialization.load_pem_private_key(Path(path).read_bytes(), password=None)
+            private = serialization.load_pem_private_key(pem, password=None)
         except (ValueError, TypeError) as error:
             raise StemeDBError(problem) from error
         if not isinstance(private, Ed25519PrivateKey):
@@ -81,6 +103,11 @@ class Keyring:
             with contextlib.suppress(FileExistsError):  # another process was faster
                 Key.generate().save(path, name=name)
         return Key.load(path)
+
+
+def default_key(agent: str) -> Key:
+    """Return the key in the environment, or else the agent's key in the default Keyring."""
+    return Key.from_env() if os.environ.get(KEY_VARIABLE) else Keyring().key(agent)
 
 
 def verify_signature(

@@ -2,7 +2,7 @@
 
 import time
 from collections.abc import Sequence
-from contextlib import aclosing
+from contextlib import aclosing, suppress
 from typing import Any, ClassVar, NamedTuple, Self, Unpack, cast
 
 from . import _lists, types
@@ -13,7 +13,7 @@ from .client import AsyncClient, Client, _BlockingCore
 from .entries import Supersession
 from .errors import APIError, BatchError, StemeDBError
 from .facts import Explanation, Fact, Remembered, _explanation, _fact, _show
-from .keys import Key, Keyring
+from .keys import Key, default_key
 from .options import Connection, Read
 from .values import Value
 
@@ -59,6 +59,12 @@ class AsyncMemory:
         self._agent, self._key = agent, key
         self.client = self._client_type(url, **options)
 
+    def __getstate__(self) -> dict[str, Any]:
+        # A copy on another machine must sign as the same agent. Readers may have no keyring.
+        with suppress(OSError):
+            self._key = self.key
+        return vars(self)
+
     async def __aenter__(self) -> Self:
         return self
 
@@ -66,14 +72,14 @@ class AsyncMemory:
         await self.close()
 
     async def close(self) -> None:
-        """Close the connections."""
+        """Close the connections. The last user of a private node also waits until it stops."""
         await self.client.close()
 
     @property
     def key(self) -> Key:
         """The key that signs, which is created when it is first needed."""
         if self._key is None:  # cached_property has a lock in Python 3.11, which a fork may inherit
-            self._key = Keyring().key(self._agent)
+            self._key = default_key(self._agent)
         return self._key
 
     @key.setter
@@ -260,9 +266,11 @@ class _BlockingMemory(AsyncMemory):
 class Memory:
     """The memory of one agent, shared with all agents that use the same cluster and scope.
 
-    `agent` names a key in the default Keyring, unless you give a `key`. `scope` separates users:
-    subjects are stored as "scope/subject", and only those are read. A new name that differs from
-    one in use only in case, spaces, _ or - is replaced by that one, unless `exact_names` is set.
+    With `path` instead of `url`, it starts or joins a private node on that folder. `agent` names a
+    key in the default Keyring, unless you give a `key` or set $STEMEDB_SIGNING_KEY. `scope`
+    separates users: subjects are stored as "scope/subject", and only those are read. A new name
+    that differs from one in use only in case, spaces, _ or - is replaced by that one, unless
+    `exact_names` is set.
     The other arguments are those of Client.
     """
 

@@ -12,6 +12,7 @@ Time: TypeAlias = int | str | datetime  # unix seconds, RFC 3339, or a datetime 
 class Connection(TypedDict, total=False):
     """How a client talks to a cluster."""
 
+    path: str | os.PathLike[str] | None  # start or join a private node on this folder; no url then
     api_key: str | None  # $STEMEDB_API_KEY by default
     timeout: float  # seconds for one request with all its retries; 60 by default
     attempts: int  # over all nodes; 12 per node by default, 1 for no retries

@@ -88,6 +88,7 @@ export class Exchange {
       return await pending;
     } catch (cause) {
       this.signal?.throwIfAborted();
+      if (cause instanceof StemeDBError && cause.code === "private_node") throw cause; // another attempt would not help
       throw new UnreachableError(this.endpoint, this.hung ? `silent for ${Math.round(patienceMs)} ms` : cause);
     } finally {
       clearTimeout(timer);

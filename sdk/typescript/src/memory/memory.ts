@@ -1,7 +1,8 @@
-import { DefaultKeyring, setting } from "#platform";
+import { defaultKey, PrivateNode, setting } from "#platform";
 import { Client, type ClientOptions } from "../client.js";
 import { ApiError, BatchError, StemeDBError } from "../errors.js";
 import { encodeClaim, type SignedClaim } from "../signing/claim.js";
+import { refuse } from "../signing/fields.js";
 import type { Signer } from "../signing/key.js";
 import { markList } from "../signing/list.js";
 import { type ClaimDraft, signClaim, signSupersession, unixSeconds } from "../signing/sign.js";
@@ -13,9 +14,11 @@ import { type Question, Scope } from "./scope.js";
 export interface MemoryOptions extends ClientOptions {
   /** The nodes. By default `STEMEDB_URL`, or http://localhost:18180. `apiKey` defaults to `STEMEDB_API_KEY`. */
   url?: string | readonly string[];
+  /** Instead of `url`, starts or joins a private node on this folder. Only in Node, on Linux and macOS. */
+  path?: string;
   /** Names the key, which is made at first use and kept: in Node in a file, in a browser in IndexedDB. */
   agent?: string;
-  /** A key to use instead. Edge runtimes need it, since they have nowhere to keep one. */
+  /** A key to use instead, by default `STEMEDB_SIGNING_KEY`. Edge runtimes need it, since they have nowhere to keep one. */
   key?: Signer;
   /** Separates users: subjects are stored as `scope/subject`, and only those are read. */
   scope?: string;
@@ -55,16 +58,19 @@ export class Memory {
   readonly #scope: Scope;
   readonly #agent: string;
   readonly #exactNames: boolean;
+  readonly #node?: PrivateNode;
   #key?: Signer;
 
   /** @param options the options, or just the URL */
   constructor(options: MemoryOptions | string = {}) {
-    const { url, agent, key, scope, exactNames, ...connection } =
+    const { url, path, agent, key, scope, exactNames, ...connection } =
       typeof options === "string" ? { url: options } : options;
-    this.client = new Client(url ?? setting("STEMEDB_URL") ?? "http://localhost:18180", {
+    if (path !== undefined && url !== undefined) refuse("invalid_option", "path", "give a url or a path, not both");
+    this.#node = path === undefined ? undefined : new PrivateNode(path, connection.fetch);
+    this.client = new Client(this.#node?.url ?? url ?? setting("STEMEDB_URL") ?? "http://localhost:18180", {
       readYourWrites: true,
       ...connection,
-      apiKey: connection.apiKey ?? setting("STEMEDB_API_KEY"),
+      ...(this.#node ? { fetch: this.#node.fetch } : { apiKey: connection.apiKey ?? setting("STEMEDB_API_KEY") }),
     });
     this.#scope = new Scope(scope);
     this.#agent = agent ?? "default";
@@ -72,9 +78,14 @@ export class Memory {
     this.#key = key;
   }
 
+  /** Leaves the private node of `path`, and waits until it stops if nobody else uses it. Ending the process also leaves it. */
+  async close(): Promise<void> {
+    await this.#node?.leave();
+  }
+
   /** The key that signs, which is made when it is first needed. */
   async key(): Promise<Signer> {
-    this.#key ??= await new DefaultKeyring().key(this.#agent);
+    this.#key ??= await defaultKey(this.#agent);
     return this.#key;
   }
 

@@ -1,5 +1,17 @@
 // Memory's defaults in browsers and edge runtimes, which have neither files nor environment variables.
-export { BrowserKeyring as DefaultKeyring } from "../browser-keyring.js";
+import { BrowserKeyring } from "../browser-keyring.js";
+import { refuse } from "../signing/fields.js";
+import type { Signer } from "../signing/key.js";
+
+export class PrivateNode {
+  constructor() {
+    refuse("invalid_option", "path", "only Node can start a private node; give the url of a node instead");
+  }
+}
+
+export function defaultKey(agent: string): Promise<Signer> {
+  return new BrowserKeyring().key(agent);
+}
 
 export function setting(_name: string): string | undefined {
   return undefined;

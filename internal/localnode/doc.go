@@ -1,0 +1,25 @@
+// Package localnode lets several processes share one private node on a folder. The first user
+// starts the node, later ones join it, and it stops when the last one has gone. `stemedb local`
+// and `stemectl mcp --data-dir` are users; the SDKs run the former.
+//
+// # What it owns
+//
+// The folder "local" in a data directory, which only its owner can enter:
+//
+//   - users: each user holds a shared lock on it. The node stops as soon as it gets an exclusive
+//     one, and keeps that until it has ended, so that a new user waits rather than joins it.
+//   - running: whoever gets its lock starts the node, which inherits the lock for its lifetime.
+//   - address: the URL of a node that is ready. It counts only while that node has it locked.
+//   - api-key: the secret of an admin API key.
+//   - log and log.1: the messages of the last two nodes.
+//
+// # Invariants
+//
+//   - Only locks say who is alive. The system releases them however a process ends, so nothing
+//     has to be cleaned up after a crash, and no process id is trusted.
+//   - The node has a session of its own, and outlives the user that started it.
+//
+// # What it must never do
+//
+// Open the data itself, or import the server: stemectl uses it, and also builds for Windows.
+package localnode

@@ -1,0 +1,80 @@
+package localnode
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"time"
+)
+
+const (
+	usersFile   = "users"
+	runningFile = "running"
+	addressFile = "address"
+	keyFile     = "api-key"
+	logFile     = "log"
+
+	// A blocking lock could not be cancelled, so locks are tried at intervals: quickly while
+	// somebody waits, and slowly while nothing is expected to happen.
+	waitInterval = 10 * time.Millisecond
+	idleInterval = 100 * time.Millisecond
+)
+
+// folder is where the users and the node of a data directory meet.
+type folder string
+
+func folderIn(dataDir string) folder { return folder(filepath.Join(dataDir, "local")) }
+
+func (f folder) path(name string) string { return filepath.Join(string(f), name) }
+
+func (f folder) open(name string) (*os.File, error) {
+	return os.OpenFile(f.path(name), os.O_RDWR|os.O_CREATE, 0o600)
+}
+
+// create makes the folder. A node replaces some folders of its data directory when it cannot read
+// them, so a directory in which they belong to something else, such as a project, is refused.
+func (f folder) create() error {
+	dataDir := filepath.Dir(string(f))
+	exists := func(path string) bool {
+		_, err := os.Lstat(path)
+		return err == nil
+	}
+	for _, name := range []string{"state", "search", "audit"} {
+		if exists(filepath.Join(dataDir, name)) && !exists(filepath.Join(dataDir, "node.json")) {
+			return fmt.Errorf("it is no data directory, but already has an entry %q: give a new or empty folder", name)
+		}
+	}
+	return os.MkdirAll(string(f), 0o700)
+}
+
+// vacant reports whether no node runs or starts.
+func (f folder) vacant() (bool, error) {
+	running, err := os.Open(f.path(runningFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return true, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	defer running.Close()
+	return tryLock(running, shared)
+}
+
+// poll calls done until it returns true or fails, or ctx ends.
+func poll(ctx context.Context, interval time.Duration, done func() (bool, error)) error {
+	ticker := time.NewTicker(interval)
+	defer ticker.Stop()
+	for {
+		if ok, err := done(); ok || err != nil {
+			return err
+		}
+		select {
+		case <-ticker.C:
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+	}
+}

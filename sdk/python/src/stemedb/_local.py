@@ -1,0 +1,129 @@
+"""A private node on a folder. The rules are in `stemedb local`, which this only keeps running."""
+
+import json
+import os
+import selectors
+import shutil
+import subprocess
+import sys
+import weakref
+from contextlib import suppress
+from importlib import metadata
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ._process import PerProcess, new_lock
+from .errors import StemeDBError
+
+
+class Access(NamedTuple):
+    url: str
+    api_key: str
+
+
+class _Command:
+    """A running `stemedb local`, which ends when nothing refers to it any more."""
+
+    def __init__(self, folder: Path, timeout: float) -> None:
+        program = _find_program()
+        try:
+            self.process = subprocess.Popen(
+                [program, "local", "--data-dir", folder],
+                stdin=subprocess.PIPE,  # closed by the system, however this process ends
+                stdout=subprocess.PIPE,
+                stderr=subprocess.STDOUT,
+                start_new_session=True,  # Ctrl-C is for the application
+            )
+        except OSError as error:
+            raise StemeDBError(f"cannot run {program}: {error}") from error
+        end = weakref.finalize(self, _end, self.process, os.getpid())
+        try:
+            self.access = self._read_access(program, folder, timeout)
+        except BaseException:
+            end()
+            raise
+
+    def _read_access(self, program: str, folder: Path, timeout: float) -> Access:
+        output = self.process.stdout
+        assert output is not None
+        with selectors.DefaultSelector() as selector:
+            selector.register(output, selectors.EVENT_READ)
+            if not selector.select(timeout):
+                raise StemeDBError(
+                    f"the node on {folder} was not ready within {timeout} s; "
+                    "see local/log in that folder, or give a longer timeout"
+                )
+        line = output.readline()
+        if line.startswith(b"{"):
+            answer = json.loads(line)
+            return Access(answer["url"], answer["api_key"])
+        problem = (line + output.read()).decode(errors="replace").strip()
+        if "unknown command" in problem:
+            problem = f"{program} is too old: path= needs version 0.3 or later"
+        raise StemeDBError(problem or f"{program} ended with status {self.process.wait()}")
+
+
+def _end(process: subprocess.Popen[bytes], owner: int) -> None:
+    if os.getpid() == owner:
+        with process:  # closes the pipes, and waits
+            process.terminate()  # forked processes may keep its input open
+
+
+_Commands = weakref.WeakValueDictionary[Path, _Command]
+_commands = PerProcess(_Commands)  # so that a process runs one for each folder
+_starting = PerProcess(new_lock)
+
+
+class LocalNode:
+    """One client's use of a private node. A forked or pickled copy joins it for itself."""
+
+    def __init__(self, path: str | os.PathLike[str], timeout: float) -> None:
+        if sys.platform == "win32":
+            raise StemeDBError(
+                "path= needs the StemeDB server, which does not run on Windows: "
+                "run this program in WSL, or start a node in WSL or Docker and give its url"
+            )
+        if not os.fspath(path):
+            raise ValueError("path is empty: give a folder such as ./memory")
+        self._folder, self._timeout = Path(path).expanduser().resolve(), timeout
+        self._held: dict[int, _Command | None] = {}  # by process id; None after leave
+        self.join()
+
+    def __getstate__(self) -> dict[str, Any]:
+        return {**vars(self), "_held": {}}
+
+    def access(self) -> Access | None:
+        """Return how to reach the node, or None if it has to be joined first."""
+        command = self._held.get(os.getpid())
+        return command.access if command and command.process.poll() is None else None
+
+    def join(self) -> Access:
+        """Start the node or join it, and wait until it is ready."""
+        if self._held.get(os.getpid(), True) is None:
+            raise RuntimeError("Cannot send a request, as the client has been closed.")
+        with _starting.get():
+            command = _commands.get().get(self._folder)
+            if not command or command.process.poll() is not None or not self._folder.exists():
+                command = _commands.get()[self._folder] = _Command(self._folder, self._timeout)
+            self._held[os.getpid()] = command
+        return command.access
+
+    def leave(self) -> None:
+        """Stop using the node, and wait until it has stopped if nobody else uses it."""
+        self._held[os.getpid()] = None
+
+
+def _find_program() -> str:
+    """Prefer the program of the extra `local`, whose folder is not always on PATH."""
+    candidates = []
+    with suppress(metadata.PackageNotFoundError):
+        package = metadata.distribution("stemedb-bin")
+        candidates = [str(each.locate()) for each in package.files or () if each.name == "stemedb"]
+        candidates.append(str(package.locate_file("bin/stemedb")))  # after pip install --target
+    for candidate in (*candidates, "stemedb"):
+        if program := shutil.which(candidate):
+            return program
+    raise StemeDBError(
+        "path= needs the program stemedb: put it on PATH, or install this package with "
+        "the extra [local] from the folder that `make dist` fills, as its README shows"
+    )

@@ -1,0 +1,83 @@
+"""Worker processes, several event loops, proxies, and containers that start with an empty home."""
+
+import asyncio
+import copy
+import gc
+import pickle
+import ssl
+import warnings
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import pytest
+
+from fake_node import OK, FakeNodes
+from stemedb import AsyncClient, AsyncMemory, Client, Key, Memory, StemeDBError
+
+
+def test_a_copy_is_the_same_agent_in_the_same_scope(
+    url: str, name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    memory = Memory(url, agent=name, scope=name)
+    saved = pickle.dumps(memory)
+    memory.remember("me", "city", "Graz", "chat")
+    monkeypatch.setenv("STEMEDB_KEYRING", str(tmp_path))  # as on another machine
+    assert copy.deepcopy(memory).explain("me", "city").value == "Graz"
+    assert pickle.loads(saved).forget("me", "city") == 1
+    assert pickle.loads(pickle.dumps(memory.client)).health()["status"] == "ok"
+
+
+def test_an_ssl_context_can_be_copied_but_not_pickled(url: str) -> None:
+    client = Client(url, ca=ssl.create_default_context())
+    assert copy.deepcopy(client).health()["status"] == "ok"
+    with pytest.raises(TypeError, match="give ca as the path of a file"):
+        pickle.dumps(client)
+
+
+def test_each_event_loop_has_connections_that_end_with_it(url: str, name: str) -> None:
+    gc.collect()
+    with warnings.catch_warnings(record=True) as warned:
+        warnings.simplefilter("always", ResourceWarning)
+        memory = AsyncMemory(url, scope=name)
+        asyncio.run(memory.remember("me", "city", "Graz", "chat"))
+        memory = pickle.loads(pickle.dumps(memory))
+        with ThreadPoolExecutor(2) as pool:
+            facts = list(pool.map(lambda _: asyncio.run(memory.explain("me", "city")), range(6)))
+        asyncio.run(memory.close())
+        gc.collect()
+    assert [fact.value for fact in facts] == ["Graz"] * 6
+    assert not warned
+
+
+@pytest.mark.parametrize("variable", ["HTTP_PROXY", "all_proxy"])
+def test_only_other_machines_are_asked_through_a_proxy(
+    url: str, fake: FakeNodes, variable: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for name in ("NO_PROXY", "no_proxy", "HTTP_PROXY", "http_proxy"):
+        monkeypatch.delenv(name, raising=False)
+    monkeypatch.setenv(variable, fake.play(OK)[0])
+    far = "http://node.invalid"
+    for near in (url, url.replace("127.0.0.1", "localhost")):
+        assert "leader" in Client(near).health()
+        assert "leader" in asyncio.run(AsyncClient(near).health())
+        both = Client([near, far])
+        both._core._cluster.preferred = near
+        assert "leader" in both.health()
+    assert not fake.requests
+    Client(far).health()
+    assert [request.path for request in fake.requests] == [far + "/v1/health"]
+
+
+def test_a_key_from_the_environment(
+    url: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    key = Key(b"\x5e" * 32)
+    key.save(tmp_path / "key.pem", name="ada")
+    pem = (tmp_path / "key.pem").read_text()
+    for form in (pem, pem.replace("\n", "\\n"), "5e" * 32 + "\n"):
+        monkeypatch.setenv("STEMEDB_SIGNING_KEY", form)
+        assert Memory(url).key.agent_id == key.agent_id
+    monkeypatch.setenv("STEMEDB_SIGNING_KEY", "5e" * 31)
+    with pytest.raises(StemeDBError, match="STEMEDB_SIGNING_KEY holds no signing key") as refusal:
+        Key.from_env()
+    assert "5e5e" not in str(refusal.value)

@@ -1,0 +1,139 @@
+// A private node on a folder. The rules are in `stemedb local`, which this only keeps running.
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { existsSync } from "node:fs";
+import { createRequire } from "node:module";
+import type { Socket } from "node:net";
+import { homedir } from "node:os";
+import { resolve } from "node:path";
+import { StemeDBError } from "../errors.js";
+import { refuse } from "../signing/fields.js";
+
+interface Access {
+  url: string;
+  api_key: string;
+}
+
+const failure = (message: string) => new StemeDBError("private_node", message);
+
+/** A running `stemedb local`. It sees its input closed however this process ends. */
+class Command {
+  readonly access: Promise<Access>;
+  readonly users = new Set<PrivateNode>();
+  ready = false;
+  ended = false;
+  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #closed: Promise<void>;
+
+  constructor(folder: string) {
+    const program = findProgram();
+    const child = spawn(program, ["local", "--data-dir", folder], { detached: true }); // Ctrl-C is for the application
+    let [output, problem] = ["", ""];
+    this.#child = child;
+    this.#closed = new Promise((done) => child.once("close", () => done()));
+    child.stderr.setEncoding("utf8").on("data", (text) => {
+      problem += text;
+    });
+    child.on("error", (error: NodeJS.ErrnoException) => {
+      problem =
+        error.code === "ENOENT"
+          ? "path needs the program stemedb: put it on PATH, or install this package from the folder that `make dist` fills, as its README shows"
+          : `cannot run ${program}: ${error.message}`;
+    });
+    this.access = new Promise((resolve, reject) => {
+      child.stdout.setEncoding("utf8").on("data", (text) => {
+        output += text;
+        if (this.ready || !/^{.*}\n$/.test(output)) return;
+        this.ready = true;
+        if (!this.ended) this.#keepProcessAlive(false);
+        resolve(JSON.parse(output));
+      });
+      child.once("close", (code, signal) => {
+        this.ended = true;
+        if (problem.includes("unknown command")) problem = `${program} is too old: path needs version 0.3 or later`;
+        reject(failure(problem.trim() || `${program} ended with status ${code ?? signal}`));
+      });
+    });
+    this.access.catch(() => {}); // the first request reports it
+  }
+
+  async leave(user: PrivateNode): Promise<void> {
+    this.users.delete(user);
+    if (this.users.size > 0 || this.ended) return;
+    this.ended = true;
+    this.#keepProcessAlive(true);
+    this.#child.stdin.destroy();
+    await this.#closed;
+  }
+
+  #keepProcessAlive(keep: boolean): void {
+    const { stdin, stdout, stderr } = this.#child;
+    for (const handle of [this.#child, ...([stdin, stdout, stderr] as Socket[])]) handle[keep ? "ref" : "unref"]();
+  }
+}
+
+/** By folder, so that a process runs one for each. */
+const commands = new Map<string, Command>();
+
+/** One memory's use of a private node. */
+export class PrivateNode {
+  /** Stands for the node in a client, since its real address changes when it restarts. */
+  readonly url = "http://private-node.invalid";
+  readonly #folder: string;
+  readonly #fetch?: typeof fetch;
+  #command?: Command;
+
+  constructor(path: string, fetcher?: typeof fetch) {
+    if (process.platform === "win32") {
+      const fix = "run this program in WSL, or start a node in WSL or Docker and give its url";
+      throw failure(`path needs the StemeDB server, which does not run on Windows: ${fix}`);
+    }
+    if (!path) refuse("invalid_option", "path", "give a folder such as ./memory");
+    this.#folder = resolve(path.replace(/^~(?=\/|$)/, homedir));
+    this.#fetch = fetcher;
+    this.#join();
+  }
+
+  /** Sends a request for `url` to the node, which it restarts if that has ended. */
+  readonly fetch: typeof fetch = async (target, init) => {
+    if (!this.#command) throw failure("the memory has been closed");
+    const command = this.#command.ended ? this.#join() : this.#command;
+    const access = await unlessAborted(command.access, init?.signal);
+    const headers = new Headers(init?.headers);
+    if (!headers.has("X-API-Key")) headers.set("X-API-Key", access.api_key);
+    return (this.#fetch ?? fetch)(access.url + String(target).slice(this.url.length), { ...init, headers });
+  };
+
+  async leave(): Promise<void> {
+    const command = this.#command;
+    this.#command = undefined;
+    await command?.leave(this);
+    if (command?.ended && commands.get(this.#folder) === command) commands.delete(this.#folder);
+  }
+
+  #join(): Command {
+    let command = commands.get(this.#folder);
+    if (!command || command.ended || (command.ready && !existsSync(this.#folder))) {
+      command = new Command(this.#folder);
+      commands.set(this.#folder, command);
+    }
+    command.users.add(this);
+    this.#command = command;
+    return command;
+  }
+}
+
+function unlessAborted<T>(pending: Promise<T>, signal?: AbortSignal | null): Promise<T> {
+  return new Promise((resolve, reject) => {
+    signal?.addEventListener("abort", () => reject(signal.reason), { once: true });
+    pending.then(resolve, reject);
+  });
+}
+
+/** The program of the optional dependency, or else the name to look for on PATH. */
+function findProgram(): string {
+  try {
+    return createRequire(import.meta.url).resolve(`stemedb-bin-${process.platform}-${process.arch}/bin/stemedb`);
+  } catch {
+    return "stemedb";
+  }
+}

@@ -1,0 +1,79 @@
+// Memory({ path }): a private node that processes share.
+import assert from "node:assert/strict";
+import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
+import { Key, Memory } from "stemedb";
+import { keyFromEnv } from "stemedb/node";
+import { PACKAGE, program } from "./support/paths.js";
+import { run, temporaryFolder } from "./support/system.js";
+
+const env = {
+  PATH: `${dirname(program("stemedb"))}:${process.env.PATH}`,
+  STEMEDB_KEYRING: temporaryFolder(),
+  STEMEDB_API_KEY: "of another node",
+};
+Object.assign(process.env, env);
+const onLinux = { skip: process.platform !== "linux" && "reads /proc/locks" };
+
+/** The process id of the node on a folder. */
+function nodeOn(path: string): number | undefined {
+  const inode = `:${statSync(join(path, "LOCK")).ino} `;
+  return readFileSync("/proc/locks", "utf8")
+    .split("\n")
+    .filter((line) => line.includes(inode))
+    .map((line) => Number(line.split(/ +/)[4]))
+    .find((pid) => existsSync(`/proc/${pid}`) && readFileSync(`/proc/${pid}/cmdline`, "utf8").includes(path));
+}
+
+test("memories share a node, which comes back after a crash and stops with the last", onLinux, async () => {
+  const path = join(temporaryFolder(), "my memory");
+  const [ada, ben] = [new Memory({ path, agent: "ada" }), new Memory({ path, agent: "ben" })];
+  await Promise.all([ada.remember("Kiln", "peak", 1200, "log"), ben.remember("Kiln", "peak", 900, "manual")]);
+  await ben.close();
+  await assert.rejects(ben.recall("kiln"), /has been closed/);
+  process.kill(nodeOn(path) ?? assert.fail("no node runs"), "SIGKILL");
+  assert.equal((await ada.explain("Kiln", "peak")).verdict, "tied");
+  await ada.close();
+  assert.equal(nodeOn(path), undefined);
+});
+
+test("programs that never close their memory end, and so does their node", onLinux, async () => {
+  const path = temporaryFolder();
+  const code = `import { Memory } from "stemedb";
+    const memory = new Memory({ path: process.argv[1] });
+    console.log((await memory.remember("Kiln", "probe " + process.pid, 1, "log")).status);`;
+  const start = () => run(process.execPath, ["--input-type=module", "-e", code, path], { cwd: PACKAGE, env });
+  assert.deepEqual(await Promise.all([start(), start(), start()]), Array(3).fill("created\n"));
+  for (const deadline = Date.now() + 90_000; nodeOn(path); await pause(20)) assert.ok(Date.now() < deadline);
+});
+
+test("what cannot work says what to do", async (t) => {
+  const path = join(temporaryFolder(), "file");
+  writeFileSync(path, "");
+  assert.throws(() => new Memory({ path, url: "http://127.0.0.1:1" }), /not both/);
+  await assert.rejects(new Memory({ path }).recall("kiln"), { code: "private_node", message: /not a directory/ });
+
+  const { platform } = process;
+  t.after(() => {
+    process.env.PATH = env.PATH;
+    Object.defineProperty(process, "platform", { value: platform });
+  });
+  process.env.PATH = dirname(path);
+  await assert.rejects(new Memory({ path }).recall("kiln"), /put it on PATH/);
+  Object.defineProperty(process, "platform", { value: "win32" });
+  assert.throws(() => new Memory({ path }), /WSL or Docker/);
+});
+
+test("a key from the environment", async (t) => {
+  t.after(() => delete process.env.STEMEDB_SIGNING_KEY);
+  const key = await Key.fromSeed("5e".repeat(32), { extractable: true });
+  const pem = await key.toPem();
+  for (const form of [pem, pem.replaceAll("\n", "\\n"), `${"5e".repeat(32)}\n`]) {
+    process.env.STEMEDB_SIGNING_KEY = form;
+    assert.equal((await new Memory("http://127.0.0.1:1").key()).agentId, key.agentId);
+  }
+  process.env.STEMEDB_SIGNING_KEY = "5e".repeat(31);
+  await assert.rejects(keyFromEnv(), { code: "key_invalid", message: /^STEMEDB_SIGNING_KEY holds no signing key/ });
+});
