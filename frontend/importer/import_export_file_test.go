@@ -65,6 +65,10 @@ func (c *cluster) note(record string) v1.Status {
 	return v1.StatusCreated
 }
 
+func (*cluster) AdmissionStatus(context.Context, assertion.AgentID) (*v1.AdmissionStatus, error) {
+	return new(v1.AdmissionStatus), nil
+}
+
 func (c *cluster) AssertBatchWithSources(_ context.Context, claims []*assertion.Assertion, _ map[assertion.Hash]string) (*v1.BatchResponse, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
