@@ -55,6 +55,10 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.Float64Var(&m.Confidence, "confidence", 1, "confidence of every row")
 	flags.StringVar(&m.TimestampColumn, "timestamp-column", "", "column of the date or time")
 	flags.StringVar(&m.Timestamp, "timestamp", "", "time of every row (default: the file's modification time at its first import)")
+	flags.StringVar(&m.ValidFromColumn, "valid-from-column", "", "column of the date from which a row's values hold")
+	flags.StringVar(&m.ValidFrom, "valid-from", "", "date from which the values of every row hold")
+	flags.StringVar(&m.ValidUntilColumn, "valid-until-column", "", "column of the date from which a row's values no longer hold")
+	flags.StringVar(&m.ValidUntil, "valid-until", "", "date from which the values of every row no longer hold")
 	flags.StringVar(&m.NullPattern, "null-pattern", "", "regular expression: values that contain a match give no claim")
 	flags.StringArrayVar(&m.Normalize, "normalize", nil, "PATTERN=TEMPLATE: the first match in a value, expanded, replaces it")
 	flags.StringArrayVar(&f.objectTypes, "object-type", nil, "text (default), number, boolean, reference or auto; COLUMN=TYPE for one column")
@@ -123,35 +127,39 @@ func (f *importFlags) resolveMapping(ctx context.Context, given *pflag.FlagSet) 
 // overlay replaces the parts of a mapping whose flags were given.
 func overlay(given *pflag.FlagSet, file, flags importer.Mapping) importer.Mapping {
 	for name, set := range map[string]func(){
-		"subject-column":    func() { file.SubjectColumn = flags.SubjectColumn },
-		"value-columns":     func() { file.ValueColumns = flags.ValueColumns },
-		"predicate-column":  func() { file.PredicateColumn = flags.PredicateColumn },
-		"predicate":         func() { file.Predicate = flags.Predicate },
-		"object-column":     func() { file.ObjectColumn = flags.ObjectColumn },
-		"source-column":     func() { file.SourceColumn = flags.SourceColumn },
-		"source":            func() { file.Source = flags.Source },
-		"class-column":      func() { file.SourceClassColumn = flags.SourceClassColumn },
-		"class":             func() { file.SourceClass = flags.SourceClass },
-		"confidence-column": func() { file.ConfidenceColumn = flags.ConfidenceColumn },
-		"confidence":        func() { file.Confidence = flags.Confidence },
-		"timestamp-column":  func() { file.TimestampColumn = flags.TimestampColumn },
-		"timestamp":         func() { file.Timestamp = flags.Timestamp },
-		"null-pattern":      func() { file.NullPattern = flags.NullPattern },
-		"normalize":         func() { file.Normalize = flags.Normalize },
-		"rows-as-list":      func() { file.RowsAsList = flags.RowsAsList },
-		"date-format":       func() { file.DateFormat = flags.DateFormat },
-		"timezone":          func() { file.Timezone = flags.Timezone },
-		"format":            func() { file.File.Format = flags.File.Format },
-		"member":            func() { file.File.Member = flags.File.Member },
-		"rows":              func() { file.File.Rows = flags.File.Rows },
-		"sheet":             func() { file.File.Sheet = flags.File.Sheet },
-		"encoding":          func() { file.File.Encoding = flags.File.Encoding },
-		"separator":         func() { file.File.Separator = flags.File.Separator },
-		"quotes":            func() { file.File.Quotes = flags.File.Quotes },
-		"unescape":          func() { file.File.Unescape = flags.File.Unescape },
-		"header-row":        func() { file.File.HeaderRow = flags.File.HeaderRow },
-		"last-row":          func() { file.File.LastRow = flags.File.LastRow },
-		"column-names":      func() { file.File.ColumnNames = flags.File.ColumnNames },
+		"subject-column":     func() { file.SubjectColumn = flags.SubjectColumn },
+		"value-columns":      func() { file.ValueColumns = flags.ValueColumns },
+		"predicate-column":   func() { file.PredicateColumn = flags.PredicateColumn },
+		"predicate":          func() { file.Predicate = flags.Predicate },
+		"object-column":      func() { file.ObjectColumn = flags.ObjectColumn },
+		"source-column":      func() { file.SourceColumn = flags.SourceColumn },
+		"source":             func() { file.Source = flags.Source },
+		"class-column":       func() { file.SourceClassColumn = flags.SourceClassColumn },
+		"class":              func() { file.SourceClass = flags.SourceClass },
+		"confidence-column":  func() { file.ConfidenceColumn = flags.ConfidenceColumn },
+		"confidence":         func() { file.Confidence = flags.Confidence },
+		"timestamp-column":   func() { file.TimestampColumn = flags.TimestampColumn },
+		"timestamp":          func() { file.Timestamp = flags.Timestamp },
+		"valid-from-column":  func() { file.ValidFromColumn = flags.ValidFromColumn },
+		"valid-from":         func() { file.ValidFrom = flags.ValidFrom },
+		"valid-until-column": func() { file.ValidUntilColumn = flags.ValidUntilColumn },
+		"valid-until":        func() { file.ValidUntil = flags.ValidUntil },
+		"null-pattern":       func() { file.NullPattern = flags.NullPattern },
+		"normalize":          func() { file.Normalize = flags.Normalize },
+		"rows-as-list":       func() { file.RowsAsList = flags.RowsAsList },
+		"date-format":        func() { file.DateFormat = flags.DateFormat },
+		"timezone":           func() { file.Timezone = flags.Timezone },
+		"format":             func() { file.File.Format = flags.File.Format },
+		"member":             func() { file.File.Member = flags.File.Member },
+		"rows":               func() { file.File.Rows = flags.File.Rows },
+		"sheet":              func() { file.File.Sheet = flags.File.Sheet },
+		"encoding":           func() { file.File.Encoding = flags.File.Encoding },
+		"separator":          func() { file.File.Separator = flags.File.Separator },
+		"quotes":             func() { file.File.Quotes = flags.File.Quotes },
+		"unescape":           func() { file.File.Unescape = flags.File.Unescape },
+		"header-row":         func() { file.File.HeaderRow = flags.File.HeaderRow },
+		"last-row":           func() { file.File.LastRow = flags.File.LastRow },
+		"column-names":       func() { file.File.ColumnNames = flags.File.ColumnNames },
 	} {
 		if given.Changed(name) {
 			set()

@@ -31,6 +31,8 @@ var columnRoles = map[string][]string{
 	"source_class_column": {"source_class"},
 	"confidence_column":   {"confidence"},
 	"timestamp_column":    {"timestamp", "date"},
+	"valid_from_column":   {"valid_from"},
+	"valid_until_column":  {"valid_until"},
 }
 
 const skipColumn = "skip"
@@ -169,6 +171,7 @@ func (f *importForm) mapper(file table.Options) (*importer.Mapper, error) {
 		SourceClassColumn: f.Get("source_class_column"), SourceClass: f.Get("source_class"),
 		ConfidenceColumn: f.Get("confidence_column"), Confidence: confidence,
 		TimestampColumn: f.Get("timestamp_column"), Timestamp: f.Get("timestamp"),
+		ValidFromColumn: f.Get("valid_from_column"), ValidUntilColumn: f.Get("valid_until_column"),
 		DateFormat: table.DateFormat(f.Get("date_format")), Timezone: f.Get("timezone"), RowsAsList: f.Get("rows_as_list") != "",
 		Columns: map[string]importer.ColumnOptions{}, File: file,
 	}

@@ -123,6 +123,7 @@ func (p *Plan) sharedParts(row *MappedRow) (a assertion.Assertion, source string
 	a.Timestamp = readField(row, p.timestamp, a.Timestamp, func(text string) (uint64, error) {
 		return m.parseTimestamp(text, p.dateFormat)
 	})
+	a.SourceMetadata = p.readPeriod(row)
 	a.SourceHash = client.SourceHash(source)
 	return a, source
 }

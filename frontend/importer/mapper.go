@@ -15,14 +15,15 @@ import (
 
 // Mapper is a mapping that has been checked and compiled.
 type Mapper struct {
-	mapping   Mapping
-	null      *regexp.Regexp
-	rules     []rule
-	recipe    recipe
-	class     assertion.SourceClass
-	zone      *time.Location
-	timestamp uint64
-	now       uint64 // read once, so that every pass over a file refuses the same rows
+	mapping     Mapping
+	null        *regexp.Regexp
+	rules       []rule
+	recipe      recipe
+	class       assertion.SourceClass
+	zone        *time.Location
+	timestamp   uint64
+	from, until bound
+	now         uint64 // read once, so that every pass over a file refuses the same rows
 }
 
 // NewMapper checks a mapping. The error says which part is missing or wrong.
@@ -57,6 +58,9 @@ func NewMapper(m Mapping) (*Mapper, error) {
 		if c.timestamp, err = c.fixedTimestamp(); err != nil {
 			return nil, fmt.Errorf("--timestamp: %w", err)
 		}
+	}
+	if err := c.readFixedPeriod(); err != nil {
+		return nil, err
 	}
 	return c, nil
 }
@@ -98,7 +102,8 @@ func (c *Mapper) claimTime(text string, moment time.Time) (uint64, error) {
 		return claim.Timestamp, nil
 	}
 	return 0, fmt.Errorf("%s (%s) is %s: a timestamp says when the source made the claim; "+
-		"when the fact holds belongs in the claim's valid_from, or in a value column", table.Quote(text), moment.UTC().Format(time.RFC3339), problem)
+		"when the fact holds belongs in valid_from: use --valid-from-column or --valid-from",
+		table.Quote(text), moment.UTC().Format(time.RFC3339), problem)
 }
 
 // parseClass reads a source class in any letter case.

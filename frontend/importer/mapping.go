@@ -68,6 +68,12 @@ type Mapping struct {
 	// format and assume UTC.
 	DateFormat table.DateFormat `yaml:"date_format,omitempty" json:",omitzero"`
 	Timezone   string           `yaml:"timezone,omitempty" json:",omitzero"`
+	// ValidFromColumn or ValidFrom, and ValidUntilColumn or ValidUntil, bound the time for which the
+	// claims hold, without its end. Unlike timestamps, they may lie before 1970 or in the future.
+	ValidFromColumn  string `yaml:"valid_from_column,omitempty" json:",omitzero"`
+	ValidFrom        string `yaml:"valid_from,omitempty" json:",omitzero"`
+	ValidUntilColumn string `yaml:"valid_until_column,omitempty" json:",omitzero"`
+	ValidUntil       string `yaml:"valid_until,omitempty" json:",omitzero"`
 	// Fields are computed columns, by name. Skip leaves out the rows that meet any of its conditions.
 	Fields map[string]Field `yaml:"fields,omitempty" json:",omitempty"`
 	Skip   []Condition      `yaml:"skip,omitempty" json:",omitempty"`
@@ -166,6 +172,7 @@ func (m *Mapping) objectColumns() []string {
 func (m *Mapping) usedColumns() []string {
 	all := slices.Concat(m.objectColumns(), []string{
 		m.SubjectColumn, m.PredicateColumn, m.SourceColumn, m.SourceClassColumn, m.ConfidenceColumn, m.TimestampColumn,
+		m.ValidFromColumn, m.ValidUntilColumn,
 	})
 	return slices.DeleteFunc(all, func(name string) bool { return name == "" })
 }

@@ -36,7 +36,7 @@ type Plan struct {
 	table  *table.Table
 	fields *fieldTable
 
-	subject, predicate, source, class, confidence, timestamp field
+	subject, predicate, source, class, confidence, timestamp, validFrom, validUntil field
 
 	objects    []field
 	columns    *valueColumns
@@ -73,6 +73,7 @@ func NewPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, erro
 		mapper: mapper, table: t.table, fields: t, columns: newValueColumns(m), dateFormat: m.DateFormat,
 		subject: locate(m.SubjectColumn), source: locate(m.SourceColumn), class: locate(m.SourceClassColumn),
 		confidence: locate(m.ConfidenceColumn), timestamp: locate(m.TimestampColumn), predicate: locate(""),
+		validFrom: locate(m.ValidFromColumn), validUntil: locate(m.ValidUntilColumn),
 		FirstClaims: []Unsigned{}, FirstRefusals: []Refusal{},
 	}
 	if m.ObjectColumn != "" {
@@ -93,7 +94,7 @@ func NewPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, erro
 
 // infer determines the types of the columns and the format of the dates.
 func (p *Plan) infer(ctx context.Context) error {
-	var dates table.DateSurvey
+	var dates, bounds table.DateSurvey
 	detectDates := p.timestamp.name != "" && p.dateFormat == ""
 	err := p.table.InferColumns(ctx, func(row table.Row, to func(*table.Column, table.Cell)) {
 		if row.Problem != "" || row.Cell(p.subject.index).Trimmed() == "" {
@@ -102,6 +103,7 @@ func (p *Plan) infer(ctx context.Context) error {
 		if detectDates {
 			dates.Add(row.Line, row.Cell(p.timestamp.index).Trimmed())
 		}
+		p.surveyBounds(row, &bounds)
 		for _, object := range p.objects {
 			column, cells := p.objectCells(row, object)
 			for _, cell := range cells {
@@ -113,6 +115,9 @@ func (p *Plan) infer(ctx context.Context) error {
 		if p.dateFormat, err = dates.Format(); err != nil {
 			err = fmt.Errorf("column %s: %w", table.Name(p.timestamp.name), err)
 		}
+	}
+	if err == nil && p.mapper.mapping.DateFormat == "" {
+		err = p.adoptBoundsFormat(&bounds)
 	}
 	return err
 }
@@ -206,5 +211,5 @@ func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
 
 // sharedFields are the columns that all claims of a row draw on.
 func (p *Plan) sharedFields() []field {
-	return []field{p.subject, p.predicate, p.source, p.class, p.confidence, p.timestamp}
+	return []field{p.subject, p.predicate, p.source, p.class, p.confidence, p.timestamp, p.validFrom, p.validUntil}
 }

@@ -33,7 +33,7 @@ func (p *Plan) report() []string {
 		}
 		lines = append(lines, line)
 	}
-	return lines
+	return append(lines, p.reportPeriod()...)
 }
 
 func (p *Plan) reportValues() (lines []string) {

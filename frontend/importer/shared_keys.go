@@ -29,7 +29,7 @@ const (
 )
 
 // sharedKeys finds the rows that give different values for one subject, predicate, source and time.
-// The last of them replaces the others, unless they are read as a list.
+// The last of them replaces the others, unless they are read as a list or hold at different times.
 type sharedKeys struct {
 	asList bool
 	// questions counts the keys with different values, and first has those that begin earliest.
@@ -74,6 +74,7 @@ type keyedClaim struct {
 	at     place
 	// value stands for the claim's own value, and cell for all values in its cell.
 	value, cell digest
+	span        span
 }
 
 // addKey records the claim with a given number in the file.
@@ -89,6 +90,8 @@ func addKey(log *spill.Log, number int, at place, u Unsigned) error {
 	for _, n := range []int{number, at.row, at.line} {
 		record = binary.AppendUvarint(record, uint64(n))
 	}
+	s := spanOf(a) // an open end takes one byte
+	record = binary.AppendUvarint(binary.AppendUvarint(record, uint64(s.from^math.MinInt64)), uint64(s.until^math.MaxInt64))
 	record = append(record, at.file...)
 	return log.Add(slices.Concat(origin[:], []byte(a.Subject+"\x00"+a.Predicate)), record)
 }
@@ -99,6 +102,11 @@ func decodeKeyed(text string) keyedClaim {
 	for _, field := range []*int{&c.number, &c.at.row, &c.at.line} {
 		n, length := binary.Uvarint(rest)
 		*field, rest = int(n), rest[length:]
+	}
+	c.span = span{math.MinInt64, math.MaxInt64, c.cell}
+	for _, end := range []*int64{&c.span.from, &c.span.until} {
+		n, length := binary.Uvarint(rest)
+		*end, rest = *end^int64(n), rest[length:]
 	}
 	c.at.file = string(rest)
 	return c
@@ -114,6 +122,9 @@ type keyGroup struct {
 	clash
 	lastRow int
 	values  map[digest]bool
+	// spans are those of the claims with a period, and timeless says that there are others.
+	spans    []span
+	timeless bool
 }
 
 // findSharedKeys goes through what addKey has recorded. The result is valid while file is open.
@@ -136,6 +147,7 @@ func findSharedKeys(ctx context.Context, log *spill.Log, file *table.File, asLis
 		if err := each(func(key, record string) error { return s.gather(groups[key], key, record) }); err != nil {
 			return err
 		}
+		maps.DeleteFunc(groups, func(_ string, g *keyGroup) bool { return !g.timeless && !overlap(g.spans) })
 		for key, g := range groups {
 			s.note(key, g.clash)
 		}
@@ -151,6 +163,9 @@ func (s *sharedKeys) gather(g *keyGroup, key, record string) error {
 		return nil
 	}
 	c := decodeKeyed(record)
+	if g.timeless = g.timeless || !c.span.bounded(); !g.timeless {
+		g.spans = append(g.spans, c.span)
+	}
 	if c.at.row != g.lastRow {
 		g.rows, g.lastRow, g.lines = g.rows+1, c.at.row, appendUpTo(reportedLines, g.lines, []place{c.at})
 	}
