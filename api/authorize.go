@@ -40,7 +40,7 @@ func (a AuthConfig) open(demand auth.Access) bool {
 // read.
 func (s *Server) authorize(c *call, r *route) error {
 	if s.config.Auth.open(r.access) {
-		return nil
+		return r.inScope(c)
 	}
 	key, err := s.identify(c.Request())
 	if err != nil {
@@ -76,11 +76,15 @@ type scope func(c *call) error
 // inScope refuses a read that goes beyond the subjects of a restricted API key. Package ingest
 // does the same for writes, once it knows what they store.
 func (r *route) inScope(c *call) error {
-	switch {
-	case c.key.SubjectPrefix == "", r.access == auth.Write, r.access == auth.Docs, r.access == auth.Metrics:
+	switch err := c.readScope(); {
+	case err != nil:
+		return err
+	case c.scope == "", r.access == auth.Write, r.access == auth.Docs, r.access == auth.Metrics, r.access == auth.Probe:
+		return nil
+	case r.access == auth.Admin && auth.Scope(c.key) == "": // the header does not bind an administrator
 		return nil
 	case r.scope == nil:
-		return fault.OutOfScope("", fmt.Sprintf("%v: the key %s is restricted to subjects that begin with %q, and this answers for others too", auth.ErrOutOfScope, c.key.ID, c.key.SubjectPrefix), "ask by subject, or use a key without a scope")
+		return fault.OutOfScope("", c.restriction()+", and this answers for others too", "ask by subject, or use a key without a scope")
 	}
 	return r.scope(c)
 }
@@ -95,17 +99,14 @@ func byHash(*call) error { return nil }
 // oneSubject is the scope of a route that answers for the parameter subject.
 func oneSubject(c *call) error {
 	if c.query.Get("aliases") != "false" {
-		return fault.OutOfScope("aliases", fmt.Sprintf("%v: the key %s is restricted to subjects that begin with %q, and aliases may lead to others", auth.ErrOutOfScope, c.key.ID, c.key.SubjectPrefix), "ask with aliases=false")
+		return fault.OutOfScope("aliases", c.restriction()+", and aliases may lead to others", "ask with aliases=false")
 	}
 	return checkSubject(c, "subject")
 }
 
 // checkSubject refuses a subject, or a prefix of subjects, outside the scope of the API key.
 func checkSubject(c *call, param string) error {
-	if err := auth.CheckSubject(c.key, norm.NFC.String(strings.TrimSuffix(c.query.Get(param), "*"))); err != nil {
-		return fault.OutOfScope("subject", err.Error(), "name a subject, or a prefix of subjects, in the scope of the key")
-	}
-	return nil
+	return c.checkInScope("subject", strings.TrimSuffix(c.query.Get(param), "*"))
 }
 
 // liveMembers is how many nodes share the rate of a key, if it has one.
@@ -132,7 +133,7 @@ func optionalPrefix(c *call) error {
 
 // subjectPrefix reads the parameter subject as a prefix. It defaults to the key's scope.
 func (c *call) subjectPrefix() string {
-	return cmp.Or(norm.NFC.String(strings.TrimSuffix(c.query.Get("subject"), "*")), auth.Scope(c.key))
+	return cmp.Or(norm.NFC.String(strings.TrimSuffix(c.query.Get("subject"), "*")), c.scope)
 }
 
 func subjectPrefixParam() paramDoc {

@@ -74,12 +74,15 @@ func jsonBody(c *call, limit int64) ([]byte, error) {
 }
 
 // strictBody reads a JSON body and refuses fields that it does not know.
-func strictBody(c *call, into any) error {
+func strictBody(c *call, into any) error { return strictBodyWithin(c, assertion.MaxJSONBytes, into) }
+
+// strictBodyWithin is strictBody for JSON of up to most bytes.
+func strictBodyWithin(c *call, most int, into any) error {
 	body, err := jsonBody(c, v1.MaxAssertBytes)
 	if err != nil {
 		return err
 	}
-	if err := assertion.CheckPlainJSON(body); err != nil {
+	if err := assertion.CheckPlainJSONWithin(body, most); err != nil {
 		return err
 	}
 	d := json.NewDecoder(bytes.NewReader(body))

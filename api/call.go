@@ -25,6 +25,8 @@ type call struct {
 	query queryString
 	// key is the API key that the request was let through with, nil without one.
 	key *assertion.APIKey
+	// scope is what the subjects begin with that the request may read; "" allows all.
+	scope string
 	// agent is the one that X-Agent-Id names, nil if it names none.
 	agent *assertion.AgentID
 	// account is who is charged, nil if no quota applies to the request.

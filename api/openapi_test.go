@@ -423,6 +423,19 @@ func calls(t *testing.T) map[string][]call {
 		},
 		"GET /v1/conflicts": {{target: "/v1/conflicts"}, {target: "/v1/conflicts?cursor=!"}},
 		"GET /v1/search":    {{target: "/v1/search?q=nausea", prepare: searchable}, {target: "/v1/search?q=nausea"}, {target: "/v1/search?cursor=!"}},
+		"POST /v1/texts/prepare": {
+			{target: "/v1/texts/prepare", body: `{"messages":[{"text":"Hello","speaker":"Ann"},{}],"agent_id":"` + textAgent.String() + `"}`, headers: []string{jsonType}},
+			{target: "/v1/texts/prepare", body: `{"messages":[]}`, headers: []string{jsonType}},
+		},
+		"POST /v1/texts/extract": {
+			{target: "/v1/texts/extract", body: `{"passages":["` + examplePassage.ContentHash().String() + `"],"agent_id":"` + textAgent.String() + `"}`,
+				headers: []string{jsonType}, prepare: func(f *fixture) { f.put(examplePassage) }},
+			{target: "/v1/texts/extract", body: `{"passages":[]}`, headers: []string{jsonType}},
+		},
+		"POST /v1/forget/prepare": {
+			{target: "/v1/forget/prepare", body: `{"subject":"Semaglutide","predicate":"nausea_rate","agent_id":"` + textAgent.String() + `"}`, headers: []string{jsonType}},
+			{target: "/v1/forget/prepare", body: `{"text":"x"}`, headers: []string{jsonType}},
+		},
 		"POST /v1/spellings": {
 			{target: "/v1/spellings", body: `{"subjects":["semaglutide"],"sources":["label"]}`, headers: []string{jsonType}},
 			{target: "/v1/spellings", body: `{"subject":"x"}`, headers: []string{jsonType}},

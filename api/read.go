@@ -11,7 +11,6 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
@@ -44,7 +43,7 @@ func noParameters(*call) struct{} { return struct{}{} }
 
 // readOptions reads the parameters that all reads share.
 func (s *Server) readOptions(c *call) query.Options {
-	return query.Options{Consistency: c.query.consistency(), At: c.query.decayTime(s.now()), Scope: auth.Scope(c.key), Audited: s.audited(c)}
+	return query.Options{Consistency: c.query.consistency(), At: c.query.decayTime(s.now()), Scope: c.scope, Audited: s.audited(c)}
 }
 
 // answerRead sends the result of a read, and records it if it is audited.

@@ -47,10 +47,7 @@ func describeSubjectRoute() route {
 
 // subjectInPath is the scope of a route whose path names the subject.
 func subjectInPath(c *call) error {
-	if err := auth.CheckSubject(c.key, norm.NFC.String(c.Param("name"))); err != nil {
-		return fault.OutOfScope("name", err.Error(), "name a subject in the scope of the key")
-	}
-	return nil
+	return c.checkInScope("name", c.Param("name"))
 }
 
 func parseDescribe(c *call) query.DescribeRequest {

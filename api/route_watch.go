@@ -293,7 +293,7 @@ func (w *watch) wait(index uint64) (quiet bool, err error) {
 
 // reading calls read with the state that this node has now.
 func (w *watch) reading(read func(query.Reader) error) error {
-	options := query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: w.server.now(), Scope: auth.Scope(w.call.key)}
+	options := query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: w.server.now(), Scope: w.call.scope}
 	return w.server.engine.With(w.ctx, options, read)
 }
 

@@ -55,12 +55,10 @@ func parseSpellings(c *call) (req v1.SpellingsRequest) {
 		q.refuse(&fault.Error{Code: assertion.CodeInvalidField, Detail: fmt.Sprintf("more than %d subjects, predicates or sources", v1.MaxSpellings),
 			Fix: "send them in several requests"})
 	}
-	if req.Scope = norm.NFC.String(req.Scope); req.Scope != "" && c.key != nil {
-		if strings.HasPrefix(c.key.SubjectPrefix, req.Scope) { // the key sees only a part of the scope
-			req.Scope = c.key.SubjectPrefix
-		} else if err := auth.CheckSubject(c.key, req.Scope); err != nil {
-			q.refuse(fault.OutOfScope("scope", err.Error(), "name a scope within that of the key, or leave it out"))
-		}
+	if req.Scope = norm.NFC.String(req.Scope); strings.HasPrefix(c.scope, req.Scope) { // the call sees only a part of it
+		req.Scope = c.scope
+	} else if err := c.checkInScope("scope", req.Scope); err != nil {
+		q.refuse(err)
 	}
 	return req
 }

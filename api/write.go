@@ -66,7 +66,7 @@ func storeBody(limit int64, store func(c *call, body []byte) (*v1.AssertResponse
 // writeRequest says who sends a write, once its body has been read.
 func (c *call) writeRequest() ingest.Request {
 	header := c.Request().Header
-	return ingest.Request{Caller: c.server.caller(c), Key: c.key, Account: c.account, Bytes: max(c.read, 0),
+	return ingest.Request{Caller: c.server.caller(c), Key: c.key, Scope: c.scope, Account: c.account, Bytes: max(c.read, 0),
 		Nonce: header.Get(v1.HeaderPoWNonce), Timestamp: header.Get(v1.HeaderPoWTimestamp), Vouch: header.Get(v1.HeaderVouch) == "true",
 		TimeLimit: timeLimit{c}}
 }

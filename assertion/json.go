@@ -109,8 +109,11 @@ func decodeWithin(b []byte, most int, read func(r *jsonReader) error) error {
 // bodies that encoding/json decodes, which takes names in any case and the last of
 // several. The error is an *Error with the code invalid_json, duplicate_field,
 // unknown_field or too_large.
-func CheckPlainJSON(b []byte) error {
-	return decodeDocument(b, func(r *jsonReader) error {
+func CheckPlainJSON(b []byte) error { return CheckPlainJSONWithin(b, MaxJSONBytes) }
+
+// CheckPlainJSONWithin is CheckPlainJSON for a text of up to most bytes.
+func CheckPlainJSONWithin(b []byte, most int) error {
+	return decodeWithin(b, most, func(r *jsonReader) error {
 		seen := map[string]bool{}
 		return r.object(func(name []byte) error {
 			field := string(name[:min(len(name), MaxNameBytes)])

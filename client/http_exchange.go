@@ -75,12 +75,16 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 		req.Header.Set(v1.HeaderVouch, "true")
 	}
 	passTrace(req)
+	passScope(req)
 	current := c.seen.in("").cluster
 	resp, err := c.http.Do(req)
 	if err != nil {
 		return noAnswer(endpoint, pulse.why(err))
 	}
 	c.seen.note(current, k.method, resp.Header)
+	if scopeIgnored(req, resp) {
+		return errors.Join(fmt.Errorf("%s: %w", endpoint, ErrScopeIgnored), resp.Body.Close())
+	}
 	if stream, ok := out.(*opened); ok && resp.StatusCode/100 == 2 {
 		resp.Body = pulse.leave(resp.Body)
 		*stream = opened{endpoint, resp}

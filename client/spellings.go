@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -31,16 +30,7 @@ type Spelling struct {
 // Spellings asks under which spelling to write or read names, by the rule that
 // v1.SpellingsRequest states. Most callers want AdoptSpellings.
 func (c *Client) Spellings(ctx context.Context, req v1.SpellingsRequest) (*v1.SpellingsResponse, error) {
-	body, err := json.Marshal(req)
-	if err != nil {
-		return nil, fmt.Errorf("encode the names: %w", err)
-	}
-	out := new(v1.SpellingsResponse)
-	request := call{method: http.MethodPost, path: "/v1/spellings", query: c.values(Query{}), contentType: v1.MediaJSON, body: body}
-	if err := c.do(ctx, request, out); err != nil {
-		return nil, err
-	}
-	return out, nil
+	return readByPost[v1.SpellingsResponse](ctx, c, "/v1/spellings", req)
 }
 
 // AdoptSpellings replaces names by the spellings that are in use, and returns notes for the user

@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"cmp"
 	"slices"
 
 	"go.opentelemetry.io/otel/trace"
@@ -20,7 +21,7 @@ func (w *write) afterWrite(look func(query.Reader) error) { w.afterApplied(0, lo
 // afterApplied is afterWrite once this node has applied a log index.
 func (w *write) afterApplied(index uint64, look func(query.Reader) error) {
 	ctx := trace.ContextWithSpan(w.bounded(), tracing.None()) // a local view is no step of a write
-	err := w.config.Engine.With(ctx, query.Options{Consistency: cluster.Consistency{Level: cluster.Local, MinIndex: index}, Scope: auth.Scope(w.Key)}, look)
+	err := w.config.Engine.With(ctx, query.Options{Consistency: cluster.Consistency{Level: cluster.Local, MinIndex: index}, Scope: cmp.Or(w.Scope, auth.Scope(w.Key))}, look)
 	if err != nil {
 		w.config.Logger.Warn("a write succeeded, but its warnings could not be read", "error", err)
 	}

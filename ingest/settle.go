@@ -1,6 +1,7 @@
 package ingest
 
 import (
+	"cmp"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
@@ -11,7 +12,7 @@ import (
 // which would otherwise outlive it.
 func (w *write) settle(decision *assertion.Settlement) (*v1.AssertResponse, error) {
 	var settled []assertion.Question
-	err := w.config.Engine.With(w.bounded(), query.Options{Scope: auth.Scope(w.Key)}, func(r query.Reader) (err error) {
+	err := w.config.Engine.With(w.bounded(), query.Options{Scope: cmp.Or(w.Scope, auth.Scope(w.Key))}, func(r query.Reader) (err error) {
 		settled, err = r.SettledAs(assertion.Question{Subject: decision.Subject, Predicate: decision.Predicate})
 		return err
 	})

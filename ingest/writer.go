@@ -84,6 +84,8 @@ type Request struct {
 	Caller cluster.Caller
 	// Key is the API key of the request, or nil.
 	Key *assertion.APIKey
+	// Scope, unless it is empty, narrows the subjects that hints may tell of beyond the prefix of Key.
+	Scope string
 	// Account is charged for the write, unless it is nil.
 	Account *limits.Account
 	// Bytes is the length of the body.

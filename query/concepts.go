@@ -76,7 +76,7 @@ func (r Reader) children(path string) ([]string, error) {
 	out := []string{}
 	begin, cursor := path+"/", ""
 	for len(out) <= v1.MaxLimit {
-		subjects, next, err := r.view.Subjects(begin, cursor, v1.MaxLimit)
+		subjects, next, err := r.subjects(begin, cursor, v1.MaxLimit)
 		if err != nil {
 			return nil, err
 		}

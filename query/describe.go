@@ -143,7 +143,7 @@ func (r Reader) narrowerSubjects(a Ask, names []string) (subjects []string, comp
 	complete = true
 	for _, name := range names {
 		for _, separator := range []string{":", "/"} {
-			below, next, err := r.view.Subjects(name+separator, "", max(1, maxNames-len(subjects)))
+			below, next, err := r.subjects(name+separator, "", max(1, maxNames-len(subjects)))
 			if err != nil {
 				return nil, false, err
 			}

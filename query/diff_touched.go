@@ -91,7 +91,7 @@ type touched struct {
 const inEvent = "/"
 
 func (t *touched) add(subject, predicate string) {
-	if asked := t.diff.Filter.Predicate; asked == "" || slices.Contains(t.predicates, predicate) {
+	if asked := t.diff.Filter.Predicate; asked == "" && !assertion.IsPassage(predicate) || slices.Contains(t.predicates, predicate) {
 		t.questions[assertion.Question{Subject: subject, Predicate: cmp.Or(asked, predicate)}] = true
 	}
 }

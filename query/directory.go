@@ -16,6 +16,9 @@ const maxExamples = 3
 type census map[string]map[string]bool
 
 func (c census) add(claim *assertion.Claim) bool {
+	if assertion.IsPassage(claim.Predicate) {
+		return true
+	}
 	if c[claim.Predicate] == nil {
 		c[claim.Predicate] = map[string]bool{}
 	}
@@ -68,7 +71,7 @@ func (d *directory) predicates() (names []string, complete bool, err error) {
 	if d.prefix != "" { // no index lists the predicates under a prefix
 		d.counted, err = d.walk(Under(d.prefix, ""), v1.MaxScannedClaims, d.seen.add)
 		names, complete = slices.Collect(maps.Keys(d.seen)), d.counted
-	} else if names, err = d.view.PredicateNames("", maxNames+1); err == nil {
+	} else if names, err = d.predicatesInUse("", maxNames+1); err == nil {
 		complete = len(names) <= maxNames
 		names, err = keep(names, maxNames, func(name string) (bool, error) {
 			// Any number of hidden claims, such as a retracted import, may come first.

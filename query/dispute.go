@@ -95,6 +95,9 @@ func (r Reader) dispute(subjects, predicates []string) (*dispute, error) {
 // outline reports whether a question has enough for a dispute: two values, or one and a decision.
 // It also finds when the question turns.
 func (r Reader) outline(d *dispute, predicates []string) (possible bool, _ error) {
+	if assertion.IsPassage(d.Predicate) {
+		return false, nil
+	}
 	var sides uint64
 	for _, subject := range d.names {
 		for _, predicate := range predicates {

@@ -21,6 +21,8 @@
 //     name_warnings.go).
 //   - Which spelling of a name is in use (spellings.go). Sources are found by spelling through a
 //     table in memory that follows the log (source_spellings.go).
+//   - What a client must sign to store a text, to state what a model found in it, or to forget
+//     something (text.go, extract.go, forget.go). Lists of names leave passages out (text.go).
 //   - Cursors, and where a page ends.
 //
 // # Invariants

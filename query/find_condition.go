@@ -176,7 +176,7 @@ func (r Reader) assumeUnit(f assertion.Filter, c *condition) error {
 }
 
 func (c *condition) concerns(predicate string) bool {
-	return c.predicate == "" || slices.Contains(c.predicates, predicate)
+	return c.predicate == "" && !assertion.IsPassage(predicate) || slices.Contains(c.predicates, predicate)
 }
 
 // metBy reports whether the values that answer a question meet the condition.

@@ -33,6 +33,9 @@ func (l linter) checkClaims(chunk string) (findings []v1.LintFinding, next strin
 		{v1.LintOrphaned, "derive the claim again, or retract it", checker.orphaned},
 	}
 	for _, claim := range claims {
+		if assertion.IsPassage(claim.Predicate) {
+			continue
+		}
 		_, description, err := l.predicateNames(claim.Predicate)
 		if err != nil {
 			return nil, "", err

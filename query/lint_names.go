@@ -18,7 +18,7 @@ func (l linter) checkPredicates(string) (findings []v1.LintFinding, next string,
 	if !l.wants(v1.LintNearPredicates) {
 		return nil, "", nil
 	}
-	names, err := l.view.PredicateNames("", maxNames)
+	names, err := l.predicatesInUse("", maxNames)
 	if err != nil {
 		return nil, "", err
 	}
@@ -38,10 +38,10 @@ func (l linter) checkSubjects(chunk string) (findings []v1.LintFinding, next str
 	if !l.wants(v1.LintNearSubjects) {
 		return nil, "", nil
 	}
-	names, next, err := l.view.Subjects(l.prefix, chunk, lintChunk)
+	names, next, err := l.subjects(l.prefix, chunk, lintChunk)
 	var following []string
 	if err == nil && next != "" {
-		following, _, err = l.view.Subjects(l.prefix, next, typoWindow)
+		following, _, err = l.subjects(l.prefix, next, typoWindow)
 	}
 	if err != nil {
 		return nil, "", err

@@ -117,7 +117,7 @@ func (r Reader) statedPredicates(a Ask) (predicates []string, complete bool, err
 		predicates = append(predicates, stated...)
 	}
 	complete = len(predicates) <= maxNames
-	return sortedSet(predicates), complete, nil
+	return sortedSet(slices.DeleteFunc(predicates, assertion.IsPassage)), complete, nil
 }
 
 // sortedSet sorts names in place and drops repetitions.

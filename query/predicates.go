@@ -20,7 +20,7 @@ type PredicatesRequest struct {
 
 // Predicates lists predicates with their descriptions, and what their newest claims show.
 func (r Reader) Predicates(req PredicatesRequest) (*v1.PredicatesResponse, error) {
-	names, err := r.view.PredicateNames(req.After, req.Limit+1)
+	names, err := r.predicatesInUse(req.After, req.Limit+1)
 	if err != nil {
 		return nil, err
 	}

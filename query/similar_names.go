@@ -28,7 +28,7 @@ func (r Reader) similarNames(field *nameField) func(name string) ([]string, erro
 		}
 		left--
 		if field == &predicateField && stored == nil {
-			if stored, err = r.view.PredicateNames("", comparedPredicates); err != nil {
+			if stored, err = r.predicatesInUse("", comparedPredicates); err != nil {
 				return nil, err
 			}
 		}
@@ -42,13 +42,13 @@ func (r Reader) similarNames(field *nameField) func(name string) ([]string, erro
 
 // neighbours returns some names that begin like one. Subjects are those of the same scope.
 func (r Reader) neighbours(field *nameField, name string) (names []string, _ error) {
-	scope, list := "", func(begin string) ([]string, error) { return r.view.PredicateNames(begin, comparedNeighbours) }
+	scope, list := "", func(begin string) ([]string, error) { return r.predicatesInUse(begin, comparedNeighbours) }
 	if field == &subjectField {
 		if !r.sees(name) {
 			return nil, nil
 		}
 		scope, list = name[:max(len(r.scope), strings.LastIndexByte(name, '/')+1)], func(begin string) ([]string, error) {
-			found, _, err := r.view.Subjects(begin, "", comparedNeighbours)
+			found, _, err := r.subjects(begin, "", comparedNeighbours)
 			return found, err
 		}
 	}

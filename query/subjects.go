@@ -11,7 +11,7 @@ type SubjectsRequest struct {
 
 // Subjects lists subjects with their predicates.
 func (r Reader) Subjects(req SubjectsRequest) (*v1.SubjectsResponse, error) {
-	subjects, next, err := r.view.Subjects(req.Prefix, req.Cursor, req.Limit)
+	subjects, next, err := r.subjects(req.Prefix, req.Cursor, req.Limit)
 	if err != nil {
 		return nil, err
 	}
@@ -23,7 +23,7 @@ func (r Reader) Subjects(req SubjectsRequest) (*v1.SubjectsResponse, error) {
 	switch {
 	case err != nil:
 	case len(out.Subjects) < len(subjects): // ask for the cursor of the shorter page
-		_, out.NextCursor, err = r.view.Subjects(req.Prefix, req.Cursor, len(out.Subjects))
+		_, out.NextCursor, err = r.subjects(req.Prefix, req.Cursor, len(out.Subjects))
 	case len(subjects) == 0:
 		out.DidYouMean, err = r.suggest(Ask{Filter: Under(req.Prefix, "")})
 	}

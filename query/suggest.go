@@ -120,7 +120,7 @@ func (r Reader) nearQuestions(a Ask, subjects []string) ([]v1.Suggestion, error)
 
 // nearPredicates returns similar predicates that have claims under a subject prefix.
 func (r Reader) nearPredicates(a Ask) ([]string, error) {
-	names, err := r.view.PredicateNames("", maxNames)
+	names, err := r.predicatesInUse("", maxNames)
 	if err != nil {
 		return nil, err
 	}
@@ -139,7 +139,7 @@ func (r Reader) nearPredicates(a Ask) ([]string, error) {
 func (r Reader) nearSubjects(a Ask) ([]string, error) {
 	asked := a.Filter.Subject
 	best := func(names []string) ([]string, error) {
-		names = slices.DeleteFunc(names, func(name string) bool { return !r.sees(name) })
+		names = slices.DeleteFunc(names, func(name string) bool { return !r.sees(name) || assertion.IsPassageSubject(name) })
 		return keep(firstN(spelling.Nearest(asked, names), maxChecked), 2*maxSuggestions, func(name string) (bool, error) {
 			return r.hasClaims(a.about(name, ""))
 		})
@@ -161,7 +161,7 @@ func (r Reader) nearSubjects(a Ask) ([]string, error) {
 // subjectsToCompare returns the names among which to look for one similar to asked: all of
 // them if there are few, else those that begin alike and those that the search index offers.
 func (r Reader) subjectsToCompare(asked string) ([]string, error) {
-	names, next, err := r.view.Subjects(r.scope, "", comparedSubjects)
+	names, next, err := r.subjects(r.scope, "", comparedSubjects)
 	if err != nil {
 		return nil, err
 	}
@@ -183,7 +183,7 @@ func (r Reader) subjectsToCompare(asked string) ([]string, error) {
 		// Widen the prefix until it covers too many subjects.
 		for end, next := len(form), ""; end > 0 && next == ""; end = end * 3 / 4 {
 			var alike []string
-			if alike, next, err = r.view.Subjects(r.scope+form[:end], "", comparedSubjects); err != nil {
+			if alike, next, err = r.subjects(r.scope+form[:end], "", comparedSubjects); err != nil {
 				return nil, err
 			}
 			names = append(names, alike...)

@@ -77,7 +77,7 @@ func (t *Table) answeredPredicates(entities entityWalk) ([]string, error) {
 // possiblePredicates returns the main names of all predicates that any claim, description or
 // decision has, or nil if they are many.
 func (t *Table) possiblePredicates() ([]string, error) {
-	names, err := t.r.view.PredicateNames("", v1.MaxLimit)
+	names, err := t.r.predicatesInUse("", v1.MaxLimit)
 	if err != nil || len(names) == v1.MaxLimit {
 		return nil, err
 	}

@@ -34,6 +34,10 @@ const (
 	HeaderQuotaLimit     = "X-Quota-Limit"
 	HeaderQuotaRemaining = "X-Quota-Remaining"
 	HeaderQuotaReset     = "X-Quota-Reset"
+	// HeaderScope brings a percent-encoded prefix of subjects. Reads, and the warnings on writes, then
+	// keep to those subjects as they do for an API key with that prefix. The answer has the header too,
+	// except from nodes of version 0.2, which ignore it.
+	HeaderScope = "X-Stemedb-Scope"
 	// HeaderAgentID names the agent on whose behalf a request is made. Nothing
 	// proves it; it is for the audit of queries.
 	HeaderAgentID = "X-Agent-Id"

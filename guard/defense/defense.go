@@ -3,6 +3,7 @@ package defense
 import (
 	"fmt"
 	"math"
+	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -61,7 +62,8 @@ func (d *Defense) Inspect(a *assertion.Assertion, s Subject, now uint64) Verdict
 	s.Trust = unit(s.Trust)
 	t := readText(a)
 	v := Verdict{Quality: t.quality(s.Trust)}
-	if v.Quality.Score < d.config.MinQuality {
+	passage := assertion.IsPassage(a.Predicate) // people say little, and say it again
+	if !passage && v.Quality.Score < d.config.MinQuality {
 		v.Reasons = append(v.Reasons, v.Quality.reason(d.config.MinQuality))
 	}
 	if r, flood := d.nearCopy(a, t, s, now); flood {
@@ -76,7 +78,11 @@ func (d *Defense) Inspect(a *assertion.Assertion, s Subject, now uint64) Verdict
 			r.Action = min(r.Action, Flag)
 		}
 	}
-	v.Action = d.config.Mode.limit(severestAction(v.Reasons))
+	v.Action = severestAction(v.Reasons)
+	if passage && !s.Vouched && slices.ContainsFunc(v.Reasons, func(r Reason) bool { return r.Code == CodePromptInjection }) {
+		v.Action = Quarantine // passages are recalled word for word into prompts
+	}
+	v.Action = d.config.Mode.limit(v.Action)
 	return v
 }
 

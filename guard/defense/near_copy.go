@@ -15,7 +15,7 @@ import (
 // subject takes no part, for a flood is spread over subjects as often as not.
 func (d *Defense) nearCopy(a *assertion.Assertion, t claimText, s Subject, now uint64) (Reason, bool) {
 	c := d.config.Flood
-	if d.flood == nil || !t.prose || len(t.object) < c.MinLetters {
+	if d.flood == nil || !t.prose || assertion.IsPassage(a.Predicate) || len(t.object) < c.MinLetters {
 		return Reason{}, false
 	}
 	var buf [maxFolded]byte

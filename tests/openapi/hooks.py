@@ -36,7 +36,7 @@ BEYOND_SCHEMAS = [
     # Fields and parameters that need or exclude each other.
     r"invalid_parameter (max_stale|tolerance|hierarchy|explain|receipt|source|after_term)",
     r"missing_parameter (max_stale|subject|predicate|where|agent_id)",
-    r"missing_field (hash|hashes|source_hash)|unknown_field supersessions",
+    r"missing_field (hash|hashes|source_hash|agent_id)|unknown_field supersessions",
 ]
 
 # JSON Schema takes 1.0 and 1e30 for integers; the API wants digits, within 64 bits.

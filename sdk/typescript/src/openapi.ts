@@ -985,6 +985,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/forget/prepare": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * The claims to retract or erase in order to forget something
+         * @description Selects a value, a question, a text with the claims extracted from it, or the whole scope of the request. Returns the agent's claims, and what others still state. Read all pages first, then use `/v1/supersede` or `/v1/erasures`. Changes nothing. With authentication on: the role read-only.
+         */
+        post: operations["prepareForget"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/hashes/{prefix}": {
         parameters: {
             query?: never;
@@ -1439,6 +1459,46 @@ export interface paths {
         get: operations["table"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/texts/extract": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * What to ask a model about passages, and the claims in its reply
+         * @description Without `reply`, returns the messages for a chat model, which hold the passages and related answers. With `reply`, checks each quotation and returns the claims to sign. The node calls no model, and stores nothing. With authentication on: the role read-only.
+         */
+        post: operations["extract"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/texts/prepare": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Cut a text into passages to sign
+         * @description Returns a claim for each passage, with a subject in the scope of the request. Search finds passages; tables, disputes and lists of names leave them out. Stores nothing. With authentication on: the role read-only.
+         */
+        post: operations["prepareText"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2618,6 +2678,41 @@ export interface components {
             /** @description The voices behind the answer, heaviest first, at most 1000. They are listed only with explain=true. */
             weights?: components["schemas"]["VoiceWeight"][];
         };
+        /** @description The body of POST /v1/texts/extract. */
+        ExtractRequest: {
+            /** @description The agent that will sign the claims. Only its own claims can be updated. */
+            agent_id: components["schemas"]["AgentID"];
+            /** @description Keeps the model's names, even if one in use differs only in spelling. */
+            exact?: boolean;
+            /** @description Stored passages of one text, in their order. */
+            passages: components["schemas"]["Hash"][];
+            /** @description What the model answered. Leave it out to get the messages for the model. */
+            reply?: string;
+        };
+        /** @description Answers POST /v1/texts/extract. */
+        ExtractResponse: {
+            /** @description Those of the reply whose quotation occurs in the passages. */
+            claims: components["schemas"]["ExtractedClaim"][];
+            index: number;
+            /** @description What is wrong with the reply. */
+            malformed?: string;
+            /** @description What to send to the model. They are present if the request had no reply, or a malformed one, unless all passages are hidden. */
+            messages?: components["schemas"]["ModelMessage"][];
+            /** @description Which claims were left out or changed, and why. */
+            notes?: string[];
+        };
+        /** @description A claim that a model found in a text. */
+        ExtractedClaim: {
+            /**
+             * @description What the model chose to do.
+             * @enum {string}
+             */
+            action: "add" | "contradict" | "update";
+            /** @description The claim without signatures. It is derived from the passages that it quotes. */
+            assertion: components["schemas"]["PreparedAssertion"];
+            /** @description The agent's own claims that an update withdraws. Send supersessions of them with the claim. */
+            replaces?: components["schemas"]["Hash"][];
+        };
         /** @description Answers GET /v1/feed. */
         FeedResponse: {
             /** @description The cluster that the positions belong to: send it as cluster_id. */
@@ -2659,6 +2754,36 @@ export interface components {
             code: string;
             /** @description The pattern or rule that matched, if the code has several. */
             rule?: string;
+        };
+        /** @description The body of POST /v1/forget/prepare. It names a question, which a value may narrow, or a text, or all of the request's scope. */
+        ForgetRequest: {
+            /** @description The agent that wants to forget. */
+            agent_id: components["schemas"]["AgentID"];
+            /** @description Selects every claim in the scope of the request, which must have one. */
+            all?: boolean;
+            /** @description The next_cursor of the page before. */
+            cursor?: string;
+            /** @description Asks for what an erasure must remove: the claims of every agent, withdrawn ones too. */
+            erase?: boolean;
+            predicate?: string;
+            subject?: string;
+            /** @description The id of a text. It selects the passages and the claims that were extracted from them. */
+            text?: string;
+            /** @description Selects the claims that state or deny it, in any spelling or unit that answers count as the same. */
+            value?: components["schemas"]["Object"];
+        };
+        /** @description Answers POST /v1/forget/prepare with one page. */
+        ForgetResponse: {
+            /** @description Those to retract, or to erase. */
+            claims: components["schemas"]["Hash"][];
+            index: number;
+            next_cursor?: string;
+            /** @description The claims that will still say the same: those of other agents and, for a text, those from other sources. */
+            others: components["schemas"]["StillStated"][];
+            /** @description To be erased with a scope, because they were named by its claims and by no others. */
+            sources?: components["schemas"]["Hash"][];
+            /** @description The ids of texts that stay although selected claims were extracted from them. */
+            texts?: string[];
         };
         /** @description A gold label with its commit. */
         GoldLabel: {
@@ -3002,6 +3127,12 @@ export interface components {
             /** @enum {string} */
             suffrage: "voter" | "nonvoter" | "none";
             version: string;
+        };
+        /** @description A message for a chat model. */
+        ModelMessage: {
+            content: string;
+            /** @enum {string} */
+            role: "system" | "user" | "assistant";
         };
         /** @description A stored claim is the first with its subject or predicate, while the same name is in use with another spelling, or a similar name is. In the answer to the removal of an alias, it says that the names are still joined. */
         NameWarning: {
@@ -3999,6 +4130,18 @@ export interface components {
             sources: components["schemas"]["Spelling"][];
             subjects: components["schemas"]["Spelling"][];
         };
+        /** @description A claim that forgetting leaves as it is. */
+        StillStated: {
+            agent_id: components["schemas"]["AgentID"];
+            /** @description The claim denies its value. */
+            denies?: boolean;
+            hash: components["schemas"]["Hash"];
+            object: components["schemas"]["Object"];
+            predicate: string;
+            /** @description The name of its source. */
+            source: string;
+            subject: string;
+        };
         /** @description A subject with the predicates that claims state of it. */
         Subject: {
             predicates: string[];
@@ -4109,6 +4252,37 @@ export interface components {
             };
             /** @description The entity's main name. */
             subject: string;
+        };
+        /** @description A text, or one turn of a conversation. */
+        TextMessage: {
+            /** @description Put before each passage of the message. */
+            speaker?: string;
+            text?: string;
+            /** @description When it was said, in Unix seconds. The default is now. */
+            timestamp?: number;
+        };
+        /** @description The body of POST /v1/texts/prepare: a text or a conversation to cut into passages. */
+        TextRequest: {
+            /** @description The agent that will sign the passages. */
+            agent_id: components["schemas"]["AgentID"];
+            /** @description The turns of a conversation. A plain text is one message without a speaker. */
+            messages: components["schemas"]["TextMessage"][];
+            /** @description What people call the text. Texts of the same name are still different sources. */
+            source?: string;
+            /** @description The kind of source, by default Anecdotal. */
+            source_class?: components["schemas"]["SourceClass"];
+        };
+        /** @description Answers POST /v1/texts/prepare. */
+        TextResponse: {
+            /** @description Names the text. The same messages from the same source in the same scope have the same one. */
+            id: string;
+            index: number;
+            /** @description What was left out. */
+            notes?: string[];
+            /** @description The hashes of the passages, in groups that are small enough for one call of a model. */
+            parts: components["schemas"]["Hash"][][];
+            /** @description Claims without signatures. Sign them and send them to POST /v1/assert/batch. */
+            passages: components["schemas"]["PreparedAssertion"][];
         };
         /** @description The answer of one source class. */
         TierResult: {
@@ -6415,6 +6589,54 @@ export interface operations {
             };
         };
     };
+    prepareForget: {
+        parameters: {
+            query?: {
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description What to forget. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "subject": "pantry",
+                 *       "predicate": "stocks",
+                 *       "value": {
+                 *         "type": "Text",
+                 *         "value": "rice"
+                 *       },
+                 *       "agent_id": "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a"
+                 *     }
+                 */
+                "application/json": components["schemas"]["ForgetRequest"];
+            };
+        };
+        responses: {
+            /** @description A page of the claims. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ForgetResponse"];
+                };
+            };
+        };
+    };
     expandHash: {
         parameters: {
             query?: {
@@ -7906,6 +8128,100 @@ export interface operations {
                 };
                 content: {
                     "application/x-ndjson": string;
+                };
+            };
+        };
+    };
+    extract: {
+        parameters: {
+            query?: {
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The passages, and the model's reply. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "passages": [
+                 *         "52c61b4739fdac3e8c80ff52ad4ec8029c5951fee1d76a24d3aafebc294cb036"
+                 *       ],
+                 *       "agent_id": "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a"
+                 *     }
+                 */
+                "application/json": components["schemas"]["ExtractRequest"];
+            };
+        };
+        responses: {
+            /** @description The messages, or the claims. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ExtractResponse"];
+                };
+            };
+        };
+    };
+    prepareText: {
+        parameters: {
+            query?: {
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The text, in at most 1 MiB. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "messages": [
+                 *         {
+                 *           "speaker": "Mara",
+                 *           "text": "I moved to Porto in May."
+                 *         }
+                 *       ],
+                 *       "source": "chat",
+                 *       "agent_id": "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a"
+                 *     }
+                 */
+                "application/json": components["schemas"]["TextRequest"];
+            };
+        };
+        responses: {
+            /** @description The passages. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["TextResponse"];
                 };
             };
         };

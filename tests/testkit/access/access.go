@@ -51,6 +51,9 @@ func Expected() map[string]auth.Access {
 		"GET /v1/trust/{agent}":         auth.Read,
 		"GET /v1/watch":                 auth.Read,
 		"POST /v1/assert/prepare":       auth.Read, // stores nothing
+		"POST /v1/texts/prepare":        auth.Read,
+		"POST /v1/texts/extract":        auth.Read,
+		"POST /v1/forget/prepare":       auth.Read,
 
 		"POST /v1/assert":             auth.Write,
 		"POST /v1/assert/batch":       auth.Write,

@@ -286,6 +286,11 @@ class Member(TypedDict):
     digest_agrees: bool
 
 
+class ModelMessage(TypedDict):
+    role: Literal["system", "user", "assistant"]
+    content: str
+
+
 class NameWarning(TypedDict):
     field: str
     name: str
@@ -640,6 +645,16 @@ class SpellingsResponse(TypedDict):
     index: int
 
 
+class StillStated(TypedDict):
+    hash: Hash
+    subject: str
+    predicate: str
+    object: Object
+    denies: NotRequired[bool]
+    source: str
+    agent_id: AgentID
+
+
 class Subject(TypedDict):
     subject: str
     predicates: list[str]
@@ -692,6 +707,19 @@ class TableHeader(TypedDict):
     columns: list[TableColumn]
     lens: str
     index: int
+
+
+class TextMessage(TypedDict):
+    text: NotRequired[str]
+    speaker: NotRequired[str]
+    timestamp: NotRequired[int]
+
+
+class TextRequest(TypedDict):
+    messages: list[TextMessage]
+    agent_id: AgentID
+    source: NotRequired[str]
+    source_class: NotRequired[SourceClass]
 
 
 class Winner(TypedDict):
@@ -1094,6 +1122,33 @@ class Example(TypedDict):
     value: Object
 
 
+class ExtractRequest(TypedDict):
+    passages: list[Hash]
+    agent_id: AgentID
+    reply: NotRequired[str]
+    exact: NotRequired[bool]
+
+
+class ForgetRequest(TypedDict):
+    agent_id: AgentID
+    subject: NotRequired[str]
+    predicate: NotRequired[str]
+    value: NotRequired[Object]
+    text: NotRequired[str]
+    all: NotRequired[bool]
+    erase: NotRequired[bool]
+    cursor: NotRequired[str]
+
+
+class ForgetResponse(TypedDict):
+    claims: list[Hash]
+    sources: NotRequired[list[Hash]]
+    others: list[StillStated]
+    texts: NotRequired[list[str]]
+    next_cursor: NotRequired[str]
+    index: int
+
+
 class GoldLabel(TypedDict):
     subject: str
     predicate: str
@@ -1327,6 +1382,14 @@ class SubjectsResponse(TypedDict):
     next_cursor: NotRequired[str]
     index: int
     did_you_mean: NotRequired[list[Suggestion]]
+
+
+class TextResponse(TypedDict):
+    id: str
+    passages: list[PreparedAssertion]
+    parts: list[list[Hash]]
+    notes: NotRequired[list[str]]
+    index: int
 
 
 class TraceNode(TypedDict):
@@ -1564,6 +1627,12 @@ class Explanation(TypedDict):
     method_choice: NotRequired[str]
     weights: NotRequired[list[VoiceWeight]]
     unlisted: NotRequired[int]
+
+
+class ExtractedClaim(TypedDict):
+    action: Literal["add", "contradict", "update"]
+    assertion: PreparedAssertion
+    replaces: NotRequired[list[Hash]]
 
 
 class FeedResponse(TypedDict):
@@ -1848,6 +1917,14 @@ DiffResponse = TypedDict(
         "did_you_mean": NotRequired[list[Suggestion]],
     },
 )
+
+
+class ExtractResponse(TypedDict):
+    messages: NotRequired[list[ModelMessage]]
+    malformed: NotRequired[str]
+    claims: list[ExtractedClaim]
+    notes: NotRequired[list[str]]
+    index: int
 
 
 class LayeredResponse(TypedDict):

@@ -1,0 +1,76 @@
+package api
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
+)
+
+// exampleAgent is the agent in examples of requests that nobody signs.
+const exampleAgent = `"agent_id":"d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a"`
+
+func prepareTextRoute() route {
+	return read(parseText, query.Reader.PrepareText, route{
+		method: http.MethodPost, path: "/v1/texts/prepare", access: auth.Read, scope: noSubject,
+		id: "prepareText", tag: tagClaims, summary: "Cut a text into passages to sign",
+		description: "Returns a claim for each passage, with a subject in the scope of the request. Search finds passages; tables, " +
+			"disputes and lists of names leave them out. Stores nothing.",
+		body: &bodyDoc{description: "The text, in at most 1 MiB.", media: []string{v1.MediaJSON}, schemas: []string{"TextRequest"},
+			example: `{"messages":[{"speaker":"Mara","text":"I moved to Porto in May."}],"source":"chat",` + exampleAgent + `}`},
+		answers: []answerDoc{{http.StatusOK, "The passages.", v1.MediaJSON, "TextResponse"}},
+		codes:   slices.Concat(claimCodes(), bodyCodes()),
+	})
+}
+
+func parseText(c *call) (req v1.TextRequest) {
+	if c.query.err = strictBodyWithin(c, v1.MaxAssertBytes, &req); c.query.err != nil {
+		return req
+	}
+	c.requireAgent(req.AgentID)
+	c.requireItems("messages", len(req.Messages), v1.MaxPassages)
+	long := func(m v1.TextMessage) bool { return len(m.Speaker) > assertion.MaxNameBytes }
+	if len(req.Source) > assertion.MaxNameBytes || slices.ContainsFunc(req.Messages, long) {
+		c.query.refuse(&fault.Error{Code: assertion.CodeSourceMetadataInvalid, Field: "source",
+			Detail: fmt.Sprintf("the name of the source or of a speaker has more than %d bytes", assertion.MaxNameBytes), Fix: "shorten it"})
+	}
+	return req
+}
+
+func extractRoute() route {
+	return read(parseExtract, query.Reader.Extract, route{
+		method: http.MethodPost, path: "/v1/texts/extract", access: auth.Read, scope: byHash,
+		id: "extract", tag: tagClaims, summary: "What to ask a model about passages, and the claims in its reply",
+		description: "Without `reply`, returns the messages for a chat model, which hold the passages and related answers. With `reply`, " +
+			"checks each quotation and returns the claims to sign. The node calls no model, and stores nothing.",
+		body: &bodyDoc{description: "The passages, and the model's reply.", media: []string{v1.MediaJSON}, schemas: []string{"ExtractRequest"},
+			example: `{"passages":["` + exampleClaim().ContentHash().String() + `"],` + exampleAgent + `}`},
+		answers: []answerDoc{{http.StatusOK, "The messages, or the claims.", v1.MediaJSON, "ExtractResponse"}},
+		codes:   append(bodyCodes(), assertion.CodeMissingField, v1.CodeAssertionNotFound, v1.CodeErased),
+	})
+}
+
+func parseExtract(c *call) (req v1.ExtractRequest) {
+	if c.query.err = strictBodyWithin(c, v1.MaxAssertBytes, &req); c.query.err == nil {
+		c.requireAgent(req.AgentID)
+		c.requireItems("passages", len(req.Passages), v1.MaxLimit)
+	}
+	return req
+}
+
+func (c *call) requireAgent(agent assertion.AgentID) {
+	if agent.IsZero() {
+		c.query.refuse(&fault.Error{Code: assertion.CodeMissingField, Field: "agent_id", Detail: "no agent is named", Fix: "give the id of the agent that will sign"})
+	}
+}
+
+func (c *call) requireItems(field string, n, most int) {
+	if n == 0 || n > most {
+		c.query.refuse(&fault.Error{Code: assertion.CodeInvalidField, Field: field, Detail: fmt.Sprintf("%d items", n), Fix: fmt.Sprintf("send 1 to %d", most)})
+	}
+}

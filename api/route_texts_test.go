@@ -1,0 +1,85 @@
+package api_test
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+const inAnnsScope = v1.HeaderScope + ": ann%2F"
+
+// textAgent is the agent of signed(…, "x").
+var textAgent = signed(claim(), "x").Signatures[0].AgentID
+
+var examplePassage = signed(claim(func(a *assertion.Assertion) {
+	a.Predicate, a.Object = assertion.PassagePredicate, assertion.Text("Hello")
+}), "x")
+
+// storeText stores messages in the scope ann/.
+func (f *fixture) storeText(messages ...string) v1.TextResponse {
+	f.t.Helper()
+	req := v1.TextRequest{AgentID: textAgent, Source: "diary"}
+	for _, m := range messages {
+		req.Messages = append(req.Messages, v1.TextMessage{Text: m})
+	}
+	got := read[v1.TextResponse](f.t, f.do(http.MethodPost, "/v1/texts/prepare", text(f.t, req), jsonType, inAnnsScope), http.StatusOK)
+	for _, passage := range got.Passages {
+		f.put(signed(&passage, "x"))
+	}
+	return got
+}
+
+func TestPassagesStayOutOfListsAndCounts(t *testing.T) {
+	f := newFixture(t)
+	f.cite("ann/tea", "brew_time", "tin")
+	f.cite("ann/yam", "brew_time", "tin")
+	stored := f.storeText("ann/tea", "Tea again.", "And again.")
+	rival := stored.Passages[0]
+	rival.Object, rival.SourceHash = assertion.Text("other words"), assertion.Hash{7}
+	f.put(signed(&rival, "y"))
+	for _, target := range []string{
+		"/v1/subjects", "/v1/predicates", "/v1/directory", "/v1/directory?subject=ann/*", "/v1/table", "/v1/conflicts", "/v1/lint",
+		"/v1/subjects/ann", "/v1/subjects/ann%2Ftea", "/v1/subjects/ann%2Ftext", "/v1/query?predicate=passage",
+		"/v1/answer?predicate=x&subject=ann/text:" + stored.ID, fmt.Sprintf("/v1/diff?subject=ann/*&from=1&to=%d&axis=as_of", now),
+	} {
+		got := f.do(http.MethodGet, target, "")
+		if body := got.Body.String(); got.Code != http.StatusOK || strings.Contains(body, assertion.PassagePredicate) || strings.Contains(body, stored.ID+"#") {
+			t.Errorf("%s: %d %s", target, got.Code, body)
+		}
+	}
+	var paged []string
+	for cursor, more := "", true; more; more = cursor != "" {
+		page := fetched[v1.SubjectsResponse](f, "/v1/subjects?limit=1"+cursor)
+		for _, s := range page.Subjects {
+			paged = append(paged, s.Subject)
+		}
+		if cursor = page.NextCursor; cursor != "" {
+			cursor = "&cursor=" + cursor
+		}
+	}
+	prints(t, "page by page", paged, "[ann/tea ann/yam]")
+	prints(t, "asked for by name", len(fetched[v1.QueryResponse](f, "/v1/query?predicate="+assertion.PassagePredicate).Assertions), "4")
+}
+
+func TestTheScopeHeaderRestrictsLikeAKey(t *testing.T) {
+	f := newFixture(t)
+	f.cite("ann/tea", "brew_time", "tin")
+	f.cite("bob/tea", "steep_time", "box")
+	got := f.do(http.MethodGet, "/v1/directory", "", inAnnsScope)
+	if body := got.Body.String(); !strings.Contains(body, "brew_time") || strings.Contains(body, "steep_time") || got.Header().Get(v1.HeaderScope) != "ann%2F" {
+		t.Errorf("%v %s", got.Header(), body)
+	}
+	for _, target := range []string{"/v1/subjects/bob%2Ftea", "/v1/sources", "/v1/answer?subject=bob/tea&predicate=steep_time&aliases=false"} {
+		refused(t, f.do(http.MethodGet, target, "", inAnnsScope), http.StatusForbidden, v1.CodeOutOfScope)
+	}
+	refused(t, f.do(http.MethodGet, "/v1/directory", "", v1.HeaderScope+": %zz"), http.StatusBadRequest, v1.CodeInvalidParameter)
+	refused(t, f.do(http.MethodPost, "/v1/forget/prepare", `{"all":true,"agent_id":"`+textAgent.String()+`"}`, jsonType), http.StatusBadRequest, assertion.CodeSubjectInvalid)
+
+	f = guarded(t)
+	key := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "bob/"}).Secret
+	refused(t, f.do(http.MethodGet, "/v1/directory", "", inAnnsScope, key), http.StatusForbidden, v1.CodeOutOfScope)
+}

@@ -1,0 +1,52 @@
+package v1
+
+import "github.com/stemedb/stemedb/assertion"
+
+// ForgetRequest is the body of POST /v1/forget/prepare. It names a question, which a value may
+// narrow, or a text, or all of the request's scope.
+//
+//schema:closed
+type ForgetRequest struct {
+	// AgentID is the agent that wants to forget.
+	AgentID   assertion.AgentID `json:"agent_id"`
+	Subject   string            `json:"subject,omitempty"`
+	Predicate string            `json:"predicate,omitempty"`
+	// Value selects the claims that state or deny it, in any spelling or unit that answers count as the same.
+	Value *assertion.ObjectValue `json:"value,omitempty"`
+	// Text is the id of a text. It selects the passages and the claims that were extracted from them.
+	Text string `json:"text,omitempty"`
+	// All selects every claim in the scope of the request, which must have one.
+	All bool `json:"all,omitempty"`
+	// Erase asks for what an erasure must remove: the claims of every agent, withdrawn ones too.
+	Erase bool `json:"erase,omitempty"`
+	// Cursor is the next_cursor of the page before.
+	Cursor string `json:"cursor,omitempty"`
+}
+
+// ForgetResponse answers POST /v1/forget/prepare with one page.
+type ForgetResponse struct {
+	// Claims are those to retract, or to erase.
+	Claims []assertion.Hash `json:"claims"`
+	// Sources are to be erased with a scope, because they were named by its claims and by no others.
+	Sources []assertion.Hash `json:"sources,omitempty"`
+	// Others are the claims that will still say the same: those of other agents and, for a text,
+	// those from other sources.
+	Others []StillStated `json:"others"`
+	// Texts are the ids of texts that stay although selected claims were extracted from them.
+	Texts      []string `json:"texts,omitempty"`
+	NextCursor string   `json:"next_cursor,omitempty"`
+	Index      uint64   `json:"index"`
+}
+
+// StillStated is a claim that forgetting leaves as it is.
+type StillStated struct {
+	Hash      assertion.Hash        `json:"hash"`
+	Subject   string                `json:"subject"`
+	Predicate string                `json:"predicate"`
+	Object    assertion.ObjectValue `json:"object"`
+	// Denies says that the claim denies its value.
+	Denies bool `json:"denies,omitempty"`
+	// Source is the name of its source.
+	Source  string            `json:"source"`
+	AgentID assertion.AgentID `json:"agent_id"`
+}

@@ -1,0 +1,88 @@
+package v1
+
+import "github.com/stemedb/stemedb/assertion"
+
+// MaxPassages bounds the messages and the passages of one text.
+const MaxPassages = 10000
+
+// TextRequest is the body of POST /v1/texts/prepare: a text or a conversation to cut into passages.
+//
+//schema:closed
+type TextRequest struct {
+	// Messages are the turns of a conversation. A plain text is one message without a speaker.
+	Messages []TextMessage `json:"messages" constraint:"minItems=1,maxItems=MaxPassages"`
+	// AgentID is the agent that will sign the passages.
+	AgentID assertion.AgentID `json:"agent_id"`
+	// Source is what people call the text. Texts of the same name are still different sources.
+	Source string `json:"source,omitempty"`
+	// SourceClass is the kind of source, by default Anecdotal.
+	SourceClass *assertion.SourceClass `json:"source_class,omitempty"`
+}
+
+// TextMessage is a text, or one turn of a conversation.
+//
+//schema:closed
+type TextMessage struct {
+	Text string `json:"text,omitempty"`
+	// Speaker is put before each passage of the message.
+	Speaker string `json:"speaker,omitempty"`
+	// Timestamp is when it was said, in Unix seconds. The default is now.
+	Timestamp *uint64 `json:"timestamp,omitempty"`
+}
+
+// TextResponse answers POST /v1/texts/prepare.
+type TextResponse struct {
+	// ID names the text. The same messages from the same source in the same scope have the same one.
+	ID string `json:"id"`
+	// Passages are claims without signatures. Sign them and send them to POST /v1/assert/batch.
+	Passages []assertion.Assertion `json:"passages"`
+	// Parts are the hashes of the passages, in groups that are small enough for one call of a model.
+	Parts [][]assertion.Hash `json:"parts"`
+	// Notes say what was left out.
+	Notes []string `json:"notes,omitempty"`
+	Index uint64   `json:"index"`
+}
+
+// ExtractRequest is the body of POST /v1/texts/extract.
+//
+//schema:closed
+type ExtractRequest struct {
+	// Passages are stored passages of one text, in their order.
+	Passages []assertion.Hash `json:"passages" constraint:"minItems=1,maxItems=MaxLimit"`
+	// AgentID is the agent that will sign the claims. Only its own claims can be updated.
+	AgentID assertion.AgentID `json:"agent_id"`
+	// Reply is what the model answered. Leave it out to get the messages for the model.
+	Reply *string `json:"reply,omitempty"`
+	// Exact keeps the model's names, even if one in use differs only in spelling.
+	Exact bool `json:"exact,omitempty"`
+}
+
+// ExtractResponse answers POST /v1/texts/extract.
+type ExtractResponse struct {
+	// Messages are what to send to the model. They are present if the request had no reply, or a
+	// malformed one, unless all passages are hidden.
+	Messages []ModelMessage `json:"messages,omitempty"`
+	// Malformed says what is wrong with the reply.
+	Malformed string `json:"malformed,omitempty"`
+	// Claims are those of the reply whose quotation occurs in the passages.
+	Claims []ExtractedClaim `json:"claims"`
+	// Notes say which claims were left out or changed, and why.
+	Notes []string `json:"notes,omitempty"`
+	Index uint64   `json:"index"`
+}
+
+// ModelMessage is a message for a chat model.
+type ModelMessage struct {
+	Role    string `json:"role" constraint:"enum=system|user|assistant"`
+	Content string `json:"content"`
+}
+
+// ExtractedClaim is a claim that a model found in a text.
+type ExtractedClaim struct {
+	// Action is what the model chose to do.
+	Action string `json:"action" constraint:"enum=add|contradict|update"`
+	// Assertion is the claim without signatures. It is derived from the passages that it quotes.
+	Assertion assertion.Assertion `json:"assertion"`
+	// Replaces are the agent's own claims that an update withdraws. Send supersessions of them with the claim.
+	Replaces []assertion.Hash `json:"replaces,omitempty"`
+}

@@ -1,0 +1,39 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+)
+
+// PrepareText cuts a text or a conversation into passages, in the scope of ctx. Sign their claims
+// and store them with AssertBatch.
+func (c *Client) PrepareText(ctx context.Context, req v1.TextRequest) (*v1.TextResponse, error) {
+	return readByPost[v1.TextResponse](ctx, c, "/v1/texts/prepare", req)
+}
+
+// Extract says what to ask a model about stored passages, or turns its reply into claims to sign.
+func (c *Client) Extract(ctx context.Context, req v1.ExtractRequest) (*v1.ExtractResponse, error) {
+	return readByPost[v1.ExtractResponse](ctx, c, "/v1/texts/extract", req)
+}
+
+// PrepareForget returns a page of the claims to retract or erase in order to forget something.
+func (c *Client) PrepareForget(ctx context.Context, req v1.ForgetRequest) (*v1.ForgetResponse, error) {
+	return readByPost[v1.ForgetResponse](ctx, c, "/v1/forget/prepare", req)
+}
+
+// readByPost is a read whose request is a body.
+func readByPost[T any](ctx context.Context, c *Client, path string, req any) (*T, error) {
+	body, err := json.Marshal(req)
+	if err != nil {
+		return nil, fmt.Errorf("encode the request: %w", err)
+	}
+	out := new(T)
+	if err := c.do(ctx, call{method: http.MethodPost, path: path, query: c.values(Query{}), contentType: v1.MediaJSON, body: body}, out); err != nil {
+		return nil, err
+	}
+	return out, nil
+}

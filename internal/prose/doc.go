@@ -1,0 +1,17 @@
+// Package prose holds the rules for texts that are stored as claims.
+//
+// # What it owns
+//
+//   - Where a text is cut into passages (split.go).
+//   - Whether a quotation occurs in a text, and in which passages (quote.go).
+//   - What a model is asked in order to extract claims, and how its reply is read (prompt.go, reply.go).
+//
+// # Invariants
+//
+//   - The passages of a text are parts of it, in order. Only the space between them is left out.
+//   - Stored text enters a prompt only as a JSON string, so it cannot forge a part of the prompt.
+//
+// # What it must never do
+//
+// Call a model, or do any other I/O. Clients call their own model, and bring its reply.
+package prose

@@ -1,0 +1,84 @@
+package prose
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"pgregory.net/rapid"
+)
+
+func TestSplitCutsAtTheBestPlace(t *testing.T) {
+	sentence, paragraph := "The ferry leaves when Dr. Ames says so. ", strings.Repeat("low tide ", 12)+"today"
+	for name, c := range map[string]struct {
+		text string
+		want []string
+	}{
+		"nothing":    {" \n", nil},
+		"a heading":  {"Tides\n\n" + paragraph + "\r\n \r\n" + paragraph, []string{"Tides\n\n" + paragraph, paragraph}},
+		"sentences":  {"Now. " + strings.Repeat(sentence, 15), []string{"Now. " + strings.TrimSpace(strings.Repeat(sentence, 14)), strings.TrimSpace(sentence)}},
+		"no spaces":  {strings.Repeat("渡し船は七時に出ます。", 55), []string{strings.Repeat("渡し船は七時に出ます。", 54), "渡し船は七時に出ます。"}},
+		"with marks": {"x" + strings.Repeat("กิ", 300), []string{"x" + strings.Repeat("กิ", 299), "กิ"}},
+	} {
+		if got := Split(c.text); !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestSplitLosesNothing(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		pieces := rapid.SampledFrom([]string{"word", " ", ". ", "\n", "\n\n", "。", "語", "\u0301", strings.Repeat("long", 70)})
+		text := strings.Join(rapid.SliceOfN(pieces, 0, 300).Draw(t, "pieces"), "")
+		passages := Split(text)
+		for _, passage := range passages {
+			if n := utf8.RuneCountInString(passage); n == 0 || n > MaxPassage || !utf8.ValidString(passage) || !strings.Contains(text, passage) {
+				t.Fatalf("the passage %q", passage)
+			}
+		}
+		if got, want := strings.Fields(strings.Join(passages, "")), strings.Fields(text); strings.Join(got, "") != strings.Join(want, "") {
+			t.Fatalf("got %q, want %q", got, want)
+		}
+	})
+}
+
+func TestLocate(t *testing.T) {
+	text := NewText([]string{"It’s raining\nin Porto.", "The café is shut.", "Come later."})
+	for quote, want := range map[string][]int{
+		"It's raining in Porto.": {0}, "The cafe\u0301": {1}, "shut. Come": {1, 2}, "raining in Lisbon": nil, " ": nil,
+	} {
+		if got := text.Locate(quote); !slices.Equal(got, want) {
+			t.Errorf("%q: got %v, want %v", quote, got, want)
+		}
+	}
+}
+
+func TestReadReply(t *testing.T) {
+	const claim = `{"subject":"a","predicate":"b","quote":"c","value":`
+	for reply, want := range map[string]string{
+		`{"claims":[]}`: "",
+		"<think>{\"no\":1}</think>Here [1]:\n```json\n{\"claims\":[" + claim + "5}]}\n```": "add [5] <nil>",
+		`[` + claim + `["x",true,12345678901234567891],"action":"Update"}]`:                "update [x true 12345678901234567891] <nil>",
+		`[` + claim + `1},` + claim + `null}]`:                                             "it needs a subject",
+		`[` + claim + `1,"action":"delete"}]`:                                              `malformed: claim 1: the action "delete"`,
+		`[` + claim + `{"n":1}}]`:                                                          "malformed: claim 1: value",
+		`[` + claim + `[` + strings.Repeat("1,", MaxValues) + `1]}]`:                       "malformed: it has more than",
+		`{"claims":[` + claim:                                                              "malformed: its JSON is broken",
+		`{"facts":[]}`:                                                                     `malformed: it has no array "claims"`,
+		"I cannot help.":                                                                   "malformed: it holds no JSON",
+	} {
+		items, err := ReadReply(reply)
+		got := ""
+		for _, item := range items {
+			got += fmt.Sprintln(item.Action, item.Values, item.Fault)
+		}
+		if err != nil {
+			got = "malformed: " + err.Error()
+		}
+		if !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("%.60q: got %q, want %q", reply, got, want)
+		}
+	}
+}

@@ -1,0 +1,134 @@
+package prose
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"regexp"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// What a model may do with a claim.
+const (
+	Add        = "add"
+	Contradict = "contradict"
+	Update     = "update"
+)
+
+// MaxValues bounds the values in one reply.
+const MaxValues = 200
+
+// Item is one claim of a reply, which may have several values.
+type Item struct {
+	Action, Subject, Predicate, Quote string
+	Values                            []assertion.ObjectValue
+	Denies                            bool
+	// Replaces, unless it is empty, limits an update to these earlier values.
+	Replaces []assertion.ObjectValue
+	// Fault says why the item cannot be used, if it cannot.
+	Fault error
+}
+
+var (
+	// thinking is what reasoning models write before their reply.
+	thinking = regexp.MustCompile(`(?s)^\s*<think>.*?</think>`)
+	opening  = regexp.MustCompile(`\{\s*"|\[\s*[{\]]`)
+)
+
+// ReadReply reads the claims in a reply, around which a model may have put words or a code fence.
+// An error means that the reply is malformed: it has no list of claims, or none that can be read.
+func ReadReply(reply string) ([]Item, error) {
+	reply = thinking.ReplaceAllString(reply, "")
+	start := opening.FindStringIndex(reply)
+	if start == nil {
+		return nil, errors.New("it holds no JSON object")
+	}
+	var document struct{ Claims *[]json.RawMessage }
+	var into any = &document
+	if reply[start[0]] == '[' {
+		into = &document.Claims
+	}
+	err := json.NewDecoder(strings.NewReader(reply[start[0]:])).Decode(into)
+	if _, mistyped := errors.AsType[*json.UnmarshalTypeError](err); mistyped || err == nil && document.Claims == nil {
+		return nil, errors.New(`it has no array "claims"`)
+	} else if err != nil {
+		return nil, fmt.Errorf("its JSON is broken (%w)", err)
+	}
+	var items []Item
+	usable, values := false, 0
+	for _, raw := range *document.Claims {
+		var item Item
+		item.Fault = item.read(raw)
+		if values += max(len(item.Values)+len(item.Replaces), 1); values > MaxValues {
+			return nil, fmt.Errorf("it has more than %d values", MaxValues)
+		}
+		items, usable = append(items, item), usable || item.Fault == nil
+	}
+	if len(items) > 0 && !usable {
+		return nil, fmt.Errorf("claim 1: %w", items[0].Fault)
+	}
+	return items, nil
+}
+
+func (item *Item) read(raw json.RawMessage) (err error) {
+	var given struct {
+		Action, Subject, Predicate, Quote string
+		Value, Replaces                   json.RawMessage
+		Denies                            bool
+	}
+	if json.Unmarshal(raw, &given) != nil {
+		return errors.New("it is no object whose action, subject, predicate and quote are strings")
+	}
+	*item = Item{Action: cmp.Or(strings.ToLower(strings.TrimSpace(given.Action)), Add), Denies: given.Denies,
+		Subject: strings.TrimSpace(given.Subject), Predicate: strings.TrimSpace(given.Predicate), Quote: strings.TrimSpace(given.Quote)}
+	if item.Values, err = readValues(given.Value); err != nil {
+		return fmt.Errorf("value: %w", err)
+	}
+	if item.Replaces, err = readValues(given.Replaces); err != nil {
+		return fmt.Errorf("replaces: %w", err)
+	}
+	switch {
+	case item.Subject == "" || item.Predicate == "" || item.Quote == "" || len(item.Values) == 0:
+		return errors.New("it needs a subject, a predicate, a value and a quote")
+	case item.Action != Add && item.Action != Contradict && item.Action != Update:
+		return fmt.Errorf("the action %.20q is none of add, contradict and update", item.Action)
+	}
+	return nil
+}
+
+// readValues reads a value or an array of them. Null and an empty string are no value.
+func readValues(raw json.RawMessage) (values []assertion.ObjectValue, _ error) {
+	var given any
+	decoder := json.NewDecoder(bytes.NewReader(raw))
+	decoder.UseNumber()
+	_ = decoder.Decode(&given) // it was decoded before, or it is absent
+	list, isList := given.([]any)
+	if !isList {
+		list = []any{given}
+	}
+	for _, value := range list {
+		switch value := value.(type) {
+		case nil:
+		case bool:
+			values = append(values, assertion.Boolean(value))
+		case string:
+			if text := strings.TrimSpace(value); text != "" {
+				values = append(values, assertion.Text(text))
+			}
+		case json.Number:
+			if n, err := value.Float64(); err == nil && math.Abs(n) < 1<<53 {
+				values = append(values, assertion.Number(n))
+			} else { // as a number it would lose digits
+				values = append(values, assertion.Text(value.String()))
+			}
+		default:
+			return nil, errors.New("it must be a string, a number, a boolean or an array of those")
+		}
+	}
+	return values, nil
+}

@@ -1,0 +1,177 @@
+package query
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// forgetting is one call of PrepareForget.
+type forgetting struct {
+	Reader
+	v1.ForgetRequest
+	out *v1.ForgetResponse
+	// checked has the sources that were considered for erasure.
+	checked map[assertion.Hash]bool
+}
+
+// PrepareForget returns a page of the claims that must go for something to be forgotten, and of those
+// that will still state it.
+func (r Reader) PrepareForget(req v1.ForgetRequest) (*v1.ForgetResponse, error) {
+	f := forgetting{r, req, &v1.ForgetResponse{Claims: []assertion.Hash{}, Others: []v1.StillStated{}, Index: r.index()}, map[assertion.Hash]bool{}}
+	rules, filters, err := f.selection()
+	if err != nil || len(filters) == 0 {
+		return f.out, err
+	}
+	i, cursor, err := splitCursor(req.Cursor, len(filters))
+	if err != nil {
+		return nil, err
+	}
+	filter := filters[i]
+	// What is hidden today may count again after a review, or when its source is reinstated.
+	filter.Lifecycles, filter.Quarantined, filter.Retracted, filter.Superseded = assertion.Lifecycles(), true, true, req.Erase
+	claims, next, err := r.view.Page(filter, cursor, v1.MaxEraseTargets/2) // each may bring a source
+	if err != nil {
+		return nil, err
+	}
+	for _, claim := range claims {
+		if req.Value == nil || sameValue(rules, *req.Value, claim.Object) {
+			if err := f.take(claim); err != nil {
+				return nil, err
+			}
+		}
+	}
+	if next == "" {
+		i++
+	}
+	if i < len(filters) {
+		f.out.NextCursor = joinCursor(i, next)
+	}
+	return f.out, nil
+}
+
+// selection returns filters for the claims that the request names, and the rules of their values.
+func (f *forgetting) selection() (rules lens.Rules, filters []assertion.Filter, err error) {
+	inScope := Under(f.scope, "")
+	switch {
+	case f.All:
+		return rules, []assertion.Filter{inScope}, nil
+	case f.Text != "":
+		prefix, err := assertion.ParseHashPrefix(f.Text)
+		if err != nil {
+			return rules, nil, err
+		}
+		sources, err := f.view.SourceHashes(prefix, 1)
+		if err != nil || len(sources) == 0 {
+			return rules, nil, err
+		}
+		inScope.Source = &sources[0]
+		return rules, []assertion.Filter{inScope}, nil
+	}
+	return f.everyName(assertion.Question{Subject: f.Subject, Predicate: f.Predicate})
+}
+
+// take adds a selected claim to those that go, or to those that stay.
+func (f *forgetting) take(claim *assertion.Claim) error {
+	if !f.Erase && !claim.Owner(f.AgentID) {
+		return f.stays(claim)
+	}
+	f.out.Claims = append(f.out.Claims, claim.Hash)
+	switch {
+	case f.All && f.Erase:
+		return f.takeSource(claim.SourceHash)
+	case f.All || assertion.IsPassage(claim.Predicate):
+	case f.Text != "":
+		return f.saidElsewhere(claim)
+	case textOf(claim) != "":
+		f.out.Texts = union(f.out.Texts, []string{textOf(claim)})
+	}
+	return nil
+}
+
+func (f *forgetting) stays(claim *assertion.Claim) error {
+	if !claim.Visible() || claim.SourceRetracted || slices.ContainsFunc(f.out.Others, func(o v1.StillStated) bool { return o.Hash == claim.Hash }) {
+		return nil
+	}
+	sources, err := f.sourcesOf([]*assertion.Claim{claim}, map[assertion.Hash]string{})
+	if err != nil {
+		return err
+	}
+	f.out.Others = append(f.out.Others, v1.StillStated{Hash: claim.Hash, Subject: claim.Subject, Predicate: claim.Predicate, Object: claim.Object,
+		Denies: claim.Qualifiers().Denies, Source: sources[0].Name, AgentID: claim.Signatures[0].AgentID})
+	return nil
+}
+
+// saidElsewhere adds the claims from other sources that agree with one from a text, the newest few.
+func (f *forgetting) saidElsewhere(extracted *assertion.Claim) error {
+	rules, claims, err := f.claimsOn(assertion.Question{Subject: extracted.Subject, Predicate: extracted.Predicate})
+	claims = slices.DeleteFunc(claims, func(c *assertion.Claim) bool {
+		return c.SourceHash == extracted.SourceHash || c.Qualifiers().Denies != extracted.Qualifiers().Denies || !sameValue(rules, c.Object, extracted.Object)
+	})
+	for _, claim := range firstN(claims, maxOwnClaims) {
+		err = cmp.Or(err, f.stays(claim))
+	}
+	return err
+}
+
+// takeSource adds a source whose description is merely the name that claims gave it, if all of those
+// claims are in the scope. Such a name may be as personal as they are.
+func (f *forgetting) takeSource(h assertion.Hash) error {
+	if f.checked[h] {
+		return nil
+	}
+	f.checked[h] = true
+	record, err := f.view.Source(h)
+	if err != nil || record.Source == nil {
+		return err
+	}
+	if s := record.Source.Entry; s.Content != "" || sourceHash(cmp.Or(s.Title, s.URI)) != h {
+		return nil
+	}
+	inside := true
+	every := assertion.Filter{Source: &h, Lifecycles: assertion.Lifecycles(), Quarantined: true, Retracted: true, Superseded: true}
+	complete, err := f.walk(every, v1.MaxScannedClaims, func(c *assertion.Claim) bool {
+		inside = f.sees(c.Subject)
+		return inside
+	})
+	if complete && inside {
+		f.out.Sources = append(f.out.Sources, h)
+	}
+	return err
+}
+
+// everyName returns a filter for each pair of names of a question, and the rules of its values.
+func (r Reader) everyName(q assertion.Question) (rules lens.Rules, filters []assertion.Filter, err error) {
+	a := Ask{Aliases: true}.about(q.Subject, q.Predicate)
+	subjects, _, err := r.entity(a)
+	if err != nil {
+		return rules, nil, err
+	}
+	rules, _, err = r.read(a, subjects[:1])
+	for _, subject := range subjects {
+		for _, predicate := range namesOf(q.Predicate, rules.Description) {
+			filters = append(filters, assertion.Filter{Subject: subject, Predicate: predicate})
+		}
+	}
+	return rules, filters, err
+}
+
+// claimsOn returns the newest visible claims on a question under all of its names, and the rules of their values.
+func (r Reader) claimsOn(q assertion.Question) (rules lens.Rules, claims []*assertion.Claim, err error) {
+	rules, filters, err := r.everyName(q)
+	for i := 0; i < len(filters) && err == nil; i++ {
+		var more []*assertion.Claim
+		more, _, _, err = r.view.Claims(filters[i], shortScan, scannedForOneOfMany)
+		claims = append(claims, more...)
+	}
+	return rules, claims, cmp.Or(err, r.ctx.Err())
+}
+
+// sameValue reports whether an answer by these rules counts two values as one.
+func sameValue(rules lens.Rules, a, b assertion.ObjectValue) bool {
+	in := lens.Input{Rules: rules}
+	return in.SameValues([]lens.Value{{Object: a}}, []lens.Value{{Object: b}})
+}
