@@ -13,8 +13,6 @@ const (
 	// scannedInList bounds the claims that are read for a question which is one of many in
 	// an answer.
 	scannedInList = 1000
-	// maxSince bounds the claims that are counted after a decision.
-	maxSince = 1000
 )
 
 // annotate adds what the routes of version 0.2 say in addition to the lens's values.

@@ -51,7 +51,7 @@ func (r Reader) settled(stored settlement, subjects []string, at uint64) (*v1.Se
 	}
 	for _, subject := range subjects {
 		for _, predicate := range predicates {
-			since, err := r.view.Since(subject, predicate, stored.Commit.Position, at, maxSince-out.Since)
+			since, err := r.view.Since(subject, predicate, stored.Commit.Position, at, v1.MaxSince-out.Since)
 			if err != nil {
 				return nil, err
 			}

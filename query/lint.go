@@ -16,7 +16,7 @@ type LintRequest struct {
 	Cursor string
 }
 
-// A page checks up to lintChunks chunks of lintChunk subjects or claims.
+// A page checks up to lintChunks chunks of lintChunk names or claims.
 const (
 	lintChunk  = 1000
 	lintChunks = 10

@@ -2,11 +2,13 @@ package query
 
 import (
 	"cmp"
+	"encoding/base64"
 	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/spelling"
 )
 
@@ -14,16 +16,24 @@ import (
 // typing errors. Comparing all pairs would be quadratic.
 const typoWindow = 16
 
-func (l linter) checkPredicates(string) (findings []v1.LintFinding, next string, err error) {
+// checkPredicates checks the predicates after a name. A chunk is that name in base64.
+func (l linter) checkPredicates(chunk string) (findings []v1.LintFinding, next string, err error) {
 	if !l.wants(v1.LintNearPredicates) {
 		return nil, "", nil
 	}
-	names, err := l.predicatesInUse("", maxNames)
+	after, err := base64.RawURLEncoding.DecodeString(chunk)
+	if err != nil {
+		return nil, "", cluster.ErrBadCursor
+	}
+	names, err := l.predicatesInUse(string(after), lintChunk+typoWindow)
 	if err != nil {
 		return nil, "", err
 	}
-	groups := append(groupNames(names, spelling.Loose), typoPairs(names, nil)...)
-	if findings, err = l.nearNames(&predicateField, v1.LintNearPredicates, groups); err != nil {
+	var following []string
+	if len(names) > lintChunk {
+		names, following, next = names[:lintChunk], names[lintChunk:], base64.RawURLEncoding.EncodeToString([]byte(names[lintChunk-1]))
+	}
+	if findings, err = l.checkNames(&predicateField, v1.LintNearPredicates, names, following); err != nil {
 		return nil, "", err
 	}
 	for i := range findings {
@@ -31,7 +41,7 @@ func (l linter) checkPredicates(string) (findings []v1.LintFinding, next string,
 			return nil, "", err
 		}
 	}
-	return findings, "", nil
+	return findings, next, nil
 }
 
 func (l linter) checkSubjects(chunk string) (findings []v1.LintFinding, next string, err error) {
@@ -46,9 +56,16 @@ func (l linter) checkSubjects(chunk string) (findings []v1.LintFinding, next str
 	if err != nil {
 		return nil, "", err
 	}
-	spellings, err := l.view.SubjectSpellings(names...)
+	findings, err = l.checkNames(&subjectField, v1.LintNearSubjects, names, following)
+	return findings, next, err
+}
+
+// checkNames finds the other spellings of a chunk of names, wherever those are, and typing errors
+// among the chunk and the names that follow it.
+func (l linter) checkNames(field *nameField, kind string, names, following []string) ([]v1.LintFinding, error) {
+	spellings, err := field.spellings(l.view, names...)
 	if err != nil {
-		return nil, "", err
+		return nil, err
 	}
 	var groups [][]string
 	for _, name := range names {
@@ -58,18 +75,17 @@ func (l linter) checkSubjects(chunk string) (findings []v1.LintFinding, next str
 		group := sortedSet(append(spellings[name], name))
 		// A group may span chunks. It belongs to the first of its names that is in use.
 		first, err := keep(group, 1, func(name string) (bool, error) {
-			weight, err := l.weight(&subjectField, name)
+			weight, err := l.weight(field, name)
 			return weight > 0, err
 		})
 		if err != nil {
-			return nil, "", err
+			return nil, err
 		}
 		if slices.Contains(first, name) {
 			groups = append(groups, group)
 		}
 	}
-	findings, err = l.nearNames(&subjectField, v1.LintNearSubjects, append(groups, typoPairs(names, following)...))
-	return findings, next, err
+	return l.nearNames(field, kind, append(groups, typoPairs(names, following)...))
 }
 
 // groupNames groups names by a key, keeping their order.

@@ -12,7 +12,7 @@ import (
 
 const (
 	// maxOwnClaims bounds the claims that the answer to a write names.
-	maxOwnClaims = 10
+	maxOwnClaims = v1.MaxOwnClaims
 	// scannedForOwn bounds those that are read to find them.
 	scannedForOwn = 1000
 )

@@ -6,11 +6,8 @@ import (
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
-// What a list of predicates looks at and shows of each.
-const (
-	sampledClaims = 200
-	shownMisfits  = 5
-)
+// sampledClaims is how many claims a list of predicates looks at for each.
+const sampledClaims = 200
 
 // PredicatesRequest asks for a page of the predicates after a name, or for only one of them.
 type PredicatesRequest struct {
@@ -58,7 +55,7 @@ func (r Reader) predicate(name string) (*v1.Predicate, error) {
 	for _, claim := range claims {
 		subjects[claim.Subject] = true
 		out.Types[claim.Object.Kind().String()]++
-		if description == nil || description.Type == "" || seen[claim.Object] || len(out.Misfits) == shownMisfits {
+		if description == nil || description.Type == "" || seen[claim.Object] || len(out.Misfits) == v1.MaxMisfits {
 			continue
 		}
 		seen[claim.Object] = true

@@ -29,6 +29,9 @@ type Predicate struct {
 	Misfits []assertion.ObjectValue `json:"misfits,omitempty"`
 }
 
+// MaxMisfits bounds Predicate.Misfits.
+const MaxMisfits = 5
+
 // DecisionsResponse answers GET /v1/decisions with the questions that are settled.
 type DecisionsResponse struct {
 	Decisions []SettledQuestion `json:"decisions"`

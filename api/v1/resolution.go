@@ -76,6 +76,17 @@ type Settled struct {
 	Since int `json:"since"`
 }
 
+// MaxSince is where Settled.Since stops counting.
+const MaxSince = 1000
+
+// SincePrefix is "at least " if there may be more claims than Since counts, and else empty.
+func (s Settled) SincePrefix() string {
+	if s.Since >= MaxSince {
+		return "at least "
+	}
+	return ""
+}
+
 // NarrowerAnswer is the skeptic's answer to the same predicate for a narrower subject.
 type NarrowerAnswer struct {
 	// Text is the answer in a few words.

@@ -54,6 +54,9 @@ type OwnClaim struct {
 	Timestamp uint64                `json:"timestamp"`
 }
 
+// MaxOwnClaims bounds the lists OwnClaims and Replaced. If one is that long, there may be more.
+const MaxOwnClaims = 10
+
 // BatchResponse answers POST /v1/assert/batch.
 type BatchResponse struct {
 	// Results has one entry per claim sent, in order.

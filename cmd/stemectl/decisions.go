@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -23,7 +24,7 @@ func decisionsCommand(a *app) *cobra.Command {
 				row(w, "SUBJECT", "PREDICATE", "VALUE", "BY", "KEY", "DATE", "CLAIMS SINCE", "REASON")
 				for i := range answer.Decisions {
 					d := &answer.Decisions[i]
-					row(w, shorten(d.Subject, 40), shorten(d.Predicate, 40), shorten(d.Value.String(), 40), shorten(d.By, 30), cmp.Or(d.Authority, "-"), day(d.At), d.Since, shorten(d.Reason, 60))
+					row(w, shorten(d.Subject, 40), shorten(d.Predicate, 40), shorten(d.Value.String(), 40), shorten(d.By, 30), cmp.Or(d.Authority, "-"), day(d.At), fmt.Sprint(d.SincePrefix(), d.Since), shorten(d.Reason, 60))
 				}
 			})
 		},

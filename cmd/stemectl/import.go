@@ -181,7 +181,9 @@ func (r *importResult) print(w io.Writer) {
 	if r.Flagged > 0 {
 		row(w, "flagged", r.Flagged)
 	}
-	if r.Replaced > 0 {
+	if r.MoreReplaced {
+		row(w, "replaced values", fmt.Sprint("at least ", r.Replaced))
+	} else if r.Replaced > 0 {
 		row(w, "replaced values", r.Replaced)
 	}
 	row(w, "empty values", r.Nulls)

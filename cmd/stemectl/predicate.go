@@ -37,6 +37,7 @@ func predicateListCommand(a *app) *cobra.Command {
 				return c.Predicates(ctx, after, limit)
 			}, func(w io.Writer, answer *v1.PredicatesResponse) {
 				row(w, "PREDICATE", "VALUES", "TYPE", "SUBJECTS", "SEEN", "DO NOT FIT", "DESCRIBED BY KEY")
+				sampled := 0
 				for i := range answer.Predicates {
 					p := &answer.Predicates[i]
 					values, kind := assertion.ValuesOne, ""
@@ -53,7 +54,17 @@ func predicateListCommand(a *app) *cobra.Command {
 					for _, v := range p.Misfits {
 						misfits = append(misfits, shorten(v.String(), 20))
 					}
-					row(w, shorten(p.Name, 40), values, kind, p.Subjects, strings.Join(slices.Sorted(maps.Keys(p.Types)), " "), strings.Join(misfits, "; "), p.Authority)
+					if len(misfits) == v1.MaxMisfits {
+						misfits = append(misfits, "…")
+					}
+					subjects := fmt.Sprint(p.Subjects)
+					if p.More {
+						subjects, sampled = subjects+"+", p.Claims
+					}
+					row(w, shorten(p.Name, 40), values, kind, subjects, strings.Join(slices.Sorted(maps.Keys(p.Types)), " "), strings.Join(misfits, "; "), p.Authority)
+				}
+				if sampled > 0 {
+					row(w, fmt.Sprintf("+ only the newest %d claims were looked at; stemectl describe counts all subjects, and stemectl lint checks all values", sampled))
 				}
 				if answer.Next != "" {
 					row(w, "more: --after "+answer.Next)

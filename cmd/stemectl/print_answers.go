@@ -34,7 +34,7 @@ func printVerdict(w io.Writer, a *v1.Answer) {
 func printDecision(w io.Writer, s *v1.Settled) {
 	if s != nil {
 		made := strings.TrimSpace(day(s.At) + " " + v1.Attribution(s.By, s.Authority))
-		row(w, "settled", fmt.Sprintf("%s: %s (%s; %s since)", value(&s.Value), shorten(s.Reason, 80), made, table.Count(s.Since, "claim")))
+		row(w, "settled", fmt.Sprintf("%s: %s (%s; %s since)", value(&s.Value), shorten(s.Reason, 80), made, s.SincePrefix()+table.Count(s.Since, "claim")))
 	}
 }
 

@@ -39,6 +39,9 @@ func (a *app) store(cmd *cobra.Command, write func(context.Context, *client.Clie
 		for _, own := range answer.OwnClaims {
 			row(w, "you also say", fmt.Sprintf("%s (%s); to replace it, add --corrects %s", value(&own.Object), day(own.Timestamp), own.Hash.Short()))
 		}
+		if max(len(answer.Replaced), len(answer.OwnClaims)) == v1.MaxOwnClaims {
+			row(w, "", "there may be more such claims; stemectl query lists them all")
+		}
 		for _, warning := range answer.Warnings {
 			row(w, "warning", warning.Message)
 		}

@@ -49,6 +49,9 @@ func skepticCommand(a *app) *cobra.Command {
 					v := &answer.Claims[i]
 					row(w, shorten(v.Object.String(), 60), percent(v.Share), fmt.Sprintf("%.4f", v.Support), v.Voices, v.Keys, classes(v.Tiers))
 				}
+				if unlisted := answer.Values - len(answer.Claims); unlisted > 0 {
+					row(w, fmt.Sprintf("and %s; --limit lists up to %d", table.Count(unlisted, "more value"), v1.MaxLimit))
+				}
 				if head != nil {
 					printRelated(w, head)
 				}

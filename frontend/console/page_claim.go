@@ -26,6 +26,8 @@ type claimView struct {
 	Graph  *graph
 	Votes  []v1.Vote
 	Events []claimEvent
+	// OlderEvents counts those that are not shown.
+	OlderEvents int
 }
 
 type metadataField struct{ Name, Text, Link string }
@@ -57,9 +59,10 @@ func claimPage(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	fields := metadataFields(claim.SourceMetadata)
+	fields, events := metadataFields(claim.SourceMetadata), v.claimEvents(claim)
 	view := claimView{
-		claimRow: v.claimRow(&claim.Assertion), Detail: claim, Graph: v.provenance(trace), Events: v.claimEvents(claim),
+		claimRow: v.claimRow(&claim.Assertion), Detail: claim, Graph: v.provenance(trace),
+		Events: first(rowsPerPage, events), OlderEvents: max(len(events)-rowsPerPage, 0),
 		Votes: first(rowsPerPage, claim.Votes), Cut: len(fields) > shownFields,
 	}
 	for _, field := range first(shownFields, fields) {
@@ -108,7 +111,7 @@ var supersessionVerbs = map[assertion.SupersessionType]string{
 	assertion.Restores: "Restored",
 }
 
-// claimEvents are the newest events, newest first.
+// claimEvents are all events, newest first.
 func (v *visit) claimEvents(claim *v1.AssertionDetail) (events []claimEvent) {
 	for _, s := range slices.Concat(claim.Supersessions, claim.Restorations) {
 		events = append(events, claimEvent{
@@ -130,5 +133,5 @@ func (v *visit) claimEvents(claim *v1.AssertionDetail) (events []claimEvent) {
 		events = append(events, event)
 	}
 	slices.SortStableFunc(events, func(a, b claimEvent) int { return cmp.Compare(b.LogIndex, a.LogIndex) })
-	return first(rowsPerPage, events)
+	return events
 }

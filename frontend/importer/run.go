@@ -63,6 +63,8 @@ type Summary struct {
 	Refused int `json:"refused"` // rows and cells
 	// Replaced counts the values that stopped counting, because their source now gives another.
 	Replaced int `json:"replaced,omitempty"`
+	// MoreReplaced says that a node has not named all of those, so that Replaced may be too low.
+	MoreReplaced bool `json:"more_replaced,omitempty"`
 }
 
 // A batch also ends at these sizes, which bound rows that give few claims or none.
@@ -290,6 +292,7 @@ func (r *run) tally(row MappedRow, results []v1.BatchResult) error {
 			s.Flagged++
 		}
 		s.Replaced += len(result.Replaced)
+		s.MoreReplaced = s.MoreReplaced || len(result.Replaced) == v1.MaxOwnClaims
 		for _, warning := range result.Warnings {
 			r.warn(warning.Message)
 		}

@@ -121,7 +121,7 @@ func (l layout) decision(d *v1.Settled) string {
 	}
 	text += ": " + excerpt(d.Reason, l.valueWidth())
 	if d.Since > 0 {
-		text += "; " + count(d.Since, "claim") + " since"
+		text += "; " + d.SincePrefix() + count(d.Since, "claim") + " since"
 	}
 	return text
 }

@@ -137,6 +137,9 @@ func (c *call) report(ctx context.Context, d draft, stored *v1.AssertResponse, l
 		lines = append(lines, "Your own claims still count against it: "+enumerate(stored.OwnClaims, 0, c.budget/2, own)+
 			". If they are wrong or outdated, call correct with this claim.")
 	}
+	if max(len(stored.Replaced), len(stored.OwnClaims)) == v1.MaxOwnClaims {
+		lines = append(lines, "There may be more such claims.")
+	}
 	if stored.Status == v1.StatusExists {
 		if held, err := c.Client.Get(ctx, stored.Hash, client.Consistency{}); err == nil && held.Superseded {
 			lines = append(lines, "It was withdrawn and does not count. Next: "+
