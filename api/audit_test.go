@@ -34,14 +34,15 @@ func TestEveryReadOfClaimsIsAudited(t *testing.T) {
 	}
 	for target, claims := range map[string]int{
 		fmt.Sprintf("/v1/diff?subject=Semaglutide&axis=as_of&from=%d&to=%d", now-50*day, now): 4,
-		"/v1/feed":                             8,
-		"/v1/feed?after=8":                     0,
-		"/v1/constraints?subject=svc":          2,
-		"/v1/skeptic?" + question:              6,
-		"/v1/layered?" + question:              6,
-		"/v1/conflicts":                        0,
-		"/v1/query?subject=svc&limit=1":        1,
-		"/v1/trace/" + constrained[0].String(): 1,
+		"/v1/feed":                    8,
+		"/v1/feed?after=8":            0,
+		"/v1/constraints?subject=svc": 2,
+		"/v1/follow?subject=Semaglutide&path=nausea_rate": 6,
+		"/v1/skeptic?" + question:                         6,
+		"/v1/layered?" + question:                         6,
+		"/v1/conflicts":                                   0,
+		"/v1/query?subject=svc&limit=1":                   1,
+		"/v1/trace/" + constrained[0].String():            1,
 	} {
 		got := record(target)
 		if path, _, _ := strings.Cut(target, "?"); got.Path != path || len(got.Claims) != claims || got.Index != 9 || got.Consistency != "linearizable" {

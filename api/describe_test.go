@@ -65,7 +65,8 @@ func TestRestrictedKeyLearnsNoOtherNames(t *testing.T) {
 	f.record(fact("semaglutide", "price", 1), fact("Other", "Dose", 1))
 	key := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleWrite, SubjectPrefix: "Sema"}).Secret
 	for _, target := range []string{"query?subject=Semaglutide", "query?subject=Semaglutid", "query?subject=Semaglutide&predicate=prize",
-		"query?subject=Sema*&predicate=prize", "subjects/Semaglutide", "directory", "lint", "find?where=treats:obesity&show=prize"} {
+		"query?subject=Sema*&predicate=prize", "subjects/Semaglutide", "directory", "lint", "find?where=treats:obesity&show=prize",
+		"follow?subject=Semaglutide&path=treats&path=^treats", "follow?subject=obesity&path=^treats&scope=Sema"} {
 		body := string(fetched[json.RawMessage](f, "/v1/"+target, key))
 		for _, outside := range []string{"Ozempic", "Orlistat", "Liraglutide", "semaglutide", "price", "Dose"} {
 			if strings.Contains(body, outside) {
@@ -75,7 +76,8 @@ func TestRestrictedKeyLearnsNoOtherNames(t *testing.T) {
 	}
 	prints(t, "in scope", matchedSubjects(fetched[v1.FindResponse](f, "/v1/find?where=treats", key)), "[Semaglutide]")
 	prints(t, "through an alias", fetched[v1.FindResponse](f, "/v1/find?where=price", key).Total, "0")
-	for _, target := range []string{"subjects/Ozempic", "directory?subject=S", "lint?subject=O", "find?where=price&subject=O"} {
+	for _, target := range []string{"subjects/Ozempic", "directory?subject=S", "lint?subject=O", "find?where=price&subject=O",
+		"follow?subject=Ozempic&path=price", "follow?subject=Semaglutide&path=price&scope=S"} {
 		refused(t, f.do(http.MethodGet, "/v1/"+target, "", key), http.StatusForbidden, v1.CodeOutOfScope)
 	}
 	w := f.do(http.MethodPost, "/v1/assert", text(t, fact("SemaGlutide", "Price", 1)), jsonType, key)

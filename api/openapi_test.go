@@ -231,6 +231,7 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/subjects/Ozempic", prepare: alias}, {target: "/v1/subjects/semaglutid"}, {target: "/v1/subjects/x?cursor=x"},
 		},
 		"GET /v1/directory": {{target: "/v1/directory"}, {target: "/v1/directory?subject=sema"}, {target: "/v1/directory?cursor=x"}},
+		"GET /v1/follow":    {{target: "/v1/follow?subject=Semaglutide&path=nausea_rate&path=^nausea_rate"}, {target: "/v1/follow?subject=Semaglutide"}},
 		"GET /v1/find":      {{target: "/v1/find?where=nausea_rate>1&where=nausea_rate<99"}, {target: "/v1/find?where=nausea>1"}, {target: "/v1/find"}},
 		"GET /v1/lint": {
 			{target: "/v1/lint", prepare: func(f *fixture) {

@@ -56,7 +56,7 @@ func routes() []route {
 		searchRoute(), searchByVectorRoute(),
 		answerRoute(), claimRoute(), queryRoute(), skepticRoute(), layeredRoute(), constraintsRoute(), conflictsRoute(), subjectsRoute(), lensesRoute(),
 		hashRoute(),
-		describeSubjectRoute(), directoryRoute(), findRoute(), tableRoute(), lintRoute(),
+		describeSubjectRoute(), directoryRoute(), findRoute(), followRoute(), tableRoute(), lintRoute(),
 		// History.
 		traceRoute(), feedRoute(), diffRoute(), watchRoute(), exportRoute(), auditQueriesRoute(), auditQueryRoute(),
 		erasuresRoute(), eraseRoute(),

@@ -223,7 +223,7 @@ func (j *judge) judgement(answer []shown) (*Judgement, []balance) {
 		balances[i] = j.balanceOf(s.Candidate, s.denied)
 		v := s.value(s.denied)
 		v.Verdict, v.Dissent = j.verdictOf(s, balances[i]), j.dissent(balances[i])
-		if i == 0 || slices.Index(worstFirst, v.Verdict) < slices.Index(worstFirst, out.Verdict) {
+		if i == 0 || Weaker(out.Verdict, v.Verdict) != out.Verdict {
 			out.Verdict = v.Verdict
 		}
 		out.Shown, out.Dissent = append(out.Shown, v), max(out.Dissent, v.Dissent)

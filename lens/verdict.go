@@ -36,8 +36,20 @@ const DisputedFrom = 0.11
 // tiedWithin is the part by which the support of tied values may differ.
 const tiedWithin = 0.01
 
-// worstFirst are the verdicts that follow from the evidence.
-var worstFirst = []AnswerVerdict{Tied, Disputed, Leading, SingleSource, Confirmed}
+// worstFirst orders the verdicts. A decision ranks below Confirmed so that a chain of answers shows
+// that it rests on one.
+var worstFirst = []AnswerVerdict{Unclaimed, Tied, Disputed, Challenged, Leading, SingleSource, Settled, Confirmed}
+
+// Weaker returns the weaker of two verdicts.
+func Weaker(a, b AnswerVerdict) AnswerVerdict {
+	if slices.Index(worstFirst, b) < slices.Index(worstFirst, a) {
+		return b
+	}
+	return a
+}
+
+// Open reports whether a rival of the shown values may well be right.
+func (v AnswerVerdict) Open() bool { return v == Tied || v == Disputed || v == Challenged }
 
 // status is a verdict of the evidence in the words of version 0.2.
 func (v AnswerVerdict) status() Status {

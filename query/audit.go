@@ -55,6 +55,17 @@ func (r Reader) claimsBehind(request, response any) ([]assertion.Hash, error) {
 		return r.newestBehind(a, v1.FindMatch{Subject: body.Subject, Answers: body.Answers})
 	case *v1.FindResponse:
 		return r.newestBehind(a, body.Matches...)
+	case *v1.FollowResponse:
+		var matches []v1.FindMatch
+		seen := map[*v1.Answer]bool{nil: true}
+		for _, chain := range body.Chains {
+			for _, hop := range chain.Hops {
+				if !seen[hop.Answer] {
+					matches, seen[hop.Answer] = append(matches, v1.FindMatch{Subject: hop.Answer.Subject, Answers: []v1.Answer{*hop.Answer}}), true
+				}
+			}
+		}
+		return r.newestBehind(a, matches...)
 	case *v1.LintResponse:
 		for _, finding := range body.Findings {
 			if finding.Claim != nil {

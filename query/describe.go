@@ -163,20 +163,11 @@ func (r Reader) referrers(a Ask, l lens.Lens) (referrers []v1.Referrer, complete
 	if err != nil {
 		return nil, false, err
 	}
-	f := a.Filter
-	f.Subject, f.SubjectPrefix = r.scope, r.scope != ""
-	found, err := r.lookUpClaimed(f, isEntity)
-	if err == nil && !found.complete && len(found.questions) <= v1.MaxFindCandidates {
-		found, err = r.scanAllClaimed(f, isEntity)
-	}
+	questions, complete, err := r.questionsMeeting(a, isEntity)
 	if err != nil {
 		return nil, false, err
 	}
-	questions, err := r.distinctQuestions(a, found)
-	if err != nil {
-		return nil, false, err
-	}
-	for _, question := range firstN(questions, v1.MaxFindCandidates) {
+	for _, question := range questions {
 		q, err := r.toTest(a.about(question.Subject, question.Predicate), l)
 		if err != nil {
 			return nil, false, err
@@ -186,7 +177,23 @@ func (r Reader) referrers(a Ask, l lens.Lens) (referrers []v1.Referrer, complete
 				Holds: holds, Status: string(q.status)})
 		}
 	}
-	return referrers, found.complete && len(questions) <= v1.MaxFindCandidates, nil
+	return referrers, complete, nil
+}
+
+// questionsMeeting returns up to v1.MaxFindCandidates questions in the reader's scope on which a claim
+// or a decision meets a condition.
+func (r Reader) questionsMeeting(a Ask, c *condition) (_ []assertion.Question, complete bool, _ error) {
+	f := a.Filter
+	f.Subject, f.SubjectPrefix = r.scope, r.scope != ""
+	found, err := r.lookUpClaimed(f, c)
+	if err == nil && !found.complete && len(found.questions) <= v1.MaxFindCandidates {
+		found, err = r.scanAllClaimed(f, c)
+	}
+	if err != nil {
+		return nil, false, err
+	}
+	questions, err := r.distinctQuestions(a, found)
+	return firstN(questions, v1.MaxFindCandidates), found.complete && len(questions) <= v1.MaxFindCandidates, err
 }
 
 // distinctQuestions returns questions under their main names, sorted and each once.

@@ -15,6 +15,7 @@
 //     goes through this one path, so that all reads agree. The lenses do the arithmetic.
 //   - Asking without exact names: describe, find, search, lint and did_you_mean. A scan or the
 //     search index only offers candidates, and the view decides.
+//   - Chains of answers along a path of predicates (follow.go).
 //   - The list of disputes, which follows the log in memory and is made of the same answers
 //     (dispute_list.go). The caller keeps it close to the log with Engine.AdvanceDisputes.
 //   - The hints that come with the response to a write (own_claims.go, replaced_claims.go and

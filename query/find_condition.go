@@ -137,6 +137,13 @@ func (r Reader) newCondition(written clause) (c *condition, err error) {
 	return c, nil
 }
 
+// alsoEquals lets an equality accept another name.
+func (c *condition) alsoEquals(name string) {
+	if !slices.Contains(c.names, name) {
+		c.names, c.equals = append(c.names, name), append(c.equals, c.values.Read(assertion.Text(name)))
+	}
+}
+
 // hasUnit reports whether the description says what a plain number means.
 func (c *condition) hasUnit() bool { return c.description != nil && c.description.Unit != "" }
 

@@ -71,7 +71,7 @@ Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by 
 	flags.Lookup("api-key").DefValue, flags.Lookup("ca").DefValue = "", ""
 	cli.AddGroup(root, "Most used commands",
 		askCommand(a), assertCommand(a), importCommand(a), loadCommand(a), queryCommand(a), skepticCommand(a), describeCommand(a),
-		searchCommand(a), findCommand(a), tableCommand(a), getCommand(a), keysCommand(a), doctorCommand(a))
+		searchCommand(a), findCommand(a), followCommand(a), tableCommand(a), getCommand(a), keysCommand(a), doctorCommand(a))
 	cli.AddGroup(root, "Explore answers",
 		conflictsCommand(a), layeredCommand(a), constraintsCommand(a), subjectsCommand(a), conceptCommand(a), lensesCommand(a))
 	cli.AddGroup(root, "Follow changes", diffCommand(a), traceCommand(a), feedCommand(a), watchCommand(a))

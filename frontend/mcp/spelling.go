@@ -10,10 +10,14 @@ import (
 // adopt replaces names by the spellings in use, and keeps the notes that say so for the answer.
 func (c *call) adopt(ctx context.Context, names ...*client.Names) error {
 	notes, err := c.Client.AdoptSpellings(ctx, client.Spelling{Exact: c.ExactNames}, names...)
+	c.addNotes(notes)
+	return err
+}
+
+func (c *call) addNotes(notes []string) {
 	for _, note := range notes {
 		c.notes = append(c.notes, "Note: "+oneLine(shorten(note, maxErrorBytes)))
 	}
-	return err
 }
 
 // adoptArguments changes the subject, predicate and source among each set of arguments. A subject

@@ -11,7 +11,7 @@ import (
 // tools returns every tool, listed or not.
 func tools() []tool {
 	return append([]tool{
-		searchTool(), describeTool(), askTool(), findTool(), conflictsTool(), traceTool(), changesTool(),
+		searchTool(), describeTool(), askTool(), followTool(), findTool(), conflictsTool(), traceTool(), changesTool(),
 		stateTool(), correctTool(), retractTool(), voteTool(), settleTool(),
 	}, v01Tools()...)
 }

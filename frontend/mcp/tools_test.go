@@ -39,7 +39,7 @@ func TestTools(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, *client.Client){
 		"disagreement": testDisagreement, "decision": testDecision, "correction": testCorrection, "many values": testManyValues,
 		"lists": testLists, "own claims": testOwnClaims, "last word": testLastWord, "spellings": testSpellings, "denial": testDenial,
-		"near names": testNearNames, "bad input": testBadInput, "poison": testPoison, "prompt": testPrompt, "tools of 0.1": testV01Tools,
+		"follow": testFollow, "near names": testNearNames, "bad input": testBadInput, "poison": testPoison, "prompt": testPrompt, "tools of 0.1": testV01Tools,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, c) })
 	}

@@ -120,6 +120,12 @@ func (h *history) checkRoutes(want *v1.Answer) {
 	h.must(nil, err)
 	h.same("describe", want, first(described.Answers))
 
+	followed, err := h.api.Follow(ctx, client.FollowQuery{Path: []string{h.question().Predicate}, Query: client.Query{Subject: h.question().Subject, AsOf: h.asOf}})
+	h.must(nil, err)
+	if got := followed.Chains[0].Hops[0].Answer; got != nil || want.Verdict != v1.VerdictNone {
+		h.same("follow", want, got)
+	}
+
 	// find lists a question only if a value holds.
 	found, err := h.api.Find(ctx, client.FindQuery{Where: []string{h.question().Predicate}, Query: client.Query{Subject: h.subjects[0] + "*", AsOf: h.asOf}})
 	h.must(nil, err)

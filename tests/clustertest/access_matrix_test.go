@@ -107,7 +107,7 @@ func TestEveryRouteByEveryKindOfKey(t *testing.T) {
 		switch path {
 		case "/v1/watch":
 			target += "?lens=none" // would not end
-		case "/v1/query", "/v1/skeptic", "/v1/layered", "/v1/constraints", "/v1/diff":
+		case "/v1/query", "/v1/skeptic", "/v1/layered", "/v1/constraints", "/v1/follow", "/v1/diff":
 			target += "?subject=here&aliases=false"
 		}
 		for _, n := range []*Node{leader, follower} {

@@ -100,6 +100,23 @@ def test_scopes_are_separate(url: str, name: str) -> None:
     assert name not in str(mine.explain("user", "employer"))
 
 
+def test_a_path_is_followed_within_the_scope(url: str, name: str) -> None:
+    memory = Memory(url, scope=name)
+    memory.remember("Ines", "sails_on", "Tern", "register", source_class="Expert")
+    memory.remember("Ines", "sails_on", Reference("Gull"), "diary")
+    memory.remember("Tern", "port", "Oban", "register")
+    memory.remember("Gull", "port", "Wick", "register")
+    Memory(url, scope=name + "2").remember("Omar", "sails_on", "Tern", "register")
+    assert str(memory.follow("Ines", "sails_on", "port")).split("\n  ") == [
+        '"Oban" (disputed)',
+        '"Ines" > "Tern" > "Oban" (disputed)',
+        'if the rival is right: "Ines" > "Gull" > "Wick" (disputed)',
+    ]
+    back = memory.follow("Oban", "^port", "^Sails On")
+    assert (back.text, back.chains[0].hops[1].value) == ("Ines", Reference("Ines"))
+    assert memory.follow("Ines", "sails_on", as_of=1_000_000).verdict == "none"
+
+
 def test_a_list_counts_as_a_whole_until_it_is_replaced(url: str, name: str) -> None:
     memory = Memory(url, scope=name)
     for stops in (["Alta", "Bodo", "Alta"], ["Bodo", "Cork"], ["Bodo", "Alta"]):

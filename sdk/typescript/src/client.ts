@@ -201,6 +201,11 @@ export class Client {
     return this.#read("/v1/find", query, options);
   }
 
+  /** The chains of answers along a path, such as `path: ["employer", "city"]`. A leading `^` goes backwards. */
+  follow(query: Query<"/v1/follow">, options?: CallOptions): Promise<Answer<"/v1/follow">> {
+    return this.#read("/v1/follow", query, options);
+  }
+
   /** The answers of one state as they arrive: a header, a row for each entity, and the end. Throws if it is cut off. */
   table(query?: Query<"/v1/table">, options?: CallOptions): AsyncGenerator<Schemas["TableLine"]> {
     return tableLines(this.#transport.stream({ ...options, path: "/v1/table", ...this.#fresh(query) }));

@@ -12,6 +12,7 @@ export { Client, type ClientOptions } from "./client.js";
 export { ApiError, BatchError, StemeDBError, UnreachableError, ValidationError, VerificationError } from "./errors.js";
 export type { CallOptions } from "./http/transport.js";
 export type { Change } from "./http/watch.js";
+export type { Chain, Followed, Hop } from "./memory/chains.js";
 export type { Candidate, Evidence, Explanation, Fact, SourcedValue } from "./memory/facts.js";
 export { Memory, type MemoryOptions, type Remembered, type RememberOptions } from "./memory/memory.js";
 export type { components, operations, paths } from "./openapi.js";

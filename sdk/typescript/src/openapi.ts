@@ -985,6 +985,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/follow": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Where a path of predicates leads from a subject
+         * @description Each hop has its answer, and each chain the verdict of its weakest hop. A list forks a chain, and so does the rival of a disputed answer. If a limit ends the walk, the response says `truncated`. With authentication on: the role read-only.
+         */
+        get: operations["follow"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/forget/prepare": {
         parameters: {
             query?: never;
@@ -2152,6 +2172,18 @@ export interface components {
             undecayed_support: number;
             voices: number;
         };
+        /** @description One way along a path. It forks wherever a hop leads to several values. */
+        Chain: {
+            /** @description Has one entry for each step of the path, up to the first that leads nowhere. */
+            hops: components["schemas"]["Hop"][];
+            /** @description One of the hops takes a rival. */
+            rival?: boolean;
+            /**
+             * @description That of the weakest hop. From weakest to strongest, the verdicts are none, tied, disputed, challenged, leading, single_source, settled and confirmed.
+             * @enum {string}
+             */
+            verdict: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none";
+        };
         /** @description One condition of readiness. */
         Check: {
             /** @description What is wrong and what to do. */
@@ -2755,6 +2787,31 @@ export interface components {
             /** @description The pattern or rule that matched, if the code has several. */
             rule?: string;
         };
+        /** @description Answers GET /v1/follow. */
+        FollowResponse: {
+            /** @description The ways along the path: first those that reach its end, then those that break off, then those that take a rival. */
+            chains: components["schemas"]["Chain"][];
+            /** @description Similar questions that have claims, if the first hop goes forwards and has none. */
+            did_you_mean?: components["schemas"]["Suggestion"][];
+            index: number;
+            lens: string;
+            next_cursor?: string;
+            /** @description Which limits were reached, and which values were followed under another spelling. */
+            notes?: string[];
+            /** @description Where the path starts. */
+            subject: string;
+            /** @description Names in a few words where the path ends, without the ends of rival chains. It is empty if the verdict is none. */
+            text: string;
+            /** @description Counts the chains of all pages. */
+            total: number;
+            /** @description A limit was reached, so that there may be other chains. Notes say which. */
+            truncated?: boolean;
+            /**
+             * @description The weakest among the chains that reach the end of the path and take no rival. Without such a chain it is none.
+             * @enum {string}
+             */
+            verdict: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none";
+        };
         /** @description The body of POST /v1/forget/prepare. It names a question, which a value may narrow, or a text, or all of the request's scope. */
         ForgetRequest: {
             /** @description The agent that wants to forget. */
@@ -2839,6 +2896,29 @@ export interface components {
             /** @description When the schedule will remove it, in Unix seconds; absent if it never will. */
             gone_at?: number;
             path: string;
+        };
+        /** @description One step of a chain. */
+        Hop: {
+            /** @description The answer that the hop rests on. It is absent if nothing is claimed. */
+            answer?: components["schemas"]["Answer"];
+            /** @description The hop goes from a value to a subject that has it. */
+            backwards?: boolean;
+            /** @description The answer is "not `to`". Only the last hop of a path can have it. */
+            denied?: boolean;
+            /** @description The entity at which the hop starts. */
+            from: string;
+            predicate: string;
+            /** @description The hop takes a value that lost. Rivals are followed only where the answer is disputed, tied or challenged. */
+            rival?: boolean;
+            /** @description `to` in words, with its unit, and with "not" before a denied value. */
+            text?: string;
+            /** @description The value that the hop leads to, or for a hop backwards a reference to the subject. It is absent if the hop leads nowhere. */
+            to?: components["schemas"]["Object"];
+            /**
+             * @description That of the value that the hop takes, since each value of a list is judged by itself. A rival has the verdict of its answer, and a hop that leads nowhere has none.
+             * @enum {string}
+             */
+            verdict: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none";
         };
         /** @description Answers GET /v1/sources/{hash}/impact: what rests on a source. */
         ImpactResponse: {
@@ -6585,6 +6665,121 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["FindResponse"];
+                };
+            };
+        };
+    };
+    follow: {
+        parameters: {
+            query: {
+                /**
+                 * @description Where the path starts; exact.
+                 * @example Semaglutide
+                 */
+                subject: string;
+                /**
+                 * @description A predicate; repeat it for each hop. With a leading `^`, the hop goes backwards to the subjects that have the entity as their value.
+                 * @example [
+                 *       "nausea_rate"
+                 *     ]
+                 */
+                path: string[];
+                /** @description A prefix such as `alice/`. Only subjects that have it are visited, and it is put before the subject and before text values that lack it. Default: the scope of the request or its key, if that ends in a slash. */
+                scope?: string;
+                /**
+                 * @description The lens that ranks the values.
+                 * @example skeptic
+                 */
+                lens?: string;
+                /**
+                 * @description Current stages, separated by commas. Default: all but Deprecated and Rejected.
+                 * @example Proposed,Approved
+                 */
+                lifecycle?: string;
+                /** @description Claims of this epoch. */
+                epoch?: string;
+                /**
+                 * @description Claims of this source class.
+                 * @example Clinical
+                 */
+                source_class?: string;
+                /** @description Claims that this agent signed. */
+                agent_id?: string;
+                /** @description Claims on this source. */
+                source_hash?: string;
+                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                source?: string;
+                /**
+                 * @description Least stated confidence, before decay.
+                 * @example 0.5
+                 */
+                min_confidence?: number;
+                /**
+                 * @description Shows superseded claims, claims on retracted sources, quarantined claims, or several of these.
+                 * @example superseded,retracted,quarantined
+                 */
+                include?: string;
+                /**
+                 * @description Reads the question under every name of its subject; the explanation lists them.
+                 * @example true
+                 */
+                aliases?: boolean;
+                /**
+                 * @description Numbers this far apart count as one value: a distance (0.5) or a part of the larger magnitude (1%).
+                 * @example 1%
+                 */
+                tolerance?: string;
+                /**
+                 * @description A concept path does not contradict the paths below it, but counts for the strongest of them.
+                 * @example false
+                 */
+                hierarchy?: boolean;
+                /**
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one the answer is weighed by class, and status and conflict_score ignore age.
+                 * @example none
+                 */
+                decay?: string;
+                /**
+                 * @description What is one voice: a source, however many agents read it, or each agent on each source.
+                 * @example sources
+                 */
+                voices?: "sources" | "agents";
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                as_of?: string;
+                /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                known_at?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
+                 * @example 100
+                 */
+                limit?: number;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The chains with their answers. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["FollowResponse"];
                 };
             };
         };

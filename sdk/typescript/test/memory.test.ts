@@ -37,6 +37,21 @@ test("going back to an earlier value at once takes effect", async () => {
   }
 });
 
+test("a path is followed within the scope", async () => {
+  const memory = memoryOf("ada", { scope: "fleet" });
+  await memory.remember("Ines", "sails_on", "Tern", "register", { source_class: "Expert" });
+  await memory.remember("Ines", "sails_on", reference("Gull"), "diary");
+  await memory.remember("Tern", "port", "Oban", "register");
+  await memory.remember("Gull", "port", "Wick", "register");
+  await memoryOf("ada", { scope: "fleet2" }).remember("Omar", "sails_on", "Tern", "register");
+  assert.deepEqual(String(await memory.follow("Ines", ["sails_on", "port"])).split("\n  "), [
+    '"Oban" (disputed)',
+    '"Ines" > "Tern" > "Oban" (disputed)',
+    'if the rival is right: "Ines" > "Gull" > "Wick" (disputed)',
+  ]);
+  assert.equal((await memory.follow("Oban", ["^port", "^Sails On"])).text, "Ines");
+});
+
 test("a replaced claim is explained as past", async () => {
   const memory = memoryOf("ada");
   for (const keeper of ["Ines", "Omar"]) await memory.remember("lighthouse", "keeper", keeper, "roster");

@@ -45,6 +45,7 @@ func Expected() map[string]auth.Access {
 		"GET /v1/subjects/{name}":       auth.Read,
 		"GET /v1/directory":             auth.Read,
 		"GET /v1/table":                 auth.Read,
+		"GET /v1/follow":                auth.Read,
 		"GET /v1/find":                  auth.Read,
 		"GET /v1/lint":                  auth.Read,
 		"GET /v1/trace/{hash}":          auth.Read,

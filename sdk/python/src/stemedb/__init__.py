@@ -4,6 +4,7 @@ Start with Memory, or with Client and Claim for the whole API. `stemedb.types` h
 answers, and `stemedb.options` those of keyword arguments.
 """
 
+from .chains import Followed
 from .claim import Claim, Signature, source_hash
 from .client import AsyncClient, Client
 from .dataframes import from_dataframe, to_dataframe
@@ -36,6 +37,7 @@ __all__ = [
     "Explanation",
     "ExportReport",
     "Fact",
+    "Followed",
     "InvalidError",
     "Key",
     "Keyring",

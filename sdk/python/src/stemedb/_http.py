@@ -23,7 +23,7 @@ else:
 CLUSTER_HEADER = "X-Stemedb-Cluster"
 
 _MAX_ANSWER_BYTES = 256 << 20
-_REPEATED_PARAMETERS = frozenset({"where", "show"})  # other lists are joined by commas
+_REPEATED_PARAMETERS = frozenset({"path", "where", "show"})  # other lists are joined by commas
 
 
 @dataclass

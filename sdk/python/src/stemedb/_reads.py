@@ -167,6 +167,18 @@ class Reads:
         query = {"where": where, "subject": subject, "sort": sort, "show": show, "lens": lens}
         return await self._get(types.FindResponse, "/v1/find", options, **query)
 
+    async def follow(
+        self,
+        subject: str,
+        *path: str,
+        scope: str | None = None,
+        lens: str | None = None,
+        **options: Unpack[Read],
+    ) -> types.FollowResponse:
+        """Return the chains of answers along a path of predicates. A leading ^ goes backwards."""
+        query = {"subject": subject, "path": path, "scope": scope, "lens": lens}
+        return await self._get(types.FollowResponse, "/v1/follow", options, **query)
+
     async def table(
         self,
         *where: str,
@@ -340,7 +352,7 @@ class Reads:
             partial.replace(path)
 
     async def _get(
-        self, _answer: type[T], path: str, options: Mapping[str, object], **query: object
+        self, _answer: type[T], path: str, options: Mapping[str, object], /, **query: object
     ) -> T:
         return cast(T, await self._cluster.read(path, **options, **query))
 

@@ -113,6 +113,7 @@ class Client:
     describe = blocking(AsyncClient.describe)
     directory = blocking(AsyncClient.directory)
     find = blocking(AsyncClient.find)
+    follow = blocking(AsyncClient.follow)
     table = blocking(AsyncClient.table)
     lint = blocking(AsyncClient.lint)
     subjects = blocking(AsyncClient.subjects)

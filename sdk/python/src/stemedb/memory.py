@@ -8,10 +8,11 @@ from typing import Any, ClassVar, NamedTuple, Self, Unpack, cast
 from . import _lists, types
 from ._io import blocking
 from ._scope import Scope
+from .chains import Followed, _followed
 from .claim import Claim, ClaimOptions
 from .client import AsyncClient, Client, _BlockingCore
 from .entries import Supersession
-from .errors import APIError, BatchError, StemeDBError
+from .errors import APIError, BatchError, InvalidError, StemeDBError
 from .facts import Explanation, Fact, Remembered, _explanation, _fact, _show
 from .keys import Key, default_key
 from .options import Connection, Read
@@ -155,6 +156,23 @@ class AsyncMemory:
         values = (await self.client.skeptic(*question, **reading))["claims"]
         claims = (await self.client.query(*question, **reading))["assertions"]
         return _explanation(self._scope, answer, values, claims, notes)
+
+    async def follow(self, subject: str, *path: str, **options: Unpack[Read]) -> Followed:
+        """Return where a path of predicates leads from a subject.
+
+        A predicate with a leading ^ goes backwards, to the subjects that have that value.
+        """
+        if not path:
+            raise InvalidError("missing_parameter", "path", "give a predicate for each hop")
+        steps, notes = list[str](), list[str]()
+        for step in path:
+            mark = "^" if step.startswith("^") else ""
+            (start, predicate), _, more = await self._names(subject, step.removeprefix(mark))
+            steps.append(mark + predicate)
+            notes += [note for note in more if note not in notes]
+        reading: Read = {**options, **self._scope.reading}
+        found = await self.client.follow(start, *steps, scope=self._scope.prefix or None, **reading)
+        return _followed(self._scope, found, notes)
 
     async def _names(self, subject: str, predicate: str, source: str = "") -> _Names:
         subject, predicate = self._scope.question(subject, predicate)
@@ -306,3 +324,4 @@ class Memory:
     forget = blocking(AsyncMemory.forget)
     recall = blocking(AsyncMemory.recall)
     explain = blocking(AsyncMemory.explain)
+    follow = blocking(AsyncMemory.follow)

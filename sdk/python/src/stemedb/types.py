@@ -1660,6 +1660,31 @@ class FindResponse(TypedDict):
     index: int
 
 
+Hop = TypedDict(
+    "Hop",
+    {
+        "from": str,
+        "predicate": str,
+        "backwards": NotRequired[bool],
+        "to": NotRequired[Object],
+        "text": NotRequired[str],
+        "denied": NotRequired[bool],
+        "verdict": Literal[
+            "confirmed",
+            "single_source",
+            "leading",
+            "disputed",
+            "tied",
+            "settled",
+            "challenged",
+            "none",
+        ],
+        "rival": NotRequired[bool],
+        "answer": NotRequired[Answer],
+    },
+)
+
+
 class ImpactResponse(TypedDict):
     source: Source
     claims: int
@@ -1894,6 +1919,14 @@ class AnswerResponse(TypedDict):
     index: int
 
 
+class Chain(TypedDict):
+    verdict: Literal[
+        "confirmed", "single_source", "leading", "disputed", "tied", "settled", "challenged", "none"
+    ]
+    rival: NotRequired[bool]
+    hops: list[Hop]
+
+
 class ConflictsResponse(TypedDict):
     questions: list[ContestedQuestion]
     total: NotRequired[int]
@@ -1924,6 +1957,22 @@ class ExtractResponse(TypedDict):
     malformed: NotRequired[str]
     claims: list[ExtractedClaim]
     notes: NotRequired[list[str]]
+    index: int
+
+
+class FollowResponse(TypedDict):
+    subject: str
+    text: str
+    verdict: Literal[
+        "confirmed", "single_source", "leading", "disputed", "tied", "settled", "challenged", "none"
+    ]
+    chains: list[Chain]
+    total: int
+    lens: str
+    truncated: NotRequired[bool]
+    notes: NotRequired[list[str]]
+    did_you_mean: NotRequired[list[Suggestion]]
+    next_cursor: NotRequired[str]
     index: int
 
 

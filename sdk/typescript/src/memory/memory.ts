@@ -7,7 +7,8 @@ import type { Signer } from "../signing/key.js";
 import { markList } from "../signing/list.js";
 import { type ClaimDraft, signClaim, signSupersession, unixSeconds } from "../signing/sign.js";
 import type { Value } from "../signing/value.js";
-import type { Schemas } from "../types.js";
+import type { Query, Schemas } from "../types.js";
+import { Followed } from "./chains.js";
 import { Explanation, Fact, show } from "./facts.js";
 import { type Question, Scope } from "./scope.js";
 
@@ -167,6 +168,29 @@ export class Memory {
       this.client.query({ ...query, limit }),
     ]);
     return new Explanation(this.#scope, answer, claims, assertions, notes);
+  }
+
+  /** Where a path of predicates leads. One with a leading `^` goes backwards, to the subjects that have that value. */
+  async follow(
+    subject: string,
+    path: readonly string[],
+    options?: Omit<Query<"/v1/follow">, "subject" | "path" | "scope">,
+  ): Promise<Followed> {
+    const steps = await Promise.all(
+      path.map(async (step) => {
+        const mark = step.startsWith("^") ? "^" : "";
+        const { question, notes } = await this.#names(subject, step.slice(mark.length));
+        return { start: question.subject, step: mark + question.predicate, notes };
+      }),
+    );
+    const found = await this.client.follow({
+      ...options,
+      ...this.#scope.reading,
+      subject: steps[0]?.start ?? subject,
+      path: steps.map(({ step }) => step),
+      scope: this.#scope.prefix || undefined,
+    });
+    return new Followed(this.#scope, found, [...new Set(steps.flatMap(({ notes }) => notes))]);
   }
 
   async #names(subject: string, predicate: string, source = ""): Promise<Names> {

@@ -1,0 +1,54 @@
+package api
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/query"
+)
+
+func followRoute() route {
+	path := fmt.Sprintf(`{"type":"array","items":{"type":"string","minLength":1},"minItems":1,"maxItems":%d}`, v1.MaxHops)
+	return read(parseFollow, query.Reader.Follow, route{
+		path: "/v1/follow", access: auth.Read, scope: followScope, endpoint: "follow",
+		id: "follow", tag: tagAnswers, summary: "Where a path of predicates leads from a subject",
+		description: "Each hop has its answer, and each chain the verdict of its weakest hop. A list forks a chain, and so does the rival of a disputed answer. " +
+			"If a limit ends the walk, the response says `truncated`.",
+		params: slices.Concat([]paramDoc{
+			{in: inQuery, name: "subject", schema: nameSchema, required: true, example: "Semaglutide", description: "Where the path starts; exact."},
+			{in: inQuery, name: "path", schema: path, required: true, repeated: true, example: "nausea_rate",
+				description: "A predicate; repeat it for each hop. With a leading `^`, the hop goes backwards to the subjects that have the entity as their value."},
+			{in: inQuery, name: "scope", schema: `{"type":"string"}`,
+				description: "A prefix such as `alice/`. Only subjects that have it are visited, and it is put before the subject and before text values that lack it. " +
+					"Default: the scope of the request or its key, if that ends in a slash."},
+		}, briefParams()),
+		answers: []answerDoc{{http.StatusOK, "The chains with their answers.", v1.MediaJSON, "FollowResponse"}},
+		codes:   []string{v1.CodeUnknownLens, v1.CodeBadCursor},
+	})
+}
+
+// followScope checks where a path starts. The reader keeps the rest of it within the key's scope.
+func followScope(c *call) error {
+	if c.query.Get("scope") != "" {
+		return checkSubject(c, "scope")
+	}
+	return checkSubject(c, "subject")
+}
+
+func parseFollow(c *call) query.FollowRequest {
+	q := &c.query
+	f := query.FollowRequest{
+		Ask: q.askOf(q.subjectOnly()), Lens: q.lens(query.DefaultLens), Path: q.terms("path", v1.MaxHops),
+		Scope: norm.NFC.String(strings.TrimSuffix(q.Get("scope"), "*")), Window: q.window(), Patience: c.patience(),
+	}
+	if len(f.Path) == 0 {
+		q.refuse(missing("path", "name a predicate for each hop, as in path=employer&path=city"))
+	}
+	return f
+}
