@@ -1,17 +1,27 @@
-// Package stranger measures whether an agent that has written none of the claims
-// can answer plain questions through the MCP tools, and at what cost.
+// Package stranger examines whether a model that has seen neither the data nor the code can answer
+// plain questions through the MCP tools. It passes with 19 of 20 right in at most 30 calls.
 //
-// The stranger is a script, not a model. It knows how English questions are built
-// and how the tools lay out their answers, but no subject, predicate or synonym.
-// It may use only listed tools and arguments, and never sees the expected answers.
+// The evidence is written as agents write it: with other spellings, synonyms, mixed units, lists and
+// updates, and without descriptions of predicates. The files are in testdata:
 //
-// Each folder of testdata is a set, run on a node of its own:
+//   - evidence.jsonl has on each line an "agent" and the arguments of one tool, under the tool's
+//     name. Agents such as helper#1 and helper#2 have one name and two signing keys. A later line
+//     refers to the claim of a line with a "label" as {label}. {"mark":true} notes the time.
+//   - questions.txt has one question on each line, where {mark} stands for that time.
+//   - answers.jsonl has the right answer to each, and calls whose output shows it.
 //
-//   - evidence.jsonl: on each line a claim, as the arguments of the tool state plus
-//     "agent"; or {"describe": PREDICATE}, {"settle": ARGUMENTS} or {"mark": true}.
-//   - questions.txt: one question a line. {mark} stands for the time of the mark.
-//   - answers.jsonl: for each question {"says": [...], "not": [...]}, the words that
-//     the stranger's reply must and must not contain. Tool output is not judged.
+// To examine a model, start an empty node, and run:
 //
-// The sets are invented and model-labelled.
+//	go build -o stranger ./tests/stranger/cmd
+//	./stranger URL load >questions.txt
+//
+// Give the model those questions, and no other way to the node than these two commands:
+//
+//	./stranger URL tools
+//	./stranger URL call search '{"query":"words"}'
+//
+// Each call is added to the file that STRANGER_LOG names, so that the calls can be counted.
+//
+// The test of this package uses no model. It only checks that the tools can show every answer, and
+// so says nothing of how well a model finds them. The set is invented and model-labelled.
 package stranger
