@@ -70,7 +70,28 @@ func (c *call) addAnswer(ctx context.Context, p *page, q client.Query) error {
 	if got.Verdict == v1.VerdictNone {
 		p.suggest(got.DidYouMean, callText("search", arguments{"query": q.Subject + " " + q.Predicate}))
 	}
-	return c.addClasses(ctx, p, q)
+	if err := c.addClasses(ctx, p, q); err != nil || q.AsOf == nil {
+		return err
+	}
+	return c.addStatedLater(ctx, p, got.Shown, *q.AsOf)
+}
+
+// addStatedLater adds the claims that count at a past time by their period of validity. The list
+// of the claims that were made by then lacks them.
+func (c *call) addStatedLater(ctx context.Context, p *page, shown []v1.AnswerValue, asOf uint64) error {
+	for _, value := range shown {
+		for _, source := range value.Sources {
+			if source.Timestamp <= asOf {
+				continue
+			}
+			claim, err := c.Client.Get(ctx, source.Claim, client.Consistency{})
+			if err != nil {
+				return err
+			}
+			p.rows = append(p.rows, c.claimRow(ctx, &claim.Assertion, false))
+		}
+	}
+	return nil
 }
 
 // addClasses adds the answer of each source class if the lens is layered.
