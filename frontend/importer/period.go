@@ -100,15 +100,13 @@ func (p *Plan) surveyBounds(row table.Row, survey *table.DateSurvey) {
 func (p *Plan) adoptBoundsFormat(survey *table.DateSurvey) error {
 	format, err := survey.Format()
 	switch {
-	case p.dateFormat != "" && (err != nil || format == ""):
-		return nil // a date that does not fit is refused with its row
-	case p.dateFormat != "" && format != p.dateFormat:
-		err = errors.New("day and month are in another order than in the timestamps: choose --date-format dmy or mdy")
-	}
-	if err != nil {
+	case p.dateFormat == "" && err != nil:
 		return fmt.Errorf("the dates of valid_from and valid_until: %w", err)
+	case p.dateFormat == "":
+		p.dateFormat = format
+	case format != "" && format != p.dateFormat:
+		return errors.New("valid_from and valid_until have day and month in another order than the timestamps: choose --date-format dmy or mdy")
 	}
-	p.dateFormat = format
 	return nil
 }
 

@@ -35,6 +35,8 @@ func TestPeriodsOfValidity(t *testing.T) {
 		{"a mark of the user's", "a,x,1950,now", func(m *Mapping) { m.Missing = []string{"now"} }, `{"valid_from":"1950"}`},
 		{"one column shows the order", "a,x,01/02/1950,25/12/1960", nil, `{"valid_from":"1950-02-01","valid_until":"1960-12-25"}`},
 		{"no column shows it", "a,x,01/02/1950,03/04/1960", nil, "--date-format dmy or mdy"},
+		{"the timestamps show it", "a,25/12/2020,01/02/1950,", func(m *Mapping) { m.TimestampColumn = "v" }, `{"valid_from":"1950-02-01"}`},
+		{"the timestamps differ", "a,25/12/2020,12/25/1950,", func(m *Mapping) { m.TimestampColumn = "v" }, "in another order"},
 		{"a zone", "a,x,1995-07-01,", func(m *Mapping) { m.Timezone = "Asia/Tokyo" }, `{"valid_from":"1995-06-30T15:00:00Z"}`},
 		{"years beside unix time", "a,x,1889,86400", func(m *Mapping) { m.DateFormat = table.UnixSeconds }, `{"valid_from":"1889","valid_until":"1970-01-02"}`},
 		{"a list", "a,x;y,1950,", func(m *Mapping) { m.Split = ";" }, `"valid_from":"1950"`},
