@@ -134,9 +134,27 @@ func (c *call) introduce(ctx context.Context) {
 	me := assertion.AgentOf(c.Key)
 	names, err := c.Client.AgentNames(ctx, []assertion.AgentID{me}, client.Consistency{})
 	if err == nil && names[me] != c.Name {
+		if warning := c.newKeyWarning(ctx); warning != "" {
+			c.notes = append(c.notes, "Warning: "+warning)
+		}
 		err = c.Client.NameAgent(ctx, c.Key, c.Name)
 	}
 	if err != nil && !outOfScope(err) {
 		c.notes = append(c.notes, "Note: your name was not stored: "+errorText(err))
 	}
+}
+
+// newKeyWarning explains that another signing key has the agent's name, or is "" if none has.
+func (c *call) newKeyWarning(ctx context.Context) string {
+	if c.Name == "" {
+		return ""
+	}
+	for _, other := range c.agentNames(ctx).Called(c.Name) {
+		if other != assertion.AgentOf(c.Key) {
+			return fmt.Sprintf("the name %s was used with another signing key, @%s, whose claims you cannot correct or retract. "+
+				"If that was you, tell your user to keep the key file between runs, or to set %s",
+				excerpt(c.Name, minValueWidth), other.Short(), client.SigningKeyVariable)
+		}
+	}
+	return ""
 }

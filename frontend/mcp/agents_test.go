@@ -11,7 +11,7 @@ import (
 
 func TestWhoSaidItAndWhen(t *testing.T) {
 	c := clustertest.Start(t, clustertest.Options{Nodes: 1}).Client()
-	for name, test := range map[string]func(*testing.T, *client.Client){"names": testNames, "conclusions": testConclusions, "times": testTimes} {
+	for name, test := range map[string]func(*testing.T, *client.Client){"names": testNames, "conclusions": testConclusions, "times": testTimes, "new key": testNewKey} {
 		t.Run(name, func(t *testing.T) { test(t, c) })
 	}
 }
@@ -75,4 +75,18 @@ func testTimes(t *testing.T, c *client.Client) {
 	agent.Call(`ask {`+question+`,"known_at":"1975-01-01"}`, "nothing (none)")
 	agent.Refused(`ask {`+question+`,"as_of":"1920-01-01"}`, "before 1970")
 	agent.Refused(`ask {`+question+`,"as_of":"1990"}`, "give a date")
+}
+
+func testNewKey(t *testing.T, c *client.Client) {
+	started := func(key string) *mcptest.Agent {
+		return mcptest.InMemory(t, New(Config{Client: c, Key: claimtest.Key(key), Name: "porter"}))
+	}
+	const claim, warning = `{"subject":"Gate 2","predicate":"code","source":"sign","value":`, "was used with another signing key"
+	first, second := started("first start"), started("second start")
+	mustLack(t, first.Call(`state `+claim+`"red"}`), warning)
+	mustLack(t, first.Call(`correct `+claim+`"blue"}`, "replaces #"), "replaced nothing")
+	first.Call(`correct {"subject":"Gate 2","predicate":"code","source":"plan","value":"blue"}`, "replaced nothing")
+	second.Refused(`correct `+claim+`"green"}`, "you have no claim", warning)
+	second.Call(`state `+claim+`"green"}`, warning)
+	mustLack(t, second.Call(`state `+claim+`"grey"}`), warning)
 }

@@ -58,7 +58,13 @@ func (c *call) correct(ctx context.Context) (string, error) {
 	}
 	if len(drafts[0].corrects) == 0 {
 		if drafts[0].corrects, err = c.outdated(drafts, own); err != nil {
+			if warning := c.newKeyWarning(ctx); warning != "" && len(own.Assertions) == 0 {
+				err = fmt.Errorf("%w. Warning: %s", err, warning)
+			}
 			return "", err
+		}
+		if len(drafts[0].corrects) == 0 {
+			c.notes = append(c.notes, "Note: this replaced nothing, because none of your current claims on the question differs from it")
 		}
 	}
 	reports, err := c.storeAll(ctx, drafts)

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from fake_node import OK, FakeNodes
-from stemedb import AsyncClient, AsyncMemory, Client, Key, Memory, StemeDBError
+from stemedb import AgentKeyWarning, AsyncClient, AsyncMemory, Client, Key, Memory, StemeDBError
 
 
 def test_a_copy_is_the_same_agent_in_the_same_scope(
@@ -81,3 +81,27 @@ def test_a_key_from_the_environment(
     with pytest.raises(StemeDBError, match="STEMEDB_SIGNING_KEY holds no signing key") as refusal:
         Key.from_env()
     assert "5e5e" not in str(refusal.value)
+
+
+@pytest.mark.filterwarnings("error::stemedb.AgentKeyWarning")
+def test_a_name_with_a_new_key_is_warned_once(url: str, name: str, key: Key) -> None:
+    assert "notes" not in Memory(url, agent=name, scope=name).remember("me", "city", "Graz", "chat")
+    same = Memory(url, agent=name, scope=name).correct("me", "city", "Linz", "call")
+    assert "replaced nothing" not in str(same)
+
+    with pytest.warns(AgentKeyWarning, match=f'"{name}" has the new key {key.agent_id[:12]}'):
+        stored = Memory(url, agent=name, scope=name, key=key).correct("me", "city", "Wels", "chat")
+    assert "replaced nothing" in stored["notes"][0]
+    assert "STEMEDB_SIGNING_KEY" in stored["notes"][1]
+    Memory(url, agent=name, scope=name, key=key).remember("me", "pet", "cat", "chat")
+
+    with pytest.warns(AgentKeyWarning, match="the two count as one"):
+        Memory(url, agent=name + "2", scope=name, key=key).remember("me", "car", "none", "chat")
+
+
+def test_a_restricted_api_key_writes_without_a_name(secured: tuple[str, str], name: str) -> None:
+    url, root = secured
+    body = {"role": "write", "subject_prefix": name + "/"}
+    secret = Client(url, api_key=root).request("POST", "/v1/keys", body)["secret"]
+    memory = Memory(url, agent=name, scope=name, api_key=secret)
+    assert "notes" not in memory.remember("me", "city", "Graz", "chat")

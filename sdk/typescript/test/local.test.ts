@@ -77,3 +77,19 @@ test("a key from the environment", async (t) => {
   process.env.STEMEDB_SIGNING_KEY = "5e".repeat(31);
   await assert.rejects(keyFromEnv(), { code: "key_invalid", message: /^STEMEDB_SIGNING_KEY holds no signing key/ });
 });
+
+test("a name with a new key is warned once, and correct says that it replaced nothing", async (t) => {
+  const warned = t.mock.method(process, "emitWarning", () => {});
+  const [path, key] = [temporaryFolder(), await Key.generate()];
+  const memories = [{}, { key }, { key }, { key, agent: "other" }].map(
+    (options) => new Memory({ path, agent: "porter", ...options }),
+  );
+  t.after(() => Promise.all(memories.map((memory) => memory.close())));
+  const notes = [];
+  for (const [i, memory] of memories.entries())
+    notes.push(String((await memory.correct("Gate", "code", i, "sign")).notes));
+  assert.match(notes[1] ?? "", /replaced nothing.*"porter" has the new key/);
+  assert.doesNotMatch(notes[2] ?? "", /replaced nothing|new key/);
+  assert.match(notes[3] ?? "", /the two count as one/);
+  assert.equal(warned.mock.callCount(), 2);
+});

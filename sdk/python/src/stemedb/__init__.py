@@ -4,6 +4,7 @@ Start with Memory, or with Client and Claim for the whole API. `stemedb.types` h
 answers, and `stemedb.options` those of keyword arguments.
 """
 
+from ._introduction import AgentKeyWarning
 from .chains import Followed
 from .claim import Claim, Signature, source_hash
 from .client import AsyncClient, Client
@@ -27,6 +28,7 @@ from .values import Reference, Value, value_of
 
 __all__ = [
     "APIError",
+    "AgentKeyWarning",
     "AsyncClient",
     "AsyncMemory",
     "BatchError",

@@ -6,6 +6,7 @@ from contextlib import aclosing, suppress
 from typing import Any, ClassVar, NamedTuple, Self, Unpack, cast
 
 from . import _lists, types
+from ._introduction import Introduction
 from ._io import blocking
 from ._scope import Scope
 from .chains import Followed, _followed
@@ -21,6 +22,10 @@ from .values import Value
 _CONFIDENCE = 0.8  # above it, the content defence quarantines claims of little-trusted agents
 _MAX_CORRECTED = 16  # by one request
 _NO_ROUTE = (404, 405)  # how a node of version 0.2 answers for a newer route
+_NOTHING_REPLACED = (
+    "this replaced nothing: the agent's key has no other claim on the question, "
+    "and the claims of other keys stay"
+)
 _OLD_NODE = "the node is of version 0.2 and gives no verdicts; upgrade it, or use Client.skeptic"
 
 
@@ -58,6 +63,7 @@ class AsyncMemory:
     ) -> None:
         self._scope, self._exact_names = Scope(scope), exact_names
         self._agent, self._key = agent, key
+        self._introduction = Introduction(agent)
         self.client = self._client_type(url, **options)
 
     def __getstate__(self) -> dict[str, Any]:
@@ -105,8 +111,8 @@ class AsyncMemory:
         names = await self._names(subject, predicate, source)
         claims = [each.sign(self.key) for each in await self._next_claims(names, values, options)]
         if not listed:
-            return self._remembered(await self.client.assert_claim(claims[0]), names)
-        return self._remembered(_as_one(await self.client.assert_batch(claims)), names)
+            return await self._remembered(await self.client.assert_claim(claims[0]), names)
+        return await self._remembered(_as_one(await self.client.assert_batch(claims)), names)
 
     async def correct(
         self,
@@ -117,7 +123,10 @@ class AsyncMemory:
         reason: str = "",
         **options: Unpack[ClaimOptions],
     ) -> Remembered:
-        """Replace everything that this agent has said on the question."""
+        """Replace everything that this agent has said on the question.
+
+        If it has said nothing, the value is stored all the same, and `notes` says so.
+        """
         names = await self._names(subject, predicate, source)
         (claim,) = await self._next_claims(names, [value], options)
         earlier = [each for each in await self._own_hashes(names.question) if each != claim.hash]
@@ -126,7 +135,9 @@ class AsyncMemory:
             for each in earlier[_MAX_CORRECTED:]:
                 replacement = Supersession(each, "Replaces", claim.hash, reason)
                 await self.client.submit(replacement.sign(self.key))
-        return self._remembered(answer, names)
+        if not earlier:
+            names.notes.append(_NOTHING_REPLACED)
+        return await self._remembered(answer, names)
 
     async def forget(self, subject: str, predicate: str, reason: str = "") -> int:
         """Retract this agent's claims on the question, and count them. The history keeps them."""
@@ -240,7 +251,7 @@ class AsyncMemory:
             if (signature["agent_id"], signature["log_index"]) == (agent_id, claim["log_index"])
         ]
 
-    def _remembered(self, stored: types.AssertResponse, names: _Names) -> Remembered:
+    async def _remembered(self, stored: types.AssertResponse, names: _Names) -> Remembered:
         """Add the notes, and drop the warnings that name a subject of another scope."""
         answer = cast(Remembered, stored)
         if "warnings" in answer:
@@ -255,8 +266,8 @@ class AsyncMemory:
             "which the same source gave before"
             for each in answer.get("replaced", ())
         ]
-        if names.notes or replaced:
-            answer["notes"] = names.notes + replaced
+        if notes := names.notes + replaced + await self._introduction.make(self.client, self.key):
+            answer["notes"] = notes
         return answer
 
 

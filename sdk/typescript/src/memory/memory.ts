@@ -10,6 +10,7 @@ import type { Value } from "../signing/value.js";
 import type { Query, Schemas } from "../types.js";
 import { Followed } from "./chains.js";
 import { Explanation, Fact, show } from "./facts.js";
+import { DEFAULT_AGENT, Introduction } from "./introduction.js";
 import { type Question, Scope } from "./scope.js";
 
 export interface MemoryOptions extends ClientOptions {
@@ -48,6 +49,8 @@ interface Names {
 /** Above this, the content defence quarantines the claims of agents with little trust. */
 const DEFAULT_CONFIDENCE = 0.8;
 const MAX_CORRECTED_AT_ONCE = 16;
+const NOTHING_REPLACED =
+  "this replaced nothing: the agent's key has no other claim on the question, and the claims of other keys stay";
 const OLD_NODE = "the node is of version 0.2 and gives no verdicts; upgrade it, or use client.skeptic";
 
 /** Whether a node of version 0.2 has refused a newer route. */
@@ -58,6 +61,7 @@ export class Memory {
   readonly client: Client;
   readonly #scope: Scope;
   readonly #agent: string;
+  readonly #introduction: Introduction;
   readonly #exactNames: boolean;
   readonly #node?: PrivateNode;
   #key?: Signer;
@@ -74,7 +78,8 @@ export class Memory {
       ...(this.#node ? { fetch: this.#node.fetch } : { apiKey: connection.apiKey ?? setting("STEMEDB_API_KEY") }),
     });
     this.#scope = new Scope(scope);
-    this.#agent = agent ?? "default";
+    this.#agent = agent ?? DEFAULT_AGENT;
+    this.#introduction = new Introduction(this.#agent);
     this.#exactNames = exactNames ?? false;
     this.#key = key;
   }
@@ -109,7 +114,7 @@ export class Memory {
     return this.#remembered(await this.client.assert(named[0] as SignedClaim), names);
   }
 
-  /** Replaces everything that this agent has said on the question. */
+  /** Replaces everything that this agent has said on the question. If that is nothing, `notes` says so. */
   async correct(
     subject: string,
     predicate: string,
@@ -133,6 +138,7 @@ export class Memory {
         await this.client.supersede(await signSupersession(key, { superseded, by, type: "Replaces", reason }));
       }
     }
+    if (earlier.length === 0) names.notes.push(NOTHING_REPLACED);
     return this.#remembered(answer, names);
   }
 
@@ -270,14 +276,14 @@ export class Memory {
   }
 
   /** Adds the notes, and drops the warnings that name a subject of another scope. */
-  #remembered(answer: Remembered, names: Names): Remembered {
+  async #remembered(answer: Remembered, names: Names): Promise<Remembered> {
     answer.warnings &&= answer.warnings.filter(
       ({ field, existing }) => field !== "subject" || existing.every((name) => this.#scope.contains(name)),
     );
     const replaced = (answer.replaced ?? []).map(
       ({ object }) => `this replaces ${show(this.#scope.shownValue(object))}, which the same source gave before`,
     );
-    const notes = [...names.notes, ...replaced];
+    const notes = [...names.notes, ...replaced, ...(await this.#introduction.make(this.client, await this.key()))];
     return notes.length > 0 ? { ...answer, notes } : answer;
   }
 }

@@ -11,3 +11,7 @@ export function defaultKey(agent: string): Promise<Signer> {
 export function setting(name: string): string | undefined {
   return process.env[name] || undefined;
 }
+
+export function warn(message: string, type: string): void {
+  process.emitWarning(message, type);
+}

@@ -16,3 +16,7 @@ export function defaultKey(agent: string): Promise<Signer> {
 export function setting(_name: string): string | undefined {
   return undefined;
 }
+
+export function warn(message: string, type: string): void {
+  console.warn(`${type}: ${message}`);
+}
