@@ -216,12 +216,12 @@ image: build ## Build the container image from the static binaries
 	@mkdir -p bin/data
 	docker build -f deploy/Dockerfile -t $(IMAGE) .
 
-dist: ## Build a release into dist/: archives, .deb, .rpm, images, SBOMs; VERSION= PLATFORMS= SIGNING_KEY=
+dist: $(NODE_MODULES) ## Build a release into dist/: archives, .deb, .rpm, images, wheels, npm packages, SBOMs; VERSION= PLATFORMS= SIGNING_KEY=
 	$(GO) -C deploy/packaging build -o ../../.cache/packaging .
 	.cache/packaging -source . -output "$(DIST)" -version '$(VERSION)' -commit '$(COMMIT)' -time '$(SOURCE_DATE_EPOCH)' \
 		-platforms '$(PLATFORMS)' -maintainer "$(MAINTAINER)" -signing-key "$(SIGNING_KEY)"
 
-test-dist: ## Build a release for this machine and install each part of it in a container; needs a Docker engine
+test-dist: $(NODE_MODULES) ## Build a release for this machine and install each part of it in a container; needs a Docker engine
 	scripts/test-dist.sh
 
 clean: ## Remove what was built and cached here

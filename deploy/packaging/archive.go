@@ -13,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/klauspost/compress/flate"
 	"github.com/klauspost/compress/gzip"
 )
 
@@ -51,6 +52,20 @@ func readFiles(dir string, mode int64, patterns ...string) ([]file, error) {
 	return files, nil
 }
 
+// readTree reads the files with these extensions in and below dir, named by their paths in it.
+func readTree(dir string, extensions ...string) (files []file, err error) {
+	tree := os.DirFS(dir)
+	err = fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() || !slices.Contains(extensions, path.Ext(name)) {
+			return err
+		}
+		data, err := fs.ReadFile(tree, name)
+		files = append(files, file{name: name, mode: readable, data: data})
+		return err
+	})
+	return files, err
+}
+
 // below returns the files as they are named inside a folder.
 func below(folder string, files []file) []file {
 	files = slices.Clone(files)
@@ -81,6 +96,7 @@ func writeTarGz(w io.Writer, files []file, modified time.Time) error {
 
 func writeZip(w io.Writer, files []file, modified time.Time) error {
 	archive := zip.NewWriter(w)
+	archive.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) { return flate.NewWriter(w, flate.DefaultCompression) })
 	for _, f := range files {
 		header := &zip.FileHeader{Name: f.name, Method: zip.Deflate, Modified: modified}
 		header.SetMode(fs.FileMode(f.mode))

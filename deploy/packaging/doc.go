@@ -1,6 +1,6 @@
 // Command packaging builds a release: `make dist` runs it, and docs/operate/install.md
 // describes the result. It is a separate module so that its libraries stay out of
-// the product's go.mod. It needs only Go, and gpg to sign.
+// the product's go.mod. It needs Go, the TypeScript SDK's compiler, and gpg to sign.
 //
 // The same sources, version and Go toolchain must give the same bytes. So files
 // carry the time of the commit and fixed owners and modes, lists are sorted, and
@@ -9,5 +9,9 @@
 // release.go has the steps in order. The folder linux has the settings and scripts
 // of the .deb and .rpm; their systemd units are those of deploy/systemd.
 //
-// `make test-dist` installs a release in containers, with the scripts in testdata.
+// The SDKs are on no public registry, so their packages (wheels.go, npm.go) name the
+// packages with the programs in ways that no registry can satisfy.
+//
+// `make test-dist` installs a release in containers, with the scripts in testdata,
+// and the SDKs in empty folders, by the commands of the README.
 package main

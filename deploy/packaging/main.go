@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/signal"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"syscall"
@@ -43,7 +44,7 @@ func parseFlags(args []string) (*release, error) {
 	flags.StringVar(&r.signingKey, "signing-key", "", "GnuPG key to sign with (default: no signatures)")
 	flags.StringVar(&r.maintainer, "maintainer", "The StemeDB authors", "maintainer of the .deb and .rpm")
 	seconds := flags.Int64("time", earliestTime, "time of all files, in Unix seconds")
-	platforms := flags.String("platforms", "all", "OS/ARCH pairs, separated by commas or spaces")
+	platforms := flags.String("platforms", "all", "OS/ARCH pairs, separated by commas or spaces, or host or all")
 	if err := flags.Parse(args); err != nil {
 		return nil, err
 	}
@@ -60,6 +61,9 @@ func parseFlags(args []string) (*release, error) {
 func parsePlatforms(list string) ([]platform, error) {
 	if list == "all" {
 		return allPlatforms, nil
+	}
+	if list == "host" {
+		list = runtime.GOOS + "/" + runtime.GOARCH
 	}
 	var platforms []platform
 	for name := range strings.FieldsSeq(strings.ReplaceAll(list, ",", " ")) {

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -19,6 +20,8 @@ const (
 	homepage = "https://" + module
 	license  = "Apache-2.0"
 	summary  = "Replicated database of signed claims that may contradict each other"
+
+	programsSummary = "The programs of StemeDB, for the private node of its SDKs"
 )
 
 type release struct {
@@ -39,6 +42,10 @@ type contents struct {
 	units    []file // for systemd
 }
 
+func (c *contents) licenses() []file {
+	return slices.DeleteFunc(slices.Clone(c.notices), func(f file) bool { return !strings.Contains(f.name, "LICENSE") })
+}
+
 func (r *release) build(ctx context.Context) (err error) {
 	if r.signingKey != "" { // fail now rather than after minutes of compiling
 		if err := r.checkSigningKey(ctx); err != nil {
@@ -50,6 +57,9 @@ func (r *release) build(ctx context.Context) (err error) {
 	}
 	defer os.RemoveAll(r.scratch)
 	if err := errors.Join(os.MkdirAll(r.output, 0o755), r.removeChecksums()); err != nil {
+		return err
+	}
+	if err := errors.Join(r.createSDKWheel(), r.createSDKTarball(ctx)); err != nil {
 		return err
 	}
 	manuals, err := r.manuals(ctx)
@@ -80,7 +90,10 @@ func (r *release) buildPlatform(ctx context.Context, p platform, manuals map[str
 	if p.os == "windows" {
 		return r.create(name+".zip", func(w io.Writer) error { return writeZip(w, archived, r.time) })
 	}
-	err = r.create(name+".tar.gz", func(w io.Writer) error { return writeTarGz(w, archived, r.time) })
+	err = errors.Join(
+		r.create(name+".tar.gz", func(w io.Writer) error { return writeTarGz(w, archived, r.time) }),
+		r.createProgramsWheel(c), r.createProgramsTarball(c),
+	)
 	if err != nil || p.os != "linux" {
 		return err
 	}

@@ -87,16 +87,22 @@ func makeSignedDist(t *testing.T) string {
 }
 
 func TestRelease(t *testing.T) {
-	if os.Getenv("DEBIAN_IMAGE") == "" {
-		t.Skip("needs a Docker engine and an image: run make test-dist")
-	}
 	t.Parallel()
 	dist := makeDist(t, "../..")
+	inParallel(t, "pip", func(t *testing.T) { testReadme(t, dist, "pip", "python") })
+	inParallel(t, "npm", func(t *testing.T) { testReadme(t, dist, "npm", "js") })
+	if os.Getenv("DEBIAN_IMAGE") == "" {
+		t.Run("containers", func(t *testing.T) { t.Skip("needs a Docker engine and an image: run make test-dist") })
+		return
+	}
 	d := debian{image: os.Getenv("DEBIAN_IMAGE"), dist: dist, next: makeSignedDist(t)}
 	loadImage(t, dist)
 
 	inParallel(t, "reproducible", func(t *testing.T) {
-		again := makeDist(t, copySources(t),
+		const modules = "sdk/typescript/node_modules" // linked, since installing them again would show nothing
+		source := copySources(t)
+		run(t, "sh", "-c", `ln -s "$PWD/../../$0" "$1/$0"`, modules, source)
+		again := makeDist(t, source, "--old-file="+modules+"/.package-lock.json",
 			"TZ=Asia/Tokyo", "GOMAXPROCS=3", "STEMEDB_KEYRING=/elsewhere", "TMPDIR="+t.TempDir())
 		run(t, "diff", "-r", dist, again)
 	})

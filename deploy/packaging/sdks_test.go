@@ -1,0 +1,115 @@
+package main
+
+import (
+	"archive/zip"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestPythonVersions(t *testing.T) {
+	for version, want := range map[string]string{
+		"1.2.3": "1.2.3 1.2.3+dist", "0.3.0-dev": "0.3.0.dev0 0.3.0.dev0+dist", "1.2.0-rc.1": "1.2.0rc1 1.2.0rc1+dist",
+		"1.0.0-Beta2": "1.0.0b2 1.0.0b2+dist", "1.0.0-our-fork.7": "1.0.0.dev0+our.fork.7 1.0.0.dev0+our.fork.7",
+	} {
+		if sdk, programs := pythonVersions(version); sdk+" "+programs != want {
+			t.Errorf("%s: %s %s, want %s", version, sdk, programs, want)
+		}
+	}
+}
+
+// pip and npm are told to install for each platform in turn, from packages with stand-ins for the programs.
+func TestEachPlatformGetsItsOwnPrograms(t *testing.T) {
+	t.Parallel()
+	r := &release{
+		source: "../..", output: t.TempDir(), scratch: t.TempDir(), version: testVersion, time: time.Unix(earliestTime, 0),
+		platforms: allPlatforms, checksums: map[string]string{},
+	}
+	pipPlatforms := map[platform]string{
+		{"linux", "amd64"}: "musllinux_1_1_x86_64", {"linux", "arm64"}: "manylinux_2_17_aarch64",
+		{"darwin", "amd64"}: "macosx_13_0_x86_64", {"darwin", "arm64"}: "macosx_14_0_arm64",
+	}
+	for p := range pipPlatforms {
+		c := &contents{platform: p, programs: []file{{name: "stemedb", mode: executable, data: []byte(p.String())}}}
+		must(t, r.createProgramsWheel(c))
+		must(t, r.createProgramsTarball(c))
+	}
+	must(t, r.createSDKWheel())
+	must(t, r.createSDKTarball(t.Context()))
+
+	sdk, err := zip.OpenReader(filepath.Join(r.output, "stemedb-1.2.0rc1-py3-none-any.whl"))
+	must(t, err)
+	defer sdk.Close()
+	metadata, err := fs.ReadFile(sdk, "stemedb-1.2.0rc1.dist-info/METADATA")
+	must(t, err)
+	expect(t, string(metadata), `Requires-Dist: stemedb-bin==1.2.0rc1+dist; (sys_platform != 'win32') and extra == "local"`)
+
+	for p, tag := range pipPlatforms {
+		dir := t.TempDir()
+		run(t, "python3", "-m", "pip", "install", "--no-index", "--find-links", r.output, "--only-binary=:all:",
+			"--platform", tag, "--target", dir, "stemedb-bin==1.2.0rc1+dist")
+		run(t, "npm", "install", "--prefix", dir, "--prefer-offline", "--no-audit", "--no-fund",
+			"--os", p.os, "--cpu", p.npmCPU(), filepath.Join(r.output, r.tarballName("stemedb")))
+		for _, program := range []string{"bin/stemedb", "node_modules/.bin/stemedb"} {
+			expect(t, run(t, "sh", "-c", `test -x "$0" && cat "$0"`, filepath.Join(dir, program)), p.String())
+		}
+	}
+}
+
+// readmeBlock returns the first block of a language in the README's section for agents.
+func readmeBlock(t *testing.T, language string) string {
+	t.Helper()
+	readme, err := os.ReadFile("../../README.md")
+	must(t, err)
+	_, section, _ := strings.Cut(string(readme), "\n## A memory for agents\n")
+	block := regexp.MustCompile("(?s)```" + language + "\n(.*?)```").FindStringSubmatch(section)
+	if block == nil {
+		t.Fatalf("the README has no %s block for agents", language)
+	}
+	return block[1]
+}
+
+// testReadme follows the README in an empty folder, with neither Go nor the programs on PATH.
+func testReadme(t *testing.T, dist, installer, language string) {
+	dir, tools := t.TempDir(), t.TempDir()
+	python := run(t, "python3", "-c", "import sys; print(sys.executable)")
+	must(t, os.Symlink(python, filepath.Join(tools, "python3")))
+	for _, tool := range []string{"sh", "node", "npm"} {
+		path, err := exec.LookPath(tool)
+		must(t, err)
+		must(t, os.Symlink(path, filepath.Join(tools, tool)))
+	}
+	constraints, err := filepath.Abs("../../sdk/python/requirements-dev.txt")
+	must(t, err)
+	shell := func(script string, args ...string) string {
+		return run(t, "env", append([]string{
+			"-C", dir, "PATH=" + tools, "STEMEDB_KEYRING=" + t.TempDir(), "PIP_CONSTRAINT=" + constraints, "npm_config_prefer_offline=true",
+			"sh", "-ec", script,
+		}, args...)...)
+	}
+	version, _ := pythonVersions(testVersion)
+	commands := regexp.MustCompile(`stemedb-[^-]+-py3`).ReplaceAllString(readmeBlock(t, "sh"), "stemedb-"+version+"-py3")
+	commands = regexp.MustCompile(`stemedb-\S+\.tgz`).ReplaceAllString(commands, "stemedb-"+testVersion+".tgz")
+	install := "dist=$0\n" + regexp.MustCompile("(?m)^"+installer+" install .*").FindString(commands)
+	program := readmeBlock(t, language)
+	if lines := strings.Count(program, "\n"); lines > 10 {
+		t.Errorf("the example has %d lines", lines)
+	}
+	var printed string
+	if installer == "pip" {
+		shell("python3 -m venv .venv; PATH=.venv/bin:$PATH; "+install, dist)
+		printed = shell(`.venv/bin/python -c "$0"`, program)
+	} else {
+		shell("echo {} > package.json; "+install, dist)
+		printed = shell(`node --input-type=module -e "$0"`, program)
+	}
+	date := regexp.MustCompile(`\d{4}-\d\d-\d\d`)
+	if want := strings.TrimSpace(readmeBlock(t, "text")); date.ReplaceAllString(printed, "") != date.ReplaceAllString(want, "") {
+		t.Errorf("the example printed\n%s\nbut the README shows\n%s", printed, want)
+	}
+}
