@@ -3,7 +3,6 @@ package defense
 import (
 	"fmt"
 	"math"
-	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -79,8 +78,8 @@ func (d *Defense) Inspect(a *assertion.Assertion, s Subject, now uint64) Verdict
 		}
 	}
 	v.Action = severestAction(v.Reasons)
-	if passage && !s.Vouched && slices.ContainsFunc(v.Reasons, func(r Reason) bool { return r.Code == CodePromptInjection }) {
-		v.Action = Quarantine // passages are recalled word for word into prompts
+	if passage && !s.Vouched && instructs(v.Reasons) {
+		v.Action = Quarantine
 	}
 	v.Action = d.config.Mode.limit(v.Action)
 	return v
