@@ -25,13 +25,20 @@ type ReasonOptions = CallOptions & { reason?: string };
  * A refusal is an `ApiError`, and `UnreachableError` means that no node answered.
  */
 export class Client {
-  readonly #transport: Transport;
+  #transport: Transport;
   readonly #readYourWrites: boolean;
 
   /** @param urls the nodes, as a list or separated by commas */
   constructor(urls: string | readonly string[], options: ClientOptions = {}) {
     this.#transport = new Transport(urls, options);
     this.#readYourWrites = options.readYourWrites ?? false;
+  }
+
+  /** A view whose reads, and warnings on writes, keep to the subjects with a prefix, as those of such an API key do. */
+  within(prefix: string): Client {
+    const view = new Client(this.#transport.endpoints.urls, { readYourWrites: this.#readYourWrites });
+    view.#transport = this.#transport.within(prefix);
+    return view;
   }
 
   /** Stores a signed claim. The status is `created`, `exists`, `cosigned` or `quarantined`. */

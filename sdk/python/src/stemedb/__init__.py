@@ -20,10 +20,12 @@ from .errors import (
 )
 from .export import ExportReport, verify_export
 from .facts import Explanation, Fact, Remembered
+from .forgetting import Forgotten
 from .keys import Key, Keyring
 from .memory import AsyncMemory, Memory
 from .receipt import ReceiptReport, verify_receipt
 from .table import Table
+from .texts import ChatModel, RememberedText
 from .values import Reference, Value, value_of
 
 __all__ = [
@@ -32,6 +34,7 @@ __all__ = [
     "AsyncClient",
     "AsyncMemory",
     "BatchError",
+    "ChatModel",
     "Claim",
     "Client",
     "Endorsement",
@@ -40,6 +43,7 @@ __all__ = [
     "ExportReport",
     "Fact",
     "Followed",
+    "Forgotten",
     "InvalidError",
     "Key",
     "Keyring",
@@ -47,6 +51,7 @@ __all__ = [
     "ReceiptReport",
     "Reference",
     "Remembered",
+    "RememberedText",
     "Signature",
     "StemeDBError",
     "Supersession",

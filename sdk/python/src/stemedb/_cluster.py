@@ -205,6 +205,18 @@ class Cluster:
         raise refusal
 
 
+class ScopedCluster(Cluster):
+    """A view of a cluster whose requests keep to the subjects with a prefix."""
+
+    __slots__ = ("_prefix",)
+
+    def __init__(self, cluster: Cluster, prefix: str) -> None:
+        self.__dict__, self._prefix = cluster.__dict__, prefix  # all other state is shared
+
+    async def send(self, call: Call, read: Reader[T]) -> T:
+        return await super().send(replace(call, scope=self._prefix), read)
+
+
 def is_transient(error: APIError | UnreachableError) -> bool:
     """Whether another attempt may succeed soon."""
     if isinstance(error, UnreachableError):

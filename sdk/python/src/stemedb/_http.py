@@ -38,6 +38,7 @@ class Call:
     proof: Mapping[str, str] = field(default_factory=dict)  # the headers of a proof of work
     fresh: bool = False  # the route takes min_index, and may wait for all that the client has seen
     cluster: str = ""  # unless it is empty, the only cluster that may answer
+    scope: str = ""  # unless it is empty, what the subjects begin with that the answer may tell of
 
     @property
     def idempotent(self) -> bool:
@@ -53,6 +54,8 @@ class Call:
             headers["X-API-Key"] = api_key
         if self.cluster:
             headers[CLUSTER_HEADER] = self.cluster
+        if self.scope:
+            headers["X-Stemedb-Scope"] = quote(self.scope, safe="")
         if _TRACING:
             tracecontext.TraceContextTextMapPropagator().inject(headers)
         query = _query_string(self.parameters)

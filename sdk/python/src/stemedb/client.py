@@ -1,9 +1,10 @@
 """The clients: AsyncClient for asyncio, and Client with the same methods, blocking."""
 
+import copy
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, ClassVar, Self, Unpack, cast
 
-from ._cluster import Cluster
+from ._cluster import Cluster, ScopedCluster
 from ._http import Call, encode_json, read_json
 from ._io import IO, AsyncIO, BlockingIO, blocking, blocking_generator
 from ._writes import Writes
@@ -33,6 +34,12 @@ class AsyncClient(Writes):
     async def close(self) -> None:
         """Close the connections. The last user of a private node also waits until it stops."""
         await self._cluster.close()
+
+    def _within(self, prefix: str) -> Self:
+        """A view whose reads and warnings keep to the subjects with a prefix."""
+        view = copy.copy(self)
+        view._cluster = ScopedCluster(self._cluster, prefix)
+        return view
 
     async def health(self) -> Health:
         """Return the state of the node that answers."""

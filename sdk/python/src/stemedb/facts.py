@@ -203,11 +203,14 @@ def _evidence(scope: Scope, claim: types.Assertion, answer: Mapping[str, Any]) -
         for each in answer.get("previously", ())
         for spelling in (each["value"], *(source["wrote"] for source in each["sources"]))
     ]
+    named = claim["source_hash"] == source_hash(name) or claim["source_hash"][:16] == metadata.get(
+        "text"
+    )
     return Evidence(
         hash=claim["hash"],
         value=scope.shown_value(claim["object"]),
         denies=denies,
-        source=name if source_hash(name) == claim["source_hash"] else claim["source_hash"],
+        source=name if named else claim["source_hash"],
         source_class=claim["source_class"],
         agent_id=claim["signatures"][0]["agent_id"],
         timestamp=claim["timestamp"],

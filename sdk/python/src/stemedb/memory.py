@@ -1,8 +1,9 @@
 """A memory for agents that keeps track of who said what, and of who disagrees."""
 
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import aclosing, suppress
+from datetime import datetime
 from typing import Any, ClassVar, NamedTuple, Self, Unpack, cast
 
 from . import _lists, types
@@ -15,9 +16,11 @@ from .client import AsyncClient, Client, _BlockingCore
 from .entries import Supersession
 from .errors import APIError, BatchError, InvalidError, StemeDBError
 from .facts import Explanation, Fact, Remembered, _explanation, _fact, _show
+from .forgetting import Forgotten, _Plan
 from .keys import Key, default_key
 from .options import Connection, Read
-from .values import Value
+from .texts import Model, RememberedText, Text, _Writer
+from .values import Value, object_of
 
 _CONFIDENCE = 0.8  # above it, the content defence quarantines claims of little-trusted agents
 _MAX_CORRECTED = 16  # by one request
@@ -93,6 +96,11 @@ class AsyncMemory:
     def key(self, key: Key) -> None:
         self._key = key
 
+    @property
+    def _inside(self) -> AsyncClient:
+        """The client, kept to the scope by the node."""
+        return self.client._within(self._scope.prefix) if self._scope.prefix else self.client
+
     async def remember(
         self,
         subject: str,
@@ -111,8 +119,8 @@ class AsyncMemory:
         names = await self._names(subject, predicate, source)
         claims = [each.sign(self.key) for each in await self._next_claims(names, values, options)]
         if not listed:
-            return await self._remembered(await self.client.assert_claim(claims[0]), names)
-        return await self._remembered(_as_one(await self.client.assert_batch(claims)), names)
+            return await self._remembered(await self._inside.assert_claim(claims[0]), names)
+        return await self._remembered(_as_one(await self._inside.assert_batch(claims)), names)
 
     async def correct(
         self,
@@ -130,7 +138,7 @@ class AsyncMemory:
         names = await self._names(subject, predicate, source)
         (claim,) = await self._next_claims(names, [value], options)
         earlier = [each for each in await self._own_hashes(names.question) if each != claim.hash]
-        answer = await self.client.correct(claim, earlier[:_MAX_CORRECTED], self.key, reason)
+        answer = await self._inside.correct(claim, earlier[:_MAX_CORRECTED], self.key, reason)
         if answer["status"] != "quarantined":
             for each in earlier[_MAX_CORRECTED:]:
                 replacement = Supersession(each, "Replaces", claim.hash, reason)
@@ -139,17 +147,85 @@ class AsyncMemory:
             names.notes.append(_NOTHING_REPLACED)
         return await self._remembered(answer, names)
 
-    async def forget(self, subject: str, predicate: str, reason: str = "") -> int:
-        """Retract this agent's claims on the question, and count them. The history keeps them."""
-        hashes = await self._own_hashes((await self._names(subject, predicate)).question)
-        for each in hashes:
-            await self.client.retract(each, self.key, reason)
-        return len(hashes)
+    async def remember_text(
+        self,
+        text: Text,
+        source: str = "",
+        *,
+        model: Model | str | None = None,
+        source_class: types.SourceClass = "Anecdotal",
+        timestamp: datetime | int | None = None,
+    ) -> RememberedText:
+        """Store a text, or a list of chat messages, in passages that `recall` finds.
+
+        With a `model`, which is a callable, a ChatModel or an OpenAI-compatible address, also state
+        the claims that it finds. The text is kept whatever the model does.
+        """
+        writer = _Writer(self._inside, self._scope, self.key, self._exact_names)
+        result = await writer.remember(text, source, source_class, timestamp, model)
+        result.notes += await self._introduction.make(self.client, self.key)
+        return result
+
+    async def forget(
+        self,
+        subject: str,
+        predicate: str,
+        *because: str,
+        value: Value | None = None,
+        reason: str = "",
+        erase: bool = False,
+    ) -> Forgotten:
+        """Retract this agent's claims on the question, or only those with `value`, and count them.
+
+        The third positional argument is the reason. The history keeps the claims, unless `erase`
+        removes those of every agent for good, which needs an admin API key.
+        """
+        if because and (reason or len(because) > 1 or not isinstance(because[0], str)):
+            raise TypeError("the third argument is the reason; give a value as value=...")
+        reason = because[0] if because else reason
+        question = (await self._names(subject, predicate)).question
+        what: dict[str, object] = {"subject": question[0], "predicate": question[1]}
+        if value is not None:
+            what["value"] = object_of(self._scope.stored_value(value))
+        try:
+            plan = await self._plan(what, erase)
+        except APIError as error:
+            if error.status not in _NO_ROUTE or value is not None or erase:
+                raise
+            hashes = await self._own_hashes(question)
+            return await self._carry_out(_Plan(False, hashes, [], Forgotten(len(hashes))), reason)
+        if because and reason.strip() and value is None and len(plan.claims) > 1:
+            meant = await self._plan({**what, "value": object_of(reason)}, erase)
+            if 0 < len(meant.claims) < len(plan.claims):
+                raise TypeError(
+                    f"the third argument is the reason, but {reason!r} is one of the values; "
+                    f"write value={reason!r} to forget only that, or reason={reason!r} for all"
+                )
+        return await self._carry_out(plan, reason)
+
+    async def forget_text(
+        self, text: RememberedText | str, reason: str = "", *, erase: bool = False
+    ) -> Forgotten:
+        """Like `forget`, for a text or its id, and for the claims that were extracted from it."""
+        what = {"text": text.id if isinstance(text, RememberedText) else text}
+        return await self._carry_out(await self._plan(what, erase), reason)
+
+    async def forget_all(self, reason: str = "", *, erase: bool = False) -> Forgotten:
+        """Like `forget`, for the whole scope. A Memory without a scope refuses."""
+        if not self._scope.prefix:
+            raise InvalidError("subject_invalid", "scope", "forget_all needs a Memory with a scope")
+        return await self._carry_out(await self._plan({"all": True}, erase), reason)
+
+    async def _plan(self, what: Mapping[str, object], erase: bool) -> _Plan:
+        return await _Plan.of(self._inside, self._scope, self.key, what, erase)
+
+    async def _carry_out(self, plan: _Plan, reason: str) -> Forgotten:
+        return await plan.carry_out(self.client, self.key, reason)
 
     async def recall(self, words: str, limit: int = 10) -> list[Fact]:
         """Return the answers that match the words best, whichever agent wrote them."""
         within = self._scope.prefix + "*" if self._scope.prefix else None
-        hits = (await self.client.search(words, subject=within, limit=limit))["hits"]
+        hits = (await self._inside.search(words, subject=within, limit=limit))["hits"]
         if any("answer" not in hit and ("leading" in hit or "settled" in hit) for hit in hits):
             raise StemeDBError(_OLD_NODE)
         return [_fact(self._scope, hit.get("answer", hit), hit["top"]) for hit in hits]
@@ -158,14 +234,14 @@ class AsyncMemory:
         """Return the answer to a question, with up to `limit` candidates and claims."""
         question, _, notes = await self._names(subject, predicate)
         try:
-            answer = await self.client.answer(*question, **self._scope.reading)
+            answer = await self._inside.answer(*question, **self._scope.reading)
         except APIError as error:
             if error.status in _NO_ROUTE:
                 raise StemeDBError(_OLD_NODE) from error
             raise
         reading: Read = {**self._scope.reading, "limit": limit}
-        values = (await self.client.skeptic(*question, **reading))["claims"]
-        claims = (await self.client.query(*question, **reading))["assertions"]
+        values = (await self._inside.skeptic(*question, **reading))["claims"]
+        claims = (await self._inside.query(*question, **reading))["assertions"]
         return _explanation(self._scope, answer, values, claims, notes)
 
     async def follow(self, subject: str, *path: str, **options: Unpack[Read]) -> Followed:
@@ -182,7 +258,9 @@ class AsyncMemory:
             steps.append(mark + predicate)
             notes += [note for note in more if note not in notes]
         reading: Read = {**options, **self._scope.reading}
-        found = await self.client.follow(start, *steps, scope=self._scope.prefix or None, **reading)
+        found = await self._inside.follow(
+            start, *steps, scope=self._scope.prefix or None, **reading
+        )
         return _followed(self._scope, found, notes)
 
     async def _names(self, subject: str, predicate: str, source: str = "") -> _Names:
@@ -332,7 +410,10 @@ class Memory:
     close = blocking(AsyncMemory.close)
     remember = blocking(AsyncMemory.remember)
     correct = blocking(AsyncMemory.correct)
+    remember_text = blocking(AsyncMemory.remember_text)
     forget = blocking(AsyncMemory.forget)
+    forget_text = blocking(AsyncMemory.forget_text)
+    forget_all = blocking(AsyncMemory.forget_all)
     recall = blocking(AsyncMemory.recall)
     explain = blocking(AsyncMemory.explain)
     follow = blocking(AsyncMemory.follow)

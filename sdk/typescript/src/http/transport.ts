@@ -55,19 +55,28 @@ const DOUBTS = ["history_mismatch", "min_index_not_reached"];
 /** Gets a request answered by some node: failover, retries, deadlines and proofs of work. */
 export class Transport {
   readonly endpoints: Endpoints;
-  readonly seen = new Seen();
+  readonly seen: Seen;
   /** The nodes whose last answer named their cluster. */
-  readonly #naming = new Set<string>();
+  readonly #naming: Set<string>;
+  readonly #scope?: string;
   readonly #options: TransportOptions;
   readonly #attempts: number;
 
-  constructor(urls: string | readonly string[], options: TransportOptions) {
-    this.endpoints = new Endpoints(urls);
+  constructor(urls: string | readonly string[], options: TransportOptions, view?: { of: Transport; scope: string }) {
+    this.endpoints = view?.of.endpoints ?? new Endpoints(urls);
+    this.seen = view?.of.seen ?? new Seen();
+    this.#naming = view ? view.of.#naming : new Set();
+    this.#scope = view?.scope;
     this.#options = options;
     this.#attempts = options.attempts ?? ATTEMPTS_PER_NODE * this.endpoints.urls.length;
     if (!(this.#attempts >= 1)) refuse("invalid_option", "attempts", "must be at least 1");
     // fetch would refuse such a key too, but with the secret in its message.
     if (/[^ -~]/.test(options.apiKey?.trim() ?? "")) refuse("invalid_option", "apiKey", "must be printable ASCII");
+  }
+
+  /** A view whose requests keep to the subjects with a prefix. It shares what is known of the nodes. */
+  within(scope: string): Transport {
+    return new Transport([], this.#options, { of: this, scope });
   }
 
   json<T>(call: Call): Promise<T> {
@@ -174,8 +183,8 @@ export class Transport {
   }
 
   /**
-   * Nodes of version 0.2 ignore the header that names a cluster, but a browser only sends it to another origin
-   * that allows it, which they do not.
+   * Nodes of version 0.2 ignore the headers that name a cluster or a scope, but a browser only sends them to another
+   * origin that allows them, which they do not.
    */
   async #maySendCluster(endpoint: string, progress: Progress): Promise<boolean> {
     if (!("origin" in globalThis) || this.#naming.has(endpoint)) return true;
@@ -187,6 +196,9 @@ export class Transport {
     const init = { method: call.method, body: call.body, headers: this.#headers(call, progress.work) };
     if (call.cluster && (await this.#maySendCluster(endpoint, progress))) {
       init.headers.set(CLUSTER_HEADER, call.cluster);
+    }
+    if (this.#scope && call.path !== "/v1/health" && (await this.#maySendCluster(endpoint, progress))) {
+      init.headers.set("X-Stemedb-Scope", encodeURIComponent(this.#scope));
     }
     const exchange = new Exchange(endpoint, this.#patienceMs(call, progress.deadline), progress.signal);
     const { current } = this.seen;

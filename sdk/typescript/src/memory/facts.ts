@@ -179,7 +179,7 @@ export class Explanation extends Fact {
 }
 
 function evidenceOf(scope: Scope, claim: Schemas["Assertion"], { previously = [] }: Answer): Evidence {
-  const { source, denies } = claim.source_metadata ?? {};
+  const { source, denies, text } = claim.source_metadata ?? {};
   const previous = previously
     .flatMap(({ value, sources }) => [value, ...sources.map(({ wrote }) => wrote)])
     .some(({ type, value }) => type === claim.object.type && value === claim.object.value);
@@ -187,8 +187,12 @@ function evidenceOf(scope: Scope, claim: Schemas["Assertion"], { previously = []
     hash: claim.hash,
     value: scope.shownValue(claim.object),
     denies: denies === true,
-    // Metadata can name any source; only the hash decides which one counts.
-    source: typeof source === "string" && sourceHash(source) === claim.source_hash ? source : claim.source_hash,
+    // Metadata can name any source; only the hash decides which one counts. A text has no other name.
+    source:
+      typeof source === "string" &&
+      (sourceHash(source) === claim.source_hash || text === claim.source_hash.slice(0, 16))
+        ? source
+        : claim.source_hash,
     source_class: claim.source_class,
     agent_id: claim.signatures[0]?.agent_id ?? "",
     timestamp: claim.timestamp,

@@ -10,8 +10,10 @@ import type { Value } from "../signing/value.js";
 import type { Query, Schemas } from "../types.js";
 import { Followed } from "./chains.js";
 import { Explanation, Fact, show } from "./facts.js";
+import { type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
 import { DEFAULT_AGENT, Introduction } from "./introduction.js";
 import { type Question, Scope } from "./scope.js";
+import { type Author, type ChatMessage, type RememberedText, rememberText, type TextOptions } from "./texts.js";
 
 export interface MemoryOptions extends ClientOptions {
   /** The nodes. By default `STEMEDB_URL`, or http://localhost:18180. `apiKey` defaults to `STEMEDB_API_KEY`. */
@@ -60,6 +62,8 @@ const lacksRoute = (error: unknown) => error instanceof ApiError && (error.statu
 export class Memory {
   readonly client: Client;
   readonly #scope: Scope;
+  /** The client, kept to the scope by the node. */
+  readonly #inside: Client;
   readonly #agent: string;
   readonly #introduction: Introduction;
   readonly #exactNames: boolean;
@@ -80,6 +84,7 @@ export class Memory {
     this.#scope = new Scope(scope);
     this.#agent = agent ?? DEFAULT_AGENT;
     this.#introduction = new Introduction(this.#agent);
+    this.#inside = this.#scope.prefix ? this.client.within(this.#scope.prefix) : this.client;
     this.#exactNames = exactNames ?? false;
     this.#key = key;
   }
@@ -110,8 +115,8 @@ export class Memory {
     const names = await this.#names(subject, predicate, source);
     const claims = await this.#nextClaims(names, Array.isArray(value) ? value : [value as Value], options);
     const named = claims.map((claim) => withSourceName(claim, names));
-    if (Array.isArray(value)) return this.#remembered(asOne(await this.client.assertBatch(named)), names);
-    return this.#remembered(await this.client.assert(named[0] as SignedClaim), names);
+    if (Array.isArray(value)) return this.#remembered(asOne(await this.#inside.assertBatch(named)), names);
+    return this.#remembered(await this.#inside.assert(named[0] as SignedClaim), names);
   }
 
   /** Replaces everything that this agent has said on the question. If that is nothing, `notes` says so. */
@@ -127,7 +132,7 @@ export class Memory {
     const [claim] = (await this.#nextClaims(names, [value], options)) as [SignedClaim];
     const by = encodeClaim(claim).hash;
     const earlier = (await this.#ownHashes(names.question)).filter((hash) => hash !== by);
-    const answer = await this.client.correct(
+    const answer = await this.#inside.correct(
       key,
       withSourceName(claim, names),
       earlier.slice(0, MAX_CORRECTED_AT_ONCE),
@@ -142,17 +147,67 @@ export class Memory {
     return this.#remembered(answer, names);
   }
 
-  /** Retracts this agent's claims on the question, and returns how many there were. The history keeps them. */
-  async forget(subject: string, predicate: string, options?: { reason?: string }): Promise<number> {
-    const hashes = await this.#ownHashes((await this.#names(subject, predicate)).question);
+  /**
+   * Stores a text, or a list of chat messages, in passages that `recall` finds. With a `model`, it also states the
+   * claims that the model finds. The text is kept whatever the model does.
+   * @param options the options, or just the name of the source
+   */
+  async rememberText(
+    text: string | readonly (string | ChatMessage)[],
+    options: TextOptions | string = {},
+  ): Promise<RememberedText> {
+    const author = await this.#author();
+    const result = await rememberText(author, text, typeof options === "string" ? { source: options } : options);
+    result.notes.push(...(await this.#introduction.make(this.client, author.key)));
+    return result;
+  }
+
+  /**
+   * Retracts this agent's claims on the question, or only those with `value`, and returns how many there were. With
+   * `report`, it also says what others still state. The history keeps the claims, unless you `erase` them.
+   */
+  forget(
+    subject: string,
+    predicate: string,
+    options: ForgetOptions & { value?: Value; report: true },
+  ): Promise<Forgotten>;
+  forget(subject: string, predicate: string, options?: ForgetOptions & { value?: Value }): Promise<number>;
+  async forget(
+    subject: string,
+    predicate: string,
+    options: ForgetOptions & { value?: Value; report?: boolean } = {},
+  ): Promise<Forgotten | number> {
+    if (typeof options !== "object" || Array.isArray(options) || "type" in options) {
+      refuse("invalid_option", "options", "give { value } to forget one value, or { reason }");
+    }
+    const { question } = await this.#names(subject, predicate);
+    const value = options.value === undefined ? undefined : this.#scope.storedValue(options.value);
+    try {
+      const forgotten = await forget(await this.#author(), { ...question, value }, options);
+      return options.report ? forgotten : forgotten.count;
+    } catch (error) {
+      if (!lacksRoute(error) || value || options.erase || options.report) throw error;
+    }
+    const hashes = await this.#ownHashes(question);
     for (const hash of hashes) await this.client.retract(await this.key(), hash, options);
     return hashes.length;
+  }
+
+  /** Like `forget`, for a text or its id, and for the claims that were extracted from it. */
+  async forgetText(text: RememberedText | string, options: ForgetOptions = {}): Promise<Forgotten> {
+    return forget(await this.#author(), { text: typeof text === "string" ? text : text.id }, options);
+  }
+
+  /** Like `forget`, for the whole scope. A Memory without a scope refuses. */
+  async forgetAll(options: ForgetOptions = {}): Promise<Forgotten> {
+    if (!this.#scope.prefix) refuse("subject_invalid", "scope", "forgetAll needs a Memory with a scope");
+    return forget(await this.#author(), { all: true }, options);
   }
 
   /** The answers that match the words best, whichever agent wrote them. */
   async recall(words: string, { limit = 10 } = {}): Promise<Fact[]> {
     const subject = this.#scope.prefix ? `${this.#scope.prefix}*` : undefined;
-    const { hits } = await this.client.search({ q: words.trim() || undefined, subject, limit });
+    const { hits } = await this.#inside.search({ q: words.trim() || undefined, subject, limit });
     if (hits.some((hit) => !hit.answer && (hit.leading || hit.settled))) {
       throw new StemeDBError("unexpected_answer", OLD_NODE);
     }
@@ -167,11 +222,11 @@ export class Memory {
     const { question, notes } = await this.#names(subject, predicate);
     const query = { ...question, ...this.#scope.reading };
     const [answer, { claims }, { assertions }] = await Promise.all([
-      this.client.answer(query).catch((cause) => {
+      this.#inside.answer(query).catch((cause) => {
         throw lacksRoute(cause) ? new StemeDBError("unexpected_answer", OLD_NODE, { cause }) : cause;
       }),
-      this.client.skeptic({ ...query, limit }),
-      this.client.query({ ...query, limit }),
+      this.#inside.skeptic({ ...query, limit }),
+      this.#inside.query({ ...query, limit }),
     ]);
     return new Explanation(this.#scope, answer, claims, assertions, notes);
   }
@@ -189,7 +244,7 @@ export class Memory {
         return { start: question.subject, step: mark + question.predicate, notes };
       }),
     );
-    const found = await this.client.follow({
+    const found = await this.#inside.follow({
       ...options,
       ...this.#scope.reading,
       subject: steps[0]?.start ?? subject,
@@ -197,6 +252,10 @@ export class Memory {
       scope: this.#scope.prefix || undefined,
     });
     return new Followed(this.#scope, found, [...new Set(steps.flatMap(({ notes }) => notes))]);
+  }
+
+  async #author(): Promise<Author> {
+    return { client: this.#inside, scope: this.#scope, key: await this.key(), exactNames: this.#exactNames };
   }
 
   async #names(subject: string, predicate: string, source = ""): Promise<Names> {
