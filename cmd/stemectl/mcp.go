@@ -26,6 +26,7 @@ func mcpCommand(a *app) *cobra.Command {
 	var keyFile, listen, dataDir string
 	var apiKeyFile, name string
 	var readOnly, exactNames bool
+	var scope scopeFlag
 	cmd := &cobra.Command{
 		Use: "mcp", Short: "Serve the cluster to AI agents over the Model Context Protocol",
 		Long: `Serve the Model Context Protocol on standard input and output, or with --listen over streamable
@@ -55,7 +56,7 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 			}
 			defer leave()
 			logger := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelWarn}))
-			config := mcp.Config{Client: c, Key: key, Name: strings.TrimSpace(name), Settle: !readOnly, ExactNames: exactNames, Logger: logger}
+			config := mcp.Config{Client: c, Key: key, Name: strings.TrimSpace(name), Settle: !readOnly, Prefix: scope.prefix, ExactNames: exactNames, Logger: logger}
 			if listen != "" {
 				return listenMCP(cmd, listen, config)
 			}
@@ -73,9 +74,25 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 	cmd.Flags().StringVar(&listen, "listen", "", "serve HTTP at [HOST]:PORT instead of standard input and output (default host: 127.0.0.1)")
 	cmd.Flags().StringVar(&apiKeyFile, "api-key-file", "", "file with the API key, which takes the place of --api-key")
 	cmd.Flags().StringVar(&name, "name", "", "name of the agent, which other agents see beside its claims")
+	scope.addTo(cmd)
 	cmd.AddCommand(mcpInstallCommand(a), mcpImportCommand(a))
 	return cmd
 }
+
+// scopeFlag is --scope. An empty name, as from an unset variable, is refused: it must not show everything.
+type scopeFlag struct{ prefix string }
+
+func (f *scopeFlag) addTo(cmd *cobra.Command) {
+	cmd.Flags().Var(f, "scope", "keep to the subjects of one user or project, which begin with NAME/")
+}
+
+func (f *scopeFlag) Set(name string) (err error) {
+	f.prefix, err = mcp.ScopePrefix(name)
+	return err
+}
+
+func (f *scopeFlag) String() string { return strings.TrimSuffix(f.prefix, "/") }
+func (*scopeFlag) Type() string     { return "NAME" }
 
 // mcpAddress reads --listen. Its callers sign with the user's key, so other machines get
 // access only if the user has both named a host and chosen a token.

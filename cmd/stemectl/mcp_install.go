@@ -21,6 +21,7 @@ type mcpInstallFlags struct {
 	config, key     string
 	name, dataDir   string
 	readOnly, write bool
+	scope           scopeFlag
 }
 
 func mcpInstallCommand(a *app) *cobra.Command {
@@ -52,6 +53,7 @@ Hosts: ` + strings.Join(mcphost.Names(), ", "),
 	cmd.Flags().StringVar(&f.name, "name", "", "name of the agent, which other agents see beside its claims (default: HOST)")
 	cmd.Flags().BoolVar(&f.readOnly, "read-only", false, "offer only the tools that read")
 	addDataDirFlag(cmd, &f.dataDir)
+	f.scope.addTo(cmd)
 	return cmd
 }
 
@@ -76,6 +78,9 @@ func (f *mcpInstallFlags) run(a *app, cmd *cobra.Command, host mcphost.Host) (er
 	}
 	if !f.readOnly {
 		server.Args = append(server.Args, "--name", cmp.Or(f.name, host.Name))
+	}
+	if f.scope.prefix != "" {
+		server.Args = append(server.Args, "--scope", f.scope.String())
 	}
 	apiKeyFile := ""
 	if a.apiKey != "" && !host.Private(f.config) {

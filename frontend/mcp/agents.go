@@ -18,7 +18,7 @@ const maxNamesakes = 5
 // agentNames reads the names once for each call. Without them, an answer shows ids alone.
 func (c *call) agentNames(ctx context.Context) *client.NamedAgents {
 	if c.names == nil {
-		if c.names, c.namesErr = c.Client.NamedAgents(ctx, client.Consistency{}); c.names.Truncated {
+		if c.names, c.namesErr = c.Client.NamedAgents(client.InScope(ctx, ""), client.Consistency{}); c.names.Truncated {
 			c.notes = append(c.notes, "Note: there are too many agents to read all their names; tell them apart by id")
 		}
 	}
@@ -36,8 +36,10 @@ func (c *call) agentText(ctx context.Context, agent assertion.AgentID) string {
 	if text == name && strings.Contains(name, "@") {
 		text = strconv.Quote(name)
 	}
-	if n := len(names.Called(name)); n > 1 {
-		return fmt.Sprintf("%s %s [%d keys use this name]", text, id, n)
+	if called := names.Called(name); len(called) > 1 {
+		if n := len(c.agentsInScope(ctx, called)); n > 1 {
+			return fmt.Sprintf("%s %s [%d keys use this name]", text, id, n)
+		}
 	}
 	return text + " " + id
 }
@@ -76,18 +78,19 @@ func (c *call) agentsCalled(ctx context.Context, text string) ([]assertion.Agent
 		return []assertion.AgentID{assertion.AgentID(agent)}, err
 	}
 	names := c.agentNames(ctx)
-	if called := names.Called(strings.Trim(text, `@"`)); len(called) > 0 {
+	if called := c.agentsInScope(ctx, names.Called(strings.Trim(text, `@"`))); len(called) > 0 {
 		return called, nil
 	}
+	named := c.agentsInScope(ctx, names.Sorted())
 	switch {
 	case outOfScope(c.namesErr):
 		return nil, fmt.Errorf("%.40q is no known id, and this API key may not read the names of agents", text)
 	case c.namesErr != nil:
 		return nil, c.namesErr
-	case len(names.ByID) == 0:
+	case len(named) == 0:
 		return nil, fmt.Errorf("%.40q is no known id, and no agent has a name", text)
 	}
-	known := enumerate(names.Sorted(), 0, maxErrorBytes/2, func(id assertion.AgentID) string { return c.agentText(ctx, id) })
+	known := enumerate(named, 0, maxErrorBytes/2, func(id assertion.AgentID) string { return c.agentText(ctx, id) })
 	return nil, fmt.Errorf("no agent has the name or id %.40q; the agents are %s", text, known)
 }
 
@@ -131,7 +134,7 @@ func (c *call) introduce(ctx context.Context) {
 	if c.Name == "" {
 		return
 	}
-	me := assertion.AgentOf(c.Key)
+	ctx, me := client.InScope(ctx, ""), assertion.AgentOf(c.Key)
 	names, err := c.Client.AgentNames(ctx, []assertion.AgentID{me}, client.Consistency{})
 	if err == nil && names[me] != c.Name {
 		if warning := c.newKeyWarning(ctx); warning != "" {

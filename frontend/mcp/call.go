@@ -80,7 +80,12 @@ func (t tool) answer(ctx context.Context, config Config, raw json.RawMessage) (t
 	defer cancel()
 	ctx, stop := requireNode(ctx, config.Client)
 	defer stop()
-	if err = c.adoptArguments(ctx, t.effect, argument(args, "claims", []arguments{args})...); err == nil {
+	ctx = client.InScope(ctx, config.Prefix)
+	if sets := argument(args, "claims", []arguments{args}); !t.ownNames {
+		c.scopeArguments(t, sets)
+		err = c.adoptArguments(ctx, t.effect, sets...)
+	}
+	if err == nil {
 		text, err = c.forEachAgent(ctx, t.run)
 	}
 	if err == nil && t.effect == signs {

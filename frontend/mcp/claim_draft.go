@@ -137,7 +137,7 @@ func (c *call) stampLast(ctx context.Context, drafts []draft) error {
 }
 
 func (c *call) newDraft(ctx context.Context, args arguments, text string) (d draft, err error) {
-	value, err := parseValue(text, args.text("type"))
+	value, err := c.claimValue(text, args.text("type"))
 	if err != nil {
 		return d, fmt.Errorf("value: %w", err)
 	}

@@ -15,6 +15,8 @@
 //     a separator or anything unprintable. Quarantined text is never shown.
 //   - Every tool prints a question's v1.Answer through answerRow, and judges nothing itself.
 //   - Names are looked up before a tool runs, so that it reads and signs the spelling in use.
+//   - With a scope, every request to the node names it, so no tool filters answers itself. Only the
+//     names of agents are read outside of it.
 //   - A refusal is an error of the tool, not of the protocol, and names the next call.
 //
 // # What it must never do

@@ -117,7 +117,7 @@ func TestNodeEndpoint(t *testing.T) {
 	t.Run("roles", func(t *testing.T) {
 		const settle = `settle {"subject":"theirs/pump","predicate":"flow","value":"5","reason":"measured"}`
 		agent, admin := mcptest.OverHTTP(t, url, newKey(v1.KeyRequest{Role: assertion.RoleWrite})), mcptest.OverHTTP(t, url, testSecret)
-		if toolNames(agent) != readingTools || toolNames(admin) != "ask changes conflicts describe find search settle trace" {
+		if toolNames(agent) != readingTools || toolNames(admin) != "ask changes conflicts describe find follow search settle trace" {
 			t.Errorf("a writer has %s, an administrator %s", toolNames(agent), toolNames(admin))
 		}
 		agent.Refused(settle, "forbidden")

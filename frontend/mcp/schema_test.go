@@ -23,7 +23,7 @@ func toolNames(agent *mcptest.Agent) string {
 
 func TestToolListIsSmallAndPlain(t *testing.T) {
 	agent := mcptest.InMemory(t, New(Config{Key: claimtest.Key(1), Settle: true}))
-	if got := toolNames(agent); got != "ask changes conflicts correct describe find follow retract search settle state trace vote" {
+	if got := toolNames(agent); got != "ask changes conflicts correct describe find follow remember retract search settle state trace vote" {
 		t.Errorf("the tools are %s", got)
 	}
 	list, _ := json.Marshal(agent.List())

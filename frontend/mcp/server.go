@@ -19,6 +19,8 @@ type Config struct {
 	Key ed25519.PrivateKey
 	// Name is what the agent is called. It is stored, as a claim of the agent, with its first write.
 	Name string
+	// Prefix, from ScopePrefix, is put before every subject. No answer then tells of other subjects.
+	Prefix string
 	// Settle adds the tool settle, which needs an admin API key but no signature.
 	Settle bool
 	// ExactNames reads and writes names as they are given, instead of under the spelling in use.
@@ -46,6 +48,9 @@ func New(config Config) *sdk.Server {
 	instructions := readingInstructions + writingInstructions
 	if config.Key == nil {
 		instructions = readingInstructions + unsignedInstructions
+	}
+	if config.Prefix != "" {
+		instructions += "\nYou see one scope. Its subjects begin with " + quote(config.Prefix) + `, which you may leave out. retract {"all":true} takes back all that you said in it.`
 	}
 	server := sdk.NewServer(&sdk.Implementation{Name: "stemedb", Title: "StemeDB", Version: version.Number()}, &sdk.ServerOptions{
 		Instructions: instructions,

@@ -76,9 +76,9 @@ func (c *call) directory(ctx context.Context, prefix string) (string, error) {
 	} else {
 		p.say("%s", count(got.Total, "predicate"))
 	}
-	if names := c.agentNames(ctx); prefix == "" && len(names.ByID) > 0 {
+	if named := c.agentsInScope(ctx, c.agentNames(ctx).Sorted()); prefix == "" && len(named) > 0 {
 		agent := func(id assertion.AgentID) string { return c.agentText(ctx, id) }
-		p.say("Agents: %s", enumerate(names.Sorted(), 0, c.budget/4, agent))
+		p.say("Agents: %s", enumerate(named, 0, c.budget/4, agent))
 	}
 	for i := range got.Predicates {
 		p.add("%s", c.predicateText(&got.Predicates[i]))

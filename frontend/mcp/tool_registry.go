@@ -12,7 +12,7 @@ import (
 func tools() []tool {
 	return append([]tool{
 		searchTool(), describeTool(), askTool(), followTool(), findTool(), conflictsTool(), traceTool(), changesTool(),
-		stateTool(), correctTool(), retractTool(), voteTool(), settleTool(),
+		stateTool(), rememberTool(), correctTool(), retractTool(), voteTool(), settleTool(),
 	}, v01Tools()...)
 }
 
@@ -38,6 +38,8 @@ type tool struct {
 	effect  effect
 	// destructive says that it takes something out of answers, where other tools only add.
 	destructive bool
+	// ownNames says that it looks after the scope and the spelling of its names itself.
+	ownNames bool
 	// v01 marks a tool of version 0.1, which is not listed and answers in JSON.
 	v01 bool
 	run func(*call, context.Context) (string, error)

@@ -12,41 +12,59 @@ import (
 
 func retractTool() tool {
 	return tool{
-		name: "retract", summary: "Take back your own claim.", example: `{"hash":"3f9a1c07be52"}`, effect: signs, destructive: true,
-		params: []param{hashParam, reasonParam, {name: "restore", kind: booleanKind, description: "Undo, e.g. true"}, budgetParam.unlisted()},
-		run:    (*call).retract,
+		name: "retract", summary: "Take back your claim, question, value or text.", example: `{"hash":"3f9a1c07be52"}`, effect: signs, destructive: true,
+		params: []param{
+			hashParam.optional(), subjectParam.optional(), predicateParam.optional(), valueParam.optional(),
+			{name: "text", description: "Id, e.g. 3f9a1c07be52d4e8"}, {name: "all", kind: booleanKind},
+			reasonParam, {name: "restore", kind: booleanKind, description: "Undo, e.g. true"}, {name: "type"}, budgetParam.unlisted(),
+		},
+		run: (*call).retract,
 	}
 }
 
 func (c *call) retract(ctx context.Context) (string, error) {
+	others := c.args["subject"] != nil || c.args["predicate"] != nil || c.args["value"] != nil || c.args["text"] != nil || argument(c.args, "all", false)
+	switch {
+	case others == (c.args["hash"] != nil):
+		return "", errors.New("give either hash, or subject and predicate with an optional value, or text, or all")
+	case others:
+		return c.forget(ctx)
+	}
 	h, err := c.hash(ctx, v1.HashOfClaim, c.args.text("hash"))
 	if err != nil {
 		return "", err
 	}
-	claim, err := c.ownClaim(ctx, h)
-	if err != nil {
-		return "", err
-	}
-	s := &assertion.Supersession{Superseded: h, Type: assertion.Retracts, Reason: c.args.text("reason"), Timestamp: now()}
-	done := "retracted "
+	change, done := assertion.Retracts, "retracted "
 	if argument(c.args, "restore", false) {
-		s.Type, done = assertion.Restores, "restored "
+		change, done = assertion.Restores, "restored "
 	}
-	// Within one second, a second retraction would be taken for a repeat of the first.
-	for _, earlier := range slices.Concat(claim.Supersessions, claim.Restorations) {
-		s.Timestamp = max(s.Timestamp, earlier.Timestamp+1)
-	}
-	if err := s.Normalize(); err != nil {
-		return "", err
-	}
-	s.Sign(c.Key)
-	if _, err := c.Client.Supersede(ctx, s); err != nil {
+	claim, err := c.setStanding(ctx, h, change)
+	if err != nil {
 		return "", err
 	}
 	if quarantined(&claim.Assertion) {
 		return done + hashText(h), nil
 	}
 	return done + hashText(h) + "; " + c.answerNow(ctx, claim.Subject, claim.Predicate), nil
+}
+
+// setStanding retracts or restores one of the agent's claims, and returns the claim.
+func (c *call) setStanding(ctx context.Context, h assertion.Hash, change assertion.SupersessionType) (*v1.AssertionDetail, error) {
+	claim, err := c.ownClaim(ctx, h)
+	if err != nil {
+		return nil, err
+	}
+	s := &assertion.Supersession{Superseded: h, Type: change, Reason: c.args.text("reason"), Timestamp: now()}
+	// Within one second, a second retraction would be taken for a repeat of the first.
+	for _, earlier := range slices.Concat(claim.Supersessions, claim.Restorations) {
+		s.Timestamp = max(s.Timestamp, earlier.Timestamp+1)
+	}
+	if err := s.Normalize(); err != nil {
+		return nil, err
+	}
+	s.Sign(c.Key)
+	_, err = c.Client.Supersede(ctx, s)
+	return claim, err
 }
 
 var errNotOwner = errors.New(v1.CodeNotOwner + ": another agent signed this claim")

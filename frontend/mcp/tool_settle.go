@@ -35,7 +35,7 @@ func (c *call) settle(ctx context.Context) (string, error) {
 	}
 	done := "reopened"
 	if !reopen {
-		value, err := parseValue(c.args.text("value"), c.args.text("type"))
+		value, err := c.claimValue(c.args.text("value"), c.args.text("type"))
 		if err != nil {
 			return "", fmt.Errorf("value: %w", err)
 		}

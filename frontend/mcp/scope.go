@@ -1,0 +1,70 @@
+package mcp
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+// maxCheckedAgents bounds the agents of which one list asks whether they have written in the scope.
+const maxCheckedAgents = 50
+
+// ScopePrefix returns the Config.Prefix of a scope, which is named as in the SDKs' Memory.
+func ScopePrefix(scope string) (string, error) {
+	if scope == "" || scope != strings.TrimSpace(scope) || strings.ContainsAny(scope, "/*") || strings.ContainsFunc(scope, unicode.IsControl) ||
+		!utf8.ValidString(scope) || len(scope) > assertion.MaxNameBytes/2 {
+		return "", errors.New("give a name of up to 256 bytes without /, * or surrounding spaces")
+	}
+	return norm.NFC.String(scope) + "/", nil
+}
+
+// scoped puts the scope before a subject, unless it is there already, as in a name from an answer.
+func (c *call) scoped(subject string) string {
+	return c.Prefix + strings.TrimPrefix(norm.NFC.String(subject), c.Prefix)
+}
+
+// scopeArguments moves the subjects among the arguments into the scope. A tool that would read all
+// subjects reads those of the scope. The node refuses whatever else would leave it.
+func (c *call) scopeArguments(t tool, sets []arguments) {
+	if c.Prefix == "" {
+		return
+	}
+	for _, args := range sets {
+		if subject := args.text("subject"); subject != "" {
+			args["subject"] = c.scoped(subject)
+		} else if t.effect == reads && slices.ContainsFunc(t.params, func(p param) bool { return p.description == prefixParam.description }) {
+			args["subject"] = c.Prefix + "*"
+		}
+	}
+}
+
+// claimValue is parseValue in the scope. References such as stemedb:unknown mean the same in every scope.
+func (c *call) claimValue(text, valueType string) (assertion.ObjectValue, error) {
+	value, err := parseValue(text, valueType)
+	if name, ok := value.Reference(); ok && !strings.HasPrefix(name, "stemedb:") {
+		value = assertion.Reference(c.scoped(name))
+	}
+	return value, err
+}
+
+// agentsInScope keeps the agents that have a claim in the scope. Their names are stored outside of it.
+func (c *call) agentsInScope(ctx context.Context, agents []assertion.AgentID) (kept []assertion.AgentID) {
+	if c.Prefix == "" {
+		return agents
+	}
+	for _, agent := range agents[:min(len(agents), maxCheckedAgents)] {
+		got, err := c.Client.Query(ctx, client.Query{Subject: c.Prefix + "*", Agent: &agent, NoAliases: true, IncludeSuperseded: true, Limit: 1})
+		if err == nil && len(got.Assertions) > 0 {
+			kept = append(kept, agent)
+		}
+	}
+	return kept
+}
