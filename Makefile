@@ -65,7 +65,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .DEFAULT_GOAL := help
 .PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
-.PHONY: bench bench-all bench-growth bench-peers load-test readiness bench-reads bench-console screenshots bench-search bench-limits costs
+.PHONY: bench bench-all bench-growth bench-peers load-test readiness bench-reads bench-console screenshots bench-search bench-recall bench-limits costs
 .PHONY: lens-bench compat lint vuln fmt docs schemas rules image dist test-dist clean
 
 help: ## List the targets
@@ -179,6 +179,9 @@ screenshots: build ## Take the pictures of the console in docs/images; needs Chr
 
 bench-search: ## Measure search among QUESTIONS questions: rebuild, size, latency beside writes, cost for writes
 	$(GO) run ./tests/bench/searchbench -questions $(QUESTIONS)
+
+bench-recall: ## Compare search with SQLite's FTS5 on LoCoMo, whose data is in the folder LOCOMO; needs sqlite3
+	$(GO) run ./tests/bench/recallbench $(LOCOMO)
 
 bench-limits: ## Profile writes at 2,000 a second: what keys, quotas, breakers and the content defence take
 	$(GO) test -run '^$$' -bench '^BenchmarkWritesUnderLimits$$' -benchtime 40000x -o bin/limits.test ./cmd/stemedb -limits-profile $(CURDIR)/bin/limits.prof

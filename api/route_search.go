@@ -66,6 +66,8 @@ func searchParams() []paramDoc {
 	return append(ofClaims, []paramDoc{
 		{in: inQuery, name: "subject", schema: nameSchema, description: "Any name of one subject, or a prefix that ends in *."},
 		{in: inQuery, name: "predicate", schema: nameSchema, description: "Any name of one predicate."},
+		{in: inQuery, name: "by", schema: `{"type":"string","enum":["question","value"],"default":"question"}`,
+			description: "What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches."},
 		{in: inQuery, name: "since", schema: text, description: "Unix seconds or RFC 3339: questions with a claim stored then or later."},
 		{in: inQuery, name: "until", schema: text, description: "Unix seconds or RFC 3339: questions with a claim stored then or earlier."},
 		{in: inQuery, name: "status", schema: text, example: "Contested,Agreed",
@@ -91,6 +93,10 @@ func parseSearch(c *call, wanted func(*call) (v1.SearchRequest, error)) (req que
 		Statuses: q.statuses(), Limit: q.number("limit", defaultSearchLimit, 1, v1.MaxLimit), From: q.searchCursor(request),
 		Consistency: q.consistency(), MinSimilarity: q.minSimilarity(request),
 		Filter: q.selection(), Since: q.instant("since"), Until: q.instant("until"),
+		ByValue: q.Get("by") == "value",
+	}
+	if q.Has("by") && !req.ByValue && q.Get("by") != "question" {
+		q.refuse(fault.Invalid("by", fmt.Sprintf("%.40q cannot be ranked", q.Get("by")), "use question or value"))
 	}
 	if req.Since != nil && req.Until != nil && *req.Until < *req.Since {
 		q.refuse(fault.Invalid("until", "before since", "swap the two"))
@@ -106,7 +112,7 @@ func (q *queryString) searchCursor(request v1.SearchRequest) query.SearchCursor 
 	asked := fnv.New32a()
 	fmt.Fprintln(asked, request.Text, request.Vector)
 	// Not since and until: a client may compute them from its clock for each page.
-	for _, name := range []string{"subject", "predicate", "source", "source_hash", "source_class", "agent_id", "status", "min_similarity"} {
+	for _, name := range []string{"subject", "predicate", "source", "source_hash", "source_class", "agent_id", "status", "min_similarity", "by"} {
 		fmt.Fprintln(asked, q.Get(name))
 	}
 	from := query.SearchCursor{Search: asked.Sum32()}

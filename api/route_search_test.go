@@ -123,7 +123,7 @@ func TestSearchRefuses(t *testing.T) {
 	refused(t, f.get("/v1/search?q=x"), http.StatusConflict, v1.CodeSearchDisabled)
 	for code, queries := range map[string][]string{
 		v1.CodeUnknownParameter: {"as_of=1", "known_at=1", "include=quarantined"},
-		v1.CodeInvalidParameter: {"q=%ff", "q=" + strings.Repeat("x", 2001), "status=odd", "since=2&until=1", "min_similarity=NaN", "limit=0"},
+		v1.CodeInvalidParameter: {"q=%ff", "q=" + strings.Repeat("x", 2001), "status=odd", "since=2&until=1", "min_similarity=NaN", "limit=0", "by=word"},
 	} {
 		for _, query := range queries {
 			refused(t, f.get("/v1/search?"+query), http.StatusBadRequest, code)
@@ -151,7 +151,7 @@ func TestSearchKeepsToTheScopeOfAKey(t *testing.T) {
 	searchable(f)
 	for _, body := range []string{`{}`, `{"q":"bob blue car"}`, `{"vector":[1,0]}`} {
 		w := f.do(http.MethodPost, "/v1/search", body, jsonType, key)
-		if text := w.Body.String(); read[v1.SearchResponse](t, w, http.StatusOK).Total != 1 || strings.Contains(text, "bob") || strings.Contains(text, "blue") {
+		if text := strings.Replace(w.Body.String(), `"unmatched":["bob","blue"]`, "", 1); read[v1.SearchResponse](t, w, http.StatusOK).Total != 1 || strings.Contains(text, "bob") || strings.Contains(text, "blue") {
 			t.Errorf("%s: %s", body, text)
 		}
 	}

@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"strconv"
@@ -31,6 +32,9 @@ type Search struct {
 	Since, Until *uint64
 	// Status keeps the questions with any of Unanimous, Agreed, Contested and Settled.
 	Status []string
+	// ByValue ranks single values: each hit names the value that matched, and a question with many
+	// values has a hit for each one that matches. A node of version 0.2 ranks questions all the same.
+	ByValue bool
 	// Limit is 1 to 1000; 0 is the server's default of 20.
 	Limit  int
 	Cursor string
@@ -39,6 +43,15 @@ type Search struct {
 
 // Search returns one page of the questions that match, best first, each with its answer.
 func (c *Client) Search(ctx context.Context, s Search) (*v1.SearchResponse, error) {
+	found, err := c.search(ctx, s)
+	if s.ByValue && errors.Is(err, Code(v1.CodeUnknownParameter)) {
+		s.ByValue = false
+		return c.search(ctx, s)
+	}
+	return found, err
+}
+
+func (c *Client) search(ctx context.Context, s Search) (*v1.SearchResponse, error) {
 	params := c.values(Query{
 		Subject: s.Subject, Predicate: s.Predicate, Source: s.Source, Agent: s.Agent, SourceClass: s.SourceClass,
 		Limit: s.Limit, Cursor: s.Cursor, Consistency: s.Consistency,
@@ -47,6 +60,9 @@ func (c *Client) Search(ctx context.Context, s Search) (*v1.SearchResponse, erro
 		if at != nil {
 			params.Set(name, strconv.FormatUint(*at, 10))
 		}
+	}
+	if s.ByValue {
+		params.Set("by", "value")
 	}
 	if len(s.Status) > 0 {
 		params.Set("status", strings.Join(s.Status, ","))

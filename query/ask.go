@@ -29,6 +29,8 @@ type Ask struct {
 	sources bool
 	// terse is lens.Input.Terse.
 	terse bool
+	// everySource asks for those of every value, and not only for the newest claims.
+	everySource bool
 	// decided lets a decision override the lens whatever the filter selects.
 	decided bool
 }

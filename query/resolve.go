@@ -100,6 +100,9 @@ func (r Reader) input(a Ask, needs lens.Needs) (q question, err error) {
 func (r Reader) count(q *question, a Ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) (err error) {
 	if a.sources {
 		few, err := r.weigh(a, questions, rules, sampledForSources)
+		if err == nil && few.Truncated && a.everySource {
+			few, err = r.scan(a, questions, rules)
+		}
 		if q.Input = few; err != nil || !few.Truncated {
 			return err
 		}

@@ -34,6 +34,8 @@ type SearchRequest struct {
 	Since, Until *uint64
 	// Statuses, if not nil, are the verdicts of which a question must have one.
 	Statuses []string
+	// ByValue ranks single values.
+	ByValue bool
 	// Consistency is how fresh the search index must be.
 	Consistency cluster.Consistency
 	Limit       int
@@ -67,7 +69,7 @@ func (p *SearchRequest) indexQuery(scope string) search.Query {
 		f.Settled = slices.Contains(p.Statuses, StatusSettled)
 		f.Disputed = slices.ContainsFunc(p.Statuses, func(status string) bool { return status != StatusSettled })
 	}
-	q := search.Query{Text: p.Text, Vector: p.Vector, MinSimilarity: p.MinSimilarity, Scope: scope, Filter: f}
+	q := search.Query{Text: p.Text, Vector: p.Vector, MinSimilarity: p.MinSimilarity, Scope: scope, Filter: f, ByValue: p.ByValue}
 	q.Depth = p.From.rank + p.Limit + spareRanks // the store may not confirm them all
 	if p.Statuses != nil || f != (search.Filter{}) {
 		q.Depth += maxConfirmed
@@ -111,7 +113,7 @@ func (r Reader) Search(p SearchRequest) (_ *v1.SearchResponse, err error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &v1.SearchResponse{Hits: []v1.SearchHit{}, Warnings: p.warnings, Index: r.index(), SearchIndex: snapshot.Index()}
+	out := &v1.SearchResponse{Hits: []v1.SearchHit{}, Unmatched: result.Unmatched, Warnings: p.warnings, Index: r.index(), SearchIndex: snapshot.Index()}
 	warn := func(format string, args ...any) { out.Warnings = append(out.Warnings, fmt.Sprintf(format, args...)) }
 	if out.SearchIndex < out.Index && p.Consistency.Level != cluster.Local {
 		warn("the search index is %d log entries behind, so the newest claims may be missing", out.Index-out.SearchIndex)
@@ -122,6 +124,12 @@ func (r Reader) Search(p SearchRequest) (_ *v1.SearchResponse, err error) {
 	if !p.embedded && result.NoVectors {
 		warn("no stored vector within the filters has %d components", len(p.Vector))
 	}
+	if result.TooLong {
+		warn("the query is too long, so only its beginning was searched for")
+	}
+	for _, q := range firstN(result.Cut, 3) {
+		warn("%q %q has more values than are searched", q.Subject, q.Predicate)
+	}
 	return out, p.fill(r, result, out)
 }
 
@@ -131,8 +139,9 @@ func (p *SearchRequest) fill(r Reader, result *search.Result, out *v1.SearchResp
 	exact := result.Exact && p.Statuses == nil
 	end := min(len(result.Candidates), p.From.rank+maxConfirmed)
 	at, next, budget := p.From, p.From, paging.NewBudget(p.Limit)
+	hits := hitReader{Reader: r, resolved: map[assertion.Question]*resolvedQuestion{}, listed: map[listedValue]bool{}}
 	for at.rank < end && (!budget.Full() || !exact) {
-		hit, err := p.confirm(r, result, result.Candidates[at.rank])
+		hit, err := p.confirm(&hits, result, result.Candidates[at.rank])
 		if err != nil {
 			return err
 		}
@@ -146,6 +155,9 @@ func (p *SearchRequest) fill(r Reader, result *search.Result, out *v1.SearchResp
 			}
 		}
 	}
+	if hits.moreValues {
+		out.Warnings = append(out.Warnings, "too many questions match, so some have a hit for their best value only; add words or filters")
+	}
 	unchecked := max(result.Total-at.rank, 0)
 	out.Total = at.hits + unchecked
 	if out.Total > next.hits && next.rank > p.From.rank && next.rank < search.MaxDepth {
@@ -156,7 +168,7 @@ func (p *SearchRequest) fill(r Reader, result *search.Result, out *v1.SearchResp
 }
 
 // confirm answers a candidate from the store; nil if it turns out not to match.
-func (p *SearchRequest) confirm(r Reader, result *search.Result, c search.Candidate) (*v1.SearchHit, error) {
+func (p *SearchRequest) confirm(r *hitReader, result *search.Result, c search.Candidate) (*v1.SearchHit, error) {
 	if err := r.ctx.Err(); err != nil {
 		return nil, err
 	}
@@ -164,8 +176,8 @@ func (p *SearchRequest) confirm(r Reader, result *search.Result, c search.Candid
 	if err != nil || confirmed == nil {
 		return nil, err
 	}
-	hit, err := r.searchHit(c)
-	if err != nil {
+	hit, err := r.hit(c, confirmed)
+	if err != nil || hit == nil {
 		return nil, err
 	}
 	has := func(status string) bool { return status == hit.Status || status == StatusSettled && hit.Settled != nil }
@@ -176,35 +188,4 @@ func (p *SearchRequest) confirm(r Reader, result *search.Result, c search.Candid
 		hit.Matched = append(hit.Matched, v1.SearchMatch(reason))
 	}
 	return hit, nil
-}
-
-func (r Reader) searchHit(c search.Candidate) (*v1.SearchHit, error) {
-	a := Ask{Aliases: true, sources: true}.about(c.Subject, c.Predicate)
-	q, resolution, err := r.resolveOneOfMany(a, defaultLens)
-	if err != nil {
-		return nil, err
-	}
-	answer, err := r.answerFrom(a, &q, resolution)
-	if err != nil {
-		return nil, err
-	}
-	hit := &v1.SearchHit{
-		Subject: c.Subject, Predicate: c.Predicate, Score: c.Score, Answer: answer, Top: []v1.SearchValue{}, Matched: []v1.SearchMatch{},
-		Status: answer.Status, ConflictScore: answer.ConflictScore, Aged: answer.Aged, Unit: answer.Unit, Settled: answer.Settled,
-		Many: resolution.Explanation.Many, Values: answer.Values, Voices: answer.Voices,
-	}
-	if resolution.Winner == nil {
-		return hit, nil
-	}
-	if resolution.Winner.Holds {
-		hit.Leading, hit.Share = &resolution.Winner.Object, resolution.Winner.Share
-	}
-	found, err := r.findings(a, q.Input)
-	for _, value := range append([]lens.Candidate{*resolution.Winner}, resolution.RunnersUp...) {
-		if len(hit.Top) < topValues {
-			hit.Top = append(hit.Top, v1.SearchValue{Object: value.Object, Share: value.Share, Voices: value.Voices, Holds: value.Holds})
-		}
-		hit.Findings = withFindings(hit.Findings, found.of(value.Object)) // any value may be quoted as the reason for the hit
-	}
-	return hit, err
 }

@@ -24,6 +24,9 @@ type SearchResponse struct {
 	// Total is then an upper bound.
 	Truncated  bool   `json:"truncated,omitempty"`
 	NextCursor string `json:"next_cursor,omitempty"`
+	// Unmatched are the words of the query, in lower case, that match nothing within the filters and
+	// the scope of the API key, even after correction. Words such as "the" are not listed.
+	Unmatched []string `json:"unmatched,omitempty"`
 	// Warnings say why hits may be missing, such as an embedding service that is down.
 	Warnings []string `json:"warnings,omitempty"`
 	// Index is the log index of the state that the answers were read from.
@@ -32,12 +35,24 @@ type SearchResponse struct {
 	SearchIndex uint64 `json:"search_index"`
 }
 
-// SearchHit is a question that a search found, with the skeptic's answer to it.
+// SearchHit is a question that a search found, with the skeptic's answer to it. In a search by value
+// it may be a single value of a question.
 type SearchHit struct {
 	// Answer is the whole answer. The fields from Leading on are a part of it, for clients of version 0.2.
 	Answer    *Answer `json:"answer,omitempty"`
 	Subject   string  `json:"subject"`
 	Predicate string  `json:"predicate"`
+	// Value is the value that matches best in a search by value, as Answer lists it. It is absent if
+	// the words match only the names of the question.
+	Value *AnswerValue `json:"value,omitempty"`
+	// Standing names the list of Answer that has Value.
+	Standing string `json:"standing,omitempty" constraint:"enum=shown|against|compatible|previously"`
+	// Alone says that the hit stands for Value only, because the predicate has many values or the question
+	// has more than ten. Answer then leaves out the values that have no bearing on it, and the
+	// question may be in further hits.
+	Alone bool `json:"alone,omitempty"`
+	// Newest is the timestamp of the newest claim for the shown values, or else for Value, in Unix seconds.
+	Newest uint64 `json:"newest,omitempty"`
 	// Score orders the hits of one search. It means nothing across searches.
 	Score float64 `json:"score"`
 	// Leading is the value with the most support. It is absent if no value holds now, as when every
@@ -66,6 +81,9 @@ type SearchHit struct {
 	// Findings are what the content defence found in claims for any of the values.
 	Findings []assertion.Finding `json:"findings,omitempty"`
 }
+
+// StandingShown is the Standing of a value that answers its question.
+const StandingShown = "shown"
 
 // SearchValue is one value of a hit.
 type SearchValue struct {

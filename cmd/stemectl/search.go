@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -18,6 +19,7 @@ type searchFlags struct {
 	since, until, vector, cursor string
 	status                       []string
 	minSimilarity                float64
+	by                           string
 }
 
 func searchCommand(a *app) *cobra.Command {
@@ -26,6 +28,7 @@ func searchCommand(a *app) *cobra.Command {
 		Use: "search [WORDS...]", Short: "Search for questions by words or by a vector, and answer them",
 		Long: `Search for questions by their names, descriptions, values and source titles, and list the best
 matches first. Case, separators, accents, word endings and small typing errors do not matter.
+Each matching value of a question with many values is a result of its own, and so is each passage.
 Without words, list the questions that match the filters.`,
 		Example: "  stemectl search semaglutide nausea\n  stemectl search --status Contested --since 8h",
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -33,6 +36,10 @@ Without words, list the questions that match the filters.`,
 			if err != nil {
 				return err
 			}
+			if err := required(f.by == "" || f.by == "value" || f.by == "question", "--by: give value or question"); err != nil {
+				return err
+			}
+			s.ByValue = f.by == "value" || f.by == "" && a.output != "json" // programs count on one hit for each question
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SearchResponse, error) {
 				return c.Search(ctx, s)
 			}, hitTable)
@@ -51,6 +58,7 @@ Without words, list the questions that match the filters.`,
 	flags.StringSliceVar(&f.status, "status", nil, "any of Unanimous, Agreed, Contested and Settled")
 	flags.StringVar(&f.vector, "vector", "", "a JSON array of numbers, or a file with one (- is standard input)")
 	flags.Float64Var(&f.minSimilarity, "min-similarity", 0, "minimum cosine similarity of a match by vector or by meaning")
+	flags.StringVar(&f.by, "by", "", "rank by value or by question (default: value, but question with --output json)")
 	flags.IntVar(&f.limit, "limit", 0, "maximum number of hits (1 to 1000, default 20)")
 	flags.StringVar(&f.cursor, "cursor", "", "continue from the cursor that the previous page printed")
 	cmd.MarkFlagsMutuallyExclusive("source", "source-hash")
@@ -106,7 +114,7 @@ func readVector(cmd *cobra.Command, given string) (vector []float32, err error) 
 
 func hitTable(w io.Writer, got *v1.SearchResponse) {
 	if len(got.Hits) > 0 {
-		row(w, "SUBJECT", "PREDICATE", "ANSWER", "VERDICT", "VOICES", "MATCHED")
+		row(w, "SUBJECT", "PREDICATE", "ANSWER", "VERDICT", "VOICES", "MATCHED", "SOURCE", "DATE")
 	}
 	for _, hit := range got.Hits {
 		var reasons []string
@@ -114,13 +122,25 @@ func hitTable(w io.Writer, got *v1.SearchResponse) {
 			reason := match.Field
 			if match.Similarity != nil {
 				reason += fmt.Sprintf(" %.2f", *match.Similarity)
-			} else if match.Text != hit.Subject && match.Text != hit.Predicate {
+			} else if match.Text != hit.Subject && match.Text != hit.Predicate && (hit.Answer == nil || match.Text != hit.Answer.Text) {
 				reason += fmt.Sprintf(" %q", shorten(match.Text, 30))
+			}
+			if match.Field == "value" && hit.Value != nil && hit.Standing != v1.StandingShown {
+				reason += " (" + hit.Standing + ")"
 			}
 			reasons = append(reasons, reason)
 		}
-		a := orReleased(hit.Answer, hit.Leading, hit.Status)
-		row(w, hit.Subject, hit.Predicate, answerText(a, cellWidth), a.Verdict, hit.Voices, strings.Join(reasons, ", "))
+		a, source, date := orReleased(hit.Answer, hit.Leading, hit.Status), value(nil), value(nil)
+		if values := slices.Concat(a.Shown, a.Previously); len(values) > 0 && len(values[0].Sources) > 0 {
+			source = shorten(values[0].Sources[0].Name, 30)
+		}
+		if hit.Newest > 0 {
+			date = day(hit.Newest)
+		}
+		row(w, hit.Subject, hit.Predicate, answerText(a, cellWidth), a.Verdict, hit.Voices, strings.Join(reasons, ", "), source, date)
+	}
+	if len(got.Unmatched) > 0 {
+		row(w, "no match for: "+strings.Join(got.Unmatched, ", "))
 	}
 	if got.Truncated {
 		row(w, fmt.Sprintf("at most %d found", got.Total))

@@ -19,9 +19,21 @@ const (
 type findView struct {
 	Heading string
 	Notes   []string
-	Hits    []answer
-	Next    string
+	Hits    []hit
+	// Unmatched are the words that match nothing.
+	Unmatched []string
+	Next      string
 }
+
+// hit is an answer that a search found.
+type hit struct {
+	answer
+	// Matched is the value that matched, if the answer's text does not begin with it.
+	Matched *answerValue
+	Date    uint64
+}
+
+func (h hit) Passage() bool { return assertion.IsPassage(h.Predicate) }
 
 type frontView struct{ Disputed, Newest []answer }
 
@@ -42,18 +54,22 @@ func findPage(v *visit) (*page, error) {
 
 func (v *visit) search(text string) (*findView, error) {
 	found, err := v.api.Search(v.ctx, client.Search{
-		Text: text, Limit: hitsPerPage, Cursor: v.Param("cursor"), Consistency: v.consistency(),
+		Text: text, ByValue: true, Limit: hitsPerPage, Cursor: v.Param("cursor"), Consistency: v.consistency(),
 	})
 	if err != nil {
 		return nil, err
 	}
-	view := &findView{Heading: count(found.Total, "question"), Notes: found.Warnings, Next: v.next(found.NextCursor)}
+	view := &findView{Heading: count(found.Total, "result"), Notes: found.Warnings, Unmatched: found.Unmatched, Next: v.next(found.NextCursor)}
 	if found.Truncated {
 		view.Heading = "Up to " + view.Heading
 	}
-	for _, hit := range found.Hits {
-		unanswered := &v1.Answer{Subject: hit.Subject, Predicate: hit.Predicate, Verdict: v1.VerdictNone}
-		view.Hits = append(view.Hits, answer{cmp.Or(hit.Answer, unanswered)})
+	for _, one := range found.Hits {
+		unanswered := &v1.Answer{Subject: one.Subject, Predicate: one.Predicate, Verdict: v1.VerdictNone}
+		h := hit{answer: answer{cmp.Or(one.Answer, unanswered)}, Date: one.Newest}
+		if one.Value != nil && !strings.HasPrefix(h.Text, one.Value.Text) {
+			h.Matched = &answerValue{*one.Value, one.Standing}
+		}
+		view.Hits = append(view.Hits, h)
 	}
 	return view, nil
 }
@@ -70,7 +86,10 @@ func (v *visit) searchByPrefix(text string) (*findView, error) {
 		Heading: "Subjects that begin with your text", Next: v.next(claims.NextCursor),
 		Notes: []string{"The search index of this node is switched off or being rebuilt, so spelling must match exactly"},
 	}
-	view.Hits, err = v.answers(questionsOf(claims.Assertions))
+	answers, err := v.answers(questionsOf(claims.Assertions))
+	for _, a := range answers {
+		view.Hits = append(view.Hits, hit{answer: a, Date: a.Newest})
+	}
 	return view, err
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
 
@@ -109,6 +110,7 @@ func (c *call) similarSources(ctx context.Context, name string) (names []string)
 }
 
 func (c *call) listHits(ctx context.Context, s client.Search) (string, error) {
+	s.ByValue = true
 	got, err := c.Client.Search(ctx, s)
 	if err != nil {
 		return "", err
@@ -118,6 +120,9 @@ func (c *call) listHits(ctx context.Context, s client.Search) (string, error) {
 		p.say("Up to %s", count(got.Total, "hit"))
 	} else {
 		p.say("%s", count(got.Total, "hit"))
+	}
+	if len(got.Unmatched) > 0 {
+		p.say("No match for: %s", enumerate(got.Unmatched, 0, c.valueWidth(), quote))
 	}
 	for _, warning := range got.Warnings {
 		p.say("Note: %s", oneLine(warning))
@@ -134,6 +139,12 @@ func (c *call) listHits(ctx context.Context, s client.Search) (string, error) {
 // hitRow says why a question matched only where its answer does not show that.
 func (l layout) hitRow(hit *v1.SearchHit) row {
 	notes := warnings(hit.Findings) // the matched text may be of a value that the answer does not list
+	if hit.Newest > 0 {
+		notes = append([]string{dateText(hit.Newest)}, notes...)
+	}
+	if hit.Alone || assertion.IsPassage(hit.Predicate) {
+		l.budget = l.budget * 5 / 2 // the one value is the result, so it may take a quarter of the page
+	}
 	r := l.answerRow(hit.Subject, hit.Predicate, hit.Answer, notes...)
 	line := strings.ToLower(r.text)
 	unseen := func(text string) bool { return !strings.Contains(line, strings.ToLower(text)) }

@@ -77,7 +77,8 @@ func testDisagreement(t *testing.T, c *client.Client) {
 	ada.Call(`describe {}`, "span (2 subjects; e.g.")
 	ada.Call(`find {"sort":"-span"}`, "2 subjects\n"+answer+"\nToll Bridge")
 	mustLack(t, ada.Call(`find {"where":["span<40"]}`, "Toll Bridge"), "Mill")
-	ada.Call(`search {"query":"span of the mill brigde"}`, "hits\n"+answer)
+	ada.Call(`search {"query":"span of the mill brigde"}`, "hits\n"+strings.TrimSuffix(answer, ")")+"; 20")
+	ada.Call(`search {"query":"zeppelin span"}`, "No match for: zeppelin")
 	ada.Call(`search {"source":"the county survey"}`, "Did you mean: county survey")
 }
 

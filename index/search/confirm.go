@@ -28,34 +28,50 @@ type Reason struct {
 // Hit is a candidate that the store has confirmed.
 type Hit struct {
 	Reasons []Reason
-	// Claims are all visible claims under the candidate's own names; nil if there are too many.
-	Claims []*assertion.Claim
+	// Value is the one that matches best in a search by value; nil if the rest of the question matches
+	// as well. Alone says that the hit stands for this value only, and MoreValues that others match
+	// too but are no candidates.
+	Value             *assertion.ObjectValue
+	Alone, MoreValues bool
 }
 
 // Confirm reads a candidate from the view. It returns nil unless what is visible there
 // matches the query and passes its filter.
-func (r *Result) Confirm(c Candidate) (*Hit, error) {
-	f, err := r.reader.read(c.Question)
-	if err != nil || f == nil {
-		return nil, err
+func (r *Result) Confirm(c Candidate) (_ *Hit, err error) {
+	f := r.divided[c.doc]
+	if f == nil {
+		if f, err = r.reader.read(c.Question); err != nil || f == nil {
+			return nil, err
+		}
 	}
-	if ok, err := r.matchesFilter(f); err != nil || !ok {
-		return nil, err
+	if c.value == nil && !slices.ContainsFunc(f.claims, r.query.selects) { // a ranked value has passed the filter
+		if claims, err := r.selectedClaims(f); len(claims) == 0 {
+			return nil, err
+		}
 	}
 	var hit Hit
-	if !f.partial {
-		hit.Claims = f.claims
+	if r.query.ByValue && len(r.matcher.words) > 0 {
+		if err := r.matchedValue(c, f, &hit); err != nil {
+			return nil, err
+		}
 	}
 	if len(r.matcher.words) > 0 || HasDirection(r.query.Vector) {
-		if hit.Reasons = r.reasons(c, f); len(hit.Reasons) == 0 {
+		if hit.Reasons = r.reasons(c, f, &hit); len(hit.Reasons) == 0 {
 			return nil, nil
 		}
 	}
 	return &hit, nil
 }
 
-func (r *Result) reasons(c Candidate, f *facts) []Reason {
-	reasons := r.matchedPassages(f)
+func (r *Result) reasons(c Candidate, f *facts, hit *Hit) []Reason {
+	texts := f.texts
+	if hit.Alone || r.divided[c.doc] != nil { // the other values are other hits
+		texts = slices.DeleteFunc(slices.Clone(texts), func(t fieldText) bool { return t.field == fieldValue })
+		if hit.Value != nil {
+			texts = append(texts, fieldText{fieldValue, spell(*hit.Value)})
+		}
+	}
+	reasons := r.matchedTexts(texts)
 	switch n := r.neighbours[c.doc]; {
 	case n == nil:
 	case n.claim != nil:
@@ -66,27 +82,29 @@ func (r *Result) reasons(c Candidate, f *facts) []Reason {
 	return reasons
 }
 
-func (r *Result) matchesFilter(f *facts) (bool, error) {
-	if found := slices.ContainsFunc(f.claims, r.query.selects); found || !f.partial {
-		return found, nil
+// selectedClaims returns the visible claims on a question that pass the filter.
+func (r *Result) selectedClaims(f *facts) (claims []*assertion.Claim, err error) {
+	if claims = slices.Clone(f.claims); f.partial {
+		filter := r.query.ofClaims()
+		filter.Subject, filter.Predicate = f.Subject, f.Predicate
+		claims, _, _, err = r.reader.view.Claims(filter, maxClaims, maxClaims)
 	}
-	filter := r.query.ofClaims()
-	filter.Subject, filter.Predicate = f.Subject, f.Predicate
-	claims, _, _, err := r.reader.view.Claims(filter, maxClaims, maxClaims)
-	return slices.ContainsFunc(claims, r.query.selects), err
+	return slices.DeleteFunc(claims, func(c *assertion.Claim) bool { return !r.query.selects(c) }), err
 }
 
-// matchedPassages lists the texts that match, each only if it explains another word.
-func (r *Result) matchedPassages(f *facts) (reasons []Reason) {
+// matchedTexts lists the texts that match, each only if it explains another word.
+func (r *Result) matchedTexts(texts []fieldText) (reasons []Reason) {
 	type match struct {
-		passage
+		fieldText
 		words []*word
 	}
 	var matches []match
-	for _, p := range f.passages {
+	for _, p := range texts {
 		var words []*word
 		for _, term := range r.reader.termsOf(p) {
-			words = append(words, r.matcher.byTerm[term]...)
+			for _, use := range r.matcher.byTerm[term] {
+				words = append(words, use.word)
+			}
 		}
 		if len(words) > 0 {
 			matches = append(matches, match{p, distinct(words)})

@@ -7,9 +7,11 @@
 //     scorch, the inverted index of bleve (engine.go, snapshot.go).
 //   - The follower that keeps the documents current (follow.go), and the checks that
 //     decide whether an index on disk can be trusted (checkpoint.go, damage.go).
-//   - Text analysis (text.go), matching (words.go) and ranking (rank.go, rank_ties.go). Scores are summed
-//     over posting bitmaps here instead of by bleve's searchers, so that they depend
+//   - Text analysis (text.go, scripts.go), matching (words.go) and ranking (rank.go, rank_ties.go).
+//     Scores are summed over posting bitmaps here instead of by bleve's searchers, so that they depend
 //     neither on the layout of the segments nor on anything outside an API key's scope.
+//   - The ranking of single values (values.go), which reads them from the store and adds
+//     nothing to the index.
 //   - One-bit codes of vectors (vector_code.go, vector_nearest.go) and embeddings of questions
 //     (embedder.go, embed.go).
 //

@@ -53,7 +53,7 @@ func questionOf(id string) assertion.Question {
 func (r *factReader) document(f *facts) *document {
 	d := &document{id: documentID(f.Question), terms: make([]string, 0, 32)}
 	seen := map[string]bool{} // values share most of their words, and sorting those costs more
-	for _, p := range f.passages {
+	for _, p := range f.texts {
 		for _, term := range r.termsOf(p) {
 			if !seen[term] {
 				seen[term] = true
@@ -93,10 +93,16 @@ func (d *document) flag(term string, set bool) {
 }
 
 func (d *document) addNames(f *facts) {
+	if assertion.IsPassage(f.Predicate) { // its names are not among its texts, but filters need them
+		d.add(termSubject+f.Subject, termPredicate+f.Predicate)
+	}
 	for i, r := range f.Subject {
 		if strings.ContainsRune(pathSeparators, r) {
 			d.add(termPath + f.Subject[:i+1])
 		}
+	}
+	if id, ok := strings.CutPrefix(f.Subject, "agent:"); ok && f.Predicate == "name" {
+		d.flag(flagAgentName, len(id) == 2*len(assertion.AgentID{}))
 	}
 	common, joined := assertion.Question{Subject: slices.Min(f.names), Predicate: f.Predicate}, len(f.names) > 1
 	if f.description != nil {

@@ -26,7 +26,7 @@ const (
 	maxClaims     = 10_000  // read where the store's sums cannot supply the rest
 	maxScanned    = 100_000 // claims looked at to find the visible ones
 	maxValues     = 10_000
-	maxValueBytes = 1 << 20 // of the values whose words are indexed
+	maxValueBytes = 4 << 20 // of the values whose words are indexed
 )
 
 // facts are what the store shows of one question.
@@ -36,9 +36,12 @@ type facts struct {
 	description *assertion.Predicate
 	claims      []*assertion.Claim // visible, newest first
 	values      []assertion.ObjectValue
-	passages    []passage
+	texts       []fieldText
+	valueBytes  int
 
 	partial, qualified, settled bool
+	// cut says that some values are not among the texts.
+	cut bool
 }
 
 // factReader reads facts from one view, and remembers what questions have in common.
@@ -47,13 +50,13 @@ type factReader struct {
 	names        map[string][]string
 	descriptions map[string]*assertion.Recorded[*assertion.Predicate]
 	titles       map[assertion.Hash]string
-	terms, words map[passage][]string
+	terms, words map[fieldText][]string
 }
 
 func newFactReader(view View) *factReader {
 	return &factReader{
-		view: view, names: map[string][]string{}, titles: map[assertion.Hash]string{}, terms: map[passage][]string{},
-		descriptions: map[string]*assertion.Recorded[*assertion.Predicate]{}, words: map[passage][]string{},
+		view: view, names: map[string][]string{}, titles: map[assertion.Hash]string{}, terms: map[fieldText][]string{},
+		descriptions: map[string]*assertion.Recorded[*assertion.Predicate]{}, words: map[fieldText][]string{},
 	}
 }
 
@@ -68,7 +71,7 @@ func (r *factReader) read(q assertion.Question) (*facts, error) {
 			return nil, err
 		}
 	}
-	f.passages = distinct(f.passages)
+	f.texts = distinct(f.texts)
 	return f, nil
 }
 
@@ -96,6 +99,9 @@ func (r *factReader) readNames(f *facts) (err error) {
 	})
 	if err != nil {
 		return err
+	}
+	if assertion.IsPassage(f.Predicate) { // nobody has chosen its names, so only its text finds it
+		return nil
 	}
 	f.add(fieldSubject, f.Subject)
 	f.add(fieldPredicate, f.Predicate)
@@ -135,11 +141,12 @@ func (r *factReader) readValues(f *facts) error {
 		}
 	}
 	f.values = distinct(f.values)
+	f.cut = len(f.values) > maxValues || f.partial && f.qualified
 	f.values = f.values[:min(len(f.values), maxValues)]
-	size := 0
 	for _, value := range f.values {
 		text := spell(value)
-		if size += len(text); size > maxValueBytes {
+		if f.valueBytes += len(text); f.valueBytes > maxValueBytes {
+			f.cut = true
 			break
 		}
 		f.add(fieldValue, text)
@@ -177,8 +184,8 @@ func (r *factReader) title(source assertion.Hash) (string, error) {
 	return record.Source.Entry.Title, nil
 }
 
-// termsOf analyses a passage. Values seldom repeat and may be large, so they are not kept.
-func (r *factReader) termsOf(p passage) []string {
+// termsOf analyses a text. Values seldom repeat and may be large, so they are not kept.
+func (r *factReader) termsOf(p fieldText) []string {
 	terms, ok := r.terms[p]
 	if !ok {
 		if terms = p.terms(r.words); p.field != fieldValue {
@@ -191,7 +198,7 @@ func (r *factReader) termsOf(p passage) []string {
 func (f *facts) add(to *field, texts ...string) {
 	for _, text := range texts {
 		if text != "" {
-			f.passages = append(f.passages, passage{to, text})
+			f.texts = append(f.texts, fieldText{to, text})
 		}
 	}
 }

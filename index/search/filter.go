@@ -41,6 +41,10 @@ func (f *Filter) ofClaims() assertion.Filter {
 	return assertion.Filter{Source: f.Source, Agent: f.Agent, SourceClass: f.Class}
 }
 
+func (f *Filter) narrowsClaims() bool {
+	return f.Source != nil || f.Agent != nil || f.Class != nil || f.Since != nil || f.Until != nil
+}
+
 // selects reports whether a claim is visible and meets the conditions on claims.
 func (f *Filter) selects(claim *assertion.Claim) bool {
 	since, until := f.period()

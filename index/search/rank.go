@@ -14,6 +14,8 @@ type ranked struct {
 	doc   uint32
 	score float64
 	id    []byte
+	// value is the text of the one value that it stands for, if any.
+	value *string
 }
 
 // bestFirst breaks ties by the shorter name, of which a match covers more, and then
@@ -45,7 +47,7 @@ func (t *top) offer(doc uint32, score float64) bool {
 	if !t.admits(score) {
 		return false
 	}
-	r := ranked{doc, score, t.snapshot.id(doc)}
+	r := ranked{doc: doc, score: score, id: t.snapshot.id(doc)}
 	if bestFirst(r, t.bar) >= 0 {
 		return false
 	}
@@ -180,31 +182,45 @@ func (m *matcher) importance(w *word) float64 {
 	if w.stop {
 		return stopWordImportance
 	}
-	all, some := float64(m.scope.GetCardinality()), float64(w.docs.GetCardinality())
-	return 1 + math.Log(1+(all-some+0.5)/(some+0.5))
+	all, some := float64(m.scope.GetCardinality())+float64(m.moreDocs), float64(w.docs.GetCardinality())+float64(w.moreDocs)
+	importance := 1 + math.Log(1+(all-some+0.5)/(some+0.5))
+	if w.fragment {
+		return fragmentImportance * importance
+	}
+	return importance
 }
 
 // fusionOffset is the customary k of reciprocal rank fusion.
 const fusionOffset = 60
 
-// fuse mixes rankings by reciprocal rank. Equal scores share their mean rank, so that the
-// alphabet does not outweigh the other ranking.
-func fuse(s *Snapshot, limit int, rankings ...[]ranked) []ranked {
-	scores := map[uint32]float64{}
-	for _, ranking := range rankings {
-		for first, end := 0, 0; first < len(ranking); first = end {
-			for end < len(ranking) && ranking[end].score == ranking[first].score {
-				end++
-			}
-			rank := float64(first+1+end) / 2
-			for _, r := range ranking[first:end] {
-				scores[r.doc] += 1 / (fusionOffset + rank)
-			}
+// fuse mixes two rankings by reciprocal rank. The values of a question share its rank by vector.
+func fuse(limit int, byWords, byVector []ranked) []ranked {
+	fused, near := reciprocalRanks(byWords), map[uint32]float64{}
+	byVector = reciprocalRanks(byVector)
+	for _, r := range byVector {
+		near[r.doc] = r.score
+	}
+	worded := roaring.New()
+	for i, r := range fused {
+		fused[i].score += near[r.doc]
+		worded.Add(r.doc)
+	}
+	fused = append(fused, slices.DeleteFunc(byVector, func(r ranked) bool { return worded.Contains(r.doc) })...)
+	slices.SortStableFunc(fused, bestFirst)
+	return fused[:min(len(fused), limit)]
+}
+
+// reciprocalRanks scores by rank. Equal scores share their mean rank, so that the alphabet does not
+// outweigh the other ranking.
+func reciprocalRanks(ranking []ranked) []ranked {
+	scored := slices.Clone(ranking)
+	for first, end := 0, 0; first < len(ranking); first = end {
+		for end < len(ranking) && ranking[end].score == ranking[first].score {
+			end++
+		}
+		for i := first; i < end; i++ {
+			scored[i].score = 1 / (fusionOffset + float64(first+1+end)/2)
 		}
 	}
-	best := newTop(s, limit)
-	for doc, score := range scores {
-		best.offer(doc, score)
-	}
-	return best.sorted()
+	return scored
 }

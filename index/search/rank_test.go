@@ -50,7 +50,7 @@ func TestRankingEqualsSortingEverything(t *testing.T) {
 					score += gains[i].score
 				}
 			}
-			want = append(want, ranked{doc, float64(score), s.id(doc)})
+			want = append(want, ranked{doc: doc, score: float64(score), id: s.id(doc)})
 		}
 		slices.SortFunc(want, bestFirst)
 		if got := m.rank(docs, limit); slices.CompareFunc(got, want[:min(limit, len(want))], bestFirst) != 0 {

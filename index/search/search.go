@@ -26,6 +26,8 @@ type Query struct {
 	Filter
 	// Depth is how many candidates are wanted, at most MaxDepth. There may be more.
 	Depth int
+	// ByValue ranks the values of a question one by one where each is a result of its own.
+	ByValue bool
 }
 
 // Candidate is a question that matched when it was indexed.
@@ -33,11 +35,12 @@ type Candidate struct {
 	assertion.Question
 	Score float64
 	doc   uint32
+	value *string
 }
 
 // Result is the outcome of a search. It is valid while its view is open.
 type Result struct {
-	// Candidates are the best, in order. A question with several names is listed once.
+	// Candidates are the best, in order. A question or value with several names is listed once.
 	Candidates []Candidate
 	// Total counts them together with those below the depth.
 	Total int
@@ -47,16 +50,24 @@ type Result struct {
 	// questions that still wait for their embedding.
 	NoVectors  bool
 	Unembedded int
+	// Unmatched are the words that match nothing within the scope and the filter. TooLong says that
+	// the text has more words than count.
+	Unmatched []string
+	TooLong   bool
+	// Cut are the questions of a search by value that have more values than are searched.
+	Cut []assertion.Question
 
 	query      Query
 	reader     *factReader
 	matcher    *matcher
 	neighbours map[uint32]*neighbour
+	// divided are the questions whose values were ranked one by one.
+	divided map[uint32]*facts
 }
 
 // Search ranks questions. Confirm each candidate before showing it.
 func (s *Snapshot) Search(view View, q Query) (*Result, error) {
-	r := &Result{query: q, reader: newFactReader(view), neighbours: map[uint32]*neighbour{}}
+	r := &Result{query: q, reader: newFactReader(view), neighbours: map[uint32]*neighbour{}, divided: map[uint32]*facts{}}
 	if err := s.read(func() error { return r.find(s) }); err != nil {
 		return nil, err
 	}
@@ -69,9 +80,13 @@ func (r *Result) find(s *Snapshot) error {
 	if err := q.narrowByNames(s, r.reader.view, allowed); err != nil {
 		return err
 	}
+	if q.ByValue && q.Subject == "" { // "what is my name?" does not ask for these
+		allowed.AndNot(s.with(flagAgentName))
+	}
 	fields := slices.DeleteFunc(slices.Clone(allFields), func(f *field) bool { return f.shared && q.Scope != "" })
 	r.matcher = newMatcher(s, q.Text, allowed.Clone(), fields)
 	r.Exact = q.narrowByClaims(s, allowed)
+	r.Unmatched, r.TooLong = r.matcher.unmatchedIn(allowed), r.matcher.tooLong
 
 	hasText, hasVector := len(r.matcher.words) > 0, HasDirection(q.Vector)
 	matches := allowed
@@ -82,8 +97,9 @@ func (r *Result) find(s *Snapshot) error {
 		depth = min(4*depth+spareRanks, MaxDepth)
 	}
 	if !hasVector {
-		r.list(s, r.matcher.rank(matches, depth), matches)
-		return nil
+		ranking, err := r.rankByWords(s, matches, depth)
+		r.list(s, ranking, matches)
+		return err
 	}
 	r.Unembedded = int(s.with(flagUnembedded).AndCardinality(allowed))
 	ranking, err := r.nearest(s, allowed)
@@ -91,7 +107,11 @@ func (r *Result) find(s *Snapshot) error {
 		return err
 	}
 	if hasText { // always to the same depth, or the order would change from page to page
-		ranking = fuse(s, depth, r.matcher.rank(matches, MaxDepth), ranking)
+		byWords, err := r.rankByWords(s, matches, MaxDepth)
+		if err != nil {
+			return err
+		}
+		ranking = fuse(depth, byWords, ranking)
 	}
 	for doc := range r.neighbours {
 		matches.Add(doc)
@@ -100,19 +120,29 @@ func (r *Result) find(s *Snapshot) error {
 	return nil
 }
 
+func (r *Result) rankByWords(s *Snapshot, docs *roaring.Bitmap, limit int) ([]ranked, error) {
+	if r.query.ByValue && len(r.matcher.words) > 0 {
+		return r.rankValues(s, docs, limit)
+	}
+	return r.matcher.rank(docs, limit), nil
+}
+
 // list turns a ranking into candidates, and keeps the best name of each question.
 func (r *Result) list(s *Snapshot, ranking []ranked, matches *roaring.Bitmap) {
-	r.Total = int(matches.GetCardinality())
+	r.Total += int(matches.GetCardinality())
 	joined, listed := s.with(flagJoined), map[string]bool{}
 	for _, hit := range ranking {
 		if joined.Contains(hit.doc) {
 			group := s.record(hit.doc).Group
+			if hit.value != nil {
+				group += "\x00" + foldText(*hit.value)
+			}
 			if listed[group] {
 				r.Total--
 				continue
 			}
 			listed[group] = true
 		}
-		r.Candidates = append(r.Candidates, Candidate{questionOf(string(hit.id)), hit.score, hit.doc})
+		r.Candidates = append(r.Candidates, Candidate{questionOf(string(hit.id)), hit.score, hit.doc, hit.value})
 	}
 }

@@ -32,6 +32,7 @@ const (
 	flagJoined     = "!j" // the question has other names
 	flagDisputable = "!d" // its status may be other than Unanimous
 	flagSettled    = "!s"
+	flagAgentName  = "!a" // it is the name that a signing key has given itself
 	flagVectors    = "!v" // it has vectors or an embedding
 	flagUnembedded = "!u" // it waits for its embedding
 
@@ -64,8 +65,8 @@ var (
 	}
 )
 
-// passage is one text of a question.
-type passage struct {
+// fieldText is one text of a question.
+type fieldText struct {
 	field *field
 	text  string
 }
@@ -74,7 +75,7 @@ type passage struct {
 const maxKnownWords = 20_000
 
 // terms analyses the text. Stemming is most of that work, so known keeps the terms of tokens.
-func (p passage) terms(known map[passage][]string) (terms []string) {
+func (p fieldText) terms(known map[fieldText][]string) (terms []string) {
 	tokens := tokenize(p.text)
 	terms = make([]string, 0, 2*len(tokens)+2)
 	if p.field.keys != "" && len(tokens) > 0 {
@@ -87,10 +88,10 @@ func (p passage) terms(known map[passage][]string) (terms []string) {
 		terms = append(terms, termPredicate+p.text)
 	}
 	for _, token := range tokens {
-		of, ok := known[passage{p.field, token}]
+		of, ok := known[fieldText{p.field, token}]
 		if !ok {
 			if of = p.field.termsOf(token); len(known) < maxKnownWords && len(token) <= maxCompound {
-				known[passage{p.field, strings.Clone(token)}] = of // the token may be part of a long text
+				known[fieldText{p.field, strings.Clone(token)}] = of // the token may be part of a long text
 			}
 		}
 		terms = append(terms, of...)
@@ -99,9 +100,18 @@ func (p passage) terms(known map[passage][]string) (terms []string) {
 }
 
 func (f *field) termsOf(token string) (terms []string) {
+	if n := scriptOfToken(token).gramSize(); n > 0 {
+		for _, gram := range append(grams(token, n), grams(token, n-1)...) {
+			terms = append(terms, f.stems+bounded(gram))
+		}
+		return terms
+	}
 	for _, word := range append(compoundParts(token), token) {
 		word = fold(word)
 		terms = append(terms, f.stems+bounded(stem(word)))
+		for _, form := range storedForms(word) {
+			terms = append(terms, f.stems+bounded(form))
+		}
 		if allowedEdits(word) > 0 && alphabetic(word) && !stopWords[word] {
 			terms = append(terms, termVocabulary+word)
 		}

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -14,25 +15,27 @@ import (
 var plainLetters = strings.NewReplacer(
 	"ß", "ss", "æ", "ae", "œ", "oe", "ø", "o", "ł", "l", "đ", "d", "ð", "d", "þ", "th", "ı", "i", "ς", "σ")
 
-// stopWords carry the grammar of an English question. They are indexed, since they occur
-// in names, but do not select hits by themselves.
+// stopWords carry the grammar of a question in English, Korean or Arabic. They are indexed, since
+// they occur in names, but do not select hits by themselves.
 var stopWords = func() map[string]bool {
+	english := strings.Fields(`a about an and any anything are as at be been by can could did do does
+		for from had has have he her him his how i if in into is it its know known many me much my of on or our please s
+		she should so tell than that the their them there these they this those to was we were what when where
+		which who whom whose why will with would you your`)
 	set := map[string]bool{}
-	for _, word := range strings.Fields(`a about an and any anything are as at be been by can could did do does
-		for from had has have how i if in into is it its know known many me much my of on or our please s
-		should so tell than that the their them there these they this those to was we were what when where
-		which who whom whose why will with would you your`) {
+	for _, word := range slices.Concat(english, koreanParticles, arabicStopWords()) {
 		set[word] = true
 	}
 	return set
 }()
 
-// tokenize splits a text into words without accents, keeping their case. A decimal number
-// is one word, and so is each character of a script that is written without spaces.
+// tokenize splits a text into words without accents, keeping their case. A decimal number is one
+// token, and so is a run of characters in a script that is written without spaces.
 func tokenize(text string) (tokens []string) {
 	runes := []rune(norm.NFKD.String(text))
 	ascii := !strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf })
 	var token []rune
+	written := spaced // the script of the token
 	end := func(at int) {
 		switch {
 		case len(token) == 0:
@@ -45,15 +48,21 @@ func tokenize(text string) (tokens []string) {
 	}
 	for i, r := range runes {
 		switch {
+		case (r == '\u3099' || r == '\u309a') && len(token) > 0: // these marks tell パ from バ and ハ
+			token = append(token, r)
 		case r >= utf8.RuneSelf && unicode.In(r, unicode.Inherited, unicode.Cf): // accents and joiners
-		case r >= utf8.RuneSelf && unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Thai, unicode.So):
+		case r >= utf8.RuneSelf && unicode.Is(unicode.So, r):
 			end(i)
 			tokens = append(tokens, string(r))
 		case unicode.IsLetter(r), unicode.IsNumber(r), unicode.IsMark(r),
 			r == '.' && i > 0 && i+1 < len(runes) && unicode.IsDigit(runes[i-1]) && unicode.IsDigit(runes[i+1]):
+			if s := scriptOf(r); s != written {
+				end(i)
+				written = s
+			}
 			token = append(token, r)
-		case (r == '+' || r == '#') && len(token) > 0 && len(token) < 3 && unicode.IsLetter(token[0]) &&
-			(i+1 == len(runes) || !unicode.In(runes[i+1], unicode.Letter, unicode.Number)): // C++ and C# are not C
+		case (r == '+' || r == '#') && written == spaced && len(token) > 0 && len(token) < 3 && unicode.IsLetter(token[0]) &&
+			(i+1 == len(runes) || scriptOf(runes[i+1]) != spaced || !unicode.In(runes[i+1], unicode.Letter, unicode.Number)): // C++ and C# are not C
 			token = append(token, r)
 		default:
 			end(i)
@@ -98,9 +107,12 @@ func fold(token string) string {
 // nameKey is what is left of a name without case, accents and separators.
 func nameKey(tokens []string) string { return fold(strings.Join(tokens, "")) }
 
-// stem reduces a folded word by the English Snowball stemmer.
+// stem reduces a folded word by the English Snowball stemmer, or by the Arabic one.
 func stem(word string) string {
-	if len(word) > maxCompound || !alphabetic(word) {
+	switch s := scriptOfToken(word); {
+	case s == arabic:
+		return arabicStem(word)
+	case s != spaced, len(word) > maxCompound, !alphabetic(word):
 		return word
 	}
 	env := snowballstem.NewEnv(word)
@@ -129,10 +141,10 @@ func relatives(word string) (stems []string) {
 func alphabetic(word string) bool { return !strings.ContainsFunc(word, unicode.IsNumber) }
 
 // allowedEdits is how many typing errors a word or name key may contain. Numbers are
-// never corrected.
+// never corrected, nor is a script without spaces, in which another order is another word.
 func allowedEdits(word string) int {
 	switch n := utf8.RuneCountInString(word); {
-	case n < 3, len(word) > maxTermBytes, !strings.ContainsFunc(word, unicode.IsLetter):
+	case n < 3, len(word) > maxTermBytes, !strings.ContainsFunc(word, unicode.IsLetter), scriptOfToken(word).gramSize() > 0:
 		return 0
 	case n < 8, n > maxCompound: // the automaton for two edits of a long text is slow to build
 		return 1

@@ -18,6 +18,7 @@ const (
 	prefixPenalty   = 0.6  // the word is the beginning of a stored one
 
 	stopWordImportance = 0.3
+	fragmentImportance = 0.4 // a factor, as the others
 )
 
 // Bounds on the work for one query.
@@ -29,10 +30,21 @@ const (
 
 // word is one word of a query, with the ways in which documents match it.
 type word struct {
-	text    string
-	stop    bool
-	clauses []clause
-	docs    *roaring.Bitmap // of all clauses
+	text string
+	stop bool
+	// run is the token that the word is a gram of, in a script without spaces. A fragment is a
+	// shorter gram, which finds the words that are shorter than a gram.
+	run      string
+	fragment bool
+	clauses  []clause
+	docs     *roaring.Bitmap // of all clauses
+	moreDocs int             // see countValues
+}
+
+// use is a way in which a term stands for a word.
+type use struct {
+	word   *word
+	weight float64
 }
 
 type clause struct {
@@ -48,11 +60,14 @@ type matcher struct {
 	fields []*field
 	words  []*word
 	// byTerm says which words a term stands for.
-	byTerm map[string][]*word
+	byTerm map[string][]use
+	// moreDocs counts the values that are ranked as documents, and tooLong says that words were left out.
+	moreDocs int
+	tooLong  bool
 }
 
 func newMatcher(s *Snapshot, text string, scope *roaring.Bitmap, fields []*field) *matcher {
-	m := &matcher{snapshot: s, scope: scope, fields: fields, byTerm: map[string][]*word{}}
+	m := &matcher{snapshot: s, scope: scope, fields: fields, byTerm: map[string][]use{}}
 	if text = strings.TrimSpace(text); text == "" {
 		return m
 	}
@@ -61,6 +76,7 @@ func newMatcher(s *Snapshot, text string, scope *roaring.Bitmap, fields []*field
 	for _, w := range m.words {
 		if !w.stop {
 			m.matchStems(w, 1, w.text)
+			m.matchForms(w)
 			m.matchRelatives(w)
 		}
 	}
@@ -75,6 +91,7 @@ func newMatcher(s *Snapshot, text string, scope *roaring.Bitmap, fields []*field
 		m.correctWords()
 		m.correctKey(key)
 	}
+	m.addFragments()
 	return m
 }
 
@@ -82,6 +99,12 @@ func newMatcher(s *Snapshot, text string, scope *roaring.Bitmap, fields []*field
 func (m *matcher) split(text string, tokens []string) {
 	shouting := text == strings.ToUpper(text)
 	for _, token := range tokens[:min(len(tokens), maxWords)] {
+		if n := scriptOfToken(token).gramSize(); n > 0 {
+			for _, gram := range grams(token, n) {
+				m.words = append(m.words, &word{text: gram, run: token, docs: roaring.New()})
+			}
+			continue
+		}
 		parts := compoundParts(token)
 		if parts == nil || m.known(token) || !m.plausible(parts) {
 			parts = []string{token}
@@ -93,6 +116,7 @@ func (m *matcher) split(text string, tokens []string) {
 			m.words = append(m.words, &word{text: fold(part), stop: stopWords[fold(part)] && !name, docs: roaring.New()})
 		}
 	}
+	m.tooLong = max(len(tokens), len(m.words)) > maxWords
 	if m.words = m.words[:min(len(m.words), maxWords)]; len(m.words) == 0 { // a name may be all punctuation
 		m.words = []*word{{text: text, docs: roaring.New()}}
 	}
@@ -127,7 +151,9 @@ func (m *matcher) add(words []*word, weight float64, terms ...string) bool {
 		w.docs.Or(docs)
 	}
 	for _, term := range terms {
-		m.byTerm[term] = append(m.byTerm[term], words...)
+		for _, w := range words {
+			m.byTerm[term] = append(m.byTerm[term], use{w, weight})
+		}
 	}
 	return true
 }
@@ -137,9 +163,65 @@ func (m *matcher) matchStems(w *word, factor float64, spellings ...string) {
 	for i, spelling := range spellings {
 		stems[i] = bounded(stem(spelling))
 	}
-	for _, f := range m.fields {
-		m.add([]*word{w}, factor*f.weight, prefixed(f.stems, stems)...)
+	m.matchStemmed(w, factor, stems...)
+}
+
+func (m *matcher) matchStemmed(w *word, factor float64, stems ...string) {
+	for i := 0; i < len(m.fields) && len(stems) > 0; i++ {
+		m.add([]*word{w}, factor*m.fields[i].weight, prefixed(m.fields[i].stems, stems)...)
 	}
+}
+
+// matchForms finds a word without its particles, or in an irregular form. A Korean word with an
+// ending that is not listed stands for its longest beginning that is stored.
+func (m *matcher) matchForms(w *word) {
+	m.matchStemmed(w, relativePenalty, askedForms(w.text)...)
+	if scriptOfToken(w.text) == hangul {
+		for _, beginning := range beginnings(w.text) {
+			if unmatched(w) {
+				m.matchStemmed(w, prefixPenalty, beginning)
+			}
+		}
+	}
+}
+
+// addFragments lets a sentence without spaces find the shortest words in it, such as 猫. It leaves a
+// run alone that may well be one word, lest 上海 find 海上, and kana, which are no words by themselves.
+func (m *matcher) addFragments() {
+	var fragments []string
+	for _, w := range m.words {
+		n := scriptOfToken(w.run).gramSize()
+		kana := strings.ContainsFunc(w.run, isKana)
+		if n == 0 || w.run == w.text && !kana || !slices.ContainsFunc(m.words, func(o *word) bool { return o.run == w.run && unmatched(o) }) {
+			continue
+		}
+		fragments = append(fragments, slices.DeleteFunc(grams(w.text, n-1), func(gram string) bool {
+			return gram == w.text || strings.ContainsFunc(gram, isKana)
+		})...)
+	}
+	for _, fragment := range distinct(fragments) {
+		w := &word{text: fragment, fragment: true, docs: roaring.New()}
+		m.words = append(m.words, w)
+		m.matchStemmed(w, 1, bounded(fragment))
+	}
+}
+
+// unmatchedIn returns the words that none of some documents match. Grams in a row are joined again.
+func (m *matcher) unmatchedIn(docs *roaring.Bitmap) (words []string) {
+	var last *word
+	for _, w := range m.words {
+		if w.stop || w.fragment || w.docs.Intersects(docs) {
+			last = nil
+			continue
+		}
+		if last != nil && w.run != "" && w.run == last.run && w.text != w.run {
+			words[len(words)-1] += lastCharacter(w.text)
+		} else {
+			words = append(words, w.text)
+		}
+		last = w
+	}
+	return distinct(words)
 }
 
 // matchRelatives lets "who owns" find the predicate owner. Other fields are left out, since
@@ -168,7 +250,12 @@ func (m *matcher) matchNames() {
 		key := ""
 		for n := 1; n <= maxNameWords && first+n <= len(m.words) && n < len(m.words); n++ {
 			run := m.words[first : first+n]
-			if key += run[n-1].text; slices.ContainsFunc(run, significant) {
+			if w := run[n-1]; n > 1 && w.run != "" && w.run == run[n-2].run { // grams overlap
+				key += lastCharacter(w.text)
+			} else {
+				key += w.text
+			}
+			if slices.ContainsFunc(run, significant) {
 				m.matchKey(run, nameBoost+0.01*float64(n), key)
 			}
 		}

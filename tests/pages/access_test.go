@@ -71,7 +71,7 @@ func TestRolesScopesAndQuotasHold(t *testing.T) {
 	if watch.Body.Close(); watch.StatusCode != http.StatusOK {
 		t.Errorf("the page's watch is answered with %s", watch.Status)
 	}
-	scoped.open("/?q=rate").shows("1 question", "drug").lacks("secret")
+	scoped.open("/?q=rate").shows("1 result", "drug").lacks("secret")
 	scoped.open(question("secret", "rate")).status(http.StatusForbidden)
 
 	// Ten units are the sign-in and one read. The quota may be renewed once in between, on the hour.

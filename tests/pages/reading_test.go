@@ -36,6 +36,7 @@ func TestWhoSaidWhatIsOneClickAway(t *testing.T) {
 		b.open("/").click(fmt.Sprintf("drug%d · rate", i)).in("claims").
 			shows("20 The label Clinical Ada Lovelace", "44 The trial Clinical "+claimtest.Agent("ben").Short())
 	}
+	b.open("/?q=drug3+44+zeppelin").shows("No match for", "zeppelin", "Matched: 44 (against)")
 	b.open("/?q=DRUG3+rates").shows("drug3 · rate 20 Disputed From The label Against: 44")
 	b.open("/?q="+claimtest.Agent("ada").Short()).shows("Ada Lovelace", "All predicates 0.50", "drug3 · rate")
 	s.must(s.api.SetGold(t.Context(), &assertion.Label{Subject: "drug3", Predicate: "rate", Object: assertion.Number(20)}))

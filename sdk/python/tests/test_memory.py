@@ -181,7 +181,7 @@ def test_the_spelling_in_use_is_written_and_read(url: str, name: str) -> None:
 
 
 def test_an_older_node_takes_writes_and_gives_no_verdicts(fake: FakeNodes) -> None:
-    no_route, hits = problem(404, "not_found"), Answer({"hits": [{"leading": {"Number": 1}}]})
+    no_route, hits = problem(404, "not_found"), problem(400, "unknown_parameter")
     memory = Memory(fake.play(no_route, Answer({"status": "created"}), no_route, no_route, hits))
     assert memory.remember("s", "p", 1, "chat", timestamp=5)["status"] == "created"
     with pytest.raises(StemeDBError, match="upgrade"):

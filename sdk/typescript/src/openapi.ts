@@ -3819,10 +3819,12 @@ export interface components {
             /** @description The other records. */
             refused: components["schemas"]["RestoreRefusal"][];
         };
-        /** @description A question that a search found, with the skeptic's answer to it. */
+        /** @description A question that a search found, with the skeptic's answer to it. In a search by value it may be a single value of a question. */
         SearchHit: {
             /** @description Only old evidence keeps the question contested. */
             aged?: boolean;
+            /** @description The hit stands for `value` only, because the predicate has many values or the question has more than ten. Answer then leaves out the values that have no bearing on it, and the question may be in further hits. */
+            alone?: boolean;
             /** @description The whole answer. The fields from `leading` on are a part of it, for clients of version 0.2. */
             answer?: components["schemas"]["Answer"];
             conflict_score: number;
@@ -3834,6 +3836,8 @@ export interface components {
             many?: boolean;
             /** @description Why the question was found. */
             matched: components["schemas"]["SearchMatch"][];
+            /** @description The timestamp of the newest claim for the shown values, or else for `value`, in Unix seconds. */
+            newest?: number;
             predicate: string;
             /** @description Orders the hits of one search. It means nothing across searches. */
             score: number;
@@ -3841,6 +3845,11 @@ export interface components {
             settled?: components["schemas"]["Settled"];
             /** @description The leading value's part of all support. */
             share: number;
+            /**
+             * @description Names the list of `answer` that has `value`.
+             * @enum {string}
+             */
+            standing?: "shown" | "against" | "compatible" | "previously";
             /** @enum {string} */
             status: "NoClaims" | "Unanimous" | "Agreed" | "Contested";
             subject: string;
@@ -3848,6 +3857,8 @@ export interface components {
             top: components["schemas"]["SearchValue"][];
             /** @description The unit in the predicate's description. */
             unit?: string;
+            /** @description The value that matches best in a search by value, as `answer` lists it. It is absent if the words match only the names of the question. */
+            value?: components["schemas"]["AnswerValue"];
             /** @description Counts all values, including those that are not in `top`. */
             values: number;
             /** @description Counts the voices for all values. */
@@ -3889,6 +3900,8 @@ export interface components {
             total: number;
             /** @description There were too many candidates to check or to list them all: `total` is then an upper bound. */
             truncated?: boolean;
+            /** @description The words of the query, in lower case, that match nothing within the filters and the scope of the API key, even after correction. Words such as "the" are not listed. */
+            unmatched?: string[];
             /** @description Why hits may be missing, such as an embedding service that is down. */
             warnings?: string[];
         };
@@ -7460,6 +7473,8 @@ export interface operations {
                 subject?: string;
                 /** @description Any name of one predicate. */
                 predicate?: string;
+                /** @description What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches. */
+                by?: "question" | "value";
                 /** @description Unix seconds or RFC 3339: questions with a claim stored then or later. */
                 since?: string;
                 /** @description Unix seconds or RFC 3339: questions with a claim stored then or earlier. */
@@ -7522,6 +7537,8 @@ export interface operations {
                 subject?: string;
                 /** @description Any name of one predicate. */
                 predicate?: string;
+                /** @description What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches. */
+                by?: "question" | "value";
                 /** @description Unix seconds or RFC 3339: questions with a claim stored then or later. */
                 since?: string;
                 /** @description Unix seconds or RFC 3339: questions with a claim stored then or earlier. */

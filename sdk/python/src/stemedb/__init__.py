@@ -23,6 +23,7 @@ from .facts import Explanation, Fact, Remembered
 from .forgetting import Forgotten
 from .keys import Key, Keyring
 from .memory import AsyncMemory, Memory
+from .recall import Recalled
 from .receipt import ReceiptReport, verify_receipt
 from .table import Table
 from .texts import ChatModel, RememberedText
@@ -48,6 +49,7 @@ __all__ = [
     "Key",
     "Keyring",
     "Memory",
+    "Recalled",
     "ReceiptReport",
     "Reference",
     "Remembered",

@@ -1,14 +1,19 @@
 """What Memory answers. str() gives short text for a prompt, with stored text in quotes."""
 
+import datetime
 import json
 from collections.abc import Mapping, Sequence
-from dataclasses import KW_ONLY, dataclass, field
+from dataclasses import KW_ONLY, dataclass, field, replace
 from typing import Any
 
 from . import types
 from ._scope import Scope
 from .claim import source_hash
 from .values import Value
+
+_PASSAGE = "stemedb:passage"
+# JSON leaves these as they are, although they end a line.
+_LINE_BREAKS = {code: f"\\u{code:04x}" for code in (0x85, 0x2028, 0x2029)}
 
 
 class Remembered(types.AssertResponse, total=False):
@@ -61,6 +66,14 @@ class Fact:
     previously: list[SourcedValue] = field(default_factory=list)
     newer: Value | None = None  # what the newest evidence says, if it contradicts the answer
     incomplete: bool = False  # there are further values, or claims that were not read
+    date: datetime.date | None = None  # of the newest claim for what is shown, in UTC
+    matched: SourcedValue | None = None  # the value that the words of a search matched best
+    standing: str = ""  # of that value: shown, against, compatible or previously
+
+    @property
+    def passage(self) -> bool:
+        """Whether this is a passage of a remembered text, which `text` then holds."""
+        return self.predicate == _PASSAGE
 
     @property
     def sources(self) -> list[str]:
@@ -73,11 +86,30 @@ class Fact:
         return self.status == "Contested"
 
     def __str__(self) -> str:
-        if not self.shown and self.value is None:
-            return f"{self.subject} {self.predicate} is unknown"
-        notes = [self.verdict if self.shown else self.status]
+        return self._line()
+
+    def _line(self, dated: bool = False) -> str:
+        """The form for a block of context has the date, and quotes the names too."""
+        question = " ".join(map(_show if dated else str, (self.subject, self.predicate)))
+        if not self.shown and self.value is None and self.matched is None:
+            return f"{question} is unknown"
+        notes = "; ".join(self._notes(dated or self.passage))
+        values = [each.value for each in self.shown]
+        text = _words(self.text, values) if self.shown else _show(self.value)
+        if self.passage:
+            return f"passage {text} ({notes})"
+        if not self.shown and self.matched:
+            text = "nothing"
+        return f"{question} = {text} ({notes})"
+
+    def _notes(self, dated: bool) -> list[str]:
+        notes = [self.verdict if self.shown or self.matched else self.status]
         if self.sources:
             notes.append("from " + " and ".join(map(_show, self.sources)))
+        if self.date and dated:
+            notes.append(self.date.isoformat())
+        if self.standing == "compatible":
+            notes.append(f"compatible: {self.matched}")
         for label, others in (("against", self.against), ("previously", self.previously)):
             if others:
                 notes.append(f"{label}: {', '.join(map(str, others))}")
@@ -87,9 +119,7 @@ class Fact:
             notes.append("more is not listed")
         if self.flags:
             notes.append("flagged as " + ", ".join(self.flags))
-        values = [each.value for each in self.shown]
-        text = _words(self.text, values) if self.shown else _show(self.value)
-        return f"{self.subject} {self.predicate} = {text} ({'; '.join(notes)})"
+        return notes
 
 
 @dataclass(frozen=True)
@@ -131,15 +161,7 @@ def _fact(scope: Scope, answer: Mapping[str, Any], values: Sequence[Mapping[str,
     """Copy an Answer, and the values of a search hit or of the skeptic."""
 
     def sourced(name: str) -> list[SourcedValue]:
-        return [
-            SourcedValue(
-                scope.shown_value(each["value"]),
-                each.get("denied", False),
-                _unscoped(scope, each["text"], answer),
-                [source["name"] for source in each["sources"]],
-            )
-            for each in answer.get(name, ())
-        ]
+        return [_sourced(scope, each, answer) for each in answer.get(name, ())]
 
     shown = sourced("shown")
     status = answer["status"] if shown and answer["status"] != "NoClaims" else "Unknown"
@@ -164,7 +186,31 @@ def _fact(scope: Scope, answer: Mapping[str, Any], values: Sequence[Mapping[str,
         previously=sourced("previously"),
         newer=scope.shown_value(answer["newer"]) if "newer" in answer else None,
         incomplete=bool(answer.get("unlisted") or answer.get("truncated")),
+        date=_date(max((each["newest"] for each in answer.get("shown", ())), default=None)),
     )
+
+
+def _sourced(scope: Scope, value: Mapping[str, Any], answer: Mapping[str, Any]) -> SourcedValue:
+    return SourcedValue(
+        scope.shown_value(value["value"]),
+        value.get("denied", False),
+        _unscoped(scope, value["text"], answer),
+        [source["name"] for source in value["sources"]],
+    )
+
+
+def _hit(scope: Scope, hit: Mapping[str, Any]) -> Fact:
+    answer = hit.get("answer", hit)
+    return replace(
+        _fact(scope, answer, hit["top"]),
+        date=_date(hit.get("newest")),
+        matched=_sourced(scope, hit["value"], answer) if "value" in hit else None,
+        standing=hit.get("standing", ""),
+    )
+
+
+def _date(seconds: int | None) -> datetime.date | None:
+    return datetime.datetime.fromtimestamp(seconds, datetime.UTC).date() if seconds else None
 
 
 def _explanation(
@@ -230,4 +276,5 @@ def _words(text: str, values: Sequence[Value]) -> str:
 
 
 def _show(value: Value | None) -> str:
-    return json.dumps(value, ensure_ascii=False, default=str).removesuffix(".0")
+    text = json.dumps(value, ensure_ascii=False, default=str)
+    return text.translate(_LINE_BREAKS).removesuffix(".0")

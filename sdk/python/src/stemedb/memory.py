@@ -1,7 +1,7 @@
 """A memory for agents that keeps track of who said what, and of who disagrees."""
 
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import aclosing, suppress
 from datetime import datetime
 from typing import Any, ClassVar, NamedTuple, Self, Unpack, cast
@@ -15,10 +15,11 @@ from .claim import Claim, ClaimOptions
 from .client import AsyncClient, Client, _BlockingCore
 from .entries import Supersession
 from .errors import APIError, BatchError, InvalidError, StemeDBError
-from .facts import Explanation, Fact, Remembered, _explanation, _fact, _show
+from .facts import Explanation, Remembered, _explanation, _show
 from .forgetting import Forgotten, _Plan
 from .keys import Key, default_key
 from .options import Connection, Read
+from .recall import _OLD_NODE, Recalled, _context, _recall
 from .texts import Model, RememberedText, Text, _Writer
 from .values import Value, object_of
 
@@ -29,7 +30,6 @@ _NOTHING_REPLACED = (
     "this replaced nothing: the agent's key has no other claim on the question, "
     "and the claims of other keys stay"
 )
-_OLD_NODE = "the node is of version 0.2 and gives no verdicts; upgrade it, or use Client.skeptic"
 
 
 class _Names(NamedTuple):
@@ -222,13 +222,18 @@ class AsyncMemory:
     async def _carry_out(self, plan: _Plan, reason: str) -> Forgotten:
         return await plan.carry_out(self.client, self.key, reason)
 
-    async def recall(self, words: str, limit: int = 10) -> list[Fact]:
-        """Return the answers that match the words best, whichever agent wrote them."""
-        within = self._scope.prefix + "*" if self._scope.prefix else None
-        hits = (await self._inside.search(words, subject=within, limit=limit))["hits"]
-        if any("answer" not in hit and ("leading" in hit or "settled" in hit) for hit in hits):
-            raise StemeDBError(_OLD_NODE)
-        return [_fact(self._scope, hit.get("answer", hit), hit["top"]) for hit in hits]
+    async def recall(self, words: str, limit: int = 10) -> Recalled:
+        """Return the answers, single values and passages that match best, whoever wrote them."""
+        return await _recall(self._inside, self._scope, words, limit)
+
+    async def context(
+        self, words: str, budget: int = 1000, *, count_tokens: Callable[[str], int] | None = None
+    ) -> str:
+        """Return what `recall` finds as a block for a prompt, of at most `budget` tokens.
+
+        Tokens are estimated on the high side, unless you give your model's `count_tokens`.
+        """
+        return await _context(self._inside, self._scope, words, budget, count_tokens)
 
     async def explain(self, subject: str, predicate: str, limit: int = 20) -> Explanation:
         """Return the answer to a question, with up to `limit` candidates and claims."""
@@ -415,5 +420,6 @@ class Memory:
     forget_text = blocking(AsyncMemory.forget_text)
     forget_all = blocking(AsyncMemory.forget_all)
     recall = blocking(AsyncMemory.recall)
+    context = blocking(AsyncMemory.context)
     explain = blocking(AsyncMemory.explain)
     follow = blocking(AsyncMemory.follow)

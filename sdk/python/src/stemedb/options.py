@@ -78,3 +78,4 @@ class Search(Provenance, Page, total=False):
     until: Time
     status: str | Sequence[str]
     min_similarity: float
+    by: str  # "value" ranks single values instead of questions

@@ -1798,6 +1798,10 @@ class SearchHit(TypedDict):
     answer: NotRequired[Answer]
     subject: str
     predicate: str
+    value: NotRequired[AnswerValue]
+    standing: NotRequired[Literal["shown", "against", "compatible", "previously"]]
+    alone: NotRequired[bool]
+    newest: NotRequired[int]
     score: float
     leading: NotRequired[Object]
     share: float
@@ -1819,6 +1823,7 @@ class SearchResponse(TypedDict):
     total: int
     truncated: NotRequired[bool]
     next_cursor: NotRequired[str]
+    unmatched: NotRequired[list[str]]
     warnings: NotRequired[list[str]]
     index: int
     search_index: int

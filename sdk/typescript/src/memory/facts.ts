@@ -43,7 +43,12 @@ type Answer = Pick<Schemas["Answer"], "subject" | "predicate"> & { status: strin
   >;
 type Values = (Schemas["SearchValue"] & { findings?: Schemas["Finding"][] })[];
 
-export const show = (value: Value) => JSON.stringify(typeof value === "object" ? value.value : value);
+/** Quotes a value, with the line breaks escaped that JSON leaves as they are. */
+export const show = (value: Value) =>
+  JSON.stringify(typeof value === "object" ? value.value : value).replace(
+    /[\u0085\u2028\u2029]/g,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
 
 /** Quotes the text of some values, unless they are all numbers or booleans. */
 const words = (text: string, values: SourcedValue[]) =>
@@ -78,8 +83,13 @@ export class Fact {
   readonly candidates: Candidate[];
   /** What the content defence found, such as `prompt_injection`. */
   readonly flags: string[];
+  /** The day of the newest claim for what is shown, in UTC, such as "2031-05-08". */
+  readonly date: string | undefined;
+  /** The value that the words of a search matched best, and the part that it plays in the answer. */
+  readonly matched: SourcedValue | undefined;
+  readonly standing: Schemas["SearchHit"]["standing"];
 
-  constructor(scope: Scope, answer: Answer, values: Values) {
+  constructor(scope: Scope, answer: Answer, values: Values, hit?: Schemas["SearchHit"]) {
     const sourced = (list: Schemas["AnswerValue"][] = []) =>
       list.map(({ value, denied = false, text, sources }) => ({
         value: scope.shownValue(value),
@@ -108,6 +118,15 @@ export class Fact {
     }));
     const findings = [answer, ...values].flatMap((part) => part.findings ?? []);
     this.flags = [...new Set(findings.map(({ code }) => code))].sort();
+    const newest = hit?.newest ?? Math.max(0, ...(answer.shown ?? []).map(({ newest }) => newest));
+    this.date = newest > 0 ? new Date(1000 * newest).toISOString().slice(0, 10) : undefined;
+    [this.matched] = sourced(hit?.value && [hit.value]);
+    this.standing = hit?.standing;
+  }
+
+  /** Whether this is a passage of a remembered text, which `text` then holds. */
+  get passage(): boolean {
+    return this.predicate === "stemedb:passage";
   }
 
   /** The names of the strongest sources of the shown values. */
@@ -120,17 +139,23 @@ export class Fact {
     return this.status === "Contested";
   }
 
-  toString(): string {
-    if (this.shown.length === 0) return `${this.subject} ${this.predicate} is unknown`;
+  /** `dated` is the form for a block of context, which has the date and quotes the names too. */
+  toString({ dated = false } = {}): string {
+    const question = [this.subject, this.predicate].map(dated ? show : String).join(" ");
+    if (this.shown.length === 0 && !this.matched) return `${question} is unknown`;
+    const sourced = (value: SourcedValue) => [words(value.text, [value]), ...from(value.sources)].join(" ");
     const notes = [this.verdict, ...from(this.sources)];
+    if (this.date && (dated || this.passage)) notes.push(this.date);
+    if (this.matched && this.standing === "compatible") notes.push(`compatible: ${sourced(this.matched)}`);
     for (const label of ["against", "previously"] as const) {
-      const others = this[label].map((other) => [words(other.text, [other]), ...from(other.sources)].join(" "));
+      const others = this[label].map(sourced);
       if (others.length > 0) notes.push(`${label}: ${others.join(", ")}`);
     }
     if (this.newer !== undefined) notes.push(`the newest evidence says ${show(this.newer)}`);
     if (this.incomplete) notes.push("more is not listed");
     if (this.flags.length > 0) notes.push(`flagged as ${this.flags.join(", ")}`);
-    return `${this.subject} ${this.predicate} = ${words(this.text, this.shown)} (${notes.join("; ")})`;
+    const text = this.shown.length > 0 ? words(this.text, this.shown) : "nothing";
+    return `${this.passage ? "passage" : `${question} =`} ${text} (${notes.join("; ")})`;
   }
 }
 

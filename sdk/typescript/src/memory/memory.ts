@@ -9,9 +9,10 @@ import { type ClaimDraft, signClaim, signSupersession, unixSeconds } from "../si
 import type { Value } from "../signing/value.js";
 import type { Query, Schemas } from "../types.js";
 import { Followed } from "./chains.js";
-import { Explanation, Fact, show } from "./facts.js";
+import { Explanation, show } from "./facts.js";
 import { type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
 import { DEFAULT_AGENT, Introduction } from "./introduction.js";
+import { type ContextOptions, context, OLD_NODE, type Recalled, recall } from "./recall.js";
 import { type Question, Scope } from "./scope.js";
 import { type Author, type ChatMessage, type RememberedText, rememberText, type TextOptions } from "./texts.js";
 
@@ -53,7 +54,6 @@ const DEFAULT_CONFIDENCE = 0.8;
 const MAX_CORRECTED_AT_ONCE = 16;
 const NOTHING_REPLACED =
   "this replaced nothing: the agent's key has no other claim on the question, and the claims of other keys stay";
-const OLD_NODE = "the node is of version 0.2 and gives no verdicts; upgrade it, or use client.skeptic";
 
 /** Whether a node of version 0.2 has refused a newer route. */
 const lacksRoute = (error: unknown) => error instanceof ApiError && (error.status === 404 || error.status === 405);
@@ -204,17 +204,14 @@ export class Memory {
     return forget(await this.#author(), { all: true }, options);
   }
 
-  /** The answers that match the words best, whichever agent wrote them. */
-  async recall(words: string, { limit = 10 } = {}): Promise<Fact[]> {
-    const subject = this.#scope.prefix ? `${this.#scope.prefix}*` : undefined;
-    const { hits } = await this.#inside.search({ q: words.trim() || undefined, subject, limit });
-    if (hits.some((hit) => !hit.answer && (hit.leading || hit.settled))) {
-      throw new StemeDBError("unexpected_answer", OLD_NODE);
-    }
-    return hits.map(
-      ({ subject, predicate, status, answer = { subject, predicate, status }, top }) =>
-        new Fact(this.#scope, answer, top),
-    );
+  /** The answers, single values and passages that match the words best, whichever agent wrote them. */
+  async recall(words: string, { limit = 10 } = {}): Promise<Recalled> {
+    return recall(this.#inside, this.#scope, words, limit);
+  }
+
+  /** What `recall` finds, as a block for a prompt within a budget of tokens. */
+  async context(words: string, options: ContextOptions = {}): Promise<string> {
+    return context(this.#inside, this.#scope, words, options);
   }
 
   /** The answer to a question, with up to `limit` candidates and claims. */

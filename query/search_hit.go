@@ -1,0 +1,131 @@
+package query
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/search"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// maxResolved bounds the questions whose claims a search keeps for their further values.
+const maxResolved = 8
+
+// hitReader answers the hits of one page.
+type hitReader struct {
+	Reader
+	resolved map[assertion.Question]*resolvedQuestion
+	listed   map[listedValue]bool
+	// moreValues says that a hit stands for one of several matching values, and the others have none.
+	moreValues bool
+}
+
+type resolvedQuestion struct {
+	question
+	resolution *lens.Resolution
+}
+
+type listedValue struct {
+	assertion.Question
+	value assertion.ObjectValue
+}
+
+// hit answers a confirmed candidate. It returns nil if the page has its value in another spelling.
+func (r *hitReader) hit(c search.Candidate, confirmed *search.Hit) (*v1.SearchHit, error) {
+	a := Ask{Aliases: true, sources: true, everySource: confirmed.Alone}.about(c.Subject, c.Predicate)
+	whole, err := r.resolveOnce(a, c.Question)
+	if err != nil {
+		return nil, err
+	}
+	q, resolution := whole.question, whole.resolution
+	if confirmed.Value == nil {
+		return r.searchHit(c, a, &q, resolution)
+	}
+	value, counts := q.Listed(resolution.Judgement, *confirmed.Value)
+	if confirmed.Alone {
+		key := listedValue{c.Question, value}
+		if r.listed[key] {
+			return nil, nil
+		}
+		r.listed[key], r.moreValues = true, r.moreValues || confirmed.MoreValues
+	}
+	alone := confirmed.Alone && counts
+	if alone {
+		resolution = q.About(resolution, value)
+		if verdict := resolution.Judgement.Verdict; verdict != lens.Settled && verdict != lens.Challenged {
+			q.settled = nil // it concerns another value
+		}
+	}
+	hit, err := r.searchHit(c, a, &q, resolution)
+	if err != nil || !counts {
+		return hit, err
+	}
+	hit.Alone = alone
+	if hit.Value, hit.Standing = standing(hit.Answer, value); hit.Value != nil {
+		hit.Newest = cmp.Or(hit.Newest, hit.Value.Newest)
+	}
+	return hit, nil
+}
+
+// resolveOnce resolves a question, or recalls it if several hits are values of it.
+func (r *hitReader) resolveOnce(a Ask, name assertion.Question) (*resolvedQuestion, error) {
+	if known := r.resolved[name]; known != nil {
+		return known, nil
+	}
+	q, resolution, err := r.resolveOneOfMany(a, defaultLens)
+	if err != nil {
+		return nil, err
+	}
+	resolved := &resolvedQuestion{q, resolution}
+	if a.everySource {
+		if len(r.resolved) == maxResolved {
+			clear(r.resolved)
+		}
+		r.resolved[name] = resolved
+	}
+	return resolved, nil
+}
+
+// standing finds a value in the lists of an answer.
+func standing(a *v1.Answer, value assertion.ObjectValue) (*v1.AnswerValue, string) {
+	for _, list := range []struct {
+		name   string
+		values []v1.AnswerValue
+	}{{v1.StandingShown, a.Shown}, {"against", a.Against}, {"previously", a.Previously}, {"compatible", a.Compatible}} {
+		if i := slices.IndexFunc(list.values, func(v v1.AnswerValue) bool { return v.Value == value }); i >= 0 {
+			return &list.values[i], list.name
+		}
+	}
+	return nil, ""
+}
+
+func (r Reader) searchHit(c search.Candidate, a Ask, q *question, resolution *lens.Resolution) (*v1.SearchHit, error) {
+	answer, err := r.answerFrom(a, q, resolution)
+	if err != nil {
+		return nil, err
+	}
+	hit := &v1.SearchHit{
+		Subject: c.Subject, Predicate: c.Predicate, Score: c.Score, Answer: answer, Top: []v1.SearchValue{}, Matched: []v1.SearchMatch{},
+		Status: answer.Status, ConflictScore: answer.ConflictScore, Aged: answer.Aged, Unit: answer.Unit, Settled: answer.Settled,
+		Many: resolution.Explanation.Many, Values: answer.Values, Voices: answer.Voices,
+	}
+	for _, v := range resolution.Judgement.Shown {
+		hit.Newest = max(hit.Newest, v.Newest)
+	}
+	if resolution.Winner == nil {
+		return hit, nil
+	}
+	if resolution.Winner.Holds {
+		hit.Leading, hit.Share = &resolution.Winner.Object, resolution.Winner.Share
+	}
+	found, err := r.findings(a, q.Input)
+	for _, value := range append([]lens.Candidate{*resolution.Winner}, resolution.RunnersUp...) {
+		if len(hit.Top) < topValues {
+			hit.Top = append(hit.Top, v1.SearchValue{Object: value.Object, Share: value.Share, Voices: value.Voices, Holds: value.Holds})
+		}
+		hit.Findings = withFindings(hit.Findings, found.of(value.Object)) // any value may be quoted as the reason for the hit
+	}
+	return hit, err
+}
