@@ -13,7 +13,8 @@ func changesTool() tool {
 		name: "changes", summary: "What changed since a time.", example: `{"since":"8h","subject":"Asp*"}`,
 		params: paged(
 			param{name: "since", description: "Age or time, e.g. 2026-01-31", required: true},
-			prefixParam, param{name: "predicate"}, param{name: "lens"}, agentParam.unlisted(),
+			prefixParam, param{name: "predicate"}, param{name: "lens"},
+			param{name: "answers_only", kind: booleanKind, description: "Only changed answers, e.g. true"}, agentParam.unlisted(),
 		),
 		run: (*call).changes,
 	}
@@ -24,6 +25,7 @@ func (c *call) changes(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	q.OnlyChanged = argument(c.args, "answers_only", false)
 	since, err := c.args.instant("since")
 	if err != nil {
 		return "", err
@@ -41,11 +43,13 @@ func (c *call) changes(ctx context.Context) (string, error) {
 		return "", err
 	}
 	p := page{next: got.NextCursor}
-	if len(got.Questions) == 0 && p.next == "" {
-		p.say("Nothing changed from %s to %s", timeText(got.From), timeText(got.To))
-	} else {
-		p.say("Changes from %s to %s", timeText(got.From), timeText(got.To))
+	heading := "Nothing changed"
+	if len(got.Questions) > 0 || p.next != "" {
+		heading = "Changes"
+	} else if q.OnlyChanged {
+		heading = "No answer changed"
 	}
+	p.say("%s from %s to %s", heading, timeText(got.From), timeText(got.To))
 	if got.Truncated {
 		p.say("Note: too much to compare it all; give a subject or a later time")
 	}

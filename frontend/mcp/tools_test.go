@@ -100,6 +100,10 @@ func testDecision(t *testing.T, c *client.Client) {
 	agent.Refused(`settle {`+question+`,"reason":"forgot the value"}`, "either value or reopen")
 	agent.Call(`settle {`+question+`,"reason":"new kiln","reopen":true}`, "firing_hours = 9 (disputed")
 	agent.Call(`ask {`+question+`}`, "Kiln:glaze")
+
+	agent.Call(`state {"subject":"Kiln","predicate":"shelves","value":"3","source":"order","valid_from":"2099-01-01"}`)
+	agent.Call(`changes {"since":"1h","subject":"Kiln"}`, "firing_hours", "shelves")
+	mustLack(t, agent.Call(`changes {"since":"1h","subject":"Kiln","answers_only":true}`, "firing_hours"), "shelves")
 }
 
 func testCorrection(t *testing.T, c *client.Client) {
