@@ -22,8 +22,8 @@ const (
 	longestDisputeRest = 10 * time.Second
 )
 
-// FollowDisputes keeps the list behind /v1/conflicts close to the log, until stop is called, which
-// waits for the work to end. Without it, reads do all of that work.
+// FollowDisputes keeps what /v1/conflicts and /v1/verdicts read close to the log, until stop is
+// called, which waits for the work to end. Without it, reads do all of that work.
 func (s *Server) FollowDisputes() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var following sync.WaitGroup

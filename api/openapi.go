@@ -139,10 +139,13 @@ func (r route) render(codes map[string]kind) (object, error) {
 		r.codes = append(slices.Clone(r.codes), v1.CodeQuotaExceeded, v1.CodeCircuitOpen)
 	}
 	responses := object{}
+	media := map[int]object{}
 	for _, a := range r.answers {
-		responses[strconv.Itoa(a.status)] = object{
-			"description": a.description, "content": object{a.media: content(a.media, a.schema, nil)}, "headers": answerHeaders(),
+		if media[a.status] == nil { // further answers of a status only add their media types
+			media[a.status] = object{}
+			responses[strconv.Itoa(a.status)] = object{"description": a.description, "content": media[a.status], "headers": answerHeaders()}
 		}
+		media[a.status][a.media] = content(a.media, a.schema, nil)
 	}
 	if err := r.renderProblems(responses, codes); err != nil {
 		return nil, err
@@ -229,7 +232,7 @@ func content(media, schema string, example any) object {
 		out["schema"] = object{"$ref": "#/components/schemas/" + schema}
 	case media == v1.MediaJSON:
 		out["schema"] = object{"type": "object"}
-	case media == v1.MediaBinary, media == v1.MediaTar:
+	case media == v1.MediaBinary, media == v1.MediaTar, media == v1.MediaParquet, media == v1.MediaXLSX:
 		out["schema"] = object{"type": "string", "format": "binary"}
 	default:
 		out["schema"] = object{"type": "string"}

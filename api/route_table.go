@@ -31,7 +31,8 @@ func tableRoute() route {
 		method: http.MethodGet, path: "/v1/table", access: auth.Read, scope: optionalPrefix, endpoint: "table", handler: (*Server).table,
 		id: "table", tag: tagAnswers, summary: "All answers as a table, with a row for each entity",
 		description: "Streams one state as NDJSON, a TableLine on each line: the header, a row for each entity under its main name, and the end with the total. " +
-			"A response without the end is incomplete.",
+			"A response without the end is incomplete. The other formats have the end in the headers " + v1.HeaderTotal + ", " + v1.HeaderNextCursor + " and " + v1.HeaderNote +
+			", which are trailers of a CSV file above 64 KiB. If such a file cannot be completed, the connection is cut.",
 		params: slices.Concat([]paramDoc{
 			subjectPrefixParam(),
 			{in: inQuery, name: "exact", schema: `{"type":"boolean","default":false}`, example: "false", description: "Takes `subject` as one name instead of a prefix, unless it ends in `*`."},
@@ -42,13 +43,20 @@ func tableRoute() route {
 			{in: inQuery, name: "sort", schema: nameSchema, example: "nausea_rate",
 				description: "A predicate to sort by, descending with a leading `-`. Default: by subject."},
 			{in: inQuery, name: "with", schema: `{"type":"string","enum":["sources","answers"]}`, example: "sources",
-				description: "Adds to each cell the names of its sources, or its whole answer."},
+				description: "Adds to each cell the names of its sources, or its whole answer. In formats other than ndjson, both add columns of sources."},
+			{in: inQuery, name: "format", schema: `{"type":"string","enum":["ndjson","csv","parquet","xlsx"],"default":"ndjson"}`, example: "ndjson",
+				description: "Parquet and xlsx begin to arrive when the last row is resolved."},
+			{in: inQuery, name: "verdicts", schema: `{"type":"boolean","default":false}`, example: "false",
+				description: "Adds a column of verdicts to each predicate. In ndjson, every cell has its verdict anyway."},
 			{in: inQuery, name: "limit", schema: fmt.Sprintf(`{"type":"integer","minimum":1,"maximum":%d}`, math.MaxInt32), example: "100",
 				description: "The rows of a page. Default: all."},
 			cursorParam(), lensParamDoc(),
 		}, filterParams(), shortAskParams(), pastParams(), consistencyParams()),
-		answers: []answerDoc{{http.StatusOK, "The lines of the table.", v1.MediaNDJSON, ""}},
-		codes:   append(readCodes(), v1.CodeOverloaded, v1.CodeUnknownLens, v1.CodeBadCursor),
+		answers: []answerDoc{
+			{http.StatusOK, "The table.", v1.MediaNDJSON, ""},
+			{http.StatusOK, "", v1.MediaCSV, ""}, {http.StatusOK, "", v1.MediaParquet, ""}, {http.StatusOK, "", v1.MediaXLSX, ""},
+		},
+		codes: append(readCodes(), v1.CodeOverloaded, v1.CodeUnknownLens, v1.CodeBadCursor),
 	}
 }
 
@@ -67,6 +75,7 @@ func parseTable(c *call) query.TableRequest {
 // table is GET /v1/table. Only waiting for the state is subject to the timeout of a request.
 func (s *Server) table(c *call) error {
 	options, request := s.readOptions(c), parseTable(c)
+	file := parseTableFile(&c.query, &request)
 	if c.query.err != nil {
 		return c.query.err
 	}
@@ -82,8 +91,14 @@ func (s *Server) table(c *call) error {
 		if err != nil {
 			return err
 		}
-		if err := s.beginRead(c, table.Index(), options.Consistency.Level, nil); err != nil || !begin(c, v1.MediaNDJSON) {
+		if err := s.beginRead(c, table.Index(), options.Consistency.Level, nil); err != nil {
 			return err
+		}
+		if file != nil {
+			return s.sendTableFile(c, table, file)
+		}
+		if !begin(c, v1.MediaNDJSON) {
+			return nil
 		}
 		if err := s.streamTable(c, table); err != nil && c.Request().Context().Err() == nil {
 			s.config.Logger.WarnContext(c.Request().Context(), "a table was cut off", "error", err)

@@ -54,7 +54,7 @@ func routes() []route {
 		prepareTextRoute(), extractRoute(), prepareForgetRoute(),
 		// Answers.
 		searchRoute(), searchByVectorRoute(),
-		answerRoute(), claimRoute(), queryRoute(), skepticRoute(), layeredRoute(), constraintsRoute(), conflictsRoute(), subjectsRoute(), lensesRoute(),
+		answerRoute(), claimRoute(), queryRoute(), skepticRoute(), layeredRoute(), constraintsRoute(), conflictsRoute(), verdictsRoute(), subjectsRoute(), lensesRoute(),
 		hashRoute(),
 		describeSubjectRoute(), directoryRoute(), findRoute(), followRoute(), tableRoute(), lintRoute(),
 		// History.

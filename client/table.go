@@ -59,3 +59,8 @@ func (c *Client) Table(ctx context.Context, q TableQuery, header func(*v1.TableH
 		}
 	}
 }
+
+// Verdicts counts the answers by verdict, in total and for one page of predicates. q's Subject is a prefix.
+func (c *Client) Verdicts(ctx context.Context, q Query) (*v1.VerdictsResponse, error) {
+	return get[v1.VerdictsResponse](ctx, c, "/v1/verdicts", c.values(q))
+}

@@ -37,7 +37,7 @@ func (r Reader) Conflicts(req ConflictsRequest) (out *v1.ConflictsResponse, err 
 	if err != nil {
 		return nil, err
 	}
-	err = r.withDisputes(after == nil, func(r Reader, all []*dispute) error {
+	err = withDisputes(r, after == nil, (*disputeState).listed, func(r Reader, all []*dispute) error {
 		selected, err := req.selectFrom(r, all)
 		if err != nil {
 			return err

@@ -18,6 +18,11 @@ type dispute struct {
 	// names are all those of the subject.
 	names           []string
 	listed, settled bool
+	// watched says that the list keeps it. Of other questions, only the verdict is counted.
+	watched bool
+	verdict lens.AnswerVerdict
+	// stated is a pair of its names that has a claim or a decision.
+	stated assertion.Question
 	// score, dissent and gap order the list. They were worked out at the time rankedAt.
 	score, dissent, gap float64
 	rankedAt            uint64
@@ -60,23 +65,23 @@ func (v notingView) Aliases(name string) ([]string, []assertion.Recorded[*assert
 }
 
 // dispute resolves a question, given all names of its subject and of its predicate, the main ones
-// first. It returns nil if only a new entry on the question can make it a dispute.
+// first. The result is not watched if only a new entry on the question can change its verdict.
 func (r Reader) dispute(subjects, predicates []string) (*dispute, error) {
 	d := &dispute{Question: assertion.Question{Subject: subjects[0], Predicate: predicates[0]}, names: subjects, rankedAt: r.at, turns: forever}
 	if possible, err := r.outline(d, predicates); !possible || err != nil {
-		return nil, err
+		return d, err
 	}
 	r.view = notingView{r.view, d.Subject, &d.values}
-	q, resolution, err := r.resolveOneOfMany(askOfDispute(d.Question), defaultLens)
+	a := askOfDispute(d.Question)
+	a.terse = true
+	q, resolution, err := r.resolveOneOfMany(a, defaultLens)
 	if err != nil {
 		return nil, err
 	}
 	j, status := resolution.Judgement, resolution.Conflict.Status
-	if d.listed = status == lens.Agreed || status == lens.Contested || j.Verdict == lens.Challenged; !d.listed {
-		// Two ranges may both fit the shown value but not each other, and ageing may bring one to the top.
-		if d.turns == forever && d.values == 0 && len(j.Compatible) < 2 {
-			return nil, nil
-		}
+	d.verdict, d.listed = j.Verdict, status == lens.Agreed || status == lens.Contested || j.Verdict == lens.Challenged
+	// Two ranges may both fit the shown value but not each other, and ageing may bring one to the top.
+	if d.watched = d.listed || d.turns != forever || d.values != 0 || len(j.Compatible) > 1; !d.listed {
 		return d, nil
 	}
 	// Claims that are minutes apart differ a little in age, and that must not come before the gap.
@@ -92,13 +97,12 @@ func (r Reader) dispute(subjects, predicates []string) (*dispute, error) {
 	return d, nil
 }
 
-// outline reports whether a question has enough for a dispute: two values, or one and a decision.
-// It also finds when the question turns.
+// outline reports whether a question may have an answer, because it has a claim or a decision. It
+// also finds when the question turns.
 func (r Reader) outline(d *dispute, predicates []string) (possible bool, _ error) {
 	if assertion.IsPassage(d.Predicate) {
 		return false, nil
 	}
-	var sides uint64
 	for _, subject := range d.names {
 		for _, predicate := range predicates {
 			values, qualified, err := r.view.Outline(subject, predicate)
@@ -108,14 +112,19 @@ func (r Reader) outline(d *dispute, predicates []string) (possible bool, _ error
 			if err != nil {
 				return false, err
 			}
-			sides += values + qualified
+			if values+qualified > 0 {
+				possible, d.stated = true, assertion.Question{Subject: subject, Predicate: predicate}
+			}
 		}
 	}
-	if sides != 1 {
-		return sides > 1, nil
+	if possible {
+		return true, nil
 	}
 	decisions, err := r.settlements(d.names, d.Predicate, &assertion.Predicate{Name: d.Predicate, Aliases: predicates[1:]}, forever)
-	return len(decisions) > 0, err
+	for _, decision := range decisions {
+		possible, d.stated = true, assertion.Question{Subject: decision.Entry.Subject, Predicate: decision.Entry.Predicate}
+	}
+	return possible, err
 }
 
 func (d *dispute) notePeriod(c *assertion.Claim) bool {

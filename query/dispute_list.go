@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 
@@ -27,9 +28,9 @@ const (
 	clockSlack = 120
 )
 
-// disputeList knows the questions on which sources disagree. It follows the log: AdvanceDisputes
-// keeps it close, and the read that needs it does the rest. That work is done in small steps, so
-// whatever one of them has done before its time ran out is there for the next.
+// disputeList knows the questions on which sources disagree, and counts the verdicts on all. It
+// follows the log: AdvanceDisputes keeps it close, and the read that needs it does the rest. That
+// work is done in small steps, so whatever one has done before its time ran out is there for the next.
 type disputeList struct {
 	turn chan struct{} // holds an element while the rest is in use
 	disputeState
@@ -46,8 +47,9 @@ type disputeState struct {
 	subjects string
 	swept    bool
 	// stale are the questions that have yet to be resolved, under any of their names.
-	stale map[assertion.Question]bool
-	known map[assertion.Question]*dispute
+	stale  map[assertion.Question]bool
+	known  map[assertion.Question]*dispute
+	ledger verdictLedger
 	// joined has, for the name of a predicate, all names that it was ever resolved together with.
 	joined map[string][]string
 	// advanced says that AdvanceDisputes has had a turn since the last first page.
@@ -84,10 +86,10 @@ func (e *Engine) AdvanceDisputes(ctx context.Context, at uint64, enough func() b
 	return index, more, err
 }
 
-// withDisputes passes on the disputes in no order, and a Reader of the state that they are of. That
+// withDisputes passes on what take copies from the list, and a Reader of the state that it is of. That
 // is newer than r's if another read has already taken the list further. With rerank, figures that
 // have aged are worked out again.
-func (r Reader) withDisputes(rerank bool, use func(Reader, []*dispute) error) (err error) {
+func withDisputes[T any](r Reader, rerank bool, take func(*disputeState) T, use func(Reader, T) error) (err error) {
 	list := &r.engine.disputes
 	select {
 	case list.turn <- struct{}{}:
@@ -95,17 +97,20 @@ func (r Reader) withDisputes(rerank bool, use func(Reader, []*dispute) error) (e
 		return stillListing(r.ctx.Err())
 	}
 	var newer View
-	all, err := func() (_ []*dispute, err error) {
+	taken, err := func() (none T, err error) {
 		defer func() { <-list.turn }()
 		if r.index() < list.index {
 			if newer, err = r.engine.open(r.ctx, cluster.Consistency{Level: cluster.Local}); err != nil {
 				newer = nil
-				return nil, err
+				return none, err
 			}
 			r.view = newer
 		}
 		r.at = list.timeFor(r.at)
-		return list.current(r, rerank)
+		if err := list.update(r, rerank, func() bool { return false }); err != nil {
+			return none, err
+		}
+		return take(&list.disputeState), nil
 	}()
 	if newer != nil {
 		defer func() { err = errors.Join(err, newer.Close()) }()
@@ -113,7 +118,7 @@ func (r Reader) withDisputes(rerank bool, use func(Reader, []*dispute) error) (e
 	if err != nil {
 		return stillListing(err)
 	}
-	return use(r, all)
+	return use(r, taken)
 }
 
 func stillListing(err error) error {
@@ -137,17 +142,14 @@ func (s *disputeState) behind() bool {
 	return !s.swept || len(s.stale) > 0 || s.after.Compare(EndOf(s.index)) < 0
 }
 
-// current brings the list up to a Reader's state and time, and returns the disputes.
-func (s *disputeState) current(r Reader, rerank bool) (listed []*dispute, _ error) {
-	if err := s.update(r, rerank, func() bool { return false }); err != nil {
-		return nil, err
-	}
+// listed returns the disputes in no order.
+func (s *disputeState) listed() (listed []*dispute) {
 	for _, d := range s.known {
 		if d.listed {
 			listed = append(listed, d)
 		}
 	}
-	return listed, nil
+	return listed
 }
 
 // update works towards a Reader's state and time until it is there or has done enough.
@@ -171,7 +173,7 @@ func (s *disputeState) update(r Reader, rerank bool, enough func() bool) (err er
 }
 
 func (s *disputeState) restart(r Reader) {
-	s.after, s.subjects, s.swept = EndOf(r.index()), "", false
+	s.after, s.subjects, s.swept, s.ledger = EndOf(r.index()), "", false, newVerdictLedger()
 	s.stale, s.known, s.joined = map[assertion.Question]bool{}, map[assertion.Question]*dispute{}, map[string][]string{}
 }
 
@@ -217,16 +219,28 @@ func (s *disputeState) catchUp(r Reader, enough func() bool) (err error) {
 	return err
 }
 
-// sweep marks the questions of the next subjects.
+// sweep marks the questions of the next subjects, and after the last those that have only a decision.
 func (s *disputeState) sweep(r Reader) error {
 	subjects, next, err := r.view.Subjects("", s.subjects, eventsPerRead)
 	if err == nil {
 		err = s.markSubjects(r, subjects)
 	}
+	if err == nil && next == "" {
+		err = s.markDecisions(r, func(string) bool { return true })
+	}
 	if err == nil {
 		s.subjects, s.swept = next, next == ""
 	}
 	return err
+}
+
+func (s *disputeState) markDecisions(r Reader, wanted func(predicate string) bool) error {
+	return r.eachDecision("", forever, func(q assertion.Question) error {
+		if wanted(q.Predicate) {
+			s.stale[q] = true
+		}
+		return nil
+	})
 }
 
 func (s *disputeState) markSubjects(r Reader, subjects []string) error {
@@ -235,7 +249,11 @@ func (s *disputeState) markSubjects(r Reader, subjects []string) error {
 		if err != nil {
 			return err
 		}
-		for _, predicate := range predicates {
+		settled, err := r.settledPredicates(Ask{}.about(subject, ""))
+		if err != nil {
+			return err
+		}
+		for _, predicate := range append(predicates, settled...) {
 			s.stale[assertion.Question{Subject: subject, Predicate: predicate}] = true
 		}
 	}
@@ -306,7 +324,7 @@ func (s *disputeState) markPredicate(t *touched, description *assertion.Predicat
 			return err
 		}
 	}
-	return nil
+	return s.markDecisions(t.Reader, func(predicate string) bool { return slices.Contains(names, predicate) })
 }
 
 // markAliases marks the questions whose subjects or values are joined with some names.
@@ -349,7 +367,13 @@ func (s *disputeState) resolveStale(r Reader, enough func() bool) error {
 			s.noteJoined(together)
 		}
 	}()
-	for q := range s.stale {
+	stale := slices.SortedFunc(maps.Keys(s.stale), byName)
+	for i, q := range stale {
+		if i == 0 || q.Subject != stale[i-1].Subject {
+			if err := r.readAhead(askOfDispute(q), predicatesOfFirst(stale[i:])); err != nil {
+				return err
+			}
+		}
 		subject, err1 := names(subjectField, subjects, q.Subject)
 		predicate, err2 := names(predicateField, predicates, q.Predicate)
 		if err := cmp.Or(err1, err2, r.ctx.Err()); err != nil {
@@ -361,7 +385,10 @@ func (s *disputeState) resolveStale(r Reader, enough func() bool) error {
 			if err != nil {
 				return err
 			}
-			if done[main], s.known[main] = true, d; d == nil {
+			s.ledger.replace(d, predicate)
+			if done[main] = true; d.watched {
+				s.known[main] = d
+			} else {
 				delete(s.known, main)
 			}
 		}
@@ -374,6 +401,17 @@ func (s *disputeState) resolveStale(r Reader, enough func() bool) error {
 	}
 	s.stale = map[assertion.Question]bool{} // an emptied map keeps its memory
 	return nil
+}
+
+// predicatesOfFirst returns the predicates of the first subject of some sorted questions.
+func predicatesOfFirst(questions []assertion.Question) (predicates []string) {
+	for _, q := range firstN(questions, batchEntities) {
+		if q.Subject != questions[0].Subject {
+			break
+		}
+		predicates = append(predicates, q.Predicate)
+	}
+	return predicates
 }
 
 func (s *disputeState) noteJoined(predicates []string) {

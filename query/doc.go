@@ -16,8 +16,10 @@
 //   - Asking without exact names: describe, find, search, lint and did_you_mean. A scan or the
 //     search index only offers candidates, and the view decides.
 //   - Chains of answers along a path of predicates (follow.go).
-//   - The list of disputes, which follows the log in memory and is made of the same answers
-//     (dispute_list.go). The caller keeps it close to the log with Engine.AdvanceDisputes.
+//   - The list of disputes and the counts by verdict, which follow the log in memory and are made
+//     of the same answers (dispute_list.go, verdicts.go). The caller keeps them close to the log
+//     with Engine.AdvanceDisputes.
+//   - Passes over many entities, which resolve batches side by side and keep their order (pass.go).
 //   - The hints that come with the response to a write (own_claims.go, replaced_claims.go and
 //     name_warnings.go).
 //   - Which spelling of a name is in use (spellings.go). Sources are found by spelling through a

@@ -42,6 +42,12 @@ const (
 	// proves it; it is for the audit of queries.
 	HeaderAgentID = "X-Agent-Id"
 
+	// HeaderTotal, HeaderNextCursor and HeaderNote are the fields of TableEnd for a table that is
+	// sent as a file. Each note is a quoted string. A long CSV file has them as trailers.
+	HeaderTotal      = "X-Stemedb-Total"
+	HeaderNextCursor = "X-Stemedb-Next-Cursor"
+	HeaderNote       = "X-Stemedb-Note"
+
 	// HeaderBackupSize tells how many bytes a backup has before compression, 0 if
 	// that is not known.
 	HeaderBackupSize = "X-Stemedb-Backup-Size"
@@ -61,4 +67,7 @@ const (
 	MediaEvents  = "text/event-stream"
 	MediaBinary  = "application/octet-stream"
 	MediaTar     = "application/x-tar"
+	MediaCSV     = "text/csv"
+	MediaParquet = "application/vnd.apache.parquet"
+	MediaXLSX    = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 )

@@ -73,7 +73,7 @@ Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by 
 		askCommand(a), assertCommand(a), importCommand(a), loadCommand(a), queryCommand(a), skepticCommand(a), describeCommand(a),
 		searchCommand(a), findCommand(a), followCommand(a), tableCommand(a), getCommand(a), keysCommand(a), doctorCommand(a))
 	cli.AddGroup(root, "Explore answers",
-		conflictsCommand(a), layeredCommand(a), constraintsCommand(a), subjectsCommand(a), conceptCommand(a), lensesCommand(a))
+		conflictsCommand(a), verdictsCommand(a), layeredCommand(a), constraintsCommand(a), subjectsCommand(a), conceptCommand(a), lensesCommand(a))
 	cli.AddGroup(root, "Follow changes", diffCommand(a), traceCommand(a), feedCommand(a), watchCommand(a))
 	cli.AddGroup(root, "Work with claims and sources", supersedeCommand(a), voteCommand(a), sourceCommand(a), epochCommand(a), prepareCommand(a))
 	cli.AddGroup(root, "Curate the data",

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"io"
 
@@ -43,10 +42,13 @@ func writeRows(cmd *cobra.Command, path, format string, columns []string, fill f
 		if err == nil {
 			err = begin()
 		}
-		if out == nil {
-			return err
+		if err == nil {
+			return out.Close()
 		}
-		return errors.Join(err, out.Close())
+		if out != nil {
+			out.Abort()
+		}
+		return err
 	})
 	if err == nil {
 		fmt.Fprintf(cmd.ErrOrStderr(), "rows written: %d\n", rows)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/sheet"
 )
 
 var errNoTables = errors.New("this node is older than version 0.3 and has no tables of answers: name an upgraded one with --url")
@@ -23,7 +24,7 @@ func tableCommand(a *app) *cobra.Command {
 	var f answerFlags
 	var q client.TableQuery
 	var format string
-	var layout tableLayout
+	var layout sheet.Layout
 	cmd := &cobra.Command{
 		Use: "table [FILE]", Short: "Write the answers as a table, with a row for each entity",
 		Long: `Write a row for each entity and a column for each predicate, all from one state and with decisions
@@ -49,7 +50,7 @@ output. Conditions and sorting are those of "stemectl find".`,
 			if q.Query, err = f.query(); err != nil {
 				return err
 			}
-			if layout.sources {
+			if layout.Sources {
 				q.With = v1.TableWithSources
 			}
 			c, err := a.client()
@@ -59,10 +60,10 @@ output. Conditions and sorting are those of "stemectl find".`,
 			var end *v1.TableEnd
 			err = writeRows(cmd, path, format, nil, func(out *rowOutput) (err error) {
 				end, err = readTable(cmd.Context(), c, q, func(header *v1.TableHeader) error {
-					layout.columns = header.Columns
-					out.columns = layout.names()
+					layout.Columns = header.Columns
+					out.columns = layout.Names()
 					return nil
-				}, func(r *v1.TableRow) error { return out.row(layout.cells(r)...) })
+				}, func(r *v1.TableRow) error { return out.row(layout.Cells(r)...) })
 				return err
 			})
 			if err != nil {
@@ -82,8 +83,8 @@ output. Conditions and sorting are those of "stemectl find".`,
 	flags.StringArrayVar(&q.Where, "where", nil, "a condition such as 'price<200'; may be repeated")
 	flags.StringVar(&q.Sort, "sort", "", "predicate to sort by; a leading - puts the highest first")
 	flags.StringArrayVar(&q.Show, "show", nil, "a predicate to make a column of; may be repeated (default: all)")
-	flags.BoolVar(&layout.verdicts, "verdicts", false, "add a column PREDICATE.verdict for each predicate")
-	flags.BoolVar(&layout.sources, "sources", false, "add a column PREDICATE.sources for each predicate")
+	flags.BoolVar(&layout.Verdicts, "verdicts", false, "add a column PREDICATE.verdict for each predicate")
+	flags.BoolVar(&layout.Sources, "sources", false, "add a column PREDICATE.sources for each predicate")
 	flags.StringVar(&format, "format", "", "csv, ndjson, parquet or xlsx (default: by the file's extension, else csv)")
 	return cmd
 }
@@ -91,64 +92,18 @@ output. Conditions and sorting are those of "stemectl find".`,
 // readTable is Client.Table, with advice if the node does not know the route.
 func readTable(ctx context.Context, c *client.Client, q client.TableQuery, header func(*v1.TableHeader) error, each func(*v1.TableRow) error) (*v1.TableEnd, error) {
 	end, err := c.Table(ctx, q, header, each)
+	return end, orNoTables(err)
+}
+
+func orNoTables(err error) error {
 	if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Status == http.StatusNotFound {
-		return nil, errNoTables
+		return errNoTables
 	}
-	return end, err
+	return err
 }
 
 func printNotes(w io.Writer, end *v1.TableEnd) {
 	for _, note := range end.Notes {
 		row(w, "note: "+note)
 	}
-}
-
-// tableLayout spreads the cells of a table over the columns of a file.
-type tableLayout struct {
-	columns           []v1.TableColumn
-	verdicts, sources bool
-}
-
-// names returns the header. A name of ours gets underscores until it differs from every predicate.
-func (l *tableLayout) names() []string {
-	taken := map[string]bool{}
-	for _, c := range l.columns {
-		taken[c.Predicate] = true
-	}
-	free := func(name string) string {
-		for taken[name] {
-			name += "_"
-		}
-		return name
-	}
-	names := []string{free("subject")}
-	for _, c := range l.columns {
-		names = append(names, c.Predicate)
-		if l.verdicts {
-			names = append(names, free(c.Predicate+".verdict"))
-		}
-		if l.sources {
-			names = append(names, free(c.Predicate+".sources"))
-		}
-	}
-	return names
-}
-
-func (l *tableLayout) cells(r *v1.TableRow) []any {
-	cells := []any{r.Subject}
-	for _, c := range l.columns {
-		cell := r.Cells[c.Predicate]
-		cells = append(cells, cell.Value)
-		if l.verdicts {
-			cells = append(cells, cmp.Or(cell.Verdict, v1.VerdictNone))
-		}
-		if l.sources {
-			sources := make([]any, len(cell.Sources))
-			for i, name := range cell.Sources {
-				sources[i] = name
-			}
-			cells = append(cells, sources)
-		}
-	}
-	return cells
 }

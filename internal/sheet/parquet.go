@@ -14,7 +14,7 @@ import (
 )
 
 // rowGroupCells bounds the cells that are held in memory.
-const rowGroupCells = 1 << 20
+const rowGroupCells = 1 << 17
 
 // cellType is a set of the types of Parquet that cells can have.
 type cellType uint8
@@ -47,6 +47,7 @@ func newParquet(out io.Writer, names []string) (Writer, error) {
 	if err != nil {
 		return nil, fmt.Errorf("keep the rows of a Parquet file: %w", err)
 	}
+	_ = os.Remove(file.Name()) // so that even a crash leaves nothing; Windows refuses until Abort
 	w := &parquetWriter{out: out, file: file, spool: bufio.NewWriter(file)}
 	for _, name := range names {
 		w.columns = append(w.columns, parquetColumn{name: name})
@@ -155,7 +156,13 @@ func (w *parquetWriter) schema() *parquet.Schema {
 }
 
 func (w *parquetWriter) Close() error {
-	return errors.Join(w.write(), w.file.Close(), os.Remove(w.file.Name()))
+	defer w.Abort()
+	return w.write()
+}
+
+func (w *parquetWriter) Abort() {
+	_ = w.file.Close() // nothing in it is needed any more
+	_ = os.Remove(w.file.Name())
 }
 
 func (w *parquetWriter) write() error {

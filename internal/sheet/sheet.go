@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"encoding/csv"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"strconv"
@@ -17,7 +18,13 @@ type Writer interface {
 	// a []any of those.
 	Row(cells ...any) error
 	io.Closer
+	// Abort is for a table that cannot be completed, in place of Close. It leaves output that a
+	// parser of the format refuses, or none.
+	Abort()
 }
+
+// ErrTooLarge says that a table does not fit into a workbook.
+var ErrTooLarge = errors.New("too large for Excel")
 
 // New begins a table in the format csv, ndjson, parquet or xlsx.
 func New(w io.Writer, format string, columns ...string) (Writer, error) {
@@ -27,18 +34,24 @@ func New(w io.Writer, format string, columns ...string) (Writer, error) {
 		for i, name := range columns {
 			header[i] = asText(name)
 		}
-		return csvWriter{out}, out.Write(header)
+		return csvWriter{out, w}, out.Write(header)
 	case "parquet":
 		return newParquet(w, columns)
 	case "ndjson":
 		return jsonWriter{bufio.NewWriter(w), columns}, nil
 	case "xlsx":
+		if len(columns) > maxColumns {
+			return nil, fmt.Errorf("%w: the table has %d columns, and a sheet %d", ErrTooLarge, len(columns), maxColumns)
+		}
 		return newWorkbook(w, columns)
 	}
 	return nil, fmt.Errorf("%q is no format: use csv, ndjson, parquet or xlsx", format)
 }
 
-type csvWriter struct{ out *csv.Writer }
+type csvWriter struct {
+	out *csv.Writer
+	raw io.Writer
+}
 
 func (w csvWriter) Row(cells ...any) error {
 	record := make([]string, len(cells))
@@ -78,6 +91,12 @@ func (w csvWriter) Close() error {
 	return w.out.Error()
 }
 
+// Abort ends with a quote that is never closed.
+func (w csvWriter) Abort() {
+	w.out.Flush()
+	_, _ = io.WriteString(w.raw, `"this table is incomplete`) // the output may be what has failed
+}
+
 // asText puts an apostrophe before what a spreadsheet would run as a formula. Quotes around
 // the cell would not stop it.
 func asText(text string) string {
@@ -101,3 +120,8 @@ func (w jsonWriter) Row(cells ...any) error {
 }
 
 func (w jsonWriter) Close() error { return w.out.Flush() }
+
+func (w jsonWriter) Abort() {
+	_, _ = w.out.WriteString("this table is incomplete")
+	_ = w.out.Flush() // the output may be what has failed
+}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -71,5 +72,21 @@ func TestWorkbookRefusesWhatItWouldCut(t *testing.T) {
 	defer w.Close()
 	if err := w.Row("essay", strings.Repeat("x", 40_000)); err == nil || !strings.Contains(err.Error(), `value of "essay"`) {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestAnAbortedTableCannotBeRead(t *testing.T) {
+	temporary := t.TempDir()
+	t.Setenv("TMPDIR", temporary)
+	for format, want := range map[string]string{"csv": "n\n1\n\"this table is incomplete", "ndjson": "{\"n\":1}\nthis table is incomplete", "parquet": "", "xlsx": ""} {
+		var out bytes.Buffer
+		w, err := New(&out, format, "n")
+		if err := errors.Join(err, w.Row(1.0)); err != nil {
+			t.Fatal(err)
+		}
+		w.Abort()
+		if left, err := os.ReadDir(temporary); out.String() != want || len(left) > 0 || err != nil {
+			t.Errorf("%s wrote %q, and left %v (%v)", format, &out, left, err)
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package sheet
 
 import (
+	"archive/zip"
 	"errors"
 	"fmt"
 	"io"
@@ -10,7 +11,10 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-const columnWidth = 22
+const (
+	columnWidth = 22
+	maxColumns  = excelize.MaxColumns
+)
 
 // workbook continues on a new sheet when one is full.
 type workbook struct {
@@ -55,7 +59,7 @@ func (w *workbook) Row(cells ...any) error {
 		}
 		// excelize would cut such a text without a word
 		if text, ok := cells[i].(string); ok && len(text) > excelize.TotalCellChars && len(utf16.Encode([]rune(text))) > excelize.TotalCellChars {
-			return fmt.Errorf("the %s of %.80q is longer than the %d characters of an Excel cell: use csv or ndjson", w.header[i], cells[0], excelize.TotalCellChars)
+			return fmt.Errorf("%w: the %s of %.80q is longer than the %d characters of a cell; csv and ndjson have no such limit", ErrTooLarge, w.header[i], cells[0], excelize.TotalCellChars)
 		}
 	}
 	if w.rows == w.capacity {
@@ -68,5 +72,13 @@ func (w *workbook) Row(cells ...any) error {
 }
 
 func (w *workbook) Close() error {
-	return errors.Join(w.stream.Flush(), w.file.Write(w.out), w.file.Close())
+	defer w.Abort()
+	if err := w.stream.Flush(); err != nil {
+		return err
+	}
+	// By itself, excelize would make the whole archive in memory.
+	w.file.SetZipWriter(func(io.Writer) excelize.ZipWriter { return zip.NewWriter(w.out) })
+	return w.file.Write(io.Discard)
 }
+
+func (w *workbook) Abort() { _ = w.file.Close() } // which only removes temporary files

@@ -214,8 +214,18 @@ export class Client {
   }
 
   /** The answers of one state as they arrive: a header, a row for each entity, and the end. Throws if it is cut off. */
-  table(query?: Query<"/v1/table">, options?: CallOptions): AsyncGenerator<Schemas["TableLine"]> {
-    return tableLines(this.#transport.stream({ ...options, path: "/v1/table", ...this.#fresh(query) }));
+  table(query?: Omit<Query<"/v1/table">, "format">, options?: CallOptions): AsyncGenerator<Schemas["TableLine"]> {
+    return tableLines(this.tableFile({ ...query, format: "ndjson" }, options));
+  }
+
+  /** The bytes of the table in a `format` such as CSV, Parquet or xlsx. Throws if the connection is cut. */
+  tableFile(query: Query<"/v1/table">, options?: CallOptions): AsyncGenerator<Uint8Array> {
+    return this.#transport.stream({ ...options, path: "/v1/table", ...this.#fresh(query) });
+  }
+
+  /** How many answers have each verdict, in total and by predicate. */
+  verdicts(query?: Query<"/v1/verdicts">, options?: CallOptions): Promise<Answer<"/v1/verdicts">> {
+    return this.#read("/v1/verdicts", query, options);
   }
 
   /** Everything that is known of a subject. */

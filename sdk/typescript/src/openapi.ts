@@ -1474,7 +1474,7 @@ export interface paths {
         };
         /**
          * All answers as a table, with a row for each entity
-         * @description Streams one state as NDJSON, a TableLine on each line: the header, a row for each entity under its main name, and the end with the total. A response without the end is incomplete. With authentication on: the role read-only.
+         * @description Streams one state as NDJSON, a TableLine on each line: the header, a row for each entity under its main name, and the end with the total. A response without the end is incomplete. The other formats have the end in the headers X-Stemedb-Total, X-Stemedb-Next-Cursor and X-Stemedb-Note, which are trailers of a CSV file above 64 KiB. If such a file cannot be completed, the connection is cut. With authentication on: the role read-only.
          */
         get: operations["table"];
         put?: never;
@@ -1597,6 +1597,26 @@ export interface paths {
          * @description With authentication on: the role read-only.
          */
         get: operations["trust"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/verdicts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * How many answers have each verdict, in total and by predicate
+         * @description Counts the cells of /v1/table. The counts of all subjects are kept with the list of conflicts, and the read waits until they have caught up with the log. Those of a prefix take as long as its table. With authentication on: the role read-only.
+         */
+        get: operations["verdicts"];
         put?: never;
         post?: never;
         delete?: never;
@@ -3371,6 +3391,11 @@ export interface components {
              */
             values?: "one" | "many";
         };
+        /** @description Counts the answers in one column of the table. */
+        PredicateVerdicts: {
+            counts: components["schemas"]["VerdictCounts"];
+            predicate: string;
+        };
         /** @description Answers GET /v1/predicates with the predicates in the order of their names. */
         PredicatesResponse: {
             index: number;
@@ -4510,6 +4535,27 @@ export interface components {
             trust_rank: number;
             /** @description Counts the gold labels that contradict a claim of the agent. */
             wrong: number;
+        };
+        /** @description How many answers have each verdict. */
+        VerdictCounts: {
+            challenged: number;
+            confirmed: number;
+            disputed: number;
+            leading: number;
+            settled: number;
+            single_source: number;
+            tied: number;
+            /** @description The sum of the others. */
+            total: number;
+        };
+        /** @description Answers GET /v1/verdicts. */
+        VerdictsResponse: {
+            /** @description Those of all predicates, on every page. */
+            counts: components["schemas"]["VerdictCounts"];
+            index: number;
+            next_cursor?: string;
+            /** @description A page of those with an answer, in the order of their main names. */
+            predicates: components["schemas"]["PredicateVerdicts"][];
         };
         /** @description One voice behind an answer with what its claim weighs. */
         VoiceWeight: {
@@ -8242,10 +8288,20 @@ export interface operations {
                  */
                 sort?: string;
                 /**
-                 * @description Adds to each cell the names of its sources, or its whole answer.
+                 * @description Adds to each cell the names of its sources, or its whole answer. In formats other than ndjson, both add columns of sources.
                  * @example sources
                  */
                 with?: "sources" | "answers";
+                /**
+                 * @description Parquet and xlsx begin to arrive when the last row is resolved.
+                 * @example ndjson
+                 */
+                format?: "ndjson" | "csv" | "parquet" | "xlsx";
+                /**
+                 * @description Adds a column of verdicts to each predicate. In ndjson, every cell has its verdict anyway.
+                 * @example false
+                 */
+                verdicts?: boolean;
                 /**
                  * @description The rows of a page. Default: all.
                  * @example 100
@@ -8333,13 +8389,16 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description The lines of the table. */
+            /** @description The table. */
             200: {
                 headers: {
                     [name: string]: unknown;
                 };
                 content: {
+                    "application/vnd.apache.parquet": string;
+                    "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet": string;
                     "application/x-ndjson": string;
+                    "text/csv": string;
                 };
             };
         };
@@ -8610,6 +8669,50 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["TrustResponse"];
+                };
+            };
+        };
+    };
+    verdicts: {
+        parameters: {
+            query?: {
+                /**
+                 * @description Only subjects with this prefix; a final `*` is optional. Default: all in the key's scope.
+                 * @example Sema*
+                 */
+                subject?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
+                 * @example 100
+                 */
+                limit?: number;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The counts. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["VerdictsResponse"];
                 };
             };
         };

@@ -157,6 +157,10 @@ test("a table has a row for each entity", async () => {
     if (end) seen.push(end.total);
   }
   assert.deepEqual(seen, ["pier/b", 9, "pier/a", 3, 2]);
+  let csv = "";
+  for await (const bytes of db.tableFile({ subject: "pier/b", format: "csv" })) csv += Buffer.from(bytes);
+  assert.equal(csv, `subject,${predicate}\npier/b,9\n`);
+  assert.equal((await db.verdicts({ subject: "pier/" })).counts.single_source, 3);
 });
 
 test("writes and a watch go on when the leader that they use is killed", async () => {

@@ -2,7 +2,7 @@
 
 import os
 import tempfile
-from collections.abc import AsyncGenerator, Iterable, Mapping, Sequence
+from collections.abc import AsyncGenerator, Callable, Coroutine, Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Literal, TypeVar, Unpack, cast
 
@@ -10,7 +10,7 @@ from . import _normalize, _watch, types
 from ._cluster import Cluster
 from ._http import Call, encode_json, read_json, segment
 from ._io import Reply
-from .errors import UnreachableError
+from .errors import InvalidError, UnreachableError
 from .options import Consistency, Filters, Page, Read, Search, Time
 from .table import Table, read_table
 
@@ -195,6 +195,37 @@ class Reads:
         call = Call("GET", "/v1/table", {**query, **more}, fresh=True)
         return await self._cluster.send(call, read_table)
 
+    async def save_table(
+        self,
+        path: str | os.PathLike[str],
+        *where: str,
+        subject: str | None = None,
+        sort: str | None = None,
+        show: str | Sequence[str] | None = None,
+        lens: str | None = None,
+        sources: bool = False,
+        verdicts: bool = False,
+        **options: Unpack[Read],
+    ) -> None:
+        """Stream the table to a .csv, .parquet or .xlsx file, which appears once it is complete."""
+        extension = Path(path).suffix.lower().removeprefix(".")
+        if extension not in ("csv", "parquet", "xlsx"):
+            raise InvalidError(
+                "invalid_parameter", "path", f"{path} must end in .csv, .parquet or .xlsx"
+            )
+        query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
+        more = {"lens": lens, "with": "sources" if sources else None, "verdicts": verdicts}
+        call = Call(
+            "GET", "/v1/table", {**query, **more, **options, "format": extension}, fresh=True
+        )
+        await self._download(call, path, _save)
+
+    async def verdicts(
+        self, subject: str | None = None, **options: Unpack[Page]
+    ) -> types.VerdictsResponse:
+        """Count the answers by verdict, in total and by predicate. `subject` is a prefix."""
+        return await self._get(types.VerdictsResponse, "/v1/verdicts", options, subject=subject)
+
     async def lint(
         self, *kinds: str, subject: str | None = None, **options: Unpack[Page]
     ) -> types.LintResponse:
@@ -345,10 +376,17 @@ class Reads:
     ) -> None:
         """Write an export to a file, which appears once it is complete. Needs an admin API key."""
         query = {"subject": subject, "predicate": predicate, "since": since, **options}
-        call = Call("GET", "/v1/export", query, fresh=True)
+        await self._download(Call("GET", "/v1/export", query, fresh=True), path, _save_export)
+
+    async def _download(
+        self,
+        call: Call,
+        path: str | os.PathLike[str],
+        save: Callable[[str, Reply, Path], Coroutine[object, object, object]],
+    ) -> None:
         with tempfile.TemporaryDirectory(dir=Path(path).parent, prefix=".export-") as folder:
             partial = Path(folder, "partial")
-            await self._cluster.send(call, lambda node, reply: _save_export(node, reply, partial))
+            await self._cluster.send(call, lambda node, reply: save(node, reply, partial))
             partial.replace(path)
 
     async def _get(
@@ -357,11 +395,17 @@ class Reads:
         return cast(T, await self._cluster.read(path, **options, **query))
 
 
-async def _save_export(node: str, reply: Reply, path: Path) -> None:
+async def _save(_node: str, reply: Reply, path: Path) -> bytes:
+    """Write a body to a file, and return its last bytes."""
     tail = b""
     with path.open("wb") as file:
         async for chunk in reply.chunks:
             file.write(chunk)
             tail = (tail + chunk)[-_TRAILER_BYTES:]
+    return tail
+
+
+async def _save_export(node: str, reply: Reply, path: Path) -> None:
+    tail = await _save(node, reply, path)
     if b'\n{"end":true,' not in tail or not tail.endswith(b"\n"):
         raise UnreachableError(f"the export from {node} broke off before its trailer")

@@ -122,6 +122,8 @@ class Client:
     find = blocking(AsyncClient.find)
     follow = blocking(AsyncClient.follow)
     table = blocking(AsyncClient.table)
+    save_table = blocking(AsyncClient.save_table)
+    verdicts = blocking(AsyncClient.verdicts)
     lint = blocking(AsyncClient.lint)
     subjects = blocking(AsyncClient.subjects)
     predicates = blocking(AsyncClient.predicates)

@@ -786,6 +786,17 @@ class TrustRecord(TypedDict):
     wrong: int
 
 
+class VerdictCounts(TypedDict):
+    total: int
+    confirmed: int
+    single_source: int
+    leading: int
+    disputed: int
+    tied: int
+    settled: int
+    challenged: int
+
+
 class VoiceWeight(TypedDict):
     claim: Hash
     agent_id: AgentID
@@ -1227,6 +1238,11 @@ class Predicate(TypedDict):
     misfits: NotRequired[list[Object]]
 
 
+class PredicateVerdicts(TypedDict):
+    predicate: str
+    counts: VerdictCounts
+
+
 class PredicatesResponse(TypedDict):
     predicates: list[Predicate]
     next: NotRequired[str]
@@ -1427,6 +1443,13 @@ class TrustResponse(TypedDict):
     endorses: list[Endorsement]
     trust_hash: Hash
     computed_index: int
+    index: int
+
+
+class VerdictsResponse(TypedDict):
+    counts: VerdictCounts
+    predicates: list[PredicateVerdicts]
+    next_cursor: NotRequired[str]
     index: int
 
 

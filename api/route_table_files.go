@@ -1,0 +1,112 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"strconv"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/sheet"
+	"github.com/stemedb/stemedb/query"
+)
+
+// tableMedia are the media types of the formats of a table.
+var tableMedia = map[string]string{"ndjson": v1.MediaNDJSON, "csv": v1.MediaCSV, "parquet": v1.MediaParquet, "xlsx": v1.MediaXLSX}
+
+// tableFile says how a table is sent if it is not sent as lines.
+type tableFile struct {
+	format string
+	layout sheet.Layout
+}
+
+// parseTableFile returns nil for NDJSON. A file has no room for whole answers, so it gets their sources.
+func parseTableFile(q *queryString, request *query.TableRequest) *tableFile {
+	file := &tableFile{cmp.Or(q.Get("format"), "ndjson"), sheet.Layout{Verdicts: q.flag("verdicts", false), Sources: request.Sources || request.Answers}}
+	if tableMedia[file.format] == "" {
+		q.refuse(fault.Invalid("format", "not a format of tables", "use ndjson, csv, parquet or xlsx"))
+	}
+	if file.format == "ndjson" {
+		return nil
+	}
+	request.Sources, request.Answers = file.layout.Sources, false
+	return file
+}
+
+// sendTableFile answers with a file. A failure is an ordinary problem as long as nothing was sent,
+// and later cuts the connection, so that the client cannot take a part for the whole.
+func (s *Server) sendTableFile(c *call, table *query.Table, file *tableFile) error {
+	header := c.Response().Header()
+	header.Set("Content-Type", tableMedia[file.format]+map[string]string{"csv": "; charset=utf-8"}[file.format])
+	header.Set("Content-Disposition", `attachment; filename="table.`+file.format+`"`)
+	if c.Request().Method == http.MethodHead {
+		return c.NoContent(http.StatusOK)
+	}
+	ctx, stop := context.WithCancel(c.Request().Context())
+	defer stop()
+	defer context.AfterFunc(s.draining, stop)()
+	to := &exportStream{server: s, call: c}
+	err := file.write(ctx, c, table, to)
+	switch {
+	case err == nil:
+		return nil
+	case c.Response().Committed:
+		if c.Request().Context().Err() == nil {
+			s.config.Logger.WarnContext(ctx, "a table was cut off", "error", err)
+		}
+		_ = to.push() // the mark of an incomplete file, for a proxy that hides how the connection ended
+		panic(http.ErrAbortHandler)
+	}
+	header.Del("Content-Disposition")
+	if errors.Is(err, sheet.ErrTooLarge) {
+		return fault.Invalid("format", err.Error(), "ask for csv or parquet")
+	}
+	if s.draining.Err() != nil {
+		return cluster.ErrStopping
+	}
+	return err
+}
+
+func (f *tableFile) write(ctx context.Context, c *call, table *query.Table, to *exportStream) error {
+	var out sheet.Writer
+	defer func() {
+		if out != nil {
+			out.Abort()
+		}
+	}()
+	return table.Write(ctx, func(line v1.TableLine) (err error) {
+		switch {
+		case line.Header != nil:
+			f.layout.Columns = line.Header.Columns
+			out, err = sheet.New(to, f.format, f.layout.Names()...)
+			return err
+		case line.Row != nil:
+			return out.Row(f.layout.Cells(line.Row)...)
+		}
+		setTableEnd(c, line.End)
+		if err, out = out.Close(), nil; err != nil {
+			return err
+		}
+		return to.push()
+	})
+}
+
+// setTableEnd puts the end of a table into headers, or into trailers if the headers have been sent.
+func setTableEnd(c *call, end *v1.TableEnd) {
+	add := func(name, value string) {
+		if c.Response().Committed {
+			name = http.TrailerPrefix + name
+		}
+		c.Response().Header().Add(name, value)
+	}
+	add(v1.HeaderTotal, strconv.Itoa(end.Total))
+	if end.NextCursor != "" {
+		add(v1.HeaderNextCursor, end.NextCursor)
+	}
+	for _, note := range end.Notes {
+		add(v1.HeaderNote, strconv.QuoteToASCII(note))
+	}
+}

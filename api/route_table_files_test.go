@@ -1,0 +1,101 @@
+package api_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/csv"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/parquet-go/parquet-go"
+	"github.com/xuri/excelize/v2"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+func TestTableComesAsAFile(t *testing.T) {
+	f := drugs(newFixture(t))
+	const page = "/v1/table?show=dose&sort=-dose&limit=1&verdicts=true&format="
+	bodies := map[string][]byte{}
+	for format, media := range map[string]string{"csv": "text/csv; charset=utf-8", "parquet": v1.MediaParquet, "xlsx": v1.MediaXLSX} {
+		w := f.get(page + format)
+		header := w.Result().Header
+		prints(t, format, []any{w.Code, header.Get("Content-Type"), header.Get(v1.HeaderTotal), header.Get(v1.HeaderNextCursor)}, "[200 "+media+" 2 1]")
+		bodies[format] = w.Body.Bytes()
+	}
+	prints(t, "csv", string(bodies["csv"]), "subject,dose,dose.verdict\nOrlistat,120,single_source\n")
+	type row struct {
+		Subject string  `parquet:"subject,optional"`
+		Dose    float64 `parquet:"dose,optional"`
+	}
+	rows, err := parquet.Read[row](bytes.NewReader(bodies["parquet"]), int64(len(bodies["parquet"])))
+	prints(t, "parquet", fmt.Sprint(rows, err), "[{Orlistat 120}] <nil>")
+	book, err := excelize.OpenReader(bytes.NewReader(bodies["xlsx"]))
+	if err != nil {
+		t.Fatal(err)
+	}
+	cells, err := book.GetRows("Sheet1")
+	prints(t, "xlsx", fmt.Sprint(cells, err), "[[subject dose dose.verdict] [Orlistat 120 single_source]] <nil>")
+
+	w := f.get("/v1/table?format=csv&show=gr%C3%B6%C3%9Fe&with=answers")
+	prints(t, "no rows", w.Body.String()+w.Header().Get(v1.HeaderNote), "subject,größe,größe.sources\n"+`"no claim with the predicate \"gr\u00f6\u00dfe\" was found; check its spelling"`)
+	refused(t, f.get("/v1/table?format=pdf"), http.StatusBadRequest, v1.CodeInvalidParameter)
+	for i := range 9 {
+		f.record(fact("essay", "parts", fmt.Sprint(i, strings.Repeat("x", 4000))))
+	}
+	f.record(&assertion.Predicate{Name: "parts", Values: assertion.ValuesMany})
+	refused(t, f.get("/v1/table?format=xlsx"), http.StatusBadRequest, v1.CodeInvalidParameter)
+}
+
+// interrupting ends a request when the first piece of its answer is sent.
+type interrupting struct {
+	*httptest.ResponseRecorder
+	cancel func()
+}
+
+func (w interrupting) Write(b []byte) (int, error) {
+	w.cancel()
+	return w.ResponseRecorder.Write(b)
+}
+
+func TestALongCSVTableEndsWithItsTotalOrIsCutOff(t *testing.T) {
+	f := newFixture(t)
+	var entries []assertion.Entry
+	for i := range 1600 {
+		entries = append(entries, fact(fmt.Sprintf("peak-%04d", i), "route", strings.Repeat("up ", 150)))
+	}
+	f.record(entries...)
+	whole := f.get("/v1/table?format=csv")
+	rows, err := csv.NewReader(whole.Body).ReadAll()
+	prints(t, "whole", []any{len(rows), err, whole.Result().Trailer.Get(v1.HeaderTotal)}, "[1601 <nil> 1600]")
+
+	ctx, cancel := context.WithCancel(t.Context())
+	w := interrupting{httptest.NewRecorder(), cancel}
+	defer func() {
+		cut := recover()
+		if _, err := csv.NewReader(w.Body).ReadAll(); cut != http.ErrAbortHandler || err == nil {
+			t.Errorf("the handler ended with %v, and a parser says %v", cut, err)
+		}
+	}()
+	f.server.ServeHTTP(w, httptest.NewRequestWithContext(ctx, http.MethodGet, "http://localhost/v1/table?format=csv", nil))
+}
+
+func TestVerdictsKeepToTheScopeOfAKey(t *testing.T) {
+	f := drugs(guarded(t))
+	counts := func(key, query string) string {
+		got := read[v1.VerdictsResponse](t, f.do(http.MethodGet, "/v1/verdicts?"+query, "", key), http.StatusOK)
+		return text(t, got.Counts) + text(t, got.Predicates)
+	}
+	all := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleReadOnly}).Secret
+	scoped := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "Orli"}).Secret
+	if got := counts(scoped, ""); got != counts(all, "subject=Orli") || got == counts(all, "") {
+		t.Errorf("a key with a scope gets %s", got)
+	}
+	refused(t, f.do(http.MethodGet, "/v1/verdicts?subject=S", "", scoped), http.StatusForbidden, v1.CodeOutOfScope)
+	page := read[v1.VerdictsResponse](t, f.do(http.MethodGet, "/v1/verdicts?limit=1&cursor=2", "", all), http.StatusOK)
+	prints(t, "a page", []any{len(page.Predicates), page.Predicates[0].Predicate, page.Predicates[0].Counts.Total, page.NextCursor}, "[1 dose 2 3]")
+}

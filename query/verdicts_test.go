@@ -1,0 +1,71 @@
+package query_test
+
+import (
+	"encoding/json"
+	"maps"
+	"math/rand/v2"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/query"
+)
+
+// verdicts returns the counts above 0 by "predicate verdict". Those of all predicates have none.
+func (f *fixture) verdicts(prefix string) map[string]int {
+	f.Helper()
+	got, flat := run(f, query.Reader.Verdicts, query.VerdictsRequest{Prefix: prefix, Window: query.Window{Limit: 100}}), map[string]int{}
+	for _, p := range append(got.Predicates, v1.PredicateVerdicts{Counts: got.Counts}) {
+		var counts map[string]int
+		if err := json.Unmarshal([]byte(asJSON(p.Counts)), &counts); err != nil {
+			f.Fatal(err)
+		}
+		for verdict, n := range counts {
+			if n != 0 {
+				flat[p.Predicate+" "+verdict] = n
+			}
+		}
+	}
+	return flat
+}
+
+func (t table) verdicts() map[string]int {
+	counts := map[string]int{}
+	for _, row := range t.rows {
+		for predicate, cell := range row.Cells {
+			for _, name := range []string{predicate + " " + cell.Verdict, predicate + " total", " " + cell.Verdict, " total"} {
+				counts[name]++
+			}
+		}
+	}
+	return counts
+}
+
+func TestVerdictsAgreeWithTheTable(t *testing.T) {
+	flats, predicates := []string{"a", "b", "c"}, []string{"rent", "price"}
+	for seed := range uint64(40) {
+		f, random := newFixture(t), rand.New(rand.NewPCG(seed, 3))
+		var claims []*assertion.Assertion
+		for step := range 40 {
+			f.write(randomChange(random, f.log.Clock, flats, predicates, &claims))
+			if step%16 == 0 { // a decision needs no claim
+				f.write(&assertion.Settlement{Subject: flats[random.IntN(3)], Predicate: predicates[random.IntN(2)], Value: new(assertion.Reference("Lyon")), Reason: "a test"})
+			}
+			f.options.At = f.log.Clock
+			for range seed % 4 {
+				f.advance()
+			}
+			if random.IntN(2) == 0 {
+				continue
+			}
+			var req query.TableRequest
+			if want, got, anew := f.table(req).verdicts(), f.verdicts(""), f.restarted().verdicts(""); !maps.Equal(got, want) || !maps.Equal(anew, want) {
+				t.Fatalf("seed %d, step %d: the table has %v, the counts are %v, and after a restart %v", seed, step, want, got, anew)
+			}
+			req.Filter = query.Under("b", "")
+			if want, got := f.table(req).verdicts(), f.verdicts("b"); !maps.Equal(got, want) {
+				t.Fatalf("seed %d, step %d: the table of a prefix has %v, the counts are %v", seed, step, want, got)
+			}
+		}
+	}
+}
