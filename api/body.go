@@ -78,7 +78,7 @@ func strictBody(c *call, into any) error { return strictBodyWithin(c, assertion.
 
 // strictBodyWithin is strictBody for JSON of up to most bytes.
 func strictBodyWithin(c *call, most int, into any) error {
-	body, err := jsonBody(c, v1.MaxAssertBytes)
+	body, err := jsonBody(c, max(int64(most), v1.MaxAssertBytes))
 	if err != nil {
 		return err
 	}

@@ -56,6 +56,10 @@ func exampleRetraction() *assertion.Supersession {
 		Type: assertion.Retracts, Reason: "typing error", Timestamp: exampleTime})
 }
 
+func exampleStep() *assertion.ImportStep {
+	return signedExample(&assertion.ImportStep{Import: assertion.Hash{1}, Source: assertion.Hash{2}, Action: assertion.ImportEdition, Timestamp: exampleTime, Last: true, File: "prices.csv"})
+}
+
 func exampleEndorsement() *assertion.Endorsement {
 	return signedExample(&assertion.Endorsement{Endorsed: assertion.AgentOf(exampleKey(2)), Weight: 1, Timestamp: exampleTime})
 }

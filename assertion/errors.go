@@ -39,6 +39,7 @@ const (
 	CodeVoteInvalid                 = "vote_invalid"
 	CodeEpochInvalid                = "epoch_invalid"
 	CodeSupersessionInvalid         = "supersession_invalid"
+	CodeImportStepInvalid           = "import_step_invalid"
 	CodeEndorsementInvalid          = "endorsement_invalid"
 	CodeSourceInvalid               = "source_invalid"
 	CodeAliasInvalid                = "alias_invalid"

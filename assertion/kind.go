@@ -36,12 +36,13 @@ const (
 	KindErasure    // Erasure
 	KindTombstone  // Tombstone
 	KindSignOut    // SignOut
+	KindImportStep // ImportStep
 )
 
 func (k Kind) String() string {
 	names := [...]string{"", "assertion", "vote", "epoch", "supersession", "endorsement", "source", "source_status",
 		"alias", "label", "seeds", "node_key", "trust", "truth", "clock", "cosignature", "api_key", "decision", "admitted", "predicate", "settlement", "correction",
-		"erasure", "tombstone", "sign_out"}
+		"erasure", "tombstone", "sign_out", "import_step"}
 	if k > 0 && int(k) < len(names) {
 		return names[k]
 	}
@@ -51,7 +52,7 @@ func (k Kind) String() string {
 // ParseKind reads a kind by its name, as String writes it. The error is an
 // *Error with the code invalid_field.
 func ParseKind(s string) (Kind, error) {
-	for k := KindAssertion; k <= KindSignOut; k++ {
+	for k := KindAssertion; k <= KindImportStep; k++ {
 		if k != KindAdmitted && k != KindCorrection && k.String() == s {
 			return k, nil
 		}
@@ -70,6 +71,8 @@ const optionsFormat uint16 = 5
 // cluster that writes a lower one may not understand it.
 func FormatOf(e Entry) uint16 {
 	switch e := e.(type) {
+	case *ImportStep:
+		return ImportFormat
 	case *SignOut:
 		return SignOutFormat
 	case *Erasure, *Tombstone:
@@ -198,6 +201,8 @@ func DecodeEntry(k Kind, record []byte) (Entry, error) {
 		e = new(Tombstone)
 	case KindSignOut:
 		e = new(SignOut)
+	case KindImportStep:
+		e = new(ImportStep)
 	default:
 		return nil, &Error{Code: CodeRecordInvalid, Detail: fmt.Sprintf("no entry has the kind %s", k)}
 	}
@@ -223,6 +228,8 @@ func Signers(e Entry) []AgentID {
 	case *Supersession:
 		return []AgentID{e.AgentID}
 	case *Endorsement:
+		return []AgentID{e.AgentID}
+	case *ImportStep:
 		return []AgentID{e.AgentID}
 	}
 	return nil

@@ -48,6 +48,8 @@ func textFields(e Entry) []textField {
 		return []textField{replaced(&e.Reason), replaced(&e.Reviewer)}
 	case *APIKey:
 		return []textField{replaced(&e.Name)}
+	case *ImportStep:
+		return []textField{replaced(&e.File)}
 	case *Erasure:
 		return []textField{replaced(&e.Reason)}
 	case *Label:

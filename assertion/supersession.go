@@ -23,9 +23,13 @@ type Supersession struct {
 	Timestamp uint64         `json:"timestamp"`
 	Signature SignatureBytes `json:"signature"`
 
-	// ErasedHash is set only by Tombstone.StandIn: the hash from before the erasure.
+	// ErasedHash is set only if the supersession stands in for another entry, whose hash it is: an
+	// erased supersession (Tombstone.StandIn), or the step of an import.
 	ErasedHash *Hash `json:"-"`
 }
+
+// ByImport reports whether the supersession stands in for the step of an import, which has the signature.
+func (s *Supersession) ByImport() bool { return s.ErasedHash != nil && s.Signature == SignatureBytes{} }
 
 // DecodeSupersessionJSON reads the JSON form as strictly as DecodeJSON and
 // normalises it. superseded, type, agent_id and timestamp must be there.

@@ -179,7 +179,7 @@ func (f *FSM) write(batch *index.Batch, record []byte, c assertion.Commit) (r cl
 		r.Outcome, r.Hash, err = batch.AssertRecord(record, c, admission)
 		return r, 1, err
 	}
-	if kind == 0 || kind == assertion.KindCosignature || kind == assertion.KindAdmitted || kind > assertion.KindSignOut {
+	if kind == 0 || kind == assertion.KindCosignature || kind == assertion.KindAdmitted || kind > assertion.KindImportStep {
 		return r, 0, fmt.Errorf("%w: an entry of the kind %d; it was written by a newer stemedb: upgrade this node", ErrUnknownCommand, kind)
 	}
 	e, err := assertion.DecodeEntry(kind, record)

@@ -14,6 +14,8 @@
 //     They are stored in log order and found through one space of lookups (entry_lookups.go). A
 //     view can therefore show what was known at any committed_at (known_at.go), and the feed is a
 //     plain walk.
+//   - The steps of imports, by which editions withdraw claims and imports are undone
+//     (import_writes.go).
 //   - Console sessions that were signed out, in one bounded record for each identity (signouts.go).
 //   - A mark on each question with several values, from which version 0.2 lists its conflicts
 //     (several_values.go).

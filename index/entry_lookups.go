@@ -40,6 +40,14 @@ const (
 	aboutErased       = 'x' // hash of an erased entry, without a sequence
 	aboutTombstone    = 'g' // hash of an erased entry, first signer, sequence
 	aboutCited        = 'j' // source of an erased claim, without a sequence
+	aboutSteps        = 'L' // sequence of a step of an import
+	aboutImport       = 'I' // id of an import, sequence
+	aboutImportOf     = 'J' // id of an import, source, sequence
+	aboutImportEnd    = 'Z' // id of an import, sequence of its last step
+	aboutImportsOf    = 'S' // source, sequence of a step
+	aboutEdition      = 'E' // source, sequence
+	aboutNamedStep    = 'N' // hash of a step, sequence of the edition or undo that names it
+	aboutTurn         = 'T' // claim, sequence of the step that withdrew or restored it → claimTurn
 )
 
 func lookup(about byte, parts ...[]byte) []byte {
@@ -68,6 +76,8 @@ func lookups(e assertion.Entry, s seq) [][]byte {
 		return keys
 	case *assertion.Supersession:
 		return [][]byte{signedKey(e.Hash(), s), lookup(aboutSupersession, e.Superseded[:], s[:])}
+	case *assertion.ImportStep:
+		return stepLookups(e, s)
 	case *assertion.Source:
 		return [][]byte{lookup(aboutSource, e.Hash[:], s[:])}
 	case *assertion.SourceStatus:

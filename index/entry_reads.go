@@ -20,7 +20,7 @@ import (
 // What it shows never changes later if Applied().CommittedAt is above the time.
 func (v *View) KnownAt(at uint64) {
 	v.known = &at
-	v.retracted = nil
+	v.retracted, v.editions = nil, nil
 }
 
 // knew reports whether a commit had been made.

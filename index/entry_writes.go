@@ -34,6 +34,8 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 	case assertion.KindSourceStatus, assertion.KindAlias, assertion.KindLabel, assertion.KindSeeds,
 		assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindTombstone: // nobody owns what these apply to
 		ruling = admission.Authority
+	case assertion.KindImportStep: // which has one only if it has asked for it
+		ruling = admission.Authority
 	}
 	if err == nil && outcome == cluster.NotOwner && admission.Authority != "" {
 		outcome, ruling = cluster.Created, admission.Authority
@@ -56,6 +58,9 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 	}
 	if erasure, ok := e.(*assertion.Erasure); ok {
 		return cluster.Created, hash, b.erase(erasure, c)
+	}
+	if step, ok := e.(*assertion.ImportStep); ok {
+		return cluster.Created, hash, b.applyStep(recordedStep{Entry: step, Commit: c, Authority: ruling})
 	}
 	return cluster.Created, hash, b.takeEffect(e)
 }
@@ -109,6 +114,8 @@ func (b *Batch) judge(e assertion.Entry, hash assertion.Hash, record []byte) (cl
 		return b.judgeSigned(hash, func() (cluster.Outcome, error) { return b.judgeEpoch(e) })
 	case *assertion.Supersession:
 		return b.judgeSigned(hash, func() (cluster.Outcome, error) { return b.judgeSupersession(e) })
+	case *assertion.ImportStep:
+		return b.judgeSigned(hash, func() (cluster.Outcome, error) { return b.judgeStep(e) })
 	case *assertion.SourceStatus:
 		return b.judgeStatus(e, record)
 	case *assertion.APIKey:

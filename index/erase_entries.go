@@ -57,6 +57,13 @@ func (b *Batch) deleteEntry(e recordedEntry) error {
 
 // eraseAbout erases the votes, supersessions and reviews of a claim.
 func (b *Batch) eraseAbout(claim assertion.Hash) error {
+	turns, err := b.keysBelow(lookup(aboutTurn, claim[:]))
+	for _, k := range turns {
+		err = errors.Join(err, b.recall.Delete(k, nil))
+	}
+	if err != nil {
+		return err
+	}
 	for _, about := range []byte{aboutVote, aboutSupersession, aboutReview} {
 		keys, err := b.keysBelow(lookup(about, claim[:]))
 		if err != nil {

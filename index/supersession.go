@@ -2,6 +2,7 @@ package index
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -59,16 +60,31 @@ func (b *Batch) applySupersession(e *assertion.Supersession) error {
 		return nil
 	}
 	target, err := b.find(e.Superseded)
-	if err != nil || target.claim.Superseded == hides {
+	if err != nil {
 		return err
 	}
-	return b.change(target, func() {
-		target.claim.Superseded = hides
-		target.moved = target.moved || !hides // so that a view of the past looks what was known
+	return b.setSuperseded(target, hides)
+}
+
+func (b *Batch) setSuperseded(s *storedClaim, hides bool) error {
+	if s.claim.Superseded == hides {
+		return nil
+	}
+	return b.change(s, func() {
+		s.claim.Superseded = hides
+		s.moved = s.moved || !hides // so that a view of the past looks what was known
 	})
 }
 
-// Supersessions returns those that name a claim, in log order.
+// Supersessions returns those that name a claim, in log order. They include one for each time
+// that an import has withdrawn or restored it.
 func (v *View) Supersessions(claim assertion.Hash) ([]assertion.Recorded[*assertion.Supersession], error) {
-	return all[*assertion.Supersession](v, lookup(aboutSupersession, claim[:]))
+	byHand, err := all[*assertion.Supersession](v, lookup(aboutSupersession, claim[:]))
+	if err != nil {
+		return nil, err
+	}
+	byImports, err := v.turnsOf(claim)
+	both := append(byHand, byImports...)
+	slices.SortFunc(both, func(a, b assertion.Recorded[*assertion.Supersession]) int { return a.Commit.Compare(b.Commit.Position) })
+	return both, err
 }

@@ -26,6 +26,8 @@ type View struct {
 	pass *pass
 	// forked says that the snapshot belongs to another view.
 	forked bool
+	// editions remembers the latest editions of sources.
+	editions map[assertion.Hash]editionUntil
 }
 
 // View opens a view of the newest state. ErrClosed if the index was closed.

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -11,6 +12,8 @@ import (
 // if it records none.
 func (w *write) authority(ctx context.Context, e assertion.Entry) (id string, err error) {
 	switch {
+	case w.asAdmin:
+		id = auth.Actor(w.Key)
 	case w.Key == nil || w.Key.Role != assertion.RoleAdmin:
 	case attributed(e):
 		// Not a local read: a node that has yet to apply the raise of the format would omit the key.

@@ -71,7 +71,7 @@ func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
 		}
 	}
 	w.warnBatch(index, claims, indexes, results)
-	w.hintBatch(results)
+	w.hintBatch(index, claims, indexes, results)
 	return &v1.BatchResponse{Results: results, Index: index}, nil
 }
 

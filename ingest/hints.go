@@ -31,7 +31,7 @@ func (w *write) afterApplied(index uint64, look func(query.Reader) error) {
 func (w *write) addHints(claim *assertion.Assertion, answer *v1.AssertResponse) {
 	w.afterWrite(func(r query.Reader) (err error) {
 		if answer.Status == v1.StatusExists {
-			if answer.Hint, err = r.RestoreHint(answer.Hash); err != nil {
+			if _, answer.Hint, err = r.Existing(claim, answer.Hash); err != nil {
 				return err
 			}
 		}
@@ -85,15 +85,17 @@ func (w *write) warnBatch(index uint64, claims []*assertion.Assertion, indexes [
 	})
 }
 
-// hintBatch says for the lines of a batch that existed how to bring back a retracted claim.
-func (w *write) hintBatch(results []v1.BatchResult) {
-	if !slices.ContainsFunc(results, func(r v1.BatchResult) bool { return r.Status == v1.StatusExists }) {
+// hintBatch says what has become of the claims of a batch that existed, once this node has applied
+// the batch; indexes are those of claims in results.
+func (w *write) hintBatch(index uint64, claims []*assertion.Assertion, indexes []int, results []v1.BatchResult) {
+	existed := func(r v1.BatchResult) bool { return r.Status == v1.StatusExists || r.Status == v1.StatusQuarantined }
+	if !slices.ContainsFunc(results, existed) {
 		return
 	}
-	w.afterWrite(func(r query.Reader) (err error) {
-		for i := 0; i < len(results) && err == nil; i++ {
-			if results[i].Status == v1.StatusExists {
-				results[i].Hint, err = r.RestoreHint(*results[i].Hash)
+	w.afterApplied(index, func(r query.Reader) (err error) {
+		for i := 0; i < len(claims) && err == nil; i++ {
+			if result := &results[indexes[i]]; existed(*result) {
+				result.Existing, result.Hint, err = r.Existing(claims[i], *result.Hash)
 			}
 		}
 		return err

@@ -14,6 +14,9 @@ func entryRefusal(entry assertion.Entry, o cluster.Outcome) *fault.Error {
 	if entry.Kind() == assertion.KindAssertion {
 		return refusal(o)
 	}
+	if entry.Kind() == assertion.KindImportStep {
+		return stepRefusal(o)
+	}
 	switch o {
 	case cluster.NotOwner:
 		return &fault.Error{Code: v1.CodeNotOwner, Field: "agent_id",

@@ -88,7 +88,7 @@ func decodeRecord(record []byte) (e assertion.Entry, admission assertion.Admissi
 		return a, admission, err
 	case assertion.KindVote, assertion.KindEpoch, assertion.KindSupersession, assertion.KindEndorsement, assertion.KindSource, assertion.KindSourceStatus,
 		assertion.KindAlias, assertion.KindLabel, assertion.KindSeeds, assertion.KindDecision, assertion.KindAPIKey,
-		assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindTombstone:
+		assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindTombstone, assertion.KindImportStep:
 		e, err = assertion.DecodeEntry(kind, record)
 		return e, admission, err
 	}

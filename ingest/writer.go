@@ -113,6 +113,8 @@ type write struct {
 	ctx context.Context
 	// lines is how many claims a batch holds, valid or not; 0 for any other request.
 	lines int
+	// asAdmin says that an administrator wants the steps of an import to apply to what others own.
+	asAdmin bool
 	// corrected is the claim of the request with the supersessions that it brings, nil if it
 	// brings none.
 	corrected *assertion.Correction

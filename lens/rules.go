@@ -44,6 +44,9 @@ type Rules struct {
 	// Originals are the claims on the question that no longer count, but from which others are
 	// derived, by their hashes. They keep their copies one voice.
 	Originals map[assertion.Hash]Original
+	// Editions are the latest editions of sources, by source. The claims that they cover are as
+	// recent as they are.
+	Editions map[assertion.Hash]*assertion.Recorded[*assertion.ImportStep]
 }
 
 // Decision is the value that an administrator has settled a question on, at a log index.

@@ -15,6 +15,9 @@ func Weigh(subject, predicate string, claims []*assertion.Claim, at uint64, g Gr
 	in := Input{Subject: subject, Predicate: predicate, At: at, Stated: claims, Source: FromScan, Grouping: g, Version: RulesV3, Rules: rules}
 	timely := in.timely()
 	current := in.unreplaced(timely)
+	if len(rules.Editions) > 0 {
+		timely = in.renew(timely, current)
+	}
 	if in.changes() {
 		current = in.latestReadings(timely, current)
 	}
@@ -36,7 +39,7 @@ func Weigh(subject, predicate string, claims []*assertion.Claim, at uint64, g Gr
 
 // FromSums makes the Input of a question by RulesV3 from a tally that was counted with
 // Rules.Summing. That is only right for a question without denials, periods, lists or copies, whose
-// predicate does not change, and on which nothing was stored after a decision.
+// predicate does not change, whose sources have no editions, and on which nothing was stored after a decision.
 func FromSums(t *assertion.Tally, g Grouping, rules Rules) Input {
 	in := FromCount(t, g, rules)
 	in.Version = RulesV3

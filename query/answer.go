@@ -222,19 +222,24 @@ func (r Reader) sourcesOf(claims []*assertion.Claim, names map[assertion.Hash]st
 	sources := make([]v1.AnswerSource, 0, min(len(claims), maxSources))
 	for _, c := range firstN(claims, maxSources) {
 		if names[c.SourceHash] == "" {
-			record, err := r.view.Source(c.SourceHash)
-			if err != nil {
+			var err error
+			if names[c.SourceHash], err = r.sourceName(c.SourceHash, c.SourceMetadata); err != nil {
 				return nil, err
 			}
-			names[c.SourceHash] = v1.SourceName(c.SourceHash, c.SourceMetadata, func() string {
-				if record.Source == nil {
-					return ""
-				}
-				return cmp.Or(record.Source.Entry.Title, record.Source.Entry.URI)
-			})
 		}
 		sources = append(sources, v1.AnswerSource{Hash: c.SourceHash, Name: names[c.SourceHash], SourceClass: c.SourceClass,
 			Claim: c.Hash, Wrote: c.Object, Timestamp: c.Timestamp})
 	}
 	return sources, nil
+}
+
+// sourceName is what people call a source. metadata is that of a claim on it, or nil.
+func (r Reader) sourceName(source assertion.Hash, metadata []byte) (string, error) {
+	record, err := r.view.Source(source)
+	return v1.SourceName(source, metadata, func() string {
+		if record.Source == nil {
+			return ""
+		}
+		return cmp.Or(record.Source.Entry.Title, record.Source.Entry.URI)
+	}), err
 }

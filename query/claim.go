@@ -107,7 +107,7 @@ func (r Reader) supersessions(out *v1.AssertionDetail, claim assertion.Hash, unt
 		if s.Entry.Timestamp > until {
 			continue
 		}
-		one := v1.Supersession{Hash: s.Entry.Hash(), Supersession: *s.Entry, Authority: s.Authority, Commit: v1.FromCommit(s.Commit)}
+		one := v1.Supersession{Hash: s.Entry.Hash(), Supersession: *s.Entry, ByImport: s.Entry.ByImport(), Authority: s.Authority, Commit: v1.FromCommit(s.Commit)}
 		if s.Entry.Type == assertion.Restores { // a type that older clients do not read
 			hidden, out.Restorations = false, append(out.Restorations, one)
 			continue

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 )
@@ -45,9 +46,13 @@ func (r Reader) resolvedPage(a Ask, l lens.Lens, cursor string, limit int) (*v1.
 	if err != nil {
 		return nil, err
 	}
+	renewed := map[assertion.Hash]uint64{}
+	for _, c := range in.Claims {
+		renewed[c.Hash] = max(renewed[c.Hash], c.Timestamp)
+	}
 	for i := range page.Assertions {
 		a := &page.Assertions[i]
-		left := a.SourceClass.EffectiveConfidence(a.Confidence, a.Timestamp, r.at)
+		left := a.SourceClass.EffectiveConfidence(a.Confidence, max(a.Timestamp, renewed[a.Hash]), r.at)
 		a.EffectiveConfidence = &left
 	}
 	found, err := r.findings(a, in.Input)

@@ -138,7 +138,7 @@ func (t *touched) byTimestamp(stretch string) (next string, err error) {
 	next, err = t.feed(start, t.diff.From-min(t.diff.From, clockAhead), func(e *assertion.Event) bool {
 		at := timestampOf(e.Entry, e.Commit)
 		return t.diff.From < at && at <= t.diff.To
-	}, assertion.KindSupersession, assertion.KindEpoch, assertion.KindSettlement, assertion.KindVote, assertion.KindTombstone)
+	}, assertion.KindSupersession, assertion.KindEpoch, assertion.KindSettlement, assertion.KindVote, assertion.KindTombstone, assertion.KindImportStep)
 	if next != "" {
 		next = inEntries + next
 	}
@@ -151,6 +151,8 @@ func timestampOf(entry assertion.Entry, commit assertion.Commit) uint64 {
 	case *assertion.Supersession:
 		return e.Timestamp
 	case *assertion.Epoch:
+		return e.Timestamp
+	case *assertion.ImportStep:
 		return e.Timestamp
 	case *assertion.Vote:
 		return e.Timestamp
@@ -250,6 +252,8 @@ func (t *touched) event(e *assertion.Event) error {
 		return t.claim(entry.Claim)
 	case *assertion.SourceStatus:
 		return t.claims(assertion.Filter{Source: &entry.Source})
+	case *assertion.ImportStep:
+		return t.step(entry)
 	case *assertion.Predicate:
 		filters := []assertion.Filter{{Predicate: entry.Name}}
 		for _, name := range entry.Aliases {
@@ -271,6 +275,24 @@ func (t *touched) event(e *assertion.Event) error {
 		}
 	}
 	return nil
+}
+
+// step adds the questions that a step of an import bears on. An edition, and its undoing, changes
+// the date of every claim of its source.
+func (t *touched) step(e *assertion.ImportStep) (err error) {
+	done := e
+	if e.Action == assertion.ImportUndo {
+		if done, err = t.view.NamedStep(e.Hashes[0]); done == nil {
+			return err
+		}
+	}
+	if done.Action == assertion.ImportEdition {
+		return t.claims(assertion.Filter{Source: &e.Source})
+	}
+	return t.view.WalkTurned(e, func(c *assertion.Claim) {
+		t.add(c.Subject, c.Predicate)
+		t.records++
+	})
 }
 
 func (t *touched) claim(h assertion.Hash) error {

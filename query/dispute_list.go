@@ -264,7 +264,8 @@ func (s *disputeState) markSubjects(r Reader, subjects []string) error {
 // list starts again.
 func (s *disputeState) follow(r Reader) error {
 	events, more, err := r.view.Feed(s.after, eventsPerRead, assertion.KindAssertion, assertion.KindCosignature, assertion.KindSupersession,
-		assertion.KindDecision, assertion.KindSettlement, assertion.KindAlias, assertion.KindPredicate, assertion.KindSourceStatus, assertion.KindTombstone)
+		assertion.KindDecision, assertion.KindSettlement, assertion.KindAlias, assertion.KindPredicate, assertion.KindSourceStatus, assertion.KindTombstone,
+		assertion.KindImportStep)
 	if err != nil {
 		return err
 	}

@@ -52,6 +52,8 @@ type exporting struct {
 	to   *export.Writer
 	// left are the claims that are left out because what they are about is.
 	left map[assertion.Hash]bool
+	// imported says of the sources of imports whether they belong to the export.
+	imported map[assertion.Hash]bool
 	// otherSubjects are the names that only aliases select, and predicates all names of the selected
 	// predicate, if there is one.
 	otherSubjects map[string]bool
@@ -62,7 +64,7 @@ type exporting struct {
 // Export writes everything that is signed, and whatever else answers rest on, in the format of
 // package export. After an error the file has no trailer.
 func Export(view ExportView, to io.Writer, req ExportRequest) (trailer *export.Trailer, err error) {
-	x := &exporting{ExportRequest: req, view: view, left: map[assertion.Hash]bool{}}
+	x := &exporting{ExportRequest: req, view: view, left: map[assertion.Hash]bool{}, imported: map[assertion.Hash]bool{}}
 	x.Filter.Lifecycles, x.Filter.Superseded, x.Filter.Retracted = assertion.Lifecycles(), true, true
 	selection := export.Selection{Subject: x.Filter.Subject, Predicate: x.Filter.Predicate, Since: x.Since}
 	if x.Filter.SubjectPrefix {
@@ -87,7 +89,7 @@ func Export(view ExportView, to io.Writer, req ExportRequest) (trailer *export.T
 			return x.each(x.keepsClaim, assertion.KindAssertion, assertion.KindCosignature)
 		},
 		func() error { return x.each(x.keepsStatus, assertion.KindSourceStatus) },
-		func() error { return x.each(x.keepsSupersession, assertion.KindSupersession) },
+		func() error { return x.each(x.keepsSupersession, assertion.KindSupersession, assertion.KindImportStep) },
 		func() error { return x.each(x.keepsVote, assertion.KindVote) },
 		x.trust,
 		func() error { return x.each(x.keepsReview, assertion.KindDecision) },
@@ -220,8 +222,15 @@ func (x *exporting) keepsVote(e *assertion.Event) (bool, error) {
 }
 
 // keepsSupersession keeps the supersessions of an exported claim. A replacement is in effect even if
-// the replacing claim is left out. A refinement says nothing without the refining claim.
-func (x *exporting) keepsSupersession(e *assertion.Event) (bool, error) {
+// the replacing claim is left out. A refinement says nothing without the refining claim. The steps of
+// imports withdraw and restore claims too, and are kept with their source.
+func (x *exporting) keepsSupersession(e *assertion.Event) (_ bool, err error) {
+	if step, ok := e.Entry.(*assertion.ImportStep); ok {
+		if _, known := x.imported[step.Source]; !known {
+			x.imported[step.Source], err = x.rests(step.Source, true)
+		}
+		return x.imported[step.Source], err
+	}
 	s, ok := e.Entry.(*assertion.Supersession)
 	if !ok {
 		return false, nil

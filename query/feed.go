@@ -67,6 +67,8 @@ func fromEvent(e *assertion.Event) (v1.Event, error) {
 		}
 	case *assertion.Endorsement:
 		out.Endorsement = entry
+	case *assertion.ImportStep:
+		out.ImportStep = entry
 	case *assertion.Source:
 		bare := *entry
 		bare.Content = ""

@@ -83,12 +83,14 @@ func (r Reader) addUnindexed(after uint64, prefix string, c *condition, found *c
 	at, changed := EndOf(after), false
 	for left := maxLag; left > 0; {
 		events, more, err := r.view.Feed(at, left, assertion.KindAssertion,
-			assertion.KindSupersession, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure)
+			assertion.KindSupersession, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindImportStep)
 		if err != nil {
 			return false, err
 		}
 		for _, event := range events {
+			step, _ := event.Entry.(*assertion.ImportStep)
 			switch claim := event.Claim; {
+			case step != nil && step.Action == assertion.ImportAdded:
 			case claim == nil || claim.Transition():
 				changed = true
 			case strings.HasPrefix(claim.Subject, prefix) && c.concerns(claim.Predicate) && c.accepts(claim.Object):

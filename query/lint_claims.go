@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -85,8 +86,8 @@ func (c claimChecker) stale(claim *assertion.Claim, d *assertion.Predicate) (pro
 			return "", err
 		}
 	}
-	if !c.faded(claim, decay) {
-		return "", nil
+	if faded, err := c.faded(claim, decay); err != nil || !faded {
+		return "", err
 	}
 	q := assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}
 	if _, checked := c.staleAt[q]; !checked {
@@ -100,11 +101,12 @@ func (c claimChecker) stale(claim *assertion.Claim, d *assertion.Predicate) (pro
 	return "all evidence has decayed or expired; the newest is from " + time.Unix(int64(claim.Timestamp), 0).UTC().Format(time.DateOnly), nil
 }
 
-func (c claimChecker) faded(claim *assertion.Claim, decay assertion.Decay) bool {
+func (c claimChecker) faded(claim *assertion.Claim, decay assertion.Decay) (bool, error) {
 	if until := claim.Qualifiers().Until; until != nil {
-		return *until <= int64(c.at)
+		return *until <= int64(c.at), nil
 	}
-	return decay.Left(claim.SourceClass, 1, claim.EffectiveTime(), c.at) < staleBelow
+	edition, err := c.view.Edition(claim.SourceHash, c.at)
+	return decay.Left(claim.SourceClass, 1, assertion.Renewed(edition, claim).EffectiveTime(), c.at) < staleBelow, err
 }
 
 // newestIfStale returns the newest claim on a question if every claim under any of its names
@@ -121,13 +123,16 @@ func (c claimChecker) newestIfStale(q assertion.Question, decay assertion.Decay)
 	var latest uint64
 	for _, subject := range subjects {
 		for _, predicate := range predicates {
+			var failed error
 			allFaded, err := c.walk(assertion.Filter{Subject: subject, Predicate: predicate}, shortScan, func(claim *assertion.Claim) bool {
 				if claim.Timestamp >= latest {
 					newest, latest = claim.Hash, claim.Timestamp
 				}
-				return c.faded(claim, decay)
+				faded, err := c.faded(claim, decay)
+				failed = err
+				return faded && err == nil
 			})
-			if err != nil || !allFaded {
+			if err = cmp.Or(err, failed); err != nil || !allFaded {
 				return assertion.Hash{}, err
 			}
 		}

@@ -1,12 +1,10 @@
 package query
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
@@ -67,17 +65,4 @@ func (r Reader) OwnClaims(a *assertion.Assertion, index uint64, with *assertion.
 		}
 	}
 	return own, readings != nil, nil
-}
-
-// RestoreHint says how to bring back a retracted claim that was sent again. It is "" for any other claim.
-func (r Reader) RestoreHint(h assertion.Hash) (string, error) {
-	claim, err := r.view.Get(h)
-	if errors.Is(err, cluster.ErrNotFound) { // this node is behind
-		return "", nil
-	}
-	if err != nil || !claim.Superseded {
-		return "", err
-	}
-	return "this claim was retracted or replaced, and does not count; to bring it back: stemectl supersede --restore --key KEY " +
-		h.String() + " (POST /v1/supersede with type Restores)", nil
 }

@@ -183,6 +183,9 @@ func (r Reader) sums(a Ask, q assertion.Question, rules lens.Rules, needs lens.N
 	if rules.Description != nil && rules.Description.Changes { // the sums do not know the order of claims
 		return in, false, nil
 	}
+	if renewed, err := r.view.MayBeRenewed(q.Subject, q.Predicate); err != nil || renewed { // nor the dates of editions
+		return in, false, err
+	}
 	a.Grouping.Path = r.pathOf
 	how := rules.Summing(q.Predicate, a.Grouping)
 	how.NoListsOrCopies = true
@@ -263,6 +266,9 @@ func (r Reader) weigh(a Ask, questions []assertion.Question, rules lens.Rules, m
 		scanned, truncated = scanned+read, truncated || cut
 	}
 	if rules.Originals, err = r.originals(a, claims, rules.Description); err != nil {
+		return in, err
+	}
+	if rules.Editions, err = r.editions(claims); err != nil {
 		return in, err
 	}
 	a.Grouping.Path = r.pathOf

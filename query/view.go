@@ -20,6 +20,7 @@ type View interface {
 	HashView
 	QuestionView
 	ProvenanceView
+	ImportView
 	TrustView
 	ComputedView
 	QuarantineView
@@ -35,6 +36,8 @@ type StateView interface {
 	// Digest is the hash over all of its records.
 	Digest() assertion.Hash
 	ClusterID() string
+	// Format is the command format that the cluster writes.
+	Format() uint16
 }
 
 // ClaimView reads claims.
@@ -147,6 +150,25 @@ type ProvenanceView interface {
 	HasRetractedSources() (bool, error)
 	// Sources returns up to limit registered sources, in order, after one.
 	Sources(after *assertion.Hash, limit int) ([]assertion.Hash, error)
+}
+
+// ImportView reads the steps of imports.
+type ImportView interface {
+	// Edition returns the latest edition of a source that is dated up to until, or nil.
+	Edition(source assertion.Hash, until uint64) (*recordedStep, error)
+	// MayBeRenewed reports whether a source with an edition may have a claim on a question.
+	MayBeRenewed(subject, predicate string) (bool, error)
+	// Imports visits the ids of imports, of one source or of all, newest first. It begins before a
+	// position that it has visited, if one is given, and ends when visit returns false.
+	Imports(source *assertion.Hash, before *assertion.Position, visit func(id assertion.Hash, at assertion.Position) (bool, error)) error
+	// ImportSteps visits the steps of an import after a position, on one source or on all, until
+	// visit returns false.
+	ImportSteps(id assertion.Hash, source *assertion.Hash, after assertion.Position, visit func(recordedStep) bool) error
+	ImportEnded(id assertion.Hash) (bool, error)
+	// NamedStep returns a step that an edition or an undo names, or nil.
+	NamedStep(h assertion.Hash) (*assertion.ImportStep, error)
+	// WalkTurned visits the claims that a step may have withdrawn or restored.
+	WalkTurned(step *assertion.ImportStep, visit func(*assertion.Claim)) error
 }
 
 // TrustView reads what trust in agents is computed from.

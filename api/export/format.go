@@ -98,6 +98,9 @@ func Section(k assertion.Kind) int {
 	if k == assertion.KindCosignature {
 		k = assertion.KindAssertion
 	}
+	if k == assertion.KindImportStep { // both hide and restore claims, so their order matters
+		k = assertion.KindSupersession
+	}
 	return slices.Index([]assertion.Kind{
 		assertion.KindSource, assertion.KindEpoch, assertion.KindAlias, assertion.KindAssertion, assertion.KindSourceStatus,
 		assertion.KindSupersession, assertion.KindVote, assertion.KindEndorsement, assertion.KindLabel, assertion.KindSeeds, assertion.KindDecision,
@@ -208,6 +211,8 @@ func (c *content) add(x *lthash.Expander, r *Record, record json.RawMessage) err
 	case *assertion.Vote:
 		signed(e.AgentID, &e.Signature)
 	case *assertion.Endorsement:
+		signed(e.AgentID, &e.Signature)
+	case *assertion.ImportStep:
 		signed(e.AgentID, &e.Signature)
 	case *assertion.Decision:
 	default:

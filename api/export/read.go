@@ -403,6 +403,8 @@ func decodeRecord(k assertion.Kind, raw []byte) (assertion.Entry, error) {
 		return decoded(assertion.DecodeVoteJSON(raw))
 	case assertion.KindEndorsement:
 		return decoded(assertion.DecodeEndorsementJSON(raw))
+	case assertion.KindImportStep:
+		return decoded(assertion.DecodeImportStepJSON(raw))
 	case assertion.KindLabel:
 		return decoded(assertion.DecodeLabelJSON(raw))
 	case assertion.KindSeeds:

@@ -1,6 +1,7 @@
 package receipt
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -144,6 +145,10 @@ func gather(out *v1.Receipt, in lens.Input, needs lens.Needs, votes Votes) error
 			noteNames(e, &in, original.Value)
 		}
 	}
+	for _, edition := range in.Rules.Editions {
+		e.Editions = append(e.Editions, v1.FromImportStep(edition))
+	}
+	slices.SortFunc(e.Editions, func(a, b v1.ImportStep) int { return bytes.Compare(a.Hash[:], b.Hash[:]) })
 	return gatherScores(e, in, needs, func(a assertion.AgentID) bool { return agents[a] })
 }
 

@@ -19,6 +19,7 @@ const (
 	// before a restore.
 	CodeHistoryMismatch = "history_mismatch"
 
+	CodeLaterEdition      = "later_edition"
 	CodeNotOwner          = "not_owner"
 	CodeParentNotFound    = "parent_not_found"
 	CodeParentDiffers     = "parent_differs"

@@ -44,6 +44,7 @@ type Event struct {
 	Supersession *assertion.Supersession `json:"supersession,omitempty"`
 	// Restoration is a supersession of the type Restores, which takes others back.
 	Restoration *assertion.Supersession `json:"restoration,omitempty"`
+	ImportStep  *assertion.ImportStep   `json:"import_step,omitempty"`
 	Endorsement *assertion.Endorsement  `json:"endorsement,omitempty"`
 	// Source is a source without its content.
 	Source       *assertion.Source       `json:"source,omitempty"`

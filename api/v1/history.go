@@ -40,6 +40,9 @@ type Epoch struct {
 type Supersession struct {
 	Hash assertion.Hash `json:"hash"`
 	assertion.Supersession
+	// ByImport says that an edition or an undo did this. Hash is then that of the import's step, which
+	// has the signature.
+	ByImport bool `json:"by_import,omitempty"`
 	// Authority is the id of the admin API key by which it was made, if its signer does not own the
 	// claim.
 	Authority string `json:"authority,omitempty"`

@@ -101,6 +101,8 @@ type ReceiptEvidence struct {
 	Aliases map[string]string `json:"aliases,omitempty"`
 	// Originals are the withdrawn claims that others are copies of, by their hashes.
 	Originals map[string]ReceiptOriginal `json:"originals,omitempty"`
+	// Editions are the latest editions of the sources whose claims they make more recent.
+	Editions []ImportStep `json:"editions,omitempty"`
 }
 
 // ReceiptOriginal is what a node attests of a claim that no longer counts.

@@ -66,6 +66,8 @@ func exitCode(err error) int {
 		return exitRefused
 	case errors.Is(err, errPartial):
 		return exitPartial
+	case errors.Is(err, importer.ErrNoImport):
+		return exitNotFound
 	case errors.Is(err, errUnhealthy):
 		return exitUnhealthy
 	case errors.As(err, &refusal):

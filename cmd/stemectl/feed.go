@@ -69,6 +69,8 @@ func eventText(e *v1.Event) string {
 		return fmt.Sprintf("%s %s", e.Restoration.Type, brief(e.Restoration.Superseded))
 	case e.Supersession != nil:
 		return fmt.Sprintf("%s %s", e.Supersession.Type, brief(e.Supersession.Superseded))
+	case e.ImportStep != nil:
+		return fmt.Sprintf("%s by the import %s", e.ImportStep.Action, brief(e.ImportStep.Import))
 	case e.SourceStatus != nil:
 		return fmt.Sprintf("%s, retracted: %t", brief(e.SourceStatus.Source), e.SourceStatus.Retracted)
 	case e.Erasure != nil:

@@ -28,6 +28,9 @@ it stores nothing and names the flag that you need to give. Bad rows and cells a
 that you can correct and import. Each source signs with its own signing key from the keyring.
 Importing a file again adds nothing.
 
+With --snapshot the file is a new edition: all that its sources now state. Only what differs is stored,
+and what is gone is withdrawn. "stemectl imports" lists imports, and undoes one.
+
 A file written by "stemectl export" needs no mapping. It is verified completely, and then its
 records are stored with their signatures.`,
 		Example: `  stemectl import trials.xlsx --dry-run
@@ -55,6 +58,12 @@ func (f *importFlags) run(a *app, cmd *cobra.Command, path string) error {
 	if f.batch < 1 || f.batch > 1000 || f.workers < 1 {
 		return &usageError{fmt.Errorf("--batch must be 1 to 1000 and --workers at least 1")}
 	}
+	if f.snapshot && f.state != "" {
+		return &usageError{errors.New("--snapshot does not take --resume: running an interrupted edition again completes it")}
+	}
+	if !f.snapshot && (f.edition.AllowRemovals || f.edition.TakeOver) {
+		return &usageError{errors.New("--allow-removals and --take-over need --snapshot")}
+	}
 	mapping, err := f.resolveMapping(cmd.Context(), cmd.Flags())
 	if err != nil {
 		return &usageError{err}
@@ -66,6 +75,9 @@ func (f *importFlags) run(a *app, cmd *cobra.Command, path string) error {
 	defer in.Close()
 	file := in.File
 	if file.HasPrefix(export.Magic) {
+		if f.snapshot {
+			return &usageError{errors.New("--snapshot takes a table, but this file is an export")}
+		}
 		return f.signed(a, cmd, file)
 	}
 	if f.dryRun && mapping.SubjectColumn == "" {
@@ -77,10 +89,15 @@ func (f *importFlags) run(a *app, cmd *cobra.Command, path string) error {
 	} else if err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)
 	}
-	if f.dryRun {
+	var result *importResult
+	switch {
+	case !f.dryRun:
+		result, err = f.send(a, cmd, plan, in.Path)
+	case f.snapshot:
+		result, err = f.compare(a, cmd, plan)
+	default:
 		return previewPlan(a, cmd, plan)
 	}
-	result, err := f.send(a, cmd, plan, in.Path)
 	if err != nil {
 		return err
 	}
@@ -114,6 +131,31 @@ type importResult struct {
 	Understood  []string `json:"understood"`
 	Notes       []string `json:"notes,omitempty"`
 	RefusedFile string   `json:"refused_file,omitempty"`
+	DryRun      bool     `json:"dry_run,omitempty"`
+}
+
+// compare is the dry run of an edition.
+func (f *importFlags) compare(a *app, cmd *cobra.Command, plan *importer.Plan) (*importResult, error) {
+	keys, err := client.OpenKeyring(f.keyring)
+	if err != nil {
+		return nil, err
+	}
+	c, err := a.client()
+	if err != nil {
+		return nil, err
+	}
+	stderr := cmd.ErrOrStderr()
+	printUnderstood(stderr, plan.Understood)
+	for _, refusal := range plan.FirstRefusals {
+		fmt.Fprintln(stderr, refusal)
+	}
+	r := &importResult{Summary: importer.Summary{Rows: plan.Rows, Claims: plan.Claims, Nulls: plan.Nulls, Refused: plan.Refused}, Understood: plan.Understood, DryRun: true}
+	r.Edition, err = importer.Compare(cmd.Context(), plan, keys, importer.Options{Node: c, Snapshot: &f.edition, Speller: c, Adopt: f.adopt,
+		Warned: func(note string) { fmt.Fprintln(stderr, "note:", note) }})
+	if errors.Is(err, importer.ErrNoEdition) {
+		err = &usageError{err}
+	}
+	return r, err
 }
 
 // send stores the claims of a plan, and reports on standard error while it does.
@@ -136,8 +178,13 @@ func (f *importFlags) send(a *app, cmd *cobra.Command, plan *importer.Plan, path
 	meter := newImportMeter(stderr, "rows")
 	var notes []string
 	unlisted := 0
+	var snapshot *importer.Snapshot
+	if f.snapshot {
+		snapshot = &f.edition
+	}
 	summary, err := importer.Run(cmd.Context(), plan, keys, c, importer.Options{
 		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Speller: c, Adopt: f.adopt, NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota,
+		Node: c, Snapshot: snapshot,
 		Progress: func(s importer.Summary) { meter.show(s.Rows-s.Skipped, s.Skipped, plan.Rows) },
 		Warned: func(note string) {
 			switch {
@@ -162,18 +209,31 @@ func (f *importFlags) send(a *app, cmd *cobra.Command, plan *importer.Plan, path
 	if errors.Is(err, importer.ErrQuota) {
 		return nil, notStarted(err)
 	}
+	if errors.Is(err, importer.ErrNoEdition) {
+		return nil, &usageError{err}
+	}
 	if unlisted > 0 {
 		fmt.Fprintf(stderr, "and %s about names; stemectl lint lists similar names\n", table.Count(unlisted, "more note"))
 	}
 	if err = errors.Join(err, refusals.finish(stderr, cmd.Flags())); err != nil {
 		return nil, fmt.Errorf("%w (%d rows done, %d claims acknowledged; importing again adds only what is missing)", err, summary.Rows, summary.Claims)
 	}
-	return &importResult{summary, plan.Understood, notes, refusals.name()}, nil
+	if summary.Quarantined > 0 && summary.Import != nil {
+		fmt.Fprintf(stderr, "to approve all that this import has in quarantine: stemectl quarantine approve --import %s --reason TEXT\n", brief(*summary.Import))
+	}
+	return &importResult{Summary: summary, Understood: plan.Understood, Notes: notes, RefusedFile: refusals.name()}, nil
 }
 
 func (r *importResult) print(w io.Writer) {
 	row(w, "rows", r.Rows)
 	row(w, "claims", r.Claims)
+	if r.DryRun {
+		row(w, "refused", r.Refused)
+		printEdition(w, r.Edition)
+		printEditionChanges(w, r.Edition)
+		row(w, "dry run, nothing was stored")
+		return
+	}
 	row(w, "created", r.Created)
 	row(w, "existed", r.Exists)
 	row(w, "cosigned", r.Cosigned)
@@ -189,7 +249,26 @@ func (r *importResult) print(w io.Writer) {
 	row(w, "empty values", r.Nulls)
 	row(w, "skipped rows", r.Skipped)
 	row(w, "refused", r.Refused)
+	if r.Restored > 0 {
+		row(w, "restored", r.Restored)
+	}
+	if r.Retracted > 0 {
+		row(w, "still retracted", r.Retracted)
+	}
+	if r.Import != nil {
+		row(w, "import", brief(*r.Import))
+	}
+	if r.Edition != nil {
+		printEdition(w, r.Edition)
+		printEditionChanges(w, r.Edition)
+	}
 }
 
 // importOutcome is the error that decides the exit code of an import that went through.
-func importOutcome(s importer.Summary) error { return importEnding(s.Refused, s.Quarantined) }
+func importOutcome(s importer.Summary) error {
+	if err := importEnding(s.Refused, s.Quarantined); err != nil || s.Outdated == 0 {
+		return err
+	}
+	return fmt.Errorf("%w: this file was imported before, and later imports have replaced %d of its values; if the source has gone back to it, "+
+		"import it with --snapshot or with a later --timestamp", errPartial, s.Outdated)
+}

@@ -27,6 +27,8 @@ type importFlags struct {
 	dryRun               bool
 	adopt                bool
 	noVouch, ignoreQuota bool
+	snapshot             bool
+	edition              importer.Snapshot
 	// Each of these is VALUE or COLUMN=VALUE.
 	objectTypes, decimalMarks, missing, splits []string
 }
@@ -34,6 +36,8 @@ type importFlags struct {
 func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.SortFlags = false
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show what was understood and the first claims, and store nothing")
+	flags.BoolVar(&f.snapshot, "snapshot", false, "the file is all that its sources now state: store what differs, and withdraw what is gone")
+	f.declareEdition(flags)
 	flags.StringVar(&f.refused, "refused", "", "file for refused rows and cells (default: NAME.refused.csv next to the input)")
 	m := &f.mapping
 	flags.StringVar(&f.mappingFile, "mapping", "", "YAML file with the mapping; the flags below replace parts of it")
@@ -88,6 +92,12 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 func (f *importFlags) declareGuards(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.noVouch, "no-vouch", false, "do not vouch for the file, so that the built-in rules of the content defence may quarantine its claims")
 	flags.BoolVar(&f.ignoreQuota, "ignore-quota", false, "start even if a quota will stop the import")
+}
+
+// declareEdition declares the flags that give consent to an unusual edition.
+func (f *importFlags) declareEdition(flags *pflag.FlagSet) {
+	flags.BoolVar(&f.edition.AllowRemovals, "allow-removals", false, "accept an edition that removes more than half of a source")
+	flags.BoolVar(&f.edition.TakeOver, "take-over", false, "as an administrator, replace the claims of the signing key that imported a source before")
 }
 
 // resolveMapping puts the mapping file and the flags together.

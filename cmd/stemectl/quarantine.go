@@ -1,8 +1,8 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 
@@ -11,6 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer"
 )
 
 func quarantineCommand(a *app) *cobra.Command {
@@ -71,18 +72,25 @@ func quarantineTable(w io.Writer, got *v1.QuarantineResponse, names agentNames) 
 }
 
 func reviewCommand(a *app, verb, short string, review func(c *client.Client, ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)) *cobra.Command {
-	var reason string
+	var reason, ofImport string
 	cmd := &cobra.Command{
-		Use: verb + " HASH", Short: short,
-		Example:     "  stemectl quarantine " + verb + ` 40b0e8ce4901 --reason "checked against the source"`,
+		Use: verb + " [HASH]", Short: short,
+		Example: "  stemectl quarantine " + verb + ` 40b0e8ce4901 --reason "checked against the source"
+  stemectl quarantine ` + verb + ` --import 5f0c91ab27d3 --reason "read all of them"`,
 		Annotations: hashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			hash, err := assertion.ParseHash(args[0])
-			if err != nil {
-				return &usageError{fmt.Errorf("%q: %w", args[0], err)}
+			if err := cmp.Or(required((len(args) == 0) != (ofImport == ""), "give either the HASH of a claim or --import"),
+				required(reason != "", "--reason is missing: a review must record its reason")); err != nil {
+				return err
 			}
-			if reason == "" {
-				return &usageError{errors.New("--reason is missing: a review must record its reason")}
+			if ofImport != "" {
+				return reviewImport(a, cmd, ofImport, func(c *client.Client, ctx context.Context, claim assertion.Hash) (*v1.DecisionResponse, error) {
+					return review(c, ctx, claim, reason)
+				})
+			}
+			hash, err := hashArg(args[0])
+			if err != nil {
+				return err
 			}
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionResponse, error) {
 				return review(c, ctx, hash, reason)
@@ -92,5 +100,29 @@ func reviewCommand(a *app, verb, short string, review func(c *client.Client, ctx
 		},
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason for the review (required)")
+	cmd.Flags().StringVar(&ofImport, "import", "", "review all pending claims of the import with this id")
 	return cmd
+}
+
+// reviewImport reviews each claim of an import that waits for it.
+func reviewImport(a *app, cmd *cobra.Command, id string, review func(*client.Client, context.Context, assertion.Hash) (*v1.DecisionResponse, error)) error {
+	type result struct {
+		Reviewed int `json:"reviewed"`
+	}
+	return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*result, error) {
+		made, err := findImport(ctx, c, id)
+		if err != nil {
+			return nil, err
+		}
+		waiting, err := importer.Quarantined(ctx, c, made.ID)
+		if err != nil {
+			return nil, err
+		}
+		for i, claim := range waiting {
+			if _, err := review(c, ctx, claim); err != nil {
+				return nil, fmt.Errorf("%w (%d of %d claims were reviewed; running the command again does the rest)", err, i, len(waiting))
+			}
+		}
+		return &result{len(waiting)}, nil
+	}, func(w io.Writer, got *result) { row(w, "reviewed claims", got.Reviewed) })
 }

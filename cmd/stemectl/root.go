@@ -75,7 +75,7 @@ Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by 
 	cli.AddGroup(root, "Explore answers",
 		conflictsCommand(a), verdictsCommand(a), layeredCommand(a), constraintsCommand(a), subjectsCommand(a), conceptCommand(a), lensesCommand(a))
 	cli.AddGroup(root, "Follow changes", diffCommand(a), traceCommand(a), feedCommand(a), watchCommand(a))
-	cli.AddGroup(root, "Work with claims and sources", supersedeCommand(a), voteCommand(a), sourceCommand(a), epochCommand(a), prepareCommand(a))
+	cli.AddGroup(root, "Work with claims and sources", importsCommand(a), supersedeCommand(a), voteCommand(a), sourceCommand(a), epochCommand(a), prepareCommand(a))
 	cli.AddGroup(root, "Curate the data",
 		settleCommand(a), reopenCommand(a), decisionsCommand(a), lintCommand(a), aliasCommand(a), predicateCommand(a), quarantineCommand(a), eraseCommand(a))
 	cli.AddGroup(root, "Manage agents and trust",

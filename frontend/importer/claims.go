@@ -18,6 +18,7 @@ type Unsigned struct {
 	Source string               `json:"source"`
 	Claim  *assertion.Assertion `json:"claim"`
 
+	number  int // among all claims of the plan
 	field   field
 	typedBy *valueColumn
 	value   table.Value
@@ -39,6 +40,8 @@ type MappedRow struct {
 	Refusals []Refusal
 	// Nulls counts cells without a value, Repeated claims that a later row makes too.
 	Nulls, Repeated int
+	// Unchanged counts the claims that an edition does not store, because the cluster has their values.
+	Unchanged int
 }
 
 func (p *Plan) mapRow(read table.Row) MappedRow {

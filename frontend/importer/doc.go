@@ -6,6 +6,9 @@
 // Package table does the reading of files. A mapping can compute further columns
 // (Field) and skip rows (Condition); refusals keep the file's own cells.
 //
+// An import is recorded in signed steps (record.go), by which Undo reverses it. With a Snapshot it
+// is an edition of its sources: only what differs is stored, and what is gone is withdrawn at the end.
+//
 // Invariants
 //   - Nothing is sent before the whole input has been read without ambiguity.
 //   - A file and a mapping always give the same claims, so importing again adds nothing.

@@ -27,6 +27,7 @@ type Taker interface {
 	Supersede(ctx context.Context, s *assertion.Supersession) (*v1.AssertResponse, error)
 	Vote(ctx context.Context, v *assertion.Vote) (*v1.AssertResponse, error)
 	Endorse(ctx context.Context, e *assertion.Endorsement) (*v1.AssertResponse, error)
+	RecordImport(ctx context.Context, steps []assertion.ImportStep, asAdmin bool) (*v1.ImportStepsResponse, error)
 	SetGold(ctx context.Context, l *assertion.Label) (*v1.AssertResponse, error)
 	SetSeeds(ctx context.Context, s *assertion.Seeds) (*v1.AssertResponse, error)
 	DescribePredicate(ctx context.Context, p *assertion.Predicate) (*v1.AssertResponse, error)
@@ -343,6 +344,13 @@ func (s *signedRun) put(ctx context.Context, r *export.Record) error {
 		answer, err = s.to.Vote(ctx, e)
 	case *assertion.Endorsement:
 		answer, err = s.to.Endorse(ctx, e)
+	case *assertion.ImportStep:
+		var recorded *v1.ImportStepsResponse
+		if recorded, err = s.to.RecordImport(ctx, []assertion.ImportStep{*e}, r.Authority != ""); err == nil {
+			if answer.Status = v1.StatusExists; recorded.Created > 0 {
+				answer.Status = v1.StatusCreated
+			}
+		}
 	case *assertion.Label:
 		answer, err = s.to.SetGold(ctx, e)
 	case *assertion.Seeds:

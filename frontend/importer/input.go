@@ -83,7 +83,10 @@ func (in *Input) Plan(ctx context.Context, m Mapping, keyring string) (plan *Pla
 	if plan, err = NewPlan(ctx, in.File, mapper); err != nil {
 		return nil, err
 	}
-	if plan.fileTime = fileTime; fileTime.Timestamp != "" {
+	if plan.content, err = in.File.Digest(); err != nil {
+		return nil, err
+	}
+	if plan.name, plan.fileTime = in.Path, fileTime; fileTime.Timestamp != "" {
 		plan.Understood = append(plan.Understood, "that is "+origin+"; --timestamp sets another")
 	}
 	return plan, nil
@@ -98,4 +101,13 @@ func (p *Plan) RememberTime() {
 	if err := p.fileTime.Remember(); err != nil {
 		p.Understood = append(p.Understood, fmt.Sprintf("it cannot be remembered, so a copy of the file needs --timestamp: %v", err))
 	}
+}
+
+// givenMapping is the plan's mapping without the time that Input.Plan chose.
+func (p *Plan) givenMapping() Mapping {
+	m := p.mapper.mapping
+	if p.fileTime.Timestamp != "" {
+		m.Timestamp = ""
+	}
+	return m
 }

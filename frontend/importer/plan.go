@@ -46,6 +46,10 @@ type Plan struct {
 	earliest, latest uint64
 	shared           *sharedKeys
 	fileTime         FileTime
+	// name is the path of the input, and content its digest.
+	name, content string
+	// edition, if set, chooses and dates the claims that Each hands on.
+	edition *edition
 }
 
 // field is a column that the mapping names. Without a name it is not in use.
@@ -194,9 +198,15 @@ func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
 			if p.Amend != nil {
 				p.Amend(u.Claim)
 			}
-			if p.repeated[n/8]&(1<<(n%8)) != 0 {
+			switch u.number = n; {
+			case p.repeated[n/8]&(1<<(n%8)) != 0:
 				row.Repeated++
-			} else {
+			case p.edition != nil && !p.edition.wanted[n]:
+				row.Unchanged++
+			default:
+				if p.edition != nil {
+					p.edition.date(u.Claim)
+				}
 				row.Claims = append(row.Claims, u)
 			}
 			n++

@@ -37,6 +37,10 @@ type Options struct {
 	NoVouch bool
 	// IgnoreQuota starts an import even if a quota is sure to stop it.
 	IgnoreQuota bool
+	// Node, if set, records the import, so that it can be listed and undone.
+	Node *client.Client
+	// Snapshot, if set, makes the import an edition. It needs Node, and no StatePath.
+	Snapshot *Snapshot
 	// Warned, if set, hears of new names that resemble those in use, of adopted spellings, and of
 	// quotas that may stop the import.
 	Warned func(message string)
@@ -65,6 +69,15 @@ type Summary struct {
 	Replaced int `json:"replaced,omitempty"`
 	// MoreReplaced says that a node has not named all of those, so that Replaced may be too low.
 	MoreReplaced bool `json:"more_replaced,omitempty"`
+	// Restored counts the claims that count again, after an edition or an undo had withdrawn them.
+	Restored int `json:"restored,omitempty"`
+	// Retracted counts the claims that existed, but stay out of answers because somebody retracted them.
+	Retracted int `json:"retracted,omitempty"`
+	// Outdated counts the claims of a file that was imported before, which a later import has replaced.
+	Outdated int `json:"outdated,omitempty"`
+	// Import is the id of the import, if it changed anything and was recorded.
+	Import  *assertion.Hash `json:"import,omitempty"`
+	Edition *EditionReport  `json:"edition,omitempty"`
 }
 
 // A batch also ends at these sizes, which bound rows that give few claims or none.
@@ -128,7 +141,10 @@ func Run(ctx context.Context, plan *Plan, keys *client.Keyring, to Sender, o Opt
 	if err != nil {
 		return Summary{}, err
 	}
-	r := &run{options: o, signers: newSigners(keys), paced: newPacer(to), state: state}
+	r := &run{options: o, signers: newSigners(keys), paced: newPacer(to), state: state, repeats: plan.fileTime.Remembered}
+	if err := r.prepare(ctx, plan, keys); err != nil {
+		return Summary{}, err
+	}
 	if err := checkQuota(ctx, to, o.IgnoreQuota, r.warn, func(d *demand) error {
 		return d.addRows(ctx, plan, state.Rows, r.signers.existing())
 	}); err != nil {
@@ -140,10 +156,55 @@ func Run(ctx context.Context, plan *Plan, keys *client.Keyring, to Sender, o Opt
 	ctx, cancel := context.WithCancel(ctx)
 	defer r.senders.Wait()
 	defer cancel()
-	if err = r.read(ctx, plan); err == nil {
+	if err = r.begin(ctx); err == nil {
+		err = r.read(ctx, plan)
+	}
+	if err == nil {
 		err = r.collect(len(r.inFlight))
 	}
+	if err == nil {
+		err = r.finish(ctx, keys)
+	}
 	return r.summary, err
+}
+
+// begin notes the import in the keyring's folder, before the first claim is sent.
+func (r *run) begin(ctx context.Context) error {
+	if r.record == nil {
+		return nil
+	}
+	if err := r.record.save(); err != nil { // a read-only keyring can still sign
+		r.warn(fmt.Sprintf("if the import is interrupted, its record may lack some claims, because its state cannot be kept: %v", err))
+	}
+	if r.edition != nil && r.edition.comparesAnswers() {
+		return r.record.awaitNextSecond(ctx)
+	}
+	return nil
+}
+
+// finish completes the record of the import, and makes the editions.
+func (r *run) finish(ctx context.Context, keys *client.Keyring) (err error) {
+	if r.record == nil {
+		return nil
+	}
+	ended := false
+	if r.edition != nil {
+		if ended, err = r.edition.close(ctx, keys); err != nil {
+			return err
+		}
+		r.summary.Edition = &r.edition.report
+	}
+	recorded, err := r.record.finish(ctx, ended)
+	if recorded {
+		r.summary.Import = &r.record.ID
+	}
+	if err == nil && ended && r.edition.comparesAnswers() {
+		var failed error
+		if r.edition.report.Answers, failed = changedAnswers(ctx, r.record.node, r.record.StartedAt); failed != nil {
+			r.warn(fmt.Sprintf("the edition is complete, but the changed answers could not be listed (stemectl diff --from %d): %v", r.record.StartedAt, failed))
+		}
+	}
+	return err
 }
 
 // run is a sliding window of batches: they are sent concurrently and collected in order.
@@ -157,6 +218,11 @@ type run struct {
 	summary  Summary
 	// settledSource is the last source that kept its name. Most tables have only one.
 	settledSource string
+	// record and edition are nil if the import has none.
+	record  *record
+	edition *edition
+	// repeats says that the file has the time of an earlier import of the same content.
+	repeats bool
 }
 
 func (r *run) read(ctx context.Context, plan *Plan) error {
@@ -222,7 +288,9 @@ func (r *run) start(ctx context.Context, b *batch) error {
 				sources[u.Claim.SourceHash] = u.Source
 			}
 		}
-		b.results, b.err = r.paced.send(ctx, claims, sources)
+		if b.results, b.err = r.paced.send(ctx, claims, sources); b.err == nil && r.record != nil {
+			b.err = r.record.note(ctx, b, keys, r.edition != nil && r.edition.TakeOver)
+		}
 	})
 	return nil
 }
@@ -272,9 +340,12 @@ func (r *run) tally(row MappedRow, results []v1.BatchResult) error {
 	s := &r.summary
 	s.Rows++
 	s.Nulls += row.Nulls
-	s.Claims += row.Repeated
-	s.Exists += row.Repeated
+	s.Claims += row.Repeated + row.Unchanged
+	s.Exists += row.Repeated + row.Unchanged
 	for i, result := range results {
+		if r.edition != nil {
+			r.edition.stored(&row.Claims[i], &result)
+		}
 		switch result.Status {
 		case v1.StatusRefused:
 			row.refuseCell(row.Claims[i].field, result.Code+": "+result.Detail)
@@ -282,7 +353,7 @@ func (r *run) tally(row MappedRow, results []v1.BatchResult) error {
 		case v1.StatusCreated:
 			s.Created++
 		case v1.StatusExists:
-			s.Exists++
+			r.tallyExisting(&result)
 		case v1.StatusCosigned:
 			s.Cosigned++
 		case v1.StatusQuarantined:
@@ -305,4 +376,16 @@ func (r *run) tally(row MappedRow, results []v1.BatchResult) error {
 		}
 	}
 	return nil
+}
+
+func (r *run) tallyExisting(result *v1.BatchResult) {
+	s, was := &r.summary, result.Existing
+	switch s.Exists++; {
+	case was != nil && was.Withdrawn && r.record != nil:
+		s.Exists, s.Restored = s.Exists-1, s.Restored+1
+	case result.Hint != "":
+		s.Retracted++
+	case was != nil && was.Outdated && r.repeats && r.edition == nil:
+		s.Outdated++
+	}
 }

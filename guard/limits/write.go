@@ -118,7 +118,7 @@ func (l *Limits) newSigners(ctx context.Context, e assertion.Entry) ([]assertion
 
 // cost is what storing an entry costs, but for its body.
 func cost(e assertion.Entry) uint64 {
-	if e.Kind() == assertion.KindVote {
+	if e.Kind() == assertion.KindVote || e.Kind() == assertion.KindImportStep {
 		return CostVote
 	}
 	return CostAssert

@@ -40,7 +40,7 @@ func readChanges(view *index.View, after assertion.Position) (*changes, error) {
 	for began := time.Now(); c.size()+page <= batchQuestions && c.events < maxEvents && time.Since(began) < longestView; {
 		events, more, err := view.Feed(c.last, page,
 			assertion.KindAssertion, assertion.KindCosignature, assertion.KindSupersession, assertion.KindDecision,
-			assertion.KindSettlement, assertion.KindAlias, assertion.KindPredicate, assertion.KindSource, assertion.KindSourceStatus)
+			assertion.KindSettlement, assertion.KindAlias, assertion.KindPredicate, assertion.KindSource, assertion.KindSourceStatus, assertion.KindImportStep)
 		if err != nil {
 			return nil, err
 		}
@@ -73,6 +73,8 @@ func (c *changes) note(view *index.View, event assertion.Event) (err error) {
 		c.sources = append(c.sources, entry.Hash)
 	case *assertion.SourceStatus:
 		c.sources = append(c.sources, entry.Source)
+	case *assertion.ImportStep:
+		err = view.WalkTurned(entry, func(claim *assertion.Claim) { c.touch(claim.Subject, claim.Predicate) })
 	case *assertion.Predicate:
 		c.terms = append(c.terms, termDescribed+entry.Name, termPredicate+entry.Name)
 		c.terms = append(c.terms, prefixed(termPredicate, entry.Aliases)...)

@@ -1065,6 +1065,50 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/imports": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The imports, newest first
+         * @description Each comes with its state, its sources, and the editions that it made. With authentication on: the role read-only.
+         */
+        get: operations["imports"];
+        put?: never;
+        /**
+         * Record what an import did, make an edition, or undo a step
+         * @description Each step is signed by the signer of the claims that it is about (docs/reference/signing.md). A step may be sent again. With authentication on: the role write.
+         */
+        post: operations["recordImport"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/imports/{hash}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The signed steps of one import
+         * @description With authentication on: the role read-only.
+         */
+        get: operations["readImport"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/keys": {
         parameters: {
             query?: never;
@@ -2148,6 +2192,8 @@ export interface components {
             /** @description Why the line was refused, together with `field`, `detail` and `fix`, as in a Problem. */
             code?: string;
             detail?: string;
+            /** @description Present if the status is exists or quarantined. */
+            existing?: components["schemas"]["Existing"];
             field?: string;
             /** @description What the content defence found, if it stopped or marked the claim. */
             findings?: components["schemas"]["Finding"][];
@@ -2650,6 +2696,7 @@ export interface components {
             endorsement?: components["schemas"]["EndorsementContent"];
             epoch?: components["schemas"]["EpochContent"];
             erasure?: components["schemas"]["ErasureEvent"];
+            import_step?: components["schemas"]["ImportStepContent"];
             kind: string;
             label?: components["schemas"]["LabelContent"];
             node_key?: components["schemas"]["NodeKeyContent"];
@@ -2673,6 +2720,15 @@ export interface components {
         Example: {
             subject: string;
             value: components["schemas"]["Object"];
+        };
+        /** @description What the cluster knows of a claim that a batch sent again. */
+        Existing: {
+            /** @description Where the claim was first stored. */
+            log_index: number;
+            /** @description Its signer has since given another value for the same source. */
+            outdated?: boolean;
+            /** @description An edition or an undo keeps it out of answers. An import can bring it back. */
+            withdrawn?: boolean;
         };
         /** @description How an answer came about. */
         Explanation: {
@@ -2962,6 +3018,129 @@ export interface components {
             source: components["schemas"]["Source"];
             /** @description The source has more claims than were read, so that the counts are lower bounds. */
             truncated?: boolean;
+        };
+        /** @description Sums up the steps of one import. */
+        Import: {
+            /** @description Counts the claims that it has stored or brought back. */
+            added: number;
+            /** @description The leader's time of the commit, in Unix seconds. */
+            committed_at: number;
+            /** @description The name that the importer gave for it. */
+            file: string;
+            id: components["schemas"]["Hash"];
+            /** @description The log index of the commit. */
+            log_index: number;
+            /** @description The number of all of its sources. */
+            source_count: number;
+            /** @description The first of its sources. */
+            sources: components["schemas"]["ImportSource"][];
+            /**
+             * @description Interrupted for an import that is still running, too.
+             * @enum {string}
+             */
+            state: "complete" | "interrupted" | "partly_undone" | "undone";
+            /** @description Counts the claims that its editions have withdrawn. */
+            withdrawn: number;
+        };
+        /** @description Answers GET /v1/imports/{id}. */
+        ImportResponse: {
+            index: number;
+            next_cursor?: string;
+            /** @description Come in the order of the log. */
+            steps: components["schemas"]["ImportStep"][];
+        };
+        /** @description One source of an import. */
+        ImportSource: {
+            agent_id: components["schemas"]["AgentID"];
+            /** @description Present if the import made an edition of the source. */
+            edition?: components["schemas"]["ImportStep"];
+            /** @description The source's title or URI, or else the beginning of its hash. */
+            name: string;
+            source_hash: components["schemas"]["Hash"];
+        };
+        /** @description A step of an import in an answer, as it was signed. */
+        ImportStep: {
+            /** @enum {string} */
+            action: "added" | "restored" | "gone" | "edition" | "undo";
+            /** @description The number of questions that an edition answers for the first time. */
+            added?: number;
+            agent_id: components["schemas"]["AgentID"];
+            /** @description The id of the admin API key that took over the source, or undid the import. */
+            authority?: string;
+            /** @description The number of questions that an edition answers differently. */
+            changed?: number;
+            /** @description The leader's time of the commit, in Unix seconds. */
+            committed_at: number;
+            /** @description Names the imported file for people. It is not signed, so that an erasure can remove it. */
+            file?: string;
+            hash: components["schemas"]["Hash"];
+            /** @description Name claims for the actions added, restored and gone. An edition names the steps whose claims it withdraws, and an undo the step that it reverses. */
+            hashes?: components["schemas"]["Hash"][];
+            /** @description The id of the import, which the importer chooses at random. */
+            import: components["schemas"]["Hash"];
+            /** @description Marks an edition whose rows have dates of their own, which it does not renew. */
+            keeps_dates?: boolean;
+            /** @description Marks the step that completes the import. */
+            last?: boolean;
+            /** @description The log index of the commit. */
+            log_index: number;
+            /** @description The number of questions that an edition no longer answers. */
+            removed?: number;
+            signature: string;
+            source_hash: components["schemas"]["Hash"];
+            /** @description The date of an edition, or else when the step was made, in Unix seconds. */
+            timestamp: number;
+        };
+        /** @description A signed record of what an import did to the claims of one source. An import consists of all steps that have its id. */
+        ImportStepContent: {
+            /** @enum {string} */
+            action: "added" | "restored" | "gone" | "edition" | "undo";
+            /** @description The number of questions that an edition answers for the first time. */
+            added?: number;
+            agent_id: components["schemas"]["AgentID"];
+            /** @description The number of questions that an edition answers differently. */
+            changed?: number;
+            /** @description Names the imported file for people. It is not signed, so that an erasure can remove it. */
+            file?: string;
+            /** @description Name claims for the actions added, restored and gone. An edition names the steps whose claims it withdraws, and an undo the step that it reverses. */
+            hashes?: components["schemas"]["Hash"][];
+            /** @description The id of the import, which the importer chooses at random. */
+            import: components["schemas"]["Hash"];
+            /** @description Marks an edition whose rows have dates of their own, which it does not renew. */
+            keeps_dates?: boolean;
+            /** @description Marks the step that completes the import. */
+            last?: boolean;
+            /** @description The number of questions that an edition no longer answers. */
+            removed?: number;
+            signature: string;
+            source_hash: components["schemas"]["Hash"];
+            /** @description The date of an edition, or else when the step was made, in Unix seconds. */
+            timestamp: number;
+        };
+        /** @description The body of POST /v1/imports. */
+        ImportStepsRequest: {
+            /** @description Lets the steps take over the source of another signing key, or undo its import. It needs an admin key, unless authentication is off. */
+            as_admin?: boolean;
+            /** @description Must not depend on each other, since they may be applied in any order. */
+            steps: components["schemas"]["ImportStepContent"][];
+        };
+        /** @description Answers POST /v1/imports. */
+        ImportStepsResponse: {
+            /** @description Counts the steps that were not stored before. */
+            created: number;
+            index: number;
+        };
+        /** @description Answers GET /v1/imports. */
+        ImportsResponse: {
+            cluster_id: string;
+            /** @description The cluster's time of its last change. */
+            committed_at: number;
+            /** @description Come newest first. */
+            imports: components["schemas"]["Import"][];
+            index: number;
+            next_cursor?: string;
+            /** @description False while the cluster's format is too low for imports to be recorded. */
+            recorded: boolean;
         };
         /** @description Values that counted as one. */
         JoinedValues: {
@@ -3695,6 +3874,8 @@ export interface components {
             };
             /** @description The claims that the statement lists, in the same order. */
             claims: components["schemas"]["Assertion"][];
+            /** @description The latest editions of the sources whose claims they make more recent. */
+            editions?: components["schemas"]["ImportStep"][];
             /** @description The withdrawn claims that others are copies of, by their hashes. */
             originals?: {
                 [key: string]: components["schemas"]["ReceiptOriginal"];
@@ -4289,6 +4470,8 @@ export interface components {
             authority?: string;
             /** @description The assertion that replaces or refines it; a retraction has none. */
             by?: components["schemas"]["Hash"];
+            /** @description An edition or an undo did this. Hash is then that of the import's step, which has the signature. */
+            by_import?: boolean;
             /** @description The leader's time of the commit, in Unix seconds. */
             committed_at: number;
             hash: components["schemas"]["Hash"];
@@ -6950,6 +7133,133 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Health"];
+                };
+            };
+        };
+    };
+    imports: {
+        parameters: {
+            query?: {
+                /** @description Lists only what imports did to this source. */
+                source_hash?: string;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
+                 * @example 100
+                 */
+                limit?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of imports. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ImportsResponse"];
+                };
+            };
+        };
+    };
+    recordImport: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "steps": [
+                 *         {
+                 *           "import": "0100000000000000000000000000000000000000000000000000000000000000",
+                 *           "source_hash": "0200000000000000000000000000000000000000000000000000000000000000",
+                 *           "action": "edition",
+                 *           "timestamp": 1735689600,
+                 *           "last": true,
+                 *           "agent_id": "cecc1507dc1ddd7295951c290888f095adb9044d1b73d696e6df065d683bd4fc",
+                 *           "signature": "f8d2744c8a0fa0de0101a4d6ec042e671fc80f3ad8b2ad328da0a3f4adb937da22c4567f2febf748731b82e65244750750e1b18e1583e00d805b058d159b1802",
+                 *           "file": "prices.csv"
+                 *         }
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["ImportStepsRequest"];
+            };
+        };
+        responses: {
+            /** @description All steps are stored. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ImportStepsResponse"];
+                };
+            };
+        };
+    };
+    readImport: {
+        parameters: {
+            query?: {
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
+                 * @example 100
+                 */
+                limit?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The id of the import.
+                 * @example 0100000000000000000000000000000000000000000000000000000000000000
+                 */
+                hash: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of steps, in the order of the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ImportResponse"];
                 };
             };
         };

@@ -27,6 +27,8 @@ func Expected() map[string]auth.Access {
 		"GET /v1/constraints":           auth.Read,
 		"GET /v1/diff":                  auth.Read,
 		"GET /v1/epochs/{hash}":         auth.Read,
+		"GET /v1/imports":               auth.Read,
+		"GET /v1/imports/{hash}":        auth.Read,
 		"GET /v1/feed":                  auth.Read,
 		"GET /v1/hashes/{prefix}":       auth.Read,
 		"GET /v1/layered":               auth.Read,
@@ -59,6 +61,7 @@ func Expected() map[string]auth.Access {
 
 		"POST /v1/assert":             auth.Write,
 		"POST /v1/assert/batch":       auth.Write,
+		"POST /v1/imports":            auth.Write,
 		"POST /v1/epoch":              auth.Write,
 		"POST /v1/sources":            auth.Write,
 		"POST /v1/supersede":          auth.Write,

@@ -143,6 +143,12 @@ class ErasuresResponse(TypedDict):
     index: int
 
 
+class Existing(TypedDict):
+    log_index: int
+    withdrawn: NotRequired[bool]
+    outdated: NotRequired[bool]
+
+
 class Finding(TypedDict):
     code: str
     rule: NotRequired[str]
@@ -170,6 +176,60 @@ class Health(TypedDict):
 class HeldBackup(TypedDict):
     path: str
     gone_at: NotRequired[int]
+
+
+ImportStep = TypedDict(
+    "ImportStep",
+    {
+        "hash": Hash,
+        "import": Hash,
+        "source_hash": Hash,
+        "action": Literal["added", "restored", "gone", "edition", "undo"],
+        "hashes": NotRequired[list[Hash]],
+        "timestamp": int,
+        "last": NotRequired[bool],
+        "keeps_dates": NotRequired[bool],
+        "added": NotRequired[int],
+        "changed": NotRequired[int],
+        "removed": NotRequired[int],
+        "agent_id": AgentID,
+        "signature": str,
+        "file": NotRequired[str],
+        "authority": NotRequired[str],
+        "log_index": int,
+        "committed_at": int,
+    },
+)
+
+
+ImportStepContent = TypedDict(
+    "ImportStepContent",
+    {
+        "import": Hash,
+        "source_hash": Hash,
+        "action": Literal["added", "restored", "gone", "edition", "undo"],
+        "hashes": NotRequired[list[Hash]],
+        "timestamp": int,
+        "last": NotRequired[bool],
+        "keeps_dates": NotRequired[bool],
+        "added": NotRequired[int],
+        "changed": NotRequired[int],
+        "removed": NotRequired[int],
+        "agent_id": AgentID,
+        "signature": str,
+        "file": NotRequired[str],
+    },
+)
+
+
+class ImportStepsRequest(TypedDict):
+    steps: list[ImportStepContent]
+    as_admin: NotRequired[bool]
+
+
+class ImportStepsResponse(TypedDict):
+    created: int
+    index: int
 
 
 class Key(TypedDict):
@@ -676,6 +736,7 @@ class Supersession(TypedDict):
     agent_id: AgentID
     timestamp: int
     signature: str
+    by_import: NotRequired[bool]
     authority: NotRequired[str]
     log_index: int
     committed_at: int
@@ -1001,6 +1062,7 @@ class BatchResult(TypedDict):
     replaced: NotRequired[list[OwnClaim]]
     warnings: NotRequired[list[NameWarning]]
     hint: NotRequired[str]
+    existing: NotRequired[Existing]
 
 
 class Candidate(TypedDict):
@@ -1177,6 +1239,19 @@ class GoldResponse(TypedDict):
     index: int
 
 
+class ImportResponse(TypedDict):
+    steps: list[ImportStep]
+    next_cursor: NotRequired[str]
+    index: int
+
+
+class ImportSource(TypedDict):
+    source_hash: Hash
+    name: str
+    agent_id: AgentID
+    edition: NotRequired[ImportStep]
+
+
 class JoinedValues(TypedDict):
     object: Object
     values: list[Object]
@@ -1326,6 +1401,7 @@ class ReceiptEvidence(TypedDict):
     paths: NotRequired[dict[str, str]]
     aliases: NotRequired[dict[str, str]]
     originals: NotRequired[dict[str, ReceiptOriginal]]
+    editions: NotRequired[list[ImportStep]]
 
 
 class ReceiptStatement(TypedDict):
@@ -1611,6 +1687,7 @@ class Event(TypedDict):
     epoch: NotRequired[EpochContent]
     supersession: NotRequired[SupersessionContent]
     restoration: NotRequired[SupersessionContent]
+    import_step: NotRequired[ImportStepContent]
     endorsement: NotRequired[EndorsementContent]
     source: NotRequired[SourceContent]
     source_status: NotRequired[SourceStatusContent]
@@ -1720,6 +1797,27 @@ class ImpactResponse(TypedDict):
     changed: int
     truncated: NotRequired[bool]
     index: int
+
+
+class Import(TypedDict):
+    id: Hash
+    file: str
+    state: Literal["complete", "interrupted", "partly_undone", "undone"]
+    added: int
+    withdrawn: int
+    sources: list[ImportSource]
+    source_count: int
+    log_index: int
+    committed_at: int
+
+
+class ImportsResponse(TypedDict):
+    imports: list[Import]
+    next_cursor: NotRequired[str]
+    index: int
+    committed_at: int
+    cluster_id: str
+    recorded: bool
 
 
 class Outcome(TypedDict):

@@ -1,0 +1,90 @@
+package api
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
+)
+
+func importsRoute() route {
+	parse := func(c *call) query.ImportsRequest {
+		q := &c.query
+		return query.ImportsRequest{Source: q.hash("source_hash"), Before: cursor(q, v1.ParsePosition), Limit: q.limit()}
+	}
+	return read(parse, query.Reader.Imports, route{
+		path: "/v1/imports", access: auth.Read, endpoint: "imports",
+		id: "imports", tag: tagKnowledge, summary: "The imports, newest first",
+		description: "Each comes with its state, its sources, and the editions that it made.",
+		params: append([]paramDoc{
+			{in: inQuery, name: "source_hash", schema: hashSchema, description: "Lists only what imports did to this source."},
+			cursorParam(),
+		}, listParams()...),
+		answers: []answerDoc{{http.StatusOK, "A page of imports.", v1.MediaJSON, "ImportsResponse"}},
+		codes:   []string{assertion.CodeHashInvalid, v1.CodeBadCursor},
+	})
+}
+
+func importRoute() route {
+	parse := func(c *call) query.ImportRequest {
+		return query.ImportRequest{ID: c.hashInPath(), After: cursor(&c.query, v1.ParsePosition), Limit: c.query.limit()}
+	}
+	return read(parse, query.Reader.Import, route{
+		path: "/v1/imports/:hash", access: auth.Read, endpoint: "imports",
+		id: "readImport", tag: tagKnowledge, summary: "The signed steps of one import",
+		params: append([]paramDoc{
+			{in: inPath, name: "hash", schema: hashSchema, required: true, example: exampleStep().Import.String(), description: "The id of the import."},
+			cursorParam(),
+		}, listParams()...),
+		answers: []answerDoc{{http.StatusOK, "A page of steps, in the order of the log.", v1.MediaJSON, "ImportResponse"}},
+		codes:   []string{assertion.CodeHashInvalid, v1.CodeBadCursor, v1.CodeNotFound},
+	})
+}
+
+func recordImportRoute() route {
+	return route{
+		method: http.MethodPost, path: "/v1/imports", access: auth.Write,
+		id: "recordImport", tag: tagKnowledge, summary: "Record what an import did, make an edition, or undo a step",
+		description: "Each step is signed by the signer of the claims that it is about (docs/reference/signing.md). A step may be sent again.",
+		body:        entryBody("ImportStepsRequest", `{"steps":[`+exampleJSON(exampleStep())+`]}`),
+		answers:     []answerDoc{{http.StatusOK, "All steps are stored.", v1.MediaJSON, "ImportStepsResponse"}},
+		codes: slices.Concat(signedCodes(), bodyCodes(), writeCodes(), []string{assertion.CodeMissingField, assertion.CodeTooManyCombiningMarks,
+			assertion.CodeImportStepInvalid, v1.CodeTargetNotFound, v1.CodeNotOwner, v1.CodeLaterEdition}),
+		handler: recordImport,
+	}
+}
+
+func recordImport(s *Server, c *call) error {
+	if err := c.ready(); err != nil {
+		return err
+	}
+	var body struct {
+		Steps   []json.RawMessage `json:"steps"`
+		AsAdmin bool              `json:"as_admin"`
+	}
+	if err := strictBodyWithin(c, v1.MaxBatchBytes, &body); err != nil {
+		return err
+	}
+	if len(body.Steps) == 0 || len(body.Steps) > v1.MaxImportSteps {
+		return &fault.Error{Code: assertion.CodeImportStepInvalid, Field: "steps", Detail: fmt.Sprintf("there are %d", len(body.Steps)), Fix: fmt.Sprintf("send 1 to %d", v1.MaxImportSteps)}
+	}
+	steps := make([]*assertion.ImportStep, len(body.Steps))
+	for i, raw := range body.Steps {
+		var err error
+		if steps[i], err = assertion.DecodeImportStepJSON(raw); err != nil {
+			return fault.InField(fmt.Sprintf("steps[%d]", i), err)
+		}
+	}
+	answer, err := s.writer.RecordSteps(c.Request().Context(), c.writeRequest(), steps, body.AsAdmin)
+	if c.showQuota(); err != nil {
+		return err
+	}
+	setIndex(c, answer.Index)
+	return s.ok(c, answer)
+}

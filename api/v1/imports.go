@@ -1,0 +1,108 @@
+package v1
+
+import "github.com/stemedb/stemedb/assertion"
+
+// MaxImportSteps bounds the steps of a request.
+const MaxImportSteps = 2000
+
+// ImportStepsRequest is the body of POST /v1/imports.
+//
+//schema:closed
+type ImportStepsRequest struct {
+	// Steps must not depend on each other, since they may be applied in any order.
+	Steps []assertion.ImportStep `json:"steps" constraint:"minItems=1,maxItems=MaxImportSteps"`
+	// AsAdmin lets the steps take over the source of another signing key, or undo its import. It needs
+	// an admin key, unless authentication is off.
+	AsAdmin bool `json:"as_admin,omitempty"`
+}
+
+// ImportStepsResponse answers POST /v1/imports.
+type ImportStepsResponse struct {
+	// Created counts the steps that were not stored before.
+	Created int    `json:"created" constraint:"minimum=0"`
+	Index   uint64 `json:"index"`
+}
+
+// The states of an import.
+const (
+	ImportComplete     = "complete"
+	ImportInterrupted  = "interrupted"
+	ImportPartlyUndone = "partly_undone"
+	ImportUndone       = "undone"
+)
+
+// MaxImportSources is how many of its sources an Import lists.
+const MaxImportSources = 20
+
+// Import sums up the steps of one import.
+type Import struct {
+	ID assertion.Hash `json:"id"`
+	// File is the name that the importer gave for it.
+	File string `json:"file"`
+	// State is interrupted for an import that is still running, too.
+	State string `json:"state" constraint:"enum=complete|interrupted|partly_undone|undone"`
+	// Added counts the claims that it has stored or brought back.
+	Added int `json:"added" constraint:"minimum=0"`
+	// Withdrawn counts the claims that its editions have withdrawn.
+	Withdrawn int `json:"withdrawn" constraint:"minimum=0"`
+	// Sources are the first of its sources.
+	Sources []ImportSource `json:"sources" constraint:"maxItems=MaxImportSources"`
+	// SourceCount is the number of all of its sources.
+	SourceCount int `json:"source_count" constraint:"minimum=0"`
+	Commit
+}
+
+// ImportSource is one source of an import.
+type ImportSource struct {
+	SourceHash assertion.Hash `json:"source_hash"`
+	// Name is the source's title or URI, or else the beginning of its hash.
+	Name    string            `json:"name"`
+	AgentID assertion.AgentID `json:"agent_id"`
+	// Edition is present if the import made an edition of the source.
+	Edition *ImportStep `json:"edition,omitempty"`
+}
+
+// ImportStep is a step of an import in an answer, as it was signed.
+type ImportStep struct {
+	Hash assertion.Hash `json:"hash"`
+	assertion.ImportStep
+	// Authority is the id of the admin API key that took over the source, or undid the import.
+	Authority string `json:"authority,omitempty"`
+	Commit
+}
+
+// FromImportStep returns the wire form of a step.
+func FromImportStep(s *assertion.Recorded[*assertion.ImportStep]) ImportStep {
+	return ImportStep{Hash: s.Entry.Hash(), ImportStep: *s.Entry, Authority: s.Authority, Commit: FromCommit(s.Commit)}
+}
+
+// ImportsResponse answers GET /v1/imports.
+type ImportsResponse struct {
+	// Imports come newest first.
+	Imports    []Import `json:"imports"`
+	NextCursor string   `json:"next_cursor,omitempty"`
+	Index      uint64   `json:"index"`
+	// CommittedAt is the cluster's time of its last change.
+	CommittedAt uint64 `json:"committed_at"`
+	ClusterID   string `json:"cluster_id"`
+	// Recorded is false while the cluster's format is too low for imports to be recorded.
+	Recorded bool `json:"recorded"`
+}
+
+// ImportResponse answers GET /v1/imports/{id}.
+type ImportResponse struct {
+	// Steps come in the order of the log.
+	Steps      []ImportStep `json:"steps"`
+	NextCursor string       `json:"next_cursor,omitempty"`
+	Index      uint64       `json:"index"`
+}
+
+// Existing is what the cluster knows of a claim that a batch sent again.
+type Existing struct {
+	// LogIndex is where the claim was first stored.
+	LogIndex uint64 `json:"log_index"`
+	// Withdrawn says that an edition or an undo keeps it out of answers. An import can bring it back.
+	Withdrawn bool `json:"withdrawn,omitempty"`
+	// Outdated says that its signer has since given another value for the same source.
+	Outdated bool `json:"outdated,omitempty"`
+}

@@ -1,0 +1,68 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"iter"
+	"net/http"
+	"net/url"
+	"strconv"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// Imports returns a page of the imports, newest first. With a source, it returns only what they
+// did to that source. A limit of 0 is the node's default.
+func (c *Client) Imports(ctx context.Context, source *assertion.Hash, cursor string, limit int) (*v1.ImportsResponse, error) {
+	query := pageValues(cursor, limit)
+	if source != nil {
+		query.Set("source_hash", source.String())
+	}
+	return get[v1.ImportsResponse](ctx, c, "/v1/imports", query)
+}
+
+// ImportSteps yields the signed steps of an import in the order of the log. An error ends it.
+func (c *Client) ImportSteps(ctx context.Context, id assertion.Hash) iter.Seq2[*v1.ImportStep, error] {
+	return func(yield func(*v1.ImportStep, error) bool) {
+		for cursor, more := "", true; more; more = cursor != "" {
+			page, err := get[v1.ImportResponse](ctx, c, "/v1/imports/"+id.String(), pageValues(cursor, v1.MaxLimit))
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			for i := range page.Steps {
+				if !yield(&page.Steps[i], nil) {
+					return
+				}
+			}
+			cursor = page.NextCursor
+		}
+	}
+}
+
+// RecordImport stores signed steps of imports, which must not depend on each other. asAdmin lets
+// them take over the source of another signing key, or undo its import.
+func (c *Client) RecordImport(ctx context.Context, steps []assertion.ImportStep, asAdmin bool) (*v1.ImportStepsResponse, error) {
+	body, err := json.Marshal(v1.ImportStepsRequest{Steps: steps, AsAdmin: asAdmin})
+	if err != nil {
+		return nil, fmt.Errorf("encode the steps: %w", err)
+	}
+	out := new(v1.ImportStepsResponse)
+	if err := c.do(ctx, call{method: http.MethodPost, path: "/v1/imports", contentType: v1.MediaJSON, body: body}, out); err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func pageValues(cursor string, limit int) url.Values {
+	query := url.Values{}
+	if cursor != "" {
+		query.Set("cursor", cursor)
+	}
+	if limit > 0 {
+		query.Set("limit", strconv.Itoa(limit))
+	}
+	return query
+}

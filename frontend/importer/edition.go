@@ -1,0 +1,428 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"slices"
+	"time"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// Snapshot makes an import an edition of each of its sources: the file is all that they now state.
+type Snapshot struct {
+	// AllowRemovals accepts an edition that removes more than half of what a source stated.
+	AllowRemovals bool
+	// TakeOver replaces the claims of the signing key that made the source's earlier imports. It needs
+	// an administrator.
+	TakeOver bool
+	// Stands, if set, hears the hash under which each claim of the file counts, which for an unchanged
+	// one is that of the stored claim.
+	Stands func(u Unsigned, hash assertion.Hash)
+}
+
+// ErrNoEdition means that an edition was not begun, because it needs the user's consent or another key.
+var ErrNoEdition = errors.New("nothing was stored")
+
+// ChangeKind says how an edition differs from the previous one on a question.
+type ChangeKind string
+
+// The kinds of changes.
+const (
+	Added   ChangeKind = "added"
+	Changed ChangeKind = "changed"
+	Removed ChangeKind = "removed"
+)
+
+// Change is one question on which a source says something else than before.
+type Change struct {
+	Kind      ChangeKind `json:"kind"`
+	Source    string     `json:"source"`
+	Subject   string     `json:"subject"`
+	Predicate string     `json:"predicate"`
+	Before    string     `json:"before,omitempty"`
+	After     string     `json:"after,omitempty"`
+}
+
+// listedChanges is how many changes of each kind, and how many changed answers, a report lists.
+const listedChanges = 10
+
+// EditionReport says how a file differs from what its sources stated before. It counts questions.
+type EditionReport struct {
+	// Editions counts the sources that get a new edition, which is dated Date.
+	Editions int    `json:"editions"`
+	Date     uint64 `json:"date,omitempty"`
+	// First says that the cluster had no claims of these sources.
+	First     bool `json:"first,omitempty"`
+	Added     int  `json:"added"`
+	Changed   int  `json:"changed"`
+	Removed   int  `json:"removed"`
+	Unchanged int  `json:"unchanged"`
+	// Kept counts those that keep their earlier values, because their rows or cells were refused.
+	Kept int `json:"kept,omitempty"`
+	// Changes are the first of each kind.
+	Changes []Change `json:"changes"`
+	// Answers are the answers that changed while the edition was stored. It is nil for a dry run, and
+	// if the sources are new.
+	Answers *ChangedAnswers `json:"answers,omitempty"`
+}
+
+// sourceEdition is the part of an edition that belongs to one source.
+type sourceEdition struct {
+	name  string
+	hash  assertion.Hash
+	cells map[cellKey]*cell
+	// agent is nil if the keyring has no key for the source yet.
+	agent *assertion.AgentID
+	// latest is the source's latest edition, or nil, and others are the signers that it is taken from.
+	latest *v1.ImportStep
+	others []*assertion.AgentID
+
+	counts   map[ChangeKind]uint64
+	withdraw []assertion.Hash
+	// due says that the source gets a new edition.
+	due bool
+}
+
+// edition compares a file with what the cluster has of its sources. It holds both in memory.
+type edition struct {
+	Snapshot
+	plan    *Plan
+	record  *record
+	warn    func(string)
+	sources map[assertion.Hash]*sourceEdition
+	// refused are the subjects of refused rows, and the questions of refused cells.
+	refused map[assertion.Question]bool
+	// many says of predicates whether several of their values hold at once.
+	many map[string]bool
+	// wanted are the numbers of the claims that have to be stored.
+	wanted map[int]bool
+	report EditionReport
+	// incomplete says that the cluster has refused a claim that the edition needs.
+	incomplete bool
+}
+
+// Compare is the dry run of an edition: it reports what Run would change, and fails where Run
+// would not begin. o.Snapshot must be set.
+func Compare(ctx context.Context, plan *Plan, keys *client.Keyring, o Options) (*EditionReport, error) {
+	r := &run{options: o}
+	if err := r.prepare(ctx, plan, keys); err != nil {
+		return nil, err
+	}
+	return &r.edition.report, nil
+}
+
+// prepare opens the record of the import and, for an edition, compares the file with the cluster.
+func (r *run) prepare(ctx context.Context, plan *Plan, keys *client.Keyring) (err error) {
+	o := &r.options
+	if plan.edition = nil; o.Node == nil {
+		return nil
+	}
+	r.record, err = openRecord(ctx, plan, keys, o.Node, o.Snapshot != nil)
+	switch unrecorded := errors.Is(err, errNotRecorded); {
+	case unrecorded && o.Snapshot != nil:
+		return fmt.Errorf("%w: %w, and an edition needs that", ErrNoEdition, err)
+	case unrecorded:
+		r.warn(err.Error() + ", so it cannot be undone with one command")
+		return nil
+	case err != nil || o.Snapshot == nil:
+		return err
+	}
+	if o.Snapshot.TakeOver { // only administrators can list the quarantine
+		if _, err := o.Node.Quarantine(ctx, assertion.ReviewPending, "", 1); err != nil {
+			return fmt.Errorf("only an administrator can take a source over: %w", err)
+		}
+	}
+	e := &edition{Snapshot: *o.Snapshot, plan: plan, record: r.record, warn: r.warn, sources: map[assertion.Hash]*sourceEdition{},
+		refused: map[assertion.Question]bool{}, many: map[string]bool{}, wanted: map[int]bool{}, report: EditionReport{First: true, Changes: []Change{}}}
+	if err := e.readFile(ctx, r.adoptSpellings); err != nil {
+		return err
+	}
+	if err := e.compare(ctx, keys); err != nil {
+		return err
+	}
+	r.edition, plan.edition = e, e
+	return nil
+}
+
+func (e *edition) source(name string) *sourceEdition {
+	hash := client.SourceHash(name)
+	if e.sources[hash] == nil {
+		e.sources[hash] = &sourceEdition{name: name, hash: hash, cells: map[cellKey]*cell{}, counts: map[ChangeKind]uint64{}}
+	}
+	return e.sources[hash]
+}
+
+func (e *edition) byName() []*sourceEdition {
+	return slices.SortedFunc(maps.Values(e.sources), func(a, b *sourceEdition) int { return cmp.Compare(a.name, b.name) })
+}
+
+func (s *sourceEdition) cell(key cellKey) *cell {
+	if s.cells[key] == nil {
+		s.cells[key] = new(cell)
+	}
+	return s.cells[key]
+}
+
+// readFile sorts the claims of the file into cells, under the names that they will be stored with.
+func (e *edition) readFile(ctx context.Context, adopt func(context.Context, *batch) error) error {
+	b := newBatch()
+	flush := func() error {
+		if err := adopt(ctx, b); err != nil {
+			return err
+		}
+		for _, row := range b.rows {
+			for _, u := range row.Claims {
+				c := e.source(u.Source).cell(keyOf(u.Claim))
+				c.stated = append(c.stated, statedClaim{u, contentOf(u.Claim)})
+			}
+		}
+		b = newBatch()
+		return nil
+	}
+	err := e.plan.Each(ctx, func(row MappedRow) error {
+		for _, refusal := range row.Refusals {
+			e.refused[e.plan.questionOf(&row, refusal)] = true
+		}
+		if b.add(row); b.claims >= v1.MaxBatchClaims || len(b.rows) >= maxBatchRows || b.rowBytes >= maxBatchRowBytes {
+			return flush()
+		}
+		return nil
+	})
+	if err == nil {
+		err = flush()
+	}
+	if m := &e.plan.mapper.mapping; len(e.sources) == 0 && m.SourceColumn == "" {
+		e.source(table.CleanName(m.Source))
+	}
+	return err
+}
+
+// questionOf returns the question of a refused cell, or only the subject of a refused row.
+func (p *Plan) questionOf(row *MappedRow, r Refusal) assertion.Question {
+	q := assertion.Question{Subject: table.CleanName(row.Cell(p.subject.index).Text)}
+	switch {
+	case r.cell == nil:
+	case p.mapper.mapping.ObjectColumn == "":
+		q.Predicate = r.cell.name
+	case p.predicate.name != "":
+		q.Predicate = table.CleanName(row.Cell(p.predicate.index).Text)
+	}
+	return q
+}
+
+func (e *edition) compare(ctx context.Context, keys *client.Keyring) error {
+	sources := e.byName()
+	for _, s := range sources {
+		if err := e.readImports(ctx, s, keys); err != nil {
+			return err
+		}
+		if s.latest != nil && s.latest.LogIndex > e.record.Start && s.latest.Import != e.record.ID {
+			e.record.startAnew() // another edition has come since the interruption
+		}
+	}
+	var newest uint64
+	for _, s := range sources {
+		latest, err := e.readHeld(ctx, s)
+		if err != nil {
+			return err
+		}
+		newest = max(newest, latest)
+	}
+	given := e.chooseDate(newest)
+	for _, s := range sources {
+		if err := e.compareCells(ctx, s); err != nil {
+			return err
+		}
+		renews := s.latest == nil || !e.keepsDates() && given > s.latest.Timestamp || s.latest.AgentID != *cmp.Or(s.agent, new(assertion.AgentID))
+		if s.due = s.due || len(s.cells) > 0 && renews || e.record.last != nil; s.due {
+			e.report.Editions, e.report.Date = e.report.Editions+1, e.record.Date
+		}
+	}
+	return nil
+}
+
+func (e *edition) keepsDates() bool { return e.plan.timestamp.name != "" }
+
+// chooseDate dates the edition and its claims, and returns the date that the file or the user gave.
+// A file's own time is used only if it is later than all that the sources have stated, which it is
+// not when a source goes back to an earlier file.
+func (e *edition) chooseDate(newest uint64) (given uint64) {
+	given = e.plan.mapper.timestamp
+	switch now := uint64(time.Now().Unix()); {
+	case e.record.Date != 0:
+	case e.keepsDates():
+		e.record.Date = now
+	case e.plan.fileTime.Timestamp != "" && given <= newest:
+		e.record.Date = max(now, newest+1)
+	default:
+		e.record.Date = given
+	}
+	return given
+}
+
+// readImports finds the latest edition of a source, and checks that the keyring has its signer's key.
+func (e *edition) readImports(ctx context.Context, s *sourceEdition, keys *client.Keyring) error {
+	if key, err := client.LoadKey(keys.Path(s.name)); err == nil {
+		s.agent = new(assertion.AgentOf(key))
+	} else if !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	var owner *assertion.AgentID
+	err := eachImport(ctx, e.record.node, &s.hash, func(made *v1.Import) bool {
+		of := &made.Sources[0]
+		ours := s.agent != nil && of.AgentID == *s.agent
+		switch {
+		case made.State == v1.ImportUndone:
+		case of.Edition != nil:
+			s.latest, owner = of.Edition, &of.AgentID
+		case owner == nil, ours && !e.TakeOver:
+			owner = &of.AgentID
+		}
+		return s.latest == nil
+	})
+	switch ours := owner != nil && s.agent != nil && *owner == *s.agent; {
+	case err != nil:
+		return err
+	case e.TakeOver && (owner == nil || ours && s.latest == nil): // no record says whose the source is
+		s.others = []*assertion.AgentID{nil}
+	case ours || owner == nil:
+	case e.TakeOver:
+		s.others = []*assertion.AgentID{owner}
+	default:
+		return fmt.Errorf("%w: the source %s was imported with the signing key %.12s, which is not its key in this keyring, and an edition covers only "+
+			"the claims of its own signer; use the keyring of the earlier import, or have an administrator replace that key's claims with --take-over",
+			ErrNoEdition, table.Quote(s.name), owner.String())
+	}
+	return nil
+}
+
+// eachImport visits the imports of a source, or all, newest first, until visit returns false.
+func eachImport(ctx context.Context, node *client.Client, source *assertion.Hash, visit func(*v1.Import) bool) error {
+	const pageSize = 20
+	for cursor, more := "", true; more; more = cursor != "" {
+		page, err := node.Imports(ctx, source, cursor, pageSize)
+		if err != nil {
+			return err
+		}
+		for i := range page.Imports {
+			if !visit(&page.Imports[i]) {
+				return nil
+			}
+		}
+		cursor = page.NextCursor
+	}
+	return nil
+}
+
+// readHeld adds the cluster's claims to the cells of a source, and returns the source's latest date.
+func (e *edition) readHeld(ctx context.Context, s *sourceEdition) (newest uint64, err error) {
+	if s.latest != nil {
+		newest = s.latest.Timestamp
+	}
+	q := client.Query{Source: &s.hash, Agent: s.agent, IncludeRetracted: true, Limit: v1.MaxLimit}
+	if len(s.others) > 0 || s.latest == nil {
+		q.Agent = nil
+	}
+	strangers := 0
+	for a, err := range e.record.node.All(ctx, q) {
+		if err != nil {
+			return 0, fmt.Errorf("read the claims of the source %s: %w", table.Quote(s.name), err)
+		}
+		claim := a.Signed()
+		ours := s.agent != nil && claim.HasSigner(*s.agent)
+		if !ours && (len(s.others) == 0 || s.others[0] != nil && !claim.HasSigner(*s.others[0])) {
+			strangers++
+			continue
+		}
+		held, key := heldClaim{a.Hash, contentOf(claim), a.Timestamp, a.Object, claim.List(), !ours}, keyOf(claim)
+		c := s.cell(key)
+		// What an interrupted run has stored is sent again, so that it is counted and recorded.
+		if a.LogIndex > e.record.Start && (e.keepsDates() || a.Timestamp == e.record.Date) &&
+			slices.ContainsFunc(c.stated, func(stated statedClaim) bool { return stated.content == held.content }) {
+			continue
+		}
+		c.held, newest, e.report.First = append(c.held, held), max(newest, a.Timestamp), false
+	}
+	if strangers > 0 && s.latest == nil {
+		e.warn(fmt.Sprintf("other signing keys have made %s on the source %s, which editions leave as they are; an administrator can replace them with --take-over",
+			table.Count(strangers, "claim"), table.Quote(s.name)))
+	}
+	return newest, nil
+}
+
+func (e *edition) compareCells(ctx context.Context, s *sourceEdition) error {
+	before := 0
+	for _, key := range slices.SortedFunc(maps.Keys(s.cells), func(a, b cellKey) int {
+		return cmp.Or(cmp.Compare(a.subject, b.subject), cmp.Compare(a.predicate, b.predicate), cmp.Compare(a.qualifiers, b.qualifiers))
+	}) {
+		c := s.cells[key]
+		if len(c.held) > 0 {
+			before++
+		}
+		if len(c.stated) == 0 && (e.refused[assertion.Question{Subject: key.subject}] || e.refused[assertion.Question{Subject: key.subject, Predicate: key.predicate}]) {
+			e.report.Kept++
+			continue
+		}
+		many, err := e.hasManyValues(ctx, key.predicate)
+		if err != nil {
+			return err
+		}
+		e.note(s, key, c.compare(many || e.keepsDates(), e.keepsDates(), e.record.Date))
+	}
+	if removed := int(s.counts[Removed]); 2*removed > before && !e.AllowRemovals {
+		return fmt.Errorf("%w: the file lacks %d of the %s that the source %s has stated, which is more than half; check that it is complete, and add --allow-removals if it is",
+			ErrNoEdition, removed, table.Count(before, "value"), table.Quote(s.name))
+	}
+	return nil
+}
+
+// note takes the change of one cell into the edition.
+func (e *edition) note(s *sourceEdition, key cellKey, change cellChange) {
+	for _, stated := range change.counting {
+		hash, stands := change.stands[stated.number]
+		if !stands {
+			e.wanted[stated.number], s.due = true, true
+		}
+		if e.Stands == nil {
+			continue
+		}
+		if e.date(stated.Claim); !stands {
+			hash = stated.Claim.ContentHash()
+		}
+		e.Stands(stated.Unsigned, hash)
+	}
+	s.withdraw, s.due = append(s.withdraw, change.withdraw...), s.due || len(change.withdraw) > 0
+	s.counts[change.kind]++
+	count := map[ChangeKind]*int{Added: &e.report.Added, Changed: &e.report.Changed, Removed: &e.report.Removed, "": &e.report.Unchanged}[change.kind]
+	if *count++; change.kind != "" && *count <= listedChanges && !e.report.First {
+		e.report.Changes = append(e.report.Changes, change.describe(s.name, key))
+	}
+}
+
+func (e *edition) hasManyValues(ctx context.Context, predicate string) (bool, error) {
+	many, known := e.many[predicate]
+	if !known {
+		p, err := e.record.node.Predicate(ctx, predicate, client.Consistency{})
+		if err != nil {
+			return false, fmt.Errorf("read the description of %s: %w", table.Quote(predicate), err)
+		}
+		many = assertion.ManyValued(predicate, p.Description)
+		e.many[predicate] = many
+	}
+	return many, nil
+}
+
+// date gives a claim the date of the edition, unless its row has one.
+func (e *edition) date(claim *assertion.Assertion) {
+	if !e.keepsDates() {
+		claim.Timestamp = e.record.Date
+	}
+}

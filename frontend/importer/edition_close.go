@@ -1,0 +1,116 @@
+package importer
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+// stored takes note of what has become of one of the edition's claims.
+func (e *edition) stored(u *Unsigned, result *v1.BatchResult) {
+	switch s := e.sources[u.Claim.SourceHash]; {
+	case result.Status == v1.StatusRefused:
+		e.incomplete = e.incomplete || result.Code != v1.CodeErased
+	case result.Status == v1.StatusQuarantined && s != nil && !e.many[u.Claim.Predicate] && !e.keepsDates():
+		// The new value replaces nothing while it waits, and the edition would renew the old one.
+		for _, held := range s.cell(keyOf(u.Claim)).held {
+			s.withdraw = append(s.withdraw, held.hash)
+		}
+	}
+}
+
+// errIncomplete means that an edition was not made, because some of its claims were refused.
+var errIncomplete = errors.New("the cluster refused some claims, so the edition is not complete and withdraws nothing")
+
+// close makes the editions, which withdraws what is gone. It reports whether there were any.
+func (e *edition) close(ctx context.Context, keys *client.Keyring) (made bool, err error) {
+	if e.incomplete {
+		return false, errIncomplete
+	}
+	due := slices.DeleteFunc(e.byName(), func(s *sourceEdition) bool { return !s.due })
+	var gone, editions []assertion.ImportStep
+	for i, s := range due {
+		key, err := keys.Key(s.name)
+		if err != nil {
+			return false, err
+		}
+		slices.SortFunc(s.withdraw, func(a, b assertion.Hash) int { return slices.Compare(a[:], b[:]) })
+		var named []assertion.Hash
+		for some := range slices.Chunk(slices.Compact(s.withdraw), assertion.MaxStepClaims) {
+			step := e.record.sign(assertion.ImportStep{Source: s.hash, Action: assertion.ImportGone, Hashes: some}, key)
+			gone, named = append(gone, step), append(named, step.Hash())
+		}
+		// One record withdraws only so much, so a very large change takes several.
+		for first := true; first || len(named) > 0; first = false {
+			n := min(len(named), assertion.MaxEditionSteps)
+			editions = append(editions, e.record.sign(assertion.ImportStep{
+				Source: s.hash, Action: assertion.ImportEdition, Hashes: named[:n], Timestamp: e.record.Date, KeepsDates: e.keepsDates(),
+				Added: s.counts[Added], Changed: s.counts[Changed], Removed: s.counts[Removed], Last: i == len(due)-1 && n == len(named),
+			}, key))
+			named = named[n:]
+		}
+	}
+	if len(editions) == 0 {
+		return false, nil
+	}
+	last := len(editions) - 1
+	for _, steps := range [][]assertion.ImportStep{gone, editions[:last], editions[last:]} {
+		if err := sendSteps(ctx, e.record.node, steps, e.TakeOver); err != nil {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// ChangedAnswers lists the answers that changed between two times.
+type ChangedAnswers struct {
+	Count int `json:"count"`
+	// AtLeast says that not all questions could be compared.
+	AtLeast bool              `json:"at_least,omitempty"`
+	First   []v1.QuestionDiff `json:"first"`
+	// Since is the time, in unix seconds, from which a diff lists them all.
+	Since uint64 `json:"since"`
+}
+
+// awaitNextSecond waits until the cluster's clock has passed its last change before the import. A
+// diff tells only whole seconds apart, and would otherwise miss what the import did in that second.
+func (r *record) awaitNextSecond(ctx context.Context) error {
+	const clockSkew = 5
+	if uint64(time.Now().Unix()) > r.StartedAt+clockSkew {
+		return nil
+	}
+	select {
+	case <-time.After(time.Until(r.opened.Add(time.Second))):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+func changedAnswers(ctx context.Context, node *client.Client, since uint64) (*ChangedAnswers, error) {
+	out, seen := &ChangedAnswers{First: []v1.QuestionDiff{}, Since: since}, map[assertion.Question]bool{}
+	for q, more := (client.Query{OnlyChanged: true, Limit: v1.MaxLimit}), true; more; more = q.Cursor != "" {
+		page, err := node.Changes(ctx, q, since)
+		if err != nil {
+			return nil, err
+		}
+		for _, d := range page.Questions {
+			question := assertion.Question{Subject: d.Subject, Predicate: d.Predicate}
+			if !seen[question] && len(out.First) < listedChanges {
+				out.First = append(out.First, d)
+			}
+			seen[question] = true
+		}
+		q.Cursor, out.AtLeast = page.NextCursor, out.AtLeast || page.Truncated
+	}
+	out.Count = len(seen)
+	return out, nil
+}
+
+// comparesAnswers reports whether the changed answers are listed, which a first edition does not need.
+func (e *edition) comparesAnswers() bool { return e.report.Editions > 0 && !e.report.First }

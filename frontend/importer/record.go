@@ -1,0 +1,248 @@
+package importer
+
+import (
+	"context"
+	"crypto/ed25519"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/zeebo/blake3"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+// journal is what the keyring's folder remembers of an import until it is complete, so that the
+// next run continues it and also records the claims whose acknowledgement was lost.
+type journal struct {
+	ID assertion.Hash `json:"id"`
+	// Start is the cluster's log index before the first claim, and StartedAt its time then.
+	Start     uint64 `json:"start"`
+	StartedAt uint64 `json:"started_at"`
+	// Date is that of the editions, 0 until it is chosen.
+	Date uint64 `json:"date,omitempty"`
+}
+
+// record writes the signed steps that let an import be listed and undone.
+type record struct {
+	journal
+	node *client.Client
+	file string
+	path string // of the journal
+	// fresh is the journal of a run that continues no other, and opened when it was made.
+	fresh  journal
+	opened time.Time
+	// listed are the claims that earlier runs have recorded.
+	listed map[assertion.Hash]bool
+
+	mu sync.Mutex
+	// last signs a step like the latest one; it is nil while the import has none.
+	last func() assertion.ImportStep
+}
+
+// errNotRecorded means that the cluster does not record the imports of this client.
+var errNotRecorded = errors.New("the cluster cannot record this import")
+
+func openRecord(ctx context.Context, plan *Plan, keys *client.Keyring, node *client.Client, snapshot bool) (*record, error) {
+	state, err := node.Imports(ctx, &assertion.Hash{}, "", 1)
+	refusal, _ := errors.AsType[*client.Error](err)
+	switch {
+	case refusal != nil && refusal.Status == http.StatusNotFound:
+		return nil, fmt.Errorf("%w, because the node is older than version 0.3", errNotRecorded)
+	case refusal != nil && refusal.Code == v1.CodeOutOfScope:
+		return nil, fmt.Errorf("%w, because the API key is restricted to some subjects", errNotRecorded)
+	case err != nil:
+		return nil, err
+	case !state.Recorded:
+		return nil, fmt.Errorf("%w until its format is raised (stemectl cluster raise-format)", errNotRecorded)
+	}
+	r := &record{node: node, file: fileName(plan.name), opened: time.Now(), fresh: journal{Start: state.Index, StartedAt: state.CommittedAt}}
+	_, _ = rand.Read(r.fresh.ID[:]) // it never fails
+	how, err := json.Marshal([]any{state.ClusterID, plan.content, plan.givenMapping(), snapshot})
+	if err != nil {
+		return nil, fmt.Errorf("fingerprint the mapping: %w", err)
+	}
+	sum := blake3.Sum256(how)
+	r.journal, r.path = r.fresh, filepath.Join(filepath.Dir(keys.Path("")), "import-runs", fmt.Sprintf("%x", sum[:16]))
+	return r, r.resume(ctx, keys)
+}
+
+// fileName makes a path a text that a step can hold.
+func fileName(path string) string {
+	name := strings.ReplaceAll(filepath.Base(path), "\x00", "")
+	step := assertion.ImportStep{File: strings.ToValidUTF8(name[:min(len(name), assertion.MaxFileBytes/4)], "?")}
+	if path == "" || step.Normalize() != nil {
+		return ""
+	}
+	return step.File
+}
+
+// resume continues the import that the journal names, unless that has ended or was undone.
+func (r *record) resume(ctx context.Context, keys *client.Keyring) error {
+	raw, err := os.ReadFile(r.path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err == nil {
+		err = json.Unmarshal(raw, &r.journal)
+	}
+	if err != nil {
+		return fmt.Errorf("read the state of an interrupted import from %s (remove the file to start anew): %w", r.path, err)
+	}
+	r.listed = map[assertion.Hash]bool{}
+	var latest *v1.ImportStep
+	for step, err := range r.node.ImportSteps(ctx, r.ID) {
+		switch {
+		case errors.Is(err, client.Code(v1.CodeNotFound)):
+		case err != nil:
+			return err
+		case step.Last || step.Action == assertion.ImportUndo:
+			r.startAnew()
+			return nil
+		case step.Action != assertion.ImportGone:
+			for _, h := range step.Hashes {
+				r.listed[h] = true
+			}
+			latest = step
+		}
+	}
+	if latest == nil {
+		return nil
+	}
+	held, err := keysByAgent(keys)
+	if path, ok := held[latest.AgentID]; ok {
+		var key ed25519.PrivateKey
+		key, err = client.LoadKey(path)
+		r.last = r.ending(latest.Source, key)
+	}
+	return err
+}
+
+func (r *record) startAnew() { r.journal, r.listed, r.last = r.fresh, nil, nil }
+
+// keysByAgent returns the files of a keyring's keys.
+func keysByAgent(keys *client.Keyring) (map[assertion.AgentID]string, error) {
+	entries, err := keys.List()
+	files := make(map[assertion.AgentID]string, len(entries))
+	for _, e := range entries {
+		files[e.AgentID] = e.Path
+	}
+	return files, err
+}
+
+// save writes the journal.
+func (r *record) save() error {
+	raw, err := json.Marshal(r.journal)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(r.path), 0o700); err != nil {
+		return err
+	}
+	if err := writeSynced(r.path+".tmp", raw); err != nil {
+		return err
+	}
+	return os.Rename(r.path+".tmp", r.path)
+}
+
+// sign completes a step of this import.
+func (r *record) sign(step assertion.ImportStep, key ed25519.PrivateKey) assertion.ImportStep {
+	step.Import, step.File = r.ID, r.file
+	if step.Timestamp == 0 && step.Action != assertion.ImportEdition {
+		step.Timestamp = uint64(r.opened.Unix())
+	}
+	step.Sign(key)
+	return step
+}
+
+// ending returns a function that signs the last step of an import without editions.
+func (r *record) ending(source assertion.Hash, key ed25519.PrivateKey) func() assertion.ImportStep {
+	return func() assertion.ImportStep {
+		return r.sign(assertion.ImportStep{Source: source, Action: assertion.ImportAdded, Last: true}, key)
+	}
+}
+
+// note records what a batch has added, and brings back those of its claims that an import had
+// withdrawn. It is safe for concurrent use.
+func (r *record) note(ctx context.Context, b *batch, keys map[string]ed25519.PrivateKey, asAdmin bool) error {
+	type group struct {
+		source string
+		action assertion.ImportAction
+	}
+	hashes, results := map[group][]assertion.Hash{}, b.results
+	for _, row := range b.rows {
+		for _, u := range row.Claims {
+			if action := r.actionOn(&results[0]); action != "" {
+				at := group{u.Source, action}
+				hashes[at] = append(hashes[at], *results[0].Hash)
+			}
+			results = results[1:]
+		}
+	}
+	var steps []assertion.ImportStep
+	var last func() assertion.ImportStep
+	for at, all := range hashes {
+		source := client.SourceHash(at.source)
+		for some := range slices.Chunk(all, assertion.MaxStepClaims) {
+			steps = append(steps, r.sign(assertion.ImportStep{Source: source, Action: at.action, Hashes: some, Timestamp: r.Date}, keys[at.source]))
+		}
+		last = r.ending(source, keys[at.source])
+	}
+	if last == nil {
+		return nil
+	}
+	r.mu.Lock()
+	r.last = last
+	r.mu.Unlock()
+	return sendSteps(ctx, r.node, steps, asAdmin)
+}
+
+// actionOn returns how a claim is to be recorded, "" if it was there before the import.
+func (r *record) actionOn(result *v1.BatchResult) assertion.ImportAction {
+	switch was := result.Existing; {
+	case was != nil && was.Withdrawn:
+		return assertion.ImportRestored
+	case result.Status == v1.StatusCreated, was == nil && result.Status == v1.StatusQuarantined,
+		was != nil && was.LogIndex > r.Start && !r.listed[*result.Hash]:
+		return assertion.ImportAdded
+	}
+	return ""
+}
+
+// finish completes an import, and reports whether it has recorded anything. Editions have their
+// own last step.
+func (r *record) finish(ctx context.Context, ended bool) (recorded bool, err error) {
+	if !ended && r.last != nil {
+		if err := sendSteps(ctx, r.node, []assertion.ImportStep{r.last()}, false); err != nil {
+			return true, err
+		}
+	}
+	_ = os.Remove(r.path) // a journal that stays names an import that has ended, or that has no steps
+	return ended || r.last != nil, nil
+}
+
+// sendSteps stores steps in requests that a slow line can carry.
+func sendSteps(ctx context.Context, node *client.Client, steps []assertion.ImportStep, asAdmin bool) error {
+	for len(steps) > 0 {
+		n := 0
+		for hashes := 0; n < min(len(steps), v1.MaxImportSteps) && hashes < assertion.MaxStepClaims; n++ {
+			hashes += len(steps[n].Hashes)
+		}
+		if _, err := node.RecordImport(ctx, steps[:n], asAdmin); err != nil {
+			return fmt.Errorf("record the import: %w", err)
+		}
+		steps = steps[n:]
+	}
+	return nil
+}

@@ -1,0 +1,225 @@
+package index
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// maxEditionSources bounds the sources with editions that MayBeRenewed looks for.
+const maxEditionSources = 100
+
+// Edition returns the latest edition of a source that is dated up to until and not undone, or nil.
+func (v *View) Edition(source assertion.Hash, until uint64) (edition *recordedStep, err error) {
+	prefix := [2]byte{spaceLookup, aboutEdition}
+	if v.unused(prefix[:]) {
+		return nil, nil
+	}
+	if held, ok := v.editions[source]; ok && held.until == until {
+		return held.edition, nil
+	}
+	err = v.stepsBackwards(lookup(aboutEdition, source[:]), nil, func(step recordedStep) (bool, error) {
+		undone, err := v.undone(step.Entry.Hash())
+		if !undone && step.Entry.Timestamp <= until {
+			edition = &step
+		}
+		return edition == nil, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if v.editions == nil || len(v.editions) >= maxRememberedEditions {
+		v.editions = map[assertion.Hash]editionUntil{}
+	}
+	v.editions[source] = editionUntil{edition, until}
+	return edition, nil
+}
+
+// editionUntil is what a view remembers of one call of Edition, for at most maxRememberedEditions sources.
+type editionUntil struct {
+	edition *recordedStep
+	until   uint64
+}
+
+const maxRememberedEditions = 10_000
+
+// MayBeRenewed reports whether a source with an edition may have a claim on a question.
+func (v *View) MayBeRenewed(subject, predicate string) (may bool, err error) {
+	prefix := [2]byte{spaceLookup, aboutEdition}
+	if v.unused(prefix[:]) {
+		return false, nil
+	}
+	sources := 0
+	err = v.db.groups(v.snapshot, lookup(aboutEdition), seqLen, func(k, _ []byte) (bool, error) {
+		statements, err := v.Statements(subject, predicate, assertion.Hash(k[len(prefix):]))
+		sources++
+		if may = statements > 0 || sources > maxEditionSources; may && err == nil {
+			err = errStop
+		}
+		return true, err
+	})
+	return may, err
+}
+
+// undone reports whether an undo names a step.
+func (v *View) undone(step assertion.Hash) (bool, error) {
+	_, found, err := v.latest(lookup(aboutNamedStep, step[:]))
+	return found, err
+}
+
+// Imports visits the ids of imports, by their first step and the newest first, until visit returns
+// false. With a source it visits those that have a step on it. before, if not nil, is a position
+// that was visited, and the walk continues behind it.
+func (v *View) Imports(source *assertion.Hash, before *assertion.Position, visit func(id assertion.Hash, at assertion.Position) (bool, error)) error {
+	prefix := lookup(aboutSteps)
+	if source != nil {
+		prefix = lookup(aboutImportsOf, source[:])
+	}
+	var id assertion.Hash // of the last step, whose import begins at first
+	var first assertion.Position
+	return v.stepsBackwards(prefix, before, func(step recordedStep) (bool, error) {
+		if step.Entry.Import != id || first.Index == 0 {
+			id = step.Entry.Import
+			err := v.ImportSteps(id, source, assertion.Position{}, func(s recordedStep) bool {
+				first = s.Commit.Position
+				return false
+			})
+			if err != nil {
+				return false, err
+			}
+		}
+		if step.Commit.Position != first {
+			return true, nil
+		}
+		return visit(id, first)
+	})
+}
+
+// ImportEnded reports whether an import has its last step.
+func (v *View) ImportEnded(id assertion.Hash) (bool, error) {
+	_, found, err := v.latest(lookup(aboutImportEnd, id[:]))
+	return found, err
+}
+
+// ImportSteps visits the steps of an import after a position, in log order, until visit returns
+// false. With a source, it visits only those on that source.
+func (v *View) ImportSteps(id assertion.Hash, source *assertion.Hash, after assertion.Position, visit func(recordedStep) bool) error {
+	prefix, past := lookup(aboutImport, id[:]), newSeq(after)
+	if source != nil {
+		prefix = lookup(aboutImportOf, id[:], source[:])
+	}
+	return v.db.groupsFrom(v.snapshot, prefix, slices.Concat(prefix, past[:], zero), seqLen, func(k, _ []byte) (bool, error) {
+		s, err := seqAtEnd(k)
+		if err != nil {
+			return false, err
+		}
+		step, known, err := entryOf[*assertion.ImportStep](v, s)
+		if err == nil && (!known || !visit(step)) {
+			err = errStop
+		}
+		return false, err
+	})
+}
+
+// stepsBackwards visits the known steps below a prefix, newest first, until visit returns false.
+func (v *View) stepsBackwards(prefix []byte, before *assertion.Position, visit func(recordedStep) (bool, error)) (err error) {
+	end := upperBound(prefix)
+	if before != nil {
+		s := newSeq(*before)
+		end = slices.Concat(prefix, s[:])
+	}
+	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: end})
+	if err != nil {
+		return v.db.explain(err)
+	}
+	defer func() { err = errors.Join(err, v.db.explain(errors.Join(it.Error(), it.Close()))) }()
+	for ok := it.Last(); ok; ok = it.Prev() {
+		s, err := seqAtEnd(it.Key())
+		if err != nil {
+			return err
+		}
+		step, known, err := entryOf[*assertion.ImportStep](v, s)
+		more := !known
+		if known {
+			more, err = visit(step)
+		}
+		if err != nil || !more {
+			return err
+		}
+	}
+	return nil
+}
+
+// turnsOf returns how imports have withdrawn and restored a claim, each as a supersession that has
+// the hash of its step and no signature.
+func (v *View) turnsOf(claim assertion.Hash) (out []assertion.Recorded[*assertion.Supersession], err error) {
+	prefix := lookup(aboutTurn, claim[:])
+	if v.unused(prefix) {
+		return nil, nil
+	}
+	err = v.db.groups(v.snapshot, prefix, seqLen, func(k, value []byte) (bool, error) {
+		t, err := decodeTurn(k, value)
+		if err != nil {
+			return false, v.db.explain(err)
+		}
+		step, known, err := entryOf[*assertion.ImportStep](v, t.at)
+		if !known {
+			return false, err
+		}
+		hash, e := step.Entry.Hash(), step.Entry
+		s := &assertion.Supersession{Superseded: claim, Type: assertion.Restores, AgentID: e.AgentID, Timestamp: t.from, ErasedHash: &hash}
+		if t.hides {
+			s.Type = assertion.Retracts
+		}
+		switch s.Reason = "it was imported again"; e.Action {
+		case assertion.ImportEdition:
+			s.Reason = "it is not in the source's edition of " + time.Unix(int64(e.Timestamp), 0).UTC().Format(time.DateOnly)
+		case assertion.ImportUndo:
+			s.Reason = "an import was undone"
+		}
+		out = append(out, assertion.Recorded[*assertion.Supersession]{Entry: s, Commit: step.Commit, Authority: step.Authority})
+		return false, nil
+	})
+	return out, err
+}
+
+// WalkTurned visits the claims that a step may have withdrawn or restored.
+func (v *View) WalkTurned(step *assertion.ImportStep, visit func(*assertion.Claim)) error {
+	if step.Action == assertion.ImportAdded || step.Action == assertion.ImportGone {
+		return nil
+	}
+	return v.walkListed(step, visit)
+}
+
+func (v *View) walkListed(step *assertion.ImportStep, visit func(*assertion.Claim)) error {
+	for _, h := range step.Hashes {
+		if step.Action == assertion.ImportEdition || step.Action == assertion.ImportUndo {
+			named, err := v.NamedStep(h)
+			if named != nil {
+				err = v.walkListed(named, visit)
+			}
+			if err != nil {
+				return err
+			}
+		} else if c, err := v.Get(h); err == nil {
+			visit(c)
+		} else if !errors.Is(err, cluster.ErrNotFound) && !errors.Is(err, cluster.ErrErased) {
+			return err
+		}
+	}
+	return nil
+}
+
+// NamedStep returns the step of a hash, or nil.
+func (v *View) NamedStep(h assertion.Hash) (*assertion.ImportStep, error) {
+	found, known, err := v.latest(lookup(aboutHash, h[:]))
+	if step, ok := found.Entry.(*assertion.ImportStep); ok && known {
+		return step, nil
+	}
+	return nil, err
+}

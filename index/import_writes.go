@@ -1,0 +1,280 @@
+package index
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// recordedStep is a step of an import as it was committed.
+type recordedStep = assertion.Recorded[*assertion.ImportStep]
+
+// stepLookups are the keys by which a step is found.
+func stepLookups(e *assertion.ImportStep, s seq) [][]byte {
+	keys := [][]byte{
+		signedKey(e.Hash(), s), lookup(aboutSteps, s[:]), lookup(aboutImport, e.Import[:], s[:]), lookup(aboutImportsOf, e.Source[:], s[:]),
+		lookup(aboutImportOf, e.Import[:], e.Source[:], s[:]),
+	}
+	if e.Last {
+		keys = append(keys, lookup(aboutImportEnd, e.Import[:], s[:]))
+	}
+	switch e.Action {
+	case assertion.ImportEdition:
+		keys = append(keys, lookup(aboutEdition, e.Source[:], s[:]))
+		for _, gone := range e.Hashes {
+			keys = append(keys, lookup(aboutNamedStep, gone[:], s[:]))
+		}
+	case assertion.ImportUndo:
+		for _, undone := range e.Hashes {
+			keys = append(keys, lookup(aboutNamedStep, undone[:], s[:]))
+		}
+	}
+	return keys
+}
+
+// claimTurn is how a step has withdrawn a claim or brought it back. It is kept below aboutTurn, and
+// counts like a supersession.
+type claimTurn struct {
+	at    seq // of the step
+	hides bool
+	// from is the time from which the turn counts for as_of. An undo takes that of what it reverses,
+	// so that the import leaves no trace in the answers about any time.
+	from uint64
+}
+
+func (t claimTurn) encode() []byte {
+	hides := byte(0)
+	if t.hides {
+		hides = 1
+	}
+	return binary.BigEndian.AppendUint64([]byte{hides}, t.from)
+}
+
+func decodeTurn(k, value []byte) (t claimTurn, err error) {
+	if len(value) != 9 {
+		return t, fmt.Errorf("%w: the value of %x has no known form", ErrCorrupt, k)
+	}
+	t.at, err = seqAtEnd(k)
+	t.hides, t.from = value[0] == 1, binary.BigEndian.Uint64(value[1:])
+	return t, err
+}
+
+// judgeStep lets only the signer of a source's edition make the next one, and only the signer of
+// a step undo it, as long as no later edition rests on it.
+func (b *Batch) judgeStep(e *assertion.ImportStep) (cluster.Outcome, error) {
+	switch e.Action {
+	case assertion.ImportGone, assertion.ImportRestored:
+		return b.judgeListed(e)
+	case assertion.ImportAdded:
+		return cluster.Created, nil
+	}
+	outcome := cluster.Created
+	latest, err := b.edition(e.Source)
+	if err != nil {
+		return 0, err
+	}
+	if e.Action == assertion.ImportEdition && latest != nil && latest.Entry.AgentID != e.AgentID {
+		outcome = cluster.NotOwner
+	}
+	for _, h := range e.Hashes {
+		named, err := b.namedStep(e, h)
+		if err != nil || named == nil {
+			return cluster.TargetNotFound, err
+		}
+		taken, err := b.db.any(b.recall, lookup(aboutNamedStep, h[:]))
+		switch {
+		case err != nil:
+			return 0, err
+		case taken && e.Action == assertion.ImportUndo:
+			return cluster.Exists, nil
+		case taken: // by another edition
+			return cluster.TargetNotFound, nil
+		case e.Action == assertion.ImportUndo && latest != nil && latest.Entry.Import != e.Import && latest.Commit.Compare(named.Commit.Position) > 0:
+			return cluster.Outdated, nil
+		case named.Entry.AgentID != e.AgentID:
+			outcome = cluster.NotOwner
+		}
+	}
+	return outcome, nil
+}
+
+// judgeListed refuses a step that lists a claim which is not its signer's to withdraw or restore.
+func (b *Batch) judgeListed(e *assertion.ImportStep) (cluster.Outcome, error) {
+	outcome := cluster.Created
+	err := b.listed(recordedStep{Entry: e}, func(_ *storedClaim, owned bool) error {
+		if !owned {
+			outcome = cluster.NotOwner
+		}
+		return nil
+	})
+	return outcome, err
+}
+
+// namedStep returns the step that an edition or an undo names, nil if there is none that it may name.
+func (b *Batch) namedStep(by *assertion.ImportStep, h assertion.Hash) (*recordedStep, error) {
+	found, _, err := b.signed(h)
+	step, ok := found.Entry.(*assertion.ImportStep)
+	if err != nil || !ok || step.Import != by.Import || step.Source != by.Source || step.Action == assertion.ImportUndo ||
+		(step.Action == assertion.ImportGone) != (by.Action == assertion.ImportEdition) {
+		return nil, err
+	}
+	return &recordedStep{Entry: step, Commit: found.Commit, Authority: found.Authority}, nil
+}
+
+// editions visits those of a source that are not undone, oldest first.
+func (b *Batch) editions(source assertion.Hash, visit func(recordedStep)) error {
+	return b.each(lookup(aboutEdition, source[:]), func(k, _ []byte) error {
+		s, err := seqAtEnd(k)
+		if err != nil {
+			return err
+		}
+		e, err := b.db.entryAt(b.recall, s)
+		step, ok := e.Entry.(*assertion.ImportStep)
+		if err != nil || !ok {
+			return err
+		}
+		h := step.Hash()
+		undone, err := b.db.any(b.recall, lookup(aboutNamedStep, h[:]))
+		if !undone {
+			visit(recordedStep{Entry: step, Commit: e.Commit, Authority: e.Authority})
+		}
+		return err
+	})
+}
+
+// edition returns the latest edition of a source, or nil.
+func (b *Batch) edition(source assertion.Hash) (latest *recordedStep, err error) {
+	err = b.editions(source, func(e recordedStep) { latest = &e })
+	return latest, err
+}
+
+// listed visits the claims that a step lists on its source, and says whether the step may withdraw
+// and restore them. Claims that are not stored, as after an erasure or in a partial export, are left out.
+func (b *Batch) listed(step recordedStep, visit func(s *storedClaim, owned bool) error) error {
+	e, tookOver := step.Entry, false
+	// Whoever takes a source over becomes only a co-signer of the claims that stay exactly the same.
+	err := b.editions(e.Source, func(edition recordedStep) {
+		tookOver = tookOver || edition.Authority != "" && edition.Entry.AgentID == e.AgentID
+	})
+	for i := 0; i < len(e.Hashes) && err == nil; i++ {
+		var s *storedClaim
+		if s, err = b.find(e.Hashes[i]); errors.Is(err, pebble.ErrNotFound) {
+			err = nil
+		} else if err == nil && s.claim.SourceHash == e.Source {
+			err = visit(s, step.Authority != "" || s.claim.Owner(e.AgentID) || tookOver && s.claim.HasSigner(e.AgentID))
+		}
+	}
+	return err
+}
+
+// applyStep withdraws and restores the claims that a step bears on.
+func (b *Batch) applyStep(step recordedStep) error {
+	e, at := step.Entry, newSeq(step.Commit.Position)
+	switch e.Action {
+	case assertion.ImportRestored:
+		return b.turnClaims(step, func(c *assertion.Claim, last *claimTurn) *claimTurn {
+			if last == nil || !last.hides { // what was retracted by hand stays so
+				return nil
+			}
+			if last.from <= c.Timestamp { // it was undone
+				return &claimTurn{at, false, last.from}
+			}
+			return &claimTurn{at, false, e.Timestamp}
+		})
+	case assertion.ImportEdition:
+		return b.turnGone(e, func(c *assertion.Claim, _ *claimTurn) *claimTurn {
+			if c.Superseded {
+				return nil
+			}
+			return &claimTurn{at, true, e.Timestamp}
+		})
+	case assertion.ImportUndo:
+		return b.applyUndo(e, at)
+	}
+	return nil
+}
+
+func (b *Batch) applyUndo(e *assertion.ImportStep, at seq) error {
+	undone, err := b.namedStep(e, e.Hashes[0])
+	if err != nil || undone == nil {
+		return err
+	}
+	if undone.Entry.Action == assertion.ImportEdition {
+		return b.turnGone(undone.Entry, func(_ *assertion.Claim, last *claimTurn) *claimTurn {
+			if last == nil || !last.hides {
+				return nil
+			}
+			return &claimTurn{at, false, last.from}
+		})
+	}
+	return b.turnClaims(*undone, func(c *assertion.Claim, last *claimTurn) *claimTurn {
+		switch {
+		case c.Superseded:
+			return nil
+		case undone.Entry.Action == assertion.ImportRestored && last != nil:
+			return &claimTurn{at, true, last.from}
+		}
+		return &claimTurn{at, true, c.Timestamp}
+	})
+}
+
+// turning decides how a claim is turned, nil for not at all. last is its latest turn, nil if it has
+// none or if a supersession has come since.
+type turning func(c *assertion.Claim, last *claimTurn) *claimTurn
+
+// turnGone turns the claims that an edition withdraws.
+func (b *Batch) turnGone(edition *assertion.ImportStep, decide turning) error {
+	for _, h := range edition.Hashes {
+		gone, err := b.namedStep(edition, h)
+		if err == nil && gone != nil {
+			err = b.turnClaims(*gone, decide)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// turnClaims turns the claims that a step lists.
+func (b *Batch) turnClaims(step recordedStep, decide turning) error {
+	return b.listed(step, func(s *storedClaim, owned bool) error {
+		last, err := b.lastTurn(s)
+		if err != nil || !owned {
+			return err
+		}
+		t := decide(&s.claim, last)
+		if t == nil {
+			return nil
+		}
+		if err := b.recall.Set(lookup(aboutTurn, s.claim.Hash[:], t.at[:]), t.encode(), nil); err != nil {
+			return err
+		}
+		return b.setSuperseded(s, t.hides)
+	})
+}
+
+func (b *Batch) lastTurn(s *storedClaim) (last *claimTurn, err error) {
+	if !s.claim.Superseded && !s.moved {
+		return nil, nil
+	}
+	err = b.each(lookup(aboutTurn, s.claim.Hash[:]), func(k, value []byte) error {
+		t, err := decodeTurn(k, value)
+		last = &t
+		return err
+	})
+	if err != nil || last == nil {
+		return nil, err
+	}
+	byHand, found, err := b.newest(lookup(aboutSupersession, s.claim.Hash[:]))
+	if since := newSeq(byHand.Commit.Position); found && bytes.Compare(since[:], last.at[:]) > 0 {
+		return nil, err
+	}
+	return last, err
+}

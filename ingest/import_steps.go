@@ -1,0 +1,62 @@
+package ingest
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
+)
+
+// RecordSteps stores steps of imports. If one is invalid, none is stored. If the cluster refuses
+// one, the error is that of the first, and the others may have been stored.
+func (w *Writer) RecordSteps(ctx context.Context, req Request, steps []*assertion.ImportStep, asAdmin bool) (*v1.ImportStepsResponse, error) {
+	if asAdmin && req.Key != nil && req.Key.Role != assertion.RoleAdmin {
+		return nil, fault.OutOfScope("as_admin", "only an administrator may take over a source, or undo the import of another signing key", "use an admin key")
+	}
+	record, entries := w.begin(ctx, req), make([]assertion.Entry, len(steps))
+	record.lines, record.asAdmin = len(steps), asAdmin
+	for i, step := range steps {
+		err := record.mayStore(step)
+		if err == nil {
+			err = w.validate(step)
+		}
+		if entries[i] = step; err != nil {
+			return nil, fault.InField(fmt.Sprintf("steps[%d]", i), err)
+		}
+	}
+	written, err := record.store(entries)
+	if err != nil {
+		return nil, err
+	}
+	answer := &v1.ImportStepsResponse{Index: written.Index}
+	for i, result := range written.Results {
+		if result.Refused != nil {
+			return nil, result.Refused
+		}
+		if f := entryRefusal(steps[i], result.Outcome); f != nil {
+			f.Field = fmt.Sprintf("steps[%d]", i)
+			return nil, f
+		}
+		if result.Outcome.Stored() {
+			answer.Created++
+		}
+	}
+	return answer, nil
+}
+
+// stepRefusal is the fault of an outcome that refuses a step of an import; nil if it does not.
+func stepRefusal(o cluster.Outcome) *fault.Error {
+	switch o {
+	case cluster.NotOwner:
+		return &fault.Error{Code: v1.CodeNotOwner, Detail: "the claims, the import or the source's latest edition belong to another signing key",
+			Fix: "sign with that key, or let an administrator send the step with as_admin"}
+	case cluster.Outdated:
+		return &fault.Error{Code: v1.CodeLaterEdition, Detail: "a later edition of the source rests on this import", Fix: "undo the later edition first"}
+	case cluster.TargetNotFound:
+		return &fault.Error{Code: v1.CodeTargetNotFound, Detail: "hashes names no step of this import and source that the action can apply to", Fix: "store that step first"}
+	}
+	return refusal(o)
+}

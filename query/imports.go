@@ -1,0 +1,177 @@
+package query
+
+import (
+	"cmp"
+	"errors"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/paging"
+)
+
+// recordedStep is a step of an import as it was committed.
+type recordedStep = assertion.Recorded[*assertion.ImportStep]
+
+// ImportsRequest asks for a page of the imports, newest first.
+type ImportsRequest struct {
+	// Source, if not nil, selects the imports of one source, and leaves out their other sources.
+	Source *assertion.Hash
+	// Before is where the previous page ended, or zero.
+	Before assertion.Position
+	Limit  int
+}
+
+// Imports sums up the steps of each import.
+func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
+	out := &v1.ImportsResponse{Imports: []v1.Import{}, Index: r.index(), CommittedAt: r.view.Applied().CommittedAt, ClusterID: r.view.ClusterID(),
+		Recorded: r.view.Format() >= assertion.ImportFormat}
+	var before *assertion.Position
+	if req.Before.Index > 0 {
+		before = &req.Before
+	}
+	var last assertion.Position
+	err := r.view.Imports(req.Source, before, func(id assertion.Hash, at assertion.Position) (bool, error) {
+		if len(out.Imports) == req.Limit {
+			out.NextCursor = v1.FormatPosition(last)
+			return false, nil
+		}
+		one, err := r.summary(id, req.Source)
+		out.Imports, last = append(out.Imports, one), at
+		return true, cmp.Or(err, r.ctx.Err())
+	})
+	return out, err
+}
+
+func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import, err error) {
+	out = v1.Import{ID: id, State: v1.ImportInterrupted}
+	ended, err := r.view.ImportEnded(id)
+	if ended {
+		out.State = v1.ImportComplete
+	}
+	places, gone, standing, undone := map[assertion.Hash]int{}, map[assertion.Hash]int{}, 0, 0
+	walked := r.view.ImportSteps(id, only, assertion.Position{}, func(step recordedStep) bool {
+		e := step.Entry
+		if len(places) == 0 {
+			out.File, out.Commit = e.File, v1.FromCommit(step.Commit)
+		}
+		place, known := places[e.Source]
+		if !known {
+			place = len(places)
+			if places[e.Source] = place; place < v1.MaxImportSources {
+				out.Sources = append(out.Sources, v1.ImportSource{SourceHash: e.Source, AgentID: e.AgentID})
+			}
+		}
+		switch e.Action {
+		case assertion.ImportGone:
+			gone[e.Hash()] = len(e.Hashes)
+			return true
+		case assertion.ImportUndo:
+			undone++
+			return true
+		case assertion.ImportEdition:
+			for _, h := range e.Hashes {
+				out.Withdrawn += gone[h]
+			}
+			if place < len(out.Sources) {
+				out.Sources[place].Edition = new(v1.FromImportStep(&step))
+			}
+		default:
+			out.Added += len(e.Hashes)
+		}
+		standing++
+		return true
+	})
+	if out.SourceCount = len(places); undone > 0 {
+		if out.State = v1.ImportUndone; undone < standing {
+			out.State = v1.ImportPartlyUndone
+		}
+	}
+	for i := 0; i < len(out.Sources) && err == nil; i++ {
+		out.Sources[i].Name, err = r.sourceName(out.Sources[i].SourceHash, nil)
+	}
+	return out, cmp.Or(walked, err)
+}
+
+// ImportRequest asks for a page of the steps of an import.
+type ImportRequest struct {
+	ID    assertion.Hash
+	After assertion.Position
+	Limit int
+}
+
+// Import lists the steps of an import in the order of the log.
+func (r Reader) Import(req ImportRequest) (*v1.ImportResponse, error) {
+	out, budget, last := &v1.ImportResponse{Steps: []v1.ImportStep{}, Index: r.index()}, paging.NewBudget(req.Limit), req.After
+	err := r.view.ImportSteps(req.ID, nil, req.After, func(step recordedStep) bool {
+		if budget.Full() {
+			out.NextCursor = v1.FormatPosition(last)
+			return false
+		}
+		out.Steps, last = append(out.Steps, v1.FromImportStep(&step)), step.Commit.Position
+		budget.Add(len(step.Entry.Hashes) * 2 * len(assertion.Hash{}))
+		return true
+	})
+	if err == nil && last.Index == 0 {
+		err = &fault.Error{Code: v1.CodeNotFound, Field: "hash", Detail: "there is no import with this id", Fix: "list the imports with GET /v1/imports"}
+	}
+	return out, err
+}
+
+// editions returns the latest editions of those sources that they make more recent than their claims.
+func (r Reader) editions(claims []*assertion.Claim) (found map[assertion.Hash]*recordedStep, _ error) {
+	for _, c := range claims {
+		edition, err := r.view.Edition(c.SourceHash, r.at)
+		if err != nil {
+			return nil, err
+		}
+		if assertion.Renews(edition, c) {
+			if found == nil {
+				found = map[assertion.Hash]*recordedStep{}
+			}
+			found[c.SourceHash] = edition
+		}
+	}
+	return found, nil
+}
+
+// Existing says what an importer needs to know of a claim that it has sent again, and how to bring
+// it back if it does not count. It returns nil if this node does not have the claim yet.
+func (r Reader) Existing(a *assertion.Assertion, h assertion.Hash) (existing *v1.Existing, hint string, err error) {
+	claim, err := r.view.Get(h)
+	if errors.Is(err, cluster.ErrNotFound) {
+		return nil, "", nil
+	}
+	if err != nil {
+		return nil, "", err
+	}
+	existing = &v1.Existing{LogIndex: claim.Commit.Index}
+	if !claim.Superseded {
+		existing.Outdated, err = r.outdated(a)
+		return existing, "", err
+	}
+	all, err := r.view.Supersessions(h)
+	existing.Withdrawn = len(all) > 0 && all[len(all)-1].Entry.ByImport()
+	return existing, "this claim was retracted or replaced, and does not count; to bring it back: stemectl supersede --restore --key KEY " +
+		h.String() + " (POST /v1/supersede with type Restores)", err
+}
+
+// outdated reports whether the first signer of a claim has given another value on its source since.
+func (r Reader) outdated(a *assertion.Assertion) (bool, error) {
+	agent := a.Signatures[0].AgentID
+	if values, err := r.view.Statements(a.Subject, a.Predicate, a.SourceHash); err != nil || values == 0 {
+		return false, err
+	}
+	_, description, err := r.predicateNames(a.Predicate)
+	if err != nil || assertion.ManyValued(a.Predicate, description) || a.Qualifiers().Timed() {
+		return false, err
+	}
+	f := assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Source: &a.SourceHash, Agent: &agent}
+	newest, _, _, err := r.view.Claims(f, 1, scannedForOwn)
+	if err != nil || len(newest) == 0 {
+		return false, err
+	}
+	later := newest[0]
+	return later.Timestamp > a.Timestamp && (later.List() != a.List() || a.List() == "" && later.Object != a.Object), nil
+}
