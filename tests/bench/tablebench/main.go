@@ -25,7 +25,9 @@ import (
 // duckDB prints the seconds of the job, without those that Python needs to start.
 const duckDB = `import duckdb, time
 began = time.perf_counter()
-duckdb.connect().execute(open("duckdb.sql").read())
+db = duckdb.connect()
+db.execute("SET enable_progress_bar = false")
+db.execute(open("duckdb.sql").read())
 print(time.perf_counter() - began)`
 
 type bench struct {
