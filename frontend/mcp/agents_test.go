@@ -44,7 +44,11 @@ func testNames(t *testing.T, c *client.Client) {
 }
 
 func testConclusions(t *testing.T, c *client.Client) {
-	agent := signingAgent(t, c, "")
+	checkConclusions(t, signingAgent(t, c, ""), "")
+	checkConclusions(t, mcptest.InMemory(t, New(Config{Client: c, Key: claimtest.Key("scoped"), Prefix: "dock/"})), "dock/")
+}
+
+func checkConclusions(t *testing.T, agent *mcptest.Agent, scope string) {
 	derive := func(predicate, source, premise string) string {
 		return firstHash(agent.Call(`state {"subject":"Barge","predicate":"` + predicate + `","value":7,"source":"` + source + `","derived_from":"` + premise + `"}`))
 	}
@@ -52,7 +56,7 @@ func testConclusions(t *testing.T, c *client.Client) {
 	load := derive("load", "estimate", length)
 	derive("fee", "tariff", load)
 	for _, call := range []string{`search {"source":"yard plan"}`, `trace {"hash":"` + length + `"}`} {
-		agent.Call(call, "Conclusion from "+length+": "+load+" Barge | load = 7", "Barge | fee = 7", "Conclusion from "+load)
+		agent.Call(call, "Conclusion from "+length+": "+load+" "+scope+"Barge | load = 7", "Barge | fee = 7", "Conclusion from "+load)
 	}
 	agent.Call(`retract {"hash":"` + load + `"}`)
 	mustLack(t, agent.Call(`search {"source":"yard plan"}`, "Barge | fee = 7"), "load = 7")

@@ -73,7 +73,7 @@ func (c *call) listClaims(ctx context.Context, s client.Search) (string, error) 
 		p.rows = append(p.rows, c.claimRow(ctx, &got.Assertions[i], true))
 	}
 	if s.Source != nil && p.next == "" {
-		if err := c.addConclusionsOf(ctx, &p, *s.Source); err != nil {
+		if err := c.addConclusionsOf(ctx, &p, s); err != nil {
 			return "", err
 		}
 	}
