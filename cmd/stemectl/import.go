@@ -94,7 +94,7 @@ func (f *importFlags) run(a *app, cmd *cobra.Command, path string) error {
 	case !f.dryRun:
 		result, err = f.send(a, cmd, plan, in.Path)
 	case f.snapshot:
-		result, err = f.compare(a, cmd, plan)
+		result, err = f.compare(a, cmd, plan, cmd.ErrOrStderr())
 	default:
 		return previewPlan(a, cmd, plan)
 	}
@@ -134,8 +134,8 @@ type importResult struct {
 	DryRun      bool     `json:"dry_run,omitempty"`
 }
 
-// compare is the dry run of an edition.
-func (f *importFlags) compare(a *app, cmd *cobra.Command, plan *importer.Plan) (*importResult, error) {
+// compare is the dry run of an edition. It explains the file on stderr.
+func (f *importFlags) compare(a *app, cmd *cobra.Command, plan *importer.Plan, stderr io.Writer) (*importResult, error) {
 	keys, err := client.OpenKeyring(f.keyring)
 	if err != nil {
 		return nil, err
@@ -144,16 +144,17 @@ func (f *importFlags) compare(a *app, cmd *cobra.Command, plan *importer.Plan) (
 	if err != nil {
 		return nil, err
 	}
-	stderr := cmd.ErrOrStderr()
 	printUnderstood(stderr, plan.Understood)
 	for _, refusal := range plan.FirstRefusals {
 		fmt.Fprintln(stderr, refusal)
 	}
 	r := &importResult{Summary: importer.Summary{Rows: plan.Rows, Claims: plan.Claims, Nulls: plan.Nulls, Refused: plan.Refused}, Understood: plan.Understood, DryRun: true}
 	r.Edition, err = importer.Compare(cmd.Context(), plan, keys, importer.Options{Node: c, Snapshot: &f.edition, Speller: c, Adopt: f.adopt,
-		Warned: func(note string) { fmt.Fprintln(stderr, "note:", note) }})
+		IgnoreQuota: f.ignoreQuota, Warned: func(note string) { fmt.Fprintln(stderr, "note:", note) }})
 	if errors.Is(err, importer.ErrNoEdition) {
 		err = &usageError{err}
+	} else if errors.Is(err, importer.ErrQuota) {
+		err = notStarted(err)
 	}
 	return r, err
 }

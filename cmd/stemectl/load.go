@@ -17,12 +17,13 @@ import (
 )
 
 func loadCommand(a *app) *cobra.Command {
-	f := importFlags{batch: defaultBatch, workers: defaultWorkers}
+	f := importFlags{batch: defaultBatch, workers: defaultWorkers, snapshot: true}
 	var dir string
 	var files []string
 	cmd := &cobra.Command{
 		Use: "load FILE", Short: "Load the sources, descriptions and aliases of a job file",
 		Long: `Bring the sources, predicates and aliases that a YAML file names to the state that it describes.
+Each source's file is imported as an edition: what differs is stored, and what is gone is withdrawn.
 Nothing is stored before all files have been read and compared with the cluster, and loading the same
 files again changes nothing. Descriptions and aliases need an admin API key if authentication is on.
 
@@ -59,6 +60,7 @@ are columns.`,
 	flags.StringVar(&dir, "dir", "", "folder where the job's paths start (default: that of FILE)")
 	flags.StringArrayVar(&files, "file", nil, "SOURCE=PATH: read this file instead of the one in the job; may be repeated")
 	flags.StringVar(&f.keyring, "keyring", defaultKeyring(), keyringUsage)
+	f.declareEdition(flags)
 	f.declareGuards(flags)
 	return cmd
 }
@@ -73,11 +75,19 @@ func (f *importFlags) load(a *app, cmd *cobra.Command, path string, o job.Option
 		return fmt.Errorf("nothing was stored: %w", err)
 	}
 	defer j.Close()
-	report, err := j.Load(cmd.Context(), c, func(s *job.Source, dryRun bool) (importer.Summary, error) {
-		if dryRun {
-			return importer.Summary{Rows: s.Plan.Rows, Claims: s.Plan.Claims, Nulls: s.Plan.Nulls, Refused: s.Plan.Refused}, nil
+	report, err := j.Load(cmd.Context(), c, func(s *job.Source, stands func(importer.Unsigned, assertion.Hash), dryRun bool) (_ importer.Summary, err error) {
+		var r *importResult
+		f.edition.Stands = stands
+		notes := cmd.ErrOrStderr()
+		if dryRun && !f.dryRun { // a file that has changed is explained when it is stored
+			notes = io.Discard
 		}
-		r, err := f.send(a, cmd, s.Plan, s.Input.Path)
+		fmt.Fprintf(notes, "source %s, from %s\n", table.Name(s.Name), s.Input.Path)
+		if dryRun {
+			r, err = f.compare(a, cmd, s.Plan, notes)
+		} else {
+			r, err = f.send(a, cmd, s.Plan, s.Input.Path)
+		}
 		if err != nil {
 			return importer.Summary{}, err
 		}
@@ -109,15 +119,42 @@ func printLoad(w io.Writer, r *job.Report) {
 	if n := r.Aliases.Unlisted; n > 0 {
 		row(w, fmt.Sprintf("aliases that the job does not list, but that lead to its names: %d; they stay until stemectl alias --remove", n))
 	}
-	for _, s := range r.Sources {
-		row(w, "source "+table.Name(s.Name)+":")
-		(&importResult{Summary: s.Summary}).print(w)
-	}
+	printSourceChanges(w, r.Sources)
 	switch {
 	case !r.Changed:
 		row(w, "nothing to change: the cluster is as the job describes it")
 	case r.DryRun:
 		row(w, "dry run, nothing was stored")
+	}
+}
+
+func printSourceChanges(w io.Writer, sources []job.SourceReport) {
+	if len(sources) > 0 {
+		row(w, "SOURCE", "ADDED", "CHANGED", "REMOVED", "UNCHANGED", "EDITION")
+	}
+	for _, s := range sources {
+		e, edition := s.Edition, "no new one"
+		if e.Editions > 0 {
+			edition = day(e.Date)
+		}
+		if s.Import != nil {
+			edition += ", import " + brief(*s.Import)
+		}
+		for _, count := range []struct {
+			n    int
+			what string
+		}{{s.Refused, "refused"}, {e.Kept, "kept as they were"}, {s.Quarantined, "quarantined"}, {s.Flagged, "flagged"}, {s.Retracted, "still retracted"}} {
+			if count.n > 0 {
+				edition += fmt.Sprintf("; %d %s", count.n, count.what)
+			}
+		}
+		row(w, s.Name, e.Added, e.Changed, e.Removed, e.Unchanged, edition)
+	}
+	for _, s := range sources {
+		if s.Edition.Editions == 0 && len(s.FirstRefusals) > 0 {
+			row(w, fmt.Sprintf("the first refusal in %s: %s", s.File, s.FirstRefusals[0]))
+		}
+		printEditionChanges(w, s.Edition)
 	}
 }
 

@@ -116,7 +116,10 @@ func Compare(ctx context.Context, plan *Plan, keys *client.Keyring, o Options) (
 	if err := r.prepare(ctx, plan, keys); err != nil {
 		return nil, err
 	}
-	return &r.edition.report, nil
+	defer func() { plan.edition = nil }() // which holds all claims in memory
+	return new(r.edition.report), checkQuota(ctx, o.Node, o.IgnoreQuota, r.warn, func(d *demand) error {
+		return d.addRows(ctx, plan, 0, newSigners(keys).existing())
+	})
 }
 
 // prepare opens the record of the import and, for an edition, compares the file with the cluster.

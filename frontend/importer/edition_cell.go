@@ -133,13 +133,19 @@ func (c *cell) compare(every, dated bool, date uint64) cellChange {
 		case every:
 			stays = inFile
 		default:
-			stays = same || sentAgain || change.kind == Changed && h.timestamp < date
+			stays = same || sentAgain || change.kind == Changed && h.timestamp < date && !change.copies(h.value)
 		}
 		if !stays {
 			change.withdraw = append(change.withdraw, h.hash)
 		}
 	}
 	return change
+}
+
+// copies reports whether the source now gives a value as a copy. An earlier claim of that value must
+// not stay as history, because it would still show that the source has the value at first hand.
+func (c *cellChange) copies(value assertion.ObjectValue) bool {
+	return slices.ContainsFunc(c.counting, func(s statedClaim) bool { return len(s.Claim.DerivedFrom) > 0 && s.Claim.Object == value })
 }
 
 // describe says what the source said of a cell, and what it says now.
@@ -153,6 +159,9 @@ func (c *cellChange) describe(source string, key cellKey) Change {
 	}
 	for _, s := range c.counting {
 		after = append(after, s.Claim.Object.String())
+	}
+	if slices.Equal(before, after) {
+		after = []string{"the same, with another type, class, confidence, date or original"}
 	}
 	return Change{Kind: c.kind, Source: source, Subject: key.subject, Predicate: key.predicate, Before: strings.Join(before, ", "), After: strings.Join(after, ", ")}
 }

@@ -25,6 +25,7 @@ var update = flag.Bool("update", false, "write what the commands print into the 
 const (
 	readme       = "../../README.md"
 	tutorialPage = "../../docs/start/tutorial.md"
+	tablesPage   = "../../docs/start/tables.md"
 	findPage     = "../../docs/use/find.md"
 	importPage   = "../../docs/use/import.md"
 
@@ -173,6 +174,7 @@ func TestTutorials(t *testing.T) {
 	for name, pages := range map[string][]string{
 		"the README, then the tutorial": {readme, tutorialPage},
 		"the tutorial alone":            {tutorialPage},
+		"tables":                        {tablesPage},
 		"find":                          {findPage},
 		"import":                        {importPage},
 	} {

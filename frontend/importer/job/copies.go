@@ -1,20 +1,12 @@
 package job
 
 import (
-	"cmp"
-	"context"
-	"fmt"
 	"slices"
 
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/frontend/importer"
-	"github.com/stemedb/stemedb/frontend/importer/table"
 )
-
-// maxOriginals bounds the claims of a copied source, of which about 150 bytes each are held in memory.
-const maxOriginals = 5_000_000
 
 // fingerprint stands for a question or a value.
 type fingerprint [16]byte
@@ -35,11 +27,10 @@ type lineage struct {
 	entities   entities
 	predicates map[string]string // the main name for each other name
 	originals  map[*Source]map[fingerprint][]original
-	counts     map[*Source]int
 }
 
 func newLineage(joined entities, descriptions []*assertion.Predicate) *lineage {
-	l := &lineage{joined, map[string]string{}, map[*Source]map[fingerprint][]original{}, map[*Source]int{}}
+	l := &lineage{joined, map[string]string{}, map[*Source]map[fingerprint][]original{}}
 	for _, p := range descriptions {
 		for _, alias := range p.Aliases {
 			l.predicates[alias] = p.Name
@@ -57,16 +48,9 @@ func (l *lineage) question(claim *assertion.Assertion) fingerprint {
 }
 
 // note records the hash under which a claim of a copied source stands.
-func (l *lineage) note(s *Source, claim *assertion.Assertion, hash assertion.Hash) error {
-	if l.counts[s]++; l.counts[s] > maxOriginals {
-		return fmt.Errorf("a source that others copy may have %d claims: leave out columns or rows, or \"copies\"", maxOriginals)
-	}
-	if l.originals[s] == nil {
-		l.originals[s] = map[fingerprint][]original{}
-	}
+func (l *lineage) note(s *Source, claim *assertion.Assertion, hash assertion.Hash) {
 	q := l.question(claim)
 	l.originals[s][q] = append(l.originals[s][q], original{fingerprintOf(claim.Object.Canonical()), hash})
-	return nil
 }
 
 // derive names the claims on the same question of the sources that s copies. Of each source's,
@@ -83,24 +67,4 @@ func (l *lineage) derive(s *Source, claim *assertion.Assertion) {
 			}
 		}
 	}
-}
-
-// run imports a source, with its claims derived from those of the sources that it copies.
-func (l *lineage) run(ctx context.Context, s *Source, run Import, dryRun bool) (importer.Summary, error) {
-	if len(s.copies) > 0 {
-		s.Plan.Amend = func(claim *assertion.Assertion) { l.derive(s, claim) }
-	}
-	summary, err := run(s, dryRun)
-	if err == nil && s.copied && dryRun {
-		err = s.Plan.Each(ctx, func(row importer.MappedRow) (err error) {
-			for _, u := range row.Claims {
-				err = cmp.Or(err, l.note(s, u.Claim, u.Claim.ContentHash()))
-			}
-			return err
-		})
-	}
-	if err != nil {
-		return summary, fmt.Errorf("source %s: %w", table.Name(s.Name), err)
-	}
-	return summary, nil
 }

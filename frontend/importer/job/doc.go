@@ -2,7 +2,7 @@
 // with their files and mappings, descriptions of predicates, and aliases.
 //
 // Open checks the job and reads all its files. Job.Load compares them with the cluster and
-// stores what differs. Package importer imports each source.
+// stores what differs. Each source becomes an edition, which package importer makes.
 //
 // Invariants
 //   - Nothing is written before all files have been read and compared with the cluster.

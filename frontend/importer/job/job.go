@@ -149,10 +149,6 @@ func (j *Job) declareSource(ctx context.Context, name string, spec sourceSpec) (
 	if err != nil {
 		return nil, err
 	}
-	if m.SourceColumn != "" {
-		return nil, errors.New(`its mapping has a source_column, but a job names each source itself: ` +
-			`list the file once for each source, and choose its rows with "skip"`)
-	}
 	if m.Source = table.CleanName(name); spec.Class != "" {
 		m.SourceClass, m.SourceClassColumn = spec.Class, ""
 	}

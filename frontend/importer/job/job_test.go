@@ -51,7 +51,6 @@ func TestFaultsOfAJobAreNamed(t *testing.T) {
 		{"sources:\n  a: " + wells + "}\n  A: " + wells + "}", "spellings of one source"},
 		{"sources:\n  a:\n    mapping:\n      subject: well", `line 4: unknown key "subject"`},
 		{"sources:\n  a: {file: wells.csv, mapping: {value_columns: [depth]}}", "is the mapping's key subject_column"},
-		{"sources:\n  a: {file: wells.csv, mapping: {source_column: well}}", "a job names each source itself"},
 		{"sources:\n  a: {file: wells.csv, mapping: gone.yaml}", "gone.yaml"},
 		{"sources:\n  a: {file: gone.csv, mapping: wells.yaml}", "gone.csv"},
 		{"sources:\n  a: {file: names.csv, mapping: wells.yaml}", "depth"},

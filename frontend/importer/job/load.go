@@ -1,8 +1,11 @@
 package job
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -19,8 +22,9 @@ type Node interface {
 	SetAlias(ctx context.Context, a *assertion.Alias) (*v1.AssertResponse, error)
 }
 
-// Import imports the plan of a source. In a dry run it only says what that would do.
-type Import func(s *Source, dryRun bool) (importer.Summary, error)
+// Import makes an edition of a source's plan, with stands as in importer.Snapshot. In a dry run it
+// only compares. The summary must have the report of the edition.
+type Import func(s *Source, stands func(importer.Unsigned, assertion.Hash), dryRun bool) (importer.Summary, error)
 
 // Report says what a load changed, or in a dry run what it would change.
 type Report struct {
@@ -37,63 +41,106 @@ type SourceReport struct {
 	Name string `json:"name"`
 	File string `json:"file"`
 	importer.Summary
+	Understood    []string           `json:"understood"`
+	FirstRefusals []importer.Refusal `json:"first_refusals"`
+}
+
+// load is one run of a job.
+type load struct {
+	*Job
+	node    Node
+	run     Import
+	report  Report
+	lineage *lineage
+	// entries says in which entry of the job each source was found. A source column gives several.
+	entries map[string]*Source
 }
 
 // Load compares the whole job with the cluster and then, unless it is a dry run, stores what differs.
 func (j *Job) Load(ctx context.Context, node Node, run Import, dryRun bool) (*Report, error) {
-	r, lineage, err := j.compare(ctx, node, run)
-	if err != nil {
+	l := &load{Job: j, node: node, run: run, report: Report{DryRun: dryRun, Sources: []SourceReport{}}, entries: map[string]*Source{}}
+	switch err := l.compare(ctx); {
+	case errors.Is(err, importer.ErrNoEdition): // which says that nothing was stored
+		return nil, err
+	case err != nil:
 		return nil, fmt.Errorf("nothing was stored: %w", err)
+	case dryRun:
+		return &l.report, nil
 	}
-	if r.DryRun = dryRun; dryRun {
-		r.Changed = r.Changed || len(r.Sources) > 0
-		return r, nil
+	if err := l.store(ctx); err != nil {
+		return nil, fmt.Errorf("%w; the job's earlier parts are stored, and loading again stores the rest", err)
 	}
-	if err := j.store(ctx, node, run, r, lineage); err != nil {
-		return nil, fmt.Errorf("%w; loading again stores what is missing", err)
-	}
-	return r, nil
+	return &l.report, nil
 }
 
-func (j *Job) compare(ctx context.Context, node Node, run Import) (r *Report, _ *lineage, err error) {
-	r = &Report{Sources: []SourceReport{}}
-	if r.Predicates, err = comparePredicates(ctx, node, j.predicates); err != nil {
-		return nil, nil, err
+func (l *load) compare(ctx context.Context) (err error) {
+	r := &l.report
+	if r.Predicates, err = comparePredicates(ctx, l.node, l.predicates); err != nil {
+		return err
 	}
 	var joined entities
-	if r.Aliases, joined, err = j.aliases.compare(ctx, node); err != nil {
-		return nil, nil, err
+	if r.Aliases, joined, err = l.aliases.compare(ctx, l.node); err != nil {
+		return err
 	}
 	r.Changed = len(r.Predicates)+len(r.Aliases.Added)+len(r.Aliases.Removed) > 0
-	l := newLineage(joined, j.predicates)
-	for _, s := range j.sources {
-		summary, err := l.run(ctx, s, run, true)
+	l.lineage = newLineage(joined, l.predicates)
+	for _, s := range l.sources {
+		summary, err := l.edition(s, true)
 		if err != nil {
-			return nil, nil, err
+			return err
 		}
-		r.Sources = append(r.Sources, SourceReport{s.Name, s.Input.Path, summary})
+		r.Sources = append(r.Sources, SourceReport{s.Name, s.Input.Path, summary, s.Plan.Understood, s.Plan.FirstRefusals})
+		r.Changed = r.Changed || summary.Edition.Editions > 0
 	}
-	return r, l, nil
+	return nil
 }
 
-func (j *Job) store(ctx context.Context, node Node, run Import, r *Report, l *lineage) error {
+func (l *load) store(ctx context.Context) error {
+	r := &l.report
 	for _, change := range r.Predicates {
-		if _, err := node.DescribePredicate(ctx, change.After); err != nil {
+		if _, err := l.node.DescribePredicate(ctx, change.After); err != nil {
 			return fmt.Errorf("describe %s: %w", table.Name(change.After.Name), err)
 		}
 	}
 	// Removals come first, so that two entities are never joined in between.
 	for _, aliases := range [][]assertion.Alias{r.Aliases.Removed, r.Aliases.Added} {
-		if err := storeAliases(ctx, node, aliases); err != nil {
+		if err := storeAliases(ctx, l.node, aliases); err != nil {
 			return err
 		}
 	}
-	for i, s := range j.sources {
-		summary, err := l.run(ctx, s, run, false)
+	// The comparison is out of date if a description has come since, which says how many values count.
+	redescribed := slices.ContainsFunc(r.Predicates, PredicateChange.changesNumberOfValues)
+	for i, s := range l.sources {
+		if r.Sources[i].Edition.Editions == 0 && !redescribed {
+			continue
+		}
+		summary, err := l.edition(s, false)
 		if err != nil {
 			return err
 		}
-		r.Sources[i].Summary, r.Changed = summary, r.Changed || summary.Exists < summary.Claims
+		r.Sources[i].Summary = summary
 	}
 	return nil
+}
+
+// edition imports a source, with its claims derived from those of the sources that it copies.
+func (l *load) edition(s *Source, dryRun bool) (importer.Summary, error) {
+	if len(s.copies) > 0 {
+		s.Plan.Amend = func(claim *assertion.Assertion) { l.lineage.derive(s, claim) }
+	}
+	l.lineage.originals[s] = map[fingerprint][]original{}
+	var shared error
+	summary, err := l.run(s, func(u importer.Unsigned, hash assertion.Hash) {
+		if other := l.entries[u.Source]; other != nil && other != s && shared == nil {
+			shared = fmt.Errorf("its file and that of %s both have claims of %s, so each would withdraw the other's: put them in one file or folder",
+				table.Name(other.Name), table.Quote(u.Source))
+		}
+		if l.entries[u.Source] = s; s.copied {
+			l.lineage.note(s, u.Claim, hash)
+		}
+	}, dryRun)
+	if err = cmp.Or(shared, err); err != nil {
+		return summary, fmt.Errorf("source %s: %w", table.Name(s.Name), err)
+	}
+	return summary, nil
 }

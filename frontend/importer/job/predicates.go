@@ -25,6 +25,10 @@ type PredicateChange struct {
 	After  *assertion.Predicate `json:"after"`
 }
 
+func (c PredicateChange) changesNumberOfValues() bool {
+	return assertion.ManyValued(c.After.Name, c.Before) != assertion.ManyValued(c.After.Name, c.After)
+}
+
 func readPredicates(specs map[string]map[string]yaml.Node) (all []*assertion.Predicate, _ error) {
 	owners := map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(specs)) {
