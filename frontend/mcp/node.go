@@ -5,8 +5,10 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -67,6 +69,13 @@ func (n NodeHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			Status: http.StatusBadRequest, Code: v1.CodeInvalidParameter, Field: exactNamesParam, Detail: err.Error(), Fix: "give true or false",
 		})
 		return
+	}
+	if given := r.Header.Values(v1.HeaderScope); len(given) > 0 {
+		name, _ := url.PathUnescape(given[0]) // what is malformed becomes empty, which is refused
+		if config.Prefix, err = ScopePrefix(strings.TrimSuffix(name, "/")); err != nil {
+			refuse(w, r, v1.Problem{Status: http.StatusBadRequest, Code: v1.CodeInvalidParameter, Field: v1.HeaderScope, Detail: "no scope", Fix: err.Error()})
+			return
+		}
 	}
 	serveMessage(w, r, New(config), maxNodeMessageBytes)
 }

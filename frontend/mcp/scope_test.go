@@ -1,10 +1,14 @@
 package mcp
 
 import (
+	"net/http"
 	"regexp"
 	"strings"
 	"testing"
 
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/clustertest"
@@ -84,6 +88,17 @@ func TestNothingOfOneScopeShowsInAnother(t *testing.T) {
 		}
 	}
 	other.Call(`search {"agent":"ada"}`, "depth = zebra")
+
+	ofNode := mcptest.Connect(t, &sdk.StreamableClientTransport{Endpoint: c.Endpoints()[0] + Path, HTTPClient: &http.Client{Transport: scopeHeader("east%2F")}})
+	keepsToScope(t, ofNode, `search {"query":"harbour"}`, "hit")
+}
+
+type scopeHeader string
+
+func (s scopeHeader) RoundTrip(r *http.Request) (*http.Response, error) {
+	r = r.Clone(r.Context())
+	r.Header.Set(v1.HeaderScope, string(s))
+	return http.DefaultTransport.RoundTrip(r)
 }
 
 func keepsToScope(t *testing.T, agent *mcptest.Agent, call, want string) {
