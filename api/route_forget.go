@@ -31,9 +31,7 @@ var textID = regexp.MustCompile(`^[0-9a-f]{16}$`)
 
 func parseForget(c *call) (req v1.ForgetRequest) {
 	q := &c.query
-	if q.err = strictBody(c, &req); q.err != nil {
-		return req
-	}
+	q.refuse(strictBody(c, &req))
 	c.requireAgent(req.AgentID)
 	req.Subject, req.Predicate = norm.NFC.String(req.Subject), norm.NFC.String(req.Predicate)
 	refuse := func(field, detail, fix string) {

@@ -29,9 +29,7 @@ func prepareTextRoute() route {
 }
 
 func parseText(c *call) (req v1.TextRequest) {
-	if c.query.err = strictBodyWithin(c, v1.MaxAssertBytes, &req); c.query.err != nil {
-		return req
-	}
+	c.query.refuse(strictBodyWithin(c, v1.MaxAssertBytes, &req))
 	c.requireAgent(req.AgentID)
 	c.requireItems("messages", len(req.Messages), v1.MaxPassages)
 	long := func(m v1.TextMessage) bool { return len(m.Speaker) > assertion.MaxNameBytes }
@@ -56,10 +54,9 @@ func extractRoute() route {
 }
 
 func parseExtract(c *call) (req v1.ExtractRequest) {
-	if c.query.err = strictBodyWithin(c, v1.MaxAssertBytes, &req); c.query.err == nil {
-		c.requireAgent(req.AgentID)
-		c.requireItems("passages", len(req.Passages), v1.MaxLimit)
-	}
+	c.query.refuse(strictBodyWithin(c, v1.MaxAssertBytes, &req))
+	c.requireAgent(req.AgentID)
+	c.requireItems("passages", len(req.Passages), v1.MaxLimit)
 	return req
 }
 
