@@ -51,6 +51,7 @@ func TestPassagesStayOutOfListsAndCounts(t *testing.T) {
 			t.Errorf("%s: %d %s", target, got.Code, body)
 		}
 	}
+	prints(t, "questions with a verdict", fetched[v1.VerdictsResponse](f, "/v1/verdicts").Counts.Total, "2")
 	var paged []string
 	for cursor, more := "", true; more; more = cursor != "" {
 		page := fetched[v1.SubjectsResponse](f, "/v1/subjects?limit=1"+cursor)

@@ -202,6 +202,7 @@ def test_nothing_of_one_scope_shows_in_another(url: str, ann: Memory, name: str)
             ann.remember_text("The harbour is deep.", model=model),
             model.asked,
             ann.recall("harbour depth"),
+            ann.context("harbour depth"),
             ann.explain("harbour", "depth"),
             ann.follow("harbour", "depth"),
             ann.explain("harbor", f"{name}_hiddn_depth"),

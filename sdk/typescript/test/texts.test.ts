@@ -92,6 +92,7 @@ test("nothing of one scope shows in another", async () => {
     await mine.correct("harbour", "depth", 5, "chart"),
     await mine.rememberText("The harbour is deep.", { model }),
     await mine.recall("harbour depth"),
+    await mine.context("harbour depth"),
     await mine.explain("harbour", "depth"),
     await mine.follow("harbour", ["depth"]),
     await mine.explain("harbor", "hiddn_depth"),
