@@ -59,7 +59,7 @@ func TestSearchRanksSingleValues(t *testing.T) {
 	searchable(f)
 
 	got := f.mustRecall("Who took a cello to Lund?", "&limit=2", "Ida: Carried a cello to Lund single_source shown", "Olof: Flew to Lund single_source shown")
-	if hit := got.Hits[0]; !hit.Alone || len(hit.Top) != 1 || len(hit.Value.Sources) != 1 || hit.Newest != gone.Timestamp ||
+	if hit := got.Hits[0]; !hit.Alone || len(hit.Top) != 1 || hit.Voices != 1 || len(hit.Value.Sources) != 1 || hit.Newest != gone.Timestamp ||
 		got.Total != 4 || !slices.Equal(got.Unmatched, []string{"took"}) {
 		t.Errorf("%+v", got)
 	}
@@ -97,7 +97,8 @@ func TestAMatchedValueKeepsItsPlaceInTheAnswer(t *testing.T) {
 	f.mustRecall("visby", "", "Ida: Malmo disputed against")
 	f.mustRecall("harp", "", "Ida: harp single_source shown")
 	f.mustRecall("drums", "", "Ida: drums or not drums tied shown")
-	if got := f.mustRecall("3", "", "door: secret 29 single_source previously"); got.Hits[0].Answer.Previously[0].Text != "secret 3" {
+	if got := f.mustRecall("3", "", "door: secret 29 single_source previously"); got.Hits[0].Answer.Previously[0].Text != "secret 3" ||
+		len(got.Hits[0].Answer.Previously) != 2 || got.Hits[0].Answer.Unlisted != 27 {
 		t.Errorf("%+v", got.Hits[0].Answer)
 	}
 }

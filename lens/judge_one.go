@@ -61,6 +61,13 @@ func (in *Input) About(whole *Resolution, value assertion.ObjectValue) *Resoluti
 		r.Conflict.Status = j.Verdict.status()
 	}
 	r.Winner, r.RunnersUp = whole.candidatesFor(value, j.Rivals)
+	r.Explanation.Voices = 0
+	if r.Winner != nil {
+		r.Explanation.Voices = r.Winner.Voices
+	}
+	for i := range r.RunnersUp {
+		r.Explanation.Voices += r.RunnersUp[i].Voices
+	}
 	return &r
 }
 

@@ -10,8 +10,12 @@ import (
 	"github.com/stemedb/stemedb/lens"
 )
 
-// maxResolved bounds the questions whose claims a search keeps for their further values.
-const maxResolved = 8
+const (
+	// maxResolved bounds the questions whose claims a search keeps for their further values.
+	maxResolved = 8
+	// besideOne bounds each list of the answer in a hit that stands for one value.
+	besideOne = 2
+)
 
 // hitReader answers the hits of one page.
 type hitReader struct {
@@ -62,11 +66,22 @@ func (r *hitReader) hit(c search.Candidate, confirmed *search.Hit) (*v1.SearchHi
 	if err != nil || !counts {
 		return hit, err
 	}
-	hit.Alone = alone
+	if hit.Alone = alone; alone {
+		abridge(hit.Answer, q.Rules.Text(resolution.Judgement, besideOne))
+	}
 	if hit.Value, hit.Standing = standing(hit.Answer, value); hit.Value != nil {
 		hit.Newest = cmp.Or(hit.Newest, hit.Value.Newest)
 	}
 	return hit, nil
+}
+
+// abridge keeps the other values of an answer from burying the one that matched, which is first in its list.
+func abridge(a *v1.Answer, text string) {
+	a.Text = text
+	for _, list := range []*[]v1.AnswerValue{&a.Shown, &a.Against, &a.Compatible, &a.Previously} {
+		a.Unlisted += max(len(*list)-besideOne, 0)
+		*list = firstN(*list, besideOne)
+	}
 }
 
 // resolveOnce resolves a question, or recalls it if several hits are values of it.

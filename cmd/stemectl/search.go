@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -112,6 +113,22 @@ func readVector(cmd *cobra.Command, given string) (vector []float32, err error) 
 	return vector, required(ok, "--vector: give a JSON array of numbers, such as [0.1, -0.4]")
 }
 
+// fromMatch drops the beginning of a long value if a cell would end before the word that matched.
+func fromMatch(a *v1.Answer, hit *v1.SearchHit) *v1.Answer {
+	i := slices.IndexFunc(hit.Matched, func(m v1.SearchMatch) bool { return m.Field == "value" && len(m.Words) > 0 })
+	if i < 0 || hit.Value == nil || hit.Value.Denied || hit.Value.Text != a.Text {
+		return a
+	}
+	before, _, found := strings.Cut(strings.ToLower(a.Text), hit.Matched[i].Words[0])
+	text, at := []rune(a.Text), utf8.RuneCountInString(before)
+	if !found || len(text) <= cellWidth || at < cellWidth/2 {
+		return a
+	}
+	shifted := *a
+	shifted.Text = "…" + string(text[at-cellWidth/4:])
+	return &shifted
+}
+
 func hitTable(w io.Writer, got *v1.SearchResponse) {
 	if len(got.Hits) > 0 {
 		row(w, "SUBJECT", "PREDICATE", "ANSWER", "VERDICT", "VOICES", "MATCHED", "SOURCE", "DATE")
@@ -137,7 +154,7 @@ func hitTable(w io.Writer, got *v1.SearchResponse) {
 		if hit.Newest > 0 {
 			date = day(hit.Newest)
 		}
-		row(w, hit.Subject, hit.Predicate, answerText(a, cellWidth), a.Verdict, hit.Voices, strings.Join(reasons, ", "), source, date)
+		row(w, hit.Subject, hit.Predicate, answerText(fromMatch(a, &hit), cellWidth), a.Verdict, hit.Voices, strings.Join(reasons, ", "), source, date)
 	}
 	if len(got.Unmatched) > 0 {
 		row(w, "no match for: "+strings.Join(got.Unmatched, ", "))
