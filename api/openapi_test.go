@@ -270,6 +270,10 @@ func calls(t *testing.T) map[string][]call {
 		"POST /v1/sources": {
 			{target: "/v1/sources", body: `{"content":"the label","title":"Label"}`, headers: bearer}, {target: "/v1/sources", body: `{}`, headers: bearer},
 		},
+		"GET /v1/source-report": {
+			{target: "/v1/source-report", prepare: register}, {target: "/v1/source-report?limit=0"},
+			{target: "/v1/source-report", prepare: func(f *fixture) { f.store.readErr = api503 }},
+		},
 		"GET /v1/sources": {{target: "/v1/sources", prepare: register}, {target: "/v1/sources?cursor=1"}},
 		"GET /v1/sources/{hash}": {
 			{target: "/v1/sources/" + label, prepare: register}, {target: "/v1/sources/" + label}, {target: "/v1/sources/" + strings.Repeat("0", 64)},

@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	// tableSlots bounds the tables that are sent at once: each keeps a state of the index alive.
+	// tableSlots bounds the tables and reports that are sent at once: each keeps a state of the index alive.
 	tableSlots = 8
 	// tablePulse is how long a table is silent at most.
 	tablePulse = time.Second
@@ -72,44 +72,66 @@ func parseTable(c *call) query.TableRequest {
 	return t
 }
 
-// table is GET /v1/table. Only waiting for the state is subject to the timeout of a request.
+// table is GET /v1/table.
 func (s *Server) table(c *call) error {
-	options, request := s.readOptions(c), parseTable(c)
+	request := parseTable(c)
 	file := parseTableFile(&c.query, &request)
+	return s.servePass(c, func(r query.Reader) (func() error, error) {
+		table, err := r.Table(request)
+		return func() error {
+			if file != nil {
+				return s.sendTableFile(c, table, file)
+			}
+			return s.sendLines(c, func(ctx context.Context, send func(any) error) error {
+				return table.Write(ctx, func(line v1.TableLine) error { return send(line) })
+			})
+		}, err
+	})
+}
+
+// servePass answers a read that goes through many entities, unless prepare refuses it. Only waiting
+// for the state is subject to the timeout of a request.
+func (s *Server) servePass(c *call, prepare func(query.Reader) (respond func() error, err error)) error {
+	options := s.readOptions(c)
 	if c.query.err != nil {
 		return c.query.err
 	}
 	select {
 	case s.tables <- struct{}{}:
 	default:
-		return &fault.Error{Code: v1.CodeOverloaded, Detail: fmt.Sprintf("%d tables are being sent by this node", tableSlots), Fix: "wait for one to end, or ask another node"}
+		return &fault.Error{Code: v1.CodeOverloaded, Detail: fmt.Sprintf("%d tables or reports are being sent by this node", tableSlots), Fix: "wait for one to end, or ask another node"}
 	}
 	defer func() { <-s.tables }()
 	options.Consistency.After = c.after
 	return s.engine.With(c.bounded(), options, func(r query.Reader) error {
-		table, err := r.Table(request)
+		respond, err := prepare(r)
 		if err != nil {
 			return err
 		}
-		if err := s.beginRead(c, table.Index(), options.Consistency.Level, nil); err != nil {
+		if err := s.beginRead(c, r.Index(), options.Consistency.Level, nil); err != nil {
 			return err
 		}
-		if file != nil {
-			return s.sendTableFile(c, table, file)
-		}
-		if !begin(c, v1.MediaNDJSON) {
-			return nil
-		}
-		if err := s.streamTable(c, table); err != nil && c.Request().Context().Err() == nil {
-			s.config.Logger.WarnContext(c.Request().Context(), "a table was cut off", "error", err)
-		}
-		return nil
+		return respond()
 	})
 }
 
-// streamTable sends the lines of a table. While none are ready, as during a sort, it sends empty
+// pass makes the lines of a response.
+type pass func(ctx context.Context, send func(line any) error) error
+
+// sendLines answers in NDJSON.
+func (s *Server) sendLines(c *call, write pass) error {
+	if !begin(c, v1.MediaNDJSON) {
+		return nil
+	}
+	if err := s.streamLines(c, write); err != nil && c.Request().Context().Err() == nil {
+		s.config.Logger.WarnContext(c.Request().Context(), "a response was cut off", "path", c.Request().URL.Path, "error", err)
+	}
+	return nil
+}
+
+// streamLines sends the lines of a pass. While none are ready, as during a sort, it sends empty
 // ones, so that the client keeps waiting and a stopping node or a revoked key ends the work.
-func (s *Server) streamTable(c *call, table *query.Table) error {
+func (s *Server) streamLines(c *call, write pass) error {
 	ctx, stop := context.WithCancelCause(c.Request().Context())
 	var mu sync.Mutex
 	to := &exportStream{server: s, call: c}
@@ -135,7 +157,7 @@ func (s *Server) streamTable(c *call, table *query.Table) error {
 			mu.Unlock()
 		}
 	})
-	err := table.Write(ctx, func(line v1.TableLine) error {
+	err := write(ctx, func(line any) error {
 		mu.Lock()
 		defer mu.Unlock()
 		return lines.Encode(line)
@@ -147,11 +169,11 @@ func (s *Server) streamTable(c *call, table *query.Table) error {
 		return cause
 	}
 	if err != nil {
-		why := "the node could not complete the table; its log says why"
+		why := "the node could not complete it; its log says why"
 		if refusal, ok := errors.AsType[*fault.Error](err); ok {
 			why, err = refusal.Detail+": "+refusal.Fix, nil
 		}
-		err = errors.Join(err, lines.Encode(v1.TableLine{Error: why}))
+		err = errors.Join(err, lines.Encode(map[string]string{"error": why}))
 	}
 	return errors.Join(err, to.push())
 }

@@ -49,7 +49,7 @@ func routes() []route {
 	return []route{
 		// Claims, and what bears on them.
 		assertRoute(), batchRoute(), prepareRoute(), voteRoute(), supersedeRoute(), declareEpochRoute(), epochRoute(),
-		sourcesRoute(), sourceRoute(), impactRoute(), registerSourceRoute(), retractSourceRoute(), reinstateSourceRoute(),
+		sourcesRoute(), sourceReportRoute(), sourceRoute(), impactRoute(), registerSourceRoute(), retractSourceRoute(), reinstateSourceRoute(),
 		importsRoute(), importRoute(), recordImportRoute(),
 		aliasesRoute(), joinNamesRoute(), conceptRoute(), spellingsRoute(), predicatesRoute(), describeRoute(), decisionsRoute(), settleRoute(),
 		prepareTextRoute(), extractRoute(), prepareForgetRoute(),

@@ -6,7 +6,8 @@
 //
 //	result, err := query.Run(ctx, engine, options, query.Reader.Skeptic, request)
 //
-// Two reads are different. Engine.Diff may need two views, and Export writes to a stream.
+// Some reads are different. Engine.Diff may need two views, Export writes to a stream, and Table and
+// SourceReport pass over all entities for as long as that takes.
 //
 // # What it owns
 //

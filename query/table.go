@@ -62,9 +62,6 @@ func (r Reader) Table(req TableRequest) (*Table, error) {
 	return t, nil
 }
 
-// Index is the log index of the state that the table shows.
-func (t *Table) Index() uint64 { return t.r.index() }
-
 // Write sends the header, the rows and the end. It may take longer than other reads, so it has a
 // context of its own. It holds a few batches of rows, and the names of all rows only to sort them.
 func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error {

@@ -24,7 +24,7 @@ func (t *Table) header(entities entityWalk) (_ *v1.TableHeader, err error) {
 			return nil, err
 		}
 	}
-	header := &v1.TableHeader{Columns: []v1.TableColumn{}, Lens: t.req.Lens.Name(), Index: t.Index()}
+	header := &v1.TableHeader{Columns: []v1.TableColumn{}, Lens: t.req.Lens.Name(), Index: t.r.index()}
 	for _, name := range names {
 		_, description, err := t.r.predicateNames(name)
 		if err != nil {

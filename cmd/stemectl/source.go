@@ -16,13 +16,14 @@ import (
 
 func sourceCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "source", Short: "Register, inspect, retract and reinstate sources",
-		Long: `Register, inspect, retract and reinstate sources. SOURCE is the name or URL that claims give as
+		Use: "source", Short: "Compare, register, inspect, retract and reinstate sources",
+		Long: `Compare, register, inspect, retract and reinstate sources. SOURCE is the name or URL that claims give as
 their source, or its full or short hash.`,
-		Example: `  stemectl source show "Ozempic label"
+		Example: `  stemectl source list
+  stemectl source show "Ozempic label"
   stemectl source impact "Ozempic label"`,
 	}
-	cmd.AddCommand(sourceRegisterCommand(a), sourceShowCommand(a), sourceImpactCommand(a), sourceStatusCommand(a, true), sourceStatusCommand(a, false))
+	cmd.AddCommand(sourceListCommand(a), sourceRegisterCommand(a), sourceShowCommand(a), sourceImpactCommand(a), sourceStatusCommand(a, true), sourceStatusCommand(a, false))
 	return cmd
 }
 
@@ -99,7 +100,7 @@ func sourceStatusCommand(a *app, retract bool) *cobra.Command {
 
 func sourceShowCommand(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "show SOURCE", Short: "Show what is known about a source", SuggestFor: []string{"list"},
+		Use: "show SOURCE", Short: "Show what is known about a source",
 		Example: `  stemectl source show "Ozempic label"`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			h, err := a.sourceArg(cmd, args[0])

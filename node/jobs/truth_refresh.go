@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"math"
 	"slices"
 	"time"
 
@@ -163,7 +164,12 @@ func (l *learner) due(view *index.View, quiet bool) (bool, error) {
 	applied := view.Applied().Index
 	more := view.Count() - l.claims
 	grown := float64(more) > truthGrowth*float64(l.claims) || more > 0 && view.Count() <= truthSmall
-	settled := quiet && more > 0 && (l.midway || float64(more) > truthSettled*float64(l.claims))
+	// An edition, an undo or the retraction of a source can withdraw many claims and add none.
+	steps, _, err := view.Records(assertion.Position{Index: l.index, Offset: math.MaxUint16}, 1, assertion.KindImportStep, assertion.KindSourceStatus)
+	if err != nil {
+		return false, err
+	}
+	settled := quiet && (len(steps) > 0 || more > 0 && (l.midway || float64(more) > truthSettled*float64(l.claims)))
 	upgraded := !l.bySource && view.Format() >= truth.SourcesFormat
 	return labelled || renamed || grown || settled || upgraded || applied > l.index && time.Since(l.at) > truthAge, nil
 }

@@ -93,4 +93,9 @@ func TestTheEndOfAnImportIsLearnt(t *testing.T) {
 			t.Errorf("%+v: due %v, %v", c, due, err)
 		}
 	}
+	l := learner{index: h.log.Entries, claims: truthSmall + 1, at: time.Now()}
+	h.write(&assertion.SourceStatus{Source: assertion.Hash(claimtest.Agent("first")), Retracted: true, Reason: "a test"})
+	if due, err := l.due(h.view(), true); !due || err != nil {
+		t.Errorf("after the retraction of a source: due %v, %v", due, err)
+	}
 }

@@ -142,7 +142,7 @@ func TestEveryRouteByEveryKindOfKey(t *testing.T) {
 var openToScopedKeys = []string{
 	"/v1/lenses", "/v1/assert/prepare", "/v1/admission/status", "/v1/assertions/{hash}", "/v1/trace/{hash}", "/v1/hashes/{prefix}",
 	"/v1/texts/prepare", "/v1/texts/extract", "/v1/forget/prepare",
-	"/v1/directory", "/v1/find", "/v1/table", "/v1/verdicts", "/v1/lint", "/v1/search", "/v1/spellings",
+	"/v1/directory", "/v1/find", "/v1/table", "/v1/source-report", "/v1/verdicts", "/v1/lint", "/v1/search", "/v1/spellings",
 }
 
 // wanted is the code with which a kind of key is refused, "" if it is let

@@ -92,6 +92,8 @@ def test_sources_and_aliases(db: Client, key: Key, name: str) -> None:
     db.register_source(name, title="Annual report")
     db.assert_claim(Claim(name, "p", 1, name).sign(key))
     assert "Annual report" in [source["title"] for source in db.sources()["sources"]]
+    (summary,) = db.source_report(name)["sources"]
+    assert (summary["name"], summary["claims"]) == ("Annual report", 1)
     assert db.impact(source_hash(name))["questions"][0]["subject"] == name
     db.retract_source(source_hash(name), "forged")
     assert values(db, name) == []

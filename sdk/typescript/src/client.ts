@@ -1,4 +1,5 @@
 import { assertBatch, type Claims } from "./http/batch.js";
+import { sourceReportOf } from "./http/source-report.js";
 import { tableLines } from "./http/table.js";
 import { type Call, type CallOptions, Transport, type TransportOptions } from "./http/transport.js";
 import { type Change, watch } from "./http/watch.js";
@@ -278,6 +279,11 @@ export class Client {
     options?: CallOptions,
   ): Promise<Answer<"/v1/sources/{hash}">> {
     return this.#read(fill("/v1/sources/{hash}", hash), query, options);
+  }
+
+  /** What each source covers and how it has done, the most reliable first. */
+  sourceReport(query?: Query<"/v1/source-report">, options?: CallOptions): Promise<Schemas["SourceReport"]> {
+    return sourceReportOf(this.#transport.stream({ ...options, path: "/v1/source-report", ...this.#fresh(query) }));
   }
 
   /** What rests on a source, and which answers would change without it. */

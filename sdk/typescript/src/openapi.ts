@@ -1325,6 +1325,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/source-report": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * What each source covers and how it has done, the most reliable first
+         * @description Reads every question of one state, and answers in NDJSON: an empty SourceReportLine each second, and then one with the report or an error. With authentication on: the role read-only.
+         */
+        get: operations["sourceReport"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/sources": {
         parameters: {
             query?: never;
@@ -4351,6 +4371,37 @@ export interface components {
             /** @description Meant for people, and has at most 2048 bytes in NFC. */
             uri: string;
         };
+        /** @description A source that another one seems to copy. */
+        SourceCopy: {
+            /** @description Counts the questions on which the copy is derived from this source and says the same. */
+            declared?: number;
+            hash: components["schemas"]["Hash"];
+            name: string;
+            /** @description That of a dependence which was learnt from shared mistakes. It does not say which of the two copies, and both may copy a third. */
+            probability?: number;
+        };
+        /** @description An edition of a source. An API key with a prefix sees only its date. */
+        SourceEdition: {
+            /** @description The name that the importer gave for it. */
+            file?: string;
+            /** @description The id of the import that made it. */
+            import?: components["schemas"]["Hash"];
+            /** @description Its date, in Unix seconds. */
+            timestamp: number;
+        };
+        /** @description How a source has done, on one predicate or on all. */
+        SourceFigures: {
+            /** @description Counts those on which at least half of these sources say the same. */
+            agreed: number;
+            /** @description `agreed` divided by `compared`. It is absent if nothing was compared. */
+            agreement?: number;
+            /** @description Counts its current claims. */
+            claims: number;
+            /** @description Counts the questions on which an independent source confirms or contradicts it. */
+            compared: number;
+            /** @description What the truth lens has learnt, if anything. */
+            reliability?: number;
+        };
         /** @description A source as it is sent. It needs `hash`, `content` or both. */
         SourceInput: {
             /** @description The source's text, at most 1048576 bytes of UTF-8, or empty. If it is given, `hash` is its BLAKE3-256, so that a reader can check it. */
@@ -4363,6 +4414,40 @@ export interface components {
             title?: string;
             /** @description Meant for people, and has at most 2048 bytes in NFC. */
             uri?: string;
+        };
+        /** @description How a source has done on one predicate. */
+        SourcePredicate: {
+            /** @description Counts those on which at least half of these sources say the same. */
+            agreed: number;
+            /** @description `agreed` divided by `compared`. It is absent if nothing was compared. */
+            agreement?: number;
+            /** @description Counts its current claims. */
+            claims: number;
+            /** @description Counts the questions on which an independent source confirms or contradicts it. */
+            compared: number;
+            /** @description Counts those that it has current claims on. */
+            entities: number;
+            predicate: string;
+            /** @description What the truth lens has learnt, if anything. */
+            reliability?: number;
+        };
+        /** @description Compares the sources of one state. */
+        SourceReport: {
+            index: number;
+            /** @description What was sampled, left out or not learnt. */
+            notes?: string[];
+            /** @description Come with the most reliable first, and then by their agreement. Those with fewer than ten compared questions come after all others. */
+            sources: components["schemas"]["SourceSummary"][];
+            /** @description Counts the sources, including those beyond the limit. */
+            total: number;
+            /** @description Names the model that reliabilities and learnt copies come from. */
+            truth_hash?: components["schemas"]["Hash"];
+        };
+        /** @description One line of GET /v1/source-report. The last has the report or an error, and those before it are empty and only keep the connection alive. */
+        SourceReportLine: {
+            /** @description Why there is no report. */
+            error?: string;
+            report?: components["schemas"]["SourceReport"];
         };
         /** @description Answers GET /v1/sources/{hash}. */
         SourceResponse: {
@@ -4391,6 +4476,40 @@ export interface components {
             reason: string;
             retracted: boolean;
             source: components["schemas"]["Hash"];
+        };
+        /** @description What one source covers and how it has done. */
+        SourceSummary: {
+            /** @description Counts those on which at least half of these sources say the same. */
+            agreed: number;
+            /** @description `agreed` divided by `compared`. It is absent if nothing was compared. */
+            agreement?: number;
+            /** @description Counts its current claims. */
+            claims: number;
+            /** @description Counts the questions on which an independent source confirms or contradicts it. */
+            compared: number;
+            /** @description The sources that it seems to copy, at most ten, the declared ones first. */
+            copies?: components["schemas"]["SourceCopy"][];
+            /** @description Its latest one, if it has any. */
+            edition?: components["schemas"]["SourceEdition"];
+            /** @description Counts those that it has current claims on, each once under all of its names. */
+            entities: number;
+            hash: components["schemas"]["Hash"];
+            /** @description Counts those that `copies` leaves out. */
+            more_copies?: number;
+            name: string;
+            /** @description Come in the order of their main names. */
+            predicates: components["schemas"]["SourcePredicate"][];
+            /** @description What the truth lens has learnt, if anything. */
+            reliability?: number;
+            /**
+             * @description Signer if `reliability` was not learnt from this source alone.
+             * @enum {string}
+             */
+            reliability_of?: "source" | "signer";
+            /** @description None of its claims count. */
+            retracted?: boolean;
+            /** @description The key whose record is shown: that of the latest edition, or else the first that cited the source, preferring keys with ten or more claims on it. */
+            signer?: components["schemas"]["AgentID"];
         };
         /** @description Answers GET /v1/sources. */
         SourcesResponse: {
@@ -8063,6 +8182,54 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["SkepticResponse"];
+                };
+            };
+        };
+    };
+    sourceReport: {
+        parameters: {
+            query?: {
+                /**
+                 * @description Only subjects with this prefix; a final `*` is optional. Default: all in the key's scope.
+                 * @example Sema*
+                 */
+                subject?: string;
+                /** @description Only this predicate, under all of its names. */
+                predicate?: string;
+                /** @description Only this source, compared with all others. */
+                source_hash?: string;
+                /** @description The same by the source's text; instead of `source_hash`. */
+                source?: string;
+                /**
+                 * @description The number of sources. Default: all.
+                 * @example 10
+                 */
+                limit?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The lines of the report. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/x-ndjson": string;
                 };
             };
         };

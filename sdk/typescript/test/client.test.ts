@@ -103,6 +103,10 @@ test("things are found without their names", async () => {
   };
   for (const [name, answer] of Object.entries(answers)) assert.ok(JSON.stringify(answer)?.includes(subject), name);
   assert.deepEqual(
+    (await db.sourceReport({ source: "list", predicate: "price" })).sources.map((source) => source.claims),
+    [1],
+  );
+  assert.deepEqual(
     (await db.describe(subject)).answers.map((entry) => entry.predicate),
     ["price"],
   );

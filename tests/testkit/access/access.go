@@ -41,6 +41,7 @@ func Expected() map[string]auth.Access {
 		"POST /v1/search":               auth.Read,
 		"GET /v1/answer":                auth.Read,
 		"GET /v1/skeptic":               auth.Read,
+		"GET /v1/source-report":         auth.Read,
 		"GET /v1/sources":               auth.Read,
 		"GET /v1/sources/{hash}":        auth.Read,
 		"GET /v1/sources/{hash}/impact": auth.Read,

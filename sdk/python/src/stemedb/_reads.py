@@ -10,6 +10,7 @@ from . import _normalize, _watch, types
 from ._cluster import Cluster
 from ._http import Call, encode_json, read_json, segment
 from ._io import Reply
+from ._source_report import read_source_report
 from .errors import InvalidError, UnreachableError
 from .options import Consistency, Filters, Page, Read, Search, Time
 from .table import Table, read_table
@@ -270,6 +271,20 @@ class Reads:
     async def sources(self, **options: Unpack[Page]) -> types.SourcesResponse:
         """Return a page of the registered sources."""
         return await self._get(types.SourcesResponse, "/v1/sources", options)
+
+    async def source_report(
+        self,
+        source: str | None = None,
+        *,
+        subject: str | None = None,
+        predicate: str | None = None,
+        limit: int | None = None,
+        **options: Unpack[Consistency],
+    ) -> types.SourceReport:
+        """Return what each source covers and how it has done, the most reliable first."""
+        query = {"source": source, "subject": subject, "predicate": predicate, "limit": limit}
+        call = Call("GET", "/v1/source-report", {**query, **options}, fresh=True)
+        return await self._cluster.send(call, read_source_report)
 
     async def impact(
         self, source_hash: str, *, lens: str | None = None, **options: Unpack[Page]

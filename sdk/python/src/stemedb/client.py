@@ -130,6 +130,7 @@ class Client:
     decisions = blocking(AsyncClient.decisions)
     trace = blocking(AsyncClient.trace)
     sources = blocking(AsyncClient.sources)
+    source_report = blocking(AsyncClient.source_report)
     impact = blocking(AsyncClient.impact)
     trust = blocking(AsyncClient.trust)
     node_keys = blocking(AsyncClient.node_keys)

@@ -654,12 +654,47 @@ class SourceContent(TypedDict):
     content: NotRequired[str]
 
 
+class SourceCopy(TypedDict):
+    name: str
+    hash: Hash
+    declared: NotRequired[int]
+    probability: NotRequired[float]
+
+
+SourceEdition = TypedDict(
+    "SourceEdition",
+    {
+        "timestamp": int,
+        "import": NotRequired[Hash],
+        "file": NotRequired[str],
+    },
+)
+
+
+class SourceFigures(TypedDict):
+    claims: int
+    compared: int
+    agreed: int
+    agreement: NotRequired[float]
+    reliability: NotRequired[float]
+
+
 class SourceInput(TypedDict):
     hash: NotRequired[Hash]
     uri: NotRequired[str]
     title: NotRequired[str]
     source_class: NotRequired[SourceClass]
     content: NotRequired[str]
+
+
+class SourcePredicate(TypedDict):
+    predicate: str
+    entities: int
+    claims: int
+    compared: int
+    agreed: int
+    agreement: NotRequired[float]
+    reliability: NotRequired[float]
 
 
 class SourceResponse(TypedDict):
@@ -680,6 +715,24 @@ class SourceStatusContent(TypedDict):
     source: Hash
     retracted: bool
     reason: str
+
+
+class SourceSummary(TypedDict):
+    name: str
+    hash: Hash
+    retracted: NotRequired[bool]
+    entities: int
+    claims: int
+    compared: int
+    agreed: int
+    agreement: NotRequired[float]
+    reliability: NotRequired[float]
+    edition: NotRequired[SourceEdition]
+    signer: NotRequired[AgentID]
+    reliability_of: NotRequired[Literal["source", "signer"]]
+    predicates: list[SourcePredicate]
+    copies: NotRequired[list[SourceCopy]]
+    more_copies: NotRequired[int]
 
 
 class Spelling(TypedDict):
@@ -1461,6 +1514,19 @@ class Source(TypedDict):
     content_bytes: int
     changes: list[SourceChange]
     registration: NotRequired[Commit]
+
+
+class SourceReport(TypedDict):
+    sources: list[SourceSummary]
+    total: int
+    truth_hash: NotRequired[Hash]
+    notes: NotRequired[list[str]]
+    index: int
+
+
+class SourceReportLine(TypedDict):
+    report: NotRequired[SourceReport]
+    error: NotRequired[str]
 
 
 class SourcesResponse(TypedDict):

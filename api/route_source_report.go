@@ -1,0 +1,57 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"net/http"
+	"slices"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
+)
+
+func sourceReportRoute() route {
+	return route{
+		method: http.MethodGet, path: "/v1/source-report", access: auth.Read, scope: optionalPrefix, endpoint: "source_report", handler: (*Server).sourceReport,
+		id: "sourceReport", tag: tagKnowledge, summary: "What each source covers and how it has done, the most reliable first",
+		description: "Reads every question of one state, and answers in NDJSON: an empty SourceReportLine each second, and then one with the report or an error.",
+		params: slices.Concat([]paramDoc{
+			subjectPrefixParam(),
+			{in: inQuery, name: "predicate", schema: nameSchema, description: "Only this predicate, under all of its names."},
+			{in: inQuery, name: "source_hash", schema: hashSchema, description: "Only this source, compared with all others."},
+			{in: inQuery, name: "source", schema: nameSchema, description: "The same by the source's text; instead of `source_hash`."},
+			{in: inQuery, name: "limit", schema: fmt.Sprintf(`{"type":"integer","minimum":1,"maximum":%d}`, math.MaxInt32), example: "10",
+				description: "The number of sources. Default: all."},
+		}, consistencyParams()),
+		answers: []answerDoc{{http.StatusOK, "The lines of the report.", v1.MediaNDJSON, ""}},
+		codes:   append(readCodes(), v1.CodeOverloaded),
+	}
+}
+
+// sourceReport is GET /v1/source-report.
+func (s *Server) sourceReport(c *call) error {
+	var selected assertion.Filter
+	c.query.narrow(&selected)
+	if c.query.Has("predicate") && c.query.Get("predicate") == "" {
+		c.query.refuse(fault.Invalid("predicate", "empty", "name one, or leave the parameter out"))
+	}
+	request := query.SourceReportRequest{Prefix: c.subjectPrefix(), Predicate: norm.NFC.String(c.query.Get("predicate")), Source: selected.Source,
+		Limit: c.query.number("limit", 0, 1, math.MaxInt32)}
+	return s.servePass(c, func(r query.Reader) (func() error, error) {
+		return func() error {
+			return s.sendLines(c, func(ctx context.Context, send func(any) error) error {
+				report, err := r.SourceReport(ctx, request)
+				if err != nil {
+					return err
+				}
+				return send(v1.SourceReportLine{Report: report})
+			})
+		}, nil
+	})
+}

@@ -1,0 +1,192 @@
+package query
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/truth"
+)
+
+// maxListedCopies bounds SourceSummary.Copies.
+const maxListedCopies = 10
+
+// SourceReportRequest asks how the sources have done on the subjects with a prefix.
+type SourceReportRequest struct {
+	Prefix string
+	// Predicate and Source, if set, are the only ones to report on.
+	Predicate string
+	Source    *assertion.Hash
+	// Limit is 0 for all sources.
+	Limit int
+}
+
+// Index is the log index of the state that the Reader sees.
+func (r Reader) Index() uint64 { return r.index() }
+
+// SourceReport resolves every question and sums up each source. It may take longer than other
+// reads, so it has a context of its own.
+func (r Reader) SourceReport(ctx context.Context, req SourceReportRequest) (*v1.SourceReport, error) {
+	r.ctx = ctx
+	tally, err := r.tallySources(req)
+	if err != nil {
+		return nil, err
+	}
+	out := &v1.SourceReport{Sources: []v1.SourceSummary{}, Notes: tally.notes(), Index: r.index()}
+	model, err := r.modelForReport(out)
+	if err != nil {
+		return nil, err
+	}
+	for _, source := range tally.sources {
+		source.summarize(model, req.Predicate != "")
+	}
+	ranked := slices.DeleteFunc(slices.Collect(maps.Values(tally.sources)), func(s *sourceTally) bool { return !tally.wants(s.Hash) })
+	slices.SortFunc(ranked, moreReliable)
+	if out.Total = len(ranked); req.Limit > 0 {
+		ranked = firstN(ranked, req.Limit)
+	}
+	learnt := learntCopies(model)
+	for _, source := range ranked {
+		if err := r.addCopies(tally, source, learnt[truth.Speaker{Agent: source.signer, Source: source.Hash}]); err != nil {
+			return nil, err
+		}
+		out.Sources = append(out.Sources, source.SourceSummary)
+	}
+	return out, nil
+}
+
+// modelForReport returns the model that a report may show, or an empty one, and notes what it rests on.
+func (r Reader) modelForReport(out *v1.SourceReport) (*truth.Model, error) {
+	note := func(format string, args ...any) { out.Notes = append(out.Notes, fmt.Sprintf(format, args...)) }
+	if r.scope != "" {
+		note("reliability is learnt from all subjects, so a key with a prefix sees only agreement and declared copies")
+		return &truth.Model{}, nil
+	}
+	model, err := r.truth()
+	if err != nil {
+		return nil, err
+	}
+	if model == nil {
+		note("no reliability has been learnt yet, so the order is by agreement")
+		return &truth.Model{}, nil
+	}
+	out.TruthHash = new(model.Hash())
+	if model.Truncated {
+		note("reliability was learnt from a sample of %d claims", model.Claims)
+	}
+	if !model.BySource() {
+		note("reliability is learnt only for signers until the command format is %d", truth.SourcesFormat)
+	}
+	later, _, err := r.view.Feed(EndOf(model.Index), 1, assertion.KindAssertion)
+	if len(later) > 0 {
+		note("reliability was learnt at log index %d, before the newest claims", model.Index)
+	}
+	return model, err
+}
+
+// summarize completes the figures of a source. With onePredicate, its reliability is the one there.
+func (s *sourceTally) summarize(model *truth.Model, onePredicate bool) {
+	s.Predicates = make([]v1.SourcePredicate, 0, len(s.predicates))
+	if len(s.signers) == 0 {
+		return
+	}
+	if s.Edition == nil {
+		s.signer = s.mainSigner()
+	}
+	speaker := truth.Speaker{Agent: s.signer, Source: s.Hash}
+	standing, known := model.Standing(speaker)
+	for _, name := range slices.Sorted(maps.Keys(s.predicates)) {
+		p := *s.predicates[name]
+		if rate, ok := model.RateOn(speaker, name); ok && p.Compared > 0 {
+			p.Reliability = &rate
+		}
+		p.Agreement = agreementOf(p.SourceFigures)
+		s.Predicates = append(s.Predicates, p)
+	}
+	s.Signer, s.Agreement = &s.signer, agreementOf(s.SourceFigures)
+	if onePredicate && len(s.Predicates) == 1 {
+		s.Reliability = s.Predicates[0].Reliability
+	} else if known && s.Compared > 0 {
+		s.Reliability = &standing.Rate
+	}
+	if s.Reliability != nil {
+		if s.ReliabilityOf = v1.ReliabilityOfSigner; standing.Own {
+			s.ReliabilityOf = v1.ReliabilityOfSource
+		}
+	}
+}
+
+func agreementOf(f v1.SourceFigures) *float64 {
+	if f.Compared == 0 {
+		return nil
+	}
+	return new(float64(f.Agreed) / float64(f.Compared))
+}
+
+// mainSigner is the signer whose record stands for a source without editions. A later one cannot take
+// its place, however often it cites the source.
+func (s *sourceTally) mainSigner() assertion.AgentID {
+	return slices.MinFunc(s.signers, func(a, b sourceSigner) int {
+		return cmp.Or(cmp.Compare(min(b.claims/truth.MinVoices, 1), min(a.claims/truth.MinVoices, 1)), a.first.Compare(b.first))
+	}).agent
+}
+
+// moreReliable is the order of a report.
+func moreReliable(a, b *sourceTally) int {
+	figure := func(f *float64) float64 {
+		if f == nil {
+			return -1
+		}
+		return *f
+	}
+	return cmp.Or(cmp.Compare(min(b.Compared/truth.MinVoices, 1), min(a.Compared/truth.MinVoices, 1)),
+		cmp.Compare(figure(b.Reliability), figure(a.Reliability)), cmp.Compare(figure(b.Agreement), figure(a.Agreement)),
+		cmp.Compare(b.Compared, a.Compared), cmp.Compare(b.Claims, a.Claims), cmp.Compare(a.Name, b.Name), bytes.Compare(a.Hash[:], b.Hash[:]))
+}
+
+// learntCopies has, for each signer on a source, the other sources that it shares mistakes with.
+func learntCopies(model *truth.Model) map[truth.Speaker][]learntCopy {
+	learnt := map[truth.Speaker][]learntCopy{}
+	model.Dependent(func(a, b truth.Speaker, probability float64) {
+		if a.Source != b.Source {
+			learnt[a] = append(learnt[a], learntCopy{b, probability})
+		}
+	})
+	return learnt
+}
+
+type learntCopy struct {
+	truth.Speaker
+	probability float64
+}
+
+// addCopies lists whom a source seems to copy. What was learnt is left out where the other source
+// declares itself the copy, or where somebody else has cited that source.
+func (r Reader) addCopies(tally *sourcesTally, s *sourceTally, learnt []learntCopy) (err error) {
+	copies := map[assertion.Hash]v1.SourceCopy{}
+	for hash, questions := range s.copied {
+		copies[hash] = v1.SourceCopy{Hash: hash, Declared: questions}
+	}
+	for _, l := range learnt {
+		if other := tally.sources[l.Source]; other != nil && other.signer == l.Agent && other.copied[s.Hash] <= s.copied[l.Source] {
+			copies[l.Source] = v1.SourceCopy{Hash: l.Source, Declared: s.copied[l.Source], Probability: l.probability}
+		}
+	}
+	s.Copies = firstN(slices.SortedFunc(maps.Values(copies), func(a, b v1.SourceCopy) int {
+		return cmp.Or(cmp.Compare(b.Declared, a.Declared), cmp.Compare(b.Probability, a.Probability), bytes.Compare(a.Hash[:], b.Hash[:]))
+	}), maxListedCopies)
+	s.MoreCopies = len(copies) - len(s.Copies)
+	for i := 0; i < len(s.Copies) && err == nil; i++ {
+		if c := &s.Copies[i]; tally.sources[c.Hash] != nil {
+			c.Name = tally.sources[c.Hash].Name
+		} else {
+			c.Name, _, err = r.nameOfSource(c.Hash, nil)
+		}
+	}
+	return cmp.Or(err, r.ctx.Err())
+}

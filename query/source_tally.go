@@ -1,0 +1,234 @@
+package query
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// The bounds of what a report on sources holds in memory.
+const (
+	maxReportedSources = 100_000
+	// maxSourceDetails bounds, over all sources, their predicates and the sources that they copy.
+	maxSourceDetails = 500_000
+	// maxSourceSigners bounds the signers of one source that are told apart, the earliest first.
+	maxSourceSigners = 16
+)
+
+// sourcesTally sums up the stances of sources, entity by entity.
+type sourcesTally struct {
+	sources map[assertion.Hash]*sourceTally
+	// only, if not nil, is the one source whose predicates are wanted.
+	only    *assertion.Hash
+	details int
+	// What was left out: sources, details, questions with too many claims, and entities with too
+	// many predicates.
+	moreSources, moreDetails bool
+	truncated, wide          int
+}
+
+// sourceTally is the summary of one source, and what is needed to complete it.
+type sourceTally struct {
+	v1.SourceSummary
+	lastEntity string
+	predicates map[string]*v1.SourcePredicate
+	copied     map[assertion.Hash]int
+	signers    []sourceSigner
+	// signer is the one whose record stands for the source. An edition decides that, if there is one.
+	signer assertion.AgentID
+}
+
+type sourceSigner struct {
+	agent  assertion.AgentID
+	first  assertion.Position
+	claims int
+}
+
+// entityStances is what the sources say on one entity.
+type entityStances struct {
+	predicates []string
+	stances    [][]lens.Stance
+	truncated  int
+	wide       bool
+}
+
+// tallySources goes through all questions that a request selects.
+func (r Reader) tallySources(req SourceReportRequest) (*sourcesTally, error) {
+	a := Ask{Filter: Under(req.Prefix, ""), Aliases: true}
+	entities, err := r.tableEntities(a, false)
+	if err != nil {
+		return nil, err
+	}
+	t := &sourcesTally{sources: map[assertion.Hash]*sourceTally{}, only: req.Source}
+	err = inOrder(r, entities, batchCells/stancesPerBatch, func(r Reader, name string) (entityStances, error) {
+		return r.stancesOn(a.about(name, req.Predicate))
+	}, func(name string, e entityStances) error {
+		if t.truncated += e.truncated; e.wide {
+			t.wide++
+		}
+		for i, stances := range e.stances {
+			for _, stance := range stances {
+				source, err := t.source(r, stance.Source, stance.Claims[0].SourceMetadata)
+				if err != nil {
+					return err
+				}
+				if source != nil {
+					t.add(source, name, e.predicates[i], stance)
+				}
+			}
+		}
+		return nil
+	})
+	if err != nil || req.Prefix != "" || req.Predicate != "" {
+		return t, err
+	}
+	// Registered sources are listed even if nothing of theirs counts.
+	registered, err := r.view.Sources(nil, maxReportedSources+1)
+	for _, hash := range registered {
+		if err == nil && t.wants(hash) {
+			_, err = t.source(r, hash, nil)
+		}
+	}
+	return t, err
+}
+
+// stancesPerBatch is how many entities a batch of the pass has. They hold on to their claims.
+const stancesPerBatch = 32
+
+// stancesOn reads the questions of an entity as answers do: the one that a names, or else all.
+func (r Reader) stancesOn(a Ask) (e entityStances, err error) {
+	predicates, complete := []string{a.Filter.Predicate}, true
+	if a.Filter.Predicate == "" {
+		if predicates, complete, err = r.statedPredicates(a); err != nil {
+			return e, err
+		}
+	}
+	if e.predicates, err = r.mainPredicates(predicates); err != nil {
+		return e, err
+	}
+	if err := r.readAhead(a, e.predicates); err != nil {
+		return e, err
+	}
+	e.wide = !complete
+	for _, predicate := range e.predicates {
+		q, err := r.input(a.about(a.Filter.Subject, predicate), lens.NeedsClaims)
+		if err != nil {
+			return e, err
+		}
+		if e.stances = append(e.stances, q.Stances()); q.Truncated {
+			e.truncated++
+		}
+	}
+	return e, nil
+}
+
+// source returns the tally of a source, or nil if there is no room for another.
+func (t *sourcesTally) source(r Reader, hash assertion.Hash, metadata json.RawMessage) (s *sourceTally, err error) {
+	if s = t.sources[hash]; s != nil {
+		return s, nil
+	}
+	if len(t.sources) >= maxReportedSources && (t.only == nil || hash != *t.only) {
+		t.moreSources = t.only == nil
+		return nil, nil
+	}
+	s = &sourceTally{SourceSummary: v1.SourceSummary{Hash: hash}, predicates: map[string]*v1.SourcePredicate{}}
+	if s.Name, s.Retracted, err = r.nameOfSource(hash, metadata); err != nil {
+		return nil, err
+	}
+	edition, err := r.view.Edition(hash, r.at)
+	if t.sources[hash] = s; edition != nil {
+		s.signer, s.Edition = edition.Entry.AgentID, &v1.SourceEdition{Timestamp: edition.Entry.Timestamp}
+		if r.scope == "" {
+			s.Edition.Import, s.Edition.File = &edition.Entry.Import, edition.Entry.File
+		}
+	}
+	return s, err
+}
+
+// nameOfSource prefers the registered name to the one in a claim's metadata, which is only one signer's.
+func (r Reader) nameOfSource(hash assertion.Hash, metadata json.RawMessage) (name string, retracted bool, err error) {
+	record, err := r.view.Source(hash)
+	source := fromSource(hash, &record)
+	if name = source.Title; name == "" {
+		name = v1.SourceName(hash, metadata, func() string { return source.URI })
+	}
+	return name, source.Status == v1.SourceRetracted, cmp.Or(err, r.ctx.Err())
+}
+
+func (t *sourcesTally) wants(source assertion.Hash) bool { return t.only == nil || source == *t.only }
+
+// room takes one of the details that a report may hold.
+func (t *sourcesTally) room() bool {
+	t.details++
+	t.moreDetails = t.details > maxSourceDetails
+	return !t.moreDetails
+}
+
+func (t *sourcesTally) add(s *sourceTally, entity, predicate string, stance lens.Stance) {
+	if s.lastEntity != entity {
+		s.lastEntity = entity
+		s.Entities++
+	}
+	addStance(&s.SourceFigures, stance)
+	if s.predicates[predicate] == nil && t.wants(s.Hash) && t.room() {
+		s.predicates[predicate] = &v1.SourcePredicate{Predicate: predicate}
+	}
+	if p := s.predicates[predicate]; p != nil {
+		p.Entities++
+		addStance(&p.SourceFigures, stance)
+	}
+	if stance.Origin != stance.Source && (s.copied[stance.Origin] > 0 || t.room()) {
+		if s.copied == nil {
+			s.copied = map[assertion.Hash]int{}
+		}
+		s.copied[stance.Origin]++
+	}
+	for _, c := range stance.Claims {
+		for i := range c.Signatures {
+			s.signedBy(c.Signatures[i].AgentID, c.SignatureCommits[i].Position)
+		}
+	}
+}
+
+func addStance(f *v1.SourceFigures, stance lens.Stance) {
+	if f.Claims += len(stance.Claims); stance.Compared() {
+		f.Compared++
+	}
+	if stance.Agrees() {
+		f.Agreed++
+	}
+}
+
+func (s *sourceTally) signedBy(agent assertion.AgentID, at assertion.Position) {
+	i := slices.IndexFunc(s.signers, func(known sourceSigner) bool { return known.agent == agent })
+	if i < 0 {
+		s.signers = append(s.signers, sourceSigner{agent, at, 1})
+		slices.SortStableFunc(s.signers, func(a, b sourceSigner) int { return a.first.Compare(b.first) })
+		s.signers = firstN(s.signers, maxSourceSigners)
+	} else if s.signers[i].claims++; at.Compare(s.signers[i].first) < 0 {
+		s.signers[i].first = at
+	}
+}
+
+// notes say what the bounds have left out.
+func (t *sourcesTally) notes() (notes []string) {
+	const narrow = "narrow the report by subject, predicate or source"
+	if t.moreSources {
+		notes = append(notes, fmt.Sprintf("there are more than %d sources, and only the first that were met are listed; %s", maxReportedSources, narrow))
+	}
+	if t.moreDetails {
+		notes = append(notes, fmt.Sprintf("only %d predicates and copies of sources are listed, though the totals cover all; %s", maxSourceDetails, narrow))
+	}
+	if t.truncated > 0 {
+		notes = append(notes, fmt.Sprintf("questions of which only the newest %d claims were read: %d", v1.MaxScannedClaims, t.truncated))
+	}
+	if t.wide > 0 {
+		notes = append(notes, fmt.Sprintf("entities of which only %d predicates were read: %d", maxNames, t.wide))
+	}
+	return notes
+}
