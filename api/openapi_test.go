@@ -252,11 +252,11 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/epoch", body: text(t, epoch("x", "2026", &assertion.Hash{1})), headers: bearer}, {target: "/v1/epoch", body: "[]", headers: bearer},
 		},
 		"POST /v1/imports": {
-			{target: "/v1/imports", body: text(t, exampleSteps), headers: bearer}, {target: "/v1/imports", body: `{"steps":[]}`, headers: bearer},
+			{target: "/v1/imports", body: text(t, firstEdition()), headers: bearer}, {target: "/v1/imports", body: `{"steps":[]}`, headers: bearer},
 		},
 		"GET /v1/imports": {{target: "/v1/imports", prepare: importSomething}, {target: "/v1/imports?source_hash=x"}},
 		"GET /v1/imports/{hash}": {
-			{target: "/v1/imports/" + exampleStep().Import.String(), prepare: importSomething}, {target: "/v1/imports/" + strings.Repeat("0", 64)},
+			{target: "/v1/imports/" + assertion.Hash{1}.String(), prepare: importSomething}, {target: "/v1/imports/" + strings.Repeat("0", 64)},
 		},
 		"GET /v1/epochs/{hash}": {
 			{target: "/v1/epochs/" + epoch("x", "2026", nil).Hash().String(), prepare: func(f *fixture) { f.post("/v1/epoch", epoch("x", "2026", nil)) }},
@@ -602,6 +602,11 @@ func TestDocsPage(t *testing.T) {
 	}
 }
 
-var exampleSteps = v1.ImportStepsRequest{Steps: []assertion.ImportStep{*exampleStep()}}
+// firstEdition is a request that makes an edition.
+func firstEdition() v1.ImportStepsRequest {
+	step := assertion.ImportStep{Import: assertion.Hash{1}, Source: assertion.Hash{2}, Action: assertion.ImportEdition, Timestamp: now - 10, Last: true}
+	step.Sign(claimtest.Key("x"))
+	return v1.ImportStepsRequest{Steps: []assertion.ImportStep{step}}
+}
 
-func importSomething(f *fixture) { f.do(http.MethodPost, "/v1/imports", text(f.t, exampleSteps)) }
+func importSomething(f *fixture) { f.do(http.MethodPost, "/v1/imports", text(f.t, firstEdition()), jsonType) }

@@ -27,7 +27,7 @@ BEYOND_SCHEMAS = [
     # Signatures, the clock, and the rules of content.
     r"(unsigned|agent_ownerless|duplicate_signer|signature_\w+|timestamp_in_future) .*",
     r"(subject|predicate|object|vector|source|source_metadata|alias|epoch)_invalid .*",
-    r"(supersession|endorsement|decision|api_key)_invalid .*",
+    r"(supersession|endorsement|decision|api_key|import_step)_invalid .*",
     r"invalid_field ((agents|subjects)\[\d+\]|reason|by|evidence.*)",
     # Strings with a syntax of their own.
     r"(bad_cursor|unknown_lens|batch_empty) .*|invalid_field decay",
