@@ -150,7 +150,7 @@ func (f *importFlags) compare(a *app, cmd *cobra.Command, plan *importer.Plan, s
 	}
 	r := &importResult{Summary: importer.Summary{Rows: plan.Rows, Claims: plan.Claims, Nulls: plan.Nulls, Refused: plan.Refused}, Understood: plan.Understood, DryRun: true}
 	r.Edition, err = importer.Compare(cmd.Context(), plan, keys, importer.Options{Node: c, Snapshot: &f.edition, Speller: c, Adopt: f.adopt,
-		IgnoreQuota: f.ignoreQuota, Warned: func(note string) { fmt.Fprintln(stderr, "note:", note) }})
+		IgnoreQuota: f.ignoreQuota, Budget: f.budget, Warned: func(note string) { fmt.Fprintln(stderr, "note:", note) }})
 	if errors.Is(err, importer.ErrNoEdition) {
 		err = &usageError{err}
 	} else if errors.Is(err, importer.ErrQuota) {

@@ -29,6 +29,8 @@ type importFlags struct {
 	noVouch, ignoreQuota bool
 	snapshot             bool
 	edition              importer.Snapshot
+	// budget is set if several files are imported one after another.
+	budget *importer.Budget
 	// Each of these is VALUE or COLUMN=VALUE.
 	objectTypes, decimalMarks, missing, splits []string
 }

@@ -127,6 +127,18 @@ func TestAnImportLooksAtTheQuotasFirst(t *testing.T) {
 		n.run(secret, line, exitOK, `created +1100\n`)
 	}
 
+	// The command for a job covers all its sources, and an edition costs only what it changes.
+	job, loader := "sources:\n", n.writeKey(nil)
+	for source, count := range map[string]int{"east": 10, "west": 1100} {
+		n.importing(source, rows(source, count))
+		job += fmt.Sprintf("  %s: {file: %[1]s.csv, mapping: {subject_column: item, value_columns: [note], object_type: number}}\n", source)
+	}
+	load := "load " + n.file("job.yaml", job)
+	n.run(loader, load, exitRefused, "nothing was stored.* 1110 claims")
+	n.run(rootSecret, n.run(loader, load+" --dry-run", exitRefused, command), exitOK, "write")
+	n.run(loader, load, exitOK, "west")
+	n.run(n.writeKey(nil), load, exitOK, "west")
+
 	secret := n.writeKey(nil)
 	n.run(secret, n.importing("small", rows("small", 100))+numbers, exitOK, `00Z\nrows +100\n`)
 	many := strings.Replace(n.importing("many", rows("many", 1000)), "--source many", "--source-column item", 1)

@@ -70,6 +70,10 @@ func (f *importFlags) load(a *app, cmd *cobra.Command, path string, o job.Option
 	if err != nil {
 		return err
 	}
+	if !f.ignoreQuota {
+		f.budget = importer.NewBudget()
+		o.Admit = func() error { return f.budget.Check(cmd.Context(), c) }
+	}
 	j, err := job.Open(cmd.Context(), path, o)
 	if err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)

@@ -118,6 +118,9 @@ func Compare(ctx context.Context, plan *Plan, keys *client.Keyring, o Options) (
 	}
 	defer func() { plan.edition = nil }() // which holds all claims in memory
 	return new(r.edition.report), checkQuota(ctx, o.Node, o.IgnoreQuota, r.warn, func(d *demand) error {
+		if o.Budget != nil {
+			d = o.Budget.demand
+		}
 		return d.addRows(ctx, plan, 0, newSigners(keys).existing())
 	})
 }

@@ -78,6 +78,21 @@ func CheckQuota(ctx context.Context, plan *Plan, node Metered, signer assertion.
 	})
 }
 
+// Budget adds up the claims of editions that follow each other, since these share the quota of
+// the API key.
+type Budget struct{ demand *demand }
+
+// NewBudget returns an empty Budget, for Options.
+func NewBudget() *Budget { return &Budget{newDemand()} }
+
+// Check returns ErrQuota if a quota is sure to stop one of the editions.
+func (b *Budget) Check(ctx context.Context, node Metered) error {
+	if b.demand.claims == 0 { // nothing changes, or no quota applies
+		return nil
+	}
+	return checkQuota(ctx, node, false, nil, func(d *demand) error { *d = *b.demand; return nil })
+}
+
 // checkQuota returns ErrQuota if a quota is sure to stop an import, or only warns of that if it
 // is to start anyway. It also warns if the outcome depends on which claims are stored already.
 // warn may be nil, and count is called only if quotas apply.

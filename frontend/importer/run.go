@@ -37,6 +37,8 @@ type Options struct {
 	NoVouch bool
 	// IgnoreQuota starts an import even if a quota is sure to stop it.
 	IgnoreQuota bool
+	// Budget, if set, makes Compare add its claims there instead of checking the quotas itself.
+	Budget *Budget
 	// Node, if set, records the import, so that it can be listed and undone.
 	Node *client.Client
 	// Snapshot, if set, makes the import an edition. It needs Node, and no StatePath.

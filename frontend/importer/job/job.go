@@ -24,6 +24,9 @@ type Options struct {
 	// Keyring is the folder that remembers the times of files.
 	Keyring string
 	TempDir string
+	// Admit, if set, is called once all sources are compared. Its error stops the load before
+	// anything is stored.
+	Admit func() error
 }
 
 // Job is a job file whose files have all been read. It must be closed.

@@ -92,7 +92,10 @@ func (l *load) compare(ctx context.Context) (err error) {
 		r.Sources = append(r.Sources, SourceReport{s.Name, s.Input.Path, summary, s.Plan.Understood, s.Plan.FirstRefusals})
 		r.Changed = r.Changed || summary.Edition.Editions > 0
 	}
-	return nil
+	if l.options.Admit == nil {
+		return nil
+	}
+	return l.options.Admit()
 }
 
 func (l *load) store(ctx context.Context) error {
