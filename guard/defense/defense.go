@@ -71,7 +71,11 @@ func (d *Defense) Inspect(a *assertion.Assertion, s Subject, now uint64) Verdict
 	if r, bold := d.overconfident(a, s); bold {
 		v.Reasons = append(v.Reasons, r)
 	}
-	v.Reasons = append(v.Reasons, d.rules.match(t)...)
+	if passage {
+		v.Reasons = append(v.Reasons, d.rules.matchPassage(t)...)
+	} else {
+		v.Reasons = append(v.Reasons, d.rules.match(t)...)
+	}
 	for i := range v.Reasons {
 		if r := &v.Reasons[i]; s.Vouched && !d.rules.isOperators(r) {
 			r.Action = min(r.Action, Flag)

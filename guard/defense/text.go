@@ -21,9 +21,6 @@ func readText(a *assertion.Assertion) claimText {
 	t := claimText{subject: a.Subject, predicate: a.Predicate}
 	if text, ok := a.Object.Text(); ok {
 		t.object, t.prose = text, true
-		if assertion.IsPassage(a.Predicate) {
-			t.object = text[len(speakerLabel.FindString(text)):]
-		}
 	} else if entity, ok := a.Object.Reference(); ok {
 		t.object = entity
 	}
