@@ -31,6 +31,11 @@ func (r Reader) PrepareForget(req v1.ForgetRequest) (*v1.ForgetResponse, error) 
 		return nil, err
 	}
 	filter := filters[i]
+	if req.Subject != "" {
+		if err := f.decided(filter.Subject, filter.Predicate, rules, req.Value); err != nil {
+			return nil, err
+		}
+	}
 	// What is hidden today may count again after a review, or when its source is reinstated.
 	filter.Lifecycles, filter.Quarantined, filter.Retracted, filter.Superseded = assertion.Lifecycles(), true, true, req.Erase
 	claims, next, err := r.view.Page(filter, cursor, v1.MaxEraseTargets/2) // each may bring a source
@@ -83,7 +88,9 @@ func (f *forgetting) take(claim *assertion.Claim) error {
 	switch {
 	case f.All && f.Erase:
 		return f.takeSource(claim.SourceHash)
-	case f.All || assertion.IsPassage(claim.Predicate):
+	case assertion.IsPassage(claim.Predicate):
+	case f.All:
+		return f.decided(claim.Subject, claim.Predicate, lens.Rules{}, nil)
 	case f.Text != "":
 		return f.saidElsewhere(claim)
 	case textOf(claim) != "":
@@ -93,7 +100,7 @@ func (f *forgetting) take(claim *assertion.Claim) error {
 }
 
 func (f *forgetting) stays(claim *assertion.Claim) error {
-	if !claim.Visible() || claim.SourceRetracted || slices.ContainsFunc(f.out.Others, func(o v1.StillStated) bool { return o.Hash == claim.Hash }) {
+	if !claim.Visible() || claim.SourceRetracted || f.listed(claim.Hash) {
 		return nil
 	}
 	sources, err := f.sourcesOf([]*assertion.Claim{claim}, map[assertion.Hash]string{})
@@ -105,6 +112,24 @@ func (f *forgetting) stays(claim *assertion.Claim) error {
 	return nil
 }
 
+func (f *forgetting) listed(h assertion.Hash) bool {
+	return slices.ContainsFunc(f.out.Others, func(o v1.StillStated) bool { return o.Hash == h })
+}
+
+// decided adds the decision on a question to what stays, since it answers the question even without
+// claims. If a value is given, only a decision for that value counts.
+func (f *forgetting) decided(subject, predicate string, rules lens.Rules, value *assertion.ObjectValue) error {
+	stored, err := f.view.Settlement(subject, predicate)
+	if err != nil || stored == nil || f.Erase {
+		return err
+	}
+	h, err := assertion.EntryHash(stored.Entry)
+	if chosen := *stored.Entry.Value; err == nil && !f.listed(h) && (value == nil || sameValue(rules, *value, chosen)) {
+		f.out.Others = append(f.out.Others, v1.StillStated{Hash: h, Subject: subject, Predicate: predicate, Object: chosen, Source: "a decision"})
+	}
+	return err
+}
+
 // saidElsewhere adds the claims from other sources that agree with one from a text, the newest few.
 func (f *forgetting) saidElsewhere(extracted *assertion.Claim) error {
 	rules, claims, err := f.claimsOn(assertion.Question{Subject: extracted.Subject, Predicate: extracted.Predicate})
@@ -114,7 +139,7 @@ func (f *forgetting) saidElsewhere(extracted *assertion.Claim) error {
 	for _, claim := range firstN(claims, maxOwnClaims) {
 		err = cmp.Or(err, f.stays(claim))
 	}
-	return err
+	return cmp.Or(err, f.decided(extracted.Subject, extracted.Predicate, rules, &extracted.Object))
 }
 
 // takeSource adds a source whose description is merely the name that claims gave it, if all of those

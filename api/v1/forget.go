@@ -38,7 +38,8 @@ type ForgetResponse struct {
 	Index      uint64   `json:"index"`
 }
 
-// StillStated is a claim that forgetting leaves as it is.
+// StillStated is a claim that forgetting leaves as it is. It may also be a decision, which stands until
+// the question is reopened; its source is then "a decision", and its agent is all zeros.
 type StillStated struct {
 	Hash      assertion.Hash        `json:"hash"`
 	Subject   string                `json:"subject"`

@@ -61,6 +61,9 @@ func (c *call) forgotten(ctx context.Context, req v1.ForgetRequest, got *v1.Forg
 			if o.Denies {
 				value = "not " + value
 			}
+			if o.AgentID == (assertion.AgentID{}) {
+				return fmt.Sprintf("%s = %s (settled; an administrator can reopen it)", questionText(o.Subject, o.Predicate), value)
+			}
 			return fmt.Sprintf("%s = %s (from %s; by %s)", questionText(o.Subject, o.Predicate), value, excerpt(o.Source, minValueWidth), c.agentText(ctx, o.AgentID))
 		}))
 	}

@@ -46,6 +46,32 @@ func TestTextsAndForgetting(t *testing.T) {
 	scopedAgent(t, c, "ada", "").Refused(`retract {"all":true}`, "no scope")
 }
 
+func TestATextIsFoundByTheNameOfItsSource(t *testing.T) {
+	ada := scopedAgent(t, clustertest.Start(t, clustertest.Options{Nodes: 1}).Client(), "ada", "home/")
+	id := textIDPattern.FindString(ada.Call(`remember {"text":"The boiler was serviced in May.","source":"house log",
+		"claims":[{"subject":"boiler","predicate":"serviced","value":"May","quote":"serviced in May"}]}`))
+	ada.Call(`remember {"text":"The house has a log store.","source":"survey"}`)
+	ada.Call(`search {"source":"house log"}`, "boiler | serviced = May", "The boiler was serviced")
+	ada.Call(`search {"query":"boiler","source":"house log"}`, "2 hits")
+	ada.Call(`state {"subject":"roof","predicate":"leaks","value":"no","source":"house log"}`)
+	ada.Call(`search {"source":"house log"}`, "roof | leaks", "give one as source: "+id)
+	ada.Call(`search {"source":"`+id+`"}`, "boiler | serviced = May")
+}
+
+func TestForgettingSaysThatADecisionStays(t *testing.T) {
+	ada := scopedAgent(t, clustertest.Start(t, clustertest.Options{Nodes: 1}).Client(), "ada", "home/")
+	const question, stays = `"subject":"gate","predicate":"colour"`, "Still stated: home/gate | colour = green (settled;"
+	id := textIDPattern.FindString(ada.Call(`remember {"text":"The gate is green.","claims":[{` + question + `,"value":"green","quote":"green"}]}`))
+	ada.Call(`state {` + question + `,"value":["red","blue"],"source":"photo"}`)
+	ada.Call(`settle {` + question + `,"value":"green","reason":"seen"}`)
+	if got := ada.Call(`retract {` + question + `,"value":"red"}`); strings.Contains(got, "Still stated") {
+		t.Errorf("the decision is for another value:\n%s", got)
+	}
+	ada.Call(`retract {"text":"`+id+`"}`, stays)
+	ada.Call(`retract {"all":true}`, stays)
+	ada.Call(`retract {`+question+`}`, "retracted nothing", stays)
+}
+
 func TestNothingOfOneScopeShowsInAnother(t *testing.T) {
 	c := clustertest.Start(t, clustertest.Options{Nodes: 1}).Client()
 	mine, other := scopedAgent(t, c, "ada", "east/"), scopedAgent(t, c, "zebra keeper", "west/")

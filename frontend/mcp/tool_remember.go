@@ -9,6 +9,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 )
 
 func rememberTool() tool {
@@ -77,6 +78,39 @@ func (c *call) storePassages(ctx context.Context, text *v1.TextResponse) (lines 
 		lines = append(lines, "quarantined until an administrator approves: "+enumerate(hidden, 0, c.budget/2, oneLine))
 	}
 	return lines, nil
+}
+
+// sourceCalled is the source of a name. Each text is a source of its own whatever its name, so a name that
+// only one text has stands for that text, and otherwise a note lists the texts.
+func (c *call) sourceCalled(ctx context.Context, name string) assertion.Hash {
+	source := client.SourceHash(name)
+	found, err := c.Client.Search(ctx, client.Search{Text: name, Predicate: assertion.PassagePredicate, Limit: maxPageSize})
+	if err != nil {
+		return source // a node without search can still filter by source
+	}
+	var texts []assertion.Hash
+	for _, hit := range found.Hits {
+		if hit.Answer == nil {
+			continue
+		}
+		for _, value := range hit.Answer.Shown {
+			for _, s := range value.Sources {
+				if strings.EqualFold(s.Name, name) && s.Hash != source && !slices.Contains(texts, s.Hash) {
+					texts = append(texts, s.Hash)
+				}
+			}
+		}
+	}
+	if len(texts) == 1 && found.NextCursor == "" {
+		if got, err := c.Client.Query(ctx, client.Query{Subject: c.args.text("subject"), Source: &source, Limit: 1}); err == nil && len(got.Assertions) == 0 {
+			return texts[0]
+		}
+	}
+	if len(texts) > 0 {
+		c.notes = append(c.notes, "Note: this leaves out the texts of that name, each of which is its own source; give one as source: "+
+			enumerate(texts, 0, c.budget/4, assertion.TextID))
+	}
+	return source
 }
 
 // storeQuoting has the node check claims as it checks the reply of a model, and stores the good ones.

@@ -4548,7 +4548,7 @@ export interface components {
             sources: components["schemas"]["Spelling"][];
             subjects: components["schemas"]["Spelling"][];
         };
-        /** @description A claim that forgetting leaves as it is. */
+        /** @description A claim that forgetting leaves as it is. It may also be a decision, which stands until the question is reopened; its source is then "a decision", and its agent is all zeros. */
         StillStated: {
             agent_id: components["schemas"]["AgentID"];
             /** @description The claim denies its value. */
