@@ -7,7 +7,8 @@
 //
 // A failure names the command that repeats the schedule, and a folder with the
 // schedule, the history and the nodes' logs. The schedule is the same each time,
-// but the timing of a run is not.
+// but the timing of a run is not, so a failure may take several runs to reproduce.
+// make test includes two short storms that together contain every kind of fault.
 //
 // # The fault model
 //
@@ -26,6 +27,16 @@
 // seconds; the next event either overlaps it or waits for its end. The network is left alone
 // where docs/design/guarantees.md assumes that members hear of each other: while a node returns with an
 // older copy of its disk, and before a node is taken away during a change of the members.
+//
+// KINDS selects faults by name. These are the faults of the network:
+//
+//   - isolation, partition: one node or a group is cut off.
+//   - one-way-cut, partial-cut: a node can only send or only receive, or loses some of its links.
+//   - loss, delay, stall, reordering: some kinds of messages are disturbed on some links.
+//   - bad-election: the leader is silenced, and the votes of the next election are disturbed.
+//   - late-votes: a candidate receives its last vote after a heartbeat of a newer leader.
+//   - late-transfer: a leader's order to take over arrives late.
+//   - bad-snapshot: a snapshot that a follower needs breaks off or stalls.
 //
 // The planner (Plan) is pure, knows the model, and draws nothing outside it.
 //
