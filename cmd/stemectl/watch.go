@@ -13,9 +13,11 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/webhook"
 )
 
+const webhookSecretVariable = "STEMEDB_WEBHOOK_SECRET"
+
 func watchCommand(a *app) *cobra.Command {
 	var q client.Query
-	var after, since string
+	var after, since, secretFile string
 	var relay webhook.Relay
 	cmd := &cobra.Command{
 		Use: "watch", Short: "Follow changes as they happen, or post them to a webhook", SuggestFor: []string{"tail"},
@@ -24,7 +26,8 @@ the watch continues on the next --url without missing or repeating a change. If 
 restored from a backup, the watch ends with the error history_mismatch.
 
 With --webhook, each change of an answer is posted as JSON. You can watch one question, a subject, a
-prefix or everything. When you run the same command again, it resumes where it stopped.`,
+prefix or everything. When you run the same command again, it resumes where it stopped. With a secret,
+the posts are signed as Standard Webhooks specifies.`,
 		Example: `  stemectl watch --subject Semaglutide --predicate nausea_rate --lens skeptic
   stemectl watch --subject 'Semaglutide*' --webhook http://localhost:8080/changes`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -33,6 +36,15 @@ prefix or everything. When you run the same command again, it resumes where it s
 			}
 			if err := required(relay.URL != "" || relay.StateFile == "", "--state needs --webhook"); err != nil {
 				return err
+			}
+			if err := required(relay.URL != "" || secretFile == "", "--webhook-secret-file needs --webhook"); err != nil {
+				return err
+			}
+			if relay.URL != "" {
+				var err error
+				if relay.Secrets, err = webhookSecrets(secretFile); err != nil {
+					return err
+				}
 			}
 			c, err := a.client()
 			if err != nil {
@@ -57,6 +69,7 @@ prefix or everything. When you run the same command again, it resumes where it s
 	flags.StringVar(&since, "since", "", "time to start at: "+pastTimes)
 	flags.StringVar(&q.Lens, "lens", "", "report only changes of the answer under this lens (default with --webhook: skeptic)")
 	flags.StringVar(&relay.URL, "webhook", "", "post each change of an answer to this URL")
+	flags.StringVar(&secretFile, "webhook-secret-file", "", "file with the whsec_ secrets that sign the posts (default: those in "+webhookSecretVariable+")")
 	flags.StringVar(&relay.StateFile, "state", "", "file that keeps the webhook's progress (default: one in the user's configuration folder)")
 	return cmd
 }
@@ -91,4 +104,23 @@ func postChanges(cmd *cobra.Command, relay *webhook.Relay, after string) error {
 		relay.StateDir = filepath.Join(config, "stemedb", "webhooks")
 	}
 	return relay.Run(cmd.Context(), after)
+}
+
+// webhookSecrets reads a file, or else the environment. With neither, posts are not signed.
+func webhookSecrets(file string) (webhook.Secrets, error) {
+	origin, text := webhookSecretVariable, os.Getenv(webhookSecretVariable)
+	if file != "" {
+		raw, err := os.ReadFile(file)
+		if err != nil {
+			return nil, fmt.Errorf("--webhook-secret-file: %w", err)
+		}
+		origin, text = file, string(raw)
+	} else if text == "" {
+		return nil, nil
+	}
+	secrets, err := webhook.ParseSecrets(text)
+	if err != nil {
+		return nil, &usageError{fmt.Errorf("%s: %w; make one with: echo whsec_$(openssl rand -base64 32)", origin, err)}
+	}
+	return secrets, nil
 }

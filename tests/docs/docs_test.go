@@ -18,7 +18,7 @@ const root = "../.."
 // clientVariables are read by stemectl, pharma-ingest or the deployment, not by
 // the server.
 var clientVariables = []string{
-	settings.ConfigEnv, "STEMEDB_URL", "STEMEDB_API_KEY", "STEMEDB_KEYRING", "STEMEDB_SIGNING_KEY",
+	settings.ConfigEnv, "STEMEDB_URL", "STEMEDB_API_KEY", "STEMEDB_KEYRING", "STEMEDB_SIGNING_KEY", "STEMEDB_WEBHOOK_SECRET",
 	"STEMEDB_IMAGE", "STEMEDB_PORT_1", "STEMEDB_PORT_2", "STEMEDB_PORT_3", "STEMEDB_BIND", "STEMEDB_SUBNET", "STEMEDB_SECRETS",
 	"STEMEDB_HTTPS_PORT", "STEMEDB_STATS_PORT", "STEMEDB_PROMETHEUS_PORT", "STEMEDB_ALERTMANAGER_PORT", "STEMEDB_GRAFANA_PORT", "STEMEDB_METRICS_RETENTION",
 	"STEMEDB_SERVICE_HOST", // what orchestrators make up, as an example

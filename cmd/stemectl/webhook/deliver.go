@@ -59,6 +59,7 @@ func (r *Relay) post(ctx context.Context, body []byte, key string) (retryAfter t
 	}
 	request.Header.Set("Content-Type", v1.MediaJSON)
 	request.Header.Set("Idempotency-Key", key)
+	r.Secrets.sign(request.Header, key, time.Now(), body)
 	// Following a redirect would turn the post into a GET, and lose the change.
 	sender := http.Client{Timeout: postTimeout, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	response, err := sender.Do(request)

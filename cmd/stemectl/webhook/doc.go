@@ -4,4 +4,7 @@
 // diff of that second. What was known at a past second never changes, so a relay that starts
 // again from its state file computes the same changes, and skips those it has posted.
 // It never continues in another cluster, such as a restored one, unless it is told where.
+//
+// Given secrets, it signs each post as Standard Webhooks specifies (sign.go). It never prints a
+// secret or the URL.
 package webhook

@@ -18,6 +18,8 @@ type Relay struct {
 	// Query selects the questions, and names the lens.
 	Query client.Query
 	URL   string
+	// Secrets sign the posts, if there are any.
+	Secrets Secrets
 	// StateFile is where the relay remembers how far it has come. If it is empty, the relay
 	// uses a file in StateDir that is named after the cluster, URL and Query.
 	StateFile, StateDir string
