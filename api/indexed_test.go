@@ -12,7 +12,7 @@ import (
 	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/index/search"
+	"github.com/stemedb/stemedb/index/search/embedding"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -68,7 +68,7 @@ func TestAskingThroughTheSearchIndex(t *testing.T) {
 	prints(t, "without the index", obesity(), "[Liraglutide Orlistat Semaglutide] false")
 	prints(t, "full scans without the index", fullScans.Swap(0), "1")
 
-	follower := f.startSearch(search.Embedder{})
+	follower := f.startSearch(embedding.Service{})
 	checkFindCases(f)
 	prints(t, "referrers", fetched[v1.DescribeResponse](f, "/v1/subjects/obesity").Totals.ReferredBy, "3")
 	prints(t, "a typo", fetched[v1.DescribeResponse](f, "/v1/subjects/Netformin").DidYouMean, "[Metformin]")
@@ -92,7 +92,7 @@ func TestFindingAmountsThroughTheSearchIndex(t *testing.T) {
 	f.record(fact("A", "height", "900 m"), fact("B", "height", "4808 m"), fact("C", "height", "1.2 km"), fact("D", "height", "9000 m"),
 		fact("A", "climbed", "1865-07-14"), fact("B", "climbed", "8 August 1786"), fact("C", "climbed", "1900-01-02"))
 	fullScans := f.shortenScans()
-	f.startSearch(search.Embedder{})
+	f.startSearch(embedding.Service{})
 	for where, want := range map[string]string{
 		"height=1200 m": "[C]", "height=15,774 ft": "[B]", "height<5 km": "[A B C]", "climbed=1786-08-08": "[B]", "climbed<1900": "[A B]",
 	} {

@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/search"
+	"github.com/stemedb/stemedb/index/search/embedding"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
@@ -39,9 +40,9 @@ func (s *followed) DiskTrouble() error {
 }
 
 // searchable switches search on, and waits until what is stored is indexed.
-func searchable(f *fixture) { f.startSearch(search.Embedder{}) }
+func searchable(f *fixture) { f.startSearch(embedding.Service{}) }
 
-func (f *fixture) startSearch(embedder search.Embedder) *followed {
+func (f *fixture) startSearch(embedder embedding.Service) *followed {
 	s := &followed{store: f.store}
 	x := search.Start(s, search.Config{Dir: f.t.TempDir(), Embedder: embedder, Logger: slog.New(slog.DiscardHandler)})
 	f.t.Cleanup(func() { x.Stop(context.Background()) })
@@ -136,7 +137,7 @@ func TestSearchRefuses(t *testing.T) {
 
 func TestSearchSaysWhenItIsBehind(t *testing.T) {
 	f := newFixture(t, func(c *api.Config) { c.RequestTimeout = 2 * time.Second })
-	f.startSearch(search.Embedder{}).paused.Store(true)
+	f.startSearch(embedding.Service{}).paused.Store(true)
 	f.record(coloured("car", "red"))
 	if got := f.search("q=red"); got.Index != 1 || got.SearchIndex != 0 || len(got.Warnings) != 1 {
 		t.Errorf("%+v", got)
@@ -165,7 +166,7 @@ func TestSearchByMeaningFallsBackToWords(t *testing.T) {
 	defer service.Close()
 	f := newFixture(t)
 	f.record(coloured("car", "red"))
-	f.startSearch(search.Embedder{URL: service.URL})
+	f.startSearch(embedding.Service{URL: service.URL})
 	wait.For(t, "a hit by meaning", func() bool {
 		got := f.search("q=automobile")
 		return got.Total == 1 && got.Hits[0].Matched[0].Field == "meaning"

@@ -2,6 +2,7 @@ package query
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -54,7 +55,12 @@ func (e *Engine) Embed(ctx context.Context, req *SearchRequest) {
 	}
 	var err error
 	req.Vector, err = index.Embed(ctx, req.Text)
-	if req.embedded = err == nil; !req.embedded {
+	switch req.embedded = err == nil; {
+	case errors.Is(err, search.ErrModelChanged):
+		req.warnings = append(req.warnings, "the embedding model has changed and the questions will be embedded again, so only words were searched")
+	case errors.Is(err, context.DeadlineExceeded):
+		req.warnings = append(req.warnings, "the embedding service is slow or still loading its model, so only words were searched")
+	case err != nil:
 		req.warnings = append(req.warnings, "the embedding service failed, so only words were searched; the node's log says why")
 	}
 }
@@ -120,6 +126,9 @@ func (r Reader) Search(p SearchRequest) (_ *v1.SearchResponse, err error) {
 	}
 	if p.embedded && result.Unembedded > 0 {
 		warn("questions that wait for their embedding are found by words only: %d", result.Unembedded)
+	}
+	if p.embedded && result.Refused > 0 {
+		warn("questions whose text the embedding service refuses are found by words only: %d", result.Refused)
 	}
 	if !p.embedded && result.NoVectors {
 		warn("no stored vector within the filters has %d components", len(p.Vector))

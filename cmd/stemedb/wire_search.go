@@ -23,7 +23,7 @@ func (p *process) startSearch(n *node.Node, registry prometheus.Registerer) {
 	}
 	p.search = search.Start(n, search.Config{
 		Dir: filepath.Join(p.settings.Node.DataDir, datadir.SearchFolder), Logger: p.log, PurgeIndex: n.PurgeIndex,
-		Embedder: search.Embedder{URL: s.EmbeddingURL, Model: s.EmbeddingModel, APIKey: s.EmbeddingAPIKey},
+		Embedder: s.Embedding,
 	})
 	registry.MustRegister(p.search)
 }

@@ -69,6 +69,7 @@ func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis 
 		d.disk(s)
 		d.space(s)
 		d.aside(s)
+		d.embedding(s)
 	}
 	d.clocks(seen)
 	if len(views) == 0 {

@@ -87,6 +87,13 @@ func TestDiagnose(t *testing.T) {
 		}, "disk", Fail, "waits for 12.3 s", nil},
 		{"another's disk hangs", func(s []Sighting) { s[0].Cluster.Members[1].Disk = "unavailable" }, "members", Fail, "takes part in nothing", nil},
 		{"another's disk hangs, of which the quorum has less", func(s []Sighting) { s[0].Cluster.Members[1].Disk = "unavailable" }, "quorum", Warn, "2 of 3 voters", nil},
+		{"an embedding service works", func(s []Sighting) {
+			s[0].Metrics[`stemedb_search_embedding_state{state="ok"}`], s[0].Metrics["stemedb_search_embedding_model_changes_total"] = 1, 2
+		}, "embedding", OK, "since the node started: 2", nil},
+		{"it refuses the key", func(s []Sighting) {
+			s[0].Metrics[`stemedb_search_embedding_state{state="unauthorized"}`], s[0].Metrics["stemedb_search_unembedded_questions"] = 1, 12
+		}, "embedding", Warn, "credentials; 12 of", nil},
+		{"it refuses texts", func(s []Sighting) { s[0].Metrics["stemedb_search_refused_questions"] = 3 }, "embedding", Warn, "words only: 3", nil},
 		{"no metrics", func(s []Sighting) { s[0].Metrics = nil }, "disk", Warn, "metrics", nil},
 		{"a stranger", func(s []Sighting) { s[0].Cluster.Members[1].Suffrage = "none" }, "members", Warn, "no member", nil},
 		{"not asked", func(s []Sighting) { s[2].Health.Node = "n9" }, "members", Warn, "not examined", nil},

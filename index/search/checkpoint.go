@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/index/search/embedding"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -17,8 +18,11 @@ const formatVersion = 3
 // checkpoint says how far an index has come, and in which history.
 type checkpoint struct {
 	Format int
-	// Model identifies the embeddings; "" if there are none.
+	// Model is what the settings say of the embeddings; "" if there are none.
 	Model string
+	// Fingerprint is that of the model that made them. It is nil before the first one, and
+	// empty while those of a former model are being dropped.
+	Fingerprint embedding.Fingerprint
 	// Built says that the first walk over all subjects has ended; Cursor continues it.
 	Built  bool
 	Cursor string

@@ -13,7 +13,7 @@
 //   - The ranking of single values (values.go), which reads them from the store and adds
 //     nothing to the index.
 //   - One-bit codes of vectors (vector_code.go, vector_nearest.go) and embeddings of questions
-//     (embedder.go, embed.go).
+//     (embed.go), which are all made by one model (embed_model.go). Package embedding fetches them.
 //
 // # Invariants
 //

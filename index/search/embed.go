@@ -3,41 +3,57 @@ package search
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/RoaringBitmap/roaring/v2"
+
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/index/search/embedding"
 )
 
 const (
 	embeddingBatch   = 32
-	embeddingTimeout = 2 * time.Minute // for a batch: a local model may have to be loaded first
 	queryTimeout     = 2 * time.Second
 	maxSentenceBytes = 1000
 	sentenceValues   = 8
+
+	// Refused texts are offered again, one batch at a time. The pause doubles while that is in vain.
+	firstOffer = 15 * time.Second
+	lastOffer  = time.Hour
 )
 
 // Embeds reports whether an embedding service is configured.
-func (x *Index) Embeds() bool { return x != nil && x.config.Embedder.URL != "" }
+func (x *Index) Embeds() bool { return x != nil && x.embedder != nil }
 
-// Embed returns the vector of a query's text. It needs Embeds.
+// Embed returns the vector of a query's text. It needs Embeds. One of its errors is ErrModelChanged.
 func (x *Index) Embed(ctx context.Context, text string) ([]float32, error) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	vectors, err := x.config.Embedder.embed(ctx, text)
+	vector, model, err := x.embedder.Query(ctx, text)
+	if stored := x.storedModel(); err == nil && stored != nil && !stored.Matches(model) {
+		err = ErrModelChanged
+	}
 	if err != nil {
-		x.embeddingFailures.Add(1)
 		x.config.Logger.Warn("a query could not be embedded", "error", err.Error())
+		select {
+		case x.doubt <- struct{}{}:
+		default:
+		}
 		return nil, err
 	}
-	return vectors[0], nil
+	return vector, nil
 }
 
 // sentence is the text whose embedding stands for a question. Numbers are left out: they
 // change often, and mean little to a model.
 func (f *facts) sentence() string {
+	if assertion.IsPassage(f.Predicate) && len(f.values) == 1 { // its names mean nothing
+		return truncate(spell(f.values[0]), maxSentenceBytes)
+	}
 	text := strings.NewReplacer("_", " ", ":", " ", "/", " ").Replace(f.Subject + " " + f.Predicate)
 	if f.description != nil && f.description.Description != "" {
 		text += " (" + truncate(f.description.Description, maxSentenceBytes/4) + ")"
@@ -54,95 +70,124 @@ func (f *facts) sentence() string {
 	return truncate(text, maxSentenceBytes)
 }
 
-// embedQuestions fetches the missing embeddings. It runs alongside the follower, so that
-// words stay current while the service is slow or down.
+// embedWorker fetches the missing embeddings. It runs alongside the follower, so that words
+// stay current while the service is slow or down.
+type embedWorker struct {
+	*follower
+	// offer fires when refused texts are due again; nil if none are known.
+	offer      <-chan time.Time
+	offerPause time.Duration
+	// changedAt is when the model last changed, and hesitation how long the next change must last.
+	changedAt  time.Time
+	hesitation time.Duration
+}
+
 func (f *follower) embedQuestions(ctx context.Context) {
-	for pause := firstRetry; ctx.Err() == nil; {
-		f.mu.Lock()
-		changed := f.changed
-		f.mu.Unlock()
-		count, err := f.embedBatch(ctx)
-		if err != nil && ctx.Err() == nil {
-			f.embeddingFailures.Add(1)
-			f.config.Logger.Warn("questions could not be embedded", "error", err.Error(), "retry_in", pause.String())
-			if sleep(ctx, pause) != nil {
-				return
+	w := embedWorker{follower: f, offerPause: firstOffer}
+	for pause := firstRetry; ; pause = min(2*pause, lastRetry) {
+		err := w.checkModel(ctx)
+		for err == nil {
+			if err = w.step(ctx); err == nil {
+				pause = firstRetry
 			}
-			pause = min(2*pause, lastRetry)
-			continue
 		}
-		if pause = firstRetry; count == 0 {
-			select {
-			case <-changed:
-			case <-ctx.Done():
-			}
+		if ctx.Err() == nil && !errors.Is(err, ErrModelChanged) {
+			f.config.Logger.Warn("embeddings could not be stored", "error", err.Error(), "retry_in", pause.String())
+		}
+		if sleep(ctx, pause) != nil {
+			return
 		}
 	}
 }
 
-func (f *follower) embedBatch(ctx context.Context) (count int, err error) {
-	var questions []assertion.Question
-	err = f.open.inspect(func(s *Snapshot) error {
-		for docs := s.with(flagUnembedded).Iterator(); docs.HasNext() && len(questions) < embeddingBatch; {
-			questions = append(questions, questionOf(string(s.id(docs.Next()))))
+// step embeds one batch, or waits for something to do.
+func (w *embedWorker) step(ctx context.Context) error {
+	w.mu.Lock()
+	changed := w.changed
+	w.mu.Unlock()
+	var waiting, refused []assertion.Question
+	err := w.open.inspect(func(s *Snapshot) error {
+		if waiting = s.firstQuestions(s.with(flagUnembedded), embeddingBatch); len(waiting) > 0 {
+			return nil
 		}
+		docs := s.with(flagRefused).Clone()
+		if spare := int(docs.GetCardinality()) - embeddingBatch; spare > 0 { // so that each gets its turn
+			first, _ := docs.Select(uint32(rand.IntN(spare + 1))) // it is in range
+			docs.RemoveRange(0, uint64(first))
+		}
+		refused = s.firstQuestions(docs, embeddingBatch)
 		return nil
 	})
-	if err != nil || len(questions) == 0 {
-		return 0, err
+	switch {
+	case err != nil:
+		return err
+	case len(waiting) > 0:
+		_, err := w.embed(ctx, waiting)
+		return err
+	case len(refused) == 0:
+		w.offer, w.offerPause = nil, firstOffer
+	case w.offer == nil:
+		w.offer = time.After(w.offerPause)
 	}
+	select {
+	case <-changed:
+		return nil
+	case <-w.doubt:
+		return w.checkModel(ctx)
+	case <-w.offer:
+		accepted, err := w.embed(ctx, refused)
+		if w.offer, w.offerPause = nil, min(2*w.offerPause, lastOffer); accepted > 0 {
+			w.offerPause = firstOffer
+		}
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// embed stores the embeddings of questions as they arrive, and counts them.
+func (w *embedWorker) embed(ctx context.Context, questions []assertion.Question) (accepted int, err error) {
 	var texts []string
-	err = f.viewing(ctx, func(view *index.View) error {
+	var present, gone []assertion.Question
+	err = w.viewing(ctx, func(view *index.View) error {
 		reader := newFactReader(view)
 		for _, q := range questions {
-			facts, err := reader.read(q)
-			if err != nil {
+			switch facts, err := reader.read(q); {
+			case err != nil:
 				return err
-			}
-			if facts != nil {
-				texts = append(texts, facts.sentence())
+			case facts == nil:
+				gone = append(gone, q)
+			default:
+				present, texts = append(present, q), append(texts, facts.sentence())
 			}
 		}
 		return nil
 	})
+	if err == nil && len(gone) > 0 {
+		err = w.update(ctx, gone, nil, nil)
+	}
 	if err != nil {
 		return 0, err
 	}
-	fresh := embeddings{}
-	if len(texts) > 0 {
-		if err := f.fetch(ctx, texts, fresh); err != nil {
-			return 0, err
+	err = w.embedder.Passages(ctx, texts, func(first int, vectors [][]float32, model embedding.Fingerprint) error {
+		if !w.storedModel().Matches(model) {
+			return ErrModelChanged
 		}
-	}
-	return len(questions), f.update(ctx, questions, fresh, nil)
+		fresh := embeddings{}
+		for i, vector := range vectors {
+			if fresh[hashOf(texts[first+i])] = vector; vector != nil {
+				accepted++
+			}
+		}
+		return w.update(ctx, present[first:first+len(vectors)], fresh, nil)
+	})
+	return accepted, err
 }
 
-// fetch embeds texts. If a working service refuses the batch, they are sent one by one, and
-// one that is still refused goes without a vector instead of holding up the others.
-func (f *follower) fetch(ctx context.Context, texts []string, into embeddings) error {
-	ctx, cancel := context.WithTimeout(ctx, embeddingTimeout)
-	defer cancel()
-	service := f.config.Embedder
-	vectors, err := service.embed(ctx, texts...)
-	for i, vector := range vectors {
-		into[hashOf(texts[i])] = vector
+// firstQuestions returns those of the first documents of a set.
+func (s *Snapshot) firstQuestions(docs *roaring.Bitmap, limit int) (questions []assertion.Question) {
+	for each := docs.Iterator(); each.HasNext() && len(questions) < limit; {
+		questions = append(questions, questionOf(string(s.id(each.Next()))))
 	}
-	if !errors.Is(err, errRefused) {
-		return err
-	}
-	for _, text := range texts {
-		if _, err := service.embed(ctx, "test"); err != nil {
-			return err
-		}
-		switch vectors, err := service.embed(ctx, text); {
-		case errors.Is(err, errRefused):
-			f.embeddingFailures.Add(1)
-			into[hashOf(text)] = nil
-		case err != nil:
-			return err
-		default:
-			into[hashOf(text)] = vectors[0]
-		}
-	}
-	return nil
+	return questions
 }

@@ -84,7 +84,12 @@ func (f *follower) openDonor(ctx context.Context, dir string) (closeDonor func()
 		return func() { _ = e.close() }
 	}
 	if at, err := decodeCheckpoint(s.reader.Internal()[checkpointKey]); err == nil && at.Model == f.at.Model && at.Format == f.at.Format {
-		f.donor = s
+		if f.at.Fingerprint == nil {
+			f.at.Fingerprint = at.Fingerprint
+		}
+		if f.at.Fingerprint.Matches(at.Fingerprint) {
+			f.donor = s
+		}
 	}
 	return func() {
 		f.donor = nil

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/search/embedding"
 	"github.com/stemedb/stemedb/tests/testkit/remnants"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
@@ -20,7 +21,7 @@ func TestErasureRebuildsAndKeepsOtherEmbeddings(t *testing.T) {
 	secret := claim("Ann", "owns", "poodle zyxwquorv")
 	s := newStore(t, secret, claim("Ann", "owns", "house"), claim("Bob", "owns", "sedan"))
 	var erased atomic.Uint64
-	r := s.start(Config{Embedder: Embedder{URL: server.URL, Model: "m", APIKey: "token"}, PurgeIndex: erased.Load})
+	r := s.start(Config{Embedder: embedding.Service{URL: server.URL, Model: "m", APIKey: "token"}, PurgeIndex: erased.Load})
 	filesWithSecret := func() []string {
 		wait.For(t, "everything is embedded", func() bool { return r.current().with(flagUnembedded).IsEmpty() })
 		r.saveAndStop()

@@ -77,6 +77,7 @@ func (x *Index) follow(ctx context.Context) (err error) {
 	workers.Go(func() { f.scrub(ctx) })
 	workers.Go(func() { f.keepSegmentsSorted(ctx) })
 	if x.Embeds() {
+		x.model.Store(new(f.at.Fingerprint))
 		workers.Go(func() { f.embedQuestions(ctx) })
 	}
 	return f.tail(ctx)
@@ -84,7 +85,7 @@ func (x *Index) follow(ctx context.Context) (err error) {
 
 // resume reads the checkpoint and holds the documents against it.
 func (f *follower) resume(ctx context.Context, s *Snapshot) (err error) {
-	model := f.config.Embedder.identity()
+	model := modelName(f.config.Embedder)
 	f.at = checkpoint{Format: formatVersion, Model: model}
 	if raw := s.reader.Internal()[checkpointKey]; raw != nil {
 		if f.at, err = decodeCheckpoint(raw); err != nil {

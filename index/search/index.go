@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/index/search/embedding"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -35,7 +36,7 @@ type Config struct {
 	// Dir is the index's own folder. A rebuild deletes it.
 	Dir string
 	// Embedder, if it has a URL, lets plain text find questions by meaning.
-	Embedder Embedder
+	Embedder embedding.Service
 	// PurgeIndex, if not nil, returns that of the store's newest state.
 	PurgeIndex func() uint64
 	Logger     *slog.Logger
@@ -50,7 +51,13 @@ type Index struct {
 	// hurry wakes the follower when a reader waits for it.
 	hurry chan struct{}
 
-	rebuilds, failures, embeddingFailures atomic.Uint64
+	embedder *embedding.Client // nil without a service
+	// model made the stored embeddings; see checkpoint.Fingerprint.
+	model atomic.Pointer[embedding.Fingerprint]
+	// doubt makes the embedding worker check the service after a query has failed.
+	doubt chan struct{}
+
+	rebuilds, failures, modelChanges atomic.Uint64
 
 	reads atomic.Uint64 // by clients of the node
 
@@ -68,6 +75,9 @@ func Start(store Store, config Config) *Index {
 	x := &Index{
 		store: store, config: config, stop: stop,
 		done: make(chan struct{}), hurry: make(chan struct{}, 1), changed: make(chan struct{}),
+	}
+	if config.Embedder.URL != "" {
+		x.embedder, x.doubt = embedding.NewClient(config.Embedder, config.Logger), make(chan struct{}, 1)
 	}
 	go x.run(ctx)
 	return x
@@ -154,6 +164,9 @@ const (
 // run follows the store, and starts over after every failure.
 func (x *Index) run(ctx context.Context) {
 	defer close(x.done)
+	if x.Embeds() {
+		defer x.embedder.Close()
+	}
 	for pause := firstRetry; ; pause = min(2*pause, lastRetry) {
 		began := time.Now()
 		err := x.follow(ctx)

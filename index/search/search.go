@@ -47,9 +47,9 @@ type Result struct {
 	// Exact says that the index could evaluate the filter, so Total needs no confirmation.
 	Exact bool
 	// NoVectors says that nothing had a vector of the query's length. Unembedded counts the
-	// questions that still wait for their embedding.
-	NoVectors  bool
-	Unembedded int
+	// questions that still wait for their embedding, and Refused those whose text the service refused.
+	NoVectors           bool
+	Unembedded, Refused int
 	// Unmatched are the words that match nothing within the scope and the filter. TooLong says that
 	// the text has more words than count.
 	Unmatched []string
@@ -102,6 +102,7 @@ func (r *Result) find(s *Snapshot) error {
 		return err
 	}
 	r.Unembedded = int(s.with(flagUnembedded).AndCardinality(allowed))
+	r.Refused = int(s.with(flagRefused).AndCardinality(allowed))
 	ranking, err := r.nearest(s, allowed)
 	if err != nil {
 		return err

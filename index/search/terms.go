@@ -35,6 +35,7 @@ const (
 	flagAgentName  = "!a" // it is the name that a signing key has given itself
 	flagVectors    = "!v" // it has vectors or an embedding
 	flagUnembedded = "!u" // it waits for its embedding
+	flagRefused    = "!x" // the embedding service refused its text
 
 	pathSeparators = ":/"
 	maxTermBytes   = 128

@@ -99,15 +99,16 @@ func (u *revision) revise(q assertion.Question) error {
 		text := hashOf(facts.sentence())
 		if vector, ok := u.fresh[text]; ok {
 			d.Embedded, d.Embedding = text, vector
-		} else if old.Embedded == text {
+		} else if old.Embedded == text && len(u.at.Fingerprint) > 0 {
 			d.Embedded, d.Embedding = text, old.Embedding
 		} else if u.donor != nil {
 			d.inherit(u.donor, text)
 		}
 		d.flag(flagUnembedded, d.Embedded == 0)
+		d.flag(flagRefused, d.Embedded != 0 && len(d.Embedding) == 0)
 		d.addVector(nil, d.Embedding)
 	}
-	if d.Sum == old.Sum && d.Embedded == old.Embedded {
+	if d.Sum == old.Sum && d.Embedded == old.Embedded && len(d.Embedding) == len(old.Embedding) {
 		return nil
 	}
 	u.at.Digest += d.Sum - old.Sum

@@ -56,11 +56,14 @@ var constants = map[string]string{
 	"stemedb_disk_damages_total":         "the disk is well",
 	"stemedb_disk_write_waiting_seconds": "a scrape may never meet a write",
 
-	"stemedb_search_ready":                    "the index is built before the first scrape",
-	"stemedb_search_builds_total":             "as above; TestSearchIndexRecovers counts it",
-	"stemedb_search_failures_total":           "nothing damages the index",
-	"stemedb_search_unembedded_questions":     "there is no embedding service",
-	"stemedb_search_embedding_failures_total": "there is no embedding service",
+	"stemedb_search_ready":                         "the index is built before the first scrape",
+	"stemedb_search_builds_total":                  "as above; TestSearchIndexRecovers counts it",
+	"stemedb_search_failures_total":                "nothing damages the index",
+	"stemedb_search_embedding_state":               "there is no embedding service",
+	"stemedb_search_embedding_model_changes_total": "there is no embedding service",
+	"stemedb_search_refused_questions":             "there is no embedding service",
+	"stemedb_search_unembedded_questions":          "there is no embedding service",
+	"stemedb_search_embedding_failures_total":      "there is no embedding service",
 }
 
 // unusual are what Prometheus's linter has against names that are what they are.

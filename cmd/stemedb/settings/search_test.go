@@ -11,8 +11,8 @@ func TestEmbeddingURL(t *testing.T) {
 		"http://me:secret@localhost":       "",
 	} {
 		var s Server
-		if err := setEmbeddingURL(&s, given); s.Search.EmbeddingURL != want || (err != nil) != (want == "") {
-			t.Errorf("%s: %q, %v; want %q", given, s.Search.EmbeddingURL, err, want)
+		if err := setEmbeddingURL(&s, given); s.Search.Embedding.URL != want || (err != nil) != (want == "") {
+			t.Errorf("%s: %q, %v; want %q", given, s.Search.Embedding.URL, err, want)
 		}
 	}
 }

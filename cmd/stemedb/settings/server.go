@@ -155,6 +155,7 @@ func (s *Server) finish() error {
 	add(s.loadPatterns())
 	add(s.loadOTLPHeaders())
 	add(s.Search.loadAPIKey())
+	add(s.Search.loadHeaders())
 	s.BackupKeys, err = backup.ParseKeys(s.backupRecipients, s.backupIdentityFile)
 	add(err)
 	s.BackupKeys.AllowUnencrypted = s.backupAllowUnencrypted

@@ -1,7 +1,8 @@
-package search
+package embedding
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,66 +10,121 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"strconv"
+	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Embedder is a service that speaks the /v1/embeddings protocol.
-type Embedder struct {
+// Service says where and how to ask for embeddings.
+type Service struct {
 	// URL is the whole address of the route; "" is no service.
 	URL string
 	// Model and APIKey are sent if they are not empty.
 	Model, APIKey string
+	// Headers are sent with every request, and replace those of the same name.
+	Headers map[string]string
+	// QueryPrefix is put before what is searched for, and PassagePrefix before what is indexed.
+	QueryPrefix, PassagePrefix string
 }
 
-// errRefused means that the service answered with an error, which one text may have caused.
-var errRefused = errors.New("the embedding service refused the request")
+const (
+	// requestTimeout leaves a local service the time to load its model.
+	requestTimeout = 10 * time.Minute
+	// longestRetryAfter keeps a wrong header or clock from ending all embedding.
+	longestRetryAfter = 24 * time.Hour
+)
+
+// failure is a request that gave no vectors.
+type failure struct {
+	error
+	state State
+	// refused says that the service objects to the request, so repeating it would not help.
+	refused    bool
+	retryAfter time.Duration
+}
 
 // maxEmbeddingBytes bounds the JSON of one vector.
 const maxEmbeddingBytes = 64 * assertion.MaxVectorLen
 
-// identity changes when stored embeddings can no longer be compared with new ones.
-func (e Embedder) identity() string {
-	switch {
-	case e.URL == "":
-		return ""
-	case e.Model != "":
-		return e.Model
+// post returns one vector for each text.
+func (s *Service) post(ctx context.Context, texts []string) ([][]float32, *failure) {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	response, err := s.send(ctx, texts)
+	if err != nil {
+		if withURL, ok := errors.AsType[*url.Error](err); ok {
+			err = withURL.Err // the address may hold a secret
+		}
+		return nil, &failure{error: fmt.Errorf("reach the embedding service: %w", err), state: Unreachable}
 	}
-	return fmt.Sprintf("%x", hashOf(e.URL)) // the URL may hold a secret
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		return nil, failureOf(response)
+	}
+	vectors, err := readEmbeddings(response.Body, len(texts))
+	if err != nil {
+		return nil, &failure{error: err, state: Failing}
+	}
+	return vectors, nil
 }
 
-// embed returns one vector for each text.
-func (e Embedder) embed(ctx context.Context, texts ...string) ([][]float32, error) {
+func (s *Service) send(ctx context.Context, texts []string) (*http.Response, error) {
 	body, err := json.Marshal(struct {
 		Model string   `json:"model,omitempty"`
 		Input []string `json:"input"`
-	}{e.Model, texts})
+	}{s.Model, texts})
 	if err != nil {
 		return nil, err
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, e.URL, bytes.NewReader(body))
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, s.URL, bytes.NewReader(body))
 	if err != nil {
-		return nil, withoutURL(err)
+		return nil, err
 	}
 	request.Header.Set("Content-Type", "application/json")
-	if e.APIKey != "" {
-		request.Header.Set("Authorization", "Bearer "+e.APIKey)
+	if s.APIKey != "" {
+		request.Header.Set("Authorization", "Bearer "+s.APIKey)
 	}
+	for name, value := range s.Headers {
+		request.Header.Set(name, value)
+	}
+	request.Host = cmp.Or(request.Header.Get("Host"), request.Host)
 	// Texts go to the address that the operator named, and nowhere else.
 	client := http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	response, err := client.Do(request)
-	if err != nil {
-		return nil, withoutURL(err)
+	return client.Do(request)
+}
+
+func failureOf(response *http.Response) *failure {
+	f, advice := &failure{state: Failing, retryAfter: retryAfter(response.Header, time.Now())}, "see the service's log"
+	switch status := response.StatusCode; {
+	case status == http.StatusTooManyRequests:
+		f.state, advice = RateLimited, "its rate limit or quota is used up"
+	case status == http.StatusUnauthorized, status == http.StatusForbidden:
+		f.state, advice = Unauthorized, "check embedding-api-key and embedding-headers"
+	case status == http.StatusBadRequest, status == http.StatusRequestEntityTooLarge, status == http.StatusUnprocessableEntity:
+		f.refused, advice = true, "a text may be too long, or embedding-model wrong"
+	case status < http.StatusInternalServerError:
+		advice = "check embedding-url and embedding-model"
 	}
-	defer response.Body.Close()
-	switch response.StatusCode {
-	case http.StatusOK:
-		return readEmbeddings(response.Body, len(texts))
-	case http.StatusBadRequest, http.StatusRequestEntityTooLarge, http.StatusUnprocessableEntity, http.StatusInternalServerError:
-		return nil, fmt.Errorf("%w with status %d: check embedding-model and the service's log", errRefused, response.StatusCode)
+	f.error = fmt.Errorf("the embedding service answered with status %d: %s", response.StatusCode, advice)
+	return f
+}
+
+// retryAfter reads a number of seconds or a date; 0 if there is neither. A date is held
+// against the service's own clock if the answer shows that.
+func retryAfter(header http.Header, now time.Time) time.Duration {
+	value := header.Get("Retry-After")
+	seconds, _ := strconv.ParseFloat(value, 64)
+	if until, err := http.ParseTime(value); err == nil {
+		if date, err := http.ParseTime(header.Get("Date")); err == nil {
+			now = date
+		}
+		seconds = until.Sub(now).Seconds()
 	}
-	return nil, fmt.Errorf("the embedding service answered with status %d: check embedding-url and embedding-api-key", response.StatusCode)
+	if seconds > 0 {
+		return time.Duration(min(seconds, longestRetryAfter.Seconds()) * float64(time.Second))
+	}
+	return 0
 }
 
 func readEmbeddings(body io.Reader, count int) ([][]float32, error) {
@@ -98,12 +154,4 @@ func readEmbeddings(body io.Reader, count int) ([][]float32, error) {
 		vectors[i] = item.Embedding
 	}
 	return vectors, nil
-}
-
-// withoutURL keeps an address, which may hold a secret, out of the log.
-func withoutURL(err error) error {
-	if failed, ok := errors.AsType[*url.Error](err); ok {
-		err = failed.Err
-	}
-	return fmt.Errorf("reach the embedding service: %w", err)
 }
