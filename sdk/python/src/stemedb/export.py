@@ -8,7 +8,7 @@ from typing import Any, BinaryIO
 
 from blake3 import blake3
 
-from . import _normalize, _zip215
+from . import _cbor, _normalize, _zip215
 from .claim import Claim, source_hash
 from .entries import ENTRY_TYPES
 from .errors import VerificationError
@@ -30,6 +30,7 @@ _SECTIONS = (
     "predicate",
     "settlement",
 )
+_SORTED_WITH = {"cosignature": "assertion", "import_step": "supersession"}
 _TOMBSTONE_SIGNERS = {"assertion": 16, "cosignature": 16, "vote": 1, "supersession": 1, "epoch": 1}
 
 
@@ -129,7 +130,7 @@ class _Verifier:
         line = _normalize.members(data, required, ("hash", "authority"))
         kind, record = line["kind"], line["record"]
         section = record["of"] if kind == "tombstone" else kind
-        self._check_order("assertion" if section == "cosignature" else section, line["position"])
+        self._check_order(_SORTED_WITH.get(section, section), line["position"])
         self._records[kind] += 1
         content_hash = None
         if kind in ("assertion", "cosignature"):
@@ -137,7 +138,10 @@ class _Verifier:
         elif kind == "tombstone":
             content_hash = self._check_tombstone(record)
         elif kind in ENTRY_TYPES:
-            content_hash = self._check_entry(kind, record)
+            entry = ENTRY_TYPES[kind].from_json(record)
+            content_hash = self._check_signer(kind, entry.hash, entry.to_json())
+        elif kind == "import_step":
+            content_hash = self._check_signer(kind, _import_step_hash(record), record)
         elif kind != "decision":
             self._digest.add(kind, _normalize.canonical_json(record))
         if line.get("hash") != content_hash:
@@ -164,15 +168,14 @@ class _Verifier:
             self._digest.add("signature", bytes.fromhex(element))
         return claim.hash
 
-    def _check_entry(self, kind: str, record: dict[str, Any]) -> str:
-        entry = ENTRY_TYPES[kind].from_json(record)
-        content_hash = entry.hash
+    def _check_signer(self, kind: str, content_hash: str, record: dict[str, Any]) -> str:
+        agent_id, signature = record["agent_id"], record["signature"]
         self._signatures += 1
-        if _zip215.is_ownerless(bytes.fromhex(entry.agent_id)):
+        if _zip215.is_ownerless(bytes.fromhex(agent_id)):
             self._ownerless += 1
         else:
-            verify_signature(entry.agent_id, bytes.fromhex(content_hash), entry.signature)
-        self._digest.add(kind, bytes.fromhex(content_hash + entry.signature))
+            verify_signature(agent_id, bytes.fromhex(content_hash), signature)
+        self._digest.add(kind, bytes.fromhex(content_hash + signature))
         return content_hash
 
     def _check_tombstone(self, data: object) -> str:
@@ -213,6 +216,25 @@ class _Verifier:
             raise ValueError("the trailer does not match: a line was changed, added or removed")
         if self._file.read(1):
             raise ValueError("data follows the trailer")
+
+
+def _import_step_hash(data: object) -> str:
+    """The hash of a step of an import. The name of its file is not signed."""
+    flags, counts = ("last", "keeps_dates"), ("added", "changed", "removed")
+    required = ("import", "source_hash", "action", "timestamp", "agent_id", "signature")
+    step = _normalize.members(data, required, ("hashes", "file", *flags, *counts))
+    content: list[_cbor.Item] = [
+        _normalize.binary(step["import"], "import"),
+        _normalize.binary(step["source_hash"], "source_hash"),
+        _normalize.name(step["action"], "action", "import_step_invalid"),
+        [_normalize.binary(each, "hashes") for each in step.get("hashes", ())],
+        _normalize.timestamp(step["timestamp"]),
+        *(bool(step.get(name)) for name in flags),
+        *(_normalize.timestamp(step.get(name, 0), name) for name in counts),
+        _normalize.binary(step["agent_id"], "agent_id"),
+    ]
+    context = "stemedb 2026 import step content v1"
+    return blake3(_cbor.encode(content), derive_key_context=context).hexdigest()
 
 
 def _without_duplicates(pairs: list[tuple[str, Any]]) -> dict[str, Any]:

@@ -8,6 +8,7 @@ import { members } from "../signing/fields.js";
 import { canonicalJson, parseJson } from "../signing/json.js";
 import { type ByteSource, linesOf } from "../streams.js";
 import type { Schemas } from "../types.js";
+import { verifyImportStep } from "./import-step.js";
 import {
   countSignature,
   type SignatureCounts,
@@ -25,6 +26,7 @@ interface Records {
   cosignature: SignedClaim;
   source_status: Schemas["SourceStatusContent"];
   supersession: Schemas["SupersessionContent"];
+  import_step: Schemas["ImportStepContent"];
   vote: Schemas["VoteContent"];
   endorsement: Schemas["EndorsementContent"];
   label: Schemas["LabelContent"];
@@ -67,7 +69,7 @@ export interface ExportReport extends SignatureCounts {
 const MAX_LINE_BYTES = 7 * 2 ** 20;
 const DIGEST_CONTEXT = "stemedb 2026 export content v1";
 const DIGEST_BYTES = 2048;
-/** The order of kinds in a file. Cosignatures are sorted in with assertions. */
+/** The order of kinds in a file. Cosignatures go with assertions, and steps of imports with supersessions. */
 const SECTIONS = [
   "source",
   "epoch",
@@ -183,8 +185,8 @@ class Verifier {
       }
       return hash;
     }
-    if (isEntryKind(kind)) {
-      const hash = await verifyEntry(kind, record, STORED);
+    if (isEntryKind(kind) || kind === "import_step") {
+      const hash = await (kind === "import_step" ? verifyImportStep(record) : verifyEntry(kind, record, STORED));
       const signed = record as Records[typeof kind];
       countSignature(this.#counts, signed);
       this.#addToDigest(kind, hexToBytes(hash + signed.signature));
@@ -226,6 +228,7 @@ class Verifier {
 
 /** A tombstone stays where the erased record was. */
 function sectionOf({ kind, record }: ExportRecord): string {
+  if (kind === "import_step") return "supersession";
   const original = kind === "tombstone" ? record.of : kind;
   return original === "cosignature" ? "assertion" : original;
 }
