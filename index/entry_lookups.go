@@ -46,6 +46,7 @@ const (
 	aboutImportEnd    = 'Z' // id of an import, sequence of its last step
 	aboutImportsOf    = 'S' // source, sequence of a step
 	aboutEdition      = 'E' // source, sequence
+	aboutStanding     = 'U' // source, sequence of an edition that is not undone → sequence of the last takeover
 	aboutNamedStep    = 'N' // hash of a step, sequence of the edition or undo that names it
 	aboutTurn         = 'T' // claim, sequence of the step that withdrew or restored it → claimTurn
 )

@@ -1,10 +1,10 @@
 package index
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -65,24 +65,36 @@ func decodeTurn(k, value []byte) (t claimTurn, err error) {
 	return t, err
 }
 
-// judgeStep lets only the signer of a source's edition make the next one, and only the signer of
-// a step undo it, as long as no later edition rests on it.
+// judgeStep determines what becomes of a step.
 func (b *Batch) judgeStep(e *assertion.ImportStep) (cluster.Outcome, error) {
+	outcome, err := b.judgeAction(e)
+	if err != nil || outcome != cluster.Created { // an administrator overrules NotOwner, so that comes last
+		return outcome, err
+	}
+	if foreign, err := b.joinsForeignImport(e); err != nil || foreign {
+		return cluster.NotOwner, err
+	}
+	return cluster.Created, nil
+}
+
+// judgeAction lets only the signer of a source's edition make the next one, and only the signer of
+// a step undo it, as long as no later edition rests on it.
+func (b *Batch) judgeAction(e *assertion.ImportStep) (cluster.Outcome, error) {
+	outcome := cluster.Created
 	switch e.Action {
 	case assertion.ImportGone, assertion.ImportRestored:
 		return b.judgeListed(e)
 	case assertion.ImportAdded:
 		return cluster.Created, nil
 	}
-	outcome := cluster.Created
 	latest, err := b.edition(e.Source)
 	if err != nil {
 		return 0, err
 	}
-	if e.Action == assertion.ImportEdition && latest != nil && latest.Entry.AgentID != e.AgentID {
+	if e.Action == assertion.ImportEdition && latest != nil && latest.agent != e.AgentID {
 		outcome = cluster.NotOwner
 	}
-	for _, h := range e.Hashes {
+	for i, h := range e.Hashes {
 		named, err := b.namedStep(e, h)
 		if err != nil || named == nil {
 			return cluster.TargetNotFound, err
@@ -93,9 +105,9 @@ func (b *Batch) judgeStep(e *assertion.ImportStep) (cluster.Outcome, error) {
 			return 0, err
 		case taken && e.Action == assertion.ImportUndo:
 			return cluster.Exists, nil
-		case taken: // by another edition
+		case taken, slices.Contains(e.Hashes[:i], h): // by another edition, or by this one
 			return cluster.TargetNotFound, nil
-		case e.Action == assertion.ImportUndo && latest != nil && latest.Entry.Import != e.Import && latest.Commit.Compare(named.Commit.Position) > 0:
+		case e.Action == assertion.ImportUndo && latest.restsOn(named):
 			return cluster.Outdated, nil
 		case named.Entry.AgentID != e.AgentID:
 			outcome = cluster.NotOwner
@@ -104,14 +116,31 @@ func (b *Batch) judgeStep(e *assertion.ImportStep) (cluster.Outcome, error) {
 	return outcome, nil
 }
 
+// joinsForeignImport reports whether a step adds to what another signer has imported on a source, or
+// adds a source to an import that has ended. Its claims would be approved and undone with that import.
+func (b *Batch) joinsForeignImport(e *assertion.ImportStep) (bool, error) {
+	if e.Action == assertion.ImportUndo {
+		return false, nil
+	}
+	earlier, _, err := b.newest(lookup(aboutImportOf, e.Import[:], e.Source[:]))
+	if step, ok := earlier.Entry.(*assertion.ImportStep); ok || err != nil {
+		return ok && step.AgentID != e.AgentID, err
+	}
+	return b.db.any(b.recall, lookup(aboutImportEnd, e.Import[:]))
+}
+
 // judgeListed refuses a step that lists a claim which is not its signer's to withdraw or restore.
 func (b *Batch) judgeListed(e *assertion.ImportStep) (cluster.Outcome, error) {
 	outcome := cluster.Created
-	err := b.listed(recordedStep{Entry: e}, func(_ *storedClaim, owned bool) error {
-		if !owned {
+	err := b.listed(recordedStep{Entry: e}, func(s *storedClaim, owned bool) (err error) {
+		ruled := false
+		if owned && e.Action == assertion.ImportRestored {
+			ruled, err = b.ruledOut(s.claim.Hash, e.AgentID)
+		}
+		if !owned || ruled {
 			outcome = cluster.NotOwner
 		}
-		return nil
+		return err
 	})
 	return outcome, err
 }
@@ -127,47 +156,71 @@ func (b *Batch) namedStep(by *assertion.ImportStep, h assertion.Hash) (*recorded
 	return &recordedStep{Entry: step, Commit: found.Commit, Authority: found.Authority}, nil
 }
 
-// editions visits those of a source that are not undone, oldest first.
-func (b *Batch) editions(source assertion.Hash, visit func(recordedStep)) error {
-	return b.each(lookup(aboutEdition, source[:]), func(k, _ []byte) error {
-		s, err := seqAtEnd(k)
-		if err != nil {
-			return err
-		}
-		e, err := b.db.entryAt(b.recall, s)
-		step, ok := e.Entry.(*assertion.ImportStep)
-		if err != nil || !ok {
-			return err
-		}
-		h := step.Hash()
-		undone, err := b.db.any(b.recall, lookup(aboutNamedStep, h[:]))
-		if !undone {
-			visit(recordedStep{Entry: step, Commit: e.Commit, Authority: e.Authority})
-		}
-		return err
-	})
+// standingEdition is what writes need to know of an edition that is not undone.
+type standingEdition struct {
+	at    assertion.Position
+	id    assertion.Hash // of its import
+	agent assertion.AgentID
+	// takeover is where an administrator last gave the source to the agent, or zero.
+	takeover assertion.Position
 }
 
-// edition returns the latest edition of a source, or nil.
-func (b *Batch) edition(source assertion.Hash) (latest *recordedStep, err error) {
-	err = b.editions(source, func(e recordedStep) { latest = &e })
-	return latest, err
+// restsOn reports whether an edition, which may be nil, has compared its file with a step's claims.
+func (e *standingEdition) restsOn(step *recordedStep) bool {
+	return e != nil && e.id != step.Entry.Import &&
+		(step.Commit.Compare(e.takeover) < 0 || step.Commit.Compare(e.at) < 0 && step.Entry.AgentID == e.agent)
+}
+
+// inherits reports whether a signer has got a claim by taking its source over. It becomes only a
+// co-signer of the claims that stay exactly the same.
+func (e *standingEdition) inherits(signer assertion.AgentID, c *assertion.Claim) bool {
+	return e != nil && e.agent == signer && c.Commit.Compare(e.takeover) < 0 && c.HasSigner(signer)
+}
+
+// edition returns the latest edition of a source that is not undone, or nil.
+func (b *Batch) edition(source assertion.Hash) (*standingEdition, error) {
+	found, _, err := b.newest(lookup(aboutStanding, source[:]))
+	step, ok := found.Entry.(*assertion.ImportStep)
+	if err != nil || !ok {
+		return nil, err
+	}
+	value, err := b.db.get(b.recall, standingKey(source, found.Commit.Position))
+	var takeover seq
+	copy(takeover[:], value)
+	return &standingEdition{found.Commit.Position, step.Import, step.AgentID, takeover.position()}, err
+}
+
+func standingKey(source assertion.Hash, at assertion.Position) []byte {
+	s := newSeq(at)
+	return lookup(aboutStanding, source[:], s[:])
+}
+
+// stand makes an edition the latest of its source.
+func (b *Batch) stand(edition recordedStep) error {
+	previous, err := b.edition(edition.Entry.Source)
+	if err != nil {
+		return err
+	}
+	var takeover seq
+	if edition.Authority != "" {
+		takeover = newSeq(edition.Commit.Position)
+	} else if previous != nil {
+		takeover = newSeq(previous.takeover)
+	}
+	return b.recall.Set(standingKey(edition.Entry.Source, edition.Commit.Position), takeover[:], nil)
 }
 
 // listed visits the claims that a step lists on its source, and says whether the step may withdraw
 // and restore them. Claims that are not stored, as after an erasure or in a partial export, are left out.
 func (b *Batch) listed(step recordedStep, visit func(s *storedClaim, owned bool) error) error {
-	e, tookOver := step.Entry, false
-	// Whoever takes a source over becomes only a co-signer of the claims that stay exactly the same.
-	err := b.editions(e.Source, func(edition recordedStep) {
-		tookOver = tookOver || edition.Authority != "" && edition.Entry.AgentID == e.AgentID
-	})
+	e := step.Entry
+	latest, err := b.edition(e.Source)
 	for i := 0; i < len(e.Hashes) && err == nil; i++ {
 		var s *storedClaim
 		if s, err = b.find(e.Hashes[i]); errors.Is(err, pebble.ErrNotFound) {
 			err = nil
 		} else if err == nil && s.claim.SourceHash == e.Source {
-			err = visit(s, step.Authority != "" || s.claim.Owner(e.AgentID) || tookOver && s.claim.HasSigner(e.AgentID))
+			err = visit(s, step.Authority != "" || s.claim.Owner(e.AgentID) || latest.inherits(e.AgentID, &s.claim))
 		}
 	}
 	return err
@@ -188,6 +241,9 @@ func (b *Batch) applyStep(step recordedStep) error {
 			return &claimTurn{at, false, e.Timestamp}
 		})
 	case assertion.ImportEdition:
+		if err := b.stand(step); err != nil {
+			return err
+		}
 		return b.turnGone(e, func(c *assertion.Claim, _ *claimTurn) *claimTurn {
 			if c.Superseded {
 				return nil
@@ -206,12 +262,13 @@ func (b *Batch) applyUndo(e *assertion.ImportStep, at seq) error {
 		return err
 	}
 	if undone.Entry.Action == assertion.ImportEdition {
-		return b.turnGone(undone.Entry, func(_ *assertion.Claim, last *claimTurn) *claimTurn {
+		err := b.turnGone(undone.Entry, func(_ *assertion.Claim, last *claimTurn) *claimTurn {
 			if last == nil || !last.hides {
 				return nil
 			}
 			return &claimTurn{at, false, last.from}
 		})
+		return errors.Join(err, b.recall.Delete(standingKey(e.Source, undone.Commit.Position), nil))
 	}
 	return b.turnClaims(*undone, func(c *assertion.Claim, last *claimTurn) *claimTurn {
 		switch {
@@ -264,17 +321,35 @@ func (b *Batch) lastTurn(s *storedClaim) (last *claimTurn, err error) {
 	if !s.claim.Superseded && !s.moved {
 		return nil, nil
 	}
-	err = b.each(lookup(aboutTurn, s.claim.Hash[:]), func(k, value []byte) error {
+	if last, err = b.newestTurn(s.claim.Hash); err != nil || last == nil {
+		return nil, err
+	}
+	at := last.at.position()
+	err = b.hidingOrRestoring(s.claim.Hash, func(byHand recordedEntry, _ bool) {
+		if byHand.Commit.Compare(at) > 0 {
+			last = nil
+		}
+	})
+	return last, err
+}
+
+func (b *Batch) newestTurn(claim assertion.Hash) (last *claimTurn, err error) {
+	err = b.each(lookup(aboutTurn, claim[:]), func(k, value []byte) error {
 		t, err := decodeTurn(k, value)
 		last = &t
 		return err
 	})
-	if err != nil || last == nil {
-		return nil, err
-	}
-	byHand, found, err := b.newest(lookup(aboutSupersession, s.claim.Hash[:]))
-	if since := newSeq(byHand.Commit.Position); found && bytes.Compare(since[:], last.at[:]) > 0 {
-		return nil, err
-	}
 	return last, err
+}
+
+// takenFrom reports whether a claim was last withdrawn, after a position, by an edition with which
+// an administrator gave its source to another agent.
+func (b *Batch) takenFrom(agent assertion.AgentID, claim assertion.Hash, after assertion.Position) (bool, error) {
+	last, err := b.newestTurn(claim)
+	if err != nil || last == nil || !last.hides {
+		return false, err
+	}
+	by, err := b.db.entryAt(b.recall, last.at)
+	step, ok := by.Entry.(*assertion.ImportStep)
+	return ok && step.Action == assertion.ImportEdition && by.Authority != "" && step.AgentID != agent && by.Commit.Compare(after) > 0, err
 }

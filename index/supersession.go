@@ -25,7 +25,7 @@ func (b *Batch) judgeSupersession(e *assertion.Supersession) (cluster.Outcome, e
 		}
 	}
 	if e.Type == assertion.Restores {
-		ruled, err := b.ruledOut(e.Superseded)
+		ruled, err := b.ruledOut(e.Superseded, e.AgentID)
 		if err != nil || ruled {
 			return cluster.NotOwner, err
 		}
@@ -36,21 +36,34 @@ func (b *Batch) judgeSupersession(e *assertion.Supersession) (cluster.Outcome, e
 	return cluster.Created, nil
 }
 
-// ruledOut reports whether an administrator has superseded a claim, and none has restored
-// it since: then its owners do not bring it back, whatever they have said meanwhile.
-func (b *Batch) ruledOut(claim assertion.Hash) (ruled bool, err error) {
-	err = b.each(lookup(aboutSupersession, claim[:]), func(k, _ []byte) error {
+// ruledOut reports whether an administrator has superseded a claim, or taken its source from an agent,
+// and none has restored it since: then the agent does not bring it back, whatever it has said meanwhile.
+func (b *Batch) ruledOut(claim assertion.Hash, agent assertion.AgentID) (ruled bool, err error) {
+	var since assertion.Position
+	err = b.hidingOrRestoring(claim, func(e recordedEntry, hides bool) {
+		if e.Authority != "" {
+			ruled, since = hides, e.Commit.Position
+		}
+	})
+	if err != nil || ruled {
+		return ruled, err
+	}
+	return b.takenFrom(agent, claim, since)
+}
+
+// hidingOrRestoring visits the supersessions of a claim, apart from refinements, in log order.
+func (b *Batch) hidingOrRestoring(claim assertion.Hash, visit func(e recordedEntry, hides bool)) error {
+	return b.each(lookup(aboutSupersession, claim[:]), func(k, _ []byte) error {
 		s, err := seqAtEnd(k)
 		if err != nil {
 			return err
 		}
 		e, err := b.db.entryAt(b.recall, s)
-		if supersession, ok := e.Entry.(*assertion.Supersession); ok && e.Authority != "" && (supersession.Type.Hides() || supersession.Type == assertion.Restores) {
-			ruled = supersession.Type.Hides()
+		if supersession, ok := e.Entry.(*assertion.Supersession); ok && (supersession.Type.Hides() || supersession.Type == assertion.Restores) {
+			visit(e, supersession.Type.Hides())
 		}
 		return err
 	})
-	return ruled, err
 }
 
 // applySupersession hides the claim that a supersession names, or brings it back.

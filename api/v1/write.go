@@ -108,7 +108,7 @@ type BatchResult struct {
 	Warnings []NameWarning `json:"warnings,omitempty"`
 	// Hint says how to bring back a claim that exists but was retracted.
 	Hint string `json:"hint,omitempty"`
-	// Existing is present if the status is exists or quarantined.
+	// Existing is present if the status is exists, cosigned or quarantined.
 	Existing *Existing `json:"existing,omitempty"`
 }
 

@@ -105,6 +105,9 @@ type edition struct {
 	// wanted are the numbers of the claims that have to be stored.
 	wanted map[int]bool
 	report EditionReport
+	// undoneUntil is the latest date of another signer's import that was undone. With an earlier date,
+	// the claims could be the very ones that it has withdrawn.
+	undoneUntil uint64
 	// incomplete says that the cluster has refused a claim that the edition needs.
 	incomplete bool
 }
@@ -234,7 +237,7 @@ func (e *edition) compare(ctx context.Context, keys *client.Keyring) error {
 			e.record.startAnew() // another edition has come since the interruption
 		}
 	}
-	var newest uint64
+	newest := e.undoneUntil
 	for _, s := range sources {
 		latest, err := e.readHeld(ctx, s)
 		if err != nil {
@@ -287,6 +290,9 @@ func (e *edition) readImports(ctx context.Context, s *sourceEdition, keys *clien
 		ours := s.agent != nil && of.AgentID == *s.agent
 		switch {
 		case made.State == v1.ImportUndone:
+			if !ours {
+				e.undoneUntil = max(e.undoneUntil, made.CommittedAt, cmp.Or(of.Edition, new(v1.ImportStep)).Timestamp)
+			}
 		case of.Edition != nil:
 			s.latest, owner = of.Edition, &of.AgentID
 		case owner == nil, ours && !e.TakeOver:
@@ -373,7 +379,8 @@ func (e *edition) compareCells(ctx context.Context, s *sourceEdition) error {
 		if len(c.held) > 0 {
 			before++
 		}
-		if len(c.stated) == 0 && (e.refused[assertion.Question{Subject: key.subject}] || e.refused[assertion.Question{Subject: key.subject, Predicate: key.predicate}]) {
+		refused := e.refused[assertion.Question{Subject: key.subject}] || e.refused[assertion.Question{Subject: key.subject, Predicate: key.predicate}]
+		if len(c.stated) == 0 && refused {
 			e.report.Kept++
 			continue
 		}
@@ -381,7 +388,15 @@ func (e *edition) compareCells(ctx context.Context, s *sourceEdition) error {
 		if err != nil {
 			return err
 		}
-		e.note(s, key, c.compare(many || e.keepsDates(), e.keepsDates(), e.record.Date))
+		every := many || e.keepsDates()
+		change := c.compare(every, e.keepsDates(), e.record.Date)
+		if refused && every && len(change.withdraw) > 0 { // the missing values may be those of the refused rows
+			change.withdraw = nil
+			if e.report.Kept++; len(change.stands) == len(change.counting) {
+				change.kind = ""
+			}
+		}
+		e.note(s, key, change)
 	}
 	if removed := int(s.counts[Removed]); 2*removed > before && !e.AllowRemovals {
 		return fmt.Errorf("%w: the file lacks %d of the %s that the source %s has stated, which is more than half; check that it is complete, and add --allow-removals if it is",

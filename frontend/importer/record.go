@@ -205,7 +205,12 @@ func (r *record) note(ctx context.Context, b *batch, keys map[string]ed25519.Pri
 	r.mu.Lock()
 	r.last = last
 	r.mu.Unlock()
-	return sendSteps(ctx, r.node, steps, asAdmin)
+	err := sendSteps(ctx, r.node, steps, asAdmin)
+	if errors.Is(err, client.Code(v1.CodeNotOwner)) && slices.ContainsFunc(steps, func(s assertion.ImportStep) bool { return s.Action == assertion.ImportRestored }) {
+		return fmt.Errorf("some claims of the file were withdrawn, and only another signing key can bring them back; "+
+			"state them anew with a later --timestamp: %w", err)
+	}
+	return err
 }
 
 // actionOn returns how a claim is to be recorded, "" if it was there before the import.

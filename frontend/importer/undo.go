@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"errors"
@@ -66,7 +67,7 @@ func Undo(ctx context.Context, node *client.Client, id assertion.Hash, keys *cli
 	for _, step := range steps {
 		key, err := keyOf(step.agent)
 		if err == nil && !checked[step.source] {
-			checked[step.source], err = true, noLaterEdition(ctx, node, id, step.source)
+			checked[step.source], err = true, noLaterEdition(ctx, node, id, step)
 		}
 		if err != nil {
 			return Undone{}, err
@@ -146,15 +147,16 @@ func undoKeys(keys *client.Keyring, asAdmin bool) (func(assertion.AgentID) (ed25
 
 // noLaterEdition asks in advance what the node would refuse, so that an import of several sources is
 // not undone in part.
-func noLaterEdition(ctx context.Context, node *client.Client, id, source assertion.Hash) error {
+func noLaterEdition(ctx context.Context, node *client.Client, id assertion.Hash, step standingStep) error {
 	var later *v1.Import
-	err := eachImport(ctx, node, &source, func(made *v1.Import) bool {
-		if made.ID != id && made.State != v1.ImportUndone && made.Sources[0].Edition != nil {
-			later = made
+	rests := false // the editions of another signer do so only if it has taken the source over
+	err := eachImport(ctx, node, &step.source, func(made *v1.Import) bool {
+		if e := made.Sources[0].Edition; made.ID != id && made.State != v1.ImportUndone && e != nil {
+			later, rests = cmp.Or(later, made), e.AgentID == step.agent || e.Authority != ""
 		}
-		return made.ID != id && later == nil
+		return made.ID != id && !rests
 	})
-	if later != nil {
+	if rests {
 		return fmt.Errorf("%w: a later edition of the source %s rests on this import; undo that first: stemectl imports undo %.12s",
 			ErrNotUndone, table.Quote(later.Sources[0].Name), later.ID.String())
 	}

@@ -53,6 +53,10 @@ func (p *Planner) fieldsOf(view View, entry assertion.Entry) (fields uint64, err
 	switch e := entry.(type) {
 	case *assertion.Source:
 		fields, err = p.sourceFields(view, e)
+	case *assertion.ImportStep: // the file's name says as much as the source's title
+		if e.File != "" && e.File != assertion.ErasedText && slices.Contains(p.request.Sources, e.Source) {
+			fields = 1
+		}
 	case *assertion.Label:
 		fields, err = p.valueFields(view, statement{e.Subject, e.Predicate, e.Object})
 	case *assertion.Settlement:

@@ -286,6 +286,29 @@ func TestImportsAreWholeOrExplainThemselves(t *testing.T) {
 		}
 		p.expect("afterwards", []string{"typo count", "typo colour"}, cells{"typo count": "1"})
 	})
+	t.Run("a refused row keeps its value among others", func(t *testing.T) {
+		t.Parallel()
+		must(node.DescribePredicate(t.Context(), &assertion.Predicate{Name: "codes", Values: assertion.ValuesMany}))
+		p := newPublisher(t, node, "several")
+		p.edition(cells{"several codes": "a\nseveral,codes,b"}, "2024-01-01")
+		if got := p.edition(cells{"several codes": "a\nseveral,codes,b,stray"}, "2024-02-01"); got.Refused != 1 || got.Edition.Kept != 1 {
+			t.Errorf("the edition did %+v, with %+v", got, got.Edition)
+		}
+		p.expect("afterwards", []string{"several codes"}, cells{"several codes": "a;b"})
+	})
+	t.Run("erasing a source erases the name of its file", func(t *testing.T) {
+		t.Parallel()
+		p, source := newPublisher(t, node, "private"), client.SourceHash("private")
+		made := p.edition(cells{"private size": "big"}, "2024-01-01")
+		must(node.Erase(t.Context(), v1.EraseRequest{Sources: []assertion.Hash{source}, Reason: "asked for"}))
+		if got := must(node.Imports(t.Context(), &source, "", 1)).Imports[0].File; got != assertion.ErasedText {
+			t.Errorf("the file is still called %q", got)
+		}
+		if err := p.undo(made); err != nil {
+			t.Error(err)
+		}
+		p.expect("after the undo", []string{"private size"}, cells{})
+	})
 	t.Run("a large removal needs consent", func(t *testing.T) {
 		t.Parallel()
 		p, file := newPublisher(t, node, "large"), cells{}

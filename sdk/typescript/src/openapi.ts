@@ -2212,7 +2212,7 @@ export interface components {
             /** @description Why the line was refused, together with `field`, `detail` and `fix`, as in a Problem. */
             code?: string;
             detail?: string;
-            /** @description Present if the status is exists or quarantined. */
+            /** @description Present if the status is exists, cosigned or quarantined. */
             existing?: components["schemas"]["Existing"];
             field?: string;
             /** @description What the content defence found, if it stopped or marked the claim. */
