@@ -42,6 +42,15 @@ def ben(url: str, name: str) -> Iterator[Memory]:
         yield memory
 
 
+def test_a_time_with_a_fraction_is_its_whole_second(ann: Memory, db: Client) -> None:
+    chat: list[Any] = [{"content": "The ferry is late.", "timestamp": 1714521600.9}, "It has left."]
+    text = ann.remember_text(chat, timestamp=1714521700.5)
+    assert [db.get(each.hash)["timestamp"] for each in text.passages] == [1714521600, 1714521700]
+    for bad in (-0.5, float("nan"), float("inf")):
+        with pytest.raises(InvalidError):
+            ann.remember_text("The ferry is back.", timestamp=bad)
+
+
 def test_a_conversation_is_kept_in_passages(ann: Memory, db: Client, name: str) -> None:
     chat: list[Any] = [
         {

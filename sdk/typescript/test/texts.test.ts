@@ -36,6 +36,15 @@ test("a conversation is kept in passages", async () => {
   await assert.rejects(ada.rememberText([]), { code: "object_invalid" });
 });
 
+test("a time with a fraction is its whole second", async () => {
+  const ada = memoryOf("ada", "ferry");
+  const text = await ada.rememberText([{ content: "The ferry is late.", timestamp: 1714521600.9 }]);
+  assert.equal((await admin.get(text.passages[0]?.hash ?? "")).timestamp, 1714521600);
+  for (const timestamp of [-0.5, Number.NaN]) {
+    await assert.rejects(ada.rememberText("The ferry is back.", { timestamp }), { code: "invalid_field" });
+  }
+});
+
 test("a model behind an address updates a claim, after one malformed reply", async (t) => {
   const ada = memoryOf("ada", "model");
   await ada.remember("Mara", "lives_in", "Oslo", "form");

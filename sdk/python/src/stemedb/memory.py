@@ -154,7 +154,7 @@ class AsyncMemory:
         *,
         model: Model | str | None = None,
         source_class: types.SourceClass = "Anecdotal",
-        timestamp: datetime | int | None = None,
+        timestamp: datetime | float | None = None,
     ) -> RememberedText:
         """Store a text, or a list of chat messages, in passages that `recall` finds.
 

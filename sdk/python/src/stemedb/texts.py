@@ -3,6 +3,7 @@
 import asyncio
 import inspect
 import json
+import math
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
@@ -124,7 +125,7 @@ class _Writer:
         text: Text,
         source: str,
         source_class: str,
-        timestamp: datetime | int | None,
+        timestamp: datetime | float | None,
         model: Model | str | None,
     ) -> RememberedText:
         ask = ChatModel(model) if isinstance(model, str) else model
@@ -277,4 +278,6 @@ def _seconds(time: object, name: str) -> int:
         except ValueError:
             raise InvalidError("invalid_field", name, f"{time!r} is no ISO 8601 time") from None
         time = parsed if parsed.tzinfo else parsed.replace(tzinfo=UTC)
+    elif isinstance(time, float) and math.isfinite(time):
+        time = math.floor(time)
     return _normalize.timestamp(time, name)

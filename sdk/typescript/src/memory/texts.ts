@@ -196,7 +196,8 @@ function secondsOf(time: Date | number | string | undefined, field: string): num
   if (time === undefined) return undefined;
   if (typeof time === "string" && !/^\d{4}-\d\d-\d\d/.test(time)) refuse("invalid_field", field, "no ISO 8601 time");
   // Date takes a time without a zone for a local one.
-  const seconds = unixSeconds(typeof time === "string" ? new Date(time.replace(/[T ]([\d:.]+)$/, "T$1Z")) : time);
+  const given = unixSeconds(typeof time === "string" ? new Date(time.replace(/[T ]([\d:.]+)$/, "T$1Z")) : time);
+  const seconds = typeof given === "number" ? Math.floor(given) : given;
   if (!(Number.isSafeInteger(seconds) && seconds >= 0)) refuse("invalid_field", field, "no time from 1970 on");
   return seconds;
 }
