@@ -45,9 +45,11 @@ func TestSplitLosesNothing(t *testing.T) {
 }
 
 func TestLocate(t *testing.T) {
-	text := NewText([]string{"It’s raining\nin Porto.", "The café is shut.", "Come later."})
+	text := NewText([]string{"It’s raining\nin Porto.", "The café is shut.", "Come later.", "I paid 250 for train 7, 100mg.", "No rain.", "我的猫叫Mimi。", "서울에서", "ฉันชอบแมว", "コーヒーが好き"})
 	for quote, want := range map[string][]int{
 		"It's raining in Porto.": {0}, "The cafe\u0301": {1}, "shut. Come": {1, 2}, "raining in Lisbon": nil, " ": nil,
+		".": nil, "I": nil, "I ": nil, ". I": nil, "aining": nil, "Port": nil, "25": nil, "。": nil, "ม": nil,
+		"I paid": {3}, "7": {3}, "100": {3}, "rain": {4}, "猫": {5}, "Mimi": {5}, "서울": {6}, "แมว": {7}, "コーヒー": {8},
 	} {
 		if got := text.Locate(quote); !slices.Equal(got, want) {
 			t.Errorf("%q: got %v, want %v", quote, got, want)

@@ -2,6 +2,7 @@ package prose
 
 import (
 	"strings"
+	"unicode"
 
 	"golang.org/x/text/unicode/norm"
 )
@@ -11,26 +12,44 @@ type Text struct {
 	joined string
 	// ends has the offset in joined at which each passage ends.
 	ends []int
+	// inWord says for each offset in joined, and for its end, whether that is inside a word.
+	inWord []bool
 }
 
 // NewText takes passages in their order.
 func NewText(passages []string) Text {
 	var joined strings.Builder
-	ends := make([]int, len(passages))
-	for i, passage := range passages {
-		joined.WriteString(compared(passage))
-		ends[i] = joined.Len()
+	var t Text
+	for _, passage := range passages {
+		for _, field := range fields(passage) {
+			t.inWord = append(t.inWord, make([]bool, len(field))...)
+			before := ' '
+			for i, r := range field {
+				t.inWord[joined.Len()+i], before = oneWord(before, r), r
+			}
+			joined.WriteString(field)
+		}
+		t.ends = append(t.ends, joined.Len())
 	}
-	return Text{joined.String(), ends}
+	t.joined, t.inWord = joined.String(), append(t.inWord, false)
+	return t
 }
 
 // Locate returns the places of the passages that the first occurrence of a quotation lies in, or nil
-// if it does not occur. Only spacing and the shape of quotation marks may differ.
+// if it does not occur as whole words or is not Substantial. Only spacing and the shape of quotation
+// marks may differ.
 func (t Text) Locate(quote string) (passages []int) {
-	quote = compared(quote)
-	from := strings.Index(t.joined, quote)
-	if quote == "" || from < 0 {
+	if !Substantial(quote) {
 		return nil
+	}
+	quote = strings.Join(fields(quote), "")
+	from := -1
+	for whole := false; !whole; whole = !t.inWord[from] && !t.inWord[from+len(quote)] {
+		skipped := strings.Index(t.joined[from+1:], quote)
+		if skipped < 0 {
+			return nil
+		}
+		from += 1 + skipped
 	}
 	for i, end := range t.ends {
 		if end > from {
@@ -45,6 +64,31 @@ func (t Text) Locate(quote string) (passages []int) {
 
 var plainQuotes = strings.NewReplacer("‘", "'", "’", "'", "“", `"`, "”", `"`)
 
-func compared(text string) string {
-	return plainQuotes.Replace(strings.Join(strings.Fields(norm.NFC.String(text)), ""))
+func fields(text string) []string { return strings.Fields(plainQuotes.Replace(norm.NFC.String(text))) }
+
+// Substantial reports whether a quotation can support a claim. It needs two letters, or else one
+// character that means something alone: a digit, a Chinese character or a Korean syllable.
+func Substantial(quote string) bool {
+	letters := 0
+	for _, r := range norm.NFC.String(quote) {
+		if unicode.IsLetter(r) || letters > 0 && unicode.IsMark(r) {
+			letters++
+		}
+		if letters == 2 || unicode.In(r, unicode.N, unicode.Han, unicode.Hangul) {
+			return true
+		}
+	}
+	return false
+}
+
+// oneWord reports whether two neighbouring characters are surely parts of one word or number.
+func oneWord(a, b rune) bool {
+	return unicode.IsDigit(a) && unicode.IsDigit(b) || spaced(a) && spaced(b)
+}
+
+// spaced reports whether a character is a letter of a script that sets every word apart. The others
+// have no spaces, or attach particles to their words.
+func spaced(r rune) bool {
+	return unicode.In(r, unicode.L, unicode.M) && !unicode.In(r, unicode.Common, unicode.Han, unicode.Hiragana, unicode.Katakana,
+		unicode.Hangul, unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar, unicode.Tibetan, unicode.Arabic, unicode.Hebrew)
 }
