@@ -66,6 +66,31 @@ func TestPassagesStayOutOfListsAndCounts(t *testing.T) {
 	prints(t, "asked for by name", len(fetched[v1.QueryResponse](f, "/v1/query?predicate="+assertion.PassagePredicate).Assertions), "4")
 }
 
+func TestNamesOfAgentsStayOutOfTablesAndCounts(t *testing.T) {
+	f := newFixture(t)
+	agent := assertion.AgentSubjectPrefix + textAgent.String()
+	f.cite("tea", "brew_time", "tin")
+	f.cite(agent, "name", "badge")
+	for target, listed := range map[string]bool{
+		"/v1/table": false, "/v1/table?subject=a*": false, "/v1/table?limit=5": false, "/v1/verdicts": false, "/v1/source-report": false,
+		"/v1/table?subject=agent:*": true, "/v1/table?subject=" + agent: true, "/v1/verdicts?subject=agent:*": true,
+		"/v1/source-report?subject=agent:*": true,
+	} {
+		got := f.do(http.MethodGet, target, "")
+		if body := got.Body.String(); got.Code != http.StatusOK || strings.Contains(body, `"predicate":"name"`) != listed || !listed && strings.Contains(body, agent) {
+			t.Errorf("%s: %d %s", target, got.Code, body)
+		}
+	}
+	f.cite("tea", "name", "tin")
+	f.cite(agent, "role", "tin")
+	for target, listed := range map[string]bool{"/v1/table": true, "/v1/subjects": true, "/v1/table?show=name": false, "/v1/table?sort=name&show=name": false} {
+		if got := f.do(http.MethodGet, target, ""); got.Code != http.StatusOK || strings.Contains(got.Body.String(), agent) != listed {
+			t.Errorf("%s: %d %s", target, got.Code, got.Body)
+		}
+	}
+	prints(t, "questions with a verdict", fetched[v1.VerdictsResponse](f, "/v1/verdicts").Counts.Total, "3")
+}
+
 func TestTheScopeHeaderRestrictsLikeAKey(t *testing.T) {
 	f := newFixture(t)
 	f.cite("ann/tea", "brew_time", "tin")

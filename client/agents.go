@@ -17,8 +17,8 @@ import (
 // An agent names itself by signing a claim with the subject AgentSubjectPrefix + its id,
 // the predicate AgentNamePredicate and a text.
 const (
-	AgentSubjectPrefix = "agent:"
-	AgentNamePredicate = "name"
+	AgentSubjectPrefix = assertion.AgentSubjectPrefix
+	AgentNamePredicate = assertion.AgentNamePredicate
 )
 
 const (

@@ -66,7 +66,7 @@ func (r Reader) tallySources(req SourceReportRequest) (*sourcesTally, error) {
 	}
 	t := &sourcesTally{sources: map[assertion.Hash]*sourceTally{}, only: req.Source}
 	err = inOrder(r, entities, batchCells/stancesPerBatch, func(r Reader, name string) (entityStances, error) {
-		return r.stancesOn(a.about(name, req.Predicate))
+		return r.stancesOn(a.about(name, req.Predicate), req.Prefix)
 	}, func(name string, e entityStances) error {
 		if t.truncated += e.truncated; e.wide {
 			t.wide++
@@ -101,12 +101,15 @@ func (r Reader) tallySources(req SourceReportRequest) (*sourcesTally, error) {
 const stancesPerBatch = 32
 
 // stancesOn reads the questions of an entity as answers do: the one that a names, or else all.
-func (r Reader) stancesOn(a Ask) (e entityStances, err error) {
+func (r Reader) stancesOn(a Ask, prefix string) (e entityStances, err error) {
 	predicates, complete := []string{a.Filter.Predicate}, true
 	if a.Filter.Predicate == "" {
 		if predicates, complete, err = r.statedPredicates(a); err != nil {
 			return e, err
 		}
+	}
+	if predicates, err = r.withoutAgentName(prefix, a.Filter.Subject, predicates); err != nil {
+		return e, err
 	}
 	if e.predicates, err = r.mainPredicates(predicates); err != nil {
 		return e, err

@@ -161,6 +161,9 @@ type tableMatch struct {
 // match gives a row to an entity that meets the conditions or, without any, has an answer in a column.
 func (t *Table) match(r Reader, name string) (m tableMatch, err error) {
 	held := func(predicate string) ([]assertion.ObjectValue, error) {
+		if kept, err := r.withoutAgentName(t.req.Filter.Subject, name, []string{predicate}); err != nil || len(kept) == 0 {
+			return nil, err
+		}
 		a := t.req.about(name, predicate)
 		if err := r.readAhead(a, []string{predicate}); err != nil {
 			return nil, err

@@ -96,7 +96,7 @@ func (t *Table) possiblePredicates() ([]string, error) {
 // predicatesOf returns the predicates that may have an answer for an entity.
 func (t *Table) predicatesOf(r Reader, name string) ([]string, error) {
 	if len(t.req.Show) > 0 {
-		return t.req.Show, nil
+		return r.withoutAgentName(t.req.Filter.Subject, name, t.req.Show)
 	}
 	a := t.req.about(name, "")
 	stated, complete, err := r.statedPredicates(a)
@@ -119,7 +119,7 @@ func (t *Table) predicatesOf(r Reader, name string) ([]string, error) {
 			stated[i] = names[0]
 		}
 	}
-	return sortedSet(append(stated, settled...)), nil
+	return r.withoutAgentName(t.req.Filter.Subject, name, sortedSet(append(stated, settled...)))
 }
 
 // isAnswered reports whether a question has an answer. Most need not be resolved for that.

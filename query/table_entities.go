@@ -104,3 +104,13 @@ func (r Reader) unlistedMainNames(a Ask) (_ []string, err error) {
 	err = r.eachDecision(prefix, until(a.Filter.AsOf), func(q assertion.Question) error { return consider(q.Subject) })
 	return slices.Sorted(maps.Keys(unlisted)), err
 }
+
+// withoutAgentName returns the predicates of an entity that a table or report has. An agent's name is
+// among them only if the subject or prefix that was asked for is one of agents.
+func (r Reader) withoutAgentName(asked, entity string, predicates []string) ([]string, error) {
+	if !assertion.IsAgentName(entity, assertion.AgentNamePredicate) || strings.HasPrefix(asked, assertion.AgentSubjectPrefix) {
+		return predicates, nil
+	}
+	names, _, err := r.predicateNames(assertion.AgentNamePredicate)
+	return slices.DeleteFunc(slices.Clone(predicates), func(p string) bool { return slices.Contains(names, p) }), err
+}

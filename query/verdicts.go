@@ -121,7 +121,8 @@ func (l verdictLedger) replace(d *dispute, predicates []string) {
 			}
 		}
 	}
-	if verdict := slices.Index(countedVerdicts[:], d.verdict); verdict >= 0 {
+	agentName := slices.ContainsFunc(predicates, func(p string) bool { return assertion.IsAgentName(d.Subject, p) })
+	if verdict := slices.Index(countedVerdicts[:], d.verdict); verdict >= 0 && !agentName {
 		l.verdicts[ledgerKey(d.stated)] = uint8(verdict)
 		l.counts.add(d.stated.Predicate, verdict, 1)
 	}

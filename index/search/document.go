@@ -101,9 +101,7 @@ func (d *document) addNames(f *facts) {
 			d.add(termPath + f.Subject[:i+1])
 		}
 	}
-	if id, ok := strings.CutPrefix(f.Subject, "agent:"); ok && f.Predicate == "name" {
-		d.flag(flagAgentName, len(id) == 2*len(assertion.AgentID{}))
-	}
+	d.flag(flagAgentName, assertion.IsAgentName(f.Subject, f.Predicate))
 	common, joined := assertion.Question{Subject: slices.Min(f.names), Predicate: f.Predicate}, len(f.names) > 1
 	if f.description != nil {
 		d.add(termDescribed + f.description.Name)
