@@ -91,6 +91,22 @@ func TestNamesOfAgentsStayOutOfTablesAndCounts(t *testing.T) {
 	prints(t, "questions with a verdict", fetched[v1.VerdictsResponse](f, "/v1/verdicts").Counts.Total, "3")
 }
 
+func TestForgettingReportsADecisionWithoutClaims(t *testing.T) {
+	f := newFixture(t)
+	for _, subject := range []string{"ann/gate", "ben/gate"} {
+		f.record(&assertion.Settlement{Subject: subject, Predicate: "colour", Value: new(assertion.Text("green")), Reason: "seen"})
+	}
+	for _, req := range []v1.ForgetRequest{{All: true}, {Subject: "ann/gate", Predicate: "colour"}} {
+		for _, req.Erase = range []bool{false, true} {
+			req.AgentID = textAgent
+			got := read[v1.ForgetResponse](t, f.do(http.MethodPost, "/v1/forget/prepare", text(t, req), jsonType, inAnnsScope), http.StatusOK)
+			if len(got.Others) != 1 || got.Others[0].Subject != "ann/gate" || got.Others[0].Source != "a decision" {
+				t.Errorf("%+v: got %+v, want the decision on ann/gate", req, got.Others)
+			}
+		}
+	}
+}
+
 func TestTheScopeHeaderRestrictsLikeAKey(t *testing.T) {
 	f := newFixture(t)
 	f.cite("ann/tea", "brew_time", "tin")

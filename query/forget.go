@@ -32,9 +32,12 @@ func (r Reader) PrepareForget(req v1.ForgetRequest) (*v1.ForgetResponse, error) 
 	}
 	filter := filters[i]
 	if req.Subject != "" {
-		if err := f.decided(filter.Subject, filter.Predicate, rules, req.Value); err != nil {
-			return nil, err
-		}
+		err = f.decided(filter.Subject, filter.Predicate, rules, req.Value)
+	} else if req.All && req.Cursor == "" {
+		err = r.eachDecision(r.scope, forever, func(q assertion.Question) error { return f.decided(q.Subject, q.Predicate, rules, nil) })
+	}
+	if err != nil {
+		return nil, err
 	}
 	// What is hidden today may count again after a review, or when its source is reinstated.
 	filter.Lifecycles, filter.Quarantined, filter.Retracted, filter.Superseded = assertion.Lifecycles(), true, true, req.Erase
@@ -88,9 +91,7 @@ func (f *forgetting) take(claim *assertion.Claim) error {
 	switch {
 	case f.All && f.Erase:
 		return f.takeSource(claim.SourceHash)
-	case assertion.IsPassage(claim.Predicate):
-	case f.All:
-		return f.decided(claim.Subject, claim.Predicate, lens.Rules{}, nil)
+	case f.All || assertion.IsPassage(claim.Predicate):
 	case f.Text != "":
 		return f.saidElsewhere(claim)
 	case textOf(claim) != "":
@@ -120,8 +121,19 @@ func (f *forgetting) listed(h assertion.Hash) bool {
 // claims. If a value is given, only a decision for that value counts.
 func (f *forgetting) decided(subject, predicate string, rules lens.Rules, value *assertion.ObjectValue) error {
 	stored, err := f.view.Settlement(subject, predicate)
-	if err != nil || stored == nil || f.Erase {
+	if err != nil || stored == nil {
 		return err
+	}
+	if f.Erase { // erasing the claims that state its value also reopens the question
+		stated := false
+		every := assertion.Filter{Subject: subject, Predicate: predicate, Lifecycles: assertion.Lifecycles(), Quarantined: true, Retracted: true, Superseded: true}
+		_, err := f.walk(every, v1.MaxScannedClaims, func(c *assertion.Claim) bool {
+			stated = c.Object == *stored.Entry.Value
+			return !stated
+		})
+		if err != nil || stated {
+			return err
+		}
 	}
 	h, err := assertion.EntryHash(stored.Entry)
 	if chosen := *stored.Entry.Value; err == nil && !f.listed(h) && (value == nil || sameValue(rules, *value, chosen)) {
