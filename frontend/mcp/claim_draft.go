@@ -56,6 +56,9 @@ func (d draft) question() assertion.Question {
 
 // newDrafts reads the arguments of claimParams, and returns a draft for each value.
 func (c *call) newDrafts(ctx context.Context, args arguments) (drafts []draft, err error) {
+	if assertion.IsPassage(args.text("predicate")) {
+		return nil, fmt.Errorf("predicate: %s is reserved for texts; to store a text, call remember", assertion.PassagePredicate)
+	}
 	for _, text := range argument(args, "value", []string{args.text("value")}) {
 		d, err := c.newDraft(ctx, args, text)
 		if err != nil {

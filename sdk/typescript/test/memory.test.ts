@@ -159,7 +159,8 @@ test("recall returns the value that matched, and context quotes it within a budg
   const said =
     "Bo: the willow creaks whenever a storm blows across those northern fields, and nobody has " +
     "trimmed its branches since our grandmother moved away to live beside the harbour";
-  await memory.remember("text:00#1", "stemedb:passage", said, "chat");
+  await assert.rejects(memory.remember("lawn", "stemedb:passage", said, "chat"), /call rememberText/);
+  await memory.rememberText(said, "chat");
   for (const tree of trees) {
     assert.equal((await memory.recall(`who pruned the ${tree}?`))[0]?.value, `The ${tree} was pruned.`);
   }

@@ -15,7 +15,7 @@ from .claim import Claim, ClaimOptions
 from .client import AsyncClient, Client, _BlockingCore
 from .entries import Supersession
 from .errors import APIError, BatchError, InvalidError, StemeDBError
-from .facts import Explanation, Remembered, _explanation, _show
+from .facts import _PASSAGE, Explanation, Remembered, _explanation, _show
 from .forgetting import Forgotten, _Plan
 from .keys import Key, default_key
 from .options import Connection, Read
@@ -295,6 +295,9 @@ class AsyncMemory:
         self, names: _Names, values: Sequence[Value], options: ClaimOptions
     ) -> list[Claim]:
         """Build the claims that will be this agent's newest on the question."""
+        if names.question[1] == _PASSAGE:
+            problem = f"{_PASSAGE} is reserved for texts; to store a text, call remember_text"
+            raise InvalidError("predicate_invalid", "predicate", problem)
         values, options = _lists.marked(map(self._scope.stored_value, values), options)
         # Naming the agent keeps the claim its own: it could not correct one that it only co-signed.
         origin = {"source": names.source, "agent": self.key.agent_id[:12]}

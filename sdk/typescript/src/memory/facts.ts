@@ -4,6 +4,8 @@ import type { Value } from "../signing/value.js";
 import type { Schemas } from "../types.js";
 import type { Question, Scope } from "./scope.js";
 
+export const PASSAGE = "stemedb:passage";
+
 /** One value of a question, with its share of the support. */
 export interface Candidate {
   value: Value;
@@ -126,7 +128,7 @@ export class Fact {
 
   /** Whether this is a passage of a remembered text, which `text` then holds. */
   get passage(): boolean {
-    return this.predicate === "stemedb:passage";
+    return this.predicate === PASSAGE;
   }
 
   /** The names of the strongest sources of the shown values. */

@@ -9,7 +9,7 @@ import { type ClaimDraft, signClaim, signSupersession, unixSeconds } from "../si
 import type { Value } from "../signing/value.js";
 import type { Query, Schemas } from "../types.js";
 import { Followed } from "./chains.js";
-import { Explanation, show } from "./facts.js";
+import { Explanation, PASSAGE, show } from "./facts.js";
 import { type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
 import { DEFAULT_AGENT, Introduction } from "./introduction.js";
 import { type ContextOptions, context, OLD_NODE, type Recalled, recall } from "./recall.js";
@@ -289,6 +289,9 @@ export class Memory {
     list: readonly Value[],
     options: RememberOptions = {},
   ): Promise<SignedClaim[]> {
+    if (question.predicate === PASSAGE) {
+      refuse("predicate_invalid", "predicate", `${PASSAGE} is reserved for texts; to store a text, call rememberText`);
+    }
     const key = await this.key();
     const stored = list.map((value) => this.#scope.storedValue(value));
     const { values, metadata } = markList(stored, options.source_metadata);
