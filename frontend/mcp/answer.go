@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -16,7 +17,7 @@ var errOldNode = errors.New("the node is older than version 0.3 and gives no ver
 
 // answerRow prints an answer as every tool does, with the tool's own notes at the end:
 //
-//	Aspirin | dose = 100 mg (disputed; from FDA label, leaflet; vs 75 mg [forum]; previously 50 mg)
+//	Aspirin | dose = 100 mg (disputed; from FDA label, leaflet; vs 75 mg [forum]; previously 50 mg stated 2024-01-31)
 func (l layout) answerRow(subject, predicate string, a *v1.Answer, notes ...string) row {
 	r := l.answerCell(subject, predicate, a, notes...)
 	r.text = quote(subject) + " | " + r.text
@@ -41,6 +42,12 @@ func (l layout) answerCell(subject, predicate string, a *v1.Answer, more ...stri
 		}
 		return words(v) + " [" + sourcesText(0, v) + "]"
 	}
+	withDate := func(v v1.AnswerValue) string {
+		if v.Newest == 0 {
+			return words(v)
+		}
+		return words(v) + " stated " + dateText(v.Newest)
+	}
 	notes := []string{l.verdictText(a)}
 	note := func(label, text string) {
 		if text != "" {
@@ -55,7 +62,7 @@ func (l layout) answerCell(subject, predicate string, a *v1.Answer, more ...stri
 	}
 	note("vs ", enumerate(a.Against, 0, l.valueWidth(), withSource))
 	note("compatible with ", enumerate(a.Compatible, 0, l.valueWidth(), words))
-	note("previously ", enumerate(a.Previously, 0, l.valueWidth()/2, words))
+	note("previously ", enumerate(a.Previously, 0, l.valueWidth()/2+len(" stated "+time.DateOnly), withDate))
 	if a.Newer != nil {
 		note("newest evidence says ", excerpt(valueText(*a.Newer), minValueWidth))
 	}

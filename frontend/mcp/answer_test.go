@@ -76,7 +76,7 @@ func testLists(t *testing.T, c *client.Client) {
 	holds("Depot")
 
 	const fare = `"subject":"Night bus","predicate":"fare","source":"route map"`
-	agent.Call(`state {"claims":[{`+fare+`,"value":2,"time":"2024-01-01"},{`+fare+`,"value":3,"time":"2025-01-01"}]}`, "fare = 3 (", "previously 2")
+	agent.Call(`state {"claims":[{`+fare+`,"value":2,"time":"2024-01-01"},{`+fare+`,"value":3,"time":"2025-01-01"}]}`, "fare = 3 (", "previously 2 stated 2024-01-01")
 	agent.Refused(`state {"subject":"Night bus","predicate":"stemedb:passage","value":"It is late.","source":"driver"}`, "call remember")
 	for _, bad := range []string{`[]`, `["a",null]`, `[["a"]]`} {
 		agent.Refused(`state {`+claim+bad+`}`, "value: ")
