@@ -143,6 +143,9 @@ func printEditionChanges(w io.Writer, e *importer.EditionReport) {
 		row(w)
 		row(w, "CHANGE", "SOURCE", "SUBJECT", "PREDICATE", "BEFORE", "AFTER")
 		for _, c := range e.Changes {
+			if c.Period != "" {
+				c.Predicate += " (" + c.Period + ")"
+			}
 			row(w, c.Kind, c.Source, c.Subject, c.Predicate, orNone(c.Before), orNone(c.After))
 		}
 		if rest := e.Added + e.Changed + e.Removed - len(e.Changes); rest > 0 {

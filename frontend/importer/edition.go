@@ -47,8 +47,10 @@ type Change struct {
 	Source    string     `json:"source"`
 	Subject   string     `json:"subject"`
 	Predicate string     `json:"predicate"`
-	Before    string     `json:"before,omitempty"`
-	After     string     `json:"after,omitempty"`
+	// Period is when the values hold, if the source says so.
+	Period string `json:"period,omitempty"`
+	Before string `json:"before,omitempty"`
+	After  string `json:"after,omitempty"`
 }
 
 // listedChanges is how many changes of each kind, and how many changed answers, a report lists.
@@ -98,8 +100,7 @@ type edition struct {
 	record  *record
 	warn    func(string)
 	sources map[assertion.Hash]*sourceEdition
-	// refused are the subjects of refused rows, and the questions of refused cells.
-	refused map[assertion.Question]bool
+	refused refusedParts
 	// many says of predicates whether several of their values hold at once.
 	many map[string]bool
 	// wanted are the numbers of the claims that have to be stored.
@@ -150,7 +151,8 @@ func (r *run) prepare(ctx context.Context, plan *Plan, keys *client.Keyring) (er
 		}
 	}
 	e := &edition{Snapshot: *o.Snapshot, plan: plan, record: r.record, warn: r.warn, sources: map[assertion.Hash]*sourceEdition{},
-		refused: map[assertion.Question]bool{}, many: map[string]bool{}, wanted: map[int]bool{}, report: EditionReport{First: true, Changes: []Change{}}}
+		refused: refusedParts{adopt: o.Adopt, questions: map[assertion.Question]bool{}},
+		many:    map[string]bool{}, wanted: map[int]bool{}, report: EditionReport{First: true, Changes: []Change{}}}
 	if err := e.readFile(ctx, r.adoptSpellings); err != nil {
 		return err
 	}
@@ -197,9 +199,7 @@ func (e *edition) readFile(ctx context.Context, adopt func(context.Context, *bat
 		return nil
 	}
 	err := e.plan.Each(ctx, func(row MappedRow) error {
-		for _, refusal := range row.Refusals {
-			e.refused[e.plan.questionOf(&row, refusal)] = true
-		}
+		e.refused.add(e.plan, &row)
 		if b.add(row); b.claims >= v1.MaxBatchClaims || len(b.rows) >= maxBatchRows || b.rowBytes >= maxBatchRowBytes {
 			return flush()
 		}
@@ -212,19 +212,6 @@ func (e *edition) readFile(ctx context.Context, adopt func(context.Context, *bat
 		e.source(table.CleanName(m.Source))
 	}
 	return err
-}
-
-// questionOf returns the question of a refused cell, or only the subject of a refused row.
-func (p *Plan) questionOf(row *MappedRow, r Refusal) assertion.Question {
-	q := assertion.Question{Subject: table.CleanName(row.Cell(p.subject.index).Text)}
-	switch {
-	case r.cell == nil:
-	case p.mapper.mapping.ObjectColumn == "":
-		q.Predicate = r.cell.name
-	case p.predicate.name != "":
-		q.Predicate = table.CleanName(row.Cell(p.predicate.index).Text)
-	}
-	return q
 }
 
 func (e *edition) compare(ctx context.Context, keys *client.Keyring) error {
@@ -245,6 +232,7 @@ func (e *edition) compare(ctx context.Context, keys *client.Keyring) error {
 		}
 		newest = max(newest, latest)
 	}
+	e.refused.identify(sources)
 	given := e.chooseDate(newest)
 	for _, s := range sources {
 		if err := e.compareCells(ctx, s); err != nil {
@@ -254,6 +242,9 @@ func (e *edition) compare(ctx context.Context, keys *client.Keyring) error {
 		if s.due = s.due || len(s.cells) > 0 && renews || e.record.last != nil; s.due {
 			e.report.Editions, e.report.Date = e.report.Editions+1, e.record.Date
 		}
+	}
+	if line := e.refused.unknownLine; line > 0 && e.report.Kept > 0 {
+		e.warn(fmt.Sprintf("the subject of line %d cannot be read, so all that the file lacks is kept; correct that line and import the file again", line))
 	}
 	return nil
 }
@@ -373,13 +364,13 @@ func (e *edition) readHeld(ctx context.Context, s *sourceEdition) (newest uint64
 func (e *edition) compareCells(ctx context.Context, s *sourceEdition) error {
 	before := 0
 	for _, key := range slices.SortedFunc(maps.Keys(s.cells), func(a, b cellKey) int {
-		return cmp.Or(cmp.Compare(a.subject, b.subject), cmp.Compare(a.predicate, b.predicate), cmp.Compare(a.qualifiers, b.qualifiers))
+		return cmp.Or(cmp.Compare(a.subject, b.subject), cmp.Compare(a.predicate, b.predicate), cmp.Compare(a.period, b.period))
 	}) {
 		c := s.cells[key]
 		if len(c.held) > 0 {
 			before++
 		}
-		refused := e.refused[assertion.Question{Subject: key.subject}] || e.refused[assertion.Question{Subject: key.subject, Predicate: key.predicate}]
+		refused := e.refused.names(key) || e.refused.unknownLine > 0
 		if len(c.stated) == 0 && refused {
 			e.report.Kept++
 			continue
@@ -389,6 +380,10 @@ func (e *edition) compareCells(ctx context.Context, s *sourceEdition) error {
 			return err
 		}
 		every := many || e.keepsDates()
+		if !every && e.plan.mapper.mapping.RowsAsList && len(c.held) > 0 && e.refused.names(key) { // the rest of a list would replace the whole
+			e.report.Kept++
+			continue
+		}
 		change := c.compare(every, e.keepsDates(), e.record.Date)
 		if refused && every && len(change.withdraw) > 0 { // the missing values may be those of the refused rows
 			change.withdraw = nil

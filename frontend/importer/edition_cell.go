@@ -1,9 +1,9 @@
 package importer
 
 import (
-	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -11,20 +11,21 @@ import (
 // cellKey names what one source says on one question. Claims for different periods do not replace
 // each other, so each period is a cell of its own, and so are denials.
 type cellKey struct {
-	subject, predicate, qualifiers string
+	subject, predicate, period string
+	denies                     bool
 }
 
 func keyOf(a *assertion.Assertion) cellKey {
 	key := cellKey{subject: a.Subject, predicate: a.Predicate}
 	if a.Qualified() {
 		q := a.Qualifiers()
-		bound := func(at *int64) any {
+		bound := func(word string, at *int64) string {
 			if at == nil {
-				return nil
+				return ""
 			}
-			return *at
+			return word + strings.TrimSuffix(time.Unix(*at, 0).UTC().Format(time.RFC3339), "T00:00:00Z")
 		}
-		key.qualifiers = fmt.Sprint(bound(q.From), " ", bound(q.Until), " ", q.Denies)
+		key.period, key.denies = strings.TrimSpace(bound("from ", q.From)+bound(" until ", q.Until)), q.Denies
 	}
 	return key
 }
@@ -163,5 +164,6 @@ func (c *cellChange) describe(source string, key cellKey) Change {
 	if slices.Equal(before, after) {
 		after = []string{"the same, with another type, class, confidence, date or original"}
 	}
-	return Change{Kind: c.kind, Source: source, Subject: key.subject, Predicate: key.predicate, Before: strings.Join(before, ", "), After: strings.Join(after, ", ")}
+	return Change{Kind: c.kind, Source: source, Subject: key.subject, Predicate: key.predicate, Period: key.period,
+		Before: strings.Join(before, ", "), After: strings.Join(after, ", ")}
 }

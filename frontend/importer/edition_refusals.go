@@ -1,0 +1,79 @@
+package importer
+
+import (
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/spelling"
+)
+
+// refusedParts says what a file may state in rows and cells that were refused. An edition must not
+// take that for gone.
+type refusedParts struct {
+	// adopt says that other spellings of a name stand for the one in use.
+	adopt bool
+	// questions has no predicate for a row that was refused whole.
+	questions map[assertion.Question]bool
+	// broken are the rows that could not be split into their columns, so that any cell may be the subject.
+	broken []table.Row
+	// unknownLine is the first broken row that may be about anything, or 0.
+	unknownLine int
+}
+
+func (r *refusedParts) question(subject, predicate string) assertion.Question {
+	if r.adopt {
+		subject, predicate = spelling.SameSubject(subject, ""), spelling.Same(predicate)
+	}
+	return assertion.Question{Subject: subject, Predicate: predicate}
+}
+
+func (r *refusedParts) add(p *Plan, row *MappedRow) {
+	if row.Problem != "" {
+		r.broken = append(r.broken, table.Row{Line: row.Line, Cells: slices.Clone(row.Cells)})
+		return
+	}
+	for _, refusal := range row.Refusals {
+		var predicate string
+		switch {
+		case refusal.cell == nil:
+		case p.mapper.mapping.ObjectColumn == "":
+			predicate = refusal.cell.name
+		case p.predicate.name != "":
+			predicate = table.CleanName(row.Cell(p.predicate.index).Text)
+		}
+		r.questions[r.question(table.CleanName(row.Cell(p.subject.index).Text), predicate)] = true
+	}
+}
+
+// identify looks for the subjects of the broken rows among those of the sources. A row is accounted
+// for if it names one that the file otherwise lacks.
+func (r *refusedParts) identify(sources []*sourceEdition) {
+	if len(r.broken) == 0 {
+		return
+	}
+	lacking := map[assertion.Question]bool{} // has every subject
+	for _, s := range sources {
+		for key, c := range s.cells {
+			subject := r.question(key.subject, "")
+			lacking[subject] = lacking[subject] || len(c.stated) == 0
+		}
+	}
+	for _, row := range r.broken {
+		found := false
+		for _, cell := range row.Cells {
+			subject := r.question(table.CleanName(cell.Text), "")
+			if lacks, known := lacking[subject]; known {
+				r.questions[subject], found = true, found || lacks
+			}
+		}
+		if !found && r.unknownLine == 0 {
+			r.unknownLine = row.Line
+		}
+	}
+}
+
+// names reports whether a refused row or cell is about a question.
+func (r *refusedParts) names(key cellKey) bool {
+	return r.questions[r.question(key.subject, "")] || r.questions[r.question(key.subject, key.predicate)]
+}
