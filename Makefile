@@ -66,7 +66,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
 .PHONY: bench bench-all bench-growth bench-peers load-test readiness bench-reads bench-table bench-console screenshots bench-search bench-recall bench-limits costs
-.PHONY: lens-bench compat lint vuln fmt docs schemas rules image dist test-dist clean
+.PHONY: test-jobs lens-bench compat lint vuln fmt docs schemas rules image dist test-dist clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -196,6 +196,9 @@ costs: ## Print what operations cost in allocations, bytes, keys, log entries an
 
 lens-bench: ## Test every lens on claim sets with known answers (../shared/data)
 	$(GO) run ./tests/bench/lensbench/cmd
+
+test-jobs: ## Run the job files in docs/examples/jobs on their real data (../shared/data), which takes minutes
+	$(GO) test -count=1 -timeout 30m -v ./tests/jobs -data '$(abspath ../shared/data)'
 
 compat: ## Check that programs written against the released versions keep working
 	scripts/compat.sh
