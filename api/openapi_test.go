@@ -609,4 +609,6 @@ func firstEdition() v1.ImportStepsRequest {
 	return v1.ImportStepsRequest{Steps: []assertion.ImportStep{step}}
 }
 
-func importSomething(f *fixture) { f.do(http.MethodPost, "/v1/imports", text(f.t, firstEdition()), jsonType) }
+func importSomething(f *fixture) {
+	f.do(http.MethodPost, "/v1/imports", text(f.t, firstEdition()), jsonType)
+}
