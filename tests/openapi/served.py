@@ -30,7 +30,7 @@ class Served:
         }
 
     def store_examples(self) -> None:
-        for path in ("/v1/assert", "/v1/epoch", "/v1/vote", "/v1/predicates"):
+        for path in ("/v1/assert", "/v1/epoch", "/v1/vote", "/v1/predicates", "/v1/imports"):
             self.request("POST", path, body_example(self.document["paths"][path]["post"]))
 
 
