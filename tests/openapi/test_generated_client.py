@@ -51,11 +51,11 @@ class Generated:
         model = getattr(self.models, "AssertionInput" if name == "PrepareInput" else name)
         return model.from_dict(example)
 
-    def state(self, value: str | float, source: str) -> Any:
+    def state(self, value: str | float, source: str, predicate: str = "nausea_rate") -> Any:
         claim = self.models.AssertionInput.from_dict(
             {
                 "subject": "Semaglutide",
-                "predicate": "nausea_rate",
+                "predicate": predicate,
                 "object": {"type": "Text" if isinstance(value, str) else "Number", "value": value},
                 "confidence": 0.8,
                 "source_class": "Clinical",
@@ -117,6 +117,7 @@ def test_reads_the_answer_of_every_operation(node: Served) -> None:
     api.state(15.8, "a label")
     held = api.state("a" * 200, "a forum")
     assert held.status == "quarantined"
+    passage = api.state("Mara: I moved to Porto in May.", "a chat", "stemedb:passage")
     api.call("query")
     wait_for(lambda: node.request("GET", "/v1/audit/queries")["queries"])
     made_up_by_the_node = {
@@ -139,5 +140,7 @@ def test_reads_the_answer_of_every_operation(node: Served) -> None:
                     arguments[parameter["name"].replace("from", "from_")] = parameter["example"]
             if "requestBody" in operation:
                 arguments["body"] = api.body(operation)
+            if name == "extract":  # it reads a passage that an agent has signed
+                arguments["body"].passages = [passage.hash_]
             answer = api.call(name, *path, **arguments)
             assert not isinstance(answer, api.models.Problem), (name, answer)
