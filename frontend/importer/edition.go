@@ -101,6 +101,8 @@ type edition struct {
 	warn    func(string)
 	sources map[assertion.Hash]*sourceEdition
 	refused refusedParts
+	// blank are the subjects of the rows that have an empty cell.
+	blank map[string]bool
 	// many says of predicates whether several of their values hold at once.
 	many map[string]bool
 	// wanted are the numbers of the claims that have to be stored.
@@ -151,8 +153,8 @@ func (r *run) prepare(ctx context.Context, plan *Plan, keys *client.Keyring) (er
 		}
 	}
 	e := &edition{Snapshot: *o.Snapshot, plan: plan, record: r.record, warn: r.warn, sources: map[assertion.Hash]*sourceEdition{},
-		refused: refusedParts{adopt: o.Adopt, questions: map[assertion.Question]bool{}},
-		many:    map[string]bool{}, wanted: map[int]bool{}, report: EditionReport{First: true, Changes: []Change{}}}
+		blank: map[string]bool{}, refused: refusedParts{adopt: o.Adopt, questions: map[assertion.Question]bool{}},
+		many: map[string]bool{}, wanted: map[int]bool{}, report: EditionReport{First: true, Changes: []Change{}}}
 	if err := e.readFile(ctx, r.adoptSpellings); err != nil {
 		return err
 	}
@@ -199,7 +201,9 @@ func (e *edition) readFile(ctx context.Context, adopt func(context.Context, *bat
 		return nil
 	}
 	err := e.plan.Each(ctx, func(row MappedRow) error {
-		e.refused.add(e.plan, &row)
+		if e.refused.add(e.plan, &row); row.Nulls > 0 {
+			e.blank[table.CleanName(row.Cell(e.plan.subject.index).Text)] = true
+		}
 		if b.add(row); b.claims >= v1.MaxBatchClaims || len(b.rows) >= maxBatchRows || b.rowBytes >= maxBatchRowBytes {
 			return flush()
 		}
@@ -362,7 +366,7 @@ func (e *edition) readHeld(ctx context.Context, s *sourceEdition) (newest uint64
 }
 
 func (e *edition) compareCells(ctx context.Context, s *sourceEdition) error {
-	before := 0
+	before, emptied := 0, 0
 	for _, key := range slices.SortedFunc(maps.Keys(s.cells), func(a, b cellKey) int {
 		return cmp.Or(cmp.Compare(a.subject, b.subject), cmp.Compare(a.predicate, b.predicate), cmp.Compare(a.period, b.period))
 	}) {
@@ -391,13 +395,26 @@ func (e *edition) compareCells(ctx context.Context, s *sourceEdition) error {
 				change.kind = ""
 			}
 		}
-		e.note(s, key, change)
+		if e.note(s, key, change); change.kind == Removed && e.blank[key.subject] {
+			emptied++
+		}
 	}
-	if removed := int(s.counts[Removed]); 2*removed > before && !e.AllowRemovals {
+	if removed := int(s.counts[Removed]); looksIncomplete(before, removed, emptied) && !e.AllowRemovals {
 		return fmt.Errorf("%w: the file lacks %d of the %s that the source %s has stated, which is more than half; check that it is complete, and add --allow-removals if it is",
 			ErrNoEdition, removed, table.Count(before, "value"), table.Quote(s.name))
 	}
 	return nil
+}
+
+// looksIncomplete reports whether an edition removes more than half of a source's values. emptied
+// are those among them whose rows are still there. A handful of these are ordinary edits to a small
+// file, and no sign that it was cut short, so they do not count while anything is left.
+func looksIncomplete(before, removed, emptied int) bool {
+	const handful = 5
+	if emptied <= handful && removed < before && 2*emptied <= before {
+		removed -= emptied
+	}
+	return 2*removed > before
 }
 
 // note takes the change of one cell into the edition.

@@ -326,6 +326,19 @@ func TestImportsAreWholeOrExplainThemselves(t *testing.T) {
 			t.Errorf("the list of imports is %+v", made)
 		}
 	})
+	t.Run("a few emptied cells need no consent", func(t *testing.T) {
+		t.Parallel()
+		p := newPublisher(t, node, "small")
+		questions := []string{"small/1 size", "small/2 size", "small/3 size"}
+		p.edition(cells{questions[0]: "big", questions[1]: "big", questions[2]: "big"}, "2024-01-01")
+		for _, file := range []cells{{questions[0]: "big"}, {questions[0]: "big", questions[1]: "", questions[2]: ""}, {questions[0]: ""}} {
+			if _, err := p.run(file, "2024-02-01", &importer.Snapshot{}); !errors.Is(err, importer.ErrNoEdition) {
+				t.Errorf("the file %v: %v", file, err)
+			}
+		}
+		must(p.run(cells{questions[0]: "big", questions[2]: ""}, "2024-02-01", &importer.Snapshot{}))
+		p.expect("with one row gone and one emptied", questions, cells{questions[0]: "big"})
+	})
 	t.Run("another key", func(t *testing.T) {
 		t.Parallel()
 		owner, heir := newPublisher(t, node, "owned"), newPublisher(t, node, "owned")
