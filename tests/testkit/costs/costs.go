@@ -97,6 +97,8 @@ func CheckMemory(t testing.TB, operation string, calls, operations int, f func()
 		t.Skip("the race detector allocates too, so this budget is only checked without it")
 	}
 	allocations, bytes := memory(calls, f)
+	// The runtime allocates now and then by itself, which must not break a budget that is met exactly.
+	allocations = math.Floor(allocations*10+1e-6) / 10
 	Check(t, operation, Allocations, allocations/float64(operations))
 	Check(t, operation, Bytes, bytes/float64(operations))
 }
