@@ -51,8 +51,5 @@ func (t FileTime) Remember() error {
 	if err := os.MkdirAll(filepath.Dir(t.path), 0o700); err != nil {
 		return err
 	}
-	if err := writeSynced(t.path+".tmp", []byte(t.Timestamp+"\n")); err != nil {
-		return err
-	}
-	return os.Rename(t.path+".tmp", t.path)
+	return replaceFile(t.path, []byte(t.Timestamp+"\n"))
 }

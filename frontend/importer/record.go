@@ -150,10 +150,7 @@ func (r *record) save() error {
 	if err := os.MkdirAll(filepath.Dir(r.path), 0o700); err != nil {
 		return err
 	}
-	if err := writeSynced(r.path+".tmp", raw); err != nil {
-		return err
-	}
-	return os.Rename(r.path+".tmp", r.path)
+	return replaceFile(r.path, raw)
 }
 
 // sign completes a step of this import.

@@ -59,19 +59,16 @@ func (s *state) save() error {
 	if err != nil {
 		return fmt.Errorf("keep the state: %w", err)
 	}
-	tmp := s.path + ".tmp"
-	if err := writeSynced(tmp, raw); err != nil {
-		return fmt.Errorf("keep the state: %w", err)
-	}
-	if err := os.Rename(tmp, s.path); err != nil {
+	if err := replaceFile(s.path, raw); err != nil {
 		return fmt.Errorf("keep the state: %w", err)
 	}
 	return nil
 }
 
-// writeSynced leaves no empty file behind a rename when the machine stops.
-func writeSynced(path string, raw []byte) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+// replaceFile writes a file as a whole. It syncs before it renames, so that no empty file is left
+// when the machine stops.
+func replaceFile(path string, raw []byte) error {
+	f, err := os.OpenFile(path+".tmp", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return err
 	}
@@ -79,7 +76,10 @@ func writeSynced(path string, raw []byte) error {
 	if err == nil {
 		err = f.Sync()
 	}
-	return errors.Join(err, f.Close())
+	if err = errors.Join(err, f.Close()); err != nil {
+		return err
+	}
+	return os.Rename(f.Name(), path)
 }
 
 // mark is a place in a table.
