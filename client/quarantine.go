@@ -3,8 +3,6 @@ package client
 import (
 	"context"
 	"net/http"
-	"net/url"
-	"strconv"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -15,13 +13,8 @@ import (
 // ReviewRejected. Listing and reviewing need the role admin. limit 0 is the
 // node's default.
 func (c *Client) Quarantine(ctx context.Context, state assertion.Review, cursor string, limit int) (*v1.QuarantineResponse, error) {
-	q := url.Values{"state": {state.String()}}
-	if cursor != "" {
-		q.Set("cursor", cursor)
-	}
-	if limit > 0 {
-		q.Set("limit", strconv.Itoa(limit))
-	}
+	q := pageValues(cursor, limit)
+	q.Set("state", state.String())
 	return get[v1.QuarantineResponse](ctx, c, "/v1/admin/quarantine", q)
 }
 
