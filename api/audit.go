@@ -20,7 +20,7 @@ import (
 
 func auditQueriesRoute() route {
 	return route{
-		method: http.MethodGet, path: "/v1/audit/queries", access: auth.Admin, handler: (*Server).auditQueries,
+		method: http.MethodGet, path: "/v1/audit/queries", access: auth.Audit, handler: (*Server).auditQueries,
 		id: "auditQueries", tag: tagHistory, summary: "Who asked this node what",
 		description: "Reads that named an agent in X-Agent-Id, newest first, and watches when they began. Each node keeps its own, a bounded number of them.",
 		params:      slices.Concat([]paramDoc{{in: inQuery, name: "agent_id", schema: hashSchema, description: "Reads of this agent."}}, listParams(), []paramDoc{cursorParam()}),
@@ -82,7 +82,7 @@ func (s *Server) auditPage(agent string, before uint64, limit int) (*v1.AuditRes
 
 func auditQueryRoute() route {
 	return route{
-		method: http.MethodGet, path: "/v1/audit/query/:id", access: auth.Admin, handler: (*Server).auditQuery,
+		method: http.MethodGet, path: "/v1/audit/query/:id", access: auth.Audit, handler: (*Server).auditQuery,
 		id: "auditQuery", tag: tagHistory, summary: "One audited read",
 		params:  []paramDoc{{in: inPath, name: "id", schema: nameSchema, required: true, example: "n1-1735689600000000", description: "Its id."}},
 		answers: []answerDoc{{http.StatusOK, "The read.", v1.MediaJSON, "AuditRecord"}},

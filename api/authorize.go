@@ -53,8 +53,9 @@ func (s *Server) authorize(c *call, r *route) error {
 			return err
 		}
 	}
-	if !r.access.Permits(key.Role) {
-		return &fault.Error{Code: v1.CodeForbidden, Detail: fmt.Sprintf("the key %s has the role %s, this takes %s", key.ID, key.Role, r.access.Role()), Fix: "use a key with that role"}
+	if !auth.May(key, r.access) {
+		return &fault.Error{Code: v1.CodeForbidden, Detail: fmt.Sprintf("the key %s has the role %s, this takes %s", key.ID, key.Role, r.access.Holders()),
+			Fix: "use a key with the role " + r.access.Holders()}
 	}
 	return r.inScope(c)
 }
@@ -81,8 +82,10 @@ func (r *route) inScope(c *call) error {
 		return err
 	case c.scope == "", r.access == auth.Write, r.access == auth.Docs, r.access == auth.Metrics, r.access == auth.Probe:
 		return nil
-	case r.access == auth.Admin && auth.Scope(c.key) == "": // the header does not bind an administrator
+	case r.access != auth.Read && auth.Scope(c.key) == "": // the header binds neither an administrator nor a reviewer
 		return nil
+	case r.access == auth.Describe:
+		return fault.OutOfScope("", c.restriction()+", and all subjects share the description of a predicate", "use a reviewer or admin key without a scope")
 	case r.scope == nil:
 		return fault.OutOfScope("", c.restriction()+", and this answers for others too", "ask by subject, or use a key without a scope")
 	}
@@ -91,6 +94,9 @@ func (r *route) inScope(c *call) error {
 
 // noSubject is the scope of a route that tells nothing of any subject.
 func noSubject(*call) error { return nil }
+
+// checkedWhenStored is the scope of a route whose entries package ingest checks against the scope.
+func checkedWhenStored(*call) error { return nil }
 
 // byHash is the scope of a route that looks things up by hash, and finds only those
 // within the scope.

@@ -43,13 +43,14 @@ func (f *fixture) newKey(want v1.KeyRequest) v1.KeySecret {
 // says.
 func TestEveryRouteDemandsItsRole(t *testing.T) {
 	f := guarded(t)
+	f.raiseFormat(assertion.RolesFormat)
 	table := access.Expected()
 	routes := f.server.Routes()
 	if len(table) != len(routes) {
 		t.Errorf("%d routes, %d rows in the table", len(routes), len(table))
 	}
 	secrets := map[string]string{"none": "", "bad": "stemedb_0123456789abcdef_" + strings.Repeat("0", 64), "malformed": "no-key-of-this-cluster", "admin": rootSecret}
-	for _, role := range []assertion.Role{assertion.RoleReadOnly, assertion.RoleWrite} {
+	for _, role := range assertion.Roles() {
 		secrets[role.String()] = f.newKey(v1.KeyRequest{Role: role}).Secret
 	}
 	expiring := f.newKey(v1.KeyRequest{Role: assertion.RoleAdmin, ExpiresAt: now + 10})
@@ -83,8 +84,8 @@ func TestEveryRouteDemandsItsRole(t *testing.T) {
 				}
 			}
 			want, refused := refusals[kind]
-			role := map[string]assertion.Role{"read-only": 1, "write": 2, "admin": 3}[kind]
-			if !refused && !demand.Permits(role) {
+			var role assertion.Role
+			if role.UnmarshalText([]byte(kind)) == nil && !demand.Permits(role) {
 				want, refused = v1.CodeForbidden, true
 			}
 			if demand == auth.Probe {

@@ -151,9 +151,9 @@ func (r route) render(codes map[string]kind) (object, error) {
 		return nil, err
 	}
 	out := object{"operationId": r.id, "tags": []string{r.tag}, "summary": r.summary, "responses": responses}
-	if role := r.access.Role(); role != 0 {
+	if r.access != auth.Probe {
 		out["security"] = []object{{"apiKey": []string{}}, {"bearer": []string{}}}
-		r.description = strings.TrimSpace(r.description + " With authentication on: the role " + role.String() + ".")
+		r.description = strings.TrimSpace(r.description + " With authentication on: the role " + r.access.Holders() + ".")
 	}
 	if r.description != "" {
 		out["description"] = r.description

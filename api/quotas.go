@@ -17,7 +17,7 @@ import (
 // admit applies the quotas and breakers to a request, unless an administrator sends it, and charges
 // a read. What a write costs depends on what it stores.
 func (s *Server) admit(c *call, demand auth.Access) (err error) {
-	if c.prepaid || demand != auth.Read && demand != auth.Write || c.key != nil && c.key.Role == assertion.RoleAdmin {
+	if c.prepaid || demand != auth.Read && demand != auth.Write || c.key != nil && auth.May(c.key, auth.Admin) {
 		return nil
 	}
 	var units uint64
@@ -52,7 +52,7 @@ func holderOf(key *assertion.APIKey) limits.Principal {
 
 // admitSignIn applies the rate of its API key to a sign-in, and charges it as a read.
 func (s *Server) admitSignIn(ctx context.Context, key *assertion.APIKey) error {
-	if err := s.limits.AdmitSignIn(key, s.liveMembers(ctx, key)); err != nil || key.Role == assertion.RoleAdmin {
+	if err := s.limits.AdmitSignIn(key, s.liveMembers(ctx, key)); err != nil || auth.May(key, auth.Admin) {
 		return err
 	}
 	account, err := s.limits.Admit(ctx, holderOf(key), key, limits.QueryCost(1))

@@ -14,7 +14,7 @@ import (
 
 func listKeysRoute() route {
 	return route{
-		method: http.MethodGet, path: "/v1/keys", access: auth.Admin, handler: (*Server).listKeys,
+		method: http.MethodGet, path: "/v1/keys", access: auth.Audit, handler: (*Server).listKeys,
 		id: "listKeys", tag: tagKeys, summary: "The API keys",
 		description: "Without their secrets, which nobody can see again. `last_used_at` is the last use on whatever node, as far as the nodes have told each other since they started.",
 		answers:     []answerDoc{{http.StatusOK, "The keys by id, revoked ones too.", v1.MediaJSON, "KeysResponse"}},
@@ -117,7 +117,7 @@ func keyBody(schema, example string) *bodyDoc {
 // changesKey is what the routes that change a key have in common.
 func changesKey(r route) route {
 	r.access, r.tag = auth.Admin, tagKeys
-	r.codes = append(writeCodes(), assertion.CodeAPIKeyInvalid, v1.CodeMinIndexNotReached, v1.CodeTooStale, v1.CodeTimeout)
+	r.codes = append(writeCodes(), assertion.CodeAPIKeyInvalid, v1.CodeFormatTooLow, v1.CodeMinIndexNotReached, v1.CodeTooStale, v1.CodeTimeout)
 	if r.body != nil {
 		r.codes = slices.Concat(r.codes, bodyCodes(), []string{assertion.CodeInvalidJSON, assertion.CodeHashInvalid})
 	}

@@ -20,7 +20,7 @@ import (
 
 func backupRoute() route {
 	return route{
-		method: http.MethodGet, path: "/v1/cluster/backup", access: auth.Admin, handler: (*Server).backup, // holds everything, hashes of keys included
+		method: http.MethodGet, path: "/v1/cluster/backup", access: auth.Backup, handler: (*Server).backup, // holds everything, hashes of keys included
 		id: "backup", tag: tagCluster, summary: "A backup of this node, as one stream",
 		description: "A tar archive of segments with the manifest as the last file; docs/operate/backup.md gives the format. The state is that of exactly one log index, and holds every write that was acknowledged before the request unless `consistency` says otherwise. A stream without the manifest is none: it was cut off. A node sends one backup at a time.",
 		params: slices.Concat([]paramDoc{

@@ -12,7 +12,7 @@ import (
 
 func settleRoute() route {
 	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeSettlementJSON), route{
-		path: "/v1/decisions", access: auth.Admin,
+		path: "/v1/decisions", access: auth.Review, scope: checkedWhenStored,
 		id: "settle", tag: tagKnowledge, summary: "Settle a question, or reopen it",
 		description: "Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`.",
 		body:        entryBody("SettlementContent", `{"subject": "Semaglutide", "predicate": "nausea_rate", "value": {"type": "Number", "value": 20.3}, "reason": "the label applies to the population that we treat"}`),

@@ -16,7 +16,7 @@ import (
 
 func erasuresRoute() route {
 	return read(noParameters, query.Reader.Erasures, route{
-		path: "/v1/erasures", access: auth.Admin,
+		path: "/v1/erasures", access: auth.Audit,
 		id: "erasures", tag: tagHistory, summary: "Who erased how much, when and why",
 		answers: []answerDoc{{http.StatusOK, "The erasures, oldest first.", v1.MediaJSON, "ErasuresResponse"}},
 	})

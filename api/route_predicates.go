@@ -18,7 +18,7 @@ import (
 
 func describeRoute() route {
 	return accept(v1.MaxAssertBytes, describedPredicate, route{
-		path: "/v1/predicates", access: auth.Admin,
+		path: "/v1/predicates", access: auth.Describe,
 		id: "describePredicate", tag: tagKnowledge, summary: "Describe a predicate",
 		description: "How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. With `removed` the description is taken back.",
 		body:        entryBody("PredicateContent", `{"name": "nausea_rate", "description": "Share of patients who report nausea", "aliases": ["nausea incidence"], "type": "number", "unit": "%", "values": "one"}`),

@@ -13,7 +13,7 @@ import (
 
 func quarantineRoute() route {
 	return read(parseQuarantine, query.Reader.Quarantine, route{
-		path: "/v1/admin/quarantine", access: auth.Admin, endpoint: "quarantine",
+		path: "/v1/admin/quarantine", access: auth.Review, endpoint: "quarantine",
 		id: "quarantine", tag: tagDefense, summary: "The claims that the content defence keeps out of answers",
 		description: "With what it found in each, and its reviews.",
 		params: append([]paramDoc{
@@ -54,7 +54,7 @@ func rejectRoute() route {
 
 // review completes the route that approves or rejects a claim.
 func review(approved bool, r route) route {
-	r.method, r.access, r.tag = http.MethodPost, auth.Admin, tagDefense
+	r.method, r.access, r.scope, r.tag = http.MethodPost, auth.Review, checkedWhenStored, tagDefense
 	r.params = []paramDoc{hashParamDoc(v1.HashOfClaim)}
 	r.body = &bodyDoc{description: "Why.", media: []string{v1.MediaJSON}, schemas: []string{"DecisionRequest"}, example: `{"reason":"read by two of us: an advertisement"}`}
 	r.answers = []answerDoc{{http.StatusOK, "The state of the review.", v1.MediaJSON, "DecisionResponse"}}

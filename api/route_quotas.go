@@ -36,7 +36,7 @@ func parseAdmission(c *call) query.AdmissionRequest {
 	}
 	config := &c.server.config
 	req := query.AdmissionRequest{Agent: *agent, Limits: config.Limits, Authenticated: config.Auth.Enabled, Key: c.key, Clock: attachedStore{c.server}}
-	if c.key == nil || c.key.Role != assertion.RoleAdmin {
+	if c.key == nil || !auth.May(c.key, auth.Admin) {
 		req.Sender = c.server.sender(c)
 	}
 	return req

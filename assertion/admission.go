@@ -33,8 +33,8 @@ func (f Finding) String() string {
 // Admission is what the node that received an entry determined about it before proposing
 // it. It travels with the entry, so that every node applies the same.
 type Admission struct {
-	// Authority is the id of the admin API key that allows the entry to change
-	// claims that its signers do not own; "" is none.
+	// Authority is the id of the API key, or the person, that allows the entry to change
+	// what its signers do not own; "" is none.
 	Authority string
 	// Findings are those of the content defence on a claim; Quarantine says that
 	// they keep it out of answers until it is reviewed.
@@ -149,7 +149,7 @@ func DecodeAdmitted(b []byte) (a Admission, entry []byte, err error) {
 	}
 	r.array(5, 5)
 	a.Authority = r.text()
-	if len(a.Authority) > maxKeyID {
+	if len(a.Authority) > MaxActor {
 		r.fail("an authority of %d bytes", len(a.Authority))
 	}
 	a.Findings = r.findings()
@@ -214,8 +214,8 @@ func (r *Review) UnmarshalText(text []byte) error {
 type Decision struct {
 	Claim    Hash `json:"assertion_hash"`
 	Approved bool `json:"approved"`
-	// Reviewer is the id of an admin API key, or the name for the operator of a cluster without API
-	// keys. It has 1 to 64 bytes.
+	// Reviewer is the id of an API key, the address of a person who signed in to the console, or the
+	// name for the operator of a cluster without API keys. It has 1 to 254 bytes.
 	Reviewer string `json:"reviewer"`
 	// Reason is an explanation for people: UTF-8 in NFC without NUL, 1 to MaxReasonBytes bytes.
 	Reason string `json:"reason"`
@@ -244,7 +244,7 @@ func (d *Decision) Validate() error {
 		}
 		return checkText(text, CodeDecisionInvalid, field)
 	}
-	if err := check("reviewer", d.Reviewer, maxFindingBytes); err != nil {
+	if err := check("reviewer", d.Reviewer, MaxActor); err != nil {
 		return err
 	}
 	return check("reason", d.Reason, MaxReasonBytes)

@@ -5,40 +5,6 @@ import (
 	"strings"
 )
 
-// Role is what the holder of an API key may do. Each role includes those below
-// it.
-type Role uint8
-
-// The roles.
-const (
-	RoleReadOnly Role = 1 + iota // ask
-	RoleWrite                    // and state claims, votes, epochs, sources
-	RoleAdmin                    // and everything else
-)
-
-func (r Role) String() string {
-	names := [...]string{"", "read-only", "write", "admin"}
-	if r > 0 && int(r) < len(names) {
-		return names[r]
-	}
-	return fmt.Sprintf("Role(%d)", uint8(r))
-}
-
-// MarshalText returns the name of the role.
-func (r Role) MarshalText() ([]byte, error) { return []byte(r.String()), nil }
-
-// UnmarshalText reads the name of a role. The error is an *Error with the code
-// api_key_invalid.
-func (r *Role) UnmarshalText(text []byte) error {
-	for role := RoleReadOnly; role <= RoleAdmin; role++ {
-		if role.String() == string(text) {
-			*r = role
-			return nil
-		}
-	}
-	return &Error{Code: CodeAPIKeyInvalid, Field: "role", Detail: quoted(string(text)) + " is no role", Fix: "use read-only, write or admin"}
-}
-
 // APIKey is one state of an API key. The newest of an id counts; a state
 // replaces the one whose revision is one less, and a revoked key has no later
 // state. The secret is not in it, only its hash.
@@ -78,6 +44,8 @@ type APIKey struct {
 const (
 	maxKeyID   = 32
 	maxKeyName = 128
+	// MaxActor bounds the bytes that name who has acted: the id of an API key, or a person's address.
+	MaxActor = 254
 	// MaxKeyRate bounds APIKey.RatePerSecond.
 	MaxKeyRate = 1_000_000
 	// MaxKeyQuota bounds APIKey.QuotaPerHour.
@@ -100,8 +68,8 @@ func (k *APIKey) Validate() error {
 	switch {
 	case k.ID == "" || len(k.ID) > maxKeyID || strings.Trim(k.ID, "abcdefghijklmnopqrstuvwxyz0123456789-") != "":
 		return refuse("id", "not 1 to 32 characters of a-z, 0-9 and -", "leave it to the server")
-	case k.Role < RoleReadOnly || k.Role > RoleAdmin:
-		return refuse("role", "no role", "use read-only, write or admin")
+	case roleNames[k.Role] == "":
+		return refuse("role", "no role", useARole)
 	case len(k.Name) > maxKeyName:
 		return refuse("name", fmt.Sprintf("%d bytes, more than %d", len(k.Name), maxKeyName), "shorten it")
 	case k.RatePerSecond > MaxKeyRate:
@@ -110,10 +78,11 @@ func (k *APIKey) Validate() error {
 		return refuse("quota_per_hour", fmt.Sprintf("more than %d", MaxKeyQuota), "leave it out for what everybody has")
 	case k.AgentID != nil && !k.Revoked && !k.AgentID.Owned(): // whatever it is bound to, a key can be revoked
 		return refuse("agent_id", "no public key that anyone owns", "give an agent's Ed25519 public key")
-	case k.AgentID != nil && k.Role == RoleAdmin:
-		return refuse("agent_id", "an admin key is not bound to an agent: its entries need no signature", "leave agent_id out, or use the role write")
-	case k.SubjectPrefix != "" && k.Role == RoleAdmin:
-		return refuse("subject_prefix", "an admin key has no scope: what it does bears on every subject", "leave subject_prefix out, or use the role write")
+	case k.AgentID != nil && k.Role != RoleReadOnly && k.Role != RoleWrite:
+		return refuse("agent_id", "a key with the role "+k.Role.String()+" is not bound to an agent: what it does needs no signature", "leave agent_id out, or use the role write")
+	case k.SubjectPrefix != "" && !k.Role.Restrictable():
+		return refuse("subject_prefix", "a key with the role "+k.Role.String()+" has no scope: what it does bears on every subject",
+			"leave subject_prefix out, or use the role read-only, write or reviewer")
 	}
 	if k.Name != "" {
 		if err := checkName(k.Name, CodeAPIKeyInvalid, "name"); err != nil {
@@ -158,7 +127,7 @@ func (k *APIKey) UnmarshalBinary(b []byte) error {
 	d.ID = r.text()
 	d.Revision = r.uint()
 	d.Name = r.text()
-	d.Role = Role(r.small(uint8(RoleAdmin)))
+	d.Role = Role(r.small(uint8(len(roleNames))))
 	r.fixed(d.Secret[:])
 	d.Previous = r.optionalHash()
 	d.PreviousUntil = r.uint()

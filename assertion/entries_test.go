@@ -53,7 +53,7 @@ func genEntry() *rapid.Generator[Entry] {
 			return &Clock{}
 		case 8:
 			k := &APIKey{ID: "a1-b2", Revision: rapid.Uint64().Draw(t, "revision"), Name: genText().Draw(t, "name"),
-				Role: Role(rapid.IntRange(1, 3).Draw(t, "role")), Secret: genHash().Draw(t, "secret"), Previous: genOptionalHash().Draw(t, "previous"),
+				Role: rapid.SampledFrom(Roles()).Draw(t, "role"), Secret: genHash().Draw(t, "secret"), Previous: genOptionalHash().Draw(t, "previous"),
 				PreviousUntil: rapid.Uint64().Draw(t, "until"), CreatedAt: rapid.Uint64().Draw(t, "created"), ExpiresAt: rapid.Uint64().Draw(t, "expires"),
 				SubjectPrefix: genText().Draw(t, "prefix"), RatePerSecond: rapid.Uint64().Draw(t, "rate"), QuotaPerHour: rapid.Uint64().Draw(t, "quota"), Revoked: rapid.Bool().Draw(t, "revoked")}
 			if rapid.Bool().Draw(t, "bound") {
@@ -187,6 +187,10 @@ func TestEntriesAreHeldToTheirRules(t *testing.T) {
 		"API key, rate":           {&APIKey{ID: "a", Role: RoleWrite, RatePerSecond: MaxKeyRate + 1}, CodeAPIKeyInvalid},
 		"API key of nobody":       {&APIKey{ID: "a", Role: RoleWrite, AgentID: &weak}, CodeAPIKeyInvalid},
 		"bound admin":             {&APIKey{ID: "a", Role: RoleAdmin, AgentID: &owned}, CodeAPIKeyInvalid},
+		"restricted reviewer":     {&APIKey{ID: "a", Role: RoleReviewer, SubjectPrefix: "x"}, ""},
+		"bound reviewer":          {&APIKey{ID: "a", Role: RoleReviewer, AgentID: &owned}, CodeAPIKeyInvalid},
+		"restricted auditor":      {&APIKey{ID: "a", Role: RoleAuditor, SubjectPrefix: "x"}, CodeAPIKeyInvalid},
+		"restricted backup":       {&APIKey{ID: "a", Role: RoleBackup, SubjectPrefix: "x"}, CodeAPIKeyInvalid},
 		"restricted admin":        {&APIKey{ID: "a", Role: RoleAdmin, SubjectPrefix: "x"}, CodeAPIKeyInvalid},
 	} {
 		err := test.value.Validate()

@@ -75,6 +75,8 @@ func FormatOf(e Entry) uint16 {
 		return ImportFormat
 	case *SignOut:
 		return SignOutFormat
+	case *APIKey:
+		return e.Role.format()
 	case *Erasure, *Tombstone:
 		return ErasureFormat
 	case *Predicate:
@@ -88,7 +90,14 @@ func FormatOf(e Entry) uint16 {
 		if e.Type == Restores {
 			return 3
 		}
+	case *Decision:
+		if len(e.Reviewer) > maxFindingBytes {
+			return RolesFormat
+		}
 	case *Admitted:
+		if len(e.Admission.Authority) > maxKeyID {
+			return max(RolesFormat, FormatOf(e.Entry))
+		}
 		return FormatOf(e.Entry)
 	}
 	return 1

@@ -8,20 +8,20 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// authority is the id of the admin key that the log records with an entry of a request, ""
+// authority is the id of the API key that the log records with an entry of a request, ""
 // if it records none.
 func (w *write) authority(ctx context.Context, e assertion.Entry) (id string, err error) {
 	switch {
 	case w.asAdmin:
 		id = auth.Actor(w.Key)
-	case w.Key == nil || w.Key.Role != assertion.RoleAdmin:
+	case w.Key == nil:
 	case attributed(e):
 		// Not a local read: a node that has yet to apply the raise of the format would omit the key.
 		err = w.config.Open.With(ctx, cluster.Consistency{}, func(v View) error {
 			id = w.attribution(v)
 			return nil
 		})
-	case needsAuthority(e):
+	case e.Kind() == assertion.KindAlias, needsAuthority(e) && auth.May(w.Key, auth.Admin):
 		id = w.Key.ID
 	}
 	return id, err
@@ -47,7 +47,7 @@ func needsAuthority(e assertion.Entry) bool {
 		return e.ParentHash != nil
 	case *assertion.Epoch:
 		return e.Supersedes != nil
-	case *assertion.Supersession, *assertion.SourceStatus, *assertion.Alias, *assertion.Label, *assertion.Seeds:
+	case *assertion.Supersession, *assertion.SourceStatus, *assertion.Label, *assertion.Seeds:
 		return true
 	}
 	return false

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 )
@@ -13,7 +14,7 @@ import (
 // RecordSteps stores steps of imports. If one is invalid, none is stored. If the cluster refuses
 // one, the error is that of the first, and the others may have been stored.
 func (w *Writer) RecordSteps(ctx context.Context, req Request, steps []*assertion.ImportStep, asAdmin bool) (*v1.ImportStepsResponse, error) {
-	if asAdmin && req.Key != nil && req.Key.Role != assertion.RoleAdmin {
+	if asAdmin && !auth.May(req.Key, auth.Admin) {
 		return nil, fault.OutOfScope("as_admin", "only an administrator may take over a source, or undo the import of another signing key", "use an admin key")
 	}
 	record, entries := w.begin(ctx, req), make([]assertion.Entry, len(steps))

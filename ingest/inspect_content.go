@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/guard/defense"
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/lens/trust"
@@ -37,7 +38,7 @@ func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted
 		}
 		signer := leastTrusted(claim, scores)
 		signer.Bound = key != nil && key.AgentID != nil && *key.AgentID == signer.Agent
-		signer.Vouched = w.Vouch && (key == nil || key.Role == assertion.RoleAdmin)
+		signer.Vouched = w.Vouch && auth.May(key, auth.Admin)
 		verdict := w.config.Inspector.Inspect(claim, signer, w.config.Now())
 		a.Findings, a.Quarantine = verdict.Findings(), verdict.Action == defense.Quarantine
 	}

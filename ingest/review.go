@@ -14,7 +14,11 @@ func (w *Writer) Review(ctx context.Context, req Request, claim assertion.Hash, 
 	if err := review.Validate(); err != nil {
 		return nil, err
 	}
-	result, err := w.begin(ctx, req).store([]assertion.Entry{review})
+	write := w.begin(ctx, req)
+	if err := write.mayStore(review); err != nil {
+		return nil, err
+	}
+	result, err := write.store([]assertion.Entry{review})
 	if err != nil {
 		return nil, err
 	}

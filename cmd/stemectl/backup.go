@@ -92,8 +92,8 @@ func backupCreateCommand(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "create", Short: "Back up the running cluster",
 		Long: `Back up the running cluster from the first node that answers. The backup is a new folder in --dir,
-which appears only after it has been stored and checked completely. This command needs an admin API
-key.
+which appears only after it has been stored and checked completely. This command needs an API key
+with the role backup or admin.
 
 With --log-only, the backup contains the log entries since this cluster's last backup in --dir. If
 there is no full backup there, it contains every entry that the log still has. If there are no new

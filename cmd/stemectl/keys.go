@@ -105,7 +105,7 @@ type apiKeyFlags struct {
 
 func (f *apiKeyFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.name, "name", "", "name that identifies the API key in lists")
-	cmd.Flags().StringVar(&f.role, "role", "", "read-only, write or admin")
+	cmd.Flags().StringVar(&f.role, "role", "", "read-only, write, reviewer, auditor, backup or admin")
 	cmd.Flags().DurationVar(&f.expires, "expires-in", 0, "how long the API key is valid, such as 720h (default: no expiry)")
 	cmd.Flags().Uint64Var(&f.quota, "quota", 0, "units per hour, also for claims that exceed their agent's quota (default: the cluster's quota)")
 	cmd.Flags().Uint64Var(&f.rate, "rate", 0, "requests per second across the cluster (default: unlimited)")

@@ -46,7 +46,7 @@ func lintCommand(a *app) *cobra.Command {
 	flags.StringVar(&f.subject, "subject", "", "only subjects with this prefix")
 	flags.StringSliceVar(&f.kinds, "kind", nil, "near_subjects, near_predicates, near_sources, misfit, stale, orphaned (default: all)")
 	flags.IntVar(&f.limit, "limit", 100, "maximum number of findings to list of each kind; the rest are counted")
-	flags.BoolVar(&f.join, "join", false, "join names that differ only in case, spaces or _ (needs an admin API key)")
+	flags.BoolVar(&f.join, "join", false, "join names that differ only in case, spaces or _ (needs a reviewer or admin API key)")
 	return cmd
 }
 

@@ -25,7 +25,7 @@ func loadCommand(a *app) *cobra.Command {
 		Long: `Bring the sources, predicates and aliases that a YAML file names to the state that it describes.
 Each source's file is imported as an edition: what differs is stored, and what is gone is withdrawn.
 Nothing is stored before all files have been read and compared with the cluster, and loading the same
-files again changes nothing. Descriptions and aliases need an admin API key if authentication is on.
+files again changes nothing. Descriptions and aliases need a reviewer or admin API key.
 
   sources:
     survey:

@@ -1,6 +1,6 @@
 # A full backup of the cluster of stemedb.yaml every night, onto a volume of its
 # own, and the log every ten minutes. The secret stemedb-backup must be there, with
-# an admin API key as api-key. Copy the volume away from this cluster.
+# an API key with the role backup as api-key. Copy the volume away from this cluster.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

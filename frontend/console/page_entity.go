@@ -8,7 +8,7 @@ import (
 type entityView struct {
 	*v1.DescribeResponse
 	Known, Referrers []answer
-	// Joins are the aliases that an administrator can take back.
+	// Joins are the aliases that a reviewer can take back.
 	Joins []v1.Alias
 	Next  string
 }
@@ -35,7 +35,7 @@ func entityPage(v *visit) (*page, error) {
 		}
 		view.Referrers = append(view.Referrers, a)
 	}
-	if v.Admin() && len(entity.Aliases) > 0 {
+	if v.Reviewer() && len(entity.Aliases) > 0 {
 		concept, err := v.api.Concept(v.ctx, name, client.Query{Consistency: v.consistency()})
 		if err != nil {
 			return nil, err

@@ -79,7 +79,7 @@ func workPage(v *visit) (*page, error) {
 		return nil, badRequest("There is no kind of work called %q.", clip(40, only))
 	}
 	for _, kind := range workKinds {
-		if kind.Name == "quarantine" && !v.Admin() {
+		if kind.Name == "quarantine" && !v.Reviewer() {
 			continue
 		}
 		w.Kinds = append(w.Kinds, kind)

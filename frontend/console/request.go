@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/inprocess"
+	"github.com/stemedb/stemedb/guard/auth"
 )
 
 const (
@@ -141,10 +142,17 @@ func (v *visit) redirect(to string) (*page, error) {
 // SignedIn reports whether the visitor was let in, with a key or because none is needed.
 func (v *visit) SignedIn() bool { return v.api != nil }
 
-// Admin and Writer decide only which forms are shown; the API decides what is allowed.
-func (v *visit) Admin() bool { return v.Key == nil || v.Key.Role == assertion.RoleAdmin }
+// Admin and the four methods after it decide only which forms and links are shown; the API
+// decides what is allowed.
+func (v *visit) Admin() bool { return auth.May(v.Key, auth.Admin) }
 
-func (v *visit) Writer() bool { return v.Admin() || v.Key.Role == assertion.RoleWrite }
+func (v *visit) Writer() bool { return auth.May(v.Key, auth.Write) }
+
+func (v *visit) Reviewer() bool { return auth.May(v.Key, auth.Review) }
+
+func (v *visit) Describer() bool { return auth.May(v.Key, auth.Describe) && !v.Scoped() }
+
+func (v *visit) Auditor() bool { return auth.May(v.Key, auth.Audit) }
 
 // Scoped reports whether the visitor's key is restricted to some subjects.
 func (v *visit) Scoped() bool { return v.Key != nil && v.Key.SubjectPrefix != "" }

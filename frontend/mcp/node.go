@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/inprocess"
+	"github.com/stemedb/stemedb/guard/auth"
 )
 
 // maxNodeMessageBytes fits the longest text that the prompt takes.
@@ -86,7 +87,7 @@ func (n NodeHandler) maySettle(ctx context.Context, secret string) bool {
 		return true
 	}
 	key, err := n.API.Identify(ctx, secret)
-	return err == nil && key.Role == assertion.RoleAdmin
+	return err == nil && auth.May(key, auth.Review)
 }
 
 // crossOrigin refuses origins that are not allowed and answers the preflights of the

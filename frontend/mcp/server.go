@@ -21,7 +21,7 @@ type Config struct {
 	Name string
 	// Prefix, from ScopePrefix, is put before every subject. No answer then tells of other subjects.
 	Prefix string
-	// Settle adds the tool settle, which needs an admin API key but no signature.
+	// Settle adds the tool settle, which needs a reviewer or admin API key but no signature.
 	Settle bool
 	// ExactNames reads and writes names as they are given, instead of under the spelling in use.
 	ExactNames bool

@@ -60,7 +60,7 @@ func (t tool) available(config Config) error {
 	case t.effect == signs && config.Key == nil:
 		return errors.New("this server has no signing key; to write, ask the user to run: stemectl mcp --key FILE")
 	case t.effect == settles && !config.Settle:
-		return errors.New("forbidden: settle needs an admin API key and a server that is not read-only; ask an administrator")
+		return errors.New("forbidden: settle needs a reviewer or admin API key and a server that is not read-only; ask an administrator")
 	}
 	return nil
 }

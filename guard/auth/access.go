@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -9,45 +10,14 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Access is what a route demands.
-type Access uint8
-
-// The demands. The first, of a route that names none, nobody meets.
-const (
-	Nobody  Access = iota
-	Probe          // open to everybody: load balancers have no key
-	Docs           // a role, unless the operator opens it
-	Metrics        // likewise
-	Read
-	Write
-	Admin
-)
-
-// Role is the role that meets a demand; 0 is none at all.
-func (a Access) Role() assertion.Role {
-	switch a {
-	case Docs, Metrics, Read:
-		return assertion.RoleReadOnly
-	case Write:
-		return assertion.RoleWrite
-	case Nobody, Admin:
-		return assertion.RoleAdmin
-	}
-	return 0
-}
-
-// Permits reports whether a role meets a demand.
-func (a Access) Permits(role assertion.Role) bool { return a != Nobody && role >= a.Role() }
-
 // ErrOutOfScope means that the holder of a key has the role, but may not do
 // this with it: the key is bound to an agent or restricted to some subjects.
 var ErrOutOfScope = errors.New("outside of what the API key may do")
 
 // CheckEntry refuses an entry that the holder of a key may not store: a bound
 // key's must be signed by its agent (the description of a source needs no
-// signature), a restricted key's must be a claim on one of its subjects, or a vote
-// or supersession that names only such claims. subjectOf returns the subject of a
-// claim, "" if there is none. A refusal wraps ErrOutOfScope.
+// signature), a restricted key's must name only its subjects, and claims on
+// them. subjectOf returns the subject of a claim, "" if there is none. A refusal wraps ErrOutOfScope.
 func CheckEntry(k *assertion.APIKey, e assertion.Entry, subjectOf func(assertion.Hash) (string, error)) error {
 	if k.AgentID != nil && e.Kind() != assertion.KindSource && !slices.Contains(assertion.Signers(e), *k.AgentID) {
 		return fmt.Errorf("%w: the key %s is bound to the agent %s, which did not sign", ErrOutOfScope, k.ID, k.AgentID)
@@ -72,6 +42,16 @@ func CheckEntry(k *assertion.APIKey, e assertion.Entry, subjectOf func(assertion
 			return err
 		}
 		return checkClaim(*e.By)
+	case *assertion.Decision:
+		return checkClaim(e.Claim)
+	case *assertion.Alias:
+		return cmp.Or(CheckSubject(k, e.Name), CheckSubject(k, e.Canonical))
+	case *assertion.Settlement:
+		err := CheckSubject(k, e.Subject)
+		for i := 0; err == nil && i < len(e.Evidence); i++ {
+			err = checkClaim(e.Evidence[i])
+		}
+		return err
 	}
 	return fmt.Errorf("%w: the key %s is restricted to subjects that begin with %q, and stores no %s", ErrOutOfScope, k.ID, k.SubjectPrefix, e.Kind())
 }

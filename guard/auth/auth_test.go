@@ -136,12 +136,18 @@ func TestBindingAndScope(t *testing.T) {
 	}
 }
 
-func TestRolesIncludeEachOther(t *testing.T) {
-	for demand, least := range map[auth.Access]assertion.Role{auth.Probe: 0, auth.Docs: 1, auth.Metrics: 1, auth.Read: 1, auth.Write: 2, auth.Admin: 3} {
-		for role := assertion.Role(0); role <= assertion.RoleAdmin; role++ {
-			if demand.Permits(role) != (role >= least) {
-				t.Errorf("demand %d, role %d: %t", demand, role, demand.Permits(role))
-			}
+func TestWhichRolesHaveARight(t *testing.T) {
+	const readers = "read-only, write, reviewer, auditor or admin"
+	for right, want := range map[auth.Access]string{
+		auth.Probe: "read-only, write, reviewer, auditor, backup or admin", auth.Docs: readers, auth.Metrics: readers, auth.Read: readers,
+		auth.Write: "write or admin", auth.Review: "reviewer or admin", auth.Describe: "reviewer or admin",
+		auth.Audit: "auditor or admin", auth.Backup: "backup or admin", auth.Admin: "admin",
+	} {
+		if got := right.Holders(); got != want {
+			t.Errorf("right %d is held by %s, want %s", right, got, want)
+		}
+		if right != auth.Probe && (right.Permits(0) || right.Permits(200)) {
+			t.Errorf("right %d is held by an unknown role", right)
 		}
 	}
 	if auth.Nobody.Permits(assertion.RoleAdmin) {

@@ -8,8 +8,8 @@
 //     index.
 //   - Console sessions (session.go): an identity with a role, a prefix and an expiry, in a token
 //     that a node signs with its node key.
-//   - Access rules (access.go): which role meets the demand of a route, and whether an API key may
-//     store an entry or ask about a subject.
+//   - Rights (rights.go): what a route can demand, and which rights each role has.
+//   - Restrictions (access.go): whether an API key may store an entry or ask about a subject.
 //
 // # Invariants
 //

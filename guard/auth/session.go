@@ -51,8 +51,8 @@ func (r *Keyring) SignIn(secret string, now, until uint64) (*Session, error) {
 }
 
 // Resume returns the API key that the requests of a session act as. A session that rests on
-// a key lasts as long as the secret that it was opened with is valid, and has the lower of
-// its own role and the key's present one.
+// a key lasts as long as the secret that it was opened with is valid, and never has a right that
+// the key lacks now or lacked at the sign-in. It ends if neither role includes the other.
 //
 // Errors: ErrNoSession, and those of Identify.
 func (r *Keyring) Resume(s *Session, now uint64) (*assertion.APIKey, error) {
@@ -79,7 +79,12 @@ func (r *Keyring) Resume(s *Session, now uint64) (*assertion.APIKey, error) {
 		return nil, err
 	}
 	acting := *key
-	acting.Role = min(key.Role, s.Role)
+	switch {
+	case includes(key.Role, s.Role):
+		acting.Role = s.Role
+	case !includes(s.Role, key.Role):
+		return nil, fmt.Errorf("%w: the key %s has another role now", ErrNoSession, key.ID)
+	}
 	return &acting, nil
 }
 

@@ -51,6 +51,7 @@ func TestASessionFollowsItsKey(t *testing.T) {
 		"revoked":                       {secret: first, after: changes{func(k *assertion.APIKey) { k.Revoked = true }}, err: ErrRevokedKey},
 		"the key has expired":           {secret: first, after: changes{func(k *assertion.APIKey) { k.ExpiresAt = 5 }}, now: 5, err: ErrExpiredKey},
 		"role lowered":                  {secret: first, after: changes{role(assertion.RoleReadOnly)}, role: assertion.RoleReadOnly},
+		"role of another kind":          {secret: first, after: changes{role(assertion.RoleReviewer)}, err: ErrNoSession},
 		"role raised":                   {secret: first, after: changes{role(assertion.RoleAdmin)}, role: assertion.RoleWrite},
 		"rotated, within the overlap":   {secret: first, after: changes{rotate(second, 50)}, now: 49, role: assertion.RoleWrite},
 		"rotated, after the overlap":    {secret: first, after: changes{rotate(second, 50)}, now: 50, err: ErrExpiredKey},

@@ -71,6 +71,7 @@ func TestEveryRouteByEveryKindOfKey(t *testing.T) {
 	secrets := map[string]string{"no key": "", "bad key": "stemedb_0123456789abcdef_" + strings.Repeat("0", 64), "admin": rootSecret}
 	for kind, want := range map[string]v1.KeyRequest{
 		"read-only": {Role: assertion.RoleReadOnly}, "write": {Role: assertion.RoleWrite}, "revoked": {Role: assertion.RoleAdmin},
+		"reviewer": {Role: assertion.RoleReviewer}, "auditor": {Role: assertion.RoleAuditor}, "backup": {Role: assertion.RoleBackup},
 		"expired": {Role: assertion.RoleAdmin}, "wrong scope": {Role: assertion.RoleWrite, SubjectPrefix: "elsewhere"},
 	} {
 		if kind == "expired" {
@@ -148,7 +149,8 @@ var openToScopedKeys = []string{
 // wanted is the code with which a kind of key is refused, "" if it is let
 // through.
 func wanted(demand auth.Access, kind, path string, refusals map[string]string) string {
-	roles := map[string]assertion.Role{"read-only": assertion.RoleReadOnly, "write": assertion.RoleWrite, "wrong scope": assertion.RoleWrite, "admin": assertion.RoleAdmin}
+	roles := map[string]assertion.Role{"read-only": assertion.RoleReadOnly, "write": assertion.RoleWrite, "wrong scope": assertion.RoleWrite, "admin": assertion.RoleAdmin,
+		"reviewer": assertion.RoleReviewer, "auditor": assertion.RoleAuditor, "backup": assertion.RoleBackup}
 	role, valid := roles[kind]
 	switch {
 	case demand == auth.Probe:

@@ -163,7 +163,7 @@ func securityRows() []Row {
 		{Name: "api-keys", Area: areaSecurity,
 			Shows:   "every route answers every kind of key according to its role, on leader and follower",
 			Package: "tests/clustertest", Tests: []string{"TestEveryRouteByEveryKindOfKey", "TestKeysOnEveryNode"},
-			Fault: fault{"roles are not looked at", []edit{{"api/authorize.go", "if !r.access.Permits(key.Role) {", "if key == nil {"}}, "--- FAIL: TestEveryRouteByEveryKindOfKey"}},
+			Fault: fault{"roles are not looked at", []edit{{"api/authorize.go", "if !auth.May(key, r.access) {", "if key == nil {"}}, "--- FAIL: TestEveryRouteByEveryKindOfKey"}},
 		{Name: "api-limits", Area: areaSecurity,
 			Shows:   "quotas, rates, proofs of work and circuit breakers refuse what exceeds them",
 			Package: "api", Tests: []string{"TestQuotaOfAnAgent", "TestKeyRate", "TestProofOfWork", "TestBreakerOfAKey"},

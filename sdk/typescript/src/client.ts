@@ -107,22 +107,22 @@ export class Client {
     return this.#write("/v1/sources", source, options);
   }
 
-  /** Says how the values of a predicate are read and compared. Needs an admin API key. */
+  /** Says how the values of a predicate are read and compared. Needs a reviewer API key. */
   describePredicate(description: Body<"/v1/predicates">, options?: CallOptions): Promise<Stored> {
     return this.#write("/v1/predicates", description, options);
   }
 
-  /** Joins two names of one entity, or with `removed` separates them. Needs an admin API key. */
+  /** Joins two names of one entity, or with `removed` separates them. Needs a reviewer API key. */
   setAlias(alias: Body<"/v1/concepts/aliases">, options?: CallOptions): Promise<Stored> {
     return this.#write("/v1/concepts/aliases", alias, options);
   }
 
-  /** Settles a question. Needs an admin API key. */
+  /** Settles a question. Needs a reviewer API key. */
   async settle(decision: Decision & { value: Value }, options?: CallOptions): Promise<Stored> {
     return this.#write("/v1/decisions", { ...decision, value: toObject(decision.value) }, options);
   }
 
-  /** Reopens a settled question. Needs an admin API key. */
+  /** Reopens a settled question. Needs a reviewer API key. */
   reopen(decision: Decision, options?: CallOptions): Promise<Stored> {
     return this.#write("/v1/decisions", { ...decision, value: undefined }, options);
   }

@@ -30,7 +30,7 @@ export interface paths {
         };
         /**
          * This document as a page for people
-         * @description With authentication on: the role read-only.
+         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["docs"];
         put?: never;
@@ -70,7 +70,7 @@ export interface paths {
         };
         /**
          * Metrics in Prometheus' text format
-         * @description With authentication on: the role read-only.
+         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["metrics"];
         put?: never;
@@ -90,7 +90,7 @@ export interface paths {
         };
         /**
          * This document
-         * @description With authentication on: the role read-only.
+         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["openapi"];
         put?: never;
@@ -218,7 +218,7 @@ export interface paths {
         };
         /**
          * The claims that the content defence keeps out of answers
-         * @description With what it found in each, and its reviews. With authentication on: the role admin.
+         * @description With what it found in each, and its reviews. With authentication on: the role reviewer or admin.
          */
         get: operations["quarantine"];
         put?: never;
@@ -240,7 +240,7 @@ export interface paths {
         put?: never;
         /**
          * Approve a quarantined claim
-         * @description From now on answers show it and its signers are voices; the past stays as it was known. With authentication on: the role admin.
+         * @description From now on answers show it and its signers are voices; the past stays as it was known. With authentication on: the role reviewer or admin.
          */
         post: operations["approveClaim"];
         delete?: never;
@@ -260,7 +260,7 @@ export interface paths {
         put?: never;
         /**
          * Reject a quarantined claim
-         * @description Answers go on leaving it out. A later review may take this back. With authentication on: the role admin.
+         * @description Answers go on leaving it out. A later review may take this back. With authentication on: the role reviewer or admin.
          */
         post: operations["rejectClaim"];
         delete?: never;
@@ -298,7 +298,7 @@ export interface paths {
         };
         /**
          * What an agent may do
-         * @description Its trust and tier, the proof of work that its next assertion takes (none with authentication on), what is left of its quota and of the sender's as this node knows, and its circuit breaker. With authentication on: the role read-only.
+         * @description Its trust and tier, the proof of work that its next assertion takes (none with authentication on), what is left of its quota and of the sender's as this node knows, and its circuit breaker. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["admissionStatus"];
         put?: never;
@@ -318,7 +318,7 @@ export interface paths {
         };
         /**
          * The answer to a question
-         * @description The value or values that answer the question, their rivals, the sources behind each, what was true before, a verdict, and the reason. Every other route that answers a question gives the same answer. With authentication on: the role read-only.
+         * @description The value or values that answer the question, their rivals, the sources behind each, what was true before, a verdict, and the reason. Every other route that answers a question gives the same answer. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["answer"];
         put?: never;
@@ -340,7 +340,7 @@ export interface paths {
         put?: never;
         /**
          * Store one signed claim
-         * @description The claim is stored on a quorum before the answer. The same content again by the same signer answers `exists`; by another signer it answers `cosigned`. A request whose outcome is unknown may be repeated as it is. With `parent_hash` the claim is a lifecycle transition of its parent and must share a signer with it, or come with an admin key. With `supersessions`, signed ones, the claim takes the place of others: all of it is done, or nothing. What the content defence quarantines is stored, answers leave it out, and the answer is 202. With authentication on: the role write.
+         * @description The claim is stored on a quorum before the answer. The same content again by the same signer answers `exists`; by another signer it answers `cosigned`. A request whose outcome is unknown may be repeated as it is. With `parent_hash` the claim is a lifecycle transition of its parent and must share a signer with it, or come with an admin key. With `supersessions`, signed ones, the claim takes the place of others: all of it is done, or nothing. What the content defence quarantines is stored, answers leave it out, and the answer is 202. With authentication on: the role write or admin.
          */
         post: operations["assert"];
         delete?: never;
@@ -360,7 +360,7 @@ export interface paths {
         put?: never;
         /**
          * Store many signed claims
-         * @description Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and an admin key, or without authentication, the built-in rules of the content defence only flag the claims. With authentication on: the role write.
+         * @description Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and an admin key, or without authentication, the built-in rules of the content defence only flag the claims. With authentication on: the role write or admin.
          */
         post: operations["assertBatch"];
         delete?: never;
@@ -380,7 +380,7 @@ export interface paths {
         put?: never;
         /**
          * Canonical bytes and hash to sign
-         * @description For clients without a CBOR encoder: checks everything about the claim but its signatures, normalises it, and returns the bytes that an Ed25519 signature of version 2 covers. Stores nothing. A batch, as for `/v1/assert/batch`, is answered with `results`, one for each claim. With authentication on: the role read-only.
+         * @description For clients without a CBOR encoder: checks everything about the claim but its signatures, normalises it, and returns the bytes that an Ed25519 signature of version 2 covers. Stores nothing. A batch, as for `/v1/assert/batch`, is answered with `results`, one for each claim. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         post: operations["prepare"];
         delete?: never;
@@ -398,7 +398,7 @@ export interface paths {
         };
         /**
          * One claim by its hash
-         * @description With signatures, votes, lifecycle, supersessions, source and position in the log, whatever its stage. With authentication on: the role read-only.
+         * @description With signatures, votes, lifecycle, supersessions, source and position in the log, whatever its stage. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["assertion"];
         put?: never;
@@ -418,7 +418,7 @@ export interface paths {
         };
         /**
          * Who asked this node what
-         * @description Reads that named an agent in X-Agent-Id, newest first, and watches when they began. Each node keeps its own, a bounded number of them. With authentication on: the role admin.
+         * @description Reads that named an agent in X-Agent-Id, newest first, and watches when they began. Each node keeps its own, a bounded number of them. With authentication on: the role auditor or admin.
          */
         get: operations["auditQueries"];
         put?: never;
@@ -438,7 +438,7 @@ export interface paths {
         };
         /**
          * One audited read
-         * @description With authentication on: the role admin.
+         * @description With authentication on: the role auditor or admin.
          */
         get: operations["auditQuery"];
         put?: never;
@@ -458,7 +458,7 @@ export interface paths {
         };
         /**
          * The cluster as this node sees it
-         * @description With authentication on: the role read-only.
+         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["cluster"];
         put?: never;
@@ -498,7 +498,7 @@ export interface paths {
         };
         /**
          * A backup of this node, as one stream
-         * @description A tar archive of segments with the manifest as the last file; docs/operate/backup.md gives the format. The state is that of exactly one log index, and holds every write that was acknowledged before the request unless `consistency` says otherwise. A stream without the manifest is none: it was cut off. A node sends one backup at a time. With authentication on: the role admin.
+         * @description A tar archive of segments with the manifest as the last file; docs/operate/backup.md gives the format. The state is that of exactly one log index, and holds every write that was acknowledged before the request unless `consistency` says otherwise. A stream without the manifest is none: it was cut off. A node sends one backup at a time. With authentication on: the role backup or admin.
          */
         get: operations["backup"];
         put?: never;
@@ -558,7 +558,7 @@ export interface paths {
         };
         /**
          * The keys that nodes sign with
-         * @description With authentication on: the role read-only.
+         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["nodeKeys"];
         put?: never;
@@ -722,13 +722,13 @@ export interface paths {
         };
         /**
          * The aliases that hold
-         * @description With authentication on: the role read-only.
+         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["aliases"];
         put?: never;
         /**
          * Join two names of one entity
-         * @description Questions are read under all names of their subject. With `removed` the alias is taken back, and `still_joined_by` says if others still join the names. With authentication on: the role admin.
+         * @description Questions are read under all names of their subject. With `removed` the alias is taken back, and `still_joined_by` says if others still join the names. With authentication on: the role reviewer or admin.
          */
         post: operations["alias"];
         delete?: never;
@@ -746,7 +746,7 @@ export interface paths {
         };
         /**
          * One entity: its names, predicates and place
-         * @description The path may be a concept path (`scheme://a/b`) or any name. With authentication on: the role read-only.
+         * @description The path may be a concept path (`scheme://a/b`) or any name. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["concept"];
         put?: never;
@@ -766,7 +766,7 @@ export interface paths {
         };
         /**
          * The questions on which sources disagree
-         * @description Every question whose status is Agreed or Contested, or whose decision is challenged, once, under the main names of its subject and predicate, with its answer. The read waits until the list has caught up with the log. With authentication on: the role read-only.
+         * @description Every question whose status is Agreed or Contested, or whose decision is challenged, once, under the main names of its subject and predicate, with its answer. The read waits until the list has caught up with the log. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["conflicts"];
         put?: never;
@@ -786,7 +786,7 @@ export interface paths {
         };
         /**
          * What a subject must use, must not use and requires
-         * @description Resolves the predicates `must_use`, `forbidden` and `requires` together: every thing they name with a verdict, reasons, and the conflict between them. With authentication on: the role read-only.
+         * @description Resolves the predicates `must_use`, `forbidden` and `requires` together: every thing they name with a verdict, reasons, and the conflict between them. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["constraints"];
         put?: never;
@@ -806,13 +806,13 @@ export interface paths {
         };
         /**
          * The questions that are settled
-         * @description With authentication on: the role read-only.
+         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["decisions"];
         put?: never;
         /**
          * Settle a question, or reopen it
-         * @description Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`. With authentication on: the role admin.
+         * @description Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`. With authentication on: the role reviewer or admin.
          */
         post: operations["settle"];
         delete?: never;
@@ -830,7 +830,7 @@ export interface paths {
         };
         /**
          * What changed between two times
-         * @description Claims that came or were hidden, superseded or retracted, and answers with another winner, status or decision, under a lens. Without an exact subject the questions come in pages of at most `limit`, each with at most 10 added and removed claims. With authentication on: the role read-only.
+         * @description Claims that came or were hidden, superseded or retracted, and answers with another winner, status or decision, under a lens. Without an exact subject the questions come in pages of at most `limit`, each with at most 10 added and removed claims. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["diff"];
         put?: never;
@@ -850,7 +850,7 @@ export interface paths {
         };
         /**
          * The predicates in use, with examples
-         * @description Each predicate with its description, its number of subjects, and some of them with their answers. With authentication on: the role read-only.
+         * @description Each predicate with its description, its number of subjects, and some of them with their answers. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["directory"];
         put?: never;
@@ -872,7 +872,7 @@ export interface paths {
         put?: never;
         /**
          * Declare an epoch
-         * @description Signed. Claims name an epoch by its hash. Only the agent of an epoch may supersede it. With authentication on: the role write.
+         * @description Signed. Claims name an epoch by its hash. Only the agent of an epoch may supersede it. With authentication on: the role write or admin.
          */
         post: operations["epoch"];
         delete?: never;
@@ -890,7 +890,7 @@ export interface paths {
         };
         /**
          * One epoch
-         * @description With authentication on: the role read-only.
+         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["readEpoch"];
         put?: never;
@@ -910,7 +910,7 @@ export interface paths {
         };
         /**
          * Who erased how much, when and why
-         * @description With authentication on: the role admin.
+         * @description With authentication on: the role auditor or admin.
          */
         get: operations["erasures"];
         put?: never;
@@ -954,7 +954,7 @@ export interface paths {
         };
         /**
          * Every change, in the order of the log
-         * @description The feed is the same on every node: what continues from `next`, here or elsewhere, misses and repeats nothing. A page of large events is shorter than `limit`; continue until a page is empty. A claim that the content defence hides is not in it; its approval is, as an event of the kind `decision`. With authentication on: the role read-only.
+         * @description The feed is the same on every node: what continues from `next`, here or elsewhere, misses and repeats nothing. A page of large events is shorter than `limit`; continue until a page is empty. A claim that the content defence hides is not in it; its approval is, as an event of the kind `decision`. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["feed"];
         put?: never;
@@ -974,7 +974,7 @@ export interface paths {
         };
         /**
          * The subjects whose answers meet conditions
-         * @description Conditions test what the lens resolves, not single claims. Conditions, sorting and `total` cover all subjects; if a limit such as that on time ends the search, the response says `truncated`. Give `where`, `sort`, or both. With authentication on: the role read-only.
+         * @description Conditions test what the lens resolves, not single claims. Conditions, sorting and `total` cover all subjects; if a limit such as that on time ends the search, the response says `truncated`. Give `where`, `sort`, or both. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["find"];
         put?: never;
@@ -994,7 +994,7 @@ export interface paths {
         };
         /**
          * Where a path of predicates leads from a subject
-         * @description Each hop has its answer, and each chain the verdict of its weakest hop. A list forks a chain, and so does the rival of a disputed answer. If a limit ends the walk, the response says `truncated`. With authentication on: the role read-only.
+         * @description Each hop has its answer, and each chain the verdict of its weakest hop. A list forks a chain, and so does the rival of a disputed answer. If a limit ends the walk, the response says `truncated`. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["follow"];
         put?: never;
@@ -1016,7 +1016,7 @@ export interface paths {
         put?: never;
         /**
          * The claims to retract or erase in order to forget something
-         * @description Selects a value, a question, a text with the claims extracted from it, or the whole scope of the request. Returns the agent's claims, and what others still state. Read all pages first, then use `/v1/supersede` or `/v1/erasures`. Changes nothing. With authentication on: the role read-only.
+         * @description Selects a value, a question, a text with the claims extracted from it, or the whole scope of the request. Returns the agent's claims, and what others still state. Read all pages first, then use `/v1/supersede` or `/v1/erasures`. Changes nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         post: operations["prepareForget"];
         delete?: never;
@@ -1034,7 +1034,7 @@ export interface paths {
         };
         /**
          * The full hash for a short one
-         * @description What is signed names full hashes. A key that is restricted to some subjects finds only the hashes in claims on them. With authentication on: the role read-only.
+         * @description What is signed names full hashes. A key that is restricted to some subjects finds only the hashes in claims on them. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["expandHash"];
         put?: never;
@@ -1074,13 +1074,13 @@ export interface paths {
         };
         /**
          * The imports, newest first
-         * @description Each comes with its state, its sources, and the editions that it made. With authentication on: the role read-only.
+         * @description Each comes with its state, its sources, and the editions that it made. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["imports"];
         put?: never;
         /**
          * Record what an import did, make an edition, or undo a step
-         * @description Each step is signed by the signer of the claims that it is about (docs/reference/signing.md). A step may be sent again. With authentication on: the role write.
+         * @description Each step is signed by the signer of the claims that it is about (docs/reference/signing.md). A step may be sent again. With authentication on: the role write or admin.
          */
         post: operations["recordImport"];
         delete?: never;
@@ -1098,7 +1098,7 @@ export interface paths {
         };
         /**
          * The signed steps of one import
-         * @description With authentication on: the role read-only.
+         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["readImport"];
         put?: never;
@@ -1118,7 +1118,7 @@ export interface paths {
         };
         /**
          * The API keys
-         * @description Without their secrets, which nobody can see again. `last_used_at` is the last use on whatever node, as far as the nodes have told each other since they started. With authentication on: the role admin.
+         * @description Without their secrets, which nobody can see again. `last_used_at` is the last use on whatever node, as far as the nodes have told each other since they started. With authentication on: the role auditor or admin.
          */
         get: operations["listKeys"];
         put?: never;
@@ -1186,7 +1186,7 @@ export interface paths {
         };
         /**
          * The answer of each source class
-         * @description Each source class resolved on its own, strongest first; the winner of the strongest class with claims is that of the whole. With authentication on: the role read-only.
+         * @description Each source class resolved on its own, strongest first; the winner of the strongest class with claims is that of the whole. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["layered"];
         put?: never;
@@ -1206,7 +1206,7 @@ export interface paths {
         };
         /**
          * The lenses with their rules and formulas
-         * @description With authentication on: the role read-only.
+         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["lenses"];
         put?: never;
@@ -1226,7 +1226,7 @@ export interface paths {
         };
         /**
          * Near names, misfit values, stale and orphaned claims
-         * @description A page does a bounded amount of work, so it can be empty and still have a `next_cursor`. With authentication on: the role read-only.
+         * @description A page does a bounded amount of work, so it can be empty and still have a `next_cursor`. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["lint"];
         put?: never;
@@ -1246,13 +1246,13 @@ export interface paths {
         };
         /**
          * The predicates, and what the data say
-         * @description Each with its description, if it has one, and what its newest claims show: subjects, types of value, and spellings that do not fit the description. With authentication on: the role read-only.
+         * @description Each with its description, if it has one, and what its newest claims show: subjects, types of value, and spellings that do not fit the description. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["predicates"];
         put?: never;
         /**
          * Describe a predicate
-         * @description How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. With `removed` the description is taken back. With authentication on: the role admin.
+         * @description How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. With `removed` the description is taken back. With authentication on: the role reviewer or admin.
          */
         post: operations["describePredicate"];
         delete?: never;
@@ -1270,7 +1270,7 @@ export interface paths {
         };
         /**
          * Claims, and what a lens makes of them
-         * @description Without `lens`: the claims that the filters select, newest first (for a subject prefix by subject, then newest first). With `lens`, subject and predicate must be given exactly; the answer has a `resolution` in addition to the same list, whose claims then carry their `effective_confidence`. With authentication on: the role read-only.
+         * @description Without `lens`: the claims that the filters select, newest first (for a subject prefix by subject, then newest first). With `lens`, subject and predicate must be given exactly; the answer has a `resolution` in addition to the same list, whose claims then carry their `effective_confidence`. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["query"];
         put?: never;
@@ -1290,13 +1290,13 @@ export interface paths {
         };
         /**
          * Find questions by words
-         * @description Searches names, aliases, descriptions, values and titles of sources, whatever their case, separators, accents and word endings, and corrects typing errors. It searches the present state: `as_of` and `known_at` are refused. With authentication on: the role read-only.
+         * @description Searches names, aliases, descriptions, values and titles of sources, whatever their case, separators, accents and word endings, and corrects typing errors. It searches the present state: `as_of` and `known_at` are refused. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["search"];
         put?: never;
         /**
          * Find questions by a vector, by words, or by both
-         * @description Finds the questions whose vectors are nearest by cosine, among those of the same length. With words too, the two rankings are mixed by reciprocal rank. Stores nothing. With authentication on: the role read-only.
+         * @description Finds the questions whose vectors are nearest by cosine, among those of the same length. With words too, the two rankings are mixed by reciprocal rank. Stores nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         post: operations["searchByVector"];
         delete?: never;
@@ -1314,7 +1314,7 @@ export interface paths {
         };
         /**
          * How contested a question is
-         * @description Every value of the question with its share of the support, and how much they disagree: `conflict_score` is the entropy of the shares over ln(values), `disagreement` is 1 − the largest share. With authentication on: the role read-only.
+         * @description Every value of the question with its share of the support, and how much they disagree: `conflict_score` is the entropy of the shares over ln(values), `disagreement` is 1 − the largest share. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["skeptic"];
         put?: never;
@@ -1334,7 +1334,7 @@ export interface paths {
         };
         /**
          * What each source covers and how it has done, the most reliable first
-         * @description Reads every question of one state, and answers in NDJSON: an empty SourceReportLine each second, and then one with the report or an error. With authentication on: the role read-only.
+         * @description Reads every question of one state, and answers in NDJSON: an empty SourceReportLine each second, and then one with the report or an error. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["sourceReport"];
         put?: never;
@@ -1354,13 +1354,13 @@ export interface paths {
         };
         /**
          * The registered sources
-         * @description With authentication on: the role read-only.
+         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["sources"];
         put?: never;
         /**
          * Describe a source
-         * @description What stands behind a `source_hash`. The newest description counts. With `content` the hash is that of the content. With authentication on: the role write.
+         * @description What stands behind a `source_hash`. The newest description counts. With `content` the hash is that of the content. With authentication on: the role write or admin.
          */
         post: operations["registerSource"];
         delete?: never;
@@ -1378,7 +1378,7 @@ export interface paths {
         };
         /**
          * One source with its content
-         * @description With authentication on: the role read-only.
+         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["source"];
         put?: never;
@@ -1398,7 +1398,7 @@ export interface paths {
         };
         /**
          * What rests on a source
-         * @description The claims on the source, what is derived from them, and which answers would be others without it. With authentication on: the role read-only.
+         * @description The claims on the source, what is derived from them, and which answers would be others without it. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["impact"];
         put?: never;
@@ -1460,7 +1460,7 @@ export interface paths {
         put?: never;
         /**
          * The spellings of names that are in use
-         * @description Says under which spelling to write or read subjects, predicates and sources. All other routes take names exactly as they are given. Stores nothing. With authentication on: the role read-only.
+         * @description Says under which spelling to write or read subjects, predicates and sources. All other routes take names exactly as they are given. Stores nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         post: operations["spellings"];
         delete?: never;
@@ -1478,7 +1478,7 @@ export interface paths {
         };
         /**
          * The subjects and their predicates
-         * @description `/v1/subjects/{name}` describes one subject, and `/v1/directory` lists the predicates with examples. With authentication on: the role read-only.
+         * @description `/v1/subjects/{name}` describes one subject, and `/v1/directory` lists the predicates with examples. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["subjects"];
         put?: never;
@@ -1498,7 +1498,7 @@ export interface paths {
         };
         /**
          * Everything known of an entity
-         * @description Its aliases, the answer for each predicate, narrower subjects, and the questions that have it as a value. `limit` and `cursor` page the three lists together. An unknown name gets empty lists and `did_you_mean`. With authentication on: the role read-only.
+         * @description Its aliases, the answer for each predicate, narrower subjects, and the questions that have it as a value. `limit` and `cursor` page the three lists together. An unknown name gets empty lists and `did_you_mean`. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["describeSubject"];
         put?: never;
@@ -1520,7 +1520,7 @@ export interface paths {
         put?: never;
         /**
          * Supersede or retract a claim
-         * @description Signed by a signer of the claim, with a reason. What is replaced or retracted is left out of answers from now on; what is refined stays. Nothing is deleted. With authentication on: the role write.
+         * @description Signed by a signer of the claim, with a reason. What is replaced or retracted is left out of answers from now on; what is refined stays. Nothing is deleted. With authentication on: the role write or admin.
          */
         post: operations["supersede"];
         delete?: never;
@@ -1538,7 +1538,7 @@ export interface paths {
         };
         /**
          * All answers as a table, with a row for each entity
-         * @description Streams one state as NDJSON, a TableLine on each line: the header, a row for each entity under its main name, and the end with the total. A response without the end is incomplete. The other formats have the end in the headers X-Stemedb-Total, X-Stemedb-Next-Cursor and X-Stemedb-Note, which are trailers of a CSV file above 64 KiB. If such a file cannot be completed, the connection is cut. With authentication on: the role read-only.
+         * @description Streams one state as NDJSON, a TableLine on each line: the header, a row for each entity under its main name, and the end with the total. A response without the end is incomplete. The other formats have the end in the headers X-Stemedb-Total, X-Stemedb-Next-Cursor and X-Stemedb-Note, which are trailers of a CSV file above 64 KiB. If such a file cannot be completed, the connection is cut. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["table"];
         put?: never;
@@ -1560,7 +1560,7 @@ export interface paths {
         put?: never;
         /**
          * What to ask a model about passages, and the claims in its reply
-         * @description Without `reply`, returns the messages for a chat model, which hold the passages and related answers. With `reply`, checks each quotation and returns the claims to sign. The node calls no model, and stores nothing. With authentication on: the role read-only.
+         * @description Without `reply`, returns the messages for a chat model, which hold the passages and related answers. With `reply`, checks each quotation and returns the claims to sign. The node calls no model, and stores nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         post: operations["extract"];
         delete?: never;
@@ -1580,7 +1580,7 @@ export interface paths {
         put?: never;
         /**
          * Cut a text into passages to sign
-         * @description Returns a claim for each passage, with a subject in the scope of the request. Search finds passages; tables, disputes and lists of names leave them out. Stores nothing. With authentication on: the role read-only.
+         * @description Returns a claim for each passage, with a subject in the scope of the request. Search finds passages; tables, disputes and lists of names leave them out. Stores nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         post: operations["prepareText"];
         delete?: never;
@@ -1598,7 +1598,7 @@ export interface paths {
         };
         /**
          * Where a claim comes from
-         * @description The chain of parents, derivations and supersessions, with votes, stages and sources. With authentication on: the role read-only.
+         * @description The chain of parents, derivations and supersessions, with votes, stages and sources. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["trace"];
         put?: never;
@@ -1620,7 +1620,7 @@ export interface paths {
         put?: never;
         /**
          * Endorse another agent
-         * @description Signed. An edge of the trust graph; weight 0 takes it back. With authentication on: the role write.
+         * @description Signed. An edge of the trust graph; weight 0 takes it back. With authentication on: the role write or admin.
          */
         post: operations["endorse"];
         delete?: never;
@@ -1658,7 +1658,7 @@ export interface paths {
         };
         /**
          * How far an agent is trusted, and why
-         * @description With authentication on: the role read-only.
+         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["trust"];
         put?: never;
@@ -1678,7 +1678,7 @@ export interface paths {
         };
         /**
          * How many answers have each verdict, in total and by predicate
-         * @description Counts the cells of /v1/table. The counts of all subjects are kept with the list of conflicts, and the read waits until they have caught up with the log. Those of a prefix take as long as its table. With authentication on: the role read-only.
+         * @description Counts the cells of /v1/table. The counts of all subjects are kept with the list of conflicts, and the read waits until they have caught up with the log. Those of a prefix take as long as its table. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["verdicts"];
         put?: never;
@@ -1700,7 +1700,7 @@ export interface paths {
         put?: never;
         /**
          * Vote on a claim
-         * @description Signed (docs/reference/signing.md). Of an agent's votes on a claim the newest counts. With authentication on: the role write.
+         * @description Signed (docs/reference/signing.md). Of an agent's votes on a claim the newest counts. With authentication on: the role write or admin.
          */
         post: operations["vote"];
         delete?: never;
@@ -1718,7 +1718,7 @@ export interface paths {
         };
         /**
          * Follow changes as server-sent events
-         * @description Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated. Filters select claims, and subject and predicate decisions too; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A comment is sent after 15 s of silence. With authentication on: the role read-only.
+         * @description Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated. Filters select claims, and subject and predicate decisions too; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A comment is sent after 15 s of silence. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["watch"];
         put?: never;
@@ -2461,7 +2461,7 @@ export interface components {
             assertion_hash: components["schemas"]["Hash"];
             /** @description An explanation for people: UTF-8 in NFC without NUL, 1 to 1024 bytes. */
             reason: string;
-            /** @description The id of an admin API key, or the name for the operator of a cluster without API keys. It has 1 to 64 bytes. */
+            /** @description The id of an API key, the address of a person who signed in to the console, or the name for the operator of a cluster without API keys. It has 1 to 254 bytes. */
             reviewer: string;
         };
         /** @description The body of POST /v1/admin/quarantine/{hash}/approve and reject. */
@@ -3192,7 +3192,7 @@ export interface components {
             revision: number;
             revoked?: boolean;
             /** @enum {string} */
-            role: "read-only" | "write" | "admin";
+            role: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor";
             /** @description Restricts the key to subjects that begin with it. */
             subject_prefix?: string;
         };
@@ -3209,7 +3209,7 @@ export interface components {
             /** @description Bounds the API key's requests over the whole cluster. If it is 0 or absent, there is no bound. */
             rate_per_second?: number;
             /** @enum {string} */
-            role: "read-only" | "write" | "admin";
+            role: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor";
             /** @description Restricts the API key to subjects that begin with it. */
             subject_prefix?: string;
         };
@@ -3238,7 +3238,7 @@ export interface components {
             revision: number;
             revoked?: boolean;
             /** @enum {string} */
-            role: "read-only" | "write" | "admin";
+            role: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor";
             /** @description Restricts the key to subjects that begin with it. */
             subject_prefix?: string;
         };
@@ -3273,7 +3273,7 @@ export interface components {
             revision: number;
             revoked?: boolean;
             /** @enum {string} */
-            role: "read-only" | "write" | "admin";
+            role: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor";
             /** @description Shown only this once. */
             secret: string;
             /** @description Restricts the key to subjects that begin with it. */
@@ -3289,7 +3289,7 @@ export interface components {
             /** @description Bounds the API key's requests over the whole cluster; 0 means no bound. */
             rate_per_second?: number;
             /** @enum {string} */
-            role?: "read-only" | "write" | "admin";
+            role?: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor";
         };
         /** @description Answers GET /v1/keys. */
         KeysResponse: {

@@ -1,5 +1,5 @@
 // Package access is the fixed expectation of who may call which route of the API.
-// Each route declares its own role. Tests compare those with this table, so that a
+// Each route declares the right that it demands. Tests compare those with this table, so that a
 // change cannot open a route unnoticed.
 package access
 
@@ -69,30 +69,37 @@ func Expected() map[string]auth.Access {
 		"POST /v1/trust/endorsements": auth.Write,
 		"POST /v1/vote":               auth.Write,
 
+		"GET /v1/admin/quarantine":                 auth.Review,
+		"POST /v1/admin/quarantine/{hash}/approve": auth.Review,
+		"POST /v1/admin/quarantine/{hash}/reject":  auth.Review,
+		"POST /v1/concepts/aliases":                auth.Review,
+		"POST /v1/decisions":                       auth.Review,
+
+		"POST /v1/predicates": auth.Describe,
+
+		"GET /v1/audit/queries":    auth.Audit,
+		"GET /v1/audit/query/{id}": auth.Audit,
+		"GET /v1/erasures":         auth.Audit,
+		"GET /v1/keys":             auth.Audit,
+
+		"GET /v1/cluster/backup": auth.Backup, // holds everything, hashes of keys included
+
 		// Unsigned, or about others: these change everybody's answers.
 		"DELETE /v1/keys/{id}":                          auth.Admin,
 		"GET /v1/admin/circuit_breakers":                auth.Admin,
 		"POST /v1/admin/circuit_breakers/{agent}/reset": auth.Admin,
 		"GET /debug/pprof/{profile}":                    auth.Admin,
-		"GET /v1/erasures":                              auth.Admin,
 		"POST /v1/erasures":                             auth.Admin,
 		"GET /v1/admin/log_level":                       auth.Admin,
 		"POST /v1/admin/log_level":                      auth.Admin,
 		"GET /v1/admin/gold":                            auth.Admin,
-		"GET /v1/admin/quarantine":                      auth.Admin,
 		"GET /v1/admin/settings":                        auth.Admin,
-		"GET /v1/audit/queries":                         auth.Admin,
-		"GET /v1/audit/query/{id}":                      auth.Admin,
 		"GET /v1/cluster/autopilot":                     auth.Admin,
 		"GET /v1/cluster/purge":                         auth.Admin,
 		"POST /v1/cluster/purge":                        auth.Admin,
-		"GET /v1/cluster/backup":                        auth.Admin, // holds everything, hashes of keys included
 		"GET /v1/export":                                auth.Admin, // of everything, at the cost of one read
-		"GET /v1/keys":                                  auth.Admin,
 		"PATCH /v1/keys/{id}":                           auth.Admin,
 		"POST /v1/admin/gold":                           auth.Admin,
-		"POST /v1/admin/quarantine/{hash}/approve":      auth.Admin,
-		"POST /v1/admin/quarantine/{hash}/reject":       auth.Admin,
 		"POST /v1/cluster/demote":                       auth.Admin,
 		"POST /v1/cluster/join":                         auth.Admin,
 		"POST /v1/cluster/promote":                      auth.Admin,
@@ -101,9 +108,6 @@ func Expected() map[string]auth.Access {
 		"POST /v1/cluster/snapshot":                     auth.Admin,
 		"POST /v1/cluster/transfer":                     auth.Admin,
 		"POST /v1/cluster/raise_format":                 auth.Admin,
-		"POST /v1/concepts/aliases":                     auth.Admin,
-		"POST /v1/predicates":                           auth.Admin,
-		"POST /v1/decisions":                            auth.Admin,
 		"POST /v1/keys":                                 auth.Admin,
 		"POST /v1/keys/{id}/rotate":                     auth.Admin,
 		"POST /v1/sources/{hash}/reinstate":             auth.Admin,

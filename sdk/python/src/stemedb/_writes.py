@@ -78,12 +78,12 @@ class Writes(Reads):
     async def set_alias(
         self, alias: str, canonical: str, *, removed: bool = False
     ) -> AssertResponse:
-        """Join two names of one entity, or separate them. Needs an admin API key."""
+        """Join two names of one entity, or separate them. Needs a reviewer API key."""
         body = {"alias": alias, "canonical": canonical, "removed": removed}
         return await self._store("/v1/concepts/aliases", body)
 
     async def describe_predicate(self, /, name: str, **description: Any) -> AssertResponse:
-        """Say how values compare, as in `type="number", unit="%"`. Needs an admin API key.
+        """Say how values compare, as in `type="number", unit="%"`. Needs a reviewer API key.
 
         With `changes=True`, the newest value holds and older ones become previous values.
         With `loose_text=True`, accents and punctuation make no difference between texts.
@@ -93,7 +93,7 @@ class Writes(Reads):
     async def settle(
         self, subject: str, predicate: str, value: Value, reason: str, evidence: Iterable[str] = ()
     ) -> AssertResponse:
-        """Settle a question, with hashes of claims as evidence. Needs an admin API key."""
+        """Settle a question, with hashes of claims as evidence. Needs a reviewer API key."""
         body = {
             "subject": subject,
             "predicate": predicate,
@@ -104,7 +104,7 @@ class Writes(Reads):
         return await self._store("/v1/decisions", body)
 
     async def reopen(self, subject: str, predicate: str, reason: str) -> AssertResponse:
-        """Reopen a settled question. Needs an admin API key."""
+        """Reopen a settled question. Needs a reviewer API key."""
         body = {"subject": subject, "predicate": predicate, "reason": reason}
         return await self._store("/v1/decisions", body)
 

@@ -236,7 +236,7 @@ class Key(TypedDict):
     id: str
     revision: int
     name: str
-    role: Literal["read-only", "write", "admin"]
+    role: Literal["read-only", "write", "admin", "reviewer", "backup", "auditor"]
     previous_until: NotRequired[int]
     created_at: int
     expires_at: NotRequired[int]
@@ -250,7 +250,7 @@ class Key(TypedDict):
 
 class KeyRequest(TypedDict):
     name: NotRequired[str]
-    role: Literal["read-only", "write", "admin"]
+    role: Literal["read-only", "write", "admin", "reviewer", "backup", "auditor"]
     expires_at: NotRequired[int]
     agent_id: NotRequired[AgentID]
     subject_prefix: NotRequired[str]
@@ -262,7 +262,7 @@ class KeyResponse(TypedDict):
     id: str
     revision: int
     name: str
-    role: Literal["read-only", "write", "admin"]
+    role: Literal["read-only", "write", "admin", "reviewer", "backup", "auditor"]
     previous_until: NotRequired[int]
     created_at: int
     expires_at: NotRequired[int]
@@ -283,7 +283,7 @@ class KeySecret(TypedDict):
     id: str
     revision: int
     name: str
-    role: Literal["read-only", "write", "admin"]
+    role: Literal["read-only", "write", "admin", "reviewer", "backup", "auditor"]
     previous_until: NotRequired[int]
     created_at: int
     expires_at: NotRequired[int]
@@ -299,7 +299,7 @@ class KeySecret(TypedDict):
 
 class KeyUpdate(TypedDict):
     name: NotRequired[str]
-    role: NotRequired[Literal["read-only", "write", "admin"]]
+    role: NotRequired[Literal["read-only", "write", "admin", "reviewer", "backup", "auditor"]]
     expires_at: NotRequired[int]
     rate_per_second: NotRequired[int]
     quota_per_hour: NotRequired[int]

@@ -1,0 +1,65 @@
+package auth
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// Access is a right. A route demands one, and a role is a set of them.
+type Access uint8
+
+// The rights. The first, which a route demands if it names none, nobody has.
+const (
+	Nobody   Access = iota
+	Probe           // open to everybody: load balancers have no key
+	Docs            // read the API's documentation, unless the operator opens it to everybody
+	Metrics         // likewise
+	Read            // ask questions, and view the cluster
+	Write           // store claims and other signed records
+	Review          // settle questions, review the quarantine, and join names
+	Describe        // describe predicates, which all subjects share
+	Audit           // read who did and asked what, and check the history
+	Backup          // take a backup
+	Admin           // everything else
+)
+
+var rightsOf = map[assertion.Role][]Access{
+	assertion.RoleReadOnly: {Docs, Metrics, Read},
+	assertion.RoleWrite:    {Docs, Metrics, Read, Write},
+	assertion.RoleReviewer: {Docs, Metrics, Read, Review, Describe},
+	assertion.RoleAuditor:  {Docs, Metrics, Read, Audit},
+	assertion.RoleBackup:   {Backup},
+	assertion.RoleAdmin:    {Docs, Metrics, Read, Write, Review, Describe, Audit, Backup, Admin},
+}
+
+// Permits reports whether a role has the right.
+func (a Access) Permits(role assertion.Role) bool {
+	return a == Probe || slices.Contains(rightsOf[role], a)
+}
+
+// Holders names the roles that have the right, as in "reviewer or admin".
+func (a Access) Holders() string {
+	var names []string
+	for _, role := range assertion.Roles() {
+		if a.Permits(role) {
+			names = append(names, role.String())
+		}
+	}
+	if last := len(names) - 1; last > 0 {
+		return strings.Join(names[:last], ", ") + " or " + names[last]
+	}
+	return strings.Join(names, "")
+}
+
+// May reports whether the sender of a request has a right. The key is nil on a cluster that
+// requires none, where everybody has every right.
+func May(key *assertion.APIKey, right Access) bool {
+	return key == nil || right.Permits(key.Role)
+}
+
+// includes reports whether a role has every right of another.
+func includes(role, other assertion.Role) bool {
+	return !slices.ContainsFunc(rightsOf[other], func(right Access) bool { return !right.Permits(role) })
+}
