@@ -1,7 +1,6 @@
 package query
 
 import (
-	"errors"
 	"math"
 	"strings"
 
@@ -14,10 +13,14 @@ import (
 const maxLag = 5000
 
 // trySearch runs a lookup in the search index and reports whether it worked. The index only
-// saves time here: if it is off, rebuilding or damaged, callers scan instead.
+// saves time here: if it is off, rebuilding, outdated or damaged, callers scan instead.
 func trySearch(open func() (*search.Snapshot, error), lookUp func(*search.Snapshot) error) bool {
 	snapshot, err := open()
-	return err == nil && errors.Join(lookUp(snapshot), snapshot.Close()) == nil
+	if err != nil {
+		return false
+	}
+	usable := !snapshot.Outdated() && lookUp(snapshot) == nil
+	return snapshot.Close() == nil && usable
 }
 
 // indexedSubjects returns the subjects that the search index finds similar to a name.

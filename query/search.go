@@ -66,7 +66,7 @@ func (e *Engine) Embed(ctx context.Context, req *SearchRequest) {
 }
 
 // indexQuery is what the search index is asked.
-func (p *SearchRequest) indexQuery(scope string) search.Query {
+func (p *SearchRequest) indexQuery(scope string, outdated bool) search.Query {
 	f := search.Filter{
 		Subject: p.Filter.Subject, SubjectPrefix: p.Filter.SubjectPrefix, Predicate: p.Filter.Predicate,
 		Source: p.Filter.Source, Agent: p.Filter.Agent, Class: p.Filter.SourceClass, Since: p.Since, Until: p.Until,
@@ -77,7 +77,7 @@ func (p *SearchRequest) indexQuery(scope string) search.Query {
 	}
 	q := search.Query{Text: p.Text, Vector: p.Vector, MinSimilarity: p.MinSimilarity, Scope: scope, Filter: f, ByValue: p.ByValue}
 	q.Depth = p.From.rank + p.Limit + spareRanks // the store may not confirm them all
-	if p.Statuses != nil || f != (search.Filter{}) {
+	if outdated || p.Statuses != nil || f != (search.Filter{}) {
 		q.Depth += maxConfirmed
 	}
 	return q
@@ -115,7 +115,7 @@ func (r Reader) Search(p SearchRequest) (_ *v1.SearchResponse, err error) {
 		return nil, err
 	}
 	defer snapshot.Close()
-	result, err := snapshot.Search(r.view, p.indexQuery(r.scope))
+	result, err := snapshot.Search(r.view, p.indexQuery(r.scope, snapshot.Outdated()))
 	if err != nil {
 		return nil, err
 	}
@@ -139,12 +139,12 @@ func (r Reader) Search(p SearchRequest) (_ *v1.SearchResponse, err error) {
 	for _, q := range firstN(result.Cut, 3) {
 		warn("%q %q has more values than are searched", q.Subject, q.Predicate)
 	}
-	return out, p.fill(r, result, out)
+	return out, p.fill(r, result, snapshot.Outdated(), out)
 }
 
 // fill confirms candidates until the page is full. If the index could not decide the
-// filters, it goes on in order to count.
-func (p *SearchRequest) fill(r Reader, result *search.Result, out *v1.SearchResponse) error {
+// filters, it goes on in order to count. An outdated index adds nothing to that count.
+func (p *SearchRequest) fill(r Reader, result *search.Result, outdated bool, out *v1.SearchResponse) error {
 	exact := result.Exact && p.Statuses == nil
 	end := min(len(result.Candidates), p.From.rank+maxConfirmed)
 	at, next, budget := p.From, p.From, paging.NewBudget(p.Limit)
@@ -168,8 +168,10 @@ func (p *SearchRequest) fill(r Reader, result *search.Result, out *v1.SearchResp
 		out.Warnings = append(out.Warnings, "too many questions match, so some have a hit for their best value only; add words or filters")
 	}
 	unchecked := max(result.Total-at.rank, 0)
-	out.Total = at.hits + unchecked
-	if out.Total > next.hits && next.rank > p.From.rank && next.rank < search.MaxDepth {
+	if out.Total = at.hits; !outdated {
+		out.Total += unchecked
+	}
+	if at.hits+unchecked > next.hits && next.rank > p.From.rank && next.rank < search.MaxDepth {
 		out.NextCursor = next.String()
 	}
 	out.Truncated = unchecked > 0 && (!exact || out.NextCursor == "")

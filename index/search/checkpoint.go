@@ -58,9 +58,6 @@ func decodeCheckpoint(raw []byte) (c checkpoint, err error) {
 // observe notes a state that documents are about to be read from. It fails with
 // errUnusable unless that state continues the one seen before.
 func (c *checkpoint) observe(view *index.View) error {
-	if err := c.observeErasures(view); err != nil {
-		return err
-	}
 	continues, err := c.continuedBy(view)
 	if err != nil {
 		return err
@@ -90,7 +87,7 @@ func (c *checkpoint) continuedBy(view *index.View) (bool, error) {
 	}
 	claim, err := view.Get(c.Anchor)
 	if errors.Is(err, cluster.ErrNotFound) {
-		return false, nil
+		return errors.Is(err, cluster.ErrErased), nil
 	}
 	return err == nil && claim.Commit == c.AnchorAt, err
 }

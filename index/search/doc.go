@@ -24,7 +24,8 @@
 //     batch that reached the disk.
 //   - The index yields candidates. Result.Confirm reads each from the caller's view, so a
 //     lagging index can miss a hit but cannot show a hidden claim.
-//   - An index from before an erasure is never searched, and is rebuilt (erasure.go).
+//   - An index from before an erasure is rebuilt. It is searched meanwhile, but its snapshots
+//     say that they are outdated, and only their confirmed hits may be shown (erasure.go).
 //
 // # What it must never do
 //

@@ -5,32 +5,35 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync"
 
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/index/search/embedding"
 )
 
 // Segments keep the terms of deleted documents, and an erasure does not say which questions
-// it touched. So the index is rebuilt after each one, and cannot be searched until then:
-// even its totals would tell of what was erased.
+// it touched. So the index is rebuilt after each one. Meanwhile the old index stands in for the
+// new one and keeps following the store. Its snapshots are Outdated.
 
 var errErased = errors.New("the search index holds erased content")
 
-// donorSuffix names the folder of the old index while the new one takes over its embeddings.
-const donorSuffix = ".old"
+// retiredSuffix names the folder of the old index while the new one is built.
+const retiredSuffix = ".old"
 
 // Remove deletes all files of an index that is not running.
-func Remove(dir string) error { return errors.Join(os.RemoveAll(dir), os.RemoveAll(dir+donorSuffix)) }
+func Remove(dir string) error { return errors.Join(os.RemoveAll(dir), os.RemoveAll(dir+retiredSuffix)) }
 
 // AwaitPurged waits until the files of the index hold nothing that the store has erased.
 func (x *Index) AwaitPurged(ctx context.Context) error {
-	snapshot, err := x.Await(ctx, 0)
-	if err != nil {
-		return err
+	for ctx.Err() == nil {
+		if erased := x.purgeIndex(); x.await(ctx, erased, true) && erased == x.purgeIndex() {
+			return nil
+		}
 	}
-	return snapshot.Close()
+	return fmt.Errorf("%w: it is being rebuilt", ErrUnavailable)
 }
 
-// purgeIndex is the log index that an engine must have reached to be searched.
+// purgeIndex is the log index that an engine must have reached to be free of erased content.
 func (x *Index) purgeIndex() uint64 {
 	if x.config.PurgeIndex == nil {
 		return 0
@@ -47,54 +50,127 @@ func (c *checkpoint) observeErasures(view *index.View) error {
 	return err
 }
 
-// retire makes way for a rebuild. Embeddings are slow and may cost money, so an index that
-// has some stays as the donor, unless an interrupted rebuild has left a more complete one.
+// retire makes way for a rebuild. The index becomes the stand-in, unless an interrupted rebuild
+// has left one, which is more complete.
 func (x *Index) retire() error {
-	if x.Embeds() && os.Rename(x.config.Dir, x.config.Dir+donorSuffix) == nil {
+	if os.Rename(x.config.Dir, x.config.Dir+retiredSuffix) == nil {
 		return nil
 	}
 	return os.RemoveAll(x.config.Dir)
 }
 
-// buildFromDonor is build with the embeddings of a retired index, which it then deletes.
-func (f *follower) buildFromDonor(ctx context.Context) error {
-	dir := f.config.Dir + donorSuffix
-	closeDonor := f.openDonor(ctx, dir)
-	err := f.build(ctx)
-	if closeDonor(); err != nil {
+// standIn is the index from before an erasure. It answers searches until the new index has
+// caught up, and hands over its embeddings, which are slow to make and may cost money.
+type standIn struct {
+	*follower
+	fingerprint embedding.Fingerprint
+	// stop returns once it no longer follows the store.
+	stop func()
+}
+
+// startStandIn sets x.standIn if there is a retired index that can be used, and removes one that
+// cannot. The files of one that was open a moment ago need no check.
+func (x *Index) startStandIn(ctx context.Context, wasOpen bool) error {
+	dir := x.config.Dir + retiredSuffix
+	if _, err := os.Stat(dir); err != nil || x.standIn != nil {
+		return nil //nolint:nilerr // there is none
+	}
+	f := &follower{Index: x, retired: true}
+	var err error
+	if !wasOpen {
+		err = removeBrokenSegments(ctx, dir)
+	}
+	if err == nil {
+		f.open, err = openEngine(dir)
+	}
+	if err == nil {
+		if err = f.open.inspect(f.readCheckpoint); err != nil {
+			err = errors.Join(err, f.open.close())
+		}
+	}
+	if err != nil && ctx.Err() == nil {
+		x.config.Logger.Warn("the search index from before an erasure cannot be used, so searches must wait for the new one", "error", err.Error())
+		return os.RemoveAll(dir)
+	}
+	if err == nil {
+		x.standIn = f.serveRetired(ctx)
+	}
+	return ctx.Err()
+}
+
+// serveRetired has a retired index follow the store.
+func (f *follower) serveRetired(ctx context.Context) *standIn {
+	ctx, cancel := context.WithCancel(ctx)
+	var workers sync.WaitGroup
+	s := &standIn{follower: f, fingerprint: f.at.Fingerprint, stop: func() { cancel(); workers.Wait() }}
+	if !f.at.Built {
+		return s
+	}
+	if f.Embeds() {
+		f.model.Store(&s.fingerprint)
+	}
+	workers.Go(func() { f.keepSegmentsSorted(ctx) })
+	workers.Go(func() {
+		if err := f.tail(ctx); ctx.Err() == nil {
+			f.withdraw(f.open)
+			f.config.Logger.Warn("the search index from before an erasure failed, so searches must wait for the new one", "error", err.Error())
+		}
+	})
+	return s
+}
+
+// closeStandIn closes the stand-in, if there is one, and leaves its files.
+func (x *Index) closeStandIn() {
+	if s := x.standIn; s != nil {
+		s.stop()
+		x.withdraw(s.open)
+		_ = s.open.close() // nothing that it failed to save is needed
+		x.standIn = nil
+	}
+}
+
+// takeOver builds the index if that is necessary, and then replaces and deletes the stand-in.
+func (f *follower) takeOver(ctx context.Context) error {
+	old := f.standIn
+	if err := f.buildWith(ctx, old); err != nil {
 		return err
 	}
-	if err := os.RemoveAll(dir); err != nil {
+	if err := f.open.inspect(func(s *Snapshot) error { return s.sortSegments(ctx) }); err != nil || old == nil {
+		return err
+	}
+	var reached uint64
+	for goal := f.storeIndex(ctx); reached == 0 || reached < goal; {
+		c, err := f.advance(ctx)
+		if err != nil {
+			return err
+		}
+		reached = c.reached
+	}
+	old.stop()
+	f.publish(f.open, reached, true)
+	f.closeStandIn()
+	if err := os.RemoveAll(f.config.Dir + retiredSuffix); err != nil {
 		return fmt.Errorf("remove the search index from before an erasure: %w", err)
 	}
 	return nil
 }
 
-// openDonor sets f.donor if there is a usable one. Without it, embeddings are fetched again.
-func (f *follower) openDonor(ctx context.Context, dir string) (closeDonor func()) {
-	if _, err := os.Stat(dir); err != nil || removeBrokenSegments(ctx, dir) != nil {
-		return func() {}
+// buildWith is build with the embeddings of a stand-in. Those that it lacks are fetched again.
+func (f *follower) buildWith(ctx context.Context, old *standIn) error {
+	if old == nil || !f.Embeds() {
+		return f.build(ctx)
 	}
-	e, err := openEngine(dir)
-	if err != nil {
-		return func() {}
+	if f.at.Fingerprint == nil {
+		f.at.Fingerprint = old.fingerprint
 	}
-	s, err := e.snapshot()
-	if err != nil {
-		return func() { _ = e.close() }
-	}
-	if at, err := decodeCheckpoint(s.reader.Internal()[checkpointKey]); err == nil && at.Model == f.at.Model && at.Format == f.at.Format {
-		if f.at.Fingerprint == nil {
-			f.at.Fingerprint = at.Fingerprint
-		}
-		if f.at.Fingerprint.Matches(at.Fingerprint) {
-			f.donor = s
+	if donor, err := old.open.snapshot(); err == nil {
+		defer donor.Close()
+		if f.at.Fingerprint.Matches(old.fingerprint) {
+			f.donor = donor
+			defer func() { f.donor = nil }()
 		}
 	}
-	return func() {
-		f.donor = nil
-		_ = errors.Join(s.Close(), e.close()) // it was only read
-	}
+	return f.build(ctx)
 }
 
 // inherit gives a document the donor's embedding if that was made from the very same text.

@@ -1,7 +1,6 @@
 package search
 
 import (
-	"errors"
 	"net/http/httptest"
 	"path/filepath"
 	"sync/atomic"
@@ -35,11 +34,12 @@ func TestErasureRebuildsAndKeepsOtherEmbeddings(t *testing.T) {
 	r.mustFind(Query{Text: "poodle"}, "Ann/owns")
 	sent := mock.texts.Load()
 	erased.Store(s.applied.Load() + 1)
-	if _, err := r.Snapshot(); !errors.Is(err, ErrUnavailable) {
-		t.Fatalf("an index from before the erasure answers %v", err)
+	if snapshot, err := r.Snapshot(); err != nil || !snapshot.Outdated() || snapshot.Close() != nil {
+		t.Fatalf("an index from before the erasure is not marked as outdated: %v", err)
 	}
 	s.write(&assertion.Erasure{ID: "e", Reason: "r", Claims: []assertion.Hash{secret.ContentHash()}})
 	r.mustFind(Query{Text: "poodle"})
+	check(t, r.AwaitPurged(t.Context()))
 	r.mustFind(Query{Text: "house"}, "Ann/owns")
 	if files := filesWithSecret(); files != nil {
 		t.Errorf("the value is still in %v", files)

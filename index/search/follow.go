@@ -35,15 +35,21 @@ const (
 type follower struct {
 	*Index
 	open  *engine
-	donor *Snapshot // see buildFromDonor
+	donor *Snapshot // see buildWith
+	// retired says that this is a standIn.
+	retired bool
 	// writing guards at, and makes the follower and the embedding worker take turns.
 	writing sync.Mutex
 	at      checkpoint
 }
 
-// follow opens the index and keeps it current until something fails.
-func (x *Index) follow(ctx context.Context) (err error) {
+// follow opens the index and keeps it current until something fails. retired says that the
+// last call ended with an erasure.
+func (x *Index) follow(ctx context.Context, retired bool) (err error) {
 	if err := x.waitForDisk(ctx); err != nil {
+		return err
+	}
+	if err := x.startStandIn(ctx, retired); err != nil {
 		return err
 	}
 	if err := removeBrokenSegments(ctx, x.config.Dir); err != nil {
@@ -53,12 +59,16 @@ func (x *Index) follow(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	running := ctx
 	ctx, cancel := context.WithCancel(ctx)
 	var workers sync.WaitGroup
 	defer func() {
 		cancel()
 		workers.Wait()
-		x.publish(nil, 0)
+		if errors.Is(err, errErased) && x.standIn == nil {
+			_ = e.waitSaved(running, 0) // it is about to stand in, with what has reached the disk
+		}
+		x.withdraw(e)
 		if damage := e.damage.Load(); damage != nil {
 			err = *damage
 		}
@@ -68,10 +78,7 @@ func (x *Index) follow(ctx context.Context) (err error) {
 	if err := e.inspect(func(s *Snapshot) error { return f.resume(ctx, s) }); err != nil {
 		return err
 	}
-	if err := f.buildFromDonor(ctx); err != nil {
-		return err
-	}
-	if err := e.inspect(func(s *Snapshot) error { return s.sortSegments(ctx) }); err != nil {
+	if err := f.takeOver(ctx); err != nil {
 		return err
 	}
 	workers.Go(func() { f.scrub(ctx) })
@@ -84,7 +91,17 @@ func (x *Index) follow(ctx context.Context) (err error) {
 }
 
 // resume reads the checkpoint and holds the documents against it.
-func (f *follower) resume(ctx context.Context, s *Snapshot) (err error) {
+func (f *follower) resume(ctx context.Context, s *Snapshot) error {
+	if err := f.readCheckpoint(s); err != nil {
+		return err
+	}
+	if s.digest(ctx) != f.at.Digest && ctx.Err() == nil {
+		return fmt.Errorf("%w: its documents do not match its checkpoint", errUnusable)
+	}
+	return ctx.Err()
+}
+
+func (f *follower) readCheckpoint(s *Snapshot) (err error) {
 	model := modelName(f.config.Embedder)
 	f.at = checkpoint{Format: formatVersion, Model: model}
 	if raw := s.reader.Internal()[checkpointKey]; raw != nil {
@@ -95,10 +112,7 @@ func (f *follower) resume(ctx context.Context, s *Snapshot) (err error) {
 	if f.at.Format != formatVersion || f.at.Model != model {
 		return fmt.Errorf("%w: it was built by another version or with another embedding model", errUnusable)
 	}
-	if s.digest(ctx) != f.at.Digest && ctx.Err() == nil {
-		return fmt.Errorf("%w: its documents do not match its checkpoint", errUnusable)
-	}
-	return ctx.Err()
+	return nil
 }
 
 // build indexes every question, subject by subject. What changes meanwhile is in the feed.
@@ -140,7 +154,7 @@ func (f *follower) tail(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		f.publish(f.open, c.reached)
+		f.publish(f.open, c.reached, f.retired)
 		took := time.Since(began)
 		if c.reached == c.applied {
 			if err := f.waitForEntry(ctx, c.applied+1); err != nil {
@@ -265,6 +279,11 @@ func (f *follower) withView(ctx context.Context, look func(*index.View) error) e
 		}
 		if view, err := f.store.Read(ctx, cluster.Consistency{Level: cluster.Local}); err == nil {
 			defer view.Close()
+			if !f.retired {
+				if err := f.at.observeErasures(view); err != nil {
+					return err
+				}
+			}
 			if err := f.at.observe(view); err != nil {
 				return err
 			}

@@ -61,9 +61,12 @@ type Index struct {
 
 	reads atomic.Uint64 // by clients of the node
 
+	standIn *standIn // of the goroutine run; nil unless an erasure is being purged
+
 	mu      sync.Mutex
 	engine  *engine       // nil while it cannot be searched
 	reached uint64        // the log index that the engine reflects
+	purging bool          // the files of a retired index still exist
 	wanted  uint64        // the highest one that a reader has waited for
 	changed chan struct{} // closed when engine or reached change
 }
@@ -105,28 +108,36 @@ func (x *Index) Snapshot() (*Snapshot, error) {
 	erased := x.purgeIndex()
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if x.engine == nil || x.reached < erased {
+	if x.engine == nil {
 		return nil, fmt.Errorf("%w: it is being opened or rebuilt", ErrUnavailable)
 	}
 	s, err := x.engine.snapshot()
 	if err != nil {
 		return nil, err
 	}
-	s.index = x.reached
+	s.index, s.outdated = x.reached, x.purging || x.reached < erased
 	return s, nil
 }
 
 // Await waits until the index has reached a log index that the store has applied, or until
 // ctx ends. Either way it returns what Snapshot returns then.
 func (x *Index) Await(ctx context.Context, logIndex uint64) (*Snapshot, error) {
-	for x != nil && ctx.Err() == nil {
-		logIndex = max(logIndex, x.purgeIndex())
+	if x != nil {
+		x.await(ctx, logIndex, false)
+	}
+	return x.Snapshot()
+}
+
+// await reports whether the index got to a log index before ctx ended. With purged, a stand-in
+// does not count.
+func (x *Index) await(ctx context.Context, logIndex uint64, purged bool) bool {
+	for ctx.Err() == nil {
 		x.mu.Lock()
-		reached, changed := x.engine != nil && x.reached >= logIndex, x.changed
+		reached, changed := x.engine != nil && x.reached >= logIndex && (!purged || !x.purging), x.changed
 		x.wanted = max(x.wanted, logIndex)
 		x.mu.Unlock()
 		if reached {
-			break
+			return true
 		}
 		select {
 		case x.hurry <- struct{}{}:
@@ -137,15 +148,24 @@ func (x *Index) Await(ctx context.Context, logIndex uint64) (*Snapshot, error) {
 		case <-ctx.Done():
 		}
 	}
-	return x.Snapshot()
+	return false
 }
 
-func (x *Index) publish(e *engine, reached uint64) {
+func (x *Index) publish(e *engine, reached uint64, purging bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	x.engine, x.reached = e, reached
+	x.engine, x.reached, x.purging = e, reached, purging
 	close(x.changed)
 	x.changed = make(chan struct{})
+}
+
+// withdraw keeps searches from an engine that is about to be closed.
+func (x *Index) withdraw(e *engine) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if x.engine == e {
+		x.engine, x.reached = nil, 0
+	}
 }
 
 // awaited reports whether a reader has asked for more than the index has.
@@ -167,13 +187,15 @@ func (x *Index) run(ctx context.Context) {
 	if x.Embeds() {
 		defer x.embedder.Close()
 	}
+	defer x.closeStandIn()
+	var retired bool
 	for pause := firstRetry; ; pause = min(2*pause, lastRetry) {
 		began := time.Now()
-		err := x.follow(ctx)
+		err := x.follow(ctx, retired)
 		if ctx.Err() != nil {
 			return
 		}
-		if errors.Is(err, errErased) {
+		if retired = errors.Is(err, errErased); retired {
 			if err = x.retire(); err == nil {
 				pause = firstRetry
 				continue

@@ -71,6 +71,9 @@ func (s *Snapshot) Search(view View, q Query) (*Result, error) {
 	if err := s.read(func() error { return r.find(s) }); err != nil {
 		return nil, err
 	}
+	if s.outdated {
+		r.Exact, r.Unmatched = false, nil
+	}
 	return r, nil
 }
 

@@ -17,11 +17,12 @@ import (
 // Snapshot is the search index at one moment. It may be used by one goroutine at a time,
 // and must be closed.
 type Snapshot struct {
-	engine *engine
-	reader *scorch.IndexSnapshot
-	parts  []part
-	size   uint32 // above every document number
-	index  uint64
+	engine   *engine
+	reader   *scorch.IndexSnapshot
+	parts    []part
+	size     uint32 // above every document number
+	index    uint64
+	outdated bool
 	// err is the first failure to read. Lookups go on with empty results, and read reports it.
 	err error
 }
@@ -68,6 +69,10 @@ func (e *engine) inspect(look func(*Snapshot) error) error {
 
 // Index is the log index up to which the snapshot reflects every entry.
 func (s *Snapshot) Index() uint64 { return s.index }
+
+// Outdated reports whether the snapshot may hold erased content. Only confirmed hits may be
+// shown then: its totals and counts would tell of what was erased.
+func (s *Snapshot) Outdated() bool { return s.outdated }
 
 // Close releases the snapshot.
 func (s *Snapshot) Close() error { return s.reader.Close() }

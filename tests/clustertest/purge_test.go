@@ -137,8 +137,8 @@ func erasureLeavesNothing(t *testing.T, settings map[string]string) {
 	defer load.end()
 	load.more(c, 5)
 	c.erasePerson()
-	if found, err := c.Client().Search(ctx, client.Search{Text: person}); err == nil && found.Total > 0 {
-		t.Errorf("search still finds %+v", found)
+	if found, err := c.Client().Search(ctx, client.Search{Text: person}); err != nil || found.Total > 0 {
+		t.Errorf("during the erasure, a search gives %+v, %v", found, err)
 	}
 	if c.waitPurged().Done {
 		t.Error("the status is done while a node is down")
