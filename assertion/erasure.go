@@ -11,6 +11,8 @@ import (
 const (
 	// ErasureFormat is the first command format with erasures and tombstones.
 	ErasureFormat = 4
+	// ErasedWordsFormat is the first in which an erasure may list the words of its names.
+	ErasedWordsFormat = 5
 	// MaxErased bounds each list in one Erasure, and so the time that applying it takes.
 	MaxErased = 500
 )
@@ -25,6 +27,9 @@ type Erasure struct {
 	Reason string `json:"reason"`
 	// Names lets nodes find the erased names in what they keep outside the log.
 	Names []NameHash `json:"names,omitempty"`
+	// Words are those that the names consist of, so that nodes can find searches for a part of
+	// a name in their audit. They erase nothing else, and need ErasedWordsFormat.
+	Words []NameHash `json:"words,omitempty"`
 	// Claims are erased with their votes, supersessions and reviews.
 	Claims []Hash `json:"claims,omitempty"`
 	// Redactions are the other entries that are erased, whole or in part.
@@ -69,21 +74,19 @@ func (e *Erasure) Validate() error {
 		return fault("reason", "empty", "give the legal ground or a ticket number")
 	case len(e.Reason) > MaxReasonBytes:
 		return fault("reason", fmt.Sprintf("%d bytes, more than %d", len(e.Reason), MaxReasonBytes), "shorten it")
-	case max(len(e.Names), len(e.Claims), len(e.Redactions)) > MaxErased:
+	case max(len(e.Names), len(e.Words), len(e.Claims), len(e.Redactions)) > MaxErased:
 		return fault("claims", fmt.Sprintf("a list has more than %d hashes", MaxErased), "split the erasure into parts")
 	}
 	return checkText(e.Reason, CodeInvalidField, "reason")
 }
 
 // MarshalBinary returns the record, [id, part, reason, [[hash, length], …], [claim, …],
-// [[index, offset, hash, fields], …]]; the error is always nil.
+// [[index, offset, hash, fields], …]], with the words as a seventh element if there are any.
+// The error is always nil.
 func (e *Erasure) MarshalBinary() ([]byte, error) {
-	b := appendArray(beginRecord(64+len(e.Reason)+48*(len(e.Names)+len(e.Claims)+len(e.Redactions))), 6)
+	b := appendArray(beginRecord(64+len(e.Reason)+48*(len(e.Names)+len(e.Claims)+len(e.Redactions))), 6+min(len(e.Words), 1))
 	b = appendText(appendUint(appendText(b, e.ID), uint64(e.Part)), e.Reason)
-	b = appendArray(b, len(e.Names))
-	for _, name := range e.Names {
-		b = appendUint(appendBytes(appendArray(b, 2), name.Hash[:]), uint64(name.Length))
-	}
+	b = appendNameHashes(b, e.Names)
 	b = appendArray(b, len(e.Claims))
 	for _, claim := range e.Claims {
 		b = appendBytes(b, claim[:])
@@ -93,7 +96,18 @@ func (e *Erasure) MarshalBinary() ([]byte, error) {
 		b = appendUint(appendUint(appendArray(b, 4), r.Position.Index), uint64(r.Position.Offset))
 		b = appendUint(appendBytes(b, r.Hash[:]), r.Fields)
 	}
+	if len(e.Words) > 0 {
+		b = appendNameHashes(b, e.Words)
+	}
 	return b, nil
+}
+
+func appendNameHashes(b []byte, names []NameHash) []byte {
+	b = appendArray(b, len(names))
+	for _, name := range names {
+		b = appendUint(appendBytes(appendArray(b, 2), name.Hash[:]), uint64(name.Length))
+	}
+	return b
 }
 
 // UnmarshalBinary reads a record and accepts only the bytes that MarshalBinary writes;
@@ -114,12 +128,15 @@ func (e *Erasure) UnmarshalBinary(b []byte) error {
 		r.fixed(h[:])
 		return h
 	}
-	r.array(6, 6)
-	decoded := Erasure{ID: r.text(), Part: uint32(upTo(math.MaxUint32)), Reason: r.text()}
-	for range r.array(0, MaxErased) {
-		r.array(2, 2)
-		decoded.Names = append(decoded.Names, NameHash{Hash: hash(), Length: int(upTo(math.MaxUint16))})
+	names := func(atLeast int) (list []NameHash) {
+		for range r.array(atLeast, MaxErased) {
+			r.array(2, 2)
+			list = append(list, NameHash{Hash: hash(), Length: int(upTo(math.MaxUint16))})
+		}
+		return list
 	}
+	elements := r.array(6, 7)
+	decoded := Erasure{ID: r.text(), Part: uint32(upTo(math.MaxUint32)), Reason: r.text(), Names: names(0)}
 	for range r.array(0, MaxErased) {
 		decoded.Claims = append(decoded.Claims, hash())
 	}
@@ -127,6 +144,9 @@ func (e *Erasure) UnmarshalBinary(b []byte) error {
 		r.array(4, 4)
 		at := Position{Index: r.uint(), Offset: uint16(upTo(math.MaxUint16))}
 		decoded.Redactions = append(decoded.Redactions, Redaction{Position: at, Hash: hash(), Fields: r.uint()})
+	}
+	if elements == 7 {
+		decoded.Words = names(1)
 	}
 	if err := r.done(); err != nil {
 		return err

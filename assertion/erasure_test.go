@@ -49,10 +49,11 @@ func TestRecordsOfErasures(t *testing.T) {
 	for _, e := range []Entry{
 		&Erasure{ID: "a", Part: 7, Reason: "r", Names: []NameHash{HashName("n")}, Claims: []Hash{{1}},
 			Redactions: []Redaction{{Position{3, 4}, Hash{2}, 5}}},
+		&Erasure{ID: "a", Reason: "r", Words: HashWords("Jane Doe")},
 		TombstoneOf(&Supersession{Superseded: Hash{1}, Type: Retracts, Timestamp: 9}),
 	} {
 		record, _ := e.MarshalBinary()
-		if got, err := DecodeEntry(e.Kind(), record); err != nil || !reflect.DeepEqual(got, e) || FormatOf(e) != ErasureFormat {
+		if got, err := DecodeEntry(e.Kind(), record); err != nil || !reflect.DeepEqual(got, e) || FormatOf(e) < ErasureFormat {
 			t.Errorf("%+v came back as %+v, %v", e, got, err)
 		}
 		for end := range record {

@@ -77,7 +77,12 @@ func FormatOf(e Entry) uint16 {
 		return SignOutFormat
 	case *APIKey:
 		return e.Role.format()
-	case *Erasure, *Tombstone:
+	case *Erasure:
+		if len(e.Words) > 0 {
+			return ErasedWordsFormat
+		}
+		return ErasureFormat
+	case *Tombstone:
 		return ErasureFormat
 	case *Predicate:
 		if e.Changes || e.LooseText {

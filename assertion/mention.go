@@ -32,6 +32,18 @@ func HashName(name string) NameHash {
 	return NameHash{Hash: hashWords(folded, words), Length: len(folded)}
 }
 
+// HashWords returns the hashes of those words of a name that could identify somebody by
+// themselves. A name of one word has none.
+func HashWords(name string) (hashes []NameHash) {
+	folded, words := foldWords(name)
+	for i, word := range words {
+		if len(words) > 1 && distinctive(folded[word.start:word.end]) {
+			hashes = append(hashes, NameHash{Hash: hashWords(folded, words[i:i+1]), Length: word.end - word.start})
+		}
+	}
+	return hashes
+}
+
 // hashWords hashes consecutive words of a folded text.
 func hashWords(folded []byte, words []wordSpan) Hash {
 	if len(words) == 0 {

@@ -111,7 +111,9 @@ func (x *erasing) plan(ctx context.Context) (plan *erasure.Plan, err error) {
 			}
 		}
 		x.index = view.Applied().Index
-		plan, err = x.planner.Next(ctx, view)
+		if plan, err = x.planner.Next(ctx, view); err == nil && view.Format() < assertion.ErasedWordsFormat {
+			plan.Words = nil
+		}
 		return err
 	})
 	if err != nil && x.config.Stopping.Err() != nil {

@@ -55,6 +55,18 @@ func (r Reader) claimsBehind(request, response any) ([]assertion.Hash, error) {
 		return r.newestBehind(a, v1.FindMatch{Subject: body.Subject, Answers: body.Answers})
 	case *v1.FindResponse:
 		return r.newestBehind(a, body.Matches...)
+	case *v1.SearchResponse:
+		questions := make([]Ask, len(body.Hits))
+		for i := range body.Hits {
+			questions[i] = a.about(body.Hits[i].Subject, body.Hits[i].Predicate)
+		}
+		return r.newestOfEach(questions)
+	case *v1.SubjectsResponse:
+		questions := make([]Ask, len(body.Subjects))
+		for i := range body.Subjects {
+			questions[i] = a.about(body.Subjects[i].Subject, "")
+		}
+		return r.newestOfEach(questions)
 	case *v1.FollowResponse:
 		var matches []v1.FindMatch
 		seen := map[*v1.Answer]bool{nil: true}
@@ -80,14 +92,19 @@ func (r Reader) claimsBehind(request, response any) ([]assertion.Hash, error) {
 	return hashes[:min(len(hashes), maxAuditedClaims)], nil
 }
 
-// newestBehind are the newest claims behind short answers, an equal part for each.
-func (r Reader) newestBehind(a Ask, matches ...v1.FindMatch) (hashes []assertion.Hash, err error) {
+// newestBehind are the newest claims behind short answers.
+func (r Reader) newestBehind(a Ask, matches ...v1.FindMatch) ([]assertion.Hash, error) {
 	var questions []Ask
 	for _, match := range matches {
 		for _, answer := range match.Answers {
 			questions = append(questions, a.about(match.Subject, answer.Predicate))
 		}
 	}
+	return r.newestOfEach(questions)
+}
+
+// newestOfEach are the newest claims on some questions, an equal part for each.
+func (r Reader) newestOfEach(questions []Ask) (hashes []assertion.Hash, err error) {
 	questions = firstN(questions, maxAuditedClaims)
 	for _, question := range questions {
 		page, err := r.page(question, "", maxAuditedClaims/len(questions))
@@ -101,17 +118,12 @@ func (r Reader) newestBehind(a Ask, matches ...v1.FindMatch) (hashes []assertion
 	return hashes, nil
 }
 
-// newestOn are the newest claims on questions of one subject, for each question
-// an equal part of what a record may name.
-func (r Reader) newestOn(a Ask, predicates ...string) (hashes []assertion.Hash, err error) {
-	for _, a.Filter.Predicate = range predicates {
-		page, err := r.page(a, "", maxAuditedClaims/len(predicates))
-		if err != nil {
-			return nil, err
-		}
-		for i := range page.Assertions {
-			hashes = append(hashes, page.Assertions[i].Hash)
-		}
+// newestOn are the newest claims on questions of one subject.
+func (r Reader) newestOn(a Ask, predicates ...string) ([]assertion.Hash, error) {
+	questions := make([]Ask, len(predicates))
+	for i, predicate := range predicates {
+		questions[i] = a
+		questions[i].Filter.Predicate = predicate
 	}
-	return hashes, nil
+	return r.newestOfEach(questions)
 }

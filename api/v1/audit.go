@@ -24,7 +24,7 @@ type AuditRecord struct {
 	// Consistency says how fresh that state had to be.
 	Consistency string `json:"consistency"`
 	// Claims are the claims that the answer shows, at most 100: those of a list, a chain, a page of
-	// the feed or a diff. Answers of skeptic, layered and constraints show no claims, so their
+	// the feed or a diff. Answers, searches and lists of subjects show no claims, so their
 	// records list the newest claims on their questions, whether they counted or not. The list is
 	// empty for answers that hold only figures (conflicts, impact) or are not about claims, and for
 	// a watch, which is recorded when it begins.

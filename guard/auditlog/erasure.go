@@ -11,17 +11,17 @@ import (
 )
 
 // ErasureRedactor blanks what was asked in audit records that mention an erased name or cite
-// an erased claim. Who asked, when, and the hashes of the claims stay.
+// an erased claim, and the parts of an erased name in what was searched for. Who asked, when, and the hashes of the claims stay.
 func ErasureRedactor(erasures []*assertion.Erasure) Redactor {
-	var names []assertion.NameHash
+	var names, words []assertion.NameHash
 	claims := map[assertion.Hash]bool{}
 	for _, e := range erasures {
-		names = append(names, e.Names...)
+		names, words = append(names, e.Names...), append(words, e.Words...)
 		for _, claim := range e.Claims {
 			claims[claim] = true
 		}
 	}
-	matcher := assertion.NewNameMatcher(names...)
+	matcher, parts := assertion.NewNameMatcher(names...), assertion.NewNameMatcher(words...)
 	return func(data []byte) []byte {
 		var record v1.AuditRecord
 		changed := json.Unmarshal(data, &record) != nil // what cannot be read is not kept
@@ -36,6 +36,9 @@ func ErasureRedactor(erasures []*assertion.Erasure) Redactor {
 				*text, changed = assertion.ErasedText, true
 			}
 		}
+		if query, found := withoutParts(record.Query, parts); found {
+			record.Query, changed = query, true
+		}
 		if changed {
 			data, _ = json.Marshal(record) // texts, numbers and hashes always encode
 		}
@@ -43,11 +46,35 @@ func ErasureRedactor(erasures []*assertion.Erasure) Redactor {
 	}
 }
 
+// nameParameters are those in which a reader gives a subject or searches for one.
+var nameParameters = []string{"subject", "subject_prefix", "after_subject", "name", "prefix", "q"}
+
 // asksFor reports whether a query has one of the names in the place of a subject. That finds
 // those which are too short to be searched for.
 func asksFor(rawQuery string, names *assertion.NameMatcher) bool {
 	values, _ := url.ParseQuery(rawQuery) // the pairs that can be read are enough
-	return slices.ContainsFunc([]string{"subject", "after_subject", "name", "prefix", "q"}, func(parameter string) bool {
+	return slices.ContainsFunc(nameParameters, func(parameter string) bool {
 		return slices.ContainsFunc(values[parameter], names.Is)
 	})
+}
+
+// withoutParts blanks the parts of names in the words of a search, and a subject that is such
+// a part. The rest stays, because Jane Smith may share a word with the erased Jane Doe.
+func withoutParts(rawQuery string, parts *assertion.NameMatcher) (_ string, found bool) {
+	values, _ := url.ParseQuery(rawQuery)
+	for _, parameter := range nameParameters {
+		for i, value := range values[parameter] {
+			texts, isPart := []string{value}, parts.Is
+			if parameter == "q" {
+				texts, isPart = strings.Fields(value), parts.Mentions
+			}
+			for j, text := range texts {
+				if text != assertion.ErasedText && isPart(text) {
+					texts[j], found = assertion.ErasedText, true
+					values[parameter][i] = strings.Join(texts, " ")
+				}
+			}
+		}
+	}
+	return values.Encode(), found
 }

@@ -11,6 +11,8 @@ import (
 // names are those of whoever is erased.
 type names struct {
 	hashes []assertion.NameHash
+	// words are those of the names, without a namespace such as person:.
+	words []assertion.NameHash
 	// keys are their loose spellings; nil if only the hashes are known.
 	keys map[string]bool
 	// inTexts finds the names unless they are part of a subject that stays. anywhere always does.
@@ -48,7 +50,12 @@ func newNames(subjects []string) *names {
 	for _, name := range subjects {
 		n.keys[spelling.Loose(name)] = true
 		n.hashes = append(n.hashes, assertion.HashName(name))
-		if last := name[strings.LastIndexAny(name, ":/")+1:]; last != name {
+		last := name[strings.LastIndexAny(name, ":/")+1:]
+		n.words = append(n.words, assertion.HashWords(last)...)
+		if last != name && last != "" {
+			n.words = append(n.words, assertion.HashName(last))
+		}
+		if last != name {
 			n.bare[last] = assertion.NewNameMatcher(assertion.HashName(last))
 		}
 	}

@@ -8,17 +8,17 @@ import (
 
 // Plan is what one pass over a view has found.
 type Plan struct {
-	Names      []assertion.NameHash
-	Claims     []assertion.Hash
-	Redactions []assertion.Redaction
+	Names, Words []assertion.NameHash
+	Claims       []assertion.Hash
+	Redactions   []assertion.Redaction
 }
 
 // Parts splits the plan into log entries, numbered from first. Claims go before
 // redactions: once an alias is gone, a second try would not find the claims behind it.
 func (p *Plan) Parts(id, reason string, first uint32) (parts []*assertion.Erasure) {
-	for rest := *p; len(rest.Names)+len(rest.Claims)+len(rest.Redactions) > 0; {
+	for rest := *p; len(rest.Names)+len(rest.Words)+len(rest.Claims)+len(rest.Redactions) > 0; {
 		part := &assertion.Erasure{ID: id, Part: first + uint32(len(parts)), Reason: reason}
-		part.Names, part.Claims = take(&rest.Names), take(&rest.Claims)
+		part.Names, part.Words, part.Claims = take(&rest.Names), take(&rest.Words), take(&rest.Claims)
 		if len(rest.Claims) == 0 {
 			part.Redactions = take(&rest.Redactions)
 		}

@@ -71,7 +71,7 @@ func NewPlanner(ctx context.Context, view View, r Request) (*Planner, error) {
 func newPlanner(ctx context.Context, view View, r Request, n *names) (*Planner, error) {
 	n.inTexts, n.anywhere = assertion.NewNameMatcher(n.hashes...), assertion.NewNameMatcher(n.hashes...)
 	p := &Planner{
-		Summary: Summary{Entries: map[string]int{}}, request: r, names: n, plan: Plan{Names: n.hashes},
+		Summary: Summary{Entries: map[string]int{}}, request: r, names: n, plan: Plan{Names: n.hashes, Words: n.words},
 		claims: map[assertion.Hash]bool{}, values: map[statement]bool{}, predicates: map[string]bool{},
 	}
 	if len(n.hashes) == 0 {

@@ -210,7 +210,11 @@ func (all Erasures) applyTo(state *fsm.FSM) error {
 		}
 	}
 	for _, e := range all {
-		record, err := assertion.AppendEntry(nil, e)
+		entry := *e
+		if state.Format() < assertion.ErasedWordsFormat {
+			entry.Words = nil
+		}
+		record, err := assertion.AppendEntry(nil, &entry)
 		if err == nil {
 			err = apply(fsm.EncodeWrite(state.Format(), now, [][]byte{record}))
 		}
