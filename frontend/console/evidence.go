@@ -23,6 +23,10 @@ type evidenceView struct {
 	Partial bool
 	Line    *numberLine
 	Classes []assertion.SourceClass
+	// Basis is what the lens has weighed the claims by: "reliability", "trust", "votes" or "weight".
+	Basis string
+	// Probabilities are those that the truth lens gives the values, by their keys.
+	Probabilities map[string]string
 	// Chosen is the value that filters the table, and FullText all of it if it is cut.
 	Chosen   *value
 	FullText string
@@ -35,7 +39,9 @@ type evidenceView struct {
 type evidenceRow struct {
 	claimRow
 	Weight float64
-	Leads  bool
+	// Voice has the factors of the weight; nil if the claim adds no voice.
+	Voice *v1.VoiceWeight
+	Leads bool
 	// New says that the claim came after the decision.
 	New bool
 }
@@ -46,6 +52,7 @@ type weighedClaim struct {
 	// group is the value that the claim counts for.
 	group  assertion.ObjectValue
 	weight float64
+	voice  *v1.VoiceWeight
 	// left is the part of the weight that decay has left.
 	left   float64
 	silent bool
@@ -72,6 +79,7 @@ func (v *visit) evidence(query client.Query, a answer) (*evidenceView, error) {
 		Partial: listed.NextCursor != "" || v.Param("cursor") != "",
 	}
 	view.tally(claims)
+	view.explainLens(resolution)
 	if key := v.Param("value"); key != "" {
 		claims = v.choose(view, query.Predicate, key, claims, a)
 	}
@@ -80,7 +88,7 @@ func (v *visit) evidence(query client.Query, a answer) (*evidenceView, error) {
 	}
 	premises := map[assertion.Hash]string{}
 	for _, c := range v.paginate(view, claims) {
-		row := evidenceRow{claimRow: v.claimRow(c.Assertion), Weight: c.weight, Leads: c.leads, New: c.recent}
+		row := evidenceRow{claimRow: v.claimRow(c.Assertion), Weight: c.weight, Voice: c.voice, Leads: c.leads, New: c.recent}
 		row.Against = append(row.Against, c.remarks()...)
 		if flaw := v.flawedPremise(c.DerivedFrom, premises); flaw != "" {
 			row.Against = append(row.Against, flaw)
@@ -119,7 +127,11 @@ func withWeights(claims []v1.Assertion, r *v1.Resolution, a answer) []weighedCla
 		c := weighedClaim{Assertion: &claims[i], group: groupOf(claims[i].Object), left: 1}
 		denies := qualifiers(c.Assertion).Denies
 		if voice := voices[c.Hash]; voice != nil {
-			c.weight, c.left, c.group = voice.Support, voice.Decay, *cmp.Or(voice.Counted, &c.group)
+			c.voice, c.group = voice, *cmp.Or(voice.Counted, &c.group)
+			basis, weight := decidingFigure(voice)
+			if c.weight = weight; basis == byWeight {
+				c.left = voice.Decay
+			}
 		} else { // an explanation lists neither denials nor the lightest of very many voices
 			c.silent = withdrawn(c.Assertion) != "" || r.Explanation.Unlisted == 0 && !denies
 		}
@@ -131,6 +143,34 @@ func withWeights(claims []v1.Assertion, r *v1.Resolution, a answer) []weighedCla
 	}
 	slices.SortStableFunc(weighed, func(a, b weighedClaim) int { return cmp.Compare(b.weight, a.weight) })
 	return weighed
+}
+
+const byWeight = "weight"
+
+// decidingFigure names the figure that the lens has weighed a voice by.
+func decidingFigure(voice *v1.VoiceWeight) (basis string, figure float64) {
+	switch {
+	case voice.Reliability != nil:
+		return "reliability", *voice.Reliability
+	case voice.Trust != nil:
+		return "trust", *voice.Trust
+	case voice.VoteWeight != nil:
+		return "votes", *voice.VoteWeight
+	}
+	return byWeight, voice.Support
+}
+
+func (view *evidenceView) explainLens(r *v1.Resolution) {
+	view.Basis = byWeight
+	if len(r.Explanation.Weights) > 0 {
+		view.Basis, _ = decidingFigure(&r.Explanation.Weights[0])
+	}
+	if r.Explanation.Method != "" && r.Winner != nil {
+		view.Probabilities = map[string]string{}
+		for _, candidate := range append([]v1.Candidate{*r.Winner}, r.RunnersUp...) {
+			view.Probabilities[valueKey(candidate.Object)] = percent(candidate.Score)
+		}
+	}
 }
 
 func (view *evidenceView) tally(claims []weighedClaim) {

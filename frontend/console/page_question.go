@@ -12,24 +12,12 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-// defaultLens is what the server ranks by. The list of claims has weights only if a lens is named.
-const defaultLens = "skeptic"
-
-var lensOptions = []string{"authority", "confidence", "consensus", "layered", "recency", defaultLens, "trust", "truth", "votes"}
-
-type option struct{ Value, Label string }
-
-var decayOptions = []option{
-	{"", "default"}, {"none", "none"}, {"class", "by class of source"},
-	{"30d", "halves in 30 days"}, {"1y", "halves in a year"}, {"5y", "halves in 5 years"},
-}
-
 type questionView struct {
 	Question    question
 	Description string
 	DescribedBy string // the id of an API key
 	Lens        string
-	Lenses      []string
+	Lenses      []option
 	Decays      []option
 	// Past says that the page shows an earlier state, in which nothing should be settled.
 	Past bool
@@ -114,8 +102,8 @@ func (view *questionView) fill(v *visit, query client.Query, found *v1.AnswerRes
 	view.Question, view.Answer, view.Receipt = q, answer{&found.Answer}, "/console/receipt?"+v.params.Encode()
 	view.Lens, view.Lenses, view.Decays = query.Lens, lensOptions, decayOptions
 	view.Past = query.AsOf != nil || query.KnownAt != nil
-	if !slices.Contains(view.Lenses, query.Lens) {
-		view.Lenses = append(slices.Clone(lensOptions), query.Lens)
+	if !slices.ContainsFunc(lensOptions, func(o option) bool { return o.Value == query.Lens }) {
+		view.Lenses = append(slices.Clone(lensOptions), option{Value: query.Lens})
 	}
 	if !slices.ContainsFunc(decayOptions, func(o option) bool { return o.Value == query.Decay }) {
 		view.Decays = append(slices.Clone(decayOptions), option{query.Decay, "halves in " + query.Decay})

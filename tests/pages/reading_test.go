@@ -34,7 +34,7 @@ func TestWhoSaidWhatIsOneClickAway(t *testing.T) {
 	}
 	for i := range 10 {
 		b.open("/").click(fmt.Sprintf("drug%d · rate", i)).in("claims").
-			shows("20 The label Clinical Ada Lovelace", "44 The trial Clinical "+claimtest.Agent("ben").Short())
+			shows("20 The label Clinical Ada Lovelace", "44 The trial Clinical Unnamed agent "+claimtest.Agent("ben").Short())
 	}
 	b.open("/?q=drug3+44+zeppelin").shows("No match for", "zeppelin", "Matched: 44 (against)")
 	b.open("/?q=DRUG3+rates").shows("drug3 · rate 20 Disputed From The label Against: 44")
@@ -91,8 +91,8 @@ func TestViewsOfAQuestion(t *testing.T) {
 	p.click("History as known").in("history").shows("25 Disputed")
 	b.open(address + "&known_at=2021-01-01").shows("No answer")
 	b.open(question("DRUG", "dose")).shows("Did you mean").click("drug · dose").shows("New trial")
-	for _, lens := range elements(elements(p.root, "select")[0], "option") {
-		b.open(address+"&lens="+text(lens)).status(http.StatusOK).lacks("No answer", "Adds no voice")
+	for _, lens := range elements(p.in("lens").root, "option") {
+		b.open(address+"&lens="+attribute(lens, "value")).status(http.StatusOK).lacks("No answer", "Adds no voice")
 	}
 	for _, bad := range []string{"&lens=nope", "&as_of=soon", "&decay=-1", "&cursor=x"} {
 		b.open(address + bad).status(http.StatusBadRequest)
