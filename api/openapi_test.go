@@ -14,6 +14,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/stemedb/stemedb/api"
+	proofs "github.com/stemedb/stemedb/api/proof"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/limits"
@@ -457,12 +458,22 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/search", body: `{"q":"nausea","vector":[1,2]}`, headers: []string{jsonType}, prepare: searchable},
 			{target: "/v1/search", body: `{"vector":[0]}`, headers: []string{jsonType}},
 		},
-		"GET /v1/subjects": {{target: "/v1/subjects"}, {target: "/v1/subjects?prefix=x&cursor=YQ"}},
-		"GET /v1/lenses":   {{target: "/v1/lenses"}, {target: "/v1/lenses?x"}},
-		"GET /v1/feed":     {{target: "/v1/feed", prepare: everyKind}, {target: "/v1/feed?after=x"}},
-		"GET /v1/watch":    {{target: "/v1/watch?after=0&limit=1"}, {target: "/v1/watch?after=0", prepare: func(f *fixture) { f.store.readErr = api503 }}},
-		"GET /v1/table":    {{target: "/v1/table?with=answers", prepare: everyKind}, {target: "/v1/table?with=x"}, {target: "/v1/table", prepare: func(f *fixture) { f.store.readErr = api503 }}},
-		"GET /v1/export":   {{target: "/v1/export?subject=x*", prepare: everyKind}, {target: "/v1/export?since=x"}, {target: "/v1/export", prepare: func(f *fixture) { f.store.readErr = api503 }}},
+		"GET /v1/subjects":       {{target: "/v1/subjects"}, {target: "/v1/subjects?prefix=x&cursor=YQ"}},
+		"GET /v1/lenses":         {{target: "/v1/lenses"}, {target: "/v1/lenses?x"}},
+		"GET /v1/feed":           {{target: "/v1/feed", prepare: everyKind}, {target: "/v1/feed?after=x"}},
+		"GET /v1/watch":          {{target: "/v1/watch?after=0&limit=1"}, {target: "/v1/watch?after=0", prepare: func(f *fixture) { f.store.readErr = api503 }}},
+		"GET /v1/table":          {{target: "/v1/table?with=answers", prepare: everyKind}, {target: "/v1/table?with=x"}, {target: "/v1/table", prepare: func(f *fixture) { f.store.readErr = api503 }}},
+		"GET /v1/export":         {{target: "/v1/export?subject=x*", prepare: everyKind}, {target: "/v1/export?since=x"}, {target: "/v1/export", prepare: func(f *fixture) { f.store.readErr = api503 }}},
+		"GET /v1/log/checkpoint": {{target: "/v1/log/checkpoint", prepare: provable}, {target: "/v1/log/checkpoint"}},
+		"GET /v1/log/consistency": {
+			{target: "/v1/log/consistency?from=1", prepare: provable}, {target: "/v1/log/consistency?from=2&to=1", prepare: provable},
+			{target: "/v1/log/consistency"}, {target: "/v1/log/consistency?from=-1"},
+		},
+		"GET /v1/log/inclusion/{hash}": {
+			{target: "/v1/log/inclusion/" + claim().ContentHash().String(), prepare: provable},
+			{target: "/v1/log/inclusion/" + claim().ContentHash().String() + "?size=0", prepare: provable}, {target: "/v1/log/inclusion/" + strings.Repeat("0", 64)},
+		},
+		"GET /v1/log/records": {{target: "/v1/log/records", prepare: provable}, {target: "/v1/log/records"}},
 		"GET /v1/erasures": {
 			{target: "/v1/erasures?x"}, {target: "/v1/erasures", prepare: func(f *fixture) {
 				erasable(f)
@@ -496,6 +507,9 @@ func calls(t *testing.T) map[string][]call {
 		"GET /docs":         {{target: "/docs"}, {target: "/docs?x"}},
 	}
 }
+
+// provable starts the tree over the history.
+func provable(f *fixture) { f.raiseFormat(proofs.Format) }
 
 // membersErr makes every question about the membership fail.
 func membersErr(err error) func(*fixture) {

@@ -2,13 +2,18 @@ package api
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strconv"
 
+	"github.com/stemedb/stemedb/api/proof"
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
 )
@@ -22,6 +27,7 @@ func exportRoute() route {
 			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Only claims on this subject, or prefix with `*`, under any of its names, and what bears on them."},
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "Only claims on this predicate, under any of its names, and what bears on them."},
 			{in: inQuery, name: "since", schema: `{"type":"integer","minimum":0}`, example: "0", description: "Only what was committed after this log index, such as that of an earlier export."},
+			{in: inQuery, name: "signed", schema: `{"type":"boolean","default":false}`, description: "Adds a line after the trailer, whose field `stemedb_signature` is the node's signature over all bytes before that line. Keep it in a separate file."},
 		}, consistencyParams()),
 		answers: []answerDoc{{http.StatusOK, "The lines of an export.", v1.MediaNDJSON, ""}},
 		codes:   append(readCodes(), v1.CodeOverloaded),
@@ -40,7 +46,24 @@ const (
 // rest on, at one log index, in the form of package export. It ends without a
 // trailer if it cannot end well.
 func (s *Server) export(c *call) error {
-	demand, request := c.query.consistency(), parseExport(&c.query)
+	demand, request, signed := c.query.consistency(), parseExport(&c.query), c.query.flag("signed", false)
+	demand.After, demand.Receipt, request.Version = request.Since, signed, s.config.Version
+	count := func(View) error {
+		s.metrics.queries.WithLabelValues("export").Inc()
+		return nil
+	}
+	return s.streamState(c, demand, count, func(v View, to io.Writer) error {
+		sum := sha256.New()
+		if _, err := query.Export(v, io.MultiWriter(to, sum), request); err != nil || !signed {
+			return err
+		}
+		return proof.SignExport(to, v.ClusterID(), assertion.Hash(sum.Sum(nil)), s.sign)
+	})
+}
+
+// streamState answers with lines of JSON from one view, however long that takes. prepare may still
+// refuse the request, but an error of write can only end the answer early.
+func (s *Server) streamState(c *call, demand cluster.Consistency, prepare func(View) error, write func(View, io.Writer) error) error {
 	if c.query.err != nil {
 		return c.query.err
 	}
@@ -53,13 +76,14 @@ func (s *Server) export(c *call) error {
 		return &fault.Error{Code: v1.CodeOverloaded, Detail: fmt.Sprintf("%d exports are running on this node", exportSlots), Fix: "wait for one to end, or ask another node"}
 	}
 	defer func() { <-s.exports }()
-	s.metrics.queries.WithLabelValues("export").Inc()
-	demand.After, request.Version = request.Since, s.config.Version
 	view, err := s.open(c.bounded(), demand)
 	if err != nil {
 		return err
 	}
 	defer view.Close()
+	if err := prepare(view); err != nil {
+		return err
+	}
 	if err := s.beginRead(c, view.Applied().Index, demand.Level, nil); err != nil {
 		return err
 	}
@@ -67,11 +91,11 @@ func (s *Server) export(c *call) error {
 		return nil
 	}
 	to := &exportStream{server: s, call: c}
-	if _, err = query.Export(view, to, request); err == nil {
+	if err = write(view, to); err == nil {
 		err = to.push()
 	}
 	if err != nil {
-		s.config.Logger.WarnContext(c.Request().Context(), "an export ended before its end", "error", err)
+		s.config.Logger.WarnContext(c.Request().Context(), "an export ended before its end", "path", c.Path(), "error", err)
 	}
 	return nil
 }

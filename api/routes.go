@@ -61,6 +61,7 @@ func routes() []route {
 		// History.
 		traceRoute(), feedRoute(), diffRoute(), watchRoute(), exportRoute(), auditQueriesRoute(), auditQueryRoute(),
 		erasuresRoute(), eraseRoute(),
+		checkpointRoute(), consistencyRoute(), inclusionRoute(), logRecordsRoute(),
 		// Agents and keys.
 		trustRoute(), endorseRoute(), seedsRoute(), goldRoute(), labelRoute(), admissionRoute(), listBreakersRoute(), resetBreakerRoute(),
 		listKeysRoute(), createKeyRoute(), updateKeyRoute(), revokeKeyRoute(), rotateKeyRoute(),

@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/prover"
 )
 
 // Store is the node behind the API. Its errors are those of the package cluster.
@@ -59,10 +60,11 @@ type Store interface {
 }
 
 // View is the state at one log index. The server itself reads only keys from it, and hands it to
-// packages query and ingest, which declare what they need.
+// packages query, prover and ingest, which declare what they need.
 type View interface {
 	query.View
 	query.ExportView
+	prover.View
 	keyView
 	ingest.View
 }

@@ -2,9 +2,12 @@ package client
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net/http"
 	"strconv"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
 )
 
 // ExportQuery selects what an export holds; the zero value is everything.
@@ -12,7 +15,10 @@ type ExportQuery struct {
 	// Subject is exact, or a prefix if it ends in *.
 	Subject, Predicate string
 	// Since leaves out what was committed up to and with this log index.
-	Since       uint64
+	Since uint64
+	// Signed asks for the node's signature, as a further line that proof.SplitExport takes off. A
+	// node of version 0.2 sends the export without it.
+	Signed      bool
 	Consistency Consistency
 }
 
@@ -23,8 +29,16 @@ func (c *Client) Export(ctx context.Context, q ExportQuery) (io.ReadCloser, erro
 	if q.Since > 0 {
 		v.Set("since", strconv.FormatUint(q.Since, 10))
 	}
+	if q.Signed {
+		v.Set("signed", "true")
+	}
 	var answer opened
-	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/export", query: v}, &answer); err != nil {
+	err := c.do(ctx, call{method: http.MethodGet, path: "/v1/export", query: v}, &answer)
+	if q.Signed && errors.Is(err, Code(v1.CodeUnknownParameter)) {
+		q.Signed = false
+		return c.Export(ctx, q)
+	}
+	if err != nil {
 		return nil, err
 	}
 	return answer.Body, nil

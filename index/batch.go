@@ -50,7 +50,9 @@ type writer struct {
 	support *supportCache
 	// scratch is where large values are encoded, before a Pebble batch copies them.
 	scratch []byte
-	sorter  sorter
+	// run holds the leaves of the open batch that it has yet to write.
+	run    []byte
+	sorter sorter
 	// questions is how many the last batch touched: the next one makes room for as many.
 	questions int
 }
@@ -68,7 +70,7 @@ func (d *DB) NewBatch() (*Batch, error) {
 		sums:    make(map[sumsName]*sums, questions), questionStates: make(map[string]*questionState, questions), agents: make(map[string]*agentRecord, questions),
 		awaited: map[assertion.Hash][]seq{}, head: &next,
 	}
-	b.legacy = newLegacyWriter(b)
+	b.legacy, d.writer.run = newLegacyWriter(b), d.writer.run[:0]
 	return b, nil
 }
 
@@ -108,7 +110,12 @@ func (b *Batch) RaiseFormat(format uint16) error {
 	if err := b.legacy.raiseFormat(format); err != nil {
 		return err
 	}
-	b.head.format = format
+	kept := b.head.keepsTree()
+	if b.head.format = format; b.head.keepsTree() && !kept {
+		if err := b.startTree(); err != nil {
+			return err
+		}
+	}
 	return b.blind.Set(keyFormat, binary.BigEndian.AppendUint16(nil, format), nil)
 }
 
@@ -140,7 +147,7 @@ func (b *Batch) Commit() error {
 	if err := errors.Join(b.legacy.commit(), b.writeSupport(), b.writeAgents(), b.dropEmptyQuestions()); err != nil {
 		return err
 	}
-	if err := b.writeTurns(); err != nil {
+	if err := errors.Join(b.writeTurns(), b.writeRun(b.blind)); err != nil {
 		return err
 	}
 	if err := b.head.write(b.blind); err != nil {

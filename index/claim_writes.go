@@ -6,6 +6,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/stemedb/stemedb/api/proof"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
@@ -15,7 +16,11 @@ import (
 // admission is what the node that took it in concluded about it. An error means that
 // the index can no longer be trusted.
 func (b *Batch) Assert(a *assertion.Assertion, h assertion.Hash, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
-	return b.assert(a, h, nil, c, admission)
+	record, err := a.MarshalBinary()
+	if err != nil {
+		return 0, err
+	}
+	return b.assert(a, h, record, c, admission)
 }
 
 // AssertRecord is Assert for a claim as the log has it, and saves encoding it again.
@@ -154,6 +159,9 @@ func (b *Batch) create(s *storedClaim) error {
 	b.sources[c.SourceHash] = struct{}{}
 	b.head.count++
 	if err := b.save(s); err != nil {
+		return err
+	}
+	if err := b.addClaimLeaf(proof.Record{Commit: c.Commit, Kind: assertion.KindAssertion, Authority: c.Authority, Bytes: s.record}, c.Hash); err != nil {
 		return err
 	}
 	if err := b.noteDerived(s); err != nil {

@@ -186,6 +186,7 @@ func TestPagesOfSettlementsAndDescriptionsSeek(t *testing.T) {
 // question that claims of several values are on.
 func TestCostOfWrites(t *testing.T) {
 	db := stocked(t, 1000)
+	startTree(t, db)
 	fresh := func(i int) *assertion.Assertion { return one(2000 + i) }
 	later := func(i int) *assertion.Assertion {
 		a := fresh(i)

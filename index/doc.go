@@ -21,6 +21,8 @@
 //     (several_values.go).
 //   - The number of claims, and a set digest (LtHash) of all records, which does not depend on
 //     their order or on the log that they came through (digest.go).
+//   - The leaves of a Merkle tree over all records, from command format 5 on (tree_writes.go), and
+//     the walk that sets each beside its record for a verifier (tree_records.go).
 //   - The applied entries at which the raft term changed, which tell two histories apart
 //     (raft_terms.go).
 //   - Batches (one writer), views (any number of readers), iterators, cursors and checkpoints.
@@ -36,6 +38,8 @@
 //
 //   - A batch is atomic and includes the position of the applied log entry. After any crash, the
 //     index is exactly the state after some log entry.
+//   - Whatever stores a record adds a leaf, and no leaf changes. The leaves do not depend on how
+//     the log was split into batches.
 //   - Once the index is open, every write goes through a Batch. The answers from memory
 //     (batch_reads.go, used_kinds.go) and the journal of a Rewrite would miss any other write.
 //     Nothing that is stored depends on the contents of the filter or the cache.

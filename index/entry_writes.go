@@ -6,6 +6,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/zeebo/blake3"
 
+	"github.com/stemedb/stemedb/api/proof"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
@@ -79,9 +80,13 @@ func identity(e assertion.Entry, record []byte) assertion.Hash {
 	return blake3.Sum256(record)
 }
 
-// append writes an entry and the keys that find it.
+// append writes an entry, its leaf and the keys that find it.
 func (b *Batch) append(e assertion.Entry, record []byte, s seq, at uint64, authority string) error {
 	b.head.digest.Add(b.db.writer.entries.entry(e.Kind(), record, authority))
+	commit := assertion.Commit{Position: s.position(), At: at}
+	if err := b.addEntryLeaf(proof.Record{Commit: commit, Kind: e.Kind(), Authority: authority, Bytes: record}, e); err != nil {
+		return err
+	}
 	for _, k := range lookups(e, s) {
 		if err := b.recall.Set(k, nil, nil); err != nil {
 			return err
@@ -99,8 +104,11 @@ func (b *Batch) noteCosignature(s *storedClaim, fresh []assertion.Signature, c a
 	if err != nil {
 		return err
 	}
+	if err := b.addClaimLeaf(proof.Record{Commit: c, Kind: assertion.KindCosignature, Bytes: record}, s.claim.Hash); err != nil {
+		return err
+	}
 	q := newSeq(c.Position)
-	return b.blind.Set(key(spaceEntry, q[:]), encodeEntry(assertion.KindCosignature, c.At, record, ""), nil)
+	return b.recall.Set(key(spaceEntry, q[:]), encodeEntry(assertion.KindCosignature, c.At, record, ""), nil)
 }
 
 // judge determines what becomes of an entry.

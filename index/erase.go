@@ -38,7 +38,7 @@ func (b *Batch) eraseClaim(h assertion.Hash) error {
 	if err := b.uncount(s); err != nil {
 		return err
 	}
-	return errors.Join(b.deleteClaim(s), b.buryClaim(&s.claim), b.eraseAbout(h))
+	return errors.Join(b.keepErasedClaim(&s.claim), b.deleteClaim(s), b.buryClaim(&s.claim), b.eraseAbout(h))
 }
 
 // uncount takes a claim out of the support of its question.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/stemedb/stemedb/api/proof"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
@@ -41,13 +42,14 @@ func (b *Batch) insert(e assertion.Entry, c assertion.Commit, authority string) 
 	return b.append(e, record, newSeq(c.Position), c.At, authority)
 }
 
-// deleteEntry undoes append.
+// deleteEntry undoes append, except that the leaf stays.
 func (b *Batch) deleteEntry(e recordedEntry) error {
 	record, err := e.Entry.MarshalBinary()
 	if err != nil {
 		return err
 	}
 	b.head.digest.Remove(b.db.writer.entries.entry(e.Entry.Kind(), record, e.Authority))
+	err = b.keepErasedEntry(proof.Record{Commit: e.Commit, Kind: e.Entry.Kind(), Authority: e.Authority, Bytes: record}, e.Entry)
 	s := newSeq(e.Commit.Position)
 	for _, k := range append(lookups(e.Entry, s), key(spaceEntry, s[:])) {
 		err = errors.Join(err, b.recall.Delete(k, nil))

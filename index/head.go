@@ -40,6 +40,7 @@ type head struct {
 	format  uint16 // of commands, as the cluster writes them
 	count   uint64
 	pending uint64 // quarantined claims that nobody has reviewed
+	leaves  uint64 // of the tree over the records
 	digest  lthash.State
 	silent  bool // there are claims by keys that nobody owns, and they are no voices
 }
@@ -74,6 +75,11 @@ func (d *DB) readHead(r pebble.Reader) (*head, error) {
 		return nil, d.explain(fmt.Errorf("%w: the command format has %d bytes, not 2", ErrCorrupt, len(raw)))
 	default:
 		h.format = binary.BigEndian.Uint16(raw)
+	}
+	if h.keepsTree() {
+		if h.leaves, err = d.countLeaves(r); err != nil {
+			return nil, err
+		}
 	}
 	raw, err = d.get(r, keyApplied)
 	if errors.Is(err, pebble.ErrNotFound) {

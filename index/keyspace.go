@@ -34,6 +34,7 @@ const (
 	spaceWork      = 'u' // time, agent, nonce of a proof of work → tag of the request that used it
 	spaceTurn      = 'l' // log index of the first entry of a term → the term, and the entry before (raft_terms.go)
 	spaceSignOut   = 'z' // identity → its console sessions that have ended (signouts.go)
+	spaceTree      = 'f' // the leaves of the Merkle tree over the records (tree_writes.go)
 	spaceMeta      = 'x' // name → singleton
 )
 

@@ -27,7 +27,7 @@ type storedClaim struct {
 	// releasedBy is the number of the signature, from 0, that ended the quarantine;
 	// 0, which is that of the first signer, if none did.
 	releasedBy int
-	// record is the encoded assertion of a new claim, if the log has supplied it.
+	// record is the encoded assertion of a new claim.
 	record []byte
 }
 

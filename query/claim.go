@@ -25,6 +25,11 @@ func (r Reader) Claim(req ClaimRequest) (*v1.AssertionDetail, error) {
 	return r.detail(claim, until(req.AsOf))
 }
 
+// ClaimInScope returns a claim if its subject begins with scope. Any other is not found.
+func ClaimInScope(view View, h assertion.Hash, scope string) (*assertion.Claim, error) {
+	return Reader{view: view, scope: scope}.claim(h, until(nil))
+}
+
 // claim is a claim that was made by then, within the scope of the key.
 func (r Reader) claim(h assertion.Hash, until uint64) (*assertion.Claim, error) {
 	claim, err := r.view.Get(h)

@@ -2,9 +2,12 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,7 +15,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/api/export"
+	"github.com/stemedb/stemedb/api/proof"
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/atomicfile"
 )
@@ -20,7 +25,7 @@ import (
 func exportCommand(a *app) *cobra.Command {
 	var f readFlags
 	var q client.ExportQuery
-	var format, lens string
+	var format, lens, signatureFile string
 	var answers, noAliases bool
 	cmd := &cobra.Command{
 		Use: "export [FILE]", Short: "Export signed data, or write claims or answers to a spreadsheet",
@@ -28,6 +33,9 @@ func exportCommand(a *app) *cobra.Command {
 NDJSON, which "stemectl verify" checks offline and "stemectl import" loads into another cluster. The
 file appears only once it is complete. FILE may be - for standard output, and may be left out with
 --format csv or ndjson. A signed export needs an admin API key.
+
+The node signs what it has sent, and the command writes that signature to FILE.sig. For an export to
+standard output, name its file with --signature.
 
 The command prints the content digest, which is equal for two clusters with the same content. To
 compare clusters without keeping files, export to - and discard standard output.
@@ -54,7 +62,10 @@ format, it has a row for each value of each answer. A read-only API key is enoug
 				return err
 			}
 			if format == "ndjson" && !answers {
-				return a.exportSigned(cmd, c, q, path)
+				return a.exportSigned(cmd, c, q, path, signatureFile)
+			}
+			if err := required(signatureFile == "", "--signature is for signed exports; nodes do not sign tables"); err != nil {
+				return err
 			}
 			if err := required(q.Since == 0, "--since is for signed exports; stemectl diff shows which answers changed"); err != nil {
 				return err
@@ -71,6 +82,7 @@ format, it has a row for each value of each answer. A read-only API key is enoug
 	flags.StringVar(&q.Predicate, "predicate", "", "only claims on this predicate, and related records")
 	flags.Uint64Var(&q.Since, "since", 0, "only what was committed after this log index, such as that of an earlier export")
 	flags.StringVar(&format, "format", "", "csv, ndjson or xlsx (default: by the file's extension, else ndjson)")
+	flags.StringVar(&signatureFile, "signature", "", "file for the node's signature (default: FILE"+signatureSuffix+")")
 	flags.BoolVar(&answers, "answers", false, "write resolved answers instead of claims")
 	flags.StringVar(&lens, "lens", "", lensUsage+"; implies --answers")
 	flags.BoolVar(&noAliases, "no-aliases", false, "in a table, do not include claims that were made under an alias")
@@ -84,42 +96,56 @@ func formatOf(path string) string {
 	return "ndjson"
 }
 
-func (a *app) exportSigned(cmd *cobra.Command, c *client.Client, q client.ExportQuery, path string) error {
+func (a *app) exportSigned(cmd *cobra.Command, c *client.Client, q client.ExportQuery, path, named string) error {
+	signatureFile := signaturePath(path, named)
+	if err := required(signatureFile != "-" && filepath.Clean(signatureFile) != filepath.Clean(path), "--signature takes a file of its own"); err != nil {
+		return err
+	}
+	q.Signed = signatureFile != ""
 	body, err := c.Export(cmd.Context(), q)
 	if err != nil {
 		return err
 	}
 	defer body.Close()
-	var report *export.Report
+	var x *checkedExport
+	in := proof.SplitExport(body)
 	err = writeOutput(cmd, path, func(w io.Writer) (err error) {
-		report, err = receive(cmd, w, body)
-		return err
+		// The signatures of the records are those that the cluster has verified.
+		if x, err = readExport(cmd, io.TeeReader(in, w), true); err == nil && in.Signature != "" {
+			err = x.checkSignature(in.Signature, new(nodeKeyFlags))
+		}
+		if err != nil {
+			return fmt.Errorf("receive the export: %w", err)
+		}
+		return nil
 	})
+	if err == nil && q.Signed {
+		err = writeSignature(signatureFile, in.Signature)
+	}
 	if err != nil {
 		return err
+	}
+	if x.signer != nil {
+		x.signatureFile = signatureFile
 	}
 	if path == "-" {
-		return a.showReport(cmd, cmd.ErrOrStderr(), report)
+		return a.showExport(cmd, cmd.ErrOrStderr(), x)
 	}
-	return a.showReport(cmd, cmd.OutOrStdout(), report)
+	return a.showExport(cmd, cmd.OutOrStdout(), x)
 }
 
-// receive copies an export and checks that it is whole. Its signatures are those
-// that the cluster has verified.
-func receive(cmd *cobra.Command, to io.Writer, from io.Reader) (*export.Report, error) {
-	counted := progressOf(cmd.ErrOrStderr(), "records")
-	defer counted.finish()
-	report, err := export.Read(io.TeeReader(from, to), export.Options{Trusted: true, Each: func(_ []export.Record, through int) error {
-		counted.show(through - 1)
+// writeSignature leaves no signature of an earlier export behind if there is no new one.
+func writeSignature(path, signature string) error {
+	if signature == "" {
+		if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
 		return nil
-	}})
-	if err == nil {
-		err = report.Err()
 	}
-	if err != nil {
-		return nil, fmt.Errorf("receive the export: %w", err)
-	}
-	return report, nil
+	return atomicfile.Write(path, func(w io.Writer) error {
+		_, err := io.WriteString(w, signature)
+		return err
+	})
 }
 
 // writeOutput fills a file, whole or not at all, or the standard output for -.
@@ -140,11 +166,16 @@ type exportSummary struct {
 	// Ownerless counts those that are not valid, because nobody owns their keys.
 	Ownerless int    `json:"ownerless_signatures"`
 	Digest    string `json:"content_digest"`
+	// Signed says that NodeKey has signed the export. Node is its node, if the user trusts it.
+	Signed  bool               `json:"signed"`
+	NodeKey *assertion.AgentID `json:"node_key,omitempty"`
+	Node    string             `json:"node,omitempty"`
 }
 
-func (a *app) showReport(cmd *cobra.Command, to io.Writer, r *export.Report) error {
+func (a *app) showExport(cmd *cobra.Command, to io.Writer, r *checkedExport) error {
 	cmd.SetOut(to)
-	summary := exportSummary{Header: r.Header, Records: r.Trailer.Records, Signatures: r.Trailer.Signatures, Legacy: r.Legacy, Ownerless: r.Ownerless, Digest: r.Trailer.Digest.String()}
+	summary := exportSummary{Header: r.Header, Records: r.Trailer.Records, Signatures: r.Trailer.Signatures, Legacy: r.Legacy, Ownerless: r.Ownerless, Digest: r.Trailer.Digest.String(),
+		Signed: r.signer != nil, NodeKey: r.signer, Node: r.node}
 	return a.show(cmd, summary, func(w io.Writer) {
 		row(w, "cluster", r.Header.ClusterID)
 		row(w, "log index", r.Header.Index)
@@ -163,5 +194,15 @@ func (a *app) showReport(cmd *cobra.Command, to io.Writer, r *export.Report) err
 			row(w, "beware", fmt.Sprintf("%d signatures are not valid, because nobody owns their keys; they do not count", r.Ownerless))
 		}
 		row(w, "content digest", r.Trailer.Digest)
+		switch {
+		case r.signer == nil:
+			row(w, "export", "not signed, so nothing shows that it is complete")
+		case r.signatureFile != "":
+			row(w, "export", "signed by the node in "+r.signatureFile)
+		case r.node == "":
+			row(w, "export", fmt.Sprintf("signed by the key %s; give --keys to check that it is one of your nodes", r.signer))
+		default:
+			row(w, "export", "signed by "+r.node)
+		}
 	})
 }

@@ -5,8 +5,12 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/stemedb/stemedb/api/export"
 )
 
 func TestCommandsOnAnOlderNode(t *testing.T) {
@@ -17,7 +21,13 @@ func TestCommandsOnAnOlderNode(t *testing.T) {
 			fmt.Fprint(w, `{"status":404,"code":"not_found"}`)
 			return
 		}
-		if r.URL.Query().Has("sort") {
+		if r.URL.Path == "/v1/export" && !r.URL.Query().Has("signed") {
+			if empty, err := export.NewWriter(w, export.Header{ClusterID: "old"}); err == nil {
+				_, _ = empty.Close()
+			}
+			return
+		}
+		if r.URL.Query().Has("sort") || r.URL.Query().Has("signed") {
 			w.Header().Set("Content-Type", "application/problem+json")
 			w.WriteHeader(http.StatusBadRequest)
 			fmt.Fprint(w, `{"status":400,"code":"unknown_parameter","field":"sort"}`)
@@ -44,5 +54,14 @@ func TestCommandsOnAnOlderNode(t *testing.T) {
 	}
 	if out, err := run("export --answers --format csv"); !errors.Is(err, errNoTables) || out != "" {
 		t.Errorf("export: %q, %v", out, err)
+	}
+	file := filepath.Join(t.TempDir(), "all.ndjson")
+	if err := os.WriteFile(file+".sig", []byte("of an earlier export"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, command := range []string{"export ", "verify "} {
+		if out, err := run(command + file); err != nil || !strings.Contains(out, "not signed") {
+			t.Errorf("%s: %q, %v", command, out, err)
+		}
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 
@@ -14,7 +13,6 @@ import (
 
 	"github.com/stemedb/stemedb/api/receipt"
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 )
 
 // maxReceiptBytes bounds what is read: a receipt of 1000 claims of the largest
@@ -22,7 +20,7 @@ import (
 const maxReceiptBytes = 256 << 20
 
 func verifyReceiptCommand(a *app) *cobra.Command {
-	var keysFile, nodeKey string
+	var keys nodeKeyFlags
 	var anyKey bool
 	cmd := &cobra.Command{
 		Use: "verify-receipt FILE", Short: "Check a receipt offline and recompute its answer",
@@ -36,7 +34,7 @@ The node key that signed the receipt must be in the list given by --keys, or equ
   stemectl verify-receipt answer.json --keys node-keys.json`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			known := 0
-			for _, given := range []bool{keysFile != "", nodeKey != "", anyKey} {
+			for _, given := range []bool{keys.file != "", keys.key != "", anyKey} {
 				if given {
 					known++
 				}
@@ -55,15 +53,14 @@ The node key that signed the receipt must be in the list given by --keys, or equ
 			if err != nil {
 				return err
 			}
-			node, err := nodeOf(r, keysFile, nodeKey)
+			node, err := keys.nodeOf("the receipt", r.Statement.ClusterID, r.NodeKey)
 			if err != nil {
 				return err
 			}
 			return a.show(cmd, receiptResult(r, report, node), func(w io.Writer) { receiptTable(w, r, report, node) })
 		},
 	}
-	cmd.Flags().StringVar(&keysFile, "keys", "", "file with the trusted node keys, as printed by stemectl cluster keys -o json")
-	cmd.Flags().StringVar(&nodeKey, "node-key", "", "the trusted node key, in hex")
+	keys.add(cmd)
 	cmd.Flags().BoolVar(&anyKey, "any-key", false, "accept any node key; this does not show that your cluster made the receipt")
 	return cmd
 }
@@ -91,43 +88,6 @@ func readReceipt(cmd *cobra.Command, path string) (r *v1.Receipt, around []byte,
 		return nil, nil, fmt.Errorf("%s holds no receipt: ask with --receipt -o json", path)
 	}
 	return alone, nil, nil
-}
-
-// nodeOf checks that the receipt's node key is trusted and returns the name of its node,
-// or "" if any node key is accepted.
-func nodeOf(r *v1.Receipt, keysFile, nodeKey string) (string, error) {
-	if nodeKey != "" {
-		want, err := assertion.ParseAgentID(nodeKey)
-		if err != nil {
-			return "", &usageError{fmt.Errorf("--node-key: %w", err)}
-		}
-		if want != r.NodeKey {
-			return "", fmt.Errorf("%w: it is signed by %s, not by the key given", receipt.ErrInvalid, r.NodeKey)
-		}
-		return "the key given", nil
-	}
-	if keysFile == "" {
-		return "", nil
-	}
-	raw, err := os.ReadFile(keysFile)
-	if err != nil {
-		return "", err
-	}
-	var keys v1.NodeKeysResponse
-	if err := json.Unmarshal(raw, &keys); err != nil {
-		return "", fmt.Errorf("%s is not what stemectl cluster keys -o json prints: %w", keysFile, err)
-	}
-	if keys.ClusterID == "" {
-		return "", fmt.Errorf("%s is not what stemectl cluster keys -o json prints: it names no cluster", keysFile)
-	}
-	if keys.ClusterID != r.Statement.ClusterID {
-		return "", fmt.Errorf("%w: it is of the cluster %s, the keys are of %s", receipt.ErrInvalid, r.Statement.ClusterID, keys.ClusterID)
-	}
-	i := slices.IndexFunc(keys.Keys, func(k v1.NodeKey) bool { return k.Key == r.NodeKey })
-	if i < 0 {
-		return "", fmt.Errorf("%w: the key %s is not among those of %s", receipt.ErrInvalid, r.NodeKey, keysFile)
-	}
-	return keys.Keys[i].NodeID, nil
 }
 
 // verifiedReceipt is what verify-receipt prints as JSON.

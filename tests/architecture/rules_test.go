@@ -17,7 +17,7 @@ var layers = []string{
 }
 
 // shared packages may be imported by any layer: the public formats, and the embedded runbooks.
-var shared = []string{"api/v1", "api/export", "api/receipt", "docs/runbooks"}
+var shared = []string{"api/v1", "api/export", "api/proof", "api/receipt", "docs/runbooks"}
 
 // restriction limits a package, and those in its subfolders, to a part of what lies below it.
 type restriction struct {
@@ -31,7 +31,7 @@ var restrictions = []restriction{
 		"front ends call the HTTP API, so that access rules apply to them"},
 	{[]string{"api", "ingest", "query", "guard"}, []string{"ingest", "query", "guard", "index/search", "index/erasure", "lens", "internal", "assertion"},
 		"these layers declare interfaces for what they need of a node, and cmd/stemedb connects them"},
-	{[]string{"client", "api/v1", "api/export", "api/receipt"}, []string{"lens", "internal", "assertion"},
+	{[]string{"client", "api/v1", "api/export", "api/proof", "api/receipt"}, []string{"lens", "internal", "assertion"},
 		"programs that use the Go SDK must not depend on the server"},
 }
 

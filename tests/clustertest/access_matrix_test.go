@@ -142,6 +142,7 @@ func TestEveryRouteByEveryKindOfKey(t *testing.T) {
 // tell of none, or keep to the scope by themselves.
 var openToScopedKeys = []string{
 	"/v1/lenses", "/v1/assert/prepare", "/v1/admission/status", "/v1/assertions/{hash}", "/v1/trace/{hash}", "/v1/hashes/{prefix}",
+	"/v1/log/checkpoint", "/v1/log/consistency", "/v1/log/inclusion/{hash}",
 	"/v1/texts/prepare", "/v1/texts/extract", "/v1/forget/prepare",
 	"/v1/directory", "/v1/find", "/v1/table", "/v1/source-report", "/v1/verdicts", "/v1/lint", "/v1/search", "/v1/spellings",
 }

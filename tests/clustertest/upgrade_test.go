@@ -166,9 +166,12 @@ func TestErasingWhatVersion01Wrote(t *testing.T) {
 		t.Errorf("an erasure before the format is raised: %v", err)
 	}
 	hashes = append(hashes, c.Write(50, 10)...)
+	saved := filepath.Join(c.Dir, "checkpoint.json")
+	c.verifyLog(n, 4, v1.CodeFormatTooLow, saved)
 
 	_, err := db.RaiseFormat(t.Context())
 	c.do(err)
+	c.verifyLog(n, 0, "includes", saved, "--full", "--claim", hashes[0].String())
 	_, err = db.Erase(t.Context(), erase)
 	c.do(err)
 	c.become(n, current)
@@ -176,6 +179,7 @@ func TestErasingWhatVersion01Wrote(t *testing.T) {
 	if _, err := db.Get(t.Context(), hashes[0], client.Consistency{}); !errors.Is(err, client.Code(v1.CodeErased)) {
 		t.Errorf("the erased claim: %v", err)
 	}
+	c.verifyLog(n, 0, "logged erasures account for 1", saved, "--full")
 }
 
 func TestTheFormatIsRaisedAfterAStatedTime(t *testing.T) {

@@ -1237,6 +1237,86 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/log/checkpoint": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * A signed checkpoint of the history
+         * @description The size and root of the Merkle tree over all stored records, signed by this node. docs/reference/signing.md has the formats. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         */
+        get: operations["checkpoint"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/log/consistency": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The proof that one checkpoint extends another
+         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
+         */
+        get: operations["proveConsistency"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/log/inclusion/{hash}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The proof that a checkpoint includes a claim
+         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
+         */
+        get: operations["proveInclusion"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/log/records": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Every leaf of the tree, with the record that this node stores for it
+         * @description Streams NDJSON: a checkpoint, a line for each leaf and for each record without one, and `{"end":true}`. An answer without that line is not whole. It counts as an export while it runs. With authentication on: the role auditor or admin.
+         */
+        get: operations["logRecords"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/predicates": {
         parameters: {
             query?: never;
@@ -2277,6 +2357,28 @@ export interface components {
             name: string;
             ok: boolean;
         };
+        /** @description A node's signed statement of the Merkle tree over the history. */
+        Checkpoint: {
+            cluster_id: string;
+            /** @description The node key that signed. */
+            node_key: components["schemas"]["AgentID"];
+            /** @description The checkpoint as a signed note, in the format of C2SP. The other fields repeat what it says. */
+            note: string;
+            /** @description The hash of the tree, by RFC 6962. */
+            root: components["schemas"]["Hash"];
+            /** @description The number of leaves. */
+            size: number;
+            /** @description The same key in the form that tools for signed notes take. */
+            verifier_key: string;
+        };
+        /** @description Answers GET /v1/log/checkpoint. */
+        CheckpointResponse: {
+            checkpoint: components["schemas"]["Checkpoint"];
+            /** @description The log index of the state. Send it as min_index to get proofs for this checkpoint from any node. */
+            index: number;
+            /** @description All node keys that the tree includes. */
+            keys: components["schemas"]["LoggedNodeKey"][];
+        };
         /** @description The breaker of an agent, an API key or an address. */
         CircuitBreaker: {
             /** @description Counts the failures of the last minute by reason: invalid_signature, invalid_input, bad_work or quota. */
@@ -2401,6 +2503,15 @@ export interface components {
             questions: components["schemas"]["ContestedQuestion"][];
             /** @description Counts the questions that pass the filters, on all pages. */
             total?: number;
+        };
+        /** @description The proof that one tree begins with all leaves of another. */
+        ConsistencyProof: {
+            /** @description The size of the older tree. */
+            from: number;
+            /** @description The consistency proof of RFC 6962. */
+            path: components["schemas"]["Hash"][];
+            /** @description The size of the newer tree. */
+            to: number;
         };
         /** @description One thing that a subject must use, must not use or requires. */
         Constraint: {
@@ -3162,6 +3273,17 @@ export interface components {
             /** @description False while the cluster's format is too low for imports to be recorded. */
             recorded: boolean;
         };
+        /** @description The proof that a tree includes a record. */
+        InclusionProof: {
+            /** @description The data of the leaf, in hexadecimal. */
+            leaf: string;
+            /** @description Counts from 0. */
+            leaf_index: number;
+            /** @description The audit path of RFC 6962. */
+            path: components["schemas"]["Hash"][];
+            /** @description The number of leaves of that tree. */
+            size: number;
+        };
         /** @description Values that counted as one. */
         JoinedValues: {
             /** @description The value that the others count for. */
@@ -3399,6 +3521,12 @@ export interface components {
         LogLevel: {
             /** @enum {string} */
             level: "debug" | "info" | "warn" | "error";
+        };
+        /** @description A node key with the proof that it was registered. */
+        LoggedNodeKey: {
+            inclusion: components["schemas"]["InclusionProof"];
+            key: components["schemas"]["AgentID"];
+            node: string;
         };
         /** @description One node of a cluster. */
         Member: {
@@ -6837,6 +6965,8 @@ export interface operations {
                  * @example 0
                  */
                 since?: number;
+                /** @description Adds a line after the trailer, whose field `stemedb_signature` is the node's signature over all bytes before that line. Keep it in a separate file. */
+                signed?: boolean;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
                  * @example linearizable
@@ -7707,6 +7837,149 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["LintResponse"];
+                };
+            };
+        };
+    };
+    checkpoint: {
+        parameters: {
+            query?: {
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The checkpoint. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CheckpointResponse"];
+                };
+            };
+        };
+    };
+    proveConsistency: {
+        parameters: {
+            query: {
+                /**
+                 * @description The size of the older checkpoint.
+                 * @example 0
+                 */
+                from: number;
+                /** @description The size of the newer checkpoint; by default the present size. */
+                to?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The proof. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConsistencyProof"];
+                };
+            };
+        };
+    };
+    proveInclusion: {
+        parameters: {
+            query?: {
+                /** @description The size of the checkpoint; by default the present size. */
+                size?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The hash of the claim, or its first 6 or more digits.
+                 * @example 52c61b4739fdac3e8c80ff52ad4ec8029c5951fee1d76a24d3aafebc294cb036
+                 */
+                hash: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The proof. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["InclusionProof"];
+                };
+            };
+        };
+    };
+    logRecords: {
+        parameters: {
+            query?: {
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The lines. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/x-ndjson": string;
                 };
             };
         };

@@ -33,6 +33,9 @@ func Expected() map[string]auth.Access {
 		"GET /v1/hashes/{prefix}":       auth.Read,
 		"GET /v1/layered":               auth.Read,
 		"GET /v1/lenses":                auth.Read,
+		"GET /v1/log/checkpoint":        auth.Read,
+		"GET /v1/log/consistency":       auth.Read,
+		"GET /v1/log/inclusion/{hash}":  auth.Read,
 		"GET /v1/predicates":            auth.Read,
 		"GET /v1/decisions":             auth.Read,
 		"GET /v1/query":                 auth.Read,
@@ -77,6 +80,7 @@ func Expected() map[string]auth.Access {
 
 		"POST /v1/predicates": auth.Describe,
 
+		"GET /v1/log/records":      auth.Audit,
 		"GET /v1/audit/queries":    auth.Audit,
 		"GET /v1/audit/query/{id}": auth.Audit,
 		"GET /v1/erasures":         auth.Audit,

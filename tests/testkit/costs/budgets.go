@@ -72,9 +72,9 @@ func budgets() []Budget {
 		{"layered, 7 values", KeysRead, 15},
 		{"page of 100", KeysRead, 202},
 		{"page of 100, by question", KeysRead, 202},
-		{"store a claim of a new voice", KeysWritten, 18},
+		{"store a claim of a new voice", KeysWritten, 19},
 		{"store a claim of a new voice, of 100 in a batch", KeysWritten, 10.9},
-		{"store a claim of a known voice", KeysWritten, 18},
+		{"store a claim of a known voice", KeysWritten, 19},
 		{"store a claim of a known voice, of 100 in a batch", KeysWritten, 12.2},
 	}
 }

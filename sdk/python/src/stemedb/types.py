@@ -232,6 +232,13 @@ class ImportStepsResponse(TypedDict):
     index: int
 
 
+class InclusionProof(TypedDict):
+    size: int
+    leaf_index: int
+    leaf: str
+    path: list[Hash]
+
+
 class Key(TypedDict):
     id: str
     revision: int
@@ -327,6 +334,12 @@ class Liveness(TypedDict):
 
 class LogLevel(TypedDict):
     level: Literal["debug", "info", "warn", "error"]
+
+
+class LoggedNodeKey(TypedDict):
+    node: str
+    key: AgentID
+    inclusion: InclusionProof
 
 
 class Member(TypedDict):
@@ -1135,6 +1148,21 @@ class Candidate(TypedDict):
     denied: NotRequired[Denial]
 
 
+class Checkpoint(TypedDict):
+    note: str
+    cluster_id: str
+    size: int
+    root: Hash
+    node_key: AgentID
+    verifier_key: str
+
+
+class CheckpointResponse(TypedDict):
+    checkpoint: Checkpoint
+    keys: list[LoggedNodeKey]
+    index: int
+
+
 class Cluster(TypedDict):
     cluster_id: str
     node: str
@@ -1173,6 +1201,16 @@ class ConceptResponse(TypedDict):
 class Conclusion(TypedDict):
     assertion: Assertion
     depth: int
+
+
+ConsistencyProof = TypedDict(
+    "ConsistencyProof",
+    {
+        "from": int,
+        "to": int,
+        "path": list[Hash],
+    },
+)
 
 
 class DecisionContent(TypedDict):
