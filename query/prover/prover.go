@@ -3,6 +3,7 @@ package prover
 import (
 	"context"
 	"encoding/hex"
+	"errors"
 	"fmt"
 
 	"golang.org/x/mod/sumdb/tlog"
@@ -23,7 +24,7 @@ type View interface {
 	// TreeSize is the number of leaves, and LeafHashes returns those from one index up to another.
 	TreeSize() uint64
 	LeafHashes(from, to uint64) ([]assertion.Hash, error)
-	// LeafAt returns the leaf of the record at a position, and its index.
+	// LeafAt returns the leaf of the record at a position, and its index, or cluster.ErrNotFound.
 	LeafAt(p assertion.Position) (proof.Leaf, uint64, error)
 	// WalkTree visits every leaf with its record, and every record without a leaf.
 	WalkTree(visit func(*proof.Item) error) error
@@ -60,13 +61,16 @@ func (p *Prover) Checkpoint(ctx context.Context, v View) (*v1.CheckpointResponse
 	if err != nil {
 		return nil, err
 	}
-	out := &v1.CheckpointResponse{Keys: make([]v1.LoggedNodeKey, len(keys)), Index: v.Applied().Index}
-	for i, k := range keys {
+	out := &v1.CheckpointResponse{Keys: []v1.LoggedNodeKey{}, Index: v.Applied().Index}
+	for _, k := range keys {
 		included, err := t.include(k.Commit.Position, size)
+		if errors.Is(err, cluster.ErrNotFound) { // nobody is to trust it, and a check of the records reports it
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}
-		out.Keys[i] = v1.LoggedNodeKey{NodeKey: *k.Entry, Inclusion: *included}
+		out.Keys = append(out.Keys, v1.LoggedNodeKey{NodeKey: *k.Entry, Inclusion: *included})
 	}
 	out.Checkpoint, err = proof.SignCheckpoint(v.ClusterID(), size, assertion.Hash(root), p.sign)
 	return out, err
@@ -78,7 +82,11 @@ func (p *Prover) Inclusion(ctx context.Context, v View, at assertion.Position, s
 	if err != nil {
 		return nil, err
 	}
-	return t.include(at, size)
+	included, err := t.include(at, size)
+	if errors.Is(err, cluster.ErrNotFound) {
+		return nil, notFound("hash", "check this node with `stemectl verify-log --full`", "the node stores the record, but its tree has no leaf for it")
+	}
+	return included, err
 }
 
 // Consistency proves that the tree of one size begins with that of another.

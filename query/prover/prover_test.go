@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query/prover"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
@@ -106,5 +107,27 @@ func TestAnIndependentLibraryAcceptsTheProofs(t *testing.T) {
 				t.Errorf("the proof for claim %d holds for another claim (%v) or tree (%v)", n, otherClaim, otherTree)
 			}
 		}
+	}
+}
+
+// leafless is a state whose records were put there without leaves.
+type leafless struct{ *index.View }
+
+func (leafless) LeafAt(assertion.Position) (proof.Leaf, uint64, error) {
+	return proof.Leaf{}, 0, cluster.ErrNotFound
+}
+
+func TestARecordWithoutALeafIsNotProved(t *testing.T) {
+	log, p, ctx := indextest.New(t, 1_800_000_000), prover.New(sign), t.Context()
+	must(log.Write(ctx, cluster.Caller{}, &assertion.NodeKey{NodeID: "n1", Key: claimtest.Agent("node")}))
+	b := must(log.DB.NewBatch())
+	must(0, errors.Join(b.RaiseFormat(proof.Format), b.Commit(), b.Close()))
+	v := leafless{must(log.DB.View())}
+	defer v.Close()
+	if head := must(p.Checkpoint(ctx, v)); len(head.Keys) != 0 {
+		t.Errorf("the checkpoint vouches for %v", head.Keys)
+	}
+	if _, err := p.Inclusion(ctx, v, assertion.Position{Index: 1}, 1); fault.Of(err).Code != v1.CodeNotFound {
+		t.Errorf("an inclusion proof: %v", err)
 	}
 }
