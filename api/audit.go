@@ -161,6 +161,16 @@ func (s *Server) record(c *call, index uint64, level cluster.Level, claims []ass
 	if err != nil {
 		return fmt.Errorf("encode an audit record: %w", err)
 	}
-	s.audit.Load().Record(who, data) // one that is dropped is counted
+	id, kept := s.audit.Load().Record(who, data) // one that is dropped is counted
+	if s.config.AuditLines == nil {
+		return nil
+	}
+	if kept {
+		record.ID = record.Node + "-" + strconv.FormatUint(id, 10)
+	}
+	if data, err = json.Marshal(record); err != nil {
+		return fmt.Errorf("encode an audit record: %w", err)
+	}
+	s.config.AuditLines.Record(data)
 	return nil
 }

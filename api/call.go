@@ -8,6 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
@@ -70,7 +71,7 @@ func (c *call) patience() time.Duration { return c.timeout * 2 / 3 }
 // caller is on whose behalf a request is answered.
 func (s *Server) caller(c *call) cluster.Caller {
 	_, remote := s.clientAddr(c.Request())
-	out := cluster.Caller{RequestID: c.id, RemoteAddr: remote}
+	out := cluster.Caller{RequestID: c.id, RemoteAddr: remote, By: auth.ActorOf(c.key)}
 	if c.agent != nil {
 		out.AgentID = c.agent.String()
 	}

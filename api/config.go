@@ -11,6 +11,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/guard/auditlog"
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/ingest"
 )
@@ -55,6 +56,8 @@ type Config struct {
 	Logger *slog.Logger
 	// AccessLogSkip is the fraction of the requests that get no such line, 0 to 1.
 	AccessLogSkip float64
+	// AuditLines, if not nil, receives each audited read as a line of JSON.
+	AuditLines *auditlog.Lines
 	// Tracer makes the spans of requests; none are made if it is nil.
 	Tracer trace.Tracer
 	// Registerer receives the metrics of HTTP and queries. Required.

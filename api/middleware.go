@@ -89,12 +89,16 @@ func (s *Server) account(c *call, code string, took time.Duration) {
 		return
 	}
 	_, remote := s.clientAddr(request)
-	attrs := [9]slog.Attr{
+	attrs := [10]slog.Attr{
 		slog.String("method", request.Method), slog.String("route", route), slog.Int("status", response.Status),
 		slog.Int64("bytes", response.Size), slog.Duration("duration", took), slog.String("request_id", c.id),
 		slog.String("node", s.node()), slog.String("remote", remote),
 	}
 	n := 8
+	if c.key != nil {
+		attrs[n] = slog.String("api_key", c.key.ID)
+		n++
+	}
 	if code != "" {
 		attrs[n] = slog.String("code", code)
 		n++

@@ -484,6 +484,15 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/erasures", body: eraseHash(claim().ContentHash()), headers: bearer, prepare: erasable},
 			{target: "/v1/erasures", body: erasePerson, headers: bearer}, {target: "/v1/erasures", body: `{}`, headers: bearer},
 		},
+		"GET /v1/audit/acts": {
+			{target: "/v1/audit/acts", prepare: func(f *fixture) {
+				f.do(http.MethodGet, "/v1/export", "")
+				act := &assertion.Act{ID: "a", By: assertion.Actor{Type: assertion.ActorNode, ID: "n1"}, Topic: assertion.ActBackup, Action: "full"}
+				if _, err := f.store.Write(f.t.Context(), cluster.Caller{}, act); err != nil {
+					f.t.Fatal(err)
+				}
+			}}, {target: "/v1/audit/acts?cursor=x"}, {target: "/v1/audit/acts?kind=gossip"}, {target: "/v1/audit/acts?since=soon"},
+		},
 		"GET /v1/audit/queries": {
 			{target: "/v1/audit/queries", prepare: func(f *fixture) {
 				f.do(http.MethodGet, "/v1/skeptic?"+question, "", "X-Agent-Id: "+strings.Repeat("ab", 32))

@@ -51,6 +51,11 @@ func (s *Server) backup(c *call) error {
 		return err
 	}
 	c.Response().Header()[v1.HeaderConsistency] = []string{want.Consistency.Level.String()}
+	act := assertion.Act{Topic: assertion.ActBackup, Action: v1.BackupFull, Detail: fmt.Sprintf("at log index %d", b.Index())}
+	if want.Log {
+		act.Action = v1.BackupLog
+	}
+	s.recordAct(c, act) // now, since the data leaves the node even if the stream is cut off
 	began := time.Now()
 	err = s.stream(ctx, c, b)
 	log := s.config.Logger.With("index", b.Index(), "log_only", want.Log, "by", auth.Actor(c.key))

@@ -84,5 +84,8 @@ func (s *Server) purge(c *call) error {
 	if err != nil {
 		return err
 	}
+	if c.Request().Method == http.MethodPost {
+		s.recordAct(c, assertion.Act{Topic: assertion.ActCluster, Action: "purge"})
+	}
 	return s.ok(c, status)
 }

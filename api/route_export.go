@@ -52,7 +52,8 @@ func (s *Server) export(c *call) error {
 		s.metrics.queries.WithLabelValues("export").Inc()
 		return nil
 	}
-	return s.streamState(c, demand, count, func(v View, to io.Writer) error {
+	act := assertion.Act{Action: "create", Subject: c.query.Get("subject"), Predicate: c.query.Get("predicate")}
+	return s.streamState(c, demand, act, count, func(v View, to io.Writer) error {
 		sum := sha256.New()
 		if _, err := query.Export(v, io.MultiWriter(to, sum), request); err != nil || !signed {
 			return err
@@ -61,9 +62,10 @@ func (s *Server) export(c *call) error {
 	})
 }
 
-// streamState answers with lines of JSON from one view, however long that takes. prepare may still
-// refuse the request, but an error of write can only end the answer early.
-func (s *Server) streamState(c *call, demand cluster.Consistency, prepare func(View) error, write func(View, io.Writer) error) error {
+// streamState answers with lines of JSON from one view, however long that takes, and records
+// that as an export. prepare may still refuse the request, but an error of write can only end the
+// answer early.
+func (s *Server) streamState(c *call, demand cluster.Consistency, act assertion.Act, prepare func(View) error, write func(View, io.Writer) error) error {
 	if c.query.err != nil {
 		return c.query.err
 	}
@@ -87,6 +89,11 @@ func (s *Server) streamState(c *call, demand cluster.Consistency, prepare func(V
 	if err := s.beginRead(c, view.Applied().Index, demand.Level, nil); err != nil {
 		return err
 	}
+	act.Topic, act.Detail = assertion.ActExport, fmt.Sprintf("at log index %d", view.Applied().Index)
+	if demand.After > 0 {
+		act.Detail += fmt.Sprintf(", since %d", demand.After)
+	}
+	s.recordAct(c, act)
 	if !begin(c, v1.MediaNDJSON) {
 		return nil
 	}

@@ -136,7 +136,7 @@ func (s *Server) proveInclusion(c *call) error {
 
 func (s *Server) logRecords(c *call) error {
 	var head *v1.CheckpointResponse
-	return s.streamState(c, c.query.signedRead(),
+	return s.streamState(c, c.query.signedRead(), assertion.Act{Action: "log_records"},
 		func(v View) (err error) {
 			head, err = s.prover.Checkpoint(c.bounded(), v)
 			return err

@@ -81,7 +81,7 @@ func resetBreakerRoute() route {
 		params: []paramDoc{{in: inPath, name: "agent", schema: `{"type":"string"}`, required: true, example: "key:ingest",
 			description: "An agent id, or a principal as the list has it: agent:HEX, key:ID, address:IP."}},
 		answers: []answerDoc{{http.StatusOK, "Whether there was anything to clear.", v1.MediaJSON, "CircuitBreakerReset"}},
-		codes:   []string{v1.CodeInvalidParameter, v1.CodeNotFound},
+		codes:   []string{v1.CodeInvalidParameter, v1.CodeNotFound, v1.CodeRecovering},
 	}
 }
 
@@ -98,7 +98,14 @@ func (s *Server) resetBreaker(c *call) error {
 	if err != nil {
 		return fault.Invalid("agent", err.Error(), "give an agent id, agent:HEX, key:ID or address:IP, as the list has them")
 	}
-	return s.ok(c, v1.CircuitBreakerReset{Principal: p.String(), Reset: breakers.Reset(p, s.config.Now())})
+	if err := c.ready(); err != nil {
+		return err
+	}
+	reset := breakers.Reset(p, s.config.Now())
+	if reset {
+		s.recordAct(c, assertion.Act{Topic: assertion.ActBreaker, Action: "reset", Target: p.String()})
+	}
+	return s.ok(c, v1.CircuitBreakerReset{Principal: p.String(), Reset: reset})
 }
 
 // breakers are the circuit breakers, or the fault that there are none.

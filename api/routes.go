@@ -59,7 +59,7 @@ func routes() []route {
 		hashRoute(),
 		describeSubjectRoute(), directoryRoute(), findRoute(), followRoute(), tableRoute(), lintRoute(),
 		// History.
-		traceRoute(), feedRoute(), diffRoute(), watchRoute(), exportRoute(), auditQueriesRoute(), auditQueryRoute(),
+		traceRoute(), feedRoute(), diffRoute(), watchRoute(), exportRoute(), actsRoute(), auditQueriesRoute(), auditQueryRoute(),
 		erasuresRoute(), eraseRoute(),
 		checkpointRoute(), consistencyRoute(), inclusionRoute(), logRecordsRoute(),
 		// Agents and keys.

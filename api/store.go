@@ -55,11 +55,16 @@ type Store interface {
 	SignOut(ctx context.Context, identity string, session assertion.SessionRef) error
 	// SignedOut reports whether a session has ended so. Errors: ErrFailed.
 	SignedOut(identity string, session assertion.SessionRef) (bool, error)
+	// RecordAct records an administrative act that is no entry of the log; Write and ChangeMembers
+	// record their own. It needs no leader, and does not fail.
+	RecordAct(ctx context.Context, caller cluster.Caller, act assertion.Act)
+	// WaitingActs returns a copy of the acts that the log has not taken from this node yet, oldest first.
+	WaitingActs() []assertion.Act
 	// Sign signs a message with the node's key, and names the key.
 	Sign(message []byte) (key assertion.AgentID, signature assertion.SignatureBytes)
 }
 
-// View is the state at one log index. The server itself reads only keys from it, and hands it to
+// View is the state at one log index. The server itself reads only keys and acts from it, and hands it to
 // packages query, prover and ingest, which declare what they need.
 type View interface {
 	query.View
@@ -67,6 +72,8 @@ type View interface {
 	prover.View
 	keyView
 	ingest.View
+	// Acts visits the administrative acts before a position, newest first, until visit returns false.
+	Acts(before assertion.Position, visit func(assertion.Recorded[*assertion.Act]) bool) error
 }
 
 // keyView is what authorization reads.

@@ -40,6 +40,7 @@ type store struct {
 	mu      sync.Mutex
 	changed chan struct{} // closed at the next write
 	callers []cluster.Caller
+	acts    []assertion.Act // those that are no entry; they wait for good
 
 	assertErr, readErr error
 	feedErr            error
@@ -72,6 +73,19 @@ func (s *store) Write(ctx context.Context, caller cluster.Caller, entries ...ass
 		s.changed = make(chan struct{})
 	}()
 	return s.Log.Write(ctx, caller, entries...)
+}
+
+func (s *store) RecordAct(_ context.Context, caller cluster.Caller, act assertion.Act) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	act.By = caller.By
+	s.acts = append(s.acts, act)
+}
+
+func (s *store) WaitingActs() []assertion.Act {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return append([]assertion.Act(nil), s.acts...)
 }
 
 // nodeKey signs receipts.

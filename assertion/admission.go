@@ -45,11 +45,13 @@ type Admission struct {
 	// one request only.
 	Work *Work
 	Tag  uint64
+	// Act says who sends an administrative entry. It is stored behind the entry, if that is.
+	Act *Act
 }
 
 // Plain reports whether the admission says nothing.
 func (a *Admission) Plain() bool {
-	return a.Authority == "" && len(a.Findings) == 0 && !a.Quarantine && a.Work == nil
+	return a.Authority == "" && len(a.Findings) == 0 && !a.Quarantine && a.Work == nil && a.Act == nil
 }
 
 // Admitted is an entry with its admission. One whose admission is plain goes to
@@ -64,14 +66,18 @@ func (*Admitted) Kind() Kind { return KindAdmitted }
 
 // MarshalBinary returns the record: the version byte, the CBOR array [authority,
 // [[code, rule], …], quarantine, work or null, tag], then the entry as
-// AppendEntry writes it. Work is [agent, nonce, timestamp].
+// AppendEntry writes it. Work is [agent, nonce, timestamp]. An act is a sixth element.
 func (a *Admitted) MarshalBinary() ([]byte, error) {
 	b := appendAdmission(beginRecord(256), &a.Admission)
 	return AppendEntry(b, a.Entry)
 }
 
 func appendAdmission(b []byte, a *Admission) []byte {
-	b = appendArray(b, 5)
+	if a.Act == nil {
+		b = appendArray(b, 5)
+	} else {
+		b = appendArray(b, 6)
+	}
 	b = appendText(b, a.Authority)
 	b = AppendFindings(b, a.Findings)
 	b = appendBool(b, a.Quarantine)
@@ -83,7 +89,10 @@ func appendAdmission(b []byte, a *Admission) []byte {
 		b = appendUint(b, a.Work.Nonce)
 		b = appendUint(b, a.Work.Timestamp)
 	}
-	return appendUint(b, a.Tag)
+	if b = appendUint(b, a.Tag); a.Act != nil {
+		b = appendAct(b, a.Act)
+	}
+	return b
 }
 
 // AppendFindings appends findings in CBOR.
@@ -147,7 +156,7 @@ func DecodeAdmitted(b []byte) (a Admission, entry []byte, err error) {
 	if err != nil {
 		return a, nil, err
 	}
-	r.array(5, 5)
+	hasAct := r.array(5, 6) == 6
 	a.Authority = r.text()
 	if len(a.Authority) > MaxActor {
 		r.fail("an authority of %d bytes", len(a.Authority))
@@ -161,7 +170,9 @@ func DecodeAdmitted(b []byte) (a Admission, entry []byte, err error) {
 		a.Work.Nonce = r.uint()
 		a.Work.Timestamp = r.uint()
 	}
-	a.Tag = r.uint()
+	if a.Tag = r.uint(); hasAct {
+		a.Act = r.act()
+	}
 	if r.err != nil {
 		return a, nil, r.err
 	}

@@ -37,12 +37,13 @@ const (
 	KindTombstone  // Tombstone
 	KindSignOut    // SignOut
 	KindImportStep // ImportStep
+	KindAct        // Act
 )
 
 func (k Kind) String() string {
 	names := [...]string{"", "assertion", "vote", "epoch", "supersession", "endorsement", "source", "source_status",
 		"alias", "label", "seeds", "node_key", "trust", "truth", "clock", "cosignature", "api_key", "decision", "admitted", "predicate", "settlement", "correction",
-		"erasure", "tombstone", "sign_out", "import_step"}
+		"erasure", "tombstone", "sign_out", "import_step", "act"}
 	if k > 0 && int(k) < len(names) {
 		return names[k]
 	}
@@ -52,7 +53,7 @@ func (k Kind) String() string {
 // ParseKind reads a kind by its name, as String writes it. The error is an
 // *Error with the code invalid_field.
 func ParseKind(s string) (Kind, error) {
-	for k := KindAssertion; k <= KindImportStep; k++ {
+	for k := KindAssertion; k <= KindAct; k++ {
 		if k != KindAdmitted && k != KindCorrection && k.String() == s {
 			return k, nil
 		}
@@ -73,6 +74,8 @@ func FormatOf(e Entry) uint16 {
 	switch e := e.(type) {
 	case *ImportStep:
 		return ImportFormat
+	case *Act:
+		return ActFormat
 	case *SignOut:
 		return SignOutFormat
 	case *APIKey:
@@ -100,6 +103,9 @@ func FormatOf(e Entry) uint16 {
 			return RolesFormat
 		}
 	case *Admitted:
+		if e.Admission.Act != nil {
+			return max(ActFormat, FormatOf(e.Entry))
+		}
 		if len(e.Admission.Authority) > maxKeyID {
 			return max(RolesFormat, FormatOf(e.Entry))
 		}
@@ -213,6 +219,8 @@ func DecodeEntry(k Kind, record []byte) (Entry, error) {
 		e = new(Erasure)
 	case KindTombstone:
 		e = new(Tombstone)
+	case KindAct:
+		e = new(Act)
 	case KindSignOut:
 		e = new(SignOut)
 	case KindImportStep:

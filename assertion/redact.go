@@ -1,6 +1,9 @@
 package assertion
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // ErasedText stands where a text was erased.
 const ErasedText = "[erased]"
@@ -9,6 +12,12 @@ const ErasedText = "[erased]"
 const (
 	FieldValue  = 1 << iota // the value of either
 	FieldReason             // the reason of a settlement
+)
+
+// Bits of Redaction.Fields for the names of subjects in an act.
+const (
+	FieldActSubject = 1 << iota
+	FieldActCanonical
 )
 
 // Texts returns what Redact can blank in an unsigned entry. Bit i of its fields selects
@@ -52,6 +61,17 @@ func textFields(e Entry) []textField {
 		return []textField{replaced(&e.File)}
 	case *Erasure:
 		return []textField{replaced(&e.Reason)}
+	case *Act:
+		fields := []textField{replaced(&e.Subject), replaced(&e.Canonical), replaced(&e.Predicate), replaced(&e.Detail),
+			replaced(&e.RequestID), replaced(&e.By.Name)}
+		for _, id := range []*string{&e.By.ID, &e.Target} {
+			field := textField{blank: func() {}}
+			if strings.Contains(*id, "@") { // a person's; erasing a subject that is spelt like a key's id must not hide that key
+				field = replaced(id)
+			}
+			fields = append(fields, field)
+		}
+		return fields
 	case *Label:
 		return []textField{{e.Object.text, func() { e.Object, e.Removed = Text(ErasedText), true }}}
 	case *Settlement:

@@ -132,7 +132,7 @@ func (f *FSM) applyEntry(batch *index.Batch, log *raft.Log, response *Response) 
 	applied := cluster.Applied{Index: log.Index, Term: log.Term, CommittedAt: batch.Applied().CommittedAt}
 	if log.Type != raft.LogCommand { // a configuration: raft's own business
 		batch.SetApplied(applied)
-		return batch.SetMembers(index.Members{Index: log.Index, Encoded: log.Data})
+		return errors.Join(batch.SetMembers(index.Members{Index: log.Index, Encoded: log.Data}), batch.PutAnnounced(commitOf(applied), log.Term))
 	}
 	c, err := decodeCommand(log.Data)
 	if err != nil {
@@ -159,10 +159,21 @@ func (f *FSM) applyEntry(batch *index.Batch, log *raft.Log, response *Response) 
 		if err := batch.RaiseFormat(c.format); err != nil {
 			return err
 		}
+		if c.act != nil {
+			_, err = batch.PutAct(c.act, commitOf(applied))
+		}
+	case commandAnnounce:
+		err = batch.Announce(c.act, log.Term)
 	case commandTermStart:
+		err = batch.DropAnnounced(log.Term)
 	}
 	batch.SetApplied(applied)
-	return nil
+	return err
+}
+
+// commitOf is the first place of a log entry.
+func commitOf(a cluster.Applied) assertion.Commit {
+	return assertion.Commit{Position: assertion.Position{Index: a.Index}, At: a.CommittedAt}
 }
 
 // write puts one entry of a command into the batch, and returns how many places it
@@ -175,11 +186,21 @@ func (f *FSM) write(batch *index.Batch, record []byte, c assertion.Commit) (r cl
 	if err != nil {
 		return r, 0, err
 	}
+	r, positions, err = store(batch, kind, record, c, admission)
+	if err != nil || admission.Act == nil || !r.Outcome.Stored() {
+		return r, positions, err
+	}
+	more, err := batch.PutActAfter(admission.Act, c, positions)
+	return r, positions + more, err
+}
+
+// store is write for the entry inside an admission.
+func store(batch *index.Batch, kind assertion.Kind, record []byte, c assertion.Commit, admission assertion.Admission) (r cluster.Result, positions int, err error) {
 	if kind == assertion.KindAssertion {
 		r.Outcome, r.Hash, err = batch.AssertRecord(record, c, admission)
 		return r, 1, err
 	}
-	if kind == 0 || kind == assertion.KindCosignature || kind == assertion.KindAdmitted || kind > assertion.KindImportStep {
+	if kind == 0 || kind == assertion.KindCosignature || kind == assertion.KindAdmitted || kind > assertion.KindAct {
 		return r, 0, fmt.Errorf("%w: an entry of the kind %d; it was written by a newer stemedb: upgrade this node", ErrUnknownCommand, kind)
 	}
 	e, err := assertion.DecodeEntry(kind, record)

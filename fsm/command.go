@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+
+	"github.com/stemedb/stemedb/assertion"
 )
 
 // commandType is the first byte of a command, its format's version the second.
@@ -14,6 +16,7 @@ const (
 	commandClusterInit commandType = 2
 	commandTermStart   commandType = 3
 	commandFormat      commandType = 4
+	commandAnnounce    commandType = 5
 )
 
 // headLen is type, version and the proposer's clock in unix seconds.
@@ -34,9 +37,10 @@ var (
 type command struct {
 	kind    commandType
 	now     uint64
-	records [][]byte // commandWrite; they share the entry's memory
-	text    string   // commandClusterInit: the cluster's id; commandTermStart: the leader's id
-	format  uint16   // commandFormat
+	records [][]byte       // commandWrite; they share the entry's memory
+	text    string         // commandClusterInit: the cluster's id; commandTermStart: the leader's id
+	format  uint16         // commandFormat
+	act     *assertion.Act // commandAnnounce, and commandFormat of version 2
 }
 
 func appendHead(size int, kind commandType, version byte, now uint64) []byte {
@@ -80,13 +84,29 @@ func EncodeFormat(now uint64, format uint16) []byte {
 	return binary.BigEndian.AppendUint16(appendHead(2, commandFormat, 1, now), format)
 }
 
+// EncodeFormatWithAct is EncodeFormat with the act that says who raises the format, which must
+// be assertion.ActFormat or higher.
+func EncodeFormatWithAct(now uint64, format uint16, act *assertion.Act) []byte {
+	record, _ := act.MarshalBinary() // never fails
+	return append(binary.BigEndian.AppendUint16(appendHead(2+len(record), commandFormat, 2, now), format), record...)
+}
+
+// EncodeAnnounce makes the command that says who is about to change the members. The act is
+// stored with the next configuration of the same term, and not at all if there is none.
+func EncodeAnnounce(now uint64, act *assertion.Act) []byte {
+	record, _ := act.MarshalBinary() // never fails
+	return append(appendHead(len(record), commandAnnounce, 1, now), record...)
+}
+
 // newestVersion is the newest version of a command that this build reads, 0 for
 // an unknown command.
 func newestVersion(kind commandType) byte {
 	switch kind {
 	case commandWrite:
 		return writeVersion(FormatVersion)
-	case commandClusterInit, commandTermStart, commandFormat:
+	case commandFormat:
+		return 2
+	case commandClusterInit, commandTermStart, commandAnnounce:
 		return 1
 	}
 	return 0
@@ -110,13 +130,18 @@ func decodeCommand(b []byte) (command, error) {
 	switch c.kind {
 	case commandWrite:
 	case commandFormat:
-		if len(body) != 2 {
+		if len(body) < 2 || b[1] == 1 && len(body) > 2 {
 			return command{}, fmt.Errorf("%w: a command format of %d bytes", errMalformed, len(body))
 		}
 		if c.format = binary.BigEndian.Uint16(body); c.format > FormatVersion {
 			return command{}, tooNew(c.format)
 		}
-		return c, nil
+		if b[1] == 1 {
+			return c, nil
+		}
+		return c.withAct(body[2:])
+	case commandAnnounce:
+		return c.withAct(body)
 	default:
 		c.text = string(body)
 		return c, nil
@@ -137,6 +162,29 @@ func decodeCommand(b []byte) (command, error) {
 		return command{}, fmt.Errorf("%w: %d bytes after the last entry", errMalformed, len(body))
 	}
 	return c, nil
+}
+
+func (c command) withAct(record []byte) (command, error) {
+	c.act = new(assertion.Act)
+	if err := c.act.UnmarshalBinary(record); err != nil {
+		return command{}, fmt.Errorf("%w: %w", errMalformed, err)
+	}
+	return c, nil
+}
+
+// OnlyRecordsBackups reports whether a command holds nothing but the acts of backups.
+func OnlyRecordsBackups(data []byte) bool {
+	c, err := decodeCommand(data)
+	if err != nil || c.kind != commandWrite {
+		return false
+	}
+	for _, record := range c.records {
+		var act assertion.Act
+		if len(record) == 0 || assertion.Kind(record[0]) != assertion.KindAct || act.UnmarshalBinary(record[1:]) != nil || act.Topic != assertion.ActBackup {
+			return false
+		}
+	}
+	return true
 }
 
 // tooNew is the error of a build that is older than the cluster's format.

@@ -101,7 +101,11 @@ func FuzzDecodeCommand(f *testing.F) {
 		case commandTermStart:
 			again = EncodeTermStart(c.now, c.text)
 		case commandFormat:
-			again = EncodeFormat(c.now, c.format)
+			if again = EncodeFormat(c.now, c.format); c.act != nil {
+				again = EncodeFormatWithAct(c.now, c.format, c.act)
+			}
+		case commandAnnounce:
+			again = EncodeAnnounce(c.now, c.act)
 		}
 		if diff := cmp.Diff(raw, again); diff != "" {
 			t.Fatalf("two encodings of one command:\n%s", diff)

@@ -16,6 +16,7 @@
 //     plain walk.
 //   - The steps of imports, by which editions withdraw claims and imports are undone
 //     (import_writes.go).
+//   - Administrative acts (acts.go), which the digest and the feed leave out.
 //   - Console sessions that were signed out, in one bounded record for each identity (signouts.go).
 //   - A mark on each question with several values, from which version 0.2 lists its conflicts
 //     (several_values.go).

@@ -40,6 +40,8 @@ const (
 	aboutErased       = 'x' // hash of an erased entry, without a sequence
 	aboutTombstone    = 'g' // hash of an erased entry, first signer, sequence
 	aboutCited        = 'j' // source of an erased claim, without a sequence
+	aboutActs         = 'A' // sequence of an administrative act
+	aboutAct          = 'D' // id of an act 0, sequence
 	aboutSteps        = 'L' // sequence of a step of an import
 	aboutImport       = 'I' // id of an import, sequence
 	aboutImportOf     = 'J' // id of an import, source, sequence
@@ -108,6 +110,8 @@ func lookups(e assertion.Entry, s seq) [][]byte {
 		return [][]byte{lookup(aboutErasure, []byte(e.ID), zero, binary.BigEndian.AppendUint32(nil, e.Part), s[:])}
 	case *assertion.Tombstone:
 		return append([][]byte{lookup(aboutTombstone, e.Hash[:], e.Signatures[0].AgentID[:], s[:])}, lookups(e.StandIn(), s)...)
+	case *assertion.Act:
+		return [][]byte{lookup(aboutAct, []byte(e.ID), zero, s[:]), lookup(aboutActs, s[:])}
 	case *assertion.Seeds:
 		return [][]byte{lookup(aboutSeeds, s[:])}
 	case *assertion.Computed:

@@ -35,7 +35,7 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 	case assertion.KindSourceStatus, assertion.KindAlias, assertion.KindLabel, assertion.KindSeeds,
 		assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindTombstone: // nobody owns what these apply to
 		ruling = admission.Authority
-	case assertion.KindImportStep: // which has one only if it has asked for it
+	case assertion.KindImportStep, assertion.KindAct: // a step has one only if it has asked for it, an act if it is restored
 		ruling = admission.Authority
 	}
 	if err == nil && outcome == cluster.NotOwner && admission.Authority != "" {
@@ -82,7 +82,9 @@ func identity(e assertion.Entry, record []byte) assertion.Hash {
 
 // append writes an entry, its leaf and the keys that find it.
 func (b *Batch) append(e assertion.Entry, record []byte, s seq, at uint64, authority string) error {
-	b.head.digest.Add(b.db.writer.entries.entry(e.Kind(), record, authority))
+	if e.Kind() != assertion.KindAct {
+		b.head.digest.Add(b.db.writer.entries.entry(e.Kind(), record, authority))
+	}
 	commit := assertion.Commit{Position: s.position(), At: at}
 	if err := b.addEntryLeaf(proof.Record{Commit: commit, Kind: e.Kind(), Authority: authority, Bytes: record}, e); err != nil {
 		return err
@@ -130,7 +132,7 @@ func (b *Batch) judge(e assertion.Entry, hash assertion.Hash, record []byte) (cl
 		return b.judgeAPIKey(e, record)
 	case *assertion.Decision:
 		return b.judgeReview(e)
-	case *assertion.Erasure:
+	case *assertion.Erasure, *assertion.Act:
 		return b.unlessPresent(e)
 	case *assertion.Tombstone:
 		return b.judgeTombstone(e)

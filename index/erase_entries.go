@@ -48,7 +48,9 @@ func (b *Batch) deleteEntry(e recordedEntry) error {
 	if err != nil {
 		return err
 	}
-	b.head.digest.Remove(b.db.writer.entries.entry(e.Entry.Kind(), record, e.Authority))
+	if e.Entry.Kind() != assertion.KindAct {
+		b.head.digest.Remove(b.db.writer.entries.entry(e.Entry.Kind(), record, e.Authority))
+	}
 	err = b.keepErasedEntry(proof.Record{Commit: e.Commit, Kind: e.Entry.Kind(), Authority: e.Authority, Bytes: record}, e.Entry)
 	s := newSeq(e.Commit.Position)
 	for _, k := range append(lookups(e.Entry, s), key(spaceEntry, s[:])) {

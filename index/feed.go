@@ -101,7 +101,7 @@ func (v *View) after(space byte, s seq) (*pebble.Iterator, error) {
 // need not know who else may, nor who signs what is hidden.
 func (v *View) concealed(e assertion.Entry) (bool, error) {
 	switch e := e.(type) {
-	case *assertion.APIKey:
+	case *assertion.APIKey, *assertion.Act:
 		return true, nil
 	case *assertion.Cosignature:
 		c, err := v.Get(e.Hash)

@@ -6,7 +6,7 @@ import (
 
 // Records returns what the log has recorded after a position, up to limit, in log
 // order, as Feed does but with everything that Feed leaves out: claims that the
-// content defence hides, and API keys. Claims come with their findings and the
+// content defence hides, API keys and acts. Claims come with their findings and the
 // present state of their review.
 func (v *View) Records(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error) {
 	return v.events(after, limit, true, kinds)

@@ -39,6 +39,9 @@ func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreRespon
 		if err == nil {
 			err = w.validateRestored(e)
 		}
+		if err == nil && e.Kind() == assertion.KindAct && view.Format() < assertion.ActFormat {
+			err = fmt.Errorf("%w: an act needs format %d, the cluster writes %d", cluster.ErrFormat, assertion.ActFormat, view.Format())
+		}
 		if err != nil {
 			answer.Refused = append(answer.Refused, v1.RestoreRefusal{Record: i, Code: fault.Of(err).Code, Detail: fault.Of(err).Detail})
 			continue
@@ -61,7 +64,7 @@ func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreRespon
 		}
 		if attributed(e) {
 			admission.Authority = w.attribution(view)
-		} else if admission.Authority != "" {
+		} else if admission.Authority != "" || e.Kind() == assertion.KindAct {
 			admission.Authority = auth.Actor(w.Key)
 		}
 		if !admission.Plain() {
@@ -79,6 +82,7 @@ func decodeRecord(record []byte) (e assertion.Entry, admission assertion.Admissi
 		return nil, admission, err
 	}
 	admission.Work = nil // what was admitted once needs no proof
+	admission.Act = nil  // the node says who acts
 	switch kind {
 	case assertion.KindAssertion:
 		a, _, err := assertion.DecodeRecord(record)
@@ -88,7 +92,7 @@ func decodeRecord(record []byte) (e assertion.Entry, admission assertion.Admissi
 		return a, admission, err
 	case assertion.KindVote, assertion.KindEpoch, assertion.KindSupersession, assertion.KindEndorsement, assertion.KindSource, assertion.KindSourceStatus,
 		assertion.KindAlias, assertion.KindLabel, assertion.KindSeeds, assertion.KindDecision, assertion.KindAPIKey,
-		assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindTombstone, assertion.KindImportStep:
+		assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindTombstone, assertion.KindAct, assertion.KindImportStep:
 		e, err = assertion.DecodeEntry(kind, record)
 		return e, admission, err
 	}
@@ -97,6 +101,9 @@ func decodeRecord(record []byte) (e assertion.Entry, admission assertion.Admissi
 
 // validateRestored checks an entry as one that comes anew, its signatures included.
 func (w *write) validateRestored(e assertion.Entry) error {
+	if act, ok := e.(*assertion.Act); ok {
+		return act.Validate()
+	}
 	if err := w.validate(e); err != nil {
 		return err
 	}
@@ -108,7 +115,9 @@ func (w *write) validateRestored(e assertion.Entry) error {
 
 // putBack writes entries and counts what became of them.
 func (w *write) putBack(entries []assertion.Entry, indexes []int, answer *v1.RestoreResponse) error {
-	result, err := w.config.Store.Write(w.ctx, w.Caller, entries...)
+	caller := w.Caller
+	caller.Act = &assertion.Act{Topic: assertion.ActRestore, Action: "add", Detail: fmt.Sprintf("records sent: %d", len(entries))}
+	result, err := w.config.Store.Write(w.ctx, caller, entries...)
 	if err != nil {
 		return err
 	}
@@ -125,6 +134,7 @@ func (w *write) putBack(entries []assertion.Entry, indexes []int, answer *v1.Res
 		}
 		f := entryRefusal(inner, r.Outcome)
 		switch {
+		case inner.Kind() == assertion.KindAct: // the counts are of data
 		case r.Outcome == cluster.Outdated, r.Outcome == cluster.Erased: // the cluster knows better
 			answer.Existing++
 		case f != nil:

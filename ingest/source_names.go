@@ -53,7 +53,9 @@ func (w *write) registerSourceNames(entries []assertion.Entry, results []limits.
 			return err
 		}
 	}
-	_, err = w.config.Store.Write(w.bounded(), w.Caller, sources...)
+	caller := w.Caller
+	caller.Routine = true
+	_, err = w.config.Store.Write(w.bounded(), caller, sources...)
 	return err
 }
 

@@ -199,7 +199,7 @@ func exempt(records [][]byte) bool {
 		}
 		switch kind {
 		case assertion.KindAPIKey, assertion.KindNodeKey, assertion.KindClock, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindErasure,
-			assertion.KindSignOut:
+			assertion.KindAct, assertion.KindSignOut:
 		default:
 			return false
 		}

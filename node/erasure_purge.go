@@ -125,8 +125,8 @@ func (p *purge) advance() {
 }
 
 func (p *purge) rewriteAudit(ctx context.Context) error {
-	if p.cfg.Derived == nil {
-		return nil
+	if err := p.acts.Purge(p.erasures); err != nil || p.cfg.Derived == nil {
+		return err
 	}
 	return p.cfg.Derived.PurgeAudit(ctx, p.erasures)
 }

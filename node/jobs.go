@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
@@ -42,6 +43,8 @@ func (h jobHost) StoreBackup(ctx context.Context, store backup.Store) (path stri
 		return "", nil, err
 	}
 	defer func() { err = errors.Join(err, place.Close()) }()
-	m, err = b.WriteTo(ctx, place)
+	if m, err = b.WriteTo(ctx, place); err == nil {
+		h.RecordAct(ctx, cluster.Caller{}, assertion.Act{Topic: assertion.ActBackup, Action: string(backup.Full), Detail: fmt.Sprintf("at log index %d, scheduled", m.Index)})
+	}
 	return place.Path(), m, err
 }

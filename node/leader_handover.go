@@ -114,10 +114,14 @@ func (n *Node) heir() (heir raft.Server, found bool) {
 func (n *Node) handOver(heir raft.Server, why string) bool {
 	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.WriteTimeout)
 	defer cancel()
-	if _, err := n.transfer(ctx, MemberRequest{Action: transport.ActionTransfer, NodeID: identity.NameOf(heir.ID)}); err != nil {
+	req := MemberRequest{Action: transport.ActionTransfer, NodeID: identity.NameOf(heir.ID)}
+	if _, err := n.transfer(ctx, req); err != nil {
 		n.log.Warn(why+", and the leadership was not handed over", "heir", identity.NameOf(heir.ID), "error", err)
 		return false
 	}
 	n.log.Warn(why+": the leadership was handed over", "heir", identity.NameOf(heir.ID))
+	act := memberAct(req)
+	act.Detail = why
+	n.acts.Record(ctx, cluster.Caller{}, act)
 	return true
 }

@@ -196,7 +196,7 @@ func (n *Node) nameCluster(ctx context.Context) error {
 	term := n.raft.CurrentTerm()
 	var err error
 	if format := n.foundingFormat(ctx); format > n.fsm.Format() {
-		_, err = n.writeFormat(ctx, format)
+		_, err = n.writeFormat(ctx, format, nil)
 	}
 	if err == nil {
 		_, err = n.propose(ctx, fsm.EncodeClusterInit(n.unixNow(), name))

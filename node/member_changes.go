@@ -1,12 +1,15 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 
 	"github.com/hashicorp/raft"
 
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/sync/gossip"
@@ -33,6 +36,18 @@ type (
 // changed);
 // ErrOutcomeUnknown (it may have been).
 func (n *Node) ChangeMembers(ctx context.Context, req MemberRequest) (MemberResponse, error) {
+	if req.By == (assertion.Actor{}) {
+		req.By = assertion.Actor{Type: assertion.ActorNode, ID: n.id}
+	}
+	response, err := n.changeMembers(ctx, req)
+	if err == nil && response.Changed && !response.Recorded {
+		req.NodeID = cmp.Or(response.NodeID, req.NodeID)
+		n.acts.Record(ctx, callerOf(req), memberAct(req))
+	}
+	return response, err
+}
+
+func (n *Node) changeMembers(ctx context.Context, req MemberRequest) (MemberResponse, error) {
 	if n.stopping.Load() {
 		return MemberResponse{}, cluster.ErrStopping
 	}
@@ -124,10 +139,11 @@ func (n *Node) act(ctx context.Context, req MemberRequest) (response MemberRespo
 	case transport.ActionTransfer:
 		response, err = n.transfer(ctx, req)
 	case transport.ActionRaiseFormat:
-		response, err = n.raiseFormat(ctx)
+		response, err = n.raiseFormat(ctx, req)
 	default:
 		return MemberResponse{}, fmt.Errorf("%w: this node does not know the action %q: upgrade it", cluster.ErrMembership, req.Action)
 	}
+	response.Recorded = req.Action != transport.ActionTransfer && n.fsm.Format() >= assertion.ActFormat
 	n.log.Info("membership", "action", req.Action, "node", response.NodeID, "changed", response.Changed, "force", req.Force, "index", response.Index, "request_id", req.RequestID, "error", err)
 	return response, err
 }
@@ -220,14 +236,29 @@ func (n *Node) leadsIn(term uint64) error {
 	return nil
 }
 
-// reconfigure begins a change of the configuration and waits for it. The members are locked.
-func (n *Node) reconfigure(ctx context.Context, begin func() raft.IndexFuture) (index uint64, err error) {
+// reconfigure begins the change of the configuration that a request describes, and waits for it.
+// The members are locked.
+func (n *Node) reconfigure(ctx context.Context, req MemberRequest, begin func() raft.IndexFuture) (index uint64, err error) {
+	act, err := n.acts.Complete(callerOf(req), memberAct(req))
+	if err != nil {
+		return 0, err
+	}
 	if err := n.leadsIn(n.changes.term); err != nil {
 		return 0, err
+	}
+	var announced raft.Future
+	if n.fsm.Format() >= assertion.ActFormat {
+		// Without BatchApplyCh, raft has taken this when Apply returns, so it precedes the change.
+		// Waiting for its commit would keep the change from a leader whose quorum needs it.
+		announced = n.raft.Apply(fsm.EncodeAnnounce(n.unixNow(), act), timeLeft(ctx))
 	}
 	future := begin()
 	switch err := await(ctx, future); {
 	case err == nil:
+		// Before acts can be announced, the node that was asked for a change keeps its act.
+		if announced == nil && req.By == (assertion.Actor{}) || announced != nil && await(ctx, announced) != nil {
+			n.acts.Keep(*act)
+		}
 		return future.Index(), nil
 	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipTransferInProgress), errors.Is(err, raft.ErrEnqueueTimeout):
 		return 0, fmt.Errorf("%w: %w", cluster.ErrNoLeader, err)
@@ -240,7 +271,7 @@ func (n *Node) reconfigure(ctx context.Context, begin func() raft.IndexFuture) (
 // addServer makes a node a member at an address, a newcomer as a non-voter;
 // changed is false if it is one there already. raft takes no configuration in which
 // two members have one address, and its error does not say whose that is.
-func (n *Node) addServer(ctx context.Context, id, address string) (index uint64, changed bool, err error) {
+func (n *Node) addServer(ctx context.Context, req MemberRequest, id, address string) (index uint64, changed bool, err error) {
 	for _, s := range n.servers() {
 		if string(s.ID) != id && string(s.Address) == address {
 			return 0, false, fmt.Errorf("%w: the address %s is that of the member %s: remove it first (`stemectl cluster remove %s`), or give %s another address", cluster.ErrMembership, address, identity.NameOf(s.ID), identity.NameOf(s.ID), identity.NameOf(id))
@@ -255,7 +286,8 @@ func (n *Node) addServer(ctx context.Context, id, address string) (index uint64,
 		add = n.raft.AddVoter
 	}
 	n.contact.resumed(id)
-	index, err = n.reconfigure(ctx, func() raft.IndexFuture { return add(raft.ServerID(id), raft.ServerAddress(address), 0, timeLeft(ctx)) })
+	req.Action, req.NodeID, req.ClusterAddr = transport.ActionJoin, id, address
+	index, err = n.reconfigure(ctx, req, func() raft.IndexFuture { return add(raft.ServerID(id), raft.ServerAddress(address), 0, timeLeft(ctx)) })
 	if err == nil {
 		n.log.Info("node joined", "node", identity.NameOf(id), "address", address, "voter", member && known.Suffrage == raft.Voter)
 	}
@@ -289,7 +321,7 @@ func (n *Node) admit(ctx context.Context, req MemberRequest) (MemberResponse, er
 	if format := n.formatFloor(); !req.Force && understands < format {
 		return MemberResponse{}, fmt.Errorf("%w: the node at %s understands command format %d, this cluster writes %d: start it with a newer version", cluster.ErrMembership, req.ClusterAddr, understands, format)
 	}
-	index, changed, err := n.addServer(ctx, id, req.ClusterAddr)
+	index, changed, err := n.addServer(ctx, req, id, req.ClusterAddr)
 	return MemberResponse{NodeID: req.NodeID, Index: index, Changed: changed, Detail: "the leader makes it a voter when it has been healthy for a while, unless it is a read replica"}, err
 }
 

@@ -188,7 +188,7 @@ func (n *Node) succeed(ctx context.Context, newcomer transport.JoinRequest) erro
 		if err := quorumGuard(without(n.memberStates(), string(s.ID)), "replacing "+newcomer.NodeID+", whose data is gone,", false); err != nil {
 			return fmt.Errorf("%w: %w", transport.ErrRefused, err)
 		}
-		index, err := n.reconfigure(ctx, func() raft.IndexFuture { return n.raft.RemoveServer(s.ID, 0, timeLeft(ctx)) })
+		index, err := n.reconfigure(ctx, MemberRequest{Action: transport.ActionRemove, NodeID: newcomer.NodeID}, func() raft.IndexFuture { return n.raft.RemoveServer(s.ID, 0, timeLeft(ctx)) })
 		if err != nil {
 			return err
 		}

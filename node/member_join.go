@@ -269,7 +269,7 @@ func (n *Node) correctOwnAddress() error {
 		return err
 	}
 	defer unlock()
-	_, _, err = n.addServer(ctx, n.member, n.address)
+	_, _, err = n.addServer(ctx, MemberRequest{}, n.member, n.address)
 	return err
 }
 

@@ -50,7 +50,7 @@ func (n *Node) promote(ctx context.Context, req MemberRequest) (MemberResponse, 
 	if err := n.mayBePromoted(ctx, server); err != nil && !req.Force {
 		return MemberResponse{}, fmt.Errorf("%w: %s cannot become a voter: %s", cluster.ErrMembership, req.NodeID, err.Error())
 	}
-	index, err := n.reconfigure(ctx, func() raft.IndexFuture { return n.raft.AddVoter(server.ID, server.Address, 0, timeLeft(ctx)) })
+	index, err := n.reconfigure(ctx, req, func() raft.IndexFuture { return n.raft.AddVoter(server.ID, server.Address, 0, timeLeft(ctx)) })
 	if err == nil {
 		delete(n.changes.untold, server.ID)
 	}
@@ -102,7 +102,7 @@ func (n *Node) demote(ctx context.Context, req MemberRequest) (MemberResponse, e
 	}
 	response := MemberResponse{NodeID: req.NodeID, Changed: server.Suffrage == raft.Voter}
 	if response.Changed {
-		response.Index, err = n.reconfigure(ctx, func() raft.IndexFuture { return n.raft.DemoteVoter(server.ID, 0, timeLeft(ctx)) })
+		response.Index, err = n.reconfigure(ctx, req, func() raft.IndexFuture { return n.raft.DemoteVoter(server.ID, 0, timeLeft(ctx)) })
 	} else {
 		response.Index, err = n.commitEmpty(ctx) // proves that this configuration is the newest
 	}
@@ -188,7 +188,7 @@ func (r steadyRaft) AddVoter(id raft.ServerID, _ raft.ServerAddress, _ uint64, _
 		if says.NonVoter {
 			return 0, fmt.Errorf("%s stays a non-voter: it has just been demoted, or started as a read replica", identity.NameOf(id))
 		}
-		return r.n.reconfigure(ctx, func() raft.IndexFuture { return r.Raft.AddVoter(id, s.Address, 0, timeLeft(ctx)) })
+		return r.n.reconfigure(ctx, MemberRequest{Action: transport.ActionPromote, NodeID: string(id)}, func() raft.IndexFuture { return r.Raft.AddVoter(id, s.Address, 0, timeLeft(ctx)) })
 	})
 }
 
@@ -201,7 +201,7 @@ func (r steadyRaft) DemoteVoter(id raft.ServerID, _ uint64, _ time.Duration) raf
 		if err := quorumGuard(voting(r.n.memberStates(), string(id), false), "demoting "+identity.NameOf(id), false); err != nil {
 			return 0, err
 		}
-		return r.n.reconfigure(ctx, func() raft.IndexFuture { return r.Raft.DemoteVoter(id, 0, timeLeft(ctx)) })
+		return r.n.reconfigure(ctx, MemberRequest{Action: transport.ActionDemote, NodeID: string(id)}, func() raft.IndexFuture { return r.Raft.DemoteVoter(id, 0, timeLeft(ctx)) })
 	})
 }
 

@@ -31,7 +31,7 @@ func (n *Node) removeMember(ctx context.Context, id raft.ServerID, req MemberReq
 	if err := n.sparesItself(req); err != nil {
 		return MemberResponse{}, err
 	}
-	index, err := n.reconfigure(ctx, func() raft.IndexFuture { return n.raft.RemoveServer(id, 0, timeLeft(ctx)) })
+	index, err := n.reconfigure(ctx, req, func() raft.IndexFuture { return n.raft.RemoveServer(id, 0, timeLeft(ctx)) })
 	if err == nil {
 		delete(n.changes.untold, id)
 	}

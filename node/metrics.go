@@ -80,6 +80,10 @@ var (
 		"Assertions stored on this node, whatever their lifecycle stage.", nil, nil)
 	descPending = prometheus.NewDesc("stemedb_quarantine_pending",
 		"Claims that the content defence quarantined and nobody has reviewed, as this node has applied it.", nil, nil)
+	descActsWaiting = prometheus.NewDesc("stemedb_acts_waiting",
+		"Administrative acts that this node keeps until the log can take them, which needs a leader and command format 5.", nil, nil)
+	descActsLost = prometheus.NewDesc("stemedb_acts_lost_total",
+		"Administrative acts that neither the log nor this node could keep.", nil, nil)
 	descNodes = prometheus.NewDesc("stemedb_cluster_nodes",
 		"Nodes that this node's gossip knows, by state; itself included.", []string{"state"}, nil)
 	descIsLeader = prometheus.NewDesc("stemedb_cluster_is_leader",
@@ -118,7 +122,7 @@ var (
 
 // Describe implements prometheus.Collector for what is read at scrape time.
 func (n *Node) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{descAssertions, descPending, descNodes, descIsLeader, descApplied, descCommit, descTerm, descFormat,
+	for _, d := range []*prometheus.Desc{descAssertions, descPending, descActsWaiting, descActsLost, descNodes, descIsLeader, descApplied, descCommit, descTerm, descFormat,
 		descVoters, descVotersAlive, descDigestAgrees, descDiskFree, descDiskSize, descDiskLow, descDiskWritesRefused, descDiskMinFree, descDiskUnavailable, descDiskWaiting, descAside,
 		descClockAhead, descClockFar, descPurgePending} {
 		ch <- d
@@ -130,6 +134,9 @@ func (n *Node) Describe(ch chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (n *Node) Collect(ch chan<- prometheus.Metric) {
+	waiting, lost := n.acts.Counts()
+	ch <- prometheus.MustNewConstMetric(descActsWaiting, prometheus.GaugeValue, float64(waiting))
+	ch <- prometheus.MustNewConstMetric(descActsLost, prometheus.CounterValue, float64(lost))
 	gauge := func(d *prometheus.Desc, v float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/tracing"
+	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
@@ -76,6 +77,7 @@ type Node struct {
 	began          beginning
 	memories       memories
 	signOuts       signOuts
+	acts           *acts.Recorder
 	processes      processes
 	addresses      addresses
 	changes        memberChanges
@@ -187,7 +189,7 @@ func (n *Node) open() (err error) {
 	if n.key, err = signingKey(cfg); err != nil {
 		return err
 	}
-	if err := n.loadSignOuts(); err != nil {
+	if err := errors.Join(n.loadSignOuts(), n.openActs()); err != nil {
 		return err
 	}
 	n.disk = n.watchDisk()
@@ -355,6 +357,7 @@ func (n *Node) run() {
 	n.loops.Go(n.keepHistory)
 	n.loops.Go(n.registerKey)
 	n.loops.Go(n.keepPublishingSignOuts)
+	n.loops.Go(n.keepPublishingActs)
 	n.loops.Go(func() { jobs.KeepTrust(n.ctx, jobHost{n}, n.cfg.TrustInterval, n.log) })
 	n.loops.Go(func() { jobs.KeepTruth(n.ctx, jobHost{n}, n.cfg.TruthInterval, n.log) })
 	n.transport.Serve(rpcHandler{n})

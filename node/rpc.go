@@ -131,7 +131,7 @@ func (h rpcHandler) Join(ctx context.Context, req transport.JoinRequest) (transp
 	if err := n.succeed(ctx, req); err != nil {
 		return transport.JoinResponse{}, err
 	}
-	index, _, err := n.addServer(ctx, req.Of(), req.ClusterAddr)
+	index, _, err := n.addServer(ctx, MemberRequest{}, req.Of(), req.ClusterAddr)
 	switch {
 	case errors.Is(err, cluster.ErrNoLeader):
 		return transport.JoinResponse{}, n.notLeader()

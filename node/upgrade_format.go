@@ -10,10 +10,12 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/sync/gossip"
+	"github.com/stemedb/stemedb/transport"
 )
 
 // foundersPatience is how long the first leader of a new cluster waits until it
@@ -100,13 +102,13 @@ func (n *Node) raiseDueFormat() error {
 	}
 	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.WriteTimeout)
 	defer cancel()
-	_, err := n.raiseFormat(ctx)
+	_, err := n.raiseFormat(ctx, MemberRequest{Action: transport.ActionRaiseFormat})
 	return err
 }
 
 // raiseFormat makes the cluster write the highest command format that every member
 // understands.
-func (n *Node) raiseFormat(ctx context.Context) (MemberResponse, error) {
+func (n *Node) raiseFormat(ctx context.Context, req MemberRequest) (MemberResponse, error) {
 	unlock, err := n.lockMembers(ctx)
 	if err != nil {
 		return MemberResponse{}, err
@@ -116,7 +118,13 @@ func (n *Node) raiseFormat(ctx context.Context) (MemberResponse, error) {
 	response, to := MemberResponse{NodeID: n.id, Index: n.fsm.AppliedIndex()}, commonFormat(servers, members)
 	switch {
 	case to > n.fsm.Format():
-		applied, err := n.writeFormat(ctx, to)
+		what := memberAct(req)
+		what.Detail = fmt.Sprintf("from %d to %d", n.fsm.Format(), to)
+		act, err := n.acts.Complete(callerOf(req), what)
+		if err != nil {
+			return response, err
+		}
+		applied, err := n.writeFormat(ctx, to, act)
 		if err != nil {
 			return response, err
 		}
@@ -132,8 +140,12 @@ func (n *Node) raiseFormat(ctx context.Context) (MemberResponse, error) {
 	return response, nil
 }
 
-func (n *Node) writeFormat(ctx context.Context, to uint16) (*fsm.Response, error) {
+// writeFormat raises the format together with the act that says so, if there is one and that format can hold it.
+func (n *Node) writeFormat(ctx context.Context, to uint16, act *assertion.Act) (*fsm.Response, error) {
 	n.proposedFormat.Store(max(n.proposedFormat.Load(), uint32(to))) // it may be in the log even if this fails
+	if act != nil && to >= assertion.ActFormat {
+		return n.propose(ctx, fsm.EncodeFormatWithAct(n.unixNow(), to, act))
+	}
 	return n.propose(ctx, fsm.EncodeFormat(n.unixNow(), to))
 }
 

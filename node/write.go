@@ -16,12 +16,18 @@ import (
 
 // Write makes entries durable on a quorum and returns their outcomes. They must
 // be normalised, validated and, where they are signed, verified. Entries of one
-// call may end in several commands: each has its own outcome.
+// call may end in several commands: each has its own outcome. Administrative
+// entries are recorded as acts of the caller.
 //
 // Errors: ErrNoLeader, ErrOverloaded, ErrStopping, ErrRemoved, ErrDiverged, ErrDisk, ErrDiskSpace,
 // ErrFormat (nothing was proposed),
 // ErrOutcomeUnknown (some entries may have taken effect; repeat the call).
 func (n *Node) Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
+	return n.acts.Write(ctx, caller, entries)
+}
+
+// write is Write for entries that have their acts already.
+func (n *Node) write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
 	if erased := n.fsm.Barred(entries); len(erased) > 0 {
 		return n.writeUnerased(ctx, caller, entries, erased)
 	}

@@ -20,7 +20,7 @@ func (n *Node) writeUnerased(
 	}
 	written.Index = n.fsm.AppliedIndex()
 	if len(rest) > 0 {
-		if written, err = n.Write(ctx, caller, rest...); err != nil {
+		if written, err = n.write(ctx, caller, rest...); err != nil {
 			return written, err
 		}
 	}

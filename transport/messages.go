@@ -233,6 +233,8 @@ type MemberRequest struct {
 	Force       bool   `cbor:"5,keyasint,omitempty"` // skip the guards
 	RequestID   string `cbor:"6,keyasint,omitempty"` // names the request in logs
 	Index       uint64 `cbor:"7,keyasint,omitempty"` // of the log entry that a hold or release follows
+	// By is who asks for a change. If it is zero, the leader acts by itself.
+	By assertion.Actor `cbor:"8,keyasint,omitzero"`
 }
 
 // MemberResponse is what became of a MemberRequest.
@@ -246,6 +248,8 @@ type MemberResponse struct {
 	Detail    string       `cbor:"5,keyasint,omitempty"`
 	Autopilot *Autopilot   `cbor:"6,keyasint,omitempty"`
 	Purge     *PurgeReport `cbor:"7,keyasint,omitempty"`
+	// Recorded says that the log has the act of the change. Otherwise the node that asked records it.
+	Recorded bool `cbor:"8,keyasint,omitempty"`
 }
 
 // PurgeReport says how far a node has removed erased content from its files.

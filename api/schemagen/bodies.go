@@ -7,6 +7,8 @@ import "github.com/stemedb/stemedb/api/v1"
 // bodies returns a value of each exported struct of api/v1.
 func bodies() []any {
 	return []any{
+		v1.ActsResponse{},
+		v1.Act{},
 		v1.AdmissionStatus{},
 		v1.AliasesResponse{},
 		v1.Alias{},

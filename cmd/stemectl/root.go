@@ -82,7 +82,7 @@ Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by 
 		mcpCommand(a), trustCommand(a), endorseCommand(a), goldCommand(a), admissionCommand(a), breakersCommand(a), workCommand())
 	cli.AddGroup(root, "Back up, export and verify", backupCommand(a), restoreCommand(a), exportCommand(a), verifyCommand(a), verifyLogCommand(a), verifyReceiptCommand(a))
 	cli.AddGroup(root, "Operate the cluster",
-		clusterCommand(a), healthCommand(a), readyCommand(a), liveCommand(a), metricsCommand(a), logLevelCommand(a), debugCommand(a))
+		clusterCommand(a), auditCommand(a), healthCommand(a), readyCommand(a), liveCommand(a), metricsCommand(a), logLevelCommand(a), debugCommand(a))
 	cli.AddGroup(root, "Other commands", openapiCommand(a), cli.VersionCommand("stemectl"))
 	return root
 }

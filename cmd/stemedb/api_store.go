@@ -69,7 +69,7 @@ func (s store) Cluster(context.Context) v1.Cluster {
 
 // ChangeMembers implements api.Store.
 func (s store) ChangeMembers(ctx context.Context, caller cluster.Caller, action string, c v1.ClusterChange) (v1.ClusterChanged, error) {
-	r, err := s.Node.ChangeMembers(ctx, node.MemberRequest{Action: action, NodeID: c.Node, ClusterAddr: c.ClusterAddr, Force: c.Force, RequestID: caller.RequestID})
+	r, err := s.Node.ChangeMembers(ctx, node.MemberRequest{Action: action, NodeID: c.Node, ClusterAddr: c.ClusterAddr, Force: c.Force, RequestID: caller.RequestID, By: caller.By})
 	if err != nil {
 		return v1.ClusterChanged{}, err
 	}

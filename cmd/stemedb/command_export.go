@@ -54,7 +54,7 @@ func exportStopped(config recovery.Config, path string, unsound func(*export.Uns
 	if err != nil {
 		return nil, err
 	}
-	err = recovery.Read(config, func(v *index.View) error {
+	err = recovery.Export(config, func(v *index.View) error {
 		trailer, err = query.Export(v, file, query.ExportRequest{Version: config.Version, Unsound: unsound})
 		return err
 	})

@@ -112,12 +112,24 @@ func (p *process) serve(ctx context.Context) error {
 	if err := p.openBackups(); err != nil {
 		return &exitcode.Error{Code: exitUsage, Err: err}
 	}
+	auditLines, err := p.openAuditLines(registry)
+	if err != nil {
+		return &exitcode.Error{Code: exitUsage, Err: err}
+	}
+	if auditLines != nil {
+		defer func() {
+			if err := auditLines.Close(); err != nil {
+				p.log.Error("audited reads may be missing from their file", "error", err)
+			}
+		}()
+	}
 	counted, used, shared := newLimits(p.settings)
 	server, err := api.New(api.Config{
 		Version: version.Number(), AcceptV1: p.settings.AcceptV1, Logger: p.log, LogLevel: p.settings.LogLevel,
 		Auth:          api.AuthConfig{Enabled: p.settings.AuthEnabled, OpenDocs: p.settings.AuthOpenDocs, OpenMetrics: p.settings.AuthOpenMetrics},
 		AccessLogSkip: p.settings.AccessLogSkip(),
 		Inspector:     inspector,
+		AuditLines:    auditLines,
 		Settings:      p.shown,
 		Limits:        counted,
 		LastUsed:      used,

@@ -90,6 +90,7 @@ func (c *Console) routes() map[string]http.Handler {
 		"GET /console/source/{hash}":     c.page(sourcePage),
 		"GET /console/agent/{hash}":      c.page(agentPage),
 		"GET /console/cluster":           c.page(c.clusterPage),
+		"GET /console/audit":             c.page(auditPage),
 		"GET /console/runbook/{name}":    c.page(runbookPage),
 		"GET /console/state":             c.page(statePage),
 		"GET /console/key":               c.page(keyPage),

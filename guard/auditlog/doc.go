@@ -5,4 +5,6 @@
 // content of an entry. Recording never waits: an entry that cannot be queued is dropped and
 // counted. The newest entries may be lost with the process, and no guarantee of the cluster depends
 // on them.
+//
+// Lines hands the same entries to a log collector, on the same terms. No erasure reaches that copy.
 package auditlog

@@ -1,6 +1,10 @@
 package auth
 
-import "github.com/stemedb/stemedb/assertion"
+import (
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+)
 
 // Actor names who does an administrator's act, in the records of it: the API key of the request,
 // or "operator" on a cluster that requires none.
@@ -9,6 +13,18 @@ func Actor(key *assertion.APIKey) string {
 		return key.ID
 	}
 	return "operator"
+}
+
+// ActorOf is Actor as administrative acts record it.
+func ActorOf(key *assertion.APIKey) assertion.Actor {
+	switch id := Actor(key); {
+	case key == nil:
+		return assertion.Actor{Type: assertion.ActorOperator, ID: id}
+	case strings.Contains(id, "@"): // no API key's id does
+		return assertion.Actor{Type: assertion.ActorPerson, ID: id, Name: key.Name}
+	default:
+		return assertion.Actor{Type: assertion.ActorAPIKey, ID: id, Name: key.Name}
+	}
 }
 
 // Scope returns what the subjects of a request's API key begin with. "" allows all of them.

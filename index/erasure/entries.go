@@ -57,6 +57,12 @@ func (p *Planner) fieldsOf(view View, entry assertion.Entry) (fields uint64, err
 		if e.File != "" && e.File != assertion.ErasedText && slices.Contains(p.request.Sources, e.Source) {
 			fields = 1
 		}
+	case *assertion.Act:
+		for field, subject := range map[uint64]string{assertion.FieldActSubject: e.Subject, assertion.FieldActCanonical: e.Canonical} {
+			if subject != "" && subject != assertion.ErasedText && p.names.cover(subject) {
+				fields |= field
+			}
+		}
 	case *assertion.Label:
 		fields, err = p.valueFields(view, statement{e.Subject, e.Predicate, e.Object})
 	case *assertion.Settlement:

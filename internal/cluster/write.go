@@ -19,6 +19,15 @@ type Caller struct {
 	// TraceParent is the W3C traceparent of a forwarded write, with its first caller;
 	// empty if nobody traces it.
 	TraceParent string `cbor:"4,keyasint,omitempty"`
+
+	// The rest is for the acts of administrative entries, and stays on the node that takes the write.
+
+	// By is who asks. If it is zero, the node itself does.
+	By assertion.Actor `cbor:"-"`
+	// Act, if not nil, is the act that the write as a whole is. It is stored with the first entry that is.
+	Act *assertion.Act `cbor:"-"`
+	// Routine says that the entries only follow from an ordinary write, and are no acts.
+	Routine bool `cbor:"-"`
 }
 
 // WriteResult is what became of the entries of one write.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
@@ -88,7 +89,22 @@ func OfLog(logs raft.LogStore, state *index.View, after, term uint64) (*Content,
 			return nil, fmt.Errorf("%w: entry %d is of term %d here, and of term %d in the backup before: that one is of another history; take a full backup", cluster.ErrLogGap, after, head.PreviousTerm, term)
 		}
 	}
+	if after != 0 && onlyBackups(logs, after+1, head.Index) {
+		return nil, fmt.Errorf("%w: since log index %d, with which the backup before ends, only backups were recorded", cluster.ErrLogUnchanged, after)
+	}
 	return &Content{Head: head, write: func(w io.Writer) error { return writeEntries(w, logs, head.FirstIndex, head.Index) }}, nil
+}
+
+// onlyBackups reports whether some entries hold nothing but the acts of backups. Otherwise each
+// backup of an idle cluster would be the reason for the next.
+func onlyBackups(logs raft.LogStore, from, to uint64) bool {
+	for at := from; at <= to; at++ {
+		var entry raft.Log
+		if logs.GetLog(at, &entry) != nil || entry.Type != raft.LogCommand || !fsm.OnlyRecordsBackups(entry.Data) {
+			return false
+		}
+	}
+	return true
 }
 
 // termAt is the term of an applied entry. The state knows it if the log begins right after
@@ -145,7 +161,8 @@ func (c *Content) Close() error {
 // Backup takes a backup of the node of a data directory that no server uses, into a store,
 // and returns where it is. It holds every entry in the node's log, also those that may not
 // have been committed: the node cannot know. With logOnly it holds the log after the last
-// backup in that store. The data directory stays as it is but for what opening it does.
+// backup in that store. The data directory stays as it is but for what opening it does,
+// and the act that waits there for the log.
 //
 // Errors: datadir.ErrInUse while a server uses the directory; ErrLogGap, ErrLogUnchanged.
 func Backup(ctx context.Context, cfg Config, store backup.Store, logOnly bool) (path string, m *backup.Metadata, err error) {
@@ -175,7 +192,9 @@ func Backup(ctx context.Context, cfg Config, store backup.Store, logOnly bool) (
 		return "", nil, err
 	}
 	defer func() { err = errors.Join(err, sink.Close()) }()
-	m, err = content.WriteTo(ctx, sink, backup.Options{})
+	if m, err = content.WriteTo(ctx, sink, backup.Options{}); err == nil {
+		data.leave(assertion.Act{Topic: assertion.ActBackup, Action: string(m.Kind), Detail: fmt.Sprintf("at log index %d, of the stopped node", m.Index)})
+	}
 	return sink.Path(), m, err
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/raftlog"
@@ -66,7 +67,10 @@ func Recover(cfg Config, really bool) (r Report, err error) {
 	if err := r.inspect(data); err != nil || !really {
 		return r, err
 	}
-	return r, r.makeNew(data)
+	if err = r.makeNew(data); err == nil {
+		data.leave(assertion.Act{Topic: assertion.ActCluster, Action: "recover", Target: r.NewClusterID, Detail: fmt.Sprintf("from cluster %s at log index %d", r.ClusterID, r.Applied)})
+	}
+	return r, err
 }
 
 // inspect reads what the directory holds.

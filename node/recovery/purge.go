@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/identity"
@@ -84,7 +85,7 @@ func Purge(ctx context.Context, cfg Config, r PurgeRequest) error {
 	if r.Derived != nil {
 		err = errors.Join(err, r.Derived(ctx, cfg.DataDir, r.Erasures))
 	}
-	if err = errors.Join(err, PurgeSetAside(ctx, cfg, r), unreadable(&cfg)); err == nil {
+	if err = errors.Join(err, acts.Purge(cfg.DataDir, r.Erasures), PurgeSetAside(ctx, cfg, r), unreadable(&cfg)); err == nil {
 		err = datadir.WriteFile(marker, []byte(version))
 	}
 	return errors.Join(err, lock.Close())

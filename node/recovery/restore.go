@@ -16,6 +16,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/identity"
@@ -189,6 +190,10 @@ func (p *place) build(ctx context.Context, cfg *Config, plan []backup.Found, r R
 		return fmt.Errorf("rename the cluster: %w", err)
 	}
 	if err := found(&staged, state, at.Term, member, r.mark(cfg, plan)); err != nil {
+		return err
+	}
+	act := assertion.Act{Topic: assertion.ActRestore, Action: "new_cluster", Target: who.ClusterID, Detail: fmt.Sprintf("from a backup of cluster %s at log index %d", out.From, out.Index)}
+	if err := acts.Leave(staged.DataDir, who.NodeID, act); err != nil {
 		return err
 	}
 	_, err = identity.Create(staged.DataDir, who)

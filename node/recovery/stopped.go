@@ -8,9 +8,11 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/identity"
@@ -107,7 +109,14 @@ func (s *stopped) withLog() (*fork, error) {
 // has another history than the state, it is the state alone.
 //
 // Errors: datadir.ErrInUse while a server uses the directory.
-func Read(cfg Config, read func(*index.View) error) (err error) {
+func Read(cfg Config, read func(*index.View) error) error { return readAs(cfg, nil, read) }
+
+// Export is Read for an export, which the node records as an act when it runs again.
+func Export(cfg Config, write func(*index.View) error) error {
+	return readAs(cfg, &assertion.Act{Topic: assertion.ActExport, Action: "create", Detail: "of the stopped node"}, write)
+}
+
+func readAs(cfg Config, act *assertion.Act, read func(*index.View) error) (err error) {
 	data, err := open(cfg)
 	if err != nil {
 		return err
@@ -126,7 +135,18 @@ func Read(cfg Config, read func(*index.View) error) (err error) {
 	if err != nil {
 		return err
 	}
-	return errors.Join(read(view), view.Close())
+	if err = errors.Join(read(view), view.Close()); err == nil && act != nil {
+		data.leave(*act)
+	}
+	return err
+}
+
+// leave records an act for the node's next start. Data must be rescued even from a full disk, so
+// failing to do so is only reported.
+func (s *stopped) leave(act assertion.Act) {
+	if err := acts.Leave(s.DataDir, s.who.Get().NodeID, act); err != nil {
+		s.Logger.Error("this command was not recorded as an administrative act", "kind", act.Topic, "error", err)
+	}
 }
 
 // forkName is one that the FSM removes when it opens its folder, should the

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/raftlog"
@@ -102,7 +103,7 @@ func Interrupted(dir string) bool {
 // restoredNames are what a restore puts into a data directory, the identity last. Of
 // the logs it is one.
 func restoredNames() []string {
-	return slices.Concat([]string{datadir.StateFolder}, raftlog.Files(), []string{identity.FileName})
+	return slices.Concat([]string{datadir.StateFolder, acts.FileName}, raftlog.Files(), []string{identity.FileName})
 }
 
 // abandon removes what was built.

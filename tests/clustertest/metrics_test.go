@@ -36,10 +36,13 @@ const maxConnections = 24
 // constants are the metrics of the program that may stay what they are in the test
 // below, and why.
 var constants = map[string]string{
-	"stemedb_build_info":      "one build",
-	"stemedb_disk_size_bytes": "one file system",
-	"stemedb_command_format":  "every node understands the same from the start",
-	"stemedb_purge_pending":   "nothing is erased; TestErasureWithinReplacedData moves it",
+	"stemedb_acts_waiting":              "TestActsWaitForAQuorum moves it",
+	"stemedb_acts_lost_total":           "it takes ten thousand acts without a leader",
+	"stemedb_audit_lines_dropped_total": "it takes an audit-file that fails; package auditlog tests that",
+	"stemedb_build_info":                "one build",
+	"stemedb_disk_size_bytes":           "one file system",
+	"stemedb_command_format":            "every node understands the same from the start",
+	"stemedb_purge_pending":             "nothing is erased; TestErasureWithinReplacedData moves it",
 
 	"stemedb_backup_interval_seconds":               "a setting",
 	"stemedb_backup_last_success_timestamp_seconds": "one backup is taken, which may be before the first scrape; TestScheduledBackups moves it",

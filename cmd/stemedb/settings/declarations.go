@@ -109,6 +109,8 @@ func securitySettings() []Setting {
 			Help: "Accepts legacy signatures, which do not cover the object (docs/reference/signing.md)."},
 		{Name: "audit-enabled", Default: "true", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AuditEnabled }),
 			Help: "Records reads that carry an API key or X-Agent-Id."},
+		{Name: "audit-file", Kind: Path, set: text(func(s *Server) *string { return &s.AuditFile }),
+			Help: "File to which audited reads are also appended as JSON lines, or - for standard output. Erasures do not reach it."},
 		{Name: "audit-max-entries", Default: "100000", Kind: Number,
 			set: func(s *Server, v string) (err error) {
 				s.AuditMaxEntries, err = strconv.Atoi(v)

@@ -59,6 +59,7 @@ type Server struct {
 	RootAPIKey      string
 	RootAPIKeyFile  string
 	AuditEnabled    bool
+	AuditFile       string
 	// Defense is complete.
 	Defense             defense.Config
 	DefensePatternsFile string

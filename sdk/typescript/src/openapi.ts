@@ -409,6 +409,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/audit/acts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Who did what to the cluster
+         * @description The administrative acts in the replicated log, newest first. With a filter, a page may be short or empty although more follows. With authentication on: the role auditor or admin.
+         */
+        get: operations["auditActs"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/audit/queries": {
         parameters: {
             query?: never;
@@ -1813,6 +1833,82 @@ export interface paths {
 export type webhooks = Record<string, never>;
 export interface components {
     schemas: {
+        /** @description An administrative act in the replicated log. */
+        Act: {
+            /** @description What was done, such as `create` or `revoke`. */
+            action: string;
+            /** @description When it was done, in Unix seconds by the clock of the node. */
+            at: number;
+            by: components["schemas"]["ActorContent"];
+            /** @description The name that an alias joins the subject with. */
+            canonical?: string;
+            /** @description Its place in the log. */
+            commit: components["schemas"]["Commit"];
+            /** @description More, for people. */
+            detail?: string;
+            /** @description Random. The log stores one act for each id. */
+            id: string;
+            /** @description What it is about, such as `api_key`, `member`, `decision` or `backup`. */
+            kind: string;
+            /** @description The node that recorded it. */
+            node: string;
+            /** @description The predicate that it concerns. */
+            predicate?: string;
+            /** @description Finds the request in the access log. */
+            request_id?: string;
+            /** @description Set if the act was copied from a backup into the running cluster. It names the API key that did so, on whose word the act rests. */
+            restored_by?: string;
+            /** @description The subject that it concerns, or a prefix of subjects that ends in `*`. */
+            subject?: string;
+            /** @description The id, hash or node name of what was acted on. */
+            target?: string;
+        };
+        /** @description Records who did something administrative, and when. It names what was acted on, and holds no values, reasons or secrets. */
+        ActContent: {
+            /** @description What was done, such as `create` or `revoke`. */
+            action: string;
+            /** @description When it was done, in Unix seconds by the clock of the node. */
+            at: number;
+            by: components["schemas"]["ActorContent"];
+            /** @description The name that an alias joins the subject with. */
+            canonical?: string;
+            /** @description More, for people. */
+            detail?: string;
+            /** @description Random. The log stores one act for each id. */
+            id: string;
+            /** @description What it is about, such as `api_key`, `member`, `decision` or `backup`. */
+            kind: string;
+            /** @description The node that recorded it. */
+            node: string;
+            /** @description The predicate that it concerns. */
+            predicate?: string;
+            /** @description Finds the request in the access log. */
+            request_id?: string;
+            /** @description The subject that it concerns, or a prefix of subjects that ends in `*`. */
+            subject?: string;
+            /** @description The id, hash or node name of what was acted on. */
+            target?: string;
+        };
+        /** @description Who did an administrative act. */
+        ActorContent: {
+            /** @description The id of the API key, the person's address, the name of the node, or `operator`. */
+            id: string;
+            /** @description What the API key or the person was called at the time, or the operator's account on the machine. */
+            name?: string;
+            /** @description `api_key`, `person` for somebody who signed in through OpenID Connect, `node` for what the cluster does by itself, or `operator` for a command on a stopped node's data or a request to a cluster without API keys. */
+            type: string;
+        };
+        /** @description A page of administrative acts. */
+        ActsResponse: {
+            /** @description In the order of the log, newest first. */
+            acts: components["schemas"]["Act"][];
+            /** @description The log index of the state that was read. */
+            index: number;
+            /** @description Continues the list. It is absent on the last page. */
+            next_cursor?: string;
+            /** @description The acts that the answering node keeps until the log can take them, which needs a leader and command format 5. The first page has all that match, newest first. */
+            waiting?: components["schemas"]["ActContent"][];
+        };
         /** @description Answers GET /v1/admission/status: what an agent may do. */
         AdmissionStatus: {
             agent_id: components["schemas"]["AgentID"];
@@ -5852,6 +5948,61 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["AssertionDetail"];
+                };
+            };
+        };
+    };
+    auditActs: {
+        parameters: {
+            query?: {
+                /**
+                 * @description Only acts of the API key, person or node with this id or name.
+                 * @example root
+                 */
+                by?: string;
+                /**
+                 * @description Only acts of this kind.
+                 * @example api_key
+                 */
+                kind?: "api_key" | "signing_key" | "member" | "leadership" | "cluster" | "node" | "predicate" | "source" | "alias" | "label" | "seeds" | "decision" | "review" | "overruling" | "breaker" | "export" | "backup" | "restore" | "erasure";
+                /** @description Only acts on this subject, predicate, id, hash or node, or on those with this prefix if it ends in `*`. */
+                subject?: string;
+                /** @description Only acts from this time on: Unix seconds, RFC 3339, or a date in UTC. */
+                since?: string;
+                /** @description Only acts up to this time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                until?: string;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
+                 * @example 100
+                 */
+                limit?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The acts. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ActsResponse"];
                 };
             };
         };

@@ -81,6 +81,7 @@ func Expected() map[string]auth.Access {
 		"POST /v1/predicates": auth.Describe,
 
 		"GET /v1/log/records":      auth.Audit,
+		"GET /v1/audit/acts":       auth.Audit,
 		"GET /v1/audit/queries":    auth.Audit,
 		"GET /v1/audit/query/{id}": auth.Audit,
 		"GET /v1/erasures":         auth.Audit,

@@ -2,6 +2,13 @@
 
 from typing import Any, Literal, NotRequired, TypeAlias, TypedDict
 
+
+class ActorContent(TypedDict):
+    type: str
+    id: str
+    name: NotRequired[str]
+
+
 AgentID: TypeAlias = str
 
 
@@ -969,6 +976,45 @@ class WorkDemand(TypedDict):
     bits: int
     window_seconds: int
     time: NotRequired[int]
+
+
+class Act(TypedDict):
+    id: str
+    at: int
+    by: ActorContent
+    node: str
+    kind: str
+    action: str
+    subject: NotRequired[str]
+    canonical: NotRequired[str]
+    predicate: NotRequired[str]
+    target: NotRequired[str]
+    detail: NotRequired[str]
+    request_id: NotRequired[str]
+    commit: Commit
+    restored_by: NotRequired[str]
+
+
+class ActContent(TypedDict):
+    id: str
+    at: int
+    by: ActorContent
+    node: str
+    kind: str
+    action: str
+    subject: NotRequired[str]
+    canonical: NotRequired[str]
+    predicate: NotRequired[str]
+    target: NotRequired[str]
+    detail: NotRequired[str]
+    request_id: NotRequired[str]
+
+
+class ActsResponse(TypedDict):
+    acts: list[Act]
+    waiting: NotRequired[list[ActContent]]
+    next_cursor: NotRequired[str]
+    index: int
 
 
 class AdmissionStatus(TypedDict):

@@ -35,6 +35,7 @@ async function pagesOf(site: Site): Promise<[path: string, text: string][]> {
     [`/console/source/${sourceHash("Sonar run")}`, "Too shallow at low tide"],
     [`/console/agent/${(await site.agent("Ben Pilot")).agentId}`, "Ben Pilot"],
     ["/console/cluster", "leader"],
+    ["/console/audit?kind=decision", "Settled a question"],
     ["/console/runbook/backup", "backup"],
     ["/console/state", "Sign and state"],
     ["/console/import", "Import"],

@@ -1,0 +1,96 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+func auditCommand(a *app) *cobra.Command {
+	var f readFlags
+	var q client.ActsQuery
+	cmd := &cobra.Command{
+		Use: "audit", Short: "List who did what to the cluster, and when", SuggestFor: []string{"acts"},
+		Long: `List the administrative acts in the replicated log, newest first. It needs the role auditor or admin.
+
+The kinds are ` + kindsOfActs() + `.
+
+Acts that the log cannot take yet wait on the node that recorded them, and only that node lists
+them. Without a leader, add --consistency local.`,
+		Example: "  stemectl audit\n  stemectl audit --kind api_key --since 2026-01-01\n  stemectl audit --by alice --subject 'sales/*'",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			q.Consistency = f.consistency()
+			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ActsResponse, error) { return c.Acts(ctx, q) }, actTable)
+		},
+	}
+	f.add(cmd)
+	flags := cmd.Flags()
+	flags.StringVar(&q.By, "by", "", "only acts of the API key, person or node with this id or name")
+	flags.StringVar(&q.Kind, "kind", "", "only acts of this kind, such as api_key, member or backup")
+	flags.StringVar(&q.Subject, "subject", "", "only acts on this subject, predicate, id, hash or node; a trailing * makes it a prefix")
+	flags.StringVar(&q.Since, "since", "", "only acts from this time on: a date, RFC 3339 or Unix seconds")
+	flags.StringVar(&q.Until, "until", "", "only acts up to this time; a date includes that day")
+	flags.IntVar(&q.Limit, "limit", 0, "maximum number of entries (1 to 1000)")
+	flags.StringVar(&q.Cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	return cmd
+}
+
+// kindsOfActs lists the kinds in lines that fit a terminal.
+func kindsOfActs() string {
+	var lines []string
+	for kinds := range slices.Chunk(assertion.ActTopics(), 7) {
+		lines = append(lines, strings.Join(kinds, ", "))
+	}
+	return strings.Join(lines, ",\n")
+}
+
+func actTable(w io.Writer, got *v1.ActsResponse) {
+	if len(got.Acts)+len(got.Waiting) == 0 {
+		row(w, "no acts found")
+		return
+	}
+	row(w, "WHEN", "WHO", "KIND", "ACTION", "ON", "DETAIL")
+	for i := range got.Waiting {
+		actRow(w, &got.Waiting[i], "waits on this node for the log")
+	}
+	for i := range got.Acts {
+		note := ""
+		if by := got.Acts[i].RestoredBy; by != "" {
+			note = "restored by " + by
+		}
+		actRow(w, &got.Acts[i].Act, note)
+	}
+	more(w, got.NextCursor)
+}
+
+func actRow(w io.Writer, act *assertion.Act, note string) {
+	who := act.By.ID
+	switch act.By.Type {
+	case assertion.ActorAPIKey:
+		who = "key " + who
+	case assertion.ActorNode:
+		who = "node " + who
+	}
+	if act.By.Name != "" {
+		who += " (" + shorten(act.By.Name, cellWidth) + ")"
+	}
+	target := act.Target
+	if hash, err := assertion.ParseHash(target); err == nil {
+		target = brief(hash)
+	}
+	row(w, moment(act.At), who, act.Topic, act.Action, joinGiven(" ", target, joinGiven(" = ", act.Subject, act.Canonical), act.Predicate),
+		cmp.Or(joinGiven("; ", act.Detail, note), "-"))
+}
+
+// joinGiven joins the texts that are not empty.
+func joinGiven(separator string, texts ...string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), separator)
+}

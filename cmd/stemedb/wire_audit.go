@@ -1,0 +1,30 @@
+package main
+
+import (
+	"fmt"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/stemedb/stemedb/guard/auditlog"
+)
+
+// openAuditLines opens the file for a log collector. It is nil if the settings name none.
+func (p *process) openAuditLines(registry prometheus.Registerer) (lines *auditlog.Lines, err error) {
+	if path := p.settings.AuditFile; path != "" {
+		if !p.settings.AuditEnabled {
+			return nil, fmt.Errorf("audit-file is %s, but no reads are audited: remove it, or set audit-enabled", path)
+		}
+		if lines, err = auditlog.OpenLines(path, p.log); err != nil {
+			return nil, fmt.Errorf("audit-file: %w: name a file that the node may write, or - for standard output", err)
+		}
+	}
+	registry.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
+		Name: "stemedb_audit_lines_dropped_total", Help: "Audited reads that were not written to audit-file, because it was too slow or failed.",
+	}, func() float64 {
+		if lines == nil {
+			return 0
+		}
+		return float64(lines.Dropped())
+	}))
+	return lines, nil
+}

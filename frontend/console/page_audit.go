@@ -1,0 +1,105 @@
+package console
+
+import (
+	"cmp"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+// actsPerPage is how many acts one page lists.
+const actsPerPage = 50
+
+type auditView struct {
+	Kinds    []actKind
+	Acts     []actRow
+	Waiting  int
+	Filtered bool
+	Next     string
+}
+
+type actKind struct{ Name, Label string }
+
+type actRow struct {
+	assertion.Act
+	// What is the act in words, and Link the page of its target, if it has one.
+	What, Link string
+	// Shown is the target, with a hash shortened.
+	Shown      string
+	Waits      bool
+	RestoredBy string
+}
+
+var actKindLabels = map[string]string{
+	assertion.ActAPIKey: "API keys", assertion.ActSigningKey: "Signing keys", assertion.ActMember: "Members", assertion.ActLeadership: "Leadership",
+	assertion.ActCluster: "The whole cluster", assertion.ActNode: "Single nodes", assertion.ActPredicate: "Predicates", assertion.ActSource: "Sources",
+	assertion.ActAlias: "Aliases", assertion.ActLabel: "Gold labels", assertion.ActSeeds: "Seeds of trust", assertion.ActDecision: "Decisions",
+	assertion.ActReview: "Quarantine reviews", assertion.ActOverruling: "Overruled agents", assertion.ActBreaker: "Circuit breakers",
+	assertion.ActExport: "Exports", assertion.ActBackup: "Backups", assertion.ActRestore: "Restores", assertion.ActErasure: "Erasures",
+}
+
+// actTexts say acts in words, by kind and action, or by kind alone.
+var actTexts = map[string]string{
+	"api_key create": "Created an API key", "api_key update": "Changed an API key", "api_key rotate": "Gave an API key a new secret", "api_key revoke": "Revoked an API key",
+	"member join": "Added a node", "member remove": "Removed a node", "member promote": "Made a node a voter", "member demote": "Made a node a non-voter",
+	"leadership": "Handed over the leadership", "cluster raise_format": "Raised the command format", "cluster purge": "Asked for a purge",
+	"cluster recover": "Recovered the cluster", "node snapshot": "Took a snapshot", "node log_level": "Changed the log level",
+	"predicate describe": "Described a predicate", "predicate remove": "Removed a description",
+	"source describe": "Described a source", "source replace": "Replaced a source's description", "source retract": "Retracted a source", "source reinstate": "Reinstated a source",
+	"alias add": "Joined two names", "alias remove": "Separated two names", "label set": "Set a gold label", "label remove": "Removed a gold label",
+	"seeds": "Chose the seeds of trust", "decision settle": "Settled a question", "decision reopen": "Reopened a question",
+	"review approve": "Approved a quarantined claim", "review reject": "Rejected a quarantined claim", "overruling": "Overruled an agent",
+	"breaker": "Reset a circuit breaker", "export": "Exported data", "export log_records": "Read all records of the history",
+	"backup full": "Took a full backup", "backup log": "Took a log backup",
+	"restore add": "Restored records", "restore new_cluster": "Restored the cluster", "erasure": "Erased data",
+}
+
+func auditPage(v *visit) (*page, error) {
+	query := client.ActsQuery{By: v.Param("by"), Kind: v.Param("kind"), Subject: v.Param("subject"), Since: v.Param("since"), Until: v.Param("until")}
+	view := &auditView{Filtered: query != client.ActsQuery{}}
+	query.Cursor, query.Limit, query.Consistency = v.Param("cursor"), actsPerPage, v.consistency()
+	got, err := v.api.Acts(v.ctx, query)
+	if err != nil {
+		return nil, err
+	}
+	for _, kind := range assertion.ActTopics() {
+		view.Kinds = append(view.Kinds, actKind{kind, cmp.Or(actKindLabels[kind], kind)})
+	}
+	view.Waiting, view.Next = len(got.Waiting), v.next(got.NextCursor)
+	for _, act := range got.Waiting {
+		row := newActRow(act)
+		row.Waits = true
+		view.Acts = append(view.Acts, row)
+	}
+	for _, act := range got.Acts {
+		row := newActRow(act.Act)
+		row.RestoredBy = act.RestoredBy
+		view.Acts = append(view.Acts, row)
+	}
+	return &page{Template: "audit", Title: "Audit", Data: view}, nil
+}
+
+func newActRow(act assertion.Act) actRow {
+	name := act.Topic + " " + act.Action
+	row := actRow{Act: act, What: cmp.Or(actTexts[name], actTexts[act.Topic], words(name)), Shown: act.Target}
+	if hash, err := assertion.ParseHash(act.Target); err == nil {
+		row.Shown = hash.Short()
+	}
+	erased := act.Subject == assertion.ErasedText || act.Predicate == assertion.ErasedText
+	switch {
+	case erased:
+	case act.Topic == assertion.ActDecision, act.Topic == assertion.ActLabel:
+		row.Link = address("/console/question", "subject", act.Subject, "predicate", act.Predicate)
+	case act.Topic == assertion.ActAlias:
+		row.Link = address("/console/entity", "name", act.Subject)
+	case act.Topic == assertion.ActPredicate:
+		row.Link = address("/console/predicate", "name", act.Predicate)
+	case act.Topic == assertion.ActSource:
+		row.Link = "/console/source/" + act.Target
+	case act.Topic == assertion.ActSigningKey:
+		row.Link = "/console/agent/" + act.Target
+	case name == "review approve", name == "overruling supersede", name == "overruling transition":
+		row.Link = "/console/claim/" + act.Target
+	}
+	return row
+}

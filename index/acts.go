@@ -1,0 +1,160 @@
+package index
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// Acts are entries like any other, except that the digest leaves them out: taking a backup or an
+// export does not change the data that it is a copy of.
+
+// keyAnnounced holds the term and the act of a change of the members that is about to be made.
+var keyAnnounced = []byte{spaceMeta, 'c'}
+
+// PutAct stores an act at a commit, unless the index has it already. It returns how many places
+// in the log that took.
+func (b *Batch) PutAct(act *assertion.Act, c assertion.Commit) (positions int, err error) {
+	record, err := act.MarshalBinary()
+	if err != nil {
+		return 0, err
+	}
+	if outcome, _, err := b.Put(act, record, c, assertion.Admission{}); err != nil || !outcome.Stored() {
+		return 0, err
+	}
+	return 1, nil
+}
+
+// PutActAfter stores the act that came with an entry, which has just been stored from a commit on
+// in some places. Only now is it known whether an administrator's key has overruled anybody, and
+// whether a source's text has replaced a description: otherwise these are ordinary writes.
+func (b *Batch) PutActAfter(act *assertion.Act, c assertion.Commit, places int) (positions int, err error) {
+	administrative := true
+	switch act.Topic {
+	case assertion.ActOverruling:
+		administrative, err = b.overruled(c.Position, places)
+	case assertion.ActSource:
+		administrative, err = b.noFirstText(c.Position)
+	}
+	if err != nil || !administrative {
+		return 0, err
+	}
+	c.Offset += uint16(places)
+	return b.PutAct(act, c)
+}
+
+// overruled reports whether a record in some places needed an administrator's authority.
+func (b *Batch) overruled(at assertion.Position, places int) (bool, error) {
+	for range places {
+		s := newSeq(at)
+		if raw, err := b.db.get(b.recall, claimKey(s)); err == nil {
+			if stored, err := decodeStored(s, raw); err != nil || stored.claim.Authority != "" {
+				return err == nil, b.db.explain(err)
+			}
+		} else if !errors.Is(err, pebble.ErrNotFound) {
+			return false, err
+		} else if e, err := b.storedEntry(s); err != nil && !errors.Is(err, pebble.ErrNotFound) || e.Authority != "" {
+			return err == nil, err
+		}
+		at.Offset++
+	}
+	return false, nil
+}
+
+// noFirstText is false for the first description of a source if that holds its text.
+func (b *Batch) noFirstText(at assertion.Position) (bool, error) {
+	s := newSeq(at)
+	e, err := b.storedEntry(s)
+	source, described := e.Entry.(*assertion.Source)
+	if err != nil || !described || source.Content == "" {
+		return err == nil, err
+	}
+	it, err := b.recall.NewIter(&pebble.IterOptions{LowerBound: lookup(aboutSource, source.Hash[:]), UpperBound: lookup(aboutSource, source.Hash[:], s[:])})
+	if err != nil {
+		return false, b.db.explain(err)
+	}
+	earlier := it.First()
+	return earlier, b.db.explain(errors.Join(it.Error(), it.Close()))
+}
+
+// Announce keeps the act of a change of the members until that change is applied. Raft's own
+// entries have no room for it.
+func (b *Batch) Announce(act *assertion.Act, term uint64) error {
+	record, err := act.MarshalBinary()
+	if err != nil {
+		return err
+	}
+	return b.recall.Set(keyAnnounced, append(binary.BigEndian.AppendUint64(nil, term), record...), nil)
+}
+
+// PutAnnounced stores the act that was announced for the change of the members at a commit, if any.
+func (b *Batch) PutAnnounced(c assertion.Commit, term uint64) error {
+	act, err := b.announced(term)
+	if err != nil || act == nil {
+		return err
+	}
+	_, err = b.PutAct(act, c)
+	return errors.Join(err, b.recall.Delete(keyAnnounced, nil))
+}
+
+// DropAnnounced forgets an announcement from before a term: its change was never made.
+func (b *Batch) DropAnnounced(term uint64) error {
+	_, err := b.announced(term)
+	return err
+}
+
+// announced returns the act that was announced in a term, and deletes one of another term.
+func (b *Batch) announced(term uint64) (act *assertion.Act, err error) {
+	raw, err := b.db.get(b.recall, keyAnnounced)
+	switch {
+	case errors.Is(err, pebble.ErrNotFound):
+		return act, nil
+	case err != nil:
+		return nil, err
+	}
+	act = new(assertion.Act)
+	if len(raw) < 8 || act.UnmarshalBinary(raw[8:]) != nil {
+		return nil, b.db.explain(fmt.Errorf("%w: the announced change of the members cannot be read", ErrCorrupt))
+	}
+	if binary.BigEndian.Uint64(raw) != term {
+		return nil, b.recall.Delete(keyAnnounced, nil)
+	}
+	return act, nil
+}
+
+// Acts visits the acts before a position, newest first, until visit returns false. The zero
+// position is no bound.
+func (v *View) Acts(before assertion.Position, visit func(assertion.Recorded[*assertion.Act]) bool) (err error) {
+	bounds := &pebble.IterOptions{LowerBound: lookup(aboutActs), UpperBound: upperBound(lookup(aboutActs))}
+	if before != (assertion.Position{}) {
+		s := newSeq(before)
+		bounds.UpperBound = lookup(aboutActs, s[:])
+	}
+	it, err := v.snapshot.NewIter(bounds)
+	if err != nil {
+		return v.db.explain(err)
+	}
+	defer func() { err = errors.Join(err, v.db.explain(errors.Join(it.Error(), it.Close()))) }()
+	for ok := it.Last(); ok; ok = it.Prev() {
+		s, err := seqAtEnd(it.Key())
+		if err != nil {
+			return err
+		}
+		e, err := v.db.entryAt(v.snapshot, s)
+		if err != nil {
+			return err
+		}
+		act, ok := e.Entry.(*assertion.Act)
+		if !ok {
+			return v.db.explain(fmt.Errorf("%w: entry %x is no act", ErrCorrupt, s))
+		}
+		if !visit(assertion.Recorded[*assertion.Act]{Entry: act, Commit: e.Commit, Authority: e.Authority}) {
+			break
+		}
+	}
+	return nil
+}

@@ -1,0 +1,96 @@
+package acts
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// Of says what an entry does if it is administrative, and is nil otherwise.
+func Of(e assertion.Entry) *assertion.Act {
+	switch e := e.(type) {
+	case *assertion.Admitted:
+		if act := Of(e.Entry); act != nil || e.Admission.Authority == "" {
+			return act
+		}
+		return overruling(e.Entry)
+	case *assertion.APIKey:
+		return ofAPIKey(e)
+	case *assertion.Predicate:
+		return &assertion.Act{Topic: assertion.ActPredicate, Action: either(e.Removed, "remove", "describe"), Predicate: e.Name}
+	case *assertion.Source:
+		return &assertion.Act{Topic: assertion.ActSource, Action: "describe", Target: e.Hash.String()}
+	case *assertion.SourceStatus:
+		return &assertion.Act{Topic: assertion.ActSource, Action: either(e.Retracted, "retract", "reinstate"), Target: e.Source.String()}
+	case *assertion.Alias:
+		return &assertion.Act{Topic: assertion.ActAlias, Action: either(e.Removed, "remove", "add"), Subject: e.Name, Canonical: e.Canonical}
+	case *assertion.Label:
+		return &assertion.Act{Topic: assertion.ActLabel, Action: either(e.Removed, "remove", "set"), Subject: e.Subject, Predicate: e.Predicate}
+	case *assertion.Seeds:
+		return &assertion.Act{Topic: assertion.ActSeeds, Action: "set", Detail: fmt.Sprintf("agents: %d", len(e.Agents))}
+	case *assertion.Settlement:
+		return &assertion.Act{Topic: assertion.ActDecision, Action: either(e.Value == nil, "reopen", "settle"), Subject: e.Subject, Predicate: e.Predicate}
+	case *assertion.Decision:
+		return &assertion.Act{Topic: assertion.ActReview, Action: either(e.Approved, "approve", "reject"), Target: e.Claim.String()}
+	case *assertion.Erasure: // the parts of an erasure are one act
+		return &assertion.Act{ID: "erasure-" + e.ID, Topic: assertion.ActErasure, Action: "erase", Target: e.ID}
+	}
+	return nil
+}
+
+// overruling is the act of a signed entry that may change what its signers do not own.
+func overruling(e assertion.Entry) *assertion.Act {
+	act := &assertion.Act{Topic: assertion.ActOverruling}
+	switch e := e.(type) {
+	case *assertion.Assertion:
+		if e.ParentHash == nil {
+			return nil
+		}
+		act.Action, act.Target = "transition", e.ParentHash.String()
+	case *assertion.Correction:
+		act.Action, act.Target = "correct", e.Claim.ContentHash().String()
+	case *assertion.Supersession:
+		act.Action, act.Target = "supersede", e.Superseded.String()
+	case *assertion.Epoch:
+		act.Action, act.Target = "epoch", e.Hash().String()
+	case *assertion.ImportStep:
+		act.Action, act.Target = "import", e.Import.String()
+	default:
+		return nil
+	}
+	return act
+}
+
+func ofAPIKey(k *assertion.APIKey) *assertion.Act {
+	act := &assertion.Act{Topic: assertion.ActAPIKey, Action: either(k.Revoked, "revoke", either(k.Revision == 1, "create", "update")), Target: k.ID}
+	details := []string{"role " + k.Role.String()}
+	if k.Name != "" {
+		details = []string{"name " + k.Name, details[0]}
+	}
+	if k.SubjectPrefix != "" {
+		act.Subject = k.SubjectPrefix + "*"
+	}
+	if k.AgentID != nil {
+		details = append(details, "bound to "+k.AgentID.String())
+	}
+	if k.ExpiresAt != 0 {
+		details = append(details, "expires "+time.Unix(int64(k.ExpiresAt), 0).UTC().Format(time.RFC3339))
+	}
+	if k.RatePerSecond != 0 {
+		details = append(details, fmt.Sprintf("rate %d a second", k.RatePerSecond))
+	}
+	if k.QuotaPerHour != 0 {
+		details = append(details, fmt.Sprintf("quota %d an hour", k.QuotaPerHour))
+	}
+	act.Detail = strings.Join(details, ", ")
+	return act
+}
+
+func either(condition bool, yes, no string) string {
+	if condition {
+		return yes
+	}
+	return no
+}
