@@ -23,7 +23,8 @@ const (
 )
 
 // FollowDisputes keeps what /v1/conflicts and /v1/verdicts read close to the log, until stop is
-// called, which waits for the work to end. Without it, reads do all of that work.
+// called, which waits for the work to end. Without it, reads do all of that work. stop also ends
+// the counts that reads with the parameter wait have left running.
 func (s *Server) FollowDisputes() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var following sync.WaitGroup
@@ -31,6 +32,7 @@ func (s *Server) FollowDisputes() (stop func()) {
 	return func() {
 		cancel()
 		following.Wait()
+		s.engine.StopCounting()
 	}
 }
 

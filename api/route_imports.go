@@ -33,13 +33,14 @@ func importsRoute() route {
 
 func importRoute() route {
 	parse := func(c *call) query.ImportRequest {
-		return query.ImportRequest{ID: c.hashInPath(), After: cursor(&c.query, v1.ParsePosition), Limit: c.query.limit()}
+		return query.ImportRequest{ID: c.hashInPath(), Source: c.query.hash("source_hash"), After: cursor(&c.query, v1.ParsePosition), Limit: c.query.limit()}
 	}
 	return read(parse, query.Reader.Import, route{
 		path: "/v1/imports/:hash", access: auth.Read, endpoint: "imports",
 		id: "readImport", tag: tagKnowledge, summary: "The signed steps of one import",
 		params: append([]paramDoc{
 			{in: inPath, name: "hash", schema: hashSchema, required: true, example: exampleStep().Import.String(), description: "The id of the import."},
+			{in: inQuery, name: "source_hash", schema: hashSchema, description: "Lists only the steps on this source."},
 			cursorParam(),
 		}, listParams()...),
 		answers: []answerDoc{{http.StatusOK, "A page of steps, in the order of the log.", v1.MediaJSON, "ImportResponse"}},

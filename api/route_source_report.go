@@ -6,6 +6,7 @@ import (
 	"math"
 	"net/http"
 	"slices"
+	"strings"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -28,9 +29,12 @@ func sourceReportRoute() route {
 			{in: inQuery, name: "source", schema: nameSchema, description: "The same by the source's text; instead of `source_hash`."},
 			{in: inQuery, name: "limit", schema: fmt.Sprintf(`{"type":"integer","minimum":1,"maximum":%d}`, math.MaxInt32), example: "10",
 				description: "The number of sources. Default: all."},
+			{in: inQuery, name: "sort", schema: `{"type":"string","enum":["` + strings.Join(v1.SourceOrders(), `","`) + `"],"default":"-reliability"}`, example: "-reliability",
+				description: "The figure to sort by, descending with a leading `-`. Coverage is the number of entities."},
+			offsetCursorParam(), waitParam(),
 		}, consistencyParams()),
 		answers: []answerDoc{{http.StatusOK, "The lines of the report.", v1.MediaNDJSON, ""}},
-		codes:   append(readCodes(), v1.CodeOverloaded),
+		codes:   append(readCodes(), v1.CodeOverloaded, v1.CodeBadCursor),
 	}
 }
 
@@ -42,7 +46,10 @@ func (s *Server) sourceReport(c *call) error {
 		c.query.refuse(fault.Invalid("predicate", "empty", "name one, or leave the parameter out"))
 	}
 	request := query.SourceReportRequest{Prefix: c.subjectPrefix(), Predicate: norm.NFC.String(c.query.Get("predicate")), Source: selected.Source,
-		Limit: c.query.number("limit", 0, 1, math.MaxInt32)}
+		Sort: c.query.Get("sort"), Window: query.Window{Offset: c.query.offset(), Limit: c.query.number("limit", 0, 1, math.MaxInt32)}, Wait: c.query.wait()}
+	if c.query.Has("sort") && !slices.Contains(v1.SourceOrders(), request.Sort) {
+		c.query.refuse(fault.Invalid("sort", "not an order of sources", "use one of "+strings.Join(v1.SourceOrders(), ", ")))
+	}
 	return s.servePass(c, func(r query.Reader) (func() error, error) {
 		return func() error {
 			return s.sendLines(c, func(ctx context.Context, send func(any) error) error {

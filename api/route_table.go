@@ -12,6 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
@@ -36,6 +38,10 @@ func tableRoute() route {
 		params: slices.Concat([]paramDoc{
 			subjectPrefixParam(),
 			{in: inQuery, name: "exact", schema: `{"type":"boolean","default":false}`, example: "false", description: "Takes `subject` as one name instead of a prefix, unless it ends in `*`."},
+			{in: inQuery, name: "entity", schema: fmt.Sprintf(list, v1.MaxTableEntities), repeated: true,
+				description: "A name, or a prefix that ends in `*`, to have rows for. May be repeated, and takes the place of `subject`."},
+			verdictParam("Only rows with a cell that has one of these verdicts, separated by commas."),
+			{in: inQuery, name: "verdict_on", schema: nameSchema, description: "The predicate that `verdict` tests. Default: any column."},
 			{in: inQuery, name: "show", schema: fmt.Sprintf(list, v1.MaxLimit), repeated: true,
 				description: "A predicate to make a column of. May be repeated. Default: all that have an answer."},
 			{in: inQuery, name: "where", schema: fmt.Sprintf(list, v1.MaxFindConditions), repeated: true, example: "nausea_rate<30",
@@ -50,7 +56,9 @@ func tableRoute() route {
 				description: "Adds a column of verdicts to each predicate. In ndjson, every cell has its verdict anyway."},
 			{in: inQuery, name: "limit", schema: fmt.Sprintf(`{"type":"integer","minimum":1,"maximum":%d}`, math.MaxInt32), example: "100",
 				description: "The rows of a page. Default: all."},
-			cursorParam(), lensParamDoc(),
+			{in: inQuery, name: "total", schema: `{"type":"boolean","default":true}`, example: "true",
+				description: "With false, an unsorted page in ndjson does not count the rows after it, and its end says `at_least`."},
+			offsetCursorParam(), lensParamDoc(),
 		}, filterParams(), shortAskParams(), pastParams(), consistencyParams()),
 		answers: []answerDoc{
 			{http.StatusOK, "The table.", v1.MediaNDJSON, ""},
@@ -58,6 +66,13 @@ func tableRoute() route {
 		},
 		codes: append(readCodes(), v1.CodeOverloaded, v1.CodeUnknownLens, v1.CodeBadCursor),
 	}
+}
+
+// offsetCursorParam is the cursor of a list that can be entered at any page.
+func offsetCursorParam() paramDoc {
+	p := cursorParam()
+	p.description = "The `next_cursor` of the previous page, which is the number of entries to skip."
+	return p
 }
 
 func parseTable(c *call) query.TableRequest {
@@ -68,6 +83,13 @@ func parseTable(c *call) query.TableRequest {
 	t.Sources, t.Answers = q.Get("with") == v1.TableWithSources, q.Get("with") == v1.TableWithAnswers
 	if q.Has("with") && !t.Sources && !t.Answers {
 		q.refuse(fault.Invalid("with", "neither sources nor answers", "use sources or answers; every cell has its verdict"))
+	}
+	t.Verdicts, t.VerdictOn, t.NoTotal = q.verdicts(), norm.NFC.String(q.Get("verdict_on")), !q.flag("total", true)
+	t.Entities = q.terms("entity", v1.MaxTableEntities)
+	for _, name := range t.Entities {
+		if err := c.checkInScope("entity", strings.TrimSuffix(name, "*")); err != nil {
+			q.refuse(err)
+		}
 	}
 	return t
 }

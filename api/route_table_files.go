@@ -32,7 +32,7 @@ func parseTableFile(q *queryString, request *query.TableRequest) *tableFile {
 	if file.format == "ndjson" {
 		return nil
 	}
-	request.Sources, request.Answers = file.layout.Sources, false
+	request.Sources, request.Answers, request.NoTotal = file.layout.Sources, false, false
 	return file
 }
 

@@ -25,9 +25,18 @@ func (c *Client) Imports(ctx context.Context, source *assertion.Hash, cursor str
 
 // ImportSteps yields the signed steps of an import in the order of the log. An error ends it.
 func (c *Client) ImportSteps(ctx context.Context, id assertion.Hash) iter.Seq2[*v1.ImportStep, error] {
+	return c.ImportStepsOn(ctx, id, nil)
+}
+
+// ImportStepsOn is ImportSteps for one source, or for all if it is nil.
+func (c *Client) ImportStepsOn(ctx context.Context, id assertion.Hash, source *assertion.Hash) iter.Seq2[*v1.ImportStep, error] {
 	return func(yield func(*v1.ImportStep, error) bool) {
 		for cursor, more := "", true; more; more = cursor != "" {
-			page, err := get[v1.ImportResponse](ctx, c, "/v1/imports/"+id.String(), pageValues(cursor, v1.MaxLimit))
+			query := pageValues(cursor, v1.MaxLimit)
+			if source != nil {
+				query.Set("source_hash", source.String())
+			}
+			page, err := get[v1.ImportResponse](ctx, c, "/v1/imports/"+id.String(), query)
 			if err != nil {
 				yield(nil, err)
 				return

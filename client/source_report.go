@@ -5,16 +5,36 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"net/url"
+	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 )
 
 // SourceReport says what each source covers and how it has done, the most reliable first. Subject
-// (a prefix), Predicate, Source and Limit narrow it. It reads every question, so it takes about as
-// long as a Table.
+// (a prefix), Predicate, Source, Limit and Cursor narrow it, and Sort is one of v1.SourceOrders. It
+// reads every question, so it takes about as long as a Table.
 func (c *Client) SourceReport(ctx context.Context, q Query) (*v1.SourceReport, error) {
+	return c.sourceReport(ctx, c.sourceReportValues(q))
+}
+
+// SourceReportWithin is SourceReport for a reader that waits only so long for a current report. The
+// report says whether it is outdated or still being counted.
+func (c *Client) SourceReportWithin(ctx context.Context, q Query, wait time.Duration) (*v1.SourceReport, error) {
+	return c.sourceReport(ctx, withWait(c.sourceReportValues(q), wait))
+}
+
+func (c *Client) sourceReportValues(q Query) url.Values {
+	v := c.values(q)
+	if q.Sort != "" {
+		v.Set("sort", q.Sort)
+	}
+	return v
+}
+
+func (c *Client) sourceReport(ctx context.Context, query url.Values) (*v1.SourceReport, error) {
 	var answer opened
-	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/source-report", query: c.values(q)}, &answer); err != nil {
+	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/source-report", query: query}, &answer); err != nil {
 		return nil, err
 	}
 	defer answer.Body.Close()

@@ -6,6 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 )
@@ -19,6 +23,14 @@ type TableQuery struct {
 	FindQuery
 	// Exact takes Subject as one name instead of a prefix.
 	Exact bool
+	// Entities, if there are any, take the place of Subject. Each is a name, or a prefix that ends in *.
+	Entities []string
+	// Verdicts, if there are any, keep the rows with such a cell: on the predicate VerdictOn, or
+	// else in any column.
+	Verdicts  []string
+	VerdictOn string
+	// NoTotal lets the node stop at the end of an unsorted page instead of counting all rows.
+	NoTotal bool
 	// With is v1.TableWithSources or v1.TableWithAnswers, to add that to each cell.
 	With string
 }
@@ -27,15 +39,8 @@ type TableQuery struct {
 // once and row for each row, and stops at their first error. A table that is cut off gives
 // ErrIncompleteTable.
 func (c *Client) Table(ctx context.Context, q TableQuery, header func(*v1.TableHeader) error, row func(*v1.TableRow) error) (*v1.TableEnd, error) {
-	v := c.findValues(q.FindQuery)
-	if q.Exact {
-		v.Set("exact", "true")
-	}
-	if q.With != "" {
-		v.Set("with", q.With)
-	}
 	var answer opened
-	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/table", query: v}, &answer); err != nil {
+	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/table", query: c.TableValues(q)}, &answer); err != nil {
 		return nil, err
 	}
 	defer answer.Body.Close()
@@ -60,7 +65,40 @@ func (c *Client) Table(ctx context.Context, q TableQuery, header func(*v1.TableH
 	}
 }
 
+// TableValues returns the parameters of GET /v1/table for a query, as for a link to its file.
+func (c *Client) TableValues(q TableQuery) url.Values {
+	v := c.findValues(q.FindQuery)
+	v["entity"] = q.Entities
+	if len(q.Verdicts) > 0 {
+		v.Set("verdict", strings.Join(q.Verdicts, ","))
+	}
+	if q.NoTotal {
+		v.Set("total", "false")
+	}
+	if q.VerdictOn != "" {
+		v.Set("verdict_on", q.VerdictOn)
+	}
+	if q.Exact {
+		v.Set("exact", "true")
+	}
+	if q.With != "" {
+		v.Set("with", q.With)
+	}
+	return v
+}
+
 // Verdicts counts the answers by verdict, in total and for one page of predicates. q's Subject is a prefix.
 func (c *Client) Verdicts(ctx context.Context, q Query) (*v1.VerdictsResponse, error) {
 	return get[v1.VerdictsResponse](ctx, c, "/v1/verdicts", c.values(q))
+}
+
+// VerdictsWithin is Verdicts for a reader that waits only so long for current counts. The response
+// says whether they are outdated or still being counted.
+func (c *Client) VerdictsWithin(ctx context.Context, q Query, wait time.Duration) (*v1.VerdictsResponse, error) {
+	return get[v1.VerdictsResponse](ctx, c, "/v1/verdicts", withWait(c.values(q), wait))
+}
+
+func withWait(v url.Values, wait time.Duration) url.Values {
+	v.Set("wait_ms", strconv.FormatInt(max(wait.Milliseconds(), 0), 10))
+	return v
 }

@@ -20,6 +20,8 @@
 //   - The list of disputes and the counts by verdict, which follow the log in memory and are made
 //     of the same answers (dispute_list.go, verdicts.go). The caller keeps them close to the log
 //     with Engine.AdvanceDisputes.
+//   - The last counts by verdict and reports on sources, for reads that cannot wait (kept.go). They
+//     are counted again in the background until Engine.StopCounting.
 //   - Passes over many entities, which resolve batches side by side and keep their order (pass.go).
 //   - The hints that come with the response to a write (own_claims.go, replaced_claims.go and
 //     name_warnings.go).

@@ -11,10 +11,12 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/stemedb/stemedb/api/receipt"
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/recount"
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/lens/trust"
 	"github.com/stemedb/stemedb/lens/truth"
@@ -50,6 +52,8 @@ type Engine struct {
 	written  recentNames
 	sources  sourceSpellings
 	disputes disputeList
+	censuses recount.Keeper[dated[answerCensus]]
+	reports  recount.Keeper[dated[v1.SourceReport]]
 }
 
 // New returns an Engine that reads the views of open and signs receipts with sign. The tracer may be nil.
@@ -82,6 +86,8 @@ type Reader struct {
 	at     uint64  // as in Options
 	scope  string  // as in Options
 	known  *uint64 // the time whose knowledge the view shows; nil is now
+	// background keeps a pass to one processor, since nobody waits for it.
+	background bool
 }
 
 // reader opens a view, which the caller closes.

@@ -96,15 +96,17 @@ func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import,
 
 // ImportRequest asks for a page of the steps of an import.
 type ImportRequest struct {
-	ID    assertion.Hash
-	After assertion.Position
-	Limit int
+	ID assertion.Hash
+	// Source, if not nil, selects the steps on one source.
+	Source *assertion.Hash
+	After  assertion.Position
+	Limit  int
 }
 
 // Import lists the steps of an import in the order of the log.
 func (r Reader) Import(req ImportRequest) (*v1.ImportResponse, error) {
 	out, budget, last := &v1.ImportResponse{Steps: []v1.ImportStep{}, Index: r.index()}, paging.NewBudget(req.Limit), req.After
-	err := r.view.ImportSteps(req.ID, nil, req.After, func(step recordedStep) bool {
+	err := r.view.ImportSteps(req.ID, req.Source, req.After, func(step recordedStep) bool {
 		if budget.Full() {
 			out.NextCursor = v1.FormatPosition(last)
 			return false
@@ -113,6 +115,9 @@ func (r Reader) Import(req ImportRequest) (*v1.ImportResponse, error) {
 		budget.Add(len(step.Entry.Hashes) * 2 * len(assertion.Hash{}))
 		return true
 	})
+	if err == nil && last.Index == 0 && req.Source != nil {
+		err = &fault.Error{Code: v1.CodeNotFound, Field: "source_hash", Detail: "no import with this id has this source", Fix: "list its imports with GET /v1/imports?source_hash="}
+	}
 	if err == nil && last.Index == 0 {
 		err = &fault.Error{Code: v1.CodeNotFound, Field: "hash", Detail: "there is no import with this id", Fix: "list the imports with GET /v1/imports"}
 	}

@@ -62,6 +62,9 @@ type batch[T any] struct {
 // to use in the order of the entities. One result has about as many cells as width says.
 func inOrder[T any](r Reader, entities entityWalk, width int, work func(Reader, string) (T, error), use func(string, T) error) error {
 	size, workers := min(1+batchCells/max(width, 1), batchEntities), min(runtime.GOMAXPROCS(0), passWorkers)
+	if r.background {
+		workers = 0
+	}
 	var names []string
 	var running []*batch[T]
 	defer func() {

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -22,8 +24,12 @@ type SourceReportRequest struct {
 	// Predicate and Source, if set, are the only ones to report on.
 	Predicate string
 	Source    *assertion.Hash
-	// Limit is 0 for all sources.
-	Limit int
+	// Sort is one of v1.SourceOrders, or empty for the most reliable first.
+	Sort string
+	// A Window without a limit has all sources.
+	Window Window
+	// Wait, if not nil, is how long to wait for a current report before the last one will do.
+	Wait *time.Duration
 }
 
 // Index is the log index of the state that the Reader sees.
@@ -33,6 +39,86 @@ func (r Reader) Index() uint64 { return r.index() }
 // reads, so it has a context of its own.
 func (r Reader) SourceReport(ctx context.Context, req SourceReportRequest) (*v1.SourceReport, error) {
 	r.ctx = ctx
+	if req.Wait == nil {
+		all, err := r.reportOnSources(req)
+		if err != nil {
+			return nil, err
+		}
+		return req.page(*all), nil
+	}
+	kept := keptCount[v1.SourceReport]{&r.engine.reports, req.Prefix + "\x00" + req.Predicate, false, func(r Reader) (v1.SourceReport, int, error) {
+		all, err := r.reportOnSources(SourceReportRequest{Prefix: req.Prefix, Predicate: req.Predicate})
+		if err != nil {
+			return v1.SourceReport{}, 0, err
+		}
+		size := 0
+		for i := range all.Sources {
+			size += 1 + len(all.Sources[i].Predicates) + len(all.Sources[i].Copies)
+		}
+		return *all, size, nil
+	}}
+	all, index, fresh, err := kept.within(r, *req.Wait)
+	all.Index, all.Freshness = index, fresh
+	return req.page(all), err
+}
+
+// page selects from a report, whose sources it leaves as they are.
+func (req SourceReportRequest) page(report v1.SourceReport) *v1.SourceReport {
+	var selected []*v1.SourceSummary
+	for i := range report.Sources {
+		if s := &report.Sources[i]; req.Source == nil || s.Hash == *req.Source {
+			selected = append(selected, s)
+		}
+	}
+	slices.SortStableFunc(selected, sourceOrder(req.Sort))
+	if report.Total = len(selected); req.Window.Limit == 0 {
+		req.Window.Limit = len(selected)
+	}
+	report.Sources, report.NextCursor = []v1.SourceSummary{}, req.Window.next(len(selected))
+	for _, s := range inWindow(req.Window, selected) {
+		report.Sources = append(report.Sources, *s)
+	}
+	return &report
+}
+
+// sourceOrder compares sources by one of v1.SourceOrders. In both directions, a share that rests on
+// few comparisons comes after the others, and a missing one last.
+func sourceOrder(name string) func(a, b *v1.SourceSummary) int {
+	name, descending := strings.CutPrefix(cmp.Or(name, "-"+v1.SourcesByReliability), "-")
+	sign := 1
+	if descending {
+		sign = -1
+	}
+	byShare := func(a, b *float64) int {
+		if a == nil || b == nil {
+			return cmp.Compare(rank(a == nil), rank(b == nil))
+		}
+		return sign * cmp.Compare(*a, *b)
+	}
+	return func(a, b *v1.SourceSummary) int {
+		switch name {
+		case v1.SourcesByCoverage:
+			return sign * cmp.Or(cmp.Compare(a.Entities, b.Entities), cmp.Compare(a.Claims, b.Claims))
+		case v1.SourcesByCopies:
+			return sign * cmp.Compare(len(a.Copies)+a.MoreCopies, len(b.Copies)+b.MoreCopies)
+		}
+		order := cmp.Compare(rank(a.FewCompared), rank(b.FewCompared))
+		if name == v1.SourcesByReliability {
+			order = cmp.Or(order, byShare(a.Reliability, b.Reliability))
+		}
+		return cmp.Or(order, byShare(a.Agreement, b.Agreement))
+	}
+}
+
+func rank(last bool) int {
+	if last {
+		return 1
+	}
+	return 0
+}
+
+// reportOnSources has all sources that a request selects, in the order that breaks ties.
+func (r Reader) reportOnSources(req SourceReportRequest) (*v1.SourceReport, error) {
 	tally, err := r.tallySources(req)
 	if err != nil {
 		return nil, err
@@ -46,10 +132,9 @@ func (r Reader) SourceReport(ctx context.Context, req SourceReportRequest) (*v1.
 		source.summarize(model, req.Predicate != "")
 	}
 	ranked := slices.DeleteFunc(slices.Collect(maps.Values(tally.sources)), func(s *sourceTally) bool { return !tally.wants(s.Hash) })
-	slices.SortFunc(ranked, moreReliable)
-	if out.Total = len(ranked); req.Limit > 0 {
-		ranked = firstN(ranked, req.Limit)
-	}
+	slices.SortFunc(ranked, func(a, b *sourceTally) int {
+		return cmp.Or(cmp.Compare(b.Compared, a.Compared), cmp.Compare(b.Claims, a.Claims), cmp.Compare(a.Name, b.Name), bytes.Compare(a.Hash[:], b.Hash[:]))
+	})
 	learnt := learntCopies(model)
 	for _, source := range ranked {
 		if err := r.addCopies(tally, source, learnt[truth.Speaker{Agent: source.signer, Source: source.Hash}]); err != nil {
@@ -91,7 +176,7 @@ func (r Reader) modelForReport(out *v1.SourceReport) (*truth.Model, error) {
 
 // summarize completes the figures of a source. With onePredicate, its reliability is the one there.
 func (s *sourceTally) summarize(model *truth.Model, onePredicate bool) {
-	s.Predicates = make([]v1.SourcePredicate, 0, len(s.predicates))
+	s.Predicates, s.FewCompared = make([]v1.SourcePredicate, 0, len(s.predicates)), s.Compared < truth.MinVoices
 	if len(s.signers) == 0 {
 		return
 	}
@@ -134,19 +219,6 @@ func (s *sourceTally) mainSigner() assertion.AgentID {
 	return slices.MinFunc(s.signers, func(a, b sourceSigner) int {
 		return cmp.Or(cmp.Compare(min(b.claims/truth.MinVoices, 1), min(a.claims/truth.MinVoices, 1)), a.first.Compare(b.first))
 	}).agent
-}
-
-// moreReliable is the order of a report.
-func moreReliable(a, b *sourceTally) int {
-	figure := func(f *float64) float64 {
-		if f == nil {
-			return -1
-		}
-		return *f
-	}
-	return cmp.Or(cmp.Compare(min(b.Compared/truth.MinVoices, 1), min(a.Compared/truth.MinVoices, 1)),
-		cmp.Compare(figure(b.Reliability), figure(a.Reliability)), cmp.Compare(figure(b.Agreement), figure(a.Agreement)),
-		cmp.Compare(b.Compared, a.Compared), cmp.Compare(b.Claims, a.Claims), cmp.Compare(a.Name, b.Name), bytes.Compare(a.Hash[:], b.Hash[:]))
 }
 
 // learntCopies has, for each signer on a source, the other sources that it shares mistakes with.

@@ -2,9 +2,11 @@ package query
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
+	"sync/atomic"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -17,6 +19,15 @@ type TableRequest struct {
 	FindRequest
 	// Exact takes the subject of the filter as a name, not as a prefix.
 	Exact bool
+	// Entities, if there are any, are the only ones to have a row. Each is a name, or a prefix
+	// that ends in *. The subject of the filter then plays no part.
+	Entities []string
+	// Verdicts, if there are any, keep the rows with such a cell: on the predicate VerdictOn, or
+	// else in any column.
+	Verdicts  []string
+	VerdictOn string
+	// NoTotal ends an unsorted page without counting the rows after it.
+	NoTotal bool
 	// Sources and Answers ask for those fields of each cell.
 	Sources, Answers bool
 }
@@ -33,6 +44,10 @@ type Table struct {
 	// plain says that every visible claim counts, so that one without a period or a denial is enough
 	// for an answer.
 	plain bool
+	// likely is the column in which the last row was found to have an answer.
+	likely atomic.Pointer[string]
+	// candidates, unless nil, has the ledger's key of every entity with one of the wanted verdicts.
+	candidates map[[8]byte]bool
 	// tied and truncated count such cells among the rows that were sent.
 	tied, truncated int
 }
@@ -68,7 +83,7 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 	reader := t.r
 	reader.ctx = ctx
 	t.r = reader
-	entities, err := t.r.tableEntities(t.req.Ask, t.req.Exact)
+	entities, err := t.entities()
 	if err != nil {
 		return err
 	}
@@ -79,8 +94,11 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 	if err := send(v1.TableLine{Header: header}); err != nil {
 		return err
 	}
+	if t.candidates, err = t.withVerdicts(); err != nil {
+		return err
+	}
 	page := t.req.Window
-	selects := len(t.conditions) > 0 || t.req.Sort != "" || page != Window{}
+	selects := len(t.conditions) > 0 || len(t.req.Verdicts) > 0 || t.req.Sort != "" || page != Window{}
 	if selects {
 		entities = t.page(entities)
 	}
@@ -120,16 +138,27 @@ func (t *Table) page(entities entityWalk) entityWalk {
 		if t.req.Sort != "" {
 			return t.sorted(entities, end, visit)
 		}
-		return inOrder(t.r, entities, 1, t.match, func(name string, m tableMatch) error {
-			if m.matches {
-				if t.end.Total++; t.end.Total > t.req.Window.Offset && t.end.Total <= end {
-					return visit(name)
-				}
+		err := inOrder(t.r, entities, 1, t.match, func(name string, m tableMatch) error {
+			if !m.matches {
+				return nil
+			}
+			if t.end.Total++; t.end.Total > t.req.Window.Offset && t.end.Total <= end {
+				return visit(name)
+			}
+			if t.end.AtLeast = t.req.NoTotal && t.end.Total > end; t.end.AtLeast {
+				return errPageFull
 			}
 			return nil
 		})
+		if errors.Is(err, errPageFull) {
+			return nil
+		}
+		return err
 	}
 }
+
+// errPageFull ends the walk of a page whose total is not wanted.
+var errPageFull = errors.New("the page is full")
 
 // sorted visits the matches from the page's offset up to end.
 func (t *Table) sorted(entities entityWalk, end int, visit func(string) error) error {
@@ -160,6 +189,9 @@ type tableMatch struct {
 
 // match gives a row to an entity that meets the conditions or, without any, has an answer in a column.
 func (t *Table) match(r Reader, name string) (m tableMatch, err error) {
+	if t.candidates != nil && !t.candidates[ledgerKey(name)] {
+		return m, nil
+	}
 	held := func(predicate string) ([]assertion.ObjectValue, error) {
 		if kept, err := r.withoutAgentName(t.req.Filter.Subject, name, []string{predicate}); err != nil || len(kept) == 0 {
 			return nil, err
@@ -176,21 +208,67 @@ func (t *Table) match(r Reader, name string) (m tableMatch, err error) {
 			return m, err
 		}
 	}
+	if len(t.req.Verdicts) > 0 {
+		if ok, err := t.hasVerdict(r, name); !ok || err != nil {
+			return m, err
+		}
+	}
 	if t.req.Sort != "" {
 		if m.sortedBy, err = held(t.req.Sort); err != nil {
 			return m, err
 		}
 	}
-	if m.matches = len(t.conditions) > 0 || len(m.sortedBy) > 0 && t.columns[t.req.Sort] != nil; m.matches {
+	if m.matches = len(t.conditions)+len(t.req.Verdicts) > 0 || len(m.sortedBy) > 0 && t.columns[t.req.Sort] != nil; m.matches {
 		return m, nil
 	}
-	predicates, err := t.predicatesOf(r, name)
-	for i := 0; i < len(predicates) && err == nil && !m.matches; i++ {
-		if t.columns[predicates[i]] != nil {
-			m.matches, err = t.isAnswered(r, name, predicates[i])
+	m.matches, err = t.hasAnswer(r, name)
+	return m, err
+}
+
+// hasAnswer reports whether an entity has an answer in a column. Neighbours tend to have the same
+// predicates, so the last one that had an answer mostly saves listing them.
+func (t *Table) hasAnswer(r Reader, name string) (bool, error) {
+	if likely := t.likely.Load(); likely != nil && t.plain && !assertion.IsAgentName(name, assertion.AgentNamePredicate) {
+		if ok, err := plainlyAnswered(r, name, *likely); ok || err != nil {
+			return ok, err
 		}
 	}
-	return m, err
+	predicates, err := t.columnsOf(r, name)
+	for i := 0; i < len(predicates) && err == nil; i++ {
+		var ok bool
+		if ok, err = t.isAnswered(r, name, predicates[i]); ok {
+			t.likely.Store(&predicates[i])
+			return true, err
+		}
+	}
+	return false, err
+}
+
+// hasVerdict reports whether an entity has a cell with one of the wanted verdicts.
+func (t *Table) hasVerdict(r Reader, name string) (_ bool, err error) {
+	var predicates []string
+	if t.req.VerdictOn == "" {
+		predicates, err = t.columnsOf(r, name)
+	} else {
+		predicates, err = r.withoutAgentName(t.req.Filter.Subject, name, []string{t.req.VerdictOn})
+	}
+	if err == nil {
+		err = r.readAhead(t.req.about(name, ""), predicates)
+	}
+	for i := 0; i < len(predicates) && err == nil; i++ {
+		var resolution *lens.Resolution
+		_, resolution, err = r.resolveOneOfMany(t.req.about(name, predicates[i]), t.req.Lens)
+		if err == nil && slices.Contains(t.req.Verdicts, string(resolution.Judgement.Verdict)) {
+			return true, nil
+		}
+	}
+	return false, err
+}
+
+// columnsOf returns the columns that may have an answer for an entity.
+func (t *Table) columnsOf(r Reader, name string) ([]string, error) {
+	predicates, err := t.predicatesOf(r, name)
+	return slices.DeleteFunc(slices.Clone(predicates), func(p string) bool { return t.columns[p] == nil }), err
 }
 
 // tableRow has the cells of an entity, and counts those that a note mentions.
@@ -201,11 +279,10 @@ type tableRow struct {
 
 // row answers the columns of an entity.
 func (t *Table) row(r Reader, name string) (row tableRow, err error) {
-	predicates, err := t.predicatesOf(r, name)
+	predicates, err := t.columnsOf(r, name)
 	if err != nil {
 		return row, err
 	}
-	predicates = slices.DeleteFunc(slices.Clone(predicates), func(p string) bool { return t.columns[p] == nil })
 	if err := r.readAhead(t.req.about(name, ""), predicates); err != nil {
 		return row, err
 	}
@@ -234,7 +311,7 @@ func (t *Table) addNotes() error {
 	for _, c := range t.conditions {
 		named = union(named, []string{c.predicate})
 	}
-	for _, predicate := range union(named, []string{t.req.Sort}) {
+	for _, predicate := range union(named, []string{t.req.Sort, t.req.VerdictOn}) {
 		if predicate == "" || t.filled[predicate] {
 			continue
 		}

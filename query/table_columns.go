@@ -125,8 +125,8 @@ func (t *Table) predicatesOf(r Reader, name string) ([]string, error) {
 // isAnswered reports whether a question has an answer. Most need not be resolved for that.
 func (t *Table) isAnswered(r Reader, name, predicate string) (bool, error) {
 	if t.plain {
-		if values, qualified, err := r.view.Outline(name, predicate); err != nil || values > 0 && qualified == 0 {
-			return err == nil, err
+		if ok, err := plainlyAnswered(r, name, predicate); ok || err != nil {
+			return ok, err
 		}
 	}
 	a := t.req.about(name, predicate)
@@ -135,4 +135,10 @@ func (t *Table) isAnswered(r Reader, name, predicate string) (bool, error) {
 	}
 	_, resolution, err := r.resolveOneOfMany(a, t.req.Lens)
 	return err == nil && resolution.Judgement.Verdict != lens.Unclaimed, err
+}
+
+// plainlyAnswered reports whether a question of a plain table is sure to have an answer.
+func plainlyAnswered(r Reader, name, predicate string) (bool, error) {
+	values, qualified, err := r.view.Outline(name, predicate)
+	return err == nil && values > 0 && qualified == 0, err
 }

@@ -2,6 +2,7 @@ package query
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -9,7 +10,79 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 )
+
+// maxChosenEntities bounds the names that are held to merge several prefixes.
+const maxChosenEntities = 100_000
+
+// entities returns a walk over those that the table is about. It notes the chosen names that select nothing.
+func (t *Table) entities() (entityWalk, error) {
+	if len(t.req.Entities) == 0 {
+		return t.r.tableEntities(t.req.Ask, t.req.Exact)
+	}
+	chosen, unknown := map[string]bool{}, 0
+	for _, written := range union(nil, t.req.Entities) {
+		a := t.req.Ask
+		a.Filter.Subject, a.Filter.SubjectPrefix = strings.CutSuffix(written, "*")
+		walk, err := t.r.tableEntities(a, !a.Filter.SubjectPrefix)
+		if err != nil {
+			return nil, err
+		}
+		found := false
+		err = walk(func(name string) (err error) {
+			if chosen[name] = true; len(chosen) > maxChosenEntities {
+				return fault.Invalid("entity", fmt.Sprintf("the prefixes select more than %d entities", maxChosenEntities), "use longer prefixes, or only one")
+			}
+			if !found {
+				found, err = t.isInTable(name)
+			}
+			return err
+		})
+		if err == nil && !found {
+			unknown++
+			err = t.noteUnknown(written, a, unknown <= maxSuggestedEntities)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return func(visit func(string) error) error {
+		for _, name := range slices.Sorted(maps.Keys(chosen)) {
+			if err := visit(name); err != nil {
+				return err
+			}
+		}
+		return nil
+	}, nil
+}
+
+// isInTable reports whether an entity has an answer in any column.
+func (t *Table) isInTable(name string) (found bool, _ error) {
+	predicates, err := t.predicatesOf(t.r, name)
+	for i := 0; i < len(predicates) && err == nil && !found; i++ {
+		found, err = t.isAnswered(t.r, name, predicates[i])
+	}
+	return found, err
+}
+
+// maxSuggestedEntities bounds the searches for similar names.
+const maxSuggestedEntities = 10
+
+func (t *Table) noteUnknown(written string, a Ask, suggest bool) error {
+	note := fmt.Sprintf("%.80q has no answer in any column", written)
+	if suggest {
+		similar, err := t.r.suggest(Ask{Filter: assertion.Filter{Subject: a.Filter.Subject, SubjectPrefix: a.Filter.SubjectPrefix}, Aliases: a.Aliases})
+		if err != nil {
+			return err
+		}
+		if len(similar) > 0 && similar[0].Subject != "" {
+			note += fmt.Sprintf("; a similar name is %.80q", similar[0].Subject)
+		}
+	}
+	t.end.Notes = append(t.end.Notes, note)
+	return nil
+}
 
 // tableEntities returns a walk over the entities that have a name which the filter of a selects.
 // Some of them may have no answer.

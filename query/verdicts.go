@@ -6,6 +6,7 @@ import (
 	"hash/maphash"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -17,42 +18,142 @@ import (
 type VerdictsRequest struct {
 	Prefix string
 	Window Window
+	// Wait, if not nil, is how long to wait for current counts before the last ones will do.
+	Wait *time.Duration
+}
+
+// answerCensus is what is counted of the answers on some subjects.
+type answerCensus struct {
+	counts   predicateCounts
+	entities int
+	// disputes are the first v1.MostDisputed of those that wait for a decision, by dissent.
+	disputes []*dispute
 }
 
 // Verdicts counts the cells of the table. The Engine's disputeList has the counts of all subjects in
 // the present state. Any others are made from the table itself.
 func (r Reader) Verdicts(req VerdictsRequest) (out *v1.VerdictsResponse, err error) {
-	respond := func(r Reader, counts predicateCounts) (err error) {
-		out, err = req.respond(r, counts)
-		return err
-	}
-	if req.Prefix == "" && r.scope == "" && r.known == nil {
-		err = withDisputes(r, true, func(s *disputeState) predicateCounts { return maps.Clone(s.ledger.counts) }, respond)
+	prefix := cmp.Or(req.Prefix, r.scope)
+	if req.Wait == nil || r.known != nil {
+		err = r.census(prefix, func(r Reader, c answerCensus) (err error) {
+			out, err = req.respond(r, c)
+			return err
+		})
 		return out, err
 	}
-	table, err := r.Table(TableRequest{FindRequest: FindRequest{Ask: Ask{Filter: Under(cmp.Or(req.Prefix, r.scope), ""), Aliases: true}, Lens: defaultLens}})
+	kept := keptCount[answerCensus]{&r.engine.censuses, prefix, prefix == "", func(r Reader) (found answerCensus, size int, err error) {
+		err = r.census(prefix, func(_ Reader, c answerCensus) error { found = c; return nil })
+		return found, len(found.counts), err
+	}}
+	c, index, fresh, err := kept.within(r, *req.Wait)
 	if err != nil {
 		return nil, err
 	}
-	counts := predicateCounts{}
-	err = table.Write(r.ctx, func(line v1.TableLine) error {
-		if line.Row != nil {
-			for predicate, cell := range line.Row.Cells {
-				counts.add(predicate, slices.Index(countedVerdicts[:], lens.AnswerVerdict(cell.Verdict)), 1)
-			}
-		}
-		return nil
-	})
-	if err == nil {
-		err = respond(r, counts)
+	if out, err = req.respond(r, c); err == nil {
+		out.Index, out.Freshness = index, fresh
 	}
 	return out, err
 }
 
+// census passes on the counts of the subjects with a prefix, and a Reader of the state that they are of.
+func (r Reader) census(prefix string, use func(Reader, answerCensus) error) error {
+	if prefix == "" && r.known == nil {
+		return withDisputes(r, true, func(s *disputeState) answerCensus {
+			c := answerCensus{counts: maps.Clone(s.ledger.counts), entities: len(s.ledger.entities)}
+			for _, d := range s.known {
+				if !assertion.IsAgentName(d.Subject, d.Predicate) { // the ledger does not count those
+					c.consider(d)
+				}
+			}
+			return c
+		}, use)
+	}
+	table, err := r.Table(TableRequest{FindRequest: FindRequest{Ask: Ask{Filter: Under(prefix, ""), Aliases: true}, Lens: defaultLens}})
+	if err != nil {
+		return err
+	}
+	c := answerCensus{counts: predicateCounts{}}
+	err = table.Write(r.ctx, func(line v1.TableLine) error {
+		if line.Row == nil {
+			return nil
+		}
+		return c.addRow(r, line.Row)
+	})
+	if err != nil {
+		return err
+	}
+	return use(r, c)
+}
+
+func (c *answerCensus) addRow(r Reader, row *v1.TableRow) error {
+	c.entities++
+	for predicate, cell := range row.Cells {
+		verdict := lens.AnswerVerdict(cell.Verdict)
+		if c.counts.add(predicate, slices.Index(countedVerdicts[:], verdict), 1); !awaitsDecision(verdict) {
+			continue
+		}
+		subjects, _, err := r.entity(askOfDispute(assertion.Question{Subject: row.Subject, Predicate: predicate}))
+		if err != nil {
+			return err
+		}
+		predicates, _, err := r.predicateNames(predicate)
+		if err != nil {
+			return err
+		}
+		d, err := r.dispute(subjects, predicates)
+		if err != nil {
+			return err
+		}
+		c.consider(d)
+	}
+	return nil
+}
+
+func awaitsDecision(v lens.AnswerVerdict) bool {
+	return v == lens.Disputed || v == lens.Tied || v == lens.Challenged
+}
+
+// consider keeps a question if it is among the most disputed, in the order of Conflicts.
+func (c *answerCensus) consider(d *dispute) {
+	if !awaitsDecision(d.verdict) {
+		return
+	}
+	order := ConflictsRequest{ByDissent: true}
+	at, _ := slices.BinarySearchFunc(c.disputes, d, func(a, b *dispute) int { return order.placeOf(a).compare(order.placeOf(b)) })
+	c.disputes = firstN(slices.Insert(c.disputes, at, d), v1.MostDisputed)
+}
+
+// withVerdicts returns the entities that the ledger has one of a table's verdicts for, which saves
+// resolving all others. It returns nil unless the ledger has counted the same cells as the table has.
+func (t *Table) withVerdicts() (found map[[8]byte]bool, _ error) {
+	req, asked := t.req, t.r.index()
+	sameAnswers := req.Lens.Name() == DefaultLens && !Narrowed(req.Filter) && t.r.known == nil && t.r.scope == "" &&
+		req.Aliases && !req.AgentVoices && req.Decay == nil && !req.Grouping.Hierarchy && req.Grouping.Tolerance == lens.Tolerance{}
+	sameCells := len(req.Show)+len(req.Entities) == 0 && req.VerdictOn == "" && req.Filter.Subject == ""
+	if len(req.Verdicts) == 0 || !sameAnswers || !sameCells {
+		return nil, nil
+	}
+	err := withDisputes(t.r, false, func(s *disputeState) map[[8]byte]bool {
+		entities := map[[8]byte]bool{}
+		for _, entered := range s.ledger.verdicts {
+			if slices.Contains(req.Verdicts, string(countedVerdicts[entered.verdict])) {
+				entities[entered.entity] = true
+			}
+		}
+		return entities
+	}, func(r Reader, entities map[[8]byte]bool) error {
+		if r.index() == asked {
+			found = entities
+		}
+		return nil
+	})
+	return found, err
+}
+
 // respond adds up the counts under the main names of their predicates.
-func (req VerdictsRequest) respond(r Reader, counts predicateCounts) (*v1.VerdictsResponse, error) {
+func (req VerdictsRequest) respond(r Reader, c answerCensus) (*v1.VerdictsResponse, error) {
 	joined, total := predicateCounts{}, verdictTally{}
-	for predicate, tally := range counts {
+	for predicate, tally := range c.counts {
 		names, _, err := r.predicateNames(predicate)
 		if err != nil {
 			return nil, err
@@ -62,9 +163,15 @@ func (req VerdictsRequest) respond(r Reader, counts predicateCounts) (*v1.Verdic
 			total[verdict] += n
 		}
 	}
-	out := &v1.VerdictsResponse{Counts: total.named(), Predicates: []v1.PredicateVerdicts{}, NextCursor: req.Window.next(len(joined)), Index: r.index()}
+	out := &v1.VerdictsResponse{
+		Counts: total.named(), Entities: c.entities, PredicateCount: len(joined), Predicates: []v1.PredicateVerdicts{},
+		NextCursor: req.Window.next(len(joined)), Index: r.index(),
+	}
 	for _, predicate := range inWindow(req.Window, slices.Sorted(maps.Keys(joined))) {
 		out.Predicates = append(out.Predicates, v1.PredicateVerdicts{Predicate: predicate, Counts: joined[predicate].named()})
+	}
+	for _, d := range c.disputes {
+		out.MostDisputed = append(out.MostDisputed, v1.DisputedQuestion{Subject: d.Subject, Predicate: d.Predicate})
 	}
 	return out, nil
 }
@@ -76,8 +183,10 @@ type verdictTally [len(countedVerdicts)]int
 
 func (t verdictTally) named() v1.VerdictCounts {
 	counts := v1.VerdictCounts{Confirmed: t[0], SingleSource: t[1], Leading: t[2], Disputed: t[3], Tied: t[4], Settled: t[5], Challenged: t[6]}
-	for _, n := range t {
-		counts.Total += n
+	for i, n := range t {
+		if counts.Total += n; awaitsDecision(countedVerdicts[i]) {
+			counts.Open += n
+		}
 	}
 	return counts
 }
@@ -94,19 +203,28 @@ func (c predicateCounts) add(predicate string, verdict, n int) {
 }
 
 // verdictLedger keeps the counts of all questions up to date. To take a question's earlier verdict
-// out, it remembers that under a hash of its names, which costs about 20 bytes.
+// out, it remembers that under a hash of its names, which costs about 35 bytes.
 //
 // A question with several names is entered under a pair that has a claim or a decision, not under
 // the main ones. Such a pair is resolved again whenever its names are joined or parted.
 type verdictLedger struct {
-	verdicts map[[8]byte]uint8
+	verdicts map[[8]byte]ledgerEntry
 	counts   predicateCounts
+	// entities has the number of answers on each entity that has any, by a hash of its main name.
+	entities map[[8]byte]uint32
 }
 
-func newVerdictLedger() verdictLedger { return verdictLedger{map[[8]byte]uint8{}, predicateCounts{}} }
+type ledgerEntry struct {
+	entity  [8]byte
+	verdict uint8
+}
 
-func ledgerKey(q assertion.Question) (key [8]byte) {
-	binary.BigEndian.PutUint64(key[:], maphash.Comparable(recentSeed, q))
+func newVerdictLedger() verdictLedger {
+	return verdictLedger{map[[8]byte]ledgerEntry{}, predicateCounts{}, map[[8]byte]uint32{}}
+}
+
+func ledgerKey[T comparable](name T) (key [8]byte) {
+	binary.BigEndian.PutUint64(key[:], maphash.Comparable(recentSeed, name))
 	return key
 }
 
@@ -115,15 +233,20 @@ func (l verdictLedger) replace(d *dispute, predicates []string) {
 	for _, subject := range d.names {
 		for _, predicate := range predicates {
 			key := ledgerKey(assertion.Question{Subject: subject, Predicate: predicate})
-			if verdict, ok := l.verdicts[key]; ok {
-				l.counts.add(predicate, int(verdict), -1)
+			if entered, ok := l.verdicts[key]; ok {
+				l.counts.add(predicate, int(entered.verdict), -1)
+				if l.entities[entered.entity]--; l.entities[entered.entity] == 0 {
+					delete(l.entities, entered.entity)
+				}
 				delete(l.verdicts, key)
 			}
 		}
 	}
 	agentName := slices.ContainsFunc(predicates, func(p string) bool { return assertion.IsAgentName(d.Subject, p) })
 	if verdict := slices.Index(countedVerdicts[:], d.verdict); verdict >= 0 && !agentName {
-		l.verdicts[ledgerKey(d.stated)] = uint8(verdict)
+		entity := ledgerKey(d.Subject)
+		l.verdicts[ledgerKey(d.stated)] = ledgerEntry{entity, uint8(verdict)}
+		l.entities[entity]++
 		l.counts.add(d.stated.Predicate, verdict, 1)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"maps"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -21,10 +22,19 @@ func (f *fixture) verdicts(prefix string) map[string]int {
 			f.Fatal(err)
 		}
 		for verdict, n := range counts {
-			if n != 0 {
+			if n != 0 && verdict != "open" {
 				flat[p.Predicate+" "+verdict] = n
 			}
 		}
+	}
+	if got.Entities > 0 {
+		flat["entities"] = got.Entities
+	}
+	for _, q := range got.MostDisputed {
+		flat[q.Subject+" "+q.Predicate+" is open"] = 1
+	}
+	if got.Counts.Open != len(got.MostDisputed) { // no test has more than ten
+		f.Fatalf("%d questions are open, and these are named: %v", got.Counts.Open, got.MostDisputed)
 	}
 	return flat
 }
@@ -32,7 +42,11 @@ func (f *fixture) verdicts(prefix string) map[string]int {
 func (t table) verdicts() map[string]int {
 	counts := map[string]int{}
 	for _, row := range t.rows {
+		counts["entities"]++
 		for predicate, cell := range row.Cells {
+			if cell.Verdict == v1.VerdictDisputed || cell.Verdict == v1.VerdictTied || cell.Verdict == v1.VerdictChallenged {
+				counts[row.Subject+" "+predicate+" is open"] = 1
+			}
 			for _, name := range []string{predicate + " " + cell.Verdict, predicate + " total", " " + cell.Verdict, " total"} {
 				counts[name]++
 			}
@@ -61,6 +75,14 @@ func TestVerdictsAgreeWithTheTable(t *testing.T) {
 			var req query.TableRequest
 			if want, got, anew := f.table(req).verdicts(), f.verdicts(""), f.restarted().verdicts(""); !maps.Equal(got, want) || !maps.Equal(anew, want) {
 				t.Fatalf("seed %d, step %d: the table has %v, the counts are %v, and after a restart %v", seed, step, want, got, anew)
+			}
+			if verdict := v1.CellVerdicts()[step%7]; seed%2 == 0 {
+				want := slices.DeleteFunc(f.table(req).rows, func(row v1.TableRow) bool {
+					return !slices.ContainsFunc(slices.Collect(maps.Values(row.Cells)), func(c v1.TableCell) bool { return c.Verdict == verdict })
+				})
+				if got := f.table(query.TableRequest{Verdicts: []string{verdict}}).rows; len(got) != len(want) || len(got) > 0 && asJSON(got) != asJSON(want) {
+					t.Fatalf("seed %d, step %d: the rows with the verdict %s are %v, want %v", seed, step, verdict, got, want)
+				}
 			}
 			req.Filter = query.Under("b", "")
 			if want, got := f.table(req).verdicts(), f.verdicts("b"); !maps.Equal(got, want) {

@@ -2,6 +2,22 @@ package v1
 
 import "github.com/stemedb/stemedb/assertion"
 
+// The figures that a report on sources can be sorted by, the highest first with a leading "-".
+const (
+	SourcesByReliability = "reliability"
+	SourcesByAgreement   = "agreement"
+	SourcesByCoverage    = "coverage"
+	SourcesByCopies      = "copies"
+)
+
+// SourceOrders returns the values of the parameter sort of GET /v1/source-report.
+func SourceOrders() (orders []string) {
+	for _, figure := range []string{SourcesByReliability, SourcesByAgreement, SourcesByCoverage, SourcesByCopies} {
+		orders = append(orders, "-"+figure, figure)
+	}
+	return orders
+}
+
 // SourceReportLine is one line of GET /v1/source-report. The last has the report or an error, and
 // those before it are empty and only keep the connection alive.
 type SourceReportLine struct {
@@ -12,11 +28,13 @@ type SourceReportLine struct {
 
 // SourceReport compares the sources of one state.
 type SourceReport struct {
-	// Sources come with the most reliable first, and then by their agreement. Those with fewer than
-	// ten compared questions come after all others.
+	// Sources come by default with the most reliable first, and then by their agreement. Those with
+	// fewer than ten compared questions come after all others.
 	Sources []SourceSummary `json:"sources"`
 	// Total counts the sources, including those beyond the limit.
-	Total int `json:"total" constraint:"minimum=0"`
+	Total      int    `json:"total" constraint:"minimum=0"`
+	NextCursor string `json:"next_cursor,omitempty"`
+	Freshness
 	// TruthHash names the model that reliabilities and learnt copies come from.
 	TruthHash *assertion.Hash `json:"truth_hash,omitempty"`
 	// Notes say what was sampled, left out or not learnt.
@@ -33,6 +51,8 @@ type SourceSummary struct {
 	// Entities counts those that it has current claims on, each once under all of its names.
 	Entities int `json:"entities" constraint:"minimum=0"`
 	SourceFigures
+	// FewCompared says that it was compared on fewer than ten questions, so that its shares say little.
+	FewCompared bool `json:"few_compared,omitempty"`
 	// Edition is its latest one, if it has any.
 	Edition *SourceEdition `json:"edition,omitempty"`
 	// Signer is the key whose record is shown: that of the latest edition, or else the first that

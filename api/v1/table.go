@@ -6,6 +6,14 @@ const (
 	TableWithAnswers = "answers"
 )
 
+// MaxTableEntities bounds how often the parameter entity of GET /v1/table may be given.
+const MaxTableEntities = 100
+
+// CellVerdicts returns the verdicts that a cell of the table can have, which are all but none.
+func CellVerdicts() []string {
+	return []string{VerdictConfirmed, VerdictSingleSource, VerdictLeading, VerdictDisputed, VerdictTied, VerdictSettled, VerdictChallenged}
+}
+
 // TableLine is one line of GET /v1/table. The header comes first, then the rows, then the end or
 // an error. A line without any field only keeps the connection alive.
 type TableLine struct {
@@ -57,7 +65,9 @@ type TableEnd struct {
 	// Rows counts the rows that were sent.
 	Rows int `json:"rows"`
 	// Total counts the rows of all pages.
-	Total      int    `json:"total"`
+	Total int `json:"total"`
+	// AtLeast says that the rows after this page were not counted, because total=false was given.
+	AtLeast    bool   `json:"at_least,omitempty"`
 	NextCursor string `json:"next_cursor,omitempty"`
 	// Notes say what a reader of the values alone would miss, such as ties.
 	Notes []string `json:"notes,omitempty"`

@@ -1,9 +1,35 @@
 package v1
 
+// MostDisputed is how many questions VerdictsResponse names.
+const MostDisputed = 10
+
+// Freshness says how old the figures of a read are that has set a limit on its wait.
+type Freshness struct {
+	// Counting says that this node has no figures yet, so that all are zero. Ask it again.
+	Counting bool `json:"counting,omitempty"`
+	// Outdated says that the log has grown since the figures were counted.
+	Outdated bool `json:"outdated,omitempty"`
+	// CountedAt is when they were counted, in Unix seconds.
+	CountedAt uint64 `json:"counted_at,omitempty"`
+}
+
+// DisputedQuestion names a question that waits for a decision.
+type DisputedQuestion struct {
+	Subject   string `json:"subject"`
+	Predicate string `json:"predicate"`
+}
+
 // VerdictsResponse answers GET /v1/verdicts.
 type VerdictsResponse struct {
 	// Counts are those of all predicates, on every page.
 	Counts VerdictCounts `json:"counts"`
+	// Entities counts those with an answer, which are the rows of the table.
+	Entities int `json:"entities"`
+	// PredicateCount counts the predicates of all pages.
+	PredicateCount int `json:"predicate_count"`
+	// MostDisputed are the ten open questions with the most dissent.
+	MostDisputed []DisputedQuestion `json:"most_disputed,omitempty"`
+	Freshness
 	// Predicates are a page of those with an answer, in the order of their main names.
 	Predicates []PredicateVerdicts `json:"predicates"`
 	NextCursor string              `json:"next_cursor,omitempty"`
@@ -18,8 +44,10 @@ type PredicateVerdicts struct {
 
 // VerdictCounts says how many answers have each verdict.
 type VerdictCounts struct {
-	// Total is the sum of the others.
-	Total        int `json:"total"`
+	// Total is the sum over all verdicts.
+	Total int `json:"total"`
+	// Open is the sum of disputed, tied and challenged, which wait for a decision.
+	Open         int `json:"open"`
 	Confirmed    int `json:"confirmed"`
 	SingleSource int `json:"single_source"`
 	Leading      int `json:"leading"`

@@ -5,7 +5,7 @@
 // # What it owns
 //
 // The command line, the exit codes and the report. The claims are those of the
-// package corpus beneath it, the keys those of a keyring folder with one key
+// package frontend/corpus, the keys those of a keyring folder with one key
 // for each organisation.
 //
 // # Invariants

@@ -8,9 +8,8 @@ import (
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/cmd/pharma-ingest/corpus"
+	"github.com/stemedb/stemedb/frontend/corpus"
 	"github.com/stemedb/stemedb/internal/exitcode"
 )
 
@@ -28,7 +27,8 @@ func ingest(ctx context.Context, o options) (*report, error) {
 	if err != nil {
 		return nil, err
 	}
-	claims, err := sign(entries, keys)
+	now := uint64(time.Now().Unix())
+	claims, err := corpus.Sign(entries, keys.Key, now)
 	if err != nil {
 		return nil, err
 	}
@@ -37,7 +37,8 @@ func ingest(ctx context.Context, o options) (*report, error) {
 		return nil, err
 	}
 	defer db.Close()
-	described := describe(ctx, db)
+	newly, exist, err := corpus.Describe(ctx, db)
+	described := &predicates{Described: newly, Exist: exist, Problem: problem(err)}
 	answer, err := db.AssertBatch(ctx, claims)
 	if answer == nil || err != nil && len(answer.Results) == 0 {
 		return nil, err
@@ -45,7 +46,8 @@ func ingest(ctx context.Context, o options) (*report, error) {
 	r := answered(entries, answer)
 	r.Predicates = described
 	if err == nil {
-		r.Names = nameAgents(ctx, db, keys, entries)
+		named, err := corpus.NameAgents(ctx, db, entries, keys.Key, now)
+		r.Names = &names{Agents: named, Problem: problem(err)}
 	}
 	if err == nil && r.Summary.Refused > 0 {
 		err = &exitcode.Error{Code: exitRefused, Err: fmt.Errorf("%d of %d claims were refused", r.Summary.Refused, len(entries))}
@@ -53,59 +55,13 @@ func ingest(ctx context.Context, o options) (*report, error) {
 	return r, err
 }
 
-// describe says how values are compared, of the predicates that nobody has described.
-// The claims do without where the key may not, or the cluster is of an earlier version.
-func describe(ctx context.Context, db *client.Client) *predicates {
-	out := &predicates{}
-	list, err := corpus.Predicates()
+// problem is the text of a failure that is only reported. The claims are of use without descriptions
+// and names, which a key may lack the right for.
+func problem(err error) string {
 	if err == nil {
-		err = out.send(ctx, db, list)
+		return ""
 	}
-	if err != nil {
-		out.Problem = err.Error()
-	}
-	return out
-}
-
-func (p *predicates) send(ctx context.Context, db *client.Client, list []*assertion.Predicate) error {
-	const page = 1000
-	known := map[string]bool{}
-	for after, more := "", true; more; more = after != "" {
-		answer, err := db.Predicates(ctx, after, page)
-		if err != nil {
-			return err
-		}
-		for _, one := range answer.Predicates {
-			known[one.Name] = one.Description != nil
-		}
-		after = answer.Next
-	}
-	for _, one := range list {
-		if known[one.Name] {
-			p.Exist++
-			continue
-		}
-		if _, err := db.DescribePredicate(ctx, one); err != nil {
-			return err
-		}
-		p.Described++
-	}
-	return nil
-}
-
-// sign signs every claim with the key of its organisation.
-func sign(entries []corpus.Entry, keys *client.Keyring) ([]*assertion.Assertion, error) {
-	now := uint64(time.Now().Unix())
-	claims := make([]*assertion.Assertion, len(entries))
-	for i, e := range entries {
-		key, err := keys.Key(e.Organisation)
-		if err != nil {
-			return nil, fmt.Errorf("the key of %q: %w", e.Organisation, err)
-		}
-		e.Claim.Sign(key, now)
-		claims[i] = e.Claim
-	}
-	return claims, nil
+	return err.Error()
 }
 
 // asCoded gives an error its exit code, if it has none yet.

@@ -9,7 +9,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/cmd/pharma-ingest/corpus"
+	"github.com/stemedb/stemedb/frontend/corpus"
 )
 
 const (

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"net/http"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/klauspost/compress/gzhttp"
@@ -49,6 +50,8 @@ type Console struct {
 	templates map[string]*template.Template
 	handler   http.Handler
 	uploads   chan struct{} // a slot for each file that is being read
+
+	loadingDemo sync.Mutex
 }
 
 const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; " +
@@ -83,6 +86,8 @@ func (c *Console) routes() map[string]http.Handler {
 		"GET /console/question":          c.page(questionPage),
 		"GET /console/receipt":           c.page(downloadReceipt),
 		"GET /console/work":              c.page(workPage),
+		"GET /console/table":             c.page(tablePage),
+		"GET /console/sources":           c.page(sourcesPage),
 		"GET /console/entity":            c.page(entityPage),
 		"GET /console/predicate":         c.page(predicatePage),
 		"GET /console/claim/{hash}":      c.page(claimPage),
@@ -102,6 +107,7 @@ func (c *Console) routes() map[string]http.Handler {
 		"POST /console/reject":           c.action(reject),
 		"POST /console/join":             c.action(joinNames),
 		"POST /console/separate":         c.action(separateNames),
+		"POST /console/demo":             c.page(c.loadDemo),
 		"POST /console/describe":         c.action(describePredicate),
 		"POST /console/retract-source":   c.action(retractSource),
 		"POST /console/reinstate-source": c.action(reinstateSource),

@@ -18,5 +18,6 @@
 //   - There is no inline script or style. Pictures are SVG, placed by attributes.
 //   - A page makes a bounded number of reads, because they are charged as one.
 //   - The secret of an API key is used to sign in, and is neither kept nor passed on.
-//   - A signing key must never reach the server.
+//   - A figure that is older than the data, or still being counted, says so (figures.go).
+//   - A visitor's signing key must never reach the server.
 package console

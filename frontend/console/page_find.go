@@ -11,10 +11,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-const (
-	hitsPerPage   = 20
-	frontPageHits = 10
-)
+const hitsPerPage = 20
 
 type findView struct {
 	Heading string
@@ -34,8 +31,6 @@ type hit struct {
 }
 
 func (h hit) Passage() bool { return assertion.IsPassage(h.Predicate) }
-
-type frontView struct{ Disputed, Newest []answer }
 
 func findPage(v *visit) (*page, error) {
 	text := strings.TrimSpace(v.Param("q"))
@@ -111,19 +106,11 @@ func (v *visit) pageOfHash(text string) string {
 	return ""
 }
 
-func frontPage(v *visit) (*page, error) {
-	claims, err := v.api.Query(v.ctx, client.Query{Subject: v.scope(), Limit: rowsPerPage, Consistency: v.consistency()})
-	if err != nil {
-		return nil, err
+func questionsOf(claims []v1.Assertion) (questions []question) {
+	for i := range claims {
+		if q := (question{claims[i].Subject, claims[i].Predicate}); !slices.Contains(questions, q) {
+			questions = append(questions, q)
+		}
 	}
-	newest := slices.DeleteFunc(questionsOf(claims.Assertions), func(q question) bool {
-		return q.Predicate == client.AgentNamePredicate && strings.HasPrefix(q.Subject, client.AgentSubjectPrefix)
-	})
-	view := &frontView{}
-	p := &page{Template: "front", Title: "Find", Poll: livePoll, Data: view}
-	if view.Newest, err = v.answers(first(frontPageHits, newest)); err != nil || v.Scoped() {
-		return p, err
-	}
-	view.Disputed, _, err = v.disputes(frontPageHits, "")
-	return p, err
+	return questions
 }

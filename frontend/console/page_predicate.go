@@ -11,9 +11,12 @@ import (
 
 type predicateView struct {
 	*v1.Predicate
-	Form      *assertion.Predicate
-	Questions []answer
-	Next      string
+	Form *assertion.Predicate
+	// Answers is nil if the predicate is not among those that were counted.
+	Answers *predicateRow
+	Behind  *behind
+	// Unlisted says that there are too many predicates to tell whether it has answers.
+	Unlisted bool
 }
 
 func predicatePage(v *visit) (*page, error) {
@@ -21,30 +24,23 @@ func predicatePage(v *visit) (*page, error) {
 	if name == "" {
 		return nil, badRequest("The address names no predicate.")
 	}
-	query := v.list(rowsPerPage)
-	query.Subject, query.Predicate = v.scope(), name
-	claims, err := v.api.Query(v.ctx, query)
+	counts, err := v.counts("", v.consistency())
 	if err != nil {
 		return nil, err
 	}
-	view := predicateView{Predicate: &v1.Predicate{Name: name}, Next: v.next(claims.NextCursor)}
+	view := predicateView{Predicate: &v1.Predicate{Name: name}, Behind: v.behind("Its answers", counts.Freshness), Unlisted: counts.NextCursor != ""}
 	if !v.Scoped() {
 		if view.Predicate, err = v.api.Predicate(v.ctx, name, v.consistency()); err != nil {
 			return nil, err
 		}
 	}
 	view.Form = editable(view.Predicate)
-	view.Questions, err = v.answers(questionsOf(claims.Assertions))
-	return &page{Template: "predicate", Title: name, Data: view}, err
-}
-
-func questionsOf(claims []v1.Assertion) (questions []question) {
-	for i := range claims {
-		if q := (question{claims[i].Subject, claims[i].Predicate}); !slices.Contains(questions, q) {
-			questions = append(questions, q)
+	for _, row := range v.predicateRows(counts) {
+		if row.Predicate == view.Form.Name {
+			view.Answers = &row
 		}
 	}
-	return questions
+	return &page{Template: "predicate", Title: name, Poll: view.Behind.poll(0), Data: view}, nil
 }
 
 // editable is the description of a predicate, or one that changes nothing if it has none.

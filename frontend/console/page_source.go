@@ -20,7 +20,12 @@ const (
 type sourceView struct {
 	Impact           *v1.ImpactResponse
 	Title, URI, Link string
-	Changes          []impactRow
+	// Summary is nil if the report has no such source. Editions is nil if the visitor may not list them.
+	Summary  *v1.SourceSummary
+	Behind   *behind
+	Editions *editionsView
+	Disputes string
+	Changes  []impactRow
 	// Partial says that more questions may rest on the source than were compared.
 	Partial      bool
 	Claims       []claimRow
@@ -66,10 +71,29 @@ func sourcePage(v *visit) (*page, error) {
 			view.Changes = append(view.Changes, impactRow{question{q.Subject, q.Predicate}, q})
 		}
 	}
+	if err := view.addRecord(v, hash); err != nil {
+		return nil, err
+	}
 	if impact.Source.ContentBytes > 0 {
 		view.Text, view.ReadOn, err = v.sourceText(hash)
 	}
-	return &page{Template: "source", Title: view.Title, Data: view}, err
+	return &page{Template: "source", Title: view.Title, Poll: view.Behind.poll(0), Data: view}, err
+}
+
+// addRecord reads how the source has done, and its editions.
+func (view *sourceView) addRecord(v *visit, hash assertion.Hash) error {
+	report, err := v.api.SourceReportWithin(v.ctx, client.Query{Source: &hash, Consistency: v.consistency()}, countWait)
+	if err != nil {
+		return err
+	}
+	if view.Behind = v.behind("Its figures", report.Freshness); len(report.Sources) > 0 {
+		view.Summary = &report.Sources[0]
+	}
+	if !v.Scoped() && !v.Leaderless { // an import spans all subjects
+		view.Disputes = address("/console/work", "source", hash.String())
+		view.Editions, err = v.editions(hash)
+	}
+	return err
 }
 
 // sourceText returns one page of a source's text, and the address of the next.

@@ -38,7 +38,7 @@ type page struct {
 func parseTemplates() (map[string]*template.Template, error) {
 	shared, err := template.New("").Funcs(template.FuncMap{
 		"address": address, "clip": clip, "visible": visible, "sentence": sentence, "words": words,
-		"day": day, "moment": moment, "percent": percent, "count": count, "fixed": fixed,
+		"day": day, "moment": moment, "percent": percent, "count": count, "digits": digits, "fixed": fixed,
 		"finding": findingText, "attribution": v1.Attribution, "classes": assertion.SourceClasses,
 		"classExample": classExample, "classAgeing": classAgeing,
 		"list": func(items ...string) []string { return items },

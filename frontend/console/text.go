@@ -94,16 +94,21 @@ func number(n float64) string {
 	return strconv.FormatFloat(n, 'f', -1, 64)
 }
 
+// digits writes an integer of any type in groups of three.
+func digits(n any) string {
+	text := fmt.Sprint(n)
+	for i := len(text) - 3; i > 0; i -= 3 {
+		text = text[:i] + "," + text[i:]
+	}
+	return text
+}
+
 // count writes an integer of any type with its noun: "1 claim", "1,200 claims".
 func count(n any, noun string) string {
-	digits := fmt.Sprint(n)
-	if digits == "1" {
-		return "1 " + noun
+	if text := digits(n); text != "1" {
+		return text + " " + noun + "s"
 	}
-	for i := len(digits) - 3; i > 0; i -= 3 {
-		digits = digits[:i] + "," + digits[i:]
-	}
-	return digits + " " + noun + "s"
+	return "1 " + noun
 }
 
 // webLink returns a text if it is the address of a web page, else "".

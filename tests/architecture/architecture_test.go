@@ -123,8 +123,8 @@ func TestCheckImport(t *testing.T) {
 		{"index", "internal/pace", true},
 		{"internal/pace", "index", false},
 		{"cmd/stemedb", "node", true},
-		{"cmd/pharma-ingest", "cmd/pharma-ingest/corpus", true},
-		{"cmd/stemedb", "cmd/pharma-ingest/corpus", false},
+		{"cmd/pharma-ingest", "cmd/pharma-ingest/part", true},
+		{"cmd/stemedb", "cmd/pharma-ingest/part", false},
 		{"tests/storm", "node", true},
 		{"cmd/stemedb", "tests/testkit/disk", false},
 	} {

@@ -76,6 +76,7 @@ func TestRolesScopesAndQuotasHold(t *testing.T) {
 
 	// Ten units are the sign-in and one read. The quota may be renewed once in between, on the hour.
 	metered := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly, QuotaPerHour: 10, RatePerSecond: 1}).Secret)
+	s.signIn(rootKey).counted("/")
 	metered.open("/").status(http.StatusOK).shows("drug", "secret")
 	if first, second := metered.open("/"), metered.open("/"); first.StatusCode == http.StatusOK && second.StatusCode == http.StatusOK {
 		t.Error("pages are not charged")

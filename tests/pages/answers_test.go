@@ -47,7 +47,7 @@ func TestEveryPageGivesTheOneAnswer(t *testing.T) {
 		line := a.Text + " " + want.word
 		b.open(question("ferry", predicate)).shows(line, a.Reason).in("values").shows(want.values)
 		for _, list := range []string{
-			"/", "/?q=ferry+" + predicate, "/console/entity?name=ferry", "/console/predicate?name=" + predicate,
+			"/console/table", "/?q=ferry+" + predicate, "/console/entity?name=ferry",
 			question("ferry", predicate) + "&history=as_of", question("ferry", predicate) + "&history=known_at",
 		} {
 			b.open(list).shows(line).lacks("Agreed", "Unanimous", "Contested")
@@ -61,9 +61,7 @@ func TestEveryPageGivesTheOneAnswer(t *testing.T) {
 		t.Errorf("the question with most dissent is not first: %s", all)
 	}
 	work.press("Settle on blue").lacks("colour")
-	if disputed, _, _ := strings.Cut(text(b.open("/").root), "Newest evidence"); strings.Contains(disputed, "colour") {
-		t.Errorf("a settled question is among the disputed ones: %s", disputed)
-	}
+	b.counted("/").in("disputes").shows("ferry · port").lacks("colour")
 	var signed v1.Receipt
 	raw := b.open(question("ferry", "colour")).shows("blue Settled").click("Download receipt").raw
 	s.must(nil, json.Unmarshal([]byte(raw), &signed))

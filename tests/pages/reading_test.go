@@ -25,7 +25,7 @@ func (s *site) name(author, whom, name string, at uint64) {
 func TestWhoSaidWhatIsOneClickAway(t *testing.T) {
 	s := start(t, 1, "trust-interval", "1s")
 	b := s.signIn(rootKey)
-	b.open("/").shows("No claims to show yet")
+	b.counted("/").shows("no answers yet")
 	s.name("ada", "ada", "Miss Byron", year2020)
 	s.name("ada", "ada", "Ada Lovelace", year2022)
 	s.name("ben", "ada", "Somebody else", year2022+1)
@@ -33,7 +33,7 @@ func TestWhoSaidWhatIsOneClickAway(t *testing.T) {
 		s.dispute(fmt.Sprint("drug", i))
 	}
 	for i := range 10 {
-		b.open("/").click(fmt.Sprintf("drug%d · rate", i)).in("claims").
+		b.counted("/").click(fmt.Sprintf("drug%d · rate", i)).in("claims").
 			shows("20 The label Clinical Ada Lovelace", "44 The trial Clinical Unnamed agent "+claimtest.Agent("ben").Short())
 	}
 	b.open("/?q=drug3+44+zeppelin").shows("No match for", "zeppelin", "Matched: 44 (against)")

@@ -173,7 +173,7 @@ func TestANodeWithoutKeysObeysNoOtherSite(t *testing.T) {
 		b.send(http.MethodGet, path, "", "Host", "rebound.example").status(http.StatusForbidden).shows("STEMEDB_ALLOWED_HOSTS").lacks("diary")
 	}
 	b.send(http.MethodGet, "/readyz", "", "Host", "rebound.example").status(http.StatusOK)
-	b.send(http.MethodGet, "/", "", "Host", "notes.test:8443").status(http.StatusOK).shows("diary")
+	b.send(http.MethodGet, "/console/table", "", "Host", "notes.test:8443").status(http.StatusOK).shows("diary")
 	for _, path := range []string{"/v1/cluster/purge", "/v1/erasures", "/console/settle", "/console/api/v1/vote", "/mcp"} {
 		b.send(http.MethodPost, path, "", "Origin", "https://other.example").status(http.StatusForbidden).shows("STEMEDB_ALLOWED_ORIGINS")
 	}

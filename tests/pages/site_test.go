@@ -152,6 +152,13 @@ func (b *browser) send(method, path, body string, headers ...string) *page {
 
 func (b *browser) open(path string) *page { return b.send(http.MethodGet, path, "") }
 
+// counted opens a page until its figures are current.
+func (b *browser) counted(path string) (p *page) {
+	b.t.Helper()
+	b.WaitFor(path+" to be counted", func() bool { p = b.open(path); return !p.has("being counted") })
+	return p
+}
+
 func attribute(n *html.Node, name string) string {
 	for _, a := range n.Attr {
 		if a.Key == name {

@@ -32,7 +32,7 @@ class LivePage {
   constructor(
     private readonly regions: Regions,
     private readonly watchUrl: string | undefined,
-    private readonly pollMs: number,
+    private pollMs: number,
   ) {}
 
   start(watchUrl = this.watchUrl): void {
@@ -87,6 +87,8 @@ class LivePage {
       if (this.#lost) announce("");
       this.#lost = false;
       this.regions.update(fresh);
+      // A page asks more often while its figures are being counted.
+      this.pollMs = 1000 * Number(fresh.querySelector("main")?.dataset.poll ?? 0);
       if (!document.hidden) this.start(fresh.querySelector("main")?.dataset.watch);
     } catch {
       this.#lost = true;

@@ -2779,6 +2779,11 @@ export interface components {
             /** @description A bound was reached, so `total` is a lower bound. */
             truncated?: boolean;
         };
+        /** @description Names a question that waits for a decision. */
+        DisputedQuestion: {
+            predicate: string;
+            subject: string;
+        };
         /** @description An endorsement in an answer, as it was signed. */
         Endorsement: {
             /** @description The agent that endorses and signs. */
@@ -3144,6 +3149,15 @@ export interface components {
             sources?: components["schemas"]["Hash"][];
             /** @description The ids of texts that stay although selected claims were extracted from them. */
             texts?: string[];
+        };
+        /** @description How old the figures of a read are that has set a limit on its wait. */
+        Freshness: {
+            /** @description When they were counted, in Unix seconds. */
+            counted_at?: number;
+            /** @description This node has no figures yet, so that all are zero. Ask it again. */
+            counting?: boolean;
+            /** @description The log has grown since the figures were counted. */
+            outdated?: boolean;
         };
         /** @description A gold label with its commit. */
         GoldLabel: {
@@ -4657,10 +4671,17 @@ export interface components {
         };
         /** @description Compares the sources of one state. */
         SourceReport: {
+            /** @description When they were counted, in Unix seconds. */
+            counted_at?: number;
+            /** @description This node has no figures yet, so that all are zero. Ask it again. */
+            counting?: boolean;
             index: number;
+            next_cursor?: string;
             /** @description What was sampled, left out or not learnt. */
             notes?: string[];
-            /** @description Come with the most reliable first, and then by their agreement. Those with fewer than ten compared questions come after all others. */
+            /** @description The log has grown since the figures were counted. */
+            outdated?: boolean;
+            /** @description Come by default with the most reliable first, and then by their agreement. Those with fewer than ten compared questions come after all others. */
             sources: components["schemas"]["SourceSummary"][];
             /** @description Counts the sources, including those beyond the limit. */
             total: number;
@@ -4717,6 +4738,8 @@ export interface components {
             edition?: components["schemas"]["SourceEdition"];
             /** @description Counts those that it has current claims on, each once under all of its names. */
             entities: number;
+            /** @description It was compared on fewer than ten questions, so that its shares say little. */
+            few_compared?: boolean;
             hash: components["schemas"]["Hash"];
             /** @description Counts those that `copies` leaves out. */
             more_copies?: number;
@@ -4864,6 +4887,8 @@ export interface components {
         };
         /** @description The last line of a complete table. */
         TableEnd: {
+            /** @description The rows after this page were not counted, because total=false was given. */
+            at_least?: boolean;
             next_cursor?: string;
             /** @description What a reader of the values alone would miss, such as ties. */
             notes?: string[];
@@ -5068,18 +5093,32 @@ export interface components {
             confirmed: number;
             disputed: number;
             leading: number;
+            /** @description The sum of disputed, tied and challenged, which wait for a decision. */
+            open: number;
             settled: number;
             single_source: number;
             tied: number;
-            /** @description The sum of the others. */
+            /** @description The sum over all verdicts. */
             total: number;
         };
         /** @description Answers GET /v1/verdicts. */
         VerdictsResponse: {
+            /** @description When they were counted, in Unix seconds. */
+            counted_at?: number;
+            /** @description This node has no figures yet, so that all are zero. Ask it again. */
+            counting?: boolean;
             /** @description Those of all predicates, on every page. */
             counts: components["schemas"]["VerdictCounts"];
+            /** @description Counts those with an answer, which are the rows of the table. */
+            entities: number;
             index: number;
+            /** @description The ten open questions with the most dissent. */
+            most_disputed?: components["schemas"]["DisputedQuestion"][];
             next_cursor?: string;
+            /** @description The log has grown since the figures were counted. */
+            outdated?: boolean;
+            /** @description Counts the predicates of all pages. */
+            predicate_count: number;
             /** @description A page of those with an answer, in the order of their main names. */
             predicates: components["schemas"]["PredicateVerdicts"][];
         };
@@ -7622,6 +7661,8 @@ export interface operations {
     readImport: {
         parameters: {
             query?: {
+                /** @description Lists only the steps on this source. */
+                source_hash?: string;
                 /** @description `next_cursor` of the page before. */
                 cursor?: string;
                 /**
@@ -8630,6 +8671,15 @@ export interface operations {
                  */
                 limit?: number;
                 /**
+                 * @description The figure to sort by, descending with a leading `-`. Coverage is the number of entities.
+                 * @example -reliability
+                 */
+                sort?: "-reliability" | "reliability" | "-agreement" | "agreement" | "-coverage" | "coverage" | "-copies" | "copies";
+                /** @description The `next_cursor` of the previous page, which is the number of entries to skip. */
+                cursor?: string;
+                /** @description Waits at most this long for current figures. After that, the response has the last ones and says `outdated`, or has none and says `counting`, while the node counts on. Default: wait for current figures. */
+                wait_ms?: number;
+                /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
                  * @example linearizable
                  */
@@ -9174,6 +9224,12 @@ export interface operations {
                  * @example false
                  */
                 exact?: boolean;
+                /** @description A name, or a prefix that ends in `*`, to have rows for. May be repeated, and takes the place of `subject`. */
+                entity?: string[];
+                /** @description Only rows with a cell that has one of these verdicts, separated by commas. */
+                verdict?: string;
+                /** @description The predicate that `verdict` tests. Default: any column. */
+                verdict_on?: string;
                 /** @description A predicate to make a column of. May be repeated. Default: all that have an answer. */
                 show?: string[];
                 /**
@@ -9208,7 +9264,12 @@ export interface operations {
                  * @example 100
                  */
                 limit?: number;
-                /** @description `next_cursor` of the page before. */
+                /**
+                 * @description With false, an unsorted page in ndjson does not count the rows after it, and its end says `at_least`.
+                 * @example true
+                 */
+                total?: boolean;
+                /** @description The `next_cursor` of the previous page, which is the number of entries to skip. */
                 cursor?: string;
                 /**
                  * @description The lens that ranks the values.
@@ -9589,6 +9650,8 @@ export interface operations {
                 limit?: number;
                 /** @description `next_cursor` of the page before. */
                 cursor?: string;
+                /** @description Waits at most this long for current figures. After that, the response has the last ones and says `outdated`, or has none and says `counting`, while the node counts on. Default: wait for current figures. */
+                wait_ms?: number;
                 /**
                  * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
                  * @example linearizable

@@ -1,6 +1,6 @@
 // Command tablebench loads the airports of docs/examples/jobs into a node of its own, and times
 // their table beside DuckDB doing the same job. The folder of the data must also hold that job, as
-// duckdb.sql. The two take turns, and the medians are printed.
+// duckdb.sql. The two take turns, and the medians are printed. Then it times the pages of the console.
 package main
 
 import (
@@ -33,6 +33,7 @@ print(time.perf_counter() - began)`
 type bench struct {
 	data, bin, python, url string
 	rounds                 int
+	onlyPages              bool
 }
 
 func main() {
@@ -42,6 +43,7 @@ func main() {
 	flag.StringVar(&b.python, "python", "python3", "a Python that has the package duckdb")
 	flag.StringVar(&b.url, "url", "", "a node that has the airports already, instead of a new one")
 	flag.IntVar(&b.rounds, "rounds", 5, "how often each thing is timed")
+	flag.BoolVar(&b.onlyPages, "pages", false, "time only the pages of the console")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	err := b.run(ctx)
@@ -58,9 +60,10 @@ func (b *bench) run(ctx context.Context) (err error) {
 	if b.bin, err = filepath.Abs(b.bin); err != nil {
 		return err
 	}
+	var cluster *localcluster.Cluster
 	if b.url == "" {
 		// The search index would be built while the table is timed.
-		cluster, err := localcluster.TemporaryOf(ctx, filepath.Join(b.bin, "stemedb"), "", 1, map[string]string{"search-enabled": "false", "meter-enabled": "false"})
+		cluster, err = localcluster.TemporaryOf(ctx, filepath.Join(b.bin, "stemedb"), "", 1, map[string]string{"search-enabled": "false", "meter-enabled": "false"})
 		if err != nil {
 			return err
 		}
@@ -72,7 +75,12 @@ func (b *bench) run(ctx context.Context) (err error) {
 		}
 		fmt.Printf("stemectl load took %.1f s\n", took)
 	}
-	return b.compare(ctx)
+	if !b.onlyPages {
+		if err := b.compare(ctx); err != nil {
+			return err
+		}
+	}
+	return b.timePages(ctx, cluster)
 }
 
 func (b *bench) compare(ctx context.Context) error {

@@ -115,6 +115,11 @@ class DescribeTotals(TypedDict):
     referred_by: int
 
 
+class DisputedQuestion(TypedDict):
+    subject: str
+    predicate: str
+
+
 class EndorsementContent(TypedDict):
     agent_id: AgentID
     endorsed: AgentID
@@ -159,6 +164,12 @@ class Existing(TypedDict):
 class Finding(TypedDict):
     code: str
     rule: NotRequired[str]
+
+
+class Freshness(TypedDict):
+    counting: NotRequired[bool]
+    outdated: NotRequired[bool]
+    counted_at: NotRequired[int]
 
 
 Hash: TypeAlias = str
@@ -747,6 +758,7 @@ class SourceSummary(TypedDict):
     agreed: int
     agreement: NotRequired[float]
     reliability: NotRequired[float]
+    few_compared: NotRequired[bool]
     edition: NotRequired[SourceEdition]
     signer: NotRequired[AgentID]
     reliability_of: NotRequired[Literal["source", "signer"]]
@@ -833,6 +845,7 @@ class TableColumn(TypedDict):
 class TableEnd(TypedDict):
     rows: int
     total: int
+    at_least: NotRequired[bool]
     next_cursor: NotRequired[str]
     notes: NotRequired[list[str]]
 
@@ -922,6 +935,7 @@ class TrustRecord(TypedDict):
 
 class VerdictCounts(TypedDict):
     total: int
+    open: int
     confirmed: int
     single_source: int
     leading: int
@@ -1603,6 +1617,10 @@ class Source(TypedDict):
 class SourceReport(TypedDict):
     sources: list[SourceSummary]
     total: int
+    next_cursor: NotRequired[str]
+    counting: NotRequired[bool]
+    outdated: NotRequired[bool]
+    counted_at: NotRequired[int]
     truth_hash: NotRequired[Hash]
     notes: NotRequired[list[str]]
     index: int
@@ -1674,6 +1692,12 @@ class TrustResponse(TypedDict):
 
 class VerdictsResponse(TypedDict):
     counts: VerdictCounts
+    entities: int
+    predicate_count: int
+    most_disputed: NotRequired[list[DisputedQuestion]]
+    counting: NotRequired[bool]
+    outdated: NotRequired[bool]
+    counted_at: NotRequired[int]
     predicates: list[PredicateVerdicts]
     next_cursor: NotRequired[str]
     index: int

@@ -44,6 +44,8 @@ export const hostileText: Scenarios = {
     };
     const pages = {
       front: "/",
+      table: address("table", { show: name }),
+      sources: address("sources", { predicate: name }),
       search: `/?${new URLSearchParams({ q: MARKUP })}`,
       work: "/console/work",
       question: questionPage(name, name),

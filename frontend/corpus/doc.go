@@ -1,4 +1,4 @@
-// Package corpus is the demonstration corpus of pharma-ingest: published
+// Package corpus is the demonstration corpus of pharma-ingest and the console: published
 // figures about drugs for diabetes and obesity, and figures that contradict
 // them.
 //
@@ -6,7 +6,7 @@
 //
 // The sources (sources.json), the claims (base.json), the claims that disagree
 // with them (conflicts.json), how values of some predicates are compared
-// (predicates.json), and how a row becomes a claim.
+// (predicates.json), how a row becomes a claim, and the steps of sending them (send.go).
 //
 // # Invariants
 //

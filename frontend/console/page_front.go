@@ -1,0 +1,71 @@
+package console
+
+import (
+	"cmp"
+	"time"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+)
+
+const (
+	frontImports    = 5
+	frontPredicates = 12
+)
+
+type frontView struct {
+	*v1.VerdictsResponse
+	Sources        int
+	SourcesCounted bool
+	Behind         *behind
+
+	Shares           []share
+	Commonest, Rarer []predicateRow
+	Next             string
+	Disputed         []answer
+	Disputes         string
+	Imports          []v1.Import
+}
+
+// Empty reports whether there are known to be no answers.
+func (f *frontView) Empty() bool { return f.Counts.Total == 0 && !f.Counting && !f.Outdated }
+
+func frontPage(v *visit) (*page, error) {
+	began := time.Now()
+	counts, err := v.counts(v.Param("cursor"), v.consistency())
+	if err != nil {
+		return nil, err
+	}
+	rows := v.predicateRows(counts)
+	view := &frontView{
+		VerdictsResponse: counts, Behind: v.behind("The figures", counts.Freshness), Shares: shares(counts.Counts, ""),
+		Commonest: first(frontPredicates, rows), Next: v.next(counts.NextCursor), Disputes: v.disputesOn(""),
+	}
+	view.Rarer = rows[len(view.Commonest):]
+	// One count at a time leaves a processor to the pages.
+	if !counts.Counting {
+		report, err := v.api.SourceReportWithin(v.ctx, client.Query{Limit: 1, Consistency: v.consistency()}, countWait-time.Since(began))
+		if err != nil {
+			return nil, err
+		}
+		view.Sources, view.SourcesCounted = report.Total, !report.Counting
+		view.Behind = cmp.Or(view.Behind, v.behind("The sources", report.Freshness))
+	}
+	for _, q := range counts.MostDisputed {
+		a, err := v.answer(question(q))
+		if err != nil {
+			return nil, err
+		}
+		if a.Word().Waits() { // outdated counts may name one that is settled by now
+			view.Disputed = append(view.Disputed, a)
+		}
+	}
+	if !v.Scoped() && !v.Leaderless { // an import spans all subjects
+		imports, err := v.api.Imports(v.ctx, nil, "", frontImports)
+		if err != nil {
+			return nil, err
+		}
+		view.Imports = imports.Imports
+	}
+	return &page{Template: "front", Title: "Overview", Poll: view.Behind.poll(livePoll), Data: view}, nil
+}

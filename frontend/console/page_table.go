@@ -1,0 +1,255 @@
+package console
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+)
+
+type tableView struct {
+	tableAddress
+	// Choices are the predicates that the form offers, and FormFilters its filters, the last one empty.
+	Choices     []columnChoice
+	FormFilters []tableFilter
+	Operators   []option
+	Lenses      []option
+	Behind      *behind
+	// Problem says what is wrong with the form. There is no table then.
+	Problem *problemView
+
+	Columns []tableColumn
+	// Omitted counts the columns for which there is no room.
+	Omitted int
+	Rows    []tableRow
+	// Legend counts the cells of this page.
+	Legend []share
+	Notes  []string
+
+	Total, From, To, Pages int
+	// Uncounted says that Total is not known yet, and TotalBehind that it is not current.
+	Uncounted               bool
+	TotalBehind             *behind
+	First, Prev, Next, Last string
+	CSV, Excel, AllColumns  string
+}
+
+type columnChoice struct {
+	Name   string
+	Chosen bool
+	// Answers is 0 if they were not counted.
+	Answers int
+}
+
+type tableColumn struct {
+	v1.TableColumn
+	// Order is the value of aria-sort, and Toggle the address that sorts by the column or reverses that.
+	Order, Toggle string
+}
+
+type tableRow struct {
+	Subject string
+	// Cells are nil where there is no answer.
+	Cells []*tableCell
+}
+
+type tableCell struct {
+	answer
+	ID, URL string
+}
+
+// valuesPerCell bounds the values in the evidence of a cell.
+const valuesPerCell = 6
+
+func (c *tableCell) Evidence() []answerValue { return first(valuesPerCell, c.Listed()) }
+
+func (c *tableCell) MoreValues() int { return len(c.Listed()) - len(c.Evidence()) + c.Unlisted }
+
+var errTooWide = errors.New("the table has more columns than a page")
+
+func tablePage(v *visit) (*page, error) {
+	view := &tableView{Operators: filterOperators, Lenses: lensOptions}
+	p := &page{Template: "table", Title: "Table", Data: view}
+	// The counts are read beside the rows, since the page may have to wait for both.
+	consistency := v.consistency()
+	counted := sync.OnceValues(func() (*v1.VerdictsResponse, error) { return v.counts("", consistency) })
+	var counting sync.WaitGroup
+	counting.Go(func() { _, _ = counted() }) // the result is taken below
+	defer counting.Wait()
+
+	var err error
+	if view.tableAddress, err = parseTableAddress(v.params); err == nil {
+		err = view.read(v, consistency, counted)
+	}
+	if err != nil {
+		problem := explain(err)
+		if problem.Status != http.StatusBadRequest && problem.Status != http.StatusForbidden {
+			return nil, err
+		}
+		view.Problem, p.Status = &problem, problem.Status
+	}
+	counts, err := counted()
+	if err != nil {
+		return nil, err
+	}
+	view.offer(v, counts)
+	return p, nil
+}
+
+// read fills in the page's rows. Unless columns were chosen, those with most answers come first.
+func (view *tableView) read(v *visit, consistency client.Consistency, counted func() (*v1.VerdictsResponse, error)) error {
+	query := view.query()
+	query.With, query.Limit, query.Consistency = v1.TableWithAnswers, rowsPerPage, consistency
+	query.Cursor = strconv.Itoa((view.Page - 1) * rowsPerPage)
+	// The rows of the whole table are the entities, which the node keeps counted.
+	query.NoTotal = !view.Narrowed()
+	var columns []v1.TableColumn
+	var rows []*v1.TableRow
+	ask := func() (*v1.TableEnd, error) {
+		return v.api.Table(v.ctx, query, func(h *v1.TableHeader) error {
+			if columns = h.Columns; len(columns) > maxColumns {
+				return errTooWide
+			}
+			return nil
+		}, func(row *v1.TableRow) error {
+			rows = append(rows, row)
+			return nil
+		})
+	}
+	end, err := ask()
+	if err != nil && !errors.Is(err, errTooWide) {
+		return err
+	}
+	counts, err := counted()
+	if err != nil {
+		return err
+	}
+	if len(view.Show) == 0 {
+		answers := answersByPredicate(counts)
+		slices.SortStableFunc(columns, func(a, b v1.TableColumn) int { return cmp.Compare(answers[b.Predicate], answers[a.Predicate]) })
+		for _, c := range first(maxColumns, columns) {
+			query.Show = append(query.Show, c.Predicate)
+		}
+	}
+	if view.Omitted = max(len(columns)-maxColumns, 0); view.Omitted > 0 {
+		query.NoTotal = false
+		if end, err = ask(); err != nil {
+			return err
+		}
+	}
+	if end.AtLeast {
+		end.Total, view.Uncounted, view.TotalBehind = max(end.Total, counts.Entities), counts.Counting, v.behind("The entities", counts.Freshness)
+	}
+	view.layOut(columns, rows)
+	view.paginate(end)
+	view.CSV, view.Excel = view.download(v, query.Show, "csv"), view.download(v, query.Show, "xlsx")
+	view.AllColumns = view.download(v, nil, "csv")
+	return nil
+}
+
+func answersByPredicate(counts *v1.VerdictsResponse) map[string]int {
+	answers := map[string]int{}
+	for _, p := range counts.Predicates {
+		answers[p.Predicate] = p.Counts.Total
+	}
+	return answers
+}
+
+func (view *tableView) layOut(columns []v1.TableColumn, rows []*v1.TableRow) {
+	for _, c := range columns {
+		column := tableColumn{c, "none", view.SortedBy(c.Predicate)}
+		switch view.Sort {
+		case c.Predicate:
+			column.Order, column.Toggle = "ascending", view.SortedBy("-"+c.Predicate)
+		case "-" + c.Predicate:
+			column.Order = "descending"
+		}
+		view.Columns = append(view.Columns, column)
+	}
+	onPage := map[verdict]int{}
+	for y, row := range rows {
+		cells := make([]*tableCell, len(columns))
+		for x, c := range columns {
+			cell := row.Cells[c.Predicate]
+			if cell.Answer == nil {
+				continue
+			}
+			cells[x] = &tableCell{
+				answer: answer{cell.Answer}, ID: fmt.Sprintf("e%d-%d", y, x),
+				URL: address("/console/question", "subject", row.Subject, "predicate", c.Predicate, "lens", view.Lens),
+			}
+			onPage[verdict(cell.Verdict)]++
+		}
+		view.Rows = append(view.Rows, tableRow{row.Subject, cells})
+	}
+	for _, s := range shares(v1.VerdictCounts{}, "") {
+		s.Count = onPage[s.Word]
+		view.Legend = append(view.Legend, s)
+	}
+}
+
+func (view *tableView) paginate(end *v1.TableEnd) {
+	skipped := (view.Page - 1) * rowsPerPage
+	view.Total, view.From, view.To, view.Notes = end.Total, skipped+1, skipped+end.Rows, end.Notes
+	view.Pages = max((end.Total+rowsPerPage-1)/rowsPerPage, 1)
+	if view.Page > 1 {
+		view.First, view.Prev = view.onPage(1), view.onPage(min(view.Page-1, view.Pages))
+	}
+	if view.Page < view.Pages {
+		if view.Next = view.onPage(view.Page + 1); !view.Uncounted {
+			view.Last = view.onPage(view.Pages)
+		}
+	}
+}
+
+// download is the address of all pages of the view as a file. It has the verdicts too, since a
+// value alone would hide a dispute.
+func (view *tableView) download(v *visit, columns []string, format string) string {
+	query := view.query()
+	if query.Show = columns; v.Leaderless {
+		query.Consistency = v.consistency()
+	}
+	params := v.api.TableValues(query)
+	params.Set("format", format)
+	params.Set("verdicts", "true")
+	return scriptAPI + "/v1/table?" + params.Encode()
+}
+
+// offer fills in the choices of the form. They include whatever the address names.
+func (view *tableView) offer(v *visit, counts *v1.VerdictsResponse) {
+	names := slices.Clone(view.Show)
+	for _, row := range v.predicateRows(counts) {
+		names = append(names, row.Predicate)
+	}
+	for _, c := range view.Columns {
+		names = append(names, c.Predicate)
+	}
+	for _, f := range view.Filters {
+		names = append(names, f.Column)
+	}
+	answers := answersByPredicate(counts)
+	for i, name := range lines(append(names, view.VerdictOn)) {
+		view.Choices = append(view.Choices, columnChoice{name, i < len(view.Show), answers[name]})
+	}
+	view.Behind = v.behind("The answers of each column", counts.Freshness)
+	view.FormFilters = slices.Clone(view.Filters)
+	if len(view.Filters) < v1.MaxFindConditions {
+		view.FormFilters = append(view.FormFilters, tableFilter{})
+	}
+}
+
+// Narrowed reports whether the view differs from the whole table.
+func (view *tableView) Narrowed() bool { return view.onPage(1) != tablePath }
+
+// SortColumn is the predicate that the rows are sorted by, if any.
+func (view *tableView) SortColumn() string { return strings.TrimPrefix(view.Sort, "-") }
+
+// Verdicts are those that the form offers.
+func (*tableView) Verdicts() []share { return shares(v1.VerdictCounts{}, "") }
