@@ -60,7 +60,7 @@ func (b *bench) run(ctx context.Context) (err error) {
 	if b.bin, err = filepath.Abs(b.bin); err != nil {
 		return err
 	}
-	var cluster *localcluster.Cluster
+	var cluster *localcluster.TemporaryCluster
 	if b.url == "" {
 		// The search index would be built while the table is timed.
 		cluster, err = localcluster.TemporaryOf(ctx, filepath.Join(b.bin, "stemedb"), "", 1, map[string]string{"search-enabled": "false", "meter-enabled": "false"})

@@ -22,7 +22,7 @@ var pages = []struct {
 
 // timePages times the pages at rest, then each as the first request after a write, and then each as
 // the first after a restart. Without a cluster of its own, it neither writes nor restarts.
-func (b *bench) timePages(ctx context.Context, cluster *localcluster.Cluster) error {
+func (b *bench) timePages(ctx context.Context, cluster *localcluster.TemporaryCluster) error {
 	type state struct {
 		name    string
 		prepare func() error
