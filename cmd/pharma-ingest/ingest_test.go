@@ -216,7 +216,7 @@ func TestAgentsAreNamedOnce(t *testing.T) {
 		}
 		want := map[string]bool{}
 		for _, l := range r.Claims {
-			want[agentName(l.Organisation)] = true
+			want[corpus.AgentName(l.Organisation)] = true
 		}
 		if *r.Names != (names{Agents: len(want)}) || len(fake.names) != len(want) {
 			t.Errorf("reported %+v and stored %v, want %v", *r.Names, fake.names, want)

@@ -65,9 +65,9 @@ const namedAt = 1735689600 // 2025-01-01
 
 var shortNames = map[string]string{"US Food and Drug Administration": "FDA", "New England Journal of Medicine": "NEJM"}
 
-// agentName is the name of the agent that quotes an organisation. It is not the organisation's
+// AgentName is the name of the agent that quotes an organisation. It is not the organisation's
 // own name, because the organisation has signed nothing.
-func agentName(organisation string) string {
+func AgentName(organisation string) string {
 	return cmp.Or(shortNames[organisation], strings.TrimSuffix(organisation, " (synthetic)")) + " reader"
 }
 
@@ -86,7 +86,7 @@ func NameAgents(ctx context.Context, db *client.Client, entries []Entry, keys Ke
 			return 0, err
 		}
 		self := client.AgentSubjectPrefix + assertion.AgentOf(key).String()
-		claim, err := client.NewClaim(self, client.AgentNamePredicate, assertion.Text(agentName(e.Organisation))).
+		claim, err := client.NewClaim(self, client.AgentNamePredicate, assertion.Text(AgentName(e.Organisation))).
 			Source(self, assertion.Anecdotal).At(namedAt).Build()
 		if err != nil {
 			return 0, err
