@@ -79,6 +79,7 @@ func kinds() []kind {
 		{v1.CodeParentNotFound, notFound, "The parent does not exist", 0},
 		{v1.CodeParentDiffers, conflict, "The transition says something else than its parent", 0},
 		{v1.CodeSignatureV1Cosign, conflict, "A version 1 signature cannot join this claim", 0},
+		{v1.CodeDecisionOutdated, conflict, "The last decision on the question is another one", 0},
 		{v1.CodeSignersFull, conflict, "The claim has as many signers as it can have", 0},
 		// The request.
 		{v1.CodeUnsupportedMediaType, media, "The media type is not accepted here", 0},

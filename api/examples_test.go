@@ -53,7 +53,7 @@ func TestDefaultsAndExamplesAreAccepted(t *testing.T) {
 	searchable(f)
 	c := newContract(t, f)
 	// No example can name what the cluster makes up, such as the id of a key.
-	mayBeAbsent := regexp.MustCompile(`^/v1/texts/extract$|\{id\}|quarantine/|circuit_breakers`)
+	mayBeAbsent := regexp.MustCompile(`^/v1/texts/extract$|decisions/undo|\{id\}|quarantine/|circuit_breakers`)
 	paths := c.at("paths").(map[string]any)
 	for _, method := range []string{"post", "get", "patch", "delete"} { // writes before reads
 		for _, path := range slices.Sorted(maps.Keys(paths)) {

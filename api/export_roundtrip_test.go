@@ -250,7 +250,7 @@ func answerOf(fail rapid.TB, f *fixture, target string) (answer any) {
 	strip = func(part any) {
 		switch part := part.(type) {
 		case map[string]any:
-			for _, own := range []string{"index", "log_index", "authority", "since", "scanned", "did_you_mean"} {
+			for _, own := range []string{"index", "log_index", "last_decision", "authority", "since", "scanned", "did_you_mean"} {
 				delete(part, own)
 			}
 			if explanation, ok := part["explanation"].(map[string]any); ok {

@@ -318,7 +318,17 @@ func calls(t *testing.T) map[string][]call {
 		"POST /v1/decisions": {
 			{target: "/v1/decisions", body: `{"subject":"s","predicate":"p","value":{"Number":1},"reason":"r"}`, headers: bearer}, {target: "/v1/decisions", body: `{"subject":"s","predicate":"p"}`, headers: bearer},
 		},
-		"GET /v1/decisions": {{target: "/v1/decisions", prepare: agreed}, {target: "/v1/decisions?limit=0"}},
+		"POST /v1/decisions/batch": {
+			{target: "/v1/decisions/batch", body: `{"reason":"r","decisions":[{"subject":"Semaglutide","predicate":"nausea_rate","last_decision":0}]}`, headers: bearer, prepare: decidedInPast},
+			{target: "/v1/decisions/batch", body: `{"reason":"r","decisions":[]}`, headers: bearer},
+		},
+		"POST /v1/decisions/undo": {
+			{target: "/v1/decisions/undo", body: `{"subject":"Semaglutide","predicate":"nausea_rate","log_index":1000,"reason":"r"}`, headers: bearer, prepare: decidedInPast},
+			{target: "/v1/decisions/undo", body: `{"subject":"s","predicate":"p","log_index":1,"reason":"r"}`, headers: bearer},
+		},
+		"GET /v1/decisions/history": {{target: "/v1/decisions/history", prepare: agreed}, {target: "/v1/decisions/history?since=x"}},
+		"GET /v1/decisions/preview": {{target: "/v1/decisions/preview?prefer=" + claim().SourceHash.String()}, {target: "/v1/decisions/preview"}},
+		"GET /v1/decisions":         {{target: "/v1/decisions", prepare: agreed}, {target: "/v1/decisions?limit=0"}},
 		"POST /v1/admin/gold": {
 			{target: "/v1/admin/gold", body: `{"subject":"s","predicate":"p","object":{"Number":1}}`, headers: bearer}, {target: "/v1/admin/gold", body: `{}`, headers: bearer},
 		},

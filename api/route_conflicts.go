@@ -2,8 +2,10 @@ package api
 
 import (
 	"cmp"
+	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
@@ -16,11 +18,9 @@ func conflictsRoute() route {
 		path: "/v1/conflicts", access: auth.Read, endpoint: "conflicts",
 		id: "conflicts", tag: tagAnswers, summary: "The questions on which sources disagree",
 		description: "Every question whose status is Agreed or Contested, or whose decision is challenged, once, under the main names of its subject and predicate, with its answer. The read waits until the list has caught up with the log.",
-		params: slices.Concat([]paramDoc{
-			{in: inQuery, name: "subject", schema: nameSchema, description: "Any name of one subject, or a prefix that ends in *."},
-			{in: inQuery, name: "predicate", schema: nameSchema, description: "Any name of one predicate."},
-			{in: inQuery, name: "source_hash", schema: hashSchema, description: "Questions with a claim on this source."},
-			{in: inQuery, name: "source", schema: nameSchema, description: "Questions with a claim on the source with this text, such as a URL; instead of `source_hash`."},
+		params: slices.Concat(disputeParams(), []paramDoc{
+			{in: inQuery, name: "verdict", schema: `{"type":"string","pattern":"^(` + verdictNames + `)(,(` + verdictNames + `))*$"}`,
+				description: "Only questions with one of these verdicts, separated by commas. Those that wait for a person are `disputed,tied,challenged`."},
 			{in: inQuery, name: "settled", schema: `{"type":"boolean","default":true}`, example: "true",
 				description: "With false, questions whose verdict is settled are left out. Challenged ones stay."},
 			{in: inQuery, name: "sort", schema: `{"type":"string","enum":["conflict_score","dissent"],"default":"conflict_score"}`, example: "dissent",
@@ -31,12 +31,33 @@ func conflictsRoute() route {
 	})
 }
 
+const verdictNames = "confirmed|single_source|leading|disputed|tied|settled|challenged"
+
+// disputeParams select disputes: by subject, by predicate, and by source.
+func disputeParams() []paramDoc {
+	return []paramDoc{
+		{in: inQuery, name: "subject", schema: nameSchema, description: "Any name of one subject, or a prefix that ends in *."},
+		{in: inQuery, name: "predicate", schema: nameSchema, description: "Any name of one predicate."},
+		{in: inQuery, name: "source_hash", schema: hashSchema, description: "Questions with a claim on this source."},
+		{in: inQuery, name: "source", schema: nameSchema, description: "Questions with a claim on the source with this text, such as a URL; instead of `source_hash`."},
+	}
+}
+
 func parseConflicts(c *call) query.ConflictsRequest {
 	q := &c.query
 	order := cmp.Or(q.Get("sort"), v1.SortByConflict)
 	if order != v1.SortByConflict && order != v1.SortByDissent {
 		q.refuse(fault.Invalid("sort", "neither conflict_score nor dissent", "use conflict_score or dissent"))
 	}
-	return query.ConflictsRequest{Filter: q.selection(), OmitSettled: !q.flag("settled", true), ByDissent: order == v1.SortByDissent,
+	var verdicts []string
+	if q.Has("verdict") {
+		verdicts = strings.Split(q.Get("verdict"), ",")
+	}
+	for _, verdict := range verdicts {
+		if !slices.Contains(strings.Split(verdictNames, "|"), verdict) {
+			q.refuse(fault.Invalid("verdict", fmt.Sprintf("%.40q is no verdict", verdict), "use leading, disputed, tied, settled or challenged, separated by commas"))
+		}
+	}
+	return query.ConflictsRequest{Filter: q.selection(), Verdicts: verdicts, OmitSettled: !q.flag("settled", true), ByDissent: order == v1.SortByDissent,
 		Limit: q.limit(), Cursor: q.Get("cursor")}
 }

@@ -11,12 +11,119 @@ import (
 )
 
 func settleRoute() route {
-	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeSettlementJSON), route{
+	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeSettleJSON), route{
 		path: "/v1/decisions", access: auth.Review, scope: checkedWhenStored,
 		id: "settle", tag: tagKnowledge, summary: "Settle a question, or reopen it",
-		description: "Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`.",
-		body:        entryBody("SettlementContent", `{"subject": "Semaglutide", "predicate": "nausea_rate", "value": {"type": "Number", "value": 20.3}, "reason": "the label applies to the population that we treat"}`),
-		codes:       []string{assertion.CodeSubjectInvalid, assertion.CodePredicateInvalid, assertion.CodeObjectInvalid, assertion.CodeNumberNotFinite, v1.CodeFormatTooLow},
+		description: "Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`. " +
+			"With `last_decision`, the decision is refused if the question's last one is another when the log entry is applied. That needs command format 5.",
+		body:  entryBody("SettleRequest", `{"subject": "Semaglutide", "predicate": "nausea_rate", "value": {"type": "Number", "value": 20.3}, "reason": "the label applies to the population that we treat"}`),
+		codes: []string{assertion.CodeSubjectInvalid, assertion.CodePredicateInvalid, assertion.CodeObjectInvalid, assertion.CodeNumberNotFinite, v1.CodeFormatTooLow, v1.CodeDecisionOutdated},
+	})
+}
+
+// decideSeveral completes the route of a write of conditional decisions.
+func decideSeveral(store func(*Server, *call) (*v1.DecidedResponse, error), r route) route {
+	one := settleRoute()
+	r.method, r.access, r.scope, r.tag = one.method, one.access, one.scope, one.tag
+	r.codes = append(r.codes, slices.DeleteFunc(one.codes, func(code string) bool { return code == v1.CodeDecisionOutdated })...)
+	r.answers = []answerDoc{{http.StatusOK, "What became of each decision.", v1.MediaJSON, "DecidedResponse"}}
+	r.handler = func(s *Server, c *call) error {
+		if err := c.ready(); err != nil {
+			return err
+		}
+		answer, err := store(s, c)
+		if c.showQuota(); err != nil {
+			return err
+		}
+		setIndex(c, answer.Index)
+		return s.ok(c, answer)
+	}
+	return r
+}
+
+func settleAllRoute() route {
+	return decideSeveral(func(s *Server, c *call) (*v1.DecidedResponse, error) {
+		body, err := jsonBody(c, assertion.MaxSettlementsBytes)
+		if err != nil {
+			return nil, err
+		}
+		decisions, err := assertion.DecodeSettlementsJSON(body)
+		if err != nil {
+			return nil, err
+		}
+		return s.writer.SettleAll(c.Request().Context(), c.writeRequest(), decisions)
+	}, route{
+		path: "/v1/decisions/batch", id: "settleAll", summary: "Make several decisions together",
+		description: "Each is an ordinary decision with `last_decision`. Those whose condition fails are left out, and the others are stored in one log entry. It needs command format 5.",
+		body:        entryBody("SettleAllRequest", `{"reason": "the label applies", "decisions": [{"subject": "Semaglutide", "predicate": "nausea_rate", "value": {"type": "Number", "value": 20.3}, "last_decision": 0}]}`),
+	})
+}
+
+func undoDecisionRoute() route {
+	return decideSeveral(func(s *Server, c *call) (*v1.DecidedResponse, error) {
+		var undo v1.UndoDecisionRequest
+		if err := strictBodyWithin(c, assertion.MaxJSONBytes, &undo); err != nil {
+			return nil, err
+		}
+		return s.writer.UndoDecision(c.Request().Context(), c.writeRequest(), &undo)
+	}, route{
+		path: "/v1/decisions/undo", id: "undoDecision", summary: "Undo a decision, and those that were made together with it",
+		description: "Each question gets back the decision that stood before, or is reopened. A question on which somebody has decided since is left as it is. It needs command format 5.",
+		body:        entryBody("UndoDecisionRequest", `{"subject": "Semaglutide", "predicate": "nausea_rate", "log_index": 7, "reason": "the wrong population"}`),
+		codes:       []string{v1.CodeTargetNotFound},
+	})
+}
+
+func decisionHistoryRoute() route {
+	return read(parseDecisionHistory, query.Reader.DecisionHistory, route{
+		path: "/v1/decisions/history", access: auth.Read, scope: optionalPrefix, endpoint: "decisions",
+		id: "decisionHistory", tag: tagKnowledge, summary: "Who decided what: every decision and reopening, newest first",
+		params: slices.Concat(disputeParams()[:2], []paramDoc{
+			{in: inQuery, name: "by", schema: `{"type":"string"}`, description: "A part of `by` or `authority`, in any letter case."},
+			{in: inQuery, name: "since", schema: `{"type":"string"}`, description: "Only those stored from then on: Unix seconds, RFC 3339, or a date."},
+			{in: inQuery, name: "until", schema: `{"type":"string"}`, description: "Only those stored by then. " + endForms},
+			{in: inQuery, name: "log_index", schema: `{"type":"integer","minimum":1,"maximum":9007199254740991}`, description: "Only those of this log entry."},
+			{in: inQuery, name: "grouped", schema: `{"type":"boolean","default":false}`, example: "false", description: "Lists only one of the decisions that were made together."},
+			cursorParam(),
+		}, listParams()),
+		answers: []answerDoc{{http.StatusOK, "A page of the history.", v1.MediaJSON, "DecisionHistoryResponse"}},
+		codes:   []string{v1.CodeBadCursor},
+	})
+}
+
+func parseDecisionHistory(c *call) query.DecisionHistoryRequest {
+	q := &c.query
+	req := query.DecisionHistoryRequest{Filter: q.selection(), By: q.Get("by"), LogIndex: uint64(q.number("log_index", 0, 1, 1<<53-1)),
+		Grouped: q.flag("grouped", false), Before: cursor(q, v1.ParsePosition), Limit: q.limit()}
+	if q.Has("since") {
+		req.Since = q.start("since")
+	}
+	if until, _ := q.end("until"); until != nil {
+		req.Until = max(*until, 1)
+	}
+	return req
+}
+
+func decisionPreviewRoute() route {
+	parse := func(c *call) query.DecisionPreviewRequest {
+		q := &c.query
+		req := query.DecisionPreviewRequest{Filter: q.selection(), Limit: q.number("limit", assertion.MaxSettlements, 1, assertion.MaxSettlements)}
+		if prefer := q.hash("prefer"); prefer != nil {
+			req.Prefer = *prefer
+		} else {
+			q.refuse(missing("prefer", "give the hash of the source to prefer"))
+		}
+		return req
+	}
+	return read(parse, query.Reader.DecisionPreview, route{
+		path: "/v1/decisions/preview", access: auth.Read, scope: conflictsRoute().scope, endpoint: "conflicts",
+		id: "decisionPreview", tag: tagKnowledge, summary: "What preferring a source would decide",
+		description: "Proposes to settle each disputed or tied question on the value that a source gives, and says which are left out and why. Nothing is stored: send the decisions to POST /v1/decisions/batch.",
+		params: append(disputeParams(),
+			paramDoc{in: inQuery, name: "prefer", schema: hashSchema, required: true, example: exampleStep().Source.String(), description: "The hash of the source."},
+			paramDoc{in: inQuery, name: "limit", schema: `{"type":"integer","minimum":1,"maximum":1000,"default":1000}`, description: "The most decisions to propose."}),
+		answers: []answerDoc{{http.StatusOK, "The preview.", v1.MediaJSON, "DecisionPreviewResponse"}},
+		codes:   []string{assertion.CodeHashInvalid},
 	})
 }
 

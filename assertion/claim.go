@@ -19,6 +19,9 @@ func (p Position) Compare(o Position) int {
 	return cmp.Or(cmp.Compare(p.Index, o.Index), cmp.Compare(p.Offset, o.Offset))
 }
 
+// EndOfLog is a position after everything that a log can hold.
+func EndOfLog() Position { return Position{Index: 1<<64 - 1} }
+
 // Commit is when the cluster took something in: where in the log, and the
 // leader's time of the entry in unix seconds.
 type Commit struct {

@@ -30,20 +30,21 @@ const (
 	// KindAdmitted is an entry of another kind together with its
 	// Admission. It exists in the log's commands only.
 	KindAdmitted
-	KindPredicate  // Predicate
-	KindSettlement // Settlement
-	KindCorrection // Correction: a claim with supersessions, all or nothing; it exists in the log's commands only
-	KindErasure    // Erasure
-	KindTombstone  // Tombstone
-	KindSignOut    // SignOut
-	KindImportStep // ImportStep
-	KindAct        // Act
+	KindPredicate   // Predicate
+	KindSettlement  // Settlement
+	KindCorrection  // Correction: a claim with supersessions, all or nothing; it exists in the log's commands only
+	KindErasure     // Erasure
+	KindTombstone   // Tombstone
+	KindSignOut     // SignOut
+	KindImportStep  // ImportStep
+	KindAct         // Act
+	KindSettlements // Settlements: decisions with conditions; it exists in the log's commands only
 )
 
 func (k Kind) String() string {
 	names := [...]string{"", "assertion", "vote", "epoch", "supersession", "endorsement", "source", "source_status",
 		"alias", "label", "seeds", "node_key", "trust", "truth", "clock", "cosignature", "api_key", "decision", "admitted", "predicate", "settlement", "correction",
-		"erasure", "tombstone", "sign_out", "import_step", "act"}
+		"erasure", "tombstone", "sign_out", "import_step", "act", "settlements"}
 	if k > 0 && int(k) < len(names) {
 		return names[k]
 	}
@@ -76,6 +77,8 @@ func FormatOf(e Entry) uint16 {
 		return ImportFormat
 	case *Act:
 		return ActFormat
+	case *Settlements:
+		return ConditionFormat
 	case *SignOut:
 		return SignOutFormat
 	case *APIKey:
@@ -213,6 +216,8 @@ func DecodeEntry(k Kind, record []byte) (Entry, error) {
 		e = new(Predicate)
 	case KindSettlement:
 		e = new(Settlement)
+	case KindSettlements:
+		e = new(Settlements)
 	case KindCorrection:
 		e = new(Correction)
 	case KindErasure:

@@ -29,31 +29,38 @@ type Settlement struct {
 func DecodeSettlementJSON(b []byte) (*Settlement, error) {
 	s := new(Settlement)
 	err := decodeDocument(b, func(r *jsonReader) error {
-		return r.fields("a settlement", []jsonField{
-			{"subject", true, readString(&s.Subject)},
-			{"predicate", true, readString(&s.Predicate)},
-			{"value", false, func(r *jsonReader) error {
-				s.Value = new(ObjectValue)
-				return s.Value.readJSON(r)
-			}},
-			{"reason", true, readString(&s.Reason)},
-			{"evidence", false, func(r *jsonReader) error {
-				return r.array(func(i int) error {
-					var h Hash
-					if err := readText(&h)(r); err != nil {
-						return inField(fmt.Sprintf("[%d]", i), err)
-					}
-					s.Evidence = append(s.Evidence, h)
-					return nil
-				})
-			}},
-			{"by", false, readString(&s.By)},
-		})
+		return r.fields("a settlement", append(s.questionFields(), reasonFields(&s.Reason, &s.By)...))
 	})
 	if err != nil {
 		return nil, err
 	}
 	return s, s.Normalize()
+}
+
+// questionFields say what is decided, and reasonFields why and by whom.
+func (s *Settlement) questionFields() []jsonField {
+	return []jsonField{
+		{"subject", true, readString(&s.Subject)},
+		{"predicate", true, readString(&s.Predicate)},
+		{"value", false, func(r *jsonReader) error {
+			s.Value = new(ObjectValue)
+			return s.Value.readJSON(r)
+		}},
+		{"evidence", false, func(r *jsonReader) error {
+			return r.array(func(i int) error {
+				var h Hash
+				if err := readText(&h)(r); err != nil {
+					return inField(fmt.Sprintf("[%d]", i), err)
+				}
+				s.Evidence = append(s.Evidence, h)
+				return nil
+			})
+		}},
+	}
+}
+
+func reasonFields(reason, by *string) []jsonField {
+	return []jsonField{{"reason", true, readString(reason)}, {"by", false, readString(by)}}
 }
 
 // asClaim is a claim with the question and the value, whose rules they share.

@@ -2,7 +2,10 @@ package client
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
+	"net/http"
 	"net/url"
 	"strconv"
 
@@ -13,6 +16,73 @@ import (
 // Settle stores a decision on a question, or reopens the question if the settlement has no value.
 func (c *Client) Settle(ctx context.Context, s *assertion.Settlement) (*v1.AssertResponse, error) {
 	return c.put(ctx, "/v1/decisions", s)
+}
+
+// SettleIf is Settle on the condition that the question's last decision or reopening has the log index
+// that its answer gave as LastDecision. Otherwise the error is an *Error with the code
+// v1.CodeDecisionOutdated, whose Decision is the last one.
+func (c *Client) SettleIf(ctx context.Context, s *assertion.Settlement, lastDecision uint64) (*v1.AssertResponse, error) {
+	return c.put(ctx, "/v1/decisions", v1.SettleRequest{Settlement: *s, LastDecision: &lastDecision})
+}
+
+// SettleAll stores those of several decisions whose conditions hold. They can be undone as one.
+func (c *Client) SettleAll(ctx context.Context, s *assertion.Settlements) (*v1.DecidedResponse, error) {
+	return c.decide(ctx, "/v1/decisions/batch", s)
+}
+
+// UndoDecision undoes a decision and those that were made with it, except where somebody has decided since.
+func (c *Client) UndoDecision(ctx context.Context, undo v1.UndoDecisionRequest) (*v1.DecidedResponse, error) {
+	return c.decide(ctx, "/v1/decisions/undo", undo)
+}
+
+func (c *Client) decide(ctx context.Context, path string, request any) (*v1.DecidedResponse, error) {
+	body, err := json.Marshal(request)
+	if err != nil {
+		return nil, fmt.Errorf("encode the decisions: %w", err)
+	}
+	out := new(v1.DecidedResponse)
+	if err := c.do(ctx, call{method: http.MethodPost, path: path, contentType: v1.MediaJSON, body: body}, out); err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+// DecisionPreview says what preferring a source would decide, in the disputes that q's Subject,
+// Predicate and Source select. Pass the decisions to SettleAll to make them.
+func (c *Client) DecisionPreview(ctx context.Context, q Query, prefer assertion.Hash) (*v1.DecisionPreviewResponse, error) {
+	v := c.values(q)
+	v.Set("prefer", prefer.String())
+	return get[v1.DecisionPreviewResponse](ctx, c, "/v1/decisions/preview", v)
+}
+
+// HistoryQuery selects decisions and reopenings. Of Query, it takes Subject, Predicate, Limit, Cursor and Consistency.
+type HistoryQuery struct {
+	Query
+	// By is a part of the name of who decided, or of the id of their API key.
+	By string
+	// Since and Until bound when they were stored: Unix seconds, RFC 3339, or a date.
+	Since, Until string
+	// LogIndex, unless it is 0, selects those of one log entry.
+	LogIndex uint64
+	// Grouped lists only one of the decisions that were made together.
+	Grouped bool
+}
+
+// DecisionHistory returns one page of the decisions and reopenings, newest first.
+func (c *Client) DecisionHistory(ctx context.Context, q HistoryQuery) (*v1.DecisionHistoryResponse, error) {
+	v := c.values(q.Query)
+	for name, value := range map[string]string{"by": q.By, "since": q.Since, "until": q.Until} {
+		if value != "" {
+			v.Set(name, value)
+		}
+	}
+	if q.LogIndex != 0 {
+		v.Set("log_index", strconv.FormatUint(q.LogIndex, 10))
+	}
+	if q.Grouped {
+		v.Set("grouped", "true")
+	}
+	return get[v1.DecisionHistoryResponse](ctx, c, "/v1/decisions/history", v)
 }
 
 // Decisions lists up to limit settled questions after one; limit 0 is the server's default.

@@ -63,6 +63,8 @@ type Query struct {
 	Sort string
 	// OmitSettled makes Conflicts leave out the questions whose verdict is settled.
 	OmitSettled bool
+	// Verdicts makes Conflicts keep only the questions that have one of these.
+	Verdicts []string
 	// OnlyChanged makes Diff and Changes leave out the questions whose answer stayed the same.
 	OnlyChanged bool
 	// Limit is 1 to 1000; 0 is the server's default.
@@ -306,6 +308,9 @@ func (c *Client) Conflicts(ctx context.Context, q Query) (*v1.ConflictsResponse,
 	v := c.values(q)
 	if q.Sort != "" {
 		v.Set("sort", q.Sort)
+	}
+	if len(q.Verdicts) > 0 {
+		v.Set("verdict", strings.Join(q.Verdicts, ","))
 	}
 	if q.OmitSettled {
 		v.Set("settled", "false")

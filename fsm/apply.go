@@ -200,7 +200,7 @@ func store(batch *index.Batch, kind assertion.Kind, record []byte, c assertion.C
 		r.Outcome, r.Hash, err = batch.AssertRecord(record, c, admission)
 		return r, 1, err
 	}
-	if kind == 0 || kind == assertion.KindCosignature || kind == assertion.KindAdmitted || kind > assertion.KindAct {
+	if kind == 0 || kind == assertion.KindCosignature || kind == assertion.KindAdmitted || kind > assertion.KindSettlements {
 		return r, 0, fmt.Errorf("%w: an entry of the kind %d; it was written by a newer stemedb: upgrade this node", ErrUnknownCommand, kind)
 	}
 	e, err := assertion.DecodeEntry(kind, record)
@@ -211,6 +211,10 @@ func store(batch *index.Batch, kind assertion.Kind, record []byte, c assertion.C
 		r.Hash = correction.Claim.ContentHash()
 		r.Outcome, err = batch.Correct(correction, r.Hash, c, admission)
 		return r, 1 + len(correction.Supersessions), err
+	}
+	if decisions, ok := e.(*assertion.Settlements); ok {
+		r.Outcome, r.Hash, positions, err = batch.Settle(decisions, c, admission)
+		return r, positions, err
 	}
 	r.Outcome, r.Hash, err = batch.Put(e, record, c, admission)
 	return r, 1, err

@@ -90,6 +90,7 @@ func (b *Batch) append(e assertion.Entry, record []byte, s seq, at uint64, autho
 		return err
 	}
 	for _, k := range lookups(e, s) {
+		b.db.used.add(k) // the condition of a decision in this batch reads it through a View
 		if err := b.recall.Set(k, nil, nil); err != nil {
 			return err
 		}

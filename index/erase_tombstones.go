@@ -80,6 +80,13 @@ func (d *DB) barred(r pebble.Reader, e assertion.Entry) (bool, error) {
 			}
 		}
 		return d.barred(r, e.Claim)
+	case *assertion.Settlements:
+		for i := range e.Decisions {
+			if barred, err := d.barred(r, e.Settlement(i)); err != nil || barred {
+				return barred, err
+			}
+		}
+		return false, nil
 	case *assertion.Assertion:
 		claim = e.ParentHash
 	case *assertion.Vote:
@@ -150,6 +157,8 @@ func resultHash(e assertion.Entry) (assertion.Hash, error) {
 		return e.ContentHash(), nil
 	case *assertion.Correction:
 		return e.Claim.ContentHash(), nil
+	case *assertion.Settlements:
+		return resultHash(e.Settlement(0))
 	}
 	record, err := e.MarshalBinary()
 	return identity(e, record), err

@@ -29,7 +29,7 @@ func (w *write) authority(ctx context.Context, e assertion.Entry) (id string, er
 
 // attributed reports whether an entry records its key only from assertion.AttributionFormat on.
 func attributed(e assertion.Entry) bool {
-	return e.Kind() == assertion.KindSettlement || e.Kind() == assertion.KindPredicate
+	return e.Kind() == assertion.KindSettlement || e.Kind() == assertion.KindSettlements || e.Kind() == assertion.KindPredicate
 }
 
 // attribution is the key that such an entry records.

@@ -17,6 +17,10 @@ func entryRefusal(entry assertion.Entry, o cluster.Outcome) *fault.Error {
 	if entry.Kind() == assertion.KindImportStep {
 		return stepRefusal(o)
 	}
+	if entry.Kind() == assertion.KindSettlements && o == cluster.Outdated {
+		return &fault.Error{Code: v1.CodeDecisionOutdated, Field: "last_decision", Detail: "the last decision on the question is not the one that the request names",
+			Fix: "look at the question again; to replace that decision, name its log index as the last one"}
+	}
 	switch o {
 	case cluster.NotOwner:
 		return &fault.Error{Code: v1.CodeNotOwner, Field: "agent_id",

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"reflect"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -34,6 +35,7 @@ func (w *Writer) Restore(ctx context.Context, req Request, records [][]byte) (*v
 // restorable are the entries of records that are to be put into the log, with
 // their indexes among the records. The rest is counted in the answer.
 func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreResponse) (entries []assertion.Entry, indexes []int, err error) {
+	histories := map[assertion.Question]*restoredHistory{}
 	for i, record := range records {
 		e, admission, err := decodeRecord(record)
 		if err == nil {
@@ -46,17 +48,19 @@ func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreRespon
 			answer.Refused = append(answer.Refused, v1.RestoreRefusal{Record: i, Code: fault.Of(err).Code, Detail: fault.Of(err).Detail})
 			continue
 		}
-		switch e.Kind() {
-		case assertion.KindSource, assertion.KindSourceStatus, assertion.KindAlias, assertion.KindLabel, assertion.KindSeeds, assertion.KindDecision, assertion.KindPredicate, assertion.KindSettlement:
-			// The newest counts, and what the cluster has is newer.
-			exists, err := view.HasEntryOn(e)
-			if err != nil {
-				return nil, nil, err
-			}
-			if exists {
-				answer.Existing++
-				continue
-			}
+		exists := false
+		switch e := e.(type) {
+		case *assertion.Source, *assertion.SourceStatus, *assertion.Alias, *assertion.Label, *assertion.Seeds, *assertion.Decision, *assertion.Predicate:
+			exists, err = view.HasEntryOn(e) // the newest counts, and what the cluster has is newer
+		case *assertion.Settlement:
+			exists, err = inHistory(view, histories, e)
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+		if exists {
+			answer.Existing++
+			continue
 		}
 		// Whatever key a record names, this cluster has verified only that of the request.
 		if review, ok := e.(*assertion.Decision); ok {
@@ -73,6 +77,31 @@ func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreRespon
 		entries, indexes = append(entries, e), append(indexes, i)
 	}
 	return entries, indexes, nil
+}
+
+// restoredHistory compares the decisions of a request on one question with those of the cluster.
+type restoredHistory struct {
+	unmatched []assertion.Recorded[*assertion.Settlement]
+	differs   bool
+}
+
+// inHistory reports whether a restored decision must stay out. A request brings a question's history
+// from its beginning, and may add to it only if the cluster has nothing but that beginning.
+func inHistory(view View, histories map[assertion.Question]*restoredHistory, s *assertion.Settlement) (bool, error) {
+	q := assertion.Question{Subject: s.Subject, Predicate: s.Predicate}
+	if histories[q] == nil {
+		stored, err := view.SettlementsOn(q.Subject, q.Predicate)
+		if err != nil {
+			return false, err
+		}
+		histories[q] = &restoredHistory{unmatched: stored}
+	}
+	h := histories[q]
+	if len(h.unmatched) == 0 {
+		return h.differs, nil
+	}
+	h.differs, h.unmatched = h.differs || !reflect.DeepEqual(h.unmatched[0].Entry, s), h.unmatched[1:]
+	return true, nil
 }
 
 // decodeRecord reads an entry as the log holds it.

@@ -1,10 +1,8 @@
 package ingest
 
 import (
-	"cmp"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -12,7 +10,7 @@ import (
 // which would otherwise outlive it.
 func (w *write) settle(decision *assertion.Settlement) (*v1.AssertResponse, error) {
 	var settled []assertion.Question
-	err := w.config.Engine.With(w.bounded(), query.Options{Scope: cmp.Or(w.Scope, auth.Scope(w.Key))}, func(r query.Reader) (err error) {
+	err := w.config.Engine.With(w.bounded(), query.Options{Scope: w.scope()}, func(r query.Reader) (err error) {
 		settled, err = r.SettledAs(assertion.Question{Subject: decision.Subject, Predicate: decision.Predicate})
 		return err
 	})

@@ -98,6 +98,9 @@ func (w *write) validateAndPut(entry assertion.Entry) (*v1.AssertResponse, error
 	if decision, ok := entry.(*assertion.Settlement); ok {
 		return w.settle(decision)
 	}
+	if decision, ok := entry.(*assertion.Settlements); ok {
+		return w.settleIf(decision)
+	}
 	return w.put(entry)
 }
 

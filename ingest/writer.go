@@ -27,6 +27,8 @@ type View interface {
 	// HasEntryOn reports whether there is an entry of the same kind about the same thing, for the
 	// kinds of which only the newest counts.
 	HasEntryOn(e assertion.Entry) (bool, error)
+	// SettlementsOn returns every decision and reopening under one pair of names, oldest first.
+	SettlementsOn(subject, predicate string) ([]assertion.Recorded[*assertion.Settlement], error)
 	// APIKeys returns the newest state of every API key.
 	APIKeys() ([]*assertion.APIKey, error)
 }

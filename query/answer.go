@@ -51,6 +51,9 @@ func (r Reader) Answer(req AnswerRequest) (*v1.AnswerResponse, error) {
 	if out.Receipt, err = r.receipt(a, req.Lens, &q, resolution); err != nil {
 		return nil, err
 	}
+	if out.LastDecision, err = r.lastDecisionSeen(a, &q); err != nil {
+		return nil, err
+	}
 	if out.Narrower, out.NarrowerTruncated, err = r.narrower(req.Ask, &q); err != nil {
 		return nil, err
 	}

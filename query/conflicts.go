@@ -21,6 +21,8 @@ type ConflictsRequest struct {
 	Filter assertion.Filter
 	// OmitSettled leaves out the questions whose verdict is settled.
 	OmitSettled bool
+	// Verdicts, unless it is empty, keeps the questions that have one of these.
+	Verdicts []string
 	// ByDissent orders by dissent and gap instead of by conflict score.
 	ByDissent bool
 	Limit     int
@@ -37,15 +39,22 @@ func (r Reader) Conflicts(req ConflictsRequest) (out *v1.ConflictsResponse, err 
 	if err != nil {
 		return nil, err
 	}
-	err = withDisputes(r, after == nil, (*disputeState).listed, func(r Reader, all []*dispute) error {
-		selected, err := req.selectFrom(r, all)
-		if err != nil {
-			return err
-		}
+	err = req.withSelected(r, after == nil, func(r Reader, selected []*dispute) (err error) {
 		out, err = req.page(r, selected, after)
 		return err
 	})
 	return out, err
+}
+
+// withSelected is withDisputes for those that pass the filters.
+func (req *ConflictsRequest) withSelected(r Reader, rerank bool, use func(Reader, []*dispute) error) error {
+	return withDisputes(r, rerank, (*disputeState).listed, func(r Reader, all []*dispute) error {
+		selected, err := req.selectFrom(r, all)
+		if err != nil {
+			return err
+		}
+		return use(r, selected)
+	})
 }
 
 // selectFrom keeps the disputes that pass the filters.
@@ -60,6 +69,9 @@ func (req *ConflictsRequest) selectFrom(r Reader, all []*dispute) (selected []*d
 	}
 	for _, d := range all {
 		if req.OmitSettled && d.settled || f.Predicate != "" && d.Predicate != predicates[0] || !slices.ContainsFunc(d.names, named) {
+			continue
+		}
+		if len(req.Verdicts) > 0 && !slices.Contains(req.Verdicts, string(d.verdict)) {
 			continue
 		}
 		cited := f.Source == nil
@@ -177,6 +189,9 @@ func (r Reader) contested(disputed assertion.Question) (*v1.ContestedQuestion, e
 	}
 	if leading := resolution.Winner; leading != nil {
 		out.Leading, out.Share = leading.Object, leading.Share
+	}
+	if out.LastDecision, err = r.lastDecisionSeen(a, &q); err != nil {
+		return nil, err
 	}
 	found, err := r.findings(a, q.Input)
 	out.Findings = found.of(out.Leading)

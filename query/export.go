@@ -23,7 +23,6 @@ type ExportView interface {
 	Derived(claim assertion.Hash, limit int) ([]*assertion.Claim, error)
 	Source(h assertion.Hash) (assertion.SourceRecord, error)
 	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
-	Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error)
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
 	Labels() ([]assertion.Recorded[*assertion.Label], error)
 	ReviewsOf(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error)
@@ -266,14 +265,10 @@ func (x *exporting) keepsDescription(e *assertion.Event) (bool, error) {
 	return stored != nil && stored.Commit == e.Commit, err
 }
 
-// keepsDecision keeps the decision on a selected question that counts.
+// keepsDecision keeps every decision and reopening on a selected question.
 func (x *exporting) keepsDecision(e *assertion.Event) (bool, error) {
 	s, ok := e.Entry.(*assertion.Settlement)
-	if !ok || !x.about(s.Subject, s.Predicate) {
-		return false, nil
-	}
-	stored, err := x.view.Settlement(s.Subject, s.Predicate)
-	return stored != nil && stored.Commit == e.Commit, err
+	return ok && x.about(s.Subject, s.Predicate), nil
 }
 
 // keepsSource keeps the description that counts.

@@ -125,6 +125,14 @@ type QuestionView interface {
 	// in force at a time.
 	Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error)
 	SettlementAt(subject, predicate string, at uint64) (*assertion.Recorded[*assertion.Settlement], error)
+	// LastSettlements returns the newest decision or reopening before a position under each pair of names,
+	// the question's last one first.
+	LastSettlements(subjects, predicates []string, before assertion.Position) ([]assertion.Recorded[*assertion.Settlement], error)
+	// SettlementsIn returns the decisions and reopenings of one log entry.
+	SettlementsIn(logIndex uint64) ([]assertion.Recorded[*assertion.Settlement], error)
+	// WalkSettlements visits the newest decisions and reopenings before a position, on some questions.
+	WalkSettlements(prefixes []string, wanted func(assertion.Question) bool, before assertion.Position, limit int,
+		visit func(assertion.Recorded[*assertion.Settlement]) (bool, error)) error
 	// HasSettlements reports whether a question of a subject was ever settled.
 	HasSettlements(subject string) (bool, error)
 	// Settlements returns up to limit decisions that were in force at a time, in the order of their

@@ -130,6 +130,9 @@ type AnswerResponse struct {
 	NarrowerTruncated bool `json:"narrower_truncated,omitempty"`
 	// DidYouMean are similar questions that have claims, if this one has none.
 	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
+	// LastDecision is the log index of the last decision or reopening on the question, or 0 if there was
+	// none. Send it with a decision, so that it cannot replace one that you have not seen.
+	LastDecision uint64 `json:"last_decision" constraint:"optional"`
 	// Receipt is present if one was asked for.
 	Receipt *Receipt `json:"receipt,omitempty"`
 	Index   uint64   `json:"index"`

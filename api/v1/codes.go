@@ -24,6 +24,7 @@ const (
 	CodeParentNotFound    = "parent_not_found"
 	CodeParentDiffers     = "parent_differs"
 	CodeSignatureV1Cosign = "signature_v1_cosign"
+	CodeDecisionOutdated  = "decision_outdated"
 	CodeSignersFull       = "signers_full"
 	CodeAssertionNotFound = "assertion_not_found"
 	CodeTargetNotFound    = "target_not_found"

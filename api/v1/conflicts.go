@@ -36,6 +36,9 @@ type ContestedQuestion struct {
 	Share  float64 `json:"share"`
 	Values int     `json:"values"`
 	Voices uint64  `json:"voices"`
+	// LastDecision is the log index of the last decision or reopening on the question, or 0 if there was
+	// none. Send it with a decision, so that it cannot replace one that you have not seen.
+	LastDecision uint64 `json:"last_decision" constraint:"optional"`
 	// Findings are what the content defence found in claims for the leading value.
 	Findings []assertion.Finding `json:"findings,omitempty"`
 }

@@ -36,6 +36,8 @@ type Problem struct {
 	Work *WorkDemand `json:"work,omitempty"`
 	// DidYouMean lists similar names that have an answer, if a name was not found.
 	DidYouMean []Suggestion `json:"did_you_mean,omitempty"`
+	// Decision is the question's last decision, if a request has named another one.
+	Decision *PastDecision `json:"decision,omitempty"`
 }
 
 // WorkDemand is a proof of work that a request needs. The BLAKE3-256 hash of the nonce (8 bytes,

@@ -14,10 +14,15 @@ import (
 )
 
 func decisionsCommand(a *app) *cobra.Command {
-	return &cobra.Command{
+	var history bool
+	var q client.HistoryQuery
+	cmd := &cobra.Command{
 		Use: "decisions", Short: "List the settled questions and their decisions",
-		Example: "  stemectl decisions",
+		Example: "  stemectl decisions\n  stemectl decisions --history --by Ada --since 2026-01-01",
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if history || q.Subject+q.Predicate+q.By+q.Since != "" {
+				return a.decisionHistory(cmd, q)
+			}
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionsResponse, error) {
 				return allDecisions(ctx, c)
 			}, func(w io.Writer, answer *v1.DecisionsResponse) {
@@ -29,6 +34,37 @@ func decisionsCommand(a *app) *cobra.Command {
 			})
 		},
 	}
+	cmd.Flags().BoolVar(&history, "history", false, "list every decision and reopening, newest first; the filters imply it")
+	cmd.Flags().StringVar(&q.Subject, "subject", "", "only the history of this subject, or of a prefix that ends in *")
+	cmd.Flags().StringVar(&q.Predicate, "predicate", "", "only the history of this predicate")
+	cmd.Flags().StringVar(&q.By, "by", "", "only what this person or API key decided; a part of the name is enough")
+	cmd.Flags().StringVar(&q.Since, "since", "", "only what was decided from this date or time on")
+	return cmd
+}
+
+func (a *app) decisionHistory(cmd *cobra.Command, q client.HistoryQuery) error {
+	return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionHistoryResponse, error) {
+		all := &v1.DecisionHistoryResponse{Decisions: []v1.PastDecision{}}
+		for q.Limit = v1.MaxLimit; ; {
+			page, err := c.DecisionHistory(ctx, q)
+			if err != nil {
+				return nil, err
+			}
+			all.Index, all.Decisions = page.Index, append(all.Decisions, page.Decisions...)
+			if q.Cursor = page.NextCursor; q.Cursor == "" {
+				return all, nil
+			}
+		}
+	}, func(w io.Writer, answer *v1.DecisionHistoryResponse) {
+		row(w, "LOG INDEX", "DATE", "SUBJECT", "PREDICATE", "VALUE", "BY", "KEY", "REASON")
+		for _, d := range answer.Decisions {
+			decided := "(reopened)"
+			if d.Value != nil {
+				decided = shorten(d.Value.String(), 40)
+			}
+			row(w, d.LogIndex, day(d.At), shorten(d.Subject, 40), shorten(d.Predicate, 40), decided, shorten(cmp.Or(d.By, "-"), 30), cmp.Or(d.Authority, "-"), shorten(d.Reason, 60))
+		}
+	})
 }
 
 // allDecisions reads every page.

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -83,8 +84,10 @@ type restoring struct {
 	request       recovery.RestoreRequest
 	yes, withKeys bool
 
-	client  *client.Client
-	last    map[string]assertion.Position // position of the newest entry, where only that one counts
+	client *client.Client
+	last   map[string]assertion.Position // position of the newest entry, where only that one counts
+	// earlier are the decisions on each question that wait for its last one, since a history is sent as a whole.
+	earlier map[string][][]byte
 	records [][]byte
 	bytes   int
 	done    restored
@@ -199,7 +202,7 @@ func newestCounts(e assertion.Entry) (string, bool) {
 
 // findLast notes the position of each newest entry.
 func (r *restoring) findLast(view *index.View) error {
-	r.last = map[string]assertion.Position{}
+	r.last, r.earlier = map[string]assertion.Position{}, map[string][][]byte{}
 	return r.walk(view, func(e assertion.Event) error {
 		if about, counts := newestCounts(e.Entry); counts {
 			r.last[about] = e.Commit.Position
@@ -227,7 +230,9 @@ func (r *restoring) take(ctx context.Context, e assertion.Event) error {
 			return nil
 		}
 	}
-	if about, counts := newestCounts(entry); counts && r.last[about] != e.Commit.Position {
+	about, counts := newestCounts(entry)
+	replaced := counts && r.last[about] != e.Commit.Position
+	if replaced && e.Kind != assertion.KindSettlement {
 		return nil
 	}
 	if !admission.Plain() {
@@ -237,13 +242,34 @@ func (r *restoring) take(ctx context.Context, e assertion.Event) error {
 	if err != nil {
 		return err
 	}
+	records := append(r.earlier[about], record)
+	if replaced {
+		r.earlier[about] = records
+		return nil
+	}
+	delete(r.earlier, about)
+	return r.gather(ctx, records)
+}
+
+// gather adds records that must go into one request.
+func (r *restoring) gather(ctx context.Context, records [][]byte) error {
 	const head = 4
-	if len(r.records) == v1.MaxBatchClaims || r.bytes+head+len(record) > v1.MaxBatchBytes {
+	size := 0
+	for i, record := range slices.Backward(records) {
+		if len(records)-i > v1.MaxBatchClaims || size+head+len(record) > v1.MaxBatchBytes {
+			r.done.Refused, records = r.done.Refused+i+1, records[i+1:]
+			r.done.Refusals = append(r.done.Refusals, v1.RestoreRefusal{Code: v1.CodeBodyTooLarge,
+				Detail: "the history of a question is too long for one request, so its oldest decisions are left out"})[:min(len(r.done.Refusals)+1, keptRefusals)]
+			break
+		}
+		size += head + len(record)
+	}
+	if len(r.records)+len(records) > v1.MaxBatchClaims || r.bytes+size > v1.MaxBatchBytes {
 		if err := r.send(ctx); err != nil {
 			return err
 		}
 	}
-	r.records, r.bytes = append(r.records, record), r.bytes+head+len(record)
+	r.records, r.bytes = append(r.records, records...), r.bytes+size
 	return nil
 }
 

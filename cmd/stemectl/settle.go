@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -50,6 +51,7 @@ func questionFlags(cmd *cobra.Command, s *assertion.Settlement) {
 	cmd.Flags().StringVar(&s.Predicate, "predicate", "", "predicate")
 	cmd.Flags().StringVar(&s.Reason, "reason", "", "why the question is settled or reopened (required)")
 	cmd.Flags().StringVar(&s.By, "by", "", "name of the person responsible; the id of the API key is recorded as well")
+	cmd.Flags().String("last-decision", "", `refuse unless the last decision or reopening has this log index, as "stemectl decisions --history" shows it; "none" if there was none`)
 }
 
 func (a *app) storeDecision(cmd *cobra.Command, s *assertion.Settlement) error {
@@ -59,5 +61,15 @@ func (a *app) storeDecision(cmd *cobra.Command, s *assertion.Settlement) error {
 	if err := required(s.Subject != "" && s.Predicate != "" && s.Reason != "", "a decision needs --subject, --predicate and --reason"); err != nil {
 		return err
 	}
-	return a.store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) { return c.Settle(ctx, s) })
+	if !cmd.Flags().Changed("last-decision") {
+		return a.store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) { return c.Settle(ctx, s) })
+	}
+	seen := cmd.Flag("last-decision").Value.String()
+	last, err := strconv.ParseUint(seen, 10, 64)
+	if err != nil && seen != "none" {
+		return &usageError{fmt.Errorf(`--last-decision takes a log index or "none", not %q`, seen)}
+	}
+	return a.store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+		return c.SettleIf(ctx, s, last)
+	})
 }

@@ -23,6 +23,7 @@ var notices = map[string]string{
 	"settle":           "The question is settled.",
 	"keep":             "The decision stands.",
 	"reopen":           "The question is open again.",
+	unguarded:          "That is stored. Until the cluster's command format is raised, a decision that a colleague makes in the same instant can be replaced.",
 	"approve":          "The claim is approved and counts in answers.",
 	"reject":           "The claim is rejected and stays out of answers.",
 	"join":             "The names are joined.",
@@ -70,7 +71,7 @@ func (v *visit) takeNotice() string {
 	return notices[name]
 }
 
-// reason is the one given in a form. The buttons of the work list ask for none.
+// reason is the one given in a form. The review desk does not insist on one.
 func reason(form url.Values) string {
 	return cmp.Or(strings.TrimSpace(form.Get("reason")), "Reviewed in the console")
 }

@@ -2,16 +2,20 @@ package console
 
 import (
 	"cmp"
+	"errors"
 	"math"
 	"net/http"
 	"net/url"
+	"path"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 )
 
 // maxEvidence is how many claims a decision can cite.
@@ -19,29 +23,94 @@ const maxEvidence = 32
 
 var errChanged = &refusal{http.StatusConflict, "The question has changed since the page was loaded. Go back and look at it again."}
 
+var errOutdated = client.Code(v1.CodeDecisionOutdated)
+
+func formQuestion(form url.Values) question {
+	return question{form.Get("subject"), form.Get("predicate")}
+}
+
 // settlement begins a decision on the question in a form.
-func (v *visit) settlement(form url.Values) (question, *assertion.Settlement) {
-	q := question{form.Get("subject"), form.Get("predicate")}
-	s := &assertion.Settlement{Subject: q.Subject, Predicate: q.Predicate, Reason: reason(form)}
-	if v.Key != nil {
-		s.By = v.Key.Name
+func (v *visit) settlement(form url.Values) *assertion.Settlement {
+	return &assertion.Settlement{Subject: form.Get("subject"), Predicate: form.Get("predicate"), Reason: reason(form), By: v.decider()}
+}
+
+// decider is the name under which the visitor decides.
+func (v *visit) decider() string {
+	if v.Key == nil {
+		return ""
 	}
-	return q, s
+	return v.Key.Name
+}
+
+// decision serves a form that decides. If a colleague was first, it shows what they decided.
+func (c *Console) decision(do func(*visit, url.Values) (*decided, error)) http.Handler {
+	return c.page(func(v *visit) (*page, error) {
+		form, err := v.readForm()
+		if err != nil {
+			return nil, err
+		}
+		v.Leaderless = false // wait for a leader rather than act on an old state
+		done, err := do(v, form)
+		if errors.Is(err, errOutdated) {
+			return v.outdatedPage(form)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if form.Has("place") { // the page shows what was decided, with a way to undo it
+			return v.redirect(done.address(v.Here(), form.Get("place")))
+		}
+		v.setCookie(noticeCookie, cmp.Or(done.how, path.Base(v.r.URL.Path)), time.Minute)
+		return v.redirect(v.Here())
+	})
+}
+
+// lastSeen reads the form's question, and makes sure that its last decision is the one that the form has seen.
+func (v *visit) lastSeen(form url.Values) (*v1.AnswerResponse, error) {
+	found, err := v.api.Answer(v.ctx, v.about(formQuestion(form), 0))
+	if err == nil && strconv.FormatUint(found.LastDecision, 10) != cmp.Or(form.Get("last_decision"), "0") {
+		return nil, errOutdated
+	}
+	return found, err
+}
+
+// decide stores a decision unless somebody has decided since an answer was read. A cluster whose
+// command format is not raised cannot check that, so there the check of lastSeen has to do.
+func (v *visit) decide(s *assertion.Settlement, seen *v1.AnswerResponse) (*decided, error) {
+	done := &decided{question: question{s.Subject, s.Predicate}}
+	stored, err := v.api.SettleIf(v.ctx, s, seen.LastDecision)
+	if errors.Is(err, client.Code(v1.CodeFormatTooLow)) {
+		done.how = unguarded
+		stored, err = v.api.Settle(v.ctx, s)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if done.logIndex = stored.Index; stored.Status == v1.StatusExists { // an earlier try has stored it
+		if seen, err = v.api.Answer(v.ctx, client.Query{Subject: s.Subject, Predicate: s.Predicate, NoAliases: true}); err != nil {
+			return nil, err
+		}
+		done.logIndex = seen.LastDecision
+	}
+	return done, nil
 }
 
 // settle settles a question on the typed value, or else on the chosen one, and cites the heaviest
 // claims for it.
-func settle(v *visit, form url.Values) error {
-	q, s := v.settlement(form)
-	typed, choice := strings.TrimSpace(form.Get("value")), form.Get("choice")
+func settle(v *visit, form url.Values) (*decided, error) {
+	s, typed, choice := v.settlement(form), strings.TrimSpace(form.Get("value")), form.Get("choice")
 	if typed == "" && choice == "" {
-		return badRequest("Choose or type the value to settle on.")
+		return nil, badRequest("Choose or type the value to settle on.")
 	}
-	query := v.about(q, v1.MaxLimit)
+	seen, err := v.lastSeen(form)
+	if err != nil {
+		return nil, err
+	}
+	query := v.about(formQuestion(form), v1.MaxLimit)
 	query.Explain = true
 	ranked, err := v.api.Skeptic(v.ctx, query)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if typed != "" {
 		s.Value = new(parseValue(typed))
@@ -53,19 +122,14 @@ func settle(v *visit, form url.Values) error {
 		}
 	}
 	if s.Value == nil { // it may be a value that no longer has a voice
-		a, err := v.answer(q)
-		if err != nil {
-			return err
-		}
-		listed := a.Listed()
+		listed := answer{&seen.Answer}.Listed()
 		i := slices.IndexFunc(listed, func(x answerValue) bool { return valueKey(x.Value) == choice })
 		if i < 0 {
-			return errChanged
+			return nil, errChanged
 		}
 		s.Value = &listed[i].Value
 	}
-	_, err = v.api.Settle(v.ctx, s)
-	return err
+	return v.decide(s, seen)
 }
 
 // parseValue reads a number or boolean only if that loses nothing: 2.10 and 007 stay texts.
@@ -82,26 +146,50 @@ func parseValue(text string) assertion.ObjectValue {
 var confirmation = regexp.MustCompile(` \(confirmed [^()]*\)$`)
 
 // keepDecision makes the same decision again, so that the claims since count as seen.
-func keepDecision(v *visit, form url.Values) error {
-	q, s := v.settlement(form)
-	a, err := v.answer(q)
+func keepDecision(v *visit, form url.Values) (*decided, error) {
+	seen, err := v.lastSeen(form)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	held := a.Settled
-	if held == nil || valueKey(held.Value) != form.Get("choice") {
-		return errChanged
+	s, held := v.settlement(form), seen.Settled
+	if held == nil {
+		return nil, errChanged
 	}
-	// An identical decision would be taken for a retry, and not be stored.
+	s.Value, s.Evidence = &held.Value, held.Evidence
+	if strings.TrimSpace(form.Get("reason")) == "" {
+		s.Reason = confirmation.ReplaceAllString(held.Reason, "")
+	}
+	// Without a condition, an identical decision would be taken for a retry, and not be stored.
 	note := " (confirmed " + moment(uint64(v.now.Unix())) + ")"
-	original := first(assertion.MaxReasonBytes-len(note), []byte(confirmation.ReplaceAllString(held.Reason, "")))
-	s.Value, s.Evidence, s.Reason = &held.Value, held.Evidence, strings.ToValidUTF8(string(original), "")+note
-	_, err = v.api.Settle(v.ctx, s)
-	return err
+	s.Reason = strings.ToValidUTF8(string(first(assertion.MaxReasonBytes-len(note), []byte(s.Reason))), "") + note
+	return v.decide(s, seen)
 }
 
-func reopen(v *visit, form url.Values) error {
-	_, s := v.settlement(form)
-	_, err := v.api.Settle(v.ctx, s)
-	return err
+func reopen(v *visit, form url.Values) (*decided, error) {
+	seen, err := v.lastSeen(form)
+	if err != nil {
+		return nil, err
+	}
+	return v.decide(v.settlement(form), seen)
+}
+
+// undoDecision undoes a decision, and those that were made together with it.
+func undoDecision(v *visit, form url.Values) (*decided, error) {
+	logIndex, err := strconv.ParseUint(form.Get("last_decision"), 10, 64)
+	if err != nil {
+		return nil, badRequest("The form does not say which decision to undo.")
+	}
+	q := formQuestion(form)
+	results, err := v.api.UndoDecision(v.ctx, v1.UndoDecisionRequest{
+		Subject: q.Subject, Predicate: q.Predicate, LogIndex: logIndex, Reason: "Undone in the console", By: v.decider(),
+	})
+	if err != nil {
+		return nil, err
+	}
+	done := decidedOf(results)
+	if done == nil {
+		return nil, errOutdated
+	}
+	done.how = undone
+	return done, nil
 }

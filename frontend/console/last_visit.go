@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// What a person has seen of the work list is kept in cookies, not in the cluster.
+// What a person has seen of the review desk is kept in cookies, not in the cluster.
 const (
 	visitCookie     = "stemedb_visit"
 	dismissedCookie = "stemedb_dismissed"

@@ -23,6 +23,9 @@ type questionView struct {
 	Past bool
 
 	Answer answer
+	// LastDecision goes with each form that decides, and Decisions are the newest decisions and reopenings.
+	LastDecision uint64
+	Decisions    *decisionList
 	// Respelled says that the page reads other names than its address gives, and Exact is the
 	// address that reads those.
 	Respelled []string
@@ -66,9 +69,13 @@ func questionPage(v *visit) (*page, error) {
 		}
 	}
 	view.fill(v, query, found)
+	view.LastDecision = found.LastDecision
+	if view.Decisions, err = v.decisionsOn(view.Question); err != nil {
+		return nil, err
+	}
 	p := &page{Template: "question", Title: view.Question.title(), Data: view}
 	if axis := v.Param("history"); axis != "" {
-		view.History, err = v.history(query, axis == "known_at", view.Answer)
+		view.History, err = v.history(query, axis == "known_at", view.Answer, view.Decisions.Rows)
 		return p, err
 	}
 	if query.KnownAt == nil {

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -12,144 +11,224 @@ import (
 )
 
 const (
-	// tasksPerKind is how many entries of one kind fill the list.
-	tasksPerKind = 10
-	// pagesPerKind bounds the search for them.
+	deskPath = "/console/work"
+	// entriesPerPage is how many entries the desk shows at once.
+	entriesPerPage = 20
+	// pagesPerKind bounds the search for them, where the API cannot select them.
 	pagesPerKind = 10
-	// sidesPerTask bounds the values that an entry puts side by side.
-	sidesPerTask = 4
 )
 
-// task is an entry of the work list.
-type task struct {
-	Kind     string
-	Question question
-	Why      string
-	Sides    []side
-	// Answer is set for a question, Claim for a claim in quarantine, and Near for near names.
-	Answer *answer
-	Claim  *claimRow
-	Near   *v1.LintFinding
-}
-
-// side is one of the values that a task puts side by side.
-type side struct {
-	Value value
-	Note  string
-	// Backed is set for a value of an answer.
-	Backed *answerValue
-	// Choice says that the question can be settled on this value.
-	Choice bool
-}
-
-// workKind finds one kind of task, a page at a time.
+// workKind is a tab of the review desk. find adds a page of its entries.
 type workKind struct {
 	Name, Label string
-	find        func(w *workView, cursor string) (next string, err error)
+	// queue says that its entries are disputes that the filters select.
+	queue bool
+	find  func(w *workView, cursor string) (next string, err error)
 }
 
-// workKinds are most urgent first: a decision binds every reader, a quarantined claim is
-// missing from answers, while a disputed answer at least says that it is.
 var workKinds = []workKind{
-	{"decision", "Challenged decisions", (*workView).challengedDecisions},
-	{"quarantine", "Quarantine", (*workView).quarantined},
-	{"new", "Newly disputed", (*workView).newlyDisputed},
-	{"contested", "Most disputed", (*workView).mostDisputed},
-	{"names", "Near names", (*workView).nearNames},
+	{"", "Disputes", true, (*workView).waitingDisputes},
+	{"decision", "Challenged decisions", true, (*workView).challengedDecisions},
+	{"new", "New since your last visit", false, (*workView).newlyDisputed},
+	{"quarantine", "Quarantine", false, (*workView).quarantined},
+	{"names", "Near names", false, (*workView).nearNames},
+}
+
+type workTab struct {
+	Label, URL string
+	// Count is 0 if the tab is not counted.
+	Count   int
+	Current bool
 }
 
 type workView struct {
-	v *visit
+	v      *visit
+	Kind   string
+	Filter deskFilter
+	Tabs   []workTab
 	// Since is the time of the last visit.
 	Since uint64
-	Kinds []workKind
-	Tasks []task
-	// More are the addresses that continue a kind; Failures say which could not be read.
-	More     []option
-	Failures []string
+
+	// Queue says that the page has filters, and Total is how many disputes pass them.
+	Queue               bool
+	Total               int
+	Predicates, Sources []option
+	// Index is the log index of the state that the entries are of.
+	Index uint64
+	// Disputes are the entries of the first three tabs, and Tasks those of the others.
+	Disputes []disputeEntry
+	Tasks    []task
+	// Outcome is what the visitor has just decided, or nil.
+	Outcome *outcome
+	// Here is the page's address without its outcome, and Next that of the following page.
+	Here, Next string
+}
+
+// task is a claim in quarantine, or some names that look alike.
+type task struct {
+	Question question
+	Why      string
+	Sides    []side
+	Claim    *claimRow
+	Near     *v1.LintFinding
 }
 
 func workPage(v *visit) (*page, error) {
-	if v.Scoped() {
-		return nil, &refusal{http.StatusForbidden, "The work list covers all subjects, and your API key is restricted to some."}
+	name := v.Param("kind")
+	if name == "contested" { // an address of version 0.2
+		name = ""
 	}
-	w := &workView{v: v, Since: v.lastVisit()}
-	only := v.Param("kind")
-	if only != "" && !slices.ContainsFunc(workKinds, func(k workKind) bool { return k.Name == only }) {
-		return nil, badRequest("There is no kind of work called %q.", clip(40, only))
+	kinds := slices.DeleteFunc(slices.Clone(workKinds), func(k workKind) bool {
+		return k.Name == "quarantine" && !v.Reviewer() || v.Scoped() && (k.Name == "new" || k.Name == "names")
+	})
+	i := slices.IndexFunc(kinds, func(k workKind) bool { return k.Name == name })
+	if i < 0 {
+		return nil, badRequest("There is no kind of work called %q that your API key may see.", clip(40, name))
 	}
-	for _, kind := range workKinds {
-		if kind.Name == "quarantine" && !v.Reviewer() {
-			continue
-		}
-		w.Kinds = append(w.Kinds, kind)
-		if v.Leaderless || only != "" && only != kind.Name {
-			continue
-		}
-		if err := w.collect(kind, v.Param("cursor")); err != nil {
-			problem := explain(err)
-			if only != "" || problem.Status == http.StatusTooManyRequests || problem.Status == http.StatusServiceUnavailable {
-				return nil, err
-			}
-			w.Failures = append(w.Failures, kind.Label+" could not be read: "+problem.Detail)
+	filter := v.deskFilter()
+	w := &workView{v: v, Kind: name, Filter: filter, Queue: kinds[i].queue, Since: v.lastVisit()}
+	w.Here = filter.address(deskPath, "kind", name, "cursor", v.Param("cursor"))
+	if !v.Leaderless {
+		if err := w.fill(kinds[i]); err != nil {
+			return nil, err
 		}
 	}
-	return &page{Template: "work", Title: "Work to do", Poll: livePoll, Data: w}, nil
+	for _, kind := range kinds {
+		n, err := w.count(kind)
+		if err != nil {
+			return nil, err
+		}
+		w.Tabs = append(w.Tabs, workTab{kind.Label, filter.address(deskPath, "kind", kind.Name), n, kind.Name == name})
+	}
+	return &page{Template: "work", Title: "Review desk", Poll: livePoll, Data: w}, nil
 }
 
-func (w *workView) collect(kind workKind, cursor string) (err error) {
-	enough := len(w.Tasks) + tasksPerKind
-	for pages := 0; pages < pagesPerKind && len(w.Tasks) < enough; pages++ {
-		if cursor, err = kind.find(w, cursor); err != nil || cursor == "" {
+func (w *workView) fill(kind workKind) (err error) {
+	cursor := w.v.Param("cursor")
+	for pages := 0; pages == 0 || pages < pagesPerKind && cursor != "" && len(w.Tasks)+len(w.Disputes) < entriesPerPage/2; pages++ {
+		if cursor, err = kind.find(w, cursor); err != nil {
 			return err
 		}
 	}
-	w.More = append(w.More, option{address("/console/work", "kind", kind.Name, "cursor", cursor), kind.Label})
-	return nil
+	if cursor != "" {
+		w.Next = w.Filter.address(deskPath, "kind", w.Kind, "cursor", cursor)
+	}
+	if w.Queue {
+		w.offerFilters()
+	}
+	if w.Outcome, err = w.v.outcome(w.Here); w.Outcome != nil {
+		w.Outcome.Place = min(w.Outcome.Place, len(w.Disputes))
+	}
+	return err
 }
 
-// HasNew reports whether the list holds a newly disputed question.
-func (w *workView) HasNew() bool {
-	return slices.ContainsFunc(w.Tasks, func(t task) bool { return t.Kind == "new" })
+// count is the number on a tab.
+func (w *workView) count(kind workKind) (int, error) {
+	v := w.v
+	switch {
+	case v.Leaderless:
+	case kind.queue && kind.Name == w.Kind:
+		return w.Total, nil
+	case kind.queue:
+		found, err := v.api.Conflicts(v.ctx, w.queueQuery(kind.Name == "decision", 1, ""))
+		if err != nil {
+			return 0, err
+		}
+		return found.Total, nil
+	case kind.Name == "quarantine":
+		found, err := v.api.Quarantine(v.ctx, assertion.ReviewPending, "", 1)
+		if err == nil {
+			return int(found.Pending), nil
+		}
+		if explain(err).Status != http.StatusForbidden {
+			return 0, err
+		}
+	}
+	return 0, nil
 }
 
-// challengedDecisions pages by question: its cursor is a subject, a NUL and a predicate.
+func (w *workView) queueQuery(onlyChallenged bool, limit int, cursor string) client.Query {
+	query := w.Filter.query(w.v)
+	query.Sort, query.Limit, query.Cursor, query.Verdicts = v1.SortByDissent, limit, cursor, []string{v1.VerdictChallenged}
+	if !onlyChallenged {
+		query.Verdicts = append(query.Verdicts, v1.VerdictDisputed, v1.VerdictTied)
+	}
+	return query
+}
+
+func (w *workView) waitingDisputes(cursor string) (string, error) {
+	return w.addQueue(w.queueQuery(false, entriesPerPage, cursor))
+}
+
 func (w *workView) challengedDecisions(cursor string) (string, error) {
-	const limit = 200
-	subject, predicate, _ := strings.Cut(cursor, "\x00")
-	found, more, err := w.v.api.DecisionsPage(w.v.ctx, assertion.Question{Subject: subject, Predicate: predicate}, limit)
+	return w.addQueue(w.queueQuery(true, entriesPerPage, cursor))
+}
+
+func (w *workView) addQueue(query client.Query) (string, error) {
+	found, err := w.v.api.Conflicts(w.v.ctx, query)
 	if err != nil {
 		return "", err
 	}
-	examined := 0
-	for i, d := range found.Decisions {
-		if d.Since > 0 {
-			a, err := w.v.answer(question{d.Subject, d.Predicate})
-			if err != nil {
-				return "", err
-			}
-			if a.Verdict == v1.VerdictChallenged {
-				w.addQuestion("decision", a)
-			}
-			examined++
+	w.Total, w.Index = found.Total, found.Index
+	for _, c := range found.Questions {
+		w.addDispute(answer{c.Answer}, c.LastDecision)
+	}
+	return found.NextCursor, nil
+}
+
+func (w *workView) newlyDisputed(cursor string) (string, error) {
+	v := w.v
+	found, err := v.api.Changes(v.ctx, client.Query{Limit: entriesPerPage, Cursor: cursor, Consistency: v.consistency()}, w.Since)
+	if err != nil {
+		return "", err
+	}
+	w.Index = found.Index
+	disputed := func(a *v1.Answer) bool { return a != nil && verdict(a.Verdict).Disputed() }
+	for _, change := range found.Questions {
+		if !disputed(change.After.Answer) || disputed(change.Before.Answer) {
+			continue
 		}
-		if examined == tasksPerKind || more && i == len(found.Decisions)-1 {
-			return d.Subject + "\x00" + d.Predicate, nil
+		now, err := v.api.Answer(v.ctx, v.about(question{change.Subject, change.Predicate}, 0))
+		if err != nil {
+			return "", err
+		}
+		if disputed(&now.Answer) {
+			w.addDispute(answer{&now.Answer}, now.LastDecision)
 		}
 	}
-	return "", nil
+	return found.NextCursor, nil
+}
+
+// addDispute lists a question, unless it is listed already.
+func (w *workView) addDispute(a answer, lastDecision uint64) {
+	if !slices.ContainsFunc(w.Disputes, func(e disputeEntry) bool { return sameQuestion(e.Answer, a) }) {
+		e := w.v.disputeEntry(a, lastDecision)
+		e.Place, e.Back = len(w.Disputes), w.Here
+		w.Disputes = append(w.Disputes, e)
+	}
+}
+
+// sameQuestion also recognises a question under an alias, because a claim belongs to only one.
+func sameQuestion(a, b answer) bool {
+	claim := func(a answer) (hash assertion.Hash) {
+		if len(a.Shown) > 0 && len(a.Shown[0].Sources) > 0 {
+			hash = a.Shown[0].Sources[0].Claim
+		}
+		return hash
+	}
+	return a.Question() == b.Question() || !claim(a).IsZero() && claim(a) == claim(b)
 }
 
 func (w *workView) quarantined(cursor string) (string, error) {
 	v := w.v
-	found, err := v.api.Quarantine(v.ctx, assertion.ReviewPending, cursor, tasksPerKind)
+	found, err := v.api.Quarantine(v.ctx, assertion.ReviewPending, cursor, entriesPerPage)
 	if err != nil {
 		return "", err
 	}
 	for i := range found.Claims {
 		row := v.claimRow(&found.Claims[i].Assertion)
 		t := task{
-			Kind: "quarantine", Question: row.Question, Claim: &row, Why: strings.Join(row.Against, ". "),
+			Question: row.Question, Claim: &row, Why: strings.Join(row.Against, ". "),
 			Sides: []side{{Value: row.Value, Note: "held back since " + day(row.CommittedAt)}},
 		}
 		a, err := v.answer(row.Question)
@@ -164,66 +243,8 @@ func (w *workView) quarantined(cursor string) (string, error) {
 	return found.NextCursor, nil
 }
 
-func (w *workView) newlyDisputed(cursor string) (string, error) {
-	query := client.Query{Limit: 3 * tasksPerKind, Cursor: cursor, Consistency: w.v.consistency()}
-	found, err := w.v.api.Changes(w.v.ctx, query, w.Since)
-	if err != nil {
-		return "", err
-	}
-	disputed := func(a *v1.Answer) bool { return a != nil && verdict(a.Verdict).Disputed() }
-	for _, change := range found.Questions {
-		if disputed(change.After.Answer) && !disputed(change.Before.Answer) {
-			w.addQuestion("new", answer{change.After.Answer})
-		}
-	}
-	return found.NextCursor, nil
-}
-
-func (w *workView) mostDisputed(cursor string) (string, error) {
-	disputes, next, err := w.v.disputes(tasksPerKind, cursor)
-	for _, a := range disputes {
-		if a.Word().Disputed() {
-			w.addQuestion("contested", a)
-		}
-	}
-	return next, err
-}
-
-// addQuestion lists a question, unless it is listed already.
-func (w *workView) addQuestion(kind string, a answer) {
-	if slices.ContainsFunc(w.Tasks, func(t task) bool { return t.Answer != nil && sameQuestion(*t.Answer, a) }) {
-		return
-	}
-	t := task{Kind: kind, Question: a.Question(), Answer: &a}
-	// A decision names one value, so the values of a list are offered on the question's page only.
-	single := len(a.Shown) == 1 || a.Verdict == v1.VerdictTied
-	rivals := inRole("Against", a.Against)
-	if a.Settled != nil { // the administrator has seen the older ones
-		slices.SortStableFunc(rivals, func(x, y answerValue) int { return cmp.Compare(y.Newest, x.Newest) })
-	}
-	values := slices.Concat(inRole("Answer", a.Shown), rivals)
-	if !single && a.Settled == nil {
-		t.Sides, values = []side{{Value: a.Headline()}}, rivals
-	}
-	for _, x := range first(sidesPerTask-len(t.Sides), values) {
-		t.Sides = append(t.Sides, side{Value: x.Label(), Backed: &x, Choice: single && !x.Denied})
-	}
-	w.Tasks = append(w.Tasks, t)
-}
-
-// sameQuestion also recognises a question under an alias, because a claim belongs to only one.
-func sameQuestion(a, b answer) bool {
-	claim := func(a answer) (hash assertion.Hash) {
-		if len(a.Shown) > 0 && len(a.Shown[0].Sources) > 0 {
-			hash = a.Shown[0].Sources[0].Claim
-		}
-		return hash
-	}
-	return a.Question() == b.Question() || !claim(a).IsZero() && claim(a) == claim(b)
-}
-
 func (w *workView) nearNames(cursor string) (string, error) {
-	query := client.Query{Limit: tasksPerKind, Cursor: cursor, Consistency: w.v.consistency()}
+	query := client.Query{Limit: entriesPerPage, Cursor: cursor, Consistency: w.v.consistency()}
 	found, err := w.v.api.Lint(w.v.ctx, query, v1.LintNearSubjects, v1.LintNearPredicates)
 	if err != nil {
 		return "", err
@@ -233,7 +254,7 @@ func (w *workView) nearNames(cursor string) (string, error) {
 		if slices.Contains(dismissed, namesKey(finding.Names)) {
 			continue
 		}
-		t := task{Kind: "names", Near: &finding, Why: "These names look alike, but their claims are counted apart"}
+		t := task{Near: &finding, Why: "These names look alike, but their claims are counted apart"}
 		note := "the name to keep"
 		for _, name := range finding.Names {
 			t.Sides = append(t.Sides, side{Value: value{Text: "“" + clip(valueLength, name) + "”"}, Note: note})

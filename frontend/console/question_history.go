@@ -27,15 +27,15 @@ type period struct {
 	From   uint64
 	Answer answer
 	URL    string
-	// Latest says that no claim began the period: age, a retraction or a decision did, at
+	// Latest says that no claim began the period: age or a retraction did, at
 	// some time up to From.
 	Latest bool
 	// X and Width place the period on the timeline, in percent.
 	X, Width float64
 }
 
-// history resolves a question at the times of its claims, up to the current answer.
-func (v *visit) history(query client.Query, known bool, current answer) (*historyView, error) {
+// history resolves a question at the times of its claims and decisions, up to the current answer.
+func (v *visit) history(query client.Query, known bool, current answer, decisions []decisionRow) (*historyView, error) {
 	claims, err := v.everyClaim(query, "")
 	if err != nil {
 		return nil, err
@@ -46,8 +46,8 @@ func (v *visit) history(query client.Query, known bool, current answer) (*histor
 	}
 	end := *cmp.Or(*bound, new(uint64(v.now.Unix())))
 	times := changeTimes(claims.Assertions, known, end)
-	if current.Settled != nil {
-		times = append(times, min(current.Settled.At, end))
+	for _, d := range decisions {
+		times = append(times, min(d.At, end))
 	}
 	slices.Sort(times)
 	times = slices.Compact(times)

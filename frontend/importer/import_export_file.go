@@ -1,14 +1,11 @@
 package importer
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"reflect"
-	"slices"
 	"sync"
 
 	"github.com/stemedb/stemedb/api/export"
@@ -74,6 +71,7 @@ type SignedSummary struct {
 func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (SignedSummary, error) {
 	approvals, replacements := map[assertion.Hash]*assertion.Decision{}, map[assertion.Hash]bool{}
 	var decisions []export.Record
+	histories := map[assertion.Question][]export.Record{}
 	claims := newDemand()
 	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
 		for i := range records {
@@ -83,8 +81,9 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 			if a, ok := records[i].Entry.(*assertion.Assertion); ok && len(a.Signatures) > 0 {
 				claims.add(a, &a.Signatures[0].AgentID)
 			}
-			if records[i].Kind == assertion.KindSettlement {
-				decisions = append(decisions, records[i])
+			if d, ok := records[i].Entry.(*assertion.Settlement); ok {
+				q := assertion.Question{Subject: d.Subject, Predicate: d.Predicate}
+				decisions, histories[q] = append(decisions, records[i]), append(histories[q], records[i])
 			}
 			if s, ok := records[i].Entry.(*assertion.Supersession); ok && s.By != nil {
 				replacements[*s.By] = false
@@ -116,7 +115,7 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 		ctx = client.Vouch(ctx)
 	}
 	s := &signedRun{options: o, to: to, paced: newPacer(to), state: state, approvals: approvals, replacements: replacements,
-		decisions: decisions, partial: report.Header.Selection != nil}
+		decisions: decisions, histories: histories, partial: report.Header.Selection != nil}
 	s.summary.Records, s.summary.Digest = report.Trailer.Lines-1, report.Trailer.Digest
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -159,6 +158,8 @@ type signedRun struct {
 	// the line decided were sent there.
 	decisions []export.Record
 	decided   int
+	// histories are the decisions and reopenings of the whole file, by question.
+	histories map[assertion.Question][]export.Record
 
 	mu      sync.Mutex
 	summary SignedSummary
@@ -358,7 +359,7 @@ func (s *signedRun) put(ctx context.Context, r *export.Record) error {
 	case *assertion.Predicate:
 		answer, err = s.to.DescribePredicate(ctx, e)
 	case *assertion.Settlement:
-		answer, err = s.settle(ctx, e)
+		return s.settle(ctx, r.Line, e)
 	case *assertion.Decision:
 		return s.approve(ctx, r.Line, e)
 	default:
@@ -370,38 +371,6 @@ func (s *signedRun) put(ctx context.Context, r *export.Record) error {
 		}
 	}
 	return s.outcome(r.Line, err, func() { s.stored(answer.Status) })
-}
-
-// settle stores a decision. Settling in the usual way withdraws the decisions under the question's other
-// names, which the file may contain too. So that way is only used to replace a decision of the cluster.
-func (s *signedRun) settle(ctx context.Context, decision *assertion.Settlement) (*v1.AssertResponse, error) {
-	status, err := s.restore(ctx, decision, assertion.Admission{})
-	if err != nil || status == v1.StatusCreated {
-		return &v1.AssertResponse{Status: status}, err
-	}
-	if held, err := s.holds(ctx, decision); held || err != nil {
-		return &v1.AssertResponse{Status: v1.StatusExists}, err
-	}
-	return s.to.Settle(ctx, decision)
-}
-
-// holds reports whether the cluster has the same decision under exactly the same names.
-func (s *signedRun) holds(ctx context.Context, d *assertion.Settlement) (bool, error) {
-	const pageSize = 20
-	for after := (assertion.Question{Subject: d.Subject}); after.Subject == d.Subject; {
-		page, err := s.to.Decisions(ctx, after, pageSize)
-		if err != nil || len(page.Decisions) == 0 {
-			return false, err
-		}
-		for _, held := range page.Decisions {
-			if held.Subject == d.Subject && held.Predicate == d.Predicate {
-				return reflect.DeepEqual(&held.Value, d.Value) && held.Reason == d.Reason &&
-					held.By == cmp.Or(d.By, held.Authority) && slices.Equal(held.Evidence, d.Evidence), nil
-			}
-			after = assertion.Question{Subject: held.Subject, Predicate: held.Predicate}
-		}
-	}
-	return false, nil
 }
 
 // approve approves a claim again if this cluster has quarantined it too and

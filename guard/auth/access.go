@@ -52,6 +52,13 @@ func CheckEntry(k *assertion.APIKey, e assertion.Entry, subjectOf func(assertion
 			err = checkClaim(e.Evidence[i])
 		}
 		return err
+	case *assertion.Settlements:
+		for i := range e.Decisions {
+			if err := CheckEntry(k, e.Settlement(i), subjectOf); err != nil {
+				return err
+			}
+		}
+		return nil
 	}
 	return fmt.Errorf("%w: the key %s is restricted to subjects that begin with %q, and stores no %s", ErrOutOfScope, k.ID, k.SubjectPrefix, e.Kind())
 }

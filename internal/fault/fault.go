@@ -18,6 +18,7 @@ type Error struct {
 	Checks     []v1.Check
 	Work       *v1.WorkDemand
 	DidYouMean []v1.Suggestion
+	Decision   *v1.PastDecision
 }
 
 func (e *Error) Error() string { return e.Code + ": " + e.Detail }

@@ -32,6 +32,8 @@ func Of(e assertion.Entry) *assertion.Act {
 		return &assertion.Act{Topic: assertion.ActSeeds, Action: "set", Detail: fmt.Sprintf("agents: %d", len(e.Agents))}
 	case *assertion.Settlement:
 		return &assertion.Act{Topic: assertion.ActDecision, Action: either(e.Value == nil, "reopen", "settle"), Subject: e.Subject, Predicate: e.Predicate}
+	case *assertion.Settlements:
+		return ofSettlements(e)
 	case *assertion.Decision:
 		return &assertion.Act{Topic: assertion.ActReview, Action: either(e.Approved, "approve", "reject"), Target: e.Claim.String()}
 	case *assertion.Erasure: // the parts of an erasure are one act
@@ -59,6 +61,21 @@ func overruling(e assertion.Entry) *assertion.Act {
 		act.Action, act.Target = "import", e.Import.String()
 	default:
 		return nil
+	}
+	return act
+}
+
+// ofSettlements is one act for decisions that are made together. The history of decisions lists each.
+func ofSettlements(s *assertion.Settlements) *assertion.Act {
+	act := Of(s.Settlement(0))
+	for _, d := range s.Decisions[1:] {
+		act.Subject, act.Detail = "", fmt.Sprintf("up to %d questions at once", len(s.Decisions))
+		if d.Predicate != act.Predicate {
+			act.Predicate = ""
+		}
+		if d.Value != nil {
+			act.Action = "settle"
+		}
 	}
 	return act
 }

@@ -106,6 +106,8 @@ func TestEveryAdministrativeRouteLeavesAnAct(t *testing.T) {
 		}
 	}
 
+	earlier, err := root.Settle(t.Context(), &assertion.Settlement{Subject: "Lock", Predicate: "gates", Value: new(assertion.Number(4)), Reason: "counted"})
+	c.do(err)
 	source, question, member := claim.SourceHash.String(), `"subject":"Weir","predicate":"height"`, `{"node":"`+other.Name+`"}`
 	steps := []struct{ route, argument, body, act string }{
 		{"POST /v1/keys", "", `{"name":"second","role":"admin"}`, "api_key create"},
@@ -121,6 +123,8 @@ func TestEveryAdministrativeRouteLeavesAnAct(t *testing.T) {
 		{"POST /v1/admin/gold", "", `{` + question + `,"object":{"type":"Number","value":2}}`, "label set"},
 		{"POST /v1/trust/seeds", "", `{"agents":[]}`, "seeds set"},
 		{"POST /v1/decisions", "", `{` + question + `,"value":{"type":"Number","value":2},"reason":"measured"}`, "decision settle"},
+		{"POST /v1/decisions/batch", "", `{"reason":"seen","decisions":[{"subject":"Lock","predicate":"length","value":{"Number":9},"last_decision":0}]}`, "decision settle"},
+		{"POST /v1/decisions/undo", "", fmt.Sprintf(`{"subject":"Lock","predicate":"gates","log_index":%d,"reason":"miscounted"}`, earlier.Index), "decision reopen"},
 		{"POST /v1/admin/quarantine/{hash}/reject", junk.ContentHash().String(), `{"reason":"noise"}`, "review reject"},
 		{"POST /v1/admin/quarantine/{hash}/approve", junk.ContentHash().String(), `{"reason":"poetry"}`, "review approve"},
 		{"GET /v1/export", "", "", "export create"},

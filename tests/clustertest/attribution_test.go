@@ -1,6 +1,10 @@
 package clustertest
 
 import (
+	"io"
+	"net/http"
+	"net/http/cookiejar"
+	"net/url"
 	"strings"
 	"testing"
 
@@ -34,6 +38,13 @@ func TestDecisionsRecordTheirKeyAfterAnUpgrade(t *testing.T) {
 	c.become(n, current)
 	settleAndDescribe("m")
 	run(`by "Noor";`, append([]string{"skeptic"}, question...)...)
+	// A condition is refused and not ignored, but the console can still decide.
+	if output, exit := stemectl(c, append([]string{"reopen", "--reason", "doubt", "--last-decision", "none"}, question...)...); exit == 0 || !strings.Contains(output, "command_format_too_low") {
+		t.Errorf("exit code %d:\n%s", exit, output)
+	}
+	if page := decideInConsole(t, c.URLs()[0]); !strings.Contains(page, "is settled on") || !strings.Contains(page, "command format is raised") {
+		t.Errorf("the console says:\n%s", page)
+	}
 	c.become(n, v02)
 	run("Weir height 2 Noor - ", "decisions")
 
@@ -46,4 +57,23 @@ func TestDecisionsRecordTheirKeyAfterAnUpgrade(t *testing.T) {
 	run(`settled by "Noor" with key root: 2`, "feed")
 	run("height by key root", "feed")
 	run("number cm 0 root", "predicate", "list")
+}
+
+// decideInConsole signs in, settles a question as the review desk does, and returns the page that follows.
+func decideInConsole(t *testing.T, node string) string {
+	t.Helper()
+	jar, _ := cookiejar.New(nil)
+	browser := &http.Client{Jar: jar}
+	defer browser.CloseIdleConnections()
+	post := func(path string, form url.Values) string {
+		response, err := browser.PostForm(node+path, form) //nolint:noctx // as a browser does
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer response.Body.Close()
+		page, _ := io.ReadAll(response.Body)
+		return string(page)
+	}
+	post("/console/sign-in", url.Values{"key": {rootSecret}})
+	return post("/console/settle", url.Values{"subject": {"Lock"}, "predicate": {"gates"}, "value": {"4"}, "back": {"/console/work"}, "place": {"0"}})
 }

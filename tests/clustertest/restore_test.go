@@ -87,6 +87,10 @@ func TestRestoreIntoARunningCluster(t *testing.T) {
 	} {
 		c.do(step())
 	}
+	for _, value := range []*assertion.ObjectValue{new(assertion.Number(1)), nil, new(assertion.Number(2))} {
+		_, err := db.Settle(t.Context(), &assertion.Settlement{Subject: "Weir", Predicate: "height", Value: value, Reason: "measured"})
+		c.do(err)
+	}
 	key := c.newKey(db, v1.KeyRequest{Role: assertion.RoleWrite, Name: "old"})
 	full, m := createBackup(c, filepath.Join(c.Dir, "backups"))
 
@@ -122,6 +126,9 @@ func TestRestoreIntoARunningCluster(t *testing.T) {
 	other.MustHold(other.Nodes[0], client.Consistency{}, append(theirs, hashes[:100]...))
 	if s := other.WaitEqual(); s.Count != m.AssertionCount+20 {
 		t.Errorf("%d claims, want %d and 20", s.Count, m.AssertionCount)
+	}
+	if history, err := to.DecisionHistory(t.Context(), client.HistoryQuery{}); err != nil || len(history.Decisions) != 3 || history.Decisions[1].Value != nil {
+		t.Errorf("the history of decisions: %+v, %v", history, err)
 	}
 	for what, hash := range map[string]assertion.Hash{"co-signed": hashes[1], "ruled": hashes[2], "voted": hashes[3], "retracted": hashes[4], "approved": junk[0], "rejected": junk[1]} {
 		got, err := to.Get(t.Context(), hash, client.Consistency{})

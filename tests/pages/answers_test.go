@@ -60,7 +60,8 @@ func TestEveryPageGivesTheOneAnswer(t *testing.T) {
 	if all := text(work.root); strings.Index(all, "ferry · port") > strings.Index(all, "ferry · colour") {
 		t.Errorf("the question with most dissent is not first: %s", all)
 	}
-	work.press("Settle on blue").lacks("colour")
+	work.press("Settle on blue").shows("ferry · colour is settled on blue")
+	b.open("/console/work").lacks("colour")
 	b.counted("/").in("disputes").shows("ferry · port").lacks("colour")
 	var signed v1.Receipt
 	raw := b.open(question("ferry", "colour")).shows("blue Settled").click("Download receipt").raw

@@ -42,7 +42,7 @@ func TestSigningOutEndsEveryCopyOfASession(t *testing.T) {
 	b, colleague := s.signIn(rootKey), s.signIn(rootKey)
 	thief := b.copied()
 	for _, n := range s.Nodes {
-		thief.at(n).open("/console/work").shows("Work to do")
+		thief.at(n).open("/console/work").shows("Review desk")
 	}
 	watch, err := thief.http.Get(thief.node + "/console/api/v1/watch")
 	s.must(nil, err)

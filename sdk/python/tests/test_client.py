@@ -86,6 +86,12 @@ def test_settle_and_reopen(db: Client, key: Key, name: str) -> None:
     assert db.decisions((name, "a"))["decisions"][0]["subject"] == name
     db.reopen(name, name, "new data")
     assert "settled" not in db.layered(name, name)
+    with pytest.raises(APIError) as refused:
+        db.settle(name, name, 1, "late", last_decision=0)
+    assert refused.value.problem["decision"]["reason"] == "new data"
+    db.settle(name, name, 1, "late", last_decision=db.answer(name, name)["last_decision"])
+    history = db.decision_history(name)["decisions"]
+    assert [each["reason"] for each in history] == ["late", "new data", "withdrawn"]
 
 
 def test_sources_and_aliases(db: Client, key: Key, name: str) -> None:

@@ -7,6 +7,9 @@ const RETRY_MS = 3000;
 const TIMEOUT_MS = 30_000;
 const LOST = "Connection lost";
 
+/** An event on the document, whose detail is the page as it was fetched again. */
+export const REFRESHED = "refreshed";
+
 /** Call this before changing the page: it remembers the regions as the server sent them. */
 export function followChanges(onReplace: () => void): void {
   const { watch, poll } = document.querySelector("main")?.dataset ?? {};
@@ -89,6 +92,7 @@ class LivePage {
       this.regions.update(fresh);
       // A page asks more often while its figures are being counted.
       this.pollMs = 1000 * Number(fresh.querySelector("main")?.dataset.poll ?? 0);
+      document.dispatchEvent(new CustomEvent(REFRESHED, { detail: fresh }));
       if (!document.hidden) this.start(fresh.querySelector("main")?.dataset.watch);
     } catch {
       this.#lost = true;

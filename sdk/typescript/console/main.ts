@@ -1,5 +1,6 @@
 // The console's one script. The server renders the pages; this adds what only a browser can do: keep a key, sign
 // with it, and follow changes. It finds its work by data- attributes, and only ever inserts users' text as text.
+import { setUpDesk } from "./desk.js";
 import { all } from "./dom.js";
 import { enableSignedForms, handleSignedForms } from "./forms.js";
 import { setUpImportPage } from "./import.js";
@@ -16,6 +17,7 @@ showNotes();
 handleSignedForms();
 setUpImportPage();
 followChanges(enhance);
+setUpDesk();
 enhance();
 if (isSecureContext) await setUpKeyPage();
 document.documentElement.dataset.ready = "";

@@ -117,7 +117,10 @@ export class Client {
     return this.#write("/v1/concepts/aliases", alias, options);
   }
 
-  /** Settles a question. Needs a reviewer API key. */
+  /**
+   * Settles a question. Needs a reviewer's API key. With the `last_decision` of the answer that you saw, it is refused
+   * with the code `decision_outdated` if somebody has decided since.
+   */
   async settle(decision: Decision & { value: Value }, options?: CallOptions): Promise<Stored> {
     return this.#write("/v1/decisions", { ...decision, value: toObject(decision.value) }, options);
   }
@@ -256,6 +259,14 @@ export class Client {
   /** The settled questions. */
   decisions(query?: Query<"/v1/decisions">, options?: CallOptions): Promise<Answer<"/v1/decisions">> {
     return this.#read("/v1/decisions", query, options);
+  }
+
+  /** A page of all decisions and reopenings, newest first. */
+  decisionHistory(
+    query?: Query<"/v1/decisions/history">,
+    options?: CallOptions,
+  ): Promise<Answer<"/v1/decisions/history">> {
+    return this.#read("/v1/decisions/history", query, options);
   }
 
   /** Near names, values that do not fit their predicate, and stale or orphaned claims. */

@@ -832,9 +832,89 @@ export interface paths {
         put?: never;
         /**
          * Settle a question, or reopen it
-         * @description Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`. With authentication on: the role reviewer or admin.
+         * @description Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`. With `last_decision`, the decision is refused if the question's last one is another when the log entry is applied. That needs command format 5. With authentication on: the role reviewer or admin.
          */
         post: operations["settle"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/decisions/batch": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Make several decisions together
+         * @description Each is an ordinary decision with `last_decision`. Those whose condition fails are left out, and the others are stored in one log entry. It needs command format 5. With authentication on: the role reviewer or admin.
+         */
+        post: operations["settleAll"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/decisions/history": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Who decided what: every decision and reopening, newest first
+         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
+         */
+        get: operations["decisionHistory"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/decisions/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * What preferring a source would decide
+         * @description Proposes to settle each disputed or tied question on the value that a source gives, and says which are left out and why. Nothing is stored: send the decisions to POST /v1/decisions/batch. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         */
+        get: operations["decisionPreview"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/decisions/undo": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Undo a decision, and those that were made together with it
+         * @description Each question gets back the decision that stood before, or is reopened. A question on which somebody has decided since is left as it is. It needs command format 5. With authentication on: the role reviewer or admin.
+         */
+        post: operations["undoDecision"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2040,6 +2120,8 @@ export interface components {
             /** @description What the content defence found in claims for the listed values. */
             findings?: components["schemas"]["Finding"][];
             index: number;
+            /** @description The log index of the last decision or reopening on the question, or 0 if there was none. Send it with a decision, so that it cannot replace one that you have not seen. */
+            last_decision?: number;
             /** @description The lens that ranked the values. */
             lens?: string;
             /** @description The narrower subjects that have an answer of their own, in order. */
@@ -2592,6 +2674,19 @@ export interface components {
             /** @description 1 for a claim that names the other one itself, 2 for one that is derived from that, and so on. */
             depth: number;
         };
+        /** @description One of several decisions that are made together. */
+        ConditionalSettlementContent: {
+            /** @description The claims that the decision rests on. */
+            evidence?: components["schemas"]["Hash"][];
+            /** @description The log index of the last decision or reopening that the author has seen on the question, under any of its names, or 0 for none. */
+            last_decision: number;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            predicate: string;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            subject: string;
+            /** @description The answer that settles the question. Without it, the question is reopened. */
+            value?: components["schemas"]["Object"];
+        };
         /** @description Answers GET /v1/conflicts. */
         ConflictsResponse: {
             index: number;
@@ -2641,6 +2736,8 @@ export interface components {
             disagreement: number;
             /** @description What the content defence found in claims for the leading value. */
             findings?: components["schemas"]["Finding"][];
+            /** @description The log index of the last decision or reopening on the question, or 0 if there was none. Send it with a decision, so that it cannot replace one that you have not seen. */
+            last_decision?: number;
             /** @description The value with the most support, whatever was decided. */
             leading: components["schemas"]["Object"];
             predicate: string;
@@ -2650,6 +2747,13 @@ export interface components {
             subject: string;
             values: number;
             voices: number;
+        };
+        /** @description Answers POST /v1/decisions/batch and POST /v1/decisions/undo. */
+        DecidedResponse: {
+            /** @description The log index of the decisions that were stored. */
+            index: number;
+            /** @description Has one entry for each question. */
+            results: components["schemas"]["DecisionResult"][];
         };
         /** @description A review of a quarantined claim. The newest review counts. */
         Decision: {
@@ -2671,6 +2775,25 @@ export interface components {
             /** @description The id of an API key, the address of a person who signed in to the console, or the name for the operator of a cluster without API keys. It has 1 to 254 bytes. */
             reviewer: string;
         };
+        /** @description Answers GET /v1/decisions/history. */
+        DecisionHistoryResponse: {
+            decisions: components["schemas"]["PastDecision"][];
+            index: number;
+            /** @description Continues the list, also after a short or empty page. */
+            next_cursor?: string;
+        };
+        /** @description Answers GET /v1/decisions/preview. */
+        DecisionPreviewResponse: {
+            index: number;
+            /** @description The disputes that would stay open, by cause. */
+            left_out: components["schemas"]["LeftOut"][];
+            /** @description What would be decided, in the order of the questions' names. */
+            proposals: components["schemas"]["Proposal"][];
+            /** @description Counts the waiting disputes that pass the filters. */
+            total: number;
+            /** @description Counts those that did not fit into this preview. Ask again after deciding. */
+            unexamined: number;
+        };
         /** @description The body of POST /v1/admin/quarantine/{hash}/approve and reject. */
         DecisionRequest: {
             /** @description Explains the review to those who ask later, in 1 to 1024 bytes. */
@@ -2687,6 +2810,18 @@ export interface components {
              * @enum {string}
              */
             status: "created" | "exists";
+        };
+        /** @description What became of one of several decisions. */
+        DecisionResult: {
+            /** @description The question's last decision, unless this request has made it or there is none. */
+            decision?: components["schemas"]["PastDecision"];
+            predicate: string;
+            /**
+             * @description "exists" if an earlier try has stored the decision, and "refused" if its condition failed.
+             * @enum {string}
+             */
+            status: "created" | "exists" | "refused";
+            subject: string;
         };
         /** @description Answers GET /v1/decisions with the questions that are settled. */
         DecisionsResponse: {
@@ -3575,6 +3710,19 @@ export interface components {
             /** @description The winner of the strongest tier that has claims. It is absent if there are no claims. */
             winner?: components["schemas"]["Candidate"];
         };
+        /** @description The disputes that a preview leaves out for one cause. */
+        LeftOut: {
+            count: number;
+            /** @description The first of them, at most 100. */
+            questions: components["schemas"]["LeftOutQuestion"][];
+            /** @enum {string} */
+            why: "source_silent" | "several_values" | "source_denies" | "already_decided" | "too_many_claims";
+        };
+        /** @description Names a dispute that a preview leaves out. */
+        LeftOutQuestion: {
+            predicate: string;
+            subject: string;
+        };
         /** @description One way of resolving a question. */
         Lens: {
             /** @description Without filters, the cost of the lens does not depend on the number of claims. */
@@ -3772,6 +3920,30 @@ export interface components {
             description: string;
             name: string;
         };
+        /** @description A decision or a reopening in the history of a question. */
+        PastDecision: {
+            /** @description When the decision was stored in this cluster, in Unix seconds. */
+            at: number;
+            /** @description The API key or person that stored the decision in this cluster. Unlike `by`, it is verified. */
+            authority?: string;
+            /** @description Who decided, as the request wrote it. */
+            by?: string;
+            /** @description An erasure has removed the reason, and the value if there was one. */
+            erased?: boolean;
+            evidence?: components["schemas"]["Hash"][];
+            /** @description Nothing was decided on the question afterwards. */
+            last: boolean;
+            log_index: number;
+            predicate: string;
+            reason: string;
+            subject: string;
+            /** @description Counts the questions that were decided together with this one, including it. Only the history has it. */
+            together?: number;
+            /** @description Counts those of them on which nothing was decided afterwards. Only the history has it. */
+            undoable?: number;
+            /** @description What the question was settled on. It is absent if the question was reopened. */
+            value?: components["schemas"]["Object"];
+        };
         /** @description What is known about a predicate, from its description and from its newest claims, up to 200 of them. */
         Predicate: {
             /** @description The id of the API key that stored the description, if it is recorded. */
@@ -3916,6 +4088,8 @@ export interface components {
             checks?: components["schemas"]["Check"][];
             /** @description Stable: programs branch on it (docs/reference/errors.md). */
             code: string;
+            /** @description The question's last decision, if a request has named another one. */
+            decision?: components["schemas"]["PastDecision"];
             /** @description What was wrong this time. */
             detail: string;
             /** @description Lists similar names that have an answer, if a name was not found. */
@@ -3938,6 +4112,17 @@ export interface components {
             type: string;
             /** @description The proof of work that the request needs. */
             work?: components["schemas"]["WorkDemand"];
+        };
+        /** @description A decision that a preview proposes. */
+        Proposal: {
+            /** @description The answer now shows another value, or several. */
+            changes: boolean;
+            /** @description What to send to POST /v1/decisions/batch. */
+            decision: components["schemas"]["ConditionalSettlementContent"];
+            /** @description The values that it overrules, in words; at most 3. */
+            over: string[];
+            /** @description Its value in words. */
+            text: string;
         };
         /** @description The progress of one member. */
         PurgeNode: {
@@ -4404,6 +4589,31 @@ export interface components {
         /** @description Answers GET /v1/admin/settings: the effective settings of the answering node. */
         SettingsResponse: {
             settings: components["schemas"]["Setting"][];
+        };
+        /** @description The body of POST /v1/decisions/batch. */
+        SettleAllRequest: {
+            /** @description Who made them, as the request writes it; nothing proves it. */
+            by?: string;
+            decisions: components["schemas"]["ConditionalSettlementContent"][];
+            /** @description The explanation of all these decisions, in at most 1024 bytes. */
+            reason: string;
+        };
+        /** @description The body of POST /v1/decisions. */
+        SettleRequest: {
+            /** @description Who settled the question, as the administrator writes it; nothing proves it. The API key that stored the decision is the authority of its entry in the log. */
+            by?: string;
+            /** @description The claims that the decision rests on. */
+            evidence?: components["schemas"]["Hash"][];
+            /** @description The log index of the last decision or reopening that you have seen on the question, as its answer gives it, or 0 for none. If the question's last one is another, nothing is stored. */
+            last_decision?: number;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            predicate: string;
+            /** @description An explanation for people: UTF-8 in NFC without NUL, at most 1024 bytes. */
+            reason: string;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            subject: string;
+            /** @description The answer that settles the question. A decision without a value reopens the question. */
+            value?: components["schemas"]["Object"];
         };
         /** @description An administrator's decision on a question. The lens's own answer is still given alongside it. */
         Settled: {
@@ -5086,6 +5296,19 @@ export interface components {
             trust_rank: number;
             /** @description Counts the gold labels that contradict a claim of the agent. */
             wrong: number;
+        };
+        /** @description The body of POST /v1/decisions/undo. It names one decision or reopening. */
+        UndoDecisionRequest: {
+            /** @description Who undoes it, as the request writes it. */
+            by?: string;
+            /** @description That of the decision. */
+            log_index: number;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            predicate: string;
+            /** @description Why it is undone. */
+            reason: string;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            subject: string;
         };
         /** @description How many answers have each verdict. */
         VerdictCounts: {
@@ -6612,6 +6835,8 @@ export interface operations {
                 source_hash?: string;
                 /** @description Questions with a claim on the source with this text, such as a URL; instead of `source_hash`. */
                 source?: string;
+                /** @description Only questions with one of these verdicts, separated by commas. Those that wait for a person are `disputed,tied,challenged`. */
+                verdict?: string;
                 /**
                  * @description With false, questions whose verdict is settled are left out. Challenged ones stay.
                  * @example true
@@ -6802,7 +7027,7 @@ export interface operations {
                  *       "reason": "the label applies to the population that we treat"
                  *     }
                  */
-                "application/json": components["schemas"]["SettlementContent"];
+                "application/json": components["schemas"]["SettleRequest"];
             };
         };
         responses: {
@@ -6822,6 +7047,183 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    settleAll: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "reason": "the label applies",
+                 *       "decisions": [
+                 *         {
+                 *           "subject": "Semaglutide",
+                 *           "predicate": "nausea_rate",
+                 *           "value": {
+                 *             "type": "Number",
+                 *             "value": 20.3
+                 *           },
+                 *           "last_decision": 0
+                 *         }
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["SettleAllRequest"];
+            };
+        };
+        responses: {
+            /** @description What became of each decision. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DecidedResponse"];
+                };
+            };
+        };
+    };
+    decisionHistory: {
+        parameters: {
+            query?: {
+                /** @description Any name of one subject, or a prefix that ends in *. */
+                subject?: string;
+                /** @description Any name of one predicate. */
+                predicate?: string;
+                /** @description A part of `by` or `authority`, in any letter case. */
+                by?: string;
+                /** @description Only those stored from then on: Unix seconds, RFC 3339, or a date. */
+                since?: string;
+                /** @description Only those stored by then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                until?: string;
+                /** @description Only those of this log entry. */
+                log_index?: number;
+                /**
+                 * @description Lists only one of the decisions that were made together.
+                 * @example false
+                 */
+                grouped?: boolean;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
+                 * @example 100
+                 */
+                limit?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of the history. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DecisionHistoryResponse"];
+                };
+            };
+        };
+    };
+    decisionPreview: {
+        parameters: {
+            query: {
+                /** @description Any name of one subject, or a prefix that ends in *. */
+                subject?: string;
+                /** @description Any name of one predicate. */
+                predicate?: string;
+                /** @description Questions with a claim on this source. */
+                source_hash?: string;
+                /** @description Questions with a claim on the source with this text, such as a URL; instead of `source_hash`. */
+                source?: string;
+                /**
+                 * @description The hash of the source.
+                 * @example 0200000000000000000000000000000000000000000000000000000000000000
+                 */
+                prefer: string;
+                /** @description The most decisions to propose. */
+                limit?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The preview. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DecisionPreviewResponse"];
+                };
+            };
+        };
+    };
+    undoDecision: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "subject": "Semaglutide",
+                 *       "predicate": "nausea_rate",
+                 *       "log_index": 7,
+                 *       "reason": "the wrong population"
+                 *     }
+                 */
+                "application/json": components["schemas"]["UndoDecisionRequest"];
+            };
+        };
+        responses: {
+            /** @description What became of each decision. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DecidedResponse"];
                 };
             };
         };

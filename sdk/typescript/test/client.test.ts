@@ -80,6 +80,14 @@ test("questions are settled and reopened", async () => {
   assert.equal((await db.decisions()).decisions.length, 1);
   await db.reopen({ ...question, reason: "in doubt" });
   assert.equal((await db.skeptic(question)).settled, undefined);
+  const late = { ...question, value: 1, reason: "late" };
+  await assert.rejects(db.settle({ ...late, last_decision: 0 }), { code: "decision_outdated" });
+  await db.settle({ ...late, last_decision: (await db.answer(question)).last_decision });
+  const { decisions } = await db.decisionHistory(question);
+  assert.deepEqual(
+    decisions.map(({ reason }) => reason),
+    ["late", "in doubt", "measured"],
+  );
 });
 
 test("things are found without their names", async () => {

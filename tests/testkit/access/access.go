@@ -38,6 +38,8 @@ func Expected() map[string]auth.Access {
 		"GET /v1/log/inclusion/{hash}":  auth.Read,
 		"GET /v1/predicates":            auth.Read,
 		"GET /v1/decisions":             auth.Read,
+		"GET /v1/decisions/history":     auth.Read,
+		"GET /v1/decisions/preview":     auth.Read,
 		"GET /v1/query":                 auth.Read,
 		"GET /v1/search":                auth.Read,
 		"POST /v1/spellings":            auth.Read,
@@ -77,6 +79,8 @@ func Expected() map[string]auth.Access {
 		"POST /v1/admin/quarantine/{hash}/reject":  auth.Review,
 		"POST /v1/concepts/aliases":                auth.Review,
 		"POST /v1/decisions":                       auth.Review,
+		"POST /v1/decisions/batch":                 auth.Review,
+		"POST /v1/decisions/undo":                  auth.Review,
 
 		"POST /v1/predicates": auth.Describe,
 

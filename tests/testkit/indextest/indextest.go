@@ -84,6 +84,10 @@ func put(batch *index.Batch, entry assertion.Entry, c assertion.Commit) (cluster
 		outcome, err := batch.Correct(correction, hash, c, admission)
 		return outcome, hash, err
 	}
+	if decisions, ok := entry.(*assertion.Settlements); ok {
+		outcome, hash, _, err := batch.Settle(decisions, c, admission)
+		return outcome, hash, err
+	}
 	record, err := entry.MarshalBinary()
 	if err != nil {
 		return 0, assertion.Hash{}, err

@@ -260,6 +260,19 @@ class Reads:
         query = {"after_subject": subject, "after_predicate": predicate, "limit": limit}
         return await self._get(types.DecisionsResponse, "/v1/decisions", options, **query)
 
+    async def decision_history(
+        self,
+        subject: str | None = None,
+        predicate: str | None = None,
+        by: str | None = None,
+        **options: Unpack[Page],
+    ) -> types.DecisionHistoryResponse:
+        """Return a page of all decisions and reopenings, newest first."""
+        query = {"subject": subject, "predicate": predicate, "by": by}
+        return await self._get(
+            types.DecisionHistoryResponse, "/v1/decisions/history", options, **query
+        )
+
     async def trace(
         self, claim_hash: str, depth: int | None = None, **options: Unpack[Read]
     ) -> types.TraceResponse:

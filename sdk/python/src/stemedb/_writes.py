@@ -91,9 +91,20 @@ class Writes(Reads):
         return await self._store("/v1/predicates", {"name": name, "values": "one", **description})
 
     async def settle(
-        self, subject: str, predicate: str, value: Value, reason: str, evidence: Iterable[str] = ()
+        self,
+        subject: str,
+        predicate: str,
+        value: Value,
+        reason: str,
+        evidence: Iterable[str] = (),
+        *,
+        last_decision: int | None = None,
     ) -> AssertResponse:
-        """Settle a question, with hashes of claims as evidence. Needs a reviewer API key."""
+        """Settle a question, with hashes of claims as evidence. Needs a reviewer's API key.
+
+        With the `last_decision` of the answer that you saw, which is 0 for none, the decision is
+        refused with the code `decision_outdated` if somebody has decided since.
+        """
         body = {
             "subject": subject,
             "predicate": predicate,
@@ -101,12 +112,18 @@ class Writes(Reads):
             "reason": reason,
             "evidence": [await self.expand_hash(each) for each in evidence],
         }
-        return await self._store("/v1/decisions", body)
+        return await self._decide(body, last_decision)
 
-    async def reopen(self, subject: str, predicate: str, reason: str) -> AssertResponse:
-        """Reopen a settled question. Needs a reviewer API key."""
+    async def reopen(
+        self, subject: str, predicate: str, reason: str, *, last_decision: int | None = None
+    ) -> AssertResponse:
+        """Reopen a settled question. The API key and `last_decision` are as for `settle`."""
         body = {"subject": subject, "predicate": predicate, "reason": reason}
-        return await self._store("/v1/decisions", body)
+        return await self._decide(body, last_decision)
+
+    async def _decide(self, body: Mapping[str, object], last: int | None) -> AssertResponse:
+        condition = {} if last is None else {"last_decision": last}
+        return await self._store("/v1/decisions", {**body, **condition})
 
     async def _submit_anew(self, entry: Entry, key: Key) -> AssertResponse:
         # Retract, restore, retract within a second: the third would equal the first, and be

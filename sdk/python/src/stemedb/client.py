@@ -128,6 +128,7 @@ class Client:
     subjects = blocking(AsyncClient.subjects)
     predicates = blocking(AsyncClient.predicates)
     decisions = blocking(AsyncClient.decisions)
+    decision_history = blocking(AsyncClient.decision_history)
     trace = blocking(AsyncClient.trace)
     sources = blocking(AsyncClient.sources)
     source_report = blocking(AsyncClient.source_report)

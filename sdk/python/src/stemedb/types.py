@@ -335,6 +335,11 @@ class KeysResponse(TypedDict):
     index: int
 
 
+class LeftOutQuestion(TypedDict):
+    subject: str
+    predicate: str
+
+
 class Lens(TypedDict):
     name: str
     rule: str
@@ -458,6 +463,22 @@ class OwnClaim(TypedDict):
 class Parameter(TypedDict):
     name: str
     description: str
+
+
+class PastDecision(TypedDict):
+    subject: str
+    predicate: str
+    value: NotRequired[Object]
+    erased: NotRequired[bool]
+    reason: str
+    by: NotRequired[str]
+    authority: NotRequired[str]
+    evidence: NotRequired[list[Hash]]
+    at: int
+    log_index: int
+    last: bool
+    together: NotRequired[int]
+    undoable: NotRequired[int]
 
 
 Alias1: TypeAlias = str
@@ -612,6 +633,16 @@ Setting = TypedDict(
 
 class SettingsResponse(TypedDict):
     settings: list[Setting]
+
+
+class SettleRequest(TypedDict):
+    subject: str
+    predicate: str
+    value: NotRequired[Object]
+    reason: str
+    evidence: NotRequired[list[Hash]]
+    by: NotRequired[str]
+    last_decision: NotRequired[int]
 
 
 class Settled(TypedDict):
@@ -931,6 +962,14 @@ class TrustRecord(TypedDict):
     trust_rank: float
     right: int
     wrong: int
+
+
+class UndoDecisionRequest(TypedDict):
+    subject: str
+    predicate: str
+    log_index: int
+    reason: str
+    by: NotRequired[str]
 
 
 class VerdictCounts(TypedDict):
@@ -1263,6 +1302,14 @@ class Conclusion(TypedDict):
     depth: int
 
 
+class ConditionalSettlementContent(TypedDict):
+    subject: str
+    predicate: str
+    value: NotRequired[Object]
+    evidence: NotRequired[list[Hash]]
+    last_decision: int
+
+
 ConsistencyProof = TypedDict(
     "ConsistencyProof",
     {
@@ -1280,11 +1327,24 @@ class DecisionContent(TypedDict):
     reason: str
 
 
+class DecisionHistoryResponse(TypedDict):
+    decisions: list[PastDecision]
+    next_cursor: NotRequired[str]
+    index: int
+
+
 class DecisionResponse(TypedDict):
     hash: Hash
     review: Literal["approved", "rejected"]
     status: Literal["created", "exists"]
     index: int
+
+
+class DecisionResult(TypedDict):
+    subject: str
+    predicate: str
+    status: Literal["created", "exists", "refused"]
+    decision: NotRequired[PastDecision]
 
 
 class DecisionsResponse(TypedDict):
@@ -1415,6 +1475,14 @@ class LabelContent(TypedDict):
     removed: NotRequired[bool]
 
 
+class LeftOut(TypedDict):
+    why: Literal[
+        "source_silent", "several_values", "source_denies", "already_decided", "too_many_claims"
+    ]
+    count: int
+    questions: list[LeftOutQuestion]
+
+
 class LensesResponse(TypedDict):
     lenses: list[Lens]
     parameters: list[Parameter]
@@ -1510,6 +1578,14 @@ class Problem(TypedDict):
     checks: NotRequired[list[Check]]
     work: NotRequired[WorkDemand]
     did_you_mean: NotRequired[list[Suggestion]]
+    decision: NotRequired[PastDecision]
+
+
+class Proposal(TypedDict):
+    decision: ConditionalSettlementContent
+    text: str
+    over: list[str]
+    changes: bool
 
 
 class QuarantinedClaim(TypedDict):
@@ -1578,6 +1654,12 @@ class ReceiptStatement(TypedDict):
     truth_hash: NotRequired[Hash]
     claims: list[Hash]
     evidence_hash: Hash
+
+
+class SettleAllRequest(TypedDict):
+    decisions: list[ConditionalSettlementContent]
+    reason: str
+    by: NotRequired[str]
 
 
 class Side(TypedDict):
@@ -1815,7 +1897,21 @@ class ContestedQuestion(TypedDict):
     share: float
     values: int
     voices: int
+    last_decision: NotRequired[int]
     findings: NotRequired[list[Finding]]
+
+
+class DecidedResponse(TypedDict):
+    results: list[DecisionResult]
+    index: int
+
+
+class DecisionPreviewResponse(TypedDict):
+    proposals: list[Proposal]
+    left_out: list[LeftOut]
+    total: int
+    unexamined: int
+    index: int
 
 
 class DescribeResponse(TypedDict):
@@ -2215,6 +2311,7 @@ class AnswerResponse(TypedDict):
     narrower: NotRequired[list[NarrowerAnswer]]
     narrower_truncated: NotRequired[bool]
     did_you_mean: NotRequired[list[Suggestion]]
+    last_decision: NotRequired[int]
     receipt: NotRequired[Receipt]
     index: int
 

@@ -16,7 +16,7 @@ export const access: Scenarios = {
     await visitor.audit();
     await visitor.fill({ key: site.cluster.apiKey ?? "" });
     await visitor.follow("Sign in");
-    await visitor.sees("h1", "Work to do");
+    await visitor.sees("h1", "Review desk");
 
     const cookies = await page.context().cookies();
     assert.ok(cookies.length > 0 && cookies.every(({ httpOnly, sameSite }) => httpOnly && sameSite !== "None"));

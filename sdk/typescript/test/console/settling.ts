@@ -4,12 +4,13 @@ import { sourceHash } from "stemedb";
 import { address, PREDICATE, questionPage, type Scenarios, SPAM } from "./site.js";
 import type { Visitor } from "./visitor.js";
 
-/** Finishes an entry of the work list in two clicks from any page. */
+/** Finishes an entry of one of the review desk's tabs, from any page. */
 async function finish(visitor: Visitor, kind: string, subject: string, button: string): Promise<void> {
-  const entry = visitor.page.locator(`.inbox > [data-kind=${kind}]`, { hasText: subject });
-  await visitor.follow("Work to do");
-  await visitor.follow(entry.getByRole("button", { name: button }));
-  await visitor.sees(".notice", /\w/);
+  const entry = visitor.page.locator(".inbox > li, .dispute", { hasText: subject });
+  await visitor.follow("Review");
+  await visitor.follow(visitor.page.locator(`#kinds a[href$="kind=${kind}"]`));
+  await visitor.click(entry.getByRole("button", { name: button }));
+  await visitor.sees(".notice, .outcome", /\w/);
   assert.equal(await entry.count(), 0, `${subject} is still on the list`);
 }
 
@@ -36,9 +37,9 @@ export const settling: Scenarios = {
     assert.equal(await settled(), 13.5);
 
     await site.contest("North sound");
-    await visitor.follow("Work to do");
+    await visitor.open("/console/work?kind=new");
     await visitor.follow("Mark as seen");
-    assert.equal(await visitor.count("[data-kind=new]"), 0);
+    assert.equal(await visitor.count(".dispute"), 0);
   },
 
   async "review the quarantine, and join, separate and dismiss near names"(t, site) {

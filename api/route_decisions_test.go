@@ -1,0 +1,182 @@
+package api_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+func settlingOn(subject string, value float64, reason string) assertion.Settlement {
+	return assertion.Settlement{Subject: subject, Predicate: "nausea_rate", Value: new(assertion.Number(value)), Reason: reason, By: "Ann"}
+}
+
+func (f *fixture) decideIf(s assertion.Settlement, last uint64) *httptest.ResponseRecorder {
+	return f.do(http.MethodPost, "/v1/decisions", text(f.t, v1.SettleRequest{Settlement: s, LastDecision: &last}), jsonType, asRoot)
+}
+
+func (f *fixture) answerOn(subject string) v1.AnswerResponse {
+	return read[v1.AnswerResponse](f.t, f.do(http.MethodGet, "/v1/answer?predicate=nausea_rate&subject="+subject, "", asRoot), http.StatusOK)
+}
+
+// reasons are those of the history, read in pages of two.
+func (f *fixture) reasons(query string, key string) string {
+	var reasons []string
+	for cursor := ""; ; {
+		page := read[v1.DecisionHistoryResponse](f.t, f.do(http.MethodGet, "/v1/decisions/history?limit=2&"+query+cursor, "", key), http.StatusOK)
+		for _, d := range page.Decisions {
+			reasons = append(reasons, d.Reason)
+		}
+		if cursor = "&cursor=" + page.NextCursor; page.NextCursor == "" {
+			return strings.Join(reasons, " ")
+		}
+	}
+}
+
+func TestADecisionFromAnOutdatedViewIsRefused(t *testing.T) {
+	f := waryNode(t, true)
+	refusedFor := func(w *httptest.ResponseRecorder, reason string) {
+		t.Helper()
+		if p := read[v1.Problem](t, w, http.StatusConflict); p.Code != v1.CodeDecisionOutdated || p.Decision == nil || p.Decision.Reason != reason || p.Decision.Authority != "root" {
+			t.Fatalf("want a refusal that shows %q: %s", reason, w.Body)
+		}
+	}
+	first := read[v1.AssertResponse](t, f.decideIf(settlingOn("Kiln", 1, "first"), 0), http.StatusCreated)
+	read[v1.AssertResponse](t, f.decideIf(settlingOn("Kiln", 1, "first"), 0), http.StatusOK) // a retry
+	refusedFor(f.decideIf(settlingOn("Kiln", 2, "late"), 0), "first")
+	refusedFor(f.decideIf(settlingOn("Kiln", 2, "guessed"), first.Index+100), "first")
+
+	f.record(&assertion.Alias{Name: "Oven", Canonical: "Kiln"}, &assertion.Predicate{Name: "nausea_rate", Aliases: []string{"queasiness"}})
+	other := settlingOn("Oven", 3, "second")
+	other.Predicate = "queasiness"
+	refusedFor(f.decideIf(other, 0), "first")
+	read[v1.AssertResponse](t, f.decideIf(other, f.answerOn("Oven").LastDecision), http.StatusCreated)
+	refusedFor(f.decideIf(settlingOn("Kiln", 2, "late"), first.Index), "second")
+
+	reopening := assertion.Settlement{Subject: "Kiln", Predicate: "nausea_rate", Reason: "doubt"}
+	read[v1.AssertResponse](t, f.decideIf(reopening, f.answerOn("Kiln").LastDecision), http.StatusCreated)
+	refusedFor(f.decideIf(settlingOn("Kiln", 2, "late"), 0), "doubt")
+	if a := f.answerOn("Oven"); a.Settled != nil {
+		t.Errorf("a decision under another name outlived the reopening: %+v", a.Settled)
+	}
+}
+
+func TestAConditionIsNeverIgnored(t *testing.T) {
+	f := guarded(t)
+	null := `{"subject":"Kiln","predicate":"nausea_rate","value":{"type":"Number","value":1},"reason":"r","last_decision":null}`
+	if p := read[v1.Problem](t, f.do(http.MethodPost, "/v1/decisions", null, jsonType, asRoot), http.StatusBadRequest); p.Field != "last_decision" {
+		t.Errorf("%+v", p)
+	}
+}
+
+func TestDecisionsMadeTogether(t *testing.T) {
+	f := waryNode(t, true)
+	preferred := assertion.Hash{7}
+	for i, subject := range []string{"a/1", "a/2", "a/3", "b/1", "b/2"} {
+		for agent, value := range map[string]float64{"ann": 10, "ben": 20} {
+			f.record(signed(claim(func(a *assertion.Assertion) {
+				a.Subject, a.Object, a.SourceHash = subject, assertion.Number(value), assertion.Hash{byte(value)}
+				if agent == "ben" && i < 4 {
+					a.SourceHash = preferred
+				}
+			}), agent))
+		}
+	}
+	preview := read[v1.DecisionPreviewResponse](t, f.do(http.MethodGet, "/v1/decisions/preview?prefer="+preferred.String(), "", asRoot), http.StatusOK)
+	if len(preview.Proposals) != 4 || preview.Proposals[0].Text != "20" || len(preview.LeftOut) != 1 || preview.LeftOut[0].Questions[0].Subject != "b/2" {
+		t.Fatalf("%+v", preview)
+	}
+	all := assertion.Settlements{Reason: "all"}
+	for _, p := range preview.Proposals {
+		all.Decisions = append(all.Decisions, p.Decision)
+	}
+	send := func(path string, body any, want string) v1.DecidedResponse {
+		t.Helper()
+		answer := read[v1.DecidedResponse](t, f.do(http.MethodPost, path, text(t, body), jsonType, asRoot), http.StatusOK)
+		var got []v1.Status
+		for _, r := range answer.Results {
+			got = append(got, r.Status)
+		}
+		if fmt.Sprint(got) != want {
+			t.Fatalf("%s: got %v, want %s", path, got, want)
+		}
+		return answer
+	}
+	f.decideIf(settlingOn("a/1", 10, "before"), 0)
+	made := send("/v1/decisions/batch", all, "[refused created created created]")
+	send("/v1/decisions/batch", all, "[refused exists exists exists]")
+	if waiting := read[v1.ConflictsResponse](t, f.do(http.MethodGet, "/v1/conflicts?verdict=disputed,tied", "", asRoot), http.StatusOK); waiting.Total != 1 {
+		t.Errorf("%d disputes wait", waiting.Total)
+	}
+
+	after := read[v1.AssertResponse](t, f.decideIf(settlingOn("a/2", 10, "after"), made.Index), http.StatusCreated)
+	undo := v1.UndoDecisionRequest{Subject: "a/3", Predicate: "nausea_rate", LogIndex: made.Index, Reason: "undo"}
+	send("/v1/decisions/undo", undo, "[refused created created]")
+	send("/v1/decisions/undo", undo, "[refused exists exists]")
+	if kept, open := f.answerOn("a/2"), f.answerOn("b/1"); kept.Settled.Reason != "after" || open.Settled != nil {
+		t.Errorf("after the undo: %+v, %+v", kept.Settled, open.Settled)
+	}
+	send("/v1/decisions/undo", v1.UndoDecisionRequest{Subject: "a/2", Predicate: "nausea_rate", LogIndex: after.Index, Reason: "back"}, "[created]")
+	if got := f.answerOn("a/2").Settled; got == nil || got.Value != assertion.Number(20) {
+		t.Errorf("the earlier decision is not back: %+v", got)
+	}
+
+	restricted := "Authorization: Bearer " + f.newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "b/"}).Secret
+	for _, test := range [][3]string{
+		{"", asRoot, "back undo undo after all all all before"},
+		{"grouped=true", asRoot, "back undo after all before"},
+		{"by=ANN", asRoot, "after before"},
+		{"subject=a/2", asRoot, "back after all"},
+		{"subject=a/*&" + fmt.Sprint("log_index=", made.Index), asRoot, "all all"},
+		{"predicate=other", asRoot, ""},
+		{"", restricted, "undo all"},
+	} {
+		if got := f.reasons(test[0], test[1]); got != test[2] {
+			t.Errorf("%q: got %q, want %q", test[0], got, test[2])
+		}
+	}
+}
+
+func TestTheHistoryOfDecisionsSurvivesAnImport(t *testing.T) {
+	origin, copied := waryNode(t, true), waryNode(t, true)
+	reasons := []string{"one", "doubt", "one", "two", "unsure"}
+	for i, reason := range reasons {
+		s := settlingOn("Kiln", float64(len(reason)), reason)
+		if len(reason) > 3 {
+			s.Value = nil
+		}
+		origin.record(&s)
+		if i != 1 { // each import brings what is new, and nothing twice
+			importAll(t, t, origin, copied, "", 500)
+			importAll(t, t, origin, copied, "", 500)
+		}
+	}
+	slices.Reverse(reasons)
+	if got := copied.reasons("", asRoot); got != strings.Join(reasons, " ") || copied.answerOn("Kiln").Settled != nil {
+		t.Errorf("the copy has the history %q", got)
+	}
+}
+
+func TestAnErasureLeavesADecisionInTheHistory(t *testing.T) {
+	f := waryNode(t, true)
+	stated := signed(claim(), "ann")
+	f.record(stated)
+	f.decideIf(assertion.Settlement{Subject: stated.Subject, Predicate: stated.Predicate, Value: &stated.Object, Reason: "a secret", By: "Ann"}, 0)
+	f.do(http.MethodPost, "/v1/erasures", text(t, v1.EraseRequest{Hashes: []assertion.Hash{stated.ContentHash()}, Reason: "ticket 7"}), jsonType, asRoot)
+	history := read[v1.DecisionHistoryResponse](t, f.do(http.MethodGet, "/v1/decisions/history", "", asRoot), http.StatusOK).Decisions
+	if len(history) != 1 || !history[0].Erased || history[0].Value != nil || history[0].By != "Ann" {
+		t.Errorf("%+v", history)
+	}
+}
+
+// decidedInPast settles the fixture's question in the log entry 1000.
+func decidedInPast(f *fixture) {
+	f.raiseFormat(assertion.ConditionFormat)
+	f.store.Entries = 999
+	f.record(new(settlingOn("Semaglutide", 1, "seen")))
+}

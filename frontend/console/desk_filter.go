@@ -1,0 +1,91 @@
+package console
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/zeebo/blake3"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+// offeredSources bounds the registered sources that the filter offers besides those on the page.
+const offeredSources = 200
+
+// deskFilter selects disputes. It is part of the address of the desk and of a preview.
+type deskFilter struct {
+	Subject, Predicate string
+	// Source is a hash, or empty.
+	Source string
+	source *assertion.Hash
+}
+
+// deskFilter reads the filters of the address. A source may be given by its hash or by its text.
+func (v *visit) deskFilter() deskFilter {
+	f := deskFilter{Subject: strings.TrimSpace(v.Param("subject")), Predicate: v.Param("predicate")}
+	if text := v.Param("source"); text != "" {
+		hash, err := assertion.ParseHash(text)
+		if err != nil {
+			hash = blake3.Sum256([]byte(text))
+		}
+		f.Source, f.source = hash.String(), &hash
+	}
+	return f
+}
+
+// Set reports whether any filter is set.
+func (f deskFilter) Set() bool { return f != deskFilter{} }
+
+func (f deskFilter) address(path string, pairs ...string) string {
+	return address(path, append(pairs, "subject", f.Subject, "predicate", f.Predicate, "source", f.Source)...)
+}
+
+func (f deskFilter) query(v *visit) client.Query {
+	return client.Query{Subject: cmp.Or(f.Subject, v.scope()), Predicate: f.Predicate, Source: f.source, Consistency: v.consistency()}
+}
+
+// offerFilters lists what the filters can be set to. What the key may not list is taken from the page.
+func (w *workView) offerFilters() {
+	v := w.v
+	if !v.Scoped() {
+		if found, err := v.api.Verdicts(v.ctx, client.Query{Limit: v1.MaxLimit, Consistency: v.consistency()}); err == nil {
+			for _, p := range found.Predicates {
+				if waiting := p.Counts.Disputed + p.Counts.Tied + p.Counts.Challenged; waiting > 0 {
+					offer(&w.Predicates, p.Predicate, clip(50, words(p.Predicate))+" ("+digits(waiting)+")")
+				}
+			}
+		}
+	}
+	for _, e := range w.Disputes {
+		offer(&w.Predicates, e.Answer.Predicate, clip(50, words(e.Answer.Predicate)))
+		for _, x := range e.Answer.Listed() {
+			for _, source := range x.Sources {
+				offer(&w.Sources, source.Hash.String(), clip(50, source.Name))
+			}
+		}
+	}
+	if found, err := v.api.Sources(v.ctx, client.Query{Limit: offeredSources, Consistency: v.consistency()}); err == nil {
+		for _, source := range found.Sources {
+			offer(&w.Sources, source.Hash.String(), clip(50, cmp.Or(source.Title, source.URI, source.Hash.Short())))
+		}
+	}
+	offer(&w.Predicates, w.Filter.Predicate, clip(50, words(w.Filter.Predicate)))
+	offer(&w.Sources, w.Filter.Source, clip(12, w.Filter.Source))
+	slices.SortFunc(w.Sources, func(a, b option) int { return cmp.Compare(strings.ToLower(a.Label), strings.ToLower(b.Label)) })
+}
+
+func offer(options *[]option, value, label string) {
+	if value != "" && !slices.ContainsFunc(*options, func(o option) bool { return o.Value == value }) {
+		*options = append(*options, option{value, label})
+	}
+}
+
+// digest stands for some texts in a page or a form.
+func digest(texts ...string) string {
+	return fmt.Sprintf("%.8x", sha256.Sum256([]byte(strings.Join(texts, "\x00"))))
+}

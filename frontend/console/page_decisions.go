@@ -1,0 +1,97 @@
+package console
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+)
+
+const decisionsPath = "/console/decisions"
+
+// decisionRow is a decision or a reopening.
+type decisionRow struct {
+	*v1.PastDecision
+	Question question
+	Shown    value
+	// Group is the address of the decisions that were made together with it, if there are any.
+	Group string
+	// Collapsed says that the row stands for all of them.
+	Collapsed bool
+	// Back is where its button returns to, or empty if it has none.
+	Back string
+}
+
+type decisionList struct {
+	Rows []decisionRow
+	// OneQuestion says that the rows need not name their question.
+	OneQuestion bool
+	Next        string
+}
+
+type decisionsView struct {
+	decisionList
+	Filtered bool
+	Outcome  *outcome
+}
+
+func (v *visit) decisionRow(d *v1.PastDecision, back string) decisionRow {
+	row := decisionRow{PastDecision: d, Question: question{d.Subject, d.Predicate}}
+	if d.Value != nil {
+		row.Shown = v.value(d.Predicate, *d.Value)
+	}
+	if d.Together > 1 {
+		row.Group = address(decisionsPath, "together", strconv.FormatUint(d.LogIndex, 10))
+	}
+	if v.Reviewer() {
+		row.Back = back
+	}
+	return row
+}
+
+// decisionsPage lists who decided what.
+func decisionsPage(v *visit) (*page, error) {
+	together, _ := strconv.ParseUint(v.Param("together"), 10, 53)
+	param := func(name string) string { return strings.TrimSpace(v.Param(name)) }
+	query := client.HistoryQuery{Query: v.list(rowsPerPage), By: param("by"), Since: param("since"), Until: param("until"), LogIndex: together}
+	query.Subject, query.Predicate = param("subject"), param("predicate")
+	// Where the filters select questions, one row could not stand for all that were decided with it.
+	query.Grouped = together == 0 && query.Subject == ""
+	found, err := v.api.DecisionHistory(v.ctx, query)
+	if err != nil {
+		return nil, err
+	}
+	here := v.With("decided", "", "on", "", "about", "", "how", "", "left", "", "place", "")
+	view := &decisionsView{Filtered: together != 0 || cmp.Or(query.Subject, query.Predicate, query.By, query.Since, query.Until) != ""}
+	for i := range found.Decisions {
+		row := v.decisionRow(&found.Decisions[i], here)
+		row.Collapsed = query.Grouped && row.Together > 1
+		view.Rows = append(view.Rows, row)
+	}
+	if found.NextCursor != "" {
+		view.Next = v.With("decided", "", "cursor", found.NextCursor)
+	}
+	view.Outcome, err = v.outcome(here)
+	return &page{Template: "decisions", Title: "Who decided what", Data: view}, err
+}
+
+// decisionsOn returns the newest decisions and reopenings on a question.
+func (v *visit) decisionsOn(q question) (*decisionList, error) {
+	found, err := v.api.DecisionHistory(v.ctx, client.HistoryQuery{
+		Query: client.Query{Subject: q.Subject, Predicate: q.Predicate, Limit: rowsPerPage, Consistency: v.consistency()},
+	})
+	if err != nil {
+		return nil, err
+	}
+	list := &decisionList{OneQuestion: true}
+	for i := range found.Decisions {
+		list.Rows = append(list.Rows, v.decisionRow(&found.Decisions[i], ""))
+		list.OneQuestion = list.OneQuestion && list.Rows[i].Question == q
+	}
+	if found.NextCursor != "" {
+		list.Next = address(decisionsPath, "subject", q.Subject, "predicate", q.Predicate, "cursor", found.NextCursor)
+	}
+	return list, nil
+}

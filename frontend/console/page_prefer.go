@@ -1,0 +1,121 @@
+package console
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"strconv"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+var leftOutTexts = map[string]string{
+	v1.LeftOutSilent:  "the source gives none of the values in dispute",
+	v1.LeftOutSeveral: "the source gives several values, or the answer is a list",
+	v1.LeftOutDenial:  "the source only denies a value",
+	v1.LeftOutDecided: "there is a decision already, which a later claim has challenged",
+	v1.LeftOutLarge:   "there are too many claims to tell what the source gives",
+}
+
+// preferView is the preview of settling many disputes on what one source gives.
+type preferView struct {
+	Filter            deskFilter
+	Desk              string
+	Prefer            assertion.Hash
+	Source            string
+	Total, Unexamined int
+	// Changes counts the proposals that would change the answer.
+	Changes   int
+	Proposals []proposalRow
+	LeftOut   []leftOutGroup
+}
+
+type proposalRow struct {
+	v1.Proposal
+	Question question
+	// Key stands for the decision in the form, so that only what was shown is decided.
+	Key string
+}
+
+type leftOutGroup struct {
+	Why           string
+	Count, Hidden int
+	Questions     []question
+}
+
+func (v *visit) preview() (*preferView, error) {
+	prefer, err := assertion.ParseHash(v.Param("prefer"))
+	if err != nil {
+		return nil, badRequest("Choose the source to prefer at the review desk.")
+	}
+	filter := v.deskFilter()
+	found, err := v.api.DecisionPreview(v.ctx, filter.query(v), prefer)
+	if err != nil {
+		return nil, err
+	}
+	view := &preferView{Filter: filter, Desk: filter.address(deskPath), Prefer: prefer, Total: found.Total, Unexamined: found.Unexamined}
+	for _, p := range found.Proposals {
+		d := p.Decision
+		key := digest(d.Subject, d.Predicate, valueKey(*d.Value), strconv.FormatUint(d.LastDecision, 10))
+		if view.Proposals = append(view.Proposals, proposalRow{p, question{d.Subject, d.Predicate}, key}); p.Changes {
+			view.Changes++
+		}
+	}
+	for _, left := range found.LeftOut {
+		group := leftOutGroup{Why: cmp.Or(leftOutTexts[left.Why], left.Why), Count: left.Count, Hidden: left.Count - len(left.Questions)}
+		for _, q := range left.Questions {
+			group.Questions = append(group.Questions, question(q))
+		}
+		view.LeftOut = append(view.LeftOut, group)
+	}
+	return view, nil
+}
+
+func preferPage(v *visit) (*page, error) {
+	view, err := v.preview()
+	if err != nil {
+		return nil, err
+	}
+	view.Source = view.Prefer.Short()
+	if claims, err := v.api.Query(v.ctx, client.Query{Subject: v.scope(), NoAliases: true, Source: &view.Prefer, Limit: 1, Consistency: v.consistency()}); err == nil && len(claims.Assertions) > 0 {
+		view.Source = v.sourceTitle(&claims.Assertions[0])
+	}
+	return &page{Template: "prefer", Title: "Prefer " + clip(60, view.Source), Data: view}, nil
+}
+
+// preferSource makes those decisions of a preview that are ticked and that it would still propose.
+func preferSource(v *visit, form url.Values) (*decided, error) {
+	ticked := map[string]bool{}
+	for _, key := range form["decide"] {
+		ticked[key] = true
+	}
+	if len(ticked) == 0 {
+		return nil, badRequest("Tick at least one question.")
+	}
+	v.params = form
+	view, err := v.preview()
+	if err != nil {
+		return nil, err
+	}
+	all := &assertion.Settlements{Reason: reason(form), By: v.decider()}
+	for _, p := range view.Proposals {
+		if ticked[p.Key] {
+			all.Decisions = append(all.Decisions, p.Decision)
+		}
+	}
+	var done *decided
+	if len(all.Decisions) > 0 {
+		results, err := v.api.SettleAll(v.ctx, all)
+		if err != nil {
+			return nil, err
+		}
+		done = decidedOf(results)
+	}
+	if done == nil {
+		return nil, &refusal{http.StatusConflict, "All these questions were decided or have changed since the preview, so nothing was stored."}
+	}
+	done.left += len(ticked) - len(all.Decisions)
+	return done, nil
+}

@@ -1,0 +1,255 @@
+// The review desk without page loads. Its forms work by themselves; this sends them in the background, takes the
+// changed parts from the page that the server answers with, and adds the keys.
+import { all, say, sayProblem } from "./dom.js";
+import { REFRESHED } from "./live.js";
+
+const TIMEOUT_MS = 45_000;
+
+export function setUpDesk(): void {
+  const root = document.getElementById("desk");
+  const queue = document.getElementById("queue");
+  if (root && queue) new Desk(root, queue).start();
+}
+
+async function fetchPage(url: string, body?: URLSearchParams): Promise<Document> {
+  const response = await fetch(url, { method: body ? "POST" : "GET", body, signal: AbortSignal.timeout(TIMEOUT_MS) });
+  return new DOMParser().parseFromString(await response.text(), "text/html");
+}
+
+const textOf = (element: Element | null) => element?.textContent?.replace(/\s+/g, " ").trim() ?? "";
+const stateOf = (entry: Element) => entry.querySelector("[name=last_decision]")?.outerHTML + textOf(entry);
+const reasonOf = (entry?: Element) => entry?.querySelector<HTMLInputElement>("[name=reason]") ?? null;
+
+class Desk {
+  /** The entry that the keys act on. */
+  #current?: HTMLElement;
+  /** The outcomes that can be undone, the newest last. */
+  #undoable: HTMLElement[] = [];
+  #lastReason = "";
+  #busy = false;
+  /** The log index of the newest page that was taken in, and the address of the furthest one. */
+  #index: number;
+  #lastPage?: string;
+
+  constructor(
+    private readonly root: HTMLElement,
+    private readonly queue: HTMLElement,
+  ) {
+    this.#index = Number(root.dataset.index);
+    this.#lastPage = root.dataset.page;
+  }
+
+  start(): void {
+    const outcome = document.getElementById("outcome");
+    if (outcome) this.#note(outcome);
+    this.#reveal();
+    this.#select(this.#entryAfter(outcome) ?? this.#entries()[0]);
+    document.addEventListener("keydown", (event) => this.#onKey(event));
+    document.addEventListener(REFRESHED, (event) => {
+      if (!this.#busy) this.#takeIn((event as CustomEvent<Document>).detail);
+    });
+    this.queue.addEventListener("focusin", ({ target }) => {
+      const entry = (target as Element).closest<HTMLElement>(".dispute");
+      if (entry) this.#select(entry);
+    });
+    this.queue.addEventListener("click", ({ target }) => {
+      const entry = (target as Element).closest("[data-skip]")?.closest<HTMLElement>(".dispute");
+      if (!entry) return;
+      this.#select(entry);
+      void this.#skip();
+    });
+    this.queue.addEventListener("submit", (event) => {
+      event.preventDefault();
+      void this.#send(event.target as HTMLFormElement, event.submitter);
+    });
+  }
+
+  #onKey(event: KeyboardEvent): void {
+    const target = event.target as HTMLElement;
+    const elsewhere = !this.queue.contains(target) && !target.matches("body, main");
+    if (elsewhere || event.ctrlKey || event.metaKey || event.altKey || event.isComposing) return;
+    const action = target.matches("input") ? this.#actionInReason(event.key) : this.#action(event.key);
+    if (!action) return;
+    event.preventDefault();
+    // A key that is held down must not decide or undo what nobody has read.
+    if (!this.#busy && (!event.repeat || "jk".includes(event.key))) action();
+  }
+
+  #action(key: string): (() => unknown) | undefined {
+    const current = this.#current;
+    const choice = /^[1-9]$/.test(key) && current?.querySelector<HTMLElement>(`[data-key="${key}"]`);
+    if (choice) return () => this.#choose(choice);
+    const entries = this.#entries();
+    const actions: Record<string, () => unknown> = {
+      j: () => this.#skip(),
+      k: () => this.#goTo(entries[current ? Math.max(entries.indexOf(current) - 1, 0) : entries.length - 1]),
+      o: () => current?.querySelector<HTMLElement>("h2 a")?.click(),
+      u: () => this.#undo(),
+    };
+    return actions[key];
+  }
+
+  #actionInReason(key: string): (() => unknown) | undefined {
+    const entry = this.#current;
+    if (key === "Escape") {
+      return () => {
+        this.#unchoose();
+        entry?.focus();
+      };
+    }
+    if (key !== "Enter" || !entry) return undefined;
+    const chosen = entry.querySelector<HTMLButtonElement>(".chosen");
+    if (chosen) return () => chosen.form?.requestSubmit(chosen);
+    return () => {
+      entry.focus();
+      say(entry.querySelector("output"), "Now choose a value by its number, and press Enter.");
+    };
+  }
+
+  /** Marks a value and asks for the reason. The last one is offered, and typing replaces it. */
+  #choose(button: HTMLElement): void {
+    this.#unchoose();
+    button.classList.add("chosen");
+    this.#current?.scrollIntoView({ block: "nearest" });
+    const reason = reasonOf(this.#current);
+    if (!reason) return;
+    reason.value ||= this.#lastReason;
+    reason.focus();
+    reason.select();
+    say(document.getElementById("said"), `${textOf(button)}? Type a reason and press Enter, or press Escape.`);
+  }
+
+  #unchoose(): void {
+    for (const button of all(".chosen", this.queue)) button.classList.remove("chosen");
+  }
+
+  async #skip(): Promise<void> {
+    const next = document.querySelector<HTMLAnchorElement>("#rest [rel=next]");
+    if (!this.#entryAfter(this.#current) && next) {
+      await this.#attempt(this.#current, async () => {
+        const fresh = await fetchPage(next.href);
+        this.#lastPage = fresh.getElementById("desk")?.dataset.page ?? this.#lastPage;
+        this.#takeIn(fresh);
+      });
+    }
+    this.#goTo(this.#entryAfter(this.#current) ?? this.#current);
+  }
+
+  #undo(): void {
+    this.#undoable = this.#undoable.filter((outcome) => outcome.isConnected);
+    const form = this.#undoable.at(-1)?.querySelector("form");
+    if (form) form.requestSubmit();
+    else say(document.getElementById("said"), "There is nothing to undo on this page.");
+  }
+
+  /** Sends the form of an entry or of an outcome, and puts the new outcome in its place. */
+  async #send(form: HTMLFormElement, button: HTMLElement | null): Promise<void> {
+    const item = form.closest("li");
+    if (!item || this.#busy) return;
+    const byKey = !item.matches(":hover") || item.querySelector(".chosen") !== null;
+    const body = new URLSearchParams([...new FormData(form, button)].map(([name, value]) => [name, String(value)]));
+    await this.#attempt(item, async () => {
+      const answer = await fetchPage(button?.getAttribute("formaction") ?? form.action, body);
+      const told = answer.getElementById("outcome");
+      if (!told) throw new Error(textOf(answer.querySelector("main")) || "The node gave no answer.");
+      const { top } = item.getBoundingClientRect();
+      const outcome = Object.assign(document.createElement("li"), { className: "outcome", tabIndex: -1 });
+      outcome.append(...told.childNodes);
+      const question = told.dataset.question ?? "";
+      for (const earlier of all(`.outcome[data-question="${question}"]`, this.queue))
+        if (earlier !== item) earlier.remove();
+      outcome.dataset.question = question;
+      item.replaceWith(outcome);
+      this.#hold(outcome, top);
+      this.#note(outcome);
+      this.#lastReason = body.get("reason") || this.#lastReason;
+      // A refusal is a page of its own, without the queue.
+      this.#takeIn(answer.getElementById("desk") ? answer : await fetchPage(body.get("back") ?? location.href));
+      const waitsAgain = document.getElementById(question);
+      if (waitsAgain) outcome.after(waitsAgain);
+      this.#hold(outcome, top);
+      const next = this.#entryAfter(outcome) ?? this.#entries()[0];
+      this.#select(next);
+      (next ?? outcome).focus({ preventScroll: true });
+      if (byKey) (next ?? outcome).scrollIntoView({ block: "nearest" });
+    });
+  }
+
+  /** Scrolls so that an item is where it was, whatever has changed around it. */
+  #hold(item: HTMLElement, top: number): void {
+    scrollBy(0, item.getBoundingClientRect().top - top);
+  }
+
+  /** Does one thing at a time, and reports a failure at the item that it was for. */
+  async #attempt(item: HTMLElement | undefined, work: () => Promise<void>): Promise<void> {
+    this.#busy = true;
+    this.queue.ariaBusy = "true";
+    try {
+      await work();
+    } catch (error) {
+      const lost = "The connection was lost. Try again, or reload to see what was stored.";
+      const place = item?.isConnected ? item : this.queue.querySelector("li");
+      const output = place?.querySelector("output") ?? place?.appendChild(document.createElement("output"));
+      sayProblem(output ?? null, error instanceof Error && error.name === "Error" ? error.message : lost);
+    } finally {
+      this.#busy = false;
+      this.queue.ariaBusy = "false";
+    }
+  }
+
+  #note(outcome: HTMLElement): void {
+    outcome.removeAttribute("id");
+    if (outcome.querySelector("[data-undo]")) this.#undoable.push(outcome);
+    say(document.getElementById("said"), textOf(outcome.querySelector("p")));
+  }
+
+  /** Brings the entries of one page up to date. An entry that somebody is working on stays as they have seen it. */
+  #takeIn(fresh: Document): void {
+    const { index, page } = fresh.getElementById("desk")?.dataset ?? {};
+    if (!page || Number(index) < this.#index) return;
+    this.#index = Number(index);
+    const arrived = new Map(all(".dispute", fresh).map((entry) => [entry.id, entry]));
+    for (const entry of this.#entries()) {
+      const twin = arrived.get(entry.id);
+      arrived.delete(entry.id);
+      if (entry === this.#current || entry.matches(":hover") || reasonOf(entry)?.value) continue;
+      if (twin && stateOf(twin) !== stateOf(entry)) entry.replaceWith(twin);
+      if (!twin && entry.dataset.page === page) entry.remove();
+    }
+    this.queue.append(...arrived.values());
+    for (const id of page === this.#lastPage ? ["kinds", "waiting", "rest"] : ["kinds", "waiting"]) {
+      const [part, twin] = [document.getElementById(id), fresh.getElementById(id)];
+      if (twin && !part?.contains(document.activeElement)) part?.replaceWith(twin);
+    }
+    this.#reveal();
+    if (!this.#current) this.#select(this.#entries()[0]);
+  }
+
+  #reveal(): void {
+    for (const control of all("[data-keys], [data-skip]", this.root)) control.hidden = false;
+  }
+
+  #entries(): HTMLElement[] {
+    return all(".dispute", this.queue);
+  }
+
+  #entryAfter(item?: Element | null): HTMLElement | undefined {
+    return this.#entries().find(
+      (entry) => item && item.compareDocumentPosition(entry) & Node.DOCUMENT_POSITION_FOLLOWING,
+    );
+  }
+
+  #select(entry?: HTMLElement): void {
+    if (entry === this.#current) return;
+    this.#unchoose();
+    this.#current?.classList.remove("current");
+    this.#current = entry;
+    entry?.classList.add("current");
+  }
+
+  #goTo(entry?: HTMLElement): void {
+    this.#select(entry);
+    entry?.focus({ preventScroll: true });
+    entry?.scrollIntoView({ block: "nearest" });
+  }
+}

@@ -1,0 +1,65 @@
+package pages
+
+import (
+	"fmt"
+	"net/http"
+	"net/url"
+	"testing"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+func TestTheDeskKeepsItsPlaceAndUndoes(t *testing.T) {
+	s := start(t, 1)
+	for i := range 23 {
+		s.dispute(fmt.Sprintf("drug%02d", i))
+	}
+	s.state("ada", draft("drug00", "form", assertion.Text("pill"), "A leaflet").Metadata(map[string]string{"title": "A leaflet", "quote": "Swallow it whole"}))
+	s.state("ben", draft("drug00", "form", assertion.Text("syrup"), "The trial"))
+	b := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReviewer, Name: "Rae"}).Secret)
+
+	b.open("/console/work").shows("24 disputes wait", "Swallow it whole").click("Next page").shows("drug22")
+	b.open("/console/work?predicate=form").shows("1 dispute waits").in("queue").lacks("rate")
+	b.open("/console/work?subject=drug1*").shows("10 disputes wait")
+	b.open("/console/work?source=A+leaflet").shows("1 dispute waits")
+
+	done := b.open("/console/work?subject=drug07").press("Settle on 44", "reason", "The newer study").shows("drug07 · rate is settled on 44", "0 disputes")
+	b.open(done.Request.URL.RequestURI()).press("Undo").shows("Undone", "is open again", "1 dispute waits")
+	b.open("/console/decisions?by=rae").shows("Rae", "Reopened", "Settled on 44", "The newer study")
+	b.open("/console/decisions?by=nobody").shows("No decision passes")
+}
+
+func TestPreferringASourceIsUndoneAsOne(t *testing.T) {
+	s := start(t, 1)
+	for _, subject := range []string{"a", "b", "c", "d", "e"} {
+		s.dispute(subject)
+	}
+	s.state("ada", draft("f", "rate", assertion.Number(1), "The label"))
+	s.state("cy", draft("f", "rate", assertion.Number(2), "A blog"))
+	b := s.signIn(rootKey)
+	form := url.Values{"back": {"/console/work"}, "place": {"0"}, "reason": {"Trials are better"}}
+	for _, n := range elements(b.open("/console/work").root, "option") {
+		if text(n) == "The trial" {
+			form.Set("prefer", attribute(n, "value"))
+		}
+	}
+	preview := b.open("/console/prefer?prefer="+form.Get("prefer")).shows("Prefer The trial", "Of 6 disputes, 5 would be settled", "1 dispute left out")
+	for _, n := range elements(preview.root, "input") {
+		if attribute(n, "name") == "decide" {
+			form.Add("decide", attribute(n, "value"))
+		}
+	}
+	form["decide"] = form["decide"][:4] // e is unticked
+	colleague := func(subject string) {
+		s.must(s.api.Settle(t.Context(), &assertion.Settlement{Subject: subject, Predicate: "rate", Value: new(assertion.Number(20)), Reason: "By the label", By: "Cy"}))
+	}
+	colleague("a")
+	s.dispute("g") // the preview has not shown it
+	b.send(http.MethodPost, "/console/prefer", form.Encode()).shows("3 questions are settled", "1 question had changed", "3 disputes wait")
+
+	colleague("b")
+	b.open("/console/decisions").shows("3 questions at once", "2 unchanged since").press("Undo all").shows("2 questions are as they were", "1 question had changed")
+	b.open("/console/work").shows("5 disputes wait")
+	b.open(question("b", "rate")).shows("20 Settled", "By the label")
+}
