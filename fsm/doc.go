@@ -6,6 +6,8 @@
 //   - The commands, each of which has a type byte, a version byte, the proposer's clock and a body.
 //     They are the format of the log, which every later version must read. One command carries many
 //     entries that users wrote, each with its assertion.Kind.
+//   - Where an administrative act is stored: right behind the entry that carries it, at the command
+//     that raises the format, or at the configuration that follows its announcement.
 //   - The command format of the cluster: a number in the log that says which commands, versions and
 //     kinds of entries may be written. A command raises it, and it never falls. A build that does
 //     not know the format stops.

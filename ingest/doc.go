@@ -24,5 +24,5 @@
 // # What it must never do
 //
 // Decide ownership, or anything else that depends on the order of the log: the Store does that
-// when it applies an entry.
+// when it applies an entry. The Store also records who sends an administrative entry.
 package ingest
