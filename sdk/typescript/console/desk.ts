@@ -77,7 +77,7 @@ class Desk {
 
   #action(key: string): (() => unknown) | undefined {
     const current = this.#current;
-    const choice = /^[1-9]$/.test(key) && current?.querySelector<HTMLElement>(`[data-key="${key}"]`);
+    const choice = /^[1-9]$/.test(key) && current?.querySelector<HTMLElement>(`[data-choice="${key}"]`);
     if (choice) return () => this.#choose(choice);
     const entries = this.#entries();
     const actions: Record<string, () => unknown> = {
@@ -226,7 +226,7 @@ class Desk {
   }
 
   #reveal(): void {
-    for (const control of all("[data-keys], [data-skip]", this.root)) control.hidden = false;
+    for (const control of all("[data-shortcuts], [data-skip]", this.root)) control.hidden = false;
   }
 
   #entries(): HTMLElement[] {

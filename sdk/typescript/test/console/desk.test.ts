@@ -49,7 +49,7 @@ test("twenty disputes are decided with their evidence in sight in at most 45 key
   await press(visitor, "j");
   for (let i = 0; i < 20; i++) {
     const entry = page.locator(".current");
-    assert.match(await entry.innerText(), /12.*Admiralty chart.*\d{4}.*9.*Sonar run.*The echo came back/s);
+    assert.match(await entry.innerText(), /12.*Admiralty chart.*\d{4}.*9.*Sonar run.*The echo came back.*Settle on 9/s);
     const box = await entry.boundingBox();
     assert.ok(
       box && box.y >= 0 && box.y + box.height <= (page.viewportSize()?.height ?? 0),
