@@ -47,17 +47,23 @@ func (s *Server) authorize(c *call, r *route) error {
 		return err
 	}
 	c.key = key
-	s.config.LastUsed.Use(key.ID, s.config.Now())
+	s.noteUse(key)
 	if !c.prepaid {
 		if err := s.limits.AdmitKey(key, s.liveMembers(c.Request().Context(), key)); err != nil {
 			return err
 		}
 	}
 	if !auth.May(key, r.access) {
-		return &fault.Error{Code: v1.CodeForbidden, Detail: fmt.Sprintf("the key %s has the role %s, this takes %s", key.ID, key.Role, r.access.Holders()),
-			Fix: "use a key with the role " + r.access.Holders()}
+		return &fault.Error{Code: v1.CodeForbidden, Detail: fmt.Sprintf("%s has the role %s, this takes %s", auth.Holder(key), key.Role, r.access.Holders()), Fix: "use a key with such a role"}
 	}
 	return r.inScope(c)
+}
+
+// noteUse remembers the last use of an API key. A person has none.
+func (s *Server) noteUse(key *assertion.APIKey) {
+	if !auth.IsPerson(key.ID) {
+		s.config.LastUsed.Use(key.ID, s.config.Now())
+	}
 }
 
 // stillAllowed is nil as long as the key that a long request was let through with
@@ -82,7 +88,7 @@ func (r *route) inScope(c *call) error {
 		return err
 	case c.scope == "", r.access == auth.Write, r.access == auth.Docs, r.access == auth.Metrics, r.access == auth.Probe:
 		return nil
-	case r.access != auth.Read && auth.Scope(c.key) == "": // the header binds neither an administrator nor a reviewer
+	case !r.access.Reads() && auth.Scope(c.key) == "": // the header binds neither an administrator nor a reviewer
 		return nil
 	case r.access == auth.Describe:
 		return fault.OutOfScope("", c.restriction()+", and all subjects share the description of a predicate", "use a reviewer or admin key without a scope")

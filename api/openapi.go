@@ -135,7 +135,7 @@ func (r route) render(codes map[string]kind) (object, error) {
 	switch r.access {
 	case auth.Write:
 		r.codes = append(slices.Clone(r.codes), v1.CodeQuotaExceeded, v1.CodeCircuitOpen, v1.CodeWorkRequired, v1.CodeWorkInvalid, v1.CodeWorkReused, v1.CodeWorkStale)
-	case auth.Read:
+	case auth.Read, auth.Status:
 		r.codes = append(slices.Clone(r.codes), v1.CodeQuotaExceeded, v1.CodeCircuitOpen)
 	}
 	responses := object{}

@@ -17,11 +17,11 @@ import (
 // admit applies the quotas and breakers to a request, unless an administrator sends it, and charges
 // a read. What a write costs depends on what it stores.
 func (s *Server) admit(c *call, demand auth.Access) (err error) {
-	if c.prepaid || demand != auth.Read && demand != auth.Write || c.key != nil && auth.May(c.key, auth.Admin) {
+	if c.prepaid || !demand.Reads() && demand != auth.Write || c.key != nil && auth.May(c.key, auth.Admin) {
 		return nil
 	}
 	var units uint64
-	if demand == auth.Read {
+	if demand.Reads() {
 		body := c.Request().ContentLength
 		if body < 0 { // of a length that is not known yet
 			body = v1.MaxAssertBytes
@@ -46,6 +46,9 @@ func (s *Server) sender(c *call) limits.Principal {
 func holderOf(key *assertion.APIKey) limits.Principal {
 	if key.AgentID != nil {
 		return limits.AgentPrincipal(*key.AgentID)
+	}
+	if auth.IsPerson(key.ID) { // nodes report only what has the form of a key's id
+		return limits.KeyPrincipal("person-" + auth.HashSecret(key.ID).String()[:24])
 	}
 	return limits.KeyPrincipal(key.ID)
 }
@@ -119,7 +122,7 @@ func prepaid(r *http.Request) bool {
 
 // noteCharged records that a request has passed rate and quota.
 func noteCharged(r *http.Request, access auth.Access) {
-	if charged, ok := r.Context().Value(chargedKey{}).(*atomic.Bool); ok && access == auth.Read {
+	if charged, ok := r.Context().Value(chargedKey{}).(*atomic.Bool); ok && access.Reads() {
 		charged.Store(true)
 	}
 }

@@ -41,7 +41,7 @@ func (c *call) readScope() error {
 func (c *call) restriction() string {
 	who := "the request"
 	if c.scope == auth.Scope(c.key) {
-		who = "the key " + c.key.ID
+		who = auth.Holder(c.key)
 	}
 	return fmt.Sprintf("%v: %s is restricted to subjects that begin with %q", auth.ErrOutOfScope, who, c.scope)
 }

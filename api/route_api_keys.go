@@ -16,7 +16,7 @@ func listKeysRoute() route {
 	return route{
 		method: http.MethodGet, path: "/v1/keys", access: auth.Audit, handler: (*Server).listKeys,
 		id: "listKeys", tag: tagKeys, summary: "The API keys",
-		description: "Without their secrets, which nobody can see again. `last_used_at` is the last use on whatever node, as far as the nodes have told each other since they started.",
+		description: "Without their secrets, which nobody can see again. `last_used_at` is the last use on any node, to the second. A use on another node takes a few seconds to appear.",
 		answers:     []answerDoc{{http.StatusOK, "The keys by id, revoked ones too.", v1.MediaJSON, "KeysResponse"}},
 		codes:       readCodes(),
 	}

@@ -13,7 +13,7 @@ import (
 
 func clusterRoute() route {
 	return route{
-		method: http.MethodGet, path: "/v1/cluster", access: auth.Read, handler: (*Server).cluster,
+		method: http.MethodGet, path: "/v1/cluster", access: auth.Status, handler: (*Server).cluster,
 		id: "cluster", tag: tagCluster, summary: "The cluster as this node sees it",
 		answers: []answerDoc{{http.StatusOK, "Members, leader, lag and digest", v1.MediaJSON, "Cluster"}},
 		codes:   []string{v1.CodeRecovering},

@@ -57,7 +57,7 @@ func (s *Server) erase(c *call) error {
 
 func purgeStatusRoute() route {
 	return route{
-		method: http.MethodGet, path: "/v1/cluster/purge", access: auth.Admin, handler: (*Server).purge,
+		method: http.MethodGet, path: "/v1/cluster/purge", access: auth.Backup, handler: (*Server).purge,
 		id: "purgeStatus", tag: tagCluster, summary: "Where erased content may still be",
 		description: "After an erasure every node rewrites its files. This asks each member how far it is, and lists the scheduled backups from before.",
 		answers:     []answerDoc{{http.StatusOK, "The state of each member, and the backups.", v1.MediaJSON, "PurgeStatus"}},
@@ -67,7 +67,7 @@ func purgeStatusRoute() route {
 
 func purgeRoute() route {
 	r := purgeStatusRoute()
-	r.method, r.id, r.summary = http.MethodPost, "purge", "Rewrite files that may hold erased content"
+	r.method, r.access, r.id, r.summary = http.MethodPost, auth.Admin, "purge", "Rewrite files that may hold erased content"
 	r.description = "Every member that answers checks its files again, and repeats at once what has failed. The answer does not wait for that. Repeating it is safe."
 	return r
 }

@@ -25,7 +25,7 @@ var errUnknownSigner = fmt.Errorf("%w: the node that opened it is no member of t
 var errUnconfirmedSigner = fmt.Errorf("%w: this node does not know the node that opened it", auth.ErrNoSession)
 
 // SignIn returns the token of a new session for the holder of a secret. It writes nothing,
-// so it needs no leader. Its errors are those of Identify, or a *limits.Refusal.
+// so it needs no leader. Its errors are those of auth.Keyring.SignIn, or a *limits.Refusal.
 func (s *Server) SignIn(ctx context.Context, secret string, lifetime time.Duration) (token string, err error) {
 	var session *auth.Session
 	var key *assertion.APIKey
@@ -39,6 +39,33 @@ func (s *Server) SignIn(ctx context.Context, secret string, lifetime time.Durati
 	if err != nil {
 		return "", err
 	}
+	return s.issue(ctx, session, key)
+}
+
+// SignInPerson returns the token of a new session for a person whom the caller has identified. Its
+// errors wrap auth.ErrSignInRefused, are a *limits.Refusal, or say that the node cannot tell yet.
+func (s *Server) SignInPerson(ctx context.Context, person auth.Person, lifetime time.Duration) (token string, err error) {
+	err = s.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
+		if v.Format() < assertion.RolesFormat { // the log could name neither who acts nor who has signed out
+			return fmt.Errorf("%w: company accounts need command format %d; use an API key until an administrator has run stemectl cluster raise-format",
+				auth.ErrSignInRefused, assertion.RolesFormat)
+		}
+		return nil
+	})
+	if err != nil {
+		return "", err
+	}
+	session := person.SignIn(s.now() + uint64(lifetime.Seconds()))
+	key, err := s.resume(ctx, session)
+	if err != nil {
+		return "", err
+	}
+	return s.issue(ctx, session, key)
+}
+
+// issue charges a sign-in to the key that its session acts as, and signs the session.
+func (s *Server) issue(ctx context.Context, session *auth.Session, key *assertion.APIKey) (token string, err error) {
+	s.noteUse(key)
 	if err := s.admitSignIn(ctx, key); err != nil {
 		return "", err
 	}

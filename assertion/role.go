@@ -3,6 +3,7 @@ package assertion
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // Role names a set of rights that the holder of an API key has. Roles have no order: their
@@ -38,6 +39,13 @@ func (r Role) String() string {
 	if name, known := roleNames[r]; known {
 		return name
 	}
+	if parts := r.Parts(); len(parts) > 1 {
+		names := make([]string, len(parts))
+		for i, part := range parts {
+			names[i] = part.String()
+		}
+		return strings.Join(names, " and ")
+	}
 	return fmt.Sprintf("Role(%d)", uint8(r))
 }
 
@@ -54,6 +62,30 @@ func (r *Role) UnmarshalText(text []byte) error {
 		}
 	}
 	return &Error{Code: CodeAPIKeyInvalid, Field: "role", Detail: quoted(string(text)) + " is no role", Fix: useARole}
+}
+
+// combined marks a Role that stands for several. Its lower bits say which.
+const combined Role = 0x80
+
+// With returns a role that has the rights of both. A person in several groups has such a role; an
+// API key cannot have one.
+func (r Role) With(other Role) Role {
+	both := combined
+	for _, part := range append(r.Parts(), other.Parts()...) {
+		both |= 1 << part
+	}
+	if len(both.Parts()) > 1 {
+		both &^= 1 << RoleReadOnly // it adds nothing to a role that can sign in
+	}
+	if parts := both.Parts(); len(parts) == 1 {
+		return parts[0]
+	}
+	return both
+}
+
+// Parts returns the roles that With has combined, or the role itself. It is empty for an unknown role.
+func (r Role) Parts() []Role {
+	return slices.DeleteFunc(Roles(), func(part Role) bool { return part != r && (r&combined == 0 || r&(1<<part) == 0) })
 }
 
 // Restrictable reports whether the role can be restricted to a prefix of subjects.

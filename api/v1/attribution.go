@@ -1,6 +1,9 @@
 package v1
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // Attribution says who made a decision or a description, as in `by "Ada" with key 5f0c`; it
 // is empty if nothing is known. The name is free text, so it is quoted, and shortened if it is
@@ -11,11 +14,15 @@ func Attribution(name, key string) string {
 	if len([]rune(name)) > longestName {
 		quoted += "…"
 	}
-	switch {
+	switch person := strings.Contains(key, "@"); { // as no id of an API key does
 	case name == "" && key == "":
 		return ""
 	case key == "":
 		return "by " + quoted
+	case person && (name == "" || name == key):
+		return "by " + key
+	case person:
+		return "by " + quoted + " (" + key + ")"
 	case name == "" || name == key:
 		return "by key " + key
 	}

@@ -55,7 +55,7 @@ const MaxKeyOverlap = 30 * 24 * 3600
 type Key struct {
 	assertion.APIKey
 	// LastUsedAt is when a node last saw the API key, in Unix seconds, as far as the answering node
-	// has heard. It is absent if no node has seen the key since it started.
+	// has heard. It survives restarts, and is absent if no use is known.
 	LastUsedAt uint64 `json:"last_used_at,omitempty"`
 }
 

@@ -39,6 +39,7 @@ func TestSecretsStaySecret(t *testing.T) {
 			secrets := map[string]string{"root-api-key": rootSecret, "gossip-key": gossipSecret, "otlp-headers": "authorization=" + strings.Repeat("c0de", 16)}
 			secrets["embedding-api-key"] = strings.Repeat("e3b9", 16)
 			secrets["embedding-headers"] = "api-key=" + strings.Repeat("5d1c", 16)
+			secrets["oidc-client-secret"] = strings.Repeat("a71f", 16)
 			given := 0
 			var env []string
 			for _, s := range settings.All() {

@@ -170,6 +170,7 @@ func (p *process) serve(ctx context.Context) error {
 		return &exitcode.Error{Code: code, Err: errors.Join(err, p.web.Close())}
 	}
 	p.node.Store(n)
+	defer keepLastUsed(used, config.DataDir, p.log)() //nolint:contextcheck // it saves once more after ctx has ended
 	p.startSearch(n, registry)
 	server.UseSearch(p.search)
 	served, endRootKey := p.ensureRootKey(ctx, n)

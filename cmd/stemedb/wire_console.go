@@ -14,13 +14,18 @@ import (
 	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/frontend/console"
 	"github.com/stemedb/stemedb/frontend/doctor"
+	"github.com/stemedb/stemedb/frontend/openid"
 	"github.com/stemedb/stemedb/node"
 )
 
 // console makes the web pages.
 func (p *process) console(server *api.Server) (*console.Console, error) {
+	var provider *openid.Provider
+	if p.settings.OpenID.Issuer != "" {
+		provider = openid.New(p.settings.OpenID.Config)
+	}
 	return console.New(console.Config{
-		API: server, AuthEnabled: p.settings.AuthEnabled, Examine: p.examine, Logger: p.log,
+		API: server, AuthEnabled: p.settings.AuthEnabled, OpenID: provider, Examine: p.examine, Logger: p.log,
 		TempDir: p.settings.Node.DataDir, // the only writable folder in a container
 	})
 }

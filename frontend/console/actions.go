@@ -34,6 +34,7 @@ var notices = map[string]string{
 	"describe":         "The description is saved.",
 	"retract-source":   "The source is retracted. Its claims no longer count.",
 	"reinstate-source": "The source is reinstated.",
+	"revoke-key":       "The API key is revoked, and its sessions have ended.",
 	"dismiss":          "This browser will not suggest those names again.",
 	"seen":             "Marked as seen.",
 }

@@ -14,6 +14,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/doctor"
+	"github.com/stemedb/stemedb/frontend/openid"
+	"github.com/stemedb/stemedb/guard/auth"
 )
 
 // API is the node's HTTP API, with what the console needs to sign people in.
@@ -21,6 +23,8 @@ type API interface {
 	http.Handler
 	// SignIn returns the token of a new session for the holder of an API key's secret.
 	SignIn(ctx context.Context, secret string, lifetime time.Duration) (token string, err error)
+	// SignInPerson does the same for a person whom the console has identified.
+	SignInPerson(ctx context.Context, person auth.Person, lifetime time.Duration) (token string, err error)
 	// OpenSession returns the API key that a token stands for, and the API as that session
 	// may use it.
 	OpenSession(ctx context.Context, token string) (*assertion.APIKey, http.Handler, error)
@@ -37,6 +41,8 @@ type Config struct {
 	API API
 	// AuthEnabled says that the API demands keys, so visitors must sign in.
 	AuthEnabled bool
+	// OpenID signs people in with their company account, unless it is nil.
+	OpenID *openid.Provider
 	// Examine asks a member, which may be this node, for its report over the node port.
 	Examine func(ctx context.Context, node string) (*doctor.Report, error)
 	Logger  *slog.Logger
@@ -122,6 +128,13 @@ func (c *Console) routes() map[string]http.Handler {
 		"POST /console/import":         c.upload(previewImport),
 		"POST /console/import/claims":  c.upload(downloadClaims),
 		"POST /console/import/refused": c.upload(downloadRefusals),
+
+		"GET /console/access":      c.page(c.accessPage),
+		"POST /console/access":     c.page(c.createKey),
+		"POST /console/revoke-key": c.action(revokeKey),
+
+		"GET " + beginPath:    c.public(c.beginCompanySignIn),
+		"GET " + CallbackPath: c.public(c.finishCompanySignIn),
 
 		"GET /console/sign-in":       c.public(c.signInPage),
 		"POST /console/sign-in":      c.public(c.signIn),

@@ -11,7 +11,7 @@ import (
 // scriptAPI is the base URL under which the script reaches scriptRoutes with the cookie.
 const scriptAPI = "/console/api"
 
-// scriptRoutes leave out keys, backups and membership: a session is worth less than its API key.
+// scriptRoutes are only those that the script needs, and so leave out backups and membership.
 var scriptRoutes = []string{
 	"POST /v1/assert",
 	"POST /v1/assert/batch",

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"net/url"
 	"path"
@@ -34,14 +35,14 @@ func signedOut(err error) bool {
 		errors.Is(err, auth.ErrRevokedKey) || errors.Is(err, auth.ErrExpiredKey)
 }
 
-type signInView struct{ Back, Problem string }
+type signInView struct{ Back, Company, Problem string }
 
 func (c *Console) signInPage(v *visit) (*page, error) {
 	back := localAddress(v.Param("back"))
 	if !c.config.AuthEnabled {
 		return v.redirect(back)
 	}
-	return &page{Template: "sign-in", Title: "Sign in", Data: signInView{Back: back}}, nil
+	return &page{Template: "sign-in", Title: "Sign in", Data: signInView{Back: back, Company: c.companyLink(back)}}, nil
 }
 
 func (c *Console) signIn(v *visit) (*page, error) {
@@ -50,14 +51,28 @@ func (c *Console) signIn(v *visit) (*page, error) {
 		return nil, err
 	}
 	token, err := c.config.API.SignIn(v.ctx, strings.TrimSpace(form.Get("key")), sessionLifetime)
-	if signedOut(err) {
-		c.config.Logger.InfoContext(v.ctx, "a sign-in to the console was refused", "remote", v.r.RemoteAddr, "error", err)
-		view := signInView{Back: v.Here(), Problem: sentence(err.Error())}
-		return &page{Template: "sign-in", Title: "Sign in", Status: http.StatusForbidden, Data: view}, nil
+	if signedOut(err) || errors.Is(err, auth.ErrSignInRefused) {
+		return c.signInFailed(v, v.Here(), err), nil
 	}
 	if err != nil {
 		return nil, err
 	}
+	return c.enter(v, token, v.Here())
+}
+
+// signInFailed is the sign-in page with the reason why the visitor has no session.
+func (c *Console) signInFailed(v *visit, back string, err error) *page {
+	status, level := explain(err).Status, slog.LevelWarn
+	if signedOut(err) || errors.Is(err, auth.ErrSignInRefused) {
+		status, level = http.StatusForbidden, slog.LevelInfo
+	}
+	c.config.Logger.Log(v.ctx, level, "a sign-in to the console was refused", "remote", v.r.RemoteAddr, "error", err)
+	view := signInView{Back: back, Company: c.companyLink(back), Problem: sentence(err.Error())}
+	return &page{Template: "sign-in", Title: "Sign in", Status: status, Data: view}
+}
+
+// enter gives the browser the token of a new session, and sends it to a page.
+func (c *Console) enter(v *visit, token, back string) (*page, error) {
 	// Once its cookie is replaced, the visitor can no longer sign out of the previous session.
 	if previous := cookie(v.r, sessionCookie); previous != "" {
 		if err := c.config.API.SignOut(context.WithoutCancel(v.ctx), previous); err != nil {
@@ -65,7 +80,7 @@ func (c *Console) signIn(v *visit) (*page, error) {
 		}
 	}
 	v.setCookie(sessionCookie, token, sessionLifetime)
-	return v.redirect(v.Here())
+	return v.redirect(back)
 }
 
 // signOut keeps the cookie if the session could not be ended, so that the visitor can try again.
@@ -75,6 +90,9 @@ func (c *Console) signOut(v *visit) (*page, error) {
 		return nil, fmt.Errorf("you are not signed out yet: %w", err)
 	}
 	v.deleteCookie(sessionCookie)
+	if c.config.OpenID != nil {
+		v.setCookie(signedOutCookie, "1", signedOutLifetime)
+	}
 	return v.redirect("/console/sign-in")
 }
 
@@ -111,4 +129,12 @@ func (v *visit) deleteCookie(name string) { v.setCookie(name, "", -time.Second) 
 func (v *visit) encrypted() bool {
 	return v.r.TLS != nil || v.r.Header.Get("X-Forwarded-Proto") == "https" ||
 		strings.HasPrefix(v.r.Header.Get("Origin"), "https://")
+}
+
+// origin is the address under which the browser has reached the console.
+func (v *visit) origin() string {
+	if v.encrypted() {
+		return "https://" + v.r.Host
+	}
+	return "http://" + v.r.Host
 }

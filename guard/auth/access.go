@@ -60,7 +60,7 @@ func CheckEntry(k *assertion.APIKey, e assertion.Entry, subjectOf func(assertion
 		}
 		return nil
 	}
-	return fmt.Errorf("%w: the key %s is restricted to subjects that begin with %q, and stores no %s", ErrOutOfScope, k.ID, k.SubjectPrefix, e.Kind())
+	return fmt.Errorf("%w: %s is restricted to subjects that begin with %q, and stores no %s", ErrOutOfScope, Holder(k), k.SubjectPrefix, e.Kind())
 }
 
 // CheckSubject refuses a subject, or a prefix of subjects, that is not wholly in
@@ -69,5 +69,5 @@ func CheckSubject(k *assertion.APIKey, subject string) error {
 	if strings.HasPrefix(subject, k.SubjectPrefix) {
 		return nil
 	}
-	return fmt.Errorf("%w: the key %s is restricted to subjects that begin with %q", ErrOutOfScope, k.ID, k.SubjectPrefix)
+	return fmt.Errorf("%w: %s is restricted to subjects that begin with %q", ErrOutOfScope, Holder(k), k.SubjectPrefix)
 }

@@ -140,13 +140,14 @@ func TestWhichRolesHaveARight(t *testing.T) {
 	const readers = "read-only, write, reviewer, auditor or admin"
 	for right, want := range map[auth.Access]string{
 		auth.Probe: "read-only, write, reviewer, auditor, backup or admin", auth.Docs: readers, auth.Metrics: readers, auth.Read: readers,
-		auth.Write: "write or admin", auth.Review: "reviewer or admin", auth.Describe: "reviewer or admin",
+		auth.Status: "read-only, write, reviewer, auditor, backup or admin",
+		auth.Write:  "write or admin", auth.Review: "reviewer or admin", auth.Describe: "reviewer or admin",
 		auth.Audit: "auditor or admin", auth.Backup: "backup or admin", auth.Admin: "admin",
 	} {
 		if got := right.Holders(); got != want {
 			t.Errorf("right %d is held by %s, want %s", right, got, want)
 		}
-		if right != auth.Probe && (right.Permits(0) || right.Permits(200)) {
+		if right != auth.Probe && (right.Permits(0) || right.Permits(100)) {
 			t.Errorf("right %d is held by an unknown role", right)
 		}
 	}

@@ -20,7 +20,7 @@ func ActorOf(key *assertion.APIKey) assertion.Actor {
 	switch id := Actor(key); {
 	case key == nil:
 		return assertion.Actor{Type: assertion.ActorOperator, ID: id}
-	case strings.Contains(id, "@"): // no API key's id does
+	case IsPerson(id):
 		return assertion.Actor{Type: assertion.ActorPerson, ID: id, Name: key.Name}
 	default:
 		return assertion.Actor{Type: assertion.ActorAPIKey, ID: id, Name: key.Name}
@@ -33,4 +33,16 @@ func Scope(key *assertion.APIKey) string {
 		return ""
 	}
 	return key.SubjectPrefix
+}
+
+// IsPerson reports whether an actor is a person who has signed in with a company account. The
+// address of a person contains an @, and the id of an API key never does.
+func IsPerson(actor string) bool { return strings.Contains(actor, "@") }
+
+// Holder names the sender of a request in a message.
+func Holder(key *assertion.APIKey) string {
+	if IsPerson(key.ID) {
+		return "the account " + key.ID
+	}
+	return "the key " + key.ID
 }

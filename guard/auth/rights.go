@@ -16,28 +16,35 @@ const (
 	Probe           // open to everybody: load balancers have no key
 	Docs            // read the API's documentation, unless the operator opens it to everybody
 	Metrics         // likewise
-	Read            // ask questions, and view the cluster
+	Status          // view the cluster
+	Read            // ask questions
 	Write           // store claims and other signed records
 	Review          // settle questions, review the quarantine, and join names
 	Describe        // describe predicates, which all subjects share
 	Audit           // read who did and asked what, and check the history
-	Backup          // take a backup
+	Backup          // take a backup, and see which backups an erasure has outdated
 	Admin           // everything else
 )
 
 var rightsOf = map[assertion.Role][]Access{
-	assertion.RoleReadOnly: {Docs, Metrics, Read},
-	assertion.RoleWrite:    {Docs, Metrics, Read, Write},
-	assertion.RoleReviewer: {Docs, Metrics, Read, Review, Describe},
-	assertion.RoleAuditor:  {Docs, Metrics, Read, Audit},
-	assertion.RoleBackup:   {Backup},
-	assertion.RoleAdmin:    {Docs, Metrics, Read, Write, Review, Describe, Audit, Backup, Admin},
+	assertion.RoleReadOnly: {Docs, Metrics, Status, Read},
+	assertion.RoleWrite:    {Docs, Metrics, Status, Read, Write},
+	assertion.RoleReviewer: {Docs, Metrics, Status, Read, Review, Describe},
+	assertion.RoleAuditor:  {Docs, Metrics, Status, Read, Audit},
+	assertion.RoleBackup:   {Status, Backup},
+	assertion.RoleAdmin:    {Docs, Metrics, Status, Read, Write, Review, Describe, Audit, Backup, Admin},
 }
 
 // Permits reports whether a role has the right.
 func (a Access) Permits(role assertion.Role) bool {
-	return a == Probe || slices.Contains(rightsOf[role], a)
+	if rights, single := rightsOf[role]; single { // which allocates nothing
+		return a == Probe || slices.Contains(rights, a)
+	}
+	return a == Probe || slices.ContainsFunc(role.Parts(), func(part assertion.Role) bool { return slices.Contains(rightsOf[part], a) })
 }
+
+// Reads reports whether the right is to an ordinary read, which is charged and keeps to a scope.
+func (a Access) Reads() bool { return a == Read || a == Status }
 
 // Holders names the roles that have the right, as in "reviewer or admin".
 func (a Access) Holders() string {

@@ -16,6 +16,9 @@ import (
 // ErrNoSession means that a session has expired, was signed out, or is not one of this cluster.
 var ErrNoSession = errors.New("the session has ended")
 
+// ErrSignInRefused is wrapped by the reasons for which somebody gets no session, apart from a wrong secret.
+var ErrSignInRefused = errors.New("you cannot sign in")
+
 // sessionContext keeps the signature of a session apart from all else that a node signs.
 const sessionContext = "stemedb 2026 console session v2"
 
@@ -23,7 +26,8 @@ const sessionContext = "stemedb 2026 console session v2"
 // in it is derived from a secret, so its token need not be encrypted.
 type Session struct {
 	Ref assertion.SessionRef `cbor:"1,keyasint"`
-	// Identity is who has signed in. After a sign-in with an API key it is the key's id.
+	// Identity is who has signed in. After a sign-in with an API key it is the key's id, and
+	// otherwise the address of a person.
 	Identity      string         `cbor:"2,keyasint"`
 	Role          assertion.Role `cbor:"3,keyasint"`
 	SubjectPrefix string         `cbor:"4,keyasint,omitempty"`
@@ -31,23 +35,46 @@ type Session struct {
 	// rests on no key. PreviousSecret says that the older of its two secrets was given.
 	KeyRevision    uint64 `cbor:"5,keyasint,omitempty"`
 	PreviousSecret bool   `cbor:"6,keyasint,omitempty"`
+	// Name is the full name of a person.
+	Name string `cbor:"7,keyasint,omitempty"`
+}
+
+// Person is somebody for whom an identity provider vouches.
+type Person struct {
+	// Address names the person in the log. IsPerson holds for it, and it has at most
+	// assertion.MaxActor bytes.
+	Address string
+	// Name is a label, like that of an API key.
+	Name          string
+	Role          assertion.Role
+	SubjectPrefix string
+}
+
+// SignIn makes a session for the person, which lasts until a time in unix seconds.
+func (p Person) SignIn(until uint64) *Session {
+	return &Session{Ref: newSessionRef(until), Identity: p.Address, Name: p.Name, Role: p.Role, SubjectPrefix: p.SubjectPrefix}
+}
+
+func newSessionRef(until uint64) assertion.SessionRef {
+	ref := assertion.SessionRef{ExpiresAt: until}
+	_, _ = rand.Read(ref.ID[:]) // it never fails
+	return ref
 }
 
 // SignIn makes a session for the holder of a secret. Times are unix seconds, and the errors
-// are those of Identify.
+// are those of Identify, and ErrSignInRefused.
 func (r *Keyring) SignIn(secret string, now, until uint64) (*Session, error) {
 	key, err := r.Identify(secret, now)
 	if err != nil {
 		return nil, err
 	}
-	s := &Session{
-		Ref: assertion.SessionRef{ExpiresAt: until}, Identity: key.ID, Role: key.Role, SubjectPrefix: key.SubjectPrefix,
+	if !May(key, Read) {
+		return nil, fmt.Errorf("%w: the key %s has the role %s, and the console takes %s", ErrSignInRefused, key.ID, key.Role, Read.Holders())
+	}
+	return &Session{
+		Ref: newSessionRef(until), Identity: key.ID, Role: key.Role, SubjectPrefix: key.SubjectPrefix,
 		KeyRevision: key.Revision, PreviousSecret: HashSecret(secret) != key.Secret,
-	}
-	if _, err := rand.Read(s.Ref.ID[:]); err != nil {
-		return nil, fmt.Errorf("make the id of a session: %w", err)
-	}
-	return s, nil
+	}, nil
 }
 
 // Resume returns the API key that the requests of a session act as. A session that rests on
@@ -60,7 +87,7 @@ func (r *Keyring) Resume(s *Session, now uint64) (*assertion.APIKey, error) {
 		return nil, ErrNoSession
 	}
 	if s.KeyRevision == 0 {
-		return &assertion.APIKey{ID: s.Identity, Name: s.Identity, Role: s.Role, SubjectPrefix: s.SubjectPrefix}, nil
+		return &assertion.APIKey{ID: s.Identity, Name: s.Name, Role: s.Role, SubjectPrefix: s.SubjectPrefix}, nil
 	}
 	states := r.states[s.Identity]
 	at := slices.IndexFunc(states, func(k *assertion.APIKey) bool { return k.Revision == s.KeyRevision })

@@ -1,6 +1,7 @@
 package limits
 
 import (
+	"cmp"
 	"encoding/binary"
 	"sync"
 	"sync/atomic"
@@ -14,10 +15,11 @@ const maxKeyID = 32
 const maxAPIKeys = 16_384
 
 // LastUsed is when each API key was last used on whatever node, as far as the
-// nodes have reported. It is kept in memory only.
+// nodes have reported. Its owner may save State, and Merge it after a restart.
 type LastUsed struct {
 	apiKeys sync.Map // id → *usedKey
 	count   atomic.Int64
+	changes atomic.Uint64
 	mu      sync.Mutex // held while changes are reported
 }
 
@@ -38,6 +40,9 @@ func (u *LastUsed) At(id string) uint64 {
 	}
 	return 0
 }
+
+// Revision grows whenever State changes. It is 0 while no use is known.
+func (u *LastUsed) Revision() uint64 { return u.changes.Load() }
 
 func (u *LastUsed) key(id string) *usedKey {
 	if held, ok := u.apiKeys.Load(id); ok {
@@ -62,7 +67,11 @@ func (u *LastUsed) note(id string, at uint64) *usedKey {
 	}
 	for {
 		old := k.at.Load()
-		if at <= old || k.at.CompareAndSwap(old, at) {
+		if at <= old {
+			return k
+		}
+		if k.at.CompareAndSwap(old, at) {
+			u.changes.Add(1)
 			return k
 		}
 	}
@@ -115,11 +124,12 @@ func appendLastUse(b []byte, id string, at uint64) []byte {
 }
 
 // Merge adds what another node reports. The error says that a message is not
-// well-formed or has times more than a minute ahead; what comes before the fault
-// counts.
+// well-formed, and what comes before the fault counts; or that it has times more than a
+// minute ahead, and all others count.
 func (u *LastUsed) Merge(now time.Time, message []byte) error {
 	r := begin(message, lastUsedForm)
 	latest := uint64(max(now.Add(maxAhead).Unix(), 0))
+	var ahead error
 	for r.more() {
 		n := int(r.byte())
 		id, at := string(r.take(n)), r.uvarint(1<<63)
@@ -128,12 +138,12 @@ func (u *LastUsed) Merge(now time.Time, message []byte) error {
 		case n == 0 || n > maxKeyID:
 			r.fail(errShort)
 		case at > latest:
-			r.fail(errAhead)
+			ahead = errAhead
 		default:
 			if k := u.note(id, at); k != nil && k.at.Load() == at {
 				k.reported.Store(at) // the others hear it from where it was used
 			}
 		}
 	}
-	return r.err
+	return cmp.Or(r.err, ahead)
 }

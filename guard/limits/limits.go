@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
 )
 
@@ -117,7 +118,7 @@ func (l *Limits) AdmitSignIn(key *assertion.APIKey, members int) error {
 	}
 	if wait, ok := l.signIns.take(key.ID, signInsPerSecond, signInsInARow, l.node.Now()); !ok {
 		return l.refuse(byRate, Refusal{Code: v1.CodeRateLimited, Wait: wait,
-			Detail: fmt.Sprintf("the key %s has signed in too often", key.ID), Fix: "try again in a few seconds"})
+			Detail: fmt.Sprintf("%s has signed in too often", auth.Holder(key)), Fix: "try again in a few seconds"})
 	}
 	return nil
 }
@@ -190,7 +191,11 @@ func (a *Account) charge(ctx context.Context, p Principal, units uint64) (at tim
 		l.Breakers.Failure(p, OverQuota, at)
 	}
 	fix := "wait for Retry-After; a higher trust has a higher quota"
-	if a.key != nil {
+	switch {
+	case a.key == nil:
+	case auth.IsPerson(a.key.ID):
+		fix = "wait for Retry-After, or ask an administrator for an API key with a higher quota"
+	default:
 		fix = fmt.Sprintf("wait for Retry-After, or ask an administrator for a higher quota: stemectl keys update %s --quota UNITS", a.key.ID)
 	}
 	return at, l.refuse(byQuota, Refusal{Code: v1.CodeQuotaExceeded, Wait: time.Unix(int64(a.Left.Reset), 0).Sub(at),

@@ -160,7 +160,7 @@ func wanted(demand auth.Access, kind, path string, refusals map[string]string) s
 		return refusals[kind]
 	case !demand.Permits(role):
 		return v1.CodeForbidden
-	case kind == "wrong scope" && demand == auth.Read && !slices.Contains(openToScopedKeys, path):
+	case kind == "wrong scope" && demand.Reads() && !slices.Contains(openToScopedKeys, path):
 		return v1.CodeOutOfScope
 	}
 	return ""

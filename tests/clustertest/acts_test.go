@@ -146,7 +146,7 @@ func TestEveryAdministrativeRouteLeavesAnAct(t *testing.T) {
 		want, walked[step.route] = append(want, admin.ID+" "+step.act), true
 	}
 	for route, right := range access.Expected() {
-		ordinary := slices.Contains([]auth.Access{auth.Probe, auth.Docs, auth.Metrics, auth.Read, auth.Write, auth.Audit}, right)
+		ordinary := slices.Contains([]auth.Access{auth.Probe, auth.Docs, auth.Metrics, auth.Status, auth.Read, auth.Write, auth.Audit}, right)
 		if !ordinary && !walked[route] && withoutActs[route] == "" {
 			t.Errorf("%s is administrative: record an act for it, and add a step to this test", route)
 		}

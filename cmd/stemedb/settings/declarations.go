@@ -24,6 +24,7 @@ func groups() []group {
 	return []group{
 		{"Node and cluster", nodeSettings(d)},
 		{"Security", securitySettings()},
+		{"Company accounts", openIDSettings()},
 		{"Logs and traces", logSettings()},
 		{"Raft", raftSettings(d)},
 		{"Backups", backupSettings(d)},

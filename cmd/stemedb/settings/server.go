@@ -93,6 +93,7 @@ type Server struct {
 	Meter, Admission, Breakers bool
 
 	Search Search
+	OpenID OpenID
 
 	otlpHeaders, otlpHeadersFile string
 	backupRecipients             []string
@@ -157,6 +158,7 @@ func (s *Server) finish() error {
 	add(s.loadOTLPHeaders())
 	add(s.Search.loadAPIKey())
 	add(s.Search.loadHeaders())
+	add(s.OpenID.load(s.AuthEnabled))
 	s.BackupKeys, err = backup.ParseKeys(s.backupRecipients, s.backupIdentityFile)
 	add(err)
 	s.BackupKeys.AllowUnencrypted = s.backupAllowUnencrypted

@@ -478,7 +478,7 @@ export interface paths {
         };
         /**
          * The cluster as this node sees it
-         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description With authentication on: the role read-only, write, reviewer, auditor, backup or admin.
          */
         get: operations["cluster"];
         put?: never;
@@ -618,7 +618,7 @@ export interface paths {
         };
         /**
          * Where erased content may still be
-         * @description After an erasure every node rewrites its files. This asks each member how far it is, and lists the scheduled backups from before. With authentication on: the role admin.
+         * @description After an erasure every node rewrites its files. This asks each member how far it is, and lists the scheduled backups from before. With authentication on: the role backup or admin.
          */
         get: operations["purgeStatus"];
         put?: never;
@@ -1218,7 +1218,7 @@ export interface paths {
         };
         /**
          * The API keys
-         * @description Without their secrets, which nobody can see again. `last_used_at` is the last use on whatever node, as far as the nodes have told each other since they started. With authentication on: the role auditor or admin.
+         * @description Without their secrets, which nobody can see again. `last_used_at` is the last use on any node, to the second. A use on another node takes a few seconds to appear. With authentication on: the role auditor or admin.
          */
         get: operations["listKeys"];
         put?: never;
@@ -3545,7 +3545,7 @@ export interface components {
             expires_at?: number;
             /** @description Names the key in requests, answers and logs: 1 to 32 characters of a-z, 0-9 and -. It is no secret. */
             id: string;
-            /** @description When a node last saw the API key, in Unix seconds, as far as the answering node has heard. It is absent if no node has seen the key since it started. */
+            /** @description When a node last saw the API key, in Unix seconds, as far as the answering node has heard. It survives restarts, and is absent if no use is known. */
             last_used_at?: number;
             /** @description A label for people, up to 128 bytes. */
             name: string;
@@ -3591,7 +3591,7 @@ export interface components {
             /** @description Names the key in requests, answers and logs: 1 to 32 characters of a-z, 0-9 and -. It is no secret. */
             id: string;
             index: number;
-            /** @description When a node last saw the API key, in Unix seconds, as far as the answering node has heard. It is absent if no node has seen the key since it started. */
+            /** @description When a node last saw the API key, in Unix seconds, as far as the answering node has heard. It survives restarts, and is absent if no use is known. */
             last_used_at?: number;
             /** @description A label for people, up to 128 bytes. */
             name: string;
@@ -3626,7 +3626,7 @@ export interface components {
             id: string;
             /** @description The log index of the change. */
             index: number;
-            /** @description When a node last saw the API key, in Unix seconds, as far as the answering node has heard. It is absent if no node has seen the key since it started. */
+            /** @description When a node last saw the API key, in Unix seconds, as far as the answering node has heard. It survives restarts, and is absent if no use is known. */
             last_used_at?: number;
             /** @description A label for people, up to 128 bytes. */
             name: string;

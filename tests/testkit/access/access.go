@@ -18,7 +18,7 @@ func Expected() map[string]auth.Access {
 
 		"GET /v1/admission/status":      auth.Read,
 		"GET /v1/assertions/{hash}":     auth.Read,
-		"GET /v1/cluster":               auth.Read,
+		"GET /v1/cluster":               auth.Status,
 		"GET /v1/cluster/keys":          auth.Read,
 		"GET /v1/concepts/{path}":       auth.Read,
 		"GET /v1/concepts/aliases":      auth.Read,
@@ -92,6 +92,7 @@ func Expected() map[string]auth.Access {
 		"GET /v1/keys":             auth.Audit,
 
 		"GET /v1/cluster/backup": auth.Backup, // holds everything, hashes of keys included
+		"GET /v1/cluster/purge":  auth.Backup,
 
 		// Unsigned, or about others: these change everybody's answers.
 		"DELETE /v1/keys/{id}":                          auth.Admin,
@@ -104,7 +105,6 @@ func Expected() map[string]auth.Access {
 		"GET /v1/admin/gold":                            auth.Admin,
 		"GET /v1/admin/settings":                        auth.Admin,
 		"GET /v1/cluster/autopilot":                     auth.Admin,
-		"GET /v1/cluster/purge":                         auth.Admin,
 		"POST /v1/cluster/purge":                        auth.Admin,
 		"GET /v1/export":                                auth.Admin, // of everything, at the cost of one read
 		"PATCH /v1/keys/{id}":                           auth.Admin,

@@ -1,0 +1,106 @@
+package console
+
+import (
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/openid"
+)
+
+// roleTexts say what each role may do.
+var roleTexts = map[assertion.Role]string{
+	assertion.RoleReadOnly: "Searches and reads answers.",
+	assertion.RoleWrite:    "Reads, states claims and imports files.",
+	assertion.RoleReviewer: "Reads, settles disputes, reviews the quarantine, joins names and describes predicates.",
+	assertion.RoleAuditor:  "Reads answers and the audit of who did what. Changes nothing.",
+	assertion.RoleBackup:   "Only takes backups. For a timer, not for a person.",
+	assertion.RoleAdmin:    "Does everything, including erasing data and creating keys.",
+}
+
+type accessView struct {
+	// Valid and Ended are the API keys, the newest first.
+	Valid, Ended []v1.Key
+	Roles        map[assertion.Role]string
+	Order        []assertion.Role
+	// Rules give roles to those who sign in with a company account.
+	Rules []openid.Rule
+	// Form is what the form holds, and Problem why it was refused.
+	Form    url.Values
+	Problem *problemView
+	// Created is the key that was just made, and SignIn the address at which it can be used.
+	Created *v1.KeySecret
+	SignIn  string
+}
+
+func (c *Console) accessPage(v *visit) (*page, error) {
+	return c.listKeys(v, accessView{Form: url.Values{"role": {assertion.RoleReadOnly.String()}}})
+}
+
+func (c *Console) listKeys(v *visit, view accessView) (*page, error) {
+	listed, err := v.api.APIKeys(v.ctx)
+	if err != nil {
+		return nil, err
+	}
+	slices.SortStableFunc(listed.Keys, func(a, b v1.Key) int { return cmp.Compare(b.CreatedAt, a.CreatedAt) })
+	for _, k := range listed.Keys {
+		if k.Revoked || k.Expired(uint64(v.now.Unix())) {
+			view.Ended = append(view.Ended, k)
+		} else {
+			view.Valid = append(view.Valid, k)
+		}
+	}
+	view.Roles, view.Order = roleTexts, assertion.Roles()
+	if c.config.OpenID != nil {
+		view.Rules = c.config.OpenID.Rules
+	}
+	p := &page{Template: "access", Title: "Access", Data: view}
+	if view.Problem != nil {
+		p.Status = view.Problem.Status
+	}
+	return p, nil
+}
+
+// createKey answers with the secret itself. A redirect would have to carry it in an address or a
+// cookie, and a second request to the API could fail and lose it.
+func (c *Console) createKey(v *visit) (*page, error) {
+	form, err := v.readForm()
+	if err != nil {
+		return nil, err
+	}
+	created, err := v.newKey(form)
+	if err != nil {
+		return c.listKeys(v, accessView{Form: form, Problem: new(explain(err))})
+	}
+	view := accessView{Created: created, Roles: roleTexts, SignIn: v.origin() + "/"}
+	return &page{Template: "access", Title: "The new API key", Status: http.StatusCreated, Data: view}, nil
+}
+
+func (v *visit) newKey(form url.Values) (*v1.KeySecret, error) {
+	const day = 24 * 60 * 60
+	want := v1.KeyRequest{Name: strings.TrimSpace(form.Get("name")), SubjectPrefix: strings.TrimSuffix(strings.TrimSpace(form.Get("prefix")), "*")}
+	if want.Name == "" {
+		return nil, badRequest("Say who the key is for. Their decisions will show that name.")
+	}
+	if err := want.Role.UnmarshalText([]byte(form.Get("role"))); err != nil {
+		return nil, err
+	}
+	if text := form.Get("days"); text != "" {
+		days, err := strconv.ParseUint(text, 10, 16)
+		if err != nil || days == 0 {
+			return nil, badRequest("Choose from the list when the key expires.")
+		}
+		want.ExpiresAt = uint64(v.now.Unix()) + days*day
+	}
+	return v.api.CreateAPIKey(v.ctx, want)
+}
+
+func revokeKey(v *visit, form url.Values) error {
+	_, err := v.api.RevokeAPIKey(v.ctx, form.Get("id"))
+	return err
+}

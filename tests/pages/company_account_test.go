@@ -1,0 +1,110 @@
+package pages
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/tests/clustertest"
+	"github.com/stemedb/stemedb/tests/testkit/idptest"
+	"github.com/stemedb/stemedb/tests/testkit/versions"
+)
+
+const (
+	companyLink = "Sign in with your company account"
+	// adaAddress is longer than the id of an API key, and than the name of a reviewer could be in 0.2.
+	adaAddress = "augusta.ada.king-noel.countess-of-lovelace@analytical-engines.example.com"
+)
+
+func ada(groups ...string) idptest.Behaviour {
+	return idptest.Behaviour{Token: idptest.Claims{"email": adaAddress, "name": "Ada Byron", "groups": groups}}
+}
+
+func withProvider(idp *idptest.Provider) []string {
+	return []string{"oidc-issuer", idp.URL, "oidc-client-id", idptest.ClientID, "oidc-client-secret", idptest.ClientSecret,
+		"oidc-roles", "qa=reviewer,editors=write,sales=read-only:sales/*", "log-level", "debug"}
+}
+
+func TestAPersonSignsInWithACompanyAccountAndDecides(t *testing.T) {
+	t.Parallel()
+	idp := idptest.Start(t)
+	idp.Behave(idptest.Behaviour{Down: true})
+	s := start(t, 3, withProvider(idp)...)
+	address := s.dispute("Wegovy")
+	b := s.visitor()
+	b.open(address).click(companyLink).status(http.StatusServiceUnavailable).shows("cannot be used now", "API key")
+	idp.Behave(idptest.Behaviour{Denies: true})
+	b.open(address).click(companyLink).status(http.StatusForbidden).shows("access_denied")
+	idp.Behave(ada("guests"))
+	b.open(address).click(companyLink).status(http.StatusForbidden).shows("your groups: guests")
+
+	// One node begins the sign-in, and another finishes it.
+	idp.Behave(ada("editors", "qa"))
+	var callback url.URL
+	b.http.CheckRedirect = func(r *http.Request, _ []*http.Request) error {
+		if strings.HasSuffix(r.URL.Path, "/callback") {
+			callback, r.URL.Host = *r.URL, strings.TrimPrefix(s.Nodes[1].URL, "http://")
+		}
+		return nil
+	}
+	b.open(address).click(companyLink).status(http.StatusOK).shows("Wegovy", "New claim")
+	b.open(callback.RequestURI()).status(http.StatusForbidden).shows("start it again")
+	s.visitor().open(callback.RequestURI()).status(http.StatusForbidden).shows("start it again")
+
+	b.at(s.Nodes[2]).open("/console/key").shows("Ada Byron", adaAddress, "write and reviewer")
+	b.open("/console/access").status(http.StatusForbidden).shows(adaAddress + " has the role write and reviewer, this takes auditor or admin")
+	b.open(address).press("Settle", "value", "20", "reason", "the label counts").shows(`by "Ada Byron" (` + adaAddress + ")")
+
+	s.signIn(rootKey).open("/console/audit").shows("Ada Byron", adaAddress)
+
+	copied := b.copied()
+	b.signOut()
+	s.WaitFor("the sign-out to reach the first node", func() bool { return copied.at(s.Nodes[0]).answer() == http.StatusUnauthorized })
+	idp.Behave(ada("sales"))
+	b.open(address).click(companyLink).status(http.StatusForbidden).shows(`subjects that begin with "sales/"`)
+	if idp.Asked().Get("prompt") != "login" {
+		t.Errorf("after a sign-out the provider is not told to ask again: %v", idp.Asked())
+	}
+	for _, n := range s.Nodes {
+		if log := s.Log(n); strings.Contains(log, idptest.ClientSecret) || strings.Contains(log, callback.Query().Get("code")) {
+			t.Errorf("the log of %s holds the secret or a code", n.Name)
+		}
+	}
+}
+
+func TestNewRolesAndCompanyAccountsWaitForTheFormat(t *testing.T) {
+	t.Parallel()
+	idp := idptest.Start(t)
+	idp.Behave(ada("qa"))
+	s := prepare(t, 3)
+	old := s.Nodes[2]
+	old.Binary = clustertest.BinaryOf(t, versions.V02, "stemedb")
+	for settings := withProvider(idp); len(settings) > 0; settings = settings[2:] {
+		s.Nodes[0].Env = append(s.Nodes[0].Env, "STEMEDB_"+strings.ToUpper(strings.ReplaceAll(settings[0], "-", "_"))+"="+settings[1])
+	}
+	s.run()
+	admin := s.signIn(rootKey)
+	create := func() *page {
+		return admin.open("/console/access").press("Create the key", "name", "Noor", "role", "reviewer")
+	}
+	create().shows("No key was created", "format")
+	writer := s.key(v1.KeyRequest{Role: assertion.RoleWrite})
+	if _, err := s.api.UpdateAPIKey(t.Context(), writer.ID, v1.KeyUpdate{Role: new(assertion.RoleBackup)}); err == nil || !strings.Contains(err.Error(), v1.CodeFormatTooLow) {
+		t.Errorf("a key gets a role that 0.2 does not know: %v", err)
+	}
+	s.visitor().open("/").click(companyLink).status(http.StatusForbidden).shows("command format 5")
+
+	s.Stop(old)
+	old.Binary = s.Nodes[0].Binary
+	s.must(nil, old.Start())
+	s.WaitFor("the format to be raised", func() bool {
+		_, _ = s.api.RaiseFormat(t.Context())
+		status := s.Status(s.Nodes[0])
+		return status != nil && status.CommandFormat.Current >= int(assertion.RolesFormat)
+	})
+	create().status(http.StatusCreated)
+	s.visitor().open("/").click(companyLink).status(http.StatusOK).shows("Sign out")
+}

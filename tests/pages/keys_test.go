@@ -1,0 +1,69 @@
+package pages
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+func TestAnAdministratorManagesKeys(t *testing.T) {
+	t.Parallel()
+	s := start(t, 1)
+	admin := s.signIn(rootKey)
+	create := func(typed ...string) *page { return admin.open("/console/access").press("Create the key", typed...) }
+	create("name", " ", "role", "write").status(http.StatusBadRequest).shows("No key was created", "Say who")
+	create("name", "Noor", "role", "auditor", "prefix", "sales/").status(http.StatusBadRequest).shows("has no scope").in("keys").lacks("Noor")
+	create("name", "Noor", "role", "write", "days", "-1").status(http.StatusBadRequest)
+
+	made := create("name", "<b>Noor</b>", "role", "reviewer", "prefix", "sales/*", "days", "30").status(http.StatusCreated)
+	secret := attribute(made.in("secret").root, "value")
+	if got := made.Header.Get("Cache-Control"); got != "no-store" {
+		t.Errorf("the page with the secret may be cached: %q", got)
+	}
+	listed := admin.open("/console/access")
+	if strings.Contains(listed.raw, secret) {
+		t.Error("the secret is shown again")
+	}
+	listed.in("keys").shows("<b>Noor</b>", "sales/*", "not yet")
+	noor := s.signIn(secret)
+	noor.open("/console/access").status(http.StatusForbidden)
+	admin.open("/console/access").in("keys").lacks("not yet")
+
+	auditor := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleAuditor}).Secret)
+	auditor.open("/console/access").shows("Noor").lacks("Create the key", "Revoke")
+	auditor.send(http.MethodPost, "/console/access", "name=me&role=admin", "Content-Type", "application/x-www-form-urlencoded").status(http.StatusForbidden)
+	timer := s.key(v1.KeyRequest{Role: assertion.RoleBackup})
+	s.visitor().open("/").press("Sign in", "key", timer.Secret).status(http.StatusForbidden).shows("has the role backup")
+
+	admin.open("/console/access").press("Revoke for good: <b>Noor</b>").shows("is revoked").in("ended").shows("Noor")
+	s.WaitFor("the session to end", func() bool { return noor.answer() == http.StatusUnauthorized })
+	if strings.Contains(s.Log(s.Nodes[0]), secret) {
+		t.Error("the log holds the secret")
+	}
+}
+
+func TestTheLastUseOfAKeySurvivesARestart(t *testing.T) {
+	t.Parallel()
+	s := start(t, 1)
+	made := s.key(v1.KeyRequest{Role: assertion.RoleReadOnly})
+	s.signIn(made.Secret)
+	lastUse := func() (at uint64) {
+		listed, err := s.api.APIKeys(t.Context())
+		s.must(nil, err)
+		for _, k := range listed.Keys {
+			if k.ID == made.ID {
+				at = k.LastUsedAt
+			}
+		}
+		return at
+	}
+	before := lastUse()
+	s.Stop(s.Nodes[0])
+	s.run()
+	if after := lastUse(); before == 0 || after != before {
+		t.Errorf("the last use was %d, and after a restart it is %d", before, after)
+	}
+}
