@@ -152,9 +152,9 @@ func TestOnlyOnePackageExportsTraces(t *testing.T) {
 	}
 }
 
-// The picture of the layers on the architecture page has the order of rules_test.go.
+// The picture of the layers in CONTRIBUTING.md has the order of rules_test.go.
 func TestThePictureOfTheLayers(t *testing.T) {
-	page, err := os.ReadFile("../../docs/design/architecture.md")
+	page, err := os.ReadFile("../../CONTRIBUTING.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 const module = "github.com/stemedb/stemedb"
 
 // layers lists the top-level folders from the top down. A package may import those of its own
-// folder and of the folders below it. The architecture page shows the same order.
+// folder and of the folders below it. CONTRIBUTING.md shows the same order.
 var layers = []string{
 	"tests", "cmd", "frontend", "client", "api", "ingest", "query", "guard",
 	"node", "fsm", "transport", "sync", "index", "lens", "internal", "assertion",
