@@ -93,6 +93,7 @@ func (c *Console) routes() map[string]http.Handler {
 		"GET /console/receipt":           c.page(downloadReceipt),
 		"GET /console/work":              c.page(workPage),
 		"GET /console/table":             c.page(tablePage),
+		"GET /console/table/file":        c.page(c.tableFile),
 		"GET /console/sources":           c.page(sourcesPage),
 		"GET /console/prefer":            c.page(preferPage),
 		"GET /console/decisions":         c.page(decisionsPage),

@@ -219,7 +219,7 @@ func (view *tableView) download(v *visit, columns []string, format string) strin
 	params := v.api.TableValues(query)
 	params.Set("format", format)
 	params.Set("verdicts", "true")
-	return scriptAPI + "/v1/table?" + params.Encode()
+	return tableFilePath + "?" + params.Encode()
 }
 
 // offer fills in the choices of the form. They include whatever the address names.

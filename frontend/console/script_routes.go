@@ -23,7 +23,6 @@ var scriptRoutes = []string{
 	"GET /v1/assertions/{hash}",
 	"GET /v1/health",
 	"GET /v1/query",
-	"GET /v1/table",
 	"GET /v1/watch",
 }
 

@@ -122,7 +122,9 @@ func TestStoredTextStaysText(t *testing.T) {
 	s.state("ben", draft(markup, markup, assertion.Reference(markup), "Another source"))
 
 	b.crawl(question(markup, markup), 2, func(p *page) {
-		if p.status(http.StatusOK); p.Header.Get("Content-Type") == v1.MediaJSON {
+		if p.Request.URL.Query().Get("format") == "xlsx" && p.StatusCode != http.StatusOK {
+			p.status(http.StatusBadRequest).shows("Too large for Excel")
+		} else if p.status(http.StatusOK); !strings.HasPrefix(p.Header.Get("Content-Type"), "text/html") {
 			return
 		}
 		p.lacks("\u202e")

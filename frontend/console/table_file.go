@@ -1,0 +1,57 @@
+package console
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net/http"
+
+	"github.com/stemedb/stemedb/client"
+)
+
+// tableFilePath takes the parameters of GET /v1/table.
+const tableFilePath = tablePath + "/file"
+
+// tableFile lets the API stream a table to the visitor, for as long as that takes. Only a refusal
+// becomes a page.
+func (c *Console) tableFile(v *visit) (*page, error) {
+	_, api, err := c.session(v.r)
+	if err != nil {
+		return nil, err
+	}
+	request := v.r.Clone(v.r.Context())
+	request.URL.Path, request.URL.RawPath = "/v1/table", ""
+	w := &unlessRefused{ResponseWriter: v.w}
+	if api.ServeHTTP(w, request); !w.refused {
+		return nil, nil
+	}
+	v.w.Header().Del("Content-Length")
+	refusal := new(client.Error)
+	if err := json.Unmarshal(w.problem.Bytes(), &refusal.Problem); err != nil {
+		return nil, fmt.Errorf("the table was refused, and the reason cannot be read: %w", err)
+	}
+	return nil, refusal
+}
+
+// unlessRefused passes a response on, but keeps one with an error status to itself.
+type unlessRefused struct {
+	http.ResponseWriter
+	refused bool
+	problem bytes.Buffer
+}
+
+func (w *unlessRefused) WriteHeader(status int) {
+	if w.refused = status >= http.StatusBadRequest; !w.refused {
+		w.ResponseWriter.WriteHeader(status)
+	}
+}
+
+func (w *unlessRefused) Write(p []byte) (int, error) {
+	if w.refused {
+		return w.problem.Write(p)
+	}
+	return w.ResponseWriter.Write(p)
+}
+
+// Unwrap lets the API flush, and extend the deadline of a long file.
+func (w *unlessRefused) Unwrap() http.ResponseWriter { return w.ResponseWriter }
