@@ -2,10 +2,8 @@ package api
 
 import (
 	"cmp"
-	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
@@ -19,8 +17,7 @@ func conflictsRoute() route {
 		id: "conflicts", tag: tagAnswers, summary: "The questions on which sources disagree",
 		description: "Every question whose status is Agreed or Contested, or whose decision is challenged, once, under the main names of its subject and predicate, with its answer. The read waits until the list has caught up with the log.",
 		params: slices.Concat(disputeParams(), []paramDoc{
-			{in: inQuery, name: "verdict", schema: `{"type":"string","pattern":"^(` + verdictNames + `)(,(` + verdictNames + `))*$"}`,
-				description: "Only questions with one of these verdicts, separated by commas. Those that wait for a person are `disputed,tied,challenged`."},
+			verdictParam("Only questions with one of these verdicts, separated by commas. Those that wait for a person are `disputed,tied,challenged`."),
 			{in: inQuery, name: "settled", schema: `{"type":"boolean","default":true}`, example: "true",
 				description: "With false, questions whose verdict is settled are left out. Challenged ones stay."},
 			{in: inQuery, name: "sort", schema: `{"type":"string","enum":["conflict_score","dissent"],"default":"conflict_score"}`, example: "dissent",
@@ -30,8 +27,6 @@ func conflictsRoute() route {
 		codes:   []string{v1.CodeBadCursor},
 	})
 }
-
-const verdictNames = "confirmed|single_source|leading|disputed|tied|settled|challenged"
 
 // disputeParams select disputes: by subject, by predicate, and by source.
 func disputeParams() []paramDoc {
@@ -49,15 +44,6 @@ func parseConflicts(c *call) query.ConflictsRequest {
 	if order != v1.SortByConflict && order != v1.SortByDissent {
 		q.refuse(fault.Invalid("sort", "neither conflict_score nor dissent", "use conflict_score or dissent"))
 	}
-	var verdicts []string
-	if q.Has("verdict") {
-		verdicts = strings.Split(q.Get("verdict"), ",")
-	}
-	for _, verdict := range verdicts {
-		if !slices.Contains(strings.Split(verdictNames, "|"), verdict) {
-			q.refuse(fault.Invalid("verdict", fmt.Sprintf("%.40q is no verdict", verdict), "use leading, disputed, tied, settled or challenged, separated by commas"))
-		}
-	}
-	return query.ConflictsRequest{Filter: q.selection(), Verdicts: verdicts, OmitSettled: !q.flag("settled", true), ByDissent: order == v1.SortByDissent,
+	return query.ConflictsRequest{Filter: q.selection(), Verdicts: q.verdicts(), OmitSettled: !q.flag("settled", true), ByDissent: order == v1.SortByDissent,
 		Limit: q.limit(), Cursor: q.Get("cursor")}
 }

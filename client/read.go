@@ -63,7 +63,7 @@ type Query struct {
 	Sort string
 	// OmitSettled makes Conflicts leave out the questions whose verdict is settled.
 	OmitSettled bool
-	// Verdicts makes Conflicts keep only the questions that have one of these.
+	// Verdicts makes Conflicts keep only the questions that have one of these, and Table the rows.
 	Verdicts []string
 	// OnlyChanged makes Diff and Changes leave out the questions whose answer stayed the same.
 	OnlyChanged bool

@@ -25,9 +25,7 @@ type TableQuery struct {
 	Exact bool
 	// Entities, if there are any, take the place of Subject. Each is a name, or a prefix that ends in *.
 	Entities []string
-	// Verdicts, if there are any, keep the rows with such a cell: on the predicate VerdictOn, or
-	// else in any column.
-	Verdicts  []string
+	// VerdictOn is the predicate whose cell must have one of the Verdicts. By default any cell will do.
 	VerdictOn string
 	// NoTotal lets the node stop at the end of an unsorted page instead of counting all rows.
 	NoTotal bool

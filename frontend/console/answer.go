@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/client"
 )
 
 // This file lays out a v1.Answer. The server has decided everything in it.
@@ -102,22 +101,4 @@ func (v *visit) answer(q question) (answer, error) {
 		return answer{}, err
 	}
 	return answer{&found.Answer}, nil
-}
-
-// disputes returns one page of the questions that wait for a person, those with most dissent first.
-func (v *visit) disputes(limit int, cursor string) (waiting []answer, next string, err error) {
-	found, err := v.api.Conflicts(v.ctx, client.Query{
-		Sort: v1.SortByDissent, OmitSettled: true, Limit: limit, Cursor: cursor, Consistency: v.consistency(),
-	})
-	if err != nil {
-		return nil, "", err
-	}
-	for _, c := range found.Questions {
-		if a := (answer{c.Answer}); a.Word().Waits() {
-			waiting = append(waiting, a)
-		} else { // the rest have even less dissent
-			found.NextCursor = ""
-		}
-	}
-	return waiting, found.NextCursor, nil
 }
