@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"net/url"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
@@ -108,12 +109,22 @@ func checkedWhenStored(*call) error { return nil }
 // within the scope.
 func byHash(*call) error { return nil }
 
+// keptByReader is the scope of a route whose read leaves out what belongs to other scopes.
+func keptByReader(*call) error { return nil }
+
 // oneSubject is the scope of a route that answers for the parameter subject.
-func oneSubject(c *call) error {
-	if c.query.Get("aliases") != "false" {
-		return fault.OutOfScope("aliases", c.restriction()+", and aliases may lead to others", "ask with aliases=false")
+func oneSubject(c *call) error { return checkSubject(c, "subject") }
+
+// subjectOrAll is the scope of a route whose parameter subject selects all subjects by default. It
+// makes that all of the scope.
+func subjectOrAll(c *call) error {
+	if c.query.Values == nil {
+		c.query.Values = url.Values{}
 	}
-	return checkSubject(c, "subject")
+	if !c.query.Has("subject") || c.query.Get("subject") == "*" {
+		c.query.Set("subject", c.scope+"*")
+	}
+	return oneSubject(c)
 }
 
 // checkSubject refuses a subject, or a prefix of subjects, outside the scope of the API key.

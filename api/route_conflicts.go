@@ -13,7 +13,7 @@ import (
 
 func conflictsRoute() route {
 	return read(parseConflicts, query.Reader.Conflicts, route{
-		path: "/v1/conflicts", access: auth.Read, endpoint: "conflicts",
+		path: "/v1/conflicts", access: auth.Read, scope: optionalPrefix, endpoint: "conflicts",
 		id: "conflicts", tag: tagAnswers, summary: "The questions on which sources disagree",
 		description: "Every question whose status is Agreed or Contested, or whose decision is challenged, once, under the main names of its subject and predicate, with its answer. The read waits until the list has caught up with the log.",
 		params: slices.Concat(disputeParams(), []paramDoc{

@@ -129,7 +129,7 @@ func decisionPreviewRoute() route {
 
 func decisionsRoute() route {
 	return read(parseDecisions, query.Reader.Decisions, route{
-		path: "/v1/decisions", access: auth.Read, endpoint: "decisions",
+		path: "/v1/decisions", access: auth.Read, scope: keptByReader, endpoint: "decisions",
 		id: "decisions", tag: tagKnowledge, summary: "The questions that are settled",
 		params: slices.Concat(listParams(), []paramDoc{
 			{in: inQuery, name: "after_subject", schema: `{"type":"string"}`, example: "Semaglutide", description: "With after_predicate: lists those after this question."},

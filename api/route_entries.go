@@ -42,7 +42,7 @@ func declareEpochRoute() route {
 
 func epochRoute() route {
 	return read((*call).hashInPath, query.Reader.Epoch, route{
-		path: "/v1/epochs/:hash", access: auth.Read, endpoint: "epochs",
+		path: "/v1/epochs/:hash", access: auth.Read, scope: keptByReader, endpoint: "epochs",
 		id: "readEpoch", tag: tagKnowledge, summary: "One epoch",
 		params:  slices.Concat([]paramDoc{hashParamDoc(v1.HashOfEpoch)}, pastParams()),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "Epoch"}},

@@ -130,9 +130,9 @@ func TestExportOfAPart(t *testing.T) {
 	f.record(&assertion.Source{Hash: assertion.Hash{77}, Title: "the other"}, vote("y", other.ContentHash(), 1), &assertion.Alias{Name: "Glucophage", Canonical: "Metformin"},
 		&assertion.SourceStatus{Source: assertion.Hash{77}, Retracted: true, Reason: "r"})
 	for query, want := range map[string]map[string]int{
-		"?subject=Metf*": {"assertion": 1, "source": 1, "epoch": 1, "alias": 1, "source_status": 1, "vote": 1},
-		"?subject=Metformin&predicate=nausea_rate": {"assertion": 1, "source": 1, "epoch": 1, "alias": 1, "source_status": 1, "vote": 1},
-		"?subject=nobody":                          {"epoch": 1},
+		"?subject=Metf*": {"assertion": 1, "source": 1, "alias": 1, "source_status": 1, "vote": 1},
+		"?subject=Metformin&predicate=nausea_rate": {"assertion": 1, "source": 1, "alias": 1, "source_status": 1, "vote": 1},
+		"?subject=nobody":                          {},
 		fmt.Sprint("?since=", since):               {"assertion": 1, "source": 1, "alias": 1, "source_status": 1, "vote": 1},
 	} {
 		report, _ := f.exported(query)

@@ -14,7 +14,7 @@ import (
 
 func feedRoute() route {
 	return read(parseFeed, query.Reader.Feed, route{
-		path: "/v1/feed", access: auth.Read, endpoint: "feed",
+		path: "/v1/feed", access: auth.Read, scope: keptByReader, endpoint: "feed",
 		id: "feed", tag: tagHistory, summary: "Every change, in the order of the log",
 		description: "The feed is the same on every node: what continues from `next`, here or elsewhere, misses and repeats nothing. A page of large events is shorter than `limit`; continue until a page is empty. A claim that the content defence hides is not in it; its approval is, as an event of the kind `decision`.",
 		params: append([]paramDoc{{in: inQuery, name: "after", schema: positionSchema, example: "0", description: "`next` of the page before, or a log index."}, sinceParam()},
@@ -24,7 +24,7 @@ func feedRoute() route {
 }
 
 func parseFeed(c *call) query.FeedRequest {
-	req := query.FeedRequest{Limit: c.query.limit(), Since: c.query.since()}
+	req := query.FeedRequest{Limit: c.query.limit(), Since: c.query.since(), Patience: c.patience()}
 	if c.query.Has("after") {
 		req.After = c.query.position(c.query.Get("after"))
 		c.after = req.After.Index
@@ -56,7 +56,7 @@ func (q *queryString) position(text string) assertion.Position {
 
 func diffRoute() route {
 	return route{
-		method: http.MethodGet, path: "/v1/diff", access: auth.Read, scope: oneSubject, handler: (*Server).diff, endpoint: "diff",
+		method: http.MethodGet, path: "/v1/diff", access: auth.Read, scope: subjectOrAll, handler: (*Server).diff, endpoint: "diff",
 		id: "diff", tag: tagHistory, summary: "What changed between two times",
 		description: "Claims that came or were hidden, superseded or retracted, and answers with another winner, status or decision, under a lens. Without an exact subject the questions come in pages of at most `limit`, each with at most 10 added and removed claims.",
 		params: slices.Concat([]paramDoc{

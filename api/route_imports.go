@@ -19,7 +19,7 @@ func importsRoute() route {
 		return query.ImportsRequest{Source: q.hash("source_hash"), Before: cursor(q, v1.ParsePosition), Limit: q.limit()}
 	}
 	return read(parse, query.Reader.Imports, route{
-		path: "/v1/imports", access: auth.Read, endpoint: "imports",
+		path: "/v1/imports", access: auth.Read, scope: keptByReader, endpoint: "imports",
 		id: "imports", tag: tagKnowledge, summary: "The imports, newest first",
 		description: "Each comes with its state, its sources, and the editions that it made.",
 		params: append([]paramDoc{
@@ -36,7 +36,7 @@ func importRoute() route {
 		return query.ImportRequest{ID: c.hashInPath(), Source: c.query.hash("source_hash"), After: cursor(&c.query, v1.ParsePosition), Limit: c.query.limit()}
 	}
 	return read(parse, query.Reader.Import, route{
-		path: "/v1/imports/:hash", access: auth.Read, endpoint: "imports",
+		path: "/v1/imports/:hash", access: auth.Read, scope: keptByReader, endpoint: "imports",
 		id: "readImport", tag: tagKnowledge, summary: "The signed steps of one import",
 		params: append([]paramDoc{
 			{in: inPath, name: "hash", schema: hashSchema, required: true, example: exampleStep().Import.String(), description: "The id of the import."},

@@ -40,7 +40,7 @@ func describedPredicate(_ *call, body []byte) (assertion.Entry, error) {
 
 func predicatesRoute() route {
 	return read(parsePredicates, query.Reader.Predicates, route{
-		path: "/v1/predicates", access: auth.Read, endpoint: "predicates",
+		path: "/v1/predicates", access: auth.Read, scope: keptByReader, endpoint: "predicates",
 		id: "predicates", tag: tagKnowledge, summary: "The predicates, and what the data say",
 		description: "Each with its description, if it has one, and what its newest claims show: subjects, types of value, and spellings that do not fit the description.",
 		params: append(listParams(),

@@ -13,7 +13,7 @@ import (
 
 func quarantineRoute() route {
 	return read(parseQuarantine, query.Reader.Quarantine, route{
-		path: "/v1/admin/quarantine", access: auth.Review, endpoint: "quarantine",
+		path: "/v1/admin/quarantine", access: auth.Review, scope: keptByReader, endpoint: "quarantine",
 		id: "quarantine", tag: tagDefense, summary: "The claims that the content defence keeps out of answers",
 		description: "With what it found in each, and its reviews.",
 		params: append([]paramDoc{

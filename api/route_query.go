@@ -31,13 +31,12 @@ func queryRoute() route {
 	})
 }
 
-// queriedSubject is oneSubject, but a page of claims may be asked for without a
-// word on aliases: it then follows those in the key's scope.
+// queriedSubject is subjectOrAll, but the names of agents may be listed too.
 func queriedSubject(c *call) error {
-	if c.query.Get("lens") == "" && c.query.Get("aliases") != "true" {
-		return checkSubject(c, "subject")
+	if !c.query.Has("lens") && query.AsksForAgentNames(assertion.Filter{Subject: c.query.Get("subject"), Predicate: c.query.Get("predicate")}) {
+		return nil
 	}
-	return oneSubject(c)
+	return subjectOrAll(c)
 }
 
 // withoutLens refuses what only a lens can do. Defaults ask for nothing, and

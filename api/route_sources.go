@@ -14,9 +14,9 @@ func registerSourceRoute() route {
 	return accept(v1.MaxSourceBytes, decoded(assertion.DecodeSourceJSON), route{
 		path: "/v1/sources", access: auth.Write,
 		id: "registerSource", tag: tagKnowledge, summary: "Describe a source",
-		description: "What stands behind a `source_hash`. The newest description counts. With `content` the hash is that of the content.",
+		description: "What stands behind a `source_hash`. The newest description counts, but stored `content` stays. With `content` the hash is that of the content.",
 		body:        entryBody("SourceInput", `{"title": "Prescribing information", "uri": "fda://label/215256", "source_class": "Regulatory", "content": "Nausea 44%"}`),
-		codes:       []string{assertion.CodeSourceInvalid, assertion.CodeSourceClassInvalid},
+		codes:       []string{assertion.CodeSourceInvalid, assertion.CodeSourceClassInvalid, v1.CodeFormatTooLow},
 	})
 }
 
@@ -52,7 +52,7 @@ func sourceStatusRoute(retracted bool, r route) route {
 
 func sourcesRoute() route {
 	return read(parseSources, query.Reader.Sources, route{
-		path: "/v1/sources", access: auth.Read, endpoint: "sources",
+		path: "/v1/sources", access: auth.Read, scope: keptByReader, endpoint: "sources",
 		id: "sources", tag: tagKnowledge, summary: "The registered sources",
 		params:  slices.Concat(listParams(), []paramDoc{cursorParam()}, pastParams()[1:]),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "SourcesResponse"}},
@@ -65,7 +65,7 @@ func parseSources(c *call) query.SourcesRequest {
 
 func sourceRoute() route {
 	return read((*call).hashInPath, query.Reader.Source, route{
-		path: "/v1/sources/:hash", access: auth.Read, endpoint: "source",
+		path: "/v1/sources/:hash", access: auth.Read, scope: keptByReader, endpoint: "source",
 		id: "source", tag: tagKnowledge, summary: "One source with its content",
 		params:  slices.Concat([]paramDoc{hashParamDoc(v1.HashOfSource)}, pastParams()[1:]),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "SourceResponse"}},
@@ -75,7 +75,7 @@ func sourceRoute() route {
 
 func impactRoute() route {
 	return read(parseImpact, query.Reader.Impact, route{
-		path: "/v1/sources/:hash/impact", access: auth.Read, endpoint: "impact",
+		path: "/v1/sources/:hash/impact", access: auth.Read, scope: keptByReader, endpoint: "impact",
 		id: "impact", tag: tagKnowledge, summary: "What rests on a source",
 		description: "The claims on the source, what is derived from them, and which answers would be others without it.",
 		params:      slices.Concat([]paramDoc{hashParamDoc(v1.HashOfSource), lensParamDoc()}, listParams()),

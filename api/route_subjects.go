@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -17,7 +18,7 @@ import (
 
 func subjectsRoute() route {
 	return read(parseSubjects, query.Reader.Subjects, route{
-		path: "/v1/subjects", access: auth.Read, scope: func(c *call) error { return checkSubject(c, "prefix") }, endpoint: "subjects",
+		path: "/v1/subjects", access: auth.Read, scope: prefixOfSubjects, endpoint: "subjects",
 		id: "subjects", tag: tagAnswers, summary: "The subjects and their predicates",
 		description: "`/v1/subjects/{name}` describes one subject, and `/v1/directory` lists the predicates with examples.",
 		params: slices.Concat([]paramDoc{{in: inQuery, name: "prefix", schema: `{"type":"string"}`, example: "Sema", description: "What the subjects begin with."}},
@@ -27,9 +28,16 @@ func subjectsRoute() route {
 	})
 }
 
+func prefixOfSubjects(c *call) error {
+	if strings.TrimSuffix(c.query.Get("prefix"), "*") == "" {
+		return nil
+	}
+	return checkSubject(c, "prefix")
+}
+
 func parseSubjects(c *call) query.SubjectsRequest {
 	q := &c.query
-	return query.SubjectsRequest{Prefix: strings.TrimSuffix(norm.NFC.String(q.Get("prefix")), "*"), Limit: q.limit(), Cursor: q.Get("cursor")}
+	return query.SubjectsRequest{Prefix: cmp.Or(strings.TrimSuffix(norm.NFC.String(q.Get("prefix")), "*"), c.scope), Limit: q.limit(), Cursor: q.Get("cursor")}
 }
 
 func describeSubjectRoute() route {
@@ -62,7 +70,7 @@ func parseDescribe(c *call) query.DescribeRequest {
 
 func conceptRoute() route {
 	return read(parseConcept, query.Reader.Concept, route{
-		path: "/v1/concepts/*", access: auth.Read, endpoint: "concepts",
+		path: "/v1/concepts/*", access: auth.Read, scope: conceptInPath, endpoint: "concepts",
 		id: "concept", tag: tagKnowledge, summary: "One entity: its names, predicates and place",
 		description: "The path may be a concept path (`scheme://a/b`) or any name.",
 		params: slices.Concat([]paramDoc{{in: inPath, name: "path", schema: nameSchema, required: true, example: "Semaglutide", description: "The name."}},
@@ -71,6 +79,8 @@ func conceptRoute() route {
 		codes:   []string{v1.CodeNotFound},
 	})
 }
+
+func conceptInPath(c *call) error { return c.checkInScope("path", c.Param("*")) }
 
 // parseConcept takes everything after the slash as the name, so that scheme://a/b needs no escaping.
 func parseConcept(c *call) string {
@@ -94,7 +104,7 @@ func joinNamesRoute() route {
 
 func aliasesRoute() route {
 	return read(parseAliases, query.Reader.Aliases, route{
-		path: "/v1/concepts/aliases", access: auth.Read, endpoint: "aliases",
+		path: "/v1/concepts/aliases", access: auth.Read, scope: keptByReader, endpoint: "aliases",
 		id: "aliases", tag: tagKnowledge, summary: "The aliases that hold",
 		params:  slices.Concat(listParams(), []paramDoc{cursorParam()}, pastParams()[1:]),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "AliasesResponse"}},

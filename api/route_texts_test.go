@@ -115,7 +115,7 @@ func TestTheScopeHeaderRestrictsLikeAKey(t *testing.T) {
 	if body := got.Body.String(); !strings.Contains(body, "brew_time") || strings.Contains(body, "steep_time") || got.Header().Get(v1.HeaderScope) != "ann%2F" {
 		t.Errorf("%v %s", got.Header(), body)
 	}
-	for _, target := range []string{"/v1/subjects/bob%2Ftea", "/v1/sources", "/v1/answer?subject=bob/tea&predicate=steep_time&aliases=false"} {
+	for _, target := range []string{"/v1/subjects/bob%2Ftea", "/v1/cluster", "/v1/answer?subject=bob/tea&predicate=steep_time&aliases=false"} {
 		refused(t, f.do(http.MethodGet, target, "", inAnnsScope), http.StatusForbidden, v1.CodeOutOfScope)
 	}
 	refused(t, f.do(http.MethodGet, "/v1/directory", "", v1.HeaderScope+": %zz"), http.StatusBadRequest, v1.CodeInvalidParameter)

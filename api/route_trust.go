@@ -15,7 +15,7 @@ import (
 
 func trustRoute() route {
 	return read(parseTrust, query.Reader.Trust, route{
-		path: "/v1/trust/:agent", access: auth.Read, endpoint: "trust",
+		path: "/v1/trust/:agent", access: auth.Read, scope: keptByReader, endpoint: "trust",
 		id: "trust", tag: tagTrust, summary: "How far an agent is trusted, and why",
 		params: slices.Concat([]paramDoc{{in: inPath, name: "agent", schema: hashSchema, required: true, example: exampleHash(v1.HashOfAgent).String(), description: "The agent's public key."},
 			{in: inQuery, name: "predicate", schema: `{"type":"string"}`, example: "nausea_rate", description: "The predicate that the trust is for."}},

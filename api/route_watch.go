@@ -24,7 +24,7 @@ import (
 
 func watchRoute() route {
 	return route{
-		method: http.MethodGet, path: "/v1/watch", access: auth.Read, scope: oneSubject, handler: (*Server).watch,
+		method: http.MethodGet, path: "/v1/watch", access: auth.Read, scope: optionalPrefix, handler: (*Server).watch,
 		id: "watch", tag: tagHistory, summary: "Follow changes as server-sent events",
 		description: "Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated. Filters select claims, and subject and predicate decisions too; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A comment is sent after 15 s of silence.",
 		params: slices.Concat([]paramDoc{

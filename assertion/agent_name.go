@@ -15,3 +15,15 @@ func IsAgentName(subject, predicate string) bool {
 	id, ok := strings.CutPrefix(subject, AgentSubjectPrefix)
 	return ok && predicate == AgentNamePredicate && len(id) == 2*len(AgentID{}) && strings.Trim(id, "0123456789abcdef") == ""
 }
+
+// NamesItsSigner reports whether a claim is the name of an agent that has signed it, and which that is.
+func (a *Assertion) NamesItsSigner() (AgentID, bool) {
+	if IsAgentName(a.Subject, a.Predicate) {
+		for i := range a.Signatures {
+			if s := &a.Signatures[i]; s.Version != SignatureV1 && !s.AgentID.Ownerless() && a.Subject == AgentSubjectPrefix+s.AgentID.String() {
+				return s.AgentID, true
+			}
+		}
+	}
+	return AgentID{}, false
+}

@@ -5,7 +5,8 @@ type Recorded[E Entry] struct {
 	Entry  E
 	Commit Commit
 	// Authority, if not "", is the id of the admin API key that allowed the entry
-	// to change a claim that its signer does not own.
+	// to change a claim that its signer does not own. With the description of a source, it
+	// says to which prefix the description belongs (package index/scope).
 	Authority string
 }
 
@@ -21,6 +22,19 @@ type SourceRecord struct {
 	Source *Recorded[*Source]
 	// Statuses are all changes of its status, in log order.
 	Statuses []Recorded[*SourceStatus]
+}
+
+// Add takes the descriptions of a source one by one, the newest first, and reports whether an older
+// one may still matter. The newest counts, but it does not take away the text that another has stored.
+func (s *SourceRecord) Add(d Recorded[*Source]) (more bool) {
+	if s.Source == nil {
+		s.Source = &d
+	} else if d.Entry.Content != "" {
+		whole := *s.Source.Entry
+		whole.Content = d.Entry.Content
+		s.Source.Entry = &whole
+	}
+	return s.Source.Entry.Content == ""
 }
 
 // Retracted reports whether the newest status retracts the source.

@@ -52,6 +52,36 @@ func (v *View) latest(prefix []byte) (e assertion.Recorded[assertion.Entry], fou
 	return e, false, nil
 }
 
+// backwards visits the known entries below a prefix of keys that end in a sequence, newest first and
+// from before a position if one is given, until visit returns false.
+func backwards[E assertion.Entry](v *View, prefix []byte, before *assertion.Position, visit func(assertion.Recorded[E]) (bool, error)) (err error) {
+	end := upperBound(prefix)
+	if before != nil {
+		s := newSeq(*before)
+		end = slices.Concat(prefix, s[:])
+	}
+	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: end})
+	if err != nil {
+		return v.db.explain(err)
+	}
+	defer func() { err = errors.Join(err, v.db.explain(errors.Join(it.Error(), it.Close()))) }()
+	for ok := it.Last(); ok; ok = it.Prev() {
+		s, err := seqAtEnd(it.Key())
+		if err != nil {
+			return err
+		}
+		e, known, err := entryOf[E](v, s)
+		more := !known
+		if known {
+			more, err = visit(e)
+		}
+		if err != nil || !more {
+			return err
+		}
+	}
+	return nil
+}
+
 // all returns every entry below a prefix of keys that end in a sequence, as was
 // known, in log order within each group of keys.
 func all[E assertion.Entry](v *View, prefix []byte) (out []assertion.Recorded[E], err error) {

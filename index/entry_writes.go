@@ -29,13 +29,13 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 	if refused, err := b.refuses(e, c); err != nil || refused {
 		return cluster.Erased, hash, err
 	}
-	outcome, err := b.judge(e, hash, record)
+	outcome, err := b.judge(e, hash, record, admission.Authority)
 	ruling := ""
 	switch e.Kind() {
 	case assertion.KindSourceStatus, assertion.KindAlias, assertion.KindLabel, assertion.KindSeeds,
 		assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindTombstone: // nobody owns what these apply to
 		ruling = admission.Authority
-	case assertion.KindImportStep, assertion.KindAct: // a step has one only if it has asked for it, an act if it is restored
+	case assertion.KindImportStep, assertion.KindAct, assertion.KindSource: // a step has one only if it has asked for it, an act if it is restored, a source if its key is restricted
 		ruling = admission.Authority
 	}
 	if err == nil && outcome == cluster.NotOwner && admission.Authority != "" {
@@ -115,8 +115,10 @@ func (b *Batch) noteCosignature(s *storedClaim, fresh []assertion.Signature, c a
 }
 
 // judge determines what becomes of an entry.
-func (b *Batch) judge(e assertion.Entry, hash assertion.Hash, record []byte) (cluster.Outcome, error) {
+func (b *Batch) judge(e assertion.Entry, hash assertion.Hash, record []byte, authority string) (cluster.Outcome, error) {
 	switch e := e.(type) {
+	case *assertion.Source:
+		return b.judgeSource(e, authority)
 	case *assertion.Vote:
 		return b.judgeSigned(hash, func() (cluster.Outcome, error) { return b.exists(e.AssertionHash) })
 	case *assertion.Endorsement:

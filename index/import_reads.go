@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
@@ -23,7 +21,7 @@ func (v *View) Edition(source assertion.Hash, until uint64) (edition *recordedSt
 	if held, ok := v.editions[source]; ok && held.until == until {
 		return held.edition, nil
 	}
-	err = v.stepsBackwards(lookup(aboutEdition, source[:]), nil, func(step recordedStep) (bool, error) {
+	err = backwards(v, lookup(aboutEdition, source[:]), nil, func(step recordedStep) (bool, error) {
 		undone, err := v.undone(step.Entry.Hash())
 		if !undone && step.Entry.Timestamp <= until {
 			edition = &step
@@ -82,7 +80,7 @@ func (v *View) Imports(source *assertion.Hash, before *assertion.Position, visit
 	}
 	var id assertion.Hash // of the last step, whose import begins at first
 	var first assertion.Position
-	return v.stepsBackwards(prefix, before, func(step recordedStep) (bool, error) {
+	return backwards(v, prefix, before, func(step recordedStep) (bool, error) {
 		if step.Entry.Import != id || first.Index == 0 {
 			id = step.Entry.Import
 			err := v.ImportSteps(id, source, assertion.Position{}, func(s recordedStep) bool {
@@ -124,35 +122,6 @@ func (v *View) ImportSteps(id assertion.Hash, source *assertion.Hash, after asse
 		}
 		return false, err
 	})
-}
-
-// stepsBackwards visits the known steps below a prefix, newest first, until visit returns false.
-func (v *View) stepsBackwards(prefix []byte, before *assertion.Position, visit func(recordedStep) (bool, error)) (err error) {
-	end := upperBound(prefix)
-	if before != nil {
-		s := newSeq(*before)
-		end = slices.Concat(prefix, s[:])
-	}
-	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: end})
-	if err != nil {
-		return v.db.explain(err)
-	}
-	defer func() { err = errors.Join(err, v.db.explain(errors.Join(it.Error(), it.Close()))) }()
-	for ok := it.Last(); ok; ok = it.Prev() {
-		s, err := seqAtEnd(it.Key())
-		if err != nil {
-			return err
-		}
-		step, known, err := entryOf[*assertion.ImportStep](v, s)
-		more := !known
-		if known {
-			more, err = visit(step)
-		}
-		if err != nil || !more {
-			return err
-		}
-	}
-	return nil
 }
 
 // turnsOf returns how imports have withdrawn and restored a claim, each as a supersession that has

@@ -7,6 +7,15 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
+// judgeSource is Exists if the newest description says the same and belongs to the same key.
+func (b *Batch) judgeSource(e *assertion.Source, authority string) (cluster.Outcome, error) {
+	newest, _, err := b.newest(lookup(aboutSource, e.Hash[:]))
+	if held, ok := newest.Entry.(*assertion.Source); ok && *held == *e && newest.Authority == authority {
+		return cluster.Exists, err
+	}
+	return cluster.Created, err
+}
+
 // judgeStatus wants a source that is registered or that a claim rests on.
 // Reinstating one that was never retracted changes nothing.
 func (b *Batch) judgeStatus(e *assertion.SourceStatus, record []byte) (cluster.Outcome, error) {
@@ -44,11 +53,34 @@ func (v *View) readSource(h assertion.Hash) (out assertion.SourceRecord, err err
 	if out.Statuses, err = all[*assertion.SourceStatus](v, lookup(aboutStatus, h[:])); err != nil {
 		return out, err
 	}
-	e, found, err := v.latest(lookup(aboutSource, h[:]))
-	if source, ok := e.Entry.(*assertion.Source); found && ok {
-		out.Source = &assertion.Recorded[*assertion.Source]{Entry: source, Commit: e.Commit}
-	}
+	err = v.Descriptions(h, func(d assertion.Recorded[*assertion.Source]) (bool, error) { return out.Add(d), nil })
 	return out, err
+}
+
+// Descriptions visits those of a source, the newest first, until visit returns false.
+func (v *View) Descriptions(source assertion.Hash, visit func(assertion.Recorded[*assertion.Source]) (more bool, err error)) error {
+	prefix := lookup(aboutSource, source[:])
+	if v.unused(prefix) {
+		return nil
+	}
+	return backwards(v, prefix, nil, visit)
+}
+
+// FirstOnSource returns the claim that was stored first of those on a source, or nil. It reads a key
+// for each of them.
+func (v *View) FirstOnSource(source assertion.Hash) (*assertion.Claim, error) {
+	var first *seq
+	err := v.db.groups(v.snapshot, key(spaceSource, source[:]), orderLen, func(k, _ []byte) (bool, error) {
+		o, err := orderAtEnd(k)
+		if s := o.seq(); first == nil || bytes.Compare(s[:], first[:]) < 0 {
+			first = new(s)
+		}
+		return false, err
+	})
+	if first == nil || err != nil {
+		return nil, err
+	}
+	return v.load(*first)
 }
 
 // HasRetractedSources reports whether any source is retracted now, whatever time the view is of.

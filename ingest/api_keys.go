@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -31,7 +32,7 @@ func (w *Writer) CreateAPIKey(ctx context.Context, req Request, want v1.KeyReque
 		return APIKeyChange{}, err
 	}
 	key := &assertion.APIKey{ID: id, Revision: 1, Name: want.Name, Role: want.Role, Secret: auth.HashSecret(secret), CreatedAt: w.config.Now(),
-		ExpiresAt: want.ExpiresAt, AgentID: want.AgentID, SubjectPrefix: want.SubjectPrefix, RatePerSecond: want.RatePerSecond, QuotaPerHour: want.QuotaPerHour}
+		ExpiresAt: want.ExpiresAt, AgentID: want.AgentID, SubjectPrefix: strings.TrimSuffix(want.SubjectPrefix, "*"), RatePerSecond: want.RatePerSecond, QuotaPerHour: want.QuotaPerHour}
 	return w.begin(ctx, req).storeAPIKey(key, secret)
 }
 

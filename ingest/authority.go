@@ -5,6 +5,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -21,6 +22,8 @@ func (w *write) authority(ctx context.Context, e assertion.Entry) (id string, er
 			id = w.attribution(v)
 			return nil
 		})
+	case e.Kind() == assertion.KindSource:
+		id = scope.Owner(w.Key)
 	case e.Kind() == assertion.KindAlias, needsAuthority(e) && auth.May(w.Key, auth.Admin):
 		id = w.Key.ID
 	}

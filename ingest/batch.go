@@ -5,6 +5,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/tracing"
 )
@@ -25,7 +26,9 @@ func (w *Writer) AssertBatch(ctx context.Context, req Request, lines []Line) (*v
 }
 
 func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
-	w.lines = len(lines)
+	if w.lines = len(lines); auth.Scope(w.Key) != "" {
+		w.batched = make(map[assertion.Hash]string, len(lines))
+	}
 	results := make([]v1.BatchResult, len(lines))
 	claims := make([]*assertion.Assertion, 0, len(lines))
 	indexes := make([]int, 0, len(lines)) // of claims in results
@@ -38,6 +41,9 @@ func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
 		if err != nil {
 			refuse(&results[i], fault.Of(err))
 			continue
+		}
+		if w.batched != nil {
+			w.batched[claim.ContentHash()] = claim.Subject
 		}
 		w.noteSourceName(claim, line.Text)
 		claims, indexes = append(claims, claim), append(indexes, i)

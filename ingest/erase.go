@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -67,9 +68,9 @@ func (x *erasing) validate() error {
 		if err := cmp.Or(probe.Normalize(), probe.Validate()); err != nil {
 			return &fault.Error{Code: assertion.CodeInvalidField, Field: field, Detail: fault.Of(err).Detail, Fix: "give the name as claims have it"}
 		}
-		if strings.HasSuffix(subject, "*") || assertion.HashName(subject).Length == 0 {
+		if assertion.HashName(subject).Length == 0 {
 			return &fault.Error{Code: assertion.CodeInvalidField, Field: field,
-				Detail: "it ends in * or has no letter or digit", Fix: "give each name in full, or erase the claims by their hashes"}
+				Detail: "it has no letter or digit", Fix: "give a name in full or a prefix as in legal/*, or erase the claims by their hashes"}
 		}
 		r.Subjects[i] = probe.Subject
 	}
@@ -134,12 +135,35 @@ func (x *erasing) begin(ctx context.Context, view View) (err error) {
 				Detail: "no URI, title or text is registered for the source " + hash.String(), Fix: "check the hash"})
 		}
 	}
-	x.planner, err = erasure.NewPlanner(ctx, view, erasure.Request{Claims: r.Hashes, Sources: r.Sources, Subjects: r.Subjects})
+	request, err := x.targets(view)
+	if err != nil {
+		return err
+	}
+	x.planner, err = erasure.NewPlanner(ctx, view, request)
 	if err == nil && x.planner.Mentions(r.Reason) {
 		return &fault.Error{Code: assertion.CodeInvalidField, Field: "reason",
 			Detail: "it contains a name that is to be erased, and the reason is kept for good", Fix: "give the legal ground or a ticket number instead"}
 	}
 	return err
+}
+
+// targets tells prefixes from names. A prefix must be recognisably a team's, so that "Jane*", meant
+// for one person, does not erase Janet.
+func (x *erasing) targets(view View) (erasure.Request, error) {
+	request := erasure.Request{Claims: x.request.Hashes, Sources: x.request.Sources}
+	keys, err := view.APIKeys()
+	for i, subject := range x.request.Subjects {
+		switch prefix, starred := strings.CutSuffix(subject, "*"); {
+		case !starred:
+			request.Subjects = append(request.Subjects, subject)
+		case strings.HasSuffix(prefix, "/"), slices.ContainsFunc(keys, func(k *assertion.APIKey) bool { return k.SubjectPrefix == prefix }):
+			request.Prefixes = append(request.Prefixes, prefix)
+		case err == nil:
+			err = &fault.Error{Code: assertion.CodeInvalidField, Field: fmt.Sprintf("subjects[%d]", i),
+				Detail: "it ends in *, but what comes before neither ends in / nor is the scope of an API key", Fix: "give each name in full, or a prefix as in legal/*"}
+		}
+	}
+	return request, err
 }
 
 // write commits one part at a time, so that other writes get their turn.

@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
 )
 
 // RecordSteps stores steps of imports. If one is invalid, none is stored. If the cluster refuses
@@ -28,6 +29,9 @@ func (w *Writer) RecordSteps(ctx context.Context, req Request, steps []*assertio
 			return nil, fault.InField(fmt.Sprintf("steps[%d]", i), err)
 		}
 	}
+	if err := record.keepStepsInScope(steps); err != nil {
+		return nil, err
+	}
 	written, err := record.store(entries)
 	if err != nil {
 		return nil, err
@@ -46,6 +50,26 @@ func (w *Writer) RecordSteps(ctx context.Context, req Request, steps []*assertio
 		}
 	}
 	return answer, nil
+}
+
+// keepStepsInScope refuses the steps of a restricted key that list claims outside its scope, or add
+// to an import that does.
+func (w *write) keepStepsInScope(steps []*assertion.ImportStep) error {
+	if auth.Scope(w.Key) == "" {
+		return nil
+	}
+	return w.config.Engine.With(w.bounded(), query.Options{Scope: w.Key.SubjectPrefix}, func(r query.Reader) error {
+		for i, step := range steps {
+			if inside, err := r.HasStep(step); err != nil {
+				return err
+			} else if !inside {
+				return fault.OutOfScope(fmt.Sprintf("steps[%d]", i),
+					fmt.Sprintf("the key %s is restricted to subjects that begin with %q, and this step or its import is not about stored claims on them", w.Key.ID, w.Key.SubjectPrefix),
+					"store the claims first, and record them in an import of their own")
+			}
+		}
+		return nil
+	})
 }
 
 // stepRefusal is the fault of an outcome that refuses a step of an import; nil if it does not.

@@ -68,6 +68,8 @@ func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreRespon
 		}
 		if attributed(e) {
 			admission.Authority = w.attribution(view)
+		} else if e.Kind() == assertion.KindSource { // it would say whose prefix the description belongs to
+			admission.Authority = ""
 		} else if admission.Authority != "" || e.Kind() == assertion.KindAct {
 			admission.Authority = auth.Actor(w.Key)
 		}

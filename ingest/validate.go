@@ -2,9 +2,11 @@ package ingest
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 )
@@ -54,10 +56,26 @@ func (w *write) mayStore(e assertion.Entry) error {
 		return nil
 	}
 	err := auth.CheckEntry(w.Key, e, w.subjectOf)
+	if _, source := e.(*assertion.Source); source && err == nil && w.Key.SubjectPrefix != "" {
+		return w.mayDescribe()
+	}
 	if errors.Is(err, auth.ErrOutOfScope) {
 		return fault.OutOfScope("", err.Error(), "sign as the agent that the key is bound to, on a subject in its scope, or use another key")
 	}
 	return err
+}
+
+// mayDescribe refuses a restricted key's description of a source until the log can say whose it is.
+func (w *write) mayDescribe() error {
+	if len(scope.Owner(w.Key)) > assertion.MaxActor {
+		return fault.OutOfScope("", "the prefix is too long to be recorded with the description of a source", "describe the source with an API key")
+	}
+	return w.config.Open.With(w.bounded(), cluster.Consistency{}, func(v View) error {
+		if v.Format() < assertion.AttributionFormat {
+			return fmt.Errorf("%w: a restricted key can describe sources from format %d on, the cluster writes %d", cluster.ErrFormat, assertion.AttributionFormat, v.Format())
+		}
+		return nil
+	})
 }
 
 // subjectOf is the subject of a claim that is stored or comes with the request, "" if
@@ -65,6 +83,9 @@ func (w *write) mayStore(e assertion.Entry) error {
 func (w *write) subjectOf(h assertion.Hash) (string, error) {
 	if w.corrected != nil && w.corrected.Claim.ContentHash() == h {
 		return w.corrected.Claim.Subject, nil
+	}
+	if subject, ok := w.batched[h]; ok {
+		return subject, nil
 	}
 	view, err := w.config.Open(w.bounded(), cluster.Consistency{})
 	if err != nil {

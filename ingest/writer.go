@@ -23,7 +23,6 @@ type View interface {
 	io.Closer
 	// Format is the command format that the cluster writes.
 	Format() uint16
-	Source(h assertion.Hash) (assertion.SourceRecord, error)
 	// HasEntryOn reports whether there is an entry of the same kind about the same thing, for the
 	// kinds of which only the newest counts.
 	HasEntryOn(e assertion.Entry) (bool, error)
@@ -120,6 +119,8 @@ type write struct {
 	// corrected is the claim of the request with the supersessions that it brings, nil if it
 	// brings none.
 	corrected *assertion.Correction
+	// batched has the subjects of the claims in a restricted key's batch, which later lines may name as parents.
+	batched map[assertion.Hash]string
 	// sourceNames are the sources that claims of the request give as text.
 	sourceNames map[assertion.Hash]string
 }

@@ -3,6 +3,8 @@ package query
 import (
 	"time"
 
+	"github.com/zeebo/blake3"
+
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/limits"
@@ -31,10 +33,18 @@ func (r Reader) Admission(req AdmissionRequest) (*v1.AdmissionStatus, error) {
 		return nil, err
 	}
 	agent, now := req.Agent, req.Clock.Now()
-	trust := scores.Value(agent, "")
+	shown := agent
+	if key := req.Key; key != nil && key.SubjectPrefix != "" && (key.AgentID == nil || *key.AgentID != agent) {
+		if own, err := r.inside.HasAgent(agent); err != nil {
+			return nil, err
+		} else if !own { // it gets the figures of an agent that nobody knows
+			shown = blake3.Sum256(agent[:])
+		}
+	}
+	trust := scores.Value(shown, "")
 	tier := limits.TierOf(trust)
 	out := &v1.AdmissionStatus{AgentID: agent, Trust: trust, Tier: tier.String(), Multiplier: tier.Multiplier(), Index: r.index()}
-	if out.Assertions, err = CountSigned(r.view, agent, limits.FreeAfter); err != nil {
+	if out.Assertions, err = CountSigned(r.view, shown, limits.FreeAfter); err != nil {
 		return nil, err
 	}
 	if req.Limits.Work && !req.Authenticated {
@@ -44,7 +54,7 @@ func (r Reader) Admission(req AdmissionRequest) (*v1.AdmissionStatus, error) {
 			out.Work = &v1.WorkDemand{AgentID: agent, Bits: bits, WindowSeconds: assertion.WorkWindowSeconds, Time: req.Clock.LogTime()}
 		}
 	}
-	p := limits.AgentPrincipal(agent)
+	p := limits.AgentPrincipal(shown)
 	quotaOf := func(p limits.Principal, trust float64) v1.Quota {
 		return v1.Quota(req.Limits.Meter.Quota(p, limits.Limit(p, trust, req.Key), now))
 	}

@@ -23,6 +23,9 @@ func (r Reader) Query(req Request) (*v1.QueryResponse, error) {
 	if req.Lens != nil {
 		return r.resolvedPage(req.Ask, req.Lens, req.Cursor, req.Limit)
 	}
+	if !r.sees(req.Filter.Subject) && AsksForAgentNames(req.Filter) {
+		return r.agentNames(req.Filter, req.Cursor, req.Limit)
+	}
 	a := req.Ask
 	a.Aliases = a.Aliases && a.Filter.Subject != "" && !a.Filter.SubjectPrefix
 	page, err := r.page(a, req.Cursor, req.Limit)

@@ -32,8 +32,8 @@ type ConflictsRequest struct {
 // Conflicts lists the disputes. The Engine's disputeList says which there are and in what order,
 // and the view answers each one on the page.
 func (r Reader) Conflicts(req ConflictsRequest) (out *v1.ConflictsResponse, err error) {
-	if r.known != nil || r.scope != "" {
-		return nil, fault.Invalid("known_at", "the list of conflicts is of the present state and of all subjects", "ask single questions instead")
+	if r.known != nil {
+		return nil, fault.Invalid("known_at", "the list of conflicts is of the present state", "ask single questions instead")
 	}
 	after, err := req.parseCursor()
 	if err != nil {
@@ -49,6 +49,10 @@ func (r Reader) Conflicts(req ConflictsRequest) (out *v1.ConflictsResponse, err 
 // withSelected is withDisputes for those that pass the filters.
 func (req *ConflictsRequest) withSelected(r Reader, rerank bool, use func(Reader, []*dispute) error) error {
 	return withDisputes(r, rerank, (*disputeState).listed, func(r Reader, all []*dispute) error {
+		all, err := r.disputesInScope(all)
+		if err != nil {
+			return err
+		}
 		selected, err := req.selectFrom(r, all)
 		if err != nil {
 			return err

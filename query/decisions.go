@@ -101,10 +101,13 @@ func ParseDecisionCursor(text string) (assertion.Question, error) {
 // Decisions lists the settled questions, in the order of their names.
 func (r Reader) Decisions(req DecisionsRequest) (*v1.DecisionsResponse, error) {
 	after := req.After
+	if after.Subject < r.scope {
+		after = assertion.Question{Subject: r.scope}
+	}
 	out := &v1.DecisionsResponse{Decisions: []v1.SettledQuestion{}, Index: r.index()}
 	for budget := paging.NewBudget(req.Limit); ; {
 		stored, err := r.view.Settlements(after, forever, 1)
-		if err != nil || len(stored) == 0 {
+		if err != nil || len(stored) == 0 || !r.sees(stored[0].Entry.Subject) {
 			return out, err
 		}
 		if len(out.Decisions) == req.Limit || req.Paged && budget.Full() {

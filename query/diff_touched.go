@@ -91,6 +91,9 @@ type touched struct {
 const inEvent = "/"
 
 func (t *touched) add(subject, predicate string) {
+	if !t.sees(subject) {
+		return
+	}
 	if asked := t.diff.Filter.Predicate; asked == "" && !assertion.IsPassage(predicate) || slices.Contains(t.predicates, predicate) {
 		t.questions[assertion.Question{Subject: subject, Predicate: cmp.Or(asked, predicate)}] = true
 	}
@@ -315,11 +318,20 @@ func (t *touched) claims(filters ...assertion.Filter) error {
 	}
 	t.unread = ""
 	for end := t.records + diffStretch; i < len(filters); {
+		if has, err := t.mayHave(filters[i]); err != nil {
+			return err
+		} else if !has {
+			i, cursor = i+1, ""
+			continue
+		}
 		if t.records >= end {
 			t.unread = joinCursor(i, cursor)
 			break
 		}
 		f := filters[i]
+		if f.Subject == "" && t.scope != "" { // a cursor would otherwise name a source or predicate that the scope may not have
+			f.Subject, f.SubjectPrefix = t.scope, true
+		}
 		f.Lifecycles, f.Superseded, f.Retracted = assertion.Lifecycles(), true, true
 		claims, next, err := t.view.Page(f, cursor, v1.DefaultLimit)
 		if err = cmp.Or(err, t.ctx.Err()); err != nil {
@@ -331,9 +343,20 @@ func (t *touched) claims(filters ...assertion.Filter) error {
 		t.records += len(claims)
 		if cursor = next; next == "" {
 			i++
-		} else if f.Epoch != nil && len(claims) < v1.DefaultLimit { // epochs have no index, so that was a long scan
+		} else if len(claims) < v1.DefaultLimit && (f.Epoch != nil || f.SubjectPrefix) { // no index has these, so that was a long scan
 			t.records = max(t.records, end)
 		}
 	}
 	return nil
+}
+
+// mayHave reports whether the scope may have claims on the source or the predicate of a filter.
+func (t *touched) mayHave(f assertion.Filter) (bool, error) {
+	switch {
+	case f.Source != nil:
+		return t.inside.Cites(*f.Source)
+	case f.Predicate != "":
+		return t.inside.HasPredicate(f.Predicate)
+	}
+	return true, nil
 }

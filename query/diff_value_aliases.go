@@ -20,7 +20,7 @@ func (t *touched) renamedValues() error {
 	}
 	s := valueSearch{touched: t, names: map[string]bool{}}
 	for _, end := range sortedSet(t.renamed) {
-		names, _, err := t.view.Aliases(end)
+		names, _, err := t.whole.Aliases(end)
 		if err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"encoding/binary"
 	"hash/maphash"
 	"math"
@@ -95,6 +96,39 @@ func (r Reader) dispute(subjects, predicates []string) (*dispute, error) {
 		}
 	}
 	return d, nil
+}
+
+// disputesInScope returns the listed disputes as the reader's scope has them. The Engine's list reads
+// an entity under all its names, so one that has names outside the scope is resolved again.
+func (r Reader) disputesInScope(all []*dispute) ([]*dispute, error) {
+	if r.scope == "" {
+		return all, nil
+	}
+	aliases, err := r.whole.AliasPage(nil, math.MaxInt)
+	if err != nil {
+		return nil, err
+	}
+	var parted []string
+	for _, a := range aliases {
+		if name, other := a.Entry.Name, a.Entry.Canonical; r.sees(name) != r.sees(other) {
+			if r.sees(other) {
+				name = other
+			}
+			names, err := subjectField.joined(r, name)
+			if err != nil {
+				return nil, err
+			}
+			parted = append(parted, names...)
+		}
+	}
+	var own disputeState
+	own.restart(r)
+	if err = own.markSubjects(r, sortedSet(parted)); err == nil {
+		err = own.resolveStale(r, func() bool { return false })
+	}
+	outside := func(name string) bool { return !r.sees(name) }
+	all = slices.DeleteFunc(all, func(d *dispute) bool { return slices.ContainsFunc(d.names, outside) })
+	return append(all, own.listed()...), cmp.Or(err, r.ctx.Err())
 }
 
 // outline reports whether a question may have an answer, because it has a claim or a decision. It

@@ -104,10 +104,10 @@ func withDisputes[T any](r Reader, rerank bool, take func(*disputeState) T, use 
 				newer = nil
 				return none, err
 			}
-			r.view = newer
+			r = r.on(newer)
 		}
 		r.at = list.timeFor(r.at)
-		if err := list.update(r, rerank, func() bool { return false }); err != nil {
+		if err := list.update(r.unscoped(), rerank, func() bool { return false }); err != nil {
 			return none, err
 		}
 		return take(&list.disputeState), nil

@@ -36,8 +36,8 @@
 //   - A Reader sees one state, and a response holds nothing of its view.
 //   - The work and the memory of a read are bounded. A response that was cut short says so. A page
 //     is bounded by bytes as well as by its limit, and its cursor says whether more follows.
-//   - An alias never leads a reader out of the scope in its Options. Checking the subject that a
-//     request names is left to the caller.
+//   - A reader is shown only what belongs to the scope in its Options, by the rules of package scope
+//     (scoped_view.go). Checking the subject that a request names is left to the caller.
 //   - Requests are valid and complete: the caller has checked them and filled in the defaults.
 //   - A refusal is a fault.Error, which has a code but no HTTP status.
 //

@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/api/receipt"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
@@ -54,6 +55,7 @@ type Engine struct {
 	disputes disputeList
 	censuses recount.Keeper[dated[answerCensus]]
 	reports  recount.Keeper[dated[v1.SourceReport]]
+	scopes   scope.Memory
 }
 
 // New returns an Engine that reads the views of open and signs receipts with sign. The tracer may be nil.
@@ -83,6 +85,9 @@ type Reader struct {
 	ctx    context.Context
 	engine *Engine
 	view   View
+	// whole is the view without regard to the scope, and inside says what of it belongs to the scope.
+	whole  View
+	inside *scope.Scope
 	at     uint64  // as in Options
 	scope  string  // as in Options
 	known  *uint64 // the time whose knowledge the view shows; nil is now
@@ -93,7 +98,7 @@ type Reader struct {
 // reader opens a view, which the caller closes.
 func (e *Engine) reader(ctx context.Context, o Options) (Reader, error) {
 	view, err := e.open(ctx, o.Consistency)
-	return Reader{ctx: ctx, engine: e, view: view, at: o.At, scope: o.Scope, known: o.Consistency.KnownAt}, err
+	return Reader{ctx: ctx, engine: e, at: o.At, scope: o.Scope, known: o.Consistency.KnownAt}.on(view), err
 }
 
 // With calls read with a Reader, which is valid until read returns.

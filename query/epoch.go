@@ -12,7 +12,11 @@ import (
 // Epoch returns an epoch, and which one has superseded it.
 func (r Reader) Epoch(hash assertion.Hash) (*v1.Epoch, error) {
 	epoch, err := r.view.Epoch(hash)
-	if errors.Is(err, cluster.ErrNotFound) {
+	has := true
+	if err == nil {
+		has, err = r.inside.HasEpoch(hash)
+	}
+	if errors.Is(err, cluster.ErrNotFound) || err == nil && !has {
 		return nil, &fault.Error{Code: v1.CodeNotFound, Field: "hash", Detail: "there is no epoch of this hash", Fix: "check the hash"}
 	}
 	if err != nil {

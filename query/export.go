@@ -9,19 +9,20 @@ import (
 	"github.com/stemedb/stemedb/api/export"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // exportPage bounds the records of an export that are in memory.
 const exportPage = 256
 
-// ExportView is what an export reads. The methods are those of View, except for Records.
+// ExportView is what an export reads. The methods are those of View, except for APIKeys and Records.
 type ExportView interface {
 	StateView
-	Get(h assertion.Hash) (*assertion.Claim, error)
+	scope.View
 	Page(f assertion.Filter, cursor string, limit int) (claims []*assertion.Claim, next string, err error)
 	Derived(claim assertion.Hash, limit int) ([]*assertion.Claim, error)
-	Source(h assertion.Hash) (assertion.SourceRecord, error)
+	APIKeys() ([]*assertion.APIKey, error)
 	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
 	Labels() ([]assertion.Recorded[*assertion.Label], error)
@@ -33,7 +34,7 @@ type ExportView interface {
 // ExportRequest says what to export. The zero value exports everything.
 type ExportRequest struct {
 	// Filter may name a subject or a prefix of subjects, and a predicate. Their other names are
-	// selected too.
+	// selected too, unless they lie outside a team's prefix (export_teams.go).
 	Filter assertion.Filter
 	// Since leaves out what was committed up to this log index.
 	Since uint64
@@ -58,6 +59,12 @@ type exporting struct {
 	otherSubjects map[string]bool
 	predicates    []string
 	aliases       []assertion.Recorded[*assertion.Alias]
+	// stated and epochs are the predicates and epochs that the selected claims need, if they are narrowed.
+	stated map[string]bool
+	epochs map[assertion.Hash]bool
+	// team is the scope that the export keeps to, if any, and teams are the prefixes of API keys.
+	team  *scope.Scope
+	teams []string
 }
 
 // Export writes everything that is signed, and whatever else answers rest on, in the format of
@@ -80,9 +87,11 @@ func Export(view ExportView, to io.Writer, req ExportRequest) (trailer *export.T
 		x.to.Check()
 	}
 	for _, section := range []func() error{
+		x.findTeam,
 		x.findNames,
+		x.findEpochs,
 		func() error { return x.each(x.keepsSource, assertion.KindSource) },
-		func() error { return x.each(nil, assertion.KindEpoch) },
+		func() error { return x.each(x.keepsEpoch, assertion.KindEpoch) },
 		func() error { return addSorted(x, x.aliases, func(*assertion.Alias) bool { return true }) },
 		func() error {
 			return x.each(x.keepsClaim, assertion.KindAssertion, assertion.KindCosignature)
@@ -152,7 +161,7 @@ func (x *exporting) keepsTombstone(t *assertion.Tombstone, kinds []assertion.Kin
 		selected := slices.ContainsFunc(derived, func(c *assertion.Claim) bool { return x.about(c.Subject, c.Predicate) })
 		return selected || len(derived) > v1.MaxLimit, err
 	}
-	return kind == assertion.KindEpoch || !x.narrowed(), nil
+	return !x.narrowed() || kind == assertion.KindEpoch && x.epochs[t.Hash], nil
 }
 
 // add writes a record.
@@ -228,7 +237,10 @@ func (x *exporting) keepsSupersession(e *assertion.Event) (_ bool, err error) {
 		if _, known := x.imported[step.Source]; !known {
 			x.imported[step.Source], err = x.rests(step.Source, true)
 		}
-		return x.imported[step.Source], err
+		if !x.imported[step.Source] || err != nil {
+			return false, err
+		}
+		return x.keepsStep(e, step)
 	}
 	s, ok := e.Entry.(*assertion.Supersession)
 	if !ok {
@@ -255,10 +267,15 @@ func (x *exporting) keepsReview(e *assertion.Event) (bool, error) {
 	return x.kept(d.Claim)
 }
 
+func (x *exporting) keepsEpoch(e *assertion.Event) (bool, error) {
+	epoch, ok := e.Entry.(*assertion.Epoch)
+	return ok && (!x.narrowed() || x.epochs[epoch.Hash()]), nil
+}
+
 // keepsDescription keeps the description of a selected predicate that counts.
 func (x *exporting) keepsDescription(e *assertion.Event) (bool, error) {
 	p, ok := e.Entry.(*assertion.Predicate)
-	if !ok || x.predicates != nil && !slices.ContainsFunc(x.predicates, p.Has) {
+	if !ok || x.narrowed() && !slices.ContainsFunc(namesOf(p.Name, p), func(name string) bool { return x.stated[name] }) {
 		return false, nil
 	}
 	stored, err := x.view.Predicate(p.Name)
@@ -271,16 +288,17 @@ func (x *exporting) keepsDecision(e *assertion.Event) (bool, error) {
 	return ok && x.about(s.Subject, s.Predicate), nil
 }
 
-// keepsSource keeps the description that counts.
+// keepsSource keeps the description that counts, with the text that an earlier one has stored.
 func (x *exporting) keepsSource(e *assertion.Event) (bool, error) {
 	s, ok := e.Entry.(*assertion.Source)
 	if !ok {
 		return false, nil
 	}
-	record, err := x.view.Source(s.Hash)
+	record, err := x.source(s.Hash)
 	if err != nil || record.Source == nil || record.Source.Commit != e.Commit {
 		return false, err
 	}
+	e.Entry, e.Authority = record.Source.Entry, ""
 	return x.rests(s.Hash, true)
 }
 
@@ -291,10 +309,11 @@ func (x *exporting) keepsStatus(e *assertion.Event) (bool, error) {
 	if !ok || !s.Retracted {
 		return false, nil
 	}
-	record, err := x.view.Source(s.Source)
+	record, err := x.source(s.Source)
 	if err != nil || record.Statuses[len(record.Statuses)-1].Commit != e.Commit {
 		return false, err
 	}
+	e.Entry = record.Statuses[len(record.Statuses)-1].Entry
 	return x.rests(s.Source, record.Source != nil)
 }
 

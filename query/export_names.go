@@ -26,7 +26,7 @@ func (x *exporting) namesSubject(subject string) bool {
 }
 
 // findNames finds the other names of the selected subjects and predicate, and the aliases that the
-// export needs: those of its subjects and those of its values.
+// export needs: those of its subjects and those of its values. It notes the predicates and epochs in use.
 func (x *exporting) findNames() (err error) {
 	if x.Filter.Predicate != "" {
 		described, err := x.view.Predicate(x.Filter.Predicate)
@@ -37,13 +37,16 @@ func (x *exporting) findNames() (err error) {
 			x.predicates = namesOf(x.Filter.Predicate, described.Entry)
 		}
 	}
-	if x.aliases, err = x.view.AliasPage(nil, math.MaxInt); err != nil || len(x.aliases) == 0 || x.Filter.Subject == "" {
+	if x.aliases, err = x.view.AliasPage(nil, math.MaxInt); err != nil || !x.narrowed() {
 		return err
+	}
+	x.aliases, x.stated, x.epochs = slices.DeleteFunc(x.aliases, x.crosses), map[string]bool{}, map[assertion.Hash]bool{}
+	for _, name := range x.predicates {
+		x.stated[name] = true
 	}
 	links := aliasLinks{}
 	for _, a := range x.aliases {
-		links[a.Entry.Name] = append(links[a.Entry.Name], a.Entry.Canonical)
-		links[a.Entry.Canonical] = append(links[a.Entry.Canonical], a.Entry.Name)
+		links.add(a.Entry)
 	}
 	needed := map[string]bool{}
 	for name := range links {
@@ -55,7 +58,10 @@ func (x *exporting) findNames() (err error) {
 	maps.DeleteFunc(x.otherSubjects, func(name string, _ bool) bool { return x.namesSubject(name) })
 	// A new alias may join values that an earlier export had, so this reads from the start.
 	err = x.records(0, func(e *assertion.Event) error {
-		if value := x.selectedValue(e); value != nil {
+		if predicate, value := x.selectedValue(e); value != nil {
+			if x.stated[predicate] = true; e.Claim != nil && e.Claim.Epoch != nil {
+				x.epochs[*e.Claim.Epoch] = true
+			}
 			name, ok := value.Reference()
 			if !ok {
 				name, _ = value.Text()
@@ -68,22 +74,56 @@ func (x *exporting) findNames() (err error) {
 	return err
 }
 
+// findEpochs adds to the epochs in use those that supersede them, and those without which these
+// could not be stored.
+func (x *exporting) findEpochs() error {
+	if len(x.epochs) == 0 {
+		return nil
+	}
+	older := map[assertion.Hash]assertion.Hash{}
+	err := x.records(0, func(e *assertion.Event) error {
+		var h assertion.Hash
+		var supersedes *assertion.Hash
+		if epoch, ok := e.Entry.(*assertion.Epoch); ok {
+			h, supersedes = epoch.Hash(), epoch.Supersedes
+		} else if t, ok := e.Entry.(*assertion.Tombstone); ok && t.ErasedKind() == assertion.KindEpoch {
+			h, supersedes = t.Hash, t.Supersedes
+		}
+		if supersedes != nil {
+			if older[h] = *supersedes; x.epochs[*supersedes] {
+				x.epochs[h] = true
+			}
+		}
+		return nil
+	}, assertion.KindEpoch, assertion.KindTombstone)
+	for _, h := range slices.Collect(maps.Keys(x.epochs)) {
+		for next, ok := older[h]; ok && !x.epochs[next]; next, ok = older[next] {
+			x.epochs[next] = true
+		}
+	}
+	return err
+}
+
 // selectedValue is the value that a claim, gold label or decision gives to a selected question, or nil.
-func (x *exporting) selectedValue(e *assertion.Event) *assertion.ObjectValue {
+func (x *exporting) selectedValue(e *assertion.Event) (predicate string, _ *assertion.ObjectValue) {
 	if c := e.Claim; c != nil && !withheld(c) && x.about(c.Subject, c.Predicate) {
-		return &c.Object
+		return c.Predicate, &c.Object
 	}
 	if l, ok := e.Entry.(*assertion.Label); ok && x.about(l.Subject, l.Predicate) {
-		return &l.Object
+		return l.Predicate, &l.Object
 	}
 	if s, ok := e.Entry.(*assertion.Settlement); ok && x.about(s.Subject, s.Predicate) {
-		return s.Value
+		return s.Predicate, s.Value
 	}
-	return nil
+	return "", nil
 }
 
 // aliasLinks has, for each name, those that one alias joins it with.
 type aliasLinks map[string][]string
+
+func (l aliasLinks) add(a *assertion.Alias) {
+	l[a.Name], l[a.Canonical] = append(l[a.Name], a.Canonical), append(l[a.Canonical], a.Name)
+}
 
 // reach adds to found all names of an entity that has several.
 func (l aliasLinks) reach(name string, found map[string]bool) {

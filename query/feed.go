@@ -2,6 +2,7 @@ package query
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/zeebo/blake3"
 
@@ -15,6 +16,8 @@ type FeedRequest struct {
 	// Since, if not nil, starts with what was committed at or after that time instead.
 	Since *uint64
 	Limit int
+	// Patience is how long a page may pass over the events of other scopes before it ends empty; 0 is no limit.
+	Patience time.Duration
 }
 
 // Feed lists changes in the order of the log.
@@ -25,18 +28,37 @@ func (r Reader) Feed(req FeedRequest) (_ *v1.FeedResponse, err error) {
 			return nil, err
 		}
 	}
-	events, more, err := r.view.Feed(after, req.Limit)
-	if err != nil {
-		return nil, err
-	}
-	out := &v1.FeedResponse{Events: make([]v1.Event, len(events)), Next: v1.FormatPosition(after), More: more, Index: r.index(), ClusterID: r.view.ClusterID()}
-	for i := range events {
-		if out.Events[i], err = fromEvent(&events[i]); err != nil {
+	out := &v1.FeedResponse{Events: []v1.Event{}, More: true, Index: r.index(), ClusterID: r.view.ClusterID()}
+	hurried, cancel := r.within(req.Patience)
+	defer cancel()
+	for limit := req.Limit; out.More && len(out.Events) == 0 && (limit == req.Limit || hurried.ctx.Err() == nil); limit = v1.MaxLimit + 1 {
+		var events []assertion.Event
+		if events, out.More, err = r.view.Feed(after, limit); err != nil {
 			return nil, err
 		}
-		out.Next = out.Events[i].Position
+		for i := range events {
+			if len(out.Events) == req.Limit {
+				out.More = true
+				break
+			}
+			if err := r.tell(&events[i], out); err != nil {
+				return nil, err
+			}
+			after = events[i].Commit.Position
+		}
 	}
+	out.Next = v1.FormatPosition(after)
 	return out, nil
+}
+
+// tell adds an event to a page, if the reader's scope is told of it.
+func (r Reader) tell(e *assertion.Event, page *v1.FeedResponse) error {
+	if told, err := r.inside.Tells(e); !told || err != nil {
+		return err
+	}
+	event, err := fromEvent(e)
+	page.Events = append(page.Events, event)
+	return err
 }
 
 // fromEvent makes the wire form of a change.

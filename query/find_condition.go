@@ -122,7 +122,7 @@ func (r Reader) newCondition(written clause) (c *condition, err error) {
 	}
 	// Lenses count values as equal by their aliases, whatever the key's scope. The names
 	// are only compared, and never shown.
-	if c.names, _, err = r.view.Aliases(c.operand); err != nil {
+	if c.names, _, err = r.whole.Aliases(c.operand); err != nil {
 		return nil, err
 	}
 	c.values = measure.NewReader(c.description)

@@ -161,7 +161,7 @@ func (f *forgetting) takeSource(h assertion.Hash) error {
 		return nil
 	}
 	f.checked[h] = true
-	record, err := f.view.Source(h)
+	record, err := f.whole.Source(h)
 	if err != nil || record.Source == nil {
 		return err
 	}

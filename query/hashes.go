@@ -1,13 +1,12 @@
 package query
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/fault"
 )
 
@@ -18,16 +17,19 @@ const (
 	maxHashesListed = 5
 )
 
-// hashFinders look up the hashes of each kind by a prefix.
-var hashFinders = map[v1.HashKind]func(HashView, assertion.HashPrefix, int) ([]assertion.Hash, error){
-	v1.HashOfClaim:  HashView.ClaimHashes,
-	v1.HashOfSource: HashView.SourceHashes,
-	v1.HashOfEpoch:  HashView.EpochHashes,
-	v1.HashOfAgent:  HashView.AgentHashes,
+// hashKinds look up the hashes of each kind by a prefix, and say whether a scope has one.
+var hashKinds = map[v1.HashKind]struct {
+	find   func(HashView, assertion.HashPrefix, int) ([]assertion.Hash, error)
+	inside func(*scope.Scope, assertion.Hash) (bool, error)
+}{
+	v1.HashOfClaim:  {HashView.ClaimHashes, (*scope.Scope).HasClaim},
+	v1.HashOfSource: {HashView.SourceHashes, (*scope.Scope).HasSource},
+	v1.HashOfEpoch:  {HashView.EpochHashes, (*scope.Scope).HasEpoch},
+	v1.HashOfAgent:  {HashView.AgentHashes, func(s *scope.Scope, h assertion.Hash) (bool, error) { return s.HasAgent(assertion.AgentID(h)) }},
 }
 
 // Expands reports whether ExpandHash knows a kind of hash.
-func Expands(kind v1.HashKind) bool { return hashFinders[kind] != nil }
+func Expands(kind v1.HashKind) bool { return hashKinds[kind].find != nil }
 
 // HashRequest asks for the full hash that begins with some digits.
 type HashRequest struct {
@@ -39,15 +41,14 @@ type HashRequest struct {
 
 // ExpandHash returns the only hash with a prefix among those in the reader's scope.
 func (r Reader) ExpandHash(req HashRequest) (*v1.HashResponse, error) {
-	matches, err := hashFinders[req.Kind](r.view, req.Prefix, maxHashMatches)
+	matches, err := hashKinds[req.Kind].find(r.view, req.Prefix, maxHashMatches)
 	if err != nil {
 		return nil, err
 	}
 	complete := len(matches) < maxHashMatches
-	if r.scope != "" {
-		if matches, err = hashesInScope(r.view, req.Kind, matches, r.scope); err != nil {
-			return nil, err
-		}
+	matches, err = keep(matches, len(matches), func(h assertion.Hash) (bool, error) { return hashKinds[req.Kind].inside(r.inside, h) })
+	if err != nil {
+		return nil, err
 	}
 	switch {
 	case complete && len(matches) == 1:
@@ -69,39 +70,4 @@ func NotFoundCode(kind v1.HashKind) string {
 		return v1.CodeAssertionNotFound
 	}
 	return v1.CodeNotFound
-}
-
-// hashesInScope keeps the hashes that occur in a claim whose subject begins with scope.
-func hashesInScope(v ClaimView, kind v1.HashKind, hashes []assertion.Hash, scope string) (kept []assertion.Hash, _ error) {
-	for _, h := range hashes {
-		occurs, err := occursInScope(v, kind, h, scope)
-		if err != nil {
-			return nil, err
-		}
-		if occurs {
-			kept = append(kept, h)
-		}
-	}
-	return kept, nil
-}
-
-func occursInScope(v ClaimView, kind v1.HashKind, h assertion.Hash, scope string) (bool, error) {
-	f := assertion.Filter{Subject: scope, SubjectPrefix: true,
-		Lifecycles: assertion.Lifecycles(), Superseded: true, Retracted: true, Quarantined: true}
-	switch kind {
-	case v1.HashOfClaim:
-		claim, err := v.Get(h)
-		if errors.Is(err, cluster.ErrErased) {
-			return false, nil
-		}
-		return err == nil && f.Match(claim), err
-	case v1.HashOfSource:
-		f.Source = &h
-	case v1.HashOfEpoch:
-		f.Epoch = &h
-	case v1.HashOfAgent:
-		f.Agent = (*assertion.AgentID)(&h)
-	}
-	claims, _, _, err := v.Claims(f, 1, v1.MaxScannedClaims)
-	return len(claims) > 0, err
 }

@@ -28,7 +28,7 @@ func (r Reader) Impact(req ImpactRequest) (*v1.ImpactResponse, error) {
 	}
 	source.Content = ""
 	out := &v1.ImpactResponse{Source: *source, Questions: []v1.QuestionImpact{}, Index: r.index()}
-	claims, _, truncated, err := r.view.Claims(onSource(h), maxImpactClaims, v1.MaxScannedClaims)
+	claims, truncated, err := r.claimsInScope(onSource(h), maxImpactClaims)
 	if err != nil {
 		return nil, err
 	}
@@ -50,7 +50,7 @@ func (r Reader) Impact(req ImpactRequest) (*v1.ImpactResponse, error) {
 			premises = append(premises, claim.Hash)
 		}
 		for _, d := range derived {
-			if d.SourceHash != h {
+			if d.SourceHash != h && r.sees(d.Subject) {
 				out.Derived++
 			}
 		}

@@ -124,6 +124,14 @@ func (r Reader) Import(req ImportRequest) (*v1.ImportResponse, error) {
 	return out, err
 }
 
+// HasStep reports whether a new step belongs to the reader's scope, together with its import.
+func (r Reader) HasStep(step *assertion.ImportStep) (bool, error) {
+	if has, err := r.inside.HasImport(step.Import); !has || err != nil {
+		return false, err
+	}
+	return r.inside.HasStep(step)
+}
+
 // editions returns the latest editions of those sources that they make more recent than their claims.
 func (r Reader) editions(claims []*assertion.Claim) (found map[assertion.Hash]*recordedStep, _ error) {
 	for _, c := range claims {

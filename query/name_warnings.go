@@ -46,7 +46,7 @@ func (r Reader) NameWarnings(created ...*assertion.Assertion) (map[*assertion.As
 	for _, field := range []*nameField{&subjectField, &predicateField} {
 		var names []string
 		for _, claim := range created {
-			if name := field.of(claim); !assertion.IsPassage(claim.Predicate) && r.engine.written.add(r.scope, field.label, name) {
+			if name := field.of(claim); !assertion.IsPassage(claim.Predicate) && r.sees(claim.Subject) && r.engine.written.add(r.scope, field.label, name) {
 				names = append(names, name)
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/spelling"
 )
@@ -36,6 +37,24 @@ func (r Reader) walk(f assertion.Filter, scan int, visit func(*assertion.Claim) 
 	// The prefix has too many claims, but the predicate may have few.
 	f.Subject, f.SubjectPrefix = "", false
 	return r.view.Walk(f, scan, inPrefix)
+}
+
+// claimsInScope returns up to most claims of the reader's scope that a filter without a subject
+// selects, and whether there may be more.
+func (r Reader) claimsInScope(f assertion.Filter, most int) (claims []*assertion.Claim, truncated bool, _ error) {
+	complete, err := r.view.Walk(f, v1.MaxScannedClaims, func(c *assertion.Claim) bool {
+		if r.sees(c.Subject) {
+			claims = append(claims, c)
+		}
+		return len(claims) <= most
+	})
+	if !complete && err == nil && len(claims) <= most && r.scope != "" { // the scope may have fewer claims
+		f.Subject, f.SubjectPrefix = r.scope, true
+		if own, _, cut, err := r.view.Claims(f, most, v1.MaxScannedClaims); !cut || len(own) > len(claims) || err != nil {
+			return own, cut, err
+		}
+	}
+	return firstN(claims, most), !complete, err
 }
 
 // exists reports whether a short scan finds a claim that f selects.
@@ -127,7 +146,7 @@ func sortedSet(names []string) []string {
 }
 
 // keep returns the first most names that pass a test.
-func keep(names []string, most int, test func(string) (bool, error)) (kept []string, err error) {
+func keep[Name any](names []Name, most int, test func(Name) (bool, error)) (kept []Name, err error) {
 	for _, name := range names {
 		if len(kept) == most {
 			break

@@ -24,8 +24,7 @@ type entityWalk func(visit func(name string) error) error
 
 // forked returns a Reader of the same state for another goroutine. The caller closes its view.
 func (r Reader) forked() Reader {
-	r.view = r.view.Fork().(View) //nolint:forcetypeassert // as PassView promises
-	return r
+	return r.on(r.whole.Fork().(View)) //nolint:forcetypeassert // as PassView promises
 }
 
 // readAhead announces that some predicates of an entity will be resolved, under all their names.

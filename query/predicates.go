@@ -17,7 +17,7 @@ type PredicatesRequest struct {
 
 // Predicates lists predicates with their descriptions, and what their newest claims show.
 func (r Reader) Predicates(req PredicatesRequest) (*v1.PredicatesResponse, error) {
-	names, err := r.predicatesInUse(req.After, req.Limit+1)
+	names, err := r.predicatesInScope(req.After, req.Limit+1)
 	if err != nil {
 		return nil, err
 	}
@@ -35,6 +35,22 @@ func (r Reader) Predicates(req PredicatesRequest) (*v1.PredicatesResponse, error
 	return out, nil
 }
 
+// predicatesInScope is predicatesInUse without those that only other scopes have.
+func (r Reader) predicatesInScope(after string, limit int) (own []string, _ error) {
+	for len(own) < limit {
+		names, err := r.predicatesInUse(after, limit)
+		if err != nil {
+			return nil, err
+		}
+		kept, err := keep(names, limit-len(own), r.inside.HasPredicate)
+		if own = append(own, kept...); err != nil || len(names) < limit {
+			return own, err
+		}
+		after = names[len(names)-1]
+	}
+	return own, nil
+}
+
 // predicate is what is known of a predicate.
 func (r Reader) predicate(name string) (*v1.Predicate, error) {
 	out := &v1.Predicate{Name: name, Types: map[string]int{}}
@@ -46,7 +62,7 @@ func (r Reader) predicate(name string) (*v1.Predicate, error) {
 	if described != nil {
 		description, out.Description, out.Authority = described.Entry, described.Entry, described.Authority
 	}
-	claims, _, more, err := r.view.Claims(assertion.Filter{Predicate: name}, sampledClaims, sampledClaims)
+	claims, more, err := r.sample(name)
 	if err != nil {
 		return nil, err
 	}
@@ -65,4 +81,14 @@ func (r Reader) predicate(name string) (*v1.Predicate, error) {
 	}
 	out.Subjects = len(subjects)
 	return out, nil
+}
+
+// sample returns some claims of the scope on a predicate, and whether there may be more.
+func (r Reader) sample(predicate string) ([]*assertion.Claim, bool, error) {
+	f := assertion.Filter{Predicate: predicate}
+	if r.scope != "" {
+		return r.claimsInScope(f, sampledClaims)
+	}
+	claims, _, more, err := r.view.Claims(f, sampledClaims, sampledClaims)
+	return claims, more, err
 }

@@ -2,12 +2,14 @@ package query
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/stemedb/stemedb/api/receipt"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // receipt is the node's signed statement of an answer; nil if none is wanted.
@@ -17,11 +19,44 @@ func (r Reader) receipt(a Ask, l lens.Lens, q *question, resolution *lens.Resolu
 	}
 	applied := r.view.Applied()
 	state := receipt.State{ClusterID: r.view.ClusterID(), Index: applied.Index, CommittedAt: applied.CommittedAt, Digest: r.view.Digest(), Settled: q.settled}
-	signed, err := receipt.Make(q.Input, l, resolution, state, r.counted, r.engine.sign)
+	signed, err := receipt.Make(r.forReceipt(q.Input), l, resolution, state, r.counted, r.engine.sign)
 	if errors.Is(err, receipt.ErrTooManyClaims) {
 		return nil, fault.Invalid("receipt", err.Error(), "narrow the question by a filter, or ask without a receipt")
 	}
 	return signed, err
+}
+
+// forReceipt keeps the names of other scopes out of a receipt. Aliases make values equal in every
+// scope, and a receipt shows that by their common name. A number does as well, unless one of the
+// question's own values reads like that name.
+func (r Reader) forReceipt(in lens.Input) lens.Input {
+	common := in.Rules.Alias
+	if r.scope == "" || common == nil {
+		return in
+	}
+	values, shown := measure.NewReader(in.Rules.Description), map[measure.Reading]string{}
+	stated := map[measure.Reading]bool{}
+	for _, c := range in.Stated {
+		stated[values.Read(c.Object)] = true
+	}
+	for _, o := range in.Rules.Originals {
+		stated[values.Read(o.Value)] = true
+	}
+	if d := in.Rules.Decision; d != nil {
+		stated[values.Read(d.Value)] = true
+	}
+	in.Rules.Alias = func(value string) string {
+		name := common(value)
+		reading := values.Read(assertion.Text(name))
+		if name == "" || stated[reading] {
+			return name
+		}
+		if shown[reading] == "" {
+			shown[reading] = fmt.Sprintf("stemedb:alias:%d", len(shown)+1)
+		}
+		return shown[reading]
+	}
+	return in
 }
 
 // counted are the votes on a claim that count at the time of the answer.

@@ -143,12 +143,19 @@ func (t *sourcesTally) source(r Reader, hash assertion.Hash, metadata json.RawMe
 	if s.Name, s.Retracted, err = r.nameOfSource(hash, metadata); err != nil {
 		return nil, err
 	}
-	edition, err := r.view.Edition(hash, r.at)
-	if t.sources[hash] = s; edition != nil {
-		s.signer, s.Edition = edition.Entry.AgentID, &v1.SourceEdition{Timestamp: edition.Entry.Timestamp}
-		if r.scope == "" {
-			s.Edition.Import, s.Edition.File = &edition.Entry.Import, edition.Entry.File
-		}
+	t.sources[hash] = s
+	edition, err := r.whole.Edition(hash, r.at)
+	if edition == nil {
+		return s, err
+	}
+	step := edition.Entry
+	if own, err := r.inside.HasAgent(step.AgentID); !own || err != nil {
+		return s, err
+	}
+	s.signer, s.Edition = step.AgentID, &v1.SourceEdition{Timestamp: step.Timestamp}
+	own, err := r.inside.HasImport(step.Import)
+	if own {
+		s.Edition.Import, s.Edition.File = &step.Import, step.File
 	}
 	return s, err
 }

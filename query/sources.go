@@ -63,15 +63,18 @@ func (r Reader) source(h assertion.Hash) (*v1.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	if record.Source == nil && len(record.Statuses) == 0 {
-		claims, _, _, err := r.view.Claims(onSource(h), 1, v1.MaxScannedClaims)
-		if err != nil {
-			return nil, err
-		}
-		if len(claims) == 0 {
-			return nil, &fault.Error{Code: v1.CodeNotFound, Field: "hash", Detail: "no source is registered under this hash and no claim rests on it",
-				Fix: "check the hash; register it with POST /v1/sources"}
-		}
+	found, err := r.inside.HasSource(h)
+	if err == nil && r.scope == "" && record.Source == nil && len(record.Statuses) == 0 {
+		var claims []*assertion.Claim
+		claims, _, _, err = r.view.Claims(onSource(h), 1, v1.MaxScannedClaims)
+		found = len(claims) > 0
+	}
+	if err != nil {
+		return nil, err
+	}
+	if !found {
+		return nil, &fault.Error{Code: v1.CodeNotFound, Field: "hash", Detail: "no source is registered under this hash and no claim rests on it",
+			Fix: "check the hash; register it with POST /v1/sources"}
 	}
 	source := fromSource(h, &record)
 	return &source, nil

@@ -1,6 +1,8 @@
 package query
 
 import (
+	"math"
+
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens/trust"
@@ -19,9 +21,25 @@ func (r Reader) Trust(req TrustRequest) (*v1.TrustResponse, error) {
 	if err != nil {
 		return nil, err
 	}
+	own, err := r.inside.HasAgent(agent)
+	if err != nil {
+		return nil, err
+	}
 	stored, err := r.view.Endorsements(&agent)
 	if err != nil {
 		return nil, err
+	}
+	stored, err = keep(stored, len(stored), func(e assertion.Recorded[*assertion.Endorsement]) (bool, error) {
+		if !own {
+			return false, nil
+		}
+		return r.inside.HasAgent(e.Entry.Endorsed)
+	})
+	if err != nil {
+		return nil, err
+	}
+	if !own { // it gets the answer of an agent that nobody knows
+		scores = nil
 	}
 	score := scores.Trust(agent, predicate)
 	out := &v1.TrustResponse{AgentID: agent, Trust: score.Value, Basis: score.Basis, Predicate: predicate, TrustRank: trust.Start,
@@ -40,11 +58,12 @@ func (r Reader) Trust(req TrustRequest) (*v1.TrustResponse, error) {
 			out.Endorsed = &a.Endorsed
 		}
 	}
-	for _, record := range scores.RecordsOf(agent) {
+	records, err := keep(scores.RecordsOf(agent), math.MaxInt, func(record trust.Record) (bool, error) { return r.inside.HasPredicate(record.Predicate) })
+	for _, record := range records {
 		out.Predicates = append(out.Predicates, v1.TrustRecord{Predicate: record.Predicate, Trust: scores.Trust(agent, record.Predicate).Value,
 			TrustRank: trust.Rank{Value: record.Rank, At: record.RankedAt}.Decayed(r.at), Right: record.Right, Wrong: record.Wrong})
 	}
-	return out, nil
+	return out, err
 }
 
 // Gold lists the gold labels, and the agents that trust flows from.

@@ -4,6 +4,7 @@ import (
 	"io"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -26,6 +27,7 @@ type View interface {
 	QuarantineView
 	LogView
 	PassView
+	scope.View
 	io.Closer
 }
 

@@ -59,6 +59,11 @@ func (r Reader) WatchEvents(w *Watch, send func(v1.Event) (full bool, err error)
 		if w.Claims != nil && !w.matches(e) {
 			continue
 		}
+		if told, err := r.inside.Tells(e); err != nil {
+			return false, false, err
+		} else if !told {
+			continue
+		}
 		event, err := fromEvent(e)
 		if err != nil {
 			return false, false, err

@@ -14,7 +14,8 @@ type EraseRequest struct {
 	Hashes []assertion.Hash `json:"hashes,omitempty"`
 	// Sources are sources that lose their URI, title and text. Their claims stay.
 	Sources []assertion.Hash `json:"sources,omitempty"`
-	// Subjects are names to erase, with their aliases and whatever mentions them.
+	// Subjects are names to erase, with their aliases and whatever mentions them. One that ends in /*,
+	// or is the scope of an API key with a *, is a prefix: all that belongs to it is erased, but neither other names nor mentions.
 	Subjects []string `json:"subjects,omitempty"`
 	// Reason is kept permanently, so it must not contain a name. It is required unless DryRun is
 	// set.

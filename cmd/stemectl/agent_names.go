@@ -15,8 +15,7 @@ import (
 // agentNames are the names that agents have given themselves.
 type agentNames struct{ *client.NamedAgents }
 
-// agentNames looks names up for a table. Where that fails, as it does for a key that is
-// restricted to other subjects, the table shows ids alone.
+// agentNames looks names up for a table. Where that fails, the table shows ids alone.
 func (a *app) agentNames(cmd *cobra.Command, agents ...assertion.AgentID) agentNames {
 	c, err := a.client()
 	if err != nil || len(agents) == 0 {

@@ -33,6 +33,7 @@ anyone who guesses the content can confirm the guess. The full procedure is in
 docs/runbooks/erasure.md.`,
 		Example: `  stemectl erase --subject "Jane Doe" --dry-run
   stemectl erase --subject "Jane Doe" --reason "GDPR Art. 17, ticket 4711"
+  stemectl erase --subject 'legal/*' --dry-run
   stemectl erase 40b0e8ce4901 --reason "a password was stored by mistake"
   stemectl erase --status`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -59,7 +60,7 @@ docs/runbooks/erasure.md.`,
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringArrayVar(&f.request.Subjects, "subject", nil, "name to erase, with its aliases and whatever mentions it; may be repeated")
+	flags.StringArrayVar(&f.request.Subjects, "subject", nil, "name to erase, with its aliases and whatever mentions it, or PREFIX/* for all that belongs to a prefix; may be repeated")
 	flags.StringArrayVar(&f.sources, "source", nil, "source whose URI, title and text to erase, by hash or name; may be repeated")
 	flags.StringVar(&f.request.Reason, "reason", "", "legal ground or ticket number; it is kept, so leave the name out")
 	flags.BoolVar(&f.request.DryRun, "dry-run", false, "only show what would be erased")

@@ -82,9 +82,6 @@ func (v *visit) predicateRows(counts *v1.VerdictsResponse) []predicateRow {
 
 // disputesOn is the address of the open disputes on a predicate, or on all if it is empty.
 func (v *visit) disputesOn(predicate string) string {
-	if v.Scoped() {
-		return address(tablePath, "show", predicate, "verdict", anyOpenVerdict)
-	}
 	return address("/console/work", "predicate", predicate)
 }
 

@@ -87,7 +87,7 @@ func (v *visit) description(predicate string) *assertion.Predicate {
 // predicate is what is known of a predicate; nothing if the visitor may not ask.
 func (v *visit) predicate(name string) v1.Predicate {
 	predicate, known := v.predicates[name]
-	if !known && !v.Scoped() {
+	if !known {
 		if p, err := v.api.Predicate(v.ctx, name, v.consistency()); err == nil {
 			predicate = *p
 		}
@@ -111,9 +111,6 @@ func (v *visit) Agent(id assertion.AgentID) *agent {
 }
 
 func (v *visit) nameAgents() {
-	if v.Scoped() {
-		return
-	}
 	names, _ := v.api.AgentNames(v.ctx, slices.Collect(maps.Keys(v.agents)), v.consistency())
 	for id, name := range names {
 		v.agents[id].Name = name
@@ -139,7 +136,7 @@ func (v *visit) sourceTitle(claim *v1.Assertion) string {
 	return v1.SourceName(claim.SourceHash, claim.SourceMetadata, func() string {
 		registered, known := v.sources[claim.SourceHash]
 		if !known {
-			// Unlike the source's own route, this one omits its text and serves restricted keys.
+			// Unlike the source's own route, this one omits its text.
 			if detail, err := v.api.Get(v.ctx, claim.Hash, v.consistency()); err == nil && detail.Source != nil {
 				registered = cmp.Or(detail.Source.Title, detail.Source.URI)
 			}

@@ -20,14 +20,12 @@ func agentPage(v *visit) (*page, error) {
 	}
 	id := assertion.AgentID(hash)
 	query := withWithdrawn(v.list(hitsPerPage))
-	query.Agent, query.Subject = &id, v.scope()
+	query.Agent = &id
 	claims, err := v.api.Query(v.ctx, query)
 	if err != nil {
 		return nil, err
 	}
 	view := &agentView{Agent: v.Agent(id), Claims: v.claimRows(claims.Assertions), Next: v.next(claims.NextCursor)}
-	if !v.Scoped() { // trust is earned on all subjects
-		view.Trust, err = v.api.Trust(v.ctx, id, client.Query{Consistency: v.consistency()})
-	}
+	view.Trust, err = v.api.Trust(v.ctx, id, client.Query{Consistency: v.consistency()})
 	return &page{Template: "agent", Title: "Agent " + id.Short(), Data: view}, err
 }

@@ -19,7 +19,6 @@ func entityPage(v *visit) (*page, error) {
 		return nil, badRequest("The address names no entity.")
 	}
 	query := v.list(rowsPerPage)
-	query.NoAliases = v.Scoped()
 	entity, err := v.api.Describe(v.ctx, name, query)
 	if err != nil {
 		return nil, err

@@ -60,7 +60,7 @@ func frontPage(v *visit) (*page, error) {
 			view.Disputed = append(view.Disputed, a)
 		}
 	}
-	if !v.Scoped() && !v.Leaderless { // an import spans all subjects
+	if !v.Leaderless {
 		imports, err := v.api.Imports(v.ctx, nil, "", frontImports)
 		if err != nil {
 			return nil, err

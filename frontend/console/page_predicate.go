@@ -28,11 +28,9 @@ func predicatePage(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	view := predicateView{Predicate: &v1.Predicate{Name: name}, Behind: v.behind("Its answers", counts.Freshness), Unlisted: counts.NextCursor != ""}
-	if !v.Scoped() {
-		if view.Predicate, err = v.api.Predicate(v.ctx, name, v.consistency()); err != nil {
-			return nil, err
-		}
+	view := predicateView{Behind: v.behind("Its answers", counts.Freshness), Unlisted: counts.NextCursor != ""}
+	if view.Predicate, err = v.api.Predicate(v.ctx, name, v.consistency()); err != nil {
+		return nil, err
 	}
 	view.Form = editable(view.Predicate)
 	for _, row := range v.predicateRows(counts) {

@@ -43,15 +43,12 @@ func sourcePage(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	impact := &v1.ImpactResponse{Source: v1.Source{Hash: hash}}
-	if !v.Scoped() { // the impact covers all subjects
-		query := client.Query{Limit: impactQuestions, Consistency: v.consistency()}
-		if impact, err = v.api.Impact(v.ctx, hash, query); err != nil {
-			return nil, err
-		}
+	impact, err := v.api.Impact(v.ctx, hash, client.Query{Limit: impactQuestions, Consistency: v.consistency()})
+	if err != nil {
+		return nil, err
 	}
 	query := withWithdrawn(v.list(hitsPerPage))
-	query.Source, query.Subject = &hash, v.scope()
+	query.Source = &hash
 	claims, err := v.api.Query(v.ctx, query)
 	if err != nil {
 		return nil, err
@@ -89,7 +86,7 @@ func (view *sourceView) addRecord(v *visit, hash assertion.Hash) error {
 	if view.Behind = v.behind("Its figures", report.Freshness); len(report.Sources) > 0 {
 		view.Summary = &report.Sources[0]
 	}
-	if !v.Scoped() && !v.Leaderless { // an import spans all subjects
+	if !v.Leaderless {
 		view.Disputes = address("/console/work", "source", hash.String())
 		view.Editions, err = v.editions(hash)
 	}

@@ -79,7 +79,7 @@ func workPage(v *visit) (*page, error) {
 		name = ""
 	}
 	kinds := slices.DeleteFunc(slices.Clone(workKinds), func(k workKind) bool {
-		return k.Name == "quarantine" && !v.Reviewer() || v.Scoped() && (k.Name == "new" || k.Name == "names")
+		return k.Name == "quarantine" && !v.Reviewer()
 	})
 	i := slices.IndexFunc(kinds, func(k workKind) bool { return k.Name == name })
 	if i < 0 {

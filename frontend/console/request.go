@@ -117,7 +117,7 @@ func (v *visit) list(limit int) client.Query {
 // about is the query for up to limit values or claims of a question.
 func (v *visit) about(q question, limit int) client.Query {
 	return client.Query{
-		Subject: q.Subject, Predicate: q.Predicate, Limit: limit, NoAliases: v.Scoped(), Consistency: v.consistency(),
+		Subject: q.Subject, Predicate: q.Predicate, Limit: limit, Consistency: v.consistency(),
 	}
 }
 

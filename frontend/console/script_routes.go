@@ -51,7 +51,7 @@ const livePoll = 10
 // watch is the address of the new claims on a question, after a log index.
 func (q question) watch(index uint64) string {
 	return address(scriptAPI+"/v1/watch", "subject", q.Subject, "predicate", q.Predicate,
-		"after", strconv.FormatUint(index, 10), "aliases", "false") // a restricted key must say so
+		"after", strconv.FormatUint(index, 10))
 }
 
 func statePage(*visit) (*page, error) { return &page{Template: "state", Title: "State a claim"}, nil }

@@ -60,8 +60,6 @@ func openRecord(ctx context.Context, plan *Plan, keys *client.Keyring, node *cli
 	switch {
 	case refusal != nil && refusal.Status == http.StatusNotFound:
 		return nil, fmt.Errorf("%w, because the node is older than version 0.3", errNotRecorded)
-	case refusal != nil && refusal.Code == v1.CodeOutOfScope:
-		return nil, fmt.Errorf("%w, because the API key is restricted to some subjects", errNotRecorded)
 	case err != nil:
 		return nil, err
 	case !state.Recorded:

@@ -128,8 +128,8 @@ func (c *call) forEachAgent(ctx context.Context, run func(*call, context.Context
 	return strings.Join(parts, "\n"), nil
 }
 
-// introduce stores the agent's configured name if it does not have it yet. An API key that is
-// restricted to other subjects cannot do that, and its agent stays without a name.
+// introduce stores the agent's configured name if it does not have it yet. A node of version
+// 0.2 does not let a restricted API key do that, and its agent stays without a name.
 func (c *call) introduce(ctx context.Context) {
 	if c.Name == "" {
 		return

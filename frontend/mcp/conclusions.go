@@ -5,12 +5,8 @@ import (
 	"errors"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
-
-// maxTraced bounds the claims of a source that are traced one by one.
-const maxTraced = 50
 
 // addConclusionsOf adds what was derived from the claims of a source.
 func (c *call) addConclusionsOf(ctx context.Context, p *page, s client.Search) error {
@@ -18,36 +14,12 @@ func (c *call) addConclusionsOf(ctx context.Context, p *page, s client.Search) e
 	switch {
 	case errors.Is(err, client.Code(v1.CodeNotFound)):
 	case outOfScope(err):
-		return c.traceConclusionsOf(ctx, p, s)
+		p.add("This node is too old to list conclusions within a scope: trace single claims to see theirs")
 	case err != nil:
 		return err
 	default:
 		c.addConclusions(ctx, p, got.Conclusions, got.ConclusionsTruncated)
 	}
-	return nil
-}
-
-// traceConclusionsOf is addConclusionsOf within a scope, where the impact of a whole source cannot be read.
-func (c *call) traceConclusionsOf(ctx context.Context, p *page, s client.Search) error {
-	premises, err := c.Client.Query(ctx, client.Query{Subject: s.Subject, Source: s.Source, IncludeSuperseded: true, Limit: maxTraced})
-	if err != nil {
-		return err
-	}
-	var conclusions []v1.Conclusion
-	seen, truncated := map[assertion.Hash]bool{}, premises.NextCursor != ""
-	for i := 0; i < len(premises.Assertions) && len(conclusions) < maxPageSize; i++ {
-		got, err := c.Client.Trace(ctx, premises.Assertions[i].Hash, 0, client.Query{})
-		if err != nil {
-			return err
-		}
-		for _, one := range got.Conclusions {
-			if !seen[one.Assertion.Hash] {
-				conclusions, seen[one.Assertion.Hash] = append(conclusions, one), true
-			}
-		}
-		truncated = truncated || got.ConclusionsTruncated || len(conclusions) >= maxPageSize
-	}
-	c.addConclusions(ctx, p, conclusions, truncated)
 	return nil
 }
 

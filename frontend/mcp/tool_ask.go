@@ -141,7 +141,7 @@ func (c *call) answer(ctx context.Context, q client.Query) (*v1.AnswerResponse, 
 	return got, err
 }
 
-// withinScope repeats a read without aliases if the API key may not follow them.
+// withinScope repeats a read without aliases where a node of version 0.2 does not let the API key follow them.
 func withinScope[T any](ctx context.Context, q client.Query, read func(context.Context, client.Query) (T, error)) (T, error) {
 	got, err := read(ctx, q)
 	if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Code == v1.CodeOutOfScope && refusal.Field == "aliases" {

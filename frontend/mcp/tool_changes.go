@@ -35,7 +35,7 @@ func (c *call) changes(ctx context.Context) (string, error) {
 		return c.Client.Changes(ctx, q, *since)
 	})
 	if outOfScope(err) && q.Subject == "" {
-		// A diff must be told the key's scope, which the agent may not know. Search knows it.
+		// In version 0.2 a diff must be told the key's scope, which the agent may not know. Search knows it.
 		text, err := c.listHits(ctx, client.Search{Predicate: q.Predicate, Agent: q.Agent, Since: since, Limit: q.Limit, Cursor: q.Cursor})
 		return "Note: new claims only; give subject for all changes\n" + text, err
 	}

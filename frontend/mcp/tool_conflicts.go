@@ -31,7 +31,7 @@ func (c *call) conflicts(ctx context.Context) (string, error) {
 		q.Sort = ""
 		got, err = c.Client.Conflicts(ctx, q)
 	}
-	if outOfScope(err) { // the list covers all subjects; search has the same questions within a key's scope
+	if outOfScope(err) { // in version 0.2 the list covers all subjects; search has the same questions within a key's scope
 		return c.listHits(ctx, client.Search{
 			Subject: q.Subject, Predicate: q.Predicate, Source: q.Source, Status: []string{"Contested", "Agreed"}, Limit: q.Limit, Cursor: q.Cursor,
 		})

@@ -17,7 +17,8 @@ var ErrOutOfScope = errors.New("outside of what the API key may do")
 // CheckEntry refuses an entry that the holder of a key may not store: a bound
 // key's must be signed by its agent (the description of a source needs no
 // signature), a restricted key's must name only its subjects, and claims on
-// them. subjectOf returns the subject of a claim, "" if there is none. A refusal wraps ErrOutOfScope.
+// them. It may also name the agent that signs. Descriptions of sources and steps of imports pass: the
+// caller keeps those within the scope. subjectOf returns the subject of a claim, "" if there is none. A refusal wraps ErrOutOfScope.
 func CheckEntry(k *assertion.APIKey, e assertion.Entry, subjectOf func(assertion.Hash) (string, error)) error {
 	if k.AgentID != nil && e.Kind() != assertion.KindSource && !slices.Contains(assertion.Signers(e), *k.AgentID) {
 		return fmt.Errorf("%w: the key %s is bound to the agent %s, which did not sign", ErrOutOfScope, k.ID, k.AgentID)
@@ -33,8 +34,16 @@ func CheckEntry(k *assertion.APIKey, e assertion.Entry, subjectOf func(assertion
 		return CheckSubject(k, subject)
 	}
 	switch e := e.(type) {
+	case *assertion.Source, *assertion.ImportStep:
+		return nil
 	case *assertion.Assertion:
-		return CheckSubject(k, e.Subject)
+		if _, named := e.NamesItsSigner(); named && e.ParentHash == nil {
+			return nil
+		}
+		if err := CheckSubject(k, e.Subject); err != nil || e.ParentHash == nil {
+			return err
+		}
+		return checkClaim(*e.ParentHash)
 	case *assertion.Vote:
 		return checkClaim(e.AssertionHash)
 	case *assertion.Supersession:

@@ -11,15 +11,24 @@ import (
 // examineEntry adds a redaction for an entry other than a claim, if it needs one.
 func (p *Planner) examineEntry(view View, e *assertion.Event) (err error) {
 	r := assertion.Redaction{Position: e.Commit.Position}
-	if !p.erasesEntirely(e.Entry) {
-		if r.Fields, err = p.fieldsOf(view, e.Entry); err != nil || r.Fields == 0 {
+	whole, owned, err := p.ofPrefixes(view, e)
+	if err != nil {
+		return err
+	}
+	if !whole && !p.erasesEntirely(e.Entry) {
+		if r.Fields, err = p.fieldsOf(view, e.Entry); err != nil || r.Fields|owned == 0 {
 			return err
 		}
+		r.Fields |= owned
 	}
 	if r.Hash, err = assertion.EntryHash(e.Entry); err != nil {
 		return err
 	}
-	p.plan.Redactions = append(p.plan.Redactions, r)
+	if whole || owned != 0 {
+		p.plan.First = append(p.plan.First, r)
+	} else {
+		p.plan.Redactions = append(p.plan.Redactions, r)
+	}
 	p.Summary.Entries[e.Kind.String()]++
 	return nil
 }
@@ -59,7 +68,7 @@ func (p *Planner) fieldsOf(view View, entry assertion.Entry) (fields uint64, err
 		}
 	case *assertion.Act:
 		for field, subject := range map[uint64]string{assertion.FieldActSubject: e.Subject, assertion.FieldActCanonical: e.Canonical} {
-			if subject != "" && subject != assertion.ErasedText && p.names.cover(subject) {
+			if subject != "" && subject != assertion.ErasedText && (p.names.cover(subject) || p.covers(subject) && e.Topic != assertion.ActAPIKey) {
 				fields |= field
 			}
 		}

@@ -11,13 +11,19 @@ type Plan struct {
 	Names, Words []assertion.NameHash
 	Claims       []assertion.Hash
 	Redactions   []assertion.Redaction
+	// First are redactions that go before the claims, because a second try finds them only by those.
+	First []assertion.Redaction
 }
 
 // Parts splits the plan into log entries, numbered from first. Claims go before
 // redactions: once an alias is gone, a second try would not find the claims behind it.
 func (p *Plan) Parts(id, reason string, first uint32) (parts []*assertion.Erasure) {
-	for rest := *p; len(rest.Names)+len(rest.Words)+len(rest.Claims)+len(rest.Redactions) > 0; {
+	for rest := *p; len(rest.Names)+len(rest.Words)+len(rest.Claims)+len(rest.Redactions)+len(rest.First) > 0; {
 		part := &assertion.Erasure{ID: id, Part: first + uint32(len(parts)), Reason: reason}
+		if part.Redactions = take(&rest.First); len(part.Redactions) > 0 {
+			parts = append(parts, part)
+			continue
+		}
 		part.Names, part.Words, part.Claims = take(&rest.Names), take(&rest.Words), take(&rest.Claims)
 		if len(rest.Claims) == 0 {
 			part.Redactions = take(&rest.Redactions)

@@ -8,15 +8,15 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // View is the newest state of the index; package index documents the methods.
 type View interface {
+	scope.View
 	Applied() cluster.Applied
-	Get(h assertion.Hash) (*assertion.Claim, error)
 	Transitions(claim assertion.Hash) ([]*assertion.Claim, error)
-	Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) bool) (complete bool, err error)
 	Subjects(begin, cursor string, limit int) (subjects []string, next string, err error)
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
 	Records(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
@@ -32,6 +32,8 @@ type Request struct {
 	// Sources lose their URI, title and text.
 	Sources  []assertion.Hash
 	Subjects []string
+	// Prefixes lose what belongs to them, and nothing that merely mentions them.
+	Prefixes []string
 }
 
 // Planner finds what a request erases, in one view after another.
@@ -41,6 +43,8 @@ type Planner struct {
 
 	request Request
 	names   *names
+	// scopes are those of the requested prefixes in the current view.
+	scopes  []*scope.Scope
 	plan    Plan
 	scanned assertion.Position
 	again   bool                    // after the first pass
@@ -107,6 +111,10 @@ func (p *Planner) Mentions(text string) bool { return p.names.anywhere.Mentions(
 // Next plans what a view has beyond the views of earlier calls. A requested claim that
 // never existed is a cluster.ErrNotFound.
 func (p *Planner) Next(ctx context.Context, view View) (*Plan, error) {
+	p.scopes = p.scopes[:0]
+	for _, prefix := range p.request.Prefixes {
+		p.scopes = append(p.scopes, scope.New(ctx, view, prefix, new(scope.Memory)))
+	}
 	for _, h := range p.request.Claims {
 		if err := p.takeRequested(view, h); err != nil {
 			return nil, err
@@ -135,9 +143,9 @@ func (p *Planner) Next(ctx context.Context, view View) (*Plan, error) {
 	return &plan, nil
 }
 
-// read returns the next records. Without names, old claims need not be read.
+// read returns the next records. Without names and prefixes, old claims need not be read.
 func (p *Planner) read(view View) (events []assertion.Event, more bool, err error) {
-	if len(p.names.hashes) > 0 || p.again {
+	if len(p.names.hashes)+len(p.scopes) > 0 || p.again {
 		return view.Records(p.scanned, page)
 	}
 	return view.Feed(p.scanned, page, assertion.KindSupersession, assertion.KindLabel, assertion.KindSettlement, assertion.KindSource, assertion.KindImportStep)
@@ -162,7 +170,7 @@ func (p *Planner) examine(view View, e *assertion.Event) error {
 // takesSubject reports whether everything about a subject goes, and notes one that stays
 // although it contains a name.
 func (p *Planner) takesSubject(subject string) bool {
-	if p.names.cover(subject) {
+	if p.covers(subject) {
 		list(&p.Summary.Subjects, subject)
 		return true
 	}
@@ -230,7 +238,7 @@ func (p *Planner) takeFamily(view View, c *assertion.Claim) error {
 	p.claims[c.Hash] = true
 	p.plan.Claims = append(p.plan.Claims, c.Hash)
 	p.Summary.Claims++
-	if !p.names.cover(c.Subject) {
+	if !p.covers(c.Subject) {
 		list(&p.Summary.Affected, c.Subject)
 		if !p.values[statement{c.Subject, c.Predicate, c.Object}] {
 			p.Summary.Mentions++

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"io"
 	"net/http"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -62,7 +61,8 @@ func ask(t *testing.T, n *Node, method, target, secret string) (status int, body
 }
 
 // Over real HTTP, through the leader and a follower: every route that a node
-// documents × every kind of key gets what the fixed table says.
+// documents × every kind of key gets what the fixed table says. Then one team calls
+// every route, MCP tool and console page, and finds nothing of another.
 func TestEveryRouteByEveryKindOfKey(t *testing.T) {
 	t.Parallel()
 	c := Start(t, Options{Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret,
@@ -105,11 +105,8 @@ func TestEveryRouteByEveryKindOfKey(t *testing.T) {
 		method, path := route[0], route[1]
 		demand := table[method+" "+path]
 		target := strings.NewReplacer("{hash}", strings.Repeat("0", 64), "{agent}", strings.Repeat("0", 64), "{id}", "none", "{path}", "fda://x").Replace(path)
-		switch path {
-		case "/v1/watch":
+		if path == "/v1/watch" {
 			target += "?lens=none" // would not end
-		case "/v1/query", "/v1/skeptic", "/v1/layered", "/v1/constraints", "/v1/follow", "/v1/diff":
-			target += "?subject=here&aliases=false"
 		}
 		for _, n := range []*Node{leader, follower} {
 			for kind, secret := range secrets {
@@ -120,8 +117,10 @@ func TestEveryRouteByEveryKindOfKey(t *testing.T) {
 						t.Fatalf("%s %s with %s: %d %.100s", method, target, kind, status, body)
 					}
 				}
-				asked++
-				if want := wanted(demand, kind, path, refusals); want == "" && (status == http.StatusUnauthorized || status == http.StatusForbidden) || want != "" && problem.Code != want {
+				if asked++; kind == "wrong scope" && problem.Code == v1.CodeOutOfScope {
+					continue // what a restricted key may do is tried below
+				}
+				if want := wanted(demand, kind, refusals); want == "" && (status == http.StatusUnauthorized || status == http.StatusForbidden) || want != "" && problem.Code != want {
 					t.Errorf("%s %s at %s with %s: %d %s, want %q", method, target, n.Name, kind, status, problem.Code, want)
 				}
 			}
@@ -136,20 +135,19 @@ func TestEveryRouteByEveryKindOfKey(t *testing.T) {
 	// The role that the follower has found counts at the leader: what only an admin
 	// may do goes through.
 	c.newKey(as(t, rootSecret, follower), v1.KeyRequest{Role: assertion.RoleReadOnly})
-}
 
-// openToScopedKeys are the reads that need no subject from a key with a scope: they
-// tell of none, or keep to the scope by themselves.
-var openToScopedKeys = []string{
-	"/v1/lenses", "/v1/assert/prepare", "/v1/admission/status", "/v1/assertions/{hash}", "/v1/trace/{hash}", "/v1/hashes/{prefix}",
-	"/v1/log/checkpoint", "/v1/log/consistency", "/v1/log/inclusion/{hash}",
-	"/v1/texts/prepare", "/v1/texts/extract", "/v1/forget/prepare",
-	"/v1/directory", "/v1/find", "/v1/table", "/v1/source-report", "/v1/verdicts", "/v1/lint", "/v1/search", "/v1/spellings",
+	teams := newTeams(t, c, follower)
+	t.Run("a team's own data", teams.inside)
+	t.Run("a team's sources", teams.sources)
+	t.Run("a team's routes", teams.routes)
+	t.Run("a team's tools", teams.tools)
+	t.Run("a team's pages", teams.pages)
+	t.Run("a team leaves", teams.leaving)
 }
 
 // wanted is the code with which a kind of key is refused, "" if it is let
 // through.
-func wanted(demand auth.Access, kind, path string, refusals map[string]string) string {
+func wanted(demand auth.Access, kind string, refusals map[string]string) string {
 	roles := map[string]assertion.Role{"read-only": assertion.RoleReadOnly, "write": assertion.RoleWrite, "wrong scope": assertion.RoleWrite, "admin": assertion.RoleAdmin,
 		"reviewer": assertion.RoleReviewer, "auditor": assertion.RoleAuditor, "backup": assertion.RoleBackup}
 	role, valid := roles[kind]
@@ -160,8 +158,6 @@ func wanted(demand auth.Access, kind, path string, refusals map[string]string) s
 		return refusals[kind]
 	case !demand.Permits(role):
 		return v1.CodeForbidden
-	case kind == "wrong scope" && demand.Reads() && !slices.Contains(openToScopedKeys, path):
-		return v1.CodeOutOfScope
 	}
 	return ""
 }

@@ -1540,7 +1540,7 @@ export interface paths {
         put?: never;
         /**
          * Describe a source
-         * @description What stands behind a `source_hash`. The newest description counts. With `content` the hash is that of the content. With authentication on: the role write or admin.
+         * @description What stands behind a `source_hash`. The newest description counts, but stored `content` stays. With `content` the hash is that of the content. With authentication on: the role write or admin.
          */
         post: operations["registerSource"];
         delete?: never;
@@ -2999,7 +2999,7 @@ export interface components {
             reason?: string;
             /** @description Sources that lose their URI, title and text. Their claims stay. */
             sources?: components["schemas"]["Hash"][];
-            /** @description Names to erase, with their aliases and whatever mentions them. */
+            /** @description Names to erase, with their aliases and whatever mentions them. One that ends in /*, or is the scope of an API key with a *, is a prefix: all that belongs to it is erased, but neither other names nor mentions. */
             subjects?: string[];
         };
         /** @description What was erased, or would be. Each list has at most 100 names. */
@@ -3195,7 +3195,7 @@ export interface components {
             events: components["schemas"]["Event"][];
             /** @description The log index of the state that answered. */
             index: number;
-            /** @description The page is full and further events may follow at once. A page of large events is full before it reaches the limit. Nodes of version 0.2 never set it, so continue until a page is empty. */
+            /** @description The page is full and further events may follow at once. A page of large events is full before it reaches the limit. Nodes of version 0.2 never set it, so continue until a page is empty. With a scope, an empty page has it if there was no time to pass over all events of other scopes. */
             more?: boolean;
             /** @description The position after which the feed continues: send it as after. It is there at the end of the feed too, for asking again later. */
             next: string;

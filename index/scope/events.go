@@ -1,0 +1,54 @@
+package scope
+
+import "github.com/stemedb/stemedb/assertion"
+
+// Tells reports whether the prefix is told of an event, and takes out of it what belongs to others.
+func (s *Scope) Tells(e *assertion.Event) (told bool, err error) {
+	if s.prefix == "" {
+		return true, nil
+	}
+	if e.Claim != nil {
+		return s.HasSubject(e.Claim.Subject), nil
+	}
+	switch entry := e.Entry.(type) {
+	case *assertion.Cosignature:
+		return s.HasSubject(entry.Assertion.Subject), nil
+	case *assertion.Settlement:
+		return s.HasSubject(entry.Subject), nil
+	case *assertion.Label:
+		return s.HasSubject(entry.Subject), nil
+	case *assertion.Alias:
+		return s.HasAlias(entry), nil
+	case *assertion.Vote:
+		return s.HasClaim(entry.AssertionHash)
+	case *assertion.Supersession:
+		return s.HasClaim(entry.Superseded)
+	case *assertion.Decision:
+		return s.HasClaim(entry.Claim)
+	case *assertion.Epoch:
+		return s.HasEpoch(entry.Hash())
+	case *assertion.ImportStep:
+		return s.HasImport(entry.Import)
+	case *assertion.Predicate:
+		return s.hasAnyPredicate(append([]string{entry.Name}, entry.Aliases...))
+	case *assertion.Source:
+		return s.Owns(description{Entry: entry, Commit: e.Commit, Authority: e.Authority})
+	case *assertion.SourceStatus:
+		if told, err = s.Cites(entry.Source); told && err == nil {
+			e.Entry, err = s.status(entry)
+		}
+		return told, err
+	case *assertion.NodeKey:
+		return true, nil
+	case *assertion.Erasure: // readers must erase their copies, and nobody knows any more whose the claims were
+		return true, nil
+	}
+	return false, nil
+}
+
+func (s *Scope) hasAnyPredicate(names []string) (has bool, err error) {
+	for i := 0; i < len(names) && !has && err == nil; i++ {
+		has, err = s.HasPredicate(names[i])
+	}
+	return has, err
+}

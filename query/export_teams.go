@@ -1,0 +1,71 @@
+package query
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/scope"
+)
+
+// findTeam confines the export of a team's prefix to what a key with that prefix would be shown. A
+// prefix is a team's if an API key is restricted to it or to its beginning, or if it ends in a slash.
+func (x *exporting) findTeam() error {
+	if !x.Filter.SubjectPrefix || x.Filter.Subject == "" {
+		return nil
+	}
+	keys, err := x.view.APIKeys()
+	for _, key := range keys {
+		if key.SubjectPrefix != "" {
+			x.teams = append(x.teams, key.SubjectPrefix)
+		}
+	}
+	if prefix := x.Filter.Subject; x.ofTeam(prefix) && (strings.HasSuffix(prefix, "/") || x.hasKey(prefix)) {
+		x.team = scope.New(context.Background(), x.view, prefix, new(scope.Memory))
+	}
+	return err
+}
+
+// ofTeam reports whether a name lies within the prefix of some team.
+func (x *exporting) ofTeam(name string) bool {
+	return strings.Contains(name, "/") && !strings.Contains(name, "://") || x.hasKey(name)
+}
+
+func (x *exporting) hasKey(name string) bool {
+	return slices.ContainsFunc(x.teams, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+}
+
+// crosses reports whether an alias leads out of the exported team's prefix, or has a name of another team.
+func (x *exporting) crosses(a assertion.Recorded[*assertion.Alias]) bool {
+	if x.team == nil || x.team.HasAlias(a.Entry) {
+		return false
+	}
+	name, other := a.Entry.Name, a.Entry.Canonical
+	return x.ofTeam(name) || x.ofTeam(other)
+}
+
+// source is what the export may say of a source.
+func (x *exporting) source(h assertion.Hash) (assertion.SourceRecord, error) {
+	if x.team == nil {
+		return x.view.Source(h)
+	}
+	return x.team.Source(h)
+}
+
+// keepsStep leaves out the steps of other teams on a shared source. One that may still withdraw the
+// team's claims stays, without the name of its file.
+func (x *exporting) keepsStep(e *assertion.Event, step *assertion.ImportStep) (bool, error) {
+	if x.team == nil {
+		return true, nil
+	}
+	if own, err := x.team.HasImport(step.Import); own || err != nil {
+		return own, err
+	}
+	unnamed := *step
+	unnamed.File, e.Entry = "", &unnamed
+	if e.Authority != "" {
+		return true, nil
+	}
+	return x.team.HasAgent(step.AgentID)
+}

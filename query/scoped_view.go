@@ -1,0 +1,104 @@
+package query
+
+import (
+	"math"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/scope"
+)
+
+// on returns a Reader of a view, within the same scope.
+func (r Reader) on(view View) Reader {
+	r.view, r.whole, r.inside = view, view, nil
+	if r.scope == "" {
+		r.inside = scope.Everything
+		return r
+	}
+	r.inside = scope.New(r.ctx, view, r.scope, &r.engine.scopes)
+	r.view = scopedView{view, r.inside}
+	return r
+}
+
+// unscoped returns a Reader of all subjects, for what the Engine keeps for everybody.
+func (r Reader) unscoped() Reader {
+	r.scope = ""
+	return r.on(r.whole)
+}
+
+// scopedView is a View that lists only the aliases, sources and imports of a scope, and has only the
+// scope's texts about sources. Each read keeps to the scope's claims and events by itself.
+type scopedView struct {
+	View
+	inside *scope.Scope
+}
+
+// Aliases follows only the aliases within the scope.
+func (v scopedView) Aliases(name string) (names []string, joins []assertion.Recorded[*assertion.Alias], _ error) {
+	all, stored, err := v.View.Aliases(name)
+	if err != nil || len(stored) == 0 {
+		return all, nil, err
+	}
+	links, reached := aliasLinks{}, map[string]bool{}
+	stored = v.within(stored)
+	for _, a := range stored {
+		links.add(a.Entry)
+	}
+	links.reach(name, reached)
+	return slices.DeleteFunc(all, func(other string) bool { return other != name && !reached[other] }),
+		slices.DeleteFunc(stored, func(a assertion.Recorded[*assertion.Alias]) bool { return !reached[a.Entry.Name] }), nil
+}
+
+func (v scopedView) AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error) {
+	all, err := v.View.AliasPage(after, math.MaxInt)
+	return firstN(v.within(all), limit), err
+}
+
+func (v scopedView) within(aliases []assertion.Recorded[*assertion.Alias]) []assertion.Recorded[*assertion.Alias] {
+	return slices.DeleteFunc(aliases, func(a assertion.Recorded[*assertion.Alias]) bool { return !v.inside.HasAlias(a.Entry) })
+}
+
+func (v scopedView) Source(h assertion.Hash) (assertion.SourceRecord, error) {
+	return v.inside.Source(h)
+}
+
+func (v scopedView) Sources(after *assertion.Hash, limit int) ([]assertion.Hash, error) {
+	all, err := v.View.Sources(after, math.MaxInt)
+	if err != nil {
+		return nil, err
+	}
+	return keep(all, limit, func(h assertion.Hash) (bool, error) {
+		if has, err := v.inside.HasSource(h); !has || err != nil {
+			return false, err
+		}
+		record, err := v.inside.Source(h)
+		return record.Source != nil, err
+	})
+}
+
+// Edition leaves out the name of the file, which is not signed and may be that of another scope's import.
+func (v scopedView) Edition(source assertion.Hash, until uint64) (*recordedStep, error) {
+	edition, err := v.View.Edition(source, until)
+	if edition == nil {
+		return nil, err
+	}
+	step := *edition.Entry
+	step.File = ""
+	return &recordedStep{Entry: &step, Commit: edition.Commit, Authority: edition.Authority}, err
+}
+
+func (v scopedView) Imports(source *assertion.Hash, before *assertion.Position, visit func(assertion.Hash, assertion.Position) (bool, error)) error {
+	return v.View.Imports(source, before, func(id assertion.Hash, at assertion.Position) (bool, error) {
+		if has, err := v.inside.HasImport(id); !has || err != nil {
+			return true, err
+		}
+		return visit(id, at)
+	})
+}
+
+func (v scopedView) ImportSteps(id assertion.Hash, source *assertion.Hash, after assertion.Position, visit func(recordedStep) bool) error {
+	if has, err := v.inside.HasImport(id); !has || err != nil {
+		return err
+	}
+	return v.View.ImportSteps(id, source, after, visit)
+}
