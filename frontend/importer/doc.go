@@ -2,7 +2,7 @@
 // to a cluster. It also imports exports, whose records are signed already (Signed).
 //
 // NewPlan reads the whole table by a Mapping and reports what it understood. Run
-// then signs and sends the plan's claims; Plan.Each hands them to another signer.
+// then signs and sends the plan's claims. Remote does the same for keys that are kept in a browser.
 // Package table does the reading of files. A mapping can compute further columns
 // (Field) and skip rows (Condition); refusals keep the file's own cells.
 //

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"slices"
 	"time"
@@ -23,6 +22,8 @@ type Snapshot struct {
 	// TakeOver replaces the claims of the signing key that made the source's earlier imports. It needs
 	// an administrator.
 	TakeOver bool
+	// MaxHeld, if set, bounds the stored claims that are read for the comparison.
+	MaxHeld int
 	// Stands, if set, hears the hash under which each claim of the file counts, which for an unchanged
 	// one is that of the stored claim.
 	Stands func(u Unsigned, hash assertion.Hash)
@@ -30,6 +31,9 @@ type Snapshot struct {
 
 // ErrNoEdition means that an edition was not begun, because it needs the user's consent or another key.
 var ErrNoEdition = errors.New("nothing was stored")
+
+// ErrRemovals comes with ErrNoEdition if the edition lacks AllowRemovals.
+var ErrRemovals = errors.New("which is more than half")
 
 // ChangeKind says how an edition differs from the previous one on a question.
 type ChangeKind string
@@ -113,31 +117,32 @@ type edition struct {
 	undoneUntil uint64
 	// incomplete says that the cluster has refused a claim that the edition needs.
 	incomplete bool
+	// read counts the stored claims that were read.
+	read int
 }
 
 // Compare is the dry run of an edition: it reports what Run would change, and fails where Run
 // would not begin. o.Snapshot must be set.
 func Compare(ctx context.Context, plan *Plan, keys *client.Keyring, o Options) (*EditionReport, error) {
-	r := &run{options: o}
-	if err := r.prepare(ctx, plan, keys); err != nil {
+	r := &run{options: o, keys: newFolder(keys)}
+	return r.compare(ctx, plan)
+}
+
+func (r *run) compare(ctx context.Context, plan *Plan) (*EditionReport, error) {
+	if err := r.prepare(ctx, plan); err != nil {
 		return nil, err
 	}
 	defer func() { plan.edition = nil }() // which holds all claims in memory
-	return new(r.edition.report), checkQuota(ctx, o.Node, o.IgnoreQuota, r.warn, func(d *demand) error {
-		if o.Budget != nil {
-			d = o.Budget.demand
-		}
-		return d.addRows(ctx, plan, 0, newSigners(keys).existing())
-	})
+	return new(r.edition.report), r.checkQuota(ctx, plan, r.options.Node, 0)
 }
 
 // prepare opens the record of the import and, for an edition, compares the file with the cluster.
-func (r *run) prepare(ctx context.Context, plan *Plan, keys *client.Keyring) (err error) {
+func (r *run) prepare(ctx context.Context, plan *Plan) (err error) {
 	o := &r.options
 	if plan.edition = nil; o.Node == nil {
 		return nil
 	}
-	r.record, err = openRecord(ctx, plan, keys, o.Node, o.Snapshot != nil)
+	r.record, err = openRecord(ctx, plan, r.keys, o.Node, o.Snapshot != nil)
 	switch unrecorded := errors.Is(err, errNotRecorded); {
 	case unrecorded && o.Snapshot != nil:
 		return fmt.Errorf("%w: %w, and an edition needs that", ErrNoEdition, err)
@@ -155,10 +160,10 @@ func (r *run) prepare(ctx context.Context, plan *Plan, keys *client.Keyring) (er
 	e := &edition{Snapshot: *o.Snapshot, plan: plan, record: r.record, warn: r.warn, sources: map[assertion.Hash]*sourceEdition{},
 		blank: map[string]bool{}, refused: refusedParts{adopt: o.Adopt, questions: map[assertion.Question]bool{}},
 		many: map[string]bool{}, wanted: map[int]bool{}, report: EditionReport{First: true, Changes: []Change{}}}
-	if err := e.readFile(ctx, r.adoptSpellings); err != nil {
+	if err := e.readFile(ctx, r); err != nil {
 		return err
 	}
-	if err := e.compare(ctx, keys); err != nil {
+	if err := e.compare(ctx); err != nil {
 		return err
 	}
 	r.edition, plan.edition = e, e
@@ -185,43 +190,26 @@ func (s *sourceEdition) cell(key cellKey) *cell {
 }
 
 // readFile sorts the claims of the file into cells, under the names that they will be stored with.
-func (e *edition) readFile(ctx context.Context, adopt func(context.Context, *batch) error) error {
-	b := newBatch()
-	flush := func() error {
-		if err := adopt(ctx, b); err != nil {
-			return err
-		}
-		for _, row := range b.rows {
-			for _, u := range row.Claims {
-				c := e.source(u.Source).cell(keyOf(u.Claim))
-				c.stated = append(c.stated, statedClaim{u, contentOf(u.Claim)})
-			}
-		}
-		b = newBatch()
-		return nil
-	}
-	err := e.plan.Each(ctx, func(row MappedRow) error {
-		if e.refused.add(e.plan, &row); row.Nulls > 0 {
+func (e *edition) readFile(ctx context.Context, r *run) error {
+	err := r.eachAdopted(ctx, e.plan, func(row *MappedRow) {
+		if e.refused.add(e.plan, row); row.Nulls > 0 {
 			e.blank[table.CleanName(row.Cell(e.plan.subject.index).Text)] = true
 		}
-		if b.add(row); b.claims >= v1.MaxBatchClaims || len(b.rows) >= maxBatchRows || b.rowBytes >= maxBatchRowBytes {
-			return flush()
+		for _, u := range row.Claims {
+			c := e.source(u.Source).cell(keyOf(u.Claim))
+			c.stated = append(c.stated, statedClaim{u, contentOf(u.Claim)})
 		}
-		return nil
 	})
-	if err == nil {
-		err = flush()
-	}
 	if m := &e.plan.mapper.mapping; len(e.sources) == 0 && m.SourceColumn == "" {
 		e.source(table.CleanName(m.Source))
 	}
 	return err
 }
 
-func (e *edition) compare(ctx context.Context, keys *client.Keyring) error {
+func (e *edition) compare(ctx context.Context) error {
 	sources := e.byName()
 	for _, s := range sources {
-		if err := e.readImports(ctx, s, keys); err != nil {
+		if err := e.readImports(ctx, s); err != nil {
 			return err
 		}
 		if s.latest != nil && s.latest.LogIndex > e.record.Start && s.latest.Import != e.record.ID {
@@ -273,14 +261,12 @@ func (e *edition) chooseDate(newest uint64) (given uint64) {
 }
 
 // readImports finds the latest edition of a source, and checks that the keyring has its signer's key.
-func (e *edition) readImports(ctx context.Context, s *sourceEdition, keys *client.Keyring) error {
-	if key, err := client.LoadKey(keys.Path(s.name)); err == nil {
-		s.agent = new(assertion.AgentOf(key))
-	} else if !errors.Is(err, fs.ErrNotExist) {
+func (e *edition) readImports(ctx context.Context, s *sourceEdition) (err error) {
+	if s.agent, err = e.record.keys.agentFor(s.name); err != nil {
 		return err
 	}
 	var owner *assertion.AgentID
-	err := eachImport(ctx, e.record.node, &s.hash, func(made *v1.Import) bool {
+	err = eachImport(ctx, e.record.node, &s.hash, func(made *v1.Import) bool {
 		of := &made.Sources[0]
 		ours := s.agent != nil && of.AgentID == *s.agent
 		switch {
@@ -343,6 +329,9 @@ func (e *edition) readHeld(ctx context.Context, s *sourceEdition) (newest uint64
 		if err != nil {
 			return 0, fmt.Errorf("read the claims of the source %s: %w", table.Quote(s.name), err)
 		}
+		if e.read++; e.MaxHeld > 0 && e.read > e.MaxHeld {
+			return 0, fmt.Errorf("%w: the sources have more than %d claims, which are too many to compare here; use stemectl import", ErrNoEdition, e.MaxHeld)
+		}
 		claim := a.Signed()
 		ours := s.agent != nil && claim.HasSigner(*s.agent)
 		if !ours && (len(s.others) == 0 || s.others[0] != nil && !claim.HasSigner(*s.others[0])) {
@@ -400,8 +389,8 @@ func (e *edition) compareCells(ctx context.Context, s *sourceEdition) error {
 		}
 	}
 	if removed := int(s.counts[Removed]); looksIncomplete(before, removed, emptied) && !e.AllowRemovals {
-		return fmt.Errorf("%w: the file lacks %d of the %s that the source %s has stated, which is more than half; check that it is complete, and add --allow-removals if it is",
-			ErrNoEdition, removed, table.Count(before, "value"), table.Quote(s.name))
+		return fmt.Errorf("%w: the file lacks %d of the %s that the source %s has stated, %w; check that it is complete, and add --allow-removals if it is",
+			ErrNoEdition, removed, table.Count(before, "value"), table.Quote(s.name), ErrRemovals)
 	}
 	return nil
 }

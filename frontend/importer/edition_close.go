@@ -28,21 +28,21 @@ func (e *edition) stored(u *Unsigned, result *v1.BatchResult) {
 var errIncomplete = errors.New("the cluster refused some claims, so the edition is not complete and withdraws nothing")
 
 // close makes the editions, which withdraws what is gone. It reports whether there were any.
-func (e *edition) close(ctx context.Context, keys *client.Keyring) (made bool, err error) {
+func (e *edition) close(ctx context.Context) (made bool, err error) {
 	if e.incomplete {
 		return false, errIncomplete
 	}
 	due := slices.DeleteFunc(e.byName(), func(s *sourceEdition) bool { return !s.due })
 	var gone, editions []assertion.ImportStep
 	for i, s := range due {
-		key, err := keys.Key(s.name)
+		signers, err := e.record.keys.signersFor(ctx, []string{s.name})
 		if err != nil {
 			return false, err
 		}
 		slices.SortFunc(s.withdraw, func(a, b assertion.Hash) int { return slices.Compare(a[:], b[:]) })
 		var named []assertion.Hash
 		for some := range slices.Chunk(slices.Compact(s.withdraw), assertion.MaxStepClaims) {
-			step := e.record.sign(assertion.ImportStep{Source: s.hash, Action: assertion.ImportGone, Hashes: some}, key)
+			step := e.record.sign(assertion.ImportStep{Source: s.hash, Action: assertion.ImportGone, Hashes: some}, signers[s.name])
 			gone, named = append(gone, step), append(named, step.Hash())
 		}
 		// One record withdraws only so much, so a very large change takes several.
@@ -51,7 +51,7 @@ func (e *edition) close(ctx context.Context, keys *client.Keyring) (made bool, e
 			editions = append(editions, e.record.sign(assertion.ImportStep{
 				Source: s.hash, Action: assertion.ImportEdition, Hashes: named[:n], Timestamp: e.record.Date, KeepsDates: e.keepsDates(),
 				Added: s.counts[Added], Changed: s.counts[Changed], Removed: s.counts[Removed], Last: i == len(due)-1 && n == len(named),
-			}, key))
+			}, signers[s.name]))
 			named = named[n:]
 		}
 	}
@@ -60,7 +60,7 @@ func (e *edition) close(ctx context.Context, keys *client.Keyring) (made bool, e
 	}
 	last := len(editions) - 1
 	for _, steps := range [][]assertion.ImportStep{gone, editions[:last], editions[last:]} {
-		if err := sendSteps(ctx, e.record.node, steps, e.TakeOver); err != nil {
+		if err := sendSteps(ctx, e.record.keys, e.record.node, steps, e.TakeOver); err != nil {
 			return false, err
 		}
 	}
@@ -113,4 +113,6 @@ func changedAnswers(ctx context.Context, node *client.Client, since uint64) (*Ch
 }
 
 // comparesAnswers reports whether the changed answers are listed, which a first edition does not need.
-func (e *edition) comparesAnswers() bool { return e.report.Editions > 0 && !e.report.First }
+func (r *run) comparesAnswers() bool {
+	return r.edition != nil && r.edition.report.Editions > 0 && !r.edition.report.First && !r.deferred
+}

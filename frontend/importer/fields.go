@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -59,6 +60,8 @@ type compiledField struct {
 	Field
 	name  string
 	rules []rule
+	// maxBytes bounds its cells.
+	maxBytes int
 	// isValue says that the field gives values of claims, and marks are those that its column drops.
 	isValue bool
 	marks   []string
@@ -87,7 +90,7 @@ func compileRecipe(m *Mapping) (r recipe, _ error) {
 
 // add compiles a field after the fields that it uses. users are those that wait for it.
 func (r *recipe) add(m *Mapping, name string, users []string) error {
-	f := compiledField{Field: m.Fields[name], name: name}
+	f := compiledField{Field: m.Fields[name], name: name, maxBytes: cmp.Or(m.MaxFieldBytes, table.MaxRowBytes)}
 	switch {
 	case r.position(name) >= 0:
 		return nil
@@ -169,19 +172,25 @@ func (f *compiledField) compute(inputs []table.Cell, missing []string) (cell tab
 	if len(f.rules) == 0 && f.Lookup == nil {
 		return cell, false
 	}
-	items := cell.Items("")
+	items, room := cell.Items(""), f.maxBytes
 	for i, item := range items {
 		if item.Problem != "" || !hasValue(item) {
 			continue
 		}
 		text := table.CleanName(item.Text)
 		for _, r := range f.rules {
+			if strings.Count(r.template, "$")*len(text) > 2*f.maxBytes { // which could not even be made
+				return f.tooLong("use a shorter template"), false
+			}
 			text = r.apply(text)
 		}
 		if replacement, listed := f.Lookup[text]; listed {
 			text = replacement
 		} else if unlisted = f.Lookup != nil; f.Otherwise != nil {
 			text = *f.Otherwise
+		}
+		if room -= len(text); room < 0 {
+			return f.tooLong("use shorter replacements"), false
 		}
 		if text != item.Trimmed() {
 			items[i] = table.Cell{Text: text, Kind: table.Untyped}
@@ -193,14 +202,18 @@ func (f *compiledField) compute(inputs []table.Cell, missing []string) (cell tab
 	return items[0], unlisted
 }
 
+func (f *compiledField) tooLong(remedy string) table.Cell {
+	return table.Cell{Kind: table.StringCell, Problem: fmt.Sprintf("it would be longer than %d MiB: %s", f.maxBytes>>20, remedy)}
+}
+
 func (f *compiledField) joined(parts []table.Cell) table.Cell {
 	texts, size := make([]string, len(parts)), -len(f.With)
 	for i, part := range parts {
 		if texts[i] = table.CleanName(part.Text); part.Problem != "" {
 			return table.Cell{Kind: table.StringCell, Problem: "its part " + table.Name(f.Join[i]) + ": " + part.Problem}
 		}
-		if size += len(f.With) + len(texts[i]); size > table.MaxRowBytes {
-			return table.Cell{Kind: table.StringCell, Problem: fmt.Sprintf("it would be longer than %d MiB: join fewer parts", table.MaxRowBytes>>20)}
+		if size += len(f.With) + len(texts[i]); size > f.maxBytes {
+			return f.tooLong("join fewer parts")
 		}
 	}
 	return table.Cell{Text: strings.Join(texts, f.With), Kind: table.StringCell}

@@ -24,11 +24,15 @@ type FileTime struct {
 
 // LookUpFileTime returns the time remembered for a file's content, or else modified.
 func LookUpFileTime(keyring string, file *table.File, modified time.Time) (FileTime, error) {
+	t := FileTime{Timestamp: modified.UTC().Format(time.RFC3339)}
+	if keyring == "" {
+		return t, nil
+	}
 	digest, err := file.Digest()
 	if err != nil {
 		return FileTime{}, err
 	}
-	t := FileTime{Timestamp: modified.UTC().Format(time.RFC3339), path: filepath.Join(keyring, "import-times", digest)}
+	t.path = filepath.Join(keyring, "import-times", digest)
 	stored, err := os.ReadFile(t.path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return t, nil

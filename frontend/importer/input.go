@@ -61,7 +61,7 @@ func (in *Input) Close() error {
 type MappingError struct{ error }
 
 // Plan reads the whole input. Claims without a time get that of the file, as the keyring's
-// folder remembers it.
+// folder remembers it. Without a keyring it is the time of modification.
 func (in *Input) Plan(ctx context.Context, m Mapping, keyring string) (plan *Plan, err error) {
 	var fileTime FileTime
 	modified, origin := in.Modified, "the file's modification time"

@@ -77,6 +77,8 @@ type Mapping struct {
 	// Fields are computed columns, by name. Skip leaves out the rows that meet any of its conditions.
 	Fields map[string]Field `yaml:"fields,omitempty" json:",omitempty"`
 	Skip   []Condition      `yaml:"skip,omitempty" json:",omitempty"`
+	// MaxFieldBytes bounds a computed cell; 0 is table.MaxRowBytes.
+	MaxFieldBytes int `yaml:"-" json:"-"`
 	// File says how to read the file.
 	File table.Options `yaml:",inline" json:"-"`
 }

@@ -29,6 +29,8 @@ type Plan struct {
 	Refused       int        `json:"refused"`
 	FirstClaims   []Unsigned `json:"first_claims"`
 	FirstRefusals []Refusal  `json:"first_refusals"`
+	// Bytes is about the size of all claims.
+	Bytes int `json:"-"`
 	// Amend, if set, may add to each claim before Each hands it on.
 	Amend func(*assertion.Assertion) `json:"-"`
 
@@ -151,7 +153,7 @@ func (p *Plan) rehearse(ctx context.Context, file *table.File) error {
 			if err := addKey(keys, p.Claims, place{p.Rows, row.Line, row.File}, u); err != nil {
 				return err
 			}
-			p.Claims++
+			p.Claims, p.Bytes = p.Claims+1, p.Bytes+wireSize(u.Claim)
 			u.typedBy.counts[u.value.Type]++
 		}
 		return nil

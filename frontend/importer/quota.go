@@ -71,10 +71,13 @@ func (d *demand) addRows(ctx context.Context, plan *Plan, skipped int, signerOf 
 	})
 }
 
-// CheckQuota returns ErrQuota if a quota is sure to stop the import of a plan that one agent signs.
-func CheckQuota(ctx context.Context, plan *Plan, node Metered, signer assertion.AgentID) error {
-	return checkQuota(ctx, node, false, nil, func(d *demand) error {
-		return d.addRows(ctx, plan, 0, func(string) *assertion.AgentID { return &signer })
+// checkQuota checks the quotas for the claims of a plan, apart from those in its first rows.
+func (r *run) checkQuota(ctx context.Context, plan *Plan, to any, skipped int) error {
+	return checkQuota(ctx, to, r.options.IgnoreQuota, r.warn, func(d *demand) error {
+		if r.options.Budget != nil {
+			d = r.options.Budget.demand
+		}
+		return d.addRows(ctx, plan, skipped, existingAgents(r.keys))
 	})
 }
 

@@ -2,14 +2,11 @@ package importer
 
 import (
 	"context"
-	"crypto/ed25519"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"net/http"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -23,9 +20,9 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-// journal is what the keyring's folder remembers of an import until it is complete, so that the
+// Journal is what the holder of the keys remembers of an import until it is complete, so that the
 // next run continues it and also records the claims whose acknowledgement was lost.
-type journal struct {
+type Journal struct {
 	ID assertion.Hash `json:"id"`
 	// Start is the cluster's log index before the first claim, and StartedAt its time then.
 	Start     uint64 `json:"start"`
@@ -36,12 +33,13 @@ type journal struct {
 
 // record writes the signed steps that let an import be listed and undone.
 type record struct {
-	journal
+	Journal
 	node *client.Client
+	keys holder
 	file string
-	path string // of the journal
+	name string // of the journal
 	// fresh is the journal of a run that continues no other, and opened when it was made.
-	fresh  journal
+	fresh  Journal
 	opened time.Time
 	// listed are the claims that earlier runs have recorded.
 	listed map[assertion.Hash]bool
@@ -54,7 +52,7 @@ type record struct {
 // errNotRecorded means that the cluster does not record the imports of this client.
 var errNotRecorded = errors.New("the cluster cannot record this import")
 
-func openRecord(ctx context.Context, plan *Plan, keys *client.Keyring, node *client.Client, snapshot bool) (*record, error) {
+func openRecord(ctx context.Context, plan *Plan, keys holder, node *client.Client, snapshot bool) (*record, error) {
 	state, err := node.Imports(ctx, &assertion.Hash{}, "", 1)
 	refusal, _ := errors.AsType[*client.Error](err)
 	switch {
@@ -65,15 +63,15 @@ func openRecord(ctx context.Context, plan *Plan, keys *client.Keyring, node *cli
 	case !state.Recorded:
 		return nil, fmt.Errorf("%w until its format is raised (stemectl cluster raise-format)", errNotRecorded)
 	}
-	r := &record{node: node, file: fileName(plan.name), opened: time.Now(), fresh: journal{Start: state.Index, StartedAt: state.CommittedAt}}
+	r := &record{node: node, keys: keys, file: fileName(plan.name), opened: time.Now(), fresh: Journal{Start: state.Index, StartedAt: state.CommittedAt}}
 	_, _ = rand.Read(r.fresh.ID[:]) // it never fails
 	how, err := json.Marshal([]any{state.ClusterID, plan.content, plan.givenMapping(), snapshot})
 	if err != nil {
 		return nil, fmt.Errorf("fingerprint the mapping: %w", err)
 	}
 	sum := blake3.Sum256(how)
-	r.journal, r.path = r.fresh, filepath.Join(filepath.Dir(keys.Path("")), "import-runs", fmt.Sprintf("%x", sum[:16]))
-	return r, r.resume(ctx, keys)
+	r.Journal, r.name = r.fresh, fmt.Sprintf("%x", sum[:16])
+	return r, r.resume(ctx)
 }
 
 // fileName makes a path a text that a step can hold.
@@ -87,17 +85,12 @@ func fileName(path string) string {
 }
 
 // resume continues the import that the journal names, unless that has ended or was undone.
-func (r *record) resume(ctx context.Context, keys *client.Keyring) error {
-	raw, err := os.ReadFile(r.path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
+func (r *record) resume(ctx context.Context) error {
+	unfinished, err := r.keys.readJournal(r.name)
+	if unfinished == nil {
+		return err
 	}
-	if err == nil {
-		err = json.Unmarshal(raw, &r.journal)
-	}
-	if err != nil {
-		return fmt.Errorf("read the state of an interrupted import from %s (remove the file to start anew): %w", r.path, err)
-	}
+	r.Journal = *unfinished
 	r.listed = map[assertion.Hash]bool{}
 	var latest *v1.ImportStep
 	for step, err := range r.node.ImportSteps(ctx, r.ID) {
@@ -118,59 +111,34 @@ func (r *record) resume(ctx context.Context, keys *client.Keyring) error {
 	if latest == nil {
 		return nil
 	}
-	held, err := keysByAgent(keys)
-	if path, ok := held[latest.AgentID]; ok {
-		var key ed25519.PrivateKey
-		key, err = client.LoadKey(path)
-		r.last = r.ending(latest.Source, key)
+	by, err := r.keys.byAgent(latest.AgentID)
+	if by != nil {
+		r.last = r.ending(latest.Source, *by)
 	}
 	return err
 }
 
-func (r *record) startAnew() { r.journal, r.listed, r.last = r.fresh, nil, nil }
-
-// keysByAgent returns the files of a keyring's keys.
-func keysByAgent(keys *client.Keyring) (map[assertion.AgentID]string, error) {
-	entries, err := keys.List()
-	files := make(map[assertion.AgentID]string, len(entries))
-	for _, e := range entries {
-		files[e.AgentID] = e.Path
-	}
-	return files, err
-}
-
-// save writes the journal.
-func (r *record) save() error {
-	raw, err := json.Marshal(r.journal)
-	if err != nil {
-		return err
-	}
-	if err := os.MkdirAll(filepath.Dir(r.path), 0o700); err != nil {
-		return err
-	}
-	return replaceFile(r.path, raw)
-}
+func (r *record) startAnew() { r.Journal, r.listed, r.last = r.fresh, nil, nil }
 
 // sign completes a step of this import.
-func (r *record) sign(step assertion.ImportStep, key ed25519.PrivateKey) assertion.ImportStep {
+func (r *record) sign(step assertion.ImportStep, by signer) assertion.ImportStep {
 	step.Import, step.File = r.ID, r.file
 	if step.Timestamp == 0 && step.Action != assertion.ImportEdition {
 		step.Timestamp = uint64(r.opened.Unix())
 	}
-	step.Sign(key)
-	return step
+	return by.step(step)
 }
 
 // ending returns a function that signs the last step of an import without editions.
-func (r *record) ending(source assertion.Hash, key ed25519.PrivateKey) func() assertion.ImportStep {
+func (r *record) ending(source assertion.Hash, by signer) func() assertion.ImportStep {
 	return func() assertion.ImportStep {
-		return r.sign(assertion.ImportStep{Source: source, Action: assertion.ImportAdded, Last: true}, key)
+		return r.sign(assertion.ImportStep{Source: source, Action: assertion.ImportAdded, Last: true}, by)
 	}
 }
 
 // note records what a batch has added, and brings back those of its claims that an import had
 // withdrawn. It is safe for concurrent use.
-func (r *record) note(ctx context.Context, b *batch, keys map[string]ed25519.PrivateKey, asAdmin bool) error {
+func (r *record) note(ctx context.Context, b *batch, keys map[string]signer, asAdmin bool) error {
 	type group struct {
 		source string
 		action assertion.ImportAction
@@ -200,7 +168,7 @@ func (r *record) note(ctx context.Context, b *batch, keys map[string]ed25519.Pri
 	r.mu.Lock()
 	r.last = last
 	r.mu.Unlock()
-	err := sendSteps(ctx, r.node, steps, asAdmin)
+	err := sendSteps(ctx, r.keys, r.node, steps, asAdmin)
 	if errors.Is(err, client.Code(v1.CodeNotOwner)) && slices.ContainsFunc(steps, func(s assertion.ImportStep) bool { return s.Action == assertion.ImportRestored }) {
 		return fmt.Errorf("some claims of the file were withdrawn, and only another signing key can bring them back; "+
 			"state them anew with a later --timestamp: %w", err)
@@ -224,22 +192,22 @@ func (r *record) actionOn(result *v1.BatchResult) assertion.ImportAction {
 // own last step.
 func (r *record) finish(ctx context.Context, ended bool) (recorded bool, err error) {
 	if !ended && r.last != nil {
-		if err := sendSteps(ctx, r.node, []assertion.ImportStep{r.last()}, false); err != nil {
+		if err := sendSteps(ctx, r.keys, r.node, []assertion.ImportStep{r.last()}, false); err != nil {
 			return true, err
 		}
 	}
-	_ = os.Remove(r.path) // a journal that stays names an import that has ended, or that has no steps
+	r.keys.dropJournal(r.name)
 	return ended || r.last != nil, nil
 }
 
 // sendSteps stores steps in requests that a slow line can carry.
-func sendSteps(ctx context.Context, node *client.Client, steps []assertion.ImportStep, asAdmin bool) error {
+func sendSteps(ctx context.Context, keys holder, node *client.Client, steps []assertion.ImportStep, asAdmin bool) error {
 	for len(steps) > 0 {
 		n := 0
 		for hashes := 0; n < min(len(steps), v1.MaxImportSteps) && hashes < assertion.MaxStepClaims; n++ {
 			hashes += len(steps[n].Hashes)
 		}
-		if _, err := node.RecordImport(ctx, steps[:n], asAdmin); err != nil {
+		if err := keys.store(ctx, node, steps[:n], asAdmin); err != nil {
 			return fmt.Errorf("record the import: %w", err)
 		}
 		steps = steps[n:]

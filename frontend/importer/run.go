@@ -3,6 +3,8 @@ package importer
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -41,6 +43,8 @@ type Options struct {
 	Budget *Budget
 	// Node, if set, records the import, so that it can be listed and undone.
 	Node *client.Client
+	// Scope is the subject pattern of an API key that is restricted to one. Only a Remote needs it.
+	Scope string
 	// Snapshot, if set, makes the import an edition. It needs Node, and no StatePath.
 	Snapshot *Snapshot
 	// Warned, if set, hears of new names that resemble those in use, of adopted spellings, and of
@@ -127,6 +131,14 @@ func (b *batch) add(row MappedRow) {
 	}
 }
 
+func (b *batch) sources() []string {
+	names := map[string]bool{}
+	for s := range b.slots {
+		names[s.source] = true
+	}
+	return slices.Collect(maps.Keys(names))
+}
+
 func (b *batch) sharesSlot(other *batch) bool {
 	for s := range b.slots {
 		if other.slots[s] {
@@ -139,19 +151,23 @@ func (b *batch) sharesSlot(other *batch) bool {
 // Run signs and sends the claims of a plan. It returns when all are acknowledged,
 // or with the first error of the input, the keyring or the cluster.
 func Run(ctx context.Context, plan *Plan, keys *client.Keyring, to Sender, o Options) (Summary, error) {
-	state, err := openState(o.StatePath, plan.mapper.mapping)
-	if err != nil {
+	r := &run{options: o, keys: newFolder(keys), repeats: plan.fileTime.Remembered}
+	return r.run(ctx, plan, to)
+}
+
+func (r *run) run(ctx context.Context, plan *Plan, to Sender) (_ Summary, err error) {
+	o := &r.options
+	o.Budget = nil // which is for dry runs
+	if r.state, err = openState(o.StatePath, plan.mapper.mapping); err != nil {
 		return Summary{}, err
 	}
-	r := &run{options: o, signers: newSigners(keys), paced: newPacer(to), state: state, repeats: plan.fileTime.Remembered}
-	if err := r.prepare(ctx, plan, keys); err != nil {
+	if err := r.prepare(ctx, plan); err != nil {
 		return Summary{}, err
 	}
-	if err := checkQuota(ctx, to, o.IgnoreQuota, r.warn, func(d *demand) error {
-		return d.addRows(ctx, plan, state.Rows, r.signers.existing())
-	}); err != nil {
+	if err := r.checkQuota(ctx, plan, to, r.state.Rows); err != nil {
 		return Summary{}, err
 	}
+	r.paced = newPacer(to)
 	if !o.NoVouch {
 		ctx = client.Vouch(ctx)
 	}
@@ -165,33 +181,33 @@ func Run(ctx context.Context, plan *Plan, keys *client.Keyring, to Sender, o Opt
 		err = r.collect(len(r.inFlight))
 	}
 	if err == nil {
-		err = r.finish(ctx, keys)
+		err = r.finish(ctx)
 	}
 	return r.summary, err
 }
 
-// begin notes the import in the keyring's folder, before the first claim is sent.
+// begin saves the journal, before the first claim is sent.
 func (r *run) begin(ctx context.Context) error {
 	if r.record == nil {
 		return nil
 	}
-	if err := r.record.save(); err != nil { // a read-only keyring can still sign
+	if err := r.keys.saveJournal(r.record.name, r.record.Journal); err != nil { // a read-only keyring can still sign
 		r.warn(fmt.Sprintf("if the import is interrupted, its record may lack some claims, because its state cannot be kept: %v", err))
 	}
-	if r.edition != nil && r.edition.comparesAnswers() {
+	if r.comparesAnswers() {
 		return r.record.awaitNextSecond(ctx)
 	}
 	return nil
 }
 
 // finish completes the record of the import, and makes the editions.
-func (r *run) finish(ctx context.Context, keys *client.Keyring) (err error) {
+func (r *run) finish(ctx context.Context) (err error) {
 	if r.record == nil {
 		return nil
 	}
 	ended := false
 	if r.edition != nil {
-		if ended, err = r.edition.close(ctx, keys); err != nil {
+		if ended, err = r.edition.close(ctx); err != nil {
 			return err
 		}
 		r.summary.Edition = &r.edition.report
@@ -200,7 +216,7 @@ func (r *run) finish(ctx context.Context, keys *client.Keyring) (err error) {
 	if recorded {
 		r.summary.Import = &r.record.ID
 	}
-	if err == nil && ended && r.edition.comparesAnswers() {
+	if err == nil && ended && r.comparesAnswers() {
 		var failed error
 		if r.edition.report.Answers, failed = changedAnswers(ctx, r.record.node, r.record.StartedAt); failed != nil {
 			r.warn(fmt.Sprintf("the edition is complete, but the changed answers could not be listed (stemectl diff --from %d): %v", r.record.StartedAt, failed))
@@ -212,7 +228,7 @@ func (r *run) finish(ctx context.Context, keys *client.Keyring) (err error) {
 // run is a sliding window of batches: they are sent concurrently and collected in order.
 type run struct {
 	options  Options
-	signers  *signers
+	keys     holder
 	paced    *pacer
 	state    *state
 	inFlight []*batch // the oldest first
@@ -225,6 +241,8 @@ type run struct {
 	edition *edition
 	// repeats says that the file has the time of an earlier import of the same content.
 	repeats bool
+	// deferred says that steps may be stored after the run has ended.
+	deferred bool
 }
 
 func (r *run) read(ctx context.Context, plan *Plan) error {
@@ -267,7 +285,7 @@ func (r *run) start(ctx context.Context, b *batch) error {
 	if err := r.adoptSpellings(ctx, b); err != nil {
 		return err
 	}
-	keys, err := r.signers.keysFor(ctx, b.rows)
+	keys, err := r.keys.signersFor(ctx, b.sources())
 	if err != nil {
 		return err
 	}
@@ -285,7 +303,9 @@ func (r *run) start(ctx context.Context, b *batch) error {
 		sources := map[assertion.Hash]string{}
 		for _, row := range b.rows {
 			for _, u := range row.Claims {
-				u.Claim.Sign(keys[u.Source], u.Claim.Timestamp)
+				if b.err = r.keys.sign(u.Claim, keys[u.Source]); b.err != nil {
+					return
+				}
 				claims = append(claims, u.Claim)
 				sources[u.Claim.SourceHash] = u.Source
 			}

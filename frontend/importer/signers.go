@@ -3,6 +3,12 @@ package importer
 import (
 	"context"
 	"crypto/ed25519"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"strings"
 
 	"golang.org/x/sync/errgroup"
@@ -17,29 +23,72 @@ const (
 	maxCachedKeys  = 10_000
 )
 
-// signers caches the keys of sources. It is not safe for concurrent use.
-type signers struct {
+// signer is a signing key. Of a Remote's key, only the agent is known.
+type signer struct {
+	agent assertion.AgentID
+	key   ed25519.PrivateKey
+}
+
+func signerOf(key ed25519.PrivateKey) signer { return signer{assertion.AgentOf(key), key} }
+
+// step makes the signer the agent of a step, and signs it if the key is here.
+func (s signer) step(step assertion.ImportStep) assertion.ImportStep {
+	if step.AgentID = s.agent; s.key != nil {
+		step.Sign(s.key)
+	}
+	return step
+}
+
+// holder has the signing keys of an import and its journal: a keyring's folder, or a Remote. Only
+// sign and store are safe for concurrent use.
+type holder interface {
+	// agentFor returns the agent that signs for a source, or nil if it has no key yet.
+	agentFor(source string) (*assertion.AgentID, error)
+	// signersFor returns the signers of some sources, with new keys where they are needed.
+	signersFor(ctx context.Context, sources []string) (map[string]signer, error)
+	// byAgent returns the signer that is an agent, or nil if its key is not held.
+	byAgent(agent assertion.AgentID) (*signer, error)
+	sign(claim *assertion.Assertion, by signer) error
+	// store sends steps to the node, before any that it is given later.
+	store(ctx context.Context, node *client.Client, steps []assertion.ImportStep, asAdmin bool) error
+
+	// readJournal returns nil if there is none of that name.
+	readJournal(name string) (*Journal, error)
+	saveJournal(name string, j Journal) error
+	dropJournal(name string)
+}
+
+// folder is the holder for a keyring on this machine.
+type folder struct {
 	keyring *client.Keyring
-	cache   map[string]ed25519.PrivateKey
+	cache   map[string]signer
+	// files are those of the keyring's keys, once byAgent has needed them.
+	files map[assertion.AgentID]string
 }
 
-func newSigners(keyring *client.Keyring) *signers {
-	return &signers{keyring: keyring, cache: map[string]ed25519.PrivateKey{}}
+func newFolder(keyring *client.Keyring) *folder {
+	return &folder{keyring: keyring, cache: map[string]signer{}}
 }
 
-// existing returns a function that finds the agent that signs for a source, or nil if it has no
-// key yet. It creates none, and leaves it to keysFor to report a key that cannot be read.
-func (s *signers) existing() func(source string) *assertion.AgentID {
+func (f *folder) agentFor(source string) (*assertion.AgentID, error) {
+	key, err := client.LoadKey(f.keyring.Path(source))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	return new(assertion.AgentOf(key)), nil
+}
+
+// existingAgents caches agentFor. It leaves it to signersFor to report a key that cannot be read.
+func existingAgents(keys holder) func(source string) *assertion.AgentID {
 	agents := map[string]*assertion.AgentID{}
 	return func(source string) *assertion.AgentID {
 		agent, seen := agents[source]
 		if seen {
 			return agent
 		}
-		if key, err := client.LoadKey(s.keyring.Path(source)); err == nil {
-			agent = new(assertion.AgentOf(key))
-		}
-		if len(agents) > maxCachedKeys {
+		if agent, _ = keys.agentFor(source); len(agents) > maxCachedKeys {
 			clear(agents)
 		}
 		agents[strings.Clone(source)] = agent
@@ -47,17 +96,11 @@ func (s *signers) existing() func(source string) *assertion.AgentID {
 	}
 }
 
-// keysFor loads or creates the key of every source in some rows.
-func (s *signers) keysFor(ctx context.Context, rows []MappedRow) (map[string]ed25519.PrivateKey, error) {
-	keys := map[string]ed25519.PrivateKey{}
-	for _, row := range rows {
-		for _, u := range row.Claims {
-			keys[u.Source] = s.cache[u.Source]
-		}
-	}
+func (f *folder) signersFor(ctx context.Context, sources []string) (map[string]signer, error) {
+	signers := map[string]signer{}
 	var missing []string
-	for source, key := range keys {
-		if key == nil {
+	for _, source := range sources {
+		if signers[source] = f.cache[source]; signers[source].key == nil {
 			missing = append(missing, source)
 		}
 	}
@@ -67,7 +110,7 @@ func (s *signers) keysFor(ctx context.Context, rows []MappedRow) (map[string]ed2
 	for i, source := range missing {
 		group.Go(func() (err error) {
 			if err = ctx.Err(); err == nil {
-				loaded[i], err = s.keyring.Key(source)
+				loaded[i], err = f.keyring.Key(source)
 			}
 			return err
 		})
@@ -75,12 +118,73 @@ func (s *signers) keysFor(ctx context.Context, rows []MappedRow) (map[string]ed2
 	if err := group.Wait(); err != nil {
 		return nil, err
 	}
-	if len(s.cache) > maxCachedKeys {
-		clear(s.cache)
+	if len(f.cache) > maxCachedKeys {
+		clear(f.cache)
 	}
 	for i, source := range missing {
-		keys[source] = loaded[i]
-		s.cache[strings.Clone(source)] = loaded[i] // not to keep the whole line in memory
+		signers[source] = signerOf(loaded[i])
+		f.cache[strings.Clone(source)] = signers[source] // not to keep the whole line in memory
 	}
-	return keys, nil
+	return signers, nil
 }
+
+func (f *folder) byAgent(agent assertion.AgentID) (*signer, error) {
+	if f.files == nil {
+		entries, err := f.keyring.List()
+		if err != nil {
+			return nil, err
+		}
+		f.files = make(map[assertion.AgentID]string, len(entries))
+		for _, e := range entries {
+			f.files[e.AgentID] = e.Path
+		}
+	}
+	if f.files[agent] == "" {
+		return nil, nil
+	}
+	key, err := client.LoadKey(f.files[agent])
+	return &signer{agent, key}, err
+}
+
+func (*folder) sign(claim *assertion.Assertion, by signer) error {
+	claim.Sign(by.key, claim.Timestamp)
+	return nil
+}
+
+func (*folder) store(ctx context.Context, node *client.Client, steps []assertion.ImportStep, asAdmin bool) error {
+	_, err := node.RecordImport(ctx, steps, asAdmin)
+	return err
+}
+
+func (f *folder) journalPath(name string) string {
+	return filepath.Join(filepath.Dir(f.keyring.Path("")), "import-runs", name)
+}
+
+func (f *folder) readJournal(name string) (*Journal, error) {
+	j := new(Journal)
+	raw, err := os.ReadFile(f.journalPath(name))
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err == nil {
+		err = json.Unmarshal(raw, j)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the state of an interrupted import from %s (remove the file to start anew): %w", f.journalPath(name), err)
+	}
+	return j, nil
+}
+
+func (f *folder) saveJournal(name string, j Journal) error {
+	raw, err := json.Marshal(j)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(f.journalPath(name)), 0o700); err != nil {
+		return err
+	}
+	return replaceFile(f.journalPath(name), raw)
+}
+
+// dropJournal may fail: a journal that stays names an import that has ended, or that has no steps.
+func (f *folder) dropJournal(name string) { _ = os.Remove(f.journalPath(name)) }

@@ -3,6 +3,7 @@ package importer
 import (
 	"context"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/spelling"
 )
@@ -49,6 +50,30 @@ func (b *batch) respells(other *batch) bool {
 		}
 	}
 	return false
+}
+
+// eachAdopted visits the rows of a plan, with the names that their claims will be stored under.
+func (r *run) eachAdopted(ctx context.Context, plan *Plan, visit func(*MappedRow)) error {
+	b := newBatch()
+	flush := func() error {
+		if err := r.adoptSpellings(ctx, b); err != nil {
+			return err
+		}
+		for i := range b.rows {
+			visit(&b.rows[i])
+		}
+		b = newBatch()
+		return nil
+	}
+	if err := plan.Each(ctx, func(row MappedRow) error {
+		if b.add(row); b.claims >= v1.MaxBatchClaims || len(b.rows) >= maxBatchRows || b.rowBytes >= maxBatchRowBytes {
+			return flush()
+		}
+		return nil
+	}); err != nil {
+		return err
+	}
+	return flush()
 }
 
 // adoptSpellings gives the claims of a batch the names that are in use.

@@ -3,7 +3,6 @@ package importer
 import (
 	"cmp"
 	"context"
-	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"strings"
@@ -44,6 +43,9 @@ func Find(ctx context.Context, node *client.Client, digits string) (found *v1.Im
 // ErrNotUndone means that an undo was not begun.
 var ErrNotUndone = errors.New("nothing was undone")
 
+// ErrKeyMissing comes with ErrNotUndone if the import was signed with other keys.
+var ErrKeyMissing = errors.New("the keyring lacks the signing key")
+
 // Undone counts the claims of an import that Undo has taken out of the answers and brought back.
 type Undone struct {
 	Removed  int `json:"removed"`
@@ -51,8 +53,13 @@ type Undone struct {
 }
 
 // Undo removes what an import added, and restores what it withdrew. It signs with the import's own
-// keys, or with a new key if asAdmin is set. If it is interrupted, running it again completes it.
-func Undo(ctx context.Context, node *client.Client, id assertion.Hash, keys *client.Keyring, asAdmin bool) (out Undone, err error) {
+// keys, or with a new key if asAdmin is set, which needs no keyring. If it is interrupted, running it
+// again completes it.
+func Undo(ctx context.Context, node *client.Client, id assertion.Hash, keys *client.Keyring, asAdmin bool) (Undone, error) {
+	return undo(ctx, node, id, newFolder(keys), asAdmin)
+}
+
+func undo(ctx context.Context, node *client.Client, id assertion.Hash, keys holder, asAdmin bool) (out Undone, err error) {
 	steps, err := standingSteps(ctx, node, id)
 	if err != nil {
 		return out, err
@@ -65,15 +72,15 @@ func Undo(ctx context.Context, node *client.Client, id assertion.Hash, keys *cli
 	var added, editions []assertion.ImportStep
 	checked := map[assertion.Hash]bool{}
 	for _, step := range steps {
-		key, err := keyOf(step.agent)
+		by, err := keyOf(step.agent)
 		if err == nil && !checked[step.source] {
 			checked[step.source], err = true, noLaterEdition(ctx, node, id, step)
 		}
 		if err != nil {
 			return Undone{}, err
 		}
-		undo := assertion.ImportStep{Import: id, Source: step.source, Action: assertion.ImportUndo, Hashes: []assertion.Hash{step.hash}, Timestamp: uint64(time.Now().Unix())}
-		if undo.Sign(key); step.edition {
+		undo := by.step(assertion.ImportStep{Import: id, Source: step.source, Action: assertion.ImportUndo, Hashes: []assertion.Hash{step.hash}, Timestamp: uint64(time.Now().Unix())})
+		if step.edition {
 			editions, out.Restored = append(editions, undo), out.Restored+step.claims
 		} else {
 			added, out.Removed = append(added, undo), out.Removed+step.claims
@@ -82,7 +89,7 @@ func Undo(ctx context.Context, node *client.Client, id assertion.Hash, keys *cli
 	// An undo is small, but the node has to go through all the claims of the step that it names.
 	for _, all := range [][]assertion.ImportStep{added, editions} {
 		for n, perRequest := 0, max(len(all)*assertion.MaxStepClaims/(out.Removed+out.Restored+1), 1); n < len(all); n += perRequest {
-			if err := sendSteps(ctx, node, all[n:min(n+perRequest, len(all))], asAdmin); err != nil {
+			if err := sendSteps(ctx, keys, node, all[n:min(n+perRequest, len(all))], asAdmin); err != nil {
 				return Undone{}, fmt.Errorf("%w (undoing it again does the rest)", err)
 			}
 		}
@@ -130,19 +137,27 @@ func standingSteps(ctx context.Context, node *client.Client, id assertion.Hash) 
 }
 
 // undoKeys returns a function that gives the key with which to undo an agent's step.
-func undoKeys(keys *client.Keyring, asAdmin bool) (func(assertion.AgentID) (ed25519.PrivateKey, error), error) {
+func undoKeys(keys holder, asAdmin bool) (func(assertion.AgentID) (*signer, error), error) {
 	if asAdmin {
 		key, err := client.GenerateKey()
-		return func(assertion.AgentID) (ed25519.PrivateKey, error) { return key, nil }, err
+		return func(assertion.AgentID) (*signer, error) { return new(signerOf(key)), nil }, err
 	}
-	files, err := keysByAgent(keys)
-	return func(agent assertion.AgentID) (ed25519.PrivateKey, error) {
-		if files[agent] == "" {
-			return nil, fmt.Errorf("%w: the keyring lacks the signing key %.12s, which made the import; use the keyring of the import, or have an administrator add --as-admin",
-				ErrNotUndone, agent.String())
+	return func(agent assertion.AgentID) (*signer, error) {
+		by, err := keys.byAgent(agent)
+		if by == nil && err == nil {
+			err = fmt.Errorf("%w: %w %.12s, which made the import; use the keyring of the import, or have an administrator add --as-admin",
+				ErrNotUndone, ErrKeyMissing, agent.String())
 		}
-		return client.LoadKey(files[agent])
-	}, err
+		return by, err
+	}, nil
+}
+
+// LaterEditionError comes with ErrNotUndone if another import has to be undone first.
+type LaterEditionError struct{ Later *v1.Import }
+
+func (e *LaterEditionError) Error() string {
+	return fmt.Sprintf("a later edition of the source %s rests on this import; undo that first: stemectl imports undo %.12s",
+		table.Quote(e.Later.Sources[0].Name), e.Later.ID.String())
 }
 
 // noLaterEdition asks in advance what the node would refuse, so that an import of several sources is
@@ -157,8 +172,7 @@ func noLaterEdition(ctx context.Context, node *client.Client, id assertion.Hash,
 		return made.ID != id && !rests
 	})
 	if rests {
-		return fmt.Errorf("%w: a later edition of the source %s rests on this import; undo that first: stemectl imports undo %.12s",
-			ErrNotUndone, table.Quote(later.Sources[0].Name), later.ID.String())
+		return fmt.Errorf("%w: %w", ErrNotUndone, &LaterEditionError{later})
 	}
 	return err
 }

@@ -1,0 +1,10 @@
+// Package advice helps a person to map a table. Propose suggests what its columns are for, and
+// CheckOverlap finds out whether the mapped claims would meet those of any other source.
+//
+// Invariants
+//   - A column that numbers the rows is never proposed as the subject.
+//   - Advice stores nothing, and reads a bounded part of the file and of the cluster.
+//   - What rests on a sample says so.
+//
+// It only suggests. What is imported is decided by the mapping that the person confirms.
+package advice
