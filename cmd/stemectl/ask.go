@@ -5,16 +5,18 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 
 	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/prooffile"
 )
 
 func askCommand(a *app) *cobra.Command {
 	var f selectFlags
-	var lens string
+	var lens, proofFile string
 	cmd := &cobra.Command{
 		Use: "ask SUBJECT PREDICATE", Short: "Answer one question, with a verdict and the sources", SuggestFor: []string{"answer"},
 		Long: `Answer one question. The output has the answer, a verdict on how well it is supported, the reason
@@ -23,7 +25,8 @@ for it, and the sources for and against it.
 The verdict is confirmed, single_source, leading, disputed or tied. After a decision it is settled or
 challenged, and without any claim it is none.`,
 		Example: `  stemectl ask Semaglutide nausea_rate
-  stemectl ask Semaglutide nausea_rate --lens authority --as-of 2021-03-01`,
+  stemectl ask Semaglutide nausea_rate --lens authority --as-of 2021-03-01
+  stemectl ask Semaglutide nausea_rate --proof nausea.html`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := required(args[0] != "" && args[1] != "", "the subject and the predicate must not be empty"); err != nil {
 				return err
@@ -34,18 +37,35 @@ challenged, and without any claim it is none.`,
 			}
 			q.Subject, q.Predicate, q.Lens = args[0], args[1], lens
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AnswerResponse, error) {
-				return ask(ctx, c, q)
+				q.Receipt = q.Receipt || proofFile != ""
+				got, err := ask(ctx, c, q)
+				if err == nil && proofFile != "" {
+					err = saveProof(ctx, c, got, proofFile)
+				}
+				return got, err
 			}, func(w io.Writer, got *v1.AnswerResponse) {
 				printVerdict(w, &got.Answer)
 				printSources(w, &got.Answer)
 				printRelated(w, got)
 				didYouMean(w, got.DidYouMean)
+				if proofFile != "" {
+					row(w, "proof", proofFile)
+				}
 			})
 		},
 	}
 	f.addExcept(cmd, "subject", "predicate", "limit", "explain")
 	cmd.Flags().StringVar(&lens, "lens", "", lensUsage)
+	cmd.Flags().StringVar(&proofFile, "proof", "", "also write a proof of the answer to this HTML file, for people to read and print (see verify-receipt)")
 	return cmd
+}
+
+func saveProof(ctx context.Context, c *client.Client, answer *v1.AnswerResponse, path string) error {
+	file, err := prooffile.Make(ctx, c, answer)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(path, file, 0o600)
 }
 
 // ask returns the answer to a question.

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -49,12 +48,9 @@ func (f *nodeKeyFlags) nodeOf(what, clusterID string, signer assertion.AgentID) 
 	if keys.ClusterID == "" {
 		return "", fmt.Errorf("%s is not what stemectl cluster keys -o json prints: it names no cluster", f.file)
 	}
-	if keys.ClusterID != clusterID {
-		return "", fmt.Errorf("%s does not hold: it is of the cluster %s, the keys are of %s", what, clusterID, keys.ClusterID)
+	node, err := keys.NodeOf(clusterID, signer)
+	if err != nil {
+		return "", fmt.Errorf("%s does not hold: %w (see %s)", what, err, f.file)
 	}
-	i := slices.IndexFunc(keys.Keys, func(k v1.NodeKey) bool { return k.Key == signer })
-	if i < 0 {
-		return "", fmt.Errorf("%s does not hold: the key %s is not among those of %s", what, signer, f.file)
-	}
-	return keys.Keys[i].NodeID, nil
+	return node, nil
 }

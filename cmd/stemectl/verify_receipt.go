@@ -13,6 +13,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/receipt"
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/frontend/prooffile"
 )
 
 // maxReceiptBytes bounds what is read: a receipt of 1000 claims of the largest
@@ -23,10 +24,11 @@ func verifyReceiptCommand(a *app) *cobra.Command {
 	var keys nodeKeyFlags
 	var anyKey bool
 	cmd := &cobra.Command{
-		Use: "verify-receipt FILE", Short: "Check a receipt offline and recompute its answer",
+		Use: "verify-receipt FILE", Short: "Check a receipt or a proof offline, and recompute its answer",
 		Long: `Check a receipt, or an answer that contains one, without contacting a node. The command checks the
 node's signature and the hash and signatures of every claim, and recomputes the answer from the
-claims. FILE may be - for standard input.
+claims. FILE may be - for standard input. For a proof in HTML, it also checks that the file shows
+exactly what was signed.
 
 The node key that signed the receipt must be in the list given by --keys, or equal --node-key.`,
 		Example: `  stemectl cluster keys -o json > node-keys.json
@@ -42,13 +44,20 @@ The node key that signed the receipt must be in the list given by --keys, or equ
 			if known != 1 {
 				return &usageError{errors.New("say which node keys to trust: one of --keys FILE, --node-key KEY or --any-key")}
 			}
-			r, around, err := readReceipt(cmd, args[0])
+			raw, err := readInput(cmd, args[0], maxReceiptBytes+1)
+			if err == nil && len(raw) > maxReceiptBytes {
+				err = fmt.Errorf("%s has more than %d bytes", args[0], maxReceiptBytes)
+			}
 			if err != nil {
 				return err
 			}
-			report, err := receipt.Verify(r)
-			if err == nil && around != nil {
-				err = sameAnswer(around, &r.Statement, report.Resolution)
+			isProof := prooffile.Is(args[0], raw)
+			var r *v1.Receipt
+			var report *receipt.Report
+			if isProof {
+				r, report, err = prooffile.Verify(raw)
+			} else {
+				r, report, err = verifyJSON(args[0], raw)
 			}
 			if err != nil {
 				return err
@@ -57,7 +66,14 @@ The node key that signed the receipt must be in the list given by --keys, or equ
 			if err != nil {
 				return err
 			}
-			return a.show(cmd, receiptResult(r, report, node), func(w io.Writer) { receiptTable(w, r, report, node) })
+			result := receiptResult(r, report, node)
+			result.Proof = isProof
+			return a.show(cmd, result, func(w io.Writer) {
+				if isProof {
+					row(w, "proof", "shows what was signed")
+				}
+				receiptTable(w, r, report, node)
+			})
 		},
 	}
 	keys.add(cmd)
@@ -65,15 +81,21 @@ The node key that signed the receipt must be in the list given by --keys, or equ
 	return cmd
 }
 
-// readReceipt reads a receipt, by itself or within an answer, which it then returns too.
-func readReceipt(cmd *cobra.Command, path string) (r *v1.Receipt, around []byte, err error) {
-	raw, err := readInput(cmd, path, maxReceiptBytes+1)
-	if err == nil && len(raw) > maxReceiptBytes {
-		err = fmt.Errorf("%s has more than %d bytes", path, maxReceiptBytes)
-	}
+// verifyJSON checks a receipt, by itself or together with the answer around it.
+func verifyJSON(path string, raw []byte) (*v1.Receipt, *receipt.Report, error) {
+	r, around, err := readReceipt(path, raw)
 	if err != nil {
 		return nil, nil, err
 	}
+	report, err := receipt.Verify(r)
+	if err == nil && around != nil {
+		err = sameAnswer(around, &r.Statement, report.Resolution)
+	}
+	return r, report, err
+}
+
+// readReceipt reads a receipt, by itself or within an answer, which it then returns too.
+func readReceipt(path string, raw []byte) (r *v1.Receipt, around []byte, err error) {
 	var answer struct {
 		Receipt *v1.Receipt `json:"receipt"`
 	}
@@ -93,6 +115,8 @@ func readReceipt(cmd *cobra.Command, path string) (r *v1.Receipt, around []byte,
 // verifiedReceipt is what verify-receipt prints as JSON.
 type verifiedReceipt struct {
 	Valid bool `json:"valid"`
+	// Proof says that the file was a proof, whose text was checked too.
+	Proof bool `json:"proof,omitempty"`
 	// Node is the node whose key it is, absent if any key counted.
 	Node       string              `json:"node,omitempty"`
 	Statement  v1.ReceiptStatement `json:"statement"`
