@@ -35,6 +35,7 @@ var notices = map[string]string{
 	"retract-source":   "The source is retracted. Its claims no longer count.",
 	"reinstate-source": "The source is reinstated.",
 	"revoke-key":       "The API key is revoked, and its sessions have ended.",
+	"undo-import":      "The import is undone.",
 	"dismiss":          "This browser will not suggest those names again.",
 	"seen":             "Marked as seen.",
 }

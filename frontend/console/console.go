@@ -127,7 +127,8 @@ func (c *Console) routes() map[string]http.Handler {
 
 		"GET /console/import":          c.page(importPage),
 		"POST /console/import":         c.upload(previewImport),
-		"POST /console/import/claims":  c.upload(downloadClaims),
+		"POST /console/import/prepare": c.upload(prepareImport),
+		"POST /console/import/run":     c.upload(runImport),
 		"POST /console/import/refused": c.upload(downloadRefusals),
 
 		"GET /console/access":      c.page(c.accessPage),
@@ -136,6 +137,17 @@ func (c *Console) routes() map[string]http.Handler {
 
 		"GET " + beginPath:    c.public(c.beginCompanySignIn),
 		"GET " + CallbackPath: c.public(c.finishCompanySignIn),
+
+		"GET /console/imports":                     c.page(importsPage),
+		"GET /console/imports/{hash}":              c.page(importedPage),
+		"POST /console/imports/{hash}/undo-steps":  c.page(undoSteps),
+		"POST /console/imports/{hash}/undo-import": c.action(undoAsAdmin),
+
+		"GET /console/proof":       c.page(downloadProof),
+		"GET /console/check":       c.page(checkPage),
+		"POST /console/check":      c.page(c.checkProof),
+		"GET /console/state/names": c.page(completeNames),
+		"GET /console/state/near":  c.page(nearQuestions),
 
 		"GET /console/sign-in":       c.public(c.signInPage),
 		"POST /console/sign-in":      c.public(c.signIn),

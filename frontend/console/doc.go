@@ -19,7 +19,8 @@
 //   - There is no inline script or style. Pictures are SVG, placed by attributes.
 //   - A page makes a bounded number of reads, because they are charged as one.
 //   - A figure that is older than the data, or still being counted, says so (figures.go).
-//   - A visitor's signing key must never reach the server.
 //   - The secret of an API key is used to sign in, and is neither kept nor passed on. That of a
 //     new key appears only in the response to the form that has created it.
+//   - A visitor's signing key must never reach the server. For an import, package importer decides
+//     what is to be signed, and the browser returns signatures (import_signing.go).
 package console

@@ -2,17 +2,23 @@ package console
 
 import (
 	"cmp"
+	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"io"
+	"maps"
 	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
+
+	"gopkg.in/yaml.v3"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/advice"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -20,19 +26,38 @@ import (
 // mapping file; those of one column are type:NAME, decimal:NAME and missing:NAME.
 type importForm struct {
 	url.Values
-	Columns []string
+	// Columns are those of the file and the computed ones, and Unlisted counts the file's others.
+	Columns  []string
+	Unlisted int
 }
 
-// columnRoles are the fields that pick a column, with the names that suggest one.
-var columnRoles = map[string][]string{
-	"subject_column":      {"subject"},
-	"predicate_column":    {"predicate"},
-	"source_column":       {"source", "src"},
-	"source_class_column": {"source_class"},
-	"confidence_column":   {"confidence"},
-	"timestamp_column":    {"timestamp", "date"},
-	"valid_from_column":   {"valid_from"},
-	"valid_until_column":  {"valid_until"},
+// columnRoles are the fields that pick a column, with what is proposed for them.
+func columnRoles(p advice.Proposal) map[string]string {
+	return map[string]string{
+		"subject_column": p.Subject, "subject_part": p.SubjectPart, "predicate_column": p.Predicate,
+		"source_column": p.Source, "source_class_column": p.SourceClass, "confidence_column": p.Confidence,
+		"timestamp_column": p.Timestamp, "valid_from_column": p.ValidFrom, "valid_until_column": p.ValidUntil,
+	}
+}
+
+// What the computed columns of an upload may cost.
+const (
+	maxRecipeBytes = 16 << 10
+	maxFields      = 40
+	maxFieldBytes  = 1 << 20
+)
+
+// importRecipe is the part of a mapping file that the form takes as YAML.
+type importRecipe struct {
+	Fields      map[string]importer.Field `yaml:"fields"`
+	Skip        []importer.Condition      `yaml:"skip"`
+	NullPattern string                    `yaml:"null_pattern"`
+	Columns     map[string]columnRecipe   `yaml:"columns"`
+}
+
+type columnRecipe struct {
+	Split string `yaml:"split"`
+	Scale string `yaml:"scale"`
 }
 
 const skipColumn = "skip"
@@ -67,7 +92,7 @@ func (f *importForm) HasSource() bool {
 // ValueColumns are the columns that no other field has picked.
 func (f *importForm) ValueColumns() []string {
 	columns := slices.Clone(f.Columns)
-	for role := range columnRoles {
+	for role := range columnRoles(advice.Proposal{}) {
 		columns = slices.DeleteFunc(columns, func(name string) bool { return name == f.Get(role) })
 	}
 	return columns
@@ -89,41 +114,88 @@ func (f *importForm) fileOptions() (table.Options, error) {
 		return table.Options{}, errors.New("the header row and the last row must be line numbers")
 	}
 	return table.Options{
+		Format: table.Format(f.Get("format")), Rows: strings.TrimSpace(f.Get("rows")),
 		Sheet: f.Get("sheet"), Encoding: f.Get("encoding"), Separator: f.Get("separator"), Quotes: f.Get("quotes"),
 		Unescape: f.Get("unescape") != "", HeaderRow: header, LastRow: last, ColumnNames: f.list("column_names"),
 	}, nil
 }
 
-// adopt takes the names in a table's header, and fills in what the visitor has not chosen.
-func (f *importForm) adopt(header []string, now time.Time) error {
-	for _, name := range header {
-		// Browsers rewrite line breaks and quote marks in the names of fields.
-		if name = strings.Join(strings.Fields(table.CleanName(name)), " "); name != "" && !slices.Contains(f.Columns, name) {
-			f.Columns = append(f.Columns, name)
-			f.restoreQuotes(name)
+func (f *importForm) recipe() (r importRecipe, _ error) {
+	decoder := yaml.NewDecoder(strings.NewReader(f.Get("recipe")))
+	decoder.KnownFields(true)
+	if len(f.Get("recipe")) > maxRecipeBytes {
+		return r, fmt.Errorf("the computed columns take more than %d KiB: use stemectl import", maxRecipeBytes>>10)
+	}
+	if err := decoder.Decode(&r); err != nil && !errors.Is(err, io.EOF) {
+		return r, fmt.Errorf("the computed columns cannot be read; give fields, skip, null_pattern, or columns with split and scale: %w", err)
+	}
+	if len(r.Fields) > maxFields {
+		return r, fmt.Errorf("there are more than %d computed columns: use stemectl import", maxFields)
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.Fields)) {
+		if r.Fields[name].LookupFile != nil {
+			return r, fmt.Errorf("field %s: lookup_file needs stemectl import; here, list the entries under lookup", table.Name(name))
 		}
-		if len(f.Columns) > maxImportColumns || len(name) > assertion.MaxNameBytes {
-			f.Columns = nil
-			return fmt.Errorf("the header has more than %d names, or one of more than %d bytes: "+
-				"check the separator and the header row, or use stemectl import", maxImportColumns, assertion.MaxNameBytes)
+	}
+	return r, nil
+}
+
+// errOtherRows means that adopt has proposed a path to the rows, with which the file is to be read again.
+var errOtherRows = errors.New("the rows are nested")
+
+var fraction = regexp.MustCompile(`^-?\d+\.\d+$`)
+
+// LacksHeader reports whether the names of the columns look like a row of values.
+func (f *importForm) LacksHeader() bool { return slices.ContainsFunc(f.Columns, fraction.MatchString) }
+
+// adopt takes the names in a table's header. If they are new, it proposes a mapping; stored is as in
+// advice.Survey.Propose.
+func (f *importForm) adopt(ctx context.Context, t *table.Table, stored func(string) bool) error {
+	names, taken := make([]string, len(t.Columns)), map[string]bool{"": true}
+	for i, name := range t.Columns {
+		// Browsers rewrite line breaks and quote marks in the names of fields.
+		if name = strings.Join(strings.Fields(table.CleanName(name)), " "); len(name) > assertion.MaxNameBytes {
+			return fmt.Errorf("a name in the header has more than %d bytes: check the separator and the header row", assertion.MaxNameBytes)
+		}
+		if !taken[name] {
+			names[i], taken[name], f.Columns = name, true, append(f.Columns, name)
 		}
 	}
 	if len(f.Columns) == 0 {
 		return errors.New("the table is empty")
 	}
-	if digest := fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q", f.Columns))); f.Get("header") != digest {
-		f.Set("header", digest)
-		f.propose()
+	digest := fmt.Sprintf("%.8x", sha256.Sum256(fmt.Appendf(nil, "%q", f.Columns)))
+	if isNew := f.Get("header") != digest; isNew || len(f.Columns) > maxImportColumns {
+		survey, err := advice.NewSurvey(ctx, t, names)
+		if err != nil {
+			f.Columns = nil
+			return err
+		}
+		if path := survey.RowsPath(); path != "" && !f.Has("rows") && slices.Contains([]table.Format{table.JSON, table.NDJSON, table.YAML}, t.Format) {
+			f.Set("rows", path)
+			f.Columns = nil
+			return errOtherRows
+		}
+		f.Columns, f.Unlisted = survey.Fullest(maxImportColumns), max(len(f.Columns)-maxImportColumns, 0)
+		if f.Set("header", digest); isNew {
+			f.take(survey.Propose(f.Columns, stored))
+		}
 	}
-	if seconds, err := strconv.ParseInt(f.Get("modified"), 10, 64); err == nil {
-		now = time.Unix(seconds, 0)
+	for _, column := range f.Columns {
+		f.restoreQuotes(column)
 	}
-	for name, value := range map[string]string{
-		"timestamp": now.UTC().Format(time.RFC3339), "source_class": "Anecdotal", "confidence": "0.8",
-	} {
-		f.Set(name, cmp.Or(f.Get(name), value))
-	}
+	f.Set("source_class", cmp.Or(f.Get("source_class"), "Anecdotal"))
+	f.Set("confidence", cmp.Or(f.Get("confidence"), "0.8"))
 	return nil
+}
+
+func (f *importForm) take(p advice.Proposal) {
+	for role, column := range columnRoles(p) {
+		f.Set(role, column)
+	}
+	for _, column := range p.Skipped {
+		f.Set("type:"+column, skipColumn)
+	}
 }
 
 func (f *importForm) restoreQuotes(column string) {
@@ -134,36 +206,20 @@ func (f *importForm) restoreQuotes(column string) {
 	}
 }
 
-// propose guesses a mapping from the names of the columns.
-func (f *importForm) propose() {
-	named := func(names ...string) string {
-		for _, column := range f.Columns {
-			if slices.Contains(names, strings.ToLower(column)) {
-				return column
-			}
-		}
-		return ""
+// mapping adds the computed columns to the form's, and reads what the visitor has chosen.
+func (f *importForm) mapping(file table.Options) (importer.Mapping, error) {
+	recipe, err := f.recipe()
+	if err != nil {
+		return importer.Mapping{}, err
 	}
-	for role, names := range columnRoles {
-		f.Set(role, named(names...))
-	}
-	object := named("value", "object")
-	for _, column := range f.ValueColumns() {
-		switch {
-		case table.IsRejectColumn(column):
-			f.Set("type:"+column, skipColumn)
-		case f.Get("subject_column") == "":
-			f.Set("subject_column", column)
-		case f.Get("predicate_column") != "" && object != "" && column != object:
-			f.Set("type:"+column, skipColumn)
+	for _, name := range slices.Sorted(maps.Keys(recipe.Fields)) {
+		if !slices.Contains(f.Columns, name) {
+			f.Columns = append(f.Columns, name)
 		}
 	}
-}
-
-func (f *importForm) mapper(file table.Options) (*importer.Mapper, error) {
 	confidence, err := strconv.ParseFloat(strings.Replace(f.Get("confidence"), ",", ".", 1), 64)
 	if err != nil {
-		return nil, errors.New("the confidence must be a number from 0 to 1")
+		return importer.Mapping{}, errors.New("the confidence must be a number from 0 to 1")
 	}
 	m := importer.Mapping{
 		SubjectColumn: f.Get("subject_column"), PredicateColumn: f.Get("predicate_column"),
@@ -174,22 +230,57 @@ func (f *importForm) mapper(file table.Options) (*importer.Mapper, error) {
 		ValidFromColumn: f.Get("valid_from_column"), ValidUntilColumn: f.Get("valid_until_column"),
 		DateFormat: table.DateFormat(f.Get("date_format")), Timezone: f.Get("timezone"), RowsAsList: f.Get("rows_as_list") != "",
 		Columns: map[string]importer.ColumnOptions{}, File: file,
+		Fields: map[string]importer.Field{}, Skip: recipe.Skip, NullPattern: recipe.NullPattern, MaxFieldBytes: maxFieldBytes,
+	}
+	maps.Copy(m.Fields, recipe.Fields)
+	if part := f.Get("subject_part"); part != "" && m.SubjectColumn != "" {
+		joined := m.SubjectColumn + " and " + part
+		m.SubjectColumn, m.Fields[joined] = joined, importer.Field{Join: []string{m.SubjectColumn, part}, With: " + "}
 	}
 	for _, column := range f.ValueColumns() {
 		if kind := cmp.Or(f.Get("type:"+column), "auto"); kind != skipColumn {
 			m.ValueColumns = append(m.ValueColumns, column)
 			m.Columns[column] = importer.ColumnOptions{
 				ObjectType: kind, DecimalMark: f.Get("decimal:" + column), Missing: f.list("missing:" + column),
+				Split: recipe.Columns[column].Split, Scale: recipe.Columns[column].Scale,
 			}
 		}
 	}
+	for _, name := range slices.Sorted(maps.Keys(recipe.Columns)) {
+		if !slices.Contains(f.ValueColumns(), name) {
+			return m, fmt.Errorf("the computed columns have options for %s, which is not among the values below", table.Name(name))
+		}
+	}
 	switch {
+	case m.SubjectColumn == "":
+		return m, errors.New("no column seems to name what the rows are about: choose the subject column")
 	case len(m.ValueColumns) == 0:
-		return nil, errors.New("no column is left for values: check the separator and the types of the columns")
+		return m, errors.New("no column is left for values: check the separator and the types of the columns")
 	case m.PredicateColumn != "" && len(m.ValueColumns) > 1:
-		return nil, errors.New("with a predicate column, one column holds the values: set the type of the others to skip")
+		return m, errors.New("with a predicate column, one column holds the values: set the type of the others to skip")
 	case m.PredicateColumn != "":
 		m.ObjectColumn, m.ValueColumns = m.ValueColumns[0], nil
 	}
-	return importer.NewMapper(m)
+	return m, nil
+}
+
+// controlsByFlag are the labels of the controls that stand for the flags of stemectl import.
+var controlsByFlag = map[string]string{
+	"--allow-removals": "Allow removals", "--take-over": "Take over", "--timestamp": "Date of all rows", "--rows": "Path to the rows",
+	"--rows-as-list": "Rows as list", "--format": "Format", "--encoding": "Encoding", "--separator": "Separator", "--quotes": "Quotes",
+	"--unescape": "Unescape", "--header-row": "Header row", "--last-row": "Last row", "--column-names": "Column names",
+	"--sheet": "Sheet", "--member": "Member", "--date-format": "Date format", "--timezone": "Time zone", "--decimal-mark": "Decimal mark",
+	"--missing": "Marks for missing", "--object-type": "Type", "--valid-from-column": "Valid from column",
+}
+
+var flagPattern = regexp.MustCompile(`\B--[a-z-]+`)
+
+// Worded names the form's controls where a message of the importer names flags.
+func (*importForm) Worded(message string) string {
+	return flagPattern.ReplaceAllStringFunc(message, func(flag string) string {
+		if label, ok := controlsByFlag[flag]; ok {
+			return "“" + label + "”"
+		}
+		return flag
+	})
 }

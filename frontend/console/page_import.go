@@ -2,17 +2,20 @@ package console
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/stemedb/stemedb/api/export"
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/advice"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -23,6 +26,10 @@ const (
 	maxUnpackedBytes  = 64 << 20
 	maxImportColumns  = 200
 	maxImportClaims   = 100_000
+	maxClaimBytes     = 2 * maxUnpackedBytes
+	maxComparedClaims = 3 * maxImportClaims
+	// maxFieldsBytes leaves space beside the file for the form, with the signatures of all claims.
+	maxFieldsBytes = 1<<20 + maxImportClaims*signedHashBytes
 )
 
 // importView is what was made of an uploaded file: a Plan, or else a Problem.
@@ -30,6 +37,15 @@ type importView struct {
 	Form    *importForm
 	Plan    *importer.Plan
 	Problem string
+	Overlap *advice.Overlap
+	// Earlier is the latest import of the table's first sources, if there is one.
+	Earlier *v1.Import
+	// Edition is what the file would change as an edition. Obstacle says why it cannot be one yet.
+	Edition  *importer.EditionReport
+	Obstacle string
+	// Removals says that the edition removes so much that it needs consent.
+	Removals bool
+	Notes    []string
 }
 
 func importPage(*visit) (*page, error) {
@@ -41,57 +57,74 @@ func importPage(*visit) (*page, error) {
 func (c *Console) upload(respond func(*visit, importView) (*page, error)) http.Handler {
 	return c.page(func(v *visit) (*page, error) {
 		if !v.Writer() {
-			return nil, &refusal{http.StatusForbidden, "Your API key may only read. Sign in with one that has the role write."}
+			return nil, &refusal{http.StatusForbidden, "Your API key may not write claims. Sign in with one that has the role write."}
 		}
-		ctx, cancel := context.WithTimeout(v.ctx, pageTimeout)
-		defer cancel()
-		v.ctx = ctx
-		select {
-		case c.uploads <- struct{}{}:
-			defer func() { <-c.uploads }()
-		case <-time.After(pageTimeout / 4):
-			return nil, &refusal{http.StatusServiceUnavailable, "This node is busy with other files. Try again in a moment."}
-		}
-		content, name, err := v.uploadedFile()
+		content, name, done, err := c.receive(v, "stemectl import")
 		if err != nil {
 			return nil, err
 		}
+		defer done()
+		whole, cancel := v.atLength()
+		defer cancel()
+		ctx, cancelReading := context.WithTimeout(whole, pageTimeout)
+		defer cancelReading()
+		v.ctx = ctx
 		view := importView{Form: &importForm{Values: v.r.PostForm}}
 		file, err := table.Unpack(ctx, content, name, view.Form.Get("member"),
 			table.Resources{MaxBytes: maxUnpackedBytes, MaxRows: maxImportClaims, TempDir: c.config.TempDir})
 		if err == nil {
 			defer file.Close()
-			view.Plan, err = planImport(ctx, file, view.Form, v.now)
+			view.Plan, err = v.planImport(file, name, view.Form)
 		}
 		if errors.Is(err, context.DeadlineExceeded) {
 			view.Problem = "Reading the file takes too long here: use stemectl import."
 		} else if err != nil {
 			view.Problem = err.Error()
 		}
+		v.ctx = whole
 		return respond(v, view)
 	})
 }
 
-// uploadedFile parses the form, which stays in memory.
-func (v *visit) uploadedFile() (content *io.SectionReader, name string, err error) {
-	const limit = maxUploadBytes + 1<<20 // with space for the fields
+// receive waits for a slot and parses a form with a file, which stays in memory until done is called.
+// command is what to use instead for a file that is too large.
+func (c *Console) receive(v *visit, command string) (content *io.SectionReader, name string, done func(), err error) {
+	select {
+	case c.uploads <- struct{}{}:
+	case <-v.ctx.Done():
+		return nil, "", nil, v.ctx.Err()
+	case <-time.After(pageTimeout / 4):
+		return nil, "", nil, &refusal{http.StatusServiceUnavailable, "This node is busy with other files. Try again in a moment."}
+	}
+	done = func() { <-c.uploads }
+	if content, name, err = v.uploadedFile(command); err != nil {
+		done()
+	}
+	return content, name, done, err
+}
+
+func (v *visit) uploadedFile(command string) (content *io.SectionReader, name string, err error) {
+	const limit = maxUploadBytes + maxFieldsBytes
+	tooLarge := &refusal{http.StatusRequestEntityTooLarge, fmt.Sprintf("The file is larger than %d MiB. Use %s for it.", maxUploadBytes>>20, command)}
 	v.r.Body = http.MaxBytesReader(v.w, v.r.Body, limit)
 	err = v.r.ParseMultipartForm(limit)
-	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
-		return nil, "", &refusal{http.StatusRequestEntityTooLarge,
-			fmt.Sprintf("The file is larger than %d MiB. Use stemectl import for it.", maxUploadBytes>>20)}
+	if _, beyond := errors.AsType[*http.MaxBytesError](err); beyond {
+		return nil, "", tooLarge
 	}
 	if err != nil {
-		return nil, "", badRequest("The file did not arrive whole (%v). Try again, or use stemectl import.", err)
+		return nil, "", badRequest("The file did not arrive whole (%v). Try again, or use %s.", err, command)
 	}
 	file, header, err := v.r.FormFile("file")
 	if err != nil {
 		return nil, "", badRequest("Choose a file first.")
 	}
+	if header.Size > maxUploadBytes {
+		return nil, "", tooLarge
+	}
 	return io.NewSectionReader(file, 0, header.Size), header.Filename, nil
 }
 
-func planImport(ctx context.Context, file *table.File, form *importForm, now time.Time) (*importer.Plan, error) {
+func (v *visit) planImport(file *table.File, name string, form *importForm) (*importer.Plan, error) {
 	if file.HasPrefix(export.Magic) {
 		return nil, errors.New("this is an export, whose claims are signed already: use stemectl import")
 	}
@@ -99,56 +132,116 @@ func planImport(ctx context.Context, file *table.File, form *importForm, now tim
 	if err != nil {
 		return nil, err
 	}
-	t, err := table.Open(ctx, file, options, nil)
+	t, err := table.Open(v.ctx, file, options, nil)
 	if err != nil {
 		return nil, err
 	}
-	if err := form.adopt(t.Columns, now); err != nil {
+	if err := form.adopt(v.ctx, t, v.isSubject); errors.Is(err, errOtherRows) {
+		return v.planImport(file, name, form)
+	} else if err != nil {
 		return nil, err
 	}
-	mapper, err := form.mapper(options)
+	mapping, err := form.mapping(options)
 	if err != nil {
 		return nil, err
 	}
-	plan, err := importer.NewPlan(ctx, file, mapper)
-	if err == nil && plan.Claims > maxImportClaims {
-		return nil, fmt.Errorf("the table gives %d claims, more than %d: skip columns, or use stemectl import",
-			plan.Claims, maxImportClaims)
+	in := &importer.Input{File: file, Path: name}
+	if seconds, err := strconv.ParseInt(form.Get("modified"), 10, 64); err == nil {
+		in.Modified = time.Unix(seconds, 0)
+	}
+	plan, err := in.Plan(v.ctx, mapping, "")
+	if err == nil && (plan.Claims > maxImportClaims || plan.Bytes > maxClaimBytes) {
+		return nil, fmt.Errorf("the table gives %s of about %d MiB, but this page takes %s and %d MiB: skip columns, or use stemectl import",
+			count(plan.Claims, "claim"), plan.Bytes>>20, count(maxImportClaims, "claim"), maxClaimBytes>>20)
 	}
 	return plan, err
 }
 
-func previewImport(_ *visit, view importView) (*page, error) {
-	return &page{Template: "import", Title: "Import a table", Data: view}, nil
+// isSubject reports whether there are claims on a name, as far as the visitor may know.
+func (v *visit) isSubject(name string) bool {
+	found, err := v.api.Query(v.ctx, v.about(question{Subject: name}, 1))
+	return err == nil && len(found.Assertions) > 0
 }
 
-// downloadClaims streams the unsigned claims to the script.
-func downloadClaims(v *visit, view importView) (*page, error) {
-	switch {
-	case view.Plan == nil:
-		return nil, badRequest("%s", view.Problem)
-	case !view.Form.HasSource():
-		return nil, badRequest("Name the source of the table.")
-	}
-	if signer, err := assertion.ParseAgentID(view.Form.Get("signer")); err == nil {
-		if err := importer.CheckQuota(v.ctx, view.Plan, v.api, signer); errors.Is(err, importer.ErrQuota) {
-			return nil, &refusal{http.StatusTooManyRequests, "Nothing was stored, because " + err.Error()}
-		} else if err != nil {
+func previewImport(v *visit, view importView) (*page, error) {
+	if view.Plan != nil {
+		if err := v.advise(&view); err != nil {
 			return nil, err
 		}
 	}
-	v.w.Header().Set("Content-Type", v1.MediaJSON)
-	fmt.Fprintf(v.w, `{"refused":%d,"claims":[`, view.Plan.Refused)
-	encoder, separator := json.NewEncoder(v.w), ""
-	streamRows(v, view.Plan, func(row importer.MappedRow) (err error) {
-		for _, claim := range row.Claims {
-			fmt.Fprint(v.w, separator)
-			separator, err = ",", errors.Join(err, encoder.Encode(claim))
-		}
+	return &page{Template: "import", Title: "Import a table", Data: view}, nil
+}
+
+// advise compares a plan with what is stored.
+func (v *visit) advise(view *importView) (err error) {
+	const sourcesLookedUp = 5
+	view.Overlap, err = advice.CheckOverlap(v.ctx, view.Plan, v.api, client.Query{Subject: v.scope(), Consistency: v.consistency()})
+	if errors.Is(err, client.Code(v1.CodeOutOfScope)) {
+		view.Overlap, view.Notes = nil, append(view.Notes, "some subjects are outside those that your API key may write")
+		return nil
+	}
+	if err != nil || v.Scoped() || v.Leaderless || !view.Form.HasSource() {
 		return err
-	})
-	fmt.Fprint(v.w, "]}")
-	return nil, nil
+	}
+	if v.Key != nil && v.Key.AgentID != nil && len(view.Overlap.Sources) > 1 {
+		view.Notes = append(view.Notes, "your API key is bound to one signing key, so the lenses that learn how reliable each agent is cannot tell these sources apart")
+	}
+	for _, source := range first(sourcesLookedUp, view.Overlap.Sources) {
+		made, err := v.api.Imports(v.ctx, new(client.SourceHash(source)), "", sourcesLookedUp)
+		if err != nil {
+			return err
+		}
+		if i := slices.IndexFunc(made.Imports, func(one v1.Import) bool { return one.State != v1.ImportUndone }); i >= 0 {
+			view.Earlier = &made.Imports[i]
+			break
+		}
+	}
+	if view.Form.Get("edition") == "" {
+		return nil
+	}
+	return v.compareEdition(view)
+}
+
+// compareEdition shows what an edition would change, also if it may not do so without consent.
+func (v *visit) compareEdition(view *importView) error {
+	keys, err := v.browserKeys(view.Form.Values)
+	if err != nil {
+		return err
+	}
+	options := v.importOptions(view.Form)
+	allowed := options.Snapshot.AllowRemovals
+	options.Warned = func(note string) { view.Notes = noteOnce(view.Notes, note) }
+	options.Snapshot.AllowRemovals = false
+	view.Edition, err = keys.Compare(v.ctx, view.Plan, options)
+	if view.Removals = errors.Is(err, importer.ErrRemovals); view.Removals {
+		if !allowed {
+			view.Obstacle = obstacle(err)
+		}
+		options.Snapshot.AllowRemovals = true
+		view.Edition, err = keys.Compare(v.ctx, view.Plan, options)
+	}
+	if errors.Is(err, importer.ErrNoEdition) || errors.Is(err, importer.ErrQuota) {
+		view.Obstacle, err = obstacle(err), nil
+	}
+	return err
+}
+
+// obstacle is the reason in the error of an import that has not begun.
+func obstacle(err error) string {
+	return strings.NewReplacer(importer.ErrNoEdition.Error()+": ", "", "in this keyring", "in this browser",
+		"use the keyring of", "use the browser or the keyring of").Replace(err.Error())
+}
+
+// noteOnce adds a note to a short list that lacks it.
+func noteOnce(notes []string, note string) []string {
+	const most = 20
+	switch {
+	case slices.Contains(notes, note), len(notes) > most:
+		return notes
+	case len(notes) == most:
+		note = "there are more notes"
+	}
+	return append(notes, note)
 }
 
 func downloadRefusals(v *visit, view importView) (*page, error) {
@@ -158,19 +251,13 @@ func downloadRefusals(v *visit, view importView) (*page, error) {
 	v.w.Header().Set("Content-Type", "application/octet-stream")
 	v.w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="refused.%s"`, view.Plan.RefusalFormat()))
 	write := view.Plan.RefusalWriter(v.w)
-	streamRows(v, view.Plan, func(row importer.MappedRow) (err error) {
+	if err := view.Plan.Each(v.ctx, func(row importer.MappedRow) (err error) {
 		for _, refused := range row.Refusals {
 			err = errors.Join(err, write(refused))
 		}
 		return err
-	})
-	return nil, nil
-}
-
-// streamRows breaks the connection on an error, so that half an answer cannot pass
-// for a whole one.
-func streamRows(v *visit, plan *importer.Plan, write func(importer.MappedRow) error) {
-	if err := plan.Each(v.ctx, write); err != nil {
-		panic(http.ErrAbortHandler)
+	}); err != nil {
+		panic(http.ErrAbortHandler) // so that half a file cannot pass for a whole one
 	}
+	return nil, nil
 }

@@ -82,7 +82,8 @@ func (c *Console) page(build pageFunc) http.Handler {
 			return nil, err
 		}
 		v.Key = key
-		v.api, err = client.New([]string{inprocess.URL}, client.WithHTTPClient(inprocess.Client(api, v.r)), client.WithAttempts(attempts))
+		v.api, err = client.New([]string{inprocess.URL}, client.WithHTTPClient(inprocess.Client(api, v.r)), client.WithAttempts(attempts),
+			client.WithMaxWork(0)) // a node must not do the work that it demands of visitors
 		if err != nil {
 			return nil, err
 		}

@@ -14,7 +14,7 @@ const scriptAPI = "/console/api"
 // scriptRoutes are only those that the script needs, and so leave out backups and membership.
 var scriptRoutes = []string{
 	"POST /v1/assert",
-	"POST /v1/assert/batch",
+	"POST /v1/imports",
 	"POST /v1/sources",
 	"POST /v1/spellings",
 	"POST /v1/supersede",

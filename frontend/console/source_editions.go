@@ -89,11 +89,11 @@ func (v *visit) editionChanges(source assertion.Hash, row editionRow) (*editionC
 	return changes, err
 }
 
-// claimsByHash leaves out claims that were erased.
+// claimsByHash leaves out claims that were erased, or never stored: a step can list any hash.
 func (v *visit) claimsByHash(hashes []assertion.Hash) (rows []claimRow, _ error) {
 	for _, hash := range hashes {
 		found, err := v.api.Get(v.ctx, hash, v.consistency())
-		if e, ok := errors.AsType[*client.Error](err); ok && e.Status == http.StatusGone {
+		if e, ok := errors.AsType[*client.Error](err); ok && (e.Status == http.StatusGone || e.Status == http.StatusNotFound) {
 			continue
 		}
 		if err != nil {

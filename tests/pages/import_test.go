@@ -2,6 +2,7 @@ package pages
 
 import (
 	"compress/gzip"
+	"crypto/ed25519"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -14,6 +15,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
@@ -24,10 +26,70 @@ func (b *browser) upload(path, content string, fields ...string) *page {
 	file, _ := form.CreateFormFile("file", "table")
 	io.WriteString(file, content)
 	for pair := range slices.Chunk(fields, 2) {
-		form.WriteField(pair[0], pair[1])
+		if pair[0] == "signatures" {
+			part, _ := form.CreateFormFile(pair[0], "blob")
+			io.WriteString(part, pair[1])
+		} else {
+			form.WriteField(pair[0], pair[1])
+		}
 	}
 	form.Close()
 	return b.send(http.MethodPost, path, body.String(), "Content-Type", form.FormDataContentType())
+}
+
+// importAs signs a table's claims as the script does, with the key "own" and one named like each source.
+// It returns the node's answer, whose steps it does not store.
+func importAs(s *site, b *browser, table string, fields ...string) string {
+	agents := map[string]assertion.AgentID{}
+	withKeys := func() []string {
+		keys, _ := json.Marshal(map[string]any{"own": claimtest.Agent("own"), "agents": agents})
+		return append(slices.Clone(fields), "keys", string(keys))
+	}
+	var toSign importer.ToSign
+	s.must(nil, json.Unmarshal([]byte(b.upload("/console/import/prepare", table, withKeys()...).status(http.StatusOK).raw), &toSign))
+	var signatures []byte
+	for _, source := range toSign.Sources {
+		key := claimtest.Key("own")
+		if source.Agent == nil {
+			key, agents[source.Name] = claimtest.Key(source.Name), claimtest.Agent(source.Name)
+		}
+		for _, hash := range source.Hashes {
+			signatures = append(append(signatures, hash[:]...), ed25519.Sign(key, hash[:])...)
+		}
+	}
+	return b.upload("/console/import/run", table, append(withKeys(), "signatures", string(signatures))...).raw
+}
+
+func TestWhichKeysSignAnImport(t *testing.T) {
+	s := start(t, 1)
+	signers := func(b *browser, subject string, sources ...string) (names []string) {
+		table := "well,source,depth\n"
+		for _, source := range sources {
+			table += subject + "," + source + ",12\n"
+		}
+		if outcome := importAs(s, b, table, "modified", "1700000000"); !strings.Contains(outcome, fmt.Sprintf(`"created":%d,`, len(sources))) {
+			t.Fatalf("%s: %s", subject, outcome)
+		}
+		for _, name := range append([]string{"own"}, sources...) {
+			found, err := s.api.Query(t.Context(), client.Query{Subject: subject, Agent: new(claimtest.Agent(name))})
+			if s.must(nil, err); len(found.Assertions) > 0 {
+				names = append(names, name)
+			}
+		}
+		return names
+	}
+	bound := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleWrite, AgentID: new(claimtest.Agent("own"))}).Secret)
+	if got := signers(bound, "North", "survey", "log"); !slices.Equal(got, []string{"own"}) {
+		t.Errorf("with a bound API key: %v", got)
+	}
+	if got := signers(s.signIn(rootKey), "South", "survey", "map"); !slices.Equal(got, []string{"own", "map"}) {
+		t.Errorf("after the visitor's own claims on a source: %v", got)
+	}
+	scoped := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleWrite, SubjectPrefix: "east/"}).Secret)
+	scoped.upload("/console/import", "well,source,depth\neast/1,atlas,12\n").shows("No question would get a second source").lacks("edition")
+	if got := signers(scoped, "east/1", "atlas", "chart"); !slices.Equal(got, []string{"atlas", "chart"}) {
+		t.Errorf("with a restricted API key: %v", got)
+	}
 }
 
 func TestImportingATable(t *testing.T) {
@@ -38,23 +100,19 @@ func TestImportingATable(t *testing.T) {
 	b.upload(preview, wells).shows("not UTF-8", "windows-1252", "Süd").lacks("Sign and import")
 	fields := []string{"encoding", "windows-1252", "modified", "1700000000"}
 	b.upload(preview, wells, fields...).shows("header in line 3", "depth: 2 texts", "<i>old</i>", "name the source")
-	b.upload(preview+"/claims", wells, fields...).status(http.StatusBadRequest)
+	b.upload(preview+"/prepare", wells, fields...).status(http.StatusBadRequest)
 
 	fields = append(fields, "source", "survey", "type:depth", "number", "type:pump", "skip")
 	b.upload(preview, wells, fields...).shows("Sign and import 1 claim", "line 5: column depth")
 	if refused := b.upload(preview+"/refused", wells, fields...).raw; !strings.HasSuffix(refused, ";Nord;deep;new\n") {
 		t.Errorf("refused rows: %s", refused)
 	}
-	var answer struct {
-		Refused int
-		Claims  []struct{ Claim assertion.Assertion }
+	if outcome := importAs(s, b, wells, fields...); !strings.Contains(outcome, `"created":1,`) || !strings.Contains(outcome, `"refused":1`) {
+		t.Fatal(outcome)
 	}
-	s.must(nil, json.Unmarshal([]byte(b.upload(preview+"/claims", wells, fields...).raw), &answer))
-	if len(answer.Claims) != 1 || answer.Refused != 1 {
-		t.Fatalf("%+v", answer)
-	}
-	if c := answer.Claims[0].Claim; c.Subject != "Süd" || c.Object != assertion.Number(12.5) ||
-		c.Timestamp != 1700000000 || c.SourceHash != client.SourceHash("survey") {
+	stored, err := s.api.Query(t.Context(), client.Query{Subject: "Süd"})
+	s.must(nil, err)
+	if c := stored.Assertions[0]; c.Object != assertion.Number(12.5) || c.Timestamp != 1700000000 || c.SourceHash != client.SourceHash("survey") {
 		t.Errorf("%+v", c)
 	}
 
@@ -82,7 +140,7 @@ func TestTheImportPageMindsRolesAndQuotas(t *testing.T) {
 	for i := range 1000 {
 		fmt.Fprintf(&wells, "W-%d,12\n", i)
 	}
-	fields := []string{"source", "survey", "modified", "1700000000", "signer", claimtest.Agent("surveyor").String()}
-	writer.upload("/console/import/claims", wells.String(), fields...).status(http.StatusTooManyRequests).shows("stemectl keys update")
-	admin.upload("/console/import/claims", wells.String(), fields...).status(http.StatusOK)
+	fields := []string{"source", "survey", "modified", "1700000000"}
+	writer.upload("/console/import/prepare", wells.String(), fields...).status(http.StatusTooManyRequests).shows("stemectl keys update")
+	admin.upload("/console/import/prepare", wells.String(), fields...).status(http.StatusOK)
 }

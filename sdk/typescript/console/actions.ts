@@ -1,5 +1,6 @@
 // What each kind of <form data-sign> signs and sends.
 import { type Key, reference, type Schemas, signClaim, signVote, type Value } from "stemedb";
+import { confirmNewQuestion, sourceInUse } from "./names.js";
 import { noteForNextPage } from "./notes.js";
 import { api } from "./session.js";
 
@@ -29,19 +30,21 @@ export const actions: Record<string, Action> = {
   async claim(key, form) {
     const { value = "", type, quote, source_class, confidence, date } = form;
     const typed = typedValue(value, type);
+    if (form.exact === undefined) await confirmNewQuestion();
+    const source_hash = await sourceInUse();
     const { subjects, predicates, sources } = await api.spellings({
       subjects: [form.subject ?? ""],
       predicates: [form.predicate ?? ""],
-      sources: [form.source ?? ""],
+      sources: source_hash ? [] : [form.source ?? ""],
       exact: form.exact !== undefined,
     });
     const names = [...subjects, ...predicates, ...sources];
-    const [subject = "", predicate = "", source] = names.map(({ use }) => use);
+    const [subject = "", predicate = "", source = form.source] = names.map(({ use }) => use);
     const claim = await signClaim(key, {
       subject,
       predicate,
       value: typed,
-      source,
+      ...(source_hash ? { source_hash } : { source }),
       source_class: source_class as Schemas["SourceClass"],
       source_metadata: { source, quote: quote || undefined },
       confidence: confidence ? Number(confidence) : 0.8,

@@ -1,22 +1,13 @@
-// The import page. The node reads the table and proposes claims, and the browser signs and sends them. The node
-// keeps nothing in between, so every request carries the file.
-import { cosign, type Key, type SignedClaim, sourceHash } from "stemedb";
+// The import page. The node reads the table and shows what it would do. It keeps nothing between requests, so each
+// of them carries the file.
+import type { Key } from "stemedb";
 import { all, say, sayProblem, sentence } from "./dom.js";
-import { api, vouchingApi, withKey } from "./session.js";
+import { ImportKeys, pageOf, problemOn, type Summary } from "./import-signing.js";
+import { currentKey } from "./key.js";
+import { withKey } from "./session.js";
 
-interface Cell {
-  line: number;
-  column?: string;
-  claim: SignedClaim;
-  /** The name of the source. Sent beside the claim, it lets pages show more than a hash. */
-  source?: string;
-}
-
-const REPORT = "#import-report";
+const REGIONS = ["#import-report", "#import-details"];
 const MAX_FILE_BYTES = 16 * 2 ** 20;
-const BATCH_CLAIMS = 200;
-const BATCH_LENGTH = 100_000;
-const MAX_REMARKS = 100;
 
 export function setUpImportPage(): void {
   const form = document.querySelector<HTMLFormElement>("form[data-import]");
@@ -67,7 +58,7 @@ class ImportPage {
     const { signal } = this.#previewing;
     this.#allowStart(false); // only what the visitor has seen may be imported
     this.#remarks?.replaceChildren();
-    if (newFile) document.querySelector(REPORT)?.replaceChildren();
+    if (newFile) for (const region of all(REGIONS.join())) region.replaceChildren();
     const file = this.picker.files?.[0];
     if (!file) return;
     try {
@@ -76,12 +67,11 @@ class ImportPage {
       const modified = await firstSeenDate(file);
       signal.throwIfAborted();
       for (const field of all<HTMLInputElement>("[name=modified]", this.form)) field.value = modified;
-      const page = await pageOf(
-        await fetch("/console/import", { method: "POST", body: new FormData(this.form), signal }),
-      );
-      const report = page.querySelector(REPORT);
-      if (!report) throw problemOn(page);
-      replaceReport(report);
+      const body = new FormData(this.form);
+      const key = isSecureContext && body.has("edition") ? await currentKey() : undefined;
+      if (key) body.set("keys", (await ImportKeys.open(key)).describe());
+      const page = await pageOf(await fetch("/console/import", { method: "POST", body, signal }));
+      for (const region of REGIONS) replaceRegion(region, page);
       say(this.#output, "");
       this.#allowStart(isSecureContext);
     } catch (error) {
@@ -109,71 +99,45 @@ class ImportPage {
   }
 
   async #import(key: Key, body: FormData): Promise<void> {
-    say(this.#output, "Signing and sending…");
     this.#remarks?.replaceChildren();
-    body.set("signer", key.agentId);
-    const sender = body.has("vouch") ? vouchingApi : api;
-    const response = await fetch("/console/import/claims", { method: "POST", body });
-    if (!response.ok || response.redirected) throw problemOn(await pageOf(response));
-    const { claims: cells, refused }: { claims: Cell[]; refused: number } = await response.json();
-
-    const counts = { created: 0, cosigned: 0, exists: 0, quarantined: 0, refused };
-    const summary = () =>
-      `${counts.created + counts.cosigned} created, ${counts.exists} existed, ` +
-      `${counts.quarantined} quarantined, ${counts.refused} refused`;
-    const stopped = (why: unknown) =>
-      new Error(`stopped after ${summary()}. ${sentence(why)} Importing again adds only what is missing`);
-    const sourcesInUse = new Map<string, string>();
-    let done = 0;
-    // One batch at a time, because the order of arrival decides between rows of the same date.
-    for (const batch of batchesOf(cells)) {
-      await this.#citeAsInUse(batch, sourcesInUse).catch((error) => Promise.reject(stopped(error)));
-      const signed = await Promise.all(
-        batch.map(async ({ claim, source }) => ({ ...(await cosign(key, claim)), source })),
-      );
-      const { results } = await sender.assertBatch(signed).catch((error) => Promise.reject(stopped(error.cause)));
-      for (const [i, { status, detail = "", warnings = [], replaced = [] }] of results.entries()) {
-        counts[status]++;
-        if (status === "refused") this.#remark(detail, batch[i]);
-        for (const { message } of warnings) this.#remark(message, batch[i]);
-        for (const { object } of replaced) this.#remark(`replaces “${object.value}” from the same source`, batch[i]);
-      }
-      const overQuota = results.find(({ code }) => code === "quota_exceeded");
-      if (overQuota) throw stopped(`${overQuota.detail}; ${overQuota.fix}`);
-      done += batch.length;
-      if (this.#progress) Object.assign(this.#progress, { max: cells.length, value: done });
+    const keys = await ImportKeys.open(key);
+    const { summary, error } = await keys.import(body, {
+      progress: (stage, value) => {
+        if (this.#output?.textContent !== stage) say(this.#output, stage);
+        if (this.#progress) this.#progress.value = value;
+      },
+      remark: (textContent) => this.#remarks?.append(Object.assign(document.createElement("li"), { textContent })),
+    });
+    if (error) {
+      throw new Error(`stopped after ${counts(summary)}. ${sentence(error)} Importing again adds only what is missing`);
     }
-    say(this.#output, summary());
-  }
-
-  /** An import keeps its spellings, but a DOI and its doi.org address are one source. */
-  async #citeAsInUse(batch: Cell[], inUse: Map<string, string>): Promise<void> {
-    const sources = [...new Set(batch.flatMap(({ source }) => (source && !inUse.has(source) ? [source] : [])))];
-    const spellings = sources.length > 0 ? (await api.spellings({ sources, exact: true })).sources : [];
-    for (const { given = "", use = given, note } of spellings) {
-      inUse.set(given, use);
-      if (note) this.#remark(note);
+    say(this.#output, `${counts(summary)}. `);
+    if (summary.outdated) {
+      this.#output?.append("Later imports have replaced values of this file. To go back, import it as an edition. ");
     }
-    for (const cell of batch) {
-      const use = inUse.get(cell.source ?? "");
-      if (use && use !== cell.source) [cell.source, cell.claim.source_hash] = [use, sourceHash(use)];
+    if (summary.import) {
+      const link = { href: `/console/imports/${summary.import}`, textContent: "See or undo this import" };
+      this.#output?.append(Object.assign(document.createElement("a"), link));
     }
-  }
-
-  #remark(text: string, cell?: Cell): void {
-    if (!this.#remarks || this.#remarks.childElementCount > MAX_REMARKS) return;
-    const item = this.#remarks.appendChild(document.createElement("li"));
-    const place = cell ? `line ${cell.line}${cell.column ? `, column ${cell.column}` : ""}: ` : "";
-    item.textContent = this.#remarks.childElementCount > MAX_REMARKS ? "There are more remarks." : place + text;
   }
 }
 
-/** Swaps the report, and keeps the focus and the sections that were opened. */
-function replaceReport(report: Element): void {
+function counts({ created, cosigned, exists, quarantined, refused, restored, replaced, edition }: Summary): string {
+  const parts = [`${created + cosigned} created, ${exists} existed, ${quarantined} quarantined, ${refused} refused`];
+  if (restored) parts.push(`${restored} restored`);
+  if (replaced) parts.push(`${replaced} replaced`);
+  if (edition?.removed) parts.push(`${edition.removed} withdrawn`);
+  return parts.join(", ");
+}
+
+/** Swaps a part of the form, and keeps the focus and the sections that were opened. */
+function replaceRegion(selector: string, page: Document): void {
+  const region = page.querySelector(selector);
+  if (!region) throw problemOn(page);
   const focused = document.activeElement;
-  const opened = all(`${REPORT} details[open] > summary`).map((summary) => summary.textContent);
-  document.querySelector(REPORT)?.replaceWith(report);
-  for (const details of all<HTMLDetailsElement>("details", report)) {
+  const opened = all(`${selector} details[open] > summary`).map((summary) => summary.textContent);
+  document.querySelector(selector)?.replaceWith(region);
+  for (const details of all<HTMLDetailsElement>("details", region)) {
     details.open ||= opened.includes(details.firstElementChild?.textContent ?? "");
   }
   if (focused?.id) document.getElementById(focused.id)?.focus();
@@ -188,27 +152,4 @@ async function firstSeenDate(file: File): Promise<string> {
   const first = localStorage.getItem(name) ?? modified;
   localStorage.setItem(name, first);
   return first;
-}
-
-function* batchesOf(cells: Cell[]): Generator<Cell[]> {
-  let batch: Cell[] = [];
-  let length = 0;
-  for (const cell of cells) {
-    length += JSON.stringify(cell).length;
-    if (batch.push(cell) < BATCH_CLAIMS && length < BATCH_LENGTH) continue;
-    yield batch;
-    batch = [];
-    length = 0;
-  }
-  if (batch.length > 0) yield batch;
-}
-
-async function pageOf(response: Response): Promise<Document> {
-  return new DOMParser().parseFromString(await response.text(), "text/html");
-}
-
-function problemOn(page: Document): Error {
-  return new Error(
-    page.querySelector("[role=alert]")?.textContent?.trim() || "the node did not take the file; reload the page",
-  );
 }

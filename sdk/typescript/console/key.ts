@@ -10,14 +10,26 @@ export function currentKey(): Promise<Key | undefined> {
   return keyring.get(NAME);
 }
 
+/** The keys with which the holder of a key has imported tables, one for each source. */
+export function sourceKeyring(owner: Key): BrowserKeyring {
+  return new BrowserKeyring(`stemedb-sources-${owner.agentId}`);
+}
+
+async function forgetKey(): Promise<void> {
+  const key = await currentKey();
+  await keyring.delete(NAME);
+  if (key) indexedDB.deleteDatabase(`stemedb-sources-${key.agentId}`);
+}
+
 export async function setUpKeyPage(): Promise<void> {
   if (!document.querySelector("[data-key]")) return;
   document.querySelector("[data-key-create]")?.addEventListener("click", () => {
     void change("Key created.", () => keyring.key(NAME));
   });
   document.querySelector("[data-key-forget]")?.addEventListener("click", () => {
-    if (!confirm("Forget this key? Unless you have it as a file, you can never sign with it again.")) return;
-    void change("Key forgotten.", () => keyring.delete(NAME));
+    const loss = "Unless you have it as a file, you can never sign with it again. The keys of your imports go with it.";
+    if (!confirm(`Forget this key? ${loss}`)) return;
+    void change("Key forgotten.", forgetKey);
   });
   const picker = document.querySelector<HTMLInputElement>("[data-key-import]");
   picker?.addEventListener("change", async () => {

@@ -4,8 +4,10 @@ import { setUpDesk } from "./desk.js";
 import { all } from "./dom.js";
 import { enableSignedForms, handleSignedForms } from "./forms.js";
 import { setUpImportPage } from "./import.js";
+import { setUpUndo } from "./import-signing.js";
 import { setUpKeyPage } from "./key.js";
 import { followChanges } from "./live.js";
+import { setUpNames } from "./names.js";
 import { showNotes } from "./notes.js";
 
 function enhance(): void {
@@ -16,6 +18,8 @@ function enhance(): void {
 showNotes();
 handleSignedForms();
 setUpImportPage();
+setUpUndo();
+setUpNames();
 followChanges(enhance);
 setUpDesk();
 enhance();

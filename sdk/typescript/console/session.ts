@@ -4,11 +4,7 @@ import { link, sayProblem, sentence } from "./dom.js";
 import { currentKey } from "./key.js";
 
 /** The part of the API that takes the session cookie. */
-const API_URL = `${location.origin}/console/api`;
-export const api = new Client(API_URL);
-
-/** The same for an import that vouches for its file. The node honours that only for administrators. */
-export const vouchingApi = new Client(API_URL, { headers: { "X-Vouch": "true" } });
+export const api = new Client(`${location.origin}/console/api`);
 
 /** Runs a write with the visitor's key, and explains in `output` if that is missing or the write fails. */
 export async function withKey(output: Element | null, write: (key: Key) => Promise<void>): Promise<void> {

@@ -27,6 +27,21 @@ export class BrowserKeyring {
     return stored && new Key(stored.agentId, stored.privateKey);
   }
 
+  /** All keys, by their names. */
+  async all(): Promise<Map<string, Key>> {
+    const keys = new Map<string, Key>();
+    await this.#transact("readonly", (store) => {
+      const request = store.openCursor();
+      request.onsuccess = () => {
+        const cursor = request.result;
+        if (cursor) keys.set(String(cursor.key), new Key(cursor.value.agentId, cursor.value.privateKey));
+        cursor?.continue();
+      };
+      return request;
+    });
+    return keys;
+  }
+
   /** Stores a key. It fails if the name has one, because that one could not be recovered. */
   async add(name: string, { agentId, privateKey }: Key): Promise<void> {
     await this.#transact("readwrite", (store) => store.add({ agentId, privateKey }, name));

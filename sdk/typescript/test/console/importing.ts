@@ -12,7 +12,7 @@ export const importing: Scenarios = {
     const table = `ship;${columns.join(";")};source\n${rows.join("")}`;
     const visitor = await site.visitor(t, { access: { role: "write" } });
     const { page } = visitor;
-    const agentId = await visitor.makeKey();
+    await visitor.makeKey();
     const importWithoutCrew = async () => {
       await visitor.sees("#import-claims", "<b>Register</b>");
       await visitor.fill({ "type:crew": "skip" });
@@ -37,7 +37,8 @@ export const importing: Scenarios = {
     await page.dispatchEvent("form[data-import]", "drop", { dataTransfer });
     await importWithoutCrew();
     await visitor.sees("output", "0 created, 240 existed");
-    assert.equal((await site.db.query({ agent_id: agentId, limit: 1000 })).assertions.length, 240);
+    const { assertions } = await site.db.query({ source_hash: sourceHash("<b>Register</b>"), limit: 1000 });
+    assert.equal(assertions.length, 240);
   },
 
   async "an administrator's import vouches for its file, unless told not to"(t, site) {

@@ -44,6 +44,8 @@ async function pagesOf(site: Site): Promise<[path: string, text: string][]> {
     ["/console/runbook/backup", "backup"],
     ["/console/state", "Sign and state"],
     ["/console/import", "Import"],
+    ["/console/imports", "Imports"],
+    ["/console/check", "Check the proof"],
     ["/console/key", "Signing key"],
   ];
 }

@@ -1,0 +1,89 @@
+package console
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer"
+)
+
+const (
+	importsPerPage = 25
+	// importedExamples is how many of an import's claims its page shows, of those added and those withdrawn.
+	importedExamples = 10
+)
+
+// importRow is an import with the words for it.
+type importRow struct{ *v1.Import }
+
+// Name is that of the file, if it has one.
+func (r importRow) Name() string { return cmp.Or(r.File, "Import "+r.ID.Short()) }
+
+// Unfinished reports whether the import or its undoing was not completed.
+func (r importRow) Unfinished() bool {
+	return r.State == v1.ImportInterrupted || r.State == v1.ImportPartlyUndone
+}
+
+type importsView struct {
+	Imports  []importRow
+	Recorded bool
+	Next     string
+}
+
+func importsPage(v *visit) (*page, error) {
+	made, err := v.api.Imports(v.ctx, nil, v.Param("cursor"), importsPerPage)
+	if err != nil {
+		return nil, err
+	}
+	view := importsView{Recorded: made.Recorded, Next: v.next(made.NextCursor)}
+	for i := range made.Imports {
+		view.Imports = append(view.Imports, importRow{&made.Imports[i]})
+	}
+	return &page{Template: "imports", Title: "Imports", Data: view}, nil
+}
+
+type importedView struct {
+	importRow
+	// Undo is the latest step that undid a part of it.
+	Undo *v1.ImportStep
+	// Claims counts what it added, by source.
+	Claims                   map[assertion.Hash]int
+	FirstAdded, FirstRemoved []claimRow
+}
+
+func importedPage(v *visit) (*page, error) {
+	digits := v.r.PathValue("hash")
+	if len(digits) < importer.MinIDDigits {
+		return nil, badRequest("Give at least %d digits of the import's id.", importer.MinIDDigits)
+	}
+	made, err := importer.Find(v.ctx, v.api, digits)
+	if errors.Is(err, importer.ErrNoImport) {
+		return nil, &refusal{http.StatusNotFound, "There is no import with this id."}
+	} else if err != nil {
+		return nil, err
+	}
+	view := importedView{importRow: importRow{made}, Claims: map[assertion.Hash]int{}}
+	var added, gone []assertion.Hash
+	for step, err := range v.api.ImportSteps(v.ctx, made.ID) {
+		if err != nil {
+			return nil, err
+		}
+		switch step.Action {
+		case assertion.ImportAdded, assertion.ImportRestored:
+			view.Claims[step.Source] += len(step.Hashes)
+			added = append(added, first(importedExamples-len(added), step.Hashes)...)
+		case assertion.ImportGone:
+			gone = append(gone, first(importedExamples-len(gone), step.Hashes)...)
+		case assertion.ImportUndo:
+			view.Undo = step
+		case assertion.ImportEdition:
+		}
+	}
+	if view.FirstAdded, err = v.claimsByHash(added); err == nil && made.Withdrawn > 0 {
+		view.FirstRemoved, err = v.claimsByHash(gone)
+	}
+	return &page{Template: "imported", Title: view.Name(), Data: view}, err
+}

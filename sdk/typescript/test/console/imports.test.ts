@@ -1,0 +1,231 @@
+// Imports and their undoing, the names in a new claim, and proofs, in Chromium against one node.
+import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { isDeepStrictEqual, promisify } from "node:util";
+import { Client, sourceHash } from "stemedb";
+import { launchChromium } from "../support/chromium.js";
+import { Cluster } from "../support/cluster.js";
+import { program } from "../support/paths.js";
+import { cleanEnv, temporaryFolder } from "../support/system.js";
+import { waitFor } from "../support/wait.js";
+import { address, questionPage, Site } from "./site.js";
+import { Visitor } from "./visitor.js";
+
+const browser = await launchChromium();
+const cluster = await Cluster.start({ auth: true });
+after(() => Promise.all([browser.close(), cluster.stop()]));
+const site = new Site(cluster, browser);
+const folder = temporaryFolder();
+await awaitRecording(site.db);
+
+function awaitRecording(db: Client): Promise<unknown> {
+  return waitFor("imports to be recorded", async () => (await db.request("get", "/v1/imports")).recorded);
+}
+
+async function choose(visitor: Visitor, name: string, text: string): Promise<void> {
+  await visitor.open("/console/import");
+  await visitor.page.setInputFiles("[name=file]", { name, mimeType: "text/plain", buffer: Buffer.from(text) });
+}
+
+async function sign(visitor: Visitor, outcome: string | RegExp): Promise<void> {
+  await visitor.click(visitor.page.locator("[data-import-start]"));
+  await visitor.sees("output", outcome);
+}
+
+test("task: undoing an import takes three clicks from the overview", async (t) => {
+  const visitor = await site.visitor(t, { access: { role: "write" } });
+  await visitor.makeKey();
+  await choose(visitor, "locks.csv", "lock,source,depth\nUpper Lock,gauge,4\n");
+  await visitor.sees("#overlap", "No question would get a second source");
+  await sign(visitor, "1 created");
+  await site.state("Lower Lock", 6);
+  await choose(visitor, "wrong.csv", "lock,source,depth\nUpper Lock,gauge,40\nLower Lock,gauge,60\n");
+  await visitor.sees("#overlap", "Lower Lock");
+  await sign(visitor, "2 created");
+  assert.deepEqual(await site.values("Upper Lock"), [40]);
+
+  const colleague = await site.visitor(t, { access: { role: "write" } });
+  colleague.tolerated = /403/;
+  await colleague.makeKey();
+  await colleague.open("/console/imports");
+  await colleague.audit();
+  await colleague.follow("wrong.csv");
+  await colleague.click("Undo this import…");
+  await colleague.click("Undo the import");
+  await colleague.sees("output", "lacks the signing keys");
+
+  await visitor.open("/");
+  await visitor.follow("wrong.csv");
+  await visitor.click("Undo this import…");
+  await visitor.audit();
+  await visitor.follow("Undo the import");
+  await visitor.sees("#state", "was undone");
+  assert.deepEqual([await site.values("Upper Lock"), await site.values("Lower Lock")], [[4], [6]]);
+
+  const admin = await site.visitor(t, { javaScriptEnabled: false });
+  await admin.open("/console/imports");
+  await admin.follow("locks.csv");
+  await admin.submit("Undo this import…", {});
+  await admin.sees("#state", "by the administrator");
+  assert.deepEqual(await site.values("Upper Lock"), []);
+});
+
+test("an edition is previewed, guarded, completed after an interruption, and undone", async (t) => {
+  const visitor = await site.visitor(t, { access: { role: "write" } });
+  const { page } = visitor;
+  visitor.tolerated = /400|409/;
+  const table = (...rows: string[]) => `buoy,source,depth\n${rows.map((row) => row.replace(" ", ",list,")).join("\n")}`;
+  await visitor.makeKey();
+  await choose(visitor, "first.csv", table("B1 11", "B2 12", "B3 13"));
+  await sign(visitor, "3 created");
+
+  await choose(visitor, "short.csv", table("B1 11"));
+  await page.getByLabel("Replace the previous edition").check();
+  await visitor.sees("#edition [role=alert]", /lacks 2 of the 3 values.*Allow removals/);
+  assert.equal(await visitor.count("[data-import-start]"), 0);
+  await page.getByLabel("Allow removals").check();
+  await visitor.sees("[data-import-start]", "edition");
+
+  await choose(visitor, "second.csv", table("B1 11", "B2 22", "B4 14"));
+  await page.getByLabel("Replace the previous edition").check();
+  await visitor.sees("#edition", /1 added\s*1 changed\s*1 withdrawn\s*1 unchanged/);
+  await visitor.audit();
+  await page.route("**/v1/imports", (route) => route.fulfill({ status: 400, json: { detail: "no luck" } }));
+  await visitor.click(page.locator("[data-import-start]"));
+  await visitor.sees("output.problem", /./);
+  assert.deepEqual(await site.values("B3"), [13]);
+  await page.unrouteAll();
+  await sign(visitor, "1 withdrawn");
+  const depths = async () => (await Promise.all(["B1", "B2", "B3", "B4"].map((buoy) => site.values(buoy)))).join(" ");
+  assert.equal(await depths(), "11 22  14");
+
+  await visitor.open("/console/imports");
+  await visitor.follow("first.csv");
+  await visitor.click("Undo this import…");
+  await visitor.click("Undo the import");
+  await visitor.sees("output", "a later edition");
+  await visitor.follow(page.locator('main a[href="/console/imports"]'));
+  await visitor.follow("second.csv");
+  await visitor.submit("Undo this import…", {});
+  assert.equal(await depths(), "11 12 13 ");
+});
+
+test("nested rows and computed columns, but no file of the node", async (t) => {
+  const visitor = await site.visitor(t);
+  await visitor.makeKey();
+  await choose(visitor, "fleet.json", '[{"line":"Red","ships":[{"name":"Ada","cm":250},{"name":"Bea","cm":300}]}]');
+  await visitor.sees("summary", "How the file is read");
+  const set = async (name: string, value: string) => {
+    await visitor.page.evaluate(() => {
+      for (const details of document.querySelectorAll("details")) details.open = true;
+    });
+    await visitor.fill({ [name]: value });
+    await visitor.page.locator(`[name=${name}]`).blur();
+  };
+  await set("rows", "*.ships");
+  await visitor.sees("#import-claims", "Bea");
+  await set("recipe", "fields: {x: {from: cm, lookup_file: {path: x.csv, from: a, to: b}}}");
+  await visitor.sees("[role=alert]", "lookup_file needs stemectl");
+  await set("recipe", "fields: {owner: {from: $parent.line}}\ncolumns: {cm: {scale: 0.01}}");
+  await visitor.sees("#import-claims", "Red");
+  await set("source", "fleet list");
+  await sign(visitor, "4 created");
+  assert.deepEqual([await site.values("Ada", "cm"), await site.values("Bea", "owner")], [[2.5], ["Red"]]);
+});
+
+test("a table gives the same truth through the console as through stemectl", async (t) => {
+  // Three sources repeat each other's mistakes on every third ferry. Two are right, and two err on their own.
+  const sources = ["echo1", "echo2", "echo3", "port", "line", "blog", "radio"];
+  const ferries = Array.from({ length: 30 }, (_, i) => i);
+  const minute = (i: number, s: number) => (s < 3 && i % 3 === 0 ? 40 : s > 4 && i % 4 === s - 4 ? 30 + s : 10);
+  const rows = sources.flatMap((source, s) => ferries.map((i) => `${source},F-${i},${i % 9}:${minute(i, s)} a.m.`));
+  const text = `tuple,src,ferry,leaves\n${rows.map((row, n) => `${n + 1},${row}\n`).join("")}`;
+  const start = () => Cluster.start({ flags: ["--truth-interval=200ms"] });
+  const [viaConsole, viaCommand] = await Promise.all([start(), start()]);
+  t.after(() => Promise.all([viaConsole.stop(), viaCommand.stop()]));
+  await awaitRecording(new Client(viaConsole.url));
+
+  const visitor = await Visitor.arrive(t, browser, viaConsole.url);
+  await visitor.makeKey();
+  await choose(visitor, "ferries.csv", text);
+  await visitor.sees("#overlap", "7 sources answer 30 questions");
+  await sign(visitor, "210 created");
+  const path = join(folder, "ferries.csv");
+  writeFileSync(path, text);
+  const mapping = "--subject-column ferry --source-column src --value-columns leaves --confidence 0.8".split(" ");
+  const flags = [...mapping, "--url", viaCommand.url, "--keyring", join(folder, "keys")];
+  await promisify(execFile)(program("stemectl"), ["import", path, ...flags], { env: cleanEnv });
+
+  const learnt = async ({ url }: Cluster) => {
+    const db = new Client(url);
+    const { assertions } = await db.query({ predicate: "leaves", limit: 1000 });
+    const ask = (i: number) =>
+      db.request("get", "/v1/answer", { query: { subject: `F-${i}`, predicate: "leaves", lens: "truth" } });
+    const answers = (await Promise.all(ferries.map(ask))).map(({ text, verdict }) => `${text} ${verdict}`);
+    const { truth_hash = "" } = (await db.request("get", "/v1/source-report")).report;
+    const agents = new Set(assertions.map(({ signatures }) => signatures[0]?.agent_id)).size;
+    return { answers, agents, hasModel: /[^0]/.test(truth_hash) };
+  };
+  const { agents } = await waitFor("both nodes to learn the same answers", async () => {
+    const [got, want] = await Promise.all([learnt(viaConsole), learnt(viaCommand)]);
+    return got.hasModel && isDeepStrictEqual(got, want) ? got : undefined;
+  });
+  assert.equal(agents, sources.length);
+});
+
+test("a new claim completes names, and offers the near question before signing", async (t) => {
+  const trial = { source: "10.5555/tides", source_metadata: { title: "Tide tables" } };
+  await site.state("Outer Basin", 5, { predicate: "tidal_range", ...trial });
+  const visitor = await site.visitor(t);
+  await visitor.makeKey();
+  await visitor.open("/console/state");
+  for (const [name, typed, inUse] of [
+    ["subject", "outer", "Outer Basin"],
+    ["predicate", "range", "tidal_range"],
+    ["source", "tide", "Tide tables"],
+  ] as const) {
+    await visitor.fill({ [name]: typed });
+    await visitor.page.locator(`#${name}-names [value="${inUse}"]`).waitFor({ state: "attached" });
+    await visitor.fill({ [name]: inUse });
+  }
+  await visitor.open(address("state", { subject: "Outer Basin", predicate: "tidal range" }));
+  await visitor.sees("[data-near]", "tidal_range: 5");
+  await visitor.fill({ predicate: "tidal_ranges", value: "6", source: "Tide tables" });
+  await visitor.click("Sign and state");
+  await visitor.sees("output", "a similar question exists");
+  await visitor.audit();
+  await visitor.click("Outer Basin · tidal_range: 5");
+  await visitor.follow("Sign and state");
+  const { assertions } = await site.db.query({ subject: "Outer Basin" });
+  const stored = assertions.map(({ predicate, source_hash }) => `${predicate} ${source_hash}`);
+  assert.deepEqual(stored, Array(2).fill(`tidal_range ${sourceHash(trial.source)}`));
+});
+
+test("a proof is downloaded and checked, and fails if its text is changed", async (t) => {
+  await site.contest("Inner Basin");
+  const visitor = await site.visitor(t, { access: { role: "read-only" } });
+  visitor.tolerated = /422/;
+  await visitor.open(questionPage("Inner Basin"));
+  const proof = await visitor.download("Download proof");
+  for (const [text, outcome] of [
+    [proof.replaceAll("\n", "\r\n"), "The proof holds"],
+    [proof.replace("<bdi>12<", "<bdi>13<"), "The proof does not hold"],
+  ] as const) {
+    await visitor.open("/console/check");
+    await visitor.page.setInputFiles("[name=file]", {
+      name: "p.html",
+      mimeType: "text/html",
+      buffer: Buffer.from(text),
+    });
+    await visitor.follow("Check the proof");
+    await visitor.sees("h1", outcome);
+    await visitor.audit();
+  }
+  await visitor.page.goto("about:blank");
+  await visitor.page.setContent(proof);
+  await visitor.sees("main", "Sonar run");
+  await visitor.audit();
+});
