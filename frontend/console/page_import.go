@@ -180,7 +180,7 @@ func (v *visit) advise(view *importView) (err error) {
 		view.Overlap, view.Notes = nil, append(view.Notes, "some subjects are outside those that your API key may write")
 		return nil
 	}
-	if err != nil || v.Scoped() || v.Leaderless || !view.Form.HasSource() {
+	if err != nil || v.Leaderless || !view.Form.HasSource() {
 		return err
 	}
 	if v.Key != nil && v.Key.AgentID != nil && len(view.Overlap.Sources) > 1 {

@@ -86,7 +86,7 @@ func TestWhichKeysSignAnImport(t *testing.T) {
 		t.Errorf("after the visitor's own claims on a source: %v", got)
 	}
 	scoped := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleWrite, SubjectPrefix: "east/"}).Secret)
-	scoped.upload("/console/import", "well,source,depth\neast/1,atlas,12\n").shows("No question would get a second source").lacks("edition")
+	scoped.upload("/console/import", "well,source,depth\neast/1,atlas,12\n").shows("No question would get a second source")
 	if got := signers(scoped, "east/1", "atlas", "chart"); !slices.Equal(got, []string{"atlas", "chart"}) {
 		t.Errorf("with a restricted API key: %v", got)
 	}

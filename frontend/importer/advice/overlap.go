@@ -74,7 +74,6 @@ func (o *Overlap) seekStored(ctx context.Context, node Reader, base client.Query
 			predicates = append(predicates, q.Predicate)
 		}
 	}
-	base.NoAliases = base.Subject != "" // a restricted key must say so
 	unused := map[string]bool{}
 	for _, predicate := range predicates {
 		query := base

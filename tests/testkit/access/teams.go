@@ -160,7 +160,8 @@ func TeamPages() map[string]Calls {
 		"POST /console/describe":         {Closed},
 		"POST /console/dismiss":          {Bare},
 		"POST /console/import":           {Bare},
-		"POST /console/import/claims":    {Bare},
+		"POST /console/import/prepare":   {Bare},
+		"POST /console/import/run":       {Bare},
 		"POST /console/import/refused":   {Bare},
 		"POST /console/join":             {"name={subject}&name={alias}"},
 		"POST /console/keep":             {Bare},
@@ -176,5 +177,15 @@ func TeamPages() map[string]Calls {
 		"POST /console/undo-decision":    {asked + "&reason=again"},
 		"POST /console/sign-in":          {Bare},
 		"POST /console/sign-out":         {Bare},
+
+		"GET /console/check":                       {""},
+		"GET /console/imports":                     {""},
+		"GET /console/imports/{hash}":              {"/console/imports/{import}"},
+		"GET /console/proof":                       {question},
+		"GET /console/state/names":                 {"?field=subject", "?field=predicate", "?field=source"},
+		"GET /console/state/near":                  {"?subject={subject}&predicate=prise"},
+		"POST /console/check":                      {Bare},
+		"POST /console/imports/{hash}/undo-import": {Bare},
+		"POST /console/imports/{hash}/undo-steps":  {Bare},
 	}
 }
