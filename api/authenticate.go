@@ -135,7 +135,8 @@ func (s *Server) accessState(ctx context.Context) (*accessState, error) {
 			return err
 		}
 		now.ring = auth.NewKeyring(keys)
-		now.scores, err = s.engine.Scores(v)
+		scores, err := s.engine.Scores(v)
+		now.scores = scores.WithKeys(v.Keys())
 		return err
 	})
 	if err != nil {

@@ -60,6 +60,7 @@ func kinds() []kind {
 		{assertion.CodeVoteInvalid, bad, "The vote breaks the rules of votes", 0},
 		{assertion.CodeEpochInvalid, bad, "The epoch breaks the rules of epochs", 0},
 		{assertion.CodeSupersessionInvalid, bad, "The supersession breaks the rules of supersessions", 0},
+		{assertion.CodeKeyChangeInvalid, bad, "The succession or revocation breaks their rules", 0},
 		{assertion.CodeImportStepInvalid, bad, "The step of an import breaks the rules of such steps", 0},
 		{assertion.CodeEndorsementInvalid, bad, "The endorsement breaks the rules of endorsements", 0},
 		{assertion.CodeSourceInvalid, bad, "The source breaks the rules of sources", 0},
@@ -74,6 +75,8 @@ func kinds() []kind {
 		{assertion.CodeSignatureV1Disabled, bad, "Signatures of version 1 are not accepted", 0},
 		{assertion.CodeSignatureVersionsMixed, bad, "Signatures of different versions are mixed", 0},
 		// What the cluster refuses when it applies a claim.
+		{v1.CodeSigningKeyRevoked, http.StatusForbidden, "The signing key is revoked", 0},
+		{v1.CodeSuccessionConflict, http.StatusConflict, "The change does not fit the history of the signing keys", 0},
 		{v1.CodeLaterEdition, http.StatusConflict, "A later edition rests on the import that is to be undone", 0},
 		{v1.CodeNotOwner, forbidden, "No signer of the parent signed the transition", 0},
 		{v1.CodeParentNotFound, notFound, "The parent does not exist", 0},
@@ -181,7 +184,7 @@ func signatureCodes() []string {
 }
 
 func signedCodes() []string {
-	return []string{assertion.CodeUnsigned, assertion.CodeSignatureInvalid, assertion.CodeAgentOwnerless, assertion.CodeTimestampInFuture}
+	return []string{assertion.CodeUnsigned, assertion.CodeSignatureInvalid, assertion.CodeAgentOwnerless, assertion.CodeTimestampInFuture, v1.CodeSigningKeyRevoked}
 }
 
 // jsonCodes are the faults that any JSON body may have.

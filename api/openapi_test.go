@@ -303,6 +303,26 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/trust/endorsements", body: text(t, endorsement("x", "y")), headers: bearer},
 			{target: "/v1/trust/endorsements", body: text(t, endorsement("x", "x")), headers: bearer},
 		},
+		"GET /v1/signing-keys": {
+			{target: "/v1/signing-keys", prepare: func(f *fixture) { newestFormat(f); f.post("/v1/successions", succession("x", "y")) }},
+			{target: "/v1/signing-keys?cursor=x"},
+		},
+		"POST /v1/successions": {
+			{target: "/v1/successions", body: text(t, succession("x", "y")), headers: bearer, prepare: newestFormat},
+			{target: "/v1/successions", body: text(t, succession("x", "x")), headers: bearer},
+		},
+		"POST /v1/revocations": {
+			{target: "/v1/revocations", body: text(t, ownRevocation("x")), headers: bearer, prepare: newestFormat},
+			{target: "/v1/revocations", body: text(t, assertion.Revocation{AgentID: claimtest.Agent("x")}), headers: bearer},
+		},
+		"POST /v1/admin/successions": {
+			{target: "/v1/admin/successions", body: text(t, v1.NameSuccessorRequest{AgentID: claimtest.Agent("x"), Successor: claimtest.Agent("y")}), headers: bearer, prepare: newestFormat},
+			{target: "/v1/admin/successions", body: `{}`, headers: bearer},
+		},
+		"POST /v1/admin/revocations": {
+			{target: "/v1/admin/revocations", body: text(t, v1.RevokeRequest{AgentID: claimtest.Agent("x"), After: "0", DryRun: true}), headers: bearer},
+			{target: "/v1/admin/revocations", body: `{}`, headers: bearer},
+		},
 		"POST /v1/trust/seeds": {
 			{target: "/v1/trust/seeds", body: `{"agents":[]}`, headers: bearer},
 			{target: "/v1/trust/seeds", body: `{"agents":["` + strings.Repeat("0", 64) + `"]}`, headers: bearer},

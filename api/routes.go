@@ -65,6 +65,7 @@ func routes() []route {
 		checkpointRoute(), consistencyRoute(), inclusionRoute(), logRecordsRoute(),
 		// Agents and keys.
 		trustRoute(), endorseRoute(), seedsRoute(), goldRoute(), labelRoute(), admissionRoute(), listBreakersRoute(), resetBreakerRoute(),
+		signingKeysRoute(), succeedRoute(), revokeOwnRoute(), nameSuccessorRoute(), revokeSigningKeyRoute(),
 		listKeysRoute(), createKeyRoute(), updateKeyRoute(), revokeKeyRoute(), rotateKeyRoute(),
 		quarantineRoute(), approveRoute(), rejectRoute(),
 		// The cluster.

@@ -58,6 +58,11 @@ type Claim struct {
 	// Ruled says that such a transition named the claim. Its owners can no longer
 	// change its stage.
 	Ruled bool
+	// Void says that a revocation has voided all of the claim's signatures. A transition is void as
+	// soon as one of its first signatures is, since that may be the one that had the right to make it.
+	Void bool
+	// Keys is the history of keys by which the signatures are judged. JudgeBy sets it.
+	Keys *KeyHistory
 }
 
 // Transition reports whether the claim is a lifecycle transition. A transition changes the
@@ -68,14 +73,19 @@ func (c *Claim) Transition() bool { return c.ParentHash != nil }
 // Visible reports whether queries show the claim unless asked otherwise, as far
 // as it does not depend on its source.
 func (c *Claim) Visible() bool {
-	return c.Stage.Visible() && !c.Superseded && !c.Review.Hides() && !c.Transition()
+	return c.Stage.Visible() && !c.Superseded && !c.Review.Hides() && !c.Transition() && !c.Void
 }
 
-// Owner reports whether an agent signed the claim when it was first committed.
-// Only owners can change it. An agent that co-signs later merely agrees with it.
+// Owner reports whether an agent, or a key that it succeeds, signed the claim when it was first
+// committed. Only owners can change it. An agent that co-signs later merely agrees with it, unless
+// all earlier signatures are void.
 func (c *Claim) Owner(agent AgentID) bool {
+	var first *Position
 	for i := range c.SignatureCommits {
-		if c.Signatures[i].AgentID == agent && c.SignatureCommits[i].Position == c.Commit.Position {
+		if c.VoidSignature(i) {
+			continue
+		}
+		if first = cmp.Or(first, &c.SignatureCommits[i].Position); *first == c.SignatureCommits[i].Position && c.Keys.Inherits(agent, c.Signatures[i].AgentID) {
 			return true
 		}
 	}
@@ -102,7 +112,7 @@ type Filter struct {
 	Lifecycles  []Lifecycle
 	Epoch       *Hash
 	SourceClass *SourceClass
-	// Agent is among the signers.
+	// Agent is among the signers, with any key of its line.
 	Agent *AgentID
 	// Source is the source_hash.
 	Source *Hash
@@ -127,6 +137,8 @@ type Filter struct {
 	Current bool `json:",omitempty"`
 	// Transitions selects lifecycle transitions too.
 	Transitions bool `json:",omitempty"`
+	// Void selects claims that a revocation has voided too.
+	Void bool `json:",omitempty"`
 }
 
 // Match reports whether f selects c.
@@ -139,10 +151,11 @@ func (f Filter) Match(c *Claim) bool {
 		f.Lifecycles != nil && !slices.Contains(f.Lifecycles, c.Stage),
 		f.Epoch != nil && (c.Epoch == nil || *c.Epoch != *f.Epoch),
 		f.SourceClass != nil && c.SourceClass != *f.SourceClass,
-		f.Agent != nil && !c.HasSigner(*f.Agent),
+		f.Agent != nil && !c.HasVoice(*f.Agent),
 		f.Source != nil && c.SourceHash != *f.Source,
 		f.AsOf != nil && c.Timestamp > *f.AsOf && (!f.Timed || !c.Qualifiers().Timed()),
 		c.Superseded && !f.Superseded,
+		c.Void && !f.Void,
 		c.SourceRetracted && !f.Retracted,
 		c.Review.Hides() && !f.Quarantined,
 		c.Transition() && !f.Transitions,

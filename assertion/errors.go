@@ -40,6 +40,7 @@ const (
 	CodeEpochInvalid                = "epoch_invalid"
 	CodeSupersessionInvalid         = "supersession_invalid"
 	CodeImportStepInvalid           = "import_step_invalid"
+	CodeKeyChangeInvalid            = "key_change_invalid"
 	CodeEndorsementInvalid          = "endorsement_invalid"
 	CodeSourceInvalid               = "source_invalid"
 	CodeAliasInvalid                = "alias_invalid"

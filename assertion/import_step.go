@@ -212,7 +212,7 @@ func Renews(edition *Recorded[*ImportStep], c *Claim) bool {
 		return false
 	}
 	e := edition.Entry
-	return !e.KeepsDates && c.SourceHash == e.Source && c.Timestamp < e.Timestamp && c.Commit.Index <= edition.Commit.Index && c.HasSigner(e.AgentID)
+	return !e.KeepsDates && c.SourceHash == e.Source && c.Timestamp < e.Timestamp && c.Commit.Index <= edition.Commit.Index && c.HasVoice(e.AgentID)
 }
 
 // Renewed returns a claim with the date that an edition gives it: the claim itself, or else a copy.

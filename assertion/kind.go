@@ -39,12 +39,14 @@ const (
 	KindImportStep  // ImportStep
 	KindAct         // Act
 	KindSettlements // Settlements: decisions with conditions; it exists in the log's commands only
+	KindSuccession  // Succession
+	KindRevocation  // Revocation
 )
 
 func (k Kind) String() string {
 	names := [...]string{"", "assertion", "vote", "epoch", "supersession", "endorsement", "source", "source_status",
 		"alias", "label", "seeds", "node_key", "trust", "truth", "clock", "cosignature", "api_key", "decision", "admitted", "predicate", "settlement", "correction",
-		"erasure", "tombstone", "sign_out", "import_step", "act", "settlements"}
+		"erasure", "tombstone", "sign_out", "import_step", "act", "settlements", "succession", "revocation"}
 	if k > 0 && int(k) < len(names) {
 		return names[k]
 	}
@@ -54,8 +56,8 @@ func (k Kind) String() string {
 // ParseKind reads a kind by its name, as String writes it. The error is an
 // *Error with the code invalid_field.
 func ParseKind(s string) (Kind, error) {
-	for k := KindAssertion; k <= KindAct; k++ {
-		if k != KindAdmitted && k != KindCorrection && k.String() == s {
+	for k := KindAssertion; k <= KindRevocation; k++ {
+		if k != KindAdmitted && k != KindCorrection && k != KindSettlements && k.String() == s {
 			return k, nil
 		}
 	}
@@ -79,6 +81,8 @@ func FormatOf(e Entry) uint16 {
 		return ActFormat
 	case *Settlements:
 		return ConditionFormat
+	case *Succession, *Revocation:
+		return KeyHistoryFormat
 	case *SignOut:
 		return SignOutFormat
 	case *APIKey:
@@ -228,6 +232,10 @@ func DecodeEntry(k Kind, record []byte) (Entry, error) {
 		e = new(Act)
 	case KindSignOut:
 		e = new(SignOut)
+	case KindSuccession:
+		e = new(Succession)
+	case KindRevocation:
+		e = new(Revocation)
 	case KindImportStep:
 		e = new(ImportStep)
 	default:
@@ -237,6 +245,11 @@ func DecodeEntry(k Kind, record []byte) (Entry, error) {
 		return nil, err
 	}
 	return e, nil
+}
+
+// SignedKinds are the kinds of events that a revocation can void. A tombstone may stand in for one.
+func SignedKinds() []Kind {
+	return []Kind{KindAssertion, KindCosignature, KindVote, KindEpoch, KindSupersession, KindEndorsement, KindImportStep, KindSuccession, KindTombstone}
 }
 
 // Signers are the agents that signed an entry; none of what needs no signature.
@@ -258,6 +271,14 @@ func Signers(e Entry) []AgentID {
 		return []AgentID{e.AgentID}
 	case *ImportStep:
 		return []AgentID{e.AgentID}
+	case *Succession:
+		if e.Signed() {
+			return []AgentID{e.AgentID, e.Successor}
+		}
+	case *Revocation:
+		if e.Signed() {
+			return []AgentID{e.AgentID}
+		}
 	}
 	return nil
 }

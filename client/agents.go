@@ -26,11 +26,43 @@ const (
 	maxNameLookups = 50  // agents that are then asked for one by one
 )
 
-// AgentNames returns the names that agents have given themselves: of each the newest.
+// AgentNames returns the names that agents have given themselves: of each the newest. A successor
+// without a name of its own has that of its predecessor.
 // Anybody can choose any name, so show a part of the id with it. Where a cluster has
 // over 200 names, the result may lack some if more than 50 agents are asked for. With
 // an error it holds the names found so far.
 func (c *Client) AgentNames(ctx context.Context, agents []assertion.AgentID, want Consistency) (map[assertion.AgentID]string, error) {
+	names, err := c.ownNames(ctx, agents, want)
+	unnamed := slices.DeleteFunc(slices.Clone(agents), func(agent assertion.AgentID) bool { return names[agent] != "" })
+	if err != nil || len(unnamed) == 0 {
+		return names, err
+	}
+	before := c.predecessors(ctx, want)
+	var earlier []assertion.AgentID
+	for _, agent := range unnamed {
+		earlier = append(earlier, ancestry(agent, before)[1:]...)
+	}
+	inherited, err := c.ownNames(ctx, earlier, want)
+	for _, agent := range unnamed {
+		if name := nearestName(agent, before, inherited); name != "" {
+			names[agent] = name
+		}
+	}
+	return names, err
+}
+
+// nearestName is the name of a key, or else of the nearest one before it that has a name.
+func nearestName(key assertion.AgentID, before map[assertion.AgentID]assertion.AgentID, names map[assertion.AgentID]string) string {
+	for _, key := range ancestry(key, before) {
+		if names[key] != "" {
+			return names[key]
+		}
+	}
+	return ""
+}
+
+// ownNames is AgentNames without the names that keys inherit.
+func (c *Client) ownNames(ctx context.Context, agents []assertion.AgentID, want Consistency) (map[assertion.AgentID]string, error) {
 	names, missing := map[assertion.AgentID]string{}, map[assertion.AgentID]bool{}
 	for _, agent := range agents {
 		missing[agent] = true
@@ -108,7 +140,24 @@ func (c *Client) NamedAgents(ctx context.Context, want Consistency) (*NamedAgent
 			out.ByID[agent], out.byName[spelling.Same(name)] = name, append(out.Called(name), agent)
 		}
 	}
+	if len(out.ByID) > 0 {
+		out.inherit(c.predecessors(ctx, want))
+	}
 	return out, nil
+}
+
+// inherit passes names on to successors. Called then finds an agent only by its newest key of that name.
+func (n *NamedAgents) inherit(before map[assertion.AgentID]assertion.AgentID) {
+	for key := range before {
+		if name := nearestName(key, before, n.ByID); name != "" && n.ByID[key] == "" {
+			n.ByID[key], n.byName[spelling.Same(name)] = name, append(n.Called(name), key)
+		}
+	}
+	for key, earlier := range before {
+		if name := spelling.Same(n.ByID[key]); name != "" && name == spelling.Same(n.ByID[earlier]) {
+			n.byName[name] = slices.DeleteFunc(n.byName[name], func(other assertion.AgentID) bool { return other == earlier })
+		}
+	}
 }
 
 // NameAgent gives the agent of a signing key a name, in place of its earlier one.

@@ -48,6 +48,9 @@ func (b *Batch) assert(a *assertion.Assertion, h assertion.Hash, record []byte, 
 	if refused, err := b.refuses(a, c); err != nil || refused {
 		return cluster.Erased, err
 	}
+	if b.revoked(a) {
+		return cluster.Revoked, nil
+	}
 	var parent *storedClaim
 	ruling := ""
 	if a.ParentHash != nil {
@@ -70,7 +73,7 @@ func (b *Batch) assert(a *assertion.Assertion, h assertion.Hash, record []byte, 
 		return outcome, err
 	}
 	s := &storedClaim{seq: newSeq(c.Position), record: record}
-	s.claim = assertion.Claim{Assertion: *a, Hash: h, Commit: c, Stage: a.Lifecycle, Findings: admission.Findings, Authority: ruling}
+	s.claim = assertion.Claim{Assertion: *a, Hash: h, Commit: c, Stage: a.Lifecycle, Findings: admission.Findings, Authority: ruling, Keys: b.head.keys}
 	if admission.Quarantine {
 		s.claim.Review = assertion.ReviewPending
 	}
@@ -123,7 +126,14 @@ func (b *Batch) find(h assertion.Hash) (*storedClaim, error) {
 	return b.load(at)
 }
 
-func (b *Batch) load(s seq) (*storedClaim, error) { return b.db.load(b.recall, s) }
+// load returns a stored claim with all of its signatures, void or not.
+func (b *Batch) load(s seq) (*storedClaim, error) {
+	stored, err := b.db.load(b.recall, s)
+	if err == nil {
+		stored.claim.JudgeBy(b.head.keys)
+	}
+	return stored, err
+}
 
 // list writes the keys that find a new claim by what it says, and by whom.
 func (b *Batch) list(s *storedClaim) error {
@@ -133,14 +143,35 @@ func (b *Batch) list(s *storedClaim) error {
 		b.blind.Set(key(spacePredicate, []byte(c.Predicate), zero, o[:]), nil, nil),
 		b.blind.Set(key(spaceSource, c.SourceHash[:], o[:]), nil, nil),
 		b.blind.Set(key(spaceAll, o[:]), nil, nil))
-	for i := range c.Signatures {
-		err = errors.Join(err, b.blind.Set(key(spaceAgent, c.Signatures[i].AgentID[:], o[:]), nil, nil))
-	}
+	err = errors.Join(err, b.listSigners(s, c.Signatures))
 	if c.ParentHash != nil {
-		err = errors.Join(err, b.blind.Set(childKey(*c.ParentHash, s.seq), nil, nil))
+		err = errors.Join(err, b.recall.Set(childKey(*c.ParentHash, s.seq), nil, nil))
 	}
 	for _, from := range c.DerivedFrom {
 		err = errors.Join(err, b.blind.Set(derivedKey(from, s.seq), nil, nil))
+	}
+	return err
+}
+
+// listSigners lists a claim under some of its signers, and under the first key of each one's line.
+func (b *Batch) listSigners(s *storedClaim, signatures []assertion.Signature) (err error) {
+	o := s.order()
+	for i := range signatures {
+		agent := signatures[i].AgentID
+		err = errors.Join(err, b.blind.Set(key(spaceAgent, agent[:], o[:]), nil, nil))
+		if voice := b.head.keys.Voice(agent); voice != agent {
+			err = errors.Join(err, b.blind.Set(key(spaceAgent, voice[:], o[:]), nil, nil))
+		}
+	}
+	return err
+}
+
+// unlistSigners undoes listSigners for all signers.
+func (b *Batch) unlistSigners(s *storedClaim) (err error) {
+	o := s.order()
+	for _, signature := range s.claim.Signatures {
+		voice := b.head.keys.Voice(signature.AgentID)
+		err = errors.Join(err, b.blind.Delete(key(spaceAgent, signature.AgentID[:], o[:]), nil), b.blind.Delete(key(spaceAgent, voice[:], o[:]), nil))
 	}
 	return err
 }
@@ -217,6 +248,8 @@ func (b *Batch) cosign(at seq, a *assertion.Assertion, c assertion.Commit, admis
 		return cluster.Held, nil
 	case len(fresh) == 0:
 		return cluster.Exists, nil
+	case slices.ContainsFunc(fresh, func(x assertion.Signature) bool { return b.head.keys.Revoked(x.AgentID) }):
+		return cluster.Revoked, nil
 	case fresh[0].Version == assertion.SignatureV1 && v2:
 		return cluster.V1Cosign, nil
 	case len(fresh)+len(s.claim.Signatures) > assertion.MaxSignatures:
@@ -240,18 +273,19 @@ func (b *Batch) cosign(at seq, a *assertion.Assertion, c assertion.Commit, admis
 	if err := b.save(s); err != nil {
 		return 0, err
 	}
-	if err := b.noteCosignature(s, fresh, c); err != nil {
+	if err := errors.Join(b.noteCosignature(s, fresh, c), b.listSigners(s, fresh)); err != nil {
 		return 0, err
 	}
-	o := s.order()
-	for _, signature := range fresh {
-		if err := b.blind.Set(key(spaceAgent, signature.AgentID[:], o[:]), nil, nil); err != nil {
-			return 0, err
-		}
+	for i, signature := range fresh {
 		if s.claim.Visible() {
-			if err := errors.Join(b.legacy.addVoice(s, signature.AgentID), b.join(s, signature.AgentID)); err != nil {
+			if err := errors.Join(b.legacy.addVoice(s, signature.AgentID), b.join(s, len(s.claim.Signatures)-len(fresh)+i)); err != nil {
 				return 0, err
 			}
+		}
+	}
+	if s.claim.Void { // until now, unless it is a transition
+		if err := b.review(s, func() { s.claim.JudgeBy(b.head.keys) }); err != nil {
+			return 0, err
 		}
 	}
 	if s.claim.Review.Hides() { // a reviewer has rejected it

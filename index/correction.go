@@ -23,6 +23,8 @@ func (b *Batch) Correct(c *assertion.Correction, h assertion.Hash, commit assert
 			return cluster.TargetNotFound, nil
 		case err != nil:
 			return 0, err
+		case b.revoked(s):
+			return cluster.Revoked, nil
 		case !target.claim.Owner(s.AgentID) && admission.Authority == "":
 			return cluster.NotOwner, nil
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/pace"
 )
@@ -68,6 +69,7 @@ type DB struct {
 	// head is the committed one, nil while a batch is being committed. A snapshot
 	// has it if it is the same, and not nil, before and after the snapshot is taken.
 	head atomic.Pointer[head]
+	keys atomic.Pointer[assertion.KeyHistory] // the last that was read
 
 	background struct {
 		sync.Mutex

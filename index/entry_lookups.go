@@ -50,6 +50,7 @@ const (
 	aboutEdition      = 'E' // source, sequence
 	aboutStanding     = 'U' // source, sequence of an edition that is not undone → sequence of the last takeover
 	aboutNamedStep    = 'N' // hash of a step, sequence of the edition or undo that names it
+	aboutKeyChange    = 'K' // sequence of a succession or revocation
 	aboutTurn         = 'T' // claim, sequence of the step that withdrew or restored it → claimTurn
 )
 
@@ -81,6 +82,10 @@ func lookups(e assertion.Entry, s seq) [][]byte {
 		return [][]byte{signedKey(e.Hash(), s), lookup(aboutSupersession, e.Superseded[:], s[:])}
 	case *assertion.ImportStep:
 		return stepLookups(e, s)
+	case *assertion.Succession:
+		return [][]byte{lookup(aboutKeyChange, s[:]), signedKey(e.Hash(), s)}
+	case *assertion.Revocation:
+		return [][]byte{lookup(aboutKeyChange, s[:]), signedKey(e.Hash(), s)}
 	case *assertion.Source:
 		return [][]byte{lookup(aboutSource, e.Hash[:], s[:])}
 	case *assertion.SourceStatus:

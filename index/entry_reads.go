@@ -21,6 +21,9 @@ import (
 func (v *View) KnownAt(at uint64) {
 	v.known = &at
 	v.retracted, v.editions = nil, nil
+	if v.keys != nil && !v.keys.fixed {
+		v.keys = nil
+	}
 }
 
 // knew reports whether a commit had been made.
@@ -45,7 +48,7 @@ func (v *View) latest(prefix []byte) (e assertion.Recorded[assertion.Entry], fou
 		if e, err = v.db.entryAt(v.snapshot, s); err != nil {
 			return e, false, err
 		}
-		if v.knew(e.Commit) {
+		if v.heeds(e) {
 			return e, true, nil
 		}
 	}
@@ -102,10 +105,10 @@ func all[E assertion.Entry](v *View, prefix []byte) (out []assertion.Recorded[E]
 	return out, err
 }
 
-// entryOf returns the entry of a sequence; false if it was not known.
+// entryOf returns the entry of a sequence; false if it was not known, or is void.
 func entryOf[E assertion.Entry](v *View, s seq) (r assertion.Recorded[E], ok bool, err error) {
 	e, err := v.db.entryAt(v.snapshot, s)
-	if err != nil || !v.knew(e.Commit) {
+	if err != nil || !v.heeds(e) {
 		return r, false, err
 	}
 	entry, is := e.Entry.(E)
@@ -139,17 +142,51 @@ func newestOfEach[E assertion.Entry](v *View, prefix []byte, until uint64) (out 
 // until, unix seconds, by agent. Those of keys that nobody owns are nobody's.
 func (v *View) Votes(claim assertion.Hash, until uint64) ([]assertion.Recorded[*assertion.Vote], error) {
 	votes, err := newestOfEach[*assertion.Vote](v, lookup(aboutVote, claim[:]), until)
+	votes = newestOfVoices(v, votes, func(e *assertion.Vote) (by, on assertion.AgentID, at uint64) { return e.AgentID, on, e.Timestamp })
 	return slices.DeleteFunc(votes, func(r assertion.Recorded[*assertion.Vote]) bool { return r.Entry.AgentID.Ownerless() }), err
+}
+
+// newestOfVoices keeps only the newest of the entries that the keys of one line have made on the
+// keys of another.
+func newestOfVoices[E assertion.Entry](v *View, entries []assertion.Recorded[E], of func(E) (by, on assertion.AgentID, at uint64)) []assertion.Recorded[E] {
+	keys := v.Keys()
+	if keys == nil {
+		return entries
+	}
+	kept, places := entries[:0], map[[2]assertion.AgentID]int{}
+	for _, e := range entries {
+		by, on, at := of(e.Entry)
+		pair := [2]assertion.AgentID{keys.Voice(by), keys.Voice(on)}
+		if i, seen := places[pair]; !seen {
+			places[pair], kept = len(kept), append(kept, e)
+		} else if _, _, other := of(kept[i].Entry); at > other || at == other && e.Commit.Compare(kept[i].Commit.Position) > 0 {
+			kept[i] = e
+		}
+	}
+	return kept
 }
 
 // Endorsements returns the newest endorsement of each pair of agents, by
 // endorsing and then by endorsed agent; of one agent if it is not nil.
 func (v *View) Endorsements(by *assertion.AgentID) ([]assertion.Recorded[*assertion.Endorsement], error) {
-	prefix := lookup(aboutEndorsement)
+	prefixes := [][]byte{lookup(aboutEndorsement)}
 	if by != nil {
-		prefix = lookup(aboutEndorsement, by[:])
+		prefixes = nil
+		for _, key := range v.Keys().Line(*by) {
+			prefixes = append(prefixes, lookup(aboutEndorsement, key[:]))
+		}
 	}
-	return newestOfEach[*assertion.Endorsement](v, prefix, math.MaxUint64)
+	var found []assertion.Recorded[*assertion.Endorsement]
+	for _, prefix := range prefixes {
+		more, err := newestOfEach[*assertion.Endorsement](v, prefix, math.MaxUint64)
+		if err != nil {
+			return nil, err
+		}
+		found = append(found, more...)
+	}
+	return newestOfVoices(v, found, func(e *assertion.Endorsement) (by, on assertion.AgentID, at uint64) {
+		return e.AgentID, e.Endorsed, e.Timestamp
+	}), nil
 }
 
 // Transitions returns the claims that name a claim as their parent, in log
@@ -165,7 +202,7 @@ func (v *View) Derived(claim assertion.Hash, limit int) ([]*assertion.Claim, err
 }
 
 // claimsBelow returns up to limit claims that keys ending in a sequence point
-// to.
+// to, without those that are void.
 func (v *View) claimsBelow(prefix []byte, limit int) (out []*assertion.Claim, err error) {
 	if v.unused(prefix) {
 		return nil, nil
@@ -179,7 +216,7 @@ func (v *View) claimsBelow(prefix []byte, limit int) (out []*assertion.Claim, er
 			return false, err
 		}
 		c, err := v.load(s)
-		if c != nil {
+		if c != nil && !c.Void {
 			out = append(out, c)
 		}
 		return false, err
@@ -313,7 +350,7 @@ func (v *View) knewSubject(it *pebble.Iterator, subject []byte) (bool, error) {
 		if err != nil {
 			return false, err
 		}
-		if c != nil && !c.Review.Hides() {
+		if c != nil && !c.Review.Hides() && !c.Void {
 			return true, nil
 		}
 	}

@@ -30,6 +30,9 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 		return cluster.Erased, hash, err
 	}
 	outcome, err := b.judge(e, hash, record, admission.Authority)
+	if outcome != cluster.Exists && b.revoked(e) {
+		return cluster.Revoked, hash, err
+	}
 	ruling := ""
 	switch e.Kind() {
 	case assertion.KindSourceStatus, assertion.KindAlias, assertion.KindLabel, assertion.KindSeeds,
@@ -38,7 +41,7 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 	case assertion.KindImportStep, assertion.KindAct, assertion.KindSource: // a step has one only if it has asked for it, an act if it is restored, a source if its key is restricted
 		ruling = admission.Authority
 	}
-	if err == nil && outcome == cluster.NotOwner && admission.Authority != "" {
+	if err == nil && (outcome == cluster.NotOwner || outcome == cluster.Succeeded) && admission.Authority != "" {
 		outcome, ruling = cluster.Created, admission.Authority
 	}
 	if err == nil && outcome == cluster.Created {
@@ -59,6 +62,9 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 	}
 	if erasure, ok := e.(*assertion.Erasure); ok {
 		return cluster.Created, hash, b.erase(erasure, c)
+	}
+	if e.Kind() == assertion.KindSuccession || e.Kind() == assertion.KindRevocation {
+		return cluster.Created, hash, b.rekey(recordedEntry{Entry: e, Commit: c, Authority: ruling})
 	}
 	if step, ok := e.(*assertion.ImportStep); ok {
 		return cluster.Created, hash, b.applyStep(recordedStep{Entry: step, Commit: c, Authority: ruling})
@@ -129,6 +135,8 @@ func (b *Batch) judge(e assertion.Entry, hash assertion.Hash, record []byte, aut
 		return b.judgeSigned(hash, func() (cluster.Outcome, error) { return b.judgeSupersession(e) })
 	case *assertion.ImportStep:
 		return b.judgeSigned(hash, func() (cluster.Outcome, error) { return b.judgeStep(e) })
+	case *assertion.Succession, *assertion.Revocation:
+		return b.judgeKeyChange(e), nil
 	case *assertion.SourceStatus:
 		return b.judgeStatus(e, record)
 	case *assertion.APIKey:

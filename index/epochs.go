@@ -20,7 +20,7 @@ func (b *Batch) judgeEpoch(e *assertion.Epoch) (cluster.Outcome, error) {
 	switch {
 	case !found || !ok:
 		return cluster.TargetNotFound, nil
-	case epoch.AgentID != e.AgentID:
+	case !b.head.keys.Inherits(e.AgentID, epoch.AgentID):
 		return cluster.NotOwner, nil
 	}
 	return cluster.Created, nil

@@ -101,12 +101,6 @@ func (b *Batch) deleteClaim(s *storedClaim) error {
 		key(spaceSource, c.SourceHash[:], o[:]),
 		key(spaceAll, o[:]),
 	}
-	for i := range c.Signatures {
-		keys = append(keys, key(spaceAgent, c.Signatures[i].AgentID[:], o[:]))
-	}
-	if c.ParentHash != nil {
-		keys = append(keys, childKey(*c.ParentHash, s.seq))
-	}
 	for _, from := range c.DerivedFrom {
 		keys = append(keys, derivedKey(from, s.seq))
 	}
@@ -119,9 +113,12 @@ func (b *Batch) deleteClaim(s *storedClaim) error {
 	}
 	// Whether a source can be retracted must not depend on where a batch ends, so one that
 	// was cited stays known.
-	err := b.recall.Set(lookup(aboutCited, c.SourceHash[:]), nil, nil)
+	err := errors.Join(b.recall.Set(lookup(aboutCited, c.SourceHash[:]), nil, nil), b.unlistSigners(s))
 	for _, k := range keys {
 		err = errors.Join(err, b.blind.Delete(k, nil))
+	}
+	if c.ParentHash != nil {
+		err = errors.Join(err, b.recall.Delete(childKey(*c.ParentHash, s.seq), nil))
 	}
 	if c.Review == assertion.ReviewPending {
 		b.head.pending--

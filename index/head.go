@@ -7,6 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/lthash"
 )
@@ -43,6 +44,7 @@ type head struct {
 	leaves  uint64 // of the tree over the records
 	digest  lthash.State
 	silent  bool // there are claims by keys that nobody owns, and they are no voices
+	keys    *assertion.KeyHistory
 }
 
 // write puts the head into a batch. The cluster's name and command format
@@ -104,7 +106,8 @@ func (d *DB) readHead(r pebble.Reader) (*head, error) {
 		return nil, d.explain(fmt.Errorf("%w: the digest state: %w", ErrCorrupt, err))
 	}
 	h.digest = lthash.State(raw)
-	return h, nil
+	h.keys, err = d.readKeys(r)
+	return h, err
 }
 
 // readCount reads a counter of the head. The error of one that is missing wraps

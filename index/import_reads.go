@@ -117,7 +117,7 @@ func (v *View) ImportSteps(id assertion.Hash, source *assertion.Hash, after asse
 			return false, err
 		}
 		step, known, err := entryOf[*assertion.ImportStep](v, s)
-		if err == nil && (!known || !visit(step)) {
+		if err == nil && known && !visit(step) {
 			err = errStop
 		}
 		return false, err

@@ -91,7 +91,7 @@ func (b *Batch) judgeAction(e *assertion.ImportStep) (cluster.Outcome, error) {
 	if err != nil {
 		return 0, err
 	}
-	if e.Action == assertion.ImportEdition && latest != nil && latest.agent != e.AgentID {
+	if e.Action == assertion.ImportEdition && latest != nil && !b.head.keys.Inherits(e.AgentID, latest.agent) {
 		outcome = cluster.NotOwner
 	}
 	for i, h := range e.Hashes {
@@ -99,17 +99,17 @@ func (b *Batch) judgeAction(e *assertion.ImportStep) (cluster.Outcome, error) {
 		if err != nil || named == nil {
 			return cluster.TargetNotFound, err
 		}
-		taken, err := b.db.any(b.recall, lookup(aboutNamedStep, h[:]))
-		switch {
+		naming, err := b.newestInEffect(lookup(aboutNamedStep, h[:]))
+		switch taken := naming != nil; {
 		case err != nil:
 			return 0, err
 		case taken && e.Action == assertion.ImportUndo:
 			return cluster.Exists, nil
 		case taken, slices.Contains(e.Hashes[:i], h): // by another edition, or by this one
 			return cluster.TargetNotFound, nil
-		case e.Action == assertion.ImportUndo && latest.restsOn(named):
+		case e.Action == assertion.ImportUndo && latest.restsOn(named, b.head.keys):
 			return cluster.Outdated, nil
-		case named.Entry.AgentID != e.AgentID:
+		case !b.head.keys.Inherits(e.AgentID, named.Entry.AgentID):
 			outcome = cluster.NotOwner
 		}
 	}
@@ -122,11 +122,12 @@ func (b *Batch) joinsForeignImport(e *assertion.ImportStep) (bool, error) {
 	if e.Action == assertion.ImportUndo {
 		return false, nil
 	}
-	earlier, _, err := b.newest(lookup(aboutImportOf, e.Import[:], e.Source[:]))
-	if step, ok := earlier.Entry.(*assertion.ImportStep); ok || err != nil {
-		return ok && step.AgentID != e.AgentID, err
+	earlier, err := b.newestInEffect(lookup(aboutImportOf, e.Import[:], e.Source[:]))
+	if step, ok := earlier.(*assertion.ImportStep); ok || err != nil {
+		return ok && !b.head.keys.Inherits(e.AgentID, step.AgentID), err
 	}
-	return b.db.any(b.recall, lookup(aboutImportEnd, e.Import[:]))
+	last, err := b.newestInEffect(lookup(aboutImportEnd, e.Import[:]))
+	return last != nil, err
 }
 
 // judgeListed refuses a step that lists a claim which is not its signer's to withdraw or restore.
@@ -149,7 +150,7 @@ func (b *Batch) judgeListed(e *assertion.ImportStep) (cluster.Outcome, error) {
 func (b *Batch) namedStep(by *assertion.ImportStep, h assertion.Hash) (*recordedStep, error) {
 	found, _, err := b.signed(h)
 	step, ok := found.Entry.(*assertion.ImportStep)
-	if err != nil || !ok || step.Import != by.Import || step.Source != by.Source || step.Action == assertion.ImportUndo ||
+	if err != nil || !ok || b.head.keys.Voids(step, found.Commit.Position) || step.Import != by.Import || step.Source != by.Source || step.Action == assertion.ImportUndo ||
 		(step.Action == assertion.ImportGone) != (by.Action == assertion.ImportEdition) {
 		return nil, err
 	}
@@ -166,15 +167,15 @@ type standingEdition struct {
 }
 
 // restsOn reports whether an edition, which may be nil, has compared its file with a step's claims.
-func (e *standingEdition) restsOn(step *recordedStep) bool {
+func (e *standingEdition) restsOn(step *recordedStep, keys *assertion.KeyHistory) bool {
 	return e != nil && e.id != step.Entry.Import &&
-		(step.Commit.Compare(e.takeover) < 0 || step.Commit.Compare(e.at) < 0 && step.Entry.AgentID == e.agent)
+		(step.Commit.Compare(e.takeover) < 0 || step.Commit.Compare(e.at) < 0 && keys.Inherits(e.agent, step.Entry.AgentID))
 }
 
 // inherits reports whether a signer has got a claim by taking its source over. It becomes only a
 // co-signer of the claims that stay exactly the same.
 func (e *standingEdition) inherits(signer assertion.AgentID, c *assertion.Claim) bool {
-	return e != nil && e.agent == signer && c.Commit.Compare(e.takeover) < 0 && c.HasSigner(signer)
+	return e != nil && c.Keys.Inherits(signer, e.agent) && c.Commit.Compare(e.takeover) < 0 && c.HasVoice(signer)
 }
 
 // edition returns the latest edition of a source that is not undone, or nil.
@@ -336,6 +337,12 @@ func (b *Batch) lastTurn(s *storedClaim) (last *claimTurn, err error) {
 func (b *Batch) newestTurn(claim assertion.Hash) (last *claimTurn, err error) {
 	err = b.each(lookup(aboutTurn, claim[:]), func(k, value []byte) error {
 		t, err := decodeTurn(k, value)
+		if err == nil && b.head.keys != nil {
+			step, err := b.db.entryAt(b.recall, t.at)
+			if err != nil || b.head.keys.Voids(step.Entry, step.Commit.Position) {
+				return err
+			}
+		}
 		last = &t
 		return err
 	})
@@ -351,5 +358,5 @@ func (b *Batch) takenFrom(agent assertion.AgentID, claim assertion.Hash, after a
 	}
 	by, err := b.db.entryAt(b.recall, last.at)
 	step, ok := by.Entry.(*assertion.ImportStep)
-	return ok && step.Action == assertion.ImportEdition && by.Authority != "" && step.AgentID != agent && by.Commit.Compare(after) > 0, err
+	return ok && step.Action == assertion.ImportEdition && by.Authority != "" && !b.head.keys.Inherits(agent, step.AgentID) && by.Commit.Compare(after) > 0, err
 }

@@ -16,7 +16,7 @@ const (
 	spaceQuestion  = 't' // subject 0 predicate 0 ^time ^sequence
 	spaceSubject   = 's' // subject 0 ^time ^sequence
 	spacePredicate = 'p' // predicate 0 ^time ^sequence
-	spaceAgent     = 'a' // agent ^time ^sequence, one per signer
+	spaceAgent     = 'a' // agent ^time ^sequence, one per signer and one for the first key of its line
 	spaceSource    = 'o' // source ^time ^sequence
 	spaceAll       = 'g' // ^time ^sequence
 	spaceChild     = 'k' // parent's hash, sequence of the child
@@ -49,6 +49,8 @@ var (
 	keyPending   = []byte{spaceMeta, 'p'}
 	keySilent    = []byte{spaceMeta, 's'}
 	keySupport   = []byte{spaceMeta, 'e'}
+	// keyLastKeyChange is the place in the log of the last succession or revocation.
+	keyLastKeyChange = []byte{spaceMeta, 'K'}
 	// keyTrust is the place in the log of the last entry that trust rests on.
 	keyTrust = []byte{spaceMeta, 't'}
 )

@@ -98,7 +98,7 @@ func (v *View) stageThen(c *assertion.Claim, until uint64) (assertion.Lifecycle,
 		if child == nil { // in log order: no later one was known either
 			return false, errStop
 		}
-		if child.Timestamp <= until {
+		if child.Timestamp <= until && !child.Void {
 			stage = child.Lifecycle
 		}
 		return false, nil

@@ -16,6 +16,7 @@ const fewSources = 64
 // Opinions is how many values an agent gives on a question. It is for hints: the answer may be
 // that of a newer state than the view's.
 func (v *View) Opinions(subject, predicate string, agent assertion.AgentID) (values uint64, err error) {
+	agent = v.Keys().Voice(agent)
 	q := question(subject, predicate)
 	if values, known := v.db.writer.support.opinions(q, agent); known {
 		return values, nil
@@ -67,7 +68,7 @@ func (v *View) Statements(subject, predicate string, source assertion.Hash) (uin
 // value, newest first, until visit returns false. It reads at most scan claims.
 func (v *View) WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) error {
 	filter := assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Agent: &agent}
-	said, complete, err := v.statementsOf(question(a.Subject, a.Predicate), agent)
+	said, complete, err := v.statementsOf(question(a.Subject, a.Predicate), v.Keys().Voice(agent))
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package index
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -44,7 +45,7 @@ func (b *Batch) applyReview(d *assertion.Decision) error {
 func (b *Batch) release(s *storedClaim, signature int) error {
 	return b.review(s, func() {
 		s.claim.Review = assertion.ReviewApproved
-		s.releasedBy = signature
+		s.releasedBy = cmp.Or(s.releasedBy, signature)
 	})
 }
 
@@ -63,7 +64,7 @@ func (b *Batch) review(s *storedClaim, to func()) error {
 func (b *Batch) noteReview(s *storedClaim, was assertion.Review) error {
 	c, o := &s.claim, s.order()
 	mark := []byte(nil)
-	if c.Review.Hides() {
+	if c.Review.Hides() || c.Void {
 		mark = []byte{byte(c.Review)}
 	}
 	if err := b.blind.Set(key(spaceSubject, []byte(c.Subject), zero, o[:]), mark, nil); err != nil {
@@ -73,7 +74,7 @@ func (b *Batch) noteReview(s *storedClaim, was assertion.Review) error {
 		value := c.Object.Key()
 		found := lookup(aboutFinding, question(c.Subject, c.Predicate), value[:], o[:])
 		note := b.blind.Set(found, nil, nil)
-		if c.Review.Hides() {
+		if mark != nil {
 			note = b.blind.Delete(found, nil)
 		}
 		if note != nil {
@@ -143,7 +144,7 @@ func (v *View) reviewThen(s *storedClaim) (assertion.Review, error) {
 	switch {
 	case err != nil:
 		return 0, err
-	case !found && s.releasedBy > 0 && s.releasedBy < len(s.claim.Signatures): // of those known then
+	case !found && s.released(v.Keys()):
 		return assertion.ReviewApproved, nil
 	case !found:
 		return assertion.ReviewPending, nil
@@ -153,6 +154,17 @@ func (v *View) reviewThen(s *storedClaim) (assertion.Review, error) {
 		return 0, v.db.explain(fmt.Errorf("%w: a review of %s is a %s", ErrCorrupt, s.claim.Hash, newest.Entry.Kind()))
 	}
 	return d.Review(), nil
+}
+
+// released reports whether a signature has ended the claim's quarantine: the one that did so first,
+// or a later one if that is void.
+func (s *storedClaim) released(keys *assertion.KeyHistory) bool {
+	for c, i := &s.claim, s.releasedBy; i > 0 && i < len(c.Signatures); i++ {
+		if keys.Voiding(c.Signatures[i].AgentID, c.SignatureCommits[i].Position, c.Hash) == nil {
+			return true
+		}
+	}
+	return false
 }
 
 // The bounds of Found: the values, and the newest claims of each.

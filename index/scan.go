@@ -34,7 +34,7 @@ type Iterator struct {
 }
 
 // prefixOf picks the index that leaves the least to filter.
-func prefixOf(f *assertion.Filter) []byte {
+func (v *View) prefixOf(f *assertion.Filter) []byte {
 	switch {
 	case f.Subject != "" && f.SubjectPrefix:
 		return key(spaceSubject, []byte(f.Subject))
@@ -43,7 +43,8 @@ func prefixOf(f *assertion.Filter) []byte {
 	case f.Subject != "":
 		return namePrefix(spaceSubject, f.Subject)
 	case f.Agent != nil:
-		return key(spaceAgent, f.Agent[:])
+		voice := v.head.keys.Voice(*f.Agent)
+		return key(spaceAgent, voice[:])
 	case f.Source != nil:
 		return key(spaceSource, f.Source[:])
 	case f.Predicate != "":
@@ -57,7 +58,7 @@ func prefixOf(f *assertion.Filter) []byte {
 func (v *View) Scan(f assertion.Filter) *Iterator { return v.scanAfter(f, nil) }
 
 func (v *View) scanAfter(f assertion.Filter, after []byte) *Iterator {
-	prefix := prefixOf(&f)
+	prefix := v.prefixOf(&f)
 	it := &Iterator{view: v, filter: f, resume: after, bySigner: prefix[0] == spaceAgent}
 	lower := prefix
 	if f.AsOf != nil && !f.Timed && !f.SubjectPrefix { // the newest that may match comes first
@@ -154,7 +155,7 @@ func (it *Iterator) read(s seq) (*assertion.Claim, error) {
 		return nil, nil
 	}
 	c, err := it.view.asKnown(stored)
-	if err != nil || c == nil || it.bySigner && !c.HasSigner(*it.filter.Agent) {
+	if err != nil || c == nil || it.bySigner && !c.HasVoice(*it.filter.Agent) {
 		return nil, err
 	}
 	if f := &it.filter; f.AsOf != nil && !f.Current && c.Timestamp <= *f.AsOf {
@@ -170,7 +171,7 @@ func (it *Iterator) load(s seq) (*storedClaim, error) {
 		return stored, it.view.db.explain(err)
 	}
 	var signer []byte
-	if it.filter.Agent != nil && it.view.known == nil {
+	if it.filter.Agent != nil && it.view.known == nil && it.view.Keys().Alone(*it.filter.Agent) {
 		signer = it.filter.Agent[:]
 	}
 	return it.view.db.loadContaining(it.view.snapshot, s, signer)
@@ -259,7 +260,7 @@ func (v *View) page(f assertion.Filter, cursor string, limit, most int) (claims 
 	if err != nil {
 		return nil, "", err
 	}
-	after, err := readCursor(cursor, mark, prefixOf(&f))
+	after, err := readCursor(cursor, mark, v.prefixOf(&f))
 	if err != nil {
 		return nil, "", err
 	}

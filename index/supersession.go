@@ -51,7 +51,7 @@ func (b *Batch) ruledOut(claim assertion.Hash, agent assertion.AgentID) (ruled b
 	return b.takenFrom(agent, claim, since)
 }
 
-// hidingOrRestoring visits the supersessions of a claim, apart from refinements, in log order.
+// hidingOrRestoring visits the supersessions of a claim, apart from refinements and void ones, in log order.
 func (b *Batch) hidingOrRestoring(claim assertion.Hash, visit func(e recordedEntry, hides bool)) error {
 	return b.each(lookup(aboutSupersession, claim[:]), func(k, _ []byte) error {
 		s, err := seqAtEnd(k)
@@ -59,7 +59,7 @@ func (b *Batch) hidingOrRestoring(claim assertion.Hash, visit func(e recordedEnt
 			return err
 		}
 		e, err := b.db.entryAt(b.recall, s)
-		if supersession, ok := e.Entry.(*assertion.Supersession); ok && (supersession.Type.Hides() || supersession.Type == assertion.Restores) {
+		if supersession, ok := e.Entry.(*assertion.Supersession); ok && !b.head.keys.Voids(supersession, e.Commit.Position) && (supersession.Type.Hides() || supersession.Type == assertion.Restores) {
 			visit(e, supersession.Type.Hides())
 		}
 		return err

@@ -50,8 +50,10 @@ func (b *Batch) followAfter(from *storedClaim, after seq) error {
 			continue
 		}
 		for i := range s.claim.Signatures {
-			if err := b.hush(t.id, s, s.claim.Signatures[i].AgentID); err != nil {
-				return err
+			if agent, counts := s.claim.Voice(i); counts {
+				if err := b.hush(t.id, s, agent); err != nil {
+					return err
+				}
 			}
 		}
 	}

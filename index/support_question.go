@@ -84,17 +84,20 @@ func (b *Batch) turn(s *storedClaim, each func(*Batch, seq, *storedClaim, assert
 		return b.recall.Delete(k, nil)
 	}
 	for i := range s.claim.Signatures {
-		if err := each(b, t.id, s, s.claim.Signatures[i].AgentID); err != nil {
-			return err
+		if agent, counts := s.claim.Voice(i); counts {
+			if err := each(b, t.id, s, agent); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
 
 // join lets a visible claim speak for a signer that has joined it.
-func (b *Batch) join(s *storedClaim, agent assertion.AgentID) error {
+func (b *Batch) join(s *storedClaim, signature int) error {
 	t, err := b.questionStateOf(s)
-	if err != nil || s.claim.Qualified() {
+	agent, counts := s.claim.Voice(signature)
+	if err != nil || !counts || s.claim.Qualified() {
 		return err
 	}
 	return b.say(t.id, s, agent)

@@ -28,6 +28,8 @@ type View struct {
 	forked bool
 	// editions remembers the latest editions of sources.
 	editions map[assertion.Hash]editionUntil
+	// keys is nil unless the history of keys may differ from that of the head.
+	keys *viewKeys
 }
 
 // View opens a view of the newest state. ErrClosed if the index was closed.
@@ -183,6 +185,8 @@ func (v *View) asKnown(stored *storedClaim) (_ *assertion.Claim, err error) {
 		}
 	}
 	c := &stored.claim
+	c.JudgeBy(v.Keys())
+	c.DropVoidSignatures()
 	c.SourceRetracted, err = v.isRetracted(c.SourceHash)
 	return c, err
 }

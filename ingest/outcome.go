@@ -62,7 +62,7 @@ func refusal(o cluster.Outcome) *fault.Error {
 		return &fault.Error{Code: v1.CodeSignersFull, Field: "signatures",
 			Detail: fmt.Sprintf("with these the claim would have more than %d signers", assertion.MaxSignatures), Fix: "state the claim on a source of your own"}
 	}
-	return admissionRefusal(o)
+	return keyRefusal(o)
 }
 
 // admissionRefusal is the fault of an outcome that comes from the content defence or a proof of work.

@@ -123,7 +123,8 @@ func decodeRecord(record []byte) (e assertion.Entry, admission assertion.Admissi
 		return a, admission, err
 	case assertion.KindVote, assertion.KindEpoch, assertion.KindSupersession, assertion.KindEndorsement, assertion.KindSource, assertion.KindSourceStatus,
 		assertion.KindAlias, assertion.KindLabel, assertion.KindSeeds, assertion.KindDecision, assertion.KindAPIKey,
-		assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindTombstone, assertion.KindAct, assertion.KindImportStep:
+		assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindTombstone, assertion.KindAct, assertion.KindImportStep,
+		assertion.KindSuccession, assertion.KindRevocation:
 		e, err = assertion.DecodeEntry(kind, record)
 		return e, admission, err
 	}
@@ -137,6 +138,9 @@ func (w *write) validateRestored(e assertion.Entry) error {
 	}
 	if err := w.validate(e); err != nil {
 		return err
+	}
+	if v, ok := e.(*assertion.Revocation); ok && v.After != nil && v.Voids == nil {
+		return &assertion.Error{Code: assertion.CodeKeyChangeInvalid, Field: "after", Detail: "a point in another log says nothing here", Fix: "list the records that the revocation voids"}
 	}
 	if claim, ok := e.(*assertion.Assertion); ok {
 		return claim.Verify(w.verification())

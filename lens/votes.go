@@ -65,7 +65,7 @@ func ballots(in Input) []ballot {
 	var out []ballot
 	for _, c := range slices.SortedFunc(slices.Values(in.counted), assertion.NewestFirst) {
 		for _, v := range in.Votes[c.Hash] {
-			who := voter{c.Object, v.AgentID}
+			who := voter{c.Object, c.Keys.Voice(v.AgentID)}
 			at, voted := place[who]
 			switch {
 			case !voted:

@@ -97,7 +97,7 @@ func (in *Input) timely() []statement {
 		}
 		list := c.List()
 		for i := range c.Signatures {
-			if agent := c.Signatures[i].AgentID; !agent.Ownerless() {
+			if agent, counts := c.Voice(i); counts && !agent.Ownerless() {
 				*into = append(*into, statement{claim: c, agent: agent, value: c.Object, denies: q.Denies, list: list, origin: c.SourceHash})
 			}
 		}

@@ -14,7 +14,7 @@ func (in *Input) renew(timely, current []statement) (withRepeats []statement) {
 	for i := range current {
 		s := &current[i]
 		edition := in.Rules.Editions[s.claim.SourceHash]
-		if !assertion.Renews(edition, s.claim) || s.agent != edition.Entry.AgentID {
+		if !assertion.Renews(edition, s.claim) || s.agent != s.claim.Keys.Voice(edition.Entry.AgentID) {
 			continue
 		}
 		if s.claim, renewed = assertion.Renewed(edition, s.claim), true; in.changes() { // which needs to know since when a value is given

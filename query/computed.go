@@ -11,7 +11,8 @@ import (
 
 // trust is the newest trust in agents; that of nobody if none was computed yet.
 func (r Reader) trust() (*trust.Scores, error) {
-	return newest(r.view, r.known, assertion.KindTrust, &r.engine.scores, trust.Decode)
+	scores, err := newest(r.view, r.known, assertion.KindTrust, &r.engine.scores, trust.Decode)
+	return scores.WithKeys(r.view.Keys()), err
 }
 
 // truth is the newest model of the truth lens; nil if none was learnt yet.

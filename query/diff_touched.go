@@ -257,6 +257,8 @@ func (t *touched) event(e *assertion.Event) error {
 		return t.claims(assertion.Filter{Source: &entry.Source})
 	case *assertion.ImportStep:
 		return t.step(entry)
+	case *assertion.Succession, *assertion.Revocation:
+		return t.keyChange(e.Commit.Position)
 	case *assertion.Predicate:
 		filters := []assertion.Filter{{Predicate: entry.Name}}
 		for _, name := range entry.Aliases {

@@ -265,7 +265,7 @@ func (s *disputeState) markSubjects(r Reader, subjects []string) error {
 func (s *disputeState) follow(r Reader) error {
 	events, more, err := r.view.Feed(s.after, eventsPerRead, assertion.KindAssertion, assertion.KindCosignature, assertion.KindSupersession,
 		assertion.KindDecision, assertion.KindSettlement, assertion.KindAlias, assertion.KindPredicate, assertion.KindSourceStatus, assertion.KindTombstone,
-		assertion.KindImportStep)
+		assertion.KindImportStep, assertion.KindSuccession, assertion.KindRevocation)
 	if err != nil {
 		return err
 	}

@@ -29,6 +29,7 @@
 //     table in memory that follows the log (source_spellings.go).
 //   - What a client must sign to store a text, to state what a model found in it, or to forget
 //     something (text.go, extract.go, forget.go). Lists of names leave passages out (text.go).
+//   - What an administrator's succession or revocation would change (key_change.go).
 //   - Cursors, and where a page ends.
 //
 // # Invariants

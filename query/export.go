@@ -20,6 +20,7 @@ const exportPage = 256
 type ExportView interface {
 	StateView
 	scope.View
+	Keys() *assertion.KeyHistory
 	Page(f assertion.Filter, cursor string, limit int) (claims []*assertion.Claim, next string, err error)
 	Derived(claim assertion.Hash, limit int) ([]*assertion.Claim, error)
 	APIKeys() ([]*assertion.APIKey, error)
@@ -71,7 +72,7 @@ type exporting struct {
 // package export. After an error the file has no trailer.
 func Export(view ExportView, to io.Writer, req ExportRequest) (trailer *export.Trailer, err error) {
 	x := &exporting{ExportRequest: req, view: view, left: map[assertion.Hash]bool{}, imported: map[assertion.Hash]bool{}}
-	x.Filter.Lifecycles, x.Filter.Superseded, x.Filter.Retracted = assertion.Lifecycles(), true, true
+	x.Filter.Lifecycles, x.Filter.Superseded, x.Filter.Retracted, x.Filter.Void = assertion.Lifecycles(), true, true, true
 	selection := export.Selection{Subject: x.Filter.Subject, Predicate: x.Filter.Predicate, Since: x.Since}
 	if x.Filter.SubjectPrefix {
 		selection.Subject += "*"
@@ -90,6 +91,7 @@ func Export(view ExportView, to io.Writer, req ExportRequest) (trailer *export.T
 		x.findTeam,
 		x.findNames,
 		x.findEpochs,
+		x.keyHistory,
 		func() error { return x.each(x.keepsSource, assertion.KindSource) },
 		func() error { return x.each(x.keepsEpoch, assertion.KindEpoch) },
 		func() error { return addSorted(x, x.aliases, func(*assertion.Alias) bool { return true }) },

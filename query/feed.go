@@ -91,6 +91,10 @@ func fromEvent(e *assertion.Event) (v1.Event, error) {
 		out.Endorsement = entry
 	case *assertion.ImportStep:
 		out.ImportStep = entry
+	case *assertion.Succession:
+		out.Succession = entry
+	case *assertion.Revocation:
+		out.Revocation = entry
 	case *assertion.Source:
 		bare := *entry
 		bare.Content = ""

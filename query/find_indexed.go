@@ -86,7 +86,8 @@ func (r Reader) addUnindexed(after uint64, prefix string, c *condition, found *c
 	at, changed := EndOf(after), false
 	for left := maxLag; left > 0; {
 		events, more, err := r.view.Feed(at, left, assertion.KindAssertion,
-			assertion.KindSupersession, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindImportStep)
+			assertion.KindSupersession, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindImportStep,
+			assertion.KindSuccession, assertion.KindRevocation)
 		if err != nil {
 			return false, err
 		}

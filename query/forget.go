@@ -40,7 +40,7 @@ func (r Reader) PrepareForget(req v1.ForgetRequest) (*v1.ForgetResponse, error) 
 		return nil, err
 	}
 	// What is hidden today may count again after a review, or when its source is reinstated.
-	filter.Lifecycles, filter.Quarantined, filter.Retracted, filter.Superseded = assertion.Lifecycles(), true, true, req.Erase
+	filter.Lifecycles, filter.Quarantined, filter.Retracted, filter.Superseded, filter.Void = assertion.Lifecycles(), true, true, req.Erase, req.Erase
 	claims, next, err := r.view.Page(filter, cursor, v1.MaxEraseTargets/2) // each may bring a source
 	if err != nil {
 		return nil, err
@@ -126,7 +126,7 @@ func (f *forgetting) decided(subject, predicate string, rules lens.Rules, value 
 	}
 	if f.Erase { // erasing the claims that state its value also reopens the question
 		stated := false
-		every := assertion.Filter{Subject: subject, Predicate: predicate, Lifecycles: assertion.Lifecycles(), Quarantined: true, Retracted: true, Superseded: true}
+		every := assertion.Filter{Subject: subject, Predicate: predicate, Lifecycles: assertion.Lifecycles(), Quarantined: true, Retracted: true, Superseded: true, Void: true}
 		_, err := f.walk(every, v1.MaxScannedClaims, func(c *assertion.Claim) bool {
 			stated = c.Object == *stored.Entry.Value
 			return !stated
@@ -169,7 +169,7 @@ func (f *forgetting) takeSource(h assertion.Hash) error {
 		return nil
 	}
 	inside := true
-	every := assertion.Filter{Source: &h, Lifecycles: assertion.Lifecycles(), Quarantined: true, Retracted: true, Superseded: true}
+	every := assertion.Filter{Source: &h, Lifecycles: assertion.Lifecycles(), Quarantined: true, Retracted: true, Superseded: true, Void: true}
 	complete, err := f.walk(every, v1.MaxScannedClaims, func(c *assertion.Claim) bool {
 		inside = f.sees(c.Subject)
 		return inside

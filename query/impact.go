@@ -38,7 +38,7 @@ func (r Reader) Impact(req ImpactRequest) (*v1.ImpactResponse, error) {
 	for _, claim := range claims {
 		for _, s := range claim.Signatures {
 			if !s.AgentID.Ownerless() {
-				agents[s.AgentID] = true
+				agents[claim.Keys.Voice(s.AgentID)] = true
 			}
 		}
 		derived, err := r.view.Derived(claim.Hash, v1.MaxLimit+1)

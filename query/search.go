@@ -115,6 +115,9 @@ func (r Reader) Search(p SearchRequest) (_ *v1.SearchResponse, err error) {
 		return nil, err
 	}
 	defer snapshot.Close()
+	if p.Filter.Agent != nil {
+		p.Filter.Agent = new(r.view.Keys().Voice(*p.Filter.Agent))
+	}
 	result, err := snapshot.Search(r.view, p.indexQuery(r.scope, snapshot.Outdated()))
 	if err != nil {
 		return nil, err

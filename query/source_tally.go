@@ -152,7 +152,7 @@ func (t *sourcesTally) source(r Reader, hash assertion.Hash, metadata json.RawMe
 	if own, err := r.inside.HasAgent(step.AgentID); !own || err != nil {
 		return s, err
 	}
-	s.signer, s.Edition = step.AgentID, &v1.SourceEdition{Timestamp: step.Timestamp}
+	s.signer, s.Edition = r.view.Keys().Voice(step.AgentID), &v1.SourceEdition{Timestamp: step.Timestamp}
 	own, err := r.inside.HasImport(step.Import)
 	if own {
 		s.Edition.Import, s.Edition.File = &step.Import, step.File
@@ -200,7 +200,9 @@ func (t *sourcesTally) add(s *sourceTally, entity, predicate string, stance lens
 	}
 	for _, c := range stance.Claims {
 		for i := range c.Signatures {
-			s.signedBy(c.Signatures[i].AgentID, c.SignatureCommits[i].Position)
+			if agent, counts := c.Voice(i); counts {
+				s.signedBy(agent, c.SignatureCommits[i].Position)
+			}
 		}
 	}
 }

@@ -44,6 +44,9 @@ func (r Reader) Trust(req TrustRequest) (*v1.TrustResponse, error) {
 	score := scores.Trust(agent, predicate)
 	out := &v1.TrustResponse{AgentID: agent, Trust: score.Value, Basis: score.Basis, Predicate: predicate, TrustRank: trust.Start,
 		Predicates: []v1.TrustRecord{}, Endorses: make([]v1.Endorsement, len(stored)), TrustHash: scores.Hash(), Index: r.index()}
+	if keys := r.view.Keys(); own && (keys.Revoked(agent) || !keys.Alone(agent)) {
+		out.Key = new(SigningKey(keys, agent))
+	}
 	for i, e := range stored {
 		out.Endorses[i] = v1.Endorsement{Hash: e.Entry.Hash(), Endorsement: *e.Entry, Commit: v1.FromCommit(e.Commit)}
 	}

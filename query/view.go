@@ -23,6 +23,7 @@ type View interface {
 	ProvenanceView
 	ImportView
 	TrustView
+	KeyView
 	ComputedView
 	QuarantineView
 	LogView
@@ -187,6 +188,19 @@ type TrustView interface {
 	Endorsements(by *assertion.AgentID) ([]assertion.Recorded[*assertion.Endorsement], error)
 	Labels() ([]assertion.Recorded[*assertion.Label], error)
 	Seeds() (*assertion.Seeds, bool, error)
+}
+
+// KeyView reads the history of signing keys. All other methods of a View already leave out what it voids.
+type KeyView interface {
+	Keys() *assertion.KeyHistory
+	// SignedAt is where a key's signature on a record was committed, void or not.
+	SignedAt(agent assertion.AgentID, record assertion.Hash) (assertion.Position, error)
+	// Rekeyed visits the claims that may count otherwise under another history, and returns the other
+	// entries that are void under only one of the two.
+	Rekeyed(before, after *assertion.KeyHistory, visit func(*assertion.Claim)) ([]assertion.Recorded[assertion.Entry], error)
+	// Supposing returns a View of the same state under another history. Like a view of the past, it
+	// cannot answer from sums. It is to be closed first.
+	Supposing(keys *assertion.KeyHistory) io.Closer
 }
 
 // ComputedView reads the results of background computations.

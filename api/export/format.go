@@ -93,7 +93,8 @@ type Record struct {
 
 // Section is the place of a kind in the file, from 0; -1 if it has none. Records
 // come in the order of their sections, and within one in that of the log, so
-// that whatever a record is about is there before it.
+// that whatever a record is about is there before it. Revocations come first, so that a reader
+// knows what is void before it meets it.
 func Section(k assertion.Kind) int {
 	if k == assertion.KindCosignature {
 		k = assertion.KindAssertion
@@ -102,6 +103,7 @@ func Section(k assertion.Kind) int {
 		k = assertion.KindSupersession
 	}
 	return slices.Index([]assertion.Kind{
+		assertion.KindRevocation, assertion.KindSuccession,
 		assertion.KindSource, assertion.KindEpoch, assertion.KindAlias, assertion.KindAssertion, assertion.KindSourceStatus,
 		assertion.KindSupersession, assertion.KindVote, assertion.KindEndorsement, assertion.KindLabel, assertion.KindSeeds, assertion.KindDecision,
 		assertion.KindPredicate, assertion.KindSettlement,
@@ -216,6 +218,9 @@ func (c *content) add(x *lthash.Expander, r *Record, record json.RawMessage) err
 		signed(e.AgentID, &e.Signature)
 	case *assertion.Decision:
 	default:
+		for _, agent := range assertion.Signers(e) { // of a succession or revocation
+			signedBy(agent)
+		}
 		canonical, err := jcs.Transform(record)
 		if err != nil {
 			return fmt.Errorf("canonical form of a %s: %w", r.Kind, err)

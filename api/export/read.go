@@ -3,6 +3,7 @@ package export
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -242,7 +243,8 @@ func (r *reading) take(c *chunk) error {
 			r.report.fault(faults[0].Line, faults[0].Err)
 			faults = faults[1:]
 		}
-		if section < r.section || section == r.section && record.Commit.Compare(r.place) <= 0 {
+		order := cmp.Or(cmp.Compare(section, r.section), record.Commit.Compare(r.place))
+		if order < 0 || order == 0 && record.Kind != assertion.KindRevocation { // whose list may take several lines
 			r.report.fault(record.Line, errors.New("out of order, or a second time: lines follow the order of kinds and of the log"))
 		}
 		r.section, r.place = section, record.Commit.Position
@@ -405,6 +407,11 @@ func decodeRecord(k assertion.Kind, raw []byte) (assertion.Entry, error) {
 		return decoded(assertion.DecodeEndorsementJSON(raw))
 	case assertion.KindImportStep:
 		return decoded(assertion.DecodeImportStepJSON(raw))
+	case assertion.KindSuccession:
+		return decoded(assertion.DecodeSuccessionJSON(raw))
+	case assertion.KindRevocation:
+		v := new(assertion.Revocation)
+		return decoded(v, strict(append(bytes.Clone(raw), '\n'), v))
 	case assertion.KindLabel:
 		return decoded(assertion.DecodeLabelJSON(raw))
 	case assertion.KindSeeds:

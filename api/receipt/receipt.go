@@ -114,7 +114,7 @@ func gather(out *v1.Receipt, in lens.Input, needs lens.Needs, votes Votes) error
 		out.Statement.Claims = append(out.Statement.Claims, c.Hash)
 		e.Claims = append(e.Claims, v1.FromClaim(c))
 		for i := range c.Signatures {
-			agents[c.Signatures[i].AgentID] = true
+			agents[c.Keys.Voice(c.Signatures[i].AgentID)] = true
 		}
 		if needs&lens.NeedsVotes != 0 {
 			cast, err := votes(c.Hash)
@@ -149,7 +149,33 @@ func gather(out *v1.Receipt, in lens.Input, needs lens.Needs, votes Votes) error
 		e.Editions = append(e.Editions, v1.FromImportStep(edition))
 	}
 	slices.SortFunc(e.Editions, func(a, b v1.ImportStep) int { return bytes.Compare(a.Hash[:], b.Hash[:]) })
+	gatherSuccessions(e, in.Stated)
 	return gatherScores(e, in, needs, func(a assertion.AgentID) bool { return agents[a] })
+}
+
+// gatherSuccessions takes in the whole line of each key that has signed a claim or a vote.
+func gatherSuccessions(e *v1.ReceiptEvidence, claims []*assertion.Claim) {
+	if len(claims) == 0 || claims[0].Keys == nil {
+		return
+	}
+	keys, seen := claims[0].Keys, map[assertion.AgentID]bool{}
+	add := func(signer assertion.AgentID) {
+		if voice := keys.Voice(signer); !seen[voice] {
+			seen[voice] = true
+			for _, key := range keys.Line(voice)[1:] {
+				to, _ := keys.Successions(key)
+				e.Successions = append(e.Successions, *to.Entry)
+			}
+		}
+	}
+	for i := range e.Claims {
+		for _, s := range e.Claims[i].Signatures {
+			add(s.AgentID)
+		}
+	}
+	for i := range e.Votes {
+		add(e.Votes[i].AgentID)
+	}
 }
 
 // noteNames keeps the aliases and the concept path of a value.

@@ -144,6 +144,22 @@ func counted(r *v1.Receipt, claims []*assertion.Claim, g lens.Grouping) (in lens
 	return lens.Weigh(s.Subject, s.Predicate, claims, s.At, g, rules), nil
 }
 
+// keysOf checks the successions, which only the rules of version 3 know.
+func keysOf(r *v1.Receipt) (*assertion.KeyHistory, error) {
+	var changes []assertion.Recorded[assertion.Entry]
+	for i := range r.Evidence.Successions {
+		s := &r.Evidence.Successions[i]
+		if err := errors.Join(s.Validate(), s.Verify()); err != nil {
+			return nil, invalid("the succession of %s: %v", s.AgentID, err)
+		}
+		changes = append(changes, assertion.Recorded[assertion.Entry]{Entry: s})
+	}
+	if len(changes) > 0 && r.Statement.Version < lens.RulesV3 {
+		return nil, invalid("a receipt of version %d has no successions", r.Statement.Version)
+	}
+	return assertion.NewKeyHistory(changes), nil
+}
+
 // claimsOf checks each claim's hash, signatures and place.
 func claimsOf(r *v1.Receipt, report *Report) ([]*assertion.Claim, error) {
 	s := &r.Statement
@@ -153,6 +169,10 @@ func claimsOf(r *v1.Receipt, report *Report) ([]*assertion.Claim, error) {
 	names := s.Names
 	if len(names) == 0 {
 		names = []string{s.Subject}
+	}
+	keys, err := keysOf(r)
+	if err != nil {
+		return nil, err
 	}
 	claims := make([]*assertion.Claim, len(s.Claims))
 	for i := range r.Evidence.Claims {
@@ -168,7 +188,10 @@ func claimsOf(r *v1.Receipt, report *Report) ([]*assertion.Claim, error) {
 		if err := signed.Verify(assertion.VerifyOptions{AcceptV1: true, AcceptOwnerless: true}); err != nil {
 			return nil, invalid("claim %s: %v", hash, err)
 		}
-		if why := beyond(s, a); why != "" {
+		if a.Void {
+			return nil, invalid("claim %s is void, because its signing key is revoked", hash)
+		}
+		if why := beyond(s, a, keys); why != "" {
 			return nil, invalid("claim %s is not one that the question selects: %s", hash, why)
 		}
 		if a.Predicate != s.Predicate && (s.Description == nil || !s.Description.Has(a.Predicate)) || !slices.Contains(names, a.Subject) {
@@ -177,7 +200,7 @@ func claimsOf(r *v1.Receipt, report *Report) ([]*assertion.Claim, error) {
 		report.Signatures += len(a.Signatures)
 		// Claims come newest first; where two have one timestamp and one log index, it
 		// is their order in the entry, which nothing else tells.
-		claims[i] = &assertion.Claim{Assertion: *signed, Hash: hash, Stage: a.Lifecycle, Superseded: a.Superseded, SourceRetracted: a.SourceRetracted,
+		claims[i] = &assertion.Claim{Assertion: *signed, Hash: hash, Stage: a.Lifecycle, Superseded: a.Superseded, SourceRetracted: a.SourceRetracted, Keys: keys,
 			Commit:           assertion.Commit{Position: assertion.Position{Index: a.LogIndex, Offset: uint16(len(s.Claims) - i)}, At: a.CommittedAt},
 			SignatureCommits: make([]assertion.Commit, len(a.Signatures))}
 		if i > 0 && !assertion.NewerClaim(claims[i-1], claims[i]) {
@@ -281,12 +304,13 @@ func text(o *assertion.ObjectValue) string {
 
 // beyond says why a claim cannot have answered a question with the statement's
 // parameters; "" if it can.
-func beyond(s *v1.ReceiptStatement, a *v1.Assertion) string {
+func beyond(s *v1.ReceiptStatement, a *v1.Assertion, keys *assertion.KeyHistory) string {
 	for name, value := range s.Parameters {
 		given, held := fmt.Sprint(value), ""
 		switch name {
 		case "agent_id":
-			if slices.ContainsFunc(a.Signatures, func(sig v1.Signature) bool { return sig.AgentID.String() == given }) {
+			agent, err := assertion.ParseAgentID(given)
+			if err == nil && slices.ContainsFunc(a.Signatures, func(sig v1.Signature) bool { return keys.Voice(sig.AgentID) == keys.Voice(agent) }) {
 				continue
 			}
 			held = "other signers"

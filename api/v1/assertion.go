@@ -44,6 +44,9 @@ type Assertion struct {
 	// Superseded says that a later supersession replaces or retracts the claim. Such claims are in
 	// answers only if include= asks for them.
 	Superseded bool `json:"superseded,omitempty"`
+	// Void says that the claim was signed with a key that is revoked, and never counts. Superseded is
+	// then set too. A claim that other keys have signed as well just lacks the void signatures.
+	Void bool `json:"void,omitempty"`
 	// SourceRetracted says that the claim's source is retracted. Such claims are in answers only if
 	// include= asks for them.
 	SourceRetracted bool `json:"source_retracted,omitempty"`
@@ -87,7 +90,7 @@ func FromClaim(c *assertion.Claim) Assertion {
 		VisualHash: c.VisualHash, Vector: c.Vector, DerivedFrom: c.DerivedFrom, Timestamp: c.Timestamp,
 		Signatures: make([]Signature, len(c.Signatures)), SignatureVersion: assertion.SignatureV2,
 		LogIndex: c.Commit.Index, CommittedAt: c.Commit.At,
-		Superseded: c.Superseded, SourceRetracted: c.SourceRetracted,
+		Superseded: c.Superseded || c.Void, Void: c.Void, SourceRetracted: c.SourceRetracted,
 		Findings: c.Findings, Review: c.Review.String(), Authority: c.Authority,
 	}
 	for i, s := range c.Signatures {

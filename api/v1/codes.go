@@ -34,6 +34,9 @@ const (
 	CodeRouteNotFound     = "route_not_found"
 	CodeMethodNotAllowed  = "method_not_allowed"
 
+	CodeSigningKeyRevoked  = "signing_key_revoked"
+	CodeSuccessionConflict = "succession_conflict"
+
 	// CodeContentRefused: the content defence would quarantine what cannot wait
 	// for a review.
 	CodeContentRefused = "content_refused"

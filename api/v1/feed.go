@@ -47,6 +47,8 @@ type Event struct {
 	Restoration *assertion.Supersession `json:"restoration,omitempty"`
 	ImportStep  *assertion.ImportStep   `json:"import_step,omitempty"`
 	Endorsement *assertion.Endorsement  `json:"endorsement,omitempty"`
+	Succession  *assertion.Succession   `json:"succession,omitempty"`
+	Revocation  *assertion.Revocation   `json:"revocation,omitempty"`
 	// Source is a source without its content.
 	Source       *assertion.Source       `json:"source,omitempty"`
 	SourceStatus *assertion.SourceStatus `json:"source_status,omitempty"`

@@ -103,6 +103,9 @@ type ReceiptEvidence struct {
 	Originals map[string]ReceiptOriginal `json:"originals,omitempty"`
 	// Editions are the latest editions of the sources whose claims they make more recent.
 	Editions []ImportStep `json:"editions,omitempty"`
+	// Successions make the keys of signers and voters one voice with others. The node attests those
+	// of administrators, which have no signatures.
+	Successions []assertion.Succession `json:"successions,omitempty"`
 }
 
 // ReceiptOriginal is what a node attests of a claim that no longer counts.

@@ -6,6 +6,8 @@ import "github.com/stemedb/stemedb/assertion"
 // why.
 type TrustResponse struct {
 	AgentID assertion.AgentID `json:"agent_id"`
+	// Key is the state of the signing key, if it is revoked or part of a succession.
+	Key *SigningKey `json:"key,omitempty"`
 	// Trust is what the trust lens uses on Predicate, 0 to 1. If no predicate was asked for, it is
 	// the trust on a predicate that has no labels.
 	Trust float64 `json:"trust"`
@@ -64,6 +66,8 @@ type NodeKeysResponse struct {
 	ClusterID string    `json:"cluster_id"`
 	Keys      []NodeKey `json:"keys"`
 	Index     uint64    `json:"index"`
+	// Revoked are the signing keys of agents whose earlier signatures an administrator has voided.
+	Revoked []VoidKey `json:"revoked,omitempty"`
 }
 
 // NodeKey is a node key with its commit.

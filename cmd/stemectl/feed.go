@@ -71,6 +71,10 @@ func eventText(e *v1.Event) string {
 		return fmt.Sprintf("%s %s", e.Supersession.Type, brief(e.Supersession.Superseded))
 	case e.ImportStep != nil:
 		return fmt.Sprintf("%s by the import %s", e.ImportStep.Action, brief(e.ImportStep.Import))
+	case e.Succession != nil:
+		return fmt.Sprintf("%s succeeds %s", e.Succession.Successor.Short(), e.Succession.AgentID.Short())
+	case e.Revocation != nil:
+		return "of the key " + e.Revocation.AgentID.Short()
 	case e.SourceStatus != nil:
 		return fmt.Sprintf("%s, retracted: %t", brief(e.SourceStatus.Source), e.SourceStatus.Retracted)
 	case e.Erasure != nil:

@@ -48,6 +48,9 @@ func claimDetails(w io.Writer, c *v1.Assertion, names agentNames) {
 	row(w, "stage", fmt.Sprintf("%s (stated %s)", c.Lifecycle, c.StatedLifecycle))
 	row(w, "timestamp", moment(c.Timestamp))
 	row(w, "committed", fmt.Sprintf("%s at log index %d", moment(c.CommittedAt), c.LogIndex))
+	if c.Void {
+		row(w, "void", "it was signed with a key that is revoked")
+	}
 	if len(c.Findings) > 0 {
 		row(w, "findings", findingList(c.Findings))
 	}

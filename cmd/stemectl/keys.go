@@ -21,7 +21,8 @@ func keysCommand(a *app) *cobra.Command {
 
 A signing key is a local file with which an agent signs its claims. An API key is a secret with
 which the cluster admits a request; managing API keys needs an admin API key. The node keys, with
-which nodes sign receipts, are listed by "stemectl cluster keys".`,
+which nodes sign receipts, are listed by "stemectl cluster keys". To rotate or revoke a signing key,
+see "stemectl signing-keys".`,
 		Example: `  stemectl keys generate me.pem
   stemectl keys create --name ingest --role write`,
 	}

@@ -12,7 +12,11 @@ import (
 )
 
 // nodeKeyFlags say which node keys the user trusts.
-type nodeKeyFlags struct{ file, key string }
+type nodeKeyFlags struct {
+	file, key string
+	// listed is the content of the file, once nodeOf has read it.
+	listed v1.NodeKeysResponse
+}
 
 func (f *nodeKeyFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.file, "keys", "", "file with the trusted node keys, as printed by stemectl cluster keys -o json")
@@ -41,8 +45,8 @@ func (f *nodeKeyFlags) nodeOf(what, clusterID string, signer assertion.AgentID) 
 	if err != nil {
 		return "", err
 	}
-	var keys v1.NodeKeysResponse
-	if err := json.Unmarshal(raw, &keys); err != nil {
+	keys := &f.listed
+	if err := json.Unmarshal(raw, keys); err != nil {
 		return "", fmt.Errorf("%s is not what stemectl cluster keys -o json prints: %w", f.file, err)
 	}
 	if keys.ClusterID == "" {

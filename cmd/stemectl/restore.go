@@ -88,6 +88,7 @@ type restoring struct {
 	last   map[string]assertion.Position // position of the newest entry, where only that one counts
 	// earlier are the decisions on each question that wait for its last one, since a history is sent as a whole.
 	earlier map[string][][]byte
+	voids   *assertion.VoidList
 	records [][]byte
 	bytes   int
 	done    restored
@@ -200,10 +201,12 @@ func newestCounts(e assertion.Entry) (string, bool) {
 	return "", false
 }
 
-// findLast notes the position of each newest entry.
+// findLast notes the position of each newest entry, and what revocations void.
 func (r *restoring) findLast(view *index.View) error {
 	r.last, r.earlier = map[string]assertion.Position{}, map[string][][]byte{}
+	r.voids = assertion.NewVoidList(view.Keys())
 	return r.walk(view, func(e assertion.Event) error {
+		r.voids.Add(&e)
 		if about, counts := newestCounts(e.Entry); counts {
 			r.last[about] = e.Commit.Position
 		}
@@ -235,6 +238,9 @@ func (r *restoring) take(ctx context.Context, e assertion.Event) error {
 	if replaced && e.Kind != assertion.KindSettlement {
 		return nil
 	}
+	if revocation, ok := entry.(*assertion.Revocation); ok && !revocation.Signed() {
+		return r.takeRevocation(ctx, revocation, e.Commit, admission)
+	}
 	if !admission.Plain() {
 		entry = &assertion.Admitted{Entry: entry, Admission: admission}
 	}
@@ -249,6 +255,21 @@ func (r *restoring) take(ctx context.Context, e assertion.Event) error {
 	}
 	delete(r.earlier, about)
 	return r.gather(ctx, records)
+}
+
+// takeRevocation sends an administrator's revocation with a list of what it voids, since its point
+// means nothing in another log.
+func (r *restoring) takeRevocation(ctx context.Context, v *assertion.Revocation, at assertion.Commit, admission assertion.Admission) error {
+	for _, part := range r.voids.Portable(v, at) {
+		record, err := assertion.AppendEntry(nil, &assertion.Admitted{Entry: part, Admission: admission})
+		if err == nil {
+			err = r.gather(ctx, [][]byte{record})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // gather adds records that must go into one request.

@@ -79,7 +79,7 @@ Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by 
 	cli.AddGroup(root, "Curate the data",
 		settleCommand(a), reopenCommand(a), decisionsCommand(a), lintCommand(a), aliasCommand(a), predicateCommand(a), quarantineCommand(a), eraseCommand(a))
 	cli.AddGroup(root, "Manage agents and trust",
-		mcpCommand(a), trustCommand(a), endorseCommand(a), goldCommand(a), admissionCommand(a), breakersCommand(a), workCommand())
+		mcpCommand(a), trustCommand(a), signingKeysCommand(a), endorseCommand(a), goldCommand(a), admissionCommand(a), breakersCommand(a), workCommand())
 	cli.AddGroup(root, "Back up, export and verify", backupCommand(a), restoreCommand(a), exportCommand(a), verifyCommand(a), verifyLogCommand(a), verifyReceiptCommand(a))
 	cli.AddGroup(root, "Operate the cluster",
 		clusterCommand(a), auditCommand(a), healthCommand(a), readyCommand(a), liveCommand(a), metricsCommand(a), logLevelCommand(a), debugCommand(a))

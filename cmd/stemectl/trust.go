@@ -27,6 +27,9 @@ func trustCommand(a *app) *cobra.Command {
 				return c.Trust(ctx, agent, client.Query{Predicate: predicate})
 			}, func(w io.Writer, got *v1.TrustResponse) {
 				row(w, "agent", agent.Short()+a.agentNames(cmd, agent).after(agent))
+				if got.Key != nil {
+					keyRows(w, *got.Key)
+				}
 				row(w, "trust", fmt.Sprintf("%.4f (%s)", got.Trust, got.Basis))
 				row(w, "TrustRank", fmt.Sprintf("%.4f", got.TrustRank))
 				row(w, "gold labels", fmt.Sprintf("%d right, %d wrong", got.Right, got.Wrong))

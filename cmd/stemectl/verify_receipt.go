@@ -63,6 +63,9 @@ The node key that signed the receipt must be in the list given by --keys, or equ
 				return err
 			}
 			node, err := keys.nodeOf("the receipt", r.Statement.ClusterID, r.NodeKey)
+			if err == nil {
+				err = receipt.CheckRevocations(r, &keys.listed)
+			}
 			if err != nil {
 				return err
 			}

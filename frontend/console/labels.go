@@ -185,6 +185,8 @@ func qualifiers(claim *v1.Assertion) assertion.Qualifiers {
 // withdrawn says why answers leave a claim out, "" if they do not.
 func withdrawn(claim *v1.Assertion) string {
 	switch {
+	case claim.Void:
+		return "Void: its signing key was revoked"
 	case claim.Superseded:
 		return "Retracted or replaced"
 	case claim.SourceRetracted:

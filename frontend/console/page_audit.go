@@ -41,6 +41,7 @@ var actKindLabels = map[string]string{
 // actTexts say acts in words, by kind and action, or by kind alone.
 var actTexts = map[string]string{
 	"api_key create": "Created an API key", "api_key update": "Changed an API key", "api_key rotate": "Gave an API key a new secret", "api_key revoke": "Revoked an API key",
+	"signing_key revoke": "Revoked a signing key", "signing_key succeed": "Named the successor of a signing key",
 	"member join": "Added a node", "member remove": "Removed a node", "member promote": "Made a node a voter", "member demote": "Made a node a non-voter",
 	"leadership": "Handed over the leadership", "cluster raise_format": "Raised the command format", "cluster purge": "Asked for a purge",
 	"cluster recover": "Recovered the cluster", "node snapshot": "Took a snapshot", "node log_level": "Changed the log level",

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/stemedb/stemedb/api/receipt"
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/frontend/prooffile"
 )
@@ -59,6 +60,9 @@ func (c *Console) checkProof(v *visit) (*page, error) {
 	signed, _, err := prooffile.Verify(file)
 	if err == nil {
 		view.Node, err = keys.NodeOf(signed.Statement.ClusterID, signed.NodeKey)
+	}
+	if err == nil {
+		err = receipt.CheckRevocations(signed, keys)
 	}
 	if err != nil {
 		view.Fault = err.Error()

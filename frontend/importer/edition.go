@@ -87,6 +87,8 @@ type sourceEdition struct {
 	cells map[cellKey]*cell
 	// agent is nil if the keyring has no key for the source yet.
 	agent *assertion.AgentID
+	// line has that key and those that it succeeds.
+	line []assertion.AgentID
 	// latest is the source's latest edition, or nil, and others are the signers that it is taken from.
 	latest *v1.ImportStep
 	others []*assertion.AgentID
@@ -230,7 +232,7 @@ func (e *edition) compare(ctx context.Context) error {
 		if err := e.compareCells(ctx, s); err != nil {
 			return err
 		}
-		renews := s.latest == nil || !e.keepsDates() && given > s.latest.Timestamp || s.latest.AgentID != *cmp.Or(s.agent, new(assertion.AgentID))
+		renews := s.latest == nil || !e.keepsDates() && given > s.latest.Timestamp || !slices.Contains(s.line, s.latest.AgentID)
 		if s.due = s.due || len(s.cells) > 0 && renews || e.record.last != nil; s.due {
 			e.report.Editions, e.report.Date = e.report.Editions+1, e.record.Date
 		}
@@ -265,10 +267,13 @@ func (e *edition) readImports(ctx context.Context, s *sourceEdition) (err error)
 	if s.agent, err = e.record.keys.agentFor(s.name); err != nil {
 		return err
 	}
+	if s.line, err = e.inherited(ctx, s.agent); err != nil {
+		return err
+	}
 	var owner *assertion.AgentID
 	err = eachImport(ctx, e.record.node, &s.hash, func(made *v1.Import) bool {
 		of := &made.Sources[0]
-		ours := s.agent != nil && of.AgentID == *s.agent
+		ours := slices.Contains(s.line, of.AgentID)
 		switch {
 		case made.State == v1.ImportUndone:
 			if !ours {
@@ -281,7 +286,7 @@ func (e *edition) readImports(ctx context.Context, s *sourceEdition) (err error)
 		}
 		return s.latest == nil
 	})
-	switch ours := owner != nil && s.agent != nil && *owner == *s.agent; {
+	switch ours := owner != nil && slices.Contains(s.line, *owner); {
 	case err != nil:
 		return err
 	case e.TakeOver && (owner == nil || ours && s.latest == nil): // no record says whose the source is
@@ -295,6 +300,21 @@ func (e *edition) readImports(ctx context.Context, s *sourceEdition) (err error)
 			ErrNoEdition, table.Quote(s.name), owner.String())
 	}
 	return nil
+}
+
+// inherited returns a key and the keys before it, whose claims it may withdraw.
+func (e *edition) inherited(ctx context.Context, agent *assertion.AgentID) (line []assertion.AgentID, err error) {
+	if agent == nil {
+		return nil, nil
+	}
+	keys, err := e.record.node.SigningKeys(ctx, agent, client.Consistency{})
+	if _, refused := refusalOf(err); refused { // the node is too old to tell
+		return []assertion.AgentID{*agent}, nil
+	}
+	for i := 0; i < len(keys) && keys[i].AgentID != *agent; i++ {
+		line = append(line, keys[i].AgentID)
+	}
+	return append(line, *agent), err
 }
 
 // eachImport visits the imports of a source, or all, newest first, until visit returns false.
@@ -333,7 +353,7 @@ func (e *edition) readHeld(ctx context.Context, s *sourceEdition) (newest uint64
 			return 0, fmt.Errorf("%w: the sources have more than %d claims, which are too many to compare here; use stemectl import", ErrNoEdition, e.MaxHeld)
 		}
 		claim := a.Signed()
-		ours := s.agent != nil && claim.HasSigner(*s.agent)
+		ours := slices.ContainsFunc(s.line, claim.HasSigner)
 		if !ours && (len(s.others) == 0 || s.others[0] != nil && !claim.HasSigner(*s.others[0])) {
 			strangers++
 			continue

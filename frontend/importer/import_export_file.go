@@ -25,6 +25,8 @@ type Taker interface {
 	Vote(ctx context.Context, v *assertion.Vote) (*v1.AssertResponse, error)
 	Endorse(ctx context.Context, e *assertion.Endorsement) (*v1.AssertResponse, error)
 	RecordImport(ctx context.Context, steps []assertion.ImportStep, asAdmin bool) (*v1.ImportStepsResponse, error)
+	Succeed(ctx context.Context, s *assertion.Succession) (*v1.AssertResponse, error)
+	RevokeOwnKey(ctx context.Context, r *assertion.Revocation) (*v1.AssertResponse, error)
 	SetGold(ctx context.Context, l *assertion.Label) (*v1.AssertResponse, error)
 	SetSeeds(ctx context.Context, s *assertion.Seeds) (*v1.AssertResponse, error)
 	DescribePredicate(ctx context.Context, p *assertion.Predicate) (*v1.AssertResponse, error)
@@ -59,7 +61,9 @@ type SignedSummary struct {
 	// Unreplaced counts those of Created that are supersessions whose replacing claim is neither
 	// in the file nor in the cluster. They are in effect, as tombstones.
 	Unreplaced int `json:"supersessions_without_replacement"`
-	Refused    int `json:"refused"`
+	// VoidLeftOut counts void records that did not fit among the valid ones. No answer depends on them.
+	VoidLeftOut int `json:"void_left_out,omitempty"`
+	Refused     int `json:"refused"`
 	// Digest is the content digest of the file.
 	Digest assertion.Hash `json:"content_digest"`
 }
@@ -72,9 +76,10 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 	approvals, replacements := map[assertion.Hash]*assertion.Decision{}, map[assertion.Hash]bool{}
 	var decisions []export.Record
 	histories := map[assertion.Question][]export.Record{}
-	claims := newDemand()
+	claims, last := newDemand(), &lastRecords{void: map[assertion.Voided]bool{}}
 	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
 		for i := range records {
+			last.note(&records[i])
 			if d, ok := records[i].Entry.(*assertion.Decision); ok {
 				approvals[d.Claim] = d
 			}
@@ -93,6 +98,9 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 	}})
 	if err == nil {
 		err = report.Err()
+	}
+	if err == nil {
+		err = last.checkRights(ctx, to)
 	}
 	if err != nil {
 		return SignedSummary{}, err
@@ -115,7 +123,7 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 		ctx = client.Vouch(ctx)
 	}
 	s := &signedRun{options: o, to: to, paced: newPacer(to), state: state, approvals: approvals, replacements: replacements,
-		decisions: decisions, histories: histories, partial: report.Header.Selection != nil}
+		decisions: decisions, histories: histories, last: last, partial: report.Header.Selection != nil}
 	s.summary.Records, s.summary.Digest = report.Trailer.Lines-1, report.Trailer.Digest
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -133,6 +141,9 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 	close(parts)
 	if failed := <-sent; failed != nil {
 		err = failed
+	}
+	if err == nil {
+		err = s.sendLast(ctx)
 	}
 	return s.summary, err
 }
@@ -160,6 +171,7 @@ type signedRun struct {
 	decided   int
 	// histories are the decisions and reopenings of the whole file, by question.
 	histories map[assertion.Question][]export.Record
+	last      *lastRecords
 
 	mu      sync.Mutex
 	summary SignedSummary
@@ -292,7 +304,7 @@ func (s *signedRun) sideBySide(ctx context.Context, records []export.Record) err
 		running.Go(func() {
 			for i := range records {
 				sent := records[i].Kind == assertion.KindSettlement && records[i].Line <= s.decided
-				if sent || laneOf(records[i].Entry, lanes) != lane || ctx.Err() != nil {
+				if sent || s.last.has(&records[i]) || laneOf(records[i].Entry, lanes) != lane || ctx.Err() != nil {
 					continue
 				}
 				if err := s.put(ctx, &records[i]); err != nil {
@@ -347,11 +359,13 @@ func (s *signedRun) put(ctx context.Context, r *export.Record) error {
 		answer, err = s.to.Endorse(ctx, e)
 	case *assertion.ImportStep:
 		var recorded *v1.ImportStepsResponse
-		if recorded, err = s.to.RecordImport(ctx, []assertion.ImportStep{*e}, r.Authority != ""); err == nil {
+		if recorded, err = s.to.RecordImport(ctx, []assertion.ImportStep{*e}, r.Authority != "" || s.last.isVoid(r)); err == nil {
 			if answer.Status = v1.StatusExists; recorded.Created > 0 {
 				answer.Status = v1.StatusCreated
 			}
 		}
+	case *assertion.Succession, *assertion.Revocation:
+		answer, err = s.changeKey(ctx, r)
 	case *assertion.Label:
 		answer, err = s.to.SetGold(ctx, e)
 	case *assertion.Seeds:
@@ -368,6 +382,10 @@ func (s *signedRun) put(ctx context.Context, r *export.Record) error {
 	if refusal, refused := refusalOf(err); refused {
 		if stored, err := s.tryAgain(ctx, r, refusal.Code); stored || err != nil {
 			return err
+		}
+		if s.last.isVoid(r) {
+			s.count(func(sum *SignedSummary) { sum.VoidLeftOut++ })
+			return nil
 		}
 	}
 	return s.outcome(r.Line, err, func() { s.stored(answer.Status) })

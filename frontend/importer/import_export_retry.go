@@ -26,6 +26,9 @@ func (s *signedRun) tryAgain(ctx context.Context, r *export.Record, code string)
 		if status, err = s.restore(ctx, r.Entry, assertion.Admission{Authority: r.Authority, Quarantine: quarantine}); quarantine && status == v1.StatusCreated {
 			status = v1.StatusQuarantined
 		}
+	case code == v1.CodeNotOwner && s.last.isVoid(r), code == v1.CodeSuccessionConflict:
+		// A void succession gave the right, or stands in the way until the revocation arrives.
+		status, err = s.restore(ctx, r.Entry, assertion.Admission{Authority: importing})
 	case supersession != nil && s.needsTombstone(supersession, code):
 		// The replacing claim is hidden or erased. A tombstone has the effect without it.
 		if status, err = s.restore(ctx, assertion.TombstoneOf(supersession), assertion.Admission{Authority: r.Authority}); status == v1.StatusCreated {

@@ -64,7 +64,9 @@ func qualifiers(claim *v1.Assertion, metadata map[string]any) (notes []string) {
 			notes = append(notes, bound+" "+excerpt(fmt.Sprint(at), minValueWidth))
 		}
 	}
-	if claim.Superseded {
+	if claim.Void {
+		notes = append(notes, "void: its signing key was revoked")
+	} else if claim.Superseded {
 		notes = append(notes, "withdrawn")
 	}
 	if claim.SourceRetracted {

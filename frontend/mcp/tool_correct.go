@@ -57,7 +57,7 @@ func (c *call) correct(ctx context.Context) (string, error) {
 		return "", err
 	}
 	if len(drafts[0].corrects) == 0 {
-		if drafts[0].corrects, err = c.outdated(drafts, own); err != nil {
+		if drafts[0].corrects, err = c.outdated(ctx, drafts, own); err != nil {
 			if warning := c.newKeyWarning(ctx); warning != "" && len(own.Assertions) == 0 {
 				err = fmt.Errorf("%w. Warning: %s", err, warning)
 			}
@@ -95,7 +95,7 @@ func (c *call) ownClaims(ctx context.Context, claim *assertion.Assertion) (*v1.Q
 
 // outdated picks the agent's claims that state another value than the new ones, or that they
 // repeat. The same value from another source stays: that is a second voice.
-func (c *call) outdated(drafts []draft, own *v1.QueryResponse) ([]assertion.Hash, error) {
+func (c *call) outdated(ctx context.Context, drafts []draft, own *v1.QueryResponse) ([]assertion.Hash, error) {
 	if len(own.Assertions) == 0 {
 		if len(own.DidYouMean) > 0 {
 			near := own.DidYouMean[0]
@@ -111,7 +111,7 @@ func (c *call) outdated(drafts []draft, own *v1.QueryResponse) ([]assertion.Hash
 	}
 	values, many := map[assertion.ObjectValue]bool{}, own.Resolution.Explanation.Many
 	for _, earlier := range own.Assertions {
-		if earlier.Superseded || !c.owns(&earlier) {
+		if earlier.Superseded || !c.owns(ctx, &earlier) {
 			continue
 		}
 		values[earlier.Object], many = true, many || earlier.Signed().List() != ""

@@ -76,14 +76,22 @@ func (c *call) ownClaim(ctx context.Context, h assertion.Hash) (*v1.AssertionDet
 	if err != nil {
 		return nil, err
 	}
-	if !c.owns(&claim.Assertion) {
+	if !c.owns(ctx, &claim.Assertion) {
 		return nil, errNotOwner
 	}
 	return claim, nil
 }
 
-// owns is false for a claim that the agent only co-signed later.
-func (c *call) owns(claim *v1.Assertion) bool {
+// owns is false for a claim that the agent only co-signed later, and true for one of a key that it succeeds.
+func (c *call) owns(ctx context.Context, claim *v1.Assertion) bool {
+	firstBy := func(key assertion.AgentID) bool {
+		return slices.ContainsFunc(claim.Signatures, func(s v1.Signature) bool { return s.AgentID == key && s.LogIndex == claim.Signatures[0].LogIndex })
+	}
 	me := assertion.AgentOf(c.Key)
-	return slices.ContainsFunc(claim.Signatures, func(s v1.Signature) bool { return s.AgentID == me && s.LogIndex == claim.LogIndex })
+	if firstBy(me) {
+		return true
+	}
+	line, _ := c.Client.SigningKeys(ctx, &me, client.Consistency{}) // where the node cannot tell, nothing is inherited
+	earlier := line[:slices.IndexFunc(line, func(key v1.SigningKey) bool { return key.AgentID == me })+1]
+	return slices.ContainsFunc(earlier, func(key v1.SigningKey) bool { return firstBy(key.AgentID) })
 }

@@ -44,6 +44,8 @@ func CheckEntry(k *assertion.APIKey, e assertion.Entry, subjectOf func(assertion
 			return err
 		}
 		return checkClaim(*e.ParentHash)
+	case *assertion.Succession, *assertion.Revocation: // which are about the keys that sign them
+		return nil
 	case *assertion.Vote:
 		return checkClaim(e.AssertionHash)
 	case *assertion.Supersession:

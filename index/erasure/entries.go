@@ -116,7 +116,7 @@ func (p *Planner) sourceFields(view View, source *assertion.Source) (fields uint
 
 // anyClaim reports whether one of the claims that f selects, in whatever state, matches.
 func anyClaim(view View, f assertion.Filter, matches func(*assertion.Claim) bool) (found bool, err error) {
-	f.Lifecycles, f.Superseded, f.Retracted, f.Quarantined = assertion.Lifecycles(), true, true, true
+	f.Lifecycles, f.Superseded, f.Retracted, f.Quarantined, f.Void = assertion.Lifecycles(), true, true, true, true
 	_, err = view.Walk(f, math.MaxInt, func(c *assertion.Claim) bool {
 		found = matches(c)
 		return !found

@@ -105,7 +105,7 @@ func (s *Scope) HasEpoch(h assertion.Hash) (bool, error) {
 
 // inAnyState widens a filter to the claims that answers leave out.
 func inAnyState(f assertion.Filter) assertion.Filter {
-	f.Lifecycles, f.Superseded, f.Retracted, f.Quarantined, f.Transitions = assertion.Lifecycles(), true, true, true, true
+	f.Lifecycles, f.Superseded, f.Retracted, f.Quarantined, f.Transitions, f.Void = assertion.Lifecycles(), true, true, true, true, true
 	return f
 }
 

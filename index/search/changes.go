@@ -40,7 +40,8 @@ func readChanges(view *index.View, after assertion.Position) (*changes, error) {
 	for began := time.Now(); c.size()+page <= batchQuestions && c.events < maxEvents && time.Since(began) < longestView; {
 		events, more, err := view.Feed(c.last, page,
 			assertion.KindAssertion, assertion.KindCosignature, assertion.KindSupersession, assertion.KindDecision,
-			assertion.KindSettlement, assertion.KindAlias, assertion.KindPredicate, assertion.KindSource, assertion.KindSourceStatus, assertion.KindImportStep)
+			assertion.KindSettlement, assertion.KindAlias, assertion.KindPredicate, assertion.KindSource, assertion.KindSourceStatus, assertion.KindImportStep,
+			assertion.KindSuccession, assertion.KindRevocation)
 		if err != nil {
 			return nil, err
 		}
@@ -75,6 +76,9 @@ func (c *changes) note(view *index.View, event assertion.Event) (err error) {
 		c.sources = append(c.sources, entry.Source)
 	case *assertion.ImportStep:
 		err = view.WalkTurned(entry, func(claim *assertion.Claim) { c.touch(claim.Subject, claim.Predicate) })
+	case *assertion.Succession, *assertion.Revocation:
+		before, after := view.Keys().Around(event.Commit.Position)
+		_, err = view.Rekeyed(before, after, func(claim *assertion.Claim) { c.touch(claim.Subject, claim.Predicate) })
 	case *assertion.Predicate:
 		c.terms = append(c.terms, termDescribed+entry.Name, termPredicate+entry.Name)
 		c.terms = append(c.terms, prefixed(termPredicate, entry.Aliases)...)

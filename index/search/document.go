@@ -66,7 +66,8 @@ func (r *factReader) document(f *facts) *document {
 	for _, claim := range f.claims {
 		d.add(sourceTerm(claim.SourceHash), termClass+claim.SourceClass.String(), termCommitted+sortableUint(claim.Commit.At))
 		for i := range claim.Signatures {
-			d.add(termAgent + string(claim.Signatures[i].AgentID[:]))
+			voice := claim.Keys.Voice(claim.Signatures[i].AgentID)
+			d.add(termAgent + string(voice[:]))
 		}
 		d.addVector(slices.Clone(claim.Hash[:]), claim.Vector)
 	}

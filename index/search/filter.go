@@ -17,7 +17,8 @@ type Filter struct {
 	Predicate string
 	// One visible claim has to meet all of these. Since and Until bound its commit, in unix
 	// seconds, inclusive.
-	Source       *assertion.Hash
+	Source *assertion.Hash
+	// Agent is the first key of its line.
 	Agent        *assertion.AgentID
 	Class        *assertion.SourceClass
 	Since, Until *uint64

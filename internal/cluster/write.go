@@ -68,13 +68,16 @@ const (
 	WorkReused                        // the proof of work has admitted something else before
 	WorkStale                         // the proof of work is too far from the commit time
 	Erased                            // the entry was erased, or the claim that it is about
+	Revoked                           // a signer may no longer write
+	Succeeded                         // a succession of a key that has a successor, or by one that is part of another
+	KeyHistoryFull                    // the cluster takes no more successions and revocations from keys
 )
 
 var outcomes = [...]string{
 	Created: "created", Exists: "exists", Cosigned: "cosigned", NotOwner: "not_owner", ParentNotFound: "parent_not_found",
 	V1Cosign: "v1_cosign", TooManySigners: "too_many_signers", TargetNotFound: "target_not_found", ParentDiffers: "parent_differs",
 	Outdated: "outdated", Quarantined: "quarantined", Held: "held", Unreviewable: "unreviewable", WorkReused: "work_reused", WorkStale: "work_stale",
-	Erased: "erased",
+	Erased: "erased", Revoked: "revoked", Succeeded: "succeeded", KeyHistoryFull: "key_history_full",
 }
 
 // Known reports whether this version knows the outcome. A newer leader may answer

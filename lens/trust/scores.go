@@ -42,6 +42,17 @@ type Scores struct {
 	Records []Record `cbor:"6,keyasint"`
 
 	hash assertion.Hash // of what was encoded or decoded
+	keys *assertion.KeyHistory
+}
+
+// WithKeys returns the same scores, in which every key has those of the first key of its line.
+func (s *Scores) WithKeys(keys *assertion.KeyHistory) *Scores {
+	if s == nil || keys == nil {
+		return s
+	}
+	inherited := *s
+	inherited.keys = keys
+	return &inherited
 }
 
 // Agent is the trust in one agent over all predicates.
@@ -92,7 +103,7 @@ func (s *Scores) Agent(agent assertion.AgentID) (Agent, bool) {
 	if s == nil {
 		return Agent{}, false
 	}
-	i, found := slices.BinarySearchFunc(s.Agents, agent, func(a Agent, want assertion.AgentID) int { return bytes.Compare(a.Agent[:], want[:]) })
+	i, found := slices.BinarySearchFunc(s.Agents, s.keys.Voice(agent), func(a Agent, want assertion.AgentID) int { return bytes.Compare(a.Agent[:], want[:]) })
 	if !found {
 		return Agent{}, false
 	}
@@ -104,7 +115,7 @@ func (s *Scores) Of(agent assertion.AgentID, predicate string) (Record, bool) {
 	if s == nil {
 		return Record{}, false
 	}
-	i, found := slices.BinarySearchFunc(s.Records, Record{Agent: agent, Predicate: predicate}, compareRecords)
+	i, found := slices.BinarySearchFunc(s.Records, Record{Agent: s.keys.Voice(agent), Predicate: predicate}, compareRecords)
 	if !found {
 		return Record{}, false
 	}
@@ -232,6 +243,7 @@ func (s *Scores) RecordsOf(agent assertion.AgentID) []Record {
 	if s == nil {
 		return nil
 	}
+	agent = s.keys.Voice(agent)
 	from, _ := slices.BinarySearchFunc(s.Records, Record{Agent: agent}, compareRecords)
 	to := from
 	for to < len(s.Records) && s.Records[to].Agent == agent {

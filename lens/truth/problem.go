@@ -165,8 +165,8 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 	}
 	q := &b.questions[place]
 	for i := range c.Signatures {
-		id := c.Signatures[i].AgentID
-		if !b.owned[id] && !id.Owned() { // anyone can sign for it
+		id, counts := c.Voice(i)
+		if !counts || !b.owned[id] && !id.Owned() { // anyone can sign for a key that nobody owns
 			continue
 		}
 		b.owned[id] = true

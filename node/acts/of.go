@@ -36,6 +36,14 @@ func Of(e assertion.Entry) *assertion.Act {
 		return ofSettlements(e)
 	case *assertion.Decision:
 		return &assertion.Act{Topic: assertion.ActReview, Action: either(e.Approved, "approve", "reject"), Target: e.Claim.String()}
+	case *assertion.Succession:
+		if !e.Signed() {
+			return &assertion.Act{Topic: assertion.ActSigningKey, Action: "succeed", Target: e.AgentID.String(), Detail: "successor " + e.Successor.String()}
+		}
+	case *assertion.Revocation:
+		if !e.Signed() {
+			return ofRevocation(e)
+		}
 	case *assertion.Erasure: // the parts of an erasure are one act
 		return &assertion.Act{ID: "erasure-" + e.ID, Topic: assertion.ActErasure, Action: "erase", Target: e.ID}
 	}
@@ -102,6 +110,16 @@ func ofAPIKey(k *assertion.APIKey) *assertion.Act {
 		details = append(details, fmt.Sprintf("quota %d an hour", k.QuotaPerHour))
 	}
 	act.Detail = strings.Join(details, ", ")
+	return act
+}
+
+func ofRevocation(v *assertion.Revocation) *assertion.Act {
+	act := &assertion.Act{Topic: assertion.ActSigningKey, Action: "revoke", Target: v.AgentID.String(), Detail: "from now on"}
+	if v.Voids != nil {
+		act.Detail = fmt.Sprintf("imported, void records: %d", len(v.Voids))
+	} else if v.After != nil {
+		act.Detail = fmt.Sprintf("after position %d.%d", v.After.Index, v.After.Offset)
+	}
 	return act
 }
 

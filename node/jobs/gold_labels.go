@@ -54,6 +54,7 @@ func claimsBefore(view *index.View, l label, description *assertion.Predicate) (
 	if err != nil {
 		return nil, err
 	}
+	view.KeepKeys() // an agent is not judged by what a thief said
 	view.KnownAt(l.Commit.At)
 	defer view.KnownAt(math.MaxUint64)
 	if claims, _, err = claimsOn(view, questions, maxJudged); err != nil {
@@ -112,8 +113,9 @@ func rulesOf(view *index.View, predicate string) (rules lens.Rules, err error) {
 	return rules, cmp.Or(err, unread)
 }
 
-// rulesChanged reports whether an alias or a description was committed after a log index.
+// rulesChanged reports whether an alias, a description, a succession or a revocation was committed after a log index.
 func rulesChanged(view *index.View, since uint64) (bool, error) {
-	events, _, err := view.Records(assertion.Position{Index: since, Offset: math.MaxUint16}, 1, assertion.KindAlias, assertion.KindPredicate)
+	events, _, err := view.Records(assertion.Position{Index: since, Offset: math.MaxUint16}, 1, assertion.KindAlias, assertion.KindPredicate,
+		assertion.KindSuccession, assertion.KindRevocation)
 	return len(events) > 0, err
 }

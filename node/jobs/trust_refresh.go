@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -81,15 +82,22 @@ func trustInput(view *index.View) (trust.Input, error) {
 	if err != nil {
 		return in, err
 	}
+	keys := view.Keys()
 	for _, e := range endorsements {
-		in.Endorsements = append(in.Endorsements, trust.Endorsement{From: e.Entry.AgentID, To: e.Entry.Endorsed, Weight: e.Entry.Weight})
+		if from, to := keys.Voice(e.Entry.AgentID), keys.Voice(e.Entry.Endorsed); from != to {
+			in.Endorsements = append(in.Endorsements, trust.Endorsement{From: from, To: to, Weight: e.Entry.Weight})
+		}
 	}
 	seeds, set, err := view.Seeds()
 	if err != nil {
 		return in, err
 	}
 	if set {
-		in.Seeds = seeds.Agents
+		for _, seed := range seeds.Agents {
+			if voice := keys.Voice(seed); !slices.Contains(in.Seeds, voice) {
+				in.Seeds = append(in.Seeds, voice)
+			}
+		}
 	}
 	in.Verdicts, err = goldVerdicts(view)
 	return in, err

@@ -27,7 +27,7 @@ BEYOND_SCHEMAS = [
     # Signatures, the clock, and the rules of content.
     r"(unsigned|agent_ownerless|duplicate_signer|signature_\w+|timestamp_in_future) .*",
     r"(subject|predicate|object|vector|source|source_metadata|alias|epoch)_invalid .*",
-    r"(supersession|endorsement|decision|api_key|import_step)_invalid .*",
+    r"(supersession|endorsement|decision|api_key|import_step|key_change)_invalid .*",
     r"invalid_field ((agents|subjects)\[\d+\]|reason|by|evidence.*)",
     # Strings with a syntax of their own.
     r"(bad_cursor|unknown_lens|batch_empty) .*|invalid_field decay",
@@ -58,8 +58,8 @@ def before_call(context: HookContext, case: Case[Any], **kwargs: object) -> None
                 del claim["source_hash"]  # it would have to be the hash of source
                 if claim.get("supersessions") == []:
                     del claim["supersessions"]
-    # An erasure could take away what other requests rely on.
-    if case.path == "/v1/erasures" and isinstance(case.body, dict):
+    # An erasure or a revocation could take away what other requests rely on.
+    if case.path in ("/v1/erasures", "/v1/admin/revocations") and isinstance(case.body, dict):
         dry_run = case.body.get("dry_run")
         case.body["dry_run"] = True if dry_run is None or dry_run is False else dry_run
     # A log index that does not exist yet is waited for, and then rightly answered with 503.

@@ -269,6 +269,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/admin/revocations": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Revoke a signing key from a point in the log, or correct that point
+         * @description Everything that the key signed behind the point is void, including successions and what those successors signed. What it retracted comes back. With authentication on: the role admin.
+         */
+        post: operations["revokeSigningKey"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/admin/settings": {
         parameters: {
             query?: never;
@@ -283,6 +303,26 @@ export interface paths {
         get: operations["settings"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/admin/successions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Name the successor of a signing key that is lost or revoked
+         * @description It replaces a successor that an administrator named before. With authentication on: the role admin.
+         */
+        post: operations["nameSuccessor"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1461,6 +1501,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/revocations": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Let a signing key revoke itself from now on
+         * @description The key signs it. What it signed before stays in effect. With authentication on: the role write or admin.
+         */
+        post: operations["revokeOwnKey"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/search": {
         parameters: {
             query?: never;
@@ -1479,6 +1539,26 @@ export interface paths {
          * @description Finds the questions whose vectors are nearest by cosine, among those of the same length. With words too, the two rankings are mixed by reciprocal rank. Stores nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         post: operations["searchByVector"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/signing-keys": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The signing keys that are revoked, have a successor, or are one
+         * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
+         */
+        get: operations["signingKeys"];
+        put?: never;
+        post?: never;
         delete?: never;
         options?: never;
         head?: never;
@@ -1683,6 +1763,26 @@ export interface paths {
         get: operations["describeSubject"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/successions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Name the successor of a signing key
+         * @description Both keys sign it. The old key may write until it is revoked. With authentication on: the role write or admin.
+         */
+        post: operations["succeed"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2284,6 +2384,8 @@ export interface components {
             timestamp: number;
             vector?: number[];
             visual_hash?: string;
+            /** @description The claim was signed with a key that is revoked, and never counts. Superseded is then set too. A claim that other keys have signed as well just lacks the void signatures. */
+            void?: boolean;
         };
         /** @description Answers GET /v1/assertions/{hash}: the claim with everything that bears on it. */
         AssertionDetail: {
@@ -2350,6 +2452,8 @@ export interface components {
             transitions: components["schemas"]["Transition"][];
             vector?: number[];
             visual_hash?: string;
+            /** @description The claim was signed with a key that is revoked, and never counts. Superseded is then set too. A claim that other keys have signed as well just lacks the void signatures. */
+            void?: boolean;
             /** @description The sum of the weights of the votes. */
             vote_weight: number;
             /** @description The newest vote of each agent. */
@@ -2527,6 +2631,11 @@ export interface components {
              * @enum {string}
              */
             verdict: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none";
+        };
+        /** @description The answer to a question now, and after a change. */
+        ChangedAnswer: {
+            after: components["schemas"]["Answer"];
+            before: components["schemas"]["Answer"];
         };
         /** @description One condition of readiness. */
         Check: {
@@ -3072,12 +3181,14 @@ export interface components {
             predicate?: components["schemas"]["PredicateContent"];
             /** @description A supersession of the type Restores, which takes others back. */
             restoration?: components["schemas"]["SupersessionContent"];
+            revocation?: components["schemas"]["RevocationContent"];
             seeds?: components["schemas"]["SeedsContent"];
             /** @description A decision that settles or reopens a question. */
             settlement?: components["schemas"]["SettlementContent"];
             /** @description A source without its content. */
             source?: components["schemas"]["SourceContent"];
             source_status?: components["schemas"]["SourceStatusContent"];
+            succession?: components["schemas"]["SuccessionContent"];
             supersession?: components["schemas"]["SupersessionContent"];
             /** @description Stands where a signed entry was erased. */
             tombstone?: components["schemas"]["Tombstone"];
@@ -3563,6 +3674,41 @@ export interface components {
             /** @description Restricts the key to subjects that begin with it. */
             subject_prefix?: string;
         };
+        /** @description What a succession or revocation would change. */
+        KeyChangePreview: {
+            /** @description The questions that would get another answer or verdict from the default lens. */
+            answers: components["schemas"]["ChangedAnswer"][];
+            /** @description The first hundred of both, in the order of the log. */
+            records: components["schemas"]["RekeyedRecord"][];
+            /** @description Counts the records whose void signature would count again. */
+            reinstated: number;
+            /** @description There were too many questions to compare or list them all. */
+            truncated?: boolean;
+            /** @description Counts the other questions that were compared. */
+            unchanged: number;
+            /** @description Counts the records that would lose a signature. */
+            voided: number;
+        };
+        /** @description Answers an administrator's succession or revocation. */
+        KeyChangeResponse: {
+            /** @description False if the cluster held this already. */
+            changed: boolean;
+            index: number;
+            /** @description The key's state afterwards, or what it would be. */
+            key: components["schemas"]["SigningKey"];
+            /** @description Set for a dry run. */
+            preview?: components["schemas"]["KeyChangePreview"];
+        };
+        /** @description The other key of a succession that is in effect. */
+        KeyLink: {
+            agent_id: components["schemas"]["AgentID"];
+            /** @description The administrator who named the successor. It is absent if both keys signed. */
+            authority?: string;
+            /** @description The leader's time of the commit, in Unix seconds. */
+            committed_at: number;
+            /** @description The log index of the commit. */
+            log_index: number;
+        };
         /** @description The body of POST /v1/keys. */
         KeyRequest: {
             /** @description Binds the API key to an agent: what it writes must be signed by this agent. */
@@ -3608,6 +3754,21 @@ export interface components {
             role: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor";
             /** @description Restricts the key to subjects that begin with it. */
             subject_prefix?: string;
+        };
+        /** @description The revocation that is in effect for a key. */
+        KeyRevocation: {
+            /** @description The position in the log, as INDEX.OFFSET or INDEX, behind which the key's signatures are void. */
+            after: string;
+            /** @description The key that was revoked. It is another key if that one named this one as its successor after the point. */
+            agent_id: components["schemas"]["AgentID"];
+            /** @description The administrator who revoked the key. It is absent if the key revoked itself. */
+            authority?: string;
+            /** @description The leader's time of the commit, in Unix seconds. */
+            committed_at: number;
+            /** @description The revocation came from an export or a backup, and also voids the records that it lists. */
+            imported?: boolean;
+            /** @description The log index of the commit. */
+            log_index: number;
         };
         /** @description The body of POST /v1/keys/{id}/rotate. */
         KeyRotation: {
@@ -3780,6 +3941,11 @@ export interface components {
             /** @enum {string} */
             level: "debug" | "info" | "warn" | "error";
         };
+        /** @description A Position as a record holds it. */
+        LogPointContent: {
+            index: number;
+            offset: number;
+        };
         /** @description A node key with the proof that it was registered. */
         LoggedNodeKey: {
             inclusion: components["schemas"]["InclusionProof"];
@@ -3818,6 +3984,13 @@ export interface components {
             content: string;
             /** @enum {string} */
             role: "system" | "user" | "assistant";
+        };
+        /** @description The body of POST /v1/admin/successions. */
+        NameSuccessorRequest: {
+            agent_id: components["schemas"]["AgentID"];
+            /** @description Asks what would change, and changes nothing. */
+            dry_run?: boolean;
+            successor: components["schemas"]["AgentID"];
         };
         /** @description A stored claim is the first with its subject or predicate, while the same name is in use with another spelling, or a similar name is. In the answer to the removal of an alias, it says that the names are still joined. */
         NameWarning: {
@@ -3866,6 +4039,8 @@ export interface components {
             cluster_id: string;
             index: number;
             keys: components["schemas"]["NodeKey"][];
+            /** @description The signing keys of agents whose earlier signatures an administrator has voided. */
+            revoked?: components["schemas"]["VoidKey"][];
         };
         /** @description What a claim says of its subject and predicate: a text, a finite number, a boolean, or a reference to an entity. */
         Object: {
@@ -3913,6 +4088,13 @@ export interface components {
         OwnClaim: {
             hash: components["schemas"]["Hash"];
             object: components["schemas"]["Object"];
+            timestamp: number;
+        };
+        /** @description The body of POST /v1/revocations. */
+        OwnRevocation: {
+            agent_id: components["schemas"]["AgentID"];
+            signature: string;
+            /** @description When the revocation was made, in Unix seconds. It has no say in what is void. */
             timestamp: number;
         };
         /** @description One parameter of a request. */
@@ -4212,6 +4394,8 @@ export interface components {
             timestamp: number;
             vector?: number[];
             visual_hash?: string;
+            /** @description The claim was signed with a key that is revoked, and never counts. Superseded is then set too. A claim that other keys have signed as well just lacks the void signatures. */
+            void?: boolean;
         };
         /** @description Answers GET /v1/query. */
         QueryResponse: {
@@ -4327,6 +4511,8 @@ export interface components {
             paths?: {
                 [key: string]: string;
             };
+            /** @description Make the keys of signers and voters one voice with others. The node attests those of administrators, which have no signatures. */
+            successions?: components["schemas"]["SuccessionContent"][];
             /** @description Maps epochs of the claims to those that replace or retract them. */
             superseded_epochs?: {
                 [key: string]: components["schemas"]["Hash"];
@@ -4398,6 +4584,16 @@ export interface components {
             status: string;
             subject: string;
         };
+        /** @description A signed record that would become void, or count again. */
+        RekeyedRecord: {
+            committed_at: number;
+            hash: components["schemas"]["Hash"];
+            kind: string;
+            /** @description Where the signature was committed, and `committed_at` when. */
+            position: string;
+            /** @description False for a signature that would count again. */
+            void: boolean;
+        };
         /** @description What a lens makes of the claims on one question. */
         Resolution: {
             /** @description Only old evidence keeps the question contested. */
@@ -4467,6 +4663,29 @@ export interface components {
             index: number;
             /** @description The other records. */
             refused: components["schemas"]["RestoreRefusal"][];
+        };
+        /** @description Ends a signing key. One that the key has signed holds from its own place in the log, because a thief could sign it as well. One without a signature is an administrator's. */
+        RevocationContent: {
+            /** @description The point that an administrator has chosen: what the key signed behind it is void. */
+            after?: components["schemas"]["LogPointContent"];
+            agent_id: components["schemas"]["AgentID"];
+            signature?: string;
+            /** @description When the revocation was made, in Unix seconds. It has no say in what is void. */
+            timestamp: number;
+            /** @description Set, though perhaps empty, if the revocation comes from an export or a backup. After is then a point in another log, and this list says what is void instead. */
+            voids?: components["schemas"]["VoidedContent"][];
+        };
+        /** @description The body of POST /v1/admin/revocations. At most one of `from`, `after` and `since` chooses the point. Without any, the key is revoked from now on. */
+        RevokeRequest: {
+            /** @description The last position in the log, as INDEX.OFFSET or INDEX, that is not void. */
+            after?: string;
+            agent_id: components["schemas"]["AgentID"];
+            /** @description Asks what would change, and changes nothing. */
+            dry_run?: boolean;
+            /** @description The hash of the first record that the thief signed, such as a claim or a retraction. */
+            from?: components["schemas"]["Hash"];
+            /** @description A time in Unix seconds. What the cluster committed at or after it is void. */
+            since?: number;
         };
         /** @description A question that a search found, with the skeptic's answer to it. In a search by value it may be a single value of a question. */
         SearchHit: {
@@ -4705,6 +4924,27 @@ export interface components {
              * @enum {integer}
              */
             version?: 1 | 2;
+        };
+        /** @description Where a signing key stands in its life cycle. */
+        SigningKey: {
+            agent_id: components["schemas"]["AgentID"];
+            /** @description The first of the keys that are one voice with this one. Explanations name the agent by it. */
+            first_key: components["schemas"]["AgentID"];
+            predecessor?: components["schemas"]["KeyLink"];
+            revocation?: components["schemas"]["KeyRevocation"];
+            /**
+             * @description Succeeded for a key that has a successor but may still write.
+             * @enum {string}
+             */
+            state: "active" | "succeeded" | "revoked";
+            successor?: components["schemas"]["KeyLink"];
+        };
+        /** @description Answers GET /v1/signing-keys. */
+        SigningKeysResponse: {
+            index: number;
+            keys: components["schemas"]["SigningKey"][];
+            /** @description Set if there may be more. */
+            next_cursor?: string;
         };
         /** @description One value and how much stands behind it. */
         SkepticClaim: {
@@ -5032,6 +5272,17 @@ export interface components {
             next_cursor?: string;
             subjects: components["schemas"]["Subject"][];
         };
+        /** @description Names the signing key that takes the place of another. The successor inherits the name, the trust and the right to correct earlier claims, and the two keys are one voice. Both keys sign it. One without signatures is an administrator's. */
+        SuccessionContent: {
+            /** @description The old key, and `successor` the new one. */
+            agent_id: components["schemas"]["AgentID"];
+            /** @description By the old key, and `successor_signature` by the new one. */
+            signature?: string;
+            successor: components["schemas"]["AgentID"];
+            successor_signature?: string;
+            /** @description When the succession was made, in Unix seconds. */
+            timestamp: number;
+        };
         /** @description An entry of did_you_mean: names close to those of a request that found nothing, under which there is an answer. It has the names that the request had: a subject, a predicate, or both. */
         Suggestion: {
             predicate?: string;
@@ -5283,6 +5534,8 @@ export interface components {
             /** @description The agent's own endorsements. */
             endorses: components["schemas"]["Endorsement"][];
             index: number;
+            /** @description The state of the signing key, if it is revoked or part of a succession. */
+            key?: components["schemas"]["SigningKey"];
             predicate?: string;
             /** @description The records on single predicates. */
             predicates: components["schemas"]["TrustRecord"][];
@@ -5377,6 +5630,19 @@ export interface components {
             vote_weight?: number;
             /** @description The weight of the source class. */
             weight: number;
+        };
+        /** @description Which signatures of a revoked key an older receipt must not rest on. */
+        VoidKey: {
+            agent_id: components["schemas"]["AgentID"];
+            /** @description That of the revocation. Receipts from then on leave out what it voids. */
+            log_index: number;
+            /** @description The first log index that may hold a void signature. */
+            void_from: number;
+        };
+        /** @description Names a signature that is void, by the hash of its record and by its key. */
+        VoidedContent: {
+            agent_id: components["schemas"]["AgentID"];
+            hash: components["schemas"]["Hash"];
         };
         /** @description A vote in an answer, as it was signed. */
         Vote: {
@@ -5849,6 +6115,37 @@ export interface operations {
             };
         };
     };
+    revokeSigningKey: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "agent_id": "34790764308e0b7b5f7cc9d5cdd29845fd82a03df53d2cffef3c0228547487c5",
+                 *       "dry_run": true
+                 *     }
+                 */
+                "application/json": components["schemas"]["RevokeRequest"];
+            };
+        };
+        responses: {
+            /** @description The state of the key, and for a dry run what would change. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KeyChangeResponse"];
+                };
+            };
+        };
+    };
     settings: {
         parameters: {
             query?: never;
@@ -5865,6 +6162,38 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["SettingsResponse"];
+                };
+            };
+        };
+    };
+    nameSuccessor: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "agent_id": "34790764308e0b7b5f7cc9d5cdd29845fd82a03df53d2cffef3c0228547487c5",
+                 *       "successor": "a2fa2f4a355ba2e907a53009e9e37caddf7ac7e66a08ba07631f553072b3f24c",
+                 *       "dry_run": true
+                 *     }
+                 */
+                "application/json": components["schemas"]["NameSuccessorRequest"];
+            };
+        };
+        responses: {
+            /** @description The state of the key, and for a dry run what would change. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KeyChangeResponse"];
                 };
             };
         };
@@ -8792,6 +9121,47 @@ export interface operations {
             };
         };
     };
+    revokeOwnKey: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "agent_id": "f4bd46521ce7b57899ae6f4ca09eddec689327a86a2232d4a3f2a4f39ac68a9e",
+                 *       "timestamp": 1735689600,
+                 *       "signature": "b6f7718e11ee66567c3a6e50c7f17ae4b878f24b6377e3998aa5adc615650c85f33a352ec02ec7f4d2bbb446175964d0fe229015bc690ca96bc0aead55b4260f"
+                 *     }
+                 */
+                "application/json": components["schemas"]["OwnRevocation"];
+            };
+        };
+        responses: {
+            /** @description The entry changes nothing: it is there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+            /** @description The entry is new. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
     search: {
         parameters: {
             query?: {
@@ -8935,6 +9305,47 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["SearchResponse"];
+                };
+            };
+        };
+    };
+    signingKeys: {
+        parameters: {
+            query?: {
+                /** @description Lists instead the keys that are one voice with this one, from the first to the last. */
+                agent_id?: string;
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
+                 * @example 100
+                 */
+                limit?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of keys. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SigningKeysResponse"];
                 };
             };
         };
@@ -9565,6 +9976,49 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["DescribeResponse"];
+                };
+            };
+        };
+    };
+    succeed: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "agent_id": "dadbd184a2d526f1ebdd5c06fdad9359b228759b4d7f79d66689fa254aad8546",
+                 *       "successor": "9be3287795907809407e14439ff198d5bfc7dce6f9bc743cb369146f610b4801",
+                 *       "timestamp": 1735689600,
+                 *       "signature": "0be9baa11d24a246e1d29f6bd6db9a022de85da7f9b9de9a32df98a6cc947d472cef6cf07977dc51f4e581a0e96102e0f5e6263003f32797264b44fefa494e0b",
+                 *       "successor_signature": "850aed9e99d52f3e05ba9de969c3b9f9d69d872c7326a30b33d412b7e037eeb651cd92863180caba8d166e56c8e286692f37b1e0005297faf5ba56faab11090b"
+                 *     }
+                 */
+                "application/json": components["schemas"]["SuccessionContent"];
+            };
+        };
+        responses: {
+            /** @description The entry changes nothing: it is there already. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+            /** @description The entry is new. */
+            201: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AssertResponse"];
                 };
             };
         };

@@ -95,6 +95,9 @@ func TeamRoutes() map[string]Calls {
 		"POST /v1/supersede":                       {"{retraction}"},
 		"POST /v1/texts/extract":                   {`{"passages":["{passage}"],"agent_id":"{agent}"}`},
 		"POST /v1/texts/prepare":                   {`{"messages":[{"text":"The deal is on."}],"source":"chat","agent_id":"{agent}"}`},
+		"GET /v1/signing-keys":                     {"", "?agent_id={agent}"},
+		"POST /v1/successions":                     {Bare},
+		"POST /v1/revocations":                     {Bare},
 		"POST /v1/trust/endorsements":              {Closed},
 		"POST /v1/vote":                            {"{vote}"},
 	}

@@ -21,7 +21,7 @@ func budgets() []Budget {
 		{"a claim of GET /v1/query?limit=100", Allocations, 24.6},
 		{"a claim of GET /v1/query?limit=100", Bytes, 2927},
 		{"GET /v1/health", Allocations, 31},
-		{"GET /v1/health", Bytes, 1328},
+		{"GET /v1/health", Bytes, 1411},
 
 		// assertion: one claim with a text of 256 bytes and one signer.
 		{"read a claim from JSON", Allocations, 37},

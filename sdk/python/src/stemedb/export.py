@@ -8,7 +8,7 @@ from typing import Any, BinaryIO
 
 from blake3 import blake3
 
-from . import _cbor, _normalize, _zip215
+from . import _cbor, _key_changes, _normalize, _zip215
 from .claim import Claim, source_hash
 from .entries import ENTRY_TYPES
 from .errors import VerificationError
@@ -16,6 +16,8 @@ from .keys import verify_signature
 
 _MAX_LINE_BYTES = 7 << 20
 _SECTIONS = (
+    "revocation",
+    "succession",
     "source",
     "epoch",
     "alias",
@@ -143,6 +145,9 @@ class _Verifier:
         elif kind == "import_step":
             content_hash = self._check_signer(kind, _import_step_hash(record), record)
         elif kind != "decision":
+            if kind in ("succession", "revocation"):
+                content_hash, signatures = _key_changes.verify(kind, record)
+                self._signatures += signatures
             self._digest.add(kind, _normalize.canonical_json(record))
         if line.get("hash") != content_hash:
             raise ValueError("the hash does not match the record")
@@ -153,7 +158,8 @@ class _Verifier:
     def _check_order(self, section: str, position: str) -> None:
         index, offset = map(int, position.split("."))
         place = (_normalize.ordinal(section, _SECTIONS, "kind", "invalid_field"), index, offset)
-        if place <= self._place:
+        # The list of a revocation may take several lines.
+        if place < self._place or (place == self._place and section != "revocation"):
             raise ValueError("the record is repeated or out of order")
         self._place = place
 

@@ -6,7 +6,7 @@ from typing import Any
 
 from blake3 import blake3
 
-from . import _normalize, _zip215
+from . import _key_changes, _normalize, _zip215
 from .claim import Claim
 from .entries import Vote
 from .errors import VerificationError
@@ -33,15 +33,20 @@ def verify_receipt(
     """Check the node's signature, the hash of the evidence, and each claim and vote in it.
 
     `receipt` is a receipt or an answer that has one. `node_keys` are the keys that you trust,
-    in hexadecimal or as `Client.node_keys` returns them. Raises VerificationError.
+    in hexadecimal or as `Client.node_keys` returns them. In that form they also tell of
+    signatures that a revocation has voided since. Raises VerificationError.
 
     This does not compute the answer again; `stemectl verify-receipt` does.
     """
+    revoked = ()
     if isinstance(node_keys, Mapping):
+        revoked = node_keys.get("revoked", ())
         node_keys = [entry["key"] for entry in node_keys["keys"]]
     trusted = {node_keys} if isinstance(node_keys, str) else set(node_keys)
     try:
-        return _verify(receipt.get("receipt", receipt), trusted)
+        receipt = receipt.get("receipt", receipt)
+        _check_revocations(receipt, revoked)
+        return _verify(receipt, trusted)
     except KeyError as error:
         raise VerificationError(f"invalid receipt: the field {error} is missing") from error
     except (ValueError, TypeError, AttributeError, RecursionError) as error:
@@ -58,7 +63,14 @@ def _verify(receipt: Mapping[str, Any], trusted: set[str]) -> ReceiptReport:
     if _digest(_EVIDENCE_CONTEXT, evidence).hex() != statement["evidence_hash"]:
         raise ValueError("the evidence does not match the statement")
 
-    claims = [_check_claim(statement, data) for data in evidence["claims"]]
+    successions = evidence.get("successions", ())
+    for succession in successions:
+        _key_changes.verify("succession", succession)
+    agent_keys = _key_changes.line_of(
+        statement.get("parameters", {}).get("agent_id", ""),
+        ((each["agent_id"], each["successor"]) for each in successions),
+    )
+    claims = [_check_claim(statement, data, agent_keys) for data in evidence["claims"]]
     if [claim.hash for claim in claims] != statement["claims"] or len(set(claims)) < len(claims):
         raise ValueError("the evidence does not have each claim of the statement exactly once")
     all_votes = [Vote.from_json(data) for data in evidence.get("votes", ())]
@@ -71,10 +83,24 @@ def _verify(receipt: Mapping[str, Any], trusted: set[str]) -> ReceiptReport:
     return ReceiptReport(statement, claims, votes, legacy, ownerless + len(all_votes) - len(votes))
 
 
-def _check_claim(statement: Mapping[str, Any], data: Mapping[str, Any]) -> Claim:
+def _check_revocations(receipt: Mapping[str, Any], revoked: Iterable[Mapping[str, Any]]) -> None:
+    signatures = [each for claim in receipt["evidence"]["claims"] for each in claim["signatures"]]
+    for key in revoked:
+        if receipt["statement"]["index"] < key["log_index"] and any(
+            each["agent_id"] == key["agent_id"] and each["log_index"] >= key["void_from"]
+            for each in signatures
+        ):
+            raise ValueError(f"the key {key['agent_id']} has been revoked since it signed a claim")
+
+
+def _check_claim(
+    statement: Mapping[str, Any], data: Mapping[str, Any], agent_keys: set[str]
+) -> Claim:
     claim = Claim.from_answer(data)
     if claim.hash != data["hash"]:
         raise ValueError(f"claim {data['hash']!r:.66} does not match its hash")
+    if data.get("void"):
+        raise ValueError(f"claim {claim.hash} is void, because its signing key is revoked")
     claim.verify(allow_legacy=True)
     description = statement.get("description", {})
     subjects = statement.get("names") or [statement["subject"]]
@@ -82,7 +108,7 @@ def _check_claim(statement: Mapping[str, Any], data: Mapping[str, Any]) -> Claim
     if claim.subject not in subjects or claim.predicate not in predicates:
         raise ValueError(f"claim {claim.hash} is on another question")
     for name, wanted in statement.get("parameters", {}).items():
-        if not _passes_filter(data, name, wanted):
+        if not _passes_filter(data, name, agent_keys if name == "agent_id" else wanted):
             raise ValueError(f"claim {claim.hash} does not pass the filter {name}")
     return claim
 
@@ -90,7 +116,7 @@ def _check_claim(statement: Mapping[str, Any], data: Mapping[str, Any]) -> Claim
 def _passes_filter(claim: Mapping[str, Any], name: str, wanted: Any) -> bool:
     match name:
         case "agent_id":
-            return any(signature["agent_id"] == wanted for signature in claim["signatures"])
+            return any(signature["agent_id"] in wanted for signature in claim["signatures"])
         case "source_class" | "source_hash" | "epoch":
             return bool(claim.get(name) == wanted)
         case "min_confidence":

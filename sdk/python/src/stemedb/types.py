@@ -273,6 +273,13 @@ class Key(TypedDict):
     last_used_at: NotRequired[int]
 
 
+class KeyLink(TypedDict):
+    agent_id: AgentID
+    authority: NotRequired[str]
+    log_index: int
+    committed_at: int
+
+
 class KeyRequest(TypedDict):
     name: NotRequired[str]
     role: Literal["read-only", "write", "admin", "reviewer", "backup", "auditor"]
@@ -298,6 +305,15 @@ class KeyResponse(TypedDict):
     revoked: NotRequired[bool]
     last_used_at: NotRequired[int]
     index: int
+
+
+class KeyRevocation(TypedDict):
+    agent_id: AgentID
+    after: str
+    imported: NotRequired[bool]
+    authority: NotRequired[str]
+    log_index: int
+    committed_at: int
 
 
 class KeyRotation(TypedDict):
@@ -359,6 +375,11 @@ class LogLevel(TypedDict):
     level: Literal["debug", "info", "warn", "error"]
 
 
+class LogPointContent(TypedDict):
+    index: int
+    offset: int
+
+
 class LoggedNodeKey(TypedDict):
     node: str
     key: AgentID
@@ -387,6 +408,12 @@ class ModelMessage(TypedDict):
     content: str
 
 
+class NameSuccessorRequest(TypedDict):
+    agent_id: AgentID
+    successor: AgentID
+    dry_run: NotRequired[bool]
+
+
 class NameWarning(TypedDict):
     field: str
     name: str
@@ -404,12 +431,6 @@ class NodeKey(TypedDict):
 class NodeKeyContent(TypedDict):
     node: str
     key: AgentID
-
-
-class NodeKeysResponse(TypedDict):
-    cluster_id: str
-    keys: list[NodeKey]
-    index: int
 
 
 class Object1(TypedDict):
@@ -458,6 +479,12 @@ class OwnClaim(TypedDict):
     hash: Hash
     object: Object
     timestamp: int
+
+
+class OwnRevocation(TypedDict):
+    agent_id: AgentID
+    timestamp: int
+    signature: str
 
 
 class Parameter(TypedDict):
@@ -574,6 +601,14 @@ class Referrer(TypedDict):
     status: str
 
 
+class RekeyedRecord(TypedDict):
+    kind: str
+    hash: Hash
+    position: str
+    committed_at: int
+    void: bool
+
+
 class RestoreRefusal(TypedDict):
     record: int
     code: str
@@ -585,6 +620,18 @@ class RestoreResponse(TypedDict):
     existing: int
     refused: list[RestoreRefusal]
     index: int
+
+
+RevokeRequest = TypedDict(
+    "RevokeRequest",
+    {
+        "agent_id": AgentID,
+        "from": NotRequired[Hash],
+        "after": NotRequired[str],
+        "since": NotRequired[int],
+        "dry_run": NotRequired[bool],
+    },
+)
 
 
 class SearchMatch(TypedDict):
@@ -693,6 +740,21 @@ class SignatureInput(TypedDict):
     signature: str
     timestamp: NotRequired[int]
     version: NotRequired[Literal[1, 2]]
+
+
+class SigningKey(TypedDict):
+    agent_id: AgentID
+    state: Literal["active", "succeeded", "revoked"]
+    first_key: AgentID
+    predecessor: NotRequired[KeyLink]
+    successor: NotRequired[KeyLink]
+    revocation: NotRequired[KeyRevocation]
+
+
+class SigningKeysResponse(TypedDict):
+    keys: list[SigningKey]
+    next_cursor: NotRequired[str]
+    index: int
 
 
 class SourceChange(TypedDict):
@@ -835,6 +897,14 @@ class Subject(TypedDict):
     subject: str
     predicates: list[str]
     truncated: NotRequired[bool]
+
+
+class SuccessionContent(TypedDict):
+    agent_id: AgentID
+    successor: AgentID
+    timestamp: int
+    signature: NotRequired[str]
+    successor_signature: NotRequired[str]
 
 
 class Suggestion(TypedDict):
@@ -1005,6 +1075,17 @@ class VoiceWeight(TypedDict):
     independence: NotRequired[float]
 
 
+class VoidKey(TypedDict):
+    agent_id: AgentID
+    void_from: int
+    log_index: int
+
+
+class VoidedContent(TypedDict):
+    hash: Hash
+    agent_id: AgentID
+
+
 class Vote(TypedDict):
     hash: Hash
     assertion_hash: Hash
@@ -1145,6 +1226,7 @@ class Assertion(TypedDict):
     log_index: int
     committed_at: int
     superseded: NotRequired[bool]
+    void: NotRequired[bool]
     source_retracted: NotRequired[bool]
     findings: NotRequired[list[Finding]]
     review: NotRequired[Literal["pending", "approved", "rejected"]]
@@ -1521,6 +1603,13 @@ class NarrowerAnswer(TypedDict):
     status: Literal["NoClaims", "Unanimous", "Agreed", "Contested"]
 
 
+class NodeKeysResponse(TypedDict):
+    cluster_id: str
+    keys: list[NodeKey]
+    index: int
+    revoked: NotRequired[list[VoidKey]]
+
+
 class Predicate(TypedDict):
     name: str
     description: NotRequired[PredicateContent]
@@ -1611,6 +1700,7 @@ class QuarantinedClaim(TypedDict):
     log_index: int
     committed_at: int
     superseded: NotRequired[bool]
+    void: NotRequired[bool]
     source_retracted: NotRequired[bool]
     findings: NotRequired[list[Finding]]
     review: NotRequired[Literal["pending", "approved", "rejected"]]
@@ -1629,6 +1719,7 @@ class ReceiptEvidence(TypedDict):
     aliases: NotRequired[dict[str, str]]
     originals: NotRequired[dict[str, ReceiptOriginal]]
     editions: NotRequired[list[ImportStep]]
+    successions: NotRequired[list[SuccessionContent]]
 
 
 class ReceiptStatement(TypedDict):
@@ -1654,6 +1745,14 @@ class ReceiptStatement(TypedDict):
     truth_hash: NotRequired[Hash]
     claims: list[Hash]
     evidence_hash: Hash
+
+
+class RevocationContent(TypedDict):
+    agent_id: AgentID
+    timestamp: int
+    signature: NotRequired[str]
+    after: NotRequired[LogPointContent]
+    voids: NotRequired[list[VoidedContent]]
 
 
 class SettleAllRequest(TypedDict):
@@ -1758,6 +1857,7 @@ class TraceResponse(TypedDict):
 
 class TrustResponse(TypedDict):
     agent_id: AgentID
+    key: NotRequired[SigningKey]
     trust: float
     basis: str
     predicate: NotRequired[str]
@@ -1850,6 +1950,7 @@ class AssertionDetail(TypedDict):
     log_index: int
     committed_at: int
     superseded: NotRequired[bool]
+    void: NotRequired[bool]
     source_retracted: NotRequired[bool]
     findings: NotRequired[list[Finding]]
     review: NotRequired[Literal["pending", "approved", "rejected"]]
@@ -1868,6 +1969,11 @@ class AssertionDetail(TypedDict):
 class BatchResponse(TypedDict):
     results: list[BatchResult]
     index: int
+
+
+class ChangedAnswer(TypedDict):
+    before: Answer
+    after: Answer
 
 
 class Constraint(TypedDict):
@@ -1959,6 +2065,8 @@ class Event(TypedDict):
     restoration: NotRequired[SupersessionContent]
     import_step: NotRequired[ImportStepContent]
     endorsement: NotRequired[EndorsementContent]
+    succession: NotRequired[SuccessionContent]
+    revocation: NotRequired[RevocationContent]
     source: NotRequired[SourceContent]
     source_status: NotRequired[SourceStatusContent]
     alias: NotRequired[AliasContent]
@@ -2088,6 +2196,22 @@ class ImportsResponse(TypedDict):
     committed_at: int
     cluster_id: str
     recorded: bool
+
+
+class KeyChangePreview(TypedDict):
+    voided: int
+    reinstated: int
+    records: list[RekeyedRecord]
+    answers: list[ChangedAnswer]
+    unchanged: int
+    truncated: NotRequired[bool]
+
+
+class KeyChangeResponse(TypedDict):
+    changed: bool
+    key: SigningKey
+    preview: NotRequired[KeyChangePreview]
+    index: int
 
 
 class Outcome(TypedDict):

@@ -9,6 +9,7 @@ import { canonicalJson, parseJson } from "../signing/json.js";
 import { type ByteSource, linesOf } from "../streams.js";
 import type { Schemas } from "../types.js";
 import { verifyImportStep } from "./import-step.js";
+import { verifyKeyChange } from "./key-changes.js";
 import {
   countSignature,
   type SignatureCounts,
@@ -19,6 +20,8 @@ import {
 } from "./signatures.js";
 
 interface Records {
+  revocation: Schemas["RevocationContent"];
+  succession: Schemas["SuccessionContent"];
   source: Schemas["SourceContent"];
   epoch: Schemas["EpochContent"];
   alias: Schemas["AliasContent"];
@@ -71,6 +74,8 @@ const DIGEST_CONTEXT = "stemedb 2026 export content v1";
 const DIGEST_BYTES = 2048;
 /** The order of kinds in a file. Cosignatures go with assertions, and steps of imports with supersessions. */
 const SECTIONS = [
+  "revocation",
+  "succession",
   "source",
   "epoch",
   "alias",
@@ -158,9 +163,9 @@ class Verifier {
     if (!/^\d{1,15}\.\d{1,5}$/.test(position)) throw new Error("the position is not of the form INDEX.OFFSET");
     const [index = 0, offset = 0] = position.split(".").map(Number);
     const previous = this.#previous;
-    if ((section - previous.section || index - previous.index || offset - previous.offset) <= 0) {
-      throw new Error("out of order or repeated");
-    }
+    const order = section - previous.section || index - previous.index || offset - previous.offset;
+    // The list of a revocation may take several lines.
+    if (order < 0 || (order === 0 && line.kind !== "revocation")) throw new Error("out of order or repeated");
     this.#previous = { section, index, offset };
   }
 
@@ -196,7 +201,10 @@ class Verifier {
       throw new Error("the text of the source does not match its hash");
     }
     if (kind !== "decision") this.#addToDigest(kind, utf8ToBytes(canonicalJson(record)));
-    return undefined;
+    if (kind !== "succession" && kind !== "revocation") return undefined;
+    const { hash, signatures } = await verifyKeyChange(kind, record);
+    this.#counts.signatures += signatures;
+    return hash;
   }
 
   /** LtHash: the lane-wise sum of every element's expansion, so that order does not matter. */

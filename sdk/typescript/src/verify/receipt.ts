@@ -4,6 +4,7 @@ import { messageOf, VerificationError } from "../errors.js";
 import { hashContent } from "../signing/cbor.js";
 import { canonicalJson } from "../signing/json.js";
 import type { Schemas } from "../types.js";
+import { lineOf, verifyKeyChange } from "./key-changes.js";
 import {
   countSignature,
   isOwnerless,
@@ -46,6 +47,7 @@ export async function verifyReceipt(receipt: Receipt, nodeKeys: NodeKeys): Promi
     const report = { claims: 0, votes: 0, signatures: 0, legacy: 0, ownerless: 0 };
     await checkClaims(receipt, report);
     await checkVotes(receipt, report);
+    if ("cluster_id" in nodeKeys) checkRevocations(receipt, nodeKeys.revoked ?? []);
     return report;
   } catch (cause) {
     throw new VerificationError(`invalid receipt: ${messageOf(cause)}`, { cause });
@@ -73,12 +75,15 @@ async function checkClaims({ statement, evidence }: Receipt, report: ReceiptRepo
   check(new Set(listed).size === listed.length, "a claim is listed twice");
   const subjects = statement.names?.length ? statement.names : [statement.subject];
   const predicates = [statement.predicate, statement.description?.name, ...(statement.description?.aliases ?? [])];
+  for (const succession of evidence.successions ?? []) await verifyKeyChange("succession", succession);
+  const agentKeys = lineOf(String(statement.parameters?.agent_id), evidence.successions ?? []);
   for (const [i, claim] of evidence.claims.entries()) {
     const which = `claim ${i + 1}`;
     const previous = evidence.claims[i - 1] ?? claim;
     check((await verifyClaim(claim, STORED)) === listed[i], `${which} is not the one that is listed`);
     check(subjects.includes(claim.subject) && predicates.includes(claim.predicate), `${which} is on another question`);
-    check(matchesFilters(claim, statement), `${which} does not match the filters of the question`);
+    check(!claim.void, `${which} is void, because its signing key is revoked`);
+    check(matchesFilters(claim, statement, agentKeys), `${which} does not match the filters of the question`);
     check(
       (previous.timestamp - claim.timestamp || previous.log_index - claim.log_index) >= 0,
       `${which} is out of order`,
@@ -88,11 +93,24 @@ async function checkClaims({ statement, evidence }: Receipt, report: ReceiptRepo
   }
 }
 
-function matchesFilters(claim: Schemas["Assertion"], statement: Receipt["statement"]): boolean {
+function checkRevocations({ statement, evidence }: Receipt, revoked: readonly Schemas["VoidKey"][]) {
+  const signatures = evidence.claims.flatMap((claim) => claim.signatures);
+  for (const key of revoked) {
+    const voided = signatures.some(
+      ({ agent_id, log_index }) => agent_id === key.agent_id && log_index >= key.void_from,
+    );
+    check(
+      !voided || statement.index >= key.log_index,
+      `the key ${key.agent_id} has been revoked since it signed a claim`,
+    );
+  }
+}
+
+function matchesFilters(claim: Schemas["Assertion"], statement: Receipt["statement"], agentKeys: Set<string>): boolean {
   return Object.entries(statement.parameters ?? {}).every(([name, value]) => {
     switch (name) {
       case "agent_id":
-        return claim.signatures.some(({ agent_id }) => agent_id === value);
+        return claim.signatures.some(({ agent_id }) => agentKeys.has(agent_id));
       case "source_class":
       case "source_hash":
       case "epoch":

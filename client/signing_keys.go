@@ -1,0 +1,69 @@
+package client
+
+import (
+	"context"
+	"net/http"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// Succeed stores a succession that both keys have signed. The old key may write until it is revoked.
+func (c *Client) Succeed(ctx context.Context, s *assertion.Succession) (*v1.AssertResponse, error) {
+	return c.put(ctx, "/v1/successions", s)
+}
+
+// RevokeOwnKey stores the revocation that a signing key has signed for itself. It holds from now on.
+func (c *Client) RevokeOwnKey(ctx context.Context, r *assertion.Revocation) (*v1.AssertResponse, error) {
+	return c.put(ctx, "/v1/revocations", r)
+}
+
+// RevokeSigningKey revokes a signing key from a point in the log, or corrects that point. It needs
+// the role admin.
+func (c *Client) RevokeSigningKey(ctx context.Context, req v1.RevokeRequest) (*v1.KeyChangeResponse, error) {
+	return sendJSON[v1.KeyChangeResponse](ctx, c, http.MethodPost, "/v1/admin/revocations", req)
+}
+
+// NameSuccessor names the successor of a signing key that is lost or revoked. It needs the role admin.
+func (c *Client) NameSuccessor(ctx context.Context, req v1.NameSuccessorRequest) (*v1.KeyChangeResponse, error) {
+	return sendJSON[v1.KeyChangeResponse](ctx, c, http.MethodPost, "/v1/admin/successions", req)
+}
+
+// SigningKeys returns the keys that are one voice with a key, from the first to the last. Without a
+// key it returns all that a succession or revocation names.
+func (c *Client) SigningKeys(ctx context.Context, agent *assertion.AgentID, want Consistency) (keys []v1.SigningKey, err error) {
+	for cursor, more := "", true; more; more = cursor != "" {
+		query := pageValues(cursor, v1.MaxLimit)
+		if c.freshness(query, want); agent != nil {
+			query.Set("agent_id", agent.String())
+		}
+		page, err := get[v1.SigningKeysResponse](ctx, c, "/v1/signing-keys", query)
+		if err != nil {
+			return nil, err
+		}
+		keys, cursor = append(keys, page.Keys...), page.NextCursor
+	}
+	return keys, nil
+}
+
+// predecessors maps each successor to the key before it. It is empty where the node is too old to
+// tell, or the API key may not ask: names are then not inherited.
+func (c *Client) predecessors(ctx context.Context, want Consistency) map[assertion.AgentID]assertion.AgentID {
+	keys, _ := c.SigningKeys(ctx, nil, want)
+	before := map[assertion.AgentID]assertion.AgentID{}
+	for _, key := range keys {
+		if key.Predecessor != nil {
+			before[key.AgentID] = key.Predecessor.AgentID
+		}
+	}
+	return before
+}
+
+// ancestry returns a key and those before it, the nearest first.
+func ancestry(key assertion.AgentID, before map[assertion.AgentID]assertion.AgentID) []assertion.AgentID {
+	keys := []assertion.AgentID{key}
+	for key, ok := before[key]; ok && len(keys) <= len(before); key, ok = before[key] {
+		keys = append(keys, key)
+	}
+	return keys
+}
