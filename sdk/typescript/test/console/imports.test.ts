@@ -165,9 +165,9 @@ test("a table gives the same truth through the console as through stemectl", asy
     const ask = (i: number) =>
       db.request("get", "/v1/answer", { query: { subject: `F-${i}`, predicate: "leaves", lens: "truth" } });
     const answers = (await Promise.all(ferries.map(ask))).map(({ text, verdict }) => `${text} ${verdict}`);
-    const { truth_hash = "" } = (await db.request("get", "/v1/source-report")).report;
+    const report = await (await fetch(`${url}/v1/source-report`)).text();
     const agents = new Set(assertions.map(({ signatures }) => signatures[0]?.agent_id)).size;
-    return { answers, agents, hasModel: /[^0]/.test(truth_hash) };
+    return { answers, agents, hasModel: /"truth_hash":"0*[1-9a-f]/.test(report) };
   };
   const { agents } = await waitFor("both nodes to learn the same answers", async () => {
     const [got, want] = await Promise.all([learnt(viaConsole), learnt(viaCommand)]);
