@@ -41,8 +41,9 @@ func (v *visit) deskFilter() deskFilter {
 // Set reports whether any filter is set.
 func (f deskFilter) Set() bool { return f != deskFilter{} }
 
-func (f deskFilter) address(path string, pairs ...string) string {
-	return address(path, append(pairs, "subject", f.Subject, "predicate", f.Predicate, "source", f.Source)...)
+// address is that of the desk with the filters and further parameters.
+func (f deskFilter) address(pairs ...string) string {
+	return address(deskPath, append(pairs, "subject", f.Subject, "predicate", f.Predicate, "source", f.Source)...)
 }
 
 func (f deskFilter) query(v *visit) client.Query {

@@ -55,7 +55,7 @@ func (v *visit) preview() (*preferView, error) {
 	if err != nil {
 		return nil, err
 	}
-	view := &preferView{Filter: filter, Desk: filter.address(deskPath), Prefer: prefer, Total: found.Total, Unexamined: found.Unexamined}
+	view := &preferView{Filter: filter, Desk: filter.address(), Prefer: prefer, Total: found.Total, Unexamined: found.Unexamined}
 	for _, p := range found.Proposals {
 		d := p.Decision
 		key := digest(d.Subject, d.Predicate, valueKey(*d.Value), strconv.FormatUint(d.LastDecision, 10))

@@ -87,7 +87,7 @@ func workPage(v *visit) (*page, error) {
 	}
 	filter := v.deskFilter()
 	w := &workView{v: v, Kind: name, Filter: filter, Queue: kinds[i].queue, Since: v.lastVisit()}
-	w.Here = filter.address(deskPath, "kind", name, "cursor", v.Param("cursor"))
+	w.Here = filter.address("kind", name, "cursor", v.Param("cursor"))
 	if !v.Leaderless {
 		if err := w.fill(kinds[i]); err != nil {
 			return nil, err
@@ -98,7 +98,7 @@ func workPage(v *visit) (*page, error) {
 		if err != nil {
 			return nil, err
 		}
-		w.Tabs = append(w.Tabs, workTab{kind.Label, filter.address(deskPath, "kind", kind.Name), n, kind.Name == name})
+		w.Tabs = append(w.Tabs, workTab{kind.Label, filter.address("kind", kind.Name), n, kind.Name == name})
 	}
 	return &page{Template: "work", Title: "Review desk", Poll: livePoll, Data: w}, nil
 }
@@ -111,7 +111,7 @@ func (w *workView) fill(kind workKind) (err error) {
 		}
 	}
 	if cursor != "" {
-		w.Next = w.Filter.address(deskPath, "kind", w.Kind, "cursor", cursor)
+		w.Next = w.Filter.address("kind", w.Kind, "cursor", cursor)
 	}
 	if w.Queue {
 		w.offerFilters()
