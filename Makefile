@@ -65,7 +65,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .DEFAULT_GOAL := help
 .PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
-.PHONY: bench bench-all bench-growth bench-peers load-test readiness bench-reads bench-table bench-console screenshots bench-search bench-recall bench-limits costs
+.PHONY: bench bench-all bench-growth bench-peers load-test readiness bench-reads bench-cliffs bench-table bench-console screenshots bench-search bench-recall bench-limits costs
 .PHONY: test-jobs lens-bench compat lint vuln fmt docs schemas rules image dist test-dist clean
 
 help: ## List the targets
@@ -170,6 +170,9 @@ readiness: ## Run the production-readiness checklist for about 10 minutes; a dat
 
 bench-reads: ## Answer one question by skeptic, consensus, layered with 1,000 and 1,000,000 claims
 	$(GO) test -run '^$$' -bench '^BenchmarkReads$$' -timeout 20m ./index -million
+
+bench-cliffs: ## Answer a question of 20,000 claims while it is written to: plain, with a denial, an alias, periods and so on
+	$(GO) test -run '^$$' -bench '^BenchmarkLargeQuestion$$' -benchtime 200x -count 5 ./query
 
 bench-table: build $(PYTHON_TOOLS)/installed ## Time the table of the airports in the folder DATA beside its duckdb.sql
 	$(GO) run ./tests/bench/tablebench -data '$(DATA)' -python $(CURDIR)/$(PYTHON_TOOLS)/bin/python $(ARGS)

@@ -34,6 +34,8 @@ type Batch struct {
 	turns          []turn                    // changes of the term
 	head           *head                     // as if the batch were committed now; the views' from then on
 	closed         bool
+	// sweeping says that the batch has an entry that sweeps.
+	sweeping bool
 }
 
 // writer is what batches hand on to each other.
@@ -53,6 +55,8 @@ type writer struct {
 	// run holds the leaves of the open batch that it has yet to write.
 	run    []byte
 	sorter sorter
+	// changed are the claims that the open batch has written.
+	changed []claimChange
 	// questions is how many the last batch touched: the next one makes room for as many.
 	questions int
 }
@@ -70,7 +74,7 @@ func (d *DB) NewBatch() (*Batch, error) {
 		sums:    make(map[sumsName]*sums, questions), questionStates: make(map[string]*questionState, questions), agents: make(map[string]*agentRecord, questions),
 		awaited: map[assertion.Hash][]seq{}, head: &next,
 	}
-	b.legacy, d.writer.run = newLegacyWriter(b), d.writer.run[:0]
+	b.legacy, d.writer.run, d.writer.changed = newLegacyWriter(b), d.writer.run[:0], d.writer.changed[:0]
 	return b, nil
 }
 
@@ -167,6 +171,7 @@ func (b *Batch) publish() error {
 	}
 	claimsBefore, size := b.db.writer.head.count, all.Len()
 	b.db.journal.Load().record(all)
+	b.db.changes.record(b.db.writer.changed, b.db.writer.head.applied.Index, b.head.applied.Index, b.sweeping)
 	b.db.head.Store(nil)
 	if err := all.Commit(pebble.NoSync); err != nil {
 		return fmt.Errorf("commit to the index: %w", b.db.explain(err))

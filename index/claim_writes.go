@@ -223,6 +223,7 @@ func (b *Batch) save(s *storedClaim) error {
 		return err
 	}
 	b.db.writer.scratch = raw
+	b.db.writer.changed = append(b.db.writer.changed, claimChange{question: b.db.changes.hash(s.claim.Subject, s.claim.Predicate), seq: s.seq})
 	return b.recall.Set(claimKey(s.seq), raw, nil)
 }
 

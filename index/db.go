@@ -60,6 +60,7 @@ type DB struct {
 	damage  atomic.Pointer[error]
 	once    sync.Once
 	writer  writer
+	changes *changeLog
 	erased  erasedFilter
 	hashes  hashFilter
 	used    usedKinds
@@ -124,6 +125,7 @@ func Open(dir string, o Options) (*DB, error) {
 	if d.writer.head, err = d.readHead(db); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
+	d.changes = newChangeLog(d.writer.head.applied.Index)
 	d.writer.support = newSupportCache(supportBytes, d.writer.head.applied.Index)
 	if err := errors.Join(d.readUsedKinds(), d.readErased(), d.adoptLegacy()); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())

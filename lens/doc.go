@@ -5,7 +5,7 @@
 //
 //  1. Weigh works out what counts: which claims hold now, which were replaced or overtaken, which
 //     values are equal, and which claims are copies (weigh*.go). FromSums is its shortcut for
-//     plain questions.
+//     plain questions, and Prepared its shortcut for large ones.
 //  2. A lens ranks the values. Each lens has a file of its name.
 //  3. The judge turns any ranking into a Judgement: the shown values, their rivals, the verdict and
 //     the reason (judge*.go, verdict.go, reason.go). It is the same for every lens.
@@ -16,7 +16,7 @@
 // # Invariants
 //
 //   - A lens is a pure function of its Input. The order of claims does not change an answer, and
-//     apart from rounding neither does whether a tally came from sums or from a scan.
+//     apart from rounding neither does whether a tally came from sums, from prepared claims or from a scan.
 //   - The order of candidates is total. Every lens ends in the same tie rule: larger support, then
 //     the newest claim, then the smallest canonical bytes.
 //   - As long as the same values are shown, more support never worsens the verdict, and more

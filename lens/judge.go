@@ -283,15 +283,8 @@ func (j *judge) sortOvertaken(showing map[side]bool) (replaced []statement) {
 	if len(j.in.overtaken) == 0 {
 		return nil
 	}
-	var outdated []statement
-	overtakes := j.in.overtaking(func(v assertion.ObjectValue) bool { return showing[side{v, false}] })
-	for _, s := range j.in.overtaken {
-		if overtakes(&s) {
-			replaced = append(replaced, s)
-		} else if !showing[side{s.value, false}] {
-			outdated = append(outdated, s)
-		}
-	}
+	replaced, outdated := splitByAge(j.in.overtaken, j.in.overtaking(func(v assertion.ObjectValue) bool { return showing[side{v, false}] }))
+	outdated = slices.DeleteFunc(outdated, func(s statement) bool { return showing[side{s.value, false}] })
 	j.outdated = candidates(j.in.tally(outdated, false))
 	for i := range j.outdated {
 		j.outdated[i].Share = 0
@@ -305,13 +298,11 @@ func (j *judge) addPrevious(out *Judgement, showing map[side]bool, overtaken []s
 	if len(overtaken)+len(j.in.ended)+len(j.in.replaced) == 0 {
 		return
 	}
-	agreeing := map[assertion.Hash]bool{}
-	for _, s := range j.in.statements {
-		if showing[side{s.value, s.denies}] {
-			agreeing[s.claim.SourceHash] = true
-		}
+	var replaced []statement
+	if len(j.in.replaced) > 0 {
+		agreeing := slices.DeleteFunc(slices.Clone(j.in.statements), func(s statement) bool { return !showing[side{s.value, s.denies}] })
+		replaced = j.in.withSourcesOf(j.in.replaced, agreeing)
 	}
-	replaced := slices.DeleteFunc(slices.Clone(j.in.replaced), func(s statement) bool { return !agreeing[s.claim.SourceHash] })
 	current := map[assertion.ObjectValue]bool{}
 	for i, v := range slices.Concat(out.Shown, out.Rivals, out.Compatible) {
 		if i < len(out.Shown) || !v.Denied {
@@ -376,7 +367,7 @@ func (j *judge) decided(answer []shown, undecided *Judgement) *Judgement {
 	}
 	out, _ := j.judgement(with)
 	out.Verdict, out.Newer = Settled, nil
-	if slices.ContainsFunc(j.contrary(decided.Object), func(s statement) bool { return s.claim.Commit.Index > d.Index }) {
+	if slices.ContainsFunc(j.contrary(decided.Object), func(s statement) bool { return s.lastIndex() > d.Index }) {
 		out.Verdict = Challenged
 	}
 	out.Shown[0].Object, out.Shown[0].Verdict = d.Value, out.Verdict
@@ -384,15 +375,15 @@ func (j *judge) decided(answer []shown, undecided *Judgement) *Judgement {
 	return out
 }
 
-// Behind returns the claims behind a value of a Judgement, as they were written: one for each
-// source, strongest first. For a value that no longer counts, it returns the claims that gave it.
-// The input must hold its claims.
-func (in *Input) Behind(v Value) (claims []*assertion.Claim) {
+// Behind returns the claims behind a value of a Judgement, as they were written: one for each of
+// at most so many sources, strongest first. For a value that no longer counts, it returns the claims
+// that gave it. The input must hold its claims.
+func (in *Input) Behind(v Value, most int) (claims []*assertion.Claim) {
 	among := func(value assertion.ObjectValue, lists ...[]statement) (found []statement) {
 		for _, statements := range lists {
 			for i := range statements {
 				if statements[i].value == value && statements[i].denies == v.Denied {
-					found = append(found, statements[i])
+					found = statements[i].appendStrongest(found, most)
 				}
 			}
 		}
@@ -405,10 +396,12 @@ func (in *Input) Behind(v Value) (claims []*assertion.Claim) {
 	if len(found) == 0 && v.Voices > 0 {
 		found = among(v.Object, in.overtaken, in.ended, in.replaced)
 	}
-	slices.SortStableFunc(found, in.compareStrength)
+	slices.SortStableFunc(found, func(a, b statement) int {
+		return cmp.Or(in.compareStrength(a, b), newestStatementFirst(a, b))
+	})
 	sources := map[assertion.Hash]bool{}
 	for _, s := range found {
-		if !sources[s.claim.SourceHash] {
+		if !sources[s.claim.SourceHash] && len(claims) < most {
 			sources[s.claim.SourceHash], claims = true, append(claims, s.claim)
 		}
 	}

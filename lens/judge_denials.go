@@ -91,7 +91,7 @@ func (j *judge) contest(value assertion.ObjectValue, against []statement) outcom
 		s.value, s.denies = opposite, false
 		both = append(both, s)
 	}
-	slices.SortStableFunc(both, func(a, b statement) int { return assertion.NewestFirst(a.claim, b.claim) })
+	slices.SortStableFunc(both, newestStatementFirst)
 	in := *j.in
 	in.count(both)
 	in.counted, in.rankOnly = in.Claims, true

@@ -94,7 +94,7 @@ func (j *judge) answersWithout(value assertion.ObjectValue) (against []statement
 		}
 	}
 	for _, b := range j.ballots {
-		without := !b.values[value] && since[b.claim.SourceClass] < b.claim.Timestamp+day
+		without := !b.values[value]
 		for other := range b.values {
 			if without = without && j.values.exclude(value, other); !without {
 				break
@@ -104,6 +104,7 @@ func (j *judge) answersWithout(value assertion.ObjectValue) (against []statement
 			against = append(against, b.statement)
 		}
 	}
+	_, against = splitByAge(against, func(s *statement) bool { return since[s.claim.SourceClass] >= s.claim.Timestamp+day })
 	return against
 }
 

@@ -75,6 +75,9 @@ type Input struct {
 	// statements are those that count, by RulesV3. The others were replaced by their own source,
 	// overtaken by one of updates, or held in a period that has ended.
 	statements, replaced, overtaken, updates, ended []statement
+	// prepared is nil unless the statements have bundles. The claims outside them are unbundled.
+	prepared  *Prepared
+	unbundled []*assertion.Claim
 	// rankOnly asks for the lens's order without a Judgement.
 	rankOnly bool
 	// Votes are the newest of each agent on each claim of Stated that are not

@@ -45,7 +45,7 @@ func (in *Input) Stances() (stances []Stance) {
 	positions, numbers := map[assertion.Hash]int{}, map[side]int{}
 	var sides []side
 	var says [][]int // by stance, as places in sides
-	for _, s := range slices.Concat(in.statements, in.overtaken) {
+	for _, s := range slices.Concat(in.unbundle(in.statements), in.unbundle(in.overtaken)) {
 		at, known := positions[s.claim.SourceHash]
 		if !known {
 			at = len(stances)

@@ -205,7 +205,7 @@ func (j *judge) sources(s shown, voices uint64) int {
 		return int(min(voices, math.MaxInt32))
 	}
 	origins := map[assertion.Hash]bool{}
-	for _, one := range j.statementsOn(s.Object, s.denied) {
+	for one := range each(j.statementsOn(s.Object, s.denied)) {
 		origins[one.origin] = true
 	}
 	return len(origins)
@@ -216,8 +216,8 @@ func (j *judge) overtookOthers(s shown) bool {
 	if len(j.in.overtaken) == 0 || s.denied {
 		return false
 	}
-	overtakes := j.in.overtaking(func(v assertion.ObjectValue) bool { return v == s.Object })
-	return slices.ContainsFunc(j.in.overtaken, func(old statement) bool { return overtakes(&old) })
+	overtaken, _ := splitByAge(j.in.overtaken, j.in.overtaking(func(v assertion.ObjectValue) bool { return v == s.Object }))
+	return len(overtaken) > 0
 }
 
 // tied reports whether two values have about the same support, and the lens does not separate them.

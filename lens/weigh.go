@@ -3,6 +3,7 @@ package lens
 import (
 	"bytes"
 	"cmp"
+	"iter"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -13,9 +14,14 @@ import (
 // Truncated, and what its lens needs.
 func Weigh(subject, predicate string, claims []*assertion.Claim, at uint64, g Grouping, rules Rules) Input {
 	in := Input{Subject: subject, Predicate: predicate, At: at, Stated: claims, Source: FromScan, Grouping: g, Version: RulesV3, Rules: rules}
-	timely := in.timely()
+	in.weigh(in.timely())
+	return in
+}
+
+// weigh fills in an input from the statements that hold at its time, newest first.
+func (in *Input) weigh(timely []statement) {
 	current := in.unreplaced(timely)
-	if len(rules.Editions) > 0 {
+	if len(in.Rules.Editions) > 0 {
 		timely = in.renew(timely, current)
 	}
 	if in.changes() {
@@ -34,7 +40,6 @@ func Weigh(subject, predicate string, claims []*assertion.Claim, at uint64, g Gr
 			in.counted = append(in.counted, s.counted())
 		}
 	}
-	return in
 }
 
 // FromSums makes the Input of a question by RulesV3 from a tally that was counted with
@@ -58,7 +63,11 @@ type statement struct {
 	origin assertion.Hash
 	// since is when the source began to give this value. It is set only for a fact that changes.
 	since uint64
+	// bundle is nil unless it stands for many statements on a large question.
+	bundle *bundle
 }
+
+func newestStatementFirst(a, b statement) int { return assertion.NewestFirst(a.claim, b.claim) }
 
 // speaker is one voice.
 type speaker struct {
@@ -96,19 +105,28 @@ func (in *Input) timely() []statement {
 			}
 		}
 		list := c.List()
-		for i := range c.Signatures {
-			if agent, counts := c.Voice(i); counts && !agent.Ownerless() {
-				*into = append(*into, statement{claim: c, agent: agent, value: c.Object, denies: q.Denies, list: list, origin: c.SourceHash})
-			}
+		for agent := range signersOf(c) {
+			*into = append(*into, statement{claim: c, agent: agent, value: c.Object, denies: q.Denies, list: list, origin: c.SourceHash})
 		}
 	}
 	return timely
 }
 
+// signersOf yields the agents that speak through a claim.
+func signersOf(c *assertion.Claim) iter.Seq[assertion.AgentID] {
+	return func(yield func(assertion.AgentID) bool) {
+		for i := range c.Signatures {
+			if agent, counts := c.Voice(i); counts && !agent.Ownerless() && !yield(agent) {
+				return
+			}
+		}
+	}
+}
+
 // joinValues gives every statement the value that its own counts for. The current statements
 // decide which values those are. It returns the result as in Tally.Others.
 func (in *Input) joinValues(current, timely []statement) (others map[assertion.ObjectValue][]assertion.ObjectValue) {
-	if len(in.ended) == 0 && !slices.ContainsFunc(timely, func(s statement) bool { return s.value != timely[0].value }) {
+	if len(in.ended)+len(in.replaced) == 0 && !slices.ContainsFunc(timely, func(s statement) bool { return s.value != timely[0].value }) {
 		return nil // as for most questions
 	}
 	stated := in.tally(current, false)
@@ -124,7 +142,7 @@ func (in *Input) joinValues(current, timely []statement) (others map[assertion.O
 	}
 	// Values that are only denied, or no longer stated, join the others but draw none to themselves.
 	all := stated.Values
-	for _, statements := range [][]statement{timely, in.ended} {
+	for _, statements := range [][]statement{timely, in.replaced, in.ended} {
 		for i := range statements {
 			if s := &statements[i]; countsFor[s.value].IsZero() {
 				countsFor[s.value], all = s.value, append(all, assertion.ValueTally{Object: s.value})
@@ -185,6 +203,14 @@ func (in *Input) count(current []statement) {
 		case !s.denies && s.claim != last:
 			last, in.Claims = s.claim, append(in.Claims, s.counted())
 		}
+		if s := current[i]; s.bundle != nil && !s.denies && s.bundle.strongest.claim != s.claim {
+			s.claim = s.bundle.strongest.claim
+			in.Claims = append(in.Claims, s.counted())
+		}
+	}
+	if in.prepared != nil { // no lens that reads single voices is given such an input
+		slices.SortStableFunc(in.Claims, assertion.NewestFirst)
+		return
 	}
 	for _, s := range in.strongestOfEachVoice(current) {
 		if !s.denies {
@@ -217,20 +243,47 @@ func (in *Input) strongestOfEachVoice(statements []statement) (kept []statement)
 	return kept
 }
 
+// strength is what one voice gives a value.
+type strength struct {
+	class        assertion.SourceClass
+	left, stated float64
+}
+
+func (in *Input) strengthOf(s *statement) strength {
+	return strength{s.claim.SourceClass, in.left(s.claim), s.claim.Confidence}
+}
+
+// raise takes in another statement of the voice.
+func (s *strength) raise(other strength) {
+	switch {
+	case other.class < s.class:
+		*s = other
+	case other.class == s.class:
+		s.left, s.stated = max(s.left, other.left), max(s.stated, other.stated)
+	}
+}
+
+func (s *strength) addTo(v *assertion.ValueTally) {
+	tier := &v.Tiers[s.class]
+	tier.Voices, tier.Confidence, tier.Stated = tier.Voices+1, tier.Confidence+s.left, tier.Stated+s.stated
+}
+
 // tally adds up the statements for each value, or those against it. A voice counts once for a
 // value, in its strongest class, with the most confidence that it has there.
 func (in *Input) tally(statements []statement, denials bool) *assertion.Tally {
+	if in.prepared != nil {
+		return in.tallyBundles(statements, denials)
+	}
 	type key struct {
 		speaker
 		value int
 	}
-	type strength struct {
-		value        int
-		class        assertion.SourceClass
-		left, stated float64
+	type voice struct {
+		value int
+		strength
 	}
 	t := &assertion.Tally{Subject: in.Subject, Predicate: in.Predicate, At: in.At}
-	var strengths []strength // in the order of the statements, because sums of floats depend on it
+	var strengths []voice // in the order of the statements, because sums of floats depend on it
 	values, voices, agents := map[assertion.ObjectValue]int{}, map[key]int{}, map[key]bool{}
 	for i := range statements {
 		s := &statements[i]
@@ -242,26 +295,21 @@ func (in *Input) tally(statements []statement, denials bool) *assertion.Tally {
 			at = len(t.Values)
 			values[s.value], t.Values = at, append(t.Values, assertion.ValueTally{Object: s.value})
 		}
-		v, own := &t.Values[at], strength{at, s.claim.SourceClass, in.left(s.claim), s.claim.Confidence}
+		v, own := &t.Values[at], in.strengthOf(s)
 		v.Tiers[own.class].Newest = max(v.Tiers[own.class].Newest, s.claim.Timestamp)
 		if agent := (key{speaker{agent: s.agent}, at}); !agents[agent] {
 			agents[agent] = true
 			v.Keys++
 		}
 		who := key{in.speakerOf(s), at}
-		n, heard := voices[who]
-		switch {
-		case !heard:
-			voices[who], strengths = len(strengths), append(strengths, own)
-		case own.class < strengths[n].class:
-			strengths[n] = own
-		case own.class == strengths[n].class:
-			strengths[n].left, strengths[n].stated = max(strengths[n].left, own.left), max(strengths[n].stated, own.stated)
+		if n, heard := voices[who]; heard {
+			strengths[n].raise(own)
+		} else {
+			voices[who], strengths = len(strengths), append(strengths, voice{at, own})
 		}
 	}
 	for _, s := range strengths {
-		tier := &t.Values[s.value].Tiers[s.class]
-		tier.Voices, tier.Confidence, tier.Stated = tier.Voices+1, tier.Confidence+s.left, tier.Stated+s.stated
+		s.addTo(&t.Values[s.value])
 	}
 	slices.SortFunc(t.Values, func(a, b assertion.ValueTally) int { return compareValues(a.Object, b.Object) })
 	return t

@@ -47,8 +47,8 @@ func (in *Input) latestReadings(timely, current []statement) []statement {
 	}
 	kept := current[:0]
 	for _, s := range current {
-		stillGiven := s.denies
-		if !s.denies {
+		stillGiven := s.denies || s.bundle != nil
+		if !stillGiven {
 			s.since, stillGiven = latest[s.claim.SourceHash].since[meaning(s.value)]
 		}
 		if stillGiven {
@@ -76,14 +76,7 @@ func (in *Input) notOvertaken(current []statement) (kept []statement) {
 		return s.denies || IsUnknown(s.value) || s.claim.Confidence == 0 || rounded(balance[s.value]) < 0 || s.origin != s.claim.SourceHash // a copy only repeats
 	})
 	slices.SortStableFunc(in.updates, func(a, b statement) int { return cmp.Compare(b.since, a.since) })
-	overtakes := in.overtaking(func(assertion.ObjectValue) bool { return true })
-	for _, s := range current {
-		if overtakes(&s) {
-			in.overtaken = append(in.overtaken, s)
-		} else {
-			kept = append(kept, s)
-		}
-	}
+	in.overtaken, kept = splitByAge(current, in.overtaking(func(assertion.ObjectValue) bool { return true }))
 	return kept
 }
 

@@ -68,7 +68,11 @@ func (in *Input) traceCopies(current, timely []statement) {
 func (in *Input) originals(timely map[assertion.Hash]*statement) map[assertion.Hash]Original {
 	originals := make(map[assertion.Hash]Original, len(in.Rules.Originals))
 	maps.Copy(originals, in.Rules.Originals)
-	for _, c := range in.Stated {
+	claims := in.Stated
+	if in.prepared != nil { // nothing is derived from the others
+		claims = in.unbundled
+	}
+	for _, c := range claims {
 		if timely[c.Hash] == nil {
 			originals[c.Hash] = OriginalOf(c)
 		}

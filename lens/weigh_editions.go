@@ -1,6 +1,7 @@
 package lens
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -13,18 +14,37 @@ func (in *Input) renew(timely, current []statement) (withRepeats []statement) {
 	renewed := false
 	for i := range current {
 		s := &current[i]
-		edition := in.Rules.Editions[s.claim.SourceHash]
-		if !assertion.Renews(edition, s.claim) || s.agent != s.claim.Keys.Voice(edition.Entry.AgentID) {
+		repeated := repetition(in.Rules.Editions[s.claim.SourceHash], s.claim, s.agent)
+		if repeated == nil {
 			continue
 		}
-		if s.claim, renewed = assertion.Renewed(edition, s.claim), true; in.changes() { // which needs to know since when a value is given
+		if s.claim, renewed = repeated, true; in.changes() { // which needs to know since when a value is given
 			timely = append(timely, *s)
 		}
 	}
 	if renewed {
-		newestFirst := func(a, b statement) int { return assertion.NewestFirst(a.claim, b.claim) }
-		slices.SortStableFunc(current, newestFirst)
-		slices.SortStableFunc(timely, newestFirst)
+		slices.SortStableFunc(current, newestStatementFirst)
+		slices.SortStableFunc(timely, newestStatementFirst)
 	}
 	return timely
+}
+
+// repetition returns a claim as one of its signers repeats it in an edition, which may be nil; nil if it does not.
+func repetition(edition *assertion.Recorded[*assertion.ImportStep], c *assertion.Claim, agent assertion.AgentID) *assertion.Claim {
+	if !assertion.Renews(edition, c) || agent != c.Keys.Voice(edition.Entry.AgentID) {
+		return nil
+	}
+	return assertion.Renewed(edition, c)
+}
+
+// Current yields the claims that count for a value, dated by the editions that repeat them. A claim
+// with several signers may come several times.
+func (in *Input) Current() iter.Seq[*assertion.Claim] {
+	return func(yield func(*assertion.Claim) bool) {
+		for s := range each(in.statements) {
+			if !s.denies && !yield(s.claim) {
+				return
+			}
+		}
+	}
 }

@@ -159,7 +159,7 @@ func (r Reader) answerFrom(a Ask, q *question, resolution *lens.Resolution) (*v1
 		for _, v := range firstN(list.values, list.most) {
 			one := answerValue(&q.Rules, v)
 			one.Findings = found.of(v.Object)
-			if one.Sources, err = r.sourcesOf(evidence.Behind(v), names); err != nil {
+			if one.Sources, err = r.sourcesOf(evidence.Behind(v, maxSources), names); err != nil {
 				return nil, err
 			}
 			*list.into, out.Findings = append(*list.into, one), withFindings(out.Findings, one.Findings)
@@ -208,7 +208,7 @@ func (r Reader) evidence(a Ask, q *question, j *lens.Judgement) (*lens.Input, []
 		return &q.Input, j.Previous, nil
 	}
 	sample := q.sample
-	if class, ok := q.StrongestClass(j); ok && len(sample.Behind(j.Shown[0])) == 0 {
+	if class, ok := q.StrongestClass(j); ok && len(sample.Behind(j.Shown[0], 1)) == 0 {
 		f := a.Filter
 		f.Subject, f.Predicate, f.SourceClass = q.Tally.Subject, q.Tally.Predicate, &class
 		older, _, _, err := r.view.Claims(f, sampledForSources, scannedForOneOfMany)
@@ -220,10 +220,10 @@ func (r Reader) evidence(a Ask, q *question, j *lens.Judgement) (*lens.Input, []
 	return sample, sample.Previous(j), nil
 }
 
-// sourcesOf names the sources of the first few claims. names remembers those of one answer.
+// sourcesOf names the sources of claims. names remembers those of one answer.
 func (r Reader) sourcesOf(claims []*assertion.Claim, names map[assertion.Hash]string) ([]v1.AnswerSource, error) {
-	sources := make([]v1.AnswerSource, 0, min(len(claims), maxSources))
-	for _, c := range firstN(claims, maxSources) {
+	sources := make([]v1.AnswerSource, 0, len(claims))
+	for _, c := range claims {
 		if names[c.SourceHash] == "" {
 			var err error
 			if names[c.SourceHash], err = r.sourceName(c.SourceHash, c.SourceMetadata); err != nil {

@@ -50,8 +50,15 @@ func (r Reader) resolvedPage(a Ask, l lens.Lens, cursor string, limit int) (*v1.
 		return nil, err
 	}
 	renewed := map[assertion.Hash]uint64{}
-	for _, c := range in.Claims {
-		renewed[c.Hash] = max(renewed[c.Hash], c.Timestamp)
+	if len(in.Rules.Editions) > 0 {
+		for i := range page.Assertions {
+			renewed[page.Assertions[i].Hash] = 0
+		}
+		for c := range in.Current() {
+			if date, listed := renewed[c.Hash]; listed {
+				renewed[c.Hash] = max(date, c.Timestamp)
+			}
+		}
 	}
 	for i := range page.Assertions {
 		a := &page.Assertions[i]

@@ -12,7 +12,7 @@
 // # What it owns
 //
 //   - How a question is read: under which names of its subject and predicate, by which rules,
-//     and whether from stored sums or by a bounded scan of its claims (resolve.go). Every answer
+//     and whether from stored sums or from its claims (resolve*.go, package prepared). Every answer
 //     goes through this one path, so that all reads agree. The lenses do the arithmetic.
 //   - Asking without exact names: describe, find, search, lint and did_you_mean. A scan or the
 //     search index only offers candidates, and the view decides.

@@ -21,6 +21,7 @@ import (
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/lens/trust"
 	"github.com/stemedb/stemedb/lens/truth"
+	"github.com/stemedb/stemedb/query/prepared"
 )
 
 // scanSlots bounds the scans that run at once, and so their memory: one scan holds up to
@@ -56,6 +57,7 @@ type Engine struct {
 	censuses recount.Keeper[dated[answerCensus]]
 	reports  recount.Keeper[dated[v1.SourceReport]]
 	scopes   scope.Memory
+	prepared prepared.Cache
 }
 
 // New returns an Engine that reads the views of open and signs receipts with sign. The tracer may be nil.

@@ -1,7 +1,6 @@
 package query
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -96,29 +95,6 @@ func (r Reader) input(a Ask, needs lens.Needs) (q question, err error) {
 	return q, r.provide(a, &q.Input, needs)
 }
 
-// count takes the cheapest way to the voices on some questions, which are one under several names.
-func (r Reader) count(q *question, a Ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) (err error) {
-	if a.sources {
-		few, err := r.weigh(a, questions, rules, sampledForSources)
-		if err == nil && few.Truncated && a.everySource {
-			few, err = r.scan(a, questions, rules)
-		}
-		if q.Input = few; err != nil || !few.Truncated {
-			return err
-		}
-		q.sample = &few
-	}
-	if len(questions) == 1 && r.known == nil && !Narrowed(a.Filter) && !a.Explain && !a.Receipt && needs&^(lens.NeedsTally|lens.NeedsNewest) == 0 {
-		var ok bool
-		if q.Input, ok, err = r.sums(a, questions[0], rules, needs); ok || err != nil {
-			return err
-		}
-	}
-	q.sample = nil
-	q.Input, err = r.scan(a, questions, rules)
-	return err
-}
-
 // entity is the names that a question's subject is read under.
 func (r Reader) entity(a Ask) (names []string, joins []assertion.Recorded[*assertion.Alias], err error) {
 	if !a.Aliases {
@@ -176,105 +152,6 @@ func (r Reader) read(a Ask, names []string) (rules lens.Rules, questions []asser
 		answered = questions[:1]
 	}
 	return rules, answered, nil
-}
-
-// sums reads the support of a question's values; false if the claims have to be read.
-func (r Reader) sums(a Ask, q assertion.Question, rules lens.Rules, needs lens.Needs) (in lens.Input, ok bool, err error) {
-	if rules.Description != nil && rules.Description.Changes { // the sums do not know the order of claims
-		return in, false, nil
-	}
-	if renewed, err := r.view.MayBeRenewed(q.Subject, q.Predicate); err != nil || renewed { // nor the dates of editions
-		return in, false, err
-	}
-	a.Grouping.Path = r.pathOf
-	how := rules.Summing(q.Predicate, a.Grouping)
-	how.NoListsOrCopies = true
-	tally, ok, err := r.view.Support(q.Subject, q.Predicate, r.at, how)
-	if err != nil || !ok {
-		return in, ok, err
-	}
-	in = lens.FromSums(tally, a.Grouping, rules)
-	if needs&lens.NeedsNewest != 0 {
-		f := a.Filter
-		f.Subject, f.Predicate = q.Subject, q.Predicate
-		in.Claims, ok, err = r.newestClaim(f, tally)
-	}
-	return in, ok, err
-}
-
-// newestClaim reads the newest claim of a question whose support is known. It begins at
-// the newest timestamp that counts, since any number of hidden claims may be newer; those
-// of that very second it reads past, page by page, as well as claims that are nobody's
-// voice. False if the newest is derived from another one or holds for a time only, and so
-// is perhaps no voice.
-func (r Reader) newestClaim(f assertion.Filter, tally *assertion.Tally) (newest []*assertion.Claim, ok bool, err error) {
-	var at uint64
-	for i := range tally.Values {
-		at = max(at, tally.Values[i].Newest())
-	}
-	f.AsOf, f.Current = &at, true
-	limit := 1
-	for cursor, more := "", len(tally.Values) > 0; more; more = cursor != "" {
-		if err := r.ctx.Err(); err != nil {
-			return nil, false, err
-		}
-		claims, next, err := r.view.Page(f, cursor, limit)
-		if err != nil {
-			return nil, false, err
-		}
-		for i, claim := range claims {
-			if !claim.Ownerless() {
-				return claims[i : i+1], len(claim.DerivedFrom) == 0 && !claim.Qualified(), nil
-			}
-		}
-		cursor, limit = next, 100
-	}
-	return nil, true, nil
-}
-
-// scan reads the claims on some questions, which are one under several names. Only
-// scanSlots scans run at once, for each may hold many claims in memory.
-func (r Reader) scan(a Ask, questions []assertion.Question, rules lens.Rules) (in lens.Input, err error) {
-	select {
-	case r.engine.scans <- struct{}{}:
-	case <-r.ctx.Done():
-		return in, r.ctx.Err()
-	}
-	defer func() { <-r.engine.scans }()
-	return r.weigh(a, questions, rules, cmp.Or(a.scan, v1.MaxScannedClaims))
-}
-
-// weigh reads up to most claims on some questions, and makes one input of them.
-func (r Reader) weigh(a Ask, questions []assertion.Question, rules lens.Rules, most int) (in lens.Input, err error) {
-	var claims []*assertion.Claim
-	scanned, truncated := 0, false
-	for _, q := range questions {
-		f := a.Filter
-		f.Subject, f.Predicate = q.Subject, q.Predicate
-		if f.AsOf != nil { // a claim that holds for a time may have been made later
-			_, qualified, err := r.view.Outline(q.Subject, q.Predicate)
-			if err != nil {
-				return in, err
-			}
-			f.Timed = qualified > 0
-		}
-		more, read, cut, err := r.view.Claims(f, most-len(claims), most)
-		if err != nil {
-			return in, err
-		}
-		claims = append(claims, more...)
-		scanned, truncated = scanned+read, truncated || cut
-	}
-	if rules.Originals, err = r.originals(a, claims, rules.Description); err != nil {
-		return in, err
-	}
-	if rules.Editions, err = r.editions(claims); err != nil {
-		return in, err
-	}
-	a.Grouping.Path = r.pathOf
-	in = lens.Weigh(a.Filter.Subject, questions[0].Predicate, claims, r.at, a.Grouping, rules)
-	in.Scanned, in.Truncated = scanned, truncated
-	return in, nil
 }
 
 // originals finds the claims on the same question that some claims are derived from, directly or

@@ -6,6 +6,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/query/prepared"
 )
 
 // View is the state at one log index, as it was committed at the time that the read asked for.
@@ -29,6 +30,7 @@ type View interface {
 	LogView
 	PassView
 	scope.View
+	prepared.View
 	io.Closer
 }
 

@@ -51,3 +51,12 @@ type Applied struct {
 	// CommittedAt is the entry's time, unix seconds. It never decreases.
 	CommittedAt uint64
 }
+
+// Mark names a state of a node's index within one process.
+type Mark struct {
+	// Opening differs each time that an index is opened, as after a snapshot was installed.
+	Opening, Index uint64
+}
+
+// Before reports whether m is an earlier state of the same index.
+func (m Mark) Before(other Mark) bool { return m.Opening == other.Opening && m.Index < other.Index }

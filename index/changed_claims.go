@@ -1,0 +1,129 @@
+package index
+
+import (
+	"hash/maphash"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// changeLogLen is how many changes of claims are remembered.
+const changeLogLen = 1 << 16
+
+// changeLog remembers which claims the last batches wrote, so that a reader who keeps the claims of
+// a question in memory need not read all of them again. It is not stored.
+type changeLog struct {
+	id   uint64
+	seed maphash.Seed
+
+	mu      sync.RWMutex
+	ring    []claimChange
+	written int
+	// floor is the least log index from which on the ring has all that changed.
+	floor uint64
+}
+
+type claimChange struct {
+	index    uint64 // the last of the batch
+	question uint32
+	seq      seq
+}
+
+var changeLogs atomic.Uint64
+
+func newChangeLog(applied uint64) *changeLog {
+	return &changeLog{id: changeLogs.Add(1), seed: maphash.MakeSeed(), floor: applied}
+}
+
+func (l *changeLog) hash(subject, predicate string) uint32 {
+	return uint32(maphash.String(l.seed, subject)*31 + maphash.String(l.seed, predicate))
+}
+
+// record adds the changes of a batch that leads from one log index to another. With sweeping,
+// the batch may have changed how other claims are read too.
+func (l *changeLog) record(changes []claimChange, from, to uint64, sweeping bool) {
+	if len(changes) == 0 && !sweeping {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	switch {
+	case to <= from: // views from before and after it cannot be told apart
+		l.floor = from + 1
+	case sweeping:
+		l.floor = to
+	case l.ring == nil:
+		l.ring = make([]claimChange, changeLogLen)
+	}
+	for i := 0; i < len(changes) && l.floor < to; i++ {
+		slot := &l.ring[l.written%changeLogLen]
+		l.floor = max(l.floor, slot.index)
+		*slot, l.written = changes[i], l.written+1
+		slot.index = to
+	}
+}
+
+// between returns the claims on some questions that changed after one log index and up to another.
+func (l *changeLog) between(questions []uint32, from, to uint64) (changed []seq, known bool) {
+	l.mu.RLock()
+	defer l.mu.RUnlock()
+	if from < l.floor {
+		return nil, false
+	}
+	seen := map[seq]bool{}
+	for i := l.written - 1; i >= max(l.written-changeLogLen, 0) && l.ring[i%changeLogLen].index > from; i-- {
+		if c := &l.ring[i%changeLogLen]; c.index <= to && slices.Contains(questions, c.question) && !seen[c.seq] {
+			changed, seen[c.seq] = append(changed, c.seq), true
+		}
+	}
+	return changed, true
+}
+
+// sweeps reports whether an entry may change claims, or their editions, without rewriting them.
+func sweeps(e assertion.Entry) bool {
+	switch e := e.(type) {
+	case *assertion.Vote, *assertion.Epoch, *assertion.Supersession, *assertion.Endorsement, *assertion.Source, *assertion.Alias,
+		*assertion.Label, *assertion.Computed, *assertion.Clock, *assertion.APIKey, *assertion.Decision, *assertion.Predicate,
+		*assertion.Settlement, *assertion.SignOut, *assertion.Act:
+		return false
+	case *assertion.ImportStep:
+		return e.Action != assertion.ImportAdded
+	}
+	return true
+}
+
+// Mark names the state of the view, for ClaimsChanged.
+func (v *View) Mark() cluster.Mark {
+	return cluster.Mark{Opening: v.db.changes.id, Index: v.head.applied.Index}
+}
+
+// ClaimsChanged says how the visible claims on some questions differ from those in the state of a mark,
+// which may be earlier or later: some positions are to be forgotten, and some claims to be added.
+// known is false if the index cannot tell; the claims must then be read again. It does not serve a view of the past.
+func (v *View) ClaimsChanged(questions []assertion.Question, since cluster.Mark) (stale []assertion.Position, fresh []*assertion.Claim, known bool, err error) {
+	log, now := v.db.changes, v.head.applied.Index
+	if since.Opening != log.id || v.known != nil {
+		return nil, nil, false, nil
+	}
+	hashes := make([]uint32, len(questions))
+	for i, q := range questions {
+		hashes[i] = log.hash(q.Subject, q.Predicate)
+	}
+	changed, known := log.between(hashes, min(since.Index, now), max(since.Index, now))
+	for _, s := range changed {
+		if stale = append(stale, s.position()); s.position().Index > now {
+			continue
+		}
+		c, err := v.load(s)
+		if err != nil {
+			return nil, nil, false, err
+		}
+		if slices.Contains(questions, assertion.Question{Subject: c.Subject, Predicate: c.Predicate}) && (assertion.Filter{}).Match(c) {
+			fresh = append(fresh, c)
+		}
+	}
+	return stale, fresh, known, nil
+}

@@ -1,0 +1,292 @@
+package lens
+
+import (
+	"cmp"
+	"iter"
+	"slices"
+	"sort"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// bundle is the statements that one statement stands for (weigh_bundles.go). They have its value,
+// source class and stance, and its claim is the newest of theirs.
+type bundle struct {
+	members   []member
+	strongest *entry
+	// oldest is the least timestamp of the members, and lastIndex their highest log index.
+	oldest, lastIndex uint64
+}
+
+type member struct {
+	*entry
+	left  float64
+	since uint64
+}
+
+// of returns the statement for some members, of which there must be at least one.
+func (s statement) of(members []member) statement {
+	b := &bundle{members: members, oldest: members[0].timestamp}
+	newest, strongest := members[0].entry, members[0]
+	s.since = 0
+	for _, m := range members {
+		if m.newestFirst(newest) < 0 {
+			newest = m.entry
+		}
+		if m.left >= strongest.left*(1-1e-6) { // what is weaker by more cannot be equal after rounding
+			order := 0
+			if m.left != strongest.left {
+				order = compareSums(strongest.left, m.left)
+			}
+			if order < 0 || order == 0 && m.newestFirst(strongest.entry) < 0 {
+				strongest = m
+			}
+		}
+		b.oldest, b.lastIndex, s.since = min(b.oldest, m.timestamp), max(b.lastIndex, m.at.Index), max(s.since, m.since)
+	}
+	b.strongest = strongest.entry
+	s.claim, s.agent, s.origin, s.bundle = newest.claim, newest.signer, newest.claim.SourceHash, b
+	return s
+}
+
+// lastIndex is the highest log index of the claims that a statement stands for.
+func (s *statement) lastIndex() uint64 {
+	if s.bundle != nil {
+		return s.bundle.lastIndex
+	}
+	return s.claim.Commit.Index
+}
+
+// appendMembers adds to a list a statement for those members of a bundle that keep accepts, if there are any.
+func (s *statement) appendMembers(list []statement, keep func(member) bool) []statement {
+	kept := make([]member, 0, len(s.bundle.members))
+	for _, m := range s.bundle.members {
+		if keep(m) {
+			kept = append(kept, m)
+		}
+	}
+	if len(kept) == 0 {
+		return list
+	}
+	return append(list, s.of(kept))
+}
+
+// each yields the statements that some stand for.
+func each(statements []statement) iter.Seq[statement] {
+	return func(yield func(statement) bool) {
+		for _, s := range statements {
+			if s.bundle == nil {
+				if !yield(s) {
+					return
+				}
+				continue
+			}
+			for _, m := range s.bundle.members {
+				if !yield(s.only(m)) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// unbundle returns the statements that some stand for, newest first.
+func (in *Input) unbundle(statements []statement) []statement {
+	if in.prepared == nil {
+		return statements
+	}
+	return slices.SortedStableFunc(each(statements), newestStatementFirst)
+}
+
+// only returns the statement of one member of a bundle.
+func (s statement) only(m member) statement {
+	s.claim, s.agent, s.origin, s.since, s.bundle = m.claim, m.signer, m.claim.SourceHash, m.since, nil
+	return s
+}
+
+// splitByAge divides statements by a test that, if it holds for one, holds for an older one of its kind too.
+func splitByAge(statements []statement, old func(*statement) bool) (older, newer []statement) {
+	for i := range statements {
+		s := &statements[i]
+		if old(s) {
+			older = append(older, *s)
+			continue
+		}
+		if s.bundle == nil {
+			newer = append(newer, *s)
+			continue
+		}
+		probe, claim, oldest := *s, *s.claim, s.bundle.oldest
+		probe.claim = &claim
+		limit := oldest + uint64(sort.Search(int(s.claim.Timestamp-oldest), func(later int) bool {
+			claim.Timestamp = oldest + uint64(later)
+			return !old(&probe)
+		}))
+		if limit == oldest {
+			newer = append(newer, *s)
+			continue
+		}
+		older = s.appendMembers(older, func(m member) bool { return m.timestamp < limit })
+		newer = s.appendMembers(newer, func(m member) bool { return m.timestamp >= limit })
+	}
+	return older, newer
+}
+
+// withSourcesOf returns those of some statements whose source has made one of others.
+func (in *Input) withSourcesOf(statements, others []statement) (kept []statement) {
+	named := map[assertion.Hash]bool{}
+	for i := range others {
+		named[others[i].claim.SourceHash] = true
+	}
+	if in.prepared == nil {
+		return slices.DeleteFunc(slices.Clone(statements), func(s statement) bool { return !named[s.claim.SourceHash] })
+	}
+	numbers := in.prepared.numbers
+	numbers.RLock()
+	defer numbers.RUnlock()
+	numbered := make([]bool, in.prepared.sources)
+	for source := range named {
+		numbered[numbers.sources[source]] = true
+	}
+	for i := range others {
+		for j := 0; others[i].bundle != nil && j < len(others[i].bundle.members); j++ {
+			numbered[others[i].bundle.members[j].source] = true
+		}
+	}
+	for i := range statements {
+		if s := &statements[i]; s.bundle != nil {
+			kept = s.appendMembers(kept, func(m member) bool { return numbered[m.source] })
+		} else if numbered[numbers.sources[s.claim.SourceHash]] {
+			kept = append(kept, *s)
+		}
+	}
+	return kept
+}
+
+// appendStrongest adds to a list the statement itself, or those of the strongest members of its
+// bundle, one for each of at most so many sources.
+func (s *statement) appendStrongest(list []statement, sources int) []statement {
+	if s.bundle == nil {
+		return append(list, *s)
+	}
+	stronger := func(a, b member) int {
+		if a.left != b.left {
+			return cmp.Compare(b.left, a.left)
+		}
+		return a.newestFirst(b.entry)
+	}
+	var best []member
+	for _, m := range s.bundle.members {
+		if len(best) == sources && stronger(m, best[sources-1]) >= 0 {
+			continue
+		}
+		if same := slices.IndexFunc(best, func(b member) bool { return b.source == m.source }); same >= 0 {
+			if stronger(m, best[same]) >= 0 {
+				continue
+			}
+			best = slices.Delete(best, same, same+1)
+		}
+		place, _ := slices.BinarySearchFunc(best, m, stronger)
+		best = slices.Insert(best, place, m)
+		best = best[:min(len(best), sources)]
+	}
+	for _, m := range best {
+		list = append(list, s.only(m))
+	}
+	return list
+}
+
+// tallyBundles is tally for an input of prepared claims. It tells voices apart by their numbers.
+func (in *Input) tallyBundles(statements []statement, denials bool) *assertion.Tally {
+	t := &assertion.Tally{Subject: in.Subject, Predicate: in.Predicate, At: in.At}
+	var byValue [][]*statement
+	places := map[assertion.ObjectValue]int{}
+	for i := range statements {
+		if s := &statements[i]; s.denies == denials {
+			at, known := places[s.value]
+			if !known {
+				at = len(byValue)
+				places[s.value], byValue, t.Values = at, append(byValue, nil), append(t.Values, assertion.ValueTally{Object: s.value})
+			}
+			byValue[at] = append(byValue[at], s)
+		}
+	}
+	if len(byValue) > 0 {
+		c := in.newVoiceCounter()
+		for i := range byValue {
+			c.count(&t.Values[i], byValue[i])
+		}
+	}
+	slices.SortFunc(t.Values, func(a, b assertion.ValueTally) int { return compareValues(a.Object, b.Object) })
+	return t
+}
+
+// voiceCounter counts the voices of one value after another.
+type voiceCounter struct {
+	in *Input
+	// heard and signed have, for each voice and each agent, how many voices or keys had been counted
+	// when it last was. A figure from before the current value says that this value lacks it.
+	heard, signed []int32
+	voices, keys  int32
+	strengths     []strength // of the current value
+	// foreign numbers the origins of copies that are not among the sources.
+	foreign map[assertion.Hash]int32
+}
+
+func (in *Input) newVoiceCounter() *voiceCounter {
+	p := in.prepared
+	return &voiceCounter{in: in, heard: make([]int32, max(p.sources, p.speakers)+len(p.derived)), signed: make([]int32, p.agents)}
+}
+
+func (c *voiceCounter) count(v *assertion.ValueTally, statements []*statement) {
+	voicesBefore, keysBefore, most := c.voices, c.keys, 0
+	for _, s := range statements {
+		if most++; s.bundle != nil {
+			most += len(s.bundle.members)
+		}
+	}
+	c.strengths = slices.Grow(c.strengths[:0], most)
+	add := func(source, speaker, agent int32, own strength) {
+		if c.signed[agent] <= keysBefore {
+			c.keys++
+			c.signed[agent] = c.keys
+		}
+		voice := &c.heard[source]
+		if c.in.Rules.Agents {
+			voice = &c.heard[speaker]
+		}
+		if *voice > voicesBefore {
+			c.strengths[*voice-voicesBefore-1].raise(own)
+			return
+		}
+		c.voices++
+		*voice, c.strengths = c.voices, append(c.strengths, own)
+	}
+	for _, s := range statements {
+		tier := &v.Tiers[s.claim.SourceClass]
+		if tier.Newest = max(tier.Newest, s.claim.Timestamp); s.bundle == nil {
+			source, speaker, agent := c.numbersOf(s)
+			add(source, speaker, agent, c.in.strengthOf(s))
+			continue
+		}
+		for _, m := range s.bundle.members {
+			add(m.source, m.speaker, m.agent, strength{m.class, m.left, m.confidence})
+		}
+	}
+	v.Keys = uint64(c.keys - keysBefore)
+	for _, s := range c.strengths {
+		s.addTo(v)
+	}
+}
+
+func (c *voiceCounter) numbersOf(s *statement) (origin, speaker, agent int32) {
+	p := c.in.prepared
+	p.numbers.RLock()
+	defer p.numbers.RUnlock()
+	origin, known := p.numbers.sources[s.origin]
+	if !known || int(origin) >= p.sources {
+		origin = int32(p.sources) + number(&c.foreign, s.origin)
+	}
+	agent = p.numbers.agents[s.agent]
+	return origin, p.numbers.speakers[[2]int32{p.numbers.sources[s.claim.SourceHash], agent}], agent
+}

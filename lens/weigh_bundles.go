@@ -1,0 +1,199 @@
+package lens
+
+import "slices"
+
+// On a large question most statements are alike: they give one of a few values, and nothing else
+// that their source says bears on them. Such statements go through the rules together, as one
+// statement with a bundle. All others go through them one by one, as on a small question.
+
+// maxHistory bounds the bundles of replaced statements, and those of ended ones. The newest are kept.
+const maxHistory = 200
+
+// bundler sorts the entries of a Prepared into bundles.
+type bundler struct {
+	in            *Input
+	many, changes bool
+	sources       []sourceState
+	speakers      []speakerState
+	// said has the values of speakers that may give several.
+	said map[[2]int32]bool
+
+	current, replaced, ended bundles
+	meansTheSame             func(a, b *entry) bool
+}
+
+type sourceState struct {
+	speaker int32 // one more than the number of its first one
+	// shared says that it has several speakers, and copies that it is a copy or has been copied.
+	shared, copies bool
+}
+
+type speakerState struct {
+	newest          *entry // of those that hold
+	entries         int32
+	denies, hasList bool
+	// The speaker has given the value of newest since then. Its readings are gone through
+	// backwards: reading is the time of the last one, and broken says that one had only other values.
+	broken         bool
+	since, reading uint64
+}
+
+// bundles are those of one fate, in the order of their newest members.
+type bundles struct {
+	byKind  []int32 // one more than the place in members
+	members [][]member
+	most    int
+	// room, if not nil, is how many members to expect of each kind.
+	room []int32
+}
+
+func (b *bundles) add(m member, kinds int) {
+	if b.byKind == nil {
+		b.byKind = make([]int32, kinds)
+	}
+	place := &b.byKind[m.kind]
+	if *place == 0 && len(b.members) < b.most {
+		b.members = append(b.members, nil)
+		if *place = int32(len(b.members)); b.room != nil {
+			b.members[*place-1] = make([]member, 0, b.room[m.kind])
+		}
+	}
+	if *place > 0 {
+		b.members[*place-1] = append(b.members[*place-1], m)
+	}
+}
+
+// appendTo adds a statement for each bundle to a list, which it leaves sorted, newest first.
+func (b *bundles) appendTo(statements []statement) []statement {
+	for _, members := range b.members {
+		statements = append(statements, statement{value: members[0].claim.Object, denies: members[0].denies}.of(members))
+	}
+	slices.SortStableFunc(statements, newestStatementFirst)
+	return statements
+}
+
+// bundled is timely for prepared claims. It also puts the bundles of replaced statements into in.replaced.
+func (in *Input) bundled() (timely []statement) {
+	p := in.prepared
+	b := bundler{
+		in: in, many: in.Rules.many(in.Predicate), changes: in.changes(), said: map[[2]int32]bool{},
+		sources: make([]sourceState, p.sources), speakers: make([]speakerState, p.speakers),
+		current: bundles{most: p.kinds, room: make([]int32, p.kinds)}, replaced: bundles{most: maxHistory}, ended: bundles{most: maxHistory},
+		meansTheSame: in.sameMeaning(),
+	}
+	b.survey()
+	decay, _ := in.Rules.decay()
+	weighed := func(e *entry) member {
+		return member{entry: e, left: e.confidence * decay.Left(e.class, 1, e.effective, in.At)}
+	}
+	for _, e := range p.entries {
+		ended := e.until <= int64(in.At)
+		holds := !ended && e.from <= int64(in.At)
+		if !holds && e.first {
+			in.Elsewhen++
+		}
+		single := e.silent || b.single(e)
+		if single && e.first {
+			in.unbundled = append(in.unbundled, e.claim)
+		}
+		switch {
+		case e.silent, !holds && (e.denies || !ended):
+		case single && holds:
+			timely = append(timely, e.statement())
+		case single:
+			in.ended = append(in.ended, e.statement())
+		case ended:
+			b.ended.add(weighed(e), p.kinds)
+		case !b.isCurrent(e):
+			if !b.many && e.value != b.speakers[e.speaker].newest.value {
+				b.replaced.add(weighed(e), p.kinds)
+			}
+		case e.renewed != nil:
+			b.current.add(weighed(e.renewed), p.kinds)
+		default:
+			b.current.add(weighed(e), p.kinds)
+		}
+	}
+	for i := 0; b.changes && i < len(b.current.members); i++ {
+		for j, m := range b.current.members[i] {
+			b.current.members[i][j].since = b.speakers[m.speaker].since
+		}
+	}
+	in.replaced, in.ended = b.replaced.appendTo(nil), b.ended.appendTo(in.ended)
+	return b.current.appendTo(timely)
+}
+
+// survey notes what else each source and speaker says.
+func (b *bundler) survey() {
+	premises := b.in.prepared.premises()
+	for _, e := range b.in.prepared.entries {
+		source := &b.sources[e.source]
+		source.copies = source.copies || e.derived || len(premises) > 0 && premises[e.claim.Hash]
+		if e.silent {
+			continue
+		}
+		if source.speaker == 0 {
+			source.speaker = e.speaker + 1
+		}
+		source.shared = source.shared || source.speaker != e.speaker+1
+		speaker := &b.speakers[e.speaker]
+		if speaker.entries == 0 {
+			b.current.room[e.kind]++
+		}
+		speaker.entries, speaker.denies, speaker.hasList = speaker.entries+1, speaker.denies || e.denies, speaker.hasList || e.listed
+	}
+}
+
+// single reports whether the rules must see an entry by itself, together with the others of its speaker.
+func (b *bundler) single(e *entry) bool {
+	source, speaker := &b.sources[e.source], &b.speakers[e.speaker]
+	return source.copies || source.shared && b.changes || speaker.hasList || speaker.denies && speaker.entries > 1
+}
+
+// isCurrent reports whether no newer entry of its speaker has replaced or repeated one. It must be
+// called for the entries that hold, newest first.
+func (b *bundler) isCurrent(e *entry) bool {
+	s := &b.speakers[e.speaker]
+	switch {
+	case b.many && s.entries > 1:
+		saying := [2]int32{e.speaker, e.value}
+		repeated := b.said[saying]
+		b.said[saying] = true
+		return !repeated
+	case s.newest == nil:
+		s.newest, s.since, s.reading = e, e.timestamp, e.timestamp
+		return true
+	case b.changes && !s.broken:
+		if e.timestamp < s.reading {
+			s.broken, s.reading = s.since != s.reading, e.timestamp
+		}
+		if !s.broken && b.meansTheSame(e, s.newest) {
+			s.since = e.timestamp
+		}
+	}
+	return false
+}
+
+func (in *Input) sameMeaning() func(a, b *entry) bool {
+	meaning, known := in.meanings(), map[[2]int32]bool{}
+	return func(a, b *entry) bool {
+		if a.value == b.value {
+			return true
+		}
+		pair := [2]int32{a.value, b.value}
+		same, ok := known[pair]
+		if !ok {
+			same = meaning(a.claim.Object) == meaning(b.claim.Object)
+			known[pair] = same
+		}
+		return same
+	}
+}
+
+func (e *entry) statement() statement {
+	s := statement{claim: e.claim, agent: e.signer, value: e.claim.Object, denies: e.denies, origin: e.claim.SourceHash}
+	if e.listed {
+		s.list = e.claim.List()
+	}
+	return s
+}

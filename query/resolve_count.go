@@ -1,0 +1,211 @@
+package query
+
+import (
+	"cmp"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/query/prepared"
+)
+
+// count takes the cheapest way to the voices on some questions, which are one under several names:
+// the stored sums, a scan of a small question, or the prepared claims of a large one. The way depends
+// on the question and the request alone. What is in memory only saves steps that would fail or be cut short.
+func (r Reader) count(q *question, a Ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) (err error) {
+	plainly := r.known == nil && !Narrowed(a.Filter) && !a.Filter.Transitions && !a.Filter.Void && !a.Explain && !a.Receipt
+	summable := plainly && len(questions) == 1 && needs&^(lens.NeedsTally|lens.NeedsNewest) == 0
+	preparable := plainly && needs&^(lens.NeedsTally|lens.NeedsNewest|lens.NeedsClaims) == 0
+	var large *prepared.Question
+	if preparable && !r.engine.prepared.Empty() {
+		if large, err = r.engine.prepared.Load(r.view, prepared.KeyOf(r.scope, questions), questions); err != nil {
+			return err
+		}
+	}
+	var few *scanned
+	isSmall := func() (bool, error) {
+		if large != nil && large.Len() > sampledForSources || few != nil {
+			return false, nil
+		}
+		if few, err = r.scan(a, questions, sampledForSources); err != nil || few.truncated {
+			return false, err
+		}
+		q.Input, err = r.weigh(a, questions, rules, few)
+		return true, err
+	}
+	if a.sources { // sums name none
+		if small, err := isSmall(); small || err != nil {
+			return err
+		}
+	}
+	if summable && !a.everySource {
+		var ok bool
+		if q.Input, ok, err = r.sums(a, questions[0], rules, needs); err != nil {
+			return err
+		} else if ok {
+			return r.sample(q, a, questions, rules, few)
+		}
+	}
+	if small, err := isSmall(); small || err != nil {
+		return err
+	}
+	if !r.canWeigh(a, large) {
+		q.Input, err = r.countLarge(a, questions, rules, preparable && large == nil)
+		return err
+	}
+	q.Input, err = r.weighPrepared(a, questions, rules, large)
+	return err
+}
+
+// sample adds the newest claims to an input from sums, if the reader wants sources. few may have them already.
+func (r Reader) sample(q *question, a Ask, questions []assertion.Question, rules lens.Rules, few *scanned) (err error) {
+	if !a.sources {
+		return nil
+	}
+	if few == nil {
+		if few, err = r.scan(a, questions, sampledForSources); err != nil {
+			return err
+		}
+	}
+	in, err := r.weigh(a, questions, rules, few)
+	q.sample = &in
+	return err
+}
+
+// countLarge reads the claims of a large question, and with prepare keeps them for later reads. Only
+// scanSlots such scans run at once, because each may hold many claims in memory.
+func (r Reader) countLarge(a Ask, questions []assertion.Question, rules lens.Rules, prepare bool) (in lens.Input, err error) {
+	select {
+	case r.engine.scans <- struct{}{}:
+	case <-r.ctx.Done():
+		return in, r.ctx.Err()
+	}
+	defer func() { <-r.engine.scans }()
+	all, err := r.scan(a, questions, a.scanLimit())
+	if err != nil {
+		return in, err
+	}
+	if prepare && !all.truncated && len(all.claims) > sampledForSources {
+		large, err := r.engine.prepared.Store(r.view, prepared.KeyOf(r.scope, questions), all.claims)
+		if err != nil {
+			return in, err
+		}
+		if r.canWeigh(a, large) {
+			return r.weighPrepared(a, questions, rules, large)
+		}
+	}
+	return r.weigh(a, questions, rules, all)
+}
+
+func (a Ask) scanLimit() int { return cmp.Or(a.scan, v1.MaxScannedClaims) }
+
+func (r Reader) canWeigh(a Ask, large *prepared.Question) bool {
+	return large != nil && large.Len() > sampledForSources && large.Len() < a.scanLimit() && large.NewestEdition <= r.at
+}
+
+func (r Reader) weighPrepared(a Ask, questions []assertion.Question, rules lens.Rules, large *prepared.Question) (in lens.Input, err error) {
+	if rules.Originals, err = r.originals(a, large.Copies(), rules.Description); err != nil {
+		return in, err
+	}
+	a.Grouping.Path = r.pathOf
+	in = large.Weigh(a.Filter.Subject, questions[0].Predicate, r.at, a.Grouping, rules)
+	in.Scanned = large.Len()
+	return in, nil
+}
+
+// sums reads the support of a question's values; false if the claims have to be read.
+func (r Reader) sums(a Ask, q assertion.Question, rules lens.Rules, needs lens.Needs) (in lens.Input, ok bool, err error) {
+	if rules.Description != nil && rules.Description.Changes { // the sums do not know the order of claims
+		return in, false, nil
+	}
+	if renewed, err := r.view.MayBeRenewed(q.Subject, q.Predicate); err != nil || renewed { // nor the dates of editions
+		return in, false, err
+	}
+	a.Grouping.Path = r.pathOf
+	how := rules.Summing(q.Predicate, a.Grouping)
+	how.NoListsOrCopies = true
+	tally, ok, err := r.view.Support(q.Subject, q.Predicate, r.at, how)
+	if err != nil || !ok {
+		return in, ok, err
+	}
+	in = lens.FromSums(tally, a.Grouping, rules)
+	if needs&lens.NeedsNewest != 0 {
+		f := a.Filter
+		f.Subject, f.Predicate = q.Subject, q.Predicate
+		in.Claims, ok, err = r.newestClaim(f, tally)
+	}
+	return in, ok, err
+}
+
+// newestClaim reads the newest claim of a question whose support is known. It begins at
+// the newest timestamp that counts, since any number of hidden claims may be newer; those
+// of that very second it reads past, page by page, as well as claims that are nobody's
+// voice. False if the newest is derived from another one or holds for a time only, and so
+// is perhaps no voice.
+func (r Reader) newestClaim(f assertion.Filter, tally *assertion.Tally) (newest []*assertion.Claim, ok bool, err error) {
+	var at uint64
+	for i := range tally.Values {
+		at = max(at, tally.Values[i].Newest())
+	}
+	f.AsOf, f.Current = &at, true
+	limit := 1
+	for cursor, more := "", len(tally.Values) > 0; more; more = cursor != "" {
+		if err := r.ctx.Err(); err != nil {
+			return nil, false, err
+		}
+		claims, next, err := r.view.Page(f, cursor, limit)
+		if err != nil {
+			return nil, false, err
+		}
+		for i, claim := range claims {
+			if !claim.Ownerless() {
+				return claims[i : i+1], len(claim.DerivedFrom) == 0 && !claim.Qualified(), nil
+			}
+		}
+		cursor, limit = next, 100
+	}
+	return nil, true, nil
+}
+
+// scanned are the claims that a scan has selected, of those that it has read.
+type scanned struct {
+	claims    []*assertion.Claim
+	read      int
+	truncated bool
+}
+
+// scan reads up to most claims on some questions.
+func (r Reader) scan(a Ask, questions []assertion.Question, most int) (*scanned, error) {
+	s, most := new(scanned), min(most, a.scanLimit())
+	for _, q := range questions {
+		f := a.Filter
+		f.Subject, f.Predicate = q.Subject, q.Predicate
+		if f.AsOf != nil { // a claim that holds for a time may have been made later
+			_, qualified, err := r.view.Outline(q.Subject, q.Predicate)
+			if err != nil {
+				return nil, err
+			}
+			f.Timed = qualified > 0
+		}
+		more, read, cut, err := r.view.Claims(f, most-len(s.claims), most)
+		if err != nil {
+			return nil, err
+		}
+		s.claims, s.read, s.truncated = append(s.claims, more...), s.read+read, s.truncated || cut
+	}
+	return s, nil
+}
+
+// weigh makes one input of the claims of a scan.
+func (r Reader) weigh(a Ask, questions []assertion.Question, rules lens.Rules, s *scanned) (in lens.Input, err error) {
+	if rules.Originals, err = r.originals(a, s.claims, rules.Description); err != nil {
+		return in, err
+	}
+	if rules.Editions, err = r.editions(s.claims); err != nil {
+		return in, err
+	}
+	a.Grouping.Path = r.pathOf
+	in = lens.Weigh(a.Filter.Subject, questions[0].Predicate, s.claims, r.at, a.Grouping, rules)
+	in.Scanned, in.Truncated = s.read, s.truncated
+	return in, nil
+}
