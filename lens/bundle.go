@@ -164,10 +164,13 @@ func (in *Input) withSourcesOf(statements, others []statement) (kept []statement
 }
 
 // appendStrongest adds to a list the statement itself, or those of the strongest members of its
-// bundle, one for each of at most so many sources.
+// bundle: at least one for each of so many sources.
 func (s *statement) appendStrongest(list []statement, sources int) []statement {
 	if s.bundle == nil {
 		return append(list, *s)
+	}
+	if sources >= len(s.bundle.members) {
+		return slices.AppendSeq(list, each([]statement{*s}))
 	}
 	stronger := func(a, b member) int {
 		if a.left != b.left {

@@ -83,7 +83,7 @@ func (r Reader) propose(d *dispute, source assertion.Hash) (_ *v1.Proposal, why 
 	p, given, why := &v1.Proposal{Over: []string{}}, 0, v1.LeftOutSilent
 	for i, v := range slices.Concat(j.Shown, j.Rivals) {
 		var evidence []assertion.Hash
-		for _, c := range q.Behind(v) {
+		for _, c := range q.Behind(v, len(q.Stated)) {
 			if c.SourceHash == source && len(evidence) < maxProposedEvidence {
 				evidence = append(evidence, c.Hash)
 			}

@@ -65,6 +65,12 @@ func TestALargeQuestionIsReadOnceAndFollowsEveryChange(t *testing.T) {
 	f.write(poll...)
 	denial, cosigned := rent("loft", 700, "doubter", now-50, withMetadata(`{"denies":true}`)), *vote(9)
 	cosigned.Sign(claimtest.Key("neighbour"), now)
+	owner, heir := claimtest.Key("owner"), claimtest.Key("heir")
+	succession, byHeir := &assertion.Succession{Timestamp: now}, rent("loft", 990, "tenant 6", now-15)
+	succession.Sign(owner, heir)
+	byHeir.Signatures = nil
+	byHeir.Sign(heir, now)
+	revocation := &assertion.Revocation{AgentID: assertion.AgentOf(heir), Timestamp: now, After: &assertion.LogPoint{Index: 1}}
 	answers := func(r query.Reader, explain bool) (all []v1.Answer) {
 		for _, name := range []string{"skeptic", "authority", "recency"} {
 			a := ask("loft", "rent")
@@ -104,6 +110,9 @@ func TestALargeQuestionIsReadOnceAndFollowsEveryChange(t *testing.T) {
 		{"an alias", &assertion.Alias{Name: "attic", Canonical: "loft"}, 2}, // one for each name
 		{"a retracted source", &assertion.SourceStatus{Source: vote(7).SourceHash, Retracted: true, Reason: "made up"}, 2},
 		{"an edition", edition(vote(4)), 2},
+		{"a successor", succession, 2},
+		{"its correction", byHeir, 0},
+		{"its revocation", &assertion.Admitted{Entry: revocation, Admission: assertion.Admission{Authority: "root"}}, 2},
 		{"a fact that changes", &assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Changes: true}, 0},
 		{"an erasure", &assertion.Erasure{ID: "e", Reason: "r", Claims: []assertion.Hash{vote(4).ContentHash()}}, 2},
 	} {

@@ -43,7 +43,7 @@ func (r Reader) count(q *question, a Ask, questions []assertion.Question, rules 
 		if q.Input, ok, err = r.sums(a, questions[0], rules, needs); err != nil {
 			return err
 		} else if ok {
-			return r.sample(q, a, questions, rules, few)
+			return r.addSample(q, a, questions, rules, few)
 		}
 	}
 	if small, err := isSmall(); small || err != nil {
@@ -57,8 +57,8 @@ func (r Reader) count(q *question, a Ask, questions []assertion.Question, rules 
 	return err
 }
 
-// sample adds the newest claims to an input from sums, if the reader wants sources. few may have them already.
-func (r Reader) sample(q *question, a Ask, questions []assertion.Question, rules lens.Rules, few *scanned) (err error) {
+// addSample adds the newest claims to an input from sums, if the reader wants sources. few may have them already.
+func (r Reader) addSample(q *question, a Ask, questions []assertion.Question, rules lens.Rules, few *scanned) (err error) {
 	if !a.sources {
 		return nil
 	}
