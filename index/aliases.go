@@ -2,6 +2,7 @@ package index
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -19,6 +20,11 @@ func (v *View) CommonName(name string) string {
 // Aliases returns every name of the entity that a name belongs to, itself
 // first, and the aliases that join them; at most 64 names.
 func (v *View) Aliases(name string) (names []string, joins []assertion.Recorded[*assertion.Alias], err error) {
+	return v.AliasesWithin(name, "")
+}
+
+// AliasesWithin is Aliases for a reader who follows only the aliases whose two names have a prefix.
+func (v *View) AliasesWithin(name, prefix string) (names []string, joins []assertion.Recorded[*assertion.Alias], err error) {
 	names = []string{name}
 	if v.db.used.lacks(aboutAlias) {
 		return names, nil, nil
@@ -32,6 +38,9 @@ func (v *View) Aliases(name string) (names []string, joins []assertion.Recorded[
 				return nil, nil, err
 			}
 			for _, a := range near {
+				if !strings.HasPrefix(a.Entry.Name, prefix) || !strings.HasPrefix(a.Entry.Canonical, prefix) {
+					continue
+				}
 				if !joined[*a.Entry] {
 					joined[*a.Entry] = true
 					joins = append(joins, a)

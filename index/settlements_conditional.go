@@ -2,8 +2,6 @@ package index
 
 import (
 	"reflect"
-	"slices"
-	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
@@ -57,11 +55,10 @@ func (b *Batch) Settle(s *assertion.Settlements, c assertion.Commit, admission a
 // lastSettlements is View.LastSettlements under all names that a question has at this point of the batch.
 func (b *Batch) lastSettlements(q *assertion.Settlement, scope string) ([]assertion.Recorded[*assertion.Settlement], error) {
 	v := &View{db: b.db, snapshot: b.recall, head: b.head}
-	subjects, _, err := v.Aliases(q.Subject)
+	subjects, _, err := v.AliasesWithin(q.Subject, scope)
 	if err != nil {
 		return nil, err
 	}
-	subjects = slices.DeleteFunc(subjects, func(name string) bool { return name != q.Subject && !strings.HasPrefix(name, scope) })
 	described, err := v.Predicate(q.Predicate)
 	if err != nil {
 		return nil, err

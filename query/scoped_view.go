@@ -16,7 +16,7 @@ func (r Reader) on(view View) Reader {
 		return r
 	}
 	r.inside = scope.New(r.ctx, view, r.scope, &r.engine.scopes)
-	r.view = scopedView{view, r.inside}
+	r.view = scopedView{view, r.scope, r.inside}
 	return r
 }
 
@@ -30,32 +30,19 @@ func (r Reader) unscoped() Reader {
 // scope's texts about sources. Each read keeps to the scope's claims and events by itself.
 type scopedView struct {
 	View
+	prefix string
 	inside *scope.Scope
 }
 
 // Aliases follows only the aliases within the scope.
-func (v scopedView) Aliases(name string) (names []string, joins []assertion.Recorded[*assertion.Alias], _ error) {
-	all, stored, err := v.View.Aliases(name)
-	if err != nil || len(stored) == 0 {
-		return all, nil, err
-	}
-	links, reached := aliasLinks{}, map[string]bool{}
-	stored = v.within(stored)
-	for _, a := range stored {
-		links.add(a.Entry)
-	}
-	links.reach(name, reached)
-	return slices.DeleteFunc(all, func(other string) bool { return other != name && !reached[other] }),
-		slices.DeleteFunc(stored, func(a assertion.Recorded[*assertion.Alias]) bool { return !reached[a.Entry.Name] }), nil
+func (v scopedView) Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error) {
+	return v.AliasesWithin(name, v.prefix)
 }
 
 func (v scopedView) AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error) {
 	all, err := v.View.AliasPage(after, math.MaxInt)
-	return firstN(v.within(all), limit), err
-}
-
-func (v scopedView) within(aliases []assertion.Recorded[*assertion.Alias]) []assertion.Recorded[*assertion.Alias] {
-	return slices.DeleteFunc(aliases, func(a assertion.Recorded[*assertion.Alias]) bool { return !v.inside.HasAlias(a.Entry) })
+	all = slices.DeleteFunc(all, func(a assertion.Recorded[*assertion.Alias]) bool { return !v.inside.HasAlias(a.Entry) })
+	return firstN(all, limit), err
 }
 
 func (v scopedView) Source(h assertion.Hash) (assertion.SourceRecord, error) {

@@ -109,6 +109,8 @@ type NameView interface {
 	// Aliases returns every name of the entity that a name belongs to, itself first, and the
 	// entries that join them.
 	Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error)
+	// AliasesWithin follows only the aliases whose two names have a prefix.
+	AliasesWithin(name, prefix string) ([]string, []assertion.Recorded[*assertion.Alias], error)
 	// CommonName is the same for all names of an entity, and "" for a name without aliases.
 	CommonName(name string) string
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
