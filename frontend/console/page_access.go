@@ -33,6 +33,8 @@ type accessView struct {
 	// Form is what the form holds, and Problem why it was refused.
 	Form    url.Values
 	Problem *problemView
+	// Now tells a form that is sent again from a new one.
+	Now int64
 	// Created is the key that was just made, and SignIn the address at which it can be used.
 	Created *v1.KeySecret
 	SignIn  string
@@ -55,7 +57,7 @@ func (c *Console) listKeys(v *visit, view accessView) (*page, error) {
 			view.Valid = append(view.Valid, k)
 		}
 	}
-	view.Roles, view.Order = roleTexts, assertion.Roles()
+	view.Roles, view.Order, view.Now = roleTexts, assertion.Roles(), v.now.Unix()
 	if c.config.OpenID != nil {
 		view.Rules = c.config.OpenID.Rules
 	}
@@ -97,7 +99,24 @@ func (v *visit) newKey(form url.Values) (*v1.KeySecret, error) {
 		}
 		want.ExpiresAt = uint64(v.now.Unix()) + days*day
 	}
+	if shown, err := strconv.ParseUint(form.Get("shown"), 10, 64); err == nil {
+		if err := v.refuseRepeatedKey(want, shown); err != nil {
+			return nil, err
+		}
+	}
 	return v.api.CreateAPIKey(v.ctx, want)
+}
+
+// refuseRepeatedKey fails if such a key was created since the form was shown, as when the page with
+// its secret is reloaded.
+func (v *visit) refuseRepeatedKey(want v1.KeyRequest, shown uint64) error {
+	listed, err := v.api.APIKeys(v.ctx)
+	if err == nil && slices.ContainsFunc(listed.Keys, func(k v1.Key) bool {
+		return k.CreatedAt >= shown && k.Name == want.Name && k.Role == want.Role && k.SubjectPrefix == want.SubjectPrefix
+	}) {
+		return &refusal{http.StatusConflict, "This form has created its key already, and a secret is shown only once. If it is lost, revoke that key and create another."}
+	}
+	return err
 }
 
 func revokeKey(v *visit, form url.Values) error {

@@ -18,7 +18,9 @@ func TestAnAdministratorManagesKeys(t *testing.T) {
 	create("name", "Noor", "role", "auditor", "prefix", "sales/").status(http.StatusBadRequest).shows("has no scope").in("keys").lacks("Noor")
 	create("name", "Noor", "role", "write", "days", "-1").status(http.StatusBadRequest)
 
-	made := create("name", "<b>Noor</b>", "role", "reviewer", "prefix", "sales/*", "days", "30").status(http.StatusCreated)
+	form, typed := admin.open("/console/access"), []string{"name", "<b>Noor</b>", "role", "reviewer", "prefix", "sales/*", "days", "30"}
+	made := form.press("Create the key", typed...).status(http.StatusCreated)
+	form.press("Create the key", typed...).status(http.StatusConflict).shows("has created its key already") // as a reload does
 	secret := attribute(made.in("secret").root, "value")
 	if got := made.Header.Get("Cache-Control"); got != "no-store" {
 		t.Errorf("the page with the secret may be cached: %q", got)
