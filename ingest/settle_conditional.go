@@ -117,8 +117,9 @@ func (w *Writer) UndoDecision(ctx context.Context, req Request, undo *v1.UndoDec
 		return nil, err
 	}
 	var undoing []assertion.ConditionalSettlement
+	var earlierReason string
 	err := w.config.Engine.With(write.bounded(), query.Options{Scope: write.scope()}, func(r query.Reader) (err error) {
-		undoing, err = r.Undoing(assertion.Question{Subject: named.Subject, Predicate: named.Predicate}, undo.LogIndex)
+		undoing, earlierReason, err = r.Undoing(assertion.Question{Subject: named.Subject, Predicate: named.Predicate}, undo.LogIndex)
 		return err
 	})
 	if err != nil {
@@ -127,6 +128,10 @@ func (w *Writer) UndoDecision(ctx context.Context, req Request, undo *v1.UndoDec
 	if len(undoing) == 0 {
 		return nil, &fault.Error{Code: v1.CodeTargetNotFound, Field: "log_index", Detail: "this log entry has no decision on the question",
 			Fix: "take the log index from GET /v1/decisions/history"}
+	}
+	// Answers and proofs show the reason, which must still say why the value is right.
+	if both := earlierReason + " (restored: " + named.Reason + ")"; earlierReason != "" && len(both) <= assertion.MaxReasonBytes {
+		named.Reason = both
 	}
 	out := new(v1.DecidedResponse)
 	for len(undoing) > 0 {

@@ -198,14 +198,15 @@ func (r Reader) StoredIn(logIndex uint64) ([]assertion.Recorded[*assertion.Settl
 
 // Undoing returns the decisions that undo one, together with those that were made with it: each
 // question gets back the decision that stood before, or is reopened. It returns none if there is no such decision.
-func (r Reader) Undoing(q assertion.Question, logIndex uint64) (undoing []assertion.ConditionalSettlement, err error) {
+// If there is just one question and it gets a decision back, earlierReason is the reason of that.
+func (r Reader) Undoing(q assertion.Question, logIndex uint64) (undoing []assertion.ConditionalSettlement, earlierReason string, err error) {
 	_, named, err := r.lastSettlements(q.Subject, q.Predicate, EndOf(logIndex))
 	if err != nil || len(named) == 0 || named[0].Commit.Index != logIndex {
-		return nil, err
+		return nil, "", err
 	}
 	group, err := r.decidedTogether(&named[0])
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
 	for _, member := range group {
 		d := assertion.ConditionalSettlement{Subject: member.Entry.Subject, Predicate: member.Entry.Predicate}
@@ -214,13 +215,15 @@ func (r Reader) Undoing(q assertion.Question, logIndex uint64) (undoing []assert
 		}
 		_, earlier, err := r.lastSettlements(d.Subject, d.Predicate, member.start)
 		if err != nil {
-			return nil, err
+			return nil, "", err
 		}
 		if i := slices.IndexFunc(earlier, func(s assertion.Recorded[*assertion.Settlement]) bool { return s.Entry.Value != nil }); i >= 0 {
 			s := earlier[i].Entry
-			d.Value, d.Evidence = s.Value, s.Evidence
+			if d.Value, d.Evidence = s.Value, s.Evidence; len(group) == 1 {
+				earlierReason = s.Reason
+			}
 		}
 		undoing = append(undoing, d)
 	}
-	return undoing, nil
+	return undoing, earlierReason, nil
 }
