@@ -128,10 +128,10 @@ func TestDecisionsMadeTogether(t *testing.T) {
 
 	restricted := "Authorization: Bearer " + f.newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "b/"}).Secret
 	for _, test := range [][3]string{
-		{"", asRoot, "back undo undo after all all all before"},
-		{"grouped=true", asRoot, "back undo after all before"},
+		{"", asRoot, "all (restored: back) undo undo after all all all before"},
+		{"grouped=true", asRoot, "all (restored: back) undo after all before"},
 		{"by=ANN", asRoot, "after before"},
-		{"subject=a/2", asRoot, "back after all"},
+		{"subject=a/2", asRoot, "all (restored: back) after all"},
 		{"subject=a/*&" + fmt.Sprint("log_index=", made.Index), asRoot, "all all"},
 		{"predicate=other", asRoot, ""},
 		{"", restricted, "undo all"},
@@ -179,4 +179,42 @@ func decidedInPast(f *fixture) {
 	f.raiseFormat(assertion.ConditionFormat)
 	f.store.Entries = 999
 	f.record(new(settlingOn("Semaglutide", 1, "seen")))
+}
+
+// For a restricted key, two names are two entities if only a name outside its prefix joins them.
+func TestAConditionKeepsToTheNamesThatItsAuthorSees(t *testing.T) {
+	f := waryNode(t, true)
+	f.record(&assertion.Alias{Name: "a/Oven", Canonical: "Kiln"}, &assertion.Alias{Name: "a/Stove", Canonical: "Kiln"})
+	reviewer := "Authorization: Bearer " + f.newKey(v1.KeyRequest{Role: assertion.RoleReviewer, SubjectPrefix: "a/"}).Secret
+	seen := func(subject string) v1.AnswerResponse {
+		return read[v1.AnswerResponse](t, f.do(http.MethodGet, "/v1/answer?predicate=nausea_rate&subject="+subject, "", reviewer), http.StatusOK)
+	}
+	for _, subject := range []string{"a/Oven", "a/Stove"} {
+		request := v1.SettleRequest{Settlement: settlingOn(subject, 1, "on "+subject), LastDecision: new(seen(subject).LastDecision)}
+		read[v1.AssertResponse](t, f.do(http.MethodPost, "/v1/decisions", text(t, request), jsonType, reviewer), http.StatusCreated)
+	}
+	if seen("a/Oven").Settled == nil {
+		t.Error("the second decision has withdrawn the first")
+	}
+}
+
+func TestAnImportOfChangesReopensAQuestion(t *testing.T) {
+	origin, mirror := waryNode(t, true), waryNode(t, true)
+	origin.record(&assertion.Alias{Name: "Oven", Canonical: "Kiln"})
+	decide := func(s assertion.Settlement) uint64 {
+		return read[v1.AssertResponse](t, origin.do(http.MethodPost, "/v1/decisions", text(t, s), jsonType, asRoot), http.StatusCreated).Index
+	}
+	decide(settlingOn("Kiln", 1, "first"))
+	since := decide(settlingOn("Vat", 1, "first"))
+	importAll(t, t, origin, mirror, "", 500)
+
+	decide(assertion.Settlement{Subject: "Vat", Predicate: "nausea_rate", Reason: "in doubt"})
+	decide(settlingOn("Oven", 2, "second")) // which withdraws the one on Kiln
+	importAll(t, t, origin, mirror, fmt.Sprint("?since=", since), 500)
+	if got := mirror.answerOn("Vat").Settled; got != nil {
+		t.Errorf("the reopened question is still settled: %+v", got)
+	}
+	if got := mirror.answerOn("Kiln").Settled; got == nil || got.Reason != "second" {
+		t.Errorf("the decision under the other name is lost: %+v", got)
+	}
 }

@@ -10,6 +10,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 )
 
 // settle stores the whole history of a question when its last decision or reopening comes. Settling in
@@ -45,7 +46,7 @@ func (s *signedRun) settle(ctx context.Context, line int, last *assertion.Settle
 	s.count(func(sum *SignedSummary) {
 		sum.Created, sum.Exists = sum.Created+answer.Added, sum.Exists+answer.Existing
 	})
-	if answer.Added > 0 || len(answer.Refused) > 0 || last.Value == nil {
+	if answer.Added > 0 || len(answer.Refused) > 0 || last.Value == nil && !s.onlyChanges {
 		return nil
 	}
 	if held, err := s.holds(ctx, last); held || err != nil {
@@ -56,8 +57,15 @@ func (s *signedRun) settle(ctx context.Context, line int, last *assertion.Settle
 	return s.outcome(line, err, func() { s.stored(v1.StatusCreated) })
 }
 
-// holds reports whether the cluster has the same decision under exactly the same names.
+// holds reports whether the cluster has the same decision under exactly the same names. A reopening
+// holds unless the question's last decision has its names, since it may only have made way for one under others.
 func (s *signedRun) holds(ctx context.Context, d *assertion.Settlement) (bool, error) {
+	if d.Value == nil {
+		history, err := s.to.DecisionHistory(ctx, client.HistoryQuery{Query: client.Query{Subject: d.Subject, Predicate: d.Predicate}})
+		return err == nil && !slices.ContainsFunc(history.Decisions, func(past v1.PastDecision) bool {
+			return past.Last && past.Value != nil && past.Subject == d.Subject && past.Predicate == d.Predicate
+		}), err
+	}
 	const pageSize = 20
 	for after := (assertion.Question{Subject: d.Subject}); after.Subject == d.Subject; {
 		page, err := s.to.Decisions(ctx, after, pageSize)

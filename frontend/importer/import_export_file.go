@@ -32,6 +32,7 @@ type Taker interface {
 	DescribePredicate(ctx context.Context, p *assertion.Predicate) (*v1.AssertResponse, error)
 	Settle(ctx context.Context, s *assertion.Settlement) (*v1.AssertResponse, error)
 	Decisions(ctx context.Context, after assertion.Question, limit int) (*v1.DecisionsResponse, error)
+	DecisionHistory(ctx context.Context, q client.HistoryQuery) (*v1.DecisionHistoryResponse, error)
 	Get(ctx context.Context, h assertion.Hash, want client.Consistency) (*v1.AssertionDetail, error)
 	Restore(ctx context.Context, records [][]byte) (*v1.RestoreResponse, error)
 	ApproveClaim(ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)
@@ -124,6 +125,7 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 	}
 	s := &signedRun{options: o, to: to, paced: newPacer(to), state: state, approvals: approvals, replacements: replacements,
 		decisions: decisions, histories: histories, last: last, partial: report.Header.Selection != nil}
+	s.onlyChanges = s.partial && report.Header.Selection.Since > 0
 	s.summary.Records, s.summary.Digest = report.Trailer.Lines-1, report.Trailer.Digest
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -172,6 +174,8 @@ type signedRun struct {
 	// histories are the decisions and reopenings of the whole file, by question.
 	histories map[assertion.Question][]export.Record
 	last      *lastRecords
+	// onlyChanges says that the file has what was stored after some log index, and so only the ends of histories.
+	onlyChanges bool
 
 	mu      sync.Mutex
 	summary SignedSummary
