@@ -9,7 +9,6 @@ import (
 
 	"github.com/zeebo/blake3"
 
-	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
@@ -50,15 +49,13 @@ func (f deskFilter) query(v *visit) client.Query {
 	return client.Query{Subject: cmp.Or(f.Subject, v.scope()), Predicate: f.Predicate, Source: f.source, Consistency: v.consistency()}
 }
 
-// offerFilters lists what the filters can be set to. What the key may not list is taken from the page.
+// offerFilters lists what the filters can be set to. What is not counted yet is taken from the page.
 func (w *workView) offerFilters() {
 	v := w.v
-	if !v.Scoped() {
-		if found, err := v.api.Verdicts(v.ctx, client.Query{Limit: v1.MaxLimit, Consistency: v.consistency()}); err == nil {
-			for _, p := range found.Predicates {
-				if waiting := p.Counts.Disputed + p.Counts.Tied + p.Counts.Challenged; waiting > 0 {
-					offer(&w.Predicates, p.Predicate, clip(50, words(p.Predicate))+" ("+digits(waiting)+")")
-				}
+	if found, err := v.counts("", v.consistency()); err == nil {
+		for _, p := range found.Predicates {
+			if waiting := p.Counts.Disputed + p.Counts.Tied + p.Counts.Challenged; waiting > 0 {
+				offer(&w.Predicates, p.Predicate, clip(50, words(p.Predicate))+" ("+digits(waiting)+")")
 			}
 		}
 	}
