@@ -52,9 +52,9 @@ func (s *signedRun) settle(ctx context.Context, line int, last *assertion.Settle
 	if held, err := s.holds(ctx, last); held || err != nil {
 		return s.outcome(line, err, func() {})
 	}
-	_, err = s.to.Settle(ctx, last)
+	settled, err := s.to.Settle(ctx, last)
 	s.count(func(sum *SignedSummary) { sum.Exists-- })
-	return s.outcome(line, err, func() { s.stored(v1.StatusCreated) })
+	return s.outcome(line, err, func() { s.stored(settled.Status) })
 }
 
 // holds reports whether the cluster has the same decision under exactly the same names. A reopening
