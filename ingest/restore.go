@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 )
@@ -68,8 +69,10 @@ func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreRespon
 		}
 		if attributed(e) {
 			admission.Authority = w.attribution(view)
-		} else if e.Kind() == assertion.KindSource { // it would say whose prefix the description belongs to
-			admission.Authority = ""
+		} else if e.Kind() == assertion.KindSource { // its authority says whose description it is
+			if !scope.IsPrefix(admission.Authority) || view.Format() < assertion.AttributionFormat {
+				admission.Authority = ""
+			}
 		} else if admission.Authority != "" || e.Kind() == assertion.KindAct {
 			admission.Authority = auth.Actor(w.Key)
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/unixtime"
 	"github.com/stemedb/stemedb/node/recovery"
 )
@@ -125,7 +126,7 @@ func (r *restoring) run(cmd *cobra.Command) (err error) {
 	if err := r.findLast(view); err != nil {
 		return err
 	}
-	if err := r.walk(view, func(e assertion.Event) error { return r.take(ctx, e) }); err != nil {
+	if err := r.walk(view, func(e assertion.Event) error { return r.take(ctx, view, e) }); err != nil {
 		return err
 	}
 	if err := r.send(ctx); err != nil {
@@ -215,7 +216,7 @@ func (r *restoring) findLast(view *index.View) error {
 }
 
 // take sends an event, together with others, or leaves it out.
-func (r *restoring) take(ctx context.Context, e assertion.Event) error {
+func (r *restoring) take(ctx context.Context, view *index.View, e assertion.Event) error {
 	entry, admission := e.Entry, assertion.Admission{Authority: e.Authority}
 	switch e.Kind {
 	case assertion.KindAssertion:
@@ -224,6 +225,14 @@ func (r *restoring) take(ctx context.Context, e assertion.Event) error {
 	case assertion.KindCosignature:
 		if cosigned, ok := e.Entry.(*assertion.Cosignature); ok {
 			entry = cosigned.Assertion
+		}
+	case assertion.KindSource: // a team's description stays its own, although the cluster may lack its key
+		owner, err := scope.AsPrefix(view, e.Authority)
+		if err != nil {
+			return fmt.Errorf("find the API key %s, which has described a source: %w", e.Authority, err)
+		}
+		if len(owner) <= assertion.MaxActor {
+			admission.Authority = owner
 		}
 	case assertion.KindNodeKey, assertion.KindTrust, assertion.KindTruth, assertion.KindClock: // the cluster makes its own
 		return nil

@@ -94,20 +94,32 @@ func Owner(key *assertion.APIKey) string {
 	return key.ID
 }
 
+// IsPrefix reports whether an Owner is a prefix, which means the same in every cluster.
+func IsPrefix(owner string) bool { return strings.HasPrefix(owner, ofPerson) }
+
+// AsPrefix returns an Owner that is the id of a key as the prefix of that key, and any other as it is.
+func AsPrefix(view View, owner string) (string, error) {
+	if owner == "" || IsPrefix(owner) {
+		return owner, nil
+	}
+	key, err := view.APIKey(owner)
+	if err != nil {
+		return "", err
+	}
+	return ofPerson + key.SubjectPrefix, nil
+}
+
 // Owns reports whether a description belongs to the prefix. One by a key with a wider prefix, or with
 // none, does if the prefix cited the source first.
 func (s *Scope) Owns(d description) (bool, error) {
-	prefix, person := strings.CutPrefix(d.Authority, ofPerson)
-	if !person && d.Authority != "" {
-		key, err := s.view.APIKey(d.Authority)
-		if errors.Is(err, cluster.ErrNotFound) {
-			return false, nil
-		}
-		if err != nil {
-			return false, err
-		}
-		prefix = key.SubjectPrefix
+	owner, err := AsPrefix(s.view, d.Authority)
+	if errors.Is(err, cluster.ErrNotFound) {
+		return false, nil
 	}
+	if err != nil {
+		return false, err
+	}
+	prefix := strings.TrimPrefix(owner, ofPerson)
 	if own := s.HasSubject(prefix); own || !strings.HasPrefix(s.prefix, prefix) {
 		return own, nil
 	}
