@@ -6,8 +6,10 @@ import (
 	"strings"
 	"testing"
 
+	tree "github.com/stemedb/stemedb/api/proof"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auditlog"
 )
 
 // authorities are the keys that the routes show for the decision on the fixture's question
@@ -130,6 +132,53 @@ func TestARestoredKeyOnlyMovesForward(t *testing.T) {
 		got := read[v1.RestoreResponse](t, f.do(http.MethodPost, "/v1/cluster/restore", string(body), "Content-Type: "+v1.MediaBinary, admin), http.StatusOK)
 		if got.Added != step.added || len(got.Refused) > 0 {
 			t.Errorf("step %d, %+v: %+v", i, step, got)
+		}
+	}
+}
+
+func TestARestoredDescriptionStaysWithItsTeam(t *testing.T) {
+	f := guarded(t)
+	f.raiseFormat(assertion.AttributionFormat)
+	cited := note("sales/deal", "signed")
+	f.record(cited, note("legal/case", "open"))
+	description := &assertion.Source{Hash: cited.SourceHash, Title: "Notes for the lawsuit", SourceClass: cited.SourceClass}
+	f.restoreRecord("X-API-Key: "+rootSecret, &assertion.Admitted{Entry: description, Admission: assertion.Admission{Authority: "@legal/"}})
+	for prefix, sees := range map[string]bool{"sales/": false, "legal/": true} {
+		key := f.newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: prefix})
+		got := f.do(http.MethodGet, "/v1/sources/"+hex(cited.SourceHash), "", "X-API-Key: "+key.Secret)
+		if got.Code != http.StatusOK || strings.Contains(got.Body.String(), "lawsuit") != sees {
+			t.Errorf("%s: %d %s", prefix, got.Code, got.Body)
+		}
+	}
+}
+
+func TestAnErasedAuthorityLeavesItsEntriesInEffect(t *testing.T) {
+	f := newFixture(t)
+	f.raiseFormat(assertion.RolesFormat)
+	const address = "zelda.quimby@example.org"
+	wrong, secret := note("Bob", "b"), note("Zelda Quimby", "a")
+	alias := &assertion.Alias{Name: "Rob", Canonical: "Bob"}
+	f.record(wrong, secret)
+	for _, e := range []assertion.Entry{alias, retraction("y", wrong.ContentHash()), retraction("y", secret.ContentHash())} {
+		f.record(&assertion.Admitted{Entry: e, Admission: assertion.Admission{Authority: address}})
+	}
+	read[v1.EraseResponse](t, f.erase(erasePerson), http.StatusOK)
+	if feed := f.get("/v1/feed").Body.String(); strings.Contains(feed, address) || strings.Count(feed, `"authority":"[erased]"`) != 3 {
+		t.Errorf("the feed: %s", feed)
+	}
+	if got := fetched[v1.AssertionDetail](f, "/v1/assertions/"+hex(wrong.ContentHash())); !got.Superseded {
+		t.Errorf("the retracted claim: %+v", got)
+	}
+	f.record(&assertion.Alias{Name: "Rob", Canonical: "Bob", Removed: true})
+	read[v1.AssertResponse](t, f.do(http.MethodPost, "/v1/concepts/aliases", text(t, alias), jsonType), http.StatusCreated)
+	if _, report, err := tree.CheckRecords(f.get("/v1/log/records").Body, func(uint64) {}); err != nil || report.Err() != nil {
+		t.Errorf("the history: %v %+v", err, report)
+	}
+
+	redact := auditlog.ErasureRedactor([]*assertion.Erasure{{Names: []assertion.NameHash{assertion.HashName("Zelda Quimby"), assertion.HashName("Example")}}})
+	for asker, stays := range map[string]bool{address: false, "bob@example.org": true} {
+		if got := redact([]byte(text(t, v1.AuditRecord{KeyID: asker}))); strings.Contains(string(got), asker) != stays {
+			t.Errorf("the audited read of %s: %s", asker, got)
 		}
 	}
 }

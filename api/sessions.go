@@ -114,7 +114,7 @@ func (s *Server) SignOut(ctx context.Context, token string) error {
 	case s.now() >= session.Ref.ExpiresAt: // the state forgets these, so each repetition would be written again
 		return nil
 	}
-	return store.SignOut(ctx, session.Identity, session.Ref)
+	return store.SignOut(ctx, session.SignsOutAs(), session.Ref)
 }
 
 // verifyToken returns the session in a token that a member of the cluster has signed. If there
@@ -180,7 +180,7 @@ func (s *Server) resume(ctx context.Context, session *auth.Session) (*assertion.
 	if err != nil {
 		return nil, err
 	}
-	switch ended, err := store.SignedOut(session.Identity, session.Ref); {
+	switch ended, err := store.SignedOut(session.SignsOutAs(), session.Ref); {
 	case err != nil:
 		return nil, err
 	case ended:

@@ -95,6 +95,13 @@ func (m *NameMatcher) Is(text string) bool {
 	return name.Length > 0 && m.names.byLength[name.Length][name.Hash]
 }
 
+// MentionsPerson reports whether an actor is the address of a person with one of the names. The
+// domain alone does not count: erasing a company must not hide who of its staff did what.
+func (m *NameMatcher) MentionsPerson(actor string) bool {
+	local, _, isAddress := strings.Cut(actor, "@")
+	return isAddress && local != "" && (m.Is(actor) || m.Mentions(local))
+}
+
 // escapes are those of URLs, and those of JSON whose letters would join the next word.
 var escapes = regexp.MustCompile(`%[[:xdigit:]]{2}|\\[bfnrt]|\\u00[01][[:xdigit:]]`)
 

@@ -12,13 +12,20 @@ const ErasedText = "[erased]"
 const (
 	FieldValue  = 1 << iota // the value of either
 	FieldReason             // the reason of a settlement
+	FieldBy                 // who made a settlement
 )
 
-// Bits of Redaction.Fields for the names of subjects in an act.
+// Bits of Redaction.Fields for the names in an act.
 const (
-	FieldActSubject = 1 << iota
-	FieldActCanonical
+	FieldActSubject   = 1 << 0
+	FieldActCanonical = 1 << 1
+	FieldActorName    = 1 << 5
+	FieldActorID      = 1 << 6
 )
+
+// OnlyAuthority, as the whole of Redaction.Fields, blanks the person who is recorded as the
+// authority of an entry. The entry itself stays as it is, and may be stored again.
+const OnlyAuthority = 1 << 48
 
 // Texts returns what Redact can blank in an unsigned entry. Bit i of its fields selects
 // text i, so the order is part of the log's format.

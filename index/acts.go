@@ -128,33 +128,9 @@ func (b *Batch) announced(term uint64) (act *assertion.Act, err error) {
 
 // Acts visits the acts before a position, newest first, until visit returns false. The zero
 // position is no bound.
-func (v *View) Acts(before assertion.Position, visit func(assertion.Recorded[*assertion.Act]) bool) (err error) {
-	bounds := &pebble.IterOptions{LowerBound: lookup(aboutActs), UpperBound: upperBound(lookup(aboutActs))}
-	if before != (assertion.Position{}) {
-		s := newSeq(before)
-		bounds.UpperBound = lookup(aboutActs, s[:])
+func (v *View) Acts(before assertion.Position, visit func(assertion.Recorded[*assertion.Act]) bool) error {
+	if before == (assertion.Position{}) {
+		before = assertion.EndOfLog()
 	}
-	it, err := v.snapshot.NewIter(bounds)
-	if err != nil {
-		return v.db.explain(err)
-	}
-	defer func() { err = errors.Join(err, v.db.explain(errors.Join(it.Error(), it.Close()))) }()
-	for ok := it.Last(); ok; ok = it.Prev() {
-		s, err := seqAtEnd(it.Key())
-		if err != nil {
-			return err
-		}
-		e, err := v.db.entryAt(v.snapshot, s)
-		if err != nil {
-			return err
-		}
-		act, ok := e.Entry.(*assertion.Act)
-		if !ok {
-			return v.db.explain(fmt.Errorf("%w: entry %x is no act", ErrCorrupt, s))
-		}
-		if !visit(assertion.Recorded[*assertion.Act]{Entry: act, Commit: e.Commit, Authority: e.Authority}) {
-			break
-		}
-	}
-	return nil
+	return backwards(v, lookup(aboutActs), &before, func(act assertion.Recorded[*assertion.Act]) (bool, error) { return visit(act), nil })
 }

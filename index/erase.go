@@ -19,7 +19,11 @@ func (b *Batch) erase(e *assertion.Erasure, c assertion.Commit) error {
 		}
 	}
 	for _, r := range e.Redactions {
-		if err := errors.Join(b.redact(r, c), b.bar(r.Hash)); err != nil {
+		err := b.redact(r, c)
+		if r.Fields != assertion.OnlyAuthority {
+			err = errors.Join(err, b.bar(r.Hash))
+		}
+		if err != nil {
 			return err
 		}
 	}

@@ -110,6 +110,9 @@ func (b *Batch) redact(r assertion.Redaction, c assertion.Commit) error {
 	if err := b.deleteEntry(e); err != nil {
 		return err
 	}
+	if r.Fields == assertion.OnlyAuthority {
+		return b.insert(e.Entry, e.Commit, assertion.ErasedText)
+	}
 	if t := assertion.TombstoneOf(e.Entry); t != nil {
 		return b.insert(t, e.Commit, e.Authority)
 	}

@@ -11,7 +11,8 @@ import (
 )
 
 // ErasureRedactor blanks what was asked in audit records that mention an erased name or cite
-// an erased claim, and the parts of an erased name in what was searched for. Who asked, when, and the hashes of the claims stay.
+// an erased claim, the parts of an erased name in what was searched for, and the address of an
+// erased person who asked. The time and the hashes of the claims stay.
 func ErasureRedactor(erasures []*assertion.Erasure) Redactor {
 	var names, words []assertion.NameHash
 	claims := map[assertion.Hash]bool{}
@@ -35,6 +36,9 @@ func ErasureRedactor(erasures []*assertion.Erasure) Redactor {
 			if matcher.Mentions(*text) {
 				*text, changed = assertion.ErasedText, true
 			}
+		}
+		if matcher.MentionsPerson(record.KeyID) {
+			record.KeyID, changed = assertion.ErasedText, true
 		}
 		if query, found := withoutParts(record.Query, parts); found {
 			record.Query, changed = query, true

@@ -3,6 +3,7 @@ package auth
 import (
 	"crypto/ed25519"
 	"crypto/rand"
+	"crypto/sha256"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -37,6 +38,15 @@ type Session struct {
 	PreviousSecret bool   `cbor:"6,keyasint,omitempty"`
 	// Name is the full name of a person.
 	Name string `cbor:"7,keyasint,omitempty"`
+}
+
+// SignsOutAs is the identity under which the end of the session is stored. No erasure reaches
+// sign-outs, so that of a person is a hash of their address.
+func (s *Session) SignsOutAs() string {
+	if IsPerson(s.Identity) {
+		return fmt.Sprintf("@%x", sha256.Sum256([]byte(s.Identity)))
+	}
+	return s.Identity
 }
 
 // Person is somebody for whom an identity provider vouches.

@@ -8,15 +8,20 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// examineEntry adds a redaction for an entry other than a claim, if it needs one.
+// examineEntry adds the redactions that an entry other than a claim needs.
 func (p *Planner) examineEntry(view View, e *assertion.Event) (err error) {
 	r := assertion.Redaction{Position: e.Commit.Position}
 	whole, owned, err := p.ofPrefixes(view, e)
 	if err != nil {
 		return err
 	}
-	if !whole && !p.erasesEntirely(e.Entry) {
-		if r.Fields, err = p.fieldsOf(view, e.Entry); err != nil || r.Fields|owned == 0 {
+	byPerson := p.names.inTexts.MentionsPerson(e.Authority)
+	if s, ok := e.Entry.(*assertion.Settlement); ok && byPerson && s.By != "" && s.By != assertion.ErasedText {
+		owned |= assertion.FieldBy
+	}
+	stays := !whole && !p.erasesEntirely(e.Entry)
+	if stays {
+		if r.Fields, err = p.fieldsOf(view, e.Entry); err != nil || r.Fields|owned == 0 && !byPerson {
 			return err
 		}
 		r.Fields |= owned
@@ -24,9 +29,14 @@ func (p *Planner) examineEntry(view View, e *assertion.Event) (err error) {
 	if r.Hash, err = assertion.EntryHash(e.Entry); err != nil {
 		return err
 	}
-	if whole || owned != 0 {
+	if byPerson {
+		p.plan.First = append(p.plan.First, assertion.Redaction{Position: r.Position, Hash: r.Hash, Fields: assertion.OnlyAuthority})
+	}
+	switch {
+	case stays && r.Fields == 0:
+	case whole || owned != 0:
 		p.plan.First = append(p.plan.First, r)
-	} else {
+	default:
 		p.plan.Redactions = append(p.plan.Redactions, r)
 	}
 	p.Summary.Entries[e.Kind.String()]++
@@ -88,7 +98,22 @@ func (p *Planner) fieldsOf(view View, entry assertion.Entry) (fields uint64, err
 			fields |= 1 << i
 		}
 	}
+	if act, ok := entry.(*assertion.Act); ok && act.By.Type == assertion.ActorPerson {
+		fields = p.withActor(act.By, fields)
+	}
 	return fields, err
+}
+
+// withActor settles what an act loses of the person who did it. Their name goes with their address.
+// An address stays if only the name is erased, which others may share, and is then listed.
+func (p *Planner) withActor(person assertion.Actor, fields uint64) uint64 {
+	if p.names.inTexts.MentionsPerson(person.ID) {
+		return fields | assertion.FieldActorID | assertion.FieldActorName
+	}
+	if fields&assertion.FieldActorName != 0 && person.ID != assertion.ErasedText {
+		list(&p.Summary.Kept, person.ID)
+	}
+	return fields &^ assertion.FieldActorID
 }
 
 // sourceFields selects all texts of a requested source, and those with a bare name if a

@@ -12,6 +12,7 @@ type Plan struct {
 	Claims       []assertion.Hash
 	Redactions   []assertion.Redaction
 	// First are redactions that go before the claims, because a second try finds them only by those.
+	// So do those of an authority, which a tombstone would inherit.
 	First []assertion.Redaction
 }
 

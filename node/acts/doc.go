@@ -15,7 +15,8 @@
 //   - Recording never fails what is recorded: a backup must be possible without a quorum, and on a
 //     full disk. An act that can be kept nowhere is logged as an error, and counted.
 //   - An act may be written any number of times, because the log stores one for each id.
-//   - An act is written without the names that have been erased, and an erasure reaches those that wait.
+//   - An act is written without the names that have been erased, apart from the id of who does it.
+//     An erasure reaches those that wait.
 //
 // # What it must never do
 //

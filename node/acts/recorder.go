@@ -186,7 +186,11 @@ func (r *Recorder) complete(act *assertion.Act, caller cluster.Caller, view *ind
 	act.By = cmp.Or(caller.By, assertion.Actor{Type: assertion.ActorNode, ID: r.config.Node})
 	act.Node, act.RequestID = r.config.Node, caller.RequestID
 	act.Fit()
-	return r.redact(act, view)
+	actor := act.By.ID // whoever acts after their erasure must answer for it
+	act.By.ID = ""
+	err := r.redact(act, view)
+	act.By.ID = actor
+	return err
 }
 
 func (r *Recorder) redact(act *assertion.Act, view *index.View) error {

@@ -105,8 +105,11 @@ func erasedNames(erasures []*assertion.Erasure) *assertion.NameMatcher {
 
 // redact blanks the texts of an act that are or mention an erased name.
 func redact(act *assertion.Act, erased *assertion.NameMatcher) {
+	if erased.MentionsPerson(act.By.ID) {
+		assertion.Redact(act, assertion.FieldActorID|assertion.FieldActorName)
+	}
 	for i, text := range assertion.Texts(act) {
-		if text != "" && (erased.Is(text) || erased.Mentions(text)) {
+		if text != "" && uint64(1)<<i != assertion.FieldActorID && (erased.Is(text) || erased.Mentions(text)) {
 			assertion.Redact(act, 1<<i)
 		}
 	}

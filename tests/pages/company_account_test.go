@@ -1,13 +1,20 @@
 package pages
 
 import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/stemedb/stemedb/api/proof"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/idptest"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
@@ -73,6 +80,65 @@ func TestAPersonSignsInWithACompanyAccountAndDecides(t *testing.T) {
 			t.Errorf("the log of %s holds the secret or a code", n.Name)
 		}
 	}
+}
+
+func TestErasingAPersonWhoSignedIn(t *testing.T) {
+	t.Parallel()
+	idp := idptest.Start(t)
+	idp.Behave(ada("qa"))
+	s := start(t, 1, withProvider(idp)...)
+	settle := func(subject string) {
+		b, address := s.visitor(), s.dispute(subject)
+		b.open(address).click(companyLink).press("Settle", "value", "20", "reason", "the label counts").shows(adaAddress)
+		b.signOut()
+	}
+	erase := func(name string) []string {
+		erased, err := s.api.Erase(t.Context(), v1.EraseRequest{Subjects: []string{name}, Reason: "ticket 1"})
+		s.must(nil, err)
+		return erased.Kept
+	}
+	expect := func(when, want string) {
+		t.Helper()
+		if got := fmt.Sprint(s.recordsWith(adaAddress), s.recordsWith("Ada Byron")); got != want {
+			t.Errorf("%s, her address and her name are in %s, not in %s", when, got, want)
+		}
+	}
+	settle("Wegovy")
+	erase("Analytical Engines")
+	expect("after the erasure of her company", "[settlement act] [settlement act]")
+	erase(adaAddress)
+	expect("after the erasure of her address", "[] []")
+	s.signIn(rootKey).open("/console/decisions").shows("Wegovy", "the label counts", assertion.ErasedText)
+
+	settle("Ozempic")
+	if kept := erase("Ada Byron"); !slices.Contains(kept, adaAddress) {
+		t.Errorf("the erasure of her name does not say that her address stays: %v", kept)
+	}
+	expect("after another decision and the erasure of her name", "[settlement act] []")
+}
+
+// recordsWith checks the history as verify-log does, and returns the kinds of the records that hold a text.
+func (s *site) recordsWith(text string) (kinds []assertion.Kind) {
+	body, err := s.api.LogRecords(s.t.Context(), client.Consistency{})
+	s.must(nil, err)
+	defer body.Close()
+	var lines bytes.Buffer
+	_, report, err := proof.CheckRecords(io.TeeReader(body, &lines), func(uint64) {})
+	s.must(nil, err)
+	s.must(nil, report.Err())
+	for line := range bytes.Lines(lines.Bytes()) {
+		var r struct {
+			Kind      assertion.Kind
+			Authority string
+			Record    []byte
+		}
+		s.must(nil, json.Unmarshal(line, &r))
+		if strings.Contains(r.Authority+string(r.Record), text) {
+			kinds = append(kinds, r.Kind)
+		}
+	}
+	slices.Sort(kinds)
+	return kinds
 }
 
 func TestNewRolesAndCompanyAccountsWaitForTheFormat(t *testing.T) {
