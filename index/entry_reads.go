@@ -190,20 +190,20 @@ func (v *View) Endorsements(by *assertion.AgentID) ([]assertion.Recorded[*assert
 }
 
 // Transitions returns the claims that name a claim as their parent, in log
-// order.
+// order. Void ones are among them, since they repeat what their parent says.
 func (v *View) Transitions(claim assertion.Hash) ([]*assertion.Claim, error) {
-	return v.claimsBelow(key(spaceChild, claim[:]), math.MaxInt)
+	return v.claimsBelow(key(spaceChild, claim[:]), math.MaxInt, true)
 }
 
 // Derived returns up to limit claims that name a claim in derived_from, in log
 // order.
 func (v *View) Derived(claim assertion.Hash, limit int) ([]*assertion.Claim, error) {
-	return v.claimsBelow(key(spaceDerived, claim[:]), limit)
+	return v.claimsBelow(key(spaceDerived, claim[:]), limit, false)
 }
 
 // claimsBelow returns up to limit claims that keys ending in a sequence point
-// to, without those that are void.
-func (v *View) claimsBelow(prefix []byte, limit int) (out []*assertion.Claim, err error) {
+// to.
+func (v *View) claimsBelow(prefix []byte, limit int, voidToo bool) (out []*assertion.Claim, err error) {
 	if v.unused(prefix) {
 		return nil, nil
 	}
@@ -216,7 +216,7 @@ func (v *View) claimsBelow(prefix []byte, limit int) (out []*assertion.Claim, er
 			return false, err
 		}
 		c, err := v.load(s)
-		if c != nil && !c.Void {
+		if c != nil && (voidToo || !c.Void) {
 			out = append(out, c)
 		}
 		return false, err

@@ -150,7 +150,7 @@ func (b *Batch) restate(v *View, s *storedClaim) (err error) {
 		if err != nil {
 			return err
 		}
-		s.claim.Ruled = slices.ContainsFunc(transitions, func(t *assertion.Claim) bool { return t.Authority != "" })
+		s.claim.Ruled = slices.ContainsFunc(transitions, func(t *assertion.Claim) bool { return !t.Void && t.Authority != "" })
 	}
 	if err := errors.Join(b.save(s), b.listSigners(s, s.claim.Signatures), b.noteReview(s, was)); err != nil || !s.claim.Visible() {
 		return err

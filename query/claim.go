@@ -91,7 +91,7 @@ func (r Reader) transitions(claim *assertion.Claim, until uint64) ([]v1.Transiti
 	children, err := r.view.Transitions(claim.Hash)
 	out, stage := make([]v1.Transition, 0, len(children)), claim.Lifecycle
 	for _, child := range children {
-		if child.Timestamp > until {
+		if child.Void || child.Timestamp > until {
 			continue
 		}
 		stage = child.Lifecycle

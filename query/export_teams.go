@@ -59,7 +59,7 @@ func (x *exporting) keepsStep(e *assertion.Event, step *assertion.ImportStep) (b
 	if x.team == nil {
 		return true, nil
 	}
-	if own, err := x.team.HasImport(step.Import); own || err != nil {
+	if own, err := x.team.HasStored(step); own || err != nil {
 		return own, err
 	}
 	unnamed := *step

@@ -76,8 +76,8 @@ func (r Reader) NodeKeys(struct{}) (*v1.NodeKeysResponse, error) {
 		return nil, err
 	}
 	out := &v1.NodeKeysResponse{ClusterID: r.view.ClusterID(), Keys: make([]v1.NodeKey, len(keys)), Index: r.index()}
-	if r.scope == "" {
-		out.Revoked = voidKeys(r.view.Keys())
+	if out.Revoked, err = r.voidKeysInside(); err != nil {
+		return nil, err
 	}
 	for i, k := range keys {
 		out.Keys[i] = v1.NodeKey{NodeKey: *k.Entry, Commit: v1.FromCommit(k.Commit)}

@@ -2,6 +2,7 @@ package query
 
 import (
 	"bytes"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -52,6 +53,17 @@ func namedKeys(history *assertion.KeyHistory) []assertion.AgentID {
 		}
 	}
 	return slices.SortedFunc(maps.Keys(named), func(a, b assertion.AgentID) int { return bytes.Compare(a[:], b[:]) })
+}
+
+// voidKeysInside are the voidKeys that have signed a claim of the reader's scope.
+func (r Reader) voidKeysInside() (_ []v1.VoidKey, err error) {
+	all := voidKeys(r.view.Keys())
+	if r.scope == "" || len(all) == 0 {
+		return all, nil
+	}
+	unrevoked := r.on(r.whole.Supposing(nil).(View)) // which has the void co-signatures too
+	defer func() { err = errors.Join(err, unrevoked.whole.Close()) }()
+	return keep(all, len(all), func(key v1.VoidKey) (bool, error) { return unrevoked.inside.HasAgent(key.AgentID) })
 }
 
 // voidKeys are the keys of which signatures may be void.

@@ -151,7 +151,7 @@ type QuestionView interface {
 type ProvenanceView interface {
 	// Votes returns the newest vote of each agent on a claim, up to a time in unix seconds.
 	Votes(claim assertion.Hash, until uint64) ([]assertion.Recorded[*assertion.Vote], error)
-	// Transitions returns the claims whose parent a claim is, in log order.
+	// Transitions returns the claims whose parent a claim is, in log order, void ones too.
 	Transitions(claim assertion.Hash) ([]*assertion.Claim, error)
 	// Derived returns up to limit claims that name a claim in derived_from.
 	Derived(claim assertion.Hash, limit int) ([]*assertion.Claim, error)

@@ -56,7 +56,7 @@ func (r Reader) WatchEvents(w *Watch, send func(v1.Event) (full bool, err error)
 			touched = touched || w.bears(e)
 			continue
 		}
-		if w.Claims != nil && !w.matches(e) {
+		if w.Claims != nil && !w.matches(e, r.view.Keys()) {
 			continue
 		}
 		if told, err := r.inside.Tells(e); err != nil {
@@ -96,7 +96,7 @@ func (w *Watch) bears(e *assertion.Event) bool {
 
 // matches reports whether an event is a claim, or new signatures of one, that
 // the filter selects, or a decision on a question that it selects.
-func (w *Watch) matches(e *assertion.Event) bool {
+func (w *Watch) matches(e *assertion.Event, keys *assertion.KeyHistory) bool {
 	if s, ok := e.Entry.(*assertion.Settlement); ok {
 		return w.Decisions != nil && w.selects(*w.Decisions, &assertion.Claim{Assertion: assertion.Assertion{Subject: s.Subject, Predicate: s.Predicate}})
 	}
@@ -110,6 +110,7 @@ func (w *Watch) matches(e *assertion.Event) bool {
 		}
 		claim = assertion.Claim{Assertion: *cosigned.Assertion, Hash: cosigned.Hash, Stage: cosigned.Assertion.Lifecycle}
 	}
+	claim.Keys = keys
 	claim.ParentHash = nil // a transition is an event of what it is about
 	return w.selects(*w.Claims, &claim)
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -70,11 +71,16 @@ func undo(ctx context.Context, node *client.Client, id assertion.Hash, keys hold
 	}
 	// Editions go last, so that an interrupted undo is still the newest of its sources.
 	var added, editions []assertion.ImportStep
-	checked := map[assertion.Hash]bool{}
+	checked, heirsOf := map[assertion.Hash]bool{}, map[assertion.AgentID][]assertion.AgentID{}
 	for _, step := range steps {
-		by, err := keyOf(step.agent)
+		if heirsOf[step.agent] == nil {
+			if heirsOf[step.agent], err = heirs(ctx, node, step.agent); err != nil {
+				return Undone{}, err
+			}
+		}
+		by, err := keyOf(heirsOf[step.agent])
 		if err == nil && !checked[step.source] {
-			checked[step.source], err = true, noLaterEdition(ctx, node, id, step)
+			checked[step.source], err = true, noLaterEdition(ctx, node, id, step.source, heirsOf[step.agent])
 		}
 		if err != nil {
 			return Undone{}, err
@@ -136,19 +142,36 @@ func standingSteps(ctx context.Context, node *client.Client, id assertion.Hash) 
 	return standing, nil
 }
 
-// undoKeys returns a function that gives the key with which to undo an agent's step.
-func undoKeys(keys holder, asAdmin bool) (func(assertion.AgentID) (*signer, error), error) {
+// heirs returns a key and its successors, in that order.
+func heirs(ctx context.Context, node *client.Client, agent assertion.AgentID) ([]assertion.AgentID, error) {
+	keys, err := node.SigningKeys(ctx, &agent, client.Consistency{})
+	if _, refused := refusalOf(err); refused { // the node is too old to tell
+		err = nil
+	}
+	line := []assertion.AgentID{agent}
+	for _, key := range keys {
+		if key.Predecessor != nil && key.Predecessor.AgentID == line[len(line)-1] {
+			line = append(line, key.AgentID)
+		}
+	}
+	return line, err
+}
+
+// undoKeys returns a function that gives the key with which to undo a step: the newest at hand of
+// its signer's heirs, since the older ones may be revoked.
+func undoKeys(keys holder, asAdmin bool) (func(heirs []assertion.AgentID) (*signer, error), error) {
 	if asAdmin {
 		key, err := client.GenerateKey()
-		return func(assertion.AgentID) (*signer, error) { return new(signerOf(key)), nil }, err
+		return func([]assertion.AgentID) (*signer, error) { return new(signerOf(key)), nil }, err
 	}
-	return func(agent assertion.AgentID) (*signer, error) {
-		by, err := keys.byAgent(agent)
-		if by == nil && err == nil {
-			err = fmt.Errorf("%w: %w %.12s, which made the import; use the keyring of the import, or have an administrator add --as-admin",
-				ErrNotUndone, ErrKeyMissing, agent.String())
+	return func(heirs []assertion.AgentID) (*signer, error) {
+		for _, agent := range slices.Backward(heirs) {
+			if by, err := keys.byAgent(agent); by != nil || err != nil {
+				return by, err
+			}
 		}
-		return by, err
+		return nil, fmt.Errorf("%w: %w %.12s, which made the import; use the keyring of the import, or have an administrator add --as-admin",
+			ErrNotUndone, ErrKeyMissing, heirs[0].String())
 	}, nil
 }
 
@@ -162,12 +185,12 @@ func (e *LaterEditionError) Error() string {
 
 // noLaterEdition asks in advance what the node would refuse, so that an import of several sources is
 // not undone in part.
-func noLaterEdition(ctx context.Context, node *client.Client, id assertion.Hash, step standingStep) error {
+func noLaterEdition(ctx context.Context, node *client.Client, id, source assertion.Hash, heirs []assertion.AgentID) error {
 	var later *v1.Import
 	rests := false // the editions of another signer do so only if it has taken the source over
-	err := eachImport(ctx, node, &step.source, func(made *v1.Import) bool {
+	err := eachImport(ctx, node, &source, func(made *v1.Import) bool {
 		if e := made.Sources[0].Edition; made.ID != id && made.State != v1.ImportUndone && e != nil {
-			later, rests = cmp.Or(later, made), e.AgentID == step.agent || e.Authority != ""
+			later, rests = cmp.Or(later, made), slices.Contains(heirs, e.AgentID) || e.Authority != ""
 		}
 		return made.ID != id && !rests
 	})

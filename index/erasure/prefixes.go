@@ -25,7 +25,7 @@ func (p *Planner) ofPrefixes(view View, e *assertion.Event) (whole bool, fields 
 		case *assertion.SourceStatus:
 			takes, err = s.CitedFirst(entry.Source)
 		case *assertion.ImportStep:
-			takes, err = s.HasImport(entry.Import)
+			takes, err = s.HasStored(entry)
 		case *assertion.Epoch:
 			if takes, err = s.HasEpoch(entry.Hash()); takes && err == nil {
 				shared, err := p.epochOutside(view, entry)

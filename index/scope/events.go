@@ -28,7 +28,14 @@ func (s *Scope) Tells(e *assertion.Event) (told bool, err error) {
 	case *assertion.Epoch:
 		return s.HasEpoch(entry.Hash())
 	case *assertion.ImportStep:
-		return s.HasImport(entry.Import)
+		return s.HasStored(entry)
+	case *assertion.Succession:
+		return s.HasAgent(entry.AgentID)
+	case *assertion.Revocation:
+		if told, err = s.HasAgent(entry.AgentID); told && err == nil {
+			e.Entry, err = s.revocation(entry)
+		}
+		return told, err
 	case *assertion.Predicate:
 		return s.hasAnyPredicate(append([]string{entry.Name}, entry.Aliases...))
 	case *assertion.Source:
@@ -44,6 +51,20 @@ func (s *Scope) Tells(e *assertion.Event) (told bool, err error) {
 		return true, nil
 	}
 	return false, nil
+}
+
+// revocation returns one that lists only the prefix's claims as void.
+func (s *Scope) revocation(whole *assertion.Revocation) (*assertion.Revocation, error) {
+	own := *whole
+	own.Voids = whole.Voids[:0:0]
+	for _, voided := range whole.Voids {
+		if has, err := s.HasClaim(voided.Hash); err != nil {
+			return nil, err
+		} else if has {
+			own.Voids = append(own.Voids, voided)
+		}
+	}
+	return &own, nil
 }
 
 func (s *Scope) hasAnyPredicate(names []string) (has bool, err error) {

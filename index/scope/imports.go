@@ -26,6 +26,18 @@ func (s *Scope) HasImport(id assertion.Hash) (has bool, err error) {
 	return has, nil
 }
 
+// HasStored reports whether the prefix has a stored step and its import. HasImport alone does not
+// tell, because it sees no void steps: an import that has only those would belong to every prefix.
+func (s *Scope) HasStored(step *assertion.ImportStep) (bool, error) {
+	if has, err := s.HasImport(step.Import); !has || err != nil {
+		return false, err
+	}
+	if step.Action == assertion.ImportUndo {
+		return s.Cites(step.Source)
+	}
+	return s.HasStep(step)
+}
+
 // HasStep reports whether the prefix has all the claims that a step lists, apart from erased ones.
 // Of a step that lists none, it must have the source and the signer. An undo has no say: it names
 // another step of its import.

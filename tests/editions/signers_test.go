@@ -132,3 +132,21 @@ func TestSignersKeepToWhatIsTheirs(t *testing.T) {
 		owner.refused("the edition", err, v1.CodeTargetNotFound)
 	})
 }
+
+func TestSuccessorUndoesAnImport(t *testing.T) {
+	t.Parallel()
+	node := start(t, 1).Client()
+	old, heir := newPublisher(t, node, "survey"), newPublisher(t, node, "survey")
+	first := old.edition(cells{"elm state": "open"}, "2024-01-01")
+	succession := new(assertion.Succession)
+	succession.Sign(old.key(), heir.key())
+	must(node.Succeed(t.Context(), succession))
+	second := heir.edition(cells{"elm state": "closed"}, "2024-02-01")
+	if later := (*importer.LaterEditionError)(nil); !errors.As(heir.undo(first), &later) {
+		t.Error("the successor's edition does not stand in the way of the undo")
+	}
+	if err := errors.Join(heir.undo(second), heir.undo(first)); err != nil {
+		t.Fatal(err)
+	}
+	heir.expect("after both are undone", []string{"elm state"}, cells{})
+}

@@ -84,13 +84,17 @@ def _verify(receipt: Mapping[str, Any], trusted: set[str]) -> ReceiptReport:
 
 
 def _check_revocations(receipt: Mapping[str, Any], revoked: Iterable[Mapping[str, Any]]) -> None:
-    signatures = [each for claim in receipt["evidence"]["claims"] for each in claim["signatures"]]
+    evidence, index = receipt["evidence"], receipt["statement"]["index"]
+    signed = [each for claim in evidence["claims"] for each in claim["signatures"]]
+    signed += evidence.get("editions", ())
+    # A vote does not say where it is in the log, so it is taken to be as late as the receipt.
+    signed += [{**vote, "log_index": index} for vote in evidence.get("votes", ())]
     for key in revoked:
-        if receipt["statement"]["index"] < key["log_index"] and any(
+        if index < key["log_index"] and any(
             each["agent_id"] == key["agent_id"] and each["log_index"] >= key["void_from"]
-            for each in signatures
+            for each in signed
         ):
-            raise ValueError(f"the key {key['agent_id']} has been revoked since it signed a claim")
+            raise ValueError(f"the key {key['agent_id']} has been revoked since it signed evidence")
 
 
 def _check_claim(

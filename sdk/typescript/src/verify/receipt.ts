@@ -94,14 +94,19 @@ async function checkClaims({ statement, evidence }: Receipt, report: ReceiptRepo
 }
 
 function checkRevocations({ statement, evidence }: Receipt, revoked: readonly Schemas["VoidKey"][]) {
-  const signatures = evidence.claims.flatMap((claim) => claim.signatures);
+  const signatures = [
+    ...evidence.claims.flatMap((claim) => claim.signatures),
+    ...(evidence.editions ?? []),
+    // A vote does not say where it is in the log, so it is taken to be as late as the receipt.
+    ...(evidence.votes ?? []).map(({ agent_id }) => ({ agent_id, log_index: statement.index })),
+  ];
   for (const key of revoked) {
     const voided = signatures.some(
       ({ agent_id, log_index }) => agent_id === key.agent_id && log_index >= key.void_from,
     );
     check(
       !voided || statement.index >= key.log_index,
-      `the key ${key.agent_id} has been revoked since it signed a claim`,
+      `the key ${key.agent_id} has been revoked since it signed evidence`,
     );
   }
 }
