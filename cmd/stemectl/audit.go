@@ -3,15 +3,19 @@ package main
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
 func auditCommand(a *app) *cobra.Command {
@@ -28,6 +32,9 @@ them. Without a leader, add --consistency local.`,
 		Example: "  stemectl audit\n  stemectl audit --kind api_key --since 2026-01-01\n  stemectl audit --by alice --subject 'sales/*'",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q.Consistency = f.consistency()
+			if err := resolvePeriod(&q); err != nil {
+				return err
+			}
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ActsResponse, error) { return c.Acts(ctx, q) }, actTable)
 		},
 	}
@@ -36,11 +43,35 @@ them. Without a leader, add --consistency local.`,
 	flags.StringVar(&q.By, "by", "", "only acts of the API key, person or node with this id or name")
 	flags.StringVar(&q.Kind, "kind", "", "only acts of this kind, such as api_key, member or backup")
 	flags.StringVar(&q.Subject, "subject", "", "only acts on this subject, predicate, id, hash or node; a trailing * makes it a prefix")
-	flags.StringVar(&q.Since, "since", "", "only acts from this time on: a date, RFC 3339 or Unix seconds")
-	flags.StringVar(&q.Until, "until", "", "only acts up to this time; a date includes that day")
+	flags.StringVar(&q.Since, "since", "", "only acts from this time on: "+pastTimes)
+	flags.StringVar(&q.Until, "until", "", "only acts up to this time, in the same forms; a date includes that day")
 	flags.IntVar(&q.Limit, "limit", 0, "maximum number of entries (1 to 1000)")
 	flags.StringVar(&q.Cursor, "cursor", "", "continue from the cursor that the previous page printed")
 	return cmd
+}
+
+// resolvePeriod turns ages and words such as today into seconds. It leaves dates to the node, so
+// that a day begins and ends in UTC, as the times of acts are printed.
+func resolvePeriod(q *client.ActsQuery) error {
+	now := time.Now()
+	if _, isDate := unixtime.ParseDay(q.Since, now); q.Since != "" && !isDate {
+		at, err := pastTime("since", q.Since)
+		if err != nil {
+			return err
+		}
+		q.Since = strconv.FormatUint(at, 10)
+	}
+	if q.Until == "" {
+		return nil
+	}
+	at, present, err := unixtime.ParseEnd(q.Until, now)
+	if err != nil {
+		return &usageError{fmt.Errorf("--until: %w", err)}
+	}
+	if q.Until = ""; !present {
+		q.Until = strconv.FormatUint(at, 10)
+	}
+	return nil
 }
 
 // kindsOfActs lists the kinds in lines that fit a terminal.

@@ -2,6 +2,7 @@ package acts
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"time"
 
@@ -118,7 +119,10 @@ func ofRevocation(v *assertion.Revocation) *assertion.Act {
 	if v.Voids != nil {
 		act.Detail = fmt.Sprintf("imported, void records: %d", len(v.Voids))
 	} else if v.After != nil {
-		act.Detail = fmt.Sprintf("after position %d.%d", v.After.Index, v.After.Offset)
+		act.Detail = fmt.Sprintf("after position %d", v.After.Index)
+		if v.After.Offset < math.MaxUint16 { // which stands for the end of the log entry
+			act.Detail += fmt.Sprintf(".%d", v.After.Offset)
+		}
 	}
 	return act
 }

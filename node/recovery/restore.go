@@ -163,6 +163,10 @@ func (p *place) build(ctx context.Context, cfg *Config, plan []backup.Found, r R
 		return err
 	}
 	defer func() { err = errors.Join(err, state.Close()) }()
+	point, err := headOf(state) // before erasures move the index on
+	if err != nil {
+		return err
+	}
 	// Any cluster with backups in the same store may descend from this backup.
 	if out.Erasures, err = r.applyErasures(ctx, state, "", cfg.DataDir); err != nil {
 		return err
@@ -192,7 +196,10 @@ func (p *place) build(ctx context.Context, cfg *Config, plan []backup.Found, r R
 	if err := found(&staged, state, at.Term, member, r.mark(cfg, plan)); err != nil {
 		return err
 	}
-	act := assertion.Act{Topic: assertion.ActRestore, Action: "new_cluster", Target: who.ClusterID, Detail: fmt.Sprintf("from a backup of cluster %s at log index %d", out.From, out.Index)}
+	act := assertion.Act{Topic: assertion.ActRestore, Action: "new_cluster", Target: who.ClusterID, Detail: fmt.Sprintf("from a backup of cluster %s at log index %d", out.From, point.Index)}
+	if out.Erasures > 0 {
+		act.Detail += fmt.Sprintf("; later erasures applied: %d", out.Erasures)
+	}
 	if err := acts.Leave(staged.DataDir, who.NodeID, act); err != nil {
 		return err
 	}

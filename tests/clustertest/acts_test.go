@@ -350,3 +350,21 @@ func TestRestoresKeepActsAndRecordThemselves(t *testing.T) {
 		t.Errorf("after a restore into a running cluster: %q", got)
 	}
 }
+
+func TestTheActOfARestoreNamesThePointOfTheBackup(t *testing.T) {
+	t.Parallel()
+	c := Start(t, Options{Nodes: 1, Settings: withKeys()})
+	dir := filepath.Join(c.Dir, "backups")
+	c.mustRequest(c.Nodes[0], rootSecret, "POST /v1/concepts/aliases", `{"alias":"`+person+`","canonical":"patient:7"}`)
+	saved, manifest := createBackup(c, dir)
+	c.erasePerson()
+	createBackup(c, dir)
+	c.KillAll()
+	c.wipe()
+	c.restored(saved)
+	want := fmt.Sprintf("at log index %d; later erasures applied: 1", manifest.Index)
+	c.WaitFor("the restore is in the log, "+want, func() bool {
+		page, err := c.Client().Acts(t.Context(), client.ActsQuery{Kind: assertion.ActRestore})
+		return err == nil && len(page.Acts) == 1 && strings.HasSuffix(page.Acts[0].Detail, want)
+	})
+}
