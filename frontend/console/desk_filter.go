@@ -26,7 +26,8 @@ type deskFilter struct {
 
 // deskFilter reads the filters of the address. A source may be given by its hash or by its text.
 func (v *visit) deskFilter() deskFilter {
-	f := deskFilter{Subject: strings.TrimSpace(v.Param("subject")), Predicate: v.Param("predicate")}
+	q := v.questionFilter()
+	f := deskFilter{Subject: q.Subject, Predicate: q.Predicate}
 	if text := v.Param("source"); text != "" {
 		hash, err := assertion.ParseHash(text)
 		if err != nil {

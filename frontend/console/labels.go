@@ -100,6 +100,8 @@ func (v *visit) predicate(name string) v1.Predicate {
 type agent struct {
 	ID   assertion.AgentID
 	Name string
+	// source is one that it cites on this page, if any.
+	source *assertion.Hash
 }
 
 // Agent is exported for templates, which find a name only if the page has asked before.
@@ -115,6 +117,37 @@ func (v *visit) nameAgents() {
 	for id, name := range names {
 		v.agents[id].Name = name
 	}
+	lookups := 0
+	for _, id := range slices.SortedFunc(maps.Keys(v.agents), func(a, b assertion.AgentID) int { return slices.Compare(a[:], b[:]) }) {
+		if a := v.agents[id]; a.Name == "" && a.source != nil && lookups < importersNamed {
+			lookups++
+			a.Name = v.importerName(id, a.source)
+		}
+	}
+}
+
+// importersNamed bounds the reads that a page makes for importerName.
+const importersNamed = 50
+
+// importerName describes an agent by the file of a source's latest import, if it has signed that.
+// Imports make a signing key for each source, and nobody gives those keys names.
+func (v *visit) importerName(id assertion.AgentID, source *assertion.Hash) string {
+	found, err := v.api.Imports(v.ctx, source, "", 1)
+	if err != nil || len(found.Imports) == 0 {
+		return ""
+	}
+	latest := &found.Imports[0]
+	if !slices.ContainsFunc(latest.Sources, func(s v1.ImportSource) bool { return s.AgentID == id }) {
+		return ""
+	}
+	return "Importer of " + cmp.Or(latest.File, "a table")
+}
+
+// author is Agent for the signer of something that cites a source.
+func (v *visit) author(id assertion.AgentID, source assertion.Hash) *agent {
+	a := v.Agent(id)
+	a.source = cmp.Or(a.source, &source)
+	return a
 }
 
 // cited returns the first of the named fields that a claim's source_metadata has as a text.
@@ -165,7 +198,7 @@ func (v *visit) claimRow(claim *v1.Assertion) claimRow {
 		Source: v.sourceTitle(claim), Quote: cited(claim, "quote", "quotation", "note"), Against: flaws(claim),
 	}
 	for _, signature := range claim.Signatures {
-		row.Authors = append(row.Authors, v.Agent(signature.AgentID))
+		row.Authors = append(row.Authors, v.author(signature.AgentID, claim.SourceHash))
 	}
 	return row
 }

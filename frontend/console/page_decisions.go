@@ -56,7 +56,8 @@ func decisionsPage(v *visit) (*page, error) {
 	together, _ := strconv.ParseUint(v.Param("together"), 10, 53)
 	param := func(name string) string { return strings.TrimSpace(v.Param(name)) }
 	query := client.HistoryQuery{Query: v.list(rowsPerPage), By: param("by"), Since: param("since"), Until: param("until"), LogIndex: together}
-	query.Subject, query.Predicate = param("subject"), param("predicate")
+	filter := v.questionFilter()
+	query.Subject, query.Predicate = filter.Subject, filter.Predicate
 	// Where the filters select questions, one row could not stand for all that were decided with it.
 	query.Grouped = together == 0 && query.Subject == ""
 	found, err := v.api.DecisionHistory(v.ctx, query)

@@ -86,6 +86,7 @@ func tablePage(v *visit) (*page, error) {
 
 	var err error
 	if view.tableAddress, err = parseTableAddress(v.params); err == nil {
+		view.respell(v)
 		err = view.read(v, consistency, counted)
 	}
 	if err != nil {
@@ -101,6 +102,19 @@ func tablePage(v *visit) (*page, error) {
 	}
 	view.offer(v, counts)
 	return p, nil
+}
+
+// respell reads the entities in the spelling in use, so that "metformin" finds Metformin.
+func (view *tableView) respell(v *visit) {
+	names := make([]*client.Names, len(view.Entities))
+	for i, entity := range view.Entities {
+		names[i] = &client.Names{Subject: entity}
+	}
+	view.Notes = v.respell(names...)
+	for i, n := range names {
+		view.Entities[i] = n.Subject
+	}
+	view.Entities = lines(view.Entities)
 }
 
 // read fills in the page's rows. Unless columns were chosen, those with most answers come first.
@@ -197,7 +211,7 @@ func (view *tableView) layOut(columns []v1.TableColumn, rows []*v1.TableRow) {
 
 func (view *tableView) paginate(end *v1.TableEnd) {
 	skipped := (view.Page - 1) * rowsPerPage
-	view.Total, view.From, view.To, view.Notes = end.Total, skipped+1, skipped+end.Rows, end.Notes
+	view.Total, view.From, view.To, view.Notes = end.Total, skipped+1, skipped+end.Rows, append(view.Notes, end.Notes...)
 	view.Pages = max((end.Total+rowsPerPage-1)/rowsPerPage, 1)
 	if view.Page > 1 {
 		view.First, view.Prev = view.onPage(1), view.onPage(min(view.Page-1, view.Pages))

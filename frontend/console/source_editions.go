@@ -50,7 +50,7 @@ func (v *visit) editions(source assertion.Hash) (*editionsView, error) {
 	for i := range found.Imports {
 		row := editionRow{Import: found.Imports[i], Changes: v.With("import", found.Imports[i].ID.String()) + "#changes"}
 		for _, s := range row.Sources {
-			row.Edition, row.By = s.Edition, v.Agent(s.AgentID)
+			row.Edition, row.By = s.Edition, v.author(s.AgentID, source)
 		}
 		if view.Rows = append(view.Rows, row); row.ID.String() == v.Param("import") {
 			if view.Opened, err = v.editionChanges(source, row); err != nil {

@@ -67,6 +67,14 @@ func sentence(text string) string {
 	return string(unicode.ToUpper(first)) + strings.TrimSuffix(text[size:], ".") + "."
 }
 
+// fullStop ends a sentence whose last words are text, which may have one already.
+func fullStop(text string) string {
+	if strings.HasSuffix(text, ".") {
+		return ""
+	}
+	return "."
+}
+
 func day(unix uint64) string { return time.Unix(int64(unix), 0).UTC().Format("2 Jan 2006") }
 
 func moment(unix uint64) string {

@@ -27,6 +27,8 @@ func TestTheDeskKeepsItsPlaceAndUndoes(t *testing.T) {
 	done := b.open("/console/work?subject=drug07").press("Settle on 44", "reason", "The newer study").shows("drug07 · rate is settled on 44", "0 disputes")
 	b.open(done.Request.URL.RequestURI()).press("Undo").shows("Undone", "is open again", "1 dispute waits")
 	b.open("/console/decisions?by=rae").shows("Rae", "Reopened", "Settled on 44", "The newer study")
+	b.open("/console/decisions?subject=DRUG07&predicate=Rate").shows("The newer study")
+	b.open("/console/work?subject=DRUG07").shows("1 dispute waits")
 	b.open("/console/decisions?by=nobody").shows("No decision passes")
 }
 

@@ -83,6 +83,7 @@ func TestEveryViewOfTheTableIsAlsoAFile(t *testing.T) {
 		}
 	}
 	b.open("/console/table?entity=Pond&entity=lake:01").shows("1 entity", `"Pond" has no answer in any column; a similar name is "pond"`)
+	b.open("/console/table?entity=LAKE:01&entity=lake:01&entity=po*").shows("2 entities", `another spelling of "LAKE:01"`)
 	b.open("/console/table?page=9").click("Go to its last page").shows("Rows 51 to 61")
 	for view, problem := range map[string]string{
 		"column=depth&op=%3C&value=deep": "not a number", "column=depth&op=%3D&value=": "needs a value", "column=&op=%3D&value=7": "Choose a column",
@@ -131,7 +132,7 @@ func TestASourceListsWhatItsEditionsChanged(t *testing.T) {
 	b := s.signIn(rootKey)
 	b.counted("/").in("imports").shows("2022.csv 1 claim added and 2 withdrawn", "2020.csv")
 	p := b.counted("/console/sources").shows("2 entities").click("The atlas")
-	p.in("editions").shows("2022 2022.csv 0 questions new, 1 changed, 1 removed", "2020.csv 3 claims added").click("Show the claims").in("changes").
+	p.in("editions").shows("2022 2022.csv 0 values added, 1 changed, 1 withdrawn", "2020.csv 3 claims added").click("Show the claims").in("changes").
 		shows("1 claim added", "Ness · depth 227", "2 claims withdrawn", "Morar · depth 310", "Ness · depth 230").lacks("Tay")
 	scoped := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "Ness"}).Secret)
 	scoped.counted("/console/source/"+source.String()).shows("1 entity", "Its latest edition is of").lacks("2022.csv", "Morar", "Tay")

@@ -1,4 +1,5 @@
 // Submits <form data-sign=KIND> as a signed entry, and reports in the form's <output>.
+import type { Key } from "stemedb";
 import { actions } from "./actions.js";
 import { all, say } from "./dom.js";
 import { withKey } from "./session.js";
@@ -16,14 +17,15 @@ export function handleSignedForms(): void {
     event.preventDefault();
     if (form.hasAttribute("data-sending")) return;
     form.toggleAttribute("data-sending", true);
-    await submit(form, new FormData(form, event.submitter));
+    await submit(form, event.submitter);
     form.toggleAttribute("data-sending", false);
   });
 }
 
-function submit(form: HTMLFormElement, data: FormData): Promise<void> {
+function submit(form: HTMLFormElement, submitter: HTMLElement | null): Promise<void> {
+  const data = new FormData(form, submitter);
   const output = form.querySelector("output");
-  return withKey(output, async (key) => {
+  const write = async (key: Key) => {
     const action = actions[form.dataset.sign ?? ""];
     if (!action) throw new Error("this page is newer than its script; reload it");
     say(output, "Signing and sending…");
@@ -31,5 +33,6 @@ function submit(form: HTMLFormElement, data: FormData): Promise<void> {
     say(output, "Saved.");
     if (next) location.assign(next);
     else location.reload();
-  });
+  };
+  return withKey(output, write, () => form.requestSubmit(submitter));
 }

@@ -93,7 +93,8 @@ class ImportPage {
       this.#progress?.removeAttribute("value");
     };
     setImporting(true);
-    await withKey(this.#output, (key) => this.#import(key, body));
+    const retry = () => document.querySelector<HTMLElement>("[data-import-start]")?.click();
+    await withKey(this.#output, (key) => this.#import(key, body), retry);
     setImporting(false);
     document.querySelector<HTMLElement>("[data-import-start]")?.focus();
   }

@@ -10,6 +10,10 @@ export function currentKey(): Promise<Key | undefined> {
   return keyring.get(NAME);
 }
 
+export function makeKey(): Promise<Key> {
+  return keyring.key(NAME);
+}
+
 /** The keys with which the holder of a key has imported tables, one for each source. */
 export function sourceKeyring(owner: Key): BrowserKeyring {
   return new BrowserKeyring(`stemedb-sources-${owner.agentId}`);
@@ -24,7 +28,7 @@ async function forgetKey(): Promise<void> {
 export async function setUpKeyPage(): Promise<void> {
   if (!document.querySelector("[data-key]")) return;
   document.querySelector("[data-key-create]")?.addEventListener("click", () => {
-    void change("Key created.", () => keyring.key(NAME));
+    void change("Key created.", makeKey);
   });
   document.querySelector("[data-key-forget]")?.addEventListener("click", () => {
     const loss = "Unless you have it as a file, you can never sign with it again. The keys of your imports go with it.";

@@ -70,6 +70,8 @@ test("twenty disputes are decided with their evidence in sight in at most 45 key
 
   await press(visitor, "u");
   await visitor.sees(".current", decided[0]?.subject ?? "");
+  const choice = visitor.page.locator(".current [data-choice]").last();
+  assert.match(await choice.evaluate((button) => getComputedStyle(button, "::before").content), /"2"/);
   await visitor.sees("#waiting", "5 disputes wait");
   await visitor.audit();
 });

@@ -37,10 +37,13 @@ async function sign(visitor: Visitor, outcome: string | RegExp): Promise<void> {
 
 test("task: undoing an import takes three clicks from the overview", async (t) => {
   const visitor = await site.visitor(t, { access: { role: "write" } });
-  await visitor.makeKey();
   await choose(visitor, "locks.csv", "lock,source,depth\nUpper Lock,gauge,4\n");
   await visitor.sees("#overlap", "No question would get a second source");
-  await sign(visitor, "1 created");
+  await sign(visitor, "You need a key");
+  await visitor.click("Make one and sign");
+  await visitor.sees("output", "1 created");
+  await visitor.open(questionPage("Upper Lock"));
+  await visitor.sees(".author", "Importer of locks.csv");
   await site.state("Lower Lock", 6);
   await choose(visitor, "wrong.csv", "lock,source,depth\nUpper Lock,gauge,40\nLower Lock,gauge,60\n");
   await visitor.sees("#overlap", "Lower Lock");

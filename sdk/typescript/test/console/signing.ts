@@ -128,6 +128,8 @@ export const keys: Scenarios = {
     await visitor.fill({ value: "1", source: "Gate sign" });
     await visitor.click("Sign and state");
     await visitor.sees("output.problem", "You need a key");
+    await visitor.follow("Make one and sign");
+    assert.equal((await site.values("Lock", "code")).length, 2);
   },
 
   async "without HTTPS or localhost, the console says that it cannot sign"(t, site) {

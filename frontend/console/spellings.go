@@ -1,0 +1,32 @@
+package console
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/client"
+)
+
+// respell replaces the names that a visitor typed by the spellings in use, and returns notes that
+// say so. Prefixes stay as they are, and so do names that cannot be looked up: the page's own read
+// then reports what is wrong.
+func (v *visit) respell(names ...*client.Names) []string {
+	if v.Leaderless {
+		return nil
+	}
+	names = slices.DeleteFunc(slices.Clone(names), func(n *client.Names) bool { return strings.HasSuffix(n.Subject, "*") })
+	notes, _ := v.api.AdoptSpellings(v.ctx, client.Spelling{}, names...)
+	return notes
+}
+
+// questionFilter reads the filters subject and predicate. Pages print a predicate with spaces for its
+// underscores, so that is how visitors type it. The form then shows the spelling that was used.
+func (v *visit) questionFilter() question {
+	subject := &client.Names{Subject: strings.TrimSpace(v.Param("subject"))}
+	predicate := &client.Names{Predicate: strings.TrimSpace(v.Param("predicate"))}
+	if len(v.respell(subject, predicate)) > 0 {
+		v.params.Set("subject", subject.Subject)
+		v.params.Set("predicate", predicate.Predicate)
+	}
+	return question{subject.Subject, predicate.Predicate}
+}
