@@ -128,7 +128,11 @@ func TestStoredTextStaysText(t *testing.T) {
 			return
 		}
 		p.lacks("\u202e")
-		if len(elements(p.root, "script")) != 1 || len(elements(p.root, "img")) != 0 || strings.Contains(p.raw, `href="javascript`) {
+		scripts := 1
+		if p.Request.URL.Path == "/console/proof" {
+			scripts = 0
+		}
+		if len(elements(p.root, "script")) != scripts || len(elements(p.root, "img")) != 0 || strings.Contains(p.raw, `href="javascript`) {
 			t.Errorf("%s has stored text as markup", p.Request.URL.Path)
 		}
 		if policy := p.Header.Get("Content-Security-Policy"); !strings.Contains(policy, "default-src 'none'") || strings.Contains(policy, "unsafe") {
