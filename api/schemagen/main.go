@@ -62,9 +62,11 @@ func generate(root string) ([]byte, error) {
 			g.complete(schema, t)
 		}
 	}
-	// The released SDKs know TierValue as a part of TierResult. The other two are only embedded.
+	// The released SDKs know TierValue as a part of TierResult. Beside and Backing are only embedded.
 	g.schemas["TierResult"].Properties.Set("winner", g.schemas["TierValue"])
-	for _, name := range []string{"TierValue", "Beside", "Backing"} {
+	// Generated clients know the body of POST /v1/decisions as SettlementContent.
+	g.schemas["SettlementContent"].Properties.Set("last_decision", g.schemas["SettleRequest"].Properties.Value("last_decision"))
+	for _, name := range []string{"TierValue", "Beside", "Backing", "SettleRequest"} {
 		delete(g.schemas, name)
 	}
 	document, err := json.MarshalIndent(g.schemas, "", "  ")

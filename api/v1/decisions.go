@@ -7,8 +7,8 @@ import "github.com/stemedb/stemedb/assertion"
 //schema:closed
 type SettleRequest struct {
 	assertion.Settlement
-	// LastDecision is the log index of the last decision or reopening that you have seen on the question,
-	// as its answer gives it, or 0 for none. If the question's last one is another, nothing is stored.
+	// LastDecision is only for requests: the log index of the last decision or reopening that you have seen on
+	// the question, as its answer gives it, or 0 for none. If the question's last one is another, nothing is stored.
 	LastDecision *uint64 `json:"last_decision,omitempty"`
 }
 

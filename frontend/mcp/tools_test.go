@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
@@ -48,10 +49,11 @@ func TestTools(t *testing.T) {
 func testDisagreement(t *testing.T, c *client.Client) {
 	ada, bob := signingAgent(t, c, "ada"), signingAgent(t, c, "bob")
 	const question = `"subject":"Mill Bridge","predicate":"span"`
-	survey := firstHash(ada.Call(`state {"claims":[{`+question+`,"value":"48","source":"county survey","source_class":"regulatory"},
+	observed := `"time":"` + time.Now().Add(-time.Minute).Format(time.RFC3339) + `"` // so that neither value is the newer one
+	survey := firstHash(ada.Call(`state {"claims":[{`+question+`,`+observed+`,"value":"48","source":"county survey","source_class":"regulatory"},
 		{"subject":"Toll Bridge","predicate":"span","value":"31","source":"county survey"}]}`, "created #", "Toll Bridge | span = 31 (single_source; from county survey)"))
 	const answer = "Mill Bridge | span = 48 (disputed; from county survey; vs 52 [thesis])"
-	thesis := firstHash(bob.Call(`state {`+question+`,"value":52,"source":"thesis","source_class":"Clinical","confidence":"0.7",
+	thesis := firstHash(bob.Call(`state {`+question+`,`+observed+`,"value":52,"source":"thesis","source_class":"Clinical","confidence":"0.7",
 		"metadata":"{\"page\":3}","derived_from":["`+survey+`"]}`, answer))
 
 	text := ada.Call(`ask {`+question+`}`, answer, `Why (skeptic): "48" comes before "52"`, survey+" 48 (from county survey; Regulatory 0.8;")

@@ -4817,23 +4817,6 @@ export interface components {
             /** @description The explanation of all these decisions, in at most 1024 bytes. */
             reason: string;
         };
-        /** @description The body of POST /v1/decisions. */
-        SettleRequest: {
-            /** @description Who settled the question, as the administrator writes it; nothing proves it. The API key that stored the decision is the authority of its entry in the log. */
-            by?: string;
-            /** @description The claims that the decision rests on. */
-            evidence?: components["schemas"]["Hash"][];
-            /** @description The log index of the last decision or reopening that you have seen on the question, as its answer gives it, or 0 for none. If the question's last one is another, nothing is stored. */
-            last_decision?: number;
-            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
-            predicate: string;
-            /** @description An explanation for people: UTF-8 in NFC without NUL, at most 1024 bytes. */
-            reason: string;
-            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
-            subject: string;
-            /** @description The answer that settles the question. A decision without a value reopens the question. */
-            value?: components["schemas"]["Object"];
-        };
         /** @description An administrator's decision on a question. The lens's own answer is still given alongside it. */
         Settled: {
             /** @description The time of the decision, in Unix seconds. */
@@ -4876,6 +4859,8 @@ export interface components {
             by?: string;
             /** @description The claims that the decision rests on. */
             evidence?: components["schemas"]["Hash"][];
+            /** @description Only for requests: the log index of the last decision or reopening that you have seen on the question, as its answer gives it, or 0 for none. If the question's last one is another, nothing is stored. */
+            last_decision?: number;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             predicate: string;
             /** @description An explanation for people: UTF-8 in NFC without NUL, at most 1024 bytes. */
@@ -7356,7 +7341,7 @@ export interface operations {
                  *       "reason": "the label applies to the population that we treat"
                  *     }
                  */
-                "application/json": components["schemas"]["SettleRequest"];
+                "application/json": components["schemas"]["SettlementContent"];
             };
         };
         responses: {

@@ -682,16 +682,6 @@ class SettingsResponse(TypedDict):
     settings: list[Setting]
 
 
-class SettleRequest(TypedDict):
-    subject: str
-    predicate: str
-    value: NotRequired[Object]
-    reason: str
-    evidence: NotRequired[list[Hash]]
-    by: NotRequired[str]
-    last_decision: NotRequired[int]
-
-
 class Settled(TypedDict):
     value: Object
     reason: str
@@ -723,6 +713,7 @@ class SettlementContent(TypedDict):
     reason: str
     evidence: NotRequired[list[Hash]]
     by: NotRequired[str]
+    last_decision: NotRequired[int]
 
 
 class Signature(TypedDict):
