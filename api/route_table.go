@@ -85,6 +85,9 @@ func parseTable(c *call) query.TableRequest {
 		q.refuse(fault.Invalid("with", "neither sources nor answers", "use sources or answers; every cell has its verdict"))
 	}
 	t.Verdicts, t.VerdictOn, t.NoTotal = q.verdicts(), norm.NFC.String(q.Get("verdict_on")), !q.flag("total", true)
+	if q.Has("verdict_on") && t.VerdictOn == "" {
+		q.refuse(fault.Invalid("verdict_on", "empty", "name a predicate, or leave it out to test every column"))
+	}
 	t.Entities = q.terms("entity", v1.MaxTableEntities)
 	for _, name := range t.Entities {
 		if err := c.checkInScope("entity", strings.TrimSuffix(name, "*")); err != nil {

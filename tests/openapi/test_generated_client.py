@@ -142,5 +142,8 @@ def test_reads_the_answer_of_every_operation(node: Served) -> None:
                 arguments["body"] = api.body(operation)
             if name == "extract":  # it reads a passage that an agent has signed
                 arguments["body"].passages = [passage.hash_]
+            if name == "undoDecision":
+                decided = api.call("answer", subject="Semaglutide", predicate="nausea_rate")
+                arguments["body"].log_index = decided.last_decision
             answer = api.call(name, *path, **arguments)
             assert not isinstance(answer, api.models.Problem), (name, answer)
