@@ -135,15 +135,18 @@ func TestEveryAdministrativeRouteLeavesAnAct(t *testing.T) {
 		{"POST /v1/cluster/snapshot", "", `{}`, "node snapshot"},
 		{"POST /v1/erasures", "", `{"hashes":["` + junk.ContentHash().String() + `"],"reason":"ticket 3"}`, "erasure erase"},
 		{"POST /v1/cluster/purge", "", "", "cluster purge"},
-		{"POST /v1/cluster/demote", "", member, "member demote"},
-		{"POST /v1/cluster/promote", "", `{"node":"` + other.Name + `","force":true}`, "member promote"},
 		{"POST /v1/cluster/transfer", "", `{"node":"` + at.Name + `"}`, "leadership transfer"},
 		{"POST /v1/cluster/remove", "", member, "member remove"},
 		{"POST /v1/cluster/join", "", `{"node":"` + other.Name + `","cluster_addr":"` + address + `"}`, "member join"},
+		{"POST /v1/cluster/demote", "", member, "member demote"},
+		{"POST /v1/cluster/promote", "", `{"node":"` + other.Name + `","force":true}`, "member promote"},
 	}
 	var want []string
 	walked := map[string]bool{}
 	for _, step := range steps {
+		if step.act == "member demote" {
+			c.waitVoters(at, 3) // the autopilot promotes the member that has joined
+		}
 		c.mustRequest(at, admin.Secret, strings.NewReplacer("{id}", step.argument, "{hash}", step.argument, "{agent}", step.argument).Replace(step.route), step.body)
 		want, walked[step.route] = append(want, admin.ID+" "+step.act), true
 	}
@@ -162,7 +165,7 @@ func TestEveryAdministrativeRouteLeavesAnAct(t *testing.T) {
 	} {
 		c.request(at, admin.Secret, route, body)
 	}
-	c.waitVoters(at, 3)
+	c.WaitEqual()
 	c.Kill(at) // which recorded them all, and leads
 	c.Leader()
 	if got := c.acts(leader, client.ActsQuery{By: "odile"}); !slices.Equal(got, want) {

@@ -180,7 +180,10 @@ func hangsOrIsFull(t *testing.T, settings map[string]string) {
 	isFull := func(leads bool) {
 		place(leads)
 		load := begin()
-		c.do(small.Fill("all", 0))
+		c.WaitFor("the disk is full", func() bool { // the node may free a block meanwhile, which is enough for its probe
+			c.do(small.Fill("all", 0))
+			return ScrapeMetrics(t, ill).Values["stemedb_disk_unavailable"] == 1
+		})
 		seen("unavailable", false)
 		load.more(c, 50)
 		refuses(v1.CodeDiskUnavailable, syscall.ENOSPC.Error())

@@ -149,7 +149,8 @@ func TestOfflineCommandsAreRepeatedAfterAKill(t *testing.T) {
 				if state := underStrace(c, output, line, "-o", os.DevNull, "-P", s.path, "-e", "trace="+s.call, "-e", "inject="+s.call+":signal=KILL:when=1"); !killed(state) {
 					t.Errorf("%s: it ended with %v", at, state)
 				}
-				if tc.name == "recover" && s.path != output && filepath.Base(s.path) != "node.json" {
+				whole := s.path == output || filepath.Base(s.path) == "node.json" || strings.HasPrefix(filepath.Base(s.path), "acts.json")
+				if tc.name == "recover" && !whole {
 					if own, state := clusterIDs(c, n); own == state && own != was {
 						t.Errorf("%s: the node would start as a new cluster that is not whole", at)
 					}

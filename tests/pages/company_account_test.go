@@ -158,7 +158,10 @@ func TestNewRolesAndCompanyAccountsWaitForTheFormat(t *testing.T) {
 	}
 	create().shows("No key was created", "format")
 	writer := s.key(v1.KeyRequest{Role: assertion.RoleWrite})
-	if _, err := s.api.UpdateAPIKey(t.Context(), writer.ID, v1.KeyUpdate{Role: new(assertion.RoleBackup)}); err == nil || !strings.Contains(err.Error(), v1.CodeFormatTooLow) {
+	upgraded, err := client.New(s.URLs()[:1], client.WithAPIKey(rootKey))
+	s.must(nil, err)
+	defer upgraded.Close()
+	if _, err := upgraded.UpdateAPIKey(t.Context(), writer.ID, v1.KeyUpdate{Role: new(assertion.RoleBackup)}); err == nil || !strings.Contains(err.Error(), v1.CodeFormatTooLow) {
 		t.Errorf("a key gets a role that 0.2 does not know: %v", err)
 	}
 	s.visitor().open("/").click(companyLink).status(http.StatusForbidden).shows("command format 5")
