@@ -332,7 +332,6 @@ func (m *metering) reads() {
 	ask(1, "/v1/query", http.MethodGet, "/v1/query?unheard-of=1", rootSecret) // refused before it is a read
 	ask(1, "/v1/query", http.MethodGet, "/v1/query", "")
 	ask(2, "unmatched", http.MethodGet, "/v1/nothing", rootSecret)
-	took := time.Since(began).Seconds()
 	want := map[string]float64{}
 	for endpoint, count := range map[string]float64{"query": 4, "skeptic": 3, "layered": 2, "assertions": 6} {
 		want[fmt.Sprintf("stemedb_queries_total{endpoint=%q}", endpoint)] = count
@@ -357,8 +356,10 @@ func (m *metering) reads() {
 			sum += value - before.Values[series]
 		}
 	}
-	if sum <= 0 || sum > took {
-		m.t.Errorf("%s counts %v s for reads that took the client %v s", n.Name, sum, took)
+	// A read is timed until after its answer has left, so it may overlap the next ones.
+	const reads = 15
+	if took := time.Since(began).Seconds(); sum <= 0 || sum > reads*took {
+		m.t.Errorf("%s counts %v s for %d reads within %v s", n.Name, sum, reads, took)
 	}
 }
 

@@ -53,6 +53,12 @@ func TestVerifyLogAgainstEveryNode(t *testing.T) {
 	c.verifyLog(leader, 0, "now trusts  "+added.Name, saved)
 	c.verifyLog(added, 0, "includes", saved, "--full", "--claim", hashes[7].Short())
 
+	for _, n := range c.Nodes { // from here on, no snapshot may replace the data that is altered
+		c.Stop(n)
+		n.Settings["snapshot-threshold"], n.Settings["trailing-logs"] = "1000", "1000"
+		c.Restart(n)
+	}
+	c.WaitEqual()
 	c.Stop(lagging)
 	alterSignature(t, c.database(lagging), claimtest.Claim(7))
 	c.Restart(lagging)
