@@ -243,7 +243,11 @@ func keyChangeTable(w io.Writer, got *v1.KeyChangeResponse) {
 		return
 	}
 	row(w, "records", fmt.Sprintf("%d would be void, %d would count again", p.Voided, p.Reinstated))
-	row(w, "answers", fmt.Sprintf("%d would change, %d would not", len(p.Answers), p.Unchanged))
+	answers := fmt.Sprintf("%d would change, %d would not", len(p.Answers), p.Unchanged)
+	if p.Truncated {
+		answers += ", and the rest were not compared"
+	}
+	row(w, "answers", answers)
 	if len(p.Records) > 0 {
 		fmt.Fprintln(w)
 		row(w, "POSITION", "COMMITTED", "KIND", "HASH", "WOULD")
