@@ -27,7 +27,7 @@ type DecisionPreviewRequest struct {
 
 // DecisionPreview proposes to settle each waiting dispute on the value that a source gives. It stores nothing.
 func (r Reader) DecisionPreview(req DecisionPreviewRequest) (out *v1.DecisionPreviewResponse, err error) {
-	waiting := ConflictsRequest{Filter: req.Filter, Verdicts: []string{v1.VerdictDisputed, v1.VerdictTied, v1.VerdictChallenged}}
+	waiting := ConflictsRequest{Filter: req.Filter, Verdicts: v1.WaitingVerdicts()}
 	err = waiting.withSelected(r, false, func(r Reader, disputes []*dispute) error {
 		slices.SortFunc(disputes, func(a, b *dispute) int { return byName(a.Question, b.Question) })
 		out = &v1.DecisionPreviewResponse{Proposals: []v1.Proposal{}, LeftOut: []v1.LeftOut{}, Total: len(disputes), Index: r.index()}

@@ -110,7 +110,7 @@ func (c *answerCensus) addRow(r Reader, row *v1.TableRow) error {
 }
 
 func awaitsDecision(v lens.AnswerVerdict) bool {
-	return v == lens.Disputed || v == lens.Tied || v == lens.Challenged
+	return slices.Contains(v1.WaitingVerdicts(), string(v))
 }
 
 // consider keeps a question if it is among the most disputed, in the order of Conflicts.

@@ -9,6 +9,9 @@ const (
 // MaxTableEntities bounds how often the parameter entity of GET /v1/table may be given.
 const MaxTableEntities = 100
 
+// WaitingVerdicts returns the verdicts of the questions that wait for a person's decision.
+func WaitingVerdicts() []string { return []string{VerdictDisputed, VerdictTied, VerdictChallenged} }
+
 // CellVerdicts returns the verdicts that a cell of the table can have, which are all but none.
 func CellVerdicts() []string {
 	return []string{VerdictConfirmed, VerdictSingleSource, VerdictLeading, VerdictDisputed, VerdictTied, VerdictSettled, VerdictChallenged}

@@ -29,7 +29,7 @@ func (w verdict) String() string { return cmp.Or(verdictWords[w], string(w)) }
 func (w verdict) Disputed() bool { return w == v1.VerdictDisputed || w == v1.VerdictTied }
 
 // Waits reports whether the question waits for a person.
-func (w verdict) Waits() bool { return w.Disputed() || w == v1.VerdictChallenged }
+func (w verdict) Waits() bool { return slices.Contains(v1.WaitingVerdicts(), string(w)) }
 
 // answer is what templates print of a question.
 type answer struct{ *v1.Answer }

@@ -149,9 +149,9 @@ func (w *workView) count(kind workKind) (int, error) {
 
 func (w *workView) queueQuery(onlyChallenged bool, limit int, cursor string) client.Query {
 	query := w.Filter.query(w.v)
-	query.Sort, query.Limit, query.Cursor, query.Verdicts = v1.SortByDissent, limit, cursor, []string{v1.VerdictChallenged}
-	if !onlyChallenged {
-		query.Verdicts = append(query.Verdicts, v1.VerdictDisputed, v1.VerdictTied)
+	query.Sort, query.Limit, query.Cursor, query.Verdicts = v1.SortByDissent, limit, cursor, v1.WaitingVerdicts()
+	if onlyChallenged {
+		query.Verdicts = []string{v1.VerdictChallenged}
 	}
 	return query
 }

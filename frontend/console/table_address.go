@@ -152,7 +152,7 @@ func (a tableAddress) query() (q client.TableQuery) {
 	switch a.Verdict {
 	case "":
 	case anyOpenVerdict:
-		q.Verdicts = []string{v1.VerdictDisputed, v1.VerdictTied, v1.VerdictChallenged}
+		q.Verdicts = v1.WaitingVerdicts()
 	default:
 		q.Verdicts = []string{a.Verdict}
 	}
