@@ -62,7 +62,7 @@ func (s *Server) authorize(c *call, r *route) error {
 
 // noteUse remembers the last use of an API key. A person has none.
 func (s *Server) noteUse(key *assertion.APIKey) {
-	if !auth.IsPerson(key.ID) {
+	if !assertion.IsPerson(key.ID) {
 		s.config.LastUsed.Use(key.ID, s.config.Now())
 	}
 }

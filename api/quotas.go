@@ -47,7 +47,7 @@ func holderOf(key *assertion.APIKey) limits.Principal {
 	if key.AgentID != nil {
 		return limits.AgentPrincipal(*key.AgentID)
 	}
-	if auth.IsPerson(key.ID) { // nodes report only what has the form of a key's id
+	if assertion.IsPerson(key.ID) { // nodes report only what has the form of a key's id
 		return limits.KeyPrincipal("person-" + auth.HashSecret(key.ID).String()[:24])
 	}
 	return limits.KeyPrincipal(key.ID)

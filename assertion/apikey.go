@@ -144,3 +144,7 @@ func (k *APIKey) UnmarshalBinary(b []byte) error {
 	*k = d
 	return nil
 }
+
+// IsPerson reports whether an actor is a person who has signed in with a company account. The
+// address of a person contains an @, and the id of an API key never does.
+func IsPerson(actor string) bool { return strings.Contains(actor, "@") }

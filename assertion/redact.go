@@ -2,7 +2,6 @@ package assertion
 
 import (
 	"slices"
-	"strings"
 )
 
 // ErasedText stands where a text was erased.
@@ -73,7 +72,7 @@ func textFields(e Entry) []textField {
 			replaced(&e.RequestID), replaced(&e.By.Name)}
 		for _, id := range []*string{&e.By.ID, &e.Target} {
 			field := textField{blank: func() {}}
-			if strings.Contains(*id, "@") { // a person's; erasing a subject that is spelt like a key's id must not hide that key
+			if IsPerson(*id) { // a person's; erasing a subject that is spelt like a key's id must not hide that key
 				field = replaced(id)
 			}
 			fields = append(fields, field)

@@ -2,7 +2,8 @@ package v1
 
 import (
 	"fmt"
-	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
 )
 
 // Attribution says who made a decision or a description, as in `by "Ada" with key 5f0c`; it
@@ -14,7 +15,7 @@ func Attribution(name, key string) string {
 	if len([]rune(name)) > longestName {
 		quoted += "…"
 	}
-	switch person := strings.Contains(key, "@"); { // as no id of an API key does
+	switch person := assertion.IsPerson(key); {
 	case name == "" && key == "":
 		return ""
 	case key == "":

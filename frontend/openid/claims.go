@@ -55,7 +55,7 @@ func (c *Config) person(said claims) (auth.Person, error) {
 	if verified := said["email_verified"]; c.UserClaim == "email" && (verified == false || verified == "false") {
 		return refuse("the provider has not verified your address %.80q; verify it there first", address)
 	}
-	if issuer, err := url.Parse(c.Issuer); err == nil && !auth.IsPerson(address) {
+	if issuer, err := url.Parse(c.Issuer); err == nil && !assertion.IsPerson(address) {
 		address += "@" + issuer.Hostname() // so that nobody passes for an API key
 	}
 	if len(address) > assertion.MaxActor || !utf8.ValidString(address) || strings.ContainsFunc(address, func(r rune) bool { return !unicode.IsPrint(r) }) {

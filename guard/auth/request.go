@@ -1,8 +1,6 @@
 package auth
 
 import (
-	"strings"
-
 	"github.com/stemedb/stemedb/assertion"
 )
 
@@ -20,7 +18,7 @@ func ActorOf(key *assertion.APIKey) assertion.Actor {
 	switch id := Actor(key); {
 	case key == nil:
 		return assertion.Actor{Type: assertion.ActorOperator, ID: id}
-	case IsPerson(id):
+	case assertion.IsPerson(id):
 		return assertion.Actor{Type: assertion.ActorPerson, ID: id, Name: key.Name}
 	default:
 		return assertion.Actor{Type: assertion.ActorAPIKey, ID: id, Name: key.Name}
@@ -35,13 +33,9 @@ func Scope(key *assertion.APIKey) string {
 	return key.SubjectPrefix
 }
 
-// IsPerson reports whether an actor is a person who has signed in with a company account. The
-// address of a person contains an @, and the id of an API key never does.
-func IsPerson(actor string) bool { return strings.Contains(actor, "@") }
-
 // Holder names the sender of a request in a message.
 func Holder(key *assertion.APIKey) string {
-	if IsPerson(key.ID) {
+	if assertion.IsPerson(key.ID) {
 		return "the account " + key.ID
 	}
 	return "the key " + key.ID

@@ -43,7 +43,7 @@ type Session struct {
 // SignsOutAs is the identity under which the end of the session is stored. No erasure reaches
 // sign-outs, so that of a person is a hash of their address.
 func (s *Session) SignsOutAs() string {
-	if IsPerson(s.Identity) {
+	if assertion.IsPerson(s.Identity) {
 		return fmt.Sprintf("@%x", sha256.Sum256([]byte(s.Identity)))
 	}
 	return s.Identity
@@ -51,7 +51,7 @@ func (s *Session) SignsOutAs() string {
 
 // Person is somebody for whom an identity provider vouches.
 type Person struct {
-	// Address names the person in the log. IsPerson holds for it, and it has at most
+	// Address names the person in the log. assertion.IsPerson holds for it, and it has at most
 	// assertion.MaxActor bytes.
 	Address string
 	// Name is a label, like that of an API key.

@@ -193,7 +193,7 @@ func (a *Account) charge(ctx context.Context, p Principal, units uint64) (at tim
 	fix := "wait for Retry-After; a higher trust has a higher quota"
 	switch {
 	case a.key == nil:
-	case auth.IsPerson(a.key.ID):
+	case assertion.IsPerson(a.key.ID):
 		fix = "wait for Retry-After, or ask an administrator for an API key with a higher quota"
 	default:
 		fix = fmt.Sprintf("wait for Retry-After, or ask an administrator for a higher quota: stemectl keys update %s --quota UNITS", a.key.ID)

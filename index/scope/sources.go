@@ -88,7 +88,7 @@ func Owner(key *assertion.APIKey) string {
 	switch {
 	case key.SubjectPrefix == "":
 		return ""
-	case strings.Contains(key.ID, ofPerson):
+	case assertion.IsPerson(key.ID):
 		return ofPerson + key.SubjectPrefix
 	}
 	return key.ID
