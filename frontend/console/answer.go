@@ -1,35 +1,12 @@
 package console
 
 import (
-	"cmp"
 	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 )
 
 // This file lays out a v1.Answer. The server has decided everything in it.
-
-// verdict is one of the verdicts of api/v1. It prints as a word for people.
-type verdict string
-
-var verdictWords = map[verdict]string{
-	v1.VerdictConfirmed:    "Confirmed",
-	v1.VerdictSingleSource: "One source",
-	v1.VerdictLeading:      "Leading",
-	v1.VerdictDisputed:     "Disputed",
-	v1.VerdictTied:         "Tied",
-	v1.VerdictSettled:      "Settled",
-	v1.VerdictChallenged:   "Challenged",
-	v1.VerdictNone:         "No claims",
-}
-
-func (w verdict) String() string { return cmp.Or(verdictWords[w], string(w)) }
-
-// Disputed reports whether the sources disagree and nobody has decided.
-func (w verdict) Disputed() bool { return w == v1.VerdictDisputed || w == v1.VerdictTied }
-
-// Waits reports whether the question waits for a person.
-func (w verdict) Waits() bool { return slices.Contains(v1.WaitingVerdicts(), string(w)) }
 
 // answer is what templates print of a question.
 type answer struct{ *v1.Answer }

@@ -3,7 +3,6 @@ package console
 import (
 	"fmt"
 
-	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 )
 
@@ -52,17 +51,3 @@ func classAgeing(class assertion.SourceClass) string {
 	}
 	return "does not age"
 }
-
-var verdictMeanings = map[verdict]string{
-	v1.VerdictConfirmed:    "Several independent sources agree, and none disagrees.",
-	v1.VerdictSingleSource: "Only one source says this, so nothing has confirmed it.",
-	v1.VerdictLeading:      "Sources disagree, but very little speaks against this value.",
-	v1.VerdictDisputed:     "Sources disagree, and the evidence against this value is considerable.",
-	v1.VerdictTied:         "The leading values have about the same weight.",
-	v1.VerdictSettled:      "A person has decided this question.",
-	v1.VerdictChallenged:   "A person has decided this question, but a later claim disagrees.",
-	v1.VerdictNone:         "Nobody has stated anything that counts.",
-}
-
-// Meaning explains the verdict in a sentence.
-func (w verdict) Meaning() string { return verdictMeanings[w] }

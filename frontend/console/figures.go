@@ -18,25 +18,6 @@ const (
 	countPoll = 2
 )
 
-// verdictSigns tell verdicts apart without colour. None of them can be read as part of a number.
-var verdictSigns = map[verdict]struct{ Mark, Gloss string }{
-	v1.VerdictConfirmed:    {"✓", "independent sources agree"},
-	v1.VerdictSingleSource: {"", "no other source says either way"},
-	v1.VerdictLeading:      {"◕", "a little dissent"},
-	v1.VerdictDisputed:     {"?", "sources disagree"},
-	v1.VerdictTied:         {"↔", "rivals weigh the same"},
-	v1.VerdictSettled:      {"§", "a person has decided"},
-	v1.VerdictChallenged:   {"!", "contradicted since it was decided"},
-}
-
-func (w verdict) Mark() string { return verdictSigns[w].Mark }
-
-// Gloss is the Meaning in a few words, for a legend.
-func (w verdict) Gloss() string { return verdictSigns[w].Gloss }
-
-// Code is the verdict as the API writes it.
-func (w verdict) Code() string { return string(w) }
-
 // share is the part of some answers that has one verdict. From and Width place it in a bar, in percent.
 type share struct {
 	Word        verdict

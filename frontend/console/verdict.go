@@ -1,0 +1,43 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+)
+
+// verdict is one of the verdicts of api/v1. It prints as a word for people.
+type verdict string
+
+// verdictTexts are how pages show each verdict. The marks tell verdicts apart without colour, and none
+// of them can be read as part of a number.
+var verdictTexts = map[verdict]struct{ word, mark, gloss, meaning string }{
+	v1.VerdictConfirmed:    {"Confirmed", "✓", "independent sources agree", "Several independent sources agree, and none disagrees."},
+	v1.VerdictSingleSource: {"One source", "", "no other source says either way", "Only one source says this, so nothing has confirmed it."},
+	v1.VerdictLeading:      {"Leading", "◕", "a little dissent", "Sources disagree, but very little speaks against this value."},
+	v1.VerdictDisputed:     {"Disputed", "?", "sources disagree", "Sources disagree, and the evidence against this value is considerable."},
+	v1.VerdictTied:         {"Tied", "↔", "rivals weigh the same", "The leading values have about the same weight."},
+	v1.VerdictSettled:      {"Settled", "§", "a person has decided", "A person has decided this question."},
+	v1.VerdictChallenged:   {"Challenged", "!", "contradicted since it was decided", "A person has decided this question, but a later claim disagrees."},
+	v1.VerdictNone:         {"No claims", "", "", "Nobody has stated anything that counts."},
+}
+
+func (w verdict) String() string { return cmp.Or(verdictTexts[w].word, string(w)) }
+
+func (w verdict) Mark() string { return verdictTexts[w].mark }
+
+// Meaning explains the verdict in a sentence.
+func (w verdict) Meaning() string { return verdictTexts[w].meaning }
+
+// Gloss is the Meaning in a few words, for a legend.
+func (w verdict) Gloss() string { return verdictTexts[w].gloss }
+
+// Code is the verdict as the API writes it.
+func (w verdict) Code() string { return string(w) }
+
+// Disputed reports whether the sources disagree and nobody has decided.
+func (w verdict) Disputed() bool { return w == v1.VerdictDisputed || w == v1.VerdictTied }
+
+// Waits reports whether the question waits for a person.
+func (w verdict) Waits() bool { return slices.Contains(v1.WaitingVerdicts(), string(w)) }
