@@ -39,69 +39,6 @@ func (c *Cluster) waitFormat(n *Node, current, possible int) v1.CommandFormat {
 	return got
 }
 
-// Nodes of the previous version are upgraded one by one while clients write, each leads
-// nodes of the other version, and one goes back. The cluster goes on writing the old
-// format until an administrator says otherwise.
-func TestARollingUpgradeAndTheWayBack(t *testing.T) {
-	t.Parallel()
-	previous := BinaryOf(t, versions.Previous, "stemedb")
-	c := New(t, Options{})
-	current := c.Nodes[0].Binary
-	for _, n := range c.Nodes {
-		n.Binary = previous
-	}
-	c.do(c.Cluster.Start())
-	c.WaitReady()
-	db, load := c.Client(), startWriters(c, 2, 0)
-	load.more(c, 50)
-	change := func(n *Node, program string) {
-		t.Helper()
-		c.become(n, program)
-		load.more(c, 50)
-		must(c, n, "transfer", n.Name)
-		load.more(c, 50)
-	}
-	for i, n := range c.Nodes {
-		change(n, current)
-		if i < 2 {
-			c.waitFormat(n, versions.Previous.CommandFormat, versions.Previous.CommandFormat)
-		}
-	}
-	if got := c.waitFormat(c.Nodes[0], versions.Previous.CommandFormat, newestFormat); got.RaisedAt == 0 {
-		t.Errorf("the cluster waits for %+v, and says no time", got)
-	}
-
-	back := c.Nodes[0]
-	change(back, previous)
-	c.waitFormat(c.Nodes[1], versions.Previous.CommandFormat, versions.Previous.CommandFormat)
-	must(c, back, "transfer", c.Nodes[1].Name)
-	if _, err := db.RaiseFormat(t.Context()); err == nil {
-		t.Error("the format is raised with a member that does not understand it")
-	}
-	change(back, current)
-
-	c.waitFormat(c.Leader(), versions.Previous.CommandFormat, newestFormat)
-	for _, want := range []string{v1.ChangeDone, v1.ChangeUnchanged} {
-		if output, exit := stemectl(c, "cluster", "raise-format"); exit != 0 || !strings.Contains(output, want) {
-			t.Errorf("raising the format: exit code %d, %s; want %s", exit, output, want)
-		}
-	}
-	for _, n := range c.Nodes {
-		c.waitFormat(n, newestFormat, newestFormat)
-	}
-
-	hashes := load.end()
-	t.Logf("%d claims acknowledged", len(hashes))
-	c.WaitEqual()
-	c.MustHold(back, client.Consistency{}, hashes) // and so do the others
-	c.Stop(back)
-	back.Binary = previous
-	from := len(c.Log(back))
-	c.do(back.Start())
-	c.WaitLog(back, from, "upgrade this node")
-	c.WaitFor(back.Name+" ends", func() bool { return !back.Running() })
-}
-
 // A cluster of version 0.1 knows its members by their names. Until its format is raised, a node
 // that lost its disk joins only after the member that it was has been removed.
 func TestALostDiskInAClusterOfVersion01(t *testing.T) {

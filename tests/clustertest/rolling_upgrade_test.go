@@ -1,0 +1,176 @@
+package clustertest
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/tests/testkit/versions"
+)
+
+// A loaded cluster of the previous version is upgraded node by node as docs/operate/operations.md
+// describes, goes back, is upgraded again, gets the new format and is restarted. The previous
+// version's stemectl writes throughout, and none of its commands may fail.
+func TestARollingUpgradeAndTheWayBack(t *testing.T) {
+	t.Parallel()
+	previous, oldFormat := BinaryOf(t, versions.Previous, "stemedb"), versions.Previous.CommandFormat
+	c := New(t, Options{Settings: withKeys()})
+	first, current := c.Nodes[0], c.Nodes[0].Binary
+	for _, n := range c.Nodes {
+		n.Binary = previous
+	}
+	c.do(c.Cluster.Start())
+	c.WaitReady()
+	w := startOldWriter(c)
+	defer w.stop()
+	operator := func(want string, args ...string) {
+		t.Helper()
+		if output, exit := stemectl(c, args...); exit != 0 || !strings.Contains(output, want) {
+			t.Fatalf("stemectl %v: exit code %d, want %q in:\n%s", args, exit, want, output)
+		}
+	}
+	// roll also makes each restarted node the leader, so that each version leads the other.
+	roll := func(phase, program string, nodes ...*Node) {
+		t.Helper()
+		for _, n := range nodes {
+			c.become(n, program)
+			operator("", "cluster", "wait")
+			operator("", "cluster", "transfer", n.Name)
+			w.nextRound()
+		}
+		w.importTable()
+		w.check(phase)
+	}
+	w.nextRound()
+	w.check("loading")
+
+	operator("", "backup", "create", "--dir", filepath.Join(c.Dir, "backups"))
+	roll("upgrading one node", current, first)
+	c.waitFormat(first, oldFormat, oldFormat)
+	if _, err := c.Client().RaiseFormat(t.Context()); !errors.As(err, new(*client.Error)) {
+		t.Errorf("raising the format with members that do not understand it: %v", err)
+	}
+	roll("the upgrade", current, c.Nodes[1:]...)
+	if got := c.waitFormat(first, oldFormat, newestFormat); got.RaisedAt == 0 {
+		t.Errorf("the cluster waits for %+v, and says no time", got)
+	}
+
+	roll("taking one node back", previous, first)
+	c.waitFormat(c.Nodes[1], oldFormat, oldFormat)
+	roll("going back", previous, c.Nodes[1:]...)
+	roll("the second upgrade", current, c.Nodes...)
+
+	c.waitFormat(c.Leader(), oldFormat, newestFormat)
+	operator(v1.ChangeDone, "cluster", "raise-format")
+	operator(v1.ChangeUnchanged, "cluster", "raise-format")
+	for _, n := range c.Nodes {
+		c.waitFormat(n, newestFormat, newestFormat)
+	}
+	w.nextRound()
+	roll("raising the format", current)
+	roll("a restart", current, c.Nodes...)
+	w.stop()
+	c.verifyLog(first, 0, "includes", filepath.Join(c.Dir, "checkpoint.json"), "--full", "--claim", w.claims[0].String())
+
+	c.Stop(first)
+	first.Binary = previous
+	from := len(c.Log(first))
+	c.do(first.Start())
+	c.WaitLog(first, from, "upgrade this node")
+	c.WaitFor(first.Name+" ends", func() bool { return !first.Running() })
+}
+
+// check holds the writer between two rounds, and compares every node with what the writer was
+// told and with the other nodes of its version. Some rules for answers differ between versions.
+func (w *oldWriter) check(after string) {
+	c := w.c
+	c.t.Helper()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	c.t.Logf("after %s: %d claims, %d rounds", after, len(w.claims), w.rounds.Load())
+	if state := c.WaitEqual(); state.Count != uint64(len(w.claims)) {
+		c.t.Fatalf("the nodes hold %d claims, but %d were acknowledged", state.Count, len(w.claims))
+	}
+	byVersion := map[string]map[string]gist{}
+	for _, n := range c.Nodes {
+		c.MustHold(n, client.Consistency{}, w.claims)
+		answers := w.answers(n, false)
+		c.mustAgree(n.Name+" differs from its own claims", w.answers(n, true), answers)
+		if others, ok := byVersion[n.Binary]; ok {
+			c.mustAgree(n.Name+" differs from another node", others, answers)
+		}
+		byVersion[n.Binary] = answers
+		for word, subjects := range w.mentions {
+			if diff := cmp.Diff(slices.Sorted(maps.Keys(subjects)), c.subjectsFound(n, word)); diff != "" {
+				c.t.Fatalf("%s searches for %q (-written +found):\n%s", n.Name, word, diff)
+			}
+		}
+	}
+}
+
+// gist is what an answer says, without what depends on how it was computed.
+type gist struct {
+	Status  string
+	Settled bool
+	Voices  uint64
+	Shares  map[string]float64
+}
+
+// answers asks a node the writer's questions through two lenses. With explain, the node reads the
+// claims themselves, and uses no sums that another version may have left out of date.
+func (w *oldWriter) answers(n *Node, explain bool) map[string]gist {
+	c, db, answers := w.c, w.c.Client(n), map[string]gist{}
+	for _, subject := range w.subjects() {
+		q := client.Query{Subject: subject, Predicate: "level", Explain: explain}
+		skeptic, err := db.Skeptic(c.t.Context(), q)
+		c.do(err)
+		all := gist{skeptic.Status, skeptic.Settled != nil, skeptic.Voices, map[string]float64{}}
+		for _, value := range skeptic.Claims {
+			all.Shares[fmt.Sprint(value.Object)] = value.Share
+			if value.Denied != nil {
+				all.Shares[fmt.Sprint("against ", value.Object)] = value.Denied.Support
+			}
+		}
+		authority, err := db.Resolve(c.t.Context(), "authority", q)
+		c.do(err)
+		if authority.Winner == nil {
+			c.t.Fatalf("%s has no answer on %s", n.Name, subject)
+		}
+		answers[subject] = all
+		answers[subject+" by authority"] = gist{Status: authority.Status, Shares: map[string]float64{fmt.Sprint(authority.Winner.Object): authority.Confidence}}
+	}
+	return answers
+}
+
+func (c *Cluster) mustAgree(what string, want, got map[string]gist) {
+	c.t.Helper()
+	if diff := cmp.Diff(want, got, cmpopts.EquateApprox(0, 1e-4)); diff != "" { // claims age between two requests
+		c.t.Fatalf("%s (-want +got):\n%s", what, diff)
+	}
+}
+
+// subjectsFound searches a node for a word once its search index has caught up.
+func (c *Cluster) subjectsFound(n *Node, word string) (subjects []string) {
+	c.t.Helper()
+	db := c.Client(n)
+	var found *v1.SearchResponse
+	c.WaitFor(n.Name+" has a current search index", func() bool {
+		var err error
+		found, err = db.Search(c.t.Context(), client.Search{Text: word, Limit: v1.MaxLimit})
+		return err == nil && found.SearchIndex >= found.Index
+	})
+	for _, hit := range found.Hits {
+		subjects = append(subjects, hit.Subject)
+	}
+	slices.Sort(subjects)
+	return subjects
+}
