@@ -65,7 +65,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .DEFAULT_GOAL := help
 .PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
-.PHONY: bench bench-all bench-growth bench-peers load-test readiness bench-reads bench-cliffs bench-table bench-console screenshots bench-search bench-recall bench-limits costs
+.PHONY: bench bench-all bench-growth bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-console screenshots bench-search bench-recall bench-limits costs
 .PHONY: test-jobs lens-bench compat lint vuln fmt docs schemas rules image dist test-dist clean
 
 help: ## List the targets
@@ -165,8 +165,11 @@ bench-peers: .cache/etcd ## Compare with etcd, version 0.1, and rqlite if RQLITE
 load-test: ## Load a three-node cluster for about 7 minutes; dated results in uat/production-readiness/results
 	scripts/run-load-test.sh
 
-readiness: ## Run the production-readiness checklist for about 10 minutes; a dated report in uat/production-readiness/results
+readiness: ## Run the production-readiness checklist for about 8 minutes; a dated report in uat/production-readiness/results
 	scripts/verify-production-readiness.sh
+
+readiness-hour: ## Write 1,000 claims a second to one node for an hour; a dated report beside that of the checklist
+	scripts/verify-production-readiness.sh --hour --verbose
 
 bench-reads: ## Answer one question by skeptic, consensus, layered with 1,000 and 1,000,000 claims
 	$(GO) test -run '^$$' -bench '^BenchmarkReads$$' -timeout 20m ./index -million

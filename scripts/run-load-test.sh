@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Runs load tests and writes dated results: NAME.md, NAME.json and NAME.html below
 # uat/production-readiness/results/, where git ignores all but the Markdown. Without
-# --api-url it starts three nodes of its own, if the disk has enough space
-# (20 GB for an hour of 1,000 claims a second).
+# --api-url it starts three nodes of its own, or as many as --nodes says, if the disk
+# has enough space (7 GB a node for an hour of 1,000 claims a second).
 #
 #   scripts/run-load-test.sh [--scenario NAME[,NAME…]] [flags of bin/load-test]
 #

@@ -5,8 +5,9 @@
 # command line is wrong, or the checklist could not run.
 #
 #   scripts/verify-production-readiness.sh [--row NAME]... [--list] [--self-test] [--page]
-#       [--load-duration 30s] [--results FOLDER] [--verbose]
+#       [--hour] [--load-duration 30s] [--results FOLDER] [--verbose]
 #
+# --hour runs 1,000 writes a second on one node for an hour, instead of the checklist.
 # --self-test puts a fault into a copy of the tree for each row and sees the row's
 # own command notice it; it writes no report. Needs what `make test` needs, strace
 # and, for the row alerts, Debian's apt-get. Nothing else should run meanwhile: the
@@ -16,5 +17,5 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 case ${1:-} in -h | --help) sed -n '2,/^set/s/^# \{0,1\}//p' "$0"; exit 0 ;; esac
 mkdir -p bin
-go build -o bin/verify-production-readiness ./tests/readiness/cmd # not go run: it would not pass a signal on
+CGO_ENABLED=0 go build -trimpath -o bin/verify-production-readiness ./tests/readiness/cmd # not go run: it would not pass a signal on
 exec bin/verify-production-readiness "$@"

@@ -8,7 +8,8 @@
 //
 // # Invariants
 //
-//   - It ends with 0 only if every target of every scenario was met.
+//   - It ends with 0 only if every target of every scenario was met, apart from
+//     those of speed under --report-speed.
 //   - A report is written also when a target was missed.
 //   - A cluster that it started is gone when it ends.
 //

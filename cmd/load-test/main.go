@@ -67,7 +67,7 @@ func verdict(r *loadtest.Report) error {
 	case r.Lost() > 0:
 		return &exitcode.Error{Code: exitLost, Err: fmt.Errorf("%d acknowledged claims are lost", r.Lost())}
 	case !r.Passed():
-		return &exitcode.Error{Code: exitMissed, Err: errors.New("targets were missed: the report names them")}
+		return &exitcode.Error{Code: exitMissed, Err: fmt.Errorf("targets were missed: %s", strings.Join(r.Missed(), "; "))}
 	}
 	return nil
 }
@@ -81,8 +81,8 @@ func rootCommand() *cobra.Command {
 		Short: "Measure a StemeDB cluster under load, and check that it loses nothing",
 		Long: `Measure a StemeDB cluster under load, and check that it loses nothing.
 
-Without --api-url it starts three nodes on this machine, with their data in a
-new folder that it removes at the end.
+Without --api-url it starts three nodes on this machine, or as many as --nodes
+says, with their data in a new folder that it removes at the end.
 
 The scenarios, with their default load and their targets:
   baseline    10,000 claims in a closed loop; p99 < 200 ms
@@ -93,7 +93,7 @@ The scenarios, with their default load and their targets:
   mixed       one write in five operations, closed loop, 30 s; p99 < 200 ms
   hotspot     every claim on one (subject, predicate), closed loop, 30 s; p99 < 200 ms
   failover    500 claims a second for 20 s, the leader killed after half of it;
-              acknowledged again within 1.2 s; only without --api-url
+              acknowledged again within 1.2 s; only on three or more nodes of its own
 In every scenario, no request may fail, and every acknowledged claim is
 read back.
 
@@ -107,6 +107,9 @@ asked for and quotas are on.`,
 			write, err := openOutputs(outputs, cmd.OutOrStdout())
 			if err != nil {
 				return err
+			}
+			if len(o.URLs) > 0 && cmd.Flags().Changed("nodes") {
+				return errors.New("--nodes starts a cluster, and --api-url names one that runs: give one of the two")
 			}
 			if ca != "" {
 				if o.RootCAs, err = client.ReadRootCAs(ca); err != nil {
@@ -143,6 +146,8 @@ asked for and quotas are on.`,
 	}
 	f := cmd.Flags()
 	f.StringArrayVar(&o.URLs, "api-url", nil, "base URL of a node; repeat it for several nodes of one cluster (default: start three nodes)")
+	f.IntVar(&o.Nodes, "nodes", o.Nodes, "number of nodes that load-test starts")
+	f.BoolVar(&o.ReportSpeed, "report-speed", false, "only report latencies and rates; lost claims, failed requests and growing memory still fail the run")
 	f.StringVar(&o.APIKey, "api-key", "", "API key, sent as X-API-Key (default: the variable "+apiKeyVar+")")
 	f.StringVar(&ca, "ca", "", "PEM file with the CA certificates to trust for https (default: the system's)")
 	f.StringSliceVar(&o.Scenarios, "scenario", o.Scenarios, "baseline, sustained, concurrent, mixed, hotspot, failover or all; several in a list")
@@ -206,6 +211,10 @@ func settings(f *pflag.FlagSet) map[string]string {
 		switch g.Name {
 		case "api-key", "ca", "output", "progress", "server", "dir", "help", "version":
 			return
+		case "nodes", "report-speed":
+			if !g.Changed {
+				return
+			}
 		}
 		if value := g.Value.String(); g.Changed || g.DefValue != byScenario && value != "[]" {
 			in[g.Name] = strings.Trim(value, "[]") // of lists

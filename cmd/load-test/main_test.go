@@ -67,6 +67,9 @@ func TestWrongCommandLines(t *testing.T) {
 	}{
 		{[]string{"--scenario", "fast"}, "--scenario"},
 		{[]string{"--scenario", "failover", "--api-url", "http://127.0.0.1:1"}, "cluster of its own"},
+		{[]string{"--scenario", "failover", "--nodes", "1"}, "raise --nodes"},
+		{[]string{"--nodes", "0"}, "--nodes"},
+		{[]string{"--nodes", "1", "--api-url", "http://127.0.0.1:1"}, "one of the two"},
 		{[]string{"--output", "report.pdf"}, "--output"},
 		{[]string{"--output", "no/such/folder/report.html"}, "there is no folder no/such/folder"},
 		{[]string{"--ca", "no-such-file.pem"}, "--ca"},

@@ -58,6 +58,7 @@ func replacePart(page, name, part string) (string, error) {
 type entry struct {
 	file    string
 	date    string
+	kind    string // what stands between date and time in its name; empty without a time
 	summary string
 	green   map[string]bool // by row, for the rows of the checklist that the run covered
 }
@@ -77,6 +78,9 @@ func readArchive(results string) ([]entry, error) {
 			continue
 		}
 		e := entry{file: f.Name(), date: m[1]}
+		if at := clock.FindStringIndex(e.file); at != nil && at[0] > len(e.date) {
+			e.kind = e.file[len(e.date)+1 : at[0]]
+		}
 		if err := e.read(filepath.Join(results, f.Name())); err != nil {
 			return nil, fmt.Errorf("the report %s: %w", f.Name(), err)
 		}
@@ -90,6 +94,30 @@ func readArchive(results string) ([]entry, error) {
 		return -strings.Compare(timeOfDay(a.file), timeOfDay(b.file))
 	})
 	return archive, nil
+}
+
+// Prune removes every report of a folder that has a newer one of its kind, with its
+// forms in JSON and HTML. A whole checklist also outdates earlier runs of some rows.
+func Prune(results string) error {
+	archive, err := readArchive(results)
+	if err != nil {
+		return err
+	}
+	outdated := map[string]bool{}
+	for _, e := range archive {
+		if !outdated[e.kind] {
+			outdated[e.kind] = e.kind != ""
+			outdated[kindSomeRows] = outdated[kindSomeRows] || e.kind == kindChecklist
+			continue
+		}
+		for _, form := range []string{".md", ".json", ".html"} {
+			err := os.Remove(filepath.Join(results, strings.TrimSuffix(e.file, ".md")+form))
+			if err != nil && !errors.Is(err, fs.ErrNotExist) {
+				return fmt.Errorf("remove an outdated report: %w", err)
+			}
+		}
+	}
+	return nil
 }
 
 var clock = regexp.MustCompile(`-(\d{6})\.md$`)
@@ -125,7 +153,7 @@ func (e *entry) read(path string) error {
 }
 
 // quickReference shows for each area the newest result of its rows, and the last run
-// in which all of them were green.
+// in which all of them were green. The newest hour-long run follows.
 func quickReference(archive []entry, folder string) string {
 	var b strings.Builder
 	b.WriteString("\n| area | status | last verified |\n|---|---|---|\n")
@@ -133,7 +161,11 @@ func quickReference(archive []entry, folder string) string {
 		status, verified := areaStatus(area, archive, folder)
 		fmt.Fprintf(&b, "| %s | %s | %s |\n", area, status, verified)
 	}
-	return b.String() + "\n"
+	hour := "There is no report of the hour-long run."
+	if i := slices.IndexFunc(archive, func(e entry) bool { return e.kind == kindHour }); i >= 0 {
+		hour = fmt.Sprintf("The newest hour-long run is that of [%s](%s/%s). %s", archive[i].date, folder, archive[i].file, archive[i].summary)
+	}
+	return b.String() + "\n" + hour + "\n\n"
 }
 
 func areaStatus(area string, archive []entry, folder string) (status, verified string) {
@@ -164,6 +196,8 @@ func areaStatus(area string, archive []entry, folder string) (status, verified s
 		}
 	}
 	switch {
+	case len(red) > 0 && len(red) < len(rows) && len(missing) == 0:
+		return "red: " + strings.Join(red, ", ") + "; the other rows are green", verified
 	case len(red) > 0:
 		return "red: " + strings.Join(red, ", "), verified
 	case len(missing) == len(rows):

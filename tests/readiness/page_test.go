@@ -1,6 +1,8 @@
 package readiness
 
 import (
+	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -27,6 +29,65 @@ func reportOf(day int, red []string, only ...string) *Report {
 		}
 	}
 	return r
+}
+
+func hourOf(day int) *Report {
+	r := reportOf(day, nil)
+	r.Outcomes = []*Outcome{{Row: Hour().Name, Passed: true}}
+	return r
+}
+
+func TestOnlyTheNewestOfEachKindIsKept(t *testing.T) {
+	dir := t.TempDir()
+	for _, r := range []*Report{hourOf(1), hourOf(2), reportOf(3, nil), reportOf(4, nil, "port"), reportOf(5, []string{"port"})} {
+		if _, err := r.Write(dir); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, name := range []string{"2026-03-06-load-test-090000.md", "2026-03-06-load-test-090000.html", "2026-03-06-load-test-100000.md", "2026-03-01-notes.md", "2026-03-02-notes.md"} {
+		mustWrite(t, dir, name, "# A report\n\nIts summary.\n")
+	}
+	want := []string{"2026-03-01-notes.md", "2026-03-02-load-hour-102030.md", "2026-03-02-notes.md", "2026-03-05-production-readiness-102030.md", "2026-03-06-load-test-100000.md"}
+	check := func(want []string) {
+		t.Helper()
+		if err := Prune(dir); err != nil {
+			t.Fatal(err)
+		}
+		if got, _ := fs.Glob(os.DirFS(dir), "*"); !slices.Equal(got, want) {
+			t.Errorf("left %q, want %q", got, want)
+		}
+	}
+	check(want)
+	if _, err := reportOf(7, nil, "port").Write(dir); err != nil {
+		t.Fatal(err)
+	}
+	check(append(want, "2026-03-07-production-readiness-rows-102030.md"))
+}
+
+func TestTheReportHoldsTheLoadFigures(t *testing.T) {
+	dir := t.TempDir()
+	mustWrite(t, dir, "figures", `{"cluster": {"nodes": [{}]}, "results": [{"scenario": "concurrent",
+		"targets": [{"name": "the ratio", "value": 4.5, "limit": 2, "below": true, "unit": "x", "note": "9 ms over 2 ms"}]}]}`)
+	run := runner{dir: dir, env: os.Environ(), log: io.Discard}
+	row := Row{Name: "load-readers", Area: areaLoad, Script: `mkdir -p "$LOAD_TEST_RESULTS"; cp figures "$LOAD_TEST_RESULTS/a.json"; exit 3`}
+	r := reportOf(5, nil, "load-baseline")
+	r.Outcomes = append(r.Outcomes, run.run(t.Context(), &row))
+	page, err := r.markdown()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{
+		"1 of 2 rows are green. Red: load-readers. Missed in load-readers: concurrent: the ratio is 4.5 x, and should be < 2 x.",
+		"| load-readers | 1 | concurrent | the ratio | `< 2 x` | 4.5 x | MISSED |", "9 ms over 2 ms", "\n### concurrent\n",
+	} {
+		if !strings.Contains(page, want) {
+			t.Errorf("the report does not have %q:\n%s", want, page)
+		}
+	}
+	row.Script = "true"
+	if o := run.run(t.Context(), &row); o.Passed || o.Load != nil {
+		t.Errorf("a load row that measured nothing: %+v", o)
+	}
 }
 
 // pageWith makes a page and an archive, and returns the page as it was rewritten.
@@ -68,12 +129,15 @@ func TestQuickReference(t *testing.T) {
 	}{
 		"nothing has run":          {nil, "| Crash recovery | not run | never |"},
 		"all green":                {[]*Report{all()}, "| Crash recovery | green | " + at5 + " |"},
-		"then one red":             {[]*Report{all(), reportOf(6, []string{"restart"})}, "| Crash recovery | red: restart | " + at5 + " |"},
+		"then one red":             {[]*Report{all(), reportOf(6, []string{"restart"})}, "| Crash recovery | red: restart; the other rows are green | " + at5 + " |"},
 		"then only others":         {[]*Report{all(), reportOf(6, nil, "port")}, "| Crash recovery | green | " + at5 + " |"},
-		"then one red, alone":      {[]*Report{all(), reportOf(6, []string{"restart"}, "restart")}, "| Crash recovery | red: restart | " + at5 + " |"},
+		"then one red, alone":      {[]*Report{all(), reportOf(6, []string{"restart"}, "restart")}, "| Crash recovery | red: restart; the other rows are green | " + at5 + " |"},
 		"a red one repaired alone": {[]*Report{reportOf(5, []string{"restart"}), reportOf(6, nil, "restart")}, "| Crash recovery | green | never |"},
 		"green again":              {[]*Report{reportOf(5, []string{"restart"}), reportOf(6, nil)}, "| Crash recovery | green | " + at6 + " |"},
-		"a part of it":             {[]*Report{reportOf(5, nil, "load")}, "| Load testing | not run: load-failover | never |"},
+		"a part of it":             {[]*Report{reportOf(5, nil, "backup-drill")}, "| Backup and restore | not run: backup-damage | never |"},
+		"no hour":                  {[]*Report{all()}, "There is no report of the hour-long run."},
+		"the hour": {[]*Report{hourOf(3), hourOf(4), all()},
+			"[2026-03-04](results/2026-03-04-load-hour-102030.md). The hour of 1,000 writes a second on one node is green."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if page := pageWith(t, tc.reports...); !strings.Contains(page, tc.want+"\n") {

@@ -66,43 +66,84 @@ func (r *Report) tree() string {
 	return r.Commit
 }
 
+// The kinds of report that a run writes. One does not take the place of another kind.
+const (
+	kindChecklist = "production-readiness"
+	kindSomeRows  = "production-readiness-rows"
+	kindHour      = "load-hour"
+)
+
+func (r *Report) kind() string {
+	switch {
+	case len(r.Outcomes) == 1 && r.Outcomes[0].Row == kindHour:
+		return kindHour
+	case len(r.Outcomes) < len(Rows()):
+		return kindSomeRows
+	}
+	return kindChecklist
+}
+
+// Summary is the result in a paragraph, which names the load targets that were missed.
+func (r *Report) Summary() string {
+	text := fmt.Sprintf("%d of %d rows are green.", len(r.Outcomes)-len(r.Red()), len(r.Outcomes))
+	if r.kind() == kindHour {
+		text = "The hour of 1,000 writes a second on one node is " + strings.ToLower(r.Outcomes[0].verdict()) + "."
+	} else if red := r.Red(); len(red) > 0 {
+		text += " Red: " + strings.Join(red, ", ") + "."
+	}
+	for _, o := range r.Outcomes {
+		if o.Load != nil && !o.Load.Passed() {
+			text += fmt.Sprintf(" Missed in %s: %s.", o.Row, strings.Join(o.Load.Missed(), "; "))
+		}
+	}
+	return text
+}
+
 // Write writes the report into a folder as Markdown, and returns the file's path.
 func (r *Report) Write(folder string) (string, error) {
 	if err := os.MkdirAll(folder, 0o755); err != nil {
 		return "", fmt.Errorf("make the folder of the reports: %w", err)
 	}
-	path := filepath.Join(folder, r.Started.Format("2006-01-02-production-readiness-150405.md"))
-	return path, os.WriteFile(path, []byte(r.markdown()), 0o644)
+	path := filepath.Join(folder, r.Started.Format(time.DateOnly)+"-"+r.kind()+r.Started.Format("-150405.md"))
+	text, err := r.markdown()
+	if err != nil {
+		return "", err
+	}
+	return path, os.WriteFile(path, []byte(text), 0o644)
 }
 
 // markdown renders the report. The archive reads its first paragraph and its table of rows.
-func (r *Report) markdown() string {
+func (r *Report) markdown() (string, error) {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# Production readiness, %s\n\n", r.Started.Format("2006-01-02 15:04 MST"))
-	fmt.Fprintf(&b, "%d of %d rows are green", len(r.Outcomes)-len(r.Red()), len(r.Outcomes))
-	if red := r.Red(); len(red) > 0 {
-		fmt.Fprintf(&b, ". Red: %s", strings.Join(red, ", "))
-	}
-	fmt.Fprintf(&b, ".\n\n| | |\n|---|---|\n| commit | %s |\n| took | %v |\n| machine | %s |\n| software | %s |\n\n",
-		r.tree(), r.Ended.Sub(r.Started), r.Machine, r.Go)
+	fmt.Fprintf(&b, "%s\n\n| | |\n|---|---|\n| commit | %s |\n| took | %v |\n| machine | %s |\n| software | %s |\n\n",
+		r.Summary(), r.tree(), r.Ended.Sub(r.Started), r.Machine, r.Go)
 	b.WriteString("| area | row | result | s | command |\n|---|---|---|---|---|\n")
 	rows := rowsByName()
 	for _, o := range r.Outcomes {
 		fmt.Fprintf(&b, "| %s | %s | %s | %.1f | %s |\n", rows[o.Row].Area, o.Row, o.verdict(), o.Seconds, code(o.Command))
 	}
-	b.WriteString("\nWhat the commands wrote last:\n")
+	b.WriteString(speedTable(r.Outcomes))
+	b.WriteString("\nEach row follows, with its figures or with what its command wrote last.\n")
 	for _, o := range r.Outcomes {
 		fmt.Fprintf(&b, "\n## %s\n\n%s: %s.\n\n", o.Row, o.verdict(), rows[o.Row].Shows)
 		if !o.Passed {
 			fmt.Fprintf(&b, "Why it is red:\n\n```text\n%s\n```\n\n", fenced(o.Reason))
 		}
-		fmt.Fprintf(&b, "```text\n%s\n```\n", fenced(o.Output))
+		if o.Load == nil || !o.Passed && o.Load.Passed() { // the figures do not say why it is red
+			fmt.Fprintf(&b, "```text\n%s\n```\n", fenced(o.Output))
+		}
+		if o.Load != nil {
+			if err := writeFigures(&b, o.Load); err != nil {
+				return "", err
+			}
+		}
 	}
-	return b.String()
+	return b.String(), nil
 }
 
 func rowsByName() map[string]Row {
-	byName := map[string]Row{}
+	byName := map[string]Row{kindHour: Hour()}
 	for _, r := range Rows() {
 		byName[r.Name] = r
 	}

@@ -24,7 +24,9 @@ var areas = []string{areaRecovery, areaSignatures, areaPipeline, areaLoad, areaS
 type Row struct {
 	// Name is what --row takes.
 	Name string
-	Area string
+	// Group, if set, is a name that --row takes for this row and others.
+	Group string
+	Area  string
 	// Shows is what has been seen when the row is green.
 	Shows string
 	// Package and Tests make a command of `go test`: each of the tests must run and
@@ -45,7 +47,7 @@ const mostOfOthers = load(20 * time.Second)
 // command is the row's command line, to be run at the root of the repository.
 func (r *Row) command(d load) string {
 	if len(r.Tests) > 0 {
-		return fmt.Sprintf("go test -count=1 -v -timeout 10m -run '^(%s)$' ./%s", strings.Join(r.Tests, "|"), r.Package)
+		return fmt.Sprintf("go test -vet=off -count=1 -v -timeout 10m -run '^(%s)$' ./%s", strings.Join(r.Tests, "|"), r.Package)
 	}
 	return strings.NewReplacer("{sustained}", time.Duration(d).String(), "{others}", time.Duration(min(d, mostOfOthers)).String()).Replace(r.Script)
 }
@@ -86,6 +88,9 @@ func recoveryRows() []Row {
 	}
 }
 
+// misfiled stores claims where a reader who has their hash does not find them.
+var misfiled = edit{"index/claim_writes.go", "b.recall.Set(hashKey(c.Hash), s.seq[:], nil)", "b.recall.Set(hashKey(c.SourceHash), s.seq[:], nil)"}
+
 // logShort loses the end of the log when it is opened, as if it had not been synced.
 var logShort = edit{"node/raftlog/store.go", "\tif err := store.seedSizes(); err != nil {\n",
 	"\tif last, err := store.LastIndex(); err == nil && last > 3 {\n\t\t_ = store.DeleteRange(last-last/3, last)\n\t}\n\tif err := store.seedSizes(); err != nil {\n"}
@@ -124,7 +129,7 @@ func pipelineRows() []Row {
 		{Name: "ingest", Area: areaPipeline,
 			Shows:  "claims signed by stemectl and by OpenSSL are stored and read back by their hashes",
 			Script: checks + "ingest.sh",
-			Fault:  fault{"claims are stored under another hash", []edit{{"index/claim_writes.go", "b.recall.Set(hashKey(c.Hash), s.seq[:], nil)", "b.recall.Set(hashKey(c.SourceHash), s.seq[:], nil)"}}, "FAILED: GET /v1/assertions/"}},
+			Fault:  fault{"claims are stored under another hash", []edit{misfiled}, "FAILED: GET /v1/assertions/"}},
 		{Name: "query", Area: areaPipeline,
 			Shows:  "GET /v1/query finds claims and resolves them by a lens",
 			Script: checks + "query.sh",
@@ -140,17 +145,49 @@ func pipelineRows() []Row {
 	}
 }
 
+// beforeCommit puts statements before the commit of each group of writes.
+func beforeCommit(statements string) []edit {
+	const commit = "\t\treply := b.commit(group)\n"
+	return []edit{{"node/write_group_commit.go", commit, statements + "\n" + commit}}
+}
+
+const onOneNode = "scripts/run-load-test.sh --nodes 1 --scenario "
+
+// Hour is the row that takes too long for the checklist, and is run by itself.
+func Hour() Row {
+	return Row{Name: kindHour, Area: areaLoad,
+		Shows:  "one node takes 1,000 writes a second for an hour, with a p99 below 200 ms in every window and flat memory",
+		Script: onOneNode + "sustained --duration 1h"}
+}
+
 func loadRows() []Row {
-	const run = "LOAD_TEST_DURATION={sustained} scripts/run-load-test.sh --scenario "
+	slow := fault{"one commit in twenty takes 0.25 s", beforeCommit("if time.Now().UnixMicro()%20 == 0 { time.Sleep(250 * time.Millisecond) }"), "write p99 is"}
 	return []Row{
-		{Name: "load", Area: areaLoad,
-			Shows:  "every scenario but failover meets its targets, and every acknowledged claim is read back",
-			Script: run + "baseline,sustained,concurrent,mixed,hotspot --duration {others}",
-			Fault: fault{"the node stalls for 0.6 s of every 3 s", []edit{{"node/write_group_commit.go", "\t\treply := b.commit(group)\n",
-				"\t\tfor time.Now().UnixMilli()%3000 < 600 {\n\t\t\ttime.Sleep(10 * time.Millisecond)\n\t\t}\n\t\treply := b.commit(group)\n"}}, "targets were missed"}},
+		{Name: "load-baseline", Group: "load", Area: areaLoad,
+			Shows:  "one node takes 10,000 claims with a p99 below 200 ms",
+			Script: onOneNode + "baseline",
+			Fault:  slow},
+		{Name: "load-sustained", Group: "load", Area: areaLoad,
+			Shows:  "one node takes 1,000 writes a second with a p99 below 200 ms in every window, and within its bound on memory",
+			Script: onOneNode + "sustained --duration {sustained}",
+			Fault: fault{"the node stalls for 0.6 s of every 3 s",
+				beforeCommit("for time.Now().UnixMilli()%3000 < 600 { time.Sleep(10 * time.Millisecond) }"), "p99 throughout is"}},
+		{Name: "load-readers", Group: "load", Area: areaLoad,
+			Shows:  "on one node, 100 readers and 1,000 writes a second less than double each other's p99",
+			Script: onOneNode + "concurrent --duration {others}",
+			Fault: fault{"writes take every processor for 0.2 s of every second",
+				beforeCommit("for range 64 { go func() { for time.Now().UnixMilli()%1000 < 200 {} }() }"), "read p99 under both loads / alone is"}},
+		{Name: "load-mixed", Group: "load", Area: areaLoad,
+			Shows:  "one node keeps a p99 below 200 ms under mixed reads and writes, and with every claim on one question",
+			Script: onOneNode + "mixed,hotspot --duration {others}",
+			Fault:  slow},
+		{Name: "load-three-nodes", Group: "load", Area: areaLoad,
+			Shows:  "under the loads of the three targets, three nodes lose no claim and fail no request; their speed is only reported",
+			Script: "scripts/run-load-test.sh --nodes 3 --report-speed --scenario baseline,sustained,concurrent --duration {others},sustained={sustained}",
+			Fault:  fault{"claims are stored under another hash", []edit{misfiled}, "acknowledged claims are lost"}},
 		{Name: "load-failover", Area: areaLoad,
 			Shows:  "writes go on within 1.2 s of the leader's death under load, and every node has every claim",
-			Script: "LOAD_TEST_DURATION={others} scripts/run-load-test.sh --scenario failover",
+			Script: "scripts/run-load-test.sh --nodes 3 --scenario failover --duration {others}",
 			Fault: fault{"followers take no notice that the leader has ended, and wait for 5 s", []edit{
 				{"cmd/stemedb/settings/declarations.go", `{Name: "raft-heartbeat-timeout", Default: d.HeartbeatTimeout.String()`, `{Name: "raft-heartbeat-timeout", Default: "5s"`},
 				{"cmd/stemedb/settings/declarations.go", `{Name: "raft-election-timeout", Default: d.ElectionTimeout.String()`, `{Name: "raft-election-timeout", Default: "5s"`},

@@ -6,13 +6,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 	"github.com/stemedb/stemedb/internal/localcluster"
 )
 
@@ -20,7 +24,7 @@ import (
 const UsualLoad = 30 * time.Second
 
 const (
-	// rowTime bounds one row; go test has its own, shorter bound.
+	// rowTime bounds one row, apart from its load; go test has its own, shorter bound.
 	rowTime = 20 * time.Minute
 	// stopTime is how long a command has to stop its nodes when it is interrupted.
 	stopTime = 15 * time.Second
@@ -38,6 +42,8 @@ type Outcome struct {
 	Seconds float64
 	// Output is the end of what the command wrote.
 	Output string
+	// Load is what the row's load test measured, if it has one that came so far.
+	Load *loadtest.Report
 
 	fullOutput []byte
 }
@@ -53,10 +59,17 @@ type runner struct {
 // run runs a row's command and judges it.
 func (r *runner) run(ctx context.Context, row *Row) *Outcome {
 	o := &Outcome{Row: row.Name, Command: row.command(r.load)}
-	ctx, cancel := context.WithTimeout(ctx, rowTime)
+	// Reading the claims back may take as long as writing them.
+	ctx, cancel := context.WithTimeout(ctx, rowTime+2*time.Duration(r.load))
 	defer cancel()
+	// The figures go into the checklist's report, so a load test's own stay out of the archive.
+	figures := filepath.Join(r.dir, "bin", "readiness", row.Name)
+	if err := os.RemoveAll(figures); err != nil {
+		o.Reason = err.Error()
+		return o
+	}
 	cmd := exec.CommandContext(ctx, "bash", "-c", o.Command)
-	cmd.Dir, cmd.Env = r.dir, r.env
+	cmd.Dir, cmd.Env = r.dir, append(slices.Clip(r.env), "LOAD_TEST_RESULTS="+figures)
 	// A group of its own: whatever the command has started hears of the end.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGTERM) }
@@ -74,6 +87,13 @@ func (r *runner) run(ctx context.Context, row *Row) *Outcome {
 	o.fullOutput = bytes.ReplaceAll(output.Bytes(), []byte(r.dir+"/"), nil)
 	if err == nil && len(row.Tests) > 0 {
 		err = allPassed(o.fullOutput, row.Tests)
+	}
+	if row.Area == areaLoad {
+		var unread error
+		o.Load, unread = readFigures(figures)
+		if err = errors.Join(err, unread); o.Load != nil && !o.Load.Passed() {
+			err = errors.Join(errors.New(strings.Join(o.Load.Missed(), "\n")), err)
+		}
 	}
 	o.Output = tail(o.fullOutput, keptLines)
 	if o.Passed = err == nil; !o.Passed {
@@ -118,19 +138,23 @@ func tail(output []byte, most int) string {
 }
 
 // cleanEnv is the environment of this process without what would change a node,
-// a load test or a test.
-func cleanEnv(extra ...string) []string {
+// a load test or a test. Go builds as the Makefile has it build, so that each
+// package is compiled once for programs and tests.
+func cleanEnv() []string {
 	env := slices.DeleteFunc(localcluster.CleanEnv(), func(pair string) bool {
 		return strings.HasPrefix(pair, "LOAD_TEST_") || strings.HasPrefix(pair, "STEMECTL_")
 	})
-	return append(env, extra...)
+	return append(env, "CGO_ENABLED=0", "GOFLAGS="+strings.TrimSpace(os.Getenv("GOFLAGS")+" -trimpath"))
 }
 
-// Choose are the rows of the given names, all of them without any.
+// Choose are the rows of the given names and groups, all of them without any.
 func Choose(names []string) ([]Row, error) {
 	all := Rows()
 	var known []string
 	for _, r := range all {
+		if r.Group != "" && !slices.Contains(known, r.Group) {
+			known = append(known, r.Group)
+		}
 		known = append(known, r.Name)
 	}
 	for _, name := range names {
@@ -141,7 +165,7 @@ func Choose(names []string) ([]Row, error) {
 	if len(names) == 0 {
 		return all, nil
 	}
-	return slices.DeleteFunc(all, func(r Row) bool { return !slices.Contains(names, r.Name) }), nil
+	return slices.DeleteFunc(all, func(r Row) bool { return !slices.Contains(names, r.Name) && !slices.Contains(names, r.Group) }), nil
 }
 
 // Options say what is run, and where.
@@ -152,34 +176,75 @@ type Options struct {
 	// Load is how long the scenario sustained runs; the others run as long, but no
 	// longer than 20 s a phase.
 	Load time.Duration
-	// Results is the folder of the reports.
-	Results string
 	// Log receives the output of the commands, Out a line for each row.
 	Log, Out io.Writer
 }
 
-// Run runs rows one after the other. A row that is red does not end it; the end of
-// ctx does, and leaves the rows after it out.
+// Run runs rows. Those of Go tests run beside those of scripts, since both wait
+// much; the scripts share bin/, so they take turns. Then each load row has the machine
+// to itself. A row that is red does not end the run; the end of ctx does.
 func Run(ctx context.Context, o Options) (*Report, error) {
 	report, err := newReport(ctx, o.Root)
 	if err != nil {
 		return nil, err
 	}
-	r := runner{dir: o.Root, env: cleanEnv("LOAD_TEST_RESULTS=" + o.Results), load: load(o.Load), log: o.Log}
-	for _, row := range o.Rows {
-		fmt.Fprintf(o.Out, "%-18s %s\n", row.Name, row.command(r.load))
-		outcome := r.run(ctx, &row)
-		if ctx.Err() != nil {
-			return nil, fmt.Errorf("interrupted while %s ran: no report is written", row.Name)
+	report.Outcomes = make([]*Outcome, len(o.Rows))
+	var tests, scripts, loads []int
+	for i, row := range o.Rows {
+		switch {
+		case row.Area == areaLoad:
+			loads = append(loads, i)
+		case len(row.Tests) > 0:
+			tests = append(tests, i)
+		default:
+			scripts = append(scripts, i)
 		}
-		report.Outcomes = append(report.Outcomes, outcome)
-		fmt.Fprintf(o.Out, "%-18s %s after %.1f s\n", row.Name, outcome.verdict(), outcome.Seconds)
-		if !outcome.Passed {
-			fmt.Fprintf(o.Out, "  %s\n%s\n", strings.ReplaceAll(outcome.Reason, "\n", "\n  "), indent(outcome.Output))
+	}
+	out := &lockedWriter{to: o.Out}
+	r := runner{dir: o.Root, env: cleanEnv(), load: load(o.Load), log: &lockedWriter{to: o.Log}}
+	inTurn := func(rows []int) {
+		for _, i := range rows {
+			if ctx.Err() == nil {
+				report.Outcomes[i] = r.runAloud(ctx, &o.Rows[i], out)
+			}
 		}
+	}
+	var beside sync.WaitGroup
+	beside.Go(func() { inTurn(tests) })
+	inTurn(scripts)
+	beside.Wait()
+	inTurn(loads)
+	if ctx.Err() != nil {
+		return nil, errors.New("interrupted: no report is written")
 	}
 	report.Ended = now()
 	return report, nil
+}
+
+// runAloud runs a row, and says when it begins and how it ended.
+func (r *runner) runAloud(ctx context.Context, row *Row, out io.Writer) *Outcome {
+	fmt.Fprintf(out, "%-18s %s\n", row.Name, row.command(r.load))
+	o := r.run(ctx, row)
+	text := fmt.Sprintf("%-18s %s after %.1f s\n", row.Name, o.verdict(), o.Seconds)
+	if !o.Passed {
+		text += fmt.Sprintf("  %s\n%s\n", strings.ReplaceAll(o.Reason, "\n", "\n  "), indent(o.Output))
+	}
+	if ctx.Err() == nil {
+		fmt.Fprint(out, text)
+	}
+	return o
+}
+
+// lockedWriter lets rows that run at the same time write to one place.
+type lockedWriter struct {
+	mu sync.Mutex
+	to io.Writer
+}
+
+func (w *lockedWriter) Write(p []byte) (int, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.to.Write(p)
 }
 
 func (o *Outcome) verdict() string {

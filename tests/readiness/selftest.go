@@ -80,10 +80,7 @@ func SelfTest(ctx context.Context, o Options) (blind []string, err error) {
 	if err := copyTree(ctx, o.Root, scratch); err != nil {
 		return nil, err
 	}
-	// Built as the programs of the checkout are, so that all share one cache: most
-	// of the time would go into compiling else.
-	env := cleanEnv("LOAD_TEST_RESULTS=bin/results", "CGO_ENABLED=0", "GOFLAGS="+strings.TrimSpace(os.Getenv("GOFLAGS")+" -trimpath"))
-	r := runner{dir: scratch, env: env, load: load(o.Load), log: o.Log}
+	r := runner{dir: scratch, env: cleanEnv(), load: load(o.Load), log: o.Log}
 	for _, row := range o.Rows {
 		fmt.Fprintf(o.Out, "%-18s fault: %s\n", row.Name, row.Fault.what)
 		began := time.Now()

@@ -66,7 +66,7 @@ func runEveryScenario(t *testing.T, server string) {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, lines.String())
 	}
-	if len(report.Results) != len(Scenarios) || !report.Cluster.Own || report.Cluster.Metering || len(report.Cluster.Nodes) != ownNodes {
+	if len(report.Results) != len(Scenarios) || !report.Cluster.Own || report.Cluster.Metering || len(report.Cluster.Nodes) != usualNodes {
 		t.Fatalf("%d results on %+v", len(report.Results), report.Cluster)
 	}
 	if !strings.Contains(lines.String(), "STEMEDB_METER_ENABLED=false") || !strings.Contains(lines.String(), "GB free") {
@@ -92,7 +92,7 @@ func runEveryScenario(t *testing.T, server string) {
 			}
 		case Failover:
 			v := r.Verification
-			if len(r.Events) != 1 || !strings.Contains(r.Events[0].What, "killed") || !v.EveryNode || v.Reads != ownNodes*v.Acknowledged {
+			if len(r.Events) != 1 || !strings.Contains(r.Events[0].What, "killed") || !v.EveryNode || v.Reads != usualNodes*v.Acknowledged {
 				t.Errorf("failover: %+v, %s", r.Events, v.text())
 			}
 		}

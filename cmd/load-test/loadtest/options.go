@@ -39,7 +39,12 @@ type Options struct {
 	// Server is the program of the nodes of an own cluster, Dir where they keep
 	// their data: a new folder in it, which is removed at the end.
 	Server, Dir string
-	Scenarios   []string
+	// Nodes is how many nodes an own cluster has.
+	Nodes     int
+	Scenarios []string
+	// ReportSpeed lets a run pass that misses only targets of speed: latencies, gaps
+	// and rates. They are measured and shown as ever.
+	ReportSpeed bool
 	// Duration is how long each phase runs, but for baseline, which ends after its
 	// claims. Durations are those of single scenarios, baseline too.
 	Duration  time.Duration
@@ -71,8 +76,8 @@ type Options struct {
 // Defaults are the options of a command line without flags.
 func Defaults() Options {
 	return Options{
-		Scenarios: []string{Baseline},
-		Duration:  Unset, Rate: Unset, ReadRate: Unset, Assertions: Unset, Readers: Unset, Concurrency: Unset,
+		Nodes: usualNodes, Scenarios: []string{Baseline},
+		Duration: Unset, Rate: Unset, ReadRate: Unset, Assertions: Unset, Readers: Unset, Concurrency: Unset,
 		Batch: 1, Agents: 8, ValueBytes: 256, Consistency: "linearizable", MaxStale: time.Second,
 	}
 }
@@ -90,8 +95,7 @@ func (o *Options) Check() (left []string, err error) {
 		o.Scenarios = slices.Clone(Scenarios)
 	}
 	o.Scenarios = slices.DeleteFunc(slices.Clone(Scenarios), func(s string) bool { return !slices.Contains(o.Scenarios, s) })
-	if len(o.URLs) > 0 && slices.Contains(o.Scenarios, Failover) {
-		const why = "it kills the leader, so it runs only on a cluster of its own: leave --api-url out"
+	if why := o.whyNoFailover(); why != "" && slices.Contains(o.Scenarios, Failover) {
 		if named {
 			return nil, errors.New("--scenario failover: " + why)
 		}
@@ -106,8 +110,21 @@ func (o *Options) Check() (left []string, err error) {
 	return left, o.checkNumbers()
 }
 
+// whyNoFailover says why the leader cannot be killed, and is empty if it can.
+func (o *Options) whyNoFailover() string {
+	switch {
+	case len(o.URLs) > 0:
+		return "it kills the leader, so it runs only on a cluster of its own: leave --api-url out"
+	case o.Nodes < 3:
+		return "it kills the leader, which only a cluster of three or more survives: raise --nodes"
+	}
+	return ""
+}
+
 func (o *Options) checkNumbers() error {
 	switch {
+	case o.Nodes < 1 || o.Nodes > mostNodes:
+		return fmt.Errorf("--nodes %d: 1 to %d", o.Nodes, mostNodes)
 	case len(o.Scenarios) == 0:
 		return errors.New("--scenario: name at least one")
 	case o.Batch < 1 || o.Batch > v1.MaxBatchClaims:

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	ownNodes = 3
+	usualNodes, mostNodes = 3, 7
 	// diskPerHour is what three nodes write in an hour of 1,000 claims a second,
 	// with logs and what compactions need meanwhile; leastDisk what any run needs.
 	diskPerHour = 20 << 30
@@ -21,12 +21,12 @@ const (
 	perHour = 3600 * 1000
 )
 
-// startOwn starts three nodes on this machine, with fsync and without quotas.
+// startOwn starts nodes on this machine, with fsync and without quotas.
 func startOwn(ctx context.Context, o *Options) (*localcluster.TemporaryCluster, error) {
 	if _, err := os.Stat(o.Server); err != nil {
 		return nil, fmt.Errorf("the program of the nodes is needed to start a cluster: %w; name it with --server, or give the URLs of a running cluster with --api-url", err)
 	}
-	c, err := localcluster.TemporaryOf(ctx, o.Server, o.Dir, ownNodes, map[string]string{
+	c, err := localcluster.TemporaryOf(ctx, o.Server, o.Dir, o.Nodes, map[string]string{
 		"meter-enabled": fmt.Sprint(o.Metered), "auth-enabled": "false",
 	})
 	if err != nil {
@@ -54,7 +54,7 @@ func diskNeeded(o *Options) uint64 {
 		}
 		claims += most
 	}
-	return leastDisk + uint64(claims/perHour*diskPerHour)
+	return leastDisk + uint64(claims/perHour*diskPerHour*float64(o.Nodes)/usualNodes)
 }
 
 // checkDisk refuses a run that would fill the disk.

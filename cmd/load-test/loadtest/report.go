@@ -2,6 +2,7 @@ package loadtest
 
 import (
 	"encoding/json"
+	"fmt"
 	"io"
 	"time"
 )
@@ -199,8 +200,10 @@ type Target struct {
 	Name string `json:"name"`
 	// Met says that the value is within the limit. A value that was not measured
 	// is not.
-	Met   bool    `json:"met"`
-	Value float64 `json:"value"`
+	Met bool `json:"met"`
+	// Reported says that the target is only shown: missing it does not fail the run.
+	Reported bool    `json:"reported,omitempty"`
+	Value    float64 `json:"value"`
 	// Limit is exclusive if Below, else the value may be equal to it. AtLeast
 	// turns it round.
 	Limit   float64 `json:"limit"`
@@ -217,16 +220,20 @@ type Event struct {
 	What      string  `json:"what"`
 }
 
-// Passed says that every target of every scenario is met.
-func (r *Report) Passed() bool {
+// Passed says that every target that decides is met, in every scenario.
+func (r *Report) Passed() bool { return len(r.Missed()) == 0 }
+
+// Missed describes each target that decides and is not met.
+func (r *Report) Missed() []string {
+	var missed []string
 	for _, s := range r.Results {
 		for _, t := range s.Targets {
-			if !t.Met {
-				return false
+			if !t.Met && !t.Reported {
+				missed = append(missed, fmt.Sprintf("%s: %s is %s, and should be %s", s.Scenario, t.Name, t.Measured(), t.Bound()))
 			}
 		}
 	}
-	return true
+	return missed
 }
 
 // Lost is how many acknowledged claims are lost.

@@ -81,6 +81,9 @@ func (r *Report) runOn(ctx context.Context, o *Options, p *progress, scenarios [
 		if err != nil {
 			return fmt.Errorf("scenario %s: %w", name, err)
 		}
+		if o.ReportSpeed {
+			reportSpeed(result.Targets)
+		}
 		r.Results = append(r.Results, result)
 	}
 	return nil

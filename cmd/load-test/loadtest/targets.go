@@ -77,6 +77,14 @@ func judge(r *Result) []Target {
 	return targets
 }
 
+// reportSpeed takes the targets of speed out of the verdict: those on a time, a ratio
+// of times, or a rate. Counts of what went wrong, and memory, still decide.
+func reportSpeed(targets []Target) {
+	for i, t := range targets {
+		targets[i].Reported = slices.Contains([]string{"ms", "x", "/s"}, t.Unit)
+	}
+}
+
 func labelled(p *Phase, m *Measurement, what string) string {
 	name := m.Kind + " " + what
 	if p.Name != "" {

@@ -47,6 +47,34 @@ func TestSoundResultsMeetEveryTarget(t *testing.T) {
 	}
 }
 
+func TestReportedSpeedDoesNotDecide(t *testing.T) {
+	for name, c := range map[string]struct {
+		scenario string
+		change   func(*Result)
+		passes   bool
+	}{
+		"slow":          {Baseline, func(r *Result) { r.Phases[0].Writes.P99 = 900 }, true},
+		"behind":        {Sustained, func(r *Result) { r.Phases[0].Writes.PerSecond = 700 }, true},
+		"slowed down":   {Concurrent, func(r *Result) { r.Phases[2].Reads.P99 = 80 }, true},
+		"lost":          {Baseline, func(r *Result) { r.Verification.Lost = 1 }, false},
+		"unread":        {Baseline, func(r *Result) { r.Verification.Unread = 1 }, false},
+		"a failed read": {Concurrent, func(r *Result) { r.Phases[2].Reads.Failed = 1 }, false},
+		"no memory":     {Sustained, func(r *Result) { r.Memory = nil }, false},
+	} {
+		r := sound(c.scenario)
+		c.change(r)
+		r.Targets = judge(r)
+		report := &Report{Results: []*Result{r}}
+		if report.Passed() {
+			t.Errorf("%s: passes when everything decides", name)
+		}
+		reportSpeed(r.Targets)
+		if report.Passed() != c.passes || strings.Contains(report.outcome(), "only reported") != c.passes {
+			t.Errorf("%s: %s: %q", name, report.outcome(), report.Missed())
+		}
+	}
+}
+
 func TestEachFaultMissesItsTarget(t *testing.T) {
 	last := func(r *Result) *Phase { return r.Phases[len(r.Phases)-1] }
 	grow := func(to float64) func(*Result) {

@@ -57,12 +57,16 @@ var targetHead = []string{"scenario", "target", "limit", "measured", "result", "
 func (r *Result) targetRows() [][]string {
 	var rows [][]string
 	for _, t := range r.Targets {
-		rows = append(rows, []string{r.Scenario, t.Name, t.limit(), strings.TrimSpace(number(t.Value) + " " + t.Unit), t.verdict(), t.Note})
+		rows = append(rows, []string{r.Scenario, t.Name, t.Bound(), t.Measured(), t.Verdict(), t.Note})
 	}
 	return rows
 }
 
-func (t Target) limit() string {
+// Measured is the value with its unit.
+func (t Target) Measured() string { return strings.TrimSpace(number(t.Value) + " " + t.Unit) }
+
+// Bound is the limit with its sign and unit.
+func (t Target) Bound() string {
 	sign := "<= "
 	switch {
 	case t.AtLeast:
@@ -73,9 +77,13 @@ func (t Target) limit() string {
 	return strings.TrimSpace(sign + number(t.Limit) + " " + t.Unit)
 }
 
-func (t Target) verdict() string {
-	if t.Met {
+// Verdict says whether the target is met.
+func (t Target) Verdict() string {
+	switch {
+	case t.Met:
 		return "met"
+	case t.Reported:
+		return "missed, only reported"
 	}
 	return "MISSED"
 }
@@ -173,11 +181,11 @@ func (v Verification) text() string {
 
 // outcome is the report in a few words.
 func (r *Report) outcome() string {
-	missed := 0
+	missed, reported := len(r.Missed()), 0
 	for _, s := range r.Results {
 		for _, t := range s.Targets {
-			if !t.Met {
-				missed++
+			if !t.Met && t.Reported {
+				reported++
 			}
 		}
 	}
@@ -186,6 +194,8 @@ func (r *Report) outcome() string {
 		return fmt.Sprintf("FAILED: %d acknowledged claims are LOST", r.Lost())
 	case missed > 0:
 		return fmt.Sprintf("FAILED: %d targets missed", missed)
+	case reported > 0:
+		return fmt.Sprintf("passed: nothing lost and no request failed; %d targets of speed missed, which are only reported", reported)
 	}
 	return "passed: every target met"
 }

@@ -58,10 +58,11 @@ func main() {
 func run(ctx context.Context) error {
 	var chosen names
 	flag.Var(&chosen, "row", "run this row only; may be repeated, or hold several separated by commas")
+	hour := flag.Bool("hour", false, "instead of the checklist, run 1,000 writes a second on one node for an hour")
 	list := flag.Bool("list", false, "list the rows with their commands, and run none")
 	selfTest := flag.Bool("self-test", false, "break the tree for each row, in a copy, and see the row red")
 	length := flag.Duration("load-duration", 0, "how long the scenario sustained runs; the others no longer than 20s a phase (default 30s, with --self-test 10s)")
-	results := flag.String("results", usualResults, "folder of the reports; the page is updated only for the default folder")
+	results := flag.String("results", usualResults, "folder of the reports; only in the default folder are older reports removed and the page updated")
 	pageOnly := flag.Bool("page", false, "regenerate the page from the rows and the reports, and run nothing")
 	verbose := flag.Bool("verbose", false, "show what the commands write while they run")
 	flag.Parse()
@@ -82,13 +83,20 @@ func run(ctx context.Context) error {
 	if *length > 0 {
 		o.Load = *length
 	}
+	if *hour {
+		if len(chosen) > 0 || *length > 0 || *selfTest {
+			return errors.New("--hour runs by itself and for an hour: leave out --row, --load-duration and --self-test")
+		}
+		o.Rows, o.Load = []readiness.Row{readiness.Hour()}, time.Hour
+	}
 	if *verbose {
 		o.Log = os.Stderr
 	}
 	if o.Root, err = os.Getwd(); err != nil {
 		return err
 	}
-	if o.Results, err = filepath.Abs(*results); err != nil {
+	folder, err := filepath.Abs(*results)
+	if err != nil {
 		return err
 	}
 	switch {
@@ -99,7 +107,7 @@ func run(ctx context.Context) error {
 	case *selfTest:
 		return testItself(ctx, o)
 	}
-	return verify(ctx, o)
+	return verify(ctx, o, folder)
 }
 
 func testItself(ctx context.Context, o readiness.Options) error {
@@ -117,25 +125,26 @@ func testItself(ctx context.Context, o readiness.Options) error {
 	return nil
 }
 
-func verify(ctx context.Context, o readiness.Options) error {
+func verify(ctx context.Context, o readiness.Options, results string) error {
 	report, err := readiness.Run(ctx, o)
 	if err != nil {
 		return err
 	}
-	path, err := report.Write(o.Results)
+	path, err := report.Write(results)
 	if err != nil {
 		return err
 	}
-	if o.Results == filepath.Join(o.Root, usualResults) {
-		if err := readiness.RewritePage(filepath.Join(o.Root, page), o.Results, readiness.UsualLoad); err != nil {
+	if results == filepath.Join(o.Root, usualResults) {
+		if err := readiness.Prune(results); err != nil {
+			return err
+		}
+		if err := readiness.RewritePage(filepath.Join(o.Root, page), results, readiness.UsualLoad); err != nil {
 			return err
 		}
 	}
-	fmt.Printf("\nreport: %s\n", path)
-	if red := report.Red(); len(red) > 0 {
-		fmt.Printf("%d of %d rows are red: %s\n", len(red), len(o.Rows), strings.Join(red, ", "))
+	fmt.Printf("\nreport: %s\n%s\n", path, report.Summary())
+	if len(report.Red()) > 0 {
 		return errRed
 	}
-	fmt.Printf("all %d rows are green\n", len(o.Rows))
 	return nil
 }

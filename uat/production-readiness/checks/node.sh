@@ -24,8 +24,10 @@ fail() {
 # open PORT: something listens on it.
 open() { (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
 
-# pick sets $base to the first of three free ports.
+# pick sets $base to the first of three free ports: $READINESS_PORT, or one at random.
 pick() {
+  base=${READINESS_PORT:-}
+  [ -z "$base" ] || return 0
   local tries
   for tries in $(seq 50); do
     base=$((20000 + (RANDOM + tries) % 1190 * 10))

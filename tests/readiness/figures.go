@@ -1,0 +1,63 @@
+package readiness
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+)
+
+// readFigures reads the report that a load test has left in a folder.
+func readFigures(folder string) (*loadtest.Report, error) {
+	names, err := fs.Glob(os.DirFS(folder), "*.json")
+	if err != nil || len(names) != 1 {
+		return nil, errors.Join(errors.New("the load test has left no report"), err)
+	}
+	raw, err := os.ReadFile(filepath.Join(folder, names[0]))
+	if err != nil {
+		return nil, err
+	}
+	var report loadtest.Report
+	if err := json.Unmarshal(raw, &report); err != nil {
+		return nil, fmt.Errorf("the load test's report %s: %w", names[0], err)
+	}
+	return &report, nil
+}
+
+// writeFigures writes a load test's own report as a part of a row's section.
+func writeFigures(b *strings.Builder, report *loadtest.Report) error {
+	var page strings.Builder
+	if err := report.WriteMarkdown(&page); err != nil {
+		return err
+	}
+	_, body, _ := strings.Cut(page.String(), "\n\n") // without its heading
+	b.WriteString(strings.ReplaceAll(body, "\n## ", "\n### "))
+	return nil
+}
+
+// speedTable shows what each load row measured against its limits, apart from the
+// counts of what went wrong. It is empty without such rows.
+func speedTable(outcomes []*Outcome) string {
+	var b strings.Builder
+	for _, o := range outcomes {
+		if o.Load == nil {
+			continue
+		}
+		for _, s := range o.Load.Results {
+			for _, t := range s.Targets {
+				if t.Unit != "" {
+					fmt.Fprintf(&b, "| %s | %d | %s | %s | `%s` | %s | %s |\n", o.Row, len(o.Load.Cluster.Nodes), s.Scenario, t.Name, t.Bound(), t.Measured(), t.Verdict())
+				}
+			}
+		}
+	}
+	if b.Len() == 0 {
+		return ""
+	}
+	return "\n## Load targets\n\n| row | nodes | scenario | target | limit | measured | result |\n|---|---|---|---|---|---|---|\n" + b.String()
+}
