@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 
@@ -66,7 +67,7 @@ func (a *app) cluster(cmd *cobra.Command) (answer *v1.Cluster, err error) {
 }
 
 // perNode makes a command that asks every endpoint by itself and prints a row
-// for each. It fails with the last error if one did not answer well.
+// for each. It reports every node that did not answer well, and fails with the last one's error.
 func perNode[T any](a *app, use, short string, header []any, ask func(*client.Client, context.Context, int) (*T, error), cells func(*T) []any) *cobra.Command {
 	return &cobra.Command{
 		Use: use, Short: short, Example: "  stemectl " + use,
@@ -80,7 +81,10 @@ func perNode[T any](a *app, use, short string, header []any, ask func(*client.Cl
 			for i, url := range c.Endpoints() {
 				answer, err := ask(c, cmd.Context(), i)
 				if err != nil {
-					failed = err
+					if failed != nil {
+						fmt.Fprintln(cmd.ErrOrStderr(), "stemectl:", failed)
+					}
+					failed = withChecks(err)
 					continue
 				}
 				answers[url] = answer
@@ -99,6 +103,18 @@ func perNode[T any](a *app, use, short string, header []any, ask func(*client.Cl
 			return err
 		},
 	}
+}
+
+// withChecks adds a line to a refusal for each condition of readiness that the node does not meet.
+func withChecks(err error) error {
+	if refusal, ok := errors.AsType[*client.Error](err); ok {
+		for _, check := range refusal.Checks {
+			if !check.OK {
+				err = fmt.Errorf("%w\n  %s: %s", err, check.Name, check.Detail)
+			}
+		}
+	}
+	return err
 }
 
 // document makes a command that prints a document of the first node that
