@@ -147,6 +147,9 @@ func problemOf(endpoint string, resp *http.Response, body []byte) error {
 		e.Problem = v1.Problem{Status: resp.StatusCode, Code: CodeUnexpectedAnswer,
 			Detail: fmt.Sprintf("HTTP status %d without a problem document: %.*q", resp.StatusCode, most, body),
 			Fix:    "check that the URL is that of a StemeDB node"}
+		if bytes.HasPrefix(body, []byte("Client sent an HTTP request to an HTTPS server")) { // as net/http answers
+			e.Fix = "this server uses TLS, so begin its URL with https://"
+		}
 	}
 	e.Status = resp.StatusCode
 	return e

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -201,6 +202,15 @@ func TestCancellingEndsARequest(t *testing.T) {
 	_, err := newClient(t, []string{s.URL}).Assert(ctx, signed(t))
 	if !errors.Is(err, context.Canceled) || n.Load() != 1 {
 		t.Errorf("%v after %d requests", err, n.Load())
+	}
+}
+
+func TestAServerWithTLSIsRecognised(t *testing.T) {
+	s := httptest.NewTLSServer(http.NotFoundHandler())
+	defer s.Close()
+	_, err := newClient(t, []string{"http://" + s.Listener.Addr().String()}).Live(t.Context(), 0)
+	if !errors.Is(err, Code(CodeUnexpectedAnswer)) || !strings.Contains(err.Error(), "with https://") {
+		t.Errorf("the error does not name the remedy: %v", err)
 	}
 }
 
