@@ -323,7 +323,7 @@ func (d *Diagnosis) members(views []*v1.Cluster) {
 		}
 		switch {
 		case !alive:
-			d.add("members", m.Node, Warn, "start it; if it is gone for good, start an empty machine under its name, or `stemectl cluster remove` it", "a %s that is %s", m.Suffrage, m.State)
+			d.add("members", m.Node, Warn, "start it; if it is gone for good, start an empty machine under its name, or `stemectl cluster remove` it", "this %s has the state %s", m.Suffrage, m.State)
 		case Reported(m) && !m.DigestAgrees:
 			d.add("digest", m.Node, Fail, "nothing, unless it goes on: the node that differs from the cluster is rebuilt from the others, and its readiness says what it waits for: docs/runbooks/divergence.md", "its state differs from that of %s at the same log index", c.Node)
 		case m.Disk == "unavailable":
@@ -376,7 +376,7 @@ func (d *Diagnosis) format(f *v1.CommandFormat) {
 func (d *Diagnosis) agreement(c *v1.Cluster) {
 	for _, check := range []string{"digest", "lag"} {
 		if !slices.ContainsFunc(*d, func(f Finding) bool { return f.Check == check }) {
-			d.add(check, "", OK, "", "well on all live members, as %s sees them", c.Node)
+			d.add(check, "", OK, "", "in order on all live members, as %s sees them", c.Node)
 		}
 	}
 }
