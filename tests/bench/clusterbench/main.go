@@ -7,6 +7,8 @@
 //   - batches, compared with how many signatures the machine's processors can verify;
 //   - reads of one claim, linearizable and local, compared with the same client at a server
 //     of net/http in its process that sends the same body;
+//   - replicas: the processor time that the leader, a follower and a read replica spend on a
+//     read and on a write, and what replicas cost the leader;
 //   - gaps: for how long no write is acknowledged when the leader is killed, and
 //     when it is stopped in good order;
 //   - stored: writes to a cluster with some millions of claims and, in turn, to a new
@@ -52,7 +54,7 @@ const clients = 16
 func main() {
 	var c config
 	var sections, levels, stores string
-	flag.StringVar(&sections, "only", "writes", "what to measure, separated by commas: writes, batches, reads, gaps, stored")
+	flag.StringVar(&sections, "only", "writes", "what to measure, separated by commas: writes, batches, reads, replicas, gaps, stored")
 	flag.IntVar(&c.rounds, "rounds", 1, "how often; the table has medians")
 	flag.DurationVar(&c.duration, "duration", 5*time.Second, "length of each measurement")
 	flag.StringVar(&levels, "concurrency", "1,16,100", "clients of writes")
@@ -87,7 +89,7 @@ func main() {
 func (c *config) check() error {
 	for _, s := range c.sections {
 		if measures[s] == nil {
-			return fmt.Errorf("-only %s: writes, batches, reads, gaps and stored are possible", s)
+			return fmt.Errorf("-only %s: writes, batches, reads, replicas, gaps and stored are possible", s)
 		}
 	}
 	for _, s := range c.stores {
@@ -117,6 +119,7 @@ func (c *config) logStores(unlessNamed ...string) []string {
 
 var measures = map[string]func(context.Context, *config, *table) error{
 	"writes": measureWrites, "batches": measureBatches, "reads": measureReads, "gaps": measureGaps, "stored": measureStored,
+	"replicas": measureReplicas,
 }
 
 func run(ctx context.Context, c *config) error {
