@@ -147,11 +147,13 @@ func (s *Server) liveMembers(ctx context.Context, key *assertion.APIKey) (n int)
 }
 
 // optionalPrefix is the scope of a route that reads subjectPrefix.
-func optionalPrefix(c *call) error {
-	if strings.TrimSuffix(c.query.Get("subject"), "*") == "" {
+func optionalPrefix(c *call) error { return checkOptionalPrefix(c, "subject") }
+
+func checkOptionalPrefix(c *call, param string) error {
+	if strings.TrimSuffix(c.query.Get(param), "*") == "" {
 		return nil
 	}
-	return checkSubject(c, "subject")
+	return checkSubject(c, param)
 }
 
 // subjectPrefix reads the parameter subject as a prefix. It defaults to the key's scope.

@@ -28,12 +28,7 @@ func subjectsRoute() route {
 	})
 }
 
-func prefixOfSubjects(c *call) error {
-	if strings.TrimSuffix(c.query.Get("prefix"), "*") == "" {
-		return nil
-	}
-	return checkSubject(c, "prefix")
-}
+func prefixOfSubjects(c *call) error { return checkOptionalPrefix(c, "prefix") }
 
 func parseSubjects(c *call) query.SubjectsRequest {
 	q := &c.query

@@ -308,7 +308,7 @@ func (n *Node) recollect() error {
 // startSync starts the gossip and the comparison with the other nodes.
 func (n *Node) startSync() (err error) {
 	n.tracker, err = convergence.New(convergence.Config{
-		NodeID: n.id, DigestAt: n.fsm.DigestAt, Now: n.cfg.Now, Interval: n.cfg.SyncInterval,
+		DigestAt: n.fsm.DigestAt, Now: n.cfg.Now, Interval: n.cfg.SyncInterval,
 		Registerer: n.cfg.Registerer, Logger: n.log,
 	})
 	if err != nil {

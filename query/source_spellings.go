@@ -3,7 +3,6 @@ package query
 import (
 	"fmt"
 	"hash/maphash"
-	"math"
 
 	"github.com/zeebo/blake3"
 
@@ -70,7 +69,7 @@ func (r Reader) registrations(key string) ([]assertion.Position, error) {
 	if id := r.view.ClusterID(); id != s.cluster {
 		s.cluster, s.after, s.newer, s.older = id, assertion.Position{}, nil, nil
 	}
-	end := assertion.Position{Index: r.index(), Offset: math.MaxUint16}
+	end := EndOf(r.index())
 	for s.after.Compare(end) < 0 {
 		if err := r.ctx.Err(); err != nil {
 			return nil, err

@@ -17,14 +17,12 @@ type Config struct {
 	Flood FloodConfig
 	// HighConfidenceRule turns on the rule of the overconfident stranger: an
 	// agent below StrangerTrust (0..1) that claims with a confidence above
-	// StrangerConfidence (0..1) gets StrangerAction.
+	// StrangerConfidence (0..1) gets StrangerAction, unless it is bound to an API key,
+	// since somebody has then vouched for it.
 	HighConfidenceRule bool
 	StrangerTrust      float64
 	StrangerConfidence float64
 	StrangerAction     Action
-	// HighConfidenceForBound applies the rule to agents bound to an API key too:
-	// somebody has vouched for those, so it is off by default.
-	HighConfidenceForBound bool
 	// InjectionRule turns on the rules on text that instructs the reading agent.
 	InjectionRule bool
 	// Patterns are the known patterns. They replace the default ones; append to

@@ -25,7 +25,6 @@ func TestOverconfident(t *testing.T) {
 		{"newcomer", Subject{Trust: 0.5}, 1, nil, Pass},
 		{"modest", Subject{Trust: 0.1}, 0.8, nil, Pass},
 		{"bound", Subject{Trust: 0.1, Bound: true}, 1, nil, Pass},
-		{"bound, but the rule is for all", Subject{Trust: 0.1, Bound: true}, 1, func(c *Config) { c.HighConfidenceForBound = true }, Quarantine},
 		{"only flagged", Subject{Trust: 0.1}, 1, func(c *Config) { c.StrangerAction = Flag }, Flag},
 		{"rule off", Subject{Trust: 0.1}, 1, func(c *Config) { c.HighConfidenceRule = false }, Pass},
 		{"trust is no number", Subject{Trust: math.NaN()}, 1, nil, Quarantine},

@@ -90,15 +90,3 @@ func (s *floodShard) forget(most int) {
 		s.texts -= len(a.texts)
 	}
 }
-
-// size returns the texts and agents remembered.
-func (m *floodMemory) size() (texts, agents int) {
-	for i := range m.shards {
-		s := &m.shards[i]
-		s.mu.Lock()
-		texts += s.texts
-		agents += len(s.agents)
-		s.mu.Unlock()
-	}
-	return texts, agents
-}

@@ -180,3 +180,15 @@ func TestConcurrentUse(t *testing.T) {
 		t.Errorf("%d of 40 quarantined, want 30", quarantined)
 	}
 }
+
+// size returns the texts and agents remembered.
+func (m *floodMemory) size() (texts, agents int) {
+	for i := range m.shards {
+		s := &m.shards[i]
+		s.mu.Lock()
+		texts += s.texts
+		agents += len(s.agents)
+		s.mu.Unlock()
+	}
+	return texts, agents
+}

@@ -11,7 +11,7 @@ import (
 // agents that have lost trust, not about newcomers.
 func (d *Defense) overconfident(a *assertion.Assertion, s Subject) (Reason, bool) {
 	c := &d.config
-	if !c.HighConfidenceRule || c.StrangerAction == Pass || s.Bound && !c.HighConfidenceForBound ||
+	if !c.HighConfidenceRule || c.StrangerAction == Pass || s.Bound ||
 		s.Trust >= c.StrangerTrust || a.Confidence <= c.StrangerConfidence {
 		return Reason{}, false
 	}

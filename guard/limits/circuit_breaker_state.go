@@ -56,9 +56,6 @@ func (r Reason) String() string {
 	return fmt.Sprintf("reason %d", uint8(r))
 }
 
-// MarshalText implements encoding.TextMarshaler.
-func (r Reason) MarshalText() ([]byte, error) { return []byte(r.String()), nil }
-
 // BreakerState is what a breaker does with requests.
 type BreakerState uint8
 
@@ -81,9 +78,6 @@ func (s BreakerState) String() string {
 	}
 	return fmt.Sprintf("state %d", uint8(s))
 }
-
-// MarshalText implements encoding.TextMarshaler.
-func (s BreakerState) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
 // failure is one failure of a principal.
 type failure struct {

@@ -148,13 +148,13 @@ func TestNamesOfBreakers(t *testing.T) {
 	for reason, want := range map[limits.Reason]string{
 		limits.InvalidSignature: "invalid_signature", limits.InvalidInput: "invalid_input", limits.BadWork: "bad_work", limits.OverQuota: "quota", 9: "reason 9",
 	} {
-		if text, err := reason.MarshalText(); string(text) != want || err != nil {
-			t.Errorf("%s, %v, want %s", text, err, want)
+		if reason.String() != want {
+			t.Errorf("%s, want %s", reason, want)
 		}
 	}
 	for state, want := range map[limits.BreakerState]string{limits.Closed: "closed", limits.Open: "open", limits.HalfOpen: "half_open", 9: "state 9"} {
-		if text, err := state.MarshalText(); string(text) != want || err != nil {
-			t.Errorf("%s, %v, want %s", text, err, want)
+		if state.String() != want {
+			t.Errorf("%s, want %s", state, want)
 		}
 	}
 }

@@ -121,15 +121,6 @@ func ParsePrincipal(s string) (Principal, error) {
 	return Principal{}, errPrincipal
 }
 
-// MarshalText implements encoding.TextMarshaler.
-func (p Principal) MarshalText() ([]byte, error) { return []byte(p.String()), nil }
-
-// UnmarshalText implements encoding.TextUnmarshaler.
-func (p *Principal) UnmarshalText(text []byte) (err error) {
-	*p, err = ParsePrincipal(string(text))
-	return err
-}
-
 // valid reports whether one of the constructors could have made the principal
 // of what names it properly.
 func (p Principal) valid() bool {

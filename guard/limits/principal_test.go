@@ -33,12 +33,8 @@ func TestAddresses(t *testing.T) {
 func TestPrincipalsAreParsed(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := anyPrincipal().Draw(t, "principal")
-		text, err := p.MarshalText()
-		if err != nil {
-			t.Fatal(err)
-		}
-		var back limits.Principal
-		if err := back.UnmarshalText(text); err != nil || back != p || back.IsZero() || back.Kind() == 0 {
+		back, err := limits.ParsePrincipal(p.String())
+		if err != nil || back != p || back.IsZero() || back.Kind() == 0 {
 			t.Fatalf("%s became %s, %v", p, back, err)
 		}
 		agent, ok := back.Agent()

@@ -1,7 +1,6 @@
 package limits_test
 
 import (
-	"encoding"
 	"math"
 	"testing"
 
@@ -32,9 +31,8 @@ func TestTiers(t *testing.T) {
 		{1, "authority", 10, 100_000},
 	} {
 		tier := limits.TierOf(test.trust)
-		text, err := encoding.TextMarshaler(tier).MarshalText()
-		if string(text) != test.name || err != nil || tier.Multiplier() != test.multiplier || tier.Quota() != test.quota {
-			t.Errorf("trust %v: %s (%v), ×%v, %d units, want %+v", test.trust, text, err, tier.Multiplier(), tier.Quota(), test)
+		if tier.String() != test.name || tier.Multiplier() != test.multiplier || tier.Quota() != test.quota {
+			t.Errorf("trust %v: %s, ×%v, %d units, want %+v", test.trust, tier, tier.Multiplier(), tier.Quota(), test)
 		}
 	}
 }

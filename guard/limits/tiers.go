@@ -67,6 +67,3 @@ func (t Tier) String() string {
 	}
 	return fmt.Sprintf("tier %d", uint8(t))
 }
-
-// MarshalText implements encoding.TextMarshaler.
-func (t Tier) MarshalText() ([]byte, error) { return []byte(t.String()), nil }

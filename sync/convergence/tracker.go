@@ -27,7 +27,6 @@ const maxWaiting = 16
 
 // Config gives a tracker what it compares with.
 type Config struct {
-	NodeID string
 	// DigestAt returns this node's own digest at a log index, if it is still
 	// remembered.
 	DigestAt func(uint64) (assertion.Hash, bool)

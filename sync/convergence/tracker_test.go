@@ -27,7 +27,7 @@ func newBench(t *testing.T) *bench {
 	t.Helper()
 	b := &bench{t: t, now: time.Unix(1000, 0), digests: map[uint64]assertion.Hash{}, metrics: prometheus.NewRegistry()}
 	tracker, err := New(Config{
-		NodeID: "self", Interval: time.Second, Now: func() time.Time { return b.now }, Registerer: b.metrics,
+		Interval: time.Second, Now: func() time.Time { return b.now }, Registerer: b.metrics,
 		DigestAt: func(i uint64) (assertion.Hash, bool) { d, ok := b.digests[i]; return d, ok },
 		Logger:   slog.New(slog.NewTextHandler(io.Discard, nil)),
 	})
