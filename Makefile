@@ -23,6 +23,8 @@ NODES    ?= 3,5
 STORE    ?= boltdb,wal
 KINDS    ?=
 BINARY   ?=
+# The folder of the airports, for the benchmarks.
+DATA     ?= ../shared/data/airports
 
 # What make dist builds: see docs/operate/install.md.
 PLATFORMS   ?= all
@@ -156,8 +158,11 @@ bench-all: ## Writes, batches, reads, write gaps, and what 5,000,000 stored clai
 bench-growth: ## Memory over an hour, then writes, restart and a newcomer at 5,000,000 claims; about 80 minutes
 	$(GO) run ./tests/bench/clusterbench -only stored -steady 1h -rounds 5 -duration 2s
 
-bench-peers: .cache/etcd ## Compare with etcd, version 0.1, and rqlite if RQLITE names rqlited; ARGS=-h lists options
-	$(GO) run ./tests/bench/peerbench -etcd .cache/etcd -rqlite '$(RQLITE)' $(ARGS)
+# DuckDB is installed only if there are airports for it.
+DUCKDB := $(if $(wildcard $(DATA)/duckdb.sql),$(PYTHON_TOOLS))
+
+bench-peers: .cache/etcd $(DUCKDB:=/installed) ## Compare with etcd, version 0.2, rqlite (RQLITE) and DuckDB (DATA); ARGS=-h lists options
+	$(GO) run ./tests/bench/peerbench -etcd .cache/etcd -rqlite '$(RQLITE)' -data '$(DATA)' -python '$(DUCKDB:%=$(CURDIR)/%/bin/python)' $(ARGS)
 
 .cache/etcd: $(wildcard tests/bench/etcd/*)
 	$(GO) build -C tests/bench/etcd -o $(CURDIR)/$@ .

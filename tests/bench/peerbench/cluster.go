@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"runtime"
+	"sync"
 	"syscall"
 	"time"
 
@@ -15,9 +17,8 @@ import (
 )
 
 const (
-	clusterSize = 3
 	// patience bounds every wait for a cluster.
-	patience  = 2 * time.Minute
+	patience  = 5 * time.Minute
 	pollEvery = 100 * time.Millisecond
 	// A cluster is idle when it takes less than idleShare of one processor. One
 	// that never gets there is given idleWithin.
@@ -30,6 +31,7 @@ const (
 // cluster is the running nodes of a system.
 type cluster struct {
 	system
+	size      int
 	processes *localcluster.Cluster
 	ports     []*localcluster.Block
 	client    *http.Client
@@ -43,7 +45,7 @@ type cluster struct {
 // start runs the nodes with their data and logs in dir. Call close even if it fails.
 func (c *cluster) start(ctx context.Context, dir string) (err error) {
 	c.client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 256, DisableCompression: true}}
-	if c.ports, err = localcluster.ReserveBlocks(clusterSize); err != nil {
+	if c.ports, err = localcluster.ReserveBlocks(c.size); err != nil {
 		return err
 	}
 	options := localcluster.Options{
@@ -101,12 +103,30 @@ func (c *cluster) waitFor(ctx context.Context, records int) (status, error) {
 			}
 			return leader, nil
 		}
+		if errors.Is(err, errSearchBehind) && c.searchAll(ctx) == nil {
+			continue
+		}
 		select {
 		case <-time.After(pollEvery):
 		case <-ctx.Done():
 			return status{}, err
 		}
 	}
+}
+
+var errSearchBehind = errors.New("the search index has not caught up")
+
+// searchAll waits for the search indexes of all nodes at once, as users who search would.
+func (c *cluster) searchAll(ctx context.Context) error {
+	errs := make([]error, c.size)
+	var searches sync.WaitGroup
+	for i, n := range c.processes.Nodes {
+		if n.Running() {
+			searches.Go(func() { errs[i] = c.nodes[i].send(ctx, anySearch) })
+		}
+	}
+	searches.Wait()
+	return errors.Join(errs...)
 }
 
 func (c *cluster) check(ctx context.Context, records int) (leader status, err error) {
@@ -120,7 +140,7 @@ func (c *cluster) check(ctx context.Context, records int) (leader status, err er
 		case s.records != records:
 			return status{}, fmt.Errorf("%s holds %d records, but %d were acknowledged", n.Name, s.records, records)
 		case s.searchBehind:
-			return status{}, fmt.Errorf("the search index of %s has not caught up", n.Name)
+			return status{}, fmt.Errorf("%s: %w", n.Name, errSearchBehind)
 		case s.leader:
 			c.leader, leader = i, s
 		}
@@ -148,8 +168,10 @@ func (c *cluster) processorSeconds() (total float64, err error) {
 	return total, nil
 }
 
-// waitIdle lets compactions and the like finish, and returns processorSeconds.
+// waitIdle lets compactions and the like finish, and returns processorSeconds. It also collects
+// the client's garbage, so that this does not fall into the next load.
 func (c *cluster) waitIdle() (float64, error) {
+	runtime.GC()
 	time.Sleep(searchPause - time.Since(c.indexedAt))
 	used, err := c.processorSeconds()
 	for began := time.Now(); err == nil && time.Since(began) < idleWithin; {

@@ -2,16 +2,20 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
+	"runtime"
+	"sync"
 
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// record is one value, in the forms that the systems store it in.
+// record is one claim, in the forms that the systems store it in.
 type record struct {
-	key, value string
-	claim      []byte // signed, as JSON
+	claim      *assertion.Assertion
 	hash       assertion.Hash
+	encoded    []byte // the signed claim as JSON
+	key, value string // all that etcd stores
 }
 
 // dataset is the sequence of records that every cluster receives. They are kept,
@@ -23,19 +27,27 @@ type dataset struct {
 
 // slice returns count records, starting at number first.
 func (d *dataset) slice(first, count int) ([]record, error) {
-	for i := len(d.records); i < first+count; i++ {
-		claim, err := d.claim(uint64(i))
-		if err != nil {
-			return nil, err
-		}
-		encoded, err := json.Marshal(claim)
-		if err != nil {
-			return nil, err
-		}
-		text, _ := claim.Object.Text()
-		d.records = append(d.records, record{
-			key: fmt.Sprintf("key%09d", i), value: text, claim: encoded, hash: claim.ContentHash(),
+	made := len(d.records)
+	d.records = append(d.records, make([]record, max(0, first+count-made))...)
+	errs := make([]error, runtime.GOMAXPROCS(0))
+	var signers sync.WaitGroup
+	for s := range errs {
+		signers.Go(func() {
+			for i := made + s; i < len(d.records) && errs[s] == nil; i += len(errs) {
+				d.records[i], errs[s] = d.record(i)
+			}
 		})
 	}
-	return d.records[first : first+count], nil
+	signers.Wait()
+	return d.records[first : first+count], errors.Join(errs...)
+}
+
+func (d *dataset) record(i int) (record, error) {
+	claim, err := d.claim(uint64(i))
+	if err != nil {
+		return record{}, err
+	}
+	text, _ := claim.Object.Text()
+	encoded, err := json.Marshal(claim)
+	return record{claim: claim, hash: claim.ContentHash(), encoded: encoded, key: fmt.Sprintf("key%09d", i), value: text}, err
 }

@@ -1,10 +1,13 @@
-// Command peerbench compares StemeDB with etcd, rqlite and its own version 0.1,
+// Command peerbench compares StemeDB with etcd, rqlite, DuckDB and its own version 0.2,
 // and prints the comparison as Markdown. `make bench-peers` runs it. It
 // needs Linux, where it reads the nodes' processor time from /proc.
 //
 // What keeps the comparison fair:
 //
-//   - Each system runs as three processes on loopback with its default settings,
+//   - rqlite stores whole claims, with a unique binary hash and indexes on the question,
+//     predicate, source, agent and time, and reads them by their hash. etcd stores only a
+//     key and the value, so it is the bound for a store without indexes.
+//   - Each system runs as three processes on loopback, or one, with its default settings,
 //     fsync included, and logs to files. StemeDB verifies every signature, and has
 //     search, the content defence and the access log on.
 //   - In each round the systems take turns, and the order rotates. A turn starts a
@@ -13,14 +16,18 @@
 //   - One HTTP client sends the same values to all of them. Writes are signed and
 //     encoded before the clock starts.
 //   - After each load the cluster finishes what it has put off, such as search
-//     indexing, and that counts towards the processor time of the load.
+//     indexing, and that counts towards the processor time of the load. Searches wait
+//     for the index meanwhile, so that it does not pause.
 //   - After each load every live node must hold exactly as many records as were
 //     acknowledged, and a sample is read back. A failed request fails the run,
 //     except while the leader is being replaced.
+//   - The airports go into one new node, and both versions of StemeDB must store
+//     about as many claims. Package airports says how those differ.
 //
 // What the rates leave out:
 //
 //   - etcd is reached through its JSON gateway, an extra hop that its gRPC clients avoid.
+//   - rqlite neither verifies the signatures that it stores nor indexes words.
 //   - On a busy machine StemeDB puts off search indexing until the load has ended.
 //   - Loads are short and clusters are new, so there are few compactions or snapshots, and
 //     StemeDB's writer finds recent questions in its cache.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -8,6 +9,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -16,6 +18,7 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/bench/airports"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
@@ -25,11 +28,15 @@ const (
 	nameRqlite   = "rqlite"
 	nameBaseline = "baseline"
 	nameStemeDB  = "stemedb"
+	nameDuckDB   = "duckdb"
 )
 
 type config struct {
 	systems    []string
 	workloads  []workload
+	airports   bool
+	skipped    []string // what the report says was left out, and why
+	nodes      int
 	rounds     int
 	duration   time.Duration
 	valueBytes int
@@ -37,6 +44,7 @@ type config struct {
 	settings   map[string]string // of StemeDB, not of the baseline
 
 	etcd, rqlite, baseline, stemedb string // paths of the servers
+	python, data                    string // for the airports
 }
 
 func main() {
@@ -57,16 +65,19 @@ func main() {
 func parseFlags(args []string) (*config, error) {
 	c := &config{settings: map[string]string{}}
 	flags := flag.NewFlagSet("peerbench", flag.ExitOnError)
-	systems := flags.String("systems", "", "some of etcd,rqlite,baseline,stemedb; default: all that are available")
-	only := flags.String("only", workloadNames(), "workloads; writes and batches stand for all of their sizes")
+	systems := flags.String("systems", "", "some of etcd,rqlite,baseline,stemedb,duckdb; default: all that are available")
+	only := flags.String("only", "", "some of "+workloadNames()+"; writes and batches stand for all of their sizes; default: all that can run")
+	flags.IntVar(&c.nodes, "nodes", 3, "nodes of each cluster, 1 or 3; the airports always have one")
 	flags.IntVar(&c.rounds, "rounds", 5, "number of rounds; the tables show medians")
 	flags.DurationVar(&c.duration, "duration", 2*time.Second, "length of each load")
 	flags.IntVar(&c.valueBytes, "value", 256, "bytes of each value")
 	flags.StringVar(&c.dir, "dir", "", "folder on the disk to measure; default: the one for temporary files")
 	flags.StringVar(&c.etcd, nameEtcd, "", "path of etcd")
 	flags.StringVar(&c.rqlite, nameRqlite, "", "path of rqlited")
-	flags.StringVar(&c.baseline, nameBaseline, "", "path of the stemedb to compare with; default: build version "+versions.V01.Name)
-	flags.StringVar(&c.stemedb, nameStemeDB, "", "path of the stemedb to measure; default: build this checkout")
+	flags.StringVar(&c.baseline, nameBaseline, "", "path of the stemedb to compare with, which has its stemectl beside it; default: build version "+versions.V02.Name)
+	flags.StringVar(&c.stemedb, nameStemeDB, "", "path of the stemedb to measure, which has its stemectl beside it; default: build this checkout")
+	flags.StringVar(&c.data, "data", "", "folder with the lists of airports and duckdb.sql")
+	flags.StringVar(&c.python, "python", "", "absolute path of a Python that has the package duckdb")
 	flags.Func("set", "a setting of the measured stemedb as `name=value`; may be repeated", func(pair string) error {
 		name, value, ok := strings.Cut(pair, "=")
 		if !ok {
@@ -85,10 +96,34 @@ func parseFlags(args []string) (*config, error) {
 	if c.rounds < 1 || c.duration < minDuration || c.valueBytes < 1 {
 		return nil, fmt.Errorf("-rounds and -value must be positive, and -duration at least %v", minDuration)
 	}
-	if c.workloads, err = selectWorkloads(strings.Split(*only, ",")); err != nil {
+	if c.nodes != 1 && c.nodes != 3 {
+		return nil, errors.New("-nodes must be 1 or 3")
+	}
+	if err := c.selectWork(*only); err != nil {
 		return nil, err
 	}
 	return c, c.selectSystems(*systems)
+}
+
+// selectWork leaves out what cannot run. That is an error if the list names it.
+func (c *config) selectWork(list string) (err error) {
+	names := strings.Split(cmp.Or(list, workloadNames()), ",")
+	leaveOut := func(name string, reason error) {
+		if reason != nil && slices.Contains(names, name) {
+			names = slices.DeleteFunc(names, func(other string) bool { return other == name })
+			c.skipped = append(c.skipped, fmt.Sprintf("%s: %v", name, reason))
+		}
+	}
+	leaveOut(airportsJob, airports.Check(c.data))
+	if c.nodes == 1 {
+		leaveOut(failoverWorkload, errors.New("it needs three nodes"))
+	}
+	if list != "" && len(c.skipped) > 0 {
+		return fmt.Errorf("-only %s", c.skipped[0])
+	}
+	c.airports = slices.Contains(names, airportsJob)
+	c.workloads, err = selectWorkloads(names)
+	return err
 }
 
 func (c *config) selectSystems(list string) error {
@@ -99,21 +134,35 @@ func (c *config) selectSystems(list string) error {
 		c.systems = append(c.systems, nameRqlite)
 	}
 	c.systems = append(c.systems, nameBaseline, nameStemeDB)
-	if list == "" {
-		return nil
+	if c.python != "" {
+		c.systems = append(c.systems, nameDuckDB)
 	}
-	wanted := strings.Split(list, ",")
+	wanted := c.systems
+	if list != "" {
+		wanted = strings.Split(list, ",")
+	}
 	for _, name := range wanted {
 		if !slices.Contains(c.systems, name) {
-			return fmt.Errorf("-systems: %q is not one of %s; etcd and rqlite need their paths in -etcd and -rqlite",
+			return fmt.Errorf("-systems: %q is not one of %s; etcd, rqlite and duckdb need the paths in -etcd, -rqlite and -python",
 				name, strings.Join(c.systems, ", "))
 		}
 	}
-	c.systems = slices.DeleteFunc(c.systems, func(name string) bool { return !slices.Contains(wanted, name) })
+	c.systems = slices.DeleteFunc(slices.Clone(c.systems), func(name string) bool {
+		return !slices.Contains(wanted, name) || !c.takesLoads(name) && !c.takesAirports(name)
+	})
+	if len(c.systems) == 0 {
+		return errors.New("none of -systems can run any of the workloads")
+	}
 	return nil
 }
 
-// system describes the system of that name, and builds its server if necessary.
+func (c *config) takesLoads(system string) bool { return len(c.workloads) > 0 && system != nameDuckDB }
+
+func (c *config) takesAirports(system string) bool {
+	return c.airports && system != nameEtcd && system != nameRqlite
+}
+
+// system describes the system of that name, and builds its programs if necessary.
 func (c *config) system(ctx context.Context, name string) (s system, err error) {
 	switch name {
 	case nameEtcd:
@@ -122,20 +171,49 @@ func (c *config) system(ctx context.Context, name string) (s system, err error) 
 	case nameRqlite:
 		s = system{protocol: rqlite{}, binary: c.rqlite, arguments: rqliteArguments}
 		s.title, err = titleWithVersion(ctx, name, s.binary)
+	case nameDuckDB:
+		s.title, err = duckDBTitle(ctx, c.python)
 	case nameBaseline:
-		s = system{protocol: stemedb{}, binary: c.baseline, title: name}
-		if s.binary == "" {
-			s.title = "version " + versions.V01.Name
-			s.binary, err = versions.V01.Build(ctx, "stemedb")
+		s, err = c.version(ctx, c.baseline, versions.V02.Build)
+		if s.title = name; c.baseline == "" {
+			s.title = "version " + versions.V02.Name
 		}
 	default:
-		s = system{protocol: stemedb{}, binary: c.stemedb, title: "StemeDB", settings: c.settings}
-		if s.binary == "" {
-			s.binary, err = localcluster.Build(ctx, "cmd/stemedb")
-		}
+		s, err = c.version(ctx, c.stemedb, func(ctx context.Context, program string) (string, error) {
+			return localcluster.Build(ctx, "cmd/"+program)
+		})
+		s.title, s.settings = "StemeDB", c.settings
 	}
 	s.name = name
 	return s, err
+}
+
+// version is a version of StemeDB: the one with that server, or without one what build makes.
+func (c *config) version(ctx context.Context, server string, build func(context.Context, string) (string, error)) (s system, err error) {
+	s = system{protocol: stemedb{}, binary: server}
+	if server != "" {
+		s.stemectl, err = filepath.Abs(filepath.Join(filepath.Dir(server), "stemectl"))
+	} else if s.binary, err = build(ctx, "stemedb"); err == nil && c.airports {
+		s.stemectl, err = build(ctx, "stemectl")
+	}
+	return s, err
+}
+
+// takeTurns runs a system's part of one round.
+func (c *config) takeTurns(ctx context.Context, s system, data *dataset, note func(metric, float64)) error {
+	if s.name == nameDuckDB {
+		return duckDBTurn(ctx, c, note)
+	}
+	t := &turn{config: c, data: data, note: note}
+	if c.takesLoads(s.name) {
+		if err := t.run(ctx, s, c.nodes, runWorkloads); err != nil {
+			return err
+		}
+	}
+	if c.takesAirports(s.name) {
+		return t.run(ctx, s, 1, loadAirports)
+	}
+	return nil
 }
 
 func run(ctx context.Context, c *config, out, progress io.Writer) error {
@@ -151,26 +229,31 @@ func run(ctx context.Context, c *config, out, progress io.Writer) error {
 	if err != nil {
 		return err
 	}
-	data := &dataset{claim: claim}
+	data, began := &dataset{claim: claim}, time.Now()
 	for round := range c.rounds {
 		for i := range results.systems {
 			s := results.systems[(round+i)%len(results.systems)]
-			t := &turn{config: c, data: data, note: func(m metric, value float64) {
+			err := c.takeTurns(ctx, s, data, func(m metric, value float64) {
 				results.add(s.name, m, value)
-				if m.table == tableSpeed {
-					fmt.Fprintf(progress, "round %d, %s, %s: %s\n", round+1, s.title, m.label, number(value))
+				if m.table == tableSpeed || m.table == tableAirports {
+					fmt.Fprintf(progress, "%4.0f s, round %d, %s, %s: %s\n", time.Since(began).Seconds(), round+1, s.title, m.label, number(value))
 				}
-			}}
-			if err := t.run(ctx, s); err != nil {
+			})
+			if err != nil {
 				return fmt.Errorf("round %d, %s: %w", round+1, s.title, err)
 			}
 		}
 	}
-	fmt.Fprintf(out, "%v, %s. Medians of %d rounds of %v, values of %d bytes.\n",
-		loadtest.ThisMachine(), runtime.Version(), c.rounds, c.duration, c.valueBytes)
+	fmt.Fprintf(out, "%v, %s. Medians of %d rounds.\n", loadtest.ThisMachine(), runtime.Version(), c.rounds)
+	if len(c.workloads) > 0 {
+		fmt.Fprintf(out, "Loads of %v on clusters of %d, with values of %d bytes.\n", c.duration, c.nodes, c.valueBytes)
+	}
 	if len(c.settings) > 0 {
 		fmt.Fprintln(out, "Settings of StemeDB:", c.settings)
 	}
+	for _, skipped := range c.skipped {
+		fmt.Fprintln(out, "Skipped", skipped)
+	}
 	results.print(out)
-	return nil
+	return results.checkAirports()
 }

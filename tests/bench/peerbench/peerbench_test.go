@@ -8,16 +8,20 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 )
 
 func TestGoalsAreJudgedByRatiosOfMedians(t *testing.T) {
-	r := report{systems: []system{{name: nameEtcd, title: "etcd 3"}, {name: nameStemeDB, title: "StemeDB"}}}
+	r := report{systems: []system{{name: nameEtcd, title: "etcd 3"}, {name: nameBaseline, title: "0.2"}, {name: nameStemeDB, title: "StemeDB"}}}
 	for c, values := range map[cell][]float64{
 		{nameEtcd, rateOf(writesBy1)}:      {1000, 9000, 900},
 		{nameStemeDB, rateOf(writesBy1)}:   {10, 1200, 1300},
 		{nameEtcd, rateOf(writesBy16)}:     {1000},
 		{nameStemeDB, rateOf(writesBy16)}:  {1090},
 		{nameStemeDB, rateOf(batchesOf10)}: {5000},
+		{nameBaseline, airportsSearchable}: {40},
+		{nameStemeDB, airportsSearchable}:  {20},
 		{nameStemeDB, p99Alone}:            {3},
 		{nameStemeDB, p99WithWrites}:       {6},
 	} {
@@ -31,7 +35,10 @@ func TestGoalsAreJudgedByRatiosOfMedians(t *testing.T) {
 		"| writes, 1 client (per second) | 1,000 | 1,200 | 1.20 |",
 		"| at least 1.1 × etcd 3 | 1.200 × | met |",
 		"| at least 1.1 × etcd 3 | 1.090 × | **missed** |",
-		"| below 2 × reads alone | 2.000 × | **missed** |",
+		"| at most 0.5 × 0.2 | 0.500 × | met |",
+		"| records in batches of 10 (per second) | – | 5,000 | – |",
+		"| the airports on one node | 0.2 | StemeDB | ratio to 0.2 |",
+		"| StemeDB | 2.0 |",
 	} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no %q in:\n%s", want, &out)
@@ -54,7 +61,10 @@ func TestFlagsSelectSystemsAndWorkloads(t *testing.T) {
 	if want := strings.Fields("etcd stemedb writes-1 batches-10 batches-100 failover"); !slices.Equal(got, want) {
 		t.Errorf("selected %v, want %v", got, want)
 	}
-	for _, bad := range []string{"-systems rqlite", "-only write", "-only reads writes", "-rounds 0", "-duration 1ms"} {
+	for _, bad := range []string{
+		"-systems rqlite", "-only write", "-only reads writes", "-rounds 0", "-duration 1ms",
+		"-nodes 2", "-nodes 1 -only failover", "-only airports", "-python path -systems duckdb",
+	} {
 		if _, err := parseFlags(strings.Fields(bad)); err == nil {
 			t.Errorf("%s was accepted", bad)
 		}
@@ -62,7 +72,14 @@ func TestFlagsSelectSystemsAndWorkloads(t *testing.T) {
 }
 
 func TestAFailureWithStatus200IsNoAcknowledgement(t *testing.T) {
-	records := []record{{key: "a", value: "first"}, {key: "b", value: "second"}}
+	claim, err := loadtest.SignedClaims(32)
+	if err != nil {
+		t.Fatal(err)
+	}
+	records, err := (&dataset{claim: claim}).slice(0, 2)
+	if err != nil {
+		t.Fatal(err)
+	}
 	for answer, r := range map[string]request{
 		`{"hash":"` + records[1].hash.String() + `","status":"quarantined"}`: stemedb{}.write(records),
 		`{"results":[{"error":"no such table"}]}`:                            rqlite{}.write(records),
@@ -89,7 +106,7 @@ func TestEveryWorkloadRunsAgainstStemeDB(t *testing.T) {
 	if err := run(t.Context(), c, &out, t.Output()); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{batchesOf100, p99WithWrites.label, failoverGap.label, tableProcessor, tableSearch} {
+	for _, want := range []string{batchesOf100, p99WithWrites.label, failoverGap.label, tableProcessor, tableSearch, "Skipped airports: no folder"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no %q in:\n%s", want, &out)
 		}

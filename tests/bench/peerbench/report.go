@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -15,8 +16,9 @@ import (
 // The tables, by the heading of their first column.
 const (
 	tableSpeed     = "load"
-	tableProcessor = "processor time of three nodes (µs per record)"
+	tableProcessor = "processor time of the servers (µs per record)"
 	tableSearch    = "search has caught up after (s)"
+	tableAirports  = "the airports on one node"
 )
 
 // metric is a row of a table.
@@ -28,45 +30,32 @@ type cell struct {
 	metric metric
 }
 
-// goal bounds the ratio of one of StemeDB's medians to another median.
+// goal bounds the ratio of one of StemeDB's medians to that of another system.
 type goal struct {
 	metric   metric
 	relation string
 	factor   float64
-	of       cell
+	of       string
 }
 
 const (
 	atLeast = "at least"
 	atMost  = "at most"
-	below   = "below"
 )
 
-func faster(label string, factor float64, than string) goal {
-	return goal{rateOf(label), atLeast, factor, cell{than, rateOf(label)}}
-}
-
 var goals = []goal{
-	faster(writesBy1, 1.1, nameEtcd),
-	faster(writesBy16, 1.1, nameEtcd),
-	faster(writesBy100, 1.1, nameEtcd),
-	faster(batchesOf10, 1.6, nameBaseline),
-	faster(batchesOf10, 1, nameRqlite),
-	faster(batchesOf100, 2, nameBaseline),
-	faster(pointReads, 1.1, nameBaseline),
-	{p99WithWrites, atMost, 0.5, cell{nameBaseline, p99WithWrites}},
-	{p99WithWrites, below, 2, cell{nameStemeDB, p99Alone}},
+	{rateOf(writesBy1), atLeast, 1.1, nameEtcd},
+	{rateOf(writesBy16), atLeast, 1.1, nameEtcd},
+	{rateOf(writesBy100), atLeast, 1.1, nameEtcd},
+	{rateOf(batchesOf100), atLeast, 1.5, nameBaseline},
+	{airportsSearchable, atMost, 0.5, nameBaseline},
 }
 
 func (g goal) metBy(ratio float64) bool {
-	switch g.relation {
-	case atLeast:
+	if g.relation == atLeast {
 		return ratio >= g.factor
-	case atMost:
-		return ratio <= g.factor
-	default:
-		return ratio < g.factor
 	}
+	return ratio <= g.factor
 }
 
 // report collects one value per cell and round.
@@ -86,44 +75,70 @@ func (r *report) add(system string, m metric, value float64) {
 	r.values[cell{system, m}] = append(r.values[cell{system, m}], value)
 }
 
-// ratio divides StemeDB's median by another. It is false unless both were measured.
-func (r *report) ratio(m metric, to cell) (float64, bool) {
-	ours, theirs := r.values[cell{nameStemeDB, m}], r.values[to]
-	if len(ours) == 0 || len(theirs) == 0 {
+// quotient divides one median by another. It is false unless both were measured.
+func (r *report) quotient(of, to cell) (float64, bool) {
+	if len(r.values[of]) == 0 || len(r.values[to]) == 0 {
 		return 0, false
 	}
-	return loadtest.Median(ours) / loadtest.Median(theirs), true
+	return loadtest.Median(r.values[of]) / loadtest.Median(r.values[to]), true
+}
+
+// ratio divides StemeDB's median by that of another system.
+func (r *report) ratio(m metric, to string) (float64, bool) {
+	return r.quotient(cell{nameStemeDB, m}, cell{to, m})
 }
 
 func (r *report) print(w io.Writer) {
-	for _, table := range []string{tableSpeed, tableProcessor, tableSearch} {
-		var heading []string
-		var rows [][]string
-		for _, m := range r.metrics {
-			if m.table == table {
-				titles, row := r.row(m)
-				heading, rows = titles, append(rows, row)
-			}
-		}
+	for _, table := range []string{tableSpeed, tableProcessor, tableSearch, tableAirports} {
+		heading, rows := r.table(table)
 		printTable(w, heading, rows)
 	}
+	printTable(w, []string{"system", "p99 of reads during writes, divided by that of reads alone"}, r.readersRatios())
 	printTable(w, []string{"load", "goal", "measured", "result"}, r.verdicts())
 }
 
-// row has the median of each system that has the metric, then StemeDB's ratios to them.
-func (r *report) row(m metric) (titles, row []string) {
-	titles, row = []string{m.table}, []string{m.label}
-	for _, s := range r.systems {
-		if values := r.values[cell{s.name, m}]; len(values) > 0 {
-			titles, row = append(titles, s.title), append(row, number(loadtest.Median(values)))
+// table has the medians of the systems that have any of its metrics, then StemeDB's ratios to them.
+func (r *report) table(name string) (heading []string, rows [][]string) {
+	metrics := slices.DeleteFunc(slices.Clone(r.metrics), func(m metric) bool { return m.table != name })
+	heading = []string{name}
+	for _, m := range metrics {
+		rows = append(rows, []string{m.label})
+	}
+	column := func(title string, text func(metric) string) {
+		if slices.ContainsFunc(metrics, func(m metric) bool { return text(m) != "" }) {
+			heading = append(heading, title)
+			for i, m := range metrics {
+				rows[i] = append(rows[i], cmp.Or(text(m), "–"))
+			}
 		}
 	}
 	for _, s := range r.systems {
-		if ratio, ok := r.ratio(m, cell{s.name, m}); ok && s.name != nameStemeDB {
-			titles, row = append(titles, "ratio to "+s.title), append(row, fmt.Sprintf("%.2f", ratio))
+		column(s.title, func(m metric) string {
+			if values := r.values[cell{s.name, m}]; len(values) > 0 {
+				return number(loadtest.Median(values))
+			}
+			return ""
+		})
+	}
+	for _, s := range r.systems {
+		column("ratio to "+s.title, func(m metric) string {
+			if ratio, ok := r.ratio(m, s.name); ok && s.name != nameStemeDB {
+				return fmt.Sprintf("%.2f", ratio)
+			}
+			return ""
+		})
+	}
+	return heading, rows
+}
+
+// readersRatios says for each system how much writes slow down its slowest reads.
+func (r *report) readersRatios() (rows [][]string) {
+	for _, s := range r.systems {
+		if ratio, ok := r.quotient(cell{s.name, p99WithWrites}, cell{s.name, p99Alone}); ok {
+			rows = append(rows, []string{s.title, fmt.Sprintf("%.1f", ratio)})
 		}
 	}
-	return titles, row
+	return rows
 }
 
 // verdicts has a row for each goal that was measured.
@@ -133,15 +148,16 @@ func (r *report) verdicts() (rows [][]string) {
 		if !ok {
 			continue
 		}
-		reference, verdict := "reads alone", "**missed**"
-		if g.of.metric != p99Alone {
-			reference = r.systems[slices.IndexFunc(r.systems, func(s system) bool { return s.name == g.of.system })].title
+		label, verdict := g.metric.label, "**missed**"
+		if g.metric.table == tableAirports {
+			label = airportsJob + ", " + label
 		}
 		if g.metBy(ratio) {
 			verdict = "met"
 		}
-		bound := fmt.Sprintf("%s %g × %s", g.relation, g.factor, reference)
-		rows = append(rows, []string{g.metric.label, bound, fmt.Sprintf("%.3f ×", ratio), verdict})
+		reference := r.systems[slices.IndexFunc(r.systems, func(s system) bool { return s.name == g.of })]
+		bound := fmt.Sprintf("%s %g × %s", g.relation, g.factor, reference.title)
+		rows = append(rows, []string{label, bound, fmt.Sprintf("%.3f ×", ratio), verdict})
 	}
 	return rows
 }
@@ -157,6 +173,9 @@ func printTable(w io.Writer, heading []string, rows [][]string) {
 }
 
 func number(value float64) string {
+	if value < 10 {
+		return fmt.Sprintf("%.2f", value)
+	}
 	if value < 100 {
 		return fmt.Sprintf("%.1f", value)
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/hex"
 	"fmt"
 	"strings"
 
@@ -9,44 +10,68 @@ import (
 )
 
 func rqliteArguments(n *localcluster.Node, all []*localcluster.Node) []string {
+	args := []string{"-node-id=" + n.Name, "-http-addr=" + n.HTTPAddr, "-raft-addr=" + n.ClusterAddr}
+	if len(all) == 1 {
+		return append(args, n.DataDir)
+	}
 	var members []string
 	for _, member := range all {
 		members = append(members, member.ClusterAddr)
 	}
-	return []string{
-		"-node-id=" + n.Name, "-http-addr=" + n.HTTPAddr, "-raft-addr=" + n.ClusterAddr,
-		fmt.Sprint("-bootstrap-expect=", len(all)), "-join=" + strings.Join(members, ","), n.DataDir,
-	}
+	return append(args, fmt.Sprint("-bootstrap-expect=", len(all)), "-join="+strings.Join(members, ","), n.DataDir)
 }
 
-// rqlite keeps the records in one table. A batch is one INSERT with several rows.
+// rqlite keeps the claims in one table, with the indexes that StemeDB has. A batch is one INSERT
+// with several rows.
 type rqlite struct{}
 
-// statement is a request with one SQL statement. Keys and values are printable
-// ASCII, which Go and JSON quote alike. rqlite reports a failure with status 200.
+// statement is a request with one SQL statement, whose parameters are a list in JSON without its
+// brackets. rqlite reports a failure with status 200.
 func statement(path, sql string, parameters ...string) request {
 	body := fmt.Appendf(nil, "[[%q", sql)
-	for _, parameter := range parameters {
-		body = fmt.Appendf(body, ",%q", parameter)
+	for _, list := range parameters {
+		body = append(append(body, ','), list...)
 	}
 	return request{path: path, body: append(body, "]]"...), want: `"results"`, faults: []string{`"error"`}}
 }
 
-func (rqlite) schema() []request {
-	return []request{statement("/db/execute", "CREATE TABLE records (name TEXT PRIMARY KEY, value TEXT)")}
+// blob is a parameter that rqlite stores as bytes. The table is STRICT, so it would refuse text.
+func blob(bytes []byte) string { return `"x'` + hex.EncodeToString(bytes) + `'"` }
+
+func (rqlite) schema() (requests []request) {
+	for _, sql := range []string{
+		`CREATE TABLE claims (hash BLOB NOT NULL UNIQUE, subject TEXT, predicate TEXT, value TEXT, confidence REAL, ` +
+			`class TEXT, source BLOB, agent BLOB, signature BLOB, made_at INTEGER) STRICT`,
+		"CREATE INDEX by_question ON claims (subject, predicate)",
+		"CREATE INDEX by_predicate ON claims (predicate)",
+		"CREATE INDEX by_source ON claims (source)",
+		"CREATE INDEX by_agent ON claims (agent)",
+		"CREATE INDEX by_made_at ON claims (made_at)",
+	} {
+		requests = append(requests, statement("/db/execute", sql))
+	}
+	return requests
+}
+
+// row relies on names and values being printable ASCII, which Go and JSON quote alike.
+func row(r record) string {
+	c, signed := r.claim, r.claim.Signatures[0]
+	return fmt.Sprintf("%s,%q,%q,%q,%g,%q,%s,%s,%s,%d", blob(r.hash[:]), c.Subject, c.Predicate, r.value, c.Confidence,
+		c.SourceClass, blob(c.SourceHash[:]), blob(signed.AgentID[:]), blob(signed.Signature[:]), c.Timestamp)
 }
 
 func (rqlite) write(records []record) request {
-	var parameters []string
+	const places = "(?,?,?,?,?,?,?,?,?,?)"
+	var rows []string
 	for _, r := range records {
-		parameters = append(parameters, r.key, r.value)
+		rows = append(rows, row(r))
 	}
-	sql := "INSERT OR REPLACE INTO records VALUES (?,?)" + strings.Repeat(",(?,?)", len(records)-1)
-	return statement("/db/execute", sql, parameters...)
+	return statement("/db/execute", "INSERT OR IGNORE INTO claims VALUES "+places+strings.Repeat(","+places, len(records)-1), rows...)
 }
 
+// read fetches the whole claim by its hash, as from StemeDB.
 func (rqlite) read(r record) request {
-	query := statement("/db/query?level=linearizable", "SELECT value FROM records WHERE name = ?", r.key)
+	query := statement("/db/query?level=linearizable", "SELECT * FROM claims WHERE hash = ?", blob(r.hash[:]))
 	query.want = r.value
 	return query
 }
@@ -59,6 +84,6 @@ func (rqlite) status(ctx context.Context, node endpoint) (status, error) {
 		return status{}, err
 	}
 	var count struct{ Results [1]struct{ Values [1][1]int } }
-	err := node.decode(ctx, statement("/db/query?level=none", "SELECT COUNT(*) FROM records"), &count)
+	err := node.decode(ctx, statement("/db/query?level=none", "SELECT COUNT(*) FROM claims"), &count)
 	return status{leader: state.Store.Raft.State == "Leader", records: count.Results[0].Values[0][0]}, err
 }

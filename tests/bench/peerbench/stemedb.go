@@ -18,11 +18,11 @@ func (stemedb) schema() []request { return nil }
 func (stemedb) write(records []record) request {
 	lastHash := records[len(records)-1].hash.String()
 	if len(records) == 1 {
-		return request{path: "/v1/assert", body: records[0].claim, want: lastHash, faults: notAccepted}
+		return request{path: "/v1/assert", body: records[0].encoded, want: lastHash, faults: notAccepted}
 	}
 	var lines []byte
 	for _, r := range records {
-		lines = append(append(lines, r.claim...), '\n')
+		lines = append(append(lines, r.encoded...), '\n')
 	}
 	return request{path: "/v1/assert/batch", body: lines, mediaType: v1.MediaNDJSON, want: lastHash, faults: notAccepted}
 }
@@ -31,12 +31,15 @@ func (stemedb) read(r record) request {
 	return request{path: "/v1/assertions/" + r.hash.String() + "?consistency=linearizable", want: r.value}
 }
 
+// anySearch waits for the search index for up to two seconds, and ends the pause that indexing
+// makes after a load. It matches nothing.
+var anySearch = request{path: "/v1/search?q=0x0"}
+
 func (stemedb) status(ctx context.Context, node endpoint) (status, error) {
 	var health v1.Health
 	if err := node.decode(ctx, request{path: "/v1/health"}, &health); err != nil {
 		return status{}, err
 	}
-	// The metrics are asked because a search would itself wait for the index.
 	metrics, err := node.fetch(ctx, request{path: "/metrics"})
 	if err != nil {
 		return status{}, err

@@ -21,6 +21,7 @@ type system struct {
 	protocol
 	name, title string
 	binary      string
+	stemectl    string // of a version of StemeDB that loads the airports
 	// Either arguments makes the command line, or it is StemeDB's with these settings.
 	arguments func(n *localcluster.Node, all []*localcluster.Node) []string
 	settings  map[string]string

@@ -20,35 +20,32 @@ const (
 	stride = 1_000_003
 )
 
-// turn is one system's part of a round: all workloads, on one new cluster.
+// turn is one system's part of a round: all workloads on one new cluster, or the airports on one new node.
 type turn struct {
 	config  *config
 	data    *dataset
 	note    func(metric, float64)
+	dir     string // of the nodes' data and logs
 	cluster *cluster
 	stored  int // the first so many records of the dataset were acknowledged
 }
 
-func (t *turn) run(ctx context.Context, s system) error {
-	dir, err := os.MkdirTemp(t.config.dir, "peerbench-")
-	if err != nil {
+func (t *turn) run(ctx context.Context, s system, nodes int, work func(context.Context, *turn) error) (err error) {
+	if t.dir, err = os.MkdirTemp(t.config.dir, "peerbench-"); err != nil {
 		return err
 	}
-	t.cluster = &cluster{system: s}
-	if err = t.cluster.start(ctx, dir); err == nil {
-		err = t.runWorkloads(ctx)
+	t.cluster = &cluster{system: s, size: nodes}
+	if err = t.cluster.start(ctx, t.dir); err == nil {
+		err = work(ctx, t)
 	}
 	if err = errors.Join(err, t.cluster.close()); err != nil && ctx.Err() == nil {
-		return fmt.Errorf("%w; the logs and data of the nodes are kept in %s", err, dir)
+		return fmt.Errorf("%w; the logs and data of the nodes are kept in %s", err, t.dir)
 	}
-	return errors.Join(err, os.RemoveAll(dir))
+	return errors.Join(err, os.RemoveAll(t.dir))
 }
 
-func (t *turn) runWorkloads(ctx context.Context) error {
+func runWorkloads(ctx context.Context, t *turn) error {
 	for _, w := range append([]workload{{"warm-up", warmUp}}, t.config.workloads...) {
-		if _, err := t.cluster.waitIdle(); err != nil {
-			return err
-		}
 		if err := w.run(ctx, t); err != nil {
 			return fmt.Errorf("%s: %w", w.name, err)
 		}
@@ -77,7 +74,7 @@ func (t *turn) toLeader(ctx context.Context, _ int, r request) error {
 }
 
 func (t *turn) toAllNodes(ctx context.Context, client int, r request) error {
-	return t.cluster.nodes[client%clusterSize].send(ctx, r)
+	return t.cluster.nodes[client%t.cluster.size].send(ctx, r)
 }
 
 // load is a stream of requests.
@@ -127,7 +124,7 @@ func (t *turn) measure(ctx context.Context, l load) (*loadtest.Measurement, erro
 
 // throughput runs a closed loop, and notes its rate and what it costs.
 func (t *turn) throughput(ctx context.Context, label string, l load) error {
-	before, err := t.cluster.processorSeconds()
+	before, err := t.cluster.waitIdle()
 	if err != nil {
 		return err
 	}

@@ -43,6 +43,8 @@ var (
 
 func rateOf(label string) metric { return metric{tableSpeed, label + " (per second)"} }
 
+const failoverWorkload = "failover"
+
 type workload struct {
 	name string
 	run  func(context.Context, *turn) error
@@ -58,7 +60,7 @@ var workloads = []workload{
 	{"latency", latency},
 	{"batches-10", writes(batchesOf10, defaultClients, 10)},
 	{"batches-100", writes(batchesOf100, defaultClients, 100)},
-	{"failover", failover},
+	{failoverWorkload, failover},
 }
 
 func workloadNames() string {
@@ -66,7 +68,7 @@ func workloadNames() string {
 	for _, w := range workloads {
 		names = append(names, w.name)
 	}
-	return strings.Join(names, ",")
+	return strings.Join(append(names, airportsJob), ",")
 }
 
 func (w workload) matches(name string) bool {
@@ -75,7 +77,7 @@ func (w workload) matches(name string) bool {
 
 func selectWorkloads(names []string) ([]workload, error) {
 	for _, name := range names {
-		if !slices.ContainsFunc(workloads, func(w workload) bool { return w.matches(name) }) {
+		if name != airportsJob && !slices.ContainsFunc(workloads, func(w workload) bool { return w.matches(name) }) {
 			return nil, fmt.Errorf("-only: %q is not one of %s", name, workloadNames())
 		}
 	}
@@ -120,6 +122,9 @@ func latency(ctx context.Context, t *turn) error {
 	if err != nil {
 		return err
 	}
+	if _, err := t.cluster.waitIdle(); err != nil {
+		return err
+	}
 	alone, err := steady(reading)
 	if err != nil {
 		return err
@@ -158,6 +163,9 @@ func failover(ctx context.Context, t *turn) error {
 		return retry(ctx, followers[client%len(followers)], r, timeout)
 	})
 	if err != nil {
+		return err
+	}
+	if _, err := t.cluster.waitIdle(); err != nil {
 		return err
 	}
 	m, err := t.measure(ctx, l)

@@ -11,29 +11,20 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/bench/airports"
 )
 
-// duckDB prints the seconds of the job, without those that Python needs to start.
-const duckDB = `import duckdb, time
-began = time.perf_counter()
-db = duckdb.connect()
-db.execute("SET enable_progress_bar = false")
-db.execute(open("duckdb.sql").read())
-print(time.perf_counter() - began)`
-
 type bench struct {
-	data, bin, python, url string
-	rounds                 int
-	onlyPages              bool
+	data, bin, python string
+	stemectl          airports.Stemectl
+	rounds            int
+	onlyPages         bool
 }
 
 func main() {
@@ -41,7 +32,7 @@ func main() {
 	flag.StringVar(&b.data, "data", "", "folder with the lists of airports and duckdb.sql")
 	flag.StringVar(&b.bin, "bin", "bin", "folder with stemedb and stemectl, as make build leaves them")
 	flag.StringVar(&b.python, "python", "python3", "a Python that has the package duckdb")
-	flag.StringVar(&b.url, "url", "", "a node that has the airports already, instead of a new one")
+	flag.StringVar(&b.stemectl.URL, "url", "", "a node that has the airports already, instead of a new one")
 	flag.IntVar(&b.rounds, "rounds", 5, "how often each thing is timed")
 	flag.BoolVar(&b.onlyPages, "pages", false, "time only the pages of the console")
 	flag.Parse()
@@ -54,22 +45,26 @@ func main() {
 }
 
 func (b *bench) run(ctx context.Context) (err error) {
-	if _, err := os.Stat(filepath.Join(b.data, "duckdb.sql")); err != nil || b.rounds < 1 {
-		return errors.New("-data must name a folder with duckdb.sql, and -rounds be at least 1")
+	if err := airports.Check(b.data); err != nil {
+		return fmt.Errorf("-data: %w", err)
+	}
+	if b.rounds < 1 {
+		return errors.New("-rounds must be at least 1")
 	}
 	if b.bin, err = filepath.Abs(b.bin); err != nil {
 		return err
 	}
+	b.stemectl.Program = filepath.Join(b.bin, "stemectl")
 	var cluster *localcluster.TemporaryCluster
-	if b.url == "" {
+	if b.stemectl.URL == "" {
 		// The search index would be built while the table is timed.
 		cluster, err = localcluster.TemporaryOf(ctx, filepath.Join(b.bin, "stemedb"), "", 1, map[string]string{"search-enabled": "false", "meter-enabled": "false"})
 		if err != nil {
 			return err
 		}
 		defer cluster.Close()
-		b.url = cluster.URLs()[0]
-		took, err := b.stemectl(ctx, "load", "docs/examples/jobs/airports.yaml", "--dir", b.data, "--keyring", filepath.Join(cluster.Dir(), "keys"))
+		b.stemectl.URL, b.stemectl.Dir = cluster.URLs()[0], cluster.Dir()
+		took, err := b.stemectl.Load(ctx, b.data)
 		if err != nil {
 			return err
 		}
@@ -90,8 +85,8 @@ func (b *bench) compare(ctx context.Context) error {
 		times []float64
 	}
 	tasks := []task{
-		{name: "DuckDB", run: func() (float64, error) { return b.duckDB(ctx) }},
-		{name: "stemectl table", run: func() (float64, error) { return b.stemectl(ctx, "table") }},
+		{name: "DuckDB", run: func() (float64, error) { return airports.DuckDB(ctx, b.python, b.data) }},
+		{name: "stemectl table", run: func() (float64, error) { return b.stemectl.Run(ctx, "table") }},
 	}
 	for _, path := range []string{
 		"table?format=csv", "table?format=parquet", "table?format=xlsx", "table?limit=50", "table?limit=50&sort=-elevation", "table?limit=50&where=country=DE", "verdicts",
@@ -114,29 +109,8 @@ func (b *bench) compare(ctx context.Context) error {
 	return nil
 }
 
-func (b *bench) duckDB(ctx context.Context) (float64, error) {
-	cmd := exec.CommandContext(ctx, b.python, "-c", duckDB)
-	cmd.Dir, cmd.Stderr = b.data, os.Stderr
-	out, err := cmd.Output()
-	if err != nil {
-		return 0, err
-	}
-	return strconv.ParseFloat(strings.TrimSpace(string(out)), 64)
-}
-
-func (b *bench) stemectl(ctx context.Context, args ...string) (float64, error) {
-	var said strings.Builder
-	cmd := exec.CommandContext(ctx, filepath.Join(b.bin, "stemectl"), append(args, "--url", b.url)...)
-	cmd.Env, cmd.Stdout, cmd.Stderr = localcluster.CleanEnv(), io.Discard, &said
-	began := time.Now()
-	if err := cmd.Run(); err != nil {
-		return 0, fmt.Errorf("stemectl %s: %w: %s", args[0], err, &said)
-	}
-	return time.Since(began).Seconds(), nil
-}
-
 func (b *bench) get(ctx context.Context, path string) (float64, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, b.url+path, nil)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, b.stemectl.URL+path, nil)
 	if err != nil {
 		return 0, err
 	}

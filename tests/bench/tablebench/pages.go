@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -29,7 +28,7 @@ func (b *bench) timePages(ctx context.Context, cluster *localcluster.TemporaryCl
 	}
 	states, writes := []state{{"at rest", func() error { return nil }}}, 0
 	if cluster != nil {
-		keys, err := client.OpenKeyring(filepath.Join(cluster.Dir(), "keys"))
+		keys, err := client.OpenKeyring(b.stemectl.Keyring())
 		if err == nil {
 			_, err = keys.Key("tablebench")
 		}
@@ -39,7 +38,7 @@ func (b *bench) timePages(ctx context.Context, cluster *localcluster.TemporaryCl
 		key := keys.Path("tablebench")
 		states = append(states, state{"after a write", func() error {
 			writes++
-			_, err := b.stemectl(ctx, "assert", "--key", key, "--subject", fmt.Sprint("ZZ", writes), "--predicate", "elevation", "--number", "10", "--source", "tablebench")
+			_, err := b.stemectl.Run(ctx, "assert", "--key", key, "--subject", fmt.Sprint("ZZ", writes), "--predicate", "elevation", "--number", "10", "--source", "tablebench")
 			return err
 		}}, state{"after a restart", func() error {
 			if err := cluster.Stop(time.Minute); err != nil {
