@@ -4,7 +4,8 @@
 // # What it owns
 //
 //   - One document for each question with a visible claim (facts.go, document.go), kept in
-//     scorch, the inverted index of bleve (engine.go, snapshot.go).
+//     scorch, the inverted index of bleve (engine.go, snapshot.go), and the merging of its
+//     segments (merge.go).
 //   - The follower that keeps the documents current (follow.go), and the checks that
 //     decide whether an index on disk can be trusted (checkpoint.go, damage.go).
 //   - Text analysis (text.go, scripts.go), matching (words.go) and ranking (rank.go, rank_ties.go).

@@ -23,6 +23,7 @@ const (
 // engine is one open scorch index. It has one writer and any number of readers.
 type engine struct {
 	scorch  *scorch.Scorch
+	merger  *merger
 	queue   *bleve.AnalysisQueue
 	codes   codeCache
 	orders  atomic.Pointer[tieOrders]
@@ -40,10 +41,8 @@ func openEngine(dir string) (*engine, error) {
 			// A batch is searchable at once, and is saved with its neighbours a moment later.
 			"unsafe_batch":           true,
 			"scorchPersisterOptions": map[string]any{"PersisterNapTimeMSec": 500, "PersisterNapUnderNumFiles": 1000},
-			// A low floor keeps a trickle of writes from rewriting thousands of documents each
-			// time; the ceiling bounds the memory and the disk space of one merge. A query looks
-			// up every term in every segment, so there are half as many as by default.
-			"scorchMergePlanOptions": map[string]any{"FloorSegmentSize": 200, "MaxSegmentSize": 500_000, "MaxSegmentsPerTier": 5},
+			// Scorch finds nothing to merge by itself: see merge.go.
+			"scorchMergePlanOptions": map[string]any{"MaxSegmentSize": 1},
 		}, e.queue)
 		if err != nil {
 			return err
@@ -58,12 +57,13 @@ func openEngine(dir string) (*engine, error) {
 		}
 		return nil, err
 	}
+	e.merger = startMerger(e.scorch)
 	return e, nil
 }
 
 func (e *engine) close() error {
 	defer e.queue.Close()
-	return guarded(e.scorch.Close)
+	return e.merger.close()
 }
 
 // health reports damage, and failures of scorch's background work.
@@ -111,7 +111,10 @@ func (e *engine) write(ctx context.Context, b *batch, at checkpoint) error {
 	b.SetInternal([]byte(checkpointKey), encoded)
 	size := int64(b.terms) + 1
 	e.unsaved.Add(size)
-	b.SetPersistedCallback(func(error) { e.unsaved.Add(-size) })
+	b.SetPersistedCallback(func(error) {
+		e.unsaved.Add(-size)
+		e.merger.wake()
+	})
 	return e.scorch.Batch(b.Batch)
 }
 
