@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -88,9 +89,26 @@ func TestResidentMemoryIsThatOfTheKernel(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("/proc is Linux's")
 	}
-	resident, mapped, err := residentOf(os.Getpid())
-	if err != nil || resident < 1<<20 || mapped == 0 || mapped > resident {
-		t.Errorf("resident %d, mapped %d, %v", resident, mapped, err)
+	if now, err := residentOf(os.Getpid()); err != nil || now.anonymous < 64<<10 || now.mapped < 64<<10 {
+		t.Errorf("%v, %v", now, err)
+	}
+}
+
+func TestAPeakIsKeptWithItsParts(t *testing.T) {
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	samples := []resident{{300 * mebi, 20 * mebi}, {250 * mebi, 90 * mebi}, {310 * mebi, 20 * mebi}}
+	most := watch(ctx, func() (resident, error) {
+		now := samples[0]
+		if len(samples) > 1 {
+			samples = samples[1:]
+		} else {
+			stop()
+		}
+		return now, nil
+	}, time.Now())
+	if got, want := most.String(), "340 MiB (250 anonymous, 90 of mapped files)"; got != want {
+		t.Errorf("%s, want %s", got, want)
 	}
 }
 

@@ -27,20 +27,21 @@ func fill(ctx context.Context, c *config, t *table, n *nodes) error {
 	part := c.steadyClaims()
 	rest, start := c.claims-steadyParts*part, time.Now()
 	for first := rest; first < c.claims; first += part {
-		if err := n.source.store(ctx, n, first, part, inSteadyRequest, steadyRate); err != nil {
+		err := withPeaks(ctx, t, n, start, func() error { return n.source.store(ctx, n, first, part, inSteadyRequest, steadyRate) })
+		if err != nil {
 			return fmt.Errorf("store %d claims a second: %w", steadyRate, err)
 		}
 		memory(t, n, fmt.Sprintf("after %d claims in %v", first+part-rest, time.Since(start).Round(time.Second)))
 	}
 	start = time.Now()
-	if err := n.source.store(ctx, n, 0, rest, inRequest, 0); err != nil {
+	if err := withPeaks(ctx, t, n, start, func() error { return n.source.store(ctx, n, 0, rest, inRequest, 0) }); err != nil {
 		return fmt.Errorf("store %d claims: %w", rest, err)
 	}
 	took := time.Since(start).Seconds()
 	t.fact("%d claims stored in %.0f s, in requests of %d, signed meanwhile: %.0f a second", rest, took, inRequest, float64(rest)/took)
 	memory(t, n, "when all are stored")
 	start = time.Now()
-	if err := n.waitSearchable(ctx); err != nil {
+	if err := withPeaks(ctx, t, n, start, func() error { return n.waitSearchable(ctx) }); err != nil {
 		return fmt.Errorf("wait for the search index: %w", err)
 	}
 	t.fact("search has caught up %.0f s later", time.Since(start).Seconds())

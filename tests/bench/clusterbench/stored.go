@@ -10,7 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"syscall"
 	"time"
 
@@ -260,41 +259,6 @@ func restart(ctx context.Context, n *nodes, leader bool) (seconds float64, err e
 	}
 	err = n.WaitReady(ctx, killed)
 	return time.Since(start).Seconds(), err
-}
-
-// memory tells what each node has resident, as the kernel counts it. Mapped files are
-// the program and a boltdb log: of them the kernel can take back what it needs.
-func memory(t *table, n *nodes, when string) {
-	for _, each := range n.Nodes {
-		resident, mapped, err := residentOf(each.PID())
-		if err != nil {
-			t.fact("memory of %s %s: %v", each.Name, when, err)
-			continue
-		}
-		t.fact("memory of %s %s: %d MiB resident, of them %d MiB mapped files", each.Name, when, resident/mebi, mapped/mebi)
-	}
-}
-
-// residentOf reads /proc/PID/status (proc_pid_status(5)).
-func residentOf(pid int) (resident, mapped uint64, err error) {
-	status, err := os.ReadFile(filepath.Join("/proc", strconv.Itoa(pid), "status"))
-	if err != nil {
-		return 0, 0, err
-	}
-	for line := range bytes.Lines(status) {
-		fields := bytes.Fields(line)
-		if len(fields) < 2 {
-			continue
-		}
-		kibi, _ := strconv.ParseUint(string(fields[1]), 10, 64) // of the lines below it is one
-		switch string(fields[0]) {
-		case "VmRSS:":
-			resident = kibi << 10
-		case "RssFile:":
-			mapped = kibi << 10
-		}
-	}
-	return resident, mapped, nil
 }
 
 // awaitCompactions waits until compactions have ended.
