@@ -338,12 +338,15 @@ func TestAnImportKeepsADecisionInItsPlace(t *testing.T) {
 	settling := func(subject string) *assertion.Settlement {
 		return &assertion.Settlement{Subject: subject, Predicate: "nausea_rate", Value: new(assertion.Number(1)), Reason: "agreed", By: "the guild"}
 	}
-	for _, e := range []assertion.Entry{stating("calm", 2), settling("calm"), settling("stormy"), stating("stormy", 2)} {
+	slip, restored := settling("undone"), settling("undone")
+	slip.Value, restored.Reason = new(assertion.Number(2)), assertion.RestoredReason(restored.Reason, "a slip")
+	for _, e := range []assertion.Entry{stating("calm", 2), settling("calm"), settling("stormy"), stating("stormy", 2),
+		settling("undone"), stating("undone", 2), slip, restored} {
 		origin.record(e)
 	}
 	fresh := imported(t, t, origin, "", true, 500)
 	importAll(t, t, origin, fresh, "", 500)
-	for subject, want := range map[string]string{"calm": "settled", "stormy": "challenged"} {
+	for subject, want := range map[string]string{"calm": "settled", "stormy": "challenged", "undone": "challenged"} {
 		if got := fresh.do(http.MethodGet, "/v1/answer?predicate=nausea_rate&subject="+subject, "", asRoot).Body.String(); !strings.Contains(got, `"verdict":"`+want+`"`) {
 			t.Errorf("%s is not %s: %s", subject, want, got)
 		}

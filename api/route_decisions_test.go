@@ -142,6 +142,46 @@ func TestDecisionsMadeTogether(t *testing.T) {
 	}
 }
 
+func TestUndoingBringsAChallengeBack(t *testing.T) {
+	f := waryNode(t, true)
+	state := func(value float64, agent string) {
+		f.record(signed(claim(func(a *assertion.Assertion) {
+			a.Subject, a.Object, a.SourceHash = "Kiln", assertion.Number(value), assertion.Hash{byte(value)}
+		}), agent))
+	}
+	decide := func(value float64) uint64 {
+		return read[v1.AssertResponse](t, f.decideIf(settlingOn("Kiln", value, "checked"), f.answerOn("Kiln").LastDecision), http.StatusCreated).Index
+	}
+	undo := func(logIndex uint64) {
+		body := text(t, v1.UndoDecisionRequest{Subject: "Kiln", Predicate: "nausea_rate", LogIndex: logIndex, Reason: "a slip"})
+		read[v1.DecidedResponse](t, f.do(http.MethodPost, "/v1/decisions/undo", body, jsonType, asRoot), http.StatusOK)
+	}
+	wantWaiting := func(when string, want int) {
+		t.Helper()
+		got := read[v1.ConflictsResponse](t, f.do(http.MethodGet, "/v1/conflicts?verdict=challenged", "", asRoot), http.StatusOK)
+		if settled := f.answerOn("Kiln").Settled; got.Total != want || settled.Since != want {
+			t.Fatalf("%s: %d questions are challenged, want %d; the decision is %+v", when, got.Total, want, settled)
+		}
+	}
+	state(10, "ann")
+	decide(10)
+	state(20, "ben")
+	wantWaiting("after a contrary claim", 1)
+	for _, value := range []float64{20, 30} {
+		overruled := decide(value)
+		wantWaiting("after a new decision", 0)
+		undo(overruled)
+		wantWaiting("after undoing it", 1)
+	}
+	confirmed := decide(10)
+	wantWaiting("after confirming the decision", 0)
+	undo(confirmed)
+	wantWaiting("after undoing the confirmation", 1)
+	decide(10)
+	undo(decide(20))
+	wantWaiting("after going back to a confirmation", 0)
+}
+
 func TestTheHistoryOfDecisionsSurvivesAnImport(t *testing.T) {
 	origin, copied := waryNode(t, true), waryNode(t, true)
 	reasons := []string{"one", "doubt", "one", "two", "unsure"}

@@ -1,6 +1,9 @@
 package assertion
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // maxEvidence bounds the claims that a settlement names.
 const maxEvidence = 32
@@ -22,6 +25,21 @@ type Settlement struct {
 	// By is who settled the question, as the administrator writes it; nothing proves it. The API
 	// key that stored the decision is the authority of its entry in the log.
 	By string `json:"by,omitempty"`
+}
+
+// restoredMark follows the reason of a decision that an undo has brought back. The reason says this
+// rather than a field, so that nodes of every version, exports and backups carry it.
+const restoredMark = " (restored: "
+
+// RestoredReason is the reason with which an undo stores an earlier decision again.
+func RestoredReason(earlier, undo string) string { return earlier + restoredMark + undo + ")" }
+
+// Restored reports whether the reason is one that RestoredReason makes.
+func (s *Settlement) Restored() bool { return strings.Contains(s.Reason, restoredMark) }
+
+// Restores reports whether s is what an undo stores to bring back an earlier decision.
+func (s *Settlement) Restores(earlier *Settlement) bool {
+	return s.Value != nil && earlier.Value != nil && *s.Value == *earlier.Value && strings.HasPrefix(s.Reason, earlier.Reason+restoredMark)
 }
 
 // DecodeSettlementJSON reads the JSON form as strictly as DecodeJSON and normalises

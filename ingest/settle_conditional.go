@@ -130,7 +130,7 @@ func (w *Writer) UndoDecision(ctx context.Context, req Request, undo *v1.UndoDec
 			Fix: "take the log index from GET /v1/decisions/history"}
 	}
 	// Answers and proofs show the reason, which must still say why the value is right.
-	if both := earlierReason + " (restored: " + named.Reason + ")"; earlierReason != "" && len(both) <= assertion.MaxReasonBytes {
+	if both := assertion.RestoredReason(earlierReason, named.Reason); earlierReason != "" && len(both) <= assertion.MaxReasonBytes {
 		named.Reason = both
 	}
 	out := new(v1.DecidedResponse)

@@ -202,7 +202,7 @@ func percent(part float64) string {
 
 // decidedReason explains a decision. agrees says whether the evidence shows the decided value too.
 func (j *judge) decidedReason(out, undecided *Judgement, agrees bool) string {
-	reason := "An administrator has settled the question on " + j.quote(out.Shown[0].Object) + "."
+	reason := "A reviewer has settled the question on " + j.quote(out.Shown[0].Object) + "."
 	if out.Verdict == Challenged {
 		reason += " A claim that contradicts the decision was stored after it."
 	}

@@ -227,3 +227,22 @@ func (r Reader) Undoing(q assertion.Question, logIndex uint64) (undoing []assert
 	}
 	return undoing, earlierReason, nil
 }
+
+// firstMade returns where a decision was first made. That is its own position, unless an undo has
+// brought it back: then it repeats the value and the reason of the decision before the undone one.
+// Each step shortens the reason.
+func (r Reader) firstMade(s settlement) (assertion.Position, error) {
+	for s.Entry.Restored() {
+		_, undone, err := r.lastSettlements(s.Entry.Subject, s.Entry.Predicate, assertion.Position{Index: s.Commit.Index})
+		if err != nil || len(undone) == 0 {
+			return s.Commit.Position, err
+		}
+		_, earlier, err := r.lastSettlements(s.Entry.Subject, s.Entry.Predicate, assertion.Position{Index: undone[0].Commit.Index})
+		i := slices.IndexFunc(earlier, func(e assertion.Recorded[*assertion.Settlement]) bool { return s.Entry.Restores(e.Entry) })
+		if err != nil || i < 0 {
+			return s.Commit.Position, err
+		}
+		s = &earlier[i]
+	}
+	return s.Commit.Position, nil
+}

@@ -44,14 +44,18 @@ func (r Reader) settlements(subjects []string, predicate string, described *asse
 // settled is a decision as answers show it at a time, given the names that its subject is read under.
 func (r Reader) settled(stored settlement, subjects []string, at uint64) (*v1.Settled, error) {
 	s := stored.Entry
-	out := &v1.Settled{Value: *s.Value, Reason: s.Reason, By: cmp.Or(s.By, stored.Authority), Authority: stored.Authority, Evidence: s.Evidence, At: stored.Commit.At, LogIndex: stored.Commit.Index}
+	made, err := r.firstMade(stored)
+	if err != nil {
+		return nil, err
+	}
+	out := &v1.Settled{Value: *s.Value, Reason: s.Reason, By: cmp.Or(s.By, stored.Authority), Authority: stored.Authority, Evidence: s.Evidence, At: stored.Commit.At, LogIndex: made.Index}
 	predicates, _, err := r.predicateNames(s.Predicate)
 	if err != nil {
 		return nil, err
 	}
 	for _, subject := range subjects {
 		for _, predicate := range predicates {
-			since, err := r.view.Since(subject, predicate, stored.Commit.Position, at, v1.MaxSince-out.Since)
+			since, err := r.view.Since(subject, predicate, made, at, v1.MaxSince-out.Since)
 			if err != nil {
 				return nil, err
 			}

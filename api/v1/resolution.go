@@ -70,7 +70,8 @@ type Settled struct {
 	Evidence  []assertion.Hash `json:"evidence,omitempty"`
 	// At is the time of the decision, in Unix seconds.
 	At uint64 `json:"at"`
-	// LogIndex is the log entry of the decision.
+	// LogIndex is the log entry of the decision. If an undo has brought the decision back, it is the
+	// entry in which it was first made, and Since counts from there.
 	LogIndex uint64 `json:"log_index,omitempty"`
 	// Since counts the claims that have come since the decision, up to 1000.
 	Since int `json:"since"`

@@ -13,12 +13,21 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-// settle stores the whole history of a question when its last decision or reopening comes. Settling in
-// the usual way withdraws the decisions under the question's other names, which the file may contain
-// too. So that way is only used if the cluster has another history, to replace its decision.
-func (s *signedRun) settle(ctx context.Context, line int, last *assertion.Settlement) error {
-	history := s.histories[assertion.Question{Subject: last.Subject, Predicate: last.Predicate}]
-	if history[len(history)-1].Line != line {
+// settle stores the whole history of a question when the line comes at which its last decision or reopening
+// was first made. Settling in the usual way withdraws the decisions under the question's other names, which
+// the file may contain too. So that way is only used if the cluster has another history, to replace its decision.
+func (s *signedRun) settle(ctx context.Context, line int, d *assertion.Settlement) error {
+	history := s.histories[assertion.Question{Subject: d.Subject, Predicate: d.Predicate}]
+	decision := func(i int) *assertion.Settlement {
+		d, _ := history[i].Entry.(*assertion.Settlement)
+		return d
+	}
+	made := len(history) - 1
+	last := decision(made)
+	for made >= 2 && decision(made).Restores(decision(made-2)) { // between them is the one that was undone
+		made -= 2
+	}
+	if history[made].Line != line {
 		return nil
 	}
 	var records [][]byte

@@ -4826,7 +4826,7 @@ export interface components {
             /** @description Who settled the question, as the administrator wrote it, or the id of the API key. */
             by?: string;
             evidence?: components["schemas"]["Hash"][];
-            /** @description The log entry of the decision. */
+            /** @description The log entry of the decision. If an undo has brought the decision back, it is the entry in which it was first made, and `since` counts from there. */
             log_index?: number;
             reason: string;
             /** @description Counts the claims that have come since the decision, up to 1000. */
@@ -4842,7 +4842,7 @@ export interface components {
             /** @description Who settled the question, as the administrator wrote it, or the id of the API key. */
             by?: string;
             evidence?: components["schemas"]["Hash"][];
-            /** @description The log entry of the decision. */
+            /** @description The log entry of the decision. If an undo has brought the decision back, it is the entry in which it was first made, and `since` counts from there. */
             log_index?: number;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             predicate: string;
