@@ -21,7 +21,8 @@ func doctorCommand(a *app) *cobra.Command {
 		Long: `Check the cluster for problems and say how to fix them. The checks cover readiness, leader, quorum,
 digests, lag, clocks, versions, certificates, ports, exposure and disks.
 
-Give the --url of every node. The exit code is 7 if a check fails; warnings do not count.`,
+Give the --url of every node, and an API key that is not restricted to a prefix if the cluster
+requires one. The exit code is 7 if a check fails; warnings do not count.`,
 		Example: "  stemectl doctor --url http://localhost:18180,http://localhost:18190,http://localhost:18200",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			_, d, err := a.examine(cmd.Context())

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"syscall"
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
@@ -50,6 +51,14 @@ func importEnding(refused, quarantined int) error {
 // notStarted explains an import that did not start because of a quota.
 func notStarted(err error) error {
 	return fmt.Errorf("%w\nnone of these claims was stored; with --ignore-quota the import stores as much as the quota allows", err)
+}
+
+// withAdvice adds what to do if nothing listens at the address of a node.
+func withAdvice(err error) error {
+	if errors.Is(err, client.ErrUnreachable) && errors.Is(err, syscall.ECONNREFUSED) {
+		return fmt.Errorf("%w\nno node listens there: start one with \"stemedb serve\", or give its address with --url or STEMEDB_URL", err)
+	}
+	return err
 }
 
 func exitCode(err error) int {

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -29,6 +30,23 @@ func TestExitCodes(t *testing.T) {
 		if got := exitCode(tc.err); got != tc.want {
 			t.Errorf("%v gives %d, want %d", tc.err, got, tc.want)
 		}
+	}
+}
+
+func TestAMissingNodeIsExplained(t *testing.T) {
+	gone := httptest.NewServer(nil)
+	gone.Close()
+	c, err := client.New([]string{gone.URL}, client.WithAttempts(1))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+	_, err = c.Health(t.Context(), 0)
+	if got := fmt.Sprint(withAdvice(err)); !strings.Contains(got, "stemedb serve") {
+		t.Errorf("no advice in %q", got)
+	}
+	if got := withAdvice(client.ErrUnreachable).Error(); strings.Contains(got, "stemedb serve") {
+		t.Errorf("a broken connection gets the advice %q", got)
 	}
 }
 

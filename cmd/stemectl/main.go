@@ -30,7 +30,7 @@ func main() {
 	err := cli.Execute(ctx, rootCommand())
 	stop()
 	if err != nil {
-		fmt.Fprintln(os.Stderr, "stemectl:", err)
+		fmt.Fprintln(os.Stderr, "stemectl:", withAdvice(err))
 		os.Exit(exitCode(err))
 	}
 }

@@ -32,6 +32,8 @@ const (
 	spaceFail  = 0.05
 )
 
+const useAnotherKey = "give a valid --api-key that may read and is not restricted to a prefix"
+
 // Finding is what doctor says of one thing.
 type Finding struct {
 	Check   string `json:"check"`
@@ -72,8 +74,12 @@ func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis 
 		d.embedding(s)
 	}
 	d.clocks(seen)
+	if len(views) == 0 && slices.ContainsFunc(seen, func(s Sighting) bool { return s.keyProblem != "" }) {
+		d.add("cluster", "", Fail, useAnotherKey, "leader, quorum and members were not examined, because the API key was not accepted")
+		return d
+	}
 	if len(views) == 0 {
-		d.add("cluster", "", Fail, "start the nodes; give the --url of each, and an --api-key that may read", "no node reports on the cluster")
+		d.add("cluster", "", Fail, "start the nodes, and give the --url of each", "no node reports on the cluster")
 		return d
 	}
 	d.leader(views)
@@ -107,8 +113,10 @@ func (d *Diagnosis) node(s *Sighting, now time.Time) {
 		fix = "nothing, unless it goes on: the checks of readiness say what it lacks"
 	}
 	d.add("status", s.Health.Node, verdict, fix, "%s, %s", s.Health.Status, orNone(s.Health.Role))
-	if s.Cluster == nil && !s.recovering() {
-		d.add("status", s.Health.Node, Warn, "give an --api-key that may read", "it does not report on the cluster: %s", s.Err)
+	if s.keyProblem != "" {
+		d.add("access", s.Health.Node, Warn, useAnotherKey, "%s", s.keyProblem)
+	} else if s.Cluster == nil && !s.recovering() {
+		d.add("status", s.Health.Node, Warn, "see its log", "it does not report on the cluster: %s", s.Err)
 	}
 	for _, c := range s.Ready.Checks {
 		if !c.OK {

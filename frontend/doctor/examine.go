@@ -60,6 +60,8 @@ type Sighting struct {
 	Open bool
 
 	metricsHidden bool // a proxy refused /metrics, not the node
+	// keyProblem says why the API key may not read the state of the cluster, or is empty.
+	keyProblem string
 }
 
 // recovering tells whether the node answers nothing that needs its state yet, a check of
@@ -107,7 +109,7 @@ func Look(ctx context.Context, c *client.Client, i int, plain *http.Client) Sigh
 		s.Ready = notReady(err)
 	}
 	if s.Cluster, err = c.Cluster(ctx, i); err != nil {
-		s.Err = err.Error()
+		s.Err, s.keyProblem = err.Error(), keyProblem(err)
 	}
 	if s.MetricsText, err = c.Document(ctx, i, "/metrics"); err == nil {
 		s.Metrics = samples(s.MetricsText)
@@ -116,6 +118,19 @@ func Look(ctx context.Context, c *client.Client, i int, plain *http.Client) Sigh
 			problem.Status == http.StatusForbidden && problem.Code != v1.CodeForbidden
 	}
 	return s
+}
+
+// keyProblem explains an error that is the API key's fault. For any other it returns "".
+func keyProblem(err error) string {
+	switch problem, ok := asProblem(err); {
+	case !ok:
+		return ""
+	case problem.Code == v1.CodeOutOfScope:
+		return "the API key is restricted to some subjects, so it may not see the cluster as a whole"
+	case problem.Code == v1.CodeForbidden, problem.Status == http.StatusUnauthorized:
+		return problem.Detail
+	}
+	return ""
 }
 
 // head is what matters of an answer.

@@ -10,10 +10,11 @@ import (
 	"testing"
 	"time"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 )
 
-func wantAdvice(t *testing.T, url string, plain *http.Client, now time.Time, advice string) {
+func wantAdvice(t *testing.T, url string, plain *http.Client, now time.Time, advice string) Diagnosis {
 	t.Helper()
 	c, err := client.New([]string{url})
 	if err != nil {
@@ -24,6 +25,7 @@ func wantAdvice(t *testing.T, url string, plain *http.Client, now time.Time, adv
 	if !slices.ContainsFunc(d, func(f Finding) bool { return strings.Contains(f.Fix, advice) }) {
 		t.Errorf("no advice %q in %+v", advice, d)
 	}
+	return d
 }
 
 func TestAdviceOnAnExpiredCertificate(t *testing.T) {
@@ -48,5 +50,28 @@ func TestAdviceOnMissingMetrics(t *testing.T) {
 		}))
 		wantAdvice(t, proxy.URL, proxy.Client(), time.Now(), advice)
 		proxy.Close()
+	}
+}
+
+// A node that refuses the API key is running, so the advice is about the key.
+func TestAdviceOnARefusedKey(t *testing.T) {
+	for want, problem := range map[string]v1.Problem{
+		"restricted to some subjects": {Status: http.StatusForbidden, Code: v1.CodeOutOfScope, Detail: "ask by subject"},
+		"has no API key":              {Status: http.StatusUnauthorized, Code: "api_key_missing", Detail: "the request has no API key"},
+	} {
+		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path != "/v1/cluster" {
+				fmt.Fprint(w, "{}")
+				return
+			}
+			w.Header().Set("Content-Type", "application/problem+json")
+			w.WriteHeader(problem.Status)
+			fmt.Fprintf(w, `{"status":%d,"code":%q,"detail":%q}`, problem.Status, problem.Code, problem.Detail)
+		}))
+		said := fmt.Sprint(wantAdvice(t, node.URL, node.Client(), time.Now(), "not restricted to a prefix"))
+		if !strings.Contains(said, want) || strings.Contains(said, "start the nodes") || strings.Contains(said, "ask by subject") {
+			t.Errorf("%s: %s", problem.Code, said)
+		}
+		node.Close()
 	}
 }
