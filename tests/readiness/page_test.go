@@ -77,7 +77,7 @@ func TestTheReportHoldsTheLoadFigures(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		"1 of 2 rows are green. Red: load-readers. Missed in load-readers: concurrent: the ratio is 4.5 x, and should be < 2 x.",
+		"1 of 2 rows are green. Red: load-readers. Missed in load-readers: concurrent: the ratio is 4.5 x, and should be < 2 x (9 ms over 2 ms).",
 		"| load-readers | 1 | concurrent | the ratio | `< 2 x` | 4.5 x | MISSED |", "9 ms over 2 ms", "\n### concurrent\n",
 	} {
 		if !strings.Contains(page, want) {

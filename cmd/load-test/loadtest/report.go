@@ -228,9 +228,14 @@ func (r *Report) Missed() []string {
 	var missed []string
 	for _, s := range r.Results {
 		for _, t := range s.Targets {
-			if !t.Met && !t.Reported {
-				missed = append(missed, fmt.Sprintf("%s: %s is %s, and should be %s", s.Scenario, t.Name, t.Measured(), t.Bound()))
+			if t.Met || t.Reported {
+				continue
 			}
+			text := fmt.Sprintf("%s: %s is %s, and should be %s", s.Scenario, t.Name, t.Measured(), t.Bound())
+			if t.Note != "" {
+				text += " (" + t.Note + ")"
+			}
+			missed = append(missed, text)
 		}
 	}
 	return missed
