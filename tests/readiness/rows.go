@@ -145,10 +145,14 @@ func pipelineRows() []Row {
 	}
 }
 
-// beforeCommit puts statements before the commit of each group of writes.
+// beforeCommit puts statements before the commit of each group of writes. They may
+// use the package time, which is imported under another name, in case the file has it.
 func beforeCommit(statements string) []edit {
 	const commit = "\t\treply := b.commit(group)\n"
-	return []edit{{"node/write_group_commit.go", commit, statements + "\n" + commit}}
+	return []edit{
+		{"node/write_group_commit.go", "package node\n", "package node\n\nimport faultTime \"time\"\n"},
+		{"node/write_group_commit.go", commit, strings.ReplaceAll(statements, "time.", "faultTime.") + "\n" + commit},
+	}
 }
 
 const onOneNode = "scripts/run-load-test.sh --nodes 1 --scenario "
