@@ -71,7 +71,7 @@ func (d *DB) NewBatch() (*Batch, error) {
 	b := &Batch{
 		db: d, recall: d.db.NewIndexedBatch(), blind: d.db.NewBatch(),
 		sources: map[assertion.Hash]struct{}{},
-		sums:    make(map[sumsName]*sums, questions), questionStates: make(map[string]*questionState, questions), agents: make(map[string]*agentRecord, questions),
+		sums:    map[sumsName]*sums{}, questionStates: make(map[string]*questionState, questions), agents: map[string]*agentRecord{},
 		awaited: map[assertion.Hash][]seq{}, head: &next,
 	}
 	b.legacy, d.writer.run, d.writer.changed = newLegacyWriter(b), d.writer.run[:0], d.writer.changed[:0]
@@ -113,6 +113,11 @@ func (b *Batch) RaiseFormat(format uint16) error {
 	}
 	if err := b.legacy.raiseFormat(format); err != nil {
 		return err
+	}
+	if format >= rollFormat {
+		if err := b.blind.Set(keyLayout, []byte{layoutVersion}, nil); err != nil {
+			return err
+		}
 	}
 	kept := b.head.keepsTree()
 	if b.head.format = format; b.head.keepsTree() && !kept {

@@ -57,11 +57,13 @@ var (
 
 // layoutVersion is the version of this keyspace and of the values in it. An index has
 // legacyLayout until the cluster's command format is raised to supportFormat, since a
-// node may go back to a version that reads no other (legacy.go). In layouts 1 and 2, from
+// node may go back to a version that reads no other (legacy.go), and then supportLayout until
+// it is raised to rollFormat. Questions from before that keep their sums. In layouts 1 and 2, from
 // before the first release, no current claim is missing in spaceVoice; layout 1 holds the
 // order alone in spaceCurrent. Both are read, and what is written to them is of layout 3.
 const (
-	layoutVersion = 4
+	layoutVersion = 5
+	supportLayout = 4
 	legacyLayout  = 3
 	oldestLayout  = 1
 )

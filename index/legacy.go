@@ -74,7 +74,7 @@ func (b *legacyBatch) raiseFormat(format uint16) error {
 			return err
 		}
 	}
-	return b.blind.Set(keyLayout, []byte{layoutVersion}, nil)
+	return b.blind.Set(keyLayout, []byte{supportLayout}, nil)
 }
 
 func (b *legacyBatch) commit() error {

@@ -17,22 +17,15 @@ const fewSources = 64
 // that of a newer state than the view's.
 func (v *View) Opinions(subject, predicate string, agent assertion.AgentID) (values uint64, err error) {
 	agent = v.Keys().Voice(agent)
-	q := question(subject, predicate)
-	if values, known := v.db.writer.support.opinions(q, agent); known {
-		return values, nil
+	t, err := v.recentState(question(subject, predicate))
+	if err != nil || t.rolled || t.values == 0 {
+		return t.roll.opinions(agent), err
 	}
-	raw, err := v.db.get(v.snapshot, questionStateKey(q))
-	if errors.Is(err, pebble.ErrNotFound) {
-		return 0, nil
+	k := supportKey(supportAgent, t.id[:], agent[:])
+	raw, known := v.db.writer.support.copyOf(k)
+	if !known {
+		raw, err = v.db.get(v.snapshot, k)
 	}
-	if err != nil {
-		return 0, err
-	}
-	t, err := decodeQuestionState(raw)
-	if err != nil {
-		return 0, v.db.explain(err)
-	}
-	raw, err = v.db.get(v.snapshot, supportKey(supportAgent, t.id[:], agent[:]))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return 0, nil
 	}
@@ -46,11 +39,11 @@ func (v *View) Opinions(subject, predicate string, agent assertion.AgentID) (val
 // Statements is how many statements a source makes on a question, counting each signer and value
 // once. Like Opinions, it is for hints.
 func (v *View) Statements(subject, predicate string, source assertion.Hash) (uint64, error) {
-	raw, err := v.db.get(v.snapshot, questionStateKey(question(subject, predicate)))
+	raw, err := v.stateOf(questionStateKey(question(subject, predicate)))
 	if err == nil {
 		t, undecoded := decodeQuestionState(raw)
-		if undecoded != nil {
-			return 0, v.db.explain(undecoded)
+		if undecoded != nil || t.rolled {
+			return t.roll.statements(source), v.db.explain(undecoded)
 		}
 		raw, err = v.db.get(v.snapshot, supportKey(supportSource, t.id[:], source[:]))
 	}
@@ -68,7 +61,23 @@ func (v *View) Statements(subject, predicate string, source assertion.Hash) (uin
 // value, newest first, until visit returns false. It reads at most scan claims.
 func (v *View) WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) error {
 	filter := assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Agent: &agent}
-	said, complete, err := v.statementsOf(question(a.Subject, a.Predicate), v.Keys().Voice(agent))
+	q, voice, stated := question(a.Subject, a.Predicate), v.Keys().Voice(agent), idOf(a.Object)
+	t, err := v.recentState(q)
+	if err != nil {
+		return err
+	}
+	if t.rolled && t.qualified == 0 && v.known == nil {
+		others, err := v.loadRoll(t.roll, func(e *rollEntry) bool {
+			return e.agent() == nameTag(voice[:]) && e.value() != valueTag(stated[:]) && e.seq().position().Index <= v.head.applied.Index
+		})
+		for _, c := range others[:min(len(others), scan)] {
+			if filter.Match(c) && !visit(c) {
+				break
+			}
+		}
+		return err
+	}
+	said, complete, err := v.statementsOf(q, voice)
 	if err != nil {
 		return err
 	}
@@ -77,7 +86,6 @@ func (v *View) WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan 
 		return err
 	}
 	slices.SortFunc(said, func(x, y statement) int { return bytes.Compare(x.order[:], y.order[:]) })
-	stated := idOf(a.Object)
 	for i := range said {
 		if said[i].value == stated {
 			continue
@@ -111,7 +119,7 @@ func (v *View) readStatements(q []byte, agent assertion.AgentID) (said []stateme
 		return nil, false, err
 	}
 	t, err := decodeQuestionState(raw)
-	if err != nil || t.qualified > 0 || t.values > fewSources {
+	if err != nil || t.rolled || t.qualified > 0 || t.values > fewSources {
 		return nil, false, v.db.explain(err)
 	}
 	sources, repeated := supportKey(supportSource, t.id[:]), supportKey(supportEarlier, t.id[:])

@@ -48,29 +48,21 @@ func (c *supportCache) noteIrregular(question seq) {
 	}
 }
 
-// questionID returns the number of a question, if the cache has it.
+// questionID returns the number of a question with sums, if the cache has it.
 func (c *supportCache) questionID(q []byte) (id seq, known bool) {
 	raw, known := c.load(questionStateKey(q))
-	if !known || len(raw) < seqLen {
+	if !known || len(raw) < seqLen || raw[0] == rolledMark {
 		return id, false
 	}
 	return seq(raw), true
 }
 
-// opinions is View.Opinions for the newest state that the writer has seen.
-func (c *supportCache) opinions(q []byte, agent assertion.AgentID) (values uint64, known bool) {
+// copyOf returns the value of a key in the newest state that the writer has seen, if the cache has it.
+func (c *supportCache) copyOf(k []byte) (value []byte, known bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	id, known := c.questionID(q)
-	if !known {
-		return 0, false
-	}
-	raw, known := c.load(supportKey(supportAgent, id[:], agent[:]))
-	if !known || len(raw) == 0 {
-		return 0, known
-	}
-	record, err := decodeAgent(raw)
-	return record.values, err == nil
+	value, known = c.load(k)
+	return bytes.Clone(value), known && len(value) > 0
 }
 
 // statementsOf is View.statementsOf for a view at a log index. The statements have only their

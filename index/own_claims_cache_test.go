@@ -135,7 +135,7 @@ func TestOpinionsAreTheSameWithAndWithoutTheCache(t *testing.T) {
 		for _, cached := range []bool{true, false} {
 			for agent, want := range []uint64{3, 0} {
 				id := claimOf(agent, 0).Signatures[0].AgentID
-				_, known := s.db.writer.support.opinions(question(a.Subject, a.Predicate), id)
+				_, known := s.db.writer.support.copyOf(questionStateKey(question(a.Subject, a.Predicate)))
 				if got, err := v.Opinions(a.Subject, a.Predicate, id); got != want || known != cached || err != nil {
 					t.Errorf("agent %d gives %d values, want %d; cached %v, want %v; %v", agent, got, want, known, cached, err)
 				}

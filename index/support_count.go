@@ -19,8 +19,8 @@ const maxSplit = 10_000
 const maxQualified = 1024
 
 // Support counts the visible claims on a question at a time, not before the last
-// commit, from sums: its cost grows with the distinct values, not with the claims. It
-// equals assertion.Count over them within 1e-9.
+// commit, from sums or a short roll: its cost grows with the distinct values, not with the
+// claims. It equals assertion.Count over them within 1e-9.
 //
 // It reports false where sums cannot answer, so that the claims have to be read: a past
 // state, another half-life than those of the classes, agents as voices, claims that hold
@@ -55,6 +55,10 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 		}
 		t.Elsewhen = int(about.qualified)
 	}
+	at = max(at, v.head.applied.CommittedAt)
+	if about.rolled {
+		return v.countRoll(t, about.roll, at, how)
+	}
 	if err := c.read(); err != nil {
 		return nil, false, v.db.explain(err)
 	}
@@ -72,7 +76,6 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 			return nil, false, err
 		}
 	}
-	at = max(at, v.head.applied.CommittedAt)
 	t.Values = c.tallies(how.Decay, at)
 	if how.Join == nil {
 		return t, true, nil

@@ -23,25 +23,48 @@ type questionState struct {
 	values uint64
 	// rank is that of its mark (several_values.go), 0 if it has none.
 	rank uint16
+	// rolled says that it has a roll of its claims instead of sums (support_roll.go).
+	rolled bool
+	roll   roll
 }
+
+// rolledMark begins the state of a question with a roll. Other states begin with the highest byte of
+// a log index, which is zero.
+const rolledMark = 'r'
 
 func questionStateKey(q []byte) []byte { return supportKey(supportQuestion, q) }
 
-func (t *questionState) encode() []byte {
-	b := append(make([]byte, 0, seqLen+32), t.id[:]...)
+func (t *questionState) append(b []byte) []byte {
+	if t.rolled {
+		b = append(b, rolledMark)
+	}
+	b = append(b, t.id[:]...)
 	for _, n := range []uint64{t.qualified, t.owed, t.values, uint64(t.rank)} {
 		b = binary.AppendUvarint(b, n)
+	}
+	if t.rolled {
+		return append(b, t.roll...)
 	}
 	// Version 0.2 expects two more numbers and two floats. Zeros tell it to work out the rank again.
 	return append(b, make([]byte, 2+16)...)
 }
 
+// decodeQuestionState returns a state whose roll is a part of b.
 func decodeQuestionState(b []byte) (t questionState, err error) {
+	if t.rolled = len(b) > 0 && b[0] == rolledMark; t.rolled {
+		b = b[1:]
+	}
 	n := numbers{b: b}
 	copy(t.id[:], n.take(seqLen))
 	t.qualified, t.owed, t.values, t.rank = n.uvarint(), n.uvarint(), n.uvarint(), uint16(n.uvarint())
 	if n.err != nil {
 		return t, fmt.Errorf("a question: %w", n.err)
+	}
+	if !t.rolled {
+		return t, nil
+	}
+	if t.roll = n.b; len(t.roll)%rollEntryLen != 0 {
+		return t, fmt.Errorf("%w: a roll of %d bytes", ErrCorrupt, len(t.roll))
 	}
 	return t, nil
 }
@@ -54,9 +77,9 @@ func (b *Batch) questionStateOf(s *storedClaim) (*questionState, error) {
 		return known, nil
 	}
 	raw, err := b.seek(questionStateKey(q))
-	t := questionState{id: s.seq}
+	t := questionState{id: s.seq, rolled: b.head.format >= rollFormat}
 	if err == nil {
-		t, err = decodeQuestionState(raw)
+		t, err = decodeQuestionState(append(make([]byte, 0, len(raw)+rollEntryLen), raw...))
 	}
 	if err != nil && !errors.Is(err, pebble.ErrNotFound) {
 		return nil, b.db.explain(err)
@@ -83,6 +106,15 @@ func (b *Batch) turn(s *storedClaim, each func(*Batch, seq, *storedClaim, assert
 		}
 		return b.recall.Delete(k, nil)
 	}
+	switch {
+	case t.rolled && by != 1:
+		return b.db.explain(t.strike(s))
+	case t.rolled && t.enrol(s):
+		return nil
+	}
+	if err := b.startSums(t); err != nil {
+		return err
+	}
 	for i := range s.claim.Signatures {
 		if agent, counts := s.claim.Voice(i); counts {
 			if err := each(b, t.id, s, agent); err != nil {
@@ -98,6 +130,9 @@ func (b *Batch) join(s *storedClaim, signature int) error {
 	t, err := b.questionStateOf(s)
 	agent, counts := s.claim.Voice(signature)
 	if err != nil || !counts || s.claim.Qualified() {
+		return err
+	}
+	if err := b.startSums(t); err != nil {
 		return err
 	}
 	return b.say(t.id, s, agent)
@@ -167,7 +202,7 @@ func (b *Batch) noteDerived(s *storedClaim) error {
 
 // writeSupport stores what the batch has changed of questions and their values.
 func (b *Batch) writeSupport() error {
-	added := make(map[seq]int64, len(b.questionStates))
+	added := make(map[seq]int64, len(b.sums))
 	for name, s := range b.sums {
 		empty := s.all().empty()
 		switch {
@@ -182,10 +217,15 @@ func (b *Batch) writeSupport() error {
 	}
 	for q, t := range b.questionStates {
 		t.values = uint64(int64(t.values) + added[t.id])
+		if t.rolled {
+			t.values = t.roll.values()
+		}
 		if err := b.mark([]byte(q), t); err != nil {
 			return err
 		}
-		if err := b.blind.Set(questionStateKey([]byte(q)), t.encode(), nil); err != nil {
+		w := &b.db.writer
+		w.scratch = t.append(w.scratch[:0])
+		if err := b.blind.Set(questionStateKey([]byte(q)), w.scratch, nil); err != nil {
 			return err
 		}
 	}

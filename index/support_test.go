@@ -59,14 +59,24 @@ func TestSupportEqualsThePlainCount(t *testing.T) {
 			o := operation{e: e, c: assertion.Commit{Position: assertion.Position{Index: log}, At: now}}
 			applyOne(t, b, o)
 		}
-		for range rapid.IntRange(1, 6).Draw(t, "batches") {
+		// Questions that begin after the raise have a roll, for as long as their claims are few and plain.
+		raisedIn, plainFor := rapid.SampledFrom([]int{0, 0, 1, 99}).Draw(t, "raised"), rapid.IntRange(0, 6).Draw(t, "plain batches")
+		for batch := range rapid.IntRange(1, 6).Draw(t, "batches") {
 			b, err := db.NewBatch()
+			if err == nil && batch == raisedIn {
+				err = b.RaiseFormat(rollFormat)
+			}
 			if err != nil {
 				t.Fatal(err)
 			}
-			for range rapid.IntRange(1, 12).Draw(t, "entries") {
+			for range rapid.IntRange(1, 24).Draw(t, "entries") {
 				kind := rapid.IntRange(0, 9).Draw(t, "kind")
 				switch {
+				case batch < plainFor && kind != 0 && kind != 2:
+					a := drawStatement(t, nil, now)
+					a.Signatures = a.Signatures[:1]
+					put(b, a)
+					hashes, claims = append(hashes, a.ContentHash()), append(claims, a)
 				case kind == 0 && len(claims) > 0: // another stage
 					of := rapid.IntRange(0, len(claims)-1).Draw(t, "of")
 					a := *claims[of]

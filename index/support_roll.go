@@ -1,0 +1,176 @@
+package index
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// Most questions have a few plain claims, and keeping sums for them would nearly double the cost
+// of a write. A new question therefore begins with a roll instead: a list of the claims that
+// count, kept in its questionState. Readers count those claims themselves. The question gets sums,
+// and keeps them, once the roll is full or a claim has several signers or is derived from another.
+
+const (
+	// rollFormat is the first command format whose versions read rolls.
+	rollFormat = 5
+	// maxRoll bounds the claims that are read to count a question without sums.
+	maxRoll = 32
+)
+
+// roll lists the visible claims on a question, apart from those with a period or a denial.
+type roll []byte
+
+// rollEntry is one claim of a roll: its sequence, and the first bytes of its value's id, its source
+// and its voice. Those tell a reader which claims are worth loading.
+type rollEntry [rollEntryLen]byte
+
+const (
+	valueTagLen  = 8
+	nameTagLen   = 4
+	rollEntryLen = seqLen + valueTagLen + 2*nameTagLen
+)
+
+type (
+	valueTag [valueTagLen]byte
+	nameTag  [nameTagLen]byte
+)
+
+func (e *rollEntry) seq() seq        { return seq(e[:]) }
+func (e *rollEntry) value() valueTag { return valueTag(e[seqLen:]) }
+func (e *rollEntry) source() nameTag { return nameTag(e[seqLen+valueTagLen:]) }
+func (e *rollEntry) agent() nameTag  { return nameTag(e[seqLen+valueTagLen+nameTagLen:]) }
+
+func (r roll) entries(yield func(*rollEntry) bool) {
+	for i := 0; i < len(r) && yield((*rollEntry)(r[i:])); i += rollEntryLen {
+	}
+}
+
+// values is how many different values the claims give.
+func (r roll) values() uint64 {
+	return countDistinct(r, func(e *rollEntry) (valueTag, bool) { return e.value(), true })
+}
+
+// opinions is how many different values an agent gives.
+func (r roll) opinions(agent assertion.AgentID) uint64 {
+	return countDistinct(r, func(e *rollEntry) (valueTag, bool) { return e.value(), e.agent() == nameTag(agent[:]) })
+}
+
+// statements is how many different pairs of an agent and a value there are on a source.
+func (r roll) statements(source assertion.Hash) uint64 {
+	type pair struct {
+		agent nameTag
+		value valueTag
+	}
+	return countDistinct(r, func(e *rollEntry) (pair, bool) { return pair{e.agent(), e.value()}, e.source() == nameTag(source[:]) })
+}
+
+func countDistinct[T comparable](r roll, pick func(*rollEntry) (T, bool)) uint64 {
+	seen := make([]T, 0, maxRoll)
+	for e := range r.entries {
+		if item, wanted := pick(e); wanted && !slices.Contains(seen, item) {
+			seen = append(seen, item)
+		}
+	}
+	return uint64(len(seen))
+}
+
+// enrol adds a claim to the roll of its question. It reports false if the question needs sums.
+func (t *questionState) enrol(s *storedClaim) bool {
+	c := &s.claim
+	agent, counts := c.Voice(0)
+	if len(t.roll) == maxRoll*rollEntryLen || len(c.Signatures) > 1 || len(c.DerivedFrom) > 0 || !counts || agent.Ownerless() {
+		return false
+	}
+	value := idOf(c.Object)
+	t.roll = append(append(t.roll, s.seq[:]...), value[:valueTagLen]...)
+	t.roll = append(append(t.roll, c.SourceHash[:nameTagLen]...), agent[:nameTagLen]...)
+	return true
+}
+
+// strike takes a claim off the roll of its question.
+func (t *questionState) strike(s *storedClaim) error {
+	for i := 0; i < len(t.roll); i += rollEntryLen {
+		if seq(t.roll[i:]) == s.seq {
+			t.roll = slices.Delete(t.roll, i, i+rollEntryLen)
+			return nil
+		}
+	}
+	return fmt.Errorf("%w: claim %s is not on the roll of its question", ErrCorrupt, s.claim.Hash)
+}
+
+// startSums replaces the roll of a question, if it has one, with sums.
+func (b *Batch) startSums(t *questionState) error {
+	if !t.rolled {
+		return nil
+	}
+	claims := t.roll
+	t.rolled, t.roll, t.values = false, nil, 0
+	for e := range claims.entries {
+		s, err := b.load(e.seq())
+		if err != nil {
+			return err
+		}
+		agent, _ := s.claim.Voice(0)
+		if err := b.say(t.id, s, agent); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// countRoll is Support for a question without sums.
+func (v *View) countRoll(t *assertion.Tally, r roll, at uint64, how assertion.Counting) (_ *assertion.Tally, ok bool, err error) {
+	claims, err := v.loadRoll(r, func(*rollEntry) bool { return true })
+	if err != nil {
+		return nil, false, err
+	}
+	claims = slices.DeleteFunc(claims, func(c *assertion.Claim) bool { return c.SourceRetracted })
+	if how.NoListsOrCopies && !how.Many && slices.ContainsFunc(claims, func(c *assertion.Claim) bool { return c.List() != "" }) {
+		return nil, false, nil
+	}
+	for _, c := range claims { // as in the sums, a signature counts for the first key of its line
+		c.Signatures = c.Signatures[:1]
+		c.Signatures[0].AgentID = v.Keys().Voice(c.Signatures[0].AgentID)
+	}
+	counted := assertion.Count(t.Subject, t.Predicate, claims, at, how)
+	t.Values, t.Others = counted.Values, counted.Others
+	return t, true, nil
+}
+
+// loadRoll returns some claims of a roll, newest first.
+func (v *View) loadRoll(r roll, wanted func(*rollEntry) bool) (claims []*assertion.Claim, err error) {
+	for e := range r.entries {
+		if !wanted(e) {
+			continue
+		}
+		c, err := v.load(e.seq())
+		if err != nil {
+			return nil, err
+		}
+		claims = append(claims, c)
+	}
+	slices.SortFunc(claims, assertion.NewestFirst)
+	return claims, nil
+}
+
+// recentState returns the state of a question for a hint. It may be newer than the view, and is
+// the zero state if the question has none.
+func (v *View) recentState(q []byte) (questionState, error) {
+	k := questionStateKey(q)
+	raw, known := v.db.writer.support.copyOf(k)
+	if !known {
+		var err error
+		if raw, err = v.db.get(v.snapshot, k); errors.Is(err, pebble.ErrNotFound) {
+			return questionState{}, nil
+		} else if err != nil {
+			return questionState{}, err
+		}
+	}
+	t, err := decodeQuestionState(raw)
+	return t, v.db.explain(err)
+}
