@@ -47,7 +47,9 @@ type disputeState struct {
 	subjects string
 	swept    bool
 	// stale are the questions that have yet to be resolved, under any of their names.
-	stale  map[assertion.Question]bool
+	stale map[assertion.Question]bool
+	// queue has those of them that are next, sorted. Sorting them all can take longer than a step may.
+	queue  []assertion.Question
 	known  map[assertion.Question]*dispute
 	ledger verdictLedger
 	// joined has, for the name of a predicate, all names that it was ever resolved together with.
@@ -173,7 +175,7 @@ func (s *disputeState) update(r Reader, rerank bool, enough func() bool) (err er
 }
 
 func (s *disputeState) restart(r Reader) {
-	s.after, s.subjects, s.swept, s.ledger = EndOf(r.index()), "", false, newVerdictLedger()
+	s.after, s.subjects, s.swept, s.queue, s.ledger = EndOf(r.index()), "", false, nil, newVerdictLedger()
 	s.stale, s.known, s.joined = map[assertion.Question]bool{}, map[assertion.Question]*dispute{}, map[string][]string{}
 }
 
@@ -368,7 +370,10 @@ func (s *disputeState) resolveStale(r Reader, enough func() bool) error {
 			s.noteJoined(together)
 		}
 	}()
-	stale := slices.SortedFunc(maps.Keys(s.stale), byName)
+	if len(s.queue) == 0 {
+		s.queue = slices.SortedFunc(maps.Keys(s.stale), byName)
+	}
+	stale := s.queue
 	for i, q := range stale {
 		if i == 0 || q.Subject != stale[i-1].Subject {
 			if err := r.readAhead(askOfDispute(q), predicatesOfFirst(stale[i:])); err != nil {
@@ -396,11 +401,14 @@ func (s *disputeState) resolveStale(r Reader, enough func() bool) error {
 		if q != main {
 			delete(s.known, q)
 		}
-		if delete(s.stale, q); enough() && len(s.stale) > 0 {
+		delete(s.stale, q)
+		if s.queue = stale[i+1:]; enough() && len(s.queue) > 0 {
 			return nil
 		}
 	}
-	s.stale = map[assertion.Question]bool{} // an emptied map keeps its memory
+	if s.queue = nil; len(s.stale) == 0 {
+		s.stale = map[assertion.Question]bool{} // an emptied map keeps its memory
+	}
 	return nil
 }
 
