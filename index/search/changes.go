@@ -25,7 +25,8 @@ type changes struct {
 	sources []assertion.Hash
 
 	events int
-	last   assertion.Position
+	// The stretch begins behind after, and ends with last.
+	after, last assertion.Position
 	// reached is the last log entry that the stretch covers in full, applied the store's last.
 	reached, applied uint64
 	stored           uint64 // claims in the store
@@ -36,7 +37,7 @@ func endOf(logIndex uint64) assertion.Position {
 }
 
 func readChanges(view *index.View, after assertion.Position) (*changes, error) {
-	c := &changes{last: after, applied: view.Applied().Index, stored: view.Count(), touched: map[assertion.Question]bool{}}
+	c := &changes{after: after, last: after, applied: view.Applied().Index, stored: view.Count(), touched: map[assertion.Question]bool{}}
 	for began := time.Now(); c.size()+page <= batchQuestions && c.events < maxEvents && time.Since(began) < longestView; {
 		events, more, err := view.Feed(c.last, page,
 			assertion.KindAssertion, assertion.KindCosignature, assertion.KindSupersession, assertion.KindDecision,
@@ -71,9 +72,9 @@ func (c *changes) note(view *index.View, event assertion.Event) (err error) {
 	case *assertion.Decision:
 		claim, err = view.Get(entry.Claim)
 	case *assertion.Source:
-		c.sources = append(c.sources, entry.Hash)
+		err = c.noteSource(view, entry.Hash)
 	case *assertion.SourceStatus:
-		c.sources = append(c.sources, entry.Source)
+		err = c.noteSource(view, entry.Source)
 	case *assertion.ImportStep:
 		err = view.WalkTurned(entry, func(claim *assertion.Claim) { c.touch(claim.Subject, claim.Predicate) })
 	case *assertion.Succession, *assertion.Revocation:
@@ -97,6 +98,15 @@ func (c *changes) note(view *index.View, event assertion.Event) (err error) {
 	return err
 }
 
+// noteSource leaves out a source whose claims are all yet to come in the feed, as in an import.
+func (c *changes) noteSource(view *index.View, source assertion.Hash) error {
+	first, err := view.FirstOnSource(source)
+	if first != nil && first.Commit.Compare(c.after) <= 0 {
+		c.sources = append(c.sources, source)
+	}
+	return err
+}
+
 func (c *changes) touch(subject, predicate string) {
 	if q := (assertion.Question{Subject: subject, Predicate: predicate}); !c.touched[q] {
 		c.questions, c.touched[q] = append(c.questions, q), true
@@ -114,7 +124,7 @@ func (f *follower) spread(ctx context.Context, c *changes) error {
 		full := c.questions
 		c.questions = nil
 		clear(c.touched)
-		return f.update(ctx, full, nil, nil)
+		return f.catchUp(ctx, full, c.last.Index, nil)
 	}
 	for _, source := range distinct(c.sources) {
 		for cursor, more := "", true; more; more = cursor != "" {
@@ -127,7 +137,9 @@ func (f *follower) spread(ctx context.Context, c *changes) error {
 				return err
 			}
 			for _, claim := range claims {
-				c.touch(claim.Subject, claim.Predicate)
+				if claim.Commit.Compare(c.last) <= 0 { // the feed has yet to bring the others
+					c.touch(claim.Subject, claim.Predicate)
+				}
 			}
 			if err := flush(); err != nil {
 				return err

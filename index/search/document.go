@@ -25,6 +25,8 @@ type record struct {
 	_ struct{} `cbor:",toarray"`
 	// Sum is a hash of the document without its embedding. An unchanged one is not rewritten.
 	Sum uint64
+	// Read is the log index of the state that it was written from.
+	Read uint64
 	// Group is the same for all names of one question; "" if it has only one.
 	Group   string
 	Vectors []storedVector

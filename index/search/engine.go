@@ -16,8 +16,9 @@ const (
 	idField       = "_id"
 	termsField    = "terms"
 	checkpointKey = "checkpoint"
-	// maxUnsaved bounds the terms that wait in memory for a slow disk.
-	maxUnsaved = 4 * batchTerms
+	// maxUnsaved bounds the terms that wait in memory for a slow disk. It must be more than a
+	// backlog produces between two saves, or catching up waits for them.
+	maxUnsaved = 12 * batchTerms
 )
 
 // engine is one open scorch index. It has one writer and any number of readers.

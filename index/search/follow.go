@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -41,6 +42,8 @@ type follower struct {
 	// writing guards at, and makes the follower and the embedding worker take turns.
 	writing sync.Mutex
 	at      checkpoint
+	// lastRead is the log index of the newest state that it has written documents from.
+	lastRead atomic.Uint64
 }
 
 // follow opens the index and keeps it current until something fails. retired says that the
@@ -186,7 +189,7 @@ func (f *follower) advance(ctx context.Context) (c *changes, err error) {
 	if err := f.spread(ctx, c); err != nil {
 		return nil, err
 	}
-	return c, f.update(ctx, c.questions, nil, func(at *checkpoint) { at.After = c.last })
+	return c, f.catchUp(ctx, c.questions, c.last.Index, func(at *checkpoint) { at.After = c.last })
 }
 
 func (f *follower) waitForEntry(ctx context.Context, logIndex uint64) error {

@@ -192,7 +192,9 @@ func (r running) contents() map[string][]string {
 	live := s.all()
 	for doc := range roaring.Values(live) {
 		id := string(s.id(doc))
-		contents[id] = append(contents[id], fmt.Sprint(s.record(doc)))
+		r := s.record(doc)
+		r.Read = 0 // says when the document was written, not what is in it
+		contents[id] = append(contents[id], fmt.Sprint(r))
 	}
 	for _, p := range s.parts {
 		s.walk(&p, nil, "\x00", afterText, func(term string) bool {

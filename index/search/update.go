@@ -1,7 +1,9 @@
 package search
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -19,12 +21,29 @@ const (
 // embeddings are vectors by the hash of their text.
 type embeddings map[uint64][]float32
 
+// catchUp is update for questions that changed up to a log index. Documents are always made from
+// the newest state, so in a backlog many of them reflect that change already.
+func (f *follower) catchUp(ctx context.Context, questions []assertion.Question, changed uint64, progress func(*checkpoint)) error {
+	if changed <= f.lastRead.Load() {
+		err := f.open.inspect(func(s *Snapshot) error {
+			questions = slices.DeleteFunc(questions, func(q assertion.Question) bool { return s.find(documentID(q)).Read >= changed })
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return f.update(ctx, questions, nil, progress)
+}
+
 // update computes the documents of questions again and writes those that differ. If
 // progress is not nil, it moves the checkpoint of the last batch.
 func (f *follower) update(ctx context.Context, questions []assertion.Question, fresh embeddings, progress func(*checkpoint)) error {
 	f.writing.Lock()
 	defer f.writing.Unlock()
-	questions = distinct(questions)
+	questions = slices.Compact(slices.SortedFunc(slices.Values(questions), func(a, b assertion.Question) int {
+		return cmp.Or(cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.Predicate, b.Predicate)) // as the store has them
+	}))
 	throttle := f.newThrottle(ctx)
 	for more := true; more; more = len(questions) > 0 {
 		if err := f.waitForDisk(ctx); err != nil {
@@ -34,7 +53,7 @@ func (f *follower) update(ctx context.Context, questions []assertion.Question, f
 			u := revision{batch: newBatch(), before: before, embeds: f.Embeds(), fresh: fresh, donor: f.donor}
 			err := f.withView(ctx, func(view *index.View) (err error) {
 				u.at, u.reader = f.at, newFactReader(view)
-				questions, err = u.fill(ctx, questions, throttle)
+				questions, err = u.fill(ctx, view, questions, throttle)
 				return err
 			})
 			if err != nil {
@@ -47,6 +66,7 @@ func (f *follower) update(ctx context.Context, questions []assertion.Question, f
 				return err
 			}
 			f.at = u.at
+			f.lastRead.Store(u.at.Seen.Index)
 			return nil
 		})
 		if err != nil {
@@ -68,11 +88,16 @@ type revision struct {
 }
 
 // fill revises questions until the batch is full, and returns the rest.
-func (u *revision) fill(ctx context.Context, questions []assertion.Question, t *throttle) ([]assertion.Question, error) {
+func (u *revision) fill(ctx context.Context, view *index.View, questions []assertion.Question, t *throttle) ([]assertion.Question, error) {
 	began := time.Now()
-	for len(questions) > 0 && u.batch.terms < batchTerms && time.Since(began) < longestView {
+	for n := 0; len(questions) > 0 && u.batch.terms < batchTerms && time.Since(began) < longestView; n++ {
 		if err := t.step(ctx); err != nil {
 			return nil, err
+		}
+		if n%page == 0 {
+			if err := view.ReadAhead(questions[:min(len(questions), page)]); err != nil {
+				return nil, err
+			}
 		}
 		if err := u.revise(questions[0]); err != nil {
 			return nil, err
@@ -112,5 +137,6 @@ func (u *revision) revise(q assertion.Question) error {
 		return nil
 	}
 	u.at.Digest += d.Sum - old.Sum
+	d.Read = u.at.Seen.Index
 	return u.batch.put(d)
 }
