@@ -3,6 +3,8 @@ package assertion
 import (
 	"crypto/ed25519"
 	"fmt"
+
+	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 )
 
 // PrivateKey is an Ed25519 private key of the standard library.
@@ -29,7 +31,8 @@ func (a *Assertion) SignV1(key PrivateKey, at uint64) {
 }
 
 func (a *Assertion) appendSignature(key PrivateKey, at uint64, version uint8) {
-	signature := ed25519.Sign(key, a.messageOf(version))
+	// This library makes the same signature as the standard one, in about half the time.
+	signature := voi.Sign(voi.PrivateKey(key), a.messageOf(version))
 	a.Signatures = append(a.Signatures, Signature{
 		AgentID: AgentOf(key), Signature: SignatureBytes(signature), Timestamp: at, Version: version})
 }
