@@ -7,7 +7,10 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
+	"runtime"
 	"slices"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer"
@@ -28,6 +31,9 @@ type Options struct {
 	// anything is stored.
 	Admit func() error
 }
+
+// maxReaders bounds the files that are read at once, and with them the memory.
+const maxReaders = 4
 
 // Job is a job file whose files have all been read. It must be closed.
 type Job struct {
@@ -84,15 +90,29 @@ func (j *Job) read(ctx context.Context, path string) error {
 	if err := j.readAliases(ctx, spec.Aliases); err != nil {
 		return err
 	}
-	for _, s := range j.sources {
-		if s.Input, err = j.open(ctx, s.path, s.mapping); err == nil {
-			s.Plan, err = s.Input.Plan(ctx, s.mapping, j.options.Keyring)
-		}
-		if err != nil {
-			return fmt.Errorf("source %s: %w", table.Name(s.Name), inJobTerms(err))
-		}
+	return j.planSources(ctx)
+}
+
+// planSources reads several files at a time, and reports the first source in the job's order that has a fault.
+func (j *Job) planSources(ctx context.Context) error {
+	var readers errgroup.Group
+	readers.SetLimit(min(runtime.GOMAXPROCS(0), maxReaders))
+	faults := make([]error, len(j.sources))
+	for i, s := range j.sources {
+		readers.Go(func() (err error) {
+			if s.Input, err = j.open(ctx, s.path, s.mapping); err == nil {
+				s.Plan, err = s.Input.Plan(ctx, s.mapping, j.options.Keyring)
+			}
+			if err != nil {
+				faults[i] = fmt.Errorf("source %s: %w", table.Name(s.Name), inJobTerms(err))
+			}
+			return err
+		})
 	}
-	return nil
+	if readers.Wait() == nil {
+		return nil
+	}
+	return cmp.Or(faults...)
 }
 
 func (j *Job) declareSources(ctx context.Context, specs map[string]sourceSpec) error {
