@@ -10,11 +10,11 @@ import (
 
 // Most of a large heap is the index's blocks and memtables, which the collector does not look
 // into, so half of Go's default headroom is enough. A small heap would then be collected many
-// times a second, so it gets up to leastGarbage.
+// times a second, and requests wait during each collection, so it gets up to leastGarbage.
 const (
 	leastGarbagePercent = 50
 	mostGarbagePercent  = 300
-	leastGarbage        = 64 << 20
+	leastGarbage        = 128 << 20
 )
 
 // boundGarbage paces the collector for the rest of the process, unless GOGC is set.
