@@ -50,10 +50,10 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 	c := counter{view: v, question: about.id, many: how.Many}
 	defer func() { err = errors.Join(err, v.db.explain(c.close())) }()
 	if about.qualified > 0 {
-		if holds, err := c.anyHolds(at); err != nil || holds {
+		var holds bool
+		if t.Elsewhen, holds, err = c.elsewhen(at); err != nil || holds {
 			return nil, false, v.db.explain(err)
 		}
-		t.Elsewhen = int(about.qualified)
 	}
 	at = max(at, v.head.applied.CommittedAt)
 	if about.rolled {
@@ -169,7 +169,7 @@ func (c *counter) read() error {
 			c.values = append(c.values, one)
 		}
 	}
-	slices.SortFunc(c.values, func(a, b *counted) int { return bytes.Compare(a.object.Canonical(), b.object.Canonical()) })
+	slices.SortFunc(c.values, func(a, b *counted) int { return a.object.Compare(b.object) })
 	return errors.Join(err, it.Error(), it.Close())
 }
 
@@ -195,25 +195,29 @@ func (c *counter) close() error {
 	return c.reading.Close()
 }
 
-// anyHolds reports whether one of the claims that are not in the sums holds at a time. Of
-// very many it says so without looking.
-func (c *counter) anyHolds(at uint64) (holds bool, err error) {
+// elsewhen counts the claims with a period or a denial, which are not in the sums, unless one of
+// them holds at a time. Of very many it says so without looking.
+func (c *counter) elsewhen(at uint64) (n int, holds bool, err error) {
 	looked := 0
 	err = c.each(supportKey(supportQualified, c.question[:]), func(k, _ []byte) error {
 		o, err := orderAtEnd(k)
 		if err != nil {
 			return err
 		}
-		s, err := c.view.db.load(c.view.snapshot, o.seq())
-		if looked++; err == nil && (looked > maxQualified || s.claim.Qualifiers().HoldsAt(at)) {
+		claim, err := c.view.load(o.seq())
+		switch looked++; {
+		case err != nil:
+		case looked > maxQualified || !claim.SourceRetracted && claim.Qualifiers().HoldsAt(at):
 			holds, err = true, errStop
+		case !claim.SourceRetracted:
+			n++
 		}
 		return err
 	})
 	if errors.Is(err, errStop) {
 		err = nil
 	}
-	return holds, err
+	return n, holds, err
 }
 
 func (c *counter) tallies(decay assertion.Decay, at uint64) []assertion.ValueTally {

@@ -143,12 +143,14 @@ func checkSupport(t *rapid.T, db *DB, now uint64, derived bool) {
 		for _, predicate := range []string{"p", "q"} {
 			var visible []*assertion.Claim
 			it := v.Scan(assertion.Filter{Subject: "s", Predicate: predicate, Retracted: true})
-			special := false
+			special, elsewhen := false, 0
 			for it.Next() {
 				c := it.Claim()
 				special = special || derived && c.SourceRetracted
 				if !c.SourceRetracted && !c.Qualified() { // they hold until 2024 only
 					visible = append(visible, c)
+				} else if !c.SourceRetracted {
+					elsewhen++
 				}
 			}
 			if err := it.Close(); err != nil {
@@ -171,6 +173,9 @@ func checkSupport(t *rapid.T, db *DB, now uint64, derived bool) {
 								t.Fatalf("%s: no sums", predicate)
 							}
 							continue
+						}
+						if got.Elsewhen != elsewhen {
+							t.Fatalf("%s: %d claims hold at other times, want %d", predicate, got.Elsewhen, elsewhen)
 						}
 						if diff := countDiff(got, assertion.Count("s", predicate, visible, at, how)); diff != "" {
 							t.Fatalf("%s, many %v, decay %v, joined %v: %s", predicate, many, decay, join != nil, diff)
