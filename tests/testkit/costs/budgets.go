@@ -54,11 +54,11 @@ func budgets() []Budget {
 		{"a request of 1,000 claims", Syncs, 4},
 
 		// fsm: each of another voice, on one of seven questions.
-		{"apply one claim", Allocations, 38},
-		{"apply one claim", Bytes, 6290},
+		{"apply one claim", Allocations, 26},
+		{"apply one claim", Bytes, 4754},
 		{"apply one entry", Batches, 1},
 		{"apply one entry", Syncs, 0},
-		{"apply a claim of 64 entries of 1", Allocations, 32.8},
+		{"apply a claim of 64 entries of 1", Allocations, 33.7},
 		{"apply a claim of 64 entries of 1", Bytes, 3249},
 		{"apply 64 entries at once", Batches, 1},
 		{"apply 64 entries at once", Syncs, 0},
