@@ -182,7 +182,7 @@ func (how Counting) weigh(said []statement, at uint64, stands func(ObjectValue) 
 	for l := range agents {
 		values[l.value].Keys++
 	}
-	slices.SortFunc(values, func(a, b ValueTally) int { return bytes.Compare(a.Object.Canonical(), b.Object.Canonical()) })
+	slices.SortFunc(values, func(a, b ValueTally) int { return a.Object.Compare(b.Object) })
 	return values
 }
 
@@ -239,7 +239,7 @@ func Heard(claims []*Claim, at uint64, how Counting, stands func(ObjectValue) Ob
 		}
 	}
 	slices.SortFunc(heard, func(a, b Voice) int {
-		return cmp.Or(NewestFirst(a.Claim, b.Claim), bytes.Compare(a.Agent[:], b.Agent[:]), bytes.Compare(a.Claim.Object.Canonical(), b.Claim.Object.Canonical()))
+		return cmp.Or(NewestFirst(a.Claim, b.Claim), bytes.Compare(a.Agent[:], b.Agent[:]), a.Claim.Object.Compare(b.Claim.Object))
 	})
 	return heard
 }

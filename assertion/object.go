@@ -1,6 +1,8 @@
 package assertion
 
 import (
+	"bytes"
+	"cmp"
 	"fmt"
 	"math"
 	"strconv"
@@ -130,6 +132,14 @@ func (v ObjectValue) appendCanonical(b []byte) []byte {
 		return appendBool(b, v.bits == 1)
 	}
 	return appendText(b, v.text)
+}
+
+// Compare orders values as their Canonical bytes do, without copying texts.
+func (v ObjectValue) Compare(other ObjectValue) int {
+	if v.kind != other.kind || v.kind == KindText || v.kind == KindReference {
+		return cmp.Or(cmp.Compare(v.kind, other.kind), cmp.Compare(len(v.text), len(other.text)), cmp.Compare(v.text, other.text))
+	}
+	return bytes.Compare(v.Canonical(), other.Canonical())
 }
 
 // Key returns BLAKE3(Canonical()), the identity of the value in tallies.

@@ -1,6 +1,7 @@
 package assertion
 
 import (
+	"bytes"
 	"encoding/json"
 	"math"
 	"testing"
@@ -102,4 +103,14 @@ func TestHashText(t *testing.T) {
 	if !(Hash{}).IsZero() || (Hash{31: 1}).IsZero() || !(AgentID{}).IsZero() || (AgentID{31: 1}).IsZero() {
 		t.Error("IsZero")
 	}
+}
+
+func TestValuesCompareAsTheirCanonicalBytes(t *testing.T) {
+	long := rapid.Map(rapid.StringN(20, 300, -1), Text) // the length then takes one, two or three bytes
+	rapid.Check(t, func(t *rapid.T) {
+		a, b := rapid.OneOf(genObject(), long).Draw(t, "a"), rapid.OneOf(genObject(), long).Draw(t, "b")
+		if got, want := a.Compare(b), bytes.Compare(a.Canonical(), b.Canonical()); got != want {
+			t.Fatalf("%d, want %d", got, want)
+		}
+	})
 }

@@ -131,7 +131,7 @@ func NewTally(subject, predicate string, claims []*Claim, at uint64) *Tally {
 		tier.Newest = max(tier.Newest, c.Timestamp)
 	}
 	slices.SortFunc(t.Values, func(a, b ValueTally) int {
-		return bytes.Compare(a.Object.Canonical(), b.Object.Canonical())
+		return a.Object.Compare(b.Object)
 	})
 	return t
 }

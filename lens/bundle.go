@@ -220,7 +220,7 @@ func (in *Input) tallyBundles(statements []statement, denials bool) *assertion.T
 			c.count(&t.Values[i], byValue[i])
 		}
 	}
-	slices.SortFunc(t.Values, func(a, b assertion.ValueTally) int { return compareValues(a.Object, b.Object) })
+	slices.SortFunc(t.Values, func(a, b assertion.ValueTally) int { return a.Object.Compare(b.Object) })
 	return t
 }
 

@@ -1,7 +1,6 @@
 package lens
 
 import (
-	"bytes"
 	"cmp"
 	"math"
 	"slices"
@@ -185,7 +184,7 @@ func tieRule(a, b *Candidate) int {
 	return cmp.Or(
 		compareSums(b.Support, a.Support),
 		cmp.Compare(b.Newest, a.Newest),
-		bytes.Compare(a.Object.Canonical(), b.Object.Canonical()))
+		a.Object.Compare(b.Object))
 }
 
 // The links of the tie rule, as TieBreak names them.

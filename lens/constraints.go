@@ -1,7 +1,6 @@
 package lens
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 
@@ -92,7 +91,7 @@ func Constraints(tallies map[string]*assertion.Tally) ConstraintsResult {
 		if by := compareSums(b.Sides[string(b.Verdict)].Support, a.Sides[string(a.Verdict)].Support); by != 0 {
 			return by
 		}
-		return bytes.Compare(a.Object.Canonical(), b.Object.Canonical())
+		return a.Object.Compare(b.Object)
 	})
 	for i := range result.Constraints {
 		c := &result.Constraints[i]

@@ -1,7 +1,6 @@
 package lens
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"math"
@@ -208,7 +207,7 @@ func (g Grouping) joinPaths(ranked []Candidate, stands map[assertion.ObjectValue
 		end := n
 		for len(end.below) > 0 {
 			end = slices.MinFunc(end.below, func(a, b *node) int {
-				return cmp.Or(compareSums(b.strength, a.strength), bytes.Compare(a.object.Canonical(), b.object.Canonical()))
+				return cmp.Or(compareSums(b.strength, a.strength), a.object.Compare(b.object))
 			})
 		}
 		if end != n {
@@ -248,12 +247,11 @@ func groups(stands map[assertion.ObjectValue]assertion.ObjectValue) []Joined {
 	for value, object := range stands {
 		members[object] = append(members[object], value)
 	}
-	byCanonical := func(a, b assertion.ObjectValue) int { return bytes.Compare(a.Canonical(), b.Canonical()) }
 	out := make([]Joined, 0, len(members))
 	for object, values := range members {
-		slices.SortFunc(values, byCanonical)
+		slices.SortFunc(values, assertion.ObjectValue.Compare)
 		out = append(out, Joined{Object: object, Values: values})
 	}
-	slices.SortFunc(out, func(a, b Joined) int { return byCanonical(a.Object, b.Object) })
+	slices.SortFunc(out, func(a, b Joined) int { return assertion.ObjectValue.Compare(a.Object, b.Object) })
 	return out
 }

@@ -33,7 +33,7 @@ func (in *Input) ballots() (all []ballotOfSource) {
 			positions[who], all = at, append(all, ballotOfSource{s, map[assertion.ObjectValue]bool{}})
 		}
 		b := &all[at]
-		least := slices.MinFunc([]assertion.ObjectValue{b.value, s.value}, compareValues)
+		least := slices.MinFunc([]assertion.ObjectValue{b.value, s.value}, assertion.ObjectValue.Compare)
 		if in.compareStrength(s, b.statement) < 0 {
 			b.statement = s
 		}

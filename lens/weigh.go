@@ -1,7 +1,6 @@
 package lens
 
 import (
-	"bytes"
 	"cmp"
 	"iter"
 	"slices"
@@ -178,7 +177,7 @@ func (in *Input) countsAs(value assertion.ObjectValue) assertion.ObjectValue {
 	if slices.ContainsFunc(all, func(v assertion.ValueTally) bool { return v.Object == value }) {
 		return value
 	}
-	slices.SortStableFunc(all, func(a, b assertion.ValueTally) int { return compareValues(a.Object, b.Object) })
+	slices.SortStableFunc(all, func(a, b assertion.ValueTally) int { return a.Object.Compare(b.Object) })
 	all = slices.CompactFunc(all, func(a, b assertion.ValueTally) bool { return a.Object == b.Object })
 	all = append(all, assertion.ValueTally{Object: value})
 	roots := in.Rules.joiner(in.Grouping, RulesV3)(all)
@@ -186,10 +185,6 @@ func (in *Input) countsAs(value assertion.ObjectValue) assertion.ObjectValue {
 		return all[root].Object
 	}
 	return all[slices.Index(roots, len(all)-1)].Object // itself, or a value without any support
-}
-
-func compareValues(a, b assertion.ObjectValue) int {
-	return bytes.Compare(a.Canonical(), b.Canonical())
 }
 
 // count makes the parts of an Input that lenses read from the statements that count, newest first.
@@ -311,6 +306,6 @@ func (in *Input) tally(statements []statement, denials bool) *assertion.Tally {
 	for _, s := range strengths {
 		s.addTo(&t.Values[s.value])
 	}
-	slices.SortFunc(t.Values, func(a, b assertion.ValueTally) int { return compareValues(a.Object, b.Object) })
+	slices.SortFunc(t.Values, func(a, b assertion.ValueTally) int { return a.Object.Compare(b.Object) })
 	return t
 }
