@@ -12,9 +12,12 @@ import (
 // page is how many events, claims or subjects are read at once. An event may hold a megabyte.
 const page = 64
 
-// maxEvents bounds a stretch of the feed. In a long one, many claims on a question lead to a
-// single update of its document.
-const maxEvents = 16 * batchQuestions
+// These bound a stretch of the feed. In a long one, many claims on a question lead to a single
+// update of its document, and one batch is written while the next is made.
+const (
+	maxEvents  = 16 * batchQuestions
+	maxTouched = 12 * batchQuestions
+)
 
 // changes say which documents a stretch of the feed may have changed.
 type changes struct {
@@ -38,7 +41,7 @@ func endOf(logIndex uint64) assertion.Position {
 
 func readChanges(view *index.View, after assertion.Position) (*changes, error) {
 	c := &changes{after: after, last: after, applied: view.Applied().Index, stored: view.Count(), touched: map[assertion.Question]bool{}}
-	for began := time.Now(); c.size()+page <= batchQuestions && c.events < maxEvents && time.Since(began) < longestView; {
+	for began := time.Now(); c.size()+page <= maxTouched && c.events < maxEvents && time.Since(began) < longestView; {
 		events, more, err := view.Feed(c.last, page,
 			assertion.KindAssertion, assertion.KindCosignature, assertion.KindSupersession, assertion.KindDecision,
 			assertion.KindSettlement, assertion.KindAlias, assertion.KindPredicate, assertion.KindSource, assertion.KindSourceStatus, assertion.KindImportStep,

@@ -168,6 +168,16 @@ func (x *Index) withdraw(e *engine) {
 	}
 }
 
+// CatchingUp reports whether the index is open and has yet to reach a log index.
+func (x *Index) CatchingUp(logIndex uint64) bool {
+	if x == nil {
+		return false
+	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	return x.engine != nil && x.reached < logIndex
+}
+
 // awaited reports whether a reader has asked for more than the index has.
 func (x *Index) awaited() bool {
 	x.mu.Lock()

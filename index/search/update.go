@@ -3,6 +3,7 @@ package search
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -38,17 +39,20 @@ func (f *follower) catchUp(ctx context.Context, questions []assertion.Question, 
 
 // update computes the documents of questions again and writes those that differ. If
 // progress is not nil, it moves the checkpoint of the last batch.
-func (f *follower) update(ctx context.Context, questions []assertion.Question, fresh embeddings, progress func(*checkpoint)) error {
+func (f *follower) update(ctx context.Context, questions []assertion.Question, fresh embeddings, progress func(*checkpoint)) (err error) {
 	f.writing.Lock()
 	defer f.writing.Unlock()
 	questions = slices.Compact(slices.SortedFunc(slices.Values(questions), func(a, b assertion.Question) int {
 		return cmp.Or(cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.Predicate, b.Predicate)) // as the store has them
 	}))
 	throttle := f.newThrottle(ctx)
+	writer := batchWriter{follower: f}
+	defer func() { err = errors.Join(err, writer.wait()) }()
 	for more := true; more; more = len(questions) > 0 {
 		if err := f.waitForDisk(ctx); err != nil {
 			return err
 		}
+		// The snapshot may lack the batch that is being written, which has other questions.
 		err := f.open.inspect(func(before *Snapshot) error {
 			u := revision{batch: newBatch(), before: before, embeds: f.Embeds(), fresh: fresh, donor: f.donor}
 			err := f.withView(ctx, func(view *index.View) (err error) {
@@ -62,18 +66,44 @@ func (f *follower) update(ctx context.Context, questions []assertion.Question, f
 			if len(questions) == 0 && progress != nil {
 				progress(&u.at)
 			}
-			if err := f.open.write(ctx, u.batch, u.at); err != nil {
-				return err
-			}
-			f.at = u.at
-			f.lastRead.Store(u.at.Seen.Index)
-			return nil
+			return writer.start(ctx, u.batch, u.at)
 		})
 		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// batchWriter writes one batch while the follower fills the next, which takes about as long.
+type batchWriter struct {
+	*follower
+	done chan error // nil unless a batch is being written
+	// before is the checkpoint that holds if that fails.
+	before checkpoint
+}
+
+// start waits for the previous batch, and moves the follower's checkpoint to that of the new one.
+func (w *batchWriter) start(ctx context.Context, b *batch, at checkpoint) error {
+	if err := w.wait(); err != nil {
+		return err
+	}
+	done := make(chan error, 1)
+	w.done, w.before, w.at = done, w.at, at
+	w.lastRead.Store(at.Seen.Index)
+	go func() { done <- w.open.inspect(func(*Snapshot) error { return w.open.write(ctx, b, at) }) }()
+	return nil
+}
+
+func (w *batchWriter) wait() error {
+	if w.done == nil {
+		return nil
+	}
+	err := <-w.done
+	if w.done = nil; err != nil {
+		w.at = w.before
+	}
+	return err
 }
 
 // revision is a batch in the making, with the checkpoint that holds once it is written.
