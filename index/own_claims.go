@@ -61,14 +61,15 @@ func (v *View) Statements(subject, predicate string, source assertion.Hash) (uin
 // value, newest first, until visit returns false. It reads at most scan claims.
 func (v *View) WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) error {
 	filter := assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Agent: &agent}
-	q, voice, stated := question(a.Subject, a.Predicate), v.Keys().Voice(agent), idOf(a.Object)
+	q, voice := question(a.Subject, a.Predicate), v.Keys().Voice(agent)
 	t, err := v.recentState(q)
 	if err != nil {
 		return err
 	}
 	if t.rolled && t.qualified == 0 && v.known == nil {
+		stated := tagOf(a.Object)
 		others, err := v.loadRoll(t.roll, func(e *rollEntry) bool {
-			return e.agent() == nameTag(voice[:]) && e.value() != valueTag(stated[:]) && e.seq().position().Index <= v.head.applied.Index
+			return e.agent() == nameTag(voice[:]) && e.value() != stated && e.seq().position().Index <= v.head.applied.Index
 		})
 		for _, c := range others[:min(len(others), scan)] {
 			if filter.Match(c) && !visit(c) {
@@ -86,6 +87,7 @@ func (v *View) WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan 
 		return err
 	}
 	slices.SortFunc(said, func(x, y statement) int { return bytes.Compare(x.order[:], y.order[:]) })
+	stated := idOf(a.Object)
 	for i := range said {
 		if said[i].value == stated {
 			continue

@@ -1,10 +1,12 @@
 package index
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
 
+	"github.com/cespare/xxhash/v2"
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -25,8 +27,8 @@ const (
 // roll lists the visible claims on a question, apart from those with a period or a denial.
 type roll []byte
 
-// rollEntry is one claim of a roll: its sequence, and the first bytes of its value's id, its source
-// and its voice. Those tell a reader which claims are worth loading.
+// rollEntry is one claim of a roll: its sequence, a hash of its value, and the first bytes of its
+// source and its voice. Those tell a reader which claims are worth loading. No count rests on them.
 type rollEntry [rollEntryLen]byte
 
 const (
@@ -39,6 +41,11 @@ type (
 	valueTag [valueTagLen]byte
 	nameTag  [nameTagLen]byte
 )
+
+func tagOf(v assertion.ObjectValue) (tag valueTag) {
+	binary.BigEndian.PutUint64(tag[:], xxhash.Sum64(v.Canonical()))
+	return tag
+}
 
 func (e *rollEntry) seq() seq        { return seq(e[:]) }
 func (e *rollEntry) value() valueTag { return valueTag(e[seqLen:]) }
@@ -86,8 +93,8 @@ func (t *questionState) enrol(s *storedClaim) bool {
 	if len(t.roll) == maxRoll*rollEntryLen || len(c.Signatures) > 1 || len(c.DerivedFrom) > 0 || !counts || agent.Ownerless() {
 		return false
 	}
-	value := idOf(c.Object)
-	t.roll = append(append(t.roll, s.seq[:]...), value[:valueTagLen]...)
+	value := tagOf(c.Object)
+	t.roll = append(append(t.roll, s.seq[:]...), value[:]...)
 	t.roll = append(append(t.roll, c.SourceHash[:nameTagLen]...), agent[:nameTagLen]...)
 	return true
 }
