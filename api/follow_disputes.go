@@ -9,14 +9,17 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/pace"
 )
 
 const (
 	// The list of disputes is worked on for disputeSlice at a time, which is about as long as a read
 	// waits for it. A rest of the same length follows, or one that is restForWrites times as long if
-	// the log has grown meanwhile.
+	// the log has grown meanwhile. It is restWhileBusy times as long if writes, or the search indexing
+	// that follows them, keep the processors busy.
 	disputeSlice  = 25 * time.Millisecond
 	restForWrites = 19
+	restWhileBusy = 79
 	// disputeInterval is the least rest when no work remains, and after an error.
 	disputeInterval    = time.Second
 	longestDisputeRest = 10 * time.Second
@@ -38,13 +41,18 @@ func (s *Server) FollowDisputes() (stop func()) {
 
 func (s *Server) followDisputes(ctx context.Context) {
 	var seen uint64
+	gauge := pace.NewGauge()
 	for failing := false; ctx.Err() == nil; {
 		began := time.Now()
 		index, more, err := s.advanceDisputes(ctx, began.Add(disputeSlice))
 		rest := time.Since(began)
-		if index != seen {
-			seen, rest = index, rest*restForWrites
+		switch busy := gauge.Busy(); {
+		case busy && (index != seen || s.engine.SearchCatchingUp(index)):
+			rest *= restWhileBusy
+		case index != seen:
+			rest *= restForWrites
 		}
+		seen = index
 		switch {
 		case ctx.Err() != nil, errors.Is(err, cluster.ErrRecovering), errors.Is(err, cluster.ErrStopping):
 			rest = disputeInterval

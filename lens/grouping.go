@@ -252,6 +252,6 @@ func groups(stands map[assertion.ObjectValue]assertion.ObjectValue) []Joined {
 		slices.SortFunc(values, assertion.ObjectValue.Compare)
 		out = append(out, Joined{Object: object, Values: values})
 	}
-	slices.SortFunc(out, func(a, b Joined) int { return assertion.ObjectValue.Compare(a.Object, b.Object) })
+	slices.SortFunc(out, func(a, b Joined) int { return a.Object.Compare(b.Object) })
 	return out
 }

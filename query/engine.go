@@ -158,3 +158,6 @@ func Run[Request, Response any](ctx context.Context, e *Engine, o Options, read 
 	}
 	return out, err
 }
+
+// SearchCatchingUp reports whether the search index has yet to reach a log index.
+func (e *Engine) SearchCatchingUp(logIndex uint64) bool { return e.search.Load().CatchingUp(logIndex) }
