@@ -79,7 +79,7 @@ func (f *importFlags) load(a *app, cmd *cobra.Command, path string, o job.Option
 		return fmt.Errorf("nothing was stored: %w", err)
 	}
 	defer j.Close()
-	report, err := j.Load(cmd.Context(), c, func(s *job.Source, stands func(importer.Unsigned, assertion.Hash), dryRun bool) (_ importer.Summary, err error) {
+	report, err := j.Load(cmd.Context(), c, func(s *job.Source, stands func(importer.Unsigned, func() assertion.Hash), dryRun bool) (_ importer.Summary, err error) {
 		var r *importResult
 		f.edition.Stands = stands
 		notes := cmd.ErrOrStderr()

@@ -25,8 +25,8 @@ type Snapshot struct {
 	// MaxHeld, if set, bounds the stored claims that are read for the comparison.
 	MaxHeld int
 	// Stands, if set, hears the hash under which each claim of the file counts, which for an unchanged
-	// one is that of the stored claim.
-	Stands func(u Unsigned, hash assertion.Hash)
+	// one is that of the stored claim. The hash is only worked out if it is asked for.
+	Stands func(u Unsigned, hash func() assertion.Hash)
 }
 
 // ErrNoEdition means that an edition was not begun, because it needs the user's consent or another key.
@@ -199,7 +199,7 @@ func (e *edition) readFile(ctx context.Context, r *run) error {
 		}
 		for _, u := range row.Claims {
 			c := e.source(u.Source).cell(keyOf(u.Claim))
-			c.stated = append(c.stated, statedClaim{u, contentOf(u.Claim)})
+			c.stated = append(c.stated, statedClaim{Unsigned: u})
 		}
 	})
 	if m := &e.plan.mapper.mapping; len(e.sources) == 0 && m.SourceColumn == "" {
@@ -360,6 +360,11 @@ func (e *edition) readHeld(ctx context.Context, s *sourceEdition) (newest uint64
 		}
 		held, key := heldClaim{a.Hash, contentOf(claim), a.Timestamp, a.Object, claim.List(), !ours}, keyOf(claim)
 		c := s.cell(key)
+		if len(c.held) == 0 {
+			for i := range c.stated {
+				c.stated[i].content = contentOf(c.stated[i].Claim)
+			}
+		}
 		// What an interrupted run has stored is sent again, so that it is counted and recorded.
 		if a.LogIndex > e.record.Start && (e.keepsDates() || a.Timestamp == e.record.Date) &&
 			slices.ContainsFunc(c.stated, func(stated statedClaim) bool { return stated.content == held.content }) {
@@ -436,10 +441,11 @@ func (e *edition) note(s *sourceEdition, key cellKey, change cellChange) {
 		if e.Stands == nil {
 			continue
 		}
-		if e.date(stated.Claim); !stands {
-			hash = stated.Claim.ContentHash()
+		if e.date(stated.Claim); stands {
+			e.Stands(stated.Unsigned, func() assertion.Hash { return hash })
+		} else {
+			e.Stands(stated.Unsigned, stated.Claim.ContentHash)
 		}
-		e.Stands(stated.Unsigned, hash)
 	}
 	s.withdraw, s.due = append(s.withdraw, change.withdraw...), s.due || len(change.withdraw) > 0
 	s.counts[change.kind]++

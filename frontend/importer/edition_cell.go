@@ -43,6 +43,7 @@ func contentOf(a *assertion.Assertion) content {
 // statedClaim is a claim of the file.
 type statedClaim struct {
 	Unsigned
+	// content is only set if the cluster has claims to compare it with.
 	content content
 }
 
@@ -79,7 +80,7 @@ type cellChange struct {
 // count: its predicate has many values, or its rows have dates of their own (dated). Otherwise the
 // last value or list counts, and the claims that it replaces stay as history if they are older than date.
 func (c *cell) compare(every, dated bool, date uint64) cellChange {
-	change := cellChange{counting: c.stated, before: c.held, stands: map[int]assertion.Hash{}}
+	change := cellChange{counting: c.stated, before: c.held}
 	if !every && len(c.stated) > 1 {
 		last := c.stated[len(c.stated)-1]
 		list := last.Claim.List()
@@ -87,6 +88,11 @@ func (c *cell) compare(every, dated bool, date uint64) cellChange {
 			return s.number != last.number && (list == "" || s.Claim.List() != list)
 		})
 	}
+	if len(c.held) == 0 && len(c.stated) > 0 {
+		change.kind = Added
+		return change
+	}
+	change.stands = map[int]assertion.Hash{}
 	if !every && len(c.held) > 1 {
 		newest := c.held[0]
 		change.before = slices.DeleteFunc(slices.Clone(c.held), func(h heldClaim) bool {
@@ -115,8 +121,6 @@ func (c *cell) compare(every, dated bool, date uint64) cellChange {
 	switch same = same && len(before) == len(stated); {
 	case len(c.stated) == 0:
 		change.kind = Removed
-	case len(c.held) == 0:
-		change.kind = Added
 	case !same:
 		change.kind = Changed
 	}

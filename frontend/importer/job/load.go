@@ -24,7 +24,7 @@ type Node interface {
 
 // Import makes an edition of a source's plan, with stands as in importer.Snapshot. In a dry run it
 // only compares. The summary must have the report of the edition.
-type Import func(s *Source, stands func(importer.Unsigned, assertion.Hash), dryRun bool) (importer.Summary, error)
+type Import func(s *Source, stands func(importer.Unsigned, func() assertion.Hash), dryRun bool) (importer.Summary, error)
 
 // Report says what a load changed, or in a dry run what it would change.
 type Report struct {
@@ -133,13 +133,13 @@ func (l *load) edition(s *Source, dryRun bool) (importer.Summary, error) {
 	}
 	l.lineage.originals[s] = map[fingerprint][]original{}
 	var shared error
-	summary, err := l.run(s, func(u importer.Unsigned, hash assertion.Hash) {
+	summary, err := l.run(s, func(u importer.Unsigned, hash func() assertion.Hash) {
 		if other := l.entries[u.Source]; other != nil && other != s && shared == nil {
 			shared = fmt.Errorf("its file and that of %s both have claims of %s, so each would withdraw the other's: put them in one file or folder",
 				table.Name(other.Name), table.Quote(u.Source))
 		}
 		if l.entries[u.Source] = s; s.copied {
-			l.lineage.note(s, u.Claim, hash)
+			l.lineage.note(s, u.Claim, hash())
 		}
 	}, dryRun)
 	if err = cmp.Or(shared, err); err != nil {
