@@ -66,6 +66,19 @@ func (v *View) Descriptions(source assertion.Hash, visit func(assertion.Recorded
 	return backwards(v, prefix, nil, visit)
 }
 
+// CitedBy reports whether a claim on a source was stored up to a position. It may read a key for
+// each claim on the source that was stored later.
+func (v *View) CitedBy(source assertion.Hash, until assertion.Position) (cited bool, err error) {
+	err = v.db.groups(v.snapshot, key(spaceSource, source[:]), orderLen, func(k, _ []byte) (bool, error) {
+		o, err := orderAtEnd(k)
+		if cited = err == nil && o.seq().position().Compare(until) <= 0; cited {
+			return true, errStop
+		}
+		return false, err
+	})
+	return cited, err
+}
+
 // FirstOnSource returns the claim that was stored first of those on a source, or nil. It reads a key
 // for each of them.
 func (v *View) FirstOnSource(source assertion.Hash) (*assertion.Claim, error) {

@@ -15,13 +15,14 @@ import (
 // Most questions have a few plain claims, and keeping sums for them would nearly double the cost
 // of a write. A new question therefore begins with a roll instead: a list of the claims that
 // count, kept in its questionState. Readers count those claims themselves. The question gets sums,
-// and keeps them, once the roll is full or a claim has several signers or is derived from another.
+// and keeps them, once the roll is full or a claim is large, co-signed or derived from another.
 
 const (
 	// rollFormat is the first command format whose versions read rolls.
 	rollFormat = 5
-	// maxRoll bounds the claims that are read to count a question without sums.
-	maxRoll = 32
+	// These bound what is read to count a question without sums: the claims, and the size of each.
+	maxRoll          = 32
+	maxEnrolledBytes = 8 << 10
 )
 
 // roll lists the visible claims on a question, apart from those with a period or a denial.
@@ -90,7 +91,8 @@ func countDistinct[T comparable](r roll, pick func(*rollEntry) (T, bool)) uint64
 func (t *questionState) enrol(s *storedClaim) bool {
 	c := &s.claim
 	agent, counts := c.Voice(0)
-	if len(t.roll) == maxRoll*rollEntryLen || len(c.Signatures) > 1 || len(c.DerivedFrom) > 0 || !counts || agent.Ownerless() {
+	plain := len(c.Signatures) == 1 && len(c.DerivedFrom) == 0 && counts && !agent.Ownerless()
+	if !plain || len(t.roll) == maxRoll*rollEntryLen || c.Size() > maxEnrolledBytes {
 		return false
 	}
 	value := tagOf(c.Object)

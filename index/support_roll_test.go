@@ -2,6 +2,7 @@ package index
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -52,7 +53,8 @@ func TestAQuestionGetsSumsWhenItsRollIsFull(t *testing.T) {
 }
 
 func TestWhatEndsARoll(t *testing.T) {
-	cosigned, copied := onSource(0, 1), onSource(1, 5)
+	cosigned, copied, large := onSource(0, 1), onSource(1, 5), onSource(1, 6)
+	large.Object = assertion.Text(strings.Repeat("x", maxEnrolledBytes))
 	cosigned.Signatures = onSource(1, 1).Signatures
 	copied.DerivedFrom = []assertion.Hash{onSource(0, 1).ContentHash()}
 	for name, c := range map[string]struct {
@@ -62,6 +64,7 @@ func TestWhatEndsARoll(t *testing.T) {
 		"a retraction":    {supersede(0, onSource(0, 1), assertion.Retracts, shelfTime), true},
 		"an erasure":      {&assertion.Erasure{ID: "1", Reason: "r", Claims: []assertion.Hash{onSource(0, 1).ContentHash()}}, true},
 		"a second signer": {cosigned, false},
+		"a large value":   {large, false},
 		"a copy":          {copied, false},
 	} {
 		t.Run(name, func(t *testing.T) {

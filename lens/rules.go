@@ -49,7 +49,7 @@ type Rules struct {
 	Editions map[assertion.Hash]*assertion.Recorded[*assertion.ImportStep]
 }
 
-// Decision is the value that an administrator has settled a question on, at a log index.
+// Decision is the value that a reviewer has settled a question on, at a log index.
 type Decision struct {
 	Value assertion.ObjectValue
 	Index uint64

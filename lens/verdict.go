@@ -22,7 +22,7 @@ const (
 	Disputed AnswerVerdict = "disputed"
 	// Tied means that values which exclude each other have about the same support.
 	Tied AnswerVerdict = "tied"
-	// Settled means that an administrator has decided.
+	// Settled means that a reviewer has decided.
 	Settled AnswerVerdict = "settled"
 	// Challenged means that a claim against the decision was stored after it.
 	Challenged AnswerVerdict = "challenged"

@@ -103,8 +103,8 @@ func (c *changes) note(view *index.View, event assertion.Event) (err error) {
 
 // noteSource leaves out a source whose claims are all yet to come in the feed, as in an import.
 func (c *changes) noteSource(view *index.View, source assertion.Hash) error {
-	first, err := view.FirstOnSource(source)
-	if first != nil && first.Commit.Compare(c.after) <= 0 {
+	cited, err := view.CitedBy(source, c.after)
+	if cited {
 		c.sources = append(c.sources, source)
 	}
 	return err

@@ -85,7 +85,7 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	first.Binary = previous
 	from := len(c.Log(first))
 	c.do(first.Start())
-	c.WaitLog(first, from, "upgrade this node")
+	c.WaitLog(first, from, "start the version that wrote it, or a newer one")
 	c.WaitFor(first.Name+" ends", func() bool { return !first.Running() })
 }
 
