@@ -150,7 +150,6 @@ func (f *follower) build(ctx context.Context) error {
 // tail follows the feed.
 func (f *follower) tail(ctx context.Context) error {
 	batches := rate.NewLimiter(rate.Every(batchInterval), batchBurst)
-	var applied uint64
 	for {
 		began := time.Now()
 		c, err := f.advance(ctx)
@@ -164,10 +163,9 @@ func (f *follower) tail(ctx context.Context) error {
 				return err
 			}
 			f.rest(ctx, gatherFor)
-		} else if c.applied == applied { // a backlog, and no writes to make way for
+		} else if f.storeIndex(ctx) == c.applied { // a backlog, and no writes to make way for
 			continue
 		}
-		applied = c.applied
 		streaming := !batches.Allow() || c.events > page || restFactor*took > batchInterval
 		if !f.awaited() && (streaming || f.storedClaims(ctx) > c.stored+fewClaims) {
 			f.yield(ctx, began.Add(took+min(restFactor*took, longestRest)), pace.NewGauge().Busy)
