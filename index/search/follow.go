@@ -28,6 +28,9 @@ const (
 	longestRest   = 10 * time.Second
 	// While writes keep the processors busy, it gets only one each longestYield.
 	longestYield = time.Minute
+	// A stream has ended after quietFor without a write.
+	quietFor  = 500 * time.Millisecond
+	lookEvery = 100 * time.Millisecond
 
 	scrubInterval = 10 * time.Minute
 )
@@ -206,11 +209,19 @@ func (f *follower) waitForEntry(ctx context.Context, logIndex uint64) error {
 
 // yield rests while writes keep arriving: until a time, and beyond it if the machine is busy.
 func (x *Index) yield(ctx context.Context, until time.Time, busy func() bool) {
+	seen, written, measured := x.storeIndex(ctx), time.Now(), time.Now()
 	for limit := time.Now().Add(longestYield); time.Now().Before(limit); {
-		before := x.storeIndex(ctx)
-		x.rest(ctx, batchInterval)
-		if ctx.Err() != nil || x.awaited() || x.storeIndex(ctx) == before || !busy() && !time.Now().Before(until) {
+		x.rest(ctx, lookEvery)
+		if index := x.storeIndex(ctx); index != seen {
+			seen, written = index, time.Now()
+		}
+		if ctx.Err() != nil || x.awaited() || time.Since(written) >= quietFor {
 			return
+		}
+		if time.Since(measured) >= batchInterval {
+			if measured = time.Now(); !busy() && !measured.Before(until) {
+				return
+			}
 		}
 	}
 }
