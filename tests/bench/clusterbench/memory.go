@@ -15,7 +15,7 @@ import (
 const watchEvery = 250 * time.Millisecond
 
 // resident is the memory of a process, as the kernel counts it. Mapped files are the program, the
-// search index and a boltdb log, and the kernel can take back what it needs of them.
+// search index and a boltdb log. The kernel can take back what it needs of them, unless they are on a tmpfs.
 type resident struct{ anonymous, mapped uint64 }
 
 func (r resident) total() uint64 { return r.anonymous + r.mapped }
@@ -30,7 +30,7 @@ func residentOf(pid int) (resident, error) {
 		return resident{}, err
 	}
 	status, err := process.NewStatus()
-	return resident{status.RssAnon, status.RssFile}, err
+	return resident{status.RssAnon, status.RssFile + status.RssShmem}, err
 }
 
 // memory tells what each node has resident.
