@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -353,7 +354,13 @@ func TestANodeWithADamagedLogComesBack(t *testing.T) {
 			{"the vote", false, flipAfter("LastVoteCand", 12)},
 			{"all files", true, func(content []byte) []byte { clear(content); return content }},
 		} {
-			i := c.number(c.follower())
+			i := slices.IndexFunc(c.nodes, func(n *Node) bool { // an election needs the vote of only one follower
+				vote, _ := n.logs.Get([]byte("LastVoteCand"))
+				return n != c.leader() && len(vote) > 0
+			})
+			if i < 0 {
+				t.Fatalf("%s: no follower has a vote", damage.name)
+			}
 			for range 20 {
 				hashes = append(hashes, write(t, c.leader(), len(hashes), 10)...)
 			}
