@@ -13,6 +13,28 @@ import (
 // fewSources is up to how many sources of a question are cheaper to read than its claims.
 const fewSources = 64
 
+// recent returns the value of a key of spaceSupport for a hint, or pebble.ErrNotFound. It asks the
+// writer's cache first, so the value may be newer than the view.
+func (v *View) recent(k []byte) ([]byte, error) {
+	if raw, known := v.db.writer.support.copyOf(k); known {
+		return raw, nil
+	}
+	return v.db.get(v.snapshot, k)
+}
+
+// recentState is recent for the state of a question. It returns the zero state if there is none.
+func (v *View) recentState(q []byte) (questionState, error) {
+	raw, err := v.recent(questionStateKey(q))
+	if errors.Is(err, pebble.ErrNotFound) {
+		return questionState{}, nil
+	}
+	if err != nil {
+		return questionState{}, err
+	}
+	t, err := decodeQuestionState(raw)
+	return t, v.db.explain(err)
+}
+
 // Opinions is how many values an agent gives on a question. It is for hints: the answer may be
 // that of a newer state than the view's.
 func (v *View) Opinions(subject, predicate string, agent assertion.AgentID) (values uint64, err error) {
@@ -21,11 +43,7 @@ func (v *View) Opinions(subject, predicate string, agent assertion.AgentID) (val
 	if err != nil || t.rolled || t.values == 0 {
 		return t.roll.opinions(agent), err
 	}
-	k := supportKey(supportAgent, t.id[:], agent[:])
-	raw, known := v.db.writer.support.copyOf(k)
-	if !known {
-		raw, err = v.db.get(v.snapshot, k)
-	}
+	raw, err := v.recent(supportKey(supportAgent, t.id[:], agent[:]))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return 0, nil
 	}
@@ -71,6 +89,7 @@ func (v *View) WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan 
 		others, err := v.loadRoll(t.roll, func(e *rollEntry) bool {
 			return e.agent() == nameTag(voice[:]) && e.value() != stated && e.seq().position().Index <= v.head.applied.Index
 		})
+		slices.SortFunc(others, assertion.NewestFirst)
 		for _, c := range others[:min(len(others), scan)] {
 			if filter.Match(c) && !visit(c) {
 				break

@@ -2,12 +2,10 @@ package index
 
 import (
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/cespare/xxhash/v2"
-	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -29,7 +27,7 @@ const (
 type roll []byte
 
 // rollEntry is one claim of a roll: its sequence, a hash of its value, and the first bytes of its
-// source and its voice. Those tell a reader which claims are worth loading. No count rests on them.
+// source and its voice. Outlines and hints rest on those, but support is counted from the claims.
 type rollEntry [rollEntryLen]byte
 
 const (
@@ -151,7 +149,7 @@ func (v *View) countRoll(t *assertion.Tally, r roll, at uint64, how assertion.Co
 	return t, true, nil
 }
 
-// loadRoll returns some claims of a roll, newest first.
+// loadRoll returns some claims of a roll.
 func (v *View) loadRoll(r roll, wanted func(*rollEntry) bool) (claims []*assertion.Claim, err error) {
 	for e := range r.entries {
 		if !wanted(e) {
@@ -163,23 +161,5 @@ func (v *View) loadRoll(r roll, wanted func(*rollEntry) bool) (claims []*asserti
 		}
 		claims = append(claims, c)
 	}
-	slices.SortFunc(claims, assertion.NewestFirst)
 	return claims, nil
-}
-
-// recentState returns the state of a question for a hint. It may be newer than the view, and is
-// the zero state if the question has none.
-func (v *View) recentState(q []byte) (questionState, error) {
-	k := questionStateKey(q)
-	raw, known := v.db.writer.support.copyOf(k)
-	if !known {
-		var err error
-		if raw, err = v.db.get(v.snapshot, k); errors.Is(err, pebble.ErrNotFound) {
-			return questionState{}, nil
-		} else if err != nil {
-			return questionState{}, err
-		}
-	}
-	t, err := decodeQuestionState(raw)
-	return t, v.db.explain(err)
 }
