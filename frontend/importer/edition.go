@@ -360,7 +360,7 @@ func (e *edition) readHeld(ctx context.Context, s *sourceEdition) (newest uint64
 		}
 		held, key := heldClaim{a.Hash, contentOf(claim), a.Timestamp, a.Object, claim.List(), !ours}, keyOf(claim)
 		c := s.cell(key)
-		if len(c.held) == 0 {
+		if len(c.stated) > 0 && c.stated[0].content == (content{}) {
 			for i := range c.stated {
 				c.stated[i].content = contentOf(c.stated[i].Claim)
 			}
