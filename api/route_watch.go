@@ -127,7 +127,7 @@ func (s *Server) newWatch(c *call) (*watch, error) {
 	w := &watch{server: s, call: c, ctx: c.Request().Context()}
 	after := cmp.Or(c.Request().Header.Get("Last-Event-ID"), c.query.Get("after")) // a browser sends the query of the first connection again
 	if after == "" && !c.query.Has("after") {
-		w.After = query.EndOf(c.store.Health(w.ctx).Index) // from now on
+		w.After = assertion.EndOf(c.store.Health(w.ctx).Index) // from now on
 	} else {
 		w.After = c.query.position(after)
 	}

@@ -19,6 +19,9 @@ func (p Position) Compare(o Position) int {
 	return cmp.Or(cmp.Compare(p.Index, o.Index), cmp.Compare(p.Offset, o.Offset))
 }
 
+// EndOf is the position after everything in the log entry with an index.
+func EndOf(index uint64) Position { return Position{Index: index, Offset: 1<<16 - 1} }
+
 // EndOfLog is a position after everything that a log can hold.
 func EndOfLog() Position { return Position{Index: 1<<64 - 1} }
 

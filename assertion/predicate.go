@@ -133,6 +133,17 @@ func DecodePredicateJSON(b []byte) (*Predicate, error) {
 	return p, p.Normalize()
 }
 
+// Names returns all names of the predicate, the main one first.
+func (p *Predicate) Names() []string { return append([]string{p.Name}, p.Aliases...) }
+
+// PredicateNames is Predicate.Names for a predicate whose description may be nil.
+func PredicateNames(predicate string, description *Predicate) []string {
+	if description == nil {
+		return []string{predicate}
+	}
+	return description.Names()
+}
+
 // Normalize brings names and description to NFC, sorts the aliases, each once,
 // and makes Values ValuesOne if it is empty. It fails on what is not UTF-8.
 func (p *Predicate) Normalize() (err error) {

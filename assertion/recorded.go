@@ -1,5 +1,7 @@
 package assertion
 
+import "cmp"
+
 // Recorded is an entry with its commit.
 type Recorded[E Entry] struct {
 	Entry  E
@@ -14,6 +16,11 @@ type Recorded[E Entry] struct {
 type Question struct {
 	Subject   string `json:"subject"`
 	Predicate string `json:"predicate"`
+}
+
+// Compare orders questions by subject and then by predicate, as the index stores them.
+func (q Question) Compare(o Question) int {
+	return cmp.Or(cmp.Compare(q.Subject, o.Subject), cmp.Compare(q.Predicate, o.Predicate))
 }
 
 // SourceRecord is what is known of a source.

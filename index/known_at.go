@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"math"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -47,7 +46,7 @@ func (v *View) PositionBefore(at uint64) (assertion.Position, error) {
 		}
 		last = min(last, first.position().Index-1)
 	}
-	return assertion.Position{Index: last, Offset: math.MaxUint16}, nil
+	return assertion.EndOf(last), nil
 }
 
 // firstUnknown is the sequence of the first claim, or other entry, that was committed after a

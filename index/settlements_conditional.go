@@ -65,7 +65,7 @@ func (b *Batch) lastSettlements(q *assertion.Settlement, scope string) ([]assert
 	}
 	predicates := []string{q.Predicate}
 	if described != nil {
-		predicates = append([]string{described.Entry.Name}, described.Entry.Aliases...)
+		predicates = described.Entry.Names()
 	}
 	return v.LastSettlements(subjects, predicates, assertion.EndOfLog())
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
 )
 
@@ -33,7 +34,7 @@ func (r Reader) narrower(a Ask, q *question) (answers []v1.NarrowerAnswer, trunc
 		subjects = []string{a.Filter.Subject}
 	}
 	for _, subject := range subjects {
-		for _, predicate := range namesOf(q.Predicate, q.Rules.Description) {
+		for _, predicate := range assertion.PredicateNames(q.Predicate, q.Rules.Description) {
 			found, more, err := r.view.Narrower(subject, predicate, a.Filter.AsOf != nil, maxNarrower)
 			if err != nil {
 				return nil, false, err

@@ -45,7 +45,7 @@ func (r Reader) resolvedPage(a Ask, l lens.Lens, cursor string, limit int) (*v1.
 	if err != nil {
 		return nil, err
 	}
-	page, err := r.pageOf(a, namesOf(in.Predicate, in.Rules.Description), cursor, limit)
+	page, err := r.pageOf(a, assertion.PredicateNames(in.Predicate, in.Rules.Description), cursor, limit)
 	if err != nil {
 		return nil, err
 	}

@@ -36,7 +36,7 @@ func (r Reader) DecisionHistory(req DecisionHistoryRequest) (*v1.DecisionHistory
 	}
 	before := cmp.Or(req.Before, assertion.EndOfLog())
 	if req.LogIndex != 0 && req.LogIndex < before.Index {
-		before = EndOf(req.LogIndex)
+		before = assertion.EndOf(req.LogIndex)
 	}
 	out := &v1.DecisionHistoryResponse{Decisions: []v1.PastDecision{}, Index: r.index()}
 	var previous settlement
@@ -180,7 +180,7 @@ func (r Reader) lastDecisionSeen(a Ask, q *question) (uint64, error) {
 		subjects = []string{a.Filter.Subject}
 	}
 	for before := assertion.EndOfLog(); ; {
-		last, err := r.view.LastSettlements(subjects, namesOf(a.Filter.Predicate, q.Rules.Description), before)
+		last, err := r.view.LastSettlements(subjects, assertion.PredicateNames(a.Filter.Predicate, q.Rules.Description), before)
 		if err != nil || len(last) == 0 {
 			return 0, err
 		}
@@ -200,7 +200,7 @@ func (r Reader) StoredIn(logIndex uint64) ([]assertion.Recorded[*assertion.Settl
 // question gets back the decision that stood before, or is reopened. It returns none if there is no such decision.
 // If there is just one question and it gets a decision back, earlierReason is the reason of that.
 func (r Reader) Undoing(q assertion.Question, logIndex uint64) (undoing []assertion.ConditionalSettlement, earlierReason string, err error) {
-	_, named, err := r.lastSettlements(q.Subject, q.Predicate, EndOf(logIndex))
+	_, named, err := r.lastSettlements(q.Subject, q.Predicate, assertion.EndOf(logIndex))
 	if err != nil || len(named) == 0 || named[0].Commit.Index != logIndex {
 		return nil, "", err
 	}

@@ -29,7 +29,7 @@ type DecisionPreviewRequest struct {
 func (r Reader) DecisionPreview(req DecisionPreviewRequest) (out *v1.DecisionPreviewResponse, err error) {
 	waiting := ConflictsRequest{Filter: req.Filter, Verdicts: v1.WaitingVerdicts()}
 	err = waiting.withSelected(r, false, func(r Reader, disputes []*dispute) error {
-		slices.SortFunc(disputes, func(a, b *dispute) int { return byName(a.Question, b.Question) })
+		slices.SortFunc(disputes, func(a, b *dispute) int { return a.Question.Compare(b.Question) })
 		out = &v1.DecisionPreviewResponse{Proposals: []v1.Proposal{}, LeftOut: []v1.LeftOut{}, Total: len(disputes), Index: r.index()}
 		// Half of what a request may have leaves room for the last proposal and the reason.
 		room, resolved := assertion.MaxSettlementsBytes/2, 0

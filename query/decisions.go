@@ -26,7 +26,7 @@ type settlement = *assertion.Recorded[*assertion.Settlement]
 
 // settlements are the decisions that stand on a question at a time, under each name of its subject and predicate.
 func (r Reader) settlements(subjects []string, predicate string, described *assertion.Predicate, at uint64) (stored []settlement, err error) {
-	predicates := namesOf(predicate, described)
+	predicates := assertion.PredicateNames(predicate, described)
 	for _, subject := range subjects {
 		for _, predicate := range predicates {
 			one, err := r.view.SettlementAt(subject, predicate, at)

@@ -215,6 +215,6 @@ func (r Reader) distinctQuestions(a Ask, found claimed) (questions []assertion.Q
 		q.Predicate = predicates[q.Predicate][0]
 		questions = append(questions, q)
 	}
-	slices.SortFunc(questions, byName)
+	slices.SortFunc(questions, assertion.Question.Compare)
 	return slices.Compact(questions), nil
 }

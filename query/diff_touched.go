@@ -38,10 +38,6 @@ func ParseDiffCursor(text string) (DiffCursor, error) {
 	return DiffCursor{parts[0], assertion.Question{Subject: parts[1], Predicate: parts[2]}}, nil
 }
 
-func byName(a, b assertion.Question) int {
-	return cmp.Or(cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.Predicate, b.Predicate))
-}
-
 // touchedPage returns the questions of a stretch that are still to be compared, and notes in
 // out where the next stretch begins.
 func (d *DiffRequest) touchedPage(r Reader, out *v1.DiffResponse) ([]assertion.Question, error) {
@@ -65,8 +61,8 @@ func (d *DiffRequest) touchedPage(r Reader, out *v1.DiffResponse) ([]assertion.Q
 		return nil, err
 	}
 	out.Truncated = t.truncated
-	questions := slices.DeleteFunc(slices.SortedFunc(maps.Keys(t.questions), byName), func(q assertion.Question) bool {
-		return byName(q, d.Cursor.after) <= 0
+	questions := slices.DeleteFunc(slices.SortedFunc(maps.Keys(t.questions), assertion.Question.Compare), func(q assertion.Question) bool {
+		return q.Compare(d.Cursor.after) <= 0
 	})
 	if next != "" {
 		out.NextCursor = DiffCursor{stretch: next}.String()

@@ -97,7 +97,7 @@ func (d *directory) entry(predicate string, scan int) (v1.DirectoryEntry, error)
 	if described != nil {
 		out.Description, out.Authority = described.Entry, described.Authority
 	}
-	names := namesOf(predicate, out.Description)
+	names := assertion.PredicateNames(predicate, out.Description)
 	var subjects []string
 	for _, name := range names {
 		atLeast, exact, err := d.count(name, scan, len(names) == 1)

@@ -141,7 +141,7 @@ func (s *disputeState) timeFor(at uint64) uint64 {
 
 // behind reports whether work remains for the state that the list was last used with.
 func (s *disputeState) behind() bool {
-	return !s.swept || len(s.stale) > 0 || s.after.Compare(EndOf(s.index)) < 0
+	return !s.swept || len(s.stale) > 0 || s.after.Compare(assertion.EndOf(s.index)) < 0
 }
 
 // listed returns the disputes in no order.
@@ -175,7 +175,7 @@ func (s *disputeState) update(r Reader, rerank bool, enough func() bool) (err er
 }
 
 func (s *disputeState) restart(r Reader) {
-	s.after, s.subjects, s.swept, s.queue, s.ledger = EndOf(r.index()), "", false, nil, newVerdictLedger()
+	s.after, s.subjects, s.swept, s.queue, s.ledger = assertion.EndOf(r.index()), "", false, nil, newVerdictLedger()
 	s.stale, s.known, s.joined = map[assertion.Question]bool{}, map[assertion.Question]*dispute{}, map[string][]string{}
 }
 
@@ -202,7 +202,7 @@ func (s *disputeState) expire(rerank bool) {
 }
 
 func (s *disputeState) catchUp(r Reader, enough func() bool) (err error) {
-	for end := EndOf(r.index()); err == nil; {
+	for end := assertion.EndOf(r.index()); err == nil; {
 		switch err = r.ctx.Err(); {
 		case err != nil:
 		case len(s.stale) < maxStale && s.after.Compare(end) < 0:
@@ -303,7 +303,7 @@ func (s *disputeState) follow(r Reader) error {
 		return err
 	}
 	if !more {
-		s.after = EndOf(r.index())
+		s.after = assertion.EndOf(r.index())
 	} else if len(events) > 0 {
 		s.after = events[len(events)-1].Commit.Position
 	}
@@ -312,7 +312,7 @@ func (s *disputeState) follow(r Reader) error {
 
 // markPredicate marks the questions under the names that a description has, or has taken away.
 func (s *disputeState) markPredicate(t *touched, description *assertion.Predicate) error {
-	names := namesOf(description.Name, description)
+	names := description.Names()
 	for _, name := range names {
 		names = append(names, s.joined[name]...)
 	}
@@ -371,7 +371,7 @@ func (s *disputeState) resolveStale(r Reader, enough func() bool) error {
 		}
 	}()
 	if len(s.queue) == 0 {
-		s.queue = slices.SortedFunc(maps.Keys(s.stale), byName)
+		s.queue = slices.SortedFunc(maps.Keys(s.stale), assertion.Question.Compare)
 	}
 	stale := s.queue
 	for i, q := range stale {

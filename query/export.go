@@ -132,7 +132,7 @@ func (x *exporting) each(keep func(*assertion.Event) (bool, error), kinds ...ass
 
 // records visits the events of some kinds after a log index.
 func (x *exporting) records(since uint64, visit func(*assertion.Event) error, kinds ...assertion.Kind) error {
-	for after := EndOf(since); ; {
+	for after := assertion.EndOf(since); ; {
 		events, more, err := x.view.Records(after, exportPage, kinds...)
 		if err != nil {
 			return err
@@ -277,7 +277,7 @@ func (x *exporting) keepsEpoch(e *assertion.Event) (bool, error) {
 // keepsDescription keeps the description of a selected predicate that counts.
 func (x *exporting) keepsDescription(e *assertion.Event) (bool, error) {
 	p, ok := e.Entry.(*assertion.Predicate)
-	if !ok || x.narrowed() && !slices.ContainsFunc(namesOf(p.Name, p), func(name string) bool { return x.stated[name] }) {
+	if !ok || x.narrowed() && !slices.ContainsFunc(p.Names(), func(name string) bool { return x.stated[name] }) {
 		return false, nil
 	}
 	stored, err := x.view.Predicate(p.Name)

@@ -34,7 +34,7 @@ func (x *exporting) findNames() (err error) {
 			return err
 		}
 		if x.predicates = []string{x.Filter.Predicate}; described != nil {
-			x.predicates = namesOf(x.Filter.Predicate, described.Entry)
+			x.predicates = described.Entry.Names()
 		}
 	}
 	if x.aliases, err = x.view.AliasPage(nil, math.MaxInt); err != nil || !x.narrowed() {

@@ -126,8 +126,3 @@ func fromEvent(e *assertion.Event) (v1.Event, error) {
 	}
 	return out, nil
 }
-
-// EndOf is the position after everything in a log index.
-func EndOf(index uint64) assertion.Position {
-	return assertion.Position{Index: index, Offset: 1<<16 - 1}
-}

@@ -83,7 +83,7 @@ func (r Reader) addIndexed(f assertion.Filter, c *condition, found *claimed) (er
 // addUnindexed adds the questions of the claims after a log index. It returns false if there
 // are too many, or if an entry may have changed which older claims match.
 func (r Reader) addUnindexed(after uint64, prefix string, c *condition, found *claimed) (complete bool, err error) {
-	at, changed := EndOf(after), false
+	at, changed := assertion.EndOf(after), false
 	for left := maxLag; left > 0; {
 		events, more, err := r.view.Feed(at, left, assertion.KindAssertion,
 			assertion.KindSupersession, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindImportStep,

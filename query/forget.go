@@ -189,7 +189,7 @@ func (r Reader) everyName(q assertion.Question) (rules lens.Rules, filters []ass
 	}
 	rules, _, err = r.read(a, subjects[:1])
 	for _, subject := range subjects {
-		for _, predicate := range namesOf(q.Predicate, rules.Description) {
+		for _, predicate := range assertion.PredicateNames(q.Predicate, rules.Description) {
 			filters = append(filters, assertion.Filter{Subject: subject, Predicate: predicate})
 		}
 	}

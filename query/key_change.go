@@ -78,7 +78,7 @@ func (r Reader) justBefore(key assertion.AgentID, record assertion.Hash) (assert
 		return at, &fault.Error{Code: v1.CodeTargetNotFound, Field: "from", Detail: "this key has signed no record with this hash",
 			Fix: "name a claim, retraction or other record that the key itself signed, or choose the point by position or time"}
 	case at.Offset == 0:
-		return EndOf(at.Index - 1), err
+		return assertion.EndOf(at.Index - 1), err
 	}
 	return assertion.Position{Index: at.Index, Offset: at.Offset - 1}, err
 }
@@ -158,7 +158,7 @@ func (r Reader) preview(before, after *assertion.KeyHistory) (_ *v1.KeyChangePre
 	supposed.view, supposed.known = r.view.Supposing(after).(View), new(uint64(math.MaxUint64))
 	defer func() { err = errors.Join(err, supposed.view.Close()) }()
 	out.Truncated = t.truncated
-	return out, r.compareWith(supposed, slices.SortedFunc(maps.Keys(t.questions), byName), out)
+	return out, r.compareWith(supposed, slices.SortedFunc(maps.Keys(t.questions), assertion.Question.Compare), out)
 }
 
 // previewRecords keeps the records that come first in the log.

@@ -98,7 +98,7 @@ func (r Reader) predicateNames(name string) ([]string, *assertion.Predicate, err
 	if err != nil || described == nil {
 		return []string{name}, nil, err
 	}
-	return namesOf(name, described.Entry), described.Entry, nil
+	return described.Entry.Names(), described.Entry, nil
 }
 
 // mainPredicates replaces names of predicates by their main names, and returns each once, sorted.
@@ -111,14 +111,6 @@ func (r Reader) mainPredicates(names []string) ([]string, error) {
 		names[i] = joined[0]
 	}
 	return sortedSet(names), nil
-}
-
-// namesOf returns all names of a predicate, the main one first. Its description may be nil.
-func namesOf(predicate string, description *assertion.Predicate) []string {
-	if description == nil {
-		return []string{predicate}
-	}
-	return append([]string{description.Name}, description.Aliases...)
 }
 
 // statedPredicates returns, sorted, the predicates that any claim has under a name of the

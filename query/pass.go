@@ -45,7 +45,7 @@ func (r Reader) readAhead(a Ask, predicates []string) error {
 			}
 		}
 	}
-	slices.SortFunc(questions, byName)
+	slices.SortFunc(questions, assertion.Question.Compare)
 	return r.view.ReadAhead(slices.Compact(questions))
 }
 

@@ -126,7 +126,7 @@ func (r Reader) read(a Ask, names []string) (rules lens.Rules, questions []asser
 	if described != nil {
 		rules.Description = described.Entry
 	}
-	predicates := namesOf(a.Filter.Predicate, rules.Description)
+	predicates := assertion.PredicateNames(a.Filter.Predicate, rules.Description)
 	if aliased, err := r.view.HasAliases(); err != nil {
 		return rules, nil, err
 	} else if aliased {
@@ -168,7 +168,7 @@ func (r Reader) originals(a Ask, claims []*assertion.Claim, description *asserti
 	if err != nil {
 		return nil, err
 	}
-	predicates, found, seen := namesOf(a.Filter.Predicate, description), map[assertion.Hash]lens.Original{}, map[assertion.Hash]bool{}
+	predicates, found, seen := assertion.PredicateNames(a.Filter.Predicate, description), map[assertion.Hash]lens.Original{}, map[assertion.Hash]bool{}
 	for _, c := range claims {
 		seen[c.Hash] = true
 	}

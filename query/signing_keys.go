@@ -76,7 +76,7 @@ func voidKeys(history *assertion.KeyHistory) (out []v1.VoidKey) {
 				void.VoidFrom = 0
 			case ban.After == ban.Commit.Position:
 				continue
-			case ban.After == EndOf(ban.After.Index):
+			case ban.After == assertion.EndOf(ban.After.Index):
 				void.VoidFrom++
 			}
 			out = append(out, void)

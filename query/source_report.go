@@ -167,7 +167,7 @@ func (r Reader) modelForReport(out *v1.SourceReport) (*truth.Model, error) {
 	if !model.BySource() {
 		note("reliability is learnt only for signers until the command format is %d", truth.SourcesFormat)
 	}
-	later, _, err := r.view.Feed(EndOf(model.Index), 1, assertion.KindAssertion)
+	later, _, err := r.view.Feed(assertion.EndOf(model.Index), 1, assertion.KindAssertion)
 	if len(later) > 0 {
 		note("reliability was learnt at log index %d, before the newest claims", model.Index)
 	}

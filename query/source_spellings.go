@@ -69,7 +69,7 @@ func (r Reader) registrations(key string) ([]assertion.Position, error) {
 	if id := r.view.ClusterID(); id != s.cluster {
 		s.cluster, s.after, s.newer, s.older = id, assertion.Position{}, nil, nil
 	}
-	end := EndOf(r.index())
+	end := assertion.EndOf(r.index())
 	for s.after.Compare(end) < 0 {
 		if err := r.ctx.Err(); err != nil {
 			return nil, err

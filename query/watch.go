@@ -73,7 +73,7 @@ func (r Reader) WatchEvents(w *Watch, send func(v1.Event) (full bool, err error)
 		}
 	}
 	if !more && r.index() > w.After.Index {
-		w.After = EndOf(r.index()) // entries without an event
+		w.After = assertion.EndOf(r.index()) // entries without an event
 	}
 	return more, touched, nil
 }
@@ -144,7 +144,7 @@ func (r Reader) WatchAnswer(w *Watch) (_ *v1.ResolutionChange, err error) {
 	if err != nil {
 		return nil, err
 	}
-	w.After = EndOf(r.index())
+	w.After = assertion.EndOf(r.index())
 	purged, err := r.view.PurgeIndex()
 	if err != nil {
 		return nil, err

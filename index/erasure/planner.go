@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"math"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -135,7 +134,7 @@ func (p *Planner) Next(ctx context.Context, view View) (*Plan, error) {
 			break
 		}
 	}
-	p.scanned = assertion.Position{Index: view.Applied().Index, Offset: math.MaxUint16}
+	p.scanned = assertion.EndOf(view.Applied().Index)
 	plan := p.plan
 	p.plan, p.again = Plan{}, true
 	// Transitions go before their parents, by which a second try would find them.

@@ -37,7 +37,7 @@ func (s *Scope) Tells(e *assertion.Event) (told bool, err error) {
 		}
 		return told, err
 	case *assertion.Predicate:
-		return s.hasAnyPredicate(append([]string{entry.Name}, entry.Aliases...))
+		return s.hasAnyPredicate(entry.Names())
 	case *assertion.Source:
 		return s.Owns(description{Entry: entry, Commit: e.Commit, Authority: e.Authority})
 	case *assertion.SourceStatus:

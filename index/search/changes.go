@@ -35,10 +35,6 @@ type changes struct {
 	stored           uint64 // claims in the store
 }
 
-func endOf(logIndex uint64) assertion.Position {
-	return assertion.Position{Index: logIndex, Offset: math.MaxUint16}
-}
-
 func readChanges(view *index.View, after assertion.Position) (*changes, error) {
 	c := &changes{after: after, last: after, applied: view.Applied().Index, stored: view.Count(), touched: map[assertion.Question]bool{}}
 	for began := time.Now(); c.size()+page <= maxTouched && c.events < maxEvents && time.Since(began) < longestView; {
@@ -56,7 +52,7 @@ func readChanges(view *index.View, after assertion.Position) (*changes, error) {
 			c.last, c.reached = event.Commit.Position, event.Commit.Index-1
 		}
 		if c.events += len(events); !more {
-			c.last, c.reached = endOf(c.applied), c.applied
+			c.last, c.reached = assertion.EndOf(c.applied), c.applied
 			break
 		}
 	}

@@ -111,7 +111,7 @@ func (r *factReader) readNames(f *facts) (err error) {
 		return err
 	}
 	f.description = described.Entry
-	for _, name := range append([]string{f.description.Name}, f.description.Aliases...) {
+	for _, name := range f.description.Names() {
 		if name != f.Predicate {
 			f.add(fieldPredicateAlias, name)
 		}

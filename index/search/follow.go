@@ -134,7 +134,7 @@ func (f *follower) build(ctx context.Context) error {
 		var next string
 		err := f.viewing(ctx, func(view *index.View) (err error) {
 			if f.at.After == (assertion.Position{}) {
-				f.at.After = endOf(view.Applied().Index)
+				f.at.After = assertion.EndOf(view.Applied().Index)
 			}
 			questions, next, err = questionsAfter(view, f.at.Cursor)
 			return err

@@ -1,7 +1,6 @@
 package search
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -42,9 +41,7 @@ func (f *follower) catchUp(ctx context.Context, questions []assertion.Question, 
 func (f *follower) update(ctx context.Context, questions []assertion.Question, fresh embeddings, progress func(*checkpoint)) (err error) {
 	f.writing.Lock()
 	defer f.writing.Unlock()
-	questions = slices.Compact(slices.SortedFunc(slices.Values(questions), func(a, b assertion.Question) int {
-		return cmp.Or(cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.Predicate, b.Predicate)) // as the store has them
-	}))
+	questions = slices.Compact(slices.SortedFunc(slices.Values(questions), assertion.Question.Compare))
 	throttle := f.newThrottle(ctx)
 	writer := batchWriter{follower: f}
 	defer func() { err = errors.Join(err, writer.wait()) }()

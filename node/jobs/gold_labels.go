@@ -76,10 +76,7 @@ func claimsBefore(view *index.View, l label, description *assertion.Predicate) (
 // namesOf returns a question under all names of its subject and predicate.
 func namesOf(view *index.View, subject, predicate string, description *assertion.Predicate) (questions []assertion.Question, err error) {
 	subjects, _, err := view.Aliases(subject)
-	predicates := []string{predicate}
-	if description != nil {
-		predicates = append([]string{description.Name}, description.Aliases...)
-	}
+	predicates := assertion.PredicateNames(predicate, description)
 	for _, subject := range subjects {
 		for _, predicate := range predicates {
 			questions = append(questions, assertion.Question{Subject: subject, Predicate: predicate})
@@ -115,7 +112,7 @@ func rulesOf(view *index.View, predicate string) (rules lens.Rules, err error) {
 
 // rulesChanged reports whether an alias, a description, a succession or a revocation was committed after a log index.
 func rulesChanged(view *index.View, since uint64) (bool, error) {
-	events, _, err := view.Records(assertion.Position{Index: since, Offset: math.MaxUint16}, 1, assertion.KindAlias, assertion.KindPredicate,
+	events, _, err := view.Records(assertion.EndOf(since), 1, assertion.KindAlias, assertion.KindPredicate,
 		assertion.KindSuccession, assertion.KindRevocation)
 	return len(events) > 0, err
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"math"
 	"slices"
 	"time"
 
@@ -165,7 +164,7 @@ func (l *learner) due(view *index.View, quiet bool) (bool, error) {
 	more := view.Count() - l.claims
 	grown := float64(more) > truthGrowth*float64(l.claims) || more > 0 && view.Count() <= truthSmall
 	// An edition, an undo or the retraction of a source can withdraw many claims and add none.
-	steps, _, err := view.Records(assertion.Position{Index: l.index, Offset: math.MaxUint16}, 1, assertion.KindImportStep, assertion.KindSourceStatus)
+	steps, _, err := view.Records(assertion.EndOf(l.index), 1, assertion.KindImportStep, assertion.KindSourceStatus)
 	if err != nil {
 		return false, err
 	}

@@ -17,7 +17,7 @@ import (
 )
 
 func revoke(t *testing.T, log *indextest.Log, who string, after uint64) {
-	write(t, log, byAdministrator(&assertion.Revocation{AgentID: claimtest.Agent(who), After: new(assertion.LogPoint(query.EndOf(after)))}))
+	write(t, log, byAdministrator(&assertion.Revocation{AgentID: claimtest.Agent(who), After: new(assertion.LogPoint(assertion.EndOf(after)))}))
 }
 
 func ask[Request, Response any](t *testing.T, log *indextest.Log, scope string, read func(query.Reader, Request) (Response, error), request Request) Response {

@@ -36,7 +36,7 @@ func readPredicates(specs map[string]map[string]yaml.Node) (all []*assertion.Pre
 		if err != nil {
 			return nil, fmt.Errorf("predicate %s: %w", table.Name(name), err)
 		}
-		for _, each := range append([]string{p.Name}, p.Aliases...) {
+		for _, each := range p.Names() {
 			if owner, taken := owners[each]; taken {
 				return nil, fmt.Errorf("the predicates %s and %s both have the name %s: leave it to one",
 					table.Quote(owner), table.Quote(name), table.Quote(each))
