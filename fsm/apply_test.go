@@ -157,7 +157,7 @@ func TestApplyFailureIsFinal(t *testing.T) {
 			if err := <-waiting; !errors.Is(err, ErrFailed) {
 				t.Errorf("WaitApplied: %v", err)
 			}
-			<-f.Failure()
+			<-f.failed
 			if _, err := f.View(); !errors.Is(err, ErrFailed) {
 				t.Errorf("View: %v", err)
 			}

@@ -313,9 +313,6 @@ func (f *FSM) Failed() error {
 	return nil
 }
 
-// Failure is closed when the FSM has failed.
-func (f *FSM) Failure() <-chan struct{} { return f.failed }
-
 // fail records the first failure.
 func (f *FSM) fail(err error) {
 	err = fmt.Errorf("%w: %w", ErrFailed, err)

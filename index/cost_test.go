@@ -150,14 +150,13 @@ func page(v *View, f assertion.Filter, limit int) error {
 }
 
 // Later pages start at their cursor, also where one name is the beginning of the next.
-func TestPagesOfSettlementsAndDescriptionsSeek(t *testing.T) {
+func TestPagesOfSettlementsSeek(t *testing.T) {
 	s, value := newLedger(t), assertion.Text("sealed")
 	names := []string{""}
 	for i := range 30 {
 		name := names[i] + "a"
 		names = append(names, name)
 		s.put(&assertion.Settlement{Subject: "pump", Predicate: name, Value: &value, Reason: "seen"}, "admin")
-		s.put(&assertion.Predicate{Name: name, Values: assertion.ValuesOne}, "")
 	}
 	var first float64
 	for i, want := range names[1:] {
@@ -165,10 +164,6 @@ func TestPagesOfSettlementsAndDescriptionsSeek(t *testing.T) {
 			settled, err := v.Settlements(assertion.Question{Subject: "pump", Predicate: names[i]}, math.MaxUint64, 1)
 			if err != nil || len(settled) != 1 || settled[0].Entry.Predicate != want {
 				return fmt.Errorf("settled after %q: %+v, %v", names[i], settled, err)
-			}
-			described, err := v.DescribedPredicates(names[i], 1)
-			if err != nil || len(described) != 1 || described[0].Entry.Name != want {
-				return fmt.Errorf("described after %q: %+v, %v", names[i], described, err)
 			}
 			return nil
 		})

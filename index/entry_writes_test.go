@@ -274,10 +274,6 @@ func TestPredicatesAndSettlements(t *testing.T) {
 		if err != nil || held == nil || *held.Entry.Value != value || held.Authority != "admin" {
 			t.Errorf("settled: %+v, %v", held, err)
 		}
-		all, err := v.DescribedPredicates("", 10)
-		if err != nil || len(all) != 1 || all[0].Entry.Name != "nausea_rate" {
-			t.Errorf("%+v, %v", all, err)
-		}
 	})
 	s.put(&assertion.Settlement{Subject: "pump", Predicate: "state", Reason: "seen again"}, "admin")
 	s.view(func(v *View) {

@@ -63,25 +63,6 @@ func (v *View) described(name string) (*assertion.Recorded[*assertion.Predicate]
 	return &assertion.Recorded[*assertion.Predicate]{Entry: p, Commit: e.Commit, Authority: e.Authority}, nil
 }
 
-// DescribedPredicates returns up to limit descriptions in the order of their names,
-// after one.
-func (v *View) DescribedPredicates(after string, limit int) (out []assertion.Recorded[*assertion.Predicate], err error) {
-	prefix := lookup(aboutPredicate)
-	start := upperBound(lookup(aboutPredicate, []byte(after), zero))
-	err = v.db.groupsFrom(v.snapshot, prefix, start, seqLen, func(k, _ []byte) (bool, error) {
-		name := string(bytes.TrimSuffix(k[len(prefix):len(k)-seqLen], zero))
-		p, err := v.described(name)
-		if p != nil {
-			out = append(out, *p)
-		}
-		if err == nil && len(out) == limit {
-			err = errStop
-		}
-		return true, err
-	})
-	return out, err
-}
-
 // Settlement returns what was decided on a question, nil if it is open.
 func (v *View) Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error) {
 	if v.db.used.lacks(aboutSettlement) {
