@@ -142,10 +142,7 @@ func writeSignature(path, signature string) error {
 		}
 		return nil
 	}
-	return atomicfile.Write(path, func(w io.Writer) error {
-		_, err := io.WriteString(w, signature)
-		return err
-	})
+	return atomicfile.WriteBytes(path, []byte(signature))
 }
 
 // writeOutput fills a file, whole or not at all, or the standard output for -.

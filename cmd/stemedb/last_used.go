@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"io"
 	"io/fs"
 	"log/slog"
 	"os"
@@ -41,10 +40,7 @@ func keepLastUsed(used *limits.LastUsed, dataDir string, log *slog.Logger) (stop
 		if revision == saved {
 			return
 		}
-		err := atomicfile.Write(path, func(w io.Writer) error {
-			_, err := w.Write(used.State(time.Now(), maxLastUsedBytes))
-			return err
-		})
+		err := atomicfile.WriteBytes(path, used.State(time.Now(), maxLastUsedBytes))
 		if err != nil {
 			log.Warn("the last uses of API keys could not be saved", "file", path, "error", err)
 			return

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/atomicfile"
 )
 
 // FileTime is the timestamp for the claims of a file that states none. It is kept
@@ -55,5 +56,5 @@ func (t FileTime) Remember() error {
 	if err := os.MkdirAll(filepath.Dir(t.path), 0o700); err != nil {
 		return err
 	}
-	return replaceFile(t.path, []byte(t.Timestamp+"\n"))
+	return atomicfile.WriteBytes(t.path, []byte(t.Timestamp+"\n"))
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/atomicfile"
 )
 
 // state is what a later run may skip.
@@ -59,27 +60,10 @@ func (s *state) save() error {
 	if err != nil {
 		return fmt.Errorf("keep the state: %w", err)
 	}
-	if err := replaceFile(s.path, raw); err != nil {
+	if err := atomicfile.WriteBytes(s.path, raw); err != nil {
 		return fmt.Errorf("keep the state: %w", err)
 	}
 	return nil
-}
-
-// replaceFile writes a file as a whole. It syncs before it renames, so that no empty file is left
-// when the machine stops.
-func replaceFile(path string, raw []byte) error {
-	f, err := os.OpenFile(path+".tmp", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(raw)
-	if err == nil {
-		err = f.Sync()
-	}
-	if err = errors.Join(err, f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), path)
 }
 
 // mark is a place in a table.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/atomicfile"
 )
 
 const (
@@ -183,7 +184,7 @@ func (f *folder) saveJournal(name string, j Journal) error {
 	if err := os.MkdirAll(filepath.Dir(f.journalPath(name)), 0o700); err != nil {
 		return err
 	}
-	return replaceFile(f.journalPath(name), raw)
+	return atomicfile.WriteBytes(f.journalPath(name), raw)
 }
 
 // dropJournal may fail: a journal that stays names an import that has ended, or that has no steps.

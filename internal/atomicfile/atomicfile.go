@@ -8,6 +8,14 @@ import (
 	"path/filepath"
 )
 
+// WriteBytes is Write for content that is already in memory.
+func WriteBytes(path string, content []byte) error {
+	return Write(path, func(w io.Writer) error {
+		_, err := w.Write(content)
+		return err
+	})
+}
+
 // Write fills a temporary file that only its owner can read, and renames it to path once
 // it is on disk. If fill fails, path stays as it was.
 func Write(path string, fill func(io.Writer) error) error {

@@ -3,7 +3,6 @@ package localnode
 import (
 	"context"
 	"errors"
-	"io"
 	"io/fs"
 	"os"
 	"strings"
@@ -41,10 +40,7 @@ func (n *Node) APIKey() (string, error) {
 
 // SetAPIKey stores a secret in a file that only its owner can read.
 func (n *Node) SetAPIKey(secret string) error {
-	return atomicfile.Write(n.folder.path(keyFile), func(w io.Writer) error {
-		_, err := io.WriteString(w, secret+"\n")
-		return err
-	})
+	return atomicfile.WriteBytes(n.folder.path(keyFile), []byte(secret+"\n"))
 }
 
 // Announce lets users in. The file gets its name last, so that they never see it unlocked or empty.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/stemedb/stemedb/internal/fsync"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/raftlog"
 )
@@ -101,7 +102,7 @@ func moveAside(dir, folder string, was Identity) error {
 			return fmt.Errorf("%w: if it is a mount point, move what it holds yourself", err)
 		}
 	}
-	return errors.Join(datadir.Sync(folder), datadir.Sync(dir))
+	return errors.Join(fsync.Path(folder), fsync.Path(dir))
 }
 
 // memberData is what of a member's data there is in a data directory, by name.

@@ -11,6 +11,7 @@ import (
 
 	"go.etcd.io/bbolt"
 
+	"github.com/stemedb/stemedb/internal/fsync"
 	"github.com/stemedb/stemedb/node/datadir"
 )
 
@@ -101,7 +102,7 @@ func compactLog(path string) (before, after int64, err error) {
 	if err := os.Rename(path+compactSuffix, path); err != nil {
 		return 0, 0, errors.Join(fmt.Errorf("put the compacted raft log in place: %w", err), removeCopy(path))
 	}
-	return before, after, datadir.Sync(filepath.Dir(path))
+	return before, after, fsync.Path(filepath.Dir(path))
 }
 
 // copyLog copies a log and syncs the copy.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/stemedb/stemedb/internal/fsync"
 	"github.com/stemedb/stemedb/node/datadir"
 )
 
@@ -108,13 +109,13 @@ func copyLogAs(dir string, from, to Options) (err error) {
 	if err := datadir.KeepOwners(dir, built); err != nil {
 		return err
 	}
-	if err := datadir.Sync(staging); err != nil {
+	if err := fsync.Path(staging); err != nil {
 		return err
 	}
 	if err := os.Rename(built, place); err != nil {
 		return err
 	}
-	return datadir.Sync(dir)
+	return fsync.Path(dir)
 }
 
 // copyStable copies the stable store.
@@ -182,7 +183,7 @@ func removeLog(dir, kind string) error {
 	if err != nil {
 		return fmt.Errorf("remove the old raft log: %w", err)
 	}
-	return errors.Join(datadir.Sync(dir), removeConversion(dir))
+	return errors.Join(fsync.Path(dir), removeConversion(dir))
 }
 
 // removeConversion removes what an interrupted conversion left behind.

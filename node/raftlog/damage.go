@@ -15,7 +15,7 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 	bolterrors "go.etcd.io/bbolt/errors"
 
-	"github.com/stemedb/stemedb/node/datadir"
+	"github.com/stemedb/stemedb/internal/fsync"
 )
 
 // ErrDamaged means that the disk returned something else than what was written to the raft
@@ -64,7 +64,7 @@ func (s *Store) CopyTo(folder string) error {
 	if err != nil {
 		return fmt.Errorf("copy the raft log: %w", err)
 	}
-	return errors.Join(datadir.Sync(folder), datadir.Sync(filepath.Dir(folder)))
+	return errors.Join(fsync.Path(folder), fsync.Path(filepath.Dir(folder)))
 }
 
 func copyFile(from, to string) (err error) {

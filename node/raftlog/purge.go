@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/node/datadir"
+	"github.com/stemedb/stemedb/internal/fsync"
 )
 
 // ErrReopen means that Purge failed while it replaced the files. They hold a complete log,
@@ -121,7 +121,7 @@ func (s *Store) adopt(staging string) error {
 		for name := range segments {
 			err = errors.Join(err, os.Rename(filepath.Join(walPath(staging), name), filepath.Join(walPath(s.dir), name)))
 		}
-		if err = errors.Join(err, datadir.Sync(walPath(s.dir))); err != nil {
+		if err = errors.Join(err, fsync.Path(walPath(s.dir))); err != nil {
 			return err
 		}
 	}
@@ -135,7 +135,7 @@ func (s *Store) adopt(staging string) error {
 		return fmt.Errorf("%w: %w", ErrReopen, err)
 	}
 	renameErr := os.Rename(from, to) // if it fails, the old log is opened again
-	if err := datadir.Sync(filepath.Dir(to)); err != nil {
+	if err := fsync.Path(filepath.Dir(to)); err != nil {
 		return fmt.Errorf("%w: %w", ErrReopen, err)
 	}
 	fresh, err := openEngine(s.dir, s.o)

@@ -13,7 +13,7 @@ import (
 	walfs "github.com/hashicorp/raft-wal/fs"
 	"github.com/hashicorp/raft-wal/segment"
 
-	"github.com/stemedb/stemedb/node/datadir"
+	"github.com/stemedb/stemedb/internal/fsync"
 )
 
 // defaultSegment is the default segment size in bytes. Removing old entries frees disk
@@ -52,7 +52,7 @@ func openWAL(dir string, o Options) (*walStore, error) {
 	}
 	switch err := os.Mkdir(dir, 0o700); {
 	case err == nil:
-		if err := datadir.Sync(filepath.Dir(dir)); err != nil {
+		if err := fsync.Path(filepath.Dir(dir)); err != nil {
 			return nil, err
 		}
 	case !errors.Is(err, fs.ErrExist):

@@ -13,7 +13,7 @@ import (
 	"github.com/hashicorp/raft-wal/segment"
 	"github.com/hashicorp/raft-wal/types"
 
-	"github.com/stemedb/stemedb/node/datadir"
+	"github.com/stemedb/stemedb/internal/fsync"
 )
 
 // walFiles creates and opens segments. raft-wal's own version does not sync a segment's
@@ -65,7 +65,7 @@ func (f *walFile) Sync() error {
 	if err := f.WritableFile.Sync(); err != nil || f.named {
 		return err
 	}
-	err := datadir.Sync(f.dir)
+	err := fsync.Path(f.dir)
 	f.named = err == nil
 	return err
 }

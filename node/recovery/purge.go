@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/internal/fsync"
 	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/datadir"
@@ -174,7 +175,7 @@ func mergeLog(cfg *Config, state *fsm.FSM) error {
 			return err
 		}
 	}
-	return datadir.Sync(cfg.DataDir)
+	return fsync.Path(cfg.DataDir)
 }
 
 // unreadable names the damaged parts of a retired directory, which nothing can rewrite.

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/stemedb/stemedb/internal/fsync"
 	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/identity"
@@ -90,7 +91,7 @@ func choosePlace(dir string, replace bool) (*place, error) {
 	if err := os.Mkdir(p.staging, 0o700); err != nil {
 		return nil, fmt.Errorf("make a folder in the data directory: %w", err)
 	}
-	return p, datadir.Sync(dir)
+	return p, fsync.Path(dir)
 }
 
 // Interrupted tells whether a restore into an empty data directory did
@@ -123,7 +124,7 @@ func (p *place) commit() (replaced string, err error) {
 	if err := datadir.KeepOwners(p.dataDir, p.staging); err != nil {
 		return "", err
 	}
-	if err := datadir.Sync(p.staging); err != nil {
+	if err := fsync.Path(p.staging); err != nil {
 		return "", err
 	}
 	if !p.inside {
@@ -138,14 +139,14 @@ func (p *place) commit() (replaced string, err error) {
 			return "", fmt.Errorf("put the restored data into its place: %w", err)
 		}
 	}
-	if err := datadir.Sync(p.dataDir); err != nil {
+	if err := fsync.Path(p.dataDir); err != nil {
 		return "", err
 	}
 	if err := os.Remove(p.staging); err != nil { // from here on the directory counts
 		return "", fmt.Errorf("put the restored data into its place: %w", err)
 	}
 	p.done = true
-	return "", datadir.Sync(p.dataDir)
+	return "", fsync.Path(p.dataDir)
 }
 
 // exchange swaps the staging folder and the data directory in one step. The staging
@@ -161,5 +162,5 @@ func (p *place) exchange() (replaced string, err error) {
 		return "", fmt.Errorf("exchange %s for the restored data: %w: the file system cannot do that, or the directory is a mount point: restore into a new directory, without --force", p.dataDir, err)
 	}
 	p.done = true
-	return replaced, errors.Join(datadir.Sync(filepath.Dir(p.dataDir)), p.locked.Close())
+	return replaced, errors.Join(fsync.Path(filepath.Dir(p.dataDir)), p.locked.Close())
 }
