@@ -15,7 +15,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/exporter"
 )
 
 func exportRoute() route {
@@ -55,7 +55,7 @@ func (s *Server) export(c *call) error {
 	act := assertion.Act{Action: "create", Subject: c.query.Get("subject"), Predicate: c.query.Get("predicate")}
 	return s.streamState(c, demand, act, count, func(v View, to io.Writer) error {
 		sum := sha256.New()
-		if _, err := query.Export(v, io.MultiWriter(to, sum), request); err != nil || !signed {
+		if _, err := exporter.Write(v, io.MultiWriter(to, sum), request); err != nil || !signed {
 			return err
 		}
 		return proof.SignExport(to, v.ClusterID(), assertion.Hash(sum.Sum(nil)), s.sign)
@@ -107,8 +107,8 @@ func (s *Server) streamState(c *call, demand cluster.Consistency, act assertion.
 	return nil
 }
 
-func parseExport(q *queryString) query.ExportRequest {
-	req := query.ExportRequest{Filter: q.selection()}
+func parseExport(q *queryString) exporter.Request {
+	req := exporter.Request{Filter: q.selection()}
 	if q.Has("since") {
 		var err error
 		if req.Since, err = strconv.ParseUint(q.Get("since"), 10, 64); err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/exporter"
 	"github.com/stemedb/stemedb/query/prover"
 )
 
@@ -68,7 +69,7 @@ type Store interface {
 // packages query, prover and ingest, which declare what they need.
 type View interface {
 	query.View
-	query.ExportView
+	exporter.View
 	prover.View
 	keyView
 	ingest.View

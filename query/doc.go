@@ -6,8 +6,8 @@
 //
 //	result, err := query.Run(ctx, engine, options, query.Reader.Skeptic, request)
 //
-// Some reads are different. Engine.Diff may need two views, Export writes to a stream, and Table and
-// SourceReport pass over all entities for as long as that takes.
+// Some reads are different. Engine.Diff may need two views, and Table and SourceReport pass over all
+// entities for as long as that takes. Exports are made by package exporter.
 //
 // # What it owns
 //

@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/exporter"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
@@ -79,7 +80,7 @@ func TestAnExportHasWhatIsSelectedUnderAllItsNames(t *testing.T) {
 	defer view.Close()
 	for _, filter := range []assertion.Filter{{Subject: "Sema", SubjectPrefix: true}, {Subject: "Semaglutide", Predicate: "dose"}} {
 		var file bytes.Buffer
-		trailer, err := query.Export(view, &file, query.ExportRequest{Filter: filter})
+		trailer, err := exporter.Write(view, &file, exporter.Request{Filter: filter})
 		if err != nil {
 			t.Fatal(err)
 		}

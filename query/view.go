@@ -13,7 +13,7 @@ import (
 // It does not change until it is closed. A method that is asked for one thing returns
 // cluster.ErrNotFound if it is not there, unless its comment says otherwise.
 //
-// A Reader needs all of these parts. An export needs only an ExportView.
+// A Reader needs all of these parts.
 type View interface {
 	StateView
 	ClaimView

@@ -12,7 +12,7 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/node/recovery"
-	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/exporter"
 )
 
 func exportCommand() *cobra.Command {
@@ -55,7 +55,7 @@ func exportStopped(config recovery.Config, path string, unsound func(*export.Uns
 		return nil, err
 	}
 	err = recovery.Export(config, func(v *index.View) error {
-		trailer, err = query.Export(v, file, query.ExportRequest{Version: config.Version, Unsound: unsound})
+		trailer, err = exporter.Write(v, file, exporter.Request{Version: config.Version, Unsound: unsound})
 		return err
 	})
 	if err == nil {

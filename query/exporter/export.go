@@ -1,4 +1,4 @@
-package query
+package exporter
 
 import (
 	"errors"
@@ -16,10 +16,11 @@ import (
 // exportPage bounds the records of an export that are in memory.
 const exportPage = 256
 
-// ExportView is what an export reads. The methods are those of View, except for APIKeys and Records.
-type ExportView interface {
-	StateView
+// View is what an export reads. The methods are those of query.View, except for APIKeys and Records.
+type View interface {
 	scope.View
+	Applied() cluster.Applied
+	ClusterID() string
 	Keys() *assertion.KeyHistory
 	Page(f assertion.Filter, cursor string, limit int) (claims []*assertion.Claim, next string, err error)
 	Derived(claim assertion.Hash, limit int) ([]*assertion.Claim, error)
@@ -28,14 +29,14 @@ type ExportView interface {
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
 	Labels() ([]assertion.Recorded[*assertion.Label], error)
 	ReviewsOf(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error)
-	// Records is like LogView.Feed, but includes hidden claims and API keys.
+	// Records is like query.LogView.Feed, but includes hidden claims and API keys.
 	Records(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
 }
 
-// ExportRequest says what to export. The zero value exports everything.
-type ExportRequest struct {
+// Request says what to export. The zero value exports everything.
+type Request struct {
 	// Filter may name a subject or a prefix of subjects, and a predicate. Their other names are
-	// selected too, unless they lie outside a team's prefix (export_teams.go).
+	// selected too, unless they lie outside a team's prefix (teams.go).
 	Filter assertion.Filter
 	// Since leaves out what was committed up to this log index.
 	Since uint64
@@ -48,8 +49,8 @@ type ExportRequest struct {
 
 // exporting is one export on its view.
 type exporting struct {
-	ExportRequest
-	view ExportView
+	Request
+	view View
 	to   *export.Writer
 	// left are the claims that are left out because what they are about is.
 	left map[assertion.Hash]bool
@@ -68,10 +69,10 @@ type exporting struct {
 	teams []string
 }
 
-// Export writes everything that is signed, and whatever else answers rest on, in the format of
+// Write writes everything that is signed, and whatever else answers rest on, in the format of
 // package export. After an error the file has no trailer.
-func Export(view ExportView, to io.Writer, req ExportRequest) (trailer *export.Trailer, err error) {
-	x := &exporting{ExportRequest: req, view: view, left: map[assertion.Hash]bool{}, imported: map[assertion.Hash]bool{}}
+func Write(view View, to io.Writer, req Request) (trailer *export.Trailer, err error) {
+	x := &exporting{Request: req, view: view, left: map[assertion.Hash]bool{}, imported: map[assertion.Hash]bool{}}
 	x.Filter.Lifecycles, x.Filter.Superseded, x.Filter.Retracted, x.Filter.Void = assertion.Lifecycles(), true, true, true
 	selection := export.Selection{Subject: x.Filter.Subject, Predicate: x.Filter.Predicate, Since: x.Since}
 	if x.Filter.SubjectPrefix {
