@@ -353,6 +353,26 @@ func TestAnImportKeepsADecisionInItsPlace(t *testing.T) {
 	}
 }
 
+func TestAnExportOfChangesLiftsARetraction(t *testing.T) {
+	const question = "/v1/answer?subject=Kiln&predicate=nausea_rate"
+	origin := waryNode(t, true)
+	stated := signed(claim(func(a *assertion.Assertion) { a.Subject = "Kiln" }), "ann")
+	origin.record(stated, &assertion.SourceStatus{Source: stated.SourceHash, Retracted: true, Reason: "forged"})
+	since := fmt.Sprint("?since=", origin.store.Entries)
+	copied := imported(t, t, origin, "", true, 500)
+	retracted := answerOf(t, copied, question)
+
+	origin.record(&assertion.SourceStatus{Source: stated.SourceHash, Reason: "genuine after all"})
+	importAll(t, t, origin, copied, since, 500)
+	want := answerOf(t, origin, question)
+	if reflect.DeepEqual(want, retracted) {
+		t.Fatal("lifting the retraction did not change the answer")
+	}
+	if diff := cmp.Diff(want, answerOf(t, copied, question)); diff != "" {
+		t.Error(diff)
+	}
+}
+
 // These histories once gave other answers after an import.
 func TestAnExportKeepsWhatIsInEffect(t *testing.T) {
 	spam := func(a *assertion.Assertion) { a.SourceMetadata = json.RawMessage(`{"note":"spam"}`) }

@@ -179,6 +179,9 @@ func (a *app) showExport(cmd *cobra.Command, to io.Writer, r *checkedExport) err
 		row(w, "state of", moment(r.Header.CommittedAt))
 		if s := r.Header.Selection; s != nil {
 			row(w, "selection", fmt.Sprintf("partial: subject %q, predicate %q, since log index %d", s.Subject, s.Predicate, s.Since))
+			if s.Since > 0 {
+				row(w, "beware", "an export with --since does not carry the removal of an alias, a description or a gold label")
+			}
 		}
 		for _, kind := range slices.Sorted(maps.Keys(r.Trailer.Records)) {
 			row(w, kind, r.Trailer.Records[kind])

@@ -305,11 +305,11 @@ func (x *exporting) keepsSource(e *assertion.Event) (bool, error) {
 	return x.rests(s.Hash, true)
 }
 
-// keepsStatus keeps the status that counts if it retracts: a source stands
-// otherwise.
+// keepsStatus keeps the status that counts. A source stands unless it is retracted, so a
+// reinstatement is needed only where an earlier export may have had the retraction.
 func (x *exporting) keepsStatus(e *assertion.Event) (bool, error) {
 	s, ok := e.Entry.(*assertion.SourceStatus)
-	if !ok || !s.Retracted {
+	if !ok || !s.Retracted && x.Since == 0 {
 		return false, nil
 	}
 	record, err := x.source(s.Source)
