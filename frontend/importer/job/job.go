@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
 
@@ -98,13 +99,18 @@ func (j *Job) planSources(ctx context.Context) error {
 	var readers errgroup.Group
 	readers.SetLimit(min(runtime.GOMAXPROCS(0), maxReaders))
 	faults := make([]error, len(j.sources))
+	var failed atomic.Bool
 	for i, s := range j.sources {
+		if failed.Load() {
+			break
+		}
 		readers.Go(func() (err error) {
 			if s.Input, err = j.open(ctx, s.path, s.mapping); err == nil {
 				s.Plan, err = s.Input.Plan(ctx, s.mapping, j.options.Keyring)
 			}
 			if err != nil {
 				faults[i] = fmt.Errorf("source %s: %w", table.Name(s.Name), inJobTerms(err))
+				failed.Store(true)
 			}
 			return err
 		})
