@@ -182,6 +182,27 @@ func TestUndoingBringsAChallengeBack(t *testing.T) {
 	wantWaiting("after going back to a confirmation", 0)
 }
 
+func TestUndoingAnImportedDecisionBringsAChallengeBack(t *testing.T) {
+	origin := waryNode(t, true)
+	stating := func(value float64) *assertion.Assertion {
+		return signed(claim(func(a *assertion.Assertion) {
+			a.Subject, a.Object, a.SourceHash = "Kiln", assertion.Number(value), assertion.Hash{byte(value)}
+		}), "ann")
+	}
+	origin.record(stating(10))
+	for value, reason := range []string{"measured", "measured again"} {
+		read[v1.AssertResponse](t, origin.decideIf(settlingOn("Kiln", float64(10+value), reason), origin.answerOn("Kiln").LastDecision), http.StatusCreated)
+	}
+	f := imported(t, t, origin, "", true, 500)
+	f.record(stating(11))
+	undo := v1.UndoDecisionRequest{Subject: "Kiln", Predicate: "nausea_rate", LogIndex: f.answerOn("Kiln").Settled.LogIndex, Reason: "a slip"}
+	read[v1.DecidedResponse](t, f.do(http.MethodPost, "/v1/decisions/undo", text(t, undo), jsonType, asRoot), http.StatusOK)
+	waiting := read[v1.ConflictsResponse](t, f.do(http.MethodGet, "/v1/conflicts?verdict=challenged", "", asRoot), http.StatusOK)
+	if settled := f.answerOn("Kiln").Settled; waiting.Total != 1 || settled.Value != assertion.Number(10) || settled.Since != 1 {
+		t.Errorf("%d questions are challenged, and the decision is %+v", waiting.Total, settled)
+	}
+}
+
 func TestTheHistoryOfDecisionsSurvivesAnImport(t *testing.T) {
 	origin, copied := waryNode(t, true), waryNode(t, true)
 	reasons := []string{"one", "doubt", "one", "two", "unsure"}

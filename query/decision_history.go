@@ -237,7 +237,11 @@ func (r Reader) firstMade(s settlement) (assertion.Position, error) {
 		if err != nil || len(undone) == 0 {
 			return s.Commit.Position, err
 		}
-		_, earlier, err := r.lastSettlements(s.Entry.Subject, s.Entry.Predicate, assertion.Position{Index: undone[0].Commit.Index})
+		group, err := r.decidedTogether(&undone[0]) // an import stores a whole history in one entry
+		if err != nil || len(group) != 1 {
+			return s.Commit.Position, err
+		}
+		_, earlier, err := r.lastSettlements(s.Entry.Subject, s.Entry.Predicate, group[0].start)
 		i := slices.IndexFunc(earlier, func(e assertion.Recorded[*assertion.Settlement]) bool { return s.Entry.Restores(e.Entry) })
 		if err != nil || i < 0 {
 			return s.Commit.Position, err
