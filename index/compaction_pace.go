@@ -6,6 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"github.com/stemedb/stemedb/internal/pace"
 )
 
@@ -16,12 +18,15 @@ const (
 	backlogLevels = 8
 	// paceWindow is how often the load is looked at while tables are written.
 	paceWindow = 200 * time.Millisecond
+	// compaction is how Pebble labels the tables that a compaction writes.
+	compaction vfs.DiskWriteCategory = "pebble-compaction"
 )
 
 // backgroundPace cuts flushes and compactions into small slices while requests keep the machine
 // busy. At full speed each takes a processor for hundreds of milliseconds, and requests queue.
 // They return to full speed when work piles up, well before writes would stall, or when somebody
-// waits for them.
+// waits for them. Heavy writes need flushes at full speed, but compactions still give way: the next
+// one then merges more tables at once, and so rewrites the level below less often.
 type backgroundPace struct {
 	awaited atomic.Int32  // by how many callers
 	written func() uint64 // bytes committed so far
@@ -32,6 +37,7 @@ type backgroundPace struct {
 	lookedAt time.Time
 	seen     uint64 // written at that time
 	slow     bool
+	heavy    bool // more than lightWrites was written
 }
 
 // hurry ends the pacing until done is called.
@@ -40,8 +46,8 @@ func (p *backgroundPace) hurry() (done func()) {
 	return func() { p.awaited.Add(-1) }
 }
 
-// yields reports whether background work has to give way now.
-func (p *backgroundPace) yields(now time.Time) bool {
+// yields reports whether a kind of background work has to give way now.
+func (p *backgroundPace) yields(kind vfs.DiskWriteCategory, now time.Time) bool {
 	if p.awaited.Load() > 0 {
 		return false
 	}
@@ -49,11 +55,11 @@ func (p *backgroundPace) yields(now time.Time) bool {
 	defer p.mu.Unlock()
 	if since := now.Sub(p.lookedAt); since >= paceWindow {
 		written := p.written()
-		light := written > p.seen && float64(written-p.seen) <= lightWrites*since.Seconds()
-		p.slow = p.busy() && light && !p.behind()
+		p.slow = p.busy() && written > p.seen && !p.behind()
+		p.heavy = float64(written-p.seen) > lightWrites*since.Seconds()
 		p.lookedAt, p.seen = now, written
 	}
-	return p.slow
+	return p.slow && (!p.heavy || kind == compaction)
 }
 
 // behind reports whether flushes or compactions have piled up.

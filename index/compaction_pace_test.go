@@ -12,10 +12,13 @@ func TestBackgroundWorkGivesWayOnlyWhileItCanKeepUp(t *testing.T) {
 	for name, c := range map[string]struct {
 		written                  uint64 // bytes in a second
 		idle, behind, awaitedNow bool
+		kind                     vfs.DiskWriteCategory
 		paced                    bool
 	}{
 		"light writes on a busy machine": {written: lightWrites, paced: true},
 		"heavy writes":                   {written: lightWrites + 1},
+		"a compaction in heavy writes":   {written: lightWrites + 1, kind: compaction, paced: true},
+		"a compaction that is behind":    {written: lightWrites + 1, kind: compaction, behind: true},
 		"no writes":                      {},
 		"processors to spare":            {written: 1, idle: true},
 		"a backlog":                      {written: 1, behind: true},
@@ -28,7 +31,7 @@ func TestBackgroundWorkGivesWayOnlyWhileItCanKeepUp(t *testing.T) {
 				p.busy, p.behind = func() bool { return !c.idle }, func() bool { return c.behind }
 				var written uint64
 				p.written = func() uint64 { return written }
-				p.yields(time.Now())
+				p.yields(c.kind, time.Now())
 				time.Sleep(time.Second)
 				written = c.written
 				if c.awaitedNow {
@@ -38,7 +41,7 @@ func TestBackgroundWorkGivesWayOnlyWhileItCanKeepUp(t *testing.T) {
 				const tables, work = 10, 10 * time.Millisecond
 				began := time.Now()
 				for range tables {
-					writeTable(t, fs, work)
+					writeTable(t, fs, c.kind, work)
 				}
 				if paused := time.Since(began) - tables*work; (paused > 0) != c.paced {
 					t.Errorf("paused for %v", paused)
@@ -49,9 +52,9 @@ func TestBackgroundWorkGivesWayOnlyWhileItCanKeepUp(t *testing.T) {
 }
 
 // writeTable writes a table that takes so long to compute.
-func writeTable(t *testing.T, fs vfs.FS, work time.Duration) {
+func writeTable(t *testing.T, fs vfs.FS, kind vfs.DiskWriteCategory, work time.Duration) {
 	t.Helper()
-	f, err := fs.Create("000001.sst", vfs.WriteCategoryUnspecified)
+	f, err := fs.Create("000001.sst", kind)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -30,8 +30,8 @@ func (p *pacedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File,
 	if err != nil || !strings.HasSuffix(name, ".sst") {
 		return f, err
 	}
-	kind, _ := p.jobs.LoadOrStore(category, new(job))
-	return &pacedFile{File: newBufferedTable(f), fs: p, job: kind.(*job)}, nil
+	shared, _ := p.jobs.LoadOrStore(category, new(job))
+	return &pacedFile{File: newBufferedTable(f), fs: p, kind: category, job: shared.(*job)}, nil
 }
 
 // Unwrap implements vfs.FS.
@@ -45,13 +45,14 @@ func (p *pacedFS) slow(bytesPerSecond int64) (fast func()) {
 
 type pacedFile struct {
 	vfs.File
-	fs  *pacedFS
-	job *job
+	fs   *pacedFS
+	kind vfs.DiskWriteCategory
+	job  *job
 }
 
 // Write implements vfs.File.
 func (f *pacedFile) Write(b []byte) (int, error) {
-	if f.fs.background.yields(time.Now()) {
+	if f.fs.background.yields(f.kind, time.Now()) {
 		f.job.step()
 	}
 	written := 0
