@@ -93,8 +93,8 @@ func (req *ConflictsRequest) selectFrom(r Reader, all []*dispute) (selected []*d
 
 // cites reports whether a visible claim on a disputed question rests on a source.
 func (r Reader) cites(d *dispute, source assertion.Hash) (found bool, _ error) {
-	if d.sources != nil {
-		return slices.Contains(d.sources, shortSource(source)), nil
+	if d.sources.known() {
+		return d.sources.has(source), nil
 	}
 	predicates, _, err := r.predicateNames(d.Predicate)
 	if err != nil {

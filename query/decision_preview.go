@@ -38,7 +38,7 @@ func (r Reader) DecisionPreview(req DecisionPreviewRequest) (out *v1.DecisionPre
 				out.Unexamined = len(disputes) - i
 				break
 			}
-			if d.sources != nil && !slices.Contains(d.sources, shortSource(req.Prefer)) {
+			if d.sources.known() && !d.sources.has(req.Prefer) {
 				leaveOut(out, d.Question, v1.LeftOutSilent)
 				continue
 			}

@@ -2,10 +2,11 @@ package query
 
 import (
 	"cmp"
-	"encoding/binary"
 	"hash/maphash"
 	"math"
 	"slices"
+	"strings"
+	"unique"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
@@ -22,13 +23,11 @@ type dispute struct {
 	// watched says that the list keeps it. Of other questions, only the verdict is counted.
 	watched bool
 	verdict lens.AnswerVerdict
-	// stated is a pair of its names that has a claim or a decision.
-	stated assertion.Question
 	// score, dissent and gap order the list. They were worked out at the time rankedAt.
 	score, dissent, gap float64
 	rankedAt            uint64
-	// sources are those of its claims, or nil if it has too many claims to say.
-	sources []uint64
+	// sources are those of its claims. They are not known if it has too many claims to say.
+	sources sourceSet
 	// turns is when the period of one of its claims next begins or ends, or forever.
 	turns uint64
 	// values has the names among its values, which an alias may join or part.
@@ -39,7 +38,31 @@ func askOfDispute(q assertion.Question) Ask {
 	return Ask{Aliases: true, sources: true}.about(q.Subject, q.Predicate)
 }
 
-func shortSource(h assertion.Hash) uint64 { return binary.BigEndian.Uint64(h[:]) }
+// sourceSet has the first bytes of the hashes of some sources. The questions of a table mostly rest
+// on the same sources, so equal sets share their memory.
+type sourceSet struct{ hashes unique.Handle[string] }
+
+const shortSourceLen = 8
+
+func sourcesOf(claims []*assertion.Claim) sourceSet {
+	short := make([]string, len(claims))
+	for i, c := range claims {
+		short[i] = string(c.SourceHash[:shortSourceLen])
+	}
+	return sourceSet{unique.Make(strings.Join(sortedSet(short), ""))}
+}
+
+func (s sourceSet) known() bool { return s != sourceSet{} }
+
+// has may only be called on a set that is known.
+func (s sourceSet) has(source assertion.Hash) bool {
+	for rest := s.hashes.Value(); rest != ""; rest = rest[shortSourceLen:] {
+		if rest[:shortSourceLen] == string(source[:shortSourceLen]) {
+			return true
+		}
+	}
+	return false
+}
 
 // nameFilter is a set of names in 64 bits. It may seem to have names that were never added.
 type nameFilter uint64
@@ -67,35 +90,37 @@ func (v notingView) Aliases(name string) ([]string, []assertion.Recorded[*assert
 
 // dispute resolves a question, given all names of its subject and of its predicate, the main ones
 // first. The result is not watched if only a new entry on the question can change its verdict.
-func (r Reader) dispute(subjects, predicates []string) (*dispute, error) {
-	d := &dispute{Question: assertion.Question{Subject: subjects[0], Predicate: predicates[0]}, names: subjects, rankedAt: r.at, turns: forever}
-	if possible, err := r.outline(d, predicates); !possible || err != nil {
-		return d, err
+// stated is a pair of its names that has a claim or a decision, if there is one.
+func (r Reader) dispute(subjects, predicates []string) (d *dispute, stated assertion.Question, err error) {
+	d = &dispute{Question: assertion.Question{Subject: subjects[0], Predicate: predicates[0]}, names: subjects, rankedAt: r.at, turns: forever}
+	if stated, err = r.outline(d, predicates); stated.Subject == "" || err != nil {
+		return d, stated, err
 	}
+	return d, stated, r.judgeDispute(d)
+}
+
+// judgeDispute fills in the verdict on a question, and the figures that order the list.
+func (r Reader) judgeDispute(d *dispute) error {
 	r.view = notingView{r.view, d.Subject, &d.values}
 	a := askOfDispute(d.Question)
 	a.terse = true
 	q, resolution, err := r.resolveOneOfMany(a, defaultLens)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	j, status := resolution.Judgement, resolution.Conflict.Status
 	d.verdict, d.listed = j.Verdict, status == lens.Agreed || status == lens.Contested || j.Verdict == lens.Challenged
 	// Two ranges may both fit the shown value but not each other, and ageing may bring one to the top.
 	if d.watched = d.listed || d.turns != forever || d.values != 0 || len(j.Compatible) > 1; !d.listed {
-		return d, nil
+		return nil
 	}
 	// Claims that are minutes apart differ a little in age, and that must not come before the gap.
 	d.dissent, d.score = math.Round(j.Dissent*1e4)/1e4, math.Round(resolution.Conflict.Score*1e12)/1e12
 	d.gap, d.settled = gapOf(j, q.Rules.Description), j.Verdict == lens.Settled
-	if q.sample == nil && !q.Truncated && len(q.Stated) <= sampledForSources {
-		for _, c := range q.Stated {
-			if source := shortSource(c.SourceHash); !slices.Contains(d.sources, source) {
-				d.sources = append(d.sources, source)
-			}
-		}
+	if q.sample == nil && !q.Truncated && len(q.Stated) > 0 && len(q.Stated) <= sampledForSources {
+		d.sources = sourcesOf(q.Stated)
 	}
-	return d, nil
+	return nil
 }
 
 // disputesInScope returns the listed disputes as the reader's scope has them. The Engine's list reads
@@ -131,11 +156,11 @@ func (r Reader) disputesInScope(all []*dispute) ([]*dispute, error) {
 	return append(all, own.listed()...), cmp.Or(err, r.ctx.Err())
 }
 
-// outline reports whether a question may have an answer, because it has a claim or a decision. It
-// also finds when the question turns.
-func (r Reader) outline(d *dispute, predicates []string) (possible bool, _ error) {
+// outline returns a pair of a question's names that has a claim or a decision. It is empty if there
+// is none, and so no answer. It also finds when the question turns.
+func (r Reader) outline(d *dispute, predicates []string) (stated assertion.Question, _ error) {
 	if assertion.IsPassage(d.Predicate) {
-		return false, nil
+		return stated, nil
 	}
 	for _, subject := range d.names {
 		for _, predicate := range predicates {
@@ -144,21 +169,21 @@ func (r Reader) outline(d *dispute, predicates []string) (possible bool, _ error
 				_, err = r.walk(assertion.Filter{Subject: subject, Predicate: predicate}, scannedForOneOfMany, d.notePeriod)
 			}
 			if err != nil {
-				return false, err
+				return stated, err
 			}
 			if values+qualified > 0 {
-				possible, d.stated = true, assertion.Question{Subject: subject, Predicate: predicate}
+				stated = assertion.Question{Subject: subject, Predicate: predicate}
 			}
 		}
 	}
-	if possible {
-		return true, nil
+	if stated.Subject != "" {
+		return stated, nil
 	}
 	decisions, err := r.settlements(d.names, d.Predicate, &assertion.Predicate{Name: d.Predicate, Aliases: predicates[1:]}, forever)
 	for _, decision := range decisions {
-		possible, d.stated = true, assertion.Question{Subject: decision.Entry.Subject, Predicate: decision.Entry.Predicate}
+		stated = assertion.Question{Subject: decision.Entry.Subject, Predicate: decision.Entry.Predicate}
 	}
-	return possible, err
+	return stated, err
 }
 
 func (d *dispute) notePeriod(c *assertion.Claim) bool {

@@ -387,11 +387,11 @@ func (s *disputeState) resolveStale(r Reader, enough func() bool) error {
 		}
 		main := assertion.Question{Subject: subject[0], Predicate: predicate[0]}
 		if !done[main] {
-			d, err := r.dispute(subject, predicate)
+			d, stated, err := r.dispute(subject, predicate)
 			if err != nil {
 				return err
 			}
-			s.ledger.replace(d, predicate)
+			s.ledger.replace(d, stated, predicate)
 			if done[main] = true; d.watched {
 				s.known[main] = d
 			} else {

@@ -100,7 +100,7 @@ func (c *answerCensus) addRow(r Reader, row *v1.TableRow) error {
 		if err != nil {
 			return err
 		}
-		d, err := r.dispute(subjects, predicates)
+		d, _, err := r.dispute(subjects, predicates)
 		if err != nil {
 			return err
 		}
@@ -229,7 +229,7 @@ func ledgerKey[T comparable](name T) (key [8]byte) {
 }
 
 // replace enters the verdict on a question in place of whatever was entered under any of its names.
-func (l verdictLedger) replace(d *dispute, predicates []string) {
+func (l verdictLedger) replace(d *dispute, stated assertion.Question, predicates []string) {
 	for _, subject := range d.names {
 		for _, predicate := range predicates {
 			key := ledgerKey(assertion.Question{Subject: subject, Predicate: predicate})
@@ -245,8 +245,8 @@ func (l verdictLedger) replace(d *dispute, predicates []string) {
 	agentName := slices.ContainsFunc(predicates, func(p string) bool { return assertion.IsAgentName(d.Subject, p) })
 	if verdict := slices.Index(countedVerdicts[:], d.verdict); verdict >= 0 && !agentName {
 		entity := ledgerKey(d.Subject)
-		l.verdicts[ledgerKey(d.stated)] = ledgerEntry{entity, uint8(verdict)}
+		l.verdicts[ledgerKey(stated)] = ledgerEntry{entity, uint8(verdict)}
 		l.entities[entity]++
-		l.counts.add(d.stated.Predicate, verdict, 1)
+		l.counts.add(stated.Predicate, verdict, 1)
 	}
 }
