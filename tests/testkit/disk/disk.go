@@ -3,7 +3,6 @@ package disk
 import (
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"os/exec"
@@ -112,15 +111,15 @@ func (d *Disk) Fill(name string, leave int64) (err error) {
 	if leave > 0 {
 		return nil
 	}
-	if _, err := io.Copy(file, zeros{}); !errors.Is(err, syscall.ENOSPC) { // until there is no space at all
-		return err
+	// A large write can fail as a whole and leave some blocks free, so the rest is taken in small ones.
+	for sector := make([]byte, 512); ; {
+		if _, err := file.Write(sector); errors.Is(err, syscall.ENOSPC) {
+			return nil
+		} else if err != nil {
+			return err
+		}
 	}
-	return nil
 }
-
-type zeros struct{}
-
-func (zeros) Read(p []byte) (int, error) { clear(p); return len(p), nil }
 
 // Free removes what Fill has made.
 func (d *Disk) Free(names ...string) error {

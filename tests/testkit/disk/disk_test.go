@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strconv"
 	"syscall"
 	"testing"
 )
@@ -77,5 +78,21 @@ func TestAFullDiskHasSpaceAgain(t *testing.T) {
 	}
 	if err := os.WriteFile(filepath.Join(d.Dir, "more"), make([]byte, 1<<16), 0o600); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestFillingAgainTakesTheFewBlocksThatWereFreed(t *testing.T) {
+	d := mounted(t)
+	const files = 12
+	for i := range files {
+		if err := os.WriteFile(filepath.Join(d.Dir, strconv.Itoa(i)), make([]byte, 1000*(i+1)), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for i := range files {
+		var s syscall.Statfs_t
+		if err := errors.Join(d.Free(strconv.Itoa(i)), d.Sync(), d.Fill("all", 0), syscall.Statfs(d.Dir, &s)); err != nil || s.Bavail != 0 {
+			t.Fatalf("%d blocks are still free after file %d was removed: %v", s.Bavail, i, err)
+		}
 	}
 }
