@@ -9,9 +9,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"sync"
 	"sync/atomic"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer"
@@ -96,15 +95,18 @@ func (j *Job) read(ctx context.Context, path string) error {
 
 // planSources reads several files at a time, and reports the first source in the job's order that has a fault.
 func (j *Job) planSources(ctx context.Context) error {
-	var readers errgroup.Group
-	readers.SetLimit(min(runtime.GOMAXPROCS(0), maxReaders))
+	var readers sync.WaitGroup
+	slots := make(chan struct{}, min(runtime.GOMAXPROCS(0), maxReaders))
 	faults := make([]error, len(j.sources))
 	var failed atomic.Bool
 	for i, s := range j.sources {
+		slots <- struct{}{} // waiting here starts the sources in order, and none after a fault
 		if failed.Load() {
 			break
 		}
-		readers.Go(func() (err error) {
+		readers.Go(func() {
+			defer func() { <-slots }()
+			var err error
 			if s.Input, err = j.open(ctx, s.path, s.mapping); err == nil {
 				s.Plan, err = s.Input.Plan(ctx, s.mapping, j.options.Keyring)
 			}
@@ -112,12 +114,9 @@ func (j *Job) planSources(ctx context.Context) error {
 				faults[i] = fmt.Errorf("source %s: %w", table.Name(s.Name), inJobTerms(err))
 				failed.Store(true)
 			}
-			return err
 		})
 	}
-	if readers.Wait() == nil {
-		return nil
-	}
+	readers.Wait()
 	return cmp.Or(faults...)
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -14,8 +15,8 @@ import (
 
 const wells = "{file: wells.csv, mapping: {subject_column: well, value_columns: [depth]}"
 
-// open reads a job that lies beside some tables.
-func open(t *testing.T, job string) (*Job, error) {
+// writeJob puts a job beside some tables, and returns its path.
+func writeJob(t *testing.T, job string) string {
 	t.Helper()
 	dir := t.TempDir()
 	for name, content := range map[string]string{
@@ -29,7 +30,13 @@ func open(t *testing.T, job string) (*Job, error) {
 			t.Fatal(err)
 		}
 	}
-	j, err := Open(t.Context(), filepath.Join(dir, "job.yaml"), Options{Keyring: dir, TempDir: dir})
+	return filepath.Join(dir, "job.yaml")
+}
+
+func open(t *testing.T, job string) (*Job, error) {
+	t.Helper()
+	path := writeJob(t, job)
+	j, err := Open(t.Context(), path, Options{Keyring: filepath.Dir(path), TempDir: filepath.Dir(path)})
 	if err == nil {
 		t.Cleanup(func() { j.Close() })
 	}
@@ -72,6 +79,16 @@ func TestFaultsOfAJobAreNamed(t *testing.T) {
 		if _, err := open(t, c.job); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s\ngives %v, want %q", c.job, err, c.want)
 		}
+	}
+}
+
+func TestNoFileIsReadAfterAFault(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // one file at a time
+	path := writeJob(t, "sources:\n  a: {file: gone.csv, mapping: wells.yaml}\n  b: "+wells+"}")
+	j := &Job{options: Options{Dir: filepath.Dir(path), Keyring: t.TempDir(), TempDir: t.TempDir()}}
+	defer j.Close()
+	if err := j.read(t.Context(), path); err == nil || j.sources[1].Input != nil {
+		t.Errorf("the error is %v, and the second source has the input %v", err, j.sources[1].Input)
 	}
 }
 
