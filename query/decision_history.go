@@ -234,14 +234,10 @@ func (r Reader) Undoing(q assertion.Question, logIndex uint64) (undoing []assert
 func (r Reader) firstMade(s settlement) (assertion.Position, error) {
 	for s.Entry.Restored() {
 		_, undone, err := r.lastSettlements(s.Entry.Subject, s.Entry.Predicate, assertion.Position{Index: s.Commit.Index})
-		if err != nil || len(undone) == 0 {
-			return s.Commit.Position, err
+		earlier := undone
+		for err == nil && len(earlier) > 0 && madeTogether(&undone[0], &earlier[0]) {
+			_, earlier, err = r.lastSettlements(s.Entry.Subject, s.Entry.Predicate, earlier[0].Commit.Position)
 		}
-		group, err := r.decidedTogether(&undone[0]) // an import stores a whole history in one entry
-		if err != nil || len(group) != 1 {
-			return s.Commit.Position, err
-		}
-		_, earlier, err := r.lastSettlements(s.Entry.Subject, s.Entry.Predicate, group[0].start)
 		i := slices.IndexFunc(earlier, func(e assertion.Recorded[*assertion.Settlement]) bool { return s.Entry.Restores(e.Entry) })
 		if err != nil || i < 0 {
 			return s.Commit.Position, err
