@@ -8,6 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+	"pgregory.net/rapid"
+
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -182,25 +185,91 @@ func TestUndoingBringsAChallengeBack(t *testing.T) {
 	wantWaiting("after going back to a confirmation", 0)
 }
 
-func TestUndoingAnImportedDecisionBringsAChallengeBack(t *testing.T) {
-	origin := waryNode(t, true)
-	stating := func(value float64) *assertion.Assertion {
-		return signed(claim(func(a *assertion.Assertion) {
-			a.Subject, a.Object, a.SourceHash = "Kiln", assertion.Number(value), assertion.Hash{byte(value)}
-		}), "ann")
+func TestEveryReaderSeesTheSameChallengeAfterAnUndo(t *testing.T) {
+	f := waryNode(t, true)
+	overruling := assertion.Settlements{Reason: "all"}
+	for _, subject := range []string{"a/1", "b/1"} {
+		made := read[v1.AssertResponse](t, f.decideIf(settlingOn(subject, 1, "checked"), 0), http.StatusCreated)
+		f.record(signed(claim(func(a *assertion.Assertion) { a.Subject, a.Object = subject, assertion.Number(2) }), "ben"))
+		overruling.Decisions = append(overruling.Decisions,
+			assertion.ConditionalSettlement{Subject: subject, Predicate: "nausea_rate", Value: new(assertion.Number(2)), LastDecision: made.Index})
 	}
-	origin.record(stating(10))
-	for value, reason := range []string{"measured", "measured again"} {
-		read[v1.AssertResponse](t, origin.decideIf(settlingOn("Kiln", float64(10+value), reason), origin.answerOn("Kiln").LastDecision), http.StatusCreated)
+	made := read[v1.DecidedResponse](t, f.do(http.MethodPost, "/v1/decisions/batch", text(t, overruling), jsonType, asRoot), http.StatusOK)
+	reviewer := "Authorization: Bearer " + f.newKey(v1.KeyRequest{Role: assertion.RoleReviewer, SubjectPrefix: "a/"}).Secret
+	undo := v1.UndoDecisionRequest{Subject: "a/1", Predicate: "nausea_rate", LogIndex: made.Index, Reason: "a slip"}
+	read[v1.DecidedResponse](t, f.do(http.MethodPost, "/v1/decisions/undo", text(t, undo), jsonType, reviewer), http.StatusOK)
+	for _, key := range []string{reviewer, asRoot} {
+		if got := read[v1.AnswerResponse](t, f.do(http.MethodGet, "/v1/answer?predicate=nausea_rate&subject=a/1", "", key), http.StatusOK); got.Verdict != "challenged" {
+			t.Errorf("the verdict is %s, with the decision %+v", got.Verdict, got.Settled)
+		}
 	}
-	f := imported(t, t, origin, "", true, 500)
-	f.record(stating(11))
-	undo := v1.UndoDecisionRequest{Subject: "Kiln", Predicate: "nausea_rate", LogIndex: f.answerOn("Kiln").Settled.LogIndex, Reason: "a slip"}
-	read[v1.DecidedResponse](t, f.do(http.MethodPost, "/v1/decisions/undo", text(t, undo), jsonType, asRoot), http.StatusOK)
-	waiting := read[v1.ConflictsResponse](t, f.do(http.MethodGet, "/v1/conflicts?verdict=challenged", "", asRoot), http.StatusOK)
-	if settled := f.answerOn("Kiln").Settled; waiting.Total != 1 || settled.Value != assertion.Number(10) || settled.Since != 1 {
-		t.Errorf("%d questions are challenged, and the decision is %+v", waiting.Total, settled)
-	}
+}
+
+// A copy follows its origin through whole exports and exports of changes. Undoing the last decision
+// then does the same in both.
+func TestAnImportKeepsTheCourseOfDecisions(t *testing.T) {
+	rapid.Check(t, func(rt *rapid.T) {
+		origin, copied := waryNode(t, true), waryNode(t, true)
+		origin.record(&assertion.Alias{Name: "Oven", Canonical: "Kiln"})
+		subjects := rapid.SampledFrom([]string{"Kiln", "Oven", "Vat"})
+		undo := func(f *fixture, subject, reason string) {
+			if last := f.answerOn(subject).LastDecision; last != 0 {
+				request := v1.UndoDecisionRequest{Subject: subject, Predicate: "nausea_rate", LogIndex: last, Reason: reason}
+				read[v1.DecidedResponse](t, f.do(http.MethodPost, "/v1/decisions/undo", text(t, request), jsonType, asRoot), http.StatusOK)
+			}
+		}
+		compare := func(when string) {
+			for _, subject := range []string{"Kiln", "Vat"} {
+				target := "/v1/answer?predicate=nausea_rate&subject=" + subject
+				if diff := cmp.Diff(answerOf(rt, origin, target), answerOf(rt, copied, target)); diff != "" {
+					rt.Fatalf("%s, %s: %s", when, subject, diff)
+				}
+				if want, got := origin.reasons("subject="+subject, asRoot), copied.reasons("subject="+subject, asRoot); got != want {
+					rt.Fatalf("%s, %s has the history %q, want %q", when, subject, got, want)
+				}
+			}
+		}
+		var since uint64
+		catchUp := func() {
+			selection := rapid.SampledFrom([]string{"", fmt.Sprint("?since=", since)}).Draw(rt, "selection")
+			for range 2 { // the second import adds nothing
+				importAll(t, rt, origin, copied, selection, 500)
+				compare("after an import")
+			}
+			since = origin.store.Entries
+		}
+		for step := range rapid.IntRange(1, 14).Draw(rt, "steps") {
+			switch rapid.SampledFrom([]string{"state", "decide", "decide", "undo", "import"}).Draw(rt, "step") {
+			case "state":
+				origin.record(signed(claim(func(a *assertion.Assertion) {
+					a.Subject, a.SourceHash = subjects.Draw(rt, "subject"), assertion.Hash{byte(step + 1)}
+					a.Object = assertion.Number(float64(rapid.IntRange(1, 2).Draw(rt, "value")))
+				}), fmt.Sprint("agent", step)))
+			case "decide":
+				all := assertion.Settlements{Reason: "checked"}
+				for _, subject := range rapid.SampledFrom([][]string{{"Kiln"}, {"Oven"}, {"Vat"}, {"Vat", "Kiln"}}).Draw(rt, "subjects") {
+					d := assertion.ConditionalSettlement{Subject: subject, Predicate: "nausea_rate", LastDecision: origin.answerOn(subject).LastDecision}
+					if value := rapid.IntRange(0, 2).Draw(rt, "value"); value > 0 {
+						d.Value = new(assertion.Number(float64(value)))
+					}
+					all.Decisions = append(all.Decisions, d)
+				}
+				if len(all.Decisions) > 1 { // a word-for-word repetition is imported apart from its batch
+					all.Reason = fmt.Sprint("batch", step)
+				}
+				read[v1.DecidedResponse](t, origin.do(http.MethodPost, "/v1/decisions/batch", text(t, all), jsonType, asRoot), http.StatusOK)
+			case "undo":
+				undo(origin, subjects.Draw(rt, "subject"), fmt.Sprint("slip", step))
+			case "import":
+				catchUp()
+			}
+		}
+		catchUp()
+		subject := subjects.Draw(rt, "subject")
+		undo(origin, subject, "last")
+		undo(copied, subject, "last")
+		compare("after an undo")
+	})
 }
 
 func TestTheHistoryOfDecisionsSurvivesAnImport(t *testing.T) {

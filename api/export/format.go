@@ -31,7 +31,8 @@ type Selection struct {
 	// Subject is exact, or a prefix if it ends in *.
 	Subject   string `json:"subject,omitempty"`
 	Predicate string `json:"predicate,omitempty"`
-	// Since leaves out what was committed up to and with this log index.
+	// Since leaves out what was committed up to and including this log index, except for the
+	// earlier decisions on questions that were decided again.
 	Since uint64 `json:"since,omitempty"`
 }
 

@@ -180,7 +180,7 @@ func (a *app) showExport(cmd *cobra.Command, to io.Writer, r *checkedExport) err
 		if s := r.Header.Selection; s != nil {
 			row(w, "selection", fmt.Sprintf("partial: subject %q, predicate %q, since log index %d", s.Subject, s.Predicate, s.Since))
 			if s.Since > 0 {
-				row(w, "beware", "an export with --since does not carry the removal of an alias, a description or a gold label")
+				row(w, "beware", "an export with --since misses some changes to earlier records, such as erasures, rejections and removed aliases")
 			}
 		}
 		for _, kind := range slices.Sorted(maps.Keys(r.Trailer.Records)) {

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -8,62 +9,188 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/stemedb/stemedb/api/export"
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
 
-// settle stores the whole history of a question when the line comes at which its last decision or reopening
-// was first made. Settling in the usual way withdraws the decisions under the question's other names, which
-// the file may contain too. So that way is only used if the cluster has another history, to replace its decision.
-func (s *signedRun) settle(ctx context.Context, line int, d *assertion.Settlement) error {
-	history := s.histories[assertion.Question{Subject: d.Subject, Predicate: d.Predicate}]
-	decision := func(i int) *assertion.Settlement {
-		d, _ := history[i].Entry.(*assertion.Settlement)
-		return d
+// pastDecision is a decision or reopening of an export.
+type pastDecision struct {
+	*assertion.Settlement
+	line     int
+	logIndex uint64
+	record   []byte // as Restore takes it
+}
+
+// pastDecisions are the decisions and reopenings of a whole export, in the order of the file.
+type pastDecisions struct {
+	// waiting have not reached their place among the claims yet.
+	waiting []*pastDecision
+	// histories has those of each question, without the oldest if they do not fit into one request.
+	histories map[assertion.Question][]*pastDecision
+	// entries has those of each entry of the exporting cluster's log.
+	entries map[uint64][]*pastDecision
+}
+
+func newPastDecisions() *pastDecisions {
+	return &pastDecisions{histories: map[assertion.Question][]*pastDecision{}, entries: map[uint64][]*pastDecision{}}
+}
+
+func (p *pastDecisions) add(r *export.Record, s *assertion.Settlement) error {
+	record, err := restorable(s, assertion.Admission{})
+	if err != nil {
+		return fmt.Errorf("line %d: %w", r.Line, err)
 	}
-	made := len(history) - 1
-	last := decision(made)
-	for made >= 2 && decision(made).Restores(decision(made-2)) { // between them is the one that was undone
-		made -= 2
+	d := &pastDecision{Settlement: s, line: r.Line, logIndex: r.Commit.Index, record: record}
+	history := append(p.historyOf(d), d)
+	for !fitOneRequest(history) {
+		history = history[1:]
 	}
-	if history[made].Line != line {
+	p.histories[assertion.Question{Subject: s.Subject, Predicate: s.Predicate}] = history
+	p.waiting, p.entries[d.logIndex] = append(p.waiting, d), append(p.entries[d.logIndex], d)
+	return nil
+}
+
+func (p *pastDecisions) historyOf(d *pastDecision) []*pastDecision {
+	return p.histories[assertion.Question{Subject: d.Subject, Predicate: d.Predicate}]
+}
+
+func fitOneRequest(decisions []*pastDecision) bool {
+	const head = 4
+	size := 0
+	for _, d := range decisions {
+		size += head + len(d.record)
+	}
+	return size <= v1.MaxBatchBytes && len(decisions) <= v1.MaxBatchClaims
+}
+
+// settle stores the decisions of one log entry together, when the last of their lines comes. They
+// then challenge, withdraw and undo each other as they did in the exporting cluster.
+func (s *signedRun) settle(ctx context.Context, line int, logIndex uint64) error {
+	entry := s.decisions.entries[logIndex]
+	if line != entry[len(entry)-1].line {
 		return nil
 	}
-	var records [][]byte
-	room := v1.MaxBatchBytes
-	for _, r := range slices.Backward(history) {
-		record, err := restorable(r.Entry, assertion.Admission{})
-		if err != nil {
-			return err
-		}
-		const head = 4
-		if room -= head + len(record); room < 0 || len(records) == v1.MaxBatchClaims {
-			s.refuse(r.Line, errors.New("the question's history is too long for one request, so its oldest decisions are left out"))
+	var request []*pastDecision
+	for _, d := range entry {
+		history := s.decisions.historyOf(d)
+		end := slices.Index(history, d) + 1
+		if end == 0 {
+			s.refuse(d.line, errors.New("the question's history is too long for one request, so its oldest decisions are left out"))
 			continue
 		}
-		records = append(records, record)
+		if end > 1 && bytes.Equal(history[end-2].record, d.record) {
+			stored, err := s.repeat(ctx, d.Settlement, end-1)
+			if err := s.recount(d, stored, err); err != nil {
+				return err
+			}
+		}
+		if end < len(history) && history[end].logIndex == logIndex {
+			continue // it is sent with the next one
+		}
+		// The cluster adds to a history only if it is shown the beginning that it has.
+		if request = append(request, history[:end]...); !fitOneRequest(request) {
+			if err := s.extendHistories(ctx, request[:len(request)-end], logIndex); err != nil {
+				return err
+			}
+			request = request[len(request)-end:]
+		}
 	}
-	slices.Reverse(records)
-	answer, err := s.to.Restore(ctx, records)
-	if err != nil {
-		return s.outcome(line, err, nil)
-	}
-	for _, refused := range answer.Refused {
-		s.refuse(history[len(history)-len(records)+refused.Record].Line, fmt.Errorf("%s: %s", refused.Code, refused.Detail))
-	}
-	s.count(func(sum *SignedSummary) {
-		sum.Created, sum.Exists = sum.Created+answer.Added, sum.Exists+answer.Existing
-	})
-	if answer.Added > 0 || len(answer.Refused) > 0 || last.Value == nil && !s.onlyChanges {
+	return s.extendHistories(ctx, request, logIndex)
+}
+
+// extendHistories sends the histories of some questions up to a log entry, and counts the decisions
+// of that entry. It restores them, because settling in the usual way would withdraw the decisions
+// under a question's other names, which the file may contain too.
+func (s *signedRun) extendHistories(ctx context.Context, request []*pastDecision, logIndex uint64) error {
+	if len(request) == 0 {
 		return nil
 	}
-	if held, err := s.holds(ctx, last); held || err != nil {
-		return s.outcome(line, err, func() {})
+	slices.SortFunc(request, func(a, b *pastDecision) int { return a.line - b.line })
+	records := make([][]byte, len(request))
+	for i, d := range request {
+		records[i] = d.record
 	}
-	settled, err := s.to.Settle(ctx, last)
+	answer, failure := s.to.Restore(ctx, records)
+	if _, refused := refusalOf(failure); failure != nil && !refused {
+		return failure
+	}
+	var accepted []*pastDecision
+	for i, d := range request {
+		if d.logIndex != logIndex {
+			continue
+		}
+		if failure != nil {
+			s.refuse(d.line, failure)
+		} else if at := slices.IndexFunc(answer.Refused, func(r v1.RestoreRefusal) bool { return r.Record == i }); at >= 0 {
+			s.refuse(d.line, fmt.Errorf("%s: %s", answer.Refused[at].Code, answer.Refused[at].Detail))
+		} else {
+			accepted = append(accepted, d)
+		}
+	}
+	if len(accepted) == 0 {
+		return nil
+	}
+	added := min(answer.Added, len(accepted))
+	s.count(func(sum *SignedSummary) { sum.Created, sum.Exists = sum.Created+added, sum.Exists+len(accepted)-added })
+	if added == len(accepted) {
+		return nil
+	}
+	for _, d := range accepted {
+		stored, err := s.overrule(ctx, d)
+		if err := s.recount(d, stored, err); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// recount corrects the count of a decision that was stored or refused by other means than
+// restoring, for which it counts as existing.
+func (s *signedRun) recount(d *pastDecision, stored bool, err error) error {
+	if !stored && err == nil {
+		return nil
+	}
 	s.count(func(sum *SignedSummary) { sum.Exists-- })
-	return s.outcome(line, err, func() { s.stored(settled.Status) })
+	return s.outcome(d.line, err, func() { s.stored(v1.StatusCreated) })
+}
+
+// overrule stores the last decision on a question if the cluster has another history of it.
+func (s *signedRun) overrule(ctx context.Context, d *pastDecision) (stored bool, err error) {
+	if history := s.decisions.historyOf(d); d != history[len(history)-1] || d.Value == nil && !s.onlyChanges {
+		return false, nil
+	}
+	if held, err := s.holds(ctx, d.Settlement); held || err != nil {
+		return false, err
+	}
+	answer, err := s.to.Settle(ctx, d.Settlement)
+	return err == nil && answer.Status == v1.StatusCreated, err
+}
+
+// repeat stores a decision that is the same as the one before it, if the cluster has just the earlier
+// ones under its names. It needs a condition, without which the cluster would take it for a retry.
+func (s *signedRun) repeat(ctx context.Context, d *assertion.Settlement, earlier int) (stored bool, err error) {
+	again := assertion.ConditionalSettlement{Subject: d.Subject, Predicate: d.Predicate, Value: d.Value, Evidence: d.Evidence}
+	query := client.HistoryQuery{Query: client.Query{Subject: d.Subject, Predicate: d.Predicate}}
+	for more := true; more && earlier >= 0; {
+		page, err := s.to.DecisionHistory(ctx, query)
+		if err != nil {
+			return false, err
+		}
+		for _, past := range page.Decisions {
+			again.LastDecision = max(again.LastDecision, past.LogIndex)
+			if past.Subject == d.Subject && past.Predicate == d.Predicate {
+				earlier--
+			}
+		}
+		query.Cursor, more = page.NextCursor, page.NextCursor != ""
+	}
+	if earlier != 0 {
+		return false, nil
+	}
+	answer, err := s.to.SettleAll(ctx, &assertion.Settlements{Decisions: []assertion.ConditionalSettlement{again}, Reason: d.Reason, By: d.By})
+	return err == nil && answer.Results[0].Status == v1.StatusCreated, err
 }
 
 // holds reports whether the cluster has the same decision under exactly the same names. A reopening

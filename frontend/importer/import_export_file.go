@@ -31,6 +31,7 @@ type Taker interface {
 	SetSeeds(ctx context.Context, s *assertion.Seeds) (*v1.AssertResponse, error)
 	DescribePredicate(ctx context.Context, p *assertion.Predicate) (*v1.AssertResponse, error)
 	Settle(ctx context.Context, s *assertion.Settlement) (*v1.AssertResponse, error)
+	SettleAll(ctx context.Context, s *assertion.Settlements) (*v1.DecidedResponse, error)
 	Decisions(ctx context.Context, after assertion.Question, limit int) (*v1.DecisionsResponse, error)
 	DecisionHistory(ctx context.Context, q client.HistoryQuery) (*v1.DecisionHistoryResponse, error)
 	Get(ctx context.Context, h assertion.Hash, want client.Consistency) (*v1.AssertionDetail, error)
@@ -75,8 +76,7 @@ type SignedSummary struct {
 // side by side where the order does not matter.
 func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (SignedSummary, error) {
 	approvals, replacements := map[assertion.Hash]*assertion.Decision{}, map[assertion.Hash]bool{}
-	var decisions []export.Record
-	histories := map[assertion.Question][]export.Record{}
+	decisions := newPastDecisions()
 	claims, last := newDemand(), &lastRecords{void: map[assertion.Voided]bool{}}
 	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
 		for i := range records {
@@ -88,8 +88,9 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 				claims.add(a, &a.Signatures[0].AgentID)
 			}
 			if d, ok := records[i].Entry.(*assertion.Settlement); ok {
-				q := assertion.Question{Subject: d.Subject, Predicate: d.Predicate}
-				decisions, histories[q] = append(decisions, records[i]), append(histories[q], records[i])
+				if err := decisions.add(&records[i], d); err != nil {
+					return err
+				}
 			}
 			if s, ok := records[i].Entry.(*assertion.Supersession); ok && s.By != nil {
 				replacements[*s.By] = false
@@ -124,7 +125,7 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 		ctx = client.Vouch(ctx)
 	}
 	s := &signedRun{options: o, to: to, paced: newPacer(to), state: state, approvals: approvals, replacements: replacements,
-		decisions: decisions, histories: histories, last: last, partial: report.Header.Selection != nil}
+		decisions: decisions, last: last, partial: report.Header.Selection != nil}
 	s.onlyChanges = s.partial && report.Header.Selection.Since > 0
 	s.summary.Records, s.summary.Digest = report.Trailer.Lines-1, report.Trailer.Digest
 	ctx, cancel := context.WithCancel(ctx)
@@ -167,14 +168,12 @@ type signedRun struct {
 	// replacements are the claims that supersessions name in By, and whether the file has them.
 	replacements map[assertion.Hash]bool
 	partial      bool // the file is a selection
-	// decisions are those of the whole file that wait for their place among the claims. The ones up to
-	// the line decided were sent there.
-	decisions []export.Record
-	decided   int
-	// histories are the decisions and reopenings of the whole file, by question.
-	histories map[assertion.Question][]export.Record
-	last      *lastRecords
-	// onlyChanges says that the file has what was stored after some log index, and so only the ends of histories.
+	decisions    *pastDecisions
+	// decided is the last line whose decision was sent at its place among the claims.
+	decided int
+	last    *lastRecords
+	// onlyChanges says that the file has what was stored after some log index. If version 0.2 wrote it,
+	// it has only the ends of histories.
 	onlyChanges bool
 
 	mu      sync.Mutex
@@ -250,12 +249,13 @@ func (s *signedRun) send(ctx context.Context, p part) error {
 // decideBefore sends the decisions that were made before a claim. They come last in the file, but
 // only a claim that is stored after a decision challenges it.
 func (s *signedRun) decideBefore(ctx context.Context, claim *export.Record) error {
-	for ; len(s.decisions) > 0 && s.decisions[0].Commit.Index < claim.Commit.Index; s.decisions = s.decisions[1:] {
+	for len(s.decisions.waiting) > 0 && s.decisions.waiting[0].logIndex < claim.Commit.Index {
 		if err := s.flush(ctx); err != nil {
 			return err
 		}
-		s.decided = s.decisions[0].Line
-		if err := s.put(ctx, &s.decisions[0]); err != nil {
+		d := s.decisions.waiting[0]
+		s.decided, s.decisions.waiting = d.line, s.decisions.waiting[1:]
+		if err := s.settle(ctx, d.line, d.logIndex); err != nil {
 			return fmt.Errorf("line %d: %w", s.decided, err)
 		}
 	}
@@ -377,7 +377,7 @@ func (s *signedRun) put(ctx context.Context, r *export.Record) error {
 	case *assertion.Predicate:
 		answer, err = s.to.DescribePredicate(ctx, e)
 	case *assertion.Settlement:
-		return s.settle(ctx, r.Line, e)
+		return s.settle(ctx, r.Line, r.Commit.Index)
 	case *assertion.Decision:
 		return s.approve(ctx, r.Line, e)
 	default:

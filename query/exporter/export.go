@@ -38,7 +38,8 @@ type Request struct {
 	// Filter may name a subject or a prefix of subjects, and a predicate. Their other names are
 	// selected too, unless they lie outside a team's prefix (teams.go).
 	Filter assertion.Filter
-	// Since leaves out what was committed up to this log index.
+	// Since leaves out what was committed up to this log index, except for the earlier decisions on
+	// questions that were decided again.
 	Since uint64
 	// Version is that of the software, for the header.
 	Version string
@@ -105,7 +106,7 @@ func Write(view View, to io.Writer, req Request) (trailer *export.Trailer, err e
 		x.trust,
 		func() error { return x.each(x.keepsReview, assertion.KindDecision) },
 		func() error { return x.each(x.keepsDescription, assertion.KindPredicate) },
-		func() error { return x.each(x.keepsDecision, assertion.KindSettlement) },
+		x.decisions,
 	} {
 		if err := section(); err != nil {
 			return nil, err
@@ -285,10 +286,30 @@ func (x *exporting) keepsDescription(e *assertion.Event) (bool, error) {
 	return stored != nil && stored.Commit == e.Commit, err
 }
 
-// keepsDecision keeps every decision and reopening on a selected question.
-func (x *exporting) keepsDecision(e *assertion.Event) (bool, error) {
-	s, ok := e.Entry.(*assertion.Settlement)
-	return ok && x.about(s.Subject, s.Predicate), nil
+// decisions writes every decision and reopening on a selected question. With Since, it writes the whole
+// history of each question that has a later one, because an import adds only to a history that it can compare.
+func (x *exporting) decisions() error {
+	visit := func(since uint64, do func(*assertion.Event, assertion.Question) error) error {
+		return x.records(since, func(e *assertion.Event) error {
+			if s, ok := e.Entry.(*assertion.Settlement); ok && x.about(s.Subject, s.Predicate) {
+				return do(e, assertion.Question{Subject: s.Subject, Predicate: s.Predicate})
+			}
+			return nil
+		}, assertion.KindSettlement)
+	}
+	changed := map[assertion.Question]bool{}
+	if x.Since > 0 {
+		err := visit(x.Since, func(_ *assertion.Event, q assertion.Question) error { changed[q] = true; return nil })
+		if err != nil || len(changed) == 0 {
+			return err
+		}
+	}
+	return visit(0, func(e *assertion.Event, q assertion.Question) error {
+		if x.Since > 0 && !changed[q] {
+			return nil
+		}
+		return x.add(e)
+	})
 }
 
 // keepsSource keeps the description that counts, with the text that an earlier one has stored.

@@ -7867,7 +7867,7 @@ export interface operations {
                  */
                 predicate?: string;
                 /**
-                 * @description Only what was committed after this log index, such as that of an earlier export.
+                 * @description Only what was committed after this log index, such as that of an earlier export. A question that was decided since comes with all its decisions.
                  * @example 0
                  */
                 since?: number;
