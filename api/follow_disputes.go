@@ -15,8 +15,8 @@ import (
 const (
 	// The list of disputes is worked on for disputeSlice at a time, which is about as long as a read
 	// waits for it. A rest of the same length follows, or one that is restForWrites times as long if
-	// the log has grown meanwhile. It is restWhileBusy times as long if writes, or the search indexing
-	// that follows them, keep the processors busy.
+	// the log has grown meanwhile or the processors are busy. It is restWhileBusy times as long if it
+	// is writes, or the search indexing that follows them, that keep them busy.
 	disputeSlice  = 25 * time.Millisecond
 	restForWrites = 19
 	restWhileBusy = 79
@@ -49,7 +49,7 @@ func (s *Server) followDisputes(ctx context.Context) {
 		switch busy := gauge.Busy(); {
 		case busy && (index != seen || s.engine.SearchCatchingUp(index)):
 			rest *= restWhileBusy
-		case index != seen:
+		case busy || index != seen:
 			rest *= restForWrites
 		}
 		seen = index
