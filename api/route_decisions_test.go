@@ -272,6 +272,32 @@ func TestAnImportKeepsTheCourseOfDecisions(t *testing.T) {
 	})
 }
 
+func TestAnImportAddsOnlyItsLastDecisionToAnotherHistory(t *testing.T) {
+	const restored = "a (restored: a slip)"
+	for _, test := range []struct{ history, want, verdict string }{
+		{"a,b,b", "b own", "settled"},
+		{"a,b,b,c", "c own", "settled"},
+		{"a,a,c", "c own", "settled"},
+		{"a,claim,b," + restored, restored + " own", "challenged"},
+	} {
+		origin, copied := waryNode(t, true), waryNode(t, true)
+		copied.record(new(settlingOn("Kiln", 7, "own")))
+		for reason := range strings.SplitSeq(test.history, ",") {
+			if reason == "claim" {
+				origin.record(signed(claim(func(a *assertion.Assertion) { a.Subject, a.Object = "Kiln", assertion.Number(2) }), "ben"))
+				continue
+			}
+			read[v1.AssertResponse](t, origin.decideIf(settlingOn("Kiln", float64(reason[0]), reason), origin.answerOn("Kiln").LastDecision), http.StatusCreated)
+		}
+		for range 2 {
+			importAll(t, t, origin, copied, "", 500)
+			if got, verdict := copied.reasons("", asRoot), copied.answerOn("Kiln").Verdict; got != test.want || string(verdict) != test.verdict {
+				t.Errorf("%s: the copy has the history %q and the verdict %s", test.history, got, verdict)
+			}
+		}
+	}
+}
+
 func TestTheHistoryOfDecisionsSurvivesAnImport(t *testing.T) {
 	origin, copied := waryNode(t, true), waryNode(t, true)
 	reasons := []string{"one", "doubt", "one", "two", "unsure"}

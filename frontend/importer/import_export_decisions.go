@@ -21,6 +21,7 @@ type pastDecision struct {
 	line     int
 	logIndex uint64
 	record   []byte // as Restore takes it
+	counted  bool   // by repeat
 }
 
 // pastDecisions are the decisions and reopenings of a whole export, in the order of the file.
@@ -65,9 +66,14 @@ func fitOneRequest(decisions []*pastDecision) bool {
 	return size <= v1.MaxBatchBytes && len(decisions) <= v1.MaxBatchClaims
 }
 
-// settle stores the decisions of one log entry together, when the last of their lines comes. They
-// then challenge, withdraw and undo each other as they did in the exporting cluster.
+// settle stores the decisions of one log entry when the last of their lines comes, so that they are
+// challenged and undone as in the exporting cluster. They stay in one entry, unless their histories
+// need several requests or some repeat the decision before them.
 func (s *signedRun) settle(ctx context.Context, line int, logIndex uint64) error {
+	if logIndex <= s.since { // an earlier export had it, and it is sent with the later decisions
+		s.stored(v1.StatusExists)
+		return nil
+	}
 	entry := s.decisions.entries[logIndex]
 	if line != entry[len(entry)-1].line {
 		return nil
@@ -81,8 +87,7 @@ func (s *signedRun) settle(ctx context.Context, line int, logIndex uint64) error
 			continue
 		}
 		if end > 1 && bytes.Equal(history[end-2].record, d.record) {
-			stored, err := s.repeat(ctx, d.Settlement, end-1)
-			if err := s.recount(d, stored, err); err != nil {
+			if err := s.repeat(ctx, d, history[:end-1]); err != nil {
 				return err
 			}
 		}
@@ -118,7 +123,7 @@ func (s *signedRun) extendHistories(ctx context.Context, request []*pastDecision
 	}
 	var accepted []*pastDecision
 	for i, d := range request {
-		if d.logIndex != logIndex {
+		if d.logIndex != logIndex || d.counted {
 			continue
 		}
 		if failure != nil {
@@ -139,58 +144,85 @@ func (s *signedRun) extendHistories(ctx context.Context, request []*pastDecision
 	}
 	for _, d := range accepted {
 		stored, err := s.overrule(ctx, d)
-		if err := s.recount(d, stored, err); err != nil {
+		if !stored && err == nil {
+			continue
+		}
+		s.count(func(sum *SignedSummary) { sum.Exists-- })
+		if err := s.outcome(d.line, err, func() { s.stored(v1.StatusCreated) }); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// recount corrects the count of a decision that was stored or refused by other means than
-// restoring, for which it counts as existing.
-func (s *signedRun) recount(d *pastDecision, stored bool, err error) error {
-	if !stored && err == nil {
-		return nil
-	}
-	s.count(func(sum *SignedSummary) { sum.Exists-- })
-	return s.outcome(d.line, err, func() { s.stored(v1.StatusCreated) })
-}
-
-// overrule stores the last decision on a question if the cluster has another history of it.
+// overrule stores the last decision on a question if the cluster has another history of it. If an undo
+// has brought that decision back, it is stored where it was first made, to keep its challenge.
 func (s *signedRun) overrule(ctx context.Context, d *pastDecision) (stored bool, err error) {
-	if history := s.decisions.historyOf(d); d != history[len(history)-1] || d.Value == nil && !s.onlyChanges {
+	history := s.decisions.historyOf(d)
+	made := len(history) - 1
+	last := history[made]
+	for made >= 2 && history[made].Restores(history[made-2].Settlement) { // between them is the one that was undone
+		made -= 2
+	}
+	if d != last && d != history[made] || last.Value == nil && s.since == 0 {
 		return false, nil
 	}
-	if held, err := s.holds(ctx, d.Settlement); held || err != nil {
+	if d != last {
+		if held, _, err := s.historyInCluster(ctx, d); err != nil || beginsWith(history, held) {
+			return false, err
+		}
+	}
+	if held, err := s.holds(ctx, last.Settlement); held || err != nil {
 		return false, err
 	}
-	answer, err := s.to.Settle(ctx, d.Settlement)
+	answer, err := s.to.Settle(ctx, last.Settlement)
 	return err == nil && answer.Status == v1.StatusCreated, err
 }
 
 // repeat stores a decision that is the same as the one before it, if the cluster has just the earlier
 // ones under its names. It needs a condition, without which the cluster would take it for a retry.
-func (s *signedRun) repeat(ctx context.Context, d *assertion.Settlement, earlier int) (stored bool, err error) {
-	again := assertion.ConditionalSettlement{Subject: d.Subject, Predicate: d.Predicate, Value: d.Value, Evidence: d.Evidence}
+func (s *signedRun) repeat(ctx context.Context, d *pastDecision, earlier []*pastDecision) error {
+	held, lastDecision, err := s.historyInCluster(ctx, d)
+	if err == nil {
+		if len(held) != len(earlier) || !beginsWith(earlier, held) {
+			return nil
+		}
+		again := assertion.ConditionalSettlement{Subject: d.Subject, Predicate: d.Predicate, Value: d.Value, Evidence: d.Evidence, LastDecision: lastDecision}
+		var answer *v1.DecidedResponse
+		answer, err = s.to.SettleAll(ctx, &assertion.Settlements{Decisions: []assertion.ConditionalSettlement{again}, Reason: d.Reason, By: d.By})
+		if err == nil && answer.Results[0].Status != v1.StatusCreated {
+			return nil
+		}
+	}
+	d.counted = true
+	return s.outcome(d.line, err, func() { s.stored(v1.StatusCreated) })
+}
+
+// historyInCluster returns what the cluster has decided under exactly the names of a decision, oldest
+// first, and the log index of its last decision under any name of that question.
+func (s *signedRun) historyInCluster(ctx context.Context, d *pastDecision) (held []v1.PastDecision, lastDecision uint64, err error) {
 	query := client.HistoryQuery{Query: client.Query{Subject: d.Subject, Predicate: d.Predicate}}
-	for more := true; more && earlier >= 0; {
+	for more := true; more && len(held) <= v1.MaxBatchClaims; { // no history of the file is longer
 		page, err := s.to.DecisionHistory(ctx, query)
 		if err != nil {
-			return false, err
+			return nil, 0, err
 		}
 		for _, past := range page.Decisions {
-			again.LastDecision = max(again.LastDecision, past.LogIndex)
+			lastDecision = max(lastDecision, past.LogIndex)
 			if past.Subject == d.Subject && past.Predicate == d.Predicate {
-				earlier--
+				held = append(held, past)
 			}
 		}
 		query.Cursor, more = page.NextCursor, page.NextCursor != ""
 	}
-	if earlier != 0 {
-		return false, nil
-	}
-	answer, err := s.to.SettleAll(ctx, &assertion.Settlements{Decisions: []assertion.ConditionalSettlement{again}, Reason: d.Reason, By: d.By})
-	return err == nil && answer.Results[0].Status == v1.StatusCreated, err
+	slices.Reverse(held)
+	return held, lastDecision, nil
+}
+
+func beginsWith(history []*pastDecision, held []v1.PastDecision) bool {
+	return len(held) <= len(history) && slices.EqualFunc(history[:len(held)], held, func(d *pastDecision, past v1.PastDecision) bool {
+		return reflect.DeepEqual(d.Value, past.Value) && d.Reason == past.Reason && d.By == past.By && slices.Equal(d.Evidence, past.Evidence)
+	})
 }
 
 // holds reports whether the cluster has the same decision under exactly the same names. A reopening

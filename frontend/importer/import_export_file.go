@@ -126,7 +126,9 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 	}
 	s := &signedRun{options: o, to: to, paced: newPacer(to), state: state, approvals: approvals, replacements: replacements,
 		decisions: decisions, last: last, partial: report.Header.Selection != nil}
-	s.onlyChanges = s.partial && report.Header.Selection.Since > 0
+	if s.partial {
+		s.since = report.Header.Selection.Since
+	}
 	s.summary.Records, s.summary.Digest = report.Trailer.Lines-1, report.Trailer.Digest
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -172,9 +174,9 @@ type signedRun struct {
 	// decided is the last line whose decision was sent at its place among the claims.
 	decided int
 	last    *lastRecords
-	// onlyChanges says that the file has what was stored after some log index. If version 0.2 wrote it,
-	// it has only the ends of histories.
-	onlyChanges bool
+	// since is the log index after which the file begins, or 0. If version 0.2 wrote such a file, it
+	// has only the ends of histories.
+	since uint64
 
 	mu      sync.Mutex
 	summary SignedSummary
