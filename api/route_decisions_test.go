@@ -291,7 +291,7 @@ func TestAnImportAddsOnlyItsLastDecisionToAnotherHistory(t *testing.T) {
 		}
 		for range 2 {
 			importAll(t, t, origin, copied, "", 500)
-			if got, verdict := copied.reasons("", asRoot), copied.answerOn("Kiln").Verdict; got != test.want || string(verdict) != test.verdict {
+			if got, verdict := copied.reasons("", asRoot), copied.answerOn("Kiln").Verdict; got != test.want || verdict != test.verdict {
 				t.Errorf("%s: the copy has the history %q and the verdict %s", test.history, got, verdict)
 			}
 		}
