@@ -374,3 +374,23 @@ func TestAnImportOfChangesReopensAQuestion(t *testing.T) {
 		t.Errorf("the decision under the other name is lost: %+v", got)
 	}
 }
+
+// The mirror lacks the earlier decision on one question of a batch, and has its own on the other.
+func TestAnImportOfChangesSettlesEveryQuestionOfABatch(t *testing.T) {
+	origin, mirror := waryNode(t, true), waryNode(t, true)
+	mirror.record(new(settlingOn("Vat", 7, "own")))
+	since := read[v1.AssertResponse](t, origin.decideIf(settlingOn("Kiln", 1, "first"), 0), http.StatusCreated).Index
+	both := assertion.Settlements{Reason: "both", Decisions: []assertion.ConditionalSettlement{
+		{Subject: "Kiln", Predicate: "nausea_rate", Value: new(assertion.Number(2)), LastDecision: since},
+		{Subject: "Vat", Predicate: "nausea_rate", Value: new(assertion.Number(2))},
+	}}
+	read[v1.DecidedResponse](t, origin.do(http.MethodPost, "/v1/decisions/batch", text(t, both), jsonType, asRoot), http.StatusOK)
+	for range 2 {
+		importAll(t, t, origin, mirror, fmt.Sprint("?since=", since), 500)
+		for subject, want := range map[string]string{"Kiln": "both first", "Vat": "both own"} {
+			if got := mirror.reasons("subject="+subject, asRoot); got != want {
+				t.Errorf("%s has the history %q, want %q", subject, got, want)
+			}
+		}
+	}
+}

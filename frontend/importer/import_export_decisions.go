@@ -113,11 +113,10 @@ func (s *signedRun) extendHistories(ctx context.Context, request []*pastDecision
 		return nil
 	}
 	slices.SortFunc(request, func(a, b *pastDecision) int { return a.line - b.line })
-	records := make([][]byte, len(request))
-	for i, d := range request {
-		records[i] = d.record
+	if err := s.catchUp(ctx, request); err != nil {
+		return err
 	}
-	answer, failure := s.to.Restore(ctx, records)
+	answer, failure := s.to.Restore(ctx, recordsOf(request))
 	if _, refused := refusalOf(failure); failure != nil && !refused {
 		return failure
 	}
@@ -153,6 +152,35 @@ func (s *signedRun) extendHistories(ctx context.Context, request []*pastDecision
 		}
 	}
 	return nil
+}
+
+// catchUp restores the decisions of a request that an earlier export should have brought. They are sent
+// first because the cluster answers with totals, in which they would pass for later decisions.
+func (s *signedRun) catchUp(ctx context.Context, request []*pastDecision) error {
+	earlier := slices.DeleteFunc(slices.Clone(request), func(d *pastDecision) bool { return d.logIndex > s.since })
+	if len(earlier) == 0 {
+		return nil
+	}
+	answer, err := s.to.Restore(ctx, recordsOf(earlier))
+	if _, refused := refusalOf(err); refused {
+		return nil // the whole request follows, and its refusal is reported
+	}
+	if err != nil {
+		return err
+	}
+	s.count(func(sum *SignedSummary) {
+		added := min(answer.Added, sum.Exists) // a resumed import has counted some as skipped
+		sum.Created, sum.Exists = sum.Created+added, sum.Exists-added
+	})
+	return nil
+}
+
+func recordsOf(decisions []*pastDecision) [][]byte {
+	records := make([][]byte, len(decisions))
+	for i, d := range decisions {
+		records[i] = d.record
+	}
+	return records
 }
 
 // overrule stores the last decision on a question if the cluster has another history of it. If an undo
