@@ -394,3 +394,27 @@ func TestAnImportOfChangesSettlesEveryQuestionOfABatch(t *testing.T) {
 		}
 	}
 }
+
+func TestAnImportOfChangesBringsTheDecisionsThatAMirrorLacks(t *testing.T) {
+	for _, test := range []struct{ before, after, want string }{
+		{"a", "a", "a a"},
+		{"a a b", "c d", "d c b a a"},
+	} {
+		origin, mirror := waryNode(t, true), waryNode(t, true)
+		decide := func(reasons string) (last uint64) {
+			for reason := range strings.FieldsSeq(reasons) {
+				s := settlingOn("Kiln", float64(reason[0]), reason)
+				last = read[v1.AssertResponse](t, origin.decideIf(s, origin.answerOn("Kiln").LastDecision), http.StatusCreated).Index
+			}
+			return last
+		}
+		since := decide(test.before)
+		decide(test.after)
+		for range 2 {
+			importAll(t, t, origin, mirror, fmt.Sprint("?since=", since), 500)
+			if got := mirror.reasons("", asRoot); got != test.want {
+				t.Errorf("%q, then %q: the mirror has the history %q, want %q", test.before, test.after, got, test.want)
+			}
+		}
+	}
+}

@@ -70,10 +70,6 @@ func fitOneRequest(decisions []*pastDecision) bool {
 // challenged and undone as in the exporting cluster. They stay in one entry, unless their histories
 // need several requests or some repeat the decision before them.
 func (s *signedRun) settle(ctx context.Context, line int, logIndex uint64) error {
-	if logIndex <= s.since { // an earlier export had it, and it is sent with the later decisions
-		s.stored(v1.StatusExists)
-		return nil
-	}
 	entry := s.decisions.entries[logIndex]
 	if line != entry[len(entry)-1].line {
 		return nil
@@ -82,6 +78,10 @@ func (s *signedRun) settle(ctx context.Context, line int, logIndex uint64) error
 	for _, d := range entry {
 		history := s.decisions.historyOf(d)
 		end := slices.Index(history, d) + 1
+		if end == 0 && logIndex <= s.since { // an earlier export had it
+			s.stored(v1.StatusExists)
+			continue
+		}
 		if end == 0 {
 			s.refuse(d.line, errors.New("the question's history is too long for one request, so its oldest decisions are left out"))
 			continue
@@ -113,10 +113,11 @@ func (s *signedRun) extendHistories(ctx context.Context, request []*pastDecision
 		return nil
 	}
 	slices.SortFunc(request, func(a, b *pastDecision) int { return a.line - b.line })
-	if err := s.catchUp(ctx, request); err != nil {
-		return err
+	records := make([][]byte, len(request))
+	for i, d := range request {
+		records[i] = d.record
 	}
-	answer, failure := s.to.Restore(ctx, recordsOf(request))
+	answer, failure := s.to.Restore(ctx, records)
 	if _, refused := refusalOf(failure); failure != nil && !refused {
 		return failure
 	}
@@ -138,7 +139,7 @@ func (s *signedRun) extendHistories(ctx context.Context, request []*pastDecision
 	}
 	added := min(answer.Added, len(accepted))
 	s.count(func(sum *SignedSummary) { sum.Created, sum.Exists = sum.Created+added, sum.Exists+len(accepted)-added })
-	if added == len(accepted) {
+	if added == len(accepted) || logIndex <= s.since { // only what has changed overrules another history
 		return nil
 	}
 	for _, d := range accepted {
@@ -152,35 +153,6 @@ func (s *signedRun) extendHistories(ctx context.Context, request []*pastDecision
 		}
 	}
 	return nil
-}
-
-// catchUp restores the decisions of a request that an earlier export should have brought. They are sent
-// first because the cluster answers with totals, in which they would pass for later decisions.
-func (s *signedRun) catchUp(ctx context.Context, request []*pastDecision) error {
-	earlier := slices.DeleteFunc(slices.Clone(request), func(d *pastDecision) bool { return d.logIndex > s.since })
-	if len(earlier) == 0 {
-		return nil
-	}
-	answer, err := s.to.Restore(ctx, recordsOf(earlier))
-	if _, refused := refusalOf(err); refused {
-		return nil // the whole request follows, and its refusal is reported
-	}
-	if err != nil {
-		return err
-	}
-	s.count(func(sum *SignedSummary) {
-		added := min(answer.Added, sum.Exists) // a resumed import has counted some as skipped
-		sum.Created, sum.Exists = sum.Created+added, sum.Exists-added
-	})
-	return nil
-}
-
-func recordsOf(decisions []*pastDecision) [][]byte {
-	records := make([][]byte, len(decisions))
-	for i, d := range decisions {
-		records[i] = d.record
-	}
-	return records
 }
 
 // overrule stores the last decision on a question if the cluster has another history of it. If an undo
