@@ -108,6 +108,8 @@ func testReadme(t *testing.T, dist, installer, language string) {
 		shell("echo {} > package.json; "+install, dist)
 		printed = shell(`node --input-type=module -e "$0"`, program)
 	}
+	// The private node stops after its last user, and writes to its folder until it lets go of this lock.
+	run(t, "flock", "--wait", "60", filepath.Join(dir, "memory", "local", "running"), "true")
 	date := regexp.MustCompile(`\d{4}-\d\d-\d\d`)
 	if want := strings.TrimSpace(readmeBlock(t, "text")); date.ReplaceAllString(printed, "") != date.ReplaceAllString(want, "") {
 		t.Errorf("the example printed\n%s\nbut the README shows\n%s", printed, want)
