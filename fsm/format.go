@@ -8,9 +8,9 @@ package fsm
 // later it is raised when every member understands a higher one and nobody wants to
 // go back. A build that is older than the cluster's format stops.
 //
-// Version 0.1 writes format 1, and version 0.2 writes format 4. docs/operate/operations.md lists
+// Versions 0.1, 0.2 and 0.3 write the formats 1, 4 and 5. docs/operate/operations.md lists
 // what each format brings.
-const FormatVersion uint16 = 5
+const FormatVersion uint16 = 6
 
 // writeVersion is the version of the command of writes in a format.
 func writeVersion(uint16) byte { return 1 }
