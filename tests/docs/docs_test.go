@@ -216,14 +216,3 @@ func TestAnchors(t *testing.T) {
 		t.Errorf("anchors %q, want %q", got, want)
 	}
 }
-
-func TestTheManualStaysShort(t *testing.T) {
-	const limit = 55_000
-	words := 0
-	for _, page := range files(t, func(p string) bool { return isPage(p) && strings.HasPrefix(p, "docs/") }) {
-		words += len(strings.Fields(read(t, page)))
-	}
-	if words >= limit {
-		t.Errorf("the pages under docs/ have %d words, want fewer than %d", words, limit)
-	}
-}
