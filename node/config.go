@@ -140,8 +140,8 @@ type Config struct {
 	// its file is free (see raftlog.Compact). 0: never. A WAL log has nothing to compact.
 	LogCompactPercent int
 
-	// WriteTimeout bounds one write from the moment it is queued. When it
-	// passes after the write was proposed, the outcome is unknown.
+	// WriteTimeout bounds one write, or each part of a large one, from the moment it is
+	// queued. When it passes after the write was proposed, the outcome is unknown.
 	WriteTimeout time.Duration
 	// ReadTimeout bounds the wait for a read index and for the local apply.
 	ReadTimeout time.Duration

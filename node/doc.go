@@ -63,6 +63,10 @@
 //
 //   - A write is reported as done only after raft has committed its entry, the leader has synced
 //     it, and the leader's state machine has returned its outcome.
+//   - The entries of a write reach the log in their order. A write that does not fit into one log
+//     entry is split, and each part is proposed only after the one before it was applied. Nothing
+//     follows a part that has failed or has an unknown outcome, so what is stored is always a
+//     beginning of the write. A request that its caller has given up is not proposed any more.
 //   - A request is retried or forwarded only if it certainly was not proposed: after ErrNotLeader,
 //     an enqueue timeout or an unreachable peer. Every other failure of a proposal is
 //     ErrOutcomeUnknown. The caller may repeat such a write, since claims are identified by their

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/trace"
@@ -15,13 +14,13 @@ import (
 )
 
 // Write makes entries durable on a quorum and returns their outcomes. They must
-// be normalised, validated and, where they are signed, verified. Entries of one
-// call may end in several commands: each has its own outcome. Administrative
-// entries are recorded as acts of the caller.
+// be normalised, validated and, where they are signed, verified. Each has its own
+// outcome. They may end in several commands, but always reach the log in their
+// order. Administrative entries are recorded as acts of the caller.
 //
 // Errors: ErrNoLeader, ErrOverloaded, ErrStopping, ErrRemoved, ErrDiverged, ErrDisk, ErrDiskSpace,
 // ErrFormat (nothing was proposed),
-// ErrOutcomeUnknown (some entries may have taken effect; repeat the call).
+// ErrOutcomeUnknown (the entries may have taken effect up to some point; repeat the call).
 func (n *Node) Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
 	return n.acts.Write(ctx, caller, entries)
 }
@@ -54,42 +53,10 @@ func (n *Node) write(ctx context.Context, caller cluster.Caller, entries ...asse
 	return result, err
 }
 
-// submit runs encoded entries through the group commit. Parts of a large write
-// are queued together, so that they follow each other through the log.
+// submit runs encoded entries through the group commit.
 func (n *Node) submit(ctx context.Context, caller cluster.Caller, records [][]byte) (cluster.WriteResult, error) {
 	if err := errors.Join(n.barred(), n.disk.Err(), n.checkSpace(records)); err != nil {
 		return cluster.WriteResult{}, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, n.cfg.WriteTimeout)
-	defer cancel()
-	requests := chunk(caller, trace.SpanFromContext(ctx), records)
-	if len(requests) == 1 {
-		reply := n.batcher.submit(ctx, requests[0])
-		return cluster.WriteResult{Index: reply.index, Results: reply.results}, reply.err
-	}
-	replies := make([]writeReply, len(requests))
-	var wg sync.WaitGroup
-	for i, req := range requests {
-		wg.Go(func() { replies[i] = n.batcher.submit(ctx, req) })
-	}
-	wg.Wait()
-	var out cluster.WriteResult
-	var failed error
-	committed := false
-	for _, reply := range replies {
-		if reply.err != nil {
-			failed = reply.err
-			continue
-		}
-		committed = true
-		out.Index = max(out.Index, reply.index)
-		out.Results = append(out.Results, reply.results...)
-	}
-	if failed != nil {
-		if committed && !errors.Is(failed, cluster.ErrOutcomeUnknown) {
-			failed = fmt.Errorf("%w: a part of the write was stored, another was not (%w)", cluster.ErrOutcomeUnknown, failed)
-		}
-		return cluster.WriteResult{}, failed
-	}
-	return out, nil
+	return n.batcher.submitInOrder(ctx, chunk(caller, trace.SpanFromContext(ctx), records), n.cfg.WriteTimeout)
 }

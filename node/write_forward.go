@@ -22,18 +22,11 @@ func (n *Node) commitGroup(group []*writeRequest) writeReply {
 	defer cancel()
 	ctx, unguard := n.disk.Guard(ctx)
 	defer unguard()
-	claims := 0
-	for _, req := range group {
-		claims += len(req.records)
-	}
-	records := make([][]byte, 0, claims)
-	for _, req := range group {
-		records = append(records, req.records...)
-	}
+	claims := recordsIn(group)
 	n.metrics.batchClaims.Observe(float64(claims))
 	ctx, span := n.groupSpan(ctx, group, claims)
 	start := time.Now()
-	reply := n.route(ctx, group, records)
+	reply := n.route(ctx, group)
 	endSpan(span, reply.err)
 	if reply.err == nil {
 		n.metrics.commitSeconds.Observe(time.Since(start).Seconds())
@@ -43,10 +36,14 @@ func (n *Node) commitGroup(group []*writeRequest) writeReply {
 
 // route proposes here or forwards, and repeats only while it is certain that
 // nothing was proposed.
-func (n *Node) route(ctx context.Context, group []*writeRequest, records [][]byte) writeReply {
+func (n *Node) route(ctx context.Context, group []*writeRequest) writeReply {
 	for {
 		changed := n.leaderWatch.changed()
-		reply, err := n.attempt(ctx, group, records)
+		wanted, records := stillWanted(group)
+		if len(wanted) == 0 {
+			return writeReply{err: fmt.Errorf("%w: nobody waits for the group any more", cluster.ErrNoLeader)}
+		}
+		reply, err := n.attempt(ctx, wanted, records)
 		if err == nil {
 			return reply
 		}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
+	"time"
 
 	"go.opentelemetry.io/otel/trace"
 
@@ -27,6 +29,10 @@ type writeRequest struct {
 	done    chan writeReply // buffered: the batcher never waits for a reader
 	taken   bool            // guarded by batcher.mu: part of a group, out of the queue
 	exempt  bool            // written even if little space is free
+	follows bool            // an earlier part of the write is stored
+
+	abandoned atomic.Bool // its caller has stopped waiting
+	leftOut   bool        // set by commit: the reply for the group has no results for it
 }
 
 type writeReply struct {
@@ -42,7 +48,7 @@ func chunk(caller cluster.Caller, span trace.Span, records [][]byte) []*writeReq
 	var current *writeRequest
 	for _, record := range records {
 		if current == nil || len(current.records) == maxGroupClaims || current.bytes+len(record) > maxGroupBytes {
-			current = &writeRequest{caller: caller, span: span, done: make(chan writeReply, 1)}
+			current = &writeRequest{caller: caller, span: span, done: make(chan writeReply, 1), follows: len(requests) > 0}
 			requests = append(requests, current)
 		}
 		current.records = append(current.records, record)
@@ -61,7 +67,7 @@ type batcher struct {
 	// commit proposes or forwards one group and returns when its outcome is
 	// known or known to be unknown. It is called by one goroutine at a time.
 	commit func(group []*writeRequest) writeReply
-	// maxClaims bounds the queue.
+	// maxClaims bounds the queue. A write that has begun is not refused halfway because of it.
 	maxClaims int
 
 	mu       sync.Mutex
@@ -80,10 +86,36 @@ func newBatcher(maxClaims int, commit func([]*writeRequest) writeReply) *batcher
 	return b
 }
 
+// submitInOrder queues each part of a write when the one before it is stored, and stops at the first
+// that fails. A part that is merely proposed is not enough, because a change of leader could drop it
+// and keep the next one. Each part gets the whole timeout, so that size alone does not fail a write.
+func (b *batcher) submitInOrder(ctx context.Context, parts []*writeRequest, timeout time.Duration) (out cluster.WriteResult, err error) {
+	for _, part := range parts {
+		bounded, cancel := context.WithTimeout(ctx, timeout)
+		reply := b.submit(bounded, part)
+		cancel()
+		switch {
+		case reply.err != nil && part.follows:
+			return cluster.WriteResult{}, fmt.Errorf("%w: the write stopped after its first %d entries (%w)", cluster.ErrOutcomeUnknown, len(out.Results), reply.err)
+		case reply.err != nil:
+			return cluster.WriteResult{}, reply.err
+		case part.follows:
+			out.Results = append(out.Results, reply.results...)
+		default:
+			out.Results = reply.results
+		}
+		out.Index = reply.index
+	}
+	return out, nil
+}
+
 // submit queues a request and waits for its outcome. When ctx ends first, the
 // error tells whether the request can still take effect: ErrNoLeader if it was
 // taken back out of the queue, ErrOutcomeUnknown if it was being committed.
 func (b *batcher) submit(ctx context.Context, req *writeRequest) writeReply {
+	if ctx.Err() != nil {
+		return notProposed(ctx)
+	}
 	if err := b.enqueue(req); err != nil {
 		return writeReply{err: err}
 	}
@@ -93,8 +125,9 @@ func (b *batcher) submit(ctx context.Context, req *writeRequest) writeReply {
 	case <-ctx.Done():
 	}
 	if b.withdraw(req) {
-		return writeReply{err: fmt.Errorf("%w: not proposed before the request's time ran out (%w)", cluster.ErrNoLeader, context.Cause(ctx))}
+		return notProposed(ctx)
 	}
+	req.abandoned.Store(true)
 	select {
 	case reply := <-req.done: // both happened; the outcome is worth more
 		return reply
@@ -103,13 +136,17 @@ func (b *batcher) submit(ctx context.Context, req *writeRequest) writeReply {
 	}
 }
 
+func notProposed(ctx context.Context) writeReply {
+	return writeReply{err: fmt.Errorf("%w: not proposed before the request's time ran out (%w)", cluster.ErrNoLeader, context.Cause(ctx))}
+}
+
 func (b *batcher) enqueue(req *writeRequest) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.closed {
 		return cluster.ErrStopping
 	}
-	if b.claims+len(req.records) > b.maxClaims {
+	if !req.follows && b.claims+len(req.records) > b.maxClaims {
 		return fmt.Errorf("%w: %d claims are queued, %d are allowed", cluster.ErrOverloaded, b.claims, b.maxClaims)
 	}
 	b.queue = append(b.queue, req)
@@ -196,13 +233,36 @@ func (b *batcher) run() {
 	}
 }
 
+// stillWanted returns the requests of a group whose callers wait for them, and marks the others as
+// left out. A caller that has given up may have repeated its write at another node and gone on, and
+// the old request would then overwrite what it has written since.
+func stillWanted(group []*writeRequest) (wanted []*writeRequest, records [][]byte) {
+	wanted, records = make([]*writeRequest, 0, len(group)), make([][]byte, 0, recordsIn(group))
+	for _, req := range group {
+		if req.leftOut = req.abandoned.Load(); !req.leftOut {
+			wanted, records = append(wanted, req), append(records, req.records...)
+		}
+	}
+	return wanted, records
+}
+
+func recordsIn(group []*writeRequest) (count int) {
+	for _, req := range group {
+		count += len(req.records)
+	}
+	return count
+}
+
 // deliver hands each request of a group its part of the outcome.
 func deliver(group []*writeRequest, reply writeReply) {
 	at := 0
 	for _, req := range group {
+		if req.leftOut {
+			continue
+		}
 		part := writeReply{index: reply.index, err: reply.err}
 		if reply.err == nil {
-			part.results = reply.results[at : at+len(req.records)]
+			part.results = reply.results[at : at+len(req.records) : at+len(req.records)] // its reader may append
 			at += len(req.records)
 		}
 		req.done <- part

@@ -284,7 +284,7 @@ func backupSettings(d node.Config) []Setting {
 func limitSettings(d node.Config) []Setting {
 	return []Setting{
 		{Name: "write-timeout", Default: d.WriteTimeout.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.WriteTimeout }),
-			Help: fmt.Sprintf("Time limit for a write, at most %v. A write that was already proposed then fails with outcome_unknown.", maxWait)},
+			Help: fmt.Sprintf("Time limit for a write, or for each part of a large one, at most %v. A write that was already proposed then fails with outcome_unknown.", maxWait)},
 		{Name: "read-timeout", Default: d.ReadTimeout.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.ReadTimeout }),
 			Help: fmt.Sprintf("Time limit for a read to reach its consistency level, at most %v.", maxWait)},
 		{Name: "sync-interval", Default: d.SyncInterval.String(), Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.Node.SyncInterval }),
