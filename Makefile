@@ -7,6 +7,7 @@ IMAGE    ?= stemedb:$(VERSION)
 FUZZTIME ?= 5s
 FUZZGUIDE ?= all
 QUESTIONS ?= 1000000
+CLAIMS   ?= 1000000
 CHECKS   ?= 100
 
 # Programs, tests and tools are built alike, so that each dependency is compiled once.
@@ -67,7 +68,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .DEFAULT_GOAL := help
 .PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
-.PHONY: bench bench-all bench-growth bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-console screenshots bench-search bench-recall bench-limits costs
+.PHONY: bench bench-all bench-growth bench-keys bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-console screenshots bench-search bench-recall bench-limits costs
 .PHONY: test-jobs lens-bench compat lint vuln fmt docs schemas rules image dist test-dist clean
 
 help: ## List the targets
@@ -157,6 +158,9 @@ bench-all: ## Writes, batches, reads, write gaps, and what 5,000,000 stored clai
 
 bench-growth: ## Memory over an hour, then writes, restart and a newcomer at 5,000,000 claims; about 80 minutes
 	$(GO) run ./tests/bench/clusterbench -only stored -steady 1h -rounds 5 -duration 2s
+
+bench-keys: ## Rotate and revoke a key with two thirds of CLAIMS=1000000 claims, beside their import; BINARY= is another server
+	$(GO) run ./tests/bench/clusterbench -only keys -claims '$(CLAIMS)' -binary '$(BINARY)'
 
 # DuckDB is installed only if there are airports for it.
 DUCKDB := $(if $(wildcard $(DATA)/duckdb.sql),$(PYTHON_TOOLS))

@@ -124,6 +124,7 @@ func TestSettingsThatMeasureNothingAreRefused(t *testing.T) {
 		"duration":    func(c *config) { c.duration = 0 },
 		"concurrency": func(c *config) { c.concurrency = []int{16, 0} },
 		"steady":      func(c *config) { c.steady = time.Hour },
+		"few of keys": func(c *config) { c.sections, c.claims = []string{"keys"}, fewestKeyClaims-1 },
 		"too few":     func(c *config) { c.claims = c.hot + few },
 	} {
 		bad := good

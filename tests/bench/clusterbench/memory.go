@@ -73,7 +73,8 @@ func watch(ctx context.Context, read func() (resident, error), began time.Time) 
 }
 
 // withPeaks runs work, and then tells the most memory that each node had meanwhile, and how long after began.
-func withPeaks(ctx context.Context, t *table, n *nodes, began time.Time, work func() error) error {
+// It returns the highest of these peaks.
+func withPeaks(ctx context.Context, t *table, n *nodes, began time.Time, work func() error) (highest uint64, err error) {
 	ctx, stop := context.WithCancel(ctx)
 	peaks := make([]peak, len(n.Nodes))
 	var watchers sync.WaitGroup
@@ -81,13 +82,14 @@ func withPeaks(ctx context.Context, t *table, n *nodes, began time.Time, work fu
 		pid := each.PID()
 		watchers.Go(func() { peaks[i] = watch(ctx, func() (resident, error) { return residentOf(pid) }, began) })
 	}
-	err := work()
+	err = work()
 	stop()
 	watchers.Wait()
 	for i, most := range peaks {
+		highest = max(highest, most.total())
 		if most.total() > 0 {
 			t.fact("peak of %s meanwhile: %v, after %v", n.describe(n.Nodes[i]), most.resident, most.after.Round(time.Second))
 		}
 	}
-	return err
+	return highest, err
 }

@@ -204,7 +204,8 @@ func (m *metered) writes(c *config, t *table, name string) *work {
 		first, count := m.next, 1+int(c.duration.Seconds()*replicatedRate)
 		m.next += count
 		load := loadtest.Load{Workers: clients, Rate: replicatedRate, Count: uint64(count), Do: func(ctx context.Context, _ int, k uint64) error {
-			return m.source.send(ctx, db, first+int(k), 1)
+			_, err := send(ctx, db, m.source.signed, first+int(k), 1)
+			return err
 		}}
 		written, err := measured(ctx, c, load, loadtest.KindWrite, 1)
 		if err != nil {

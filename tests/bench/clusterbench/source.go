@@ -93,7 +93,9 @@ func (s *source) store(ctx context.Context, n *nodes, first, claims, size int, r
 		dbs = append(dbs, db)
 	}
 	load := loadtest.Load{Workers: clients, Rate: rate / float64(size), Count: uint64((claims + size - 1) / size), Do: func(ctx context.Context, worker int, k uint64) error {
-		return s.send(ctx, dbs[worker%len(dbs)], first+int(k)*size, min(size, claims-int(k)*size))
+		sent, err := send(ctx, dbs[worker%len(dbs)], s.signed, first+int(k)*size, min(size, claims-int(k)*size))
+		s.sent.Add(int64(sent))
+		return err
 	}}
 	recorder := loadtest.NewRecorder(progressEvery)
 	load.Run(ctx, recorder)
@@ -107,32 +109,31 @@ func (s *source) store(ctx context.Context, n *nodes, first, claims, size int, r
 	return ctx.Err()
 }
 
-// send sends one request, which starts with claim first.
-func (s *source) send(ctx context.Context, db *client.Client, first, size int) error {
+// send sends one request, which starts with claim first, and returns its bytes.
+func send(ctx context.Context, db *client.Client, signed func(int) (*assertion.Assertion, error), first, size int) (int, error) {
 	var body bytes.Buffer
 	for i := first; i < first+size; i++ {
-		claim, err := s.signed(i)
+		claim, err := signed(i)
 		if err != nil {
-			return err
+			return 0, err
 		}
 		line, err := json.Marshal(claim)
 		if err != nil {
-			return err
+			return 0, err
 		}
 		body.Write(append(line, '\n'))
 	}
-	s.sent.Add(int64(body.Len()))
 	answer, err := db.AssertNDJSON(ctx, body.Bytes())
 	if err != nil {
-		return err
+		return 0, err
 	}
 	for _, r := range answer.Results {
 		if r.Status != v1.StatusCreated && r.Status != v1.StatusExists { // the client may have retried
-			return fmt.Errorf("claim %d: %s: %s %s", first+r.Line-1, r.Status, r.Code, r.Detail)
+			return 0, fmt.Errorf("claim %d: %s: %s %s", first+r.Line-1, r.Status, r.Code, r.Detail)
 		}
 	}
 	if len(answer.Results) != size {
-		return fmt.Errorf("%d results for %d claims", len(answer.Results), size)
+		return 0, fmt.Errorf("%d results for %d claims", len(answer.Results), size)
 	}
-	return nil
+	return body.Len(), nil
 }

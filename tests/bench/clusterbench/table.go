@@ -52,7 +52,11 @@ func (t *table) fact(format string, args ...any) {
 }
 
 func (t *table) print(w io.Writer) {
-	fmt.Fprintf(w, "\n%-40s %10s %19s %9s %9s %8s\n", t.section, "a second", "least to most", "p50 ms", "p99 ms", "ratio")
+	if len(t.rows) == 0 {
+		fmt.Fprintf(w, "\n%s\n", t.section)
+	} else {
+		fmt.Fprintf(w, "\n%-40s %10s %19s %9s %9s %8s\n", t.section, "a second", "least to most", "p50 ms", "p99 ms", "ratio")
+	}
 	for _, r := range t.rows {
 		ratio := ""
 		if len(r.ratios) > 0 {

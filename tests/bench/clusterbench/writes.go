@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"os/exec"
 	"time"
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
@@ -75,8 +76,16 @@ type nodes struct {
 	source           *source
 }
 
+// server is the program of the nodes.
+func (c *config) server(ctx context.Context) (string, error) {
+	if c.binary != "" {
+		return exec.LookPath(c.binary)
+	}
+	return localcluster.Build(ctx, "cmd/stemedb")
+}
+
 func startNodes(ctx context.Context, c *config, store string) (*nodes, error) {
-	program, err := localcluster.Build(ctx, "cmd/stemedb")
+	program, err := c.server(ctx)
 	if err != nil {
 		return nil, err
 	}

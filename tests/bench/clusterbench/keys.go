@@ -1,0 +1,206 @@
+package main
+
+import (
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"time"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/node/raftlog"
+)
+
+const (
+	// inTriple is how many claims a small question has: two of the successor, and one of the old key.
+	inTriple = 3
+	// oneLargeIn is how many triples there are for each one that is on the large question.
+	oneLargeIn = 10
+	// fewestKeyClaims are enough for the large question and for some small ones.
+	fewestKeyClaims = inTriple * oneLargeIn
+	// importers is how many requests of the import are under way: one is signed while one is stored.
+	importers = 2
+	// checkedQuestions is how many small questions each node is asked after each phase, at most.
+	checkedQuestions = 500
+	largeSubject     = "Keys:large"
+)
+
+// measureKeys measures what a rotation and a revocation do to a cluster, compared with the
+// import of the claims that they concern.
+func measureKeys(ctx context.Context, c *config, t *table) error {
+	return eachRound(ctx, c, t, keysOf, c.logStores(raftlog.WAL))
+}
+
+func keysOf(ctx context.Context, c *config, t *table, store string) error {
+	n, err := startNodes(ctx, c, store)
+	if err != nil {
+		return err
+	}
+	defer n.Close()
+	db, err := patientClient(n.URLs()...)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	k := keyed{old: n.source.keys[0], successor: n.source.keys[1], triples: c.claims / inTriple}
+	t.fact("%s: %d claims, %d of them from one key", store, k.triples*inTriple, k.triples*(inTriple-1))
+	var phases []phase
+	for _, step := range []struct {
+		name string
+		do   func(context.Context, *client.Client) error
+		want backing
+	}{
+		{"import", k.store, backing{voices: inTriple, agents: 2}},
+		{"rotation", k.rotate, backing{voices: inTriple, agents: 1}},
+		{"revocation", k.revoke, backing{voices: 1, agents: 1}},
+	} {
+		p, err := n.measurePhase(ctx, t, step.name, func(ctx context.Context) error {
+			if err := step.do(ctx, db); err != nil {
+				return err
+			}
+			return k.verify(ctx, n, step.want, 1) // the work has not ended until every node shows it
+		})
+		if err == nil {
+			err = errors.Join(k.verify(ctx, n, step.want, checkedQuestions), awaitCompactions(ctx, n))
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", step.name, err)
+		}
+		phases = append(phases, p)
+	}
+	if err := k.refused(ctx, db); err != nil {
+		return err
+	}
+	if _, err := n.agree(ctx); err != nil {
+		return err
+	}
+	return judge(t, phases[0], phases[1:]...)
+}
+
+// keyed makes the claims of two keys by their number. They come in triples, which state one value
+// on three sources. A triple has a question of its own, or is on the one large question.
+type keyed struct {
+	old, successor ed25519.PrivateKey
+	triples        int
+}
+
+func subjectOfTriple(triple int) string {
+	if triple%oneLargeIn == 0 {
+		return largeSubject
+	}
+	return fmt.Sprint("Keys:", triple)
+}
+
+func (k keyed) signed(i int) (*assertion.Assertion, error) {
+	key, subject, source := k.successor, subjectOfTriple(i/inTriple), i%inTriple
+	if source == inTriple-1 {
+		key = k.old
+	}
+	if subject == largeSubject {
+		source = i
+	}
+	return client.NewClaim(subject, predicate, assertion.Number(1)).Source(fmt.Sprint("source ", source), assertion.Observational).At(1_700_000_000).Sign(key)
+}
+
+// store imports all claims. The first is stored alone, because the revocation begins with it.
+func (k keyed) store(ctx context.Context, db *client.Client) error {
+	if _, err := send(ctx, db, k.signed, 0, 1); err != nil {
+		return err
+	}
+	const size = v1.MaxBatchClaims
+	claims := k.triples * inTriple
+	load := loadtest.Load{Workers: importers, Count: uint64((claims - 1 + size - 1) / size), Do: func(ctx context.Context, _ int, request uint64) error {
+		first := 1 + int(request)*size
+		_, err := send(ctx, db, k.signed, first, min(size, claims-first))
+		return err
+	}}
+	_, err := measured(ctx, &config{duration: progressEvery}, load, loadtest.KindWrite, size)
+	return errors.Join(err, ctx.Err())
+}
+
+// rotate makes the key with most of the claims the successor of the other.
+func (k keyed) rotate(ctx context.Context, db *client.Client) error {
+	succession := &assertion.Succession{Timestamp: uint64(time.Now().Unix())}
+	succession.Sign(k.old, k.successor)
+	_, err := db.Succeed(ctx, succession)
+	return err
+}
+
+// revoke voids all claims of the successor.
+func (k keyed) revoke(ctx context.Context, db *client.Client) error {
+	first, err := k.signed(0)
+	if err != nil {
+		return err
+	}
+	_, err = db.RevokeSigningKey(ctx, v1.RevokeRequest{AgentID: assertion.AgentOf(k.successor), From: new(first.ContentHash())})
+	return err
+}
+
+// refused makes sure that the successor can no longer write.
+func (k keyed) refused(ctx context.Context, db *client.Client) error {
+	claim, err := k.signed(k.triples * inTriple)
+	if err != nil {
+		return err
+	}
+	_, err = db.Assert(ctx, claim)
+	switch {
+	case err == nil:
+		return errors.New("WRONG: the revoked key has stored a claim")
+	case errors.Is(err, client.Code(v1.CodeSigningKeyRevoked)):
+		return nil
+	}
+	return fmt.Errorf("write with the revoked key: %w", err)
+}
+
+// backing is what stands behind the value of a question.
+type backing struct{ voices, agents uint64 }
+
+// expected returns what the large question and up to so many small ones must show, if each
+// triple counts as given. The small ones are spread evenly from the last to the first.
+func (k keyed) expected(each backing, small int) map[string]backing {
+	onLarge := uint64((k.triples + oneLargeIn - 1) / oneLargeIn)
+	want := map[string]backing{largeSubject: {voices: onLarge * each.voices, agents: each.agents}}
+	for i := range small {
+		triple := (k.triples - 1) * (small - i) / small
+		if subjectOfTriple(triple) == largeSubject {
+			triple = max(triple-1, 1)
+		}
+		want[subjectOfTriple(triple)] = each
+	}
+	return want
+}
+
+// verify asks every node for the large question and for small ones, with linearizable reads.
+func (k keyed) verify(ctx context.Context, n *nodes, each backing, small int) error {
+	for _, node := range n.Nodes {
+		if err := shows(ctx, node.URL, k.expected(each, small)); err != nil {
+			return fmt.Errorf("%s: %w", node.Name, err)
+		}
+	}
+	return nil
+}
+
+func shows(ctx context.Context, url string, want map[string]backing) error {
+	db, err := patientClient(url)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	for subject, due := range want {
+		answer, err := db.Skeptic(ctx, client.Query{Subject: subject, Predicate: predicate})
+		if err != nil {
+			return fmt.Errorf("ask for %s: %w", subject, err)
+		}
+		got := backing{voices: answer.Voices}
+		for _, value := range answer.Claims {
+			got.agents += value.Keys
+		}
+		if got != due {
+			return fmt.Errorf("WRONG: %s has %d voices of %d agents, and should have %d of %d", subject, got.voices, got.agents, due.voices, due.agents)
+		}
+	}
+	return nil
+}
