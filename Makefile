@@ -24,6 +24,8 @@ NODES    ?= 3,5
 STORE    ?= boltdb,wal
 KINDS    ?=
 BINARY   ?=
+# The claims of each signing key that a storm changes; 0 is a few thousand.
+KEY_CLAIMS ?= 0
 # The folder of the airports, for the benchmarks.
 DATA     ?= ../shared/data/airports
 
@@ -144,8 +146,8 @@ test-cluster: ## Run the whole-cluster tests alone
 test-docker: image ## docker-compose.yml with images made here: ingest, ask, every fault of every node, upgrades; needs a Docker engine
 	STEMEDB_IMAGE=$(IMAGE) scripts/test-docker.sh
 
-storm: ## Break a cluster in random ways under load: SEED= FAULTS= NODES=3,5 STORE=boltdb,wal KINDS=kill,loss,… BINARY=
-	$(GO) run ./tests/storm/cmd -seed '$(SEED)' -faults '$(FAULTS)' -nodes '$(NODES)' -store '$(STORE)' -kinds '$(KINDS)' -binary '$(BINARY)'
+storm: ## Break a cluster in random ways under load: SEED= FAULTS= NODES=3,5 STORE=boltdb,wal KINDS=kill,loss,… KEY_CLAIMS= BINARY=
+	$(GO) run ./tests/storm/cmd -seed '$(SEED)' -faults '$(FAULTS)' -nodes '$(NODES)' -store '$(STORE)' -kinds '$(KINDS)' -key-claims '$(KEY_CLAIMS)' -binary '$(BINARY)'
 
 fuzz: ## Run every fuzz target for FUZZTIME (5s)
 	scripts/fuzz.sh $(FUZZTIME) $(FUZZGUIDE)

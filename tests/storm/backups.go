@@ -14,8 +14,8 @@ import (
 	"github.com/stemedb/stemedb/node/backup"
 )
 
-// work is what goes on in the background while faults come and go: backups, and
-// restores of them into the running cluster. Each is begun again until it succeeds.
+// work is what goes on in the background while faults come and go: backups, restores of
+// them into the running cluster, and the bulk. Each is begun again until it succeeds.
 type work struct {
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -138,5 +138,5 @@ func (s *storm) restored(ctx context.Context, b taken) (err error) {
 		return err
 	}
 	defer db.Close()
-	return s.holdsAll(ctx, &node{Node: n, db: db}, s.acked(b.Index), b.AssertionCount)
+	return s.holdsAll(ctx, &node{Node: n, db: db}, b.Index, b.AssertionCount)
 }

@@ -56,9 +56,10 @@ func (s *storm) converge(ctx context.Context) (count uint64, err error) {
 	return count, err
 }
 
-// holdsAll reads every claim from a node and compares with what was acknowledged.
-func (s *storm) holdsAll(ctx context.Context, n *node, acked map[string]history.Set, count uint64) error {
-	there, total := map[string]history.Set{}, uint64(0)
+// holdsAll reads every claim from a node and compares with what was acknowledged up to a log index.
+func (s *storm) holdsAll(ctx context.Context, n *node, upTo, count uint64) error {
+	total, err := s.bulk.heldBy(ctx, n, upTo)
+	there, errs := map[string]history.Set{}, []error{err}
 	for claim, err := range n.db.All(ctx, client.Query{Subject: s.load.name + "*", Limit: 1000}) {
 		if err != nil {
 			return fmt.Errorf("read all claims from %s: %w", n.Name, err)
@@ -73,13 +74,12 @@ func (s *storm) holdsAll(ctx context.Context, n *node, acked map[string]history.
 		there[claim.Subject] |= bit
 		total++
 	}
-	var errs []error
-	for subject, due := range acked {
+	for subject, due := range s.acked(upTo) {
 		if !there[subject].Holds(due) {
 			errs = append(errs, fmt.Errorf("%w: %s shows %b of %s, acknowledged are %b", ErrLost, n.Name, there[subject], subject, due))
 		}
 	}
-	if total != count {
+	if err == nil && total != count {
 		errs = append(errs, fmt.Errorf("%w: %s counts %d claims and shows %d", ErrDoubled, n.Name, count, total))
 	}
 	return errors.Join(errs...)
@@ -107,12 +107,12 @@ func (s *storm) verify(ctx context.Context) error {
 	}
 	errs := []error{s.net.err(), s.load.failures(), s.load.h.Check(judgeTime)}
 	for _, n := range s.members() {
-		errs = append(errs, s.holdsAll(ctx, n, s.acked(math.MaxUint64), count))
+		errs = append(errs, s.holdsAll(ctx, n, math.MaxUint64, count))
 	}
 	if last := len(s.work.taken) - 1; last >= 0 {
 		errs = append(errs, s.restored(ctx, s.work.taken[last]))
 	}
-	return errors.Join(append(errs, s.content(ctx, "cluster", "status"), s.content(ctx, "doctor"))...)
+	return errors.Join(append(errs, s.bulk.checkKeys(), s.content(ctx, "cluster", "status"), s.content(ctx, "doctor"))...)
 }
 
 // content waits until stemectl finds nothing wrong with any member.

@@ -3,12 +3,27 @@
 // compares what the clients were told with what the cluster has stored.
 //
 //	make storm                         # a new seed; 3 and 5 nodes with each log store, 30 faults each
-//	make storm SEED=7 FAULTS=100       # NODES=5 STORE=wal KINDS=kill,loss BINARY=bin/stemedb
+//	make storm SEED=7 FAULTS=100       # NODES=5 STORE=wal KINDS=kill,loss KEY_CLAIMS=10000 BINARY=bin/stemedb
 //
 // A failure names the command that repeats the schedule, and a folder with the
 // schedule, the history and the nodes' logs. The schedule is the same each time,
 // but the timing of a run is not, so a failure may take several runs to reproduce.
 // make test includes two short storms that together contain every kind of fault.
+//
+// # The load
+//
+// Some clients write and read single claims all the time (load.go). Two more do the bulk, the
+// work that takes several log entries, and begin each request just before a fault. They ask any
+// node, and try again at any other.
+//
+//   - One sends batches of more than 512 claims, of more than 256 KiB, and of more than one
+//     request (bulk.go). It abandons every fourth batch if its outcome is unknown.
+//   - The other makes pairs of signing keys (keys.go). The old key names a successor that has
+//     KEY_CLAIMS claims, by default 3,000, and revokes itself. An administrator then voids the
+//     successor's claims. Meanwhile both keys write, and their claims are read.
+//
+// The bulk is spread evenly over the faults. However many these are, it has at most 48 batches
+// and 14 pairs, which by default are about 70,000 claims.
 //
 // # The fault model
 //
@@ -50,6 +65,11 @@
 //     shows it.
 //   - Nothing is doubled: a claim that is sent again, or restored from a backup, is
 //     there once.
+//   - Nothing is out of order: the log of every node has the lines of a batch in the order
+//     in which they were sent, and no line without those before it (order.go).
+//   - A key change is whole: every answer, also a local one, shows all of it or nothing. Once
+//     it is acknowledged or was shown, every linearizable read shows it, and the writes of a
+//     revoked key are refused (story.go).
 //   - No term has two leaders: the relay sees the term and the sender of every heartbeat,
 //     append and snapshot.
 //   - Nothing diverges: all nodes have one digest at one log index, are ready, and

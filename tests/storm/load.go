@@ -90,7 +90,7 @@ func (l *load) fail(format string, args ...any) {
 func (l *load) failures() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return errors.Join(l.errs[:min(len(l.errs), 10)]...)
+	return firstOf(l.errs)
 }
 
 // pick is the node that a client asks next.
@@ -98,6 +98,11 @@ func (l *load) pick(id int) *node {
 	if n := l.liked[id]; n != nil && n.member.Load() && rand.IntN(8) > 0 {
 		return n
 	}
+	return l.anyNode()
+}
+
+// anyNode is one of the nodes that clients know, whatever is wrong with it.
+func (l *load) anyNode() *node {
 	known := slices.DeleteFunc(slices.Clone(l.nodes), func(n *node) bool { return !n.member.Load() })
 	return known[rand.IntN(len(known))]
 }

@@ -1,9 +1,12 @@
 package storm
 
 import (
+	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"math"
 	"math/bits"
 	"os"
@@ -13,8 +16,8 @@ import (
 	"time"
 )
 
-// Run runs a storm. Where something was lost, stale, doubled, diverged or does not
-// heal, the error says so and names the folder that holds the schedule, the history
+// Run runs a storm. Where something was lost, stale, doubled, out of order, diverged
+// or does not heal, the error says so and names the folder that holds the schedule, the history
 // and the nodes' logs.
 func Run(ctx context.Context, o Options) error {
 	if o.Kinds == nil {
@@ -23,6 +26,9 @@ func Run(ctx context.Context, o Options) error {
 			return err
 		}
 		o.Kinds = able
+	}
+	if o.KeyClaims != 0 && (o.KeyClaims < fewestKeyClaims || o.KeyClaims > mostKeyClaims) {
+		return fmt.Errorf("a signing key cannot have %d claims in a storm: choose %d to %d", o.KeyClaims, fewestKeyClaims, mostKeyClaims)
 	}
 	plan, err := Plan(o.Seed, o.Faults, o.Nodes, o.Kinds)
 	if err != nil {
@@ -51,6 +57,9 @@ func (o Options) Repeat() string {
 	if !slices.Equal(o.Kinds, Kinds()) {
 		command += " KINDS=" + strings.Join(o.Kinds, ",")
 	}
+	if o.KeyClaims != 0 {
+		command += fmt.Sprint(" KEY_CLAIMS=", o.KeyClaims)
+	}
 	if o.Binary != "" {
 		command += " BINARY=" + o.Binary
 	}
@@ -73,6 +82,7 @@ func (s *storm) summarize(failure error) {
 			claims += bits.OnesCount64(uint64(set))
 		}
 		_, reads = s.load.h.Counts()
+		s.say("%s", s.bulk.summary())
 	}
 	if s.net.Network != nil {
 		s.say("messages that were delayed or lost: %s", s.net.disturbed())
@@ -95,6 +105,7 @@ func (s *storm) weather(ctx context.Context, plan []Event) (err error) {
 	if s.load, err = startLoad(ctx, "Storm:", s.nodes); err != nil {
 		return err
 	}
+	s.bulk = startBulk(&s.work, s.load, s.Faults, cmp.Or(s.KeyClaims, defaultKeyClaims))
 	for i, e := range plan {
 		s.say("%d/%d %v", i+1, len(plan), e)
 		if err := s.step(ctx, e); err != nil {
@@ -104,6 +115,7 @@ func (s *storm) weather(ctx context.Context, plan []Event) (err error) {
 	if err := s.catchUp(ctx); err != nil {
 		return err
 	}
+	s.bulk.finish()
 	s.load.stop()
 	return s.verify(ctx)
 }
@@ -135,6 +147,9 @@ func (s *storm) step(ctx context.Context, e Event) error {
 		if err := s.lead(ctx, n); err != nil {
 			return err
 		}
+	}
+	if e.Fault != repair {
+		s.bulk.before(ctx, len(s.faults), e.Chance)
 	}
 	behind := s.now.of[e.Node] == outdated
 	// While it happens, the node is not one to act through.
@@ -189,11 +204,23 @@ func (s *storm) record(plan []Event, failure error) error {
 	if s.load != nil {
 		file, createErr := os.Create(filepath.Join(s.dir, "history.txt"))
 		if createErr == nil {
-			createErr = errors.Join(s.load.h.Write(file), file.Close())
+			createErr = errors.Join(s.writeHistory(file), file.Close())
 		}
 		err = errors.Join(err, createErr)
 	}
 	return err
+}
+
+// writeHistory writes what the clients asked and were told.
+func (s *storm) writeHistory(to io.Writer) error {
+	w := bufio.NewWriter(to)
+	for _, sent := range s.bulk.batches {
+		fmt.Fprintf(w, "%s: %d of %d lines were acknowledged by log index %d, in %d tries\n", sent.name, sent.acked, len(sent.lines), sent.index, sent.tries)
+	}
+	for _, p := range s.bulk.pairs {
+		p.story.write(w, s.began)
+	}
+	return errors.Join(s.load.h.Write(w), w.Flush())
 }
 
 // kindOf is the kind of fault with a name.

@@ -42,6 +42,8 @@ type Options struct {
 	Faults int
 	// Nodes is how many nodes found the cluster, 3 to 5. Faults add more, and remove as many.
 	Nodes int
+	// KeyClaims is how many claims a signing key has when it is changed; 0 is a few thousand.
+	KeyClaims int
 	// Binary is the server program; empty builds that of this checkout.
 	Binary string
 	// Kinds are the faults to draw from; nil are all that this machine can make.
@@ -70,6 +72,7 @@ type storm struct {
 	blocks  []*localcluster.Block
 	net     network
 	load    *load
+	bulk    *bulk
 	faults  []Event // those that have begun
 	work    work
 	saying  sync.Mutex

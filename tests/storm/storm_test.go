@@ -17,11 +17,11 @@ func inCI() bool { return os.Getenv("CI") != "" }
 // shortStorms are the storms of `make test`. Their seeds are fixed, and together they have
 // every kind of fault. `make storm` draws new seeds.
 var shortStorms = []Options{
-	{Seed: 1, Faults: 16, Nodes: 3, LogStore: "boltdb", Kinds: []string{
+	{Seed: 1, Faults: 16, KeyClaims: 600, Nodes: 3, LogStore: "boltdb", Kinds: []string{
 		"kill", "stop", "add", "remove", "backup", "power-cut", "hung-disk", "damaged-blocks",
 		"isolation", "one-way-cut", "partial-cut", "delay", "loss", "late-transfer", "late-votes", "bad-snapshot",
 	}},
-	{Seed: 2, Faults: 18, Nodes: 5, LogStore: "wal", Kinds: []string{
+	{Seed: 2, Faults: 18, KeyClaims: 600, Nodes: 5, LogStore: "wal", Kinds: []string{
 		"pause", "transfer", "snapshot", "replace", "restore", "power-cut", "full-disk", "emptied-disk", "older-copy",
 		"partition", "partial-cut", "stall", "reordering", "bad-election", "late-votes",
 	}},
@@ -67,8 +67,9 @@ func TestTheShortStormsHaveEveryKindOfFault(t *testing.T) {
 	}
 }
 
-// The judge is told of an acknowledgement that no node has heard of.
-func TestTheStormNoticesWhatIsLost(t *testing.T) {
+// The judge is told of a claim and a rotation that no node has heard of, and of a batch in
+// another order than the one that was sent.
+func TestTheStormNoticesWhatIsLostStaleOrOutOfOrder(t *testing.T) {
 	if testing.Short() {
 		t.Skip("whole clusters are not run with -short")
 	}
@@ -83,7 +84,19 @@ func TestTheStormNoticesWhatIsLost(t *testing.T) {
 	}
 	last, _ := s.load.h.Last()
 	s.load.h.Wrote(0, s.load.subject(1_000_000), 0, time.Now(), history.Created, last.Index)
-	if err := s.verify(t.Context()); !errors.Is(err, ErrLost) {
-		t.Errorf("an acknowledged claim that is nowhere: %v, want %v", err, ErrLost)
+
+	p, err := s.bulk.fill(t.Context(), bulkPrefix+"pair", fewestKeyClaims)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := s.bulk.batches[0].lines
+	lines[10], lines[11] = lines[11], lines[10]
+	p.story.changes = []keyChange{{begun: time.Now(), acked: time.Now()}}
+
+	err = s.verify(t.Context())
+	for _, want := range []error{ErrLost, ErrOrder, ErrStale} {
+		if !errors.Is(err, want) {
+			t.Errorf("got %v, want %v too", err, want)
+		}
 	}
 }

@@ -1,5 +1,5 @@
 // Command cmd runs storms of faults on clusters of its own, one for each number of nodes
-// and each log store. It exits 0 only if nothing was lost, stale, doubled or diverged.
+// and each log store. It exits 0 only if nothing was lost, stale, doubled, out of order or diverged.
 package main
 
 import (
@@ -20,6 +20,7 @@ func main() {
 	seed := flag.Uint64("seed", 0, "chooses the schedule; 0 draws a new one")
 	faults := flag.Int("faults", 30, "how many faults each storm has")
 	sizes := flag.String("nodes", "3,5", "how many nodes found the cluster, 3 to 5; one storm for each number")
+	keyClaims := flag.Int("key-claims", 0, "how many claims a signing key has when it is changed; 0 is a few thousand")
 	binary := flag.String("binary", "", "the server program to run; empty builds that of this checkout")
 	stores := flag.String("store", "boltdb,wal", "log stores, one storm with each")
 	kinds := flag.String("kinds", "", "kinds of faults to draw from, of "+strings.Join(storm.Kinds(), ", ")+"; empty: all")
@@ -29,7 +30,7 @@ func main() {
 	if *seed == 0 {
 		*seed = uint64(rand.Uint32())
 	}
-	o := storm.Options{Seed: *seed, Faults: *faults, Binary: *binary, Dir: *dir, Keep: *keep, Log: os.Stdout}
+	o := storm.Options{Seed: *seed, Faults: *faults, KeyClaims: *keyClaims, Binary: *binary, Dir: *dir, Keep: *keep, Log: os.Stdout}
 	if *kinds != "" {
 		o.Kinds = strings.Split(*kinds, ",")
 	}
