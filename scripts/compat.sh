@@ -9,15 +9,14 @@ cd "$(dirname "$0")/.."
 . scripts/apidiff.sh
 
 status=0
-for release in api/testdata/released/*/; do
-  for package in $released_packages; do
-    # apidiff ends with 0 whatever it finds.
-    changes=$("$apidiff" -incompatible "$release${package//\//-}.export" "github.com/stemedb/stemedb/$package")
-    if [ -n "$changes" ]; then
-      printf '%s is not what was released in %s:\n%s\n' "$package" "$(basename "$release")" "$changes" >&2
-      status=1
-    fi
-  done
+for record in api/testdata/released/*/*.export; do
+  package=$(basename "$record" .export | tr - /)
+  # apidiff ends with 0 whatever it finds.
+  changes=$("$apidiff" -incompatible "$record" "github.com/stemedb/stemedb/$package")
+  if [ -n "$changes" ]; then
+    printf '%s is not what was released in %s:\n%s\n' "$package" "$(basename "$(dirname "$record")")" "$changes" >&2
+    status=1
+  fi
 done
 go test -vet=off -run '^TestReleased(Routes|Names)$' ./api ./tests/compat || status=1
 exit "$status"

@@ -1,8 +1,12 @@
 #!/usr/bin/env bash
 # record-release.sh VERSION COMMIT
 # Records what a released version offers to other programs in api/testdata/released/VERSION.
-# It needs the tools that `make test-sdk` installs, and the ports of `stemedb dev`.
+# It needs the tools that `make test-sdk` installs. It starts a node on PORT, by default 18180.
 set -euo pipefail
+
+# The Go packages that other programs may import.
+released_packages="assertion lens client api/v1 api/export api/proof api/receipt"
+port=${PORT:-18180}
 
 [ $# -eq 2 ] || { echo "usage: $0 VERSION COMMIT" >&2; exit 2; }
 cd "$(dirname "$0")/.."
@@ -21,9 +25,14 @@ for package in $released_packages; do
   "$apidiff" -w "$record/${package//\//-}.export" "github.com/stemedb/stemedb/$package"
 done
 go build -buildvcs=false -o bin/ ./cmd/...
-bin/stemedb dev --nodes 1 >/dev/null 2>&1 &
+bin/stemedb dev --nodes 1 --base-port "$port" >node.log 2>&1 &
 node=$!
-curl -fsS --retry 60 --retry-delay 1 --retry-all-errors http://localhost:18180/openapi.json | gzip -9n >"$record/openapi.json.gz"
+# Waiting for the port instead could record the document of another node that listens there.
+until grep -qs '^ready ' node.log; do
+  kill -0 "$node" 2>/dev/null || { node=; cat node.log >&2; exit 1; }
+  sleep 0.2
+done
+curl -fsS "http://127.0.0.1:$port/openapi.json" | gzip -9n >"$record/openapi.json.gz"
 
 cd "$root"
 go test -vet=off -run '^TestReleasedNames$' ./tests/compat -source "$source" -record "$record/names.txt"

@@ -23,12 +23,14 @@ var (
 	V01 = Release{"0.1", 1, "a51182b0af422a025ef2e88e26f53dc7682dbcc6"}
 	// V02 is version 0.2.
 	V02 = Release{"0.2", 4, "7ca6a8089b82a9a0b3d62bffe98b4fb8c904b6da"}
+	// V03 is version 0.3.
+	V03 = Release{"0.3", 5, "b754cb28ce306115219f65bc0378e5cce6205c3a"}
 
 	// Released lists every released version, oldest first. The current version opens the data of each.
-	Released = []Release{V01, V02}
+	Released = []Release{V01, V02, V03}
 	// Previous is the newest released version. Rolling upgrades and going back are supported
 	// between it and the current version.
-	Previous = V02
+	Previous = V03
 )
 
 // Build returns the path of one of the release's programs, such as stemectl. If the checkout

@@ -61,7 +61,10 @@ func TestFilesNameTheCurrentVersion(t *testing.T) {
 		"deploy/kubernetes/kustomization.yaml": `newTag: (\S+)`,
 		"sdk/typescript/package.json":          npm,
 		"sdk/typescript/package-lock.json":     npm,
-		"sdk/python/pyproject.toml":            `(?m)^version = "(.*)"`,
+		"sdk/python/pyproject.toml":            `(?m)(?:^version = "|stemedb-bin==)([\w.]+)`,
+		"README.md":                            `stemedb-(\d[\w.-]*)\.tgz`,
+		"sdk/typescript/README.md":             `stemedb-(\d[\w.-]*)\.tgz`,
+		"docs/operate/install.md":              `stemedb[_:](\d[a-z\d.-]*)`,
 	} {
 		want := version.Number()
 		if filepath.Ext(file) == ".toml" {
