@@ -45,12 +45,15 @@ func TestDecisionsRecordTheirKeyAfterAnUpgrade(t *testing.T) {
 	if page := decideInConsole(t, c.URLs()[0]); !strings.Contains(page, "is settled on") || !strings.Contains(page, "command format is raised") {
 		t.Errorf("the console says:\n%s", page)
 	}
+	changing := []string{"predicate", "set", "price", "--changes"}
+	c.expect(n, 4, "command_format_too_low", changing...) // 0.2 could not read this description
 	c.become(n, v02)
 	run("Weir height 2 Noor - ", "decisions")
 
 	c.become(n, current)
 	c.waitFormat(n, versions.V02.CommandFormat, newestFormat)
 	run("", "cluster", "raise-format")
+	run("created", changing...)
 	settleAndDescribe("cm")
 	run(`by "Noor" with key root;`, append([]string{"skeptic"}, question...)...)
 	run("Weir height 2 Noor root ", "decisions")

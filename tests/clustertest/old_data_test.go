@@ -1,19 +1,26 @@
 package clustertest
 
 import (
+	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
 // The server and the stemectl of each released version write a data directory, an export, a
-// receipt, a full backup and a log backup. The current programs open all of them directly.
+// receipt, a full backup, a log backup and keys, and from 0.3 on a checkpoint of the history. The
+// current programs open all of them directly.
 func TestDataOfTheReleasedVersions(t *testing.T) {
 	t.Parallel()
 	for _, release := range versions.Released {
@@ -41,11 +48,7 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 	}
 	run := func(c *Cluster, program string, args ...string) string {
 		t.Helper()
-		output, exit := runCtl(c, program, c.Nodes, args...)
-		if exit != 0 {
-			t.Fatalf("%s %v: exit code %d, %s", program, args, exit, output)
-		}
-		return output
+		return c.ctlOf(program, c.Nodes...)(args...)
 	}
 	file := func(name string) string { return filepath.Join(c.Dir, name) }
 	export := func(c *Cluster, program, name string) content {
@@ -53,14 +56,33 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 		run(c, program, "export", file(name))
 		return records(t, file(name))
 	}
+	since03 := release.CommandFormat >= versions.V03.CommandFormat
+	var added []addedBy03
+	add := func(name string) {
+		t.Helper()
+		if since03 {
+			added = append(added, c.addWhat03Added(c.ctlOf(oldCtl, n), c.Client(), name))
+		}
+	}
 
 	start(c)
 	story(t, c.Client())
 	hashes := c.Write(0, 100)
+	add("in-snapshot")
+	reader := c.newKey(c.Client(), v1.KeyRequest{Role: assertion.RoleReadOnly})
+	run(c, oldCtl, "keys", "generate", file("old.pem"))
 	must(c, n, "snapshot", n.Name)
 	c.WaitNodeKeys()
 	run(c, oldCtl, "backup", "create", "--dir", file("backups"))
 	hashes = append(hashes, c.Write(100, 20)...) // of the backups, only the log backup has these
+	add("in-log")
+	var acts []v1.Act
+	if since03 {
+		run(c, oldCtl, "verify-log", file("checkpoint.json"))
+		if acts = c.allActs(); len(acts) == 0 {
+			t.Fatalf("version %s has recorded no acts", release.Name)
+		}
+	}
 	run(c, oldCtl, "backup", "create", "--dir", file("backups"), "--log-only")
 	backups, err := filepath.Glob(file("backups/*"))
 	if err != nil || len(backups) != 2 {
@@ -74,6 +96,29 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 		got := export(c, ctl, what+".ndjson")
 		if diff := cmp.Diff(want.records, got.records); diff != "" || len(got.claims) < len(hashes) {
 			t.Errorf("%s: %d claims; records (-%s +current):\n%s", what, len(got.claims), release.Name, diff)
+		}
+		for _, a := range added {
+			a.mustHold(what, c.Client())
+		}
+	}
+	// An export has neither API keys, acts nor the tree, so this is for the other ways.
+	mustHaveHistory := func(c *Cluster, what string) {
+		t.Helper()
+		if _, err := as(t, reader.Secret, c.Nodes[0]).Get(t.Context(), hashes[0], client.Consistency{}); err != nil {
+			t.Errorf("%s: the old API key reads: %v", what, err)
+		}
+		if !since03 {
+			return
+		}
+		kept := c.allActs()
+		if diff := cmp.Diff(acts, kept[:min(len(kept), len(acts))]); diff != "" {
+			t.Errorf("%s: acts (-%s +current):\n%s", what, release.Name, diff)
+		}
+		saved, err := os.ReadFile(file("checkpoint.json"))
+		c.do(errors.Join(err, os.WriteFile(file(what+".json"), saved, 0o600)))
+		c.WaitNodeKeys()
+		for _, n := range c.Nodes {
+			c.verifyLog(n, 0, "extends the checkpoint", file(what+".json"), "--full", "--accept-cluster", c.Status(n).ClusterID)
 		}
 	}
 
@@ -89,6 +134,11 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 	c.WaitLog(newcomer, 0, "Installed remote snapshot")
 	c.MustHold(newcomer, client.Consistency{}, hashes)
 	c.WaitEqual()
+	mustHaveHistory(c, "data-directory")
+	for _, a := range added {
+		a.mustHold("the new node", c.Client(newcomer))
+	}
+	run(c, ctl, "assert", "--key", file("old.pem"), "--subject", "well", "--predicate", "depth", "--number", "41", "--source", "survey", "--class", "Expert")
 
 	imported := New(t, Options{Nodes: 1, Settings: maps.Clone(unlimited)})
 	start(imported)
@@ -102,4 +152,63 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 	start(restored)
 	run(restored, ctl, "backup", "verify", "--dir", file("backups"))
 	mustHaveAll(restored, "restored-backups")
+	mustHaveHistory(restored, "restored-backups")
+}
+
+// ctlOf returns a function that runs some version of stemectl, and ends the test if that fails.
+func (c *Cluster) ctlOf(program string, nodes ...*Node) func(args ...string) string {
+	return func(args ...string) string {
+		c.t.Helper()
+		output, exit := runCtl(c, program, nodes, args...)
+		if exit != 0 {
+			c.t.Fatalf("%s %v: exit code %d, %s", program, args, exit, output)
+		}
+		return output
+	}
+}
+
+// allActs returns the administrative acts, oldest first.
+func (c *Cluster) allActs() []v1.Act {
+	c.t.Helper()
+	page, err := c.Client().Acts(c.t.Context(), client.ActsQuery{Limit: v1.MaxLimit})
+	c.do(err)
+	slices.Reverse(page.Acts)
+	return page.Acts
+}
+
+// addedBy03 is data of the kinds that came with version 0.3.
+type addedBy03 struct {
+	c    *Cluster
+	name string
+	keys *keyChanges
+}
+
+// addWhat03Added stores two editions of a table, a decision that was reopened and made again, a
+// revocation and a rotation. The names of their subjects begin with name.
+func (c *Cluster) addWhat03Added(ctl func(args ...string) string, db *client.Client, name string) addedBy03 {
+	c.t.Helper()
+	for i, rows := range []string{"N-same,1\nN-changed,2\nN-gone,3\n", "N-same,1\nN-changed,4\nN-new,5\n"} {
+		table := filepath.Join(c.Dir, fmt.Sprintf("%s-%d.csv", name, i))
+		c.do(os.WriteFile(table, []byte("tarn,fish\n"+strings.ReplaceAll(rows, "N", name)), 0o600))
+		ctl("import", table, "--snapshot", "--keyring", filepath.Join(c.Dir, "keyring"), "--source", name+"-census",
+			"--subject-column", "tarn", "--value-columns", "fish", "--timestamp", fmt.Sprint(1_700_000_000+i))
+	}
+	question := []string{"--subject", name + "-same", "--predicate", "fish", "--reason", "counted again"}
+	ctl(append([]string{"settle", "--object", `{"Number":6}`, "--last-decision", "none"}, question...)...)
+	ctl(append([]string{"reopen"}, question...)...)
+	ctl(append([]string{"settle", "--object", `{"Number":7}`}, question...)...)
+	return addedBy03{c, name, c.changeKeys(ctl, db, name, 3)}
+}
+
+// mustHold fails the test unless a node's answers follow from that data.
+func (a addedBy03) mustHold(where string, db *client.Client) {
+	c := a.c
+	c.t.Helper()
+	c.mustHaveValues(where, db, "fish", map[string][]string{a.name + "-changed": {"4"}, a.name + "-gone": nil, a.name + "-new": {"5"}})
+	settled, err := db.Answer(c.t.Context(), client.Query{Subject: a.name + "-same", Predicate: "fish"})
+	c.do(err)
+	if settled.Answer.Text != "7" {
+		c.t.Errorf("%s answers the settled question with %q, want 7", where, settled.Answer.Text)
+	}
+	c.mustReflect(where, db, a.keys)
 }

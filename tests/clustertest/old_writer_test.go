@@ -23,6 +23,8 @@ const (
 	ponds = 40
 	// lakeClaims is what an import adds to a large question. Nodes treat questions with more than 200 differently.
 	lakeClaims = 210
+	// manyForged is more claims than one slice of a revocation takes from command format 6 on.
+	manyForged = 1100
 )
 
 // oldWriter writes in rounds with the stemectl of the previous version. All its questions are about
@@ -39,6 +41,8 @@ type oldWriter struct {
 	mu      sync.Mutex // is held during a round
 	imports int
 	claims  []assertion.Hash // all that were acknowledged
+	// keyChanges are the revocations and rotations so far.
+	keyChanges []*keyChanges
 	// mentions has, for some words, the subjects that have a value with that word.
 	mentions map[string]map[string]bool
 }
@@ -65,6 +69,8 @@ func startOldWriter(c *Cluster) *oldWriter {
 }
 
 func (w *oldWriter) key(name string) string { return filepath.Join(w.c.Dir, name+".pem") }
+
+func (w *oldWriter) checkpoint() string { return filepath.Join(w.c.Dir, "checkpoint.json") }
 
 func (w *oldWriter) run(args ...string) (output string) {
 	output, exit := runCtl(w.c, w.program, w.c.Nodes, args...)
@@ -163,6 +169,18 @@ func (w *oldWriter) importTable() {
 	if len(w.claims) != want {
 		w.c.t.Fatalf("%d claims after the import of %s, want %d", len(w.claims), file, want)
 	}
+}
+
+// changeKeys revokes a key and rotates another. The first revoked key has many claims.
+func (w *oldWriter) changeKeys() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	c, forged := w.c, 3
+	if len(w.keyChanges) == 0 {
+		forged = manyForged
+	}
+	changes := c.changeKeys(c.ctlOf(w.program, c.Nodes...), c.Client(), fmt.Sprint("yard-", len(w.keyChanges)), forged)
+	w.keyChanges, w.claims = append(w.keyChanges, changes), append(w.claims, changes.claims...)
 }
 
 // subjects are those whose answers are compared: the old and the newest lakes, and some ponds and wells.

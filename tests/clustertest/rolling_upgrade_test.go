@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -19,7 +20,8 @@ import (
 
 // A loaded cluster of the previous version is upgraded node by node as docs/operate/operations.md
 // describes, goes back, is upgraded again, gets the new format and is restarted. The previous
-// version's stemectl writes throughout, and none of its commands may fail.
+// version's stemectl writes throughout, and none of its commands may fail. In each phase it also
+// revokes and rotates signing keys, which nodes of both versions must apply alike.
 func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	t.Parallel()
 	previous, oldFormat := BinaryOf(t, versions.Previous, "stemedb"), versions.Previous.CommandFormat
@@ -30,6 +32,7 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	}
 	c.do(c.Cluster.Start())
 	c.WaitReady()
+	c.WaitNodeKeys()
 	w := startOldWriter(c)
 	defer w.stop()
 	operator := func(want string, args ...string) {
@@ -48,6 +51,7 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 			w.nextRound()
 		}
 		w.importTable()
+		w.changeKeys()
 		w.check(phase)
 	}
 	w.nextRound()
@@ -79,18 +83,22 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	roll("raising the format", current)
 	roll("a restart", current, c.Nodes...)
 	w.stop()
-	c.verifyLog(first, 0, "includes", filepath.Join(c.Dir, "checkpoint.json"), "--full", "--claim", w.claims[0].String())
+	c.verifyLog(first, 0, "includes", w.checkpoint(), "--full", "--claim", w.claims[0].String())
 
 	c.Stop(first)
 	first.Binary = previous
 	from := len(c.Log(first))
 	c.do(first.Start())
-	c.WaitLog(first, from, "start the version that wrote it, or a newer one")
 	c.WaitFor(first.Name+" ends", func() bool { return !first.Running() })
+	// It notices either the command format or the layout of the index, whichever it reads first.
+	c.WaitFor(first.Name+" says why", func() bool {
+		return regexp.MustCompile(`upgrade this node|start the version that wrote it, or a newer one`).MatchString(c.Log(first)[from:])
+	})
 }
 
 // check holds the writer between two rounds, and compares every node with what the writer was
-// told and with the other nodes of its version. Some rules for answers differ between versions.
+// told and with the other nodes of its version. Some rules for answers differ between versions,
+// but digests, histories and the effects of key changes do not.
 func (w *oldWriter) check(after string) {
 	c := w.c
 	c.t.Helper()
@@ -109,6 +117,10 @@ func (w *oldWriter) check(after string) {
 			c.mustAgree(n.Name+" differs from another node", others, answers)
 		}
 		byVersion[n.Binary] = answers
+		for _, changes := range w.keyChanges {
+			c.mustReflect(n.Name+" after "+after, c.Client(n), changes)
+		}
+		c.verifyLog(n, 0, "history", w.checkpoint()) // fails unless this node's tree extends that of the node before
 		for word, subjects := range w.mentions {
 			if diff := cmp.Diff(slices.Sorted(maps.Keys(subjects)), c.subjectsFound(n, word)); diff != "" {
 				c.t.Fatalf("%s searches for %q (-written +found):\n%s", n.Name, word, diff)

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
@@ -133,15 +132,9 @@ func TestTheFormatIsRaisedAfterAStatedTime(t *testing.T) {
 	if got := c.waitFormat(n, versions.Previous.CommandFormat, newestFormat); got.RaisedAt != 0 {
 		t.Errorf("a cluster that waits for its operator says that it raises the format by itself: %+v", got)
 	}
-	changing := &assertion.Predicate{Name: "price", Changes: true}
-	if _, err := c.Client().DescribePredicate(t.Context(), changing); !errors.Is(err, client.Code(v1.CodeFormatTooLow)) {
-		t.Errorf("a description that the previous version cannot read: %v", err)
-	}
 	n.Settings["format-raise-after"] = "2s"
 	c.become(n, current)
 	c.waitFormat(n, newestFormat, newestFormat)
-	_, err := c.Client().DescribePredicate(t.Context(), changing)
-	c.do(err)
 }
 
 // A node of either version is demoted and promoted by a leader of the other.
