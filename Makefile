@@ -167,7 +167,7 @@ bench-keys: ## Rotate and revoke a key with two thirds of CLAIMS=1000000 claims,
 # DuckDB is installed only if there are airports for it.
 DUCKDB := $(if $(wildcard $(DATA)/duckdb.sql),$(PYTHON_TOOLS))
 
-bench-peers: .cache/etcd $(DUCKDB:=/installed) ## Compare with etcd, version 0.2, rqlite (RQLITE) and DuckDB (DATA); ARGS=-h lists options
+bench-peers: .cache/etcd $(DUCKDB:=/installed) ## Compare with etcd, the newest release, rqlite (RQLITE) and DuckDB (DATA); ARGS=-h lists options
 	$(GO) run ./tests/bench/peerbench -etcd .cache/etcd -rqlite '$(RQLITE)' -data '$(DATA)' -python '$(DUCKDB:%=$(CURDIR)/%/bin/python)' $(ARGS)
 
 .cache/etcd: $(wildcard tests/bench/etcd/*)

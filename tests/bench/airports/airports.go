@@ -56,34 +56,6 @@ func (s Stemectl) Load(ctx context.Context, data string) (float64, error) {
 	return s.Run(ctx, "load", jobFile, "--dir", data, "--keyring", s.Keyring())
 }
 
-// imports say in the flags of version 0.2 what the job file says.
-var imports = []struct{ file, flags string }{
-	{"airportsdata.csv.gz", "--source airportsdata --value-columns iata,name,country,lat,lon,elevation,tz"},
-	{"ip2location-old.csv.gz", "--source ip2location --confidence 0.9 --value-columns iata,name,country,lat,lon " +
-		"--header-row 1 --column-names country,region,iata,icao,name,lat,lon"},
-	{"openflights.dat.gz", "--source openflights --confidence 0.8 --value-columns iata,name,country,lat,lon,elevation,tz " +
-		"--column-names id,name,city,country,iata,icao,lat,lon,elevation,utc,dst,tz,type,src"},
-}
-
-// leftOut is the exit code of an import that has refused rows. Version 0.2 refuses those without
-// an ICAO code, which the job file skips.
-const leftOut = 6
-
-// Import stores the lists in the folder data as a user of version 0.2 would.
-func (s Stemectl) Import(ctx context.Context, data string) (seconds float64, err error) {
-	for _, list := range imports {
-		took, err := s.Run(ctx, append([]string{
-			"import", filepath.Join(data, list.file), "--keyring", s.Keyring(), "--refused", filepath.Join(s.Dir, list.file+".refused.csv"),
-			"--class", "Expert", "--subject-column", "icao", "--object-type", "auto",
-		}, strings.Fields(list.flags)...)...)
-		if exit, exited := errors.AsType[*exec.ExitError](err); err != nil && (!exited || exit.ExitCode() != leftOut) {
-			return 0, err
-		}
-		seconds += took
-	}
-	return seconds, nil
-}
-
 const duckDBScript = `import duckdb, time
 began = time.perf_counter()
 db = duckdb.connect()

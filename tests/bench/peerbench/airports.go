@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"math"
 	"os/exec"
 	"time"
 
@@ -22,24 +21,16 @@ var (
 	airportsWhole      = metric{tableAirports, "from the files to the table (s)"}
 )
 
-// claimsTolerance is by what part the numbers of claims of two versions may differ. A country
-// that has no code gives a claim only in version 0.2.
-const claimsTolerance = 0.01
-
 // loadAirports is the whole turn of a version of StemeDB, on one new node.
 func loadAirports(ctx context.Context, t *turn) error {
 	c := t.cluster
 	stemectl := airports.Stemectl{Program: c.stemectl, URL: c.nodes[0].url, Dir: t.dir}
-	store := stemectl.Load
-	if c.name == nameBaseline {
-		store = stemectl.Import
-	}
 	before, err := c.waitIdle()
 	if err != nil {
 		return err
 	}
 	began := time.Now()
-	stored, err := store(ctx, t.config.data)
+	stored, err := stemectl.Load(ctx, t.config.data)
 	if err != nil {
 		return err
 	}
@@ -61,9 +52,6 @@ func loadAirports(ctx context.Context, t *turn) error {
 		t.note(airportsSearchable, searchable)
 	}
 	t.note(airportsProcessor, (after-before)*1e6/float64(node.records))
-	if c.name == nameBaseline { // it has no resolved table
-		return nil
-	}
 	table, err := stemectl.Run(ctx, "table")
 	if err != nil {
 		return err
@@ -94,8 +82,8 @@ func duckDBTitle(ctx context.Context, python string) (string, error) {
 
 // checkAirports fails if the two versions were not given the same work.
 func (r *report) checkAirports() error {
-	if ratio, ok := r.ratio(airportsClaims, nameBaseline); ok && math.Abs(ratio-1) > claimsTolerance {
-		return fmt.Errorf("StemeDB stored %.3f times the claims of the baseline from the airports, so their times cannot be compared", ratio)
+	if ratio, ok := r.ratio(airportsClaims, nameBaseline); ok && ratio != 1 {
+		return fmt.Errorf("StemeDB stored %g times the claims of the baseline from the airports, so their times cannot be compared", ratio)
 	}
 	return nil
 }

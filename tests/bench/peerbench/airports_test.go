@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
 // inventedAirports writes lists that give 7 + 6 + 5 + 6 claims, and one row without a code.
@@ -51,7 +52,7 @@ func TestBothVersionsLoadTheSameAirports(t *testing.T) {
 	} else if err != nil {
 		t.Fatal(err, &out)
 	}
-	for _, want := range []string{"| claims | 24.0 | 24.0 | 1.00 |", "| " + airportsTable.label + " | – |", "at most 0.5 × version 0.2"} {
+	for _, want := range []string{"| claims | 24.0 | 24.0 | 1.00 |", "| " + airportsTable.label + " | ", "at most 1 × version " + versions.Previous.Name} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no %q in:\n%s", want, &out)
 		}
@@ -59,7 +60,7 @@ func TestBothVersionsLoadTheSameAirports(t *testing.T) {
 }
 
 func TestDifferentNumbersOfClaimsAreNoComparison(t *testing.T) {
-	for claims, alike := range map[float64]bool{995: true, 900: false, 1100: false} {
+	for claims, alike := range map[float64]bool{1000: true, 999: false, 1001: false} {
 		var r report
 		r.add(nameBaseline, airportsClaims, 1000)
 		r.add(nameStemeDB, airportsClaims, claims)

@@ -1,4 +1,4 @@
-// Command peerbench compares StemeDB with etcd, rqlite, DuckDB and its own version 0.2,
+// Command peerbench compares StemeDB with etcd, rqlite, DuckDB and its own previous release,
 // and prints the comparison as Markdown. `make bench-peers` runs it. It
 // needs Linux, where it reads the nodes' processor time from /proc.
 //
@@ -22,7 +22,7 @@
 //     acknowledged, and a sample is read back. A failed request fails the run,
 //     except while the leader is being replaced.
 //   - The airports go into one new node, and both versions of StemeDB must store
-//     about as many claims. Package airports says how those differ.
+//     the same number of claims.
 //
 // What the rates leave out:
 //

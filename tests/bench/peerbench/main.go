@@ -74,7 +74,7 @@ func parseFlags(args []string) (*config, error) {
 	flags.StringVar(&c.dir, "dir", "", "folder on the disk to measure; default: the one for temporary files")
 	flags.StringVar(&c.etcd, nameEtcd, "", "path of etcd")
 	flags.StringVar(&c.rqlite, nameRqlite, "", "path of rqlited")
-	flags.StringVar(&c.baseline, nameBaseline, "", "path of the stemedb to compare with, which has its stemectl beside it; default: build version "+versions.V02.Name)
+	flags.StringVar(&c.baseline, nameBaseline, "", "path of the stemedb to compare with, which has its stemectl beside it; default: build version "+versions.Previous.Name)
 	flags.StringVar(&c.stemedb, nameStemeDB, "", "path of the stemedb to measure, which has its stemectl beside it; default: build this checkout")
 	flags.StringVar(&c.data, "data", "", "folder with the lists of airports and duckdb.sql")
 	flags.StringVar(&c.python, "python", "", "absolute path of a Python that has the package duckdb")
@@ -174,9 +174,9 @@ func (c *config) system(ctx context.Context, name string) (s system, err error) 
 	case nameDuckDB:
 		s.title, err = duckDBTitle(ctx, c.python)
 	case nameBaseline:
-		s, err = c.version(ctx, c.baseline, versions.V02.Build)
+		s, err = c.version(ctx, c.baseline, versions.Previous.Build)
 		if s.title = name; c.baseline == "" {
-			s.title = "version " + versions.V02.Name
+			s.title = "version " + versions.Previous.Name
 		}
 	default:
 		s, err = c.version(ctx, c.stemedb, func(ctx context.Context, program string) (string, error) {

@@ -13,7 +13,7 @@ import (
 )
 
 func TestGoalsAreJudgedByRatiosOfMedians(t *testing.T) {
-	r := report{systems: []system{{name: nameEtcd, title: "etcd 3"}, {name: nameBaseline, title: "0.2"}, {name: nameStemeDB, title: "StemeDB"}}}
+	r := report{systems: []system{{name: nameEtcd, title: "etcd 3"}, {name: nameBaseline, title: "0.3"}, {name: nameStemeDB, title: "StemeDB"}}}
 	for c, values := range map[cell][]float64{
 		{nameEtcd, rateOf(writesBy1)}:      {1000, 9000, 900},
 		{nameStemeDB, rateOf(writesBy1)}:   {10, 1200, 1300},
@@ -35,9 +35,9 @@ func TestGoalsAreJudgedByRatiosOfMedians(t *testing.T) {
 		"| writes, 1 client (per second) | 1,000 | 1,200 | 1.20 |",
 		"| at least 1.1 × etcd 3 | 1.200 × | met |",
 		"| at least 1.1 × etcd 3 | 1.090 × | **missed** |",
-		"| at most 0.5 × 0.2 | 0.500 × | met |",
+		"| at most 1 × 0.3 | 0.500 × | met |",
 		"| records in batches of 10 (per second) | – | 5,000 | – |",
-		"| the airports on one node | 0.2 | StemeDB | ratio to 0.2 |",
+		"| the airports on one node | 0.3 | StemeDB | ratio to 0.3 |",
 		"| StemeDB | 2.0 |",
 	} {
 		if !strings.Contains(out.String(), want) {

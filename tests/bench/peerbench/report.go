@@ -47,8 +47,8 @@ var goals = []goal{
 	{rateOf(writesBy1), atLeast, 1.1, nameEtcd},
 	{rateOf(writesBy16), atLeast, 1.1, nameEtcd},
 	{rateOf(writesBy100), atLeast, 1.1, nameEtcd},
-	{rateOf(batchesOf100), atLeast, 1.5, nameBaseline},
-	{airportsSearchable, atMost, 0.5, nameBaseline},
+	{rateOf(batchesOf100), atLeast, 1, nameBaseline},
+	{airportsSearchable, atMost, 1, nameBaseline},
 }
 
 func (g goal) metBy(ratio float64) bool {
