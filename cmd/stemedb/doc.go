@@ -12,7 +12,7 @@
 //
 // # What it owns
 //
-// The process: signals and exit codes, the HTTP listener, the logger, the
+// The process: signals and exit codes, the HTTP listener, the logger, Go's memory limit, the
 // registry of metrics, and the adapter that lets the API use a node. A server is
 // wired together here and nowhere else.
 //
@@ -29,5 +29,5 @@
 // # What it must never do
 //
 // Apply any rule about claims, or read a setting of StemeDB from elsewhere than
-// cmd/stemedb/settings. Of the Go runtime's own it looks at GOGC.
+// cmd/stemedb/settings. Of the Go runtime's own it looks at GOGC and GOMEMLIMIT.
 package main

@@ -93,6 +93,7 @@ func (p *process) logAndRun(cmd *cobra.Command) error {
 // code.
 func (p *process) serve(ctx context.Context) error {
 	boundGarbage()
+	p.limitMemory()
 
 	registry, metrics, err := newRegistry()
 	if err != nil {

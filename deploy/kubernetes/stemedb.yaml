@@ -114,6 +114,7 @@ spec:
             failureThreshold: 2
           resources:
             requests: {cpu: "1", memory: 1Gi}
+            # The node takes Go's memory limit from this, so GOMEMLIMIT is not needed.
             limits: {memory: 2Gi}
           securityContext:
             allowPrivilegeEscalation: false

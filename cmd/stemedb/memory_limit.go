@@ -1,0 +1,72 @@
+package main
+
+import (
+	"errors"
+	"log/slog"
+	"math"
+	"os"
+	"runtime/debug"
+	"slices"
+
+	"github.com/KimMachineGun/automemlimit/memlimit"
+)
+
+const (
+	// A container also pays for the program's code, mapped files and the kernel's buffers, which Go
+	// does not count. They get a tenth of its limit, and at least leastReserve.
+	reservePart  = 10
+	leastReserve = 64 << 20
+	// baseMemory is what a node needs besides its index's cache and memtables.
+	baseMemory = 100 << 20
+)
+
+// memoryNeeds is what the settings and the build say about a node's memory.
+type memoryNeeds struct {
+	// index is the size of the index's cache and memtables.
+	index uint64
+	// cgo is set if the program was built with cgo. Pebble then keeps these outside Go's heap.
+	cgo bool
+}
+
+// limitMemory makes the collector work harder before the container's limit is reached, unless
+// GOMEMLIMIT is set.
+func (p *process) limitMemory() {
+	build, ok := debug.ReadBuildInfo()
+	needs := memoryNeeds{
+		index: uint64(p.settings.Node.CacheBytes) + 2*p.settings.Node.MemTableBytes,
+		cgo:   ok && slices.Contains(build.Settings, debug.BuildSetting{Key: "CGO_ENABLED", Value: "1"}),
+	}
+	if limit, ok := needs.goLimit(p.log, os.Getenv("GOMEMLIMIT"), memlimit.FromCgroup); ok {
+		debug.SetMemoryLimit(limit)
+	}
+}
+
+// goLimit returns Go's share of the container's limit, and logs the outcome. It reports false if
+// Go's limit is to stay as it is. variable is the value of GOMEMLIMIT.
+func (n memoryNeeds) goLimit(log *slog.Logger, variable string, containerLimit func() (uint64, error)) (int64, bool) {
+	if variable != "" {
+		log.Info("Go's memory limit is taken from GOMEMLIMIT", "value", variable)
+		return 0, false
+	}
+	total, err := containerLimit()
+	switch {
+	case errors.Is(err, memlimit.ErrNoLimit), errors.Is(err, memlimit.ErrNoCgroup), errors.Is(err, memlimit.ErrCgroupsNotSupported):
+		log.Debug("Go has no memory limit, because no container sets one")
+		return 0, false
+	case err != nil:
+		log.Warn("the container's memory limit cannot be read: if there is one, set GOMEMLIMIT to nine tenths of it", "error", err)
+		return 0, false
+	}
+	reserve := max(total/reservePart, leastReserve)
+	if n.cgo {
+		reserve += n.index
+	}
+	// A limit near zero would make Go do little else than collect, so it keeps a quarter in any case.
+	limit := min(max(total-min(reserve, total), total/4), math.MaxInt64)
+	log.Info("Go's memory limit is taken from the container", "container_bytes", total, "limit_bytes", limit)
+	if needed := n.index + baseMemory; total < needed {
+		log.Warn("the container has less memory than the settings need, so the node may slow down or be killed as its data grows: "+
+			"raise the limit, or lower cache-bytes and memtable-bytes", "container_bytes", total, "needed_bytes", needed)
+	}
+	return int64(limit), true
+}
