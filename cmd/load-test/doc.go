@@ -15,5 +15,6 @@
 //
 // # What it must never do
 //
-// Stop or kill a node of a cluster that it was given.
+// Stop or kill a node of a cluster that it was given, or take a cluster from STEMEDB_URL: that
+// variable often names one that is in use, and the load would stay in it for ever.
 package main

@@ -82,7 +82,8 @@ func rootCommand() *cobra.Command {
 		Long: `Measure a StemeDB cluster under load, and check that it loses nothing.
 
 Without --api-url it starts three nodes on this machine, or as many as --nodes
-says, with their data in a new folder that it removes at the end.
+says, with their data in a new folder that it removes at the end. It ignores
+STEMEDB_URL, so that it never fills a cluster by accident.
 
 The scenarios, with their default load and their targets:
   baseline    10,000 claims in a closed loop; p99 < 200 ms

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -100,6 +102,20 @@ func TestAClusterThatIsNotThere(t *testing.T) {
 	_, err = execute(t, "--server", filepath.Join(t.TempDir(), "stemedb"), "--dir", t.TempDir())
 	if exitCode(err) != exitError || !strings.Contains(err.Error(), "--server") {
 		t.Errorf("without the server's program: %v, exit code %d", err, exitCode(err))
+	}
+}
+
+// Without --api-url it turns to nodes of its own, which here fails for lack of the server's program.
+func TestTheClusterInTheVariableIsLeftAlone(t *testing.T) {
+	inUse := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		t.Errorf("the cluster in %s got %s %s", cli.URLVariable, r.Method, r.URL)
+		w.WriteHeader(http.StatusForbidden)
+	}))
+	defer inUse.Close()
+	t.Setenv(cli.URLVariable, inUse.URL)
+	_, err := execute(t, "--server", filepath.Join(t.TempDir(), "stemedb"), "--dir", t.TempDir())
+	if err == nil || !strings.Contains(err.Error(), "--server") {
+		t.Errorf("it did not try to start its own nodes: %v", err)
 	}
 }
 

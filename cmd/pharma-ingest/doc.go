@@ -11,6 +11,7 @@
 // # Invariants
 //
 //   - With one keyring, a second run adds nothing: every claim exists.
+//   - It finds the cluster as stemectl does, and the report says where it wrote.
 //   - A dry run sends nothing and makes no keys.
 //   - The report covers every claim that the cluster has answered for, also when
 //     the run ends early.

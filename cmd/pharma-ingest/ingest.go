@@ -44,7 +44,7 @@ func ingest(ctx context.Context, o options) (*report, error) {
 		return nil, err
 	}
 	r := answered(entries, answer)
-	r.Predicates = described
+	r.Cluster, r.Predicates = &destination{URLs: db.Endpoints(), From: o.urlsFrom}, described
 	if err == nil {
 		named, err := corpus.NameAgents(ctx, db, entries, keys.Key, now)
 		r.Names = &names{Agents: named, Problem: problem(err)}

@@ -180,8 +180,8 @@ func TestClaimsAreListedOnRequestOnly(t *testing.T) {
 	fake := &cluster{described: map[string]*assertion.Predicate{}}
 	args := []string{"--api-url", fake.start(t), "--keyring", t.TempDir()}
 	all := corpusSize(t, false)
-	if out, err := run(t, args...); err != nil || strings.Count(out, "\n") != 3 || !strings.Contains(out, fmt.Sprintf("%d created", all)) {
-		t.Errorf("want a summary of three lines, got %v:\n%s", err, out)
+	if out, err := run(t, args...); err != nil || strings.Count(out, "\n") != 4 || !strings.Contains(out, fmt.Sprintf("%d created", all)) {
+		t.Errorf("want a summary of four lines, got %v:\n%s", err, out)
 	}
 	if out, err := run(t, append(args, "--verbose")...); err != nil || strings.Count(out, "\nexists ") != all {
 		t.Errorf("want %d rows, got %v:\n%s", all, err, out)
@@ -277,6 +277,51 @@ func TestAnotherKeyringCosigns(t *testing.T) {
 	r, err := runJSON(t, "--api-url", url, "--keyring", t.TempDir())
 	if err != nil || r.Summary.Cosigned != corpusSize(t, false) {
 		t.Fatalf("%+v, %v; want every claim cosigned", r.Summary, err)
+	}
+}
+
+func TestTheCorpusGoesWhereTheUserSaysAndTheReportNamesIt(t *testing.T) {
+	for name, c := range map[string]struct {
+		variable, flag string
+		urls           []string
+		from           string
+	}{
+		"the variable":            {"NODE", "", []string{"NODE"}, cli.URLVariable},
+		"a list with a node down": {"DOWN, NODE/,", "", []string{"DOWN", "NODE"}, cli.URLVariable},
+		"the flag wins":           {"OTHER", "NODE", []string{"NODE"}, "--api-url"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			node, other, down := &cluster{}, &cluster{}, &cluster{status: http.StatusServiceUnavailable}
+			actual := strings.NewReplacer("NODE", node.start(t), "OTHER", other.start(t), "DOWN", down.start(t)).Replace
+			t.Setenv(cli.URLVariable, actual(c.variable))
+			args := []string{"--keyring", t.TempDir()}
+			if c.flag != "" {
+				args = append(args, "--api-url", actual(c.flag))
+			}
+			urls := actual(strings.Join(c.urls, ", "))
+			out, err := run(t, args...)
+			if want := fmt.Sprintf("wrote to the cluster at %s (%s)\n", urls, c.from); err != nil || !strings.Contains(out, want) {
+				t.Errorf("%v, want %q in:\n%s", err, want, out)
+			}
+			if len(node.signers) != corpusSize(t, false) || len(other.apiKeys) > 0 {
+				t.Errorf("the node has %d claims, and another got %d requests", len(node.signers), len(other.apiKeys))
+			}
+			if r, err := runJSON(t, args...); err != nil || strings.Join(r.Cluster.URLs, ", ") != urls || r.Cluster.From != c.from {
+				t.Errorf("the JSON report names %+v: %v", r.Cluster, err)
+			}
+		})
+	}
+}
+
+func TestAWrongVariableIsNamedBeforeKeysAreMade(t *testing.T) {
+	t.Setenv(cli.URLVariable, (&cluster{}).start(t)+",no-scheme")
+	keyring := filepath.Join(t.TempDir(), "keys")
+	_, err := run(t, "--keyring", keyring)
+	if exitCode(err) != exitUsage || !strings.Contains(fmt.Sprint(err), `STEMEDB_URL: endpoint "no-scheme"`) {
+		t.Errorf("%v ends with %d, want %d", err, exitCode(err), exitUsage)
+	}
+	if _, err := os.Stat(keyring); err == nil {
+		t.Error("the keyring was made")
 	}
 }
 

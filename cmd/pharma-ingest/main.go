@@ -24,10 +24,7 @@ const (
 	exitUnavailable = 5 // no node answered, or none could take a write
 )
 
-const (
-	defaultURL = "http://localhost:18180"
-	apiKeyVar  = "STEMEDB_API_KEY"
-)
+const apiKeyVar = "STEMEDB_API_KEY"
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -46,6 +43,7 @@ func exitCode(err error) int { return exitcode.Of(err, exitUsage) }
 
 type options struct {
 	urls          []string
+	urlsFrom      string // the flag, the variable or the default
 	apiKey        string
 	keyring       string
 	withConflicts bool
@@ -89,7 +87,8 @@ Exit codes: 0 done, 1 error, 2 wrong command line, 4 some claims refused,
 		},
 	}
 	f := cmd.Flags()
-	f.StringArrayVar(&o.urls, "api-url", []string{defaultURL}, "base URL of a node; repeat it for several nodes of one cluster")
+	f.StringArrayVar(&o.urls, "api-url", nil,
+		"base URL of a node; repeat it for several nodes of one cluster (default: the list in the variable "+cli.URLVariable+", or else "+cli.DefaultURL+")")
 	f.StringVar(&o.apiKey, "api-key", "", "API key, sent as X-API-Key (default: the variable "+apiKeyVar+")")
 	f.StringVar(&o.keyring, "keyring", "", "folder of the signing keys, made at the first run (default: stemedb/pharma-keyring in the user's configuration folder)")
 	f.BoolVar(&o.withConflicts, "with-conflicts", false, "also send the claims that disagree with the others")
@@ -112,8 +111,9 @@ func (o options) complete() (options, error) {
 		}
 		o.keyring = filepath.Join(base, "stemedb", "pharma-keyring")
 	}
+	o.urls, o.urlsFrom = cli.NodeURLs("--api-url", o.urls)
 	if _, err := client.New(o.urls); err != nil {
-		return o, fmt.Errorf("--api-url: %w", err)
+		return o, fmt.Errorf("%s: %w", o.urlsFrom, err)
 	}
 	return o, nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"text/tabwriter"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -23,10 +24,20 @@ const (
 type report struct {
 	Claims  []line  `json:"claims"`
 	Summary summary `json:"summary"`
+	// Cluster is absent in a dry run.
+	Cluster *destination `json:"cluster,omitempty"`
 	// Predicates is absent in a dry run.
 	Predicates *predicates `json:"predicates,omitempty"`
 	// Names is absent in a dry run.
 	Names *names `json:"names,omitempty"`
+}
+
+// destination is the cluster that the claims were sent to.
+type destination struct {
+	// URLs are its nodes, any of which may have taken the requests.
+	URLs []string `json:"urls"`
+	// From says what named them: the flag, the variable or the default.
+	From string `json:"from"`
 }
 
 // names counts the agents of the corpus that have a name in the cluster.
@@ -144,6 +155,9 @@ func writeTable(w io.Writer, r *report, verbose bool) error {
 	}
 	if len(listed) > 0 {
 		fmt.Fprintln(t)
+	}
+	if c := r.Cluster; c != nil {
+		fmt.Fprintf(t, "wrote to the cluster at %s (%s)\n", strings.Join(c.URLs, ", "), c.From)
 	}
 	if p := r.Predicates; p != nil {
 		fmt.Fprintf(t, "%d predicates described, %d already had a description\n", p.Described, p.Exist)

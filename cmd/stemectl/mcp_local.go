@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/localnode"
 )
 
@@ -51,8 +52,8 @@ func (a *app) offerDataDir(cmd *cobra.Command, dataDir string) error {
 		_, err := serverFor(cmd)
 		return err
 	}
-	if !cmd.Flags().Changed("url") && os.Getenv("STEMEDB_URL") == "" && localnode.Supported() == nil {
-		cmd.PrintErrf("This entry needs a server at %s. To do without one, add --data-dir FOLDER.\n", defaultURL)
+	if !cmd.Flags().Changed("url") && os.Getenv(cli.URLVariable) == "" && localnode.Supported() == nil {
+		cmd.PrintErrf("This entry needs a server at %s. To do without one, add --data-dir FOLDER.\n", cli.DefaultURL)
 	}
 	return nil
 }

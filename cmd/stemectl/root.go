@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -14,8 +13,6 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/cli"
 )
-
-const defaultURL = "http://localhost:18180"
 
 // app holds what every command shares: the flags of the root.
 type app struct {
@@ -63,7 +60,7 @@ Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by 
 		},
 	}
 	flags := root.PersistentFlags()
-	flags.StringSliceVar(&a.urls, "url", nil, "node to talk to; several are tried in turn (STEMEDB_URL, default "+defaultURL+")")
+	flags.StringSliceVar(&a.urls, "url", nil, "node to talk to; several are tried in turn (STEMEDB_URL, default "+cli.DefaultURL+")")
 	flags.StringVar(&a.apiKey, "api-key", os.Getenv("STEMEDB_API_KEY"), "API key (STEMEDB_API_KEY)")
 	flags.StringVar(&a.ca, "ca", os.Getenv("STEMECTL_CA"), "PEM file with the CA certificates to trust for https (STEMECTL_CA, default: the system's)")
 	flags.StringVarP(&a.output, "output", "o", "table", "output format: table or json")
@@ -91,16 +88,7 @@ func (a *app) check() error {
 	if a.output != "table" && a.output != "json" {
 		return &usageError{fmt.Errorf("--output %q is neither table nor json", a.output)}
 	}
-	if len(a.urls) == 0 {
-		for _, u := range strings.Split(os.Getenv("STEMEDB_URL"), ",") {
-			if u = strings.TrimSpace(u); u != "" {
-				a.urls = append(a.urls, u)
-			}
-		}
-	}
-	if len(a.urls) == 0 {
-		a.urls = []string{defaultURL}
-	}
+	a.urls, _ = cli.NodeURLs("--url", a.urls)
 	return nil
 }
 

@@ -1,6 +1,6 @@
 // Package cli holds the rules that the command lines of all programs share: groups in the
-// help, --version, and the errors for an unknown command, a wrong number of arguments, and
-// flags that are unknown, missing or in conflict.
+// help, --version, which nodes a client talks to, and the errors for an unknown command, a wrong
+// number of arguments, and flags that are unknown, missing or in conflict.
 //
 // A command declares its arguments only in its Use line. NAME is required, [NAME] is
 // optional, and [NAME...] may be repeated. Flags may follow the arguments.

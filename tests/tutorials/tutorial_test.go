@@ -141,9 +141,8 @@ func run(t *testing.T, steps []step, dir, url string) []string {
 	t.Helper()
 	const mark = "---- step %d ----\n"
 	var script strings.Builder
-	toNode := strings.NewReplacer(defaultURL, url, "bin/pharma-ingest", "bin/pharma-ingest --api-url "+url)
 	for i, s := range steps {
-		fmt.Fprintf(&script, "printf -- '"+strings.ReplaceAll(mark, "\n", `\n`)+"'\n%s\n", i, toNode.Replace(s.command))
+		fmt.Fprintf(&script, "printf -- '"+strings.ReplaceAll(mark, "\n", `\n`)+"'\n%s\n", i, strings.ReplaceAll(s.command, defaultURL, url))
 	}
 	fmt.Fprintf(&script, "printf -- '"+strings.ReplaceAll(mark, "\n", `\n`)+"'\n", len(steps))
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
