@@ -378,6 +378,29 @@ func TestWorkIsDatedByTheLog(t *testing.T) {
 	read[v1.AssertResponse](t, post(headers...), http.StatusCreated)
 }
 
+// The claims of a new agent must not be refused, and sent again after those that follow them.
+func TestAProofAdmitsTheRetryOfABatchThatWasStoredHalfway(t *testing.T) {
+	f := newFixture(t, demandWork)
+	parent, child := numbered(1, "alice"), numbered(2)
+	child.ParentHash, child.Object = new(parent.ContentHash()), parent.Object
+	body := lines(t, numbered(0, "alice"), signed(child, "alice"))
+	headers := append(proof(t, f.do(http.MethodPost, "/v1/assert/batch", body, ndjsonType)), ndjsonType)
+	send := func(body string) (codes []string) {
+		for _, r := range read[v1.BatchResponse](t, f.do(http.MethodPost, "/v1/assert/batch", body, headers...), http.StatusOK).Results {
+			codes = append(codes, string(r.Status)+" "+r.Code)
+		}
+		return codes
+	}
+	send(body) // the missing parent keeps the second line out, as a change of leader might
+	f.record(parent)
+	if got := strings.Join(send(body), ","); got != "exists ,created " {
+		t.Errorf("the retry: %s", got)
+	}
+	if got := strings.Join(send(lines(t, numbered(0, "alice"), numbered(3, "alice"))), ","); got != "exists ,refused work_reused" {
+		t.Errorf("another batch with the same proof: %s", got)
+	}
+}
+
 func TestProofOfWork(t *testing.T) {
 	f := newFixture(t, demandWork)
 	post := func(path, body, media string, headers ...string) *httptest.ResponseRecorder {

@@ -41,7 +41,7 @@ type Admission struct {
 	Findings   []Finding
 	Quarantine bool
 	// Work is the proof that the entry was admitted by, nil if none was needed. Tag
-	// is the node's own random name of the request: the proof admits the entries of
+	// is the name that the node has given the request: the proof admits the entries of
 	// one request only.
 	Work *Work
 	Tag  uint64

@@ -2,11 +2,13 @@ package limits
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
 	"math"
-	"math/rand/v2"
 	"slices"
 	"time"
+
+	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
@@ -57,7 +59,10 @@ func (a *Account) AdmitWrite(ctx context.Context, w Write) ([]Entry, error) {
 		_, _ = a.charge(ctx, a.sender, BodyCost(w.Bytes)) // refused in any case
 		return nil, err
 	}
-	tag := rand.Uint64()
+	var tag uint64
+	if work != nil {
+		tag = tagOf(w.Entries)
+	}
 	for i := range out {
 		e := &out[i]
 		if e.Refused = a.admit(ctx, e); e.Refused == nil && e.work {
@@ -65,6 +70,22 @@ func (a *Account) AdmitWrite(ctx context.Context, w Write) ([]Entry, error) {
 		}
 	}
 	return out, nil
+}
+
+// tagOf names a request by its claims and their signers, so that its proof of work also admits a
+// repetition. Otherwise the retry of a batch that was stored halfway would be refused the remaining
+// claims of new agents, and those of other agents would overtake them.
+func tagOf(entries []assertion.Entry) uint64 {
+	sum := blake3.New()
+	for _, e := range entries {
+		if claim, ok := e.(*assertion.Assertion); ok {
+			hash := claim.ContentHash()
+			for i := range claim.Signatures {
+				_, _ = sum.Write(slices.Concat(hash[:], claim.Signatures[i].AgentID[:])) // it never fails
+			}
+		}
+	}
+	return binary.BigEndian.Uint64(sum.Sum(nil))
 }
 
 // bill finds out who pays for each entry, and sums up the proof of work that they
