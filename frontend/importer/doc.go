@@ -12,9 +12,15 @@
 // Invariants
 //   - Nothing is sent before the whole input has been read without ambiguity.
 //   - A file and a mapping always give the same claims, so importing again adds nothing.
-//   - Claims with the same question, source and time reach the log in the order of
-//     their rows, so the last row counts. The report names such rows if their values
-//     differ, and Mapping.RowsAsList makes them a list.
+//   - Claims with the same question and time reach the log in the order of their rows, also
+//     under aliases. Only batches that have no such claims in common overlap (order.go), and
+//     no batch is begun after an earlier one has failed.
+//   - Of the rows with the same question, source and time, the last one therefore counts. The
+//     report names them if their values differ, and Mapping.RowsAsList makes them a list.
+//   - The claims of an export are sent one request after the other. Its other records overlap
+//     only with those of their kind that are about something else (laneOf).
+//   - Once a quota has refused a claim, its signer's later ones are refused too, so that importing
+//     again stores them in their order.
 //   - A plan refuses all that a node would refuse for the claim alone, such as a future time.
 //   - The values of a list in one cell are marked as a list, so they all count.
 //   - A bad cell or row is refused, and the import goes on. A fault of the file, the

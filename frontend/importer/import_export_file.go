@@ -336,7 +336,7 @@ func laneOf(e assertion.Entry, lanes int) int {
 	case *assertion.Supersession:
 		return int(e.Superseded[0]) % lanes
 	case *assertion.Endorsement:
-		return int(e.AgentID[0]) % lanes
+		return int(e.Endorsed[0]) % lanes // two endorsing keys may be one agent's, before and after a rotation
 	case *assertion.Source:
 		return int(e.Hash[0]) % lanes
 	}

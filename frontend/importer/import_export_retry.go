@@ -56,6 +56,9 @@ func (s *signedRun) needsTombstone(e *assertion.Supersession, code string) bool 
 
 // endsBatch reports whether a claim may need a second try, which later claims must not overtake.
 func (s *signedRun) endsBatch(r *export.Record) bool {
+	if claim, ok := r.Entry.(*assertion.Assertion); ok && claim.ParentHash != nil && s.last.isVoid(r) {
+		return true
+	}
 	return r.Authority != "" || r.Kind == assertion.KindCosignature && s.approvals[r.Hash] != nil
 }
 

@@ -3,7 +3,6 @@ package importer
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync/atomic"
 	"time"
 
@@ -28,12 +27,12 @@ const (
 // while answers come quickly, and shrink when they do not. It is safe for
 // concurrent use.
 type pacer struct {
-	to    Sender
+	to    *holdingBack
 	bytes atomic.Int64
 }
 
 func newPacer(to Sender) *pacer {
-	p := &pacer{to: to}
+	p := &pacer{to: &holdingBack{to: to}}
 	p.setBudget(firstRequestBytes)
 	return p
 }
@@ -70,8 +69,6 @@ func (p *pacer) send(ctx context.Context, claims []*assertion.Assertion, sources
 			continue
 		case err != nil:
 			return nil, err
-		case len(answer.Results) != n:
-			return nil, fmt.Errorf("%d results for %d claims", len(answer.Results), n)
 		}
 		p.learn(size, time.Since(began))
 		results, claims = append(results, answer.Results...), claims[n:]

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -100,22 +101,14 @@ type batch struct {
 	spellings                    map[spelled]string
 	through                      mark
 
+	sent    chan struct{} // closed once the claims are answered, or failed is set
+	failed  atomic.Bool   // some of them may be missing
 	done    chan struct{} // closed once results and err are set
 	results []v1.BatchResult
 	err     error
 }
 
-// slot is what claims have in common if their order in the log decides between them.
-type slot struct {
-	subject, predicate, source string
-	timestamp                  uint64
-}
-
-func slotOf(u *Unsigned) slot {
-	return slot{u.Claim.Subject, u.Claim.Predicate, u.Source, u.Claim.Timestamp}
-}
-
-func newBatch() *batch { return &batch{slots: map[slot]bool{}, done: make(chan struct{})} }
+func newBatch() *batch { return &batch{sent: make(chan struct{}), done: make(chan struct{})} }
 
 func (b *batch) add(row MappedRow) {
 	const bytesPerCell = 40
@@ -127,25 +120,17 @@ func (b *batch) add(row MappedRow) {
 	for _, u := range row.Claims {
 		b.claims++
 		b.claimBytes += wireSize(u.Claim)
-		b.slots[slotOf(&u)] = true
 	}
 }
 
 func (b *batch) sources() []string {
 	names := map[string]bool{}
-	for s := range b.slots {
-		names[s.source] = true
-	}
-	return slices.Collect(maps.Keys(names))
-}
-
-func (b *batch) sharesSlot(other *batch) bool {
-	for s := range b.slots {
-		if other.slots[s] {
-			return true
+	for _, row := range b.rows {
+		for _, u := range row.Claims {
+			names[u.Source] = true
 		}
 	}
-	return false
+	return slices.Collect(maps.Keys(names))
 }
 
 // Run signs and sends the claims of a plan. It returns when all are acknowledged,
@@ -168,6 +153,7 @@ func (r *run) run(ctx context.Context, plan *Plan, to Sender) (_ Summary, err er
 		return Summary{}, err
 	}
 	r.paced = newPacer(to)
+	r.order.aliases, _ = to.(aliased)
 	if !o.NoVouch {
 		ctx = client.Vouch(ctx)
 	}
@@ -225,11 +211,13 @@ func (r *run) finish(ctx context.Context) (err error) {
 	return err
 }
 
-// run is a sliding window of batches: they are sent concurrently and collected in order.
+// run is a sliding window of batches: they are signed concurrently, sent concurrently unless one
+// depends on another (order.go), and collected in order.
 type run struct {
 	options  Options
 	keys     holder
 	paced    *pacer
+	order    order
 	state    *state
 	inFlight []*batch // the oldest first
 	senders  sync.WaitGroup
@@ -279,8 +267,7 @@ func (r *run) read(ctx context.Context, plan *Plan) error {
 	return flush()
 }
 
-// start sends a batch as soon as the window has space, and no batch that it must follow
-// is still in flight.
+// start signs and sends a batch as soon as the window has space.
 func (r *run) start(ctx context.Context, b *batch) error {
 	if err := r.adoptSpellings(ctx, b); err != nil {
 		return err
@@ -293,34 +280,52 @@ func (r *run) start(ctx context.Context, b *batch) error {
 	if r.summary.Claims == 0 { // one at a time until the line and the node are known to work
 		wait = len(r.inFlight)
 	}
-	if err := r.collectThrough(wait, b.sharesSlot); err != nil {
+	if err := r.collect(wait); err != nil {
 		return err
 	}
+	if r.summary.Claims > 0 && r.options.Workers > 1 { // from here on batches can overlap
+		if err := r.order.place(ctx, b); err != nil {
+			return err
+		}
+	}
+	turn := turnOf(b, r.inFlight)
 	r.inFlight = append(r.inFlight, b)
 	r.senders.Go(func() {
 		defer close(b.done)
-		claims := make([]*assertion.Assertion, 0, b.claims)
-		sources := map[assertion.Hash]string{}
-		for _, row := range b.rows {
-			for _, u := range row.Claims {
-				if b.err = r.keys.sign(u.Claim, keys[u.Source]); b.err != nil {
-					return
-				}
-				claims = append(claims, u.Claim)
-				sources[u.Claim.SourceHash] = u.Source
-			}
-		}
-		if b.results, b.err = r.paced.send(ctx, claims, sources); b.err == nil && r.record != nil {
+		b.results, b.err = r.send(ctx, b, keys, turn)
+		b.failed.Store(b.err != nil)
+		close(b.sent)
+		if b.err == nil && r.record != nil {
 			b.err = r.record.note(ctx, b, keys, r.edition != nil && r.edition.TakeOver)
 		}
 	})
 	return nil
 }
 
-// collectThrough collects the n oldest batches, and all up to the last one that must come first.
-func (r *run) collectThrough(n int, first func(*batch) bool) error {
+// send signs the claims of a batch, and sends them when it is their turn.
+func (r *run) send(ctx context.Context, b *batch, keys map[string]signer, turn turn) ([]v1.BatchResult, error) {
+	claims := make([]*assertion.Assertion, 0, b.claims)
+	sources := map[assertion.Hash]string{}
+	for _, row := range b.rows {
+		for _, u := range row.Claims {
+			if err := r.keys.sign(u.Claim, keys[u.Source]); err != nil {
+				return nil, err
+			}
+			claims = append(claims, u.Claim)
+			sources[u.Claim.SourceHash] = u.Source
+		}
+	}
+	if err := turn.await(ctx); err != nil {
+		return nil, err
+	}
+	return r.paced.send(ctx, claims, sources)
+}
+
+// collectThrough collects all batches up to the last one that must come first.
+func (r *run) collectThrough(first func(*batch) bool) error {
+	n := 0
 	for i, earlier := range r.inFlight {
-		if i >= n && first(earlier) {
+		if first(earlier) {
 			n = i + 1
 		}
 	}

@@ -82,7 +82,7 @@ func (r *run) adoptSpellings(ctx context.Context, b *batch) error {
 		return nil
 	}
 	b.noteSpellings(r.options.Adopt)
-	if err := r.collectThrough(0, b.respells); err != nil {
+	if err := r.collectThrough(b.respells); err != nil {
 		return err
 	}
 	var names []*client.Names
@@ -102,7 +102,6 @@ func (r *run) adoptSpellings(ctx context.Context, b *batch) error {
 	for _, note := range notes {
 		r.warn(note)
 	}
-	clear(b.slots)
 	for _, row := range b.rows {
 		for i := range row.Claims {
 			u, use := &row.Claims[i], names[0]
@@ -112,7 +111,6 @@ func (r *run) adoptSpellings(ctx context.Context, b *batch) error {
 			} else if use.Source != "" {
 				u.Source, u.Claim.SourceHash = use.Source, client.SourceHash(use.Source)
 			}
-			b.slots[slotOf(u)] = true
 		}
 	}
 	return nil

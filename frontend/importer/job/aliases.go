@@ -131,12 +131,12 @@ func (t aliasTable) checkChains() error {
 }
 
 // compare returns the changes, and the entities that there are once they are made.
-func (t aliasTable) compare(ctx context.Context, node Node) (AliasChanges, entities, error) {
-	changes, joined := AliasChanges{Added: []assertion.Alias{}, Removed: []assertion.Alias{}}, entities{}
+func (t aliasTable) compare(ctx context.Context, node Node) (AliasChanges, importer.Entities, error) {
+	changes, joined := AliasChanges{Added: []assertion.Alias{}, Removed: []assertion.Alias{}}, importer.Entities{}
 	missing, canonicals := maps.Clone(t), map[string]bool{}
 	for name, canonical := range t {
 		canonicals[canonical] = true
-		joined.join(name, canonical)
+		joined.Join(name, canonical)
 	}
 	for q := (client.Query{Limit: 1000}); ; {
 		page, err := node.Aliases(ctx, q)
@@ -151,7 +151,7 @@ func (t aliasTable) compare(ctx context.Context, node Node) (AliasChanges, entit
 			case listed, canonicals[a.Name] && t[a.Canonical] != "" && t.end(a.Canonical) == a.Name:
 				changes.Removed = append(changes.Removed, assertion.Alias{Name: a.Name, Canonical: a.Canonical, Removed: true})
 			default:
-				if joined.join(a.Name, a.Canonical); canonicals[a.Canonical] {
+				if joined.Join(a.Name, a.Canonical); canonicals[a.Canonical] {
 					changes.Unlisted++
 				}
 			}
@@ -189,22 +189,4 @@ func storeAliases(ctx context.Context, node Node, aliases []assertion.Alias) err
 		})
 	}
 	return cmp.Or(group.Wait(), ctx.Err())
-}
-
-// entities is a forest in which the names of each entity form one tree.
-type entities map[string]string
-
-func (e entities) join(a, b string) {
-	if a, b = e.root(a), e.root(b); a != b {
-		e[a] = b
-	}
-}
-
-// root is the same name for all names of an entity.
-func (e entities) root(name string) string {
-	for e[name] != "" {
-		e[name] = cmp.Or(e[e[name]], e[name])
-		name = e[name]
-	}
-	return name
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer"
 )
 
 // fingerprint stands for a question or a value.
@@ -24,12 +25,12 @@ type original struct {
 
 // lineage finds the claims that the claims of a copying source rest on.
 type lineage struct {
-	entities   entities
+	entities   importer.Entities
 	predicates map[string]string // the main name for each other name
 	originals  map[*Source]map[fingerprint][]original
 }
 
-func newLineage(joined entities, descriptions []*assertion.Predicate) *lineage {
+func newLineage(joined importer.Entities, descriptions []*assertion.Predicate) *lineage {
 	l := &lineage{joined, map[string]string{}, map[*Source]map[fingerprint][]original{}}
 	for _, p := range descriptions {
 		for _, alias := range p.Aliases {
@@ -44,7 +45,7 @@ func (l *lineage) question(claim *assertion.Assertion) fingerprint {
 	if !renamed {
 		predicate = claim.Predicate
 	}
-	return fingerprintOf([]byte(l.entities.root(claim.Subject) + "\x00" + predicate))
+	return fingerprintOf([]byte(l.entities.Root(claim.Subject) + "\x00" + predicate))
 }
 
 // note records the hash under which a claim of a copied source stands.

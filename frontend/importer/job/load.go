@@ -78,7 +78,7 @@ func (l *load) compare(ctx context.Context) (err error) {
 	if r.Predicates, err = comparePredicates(ctx, l.node, l.predicates); err != nil {
 		return err
 	}
-	var joined entities
+	var joined importer.Entities
 	if r.Aliases, joined, err = l.aliases.compare(ctx, l.node); err != nil {
 		return err
 	}

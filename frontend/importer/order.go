@@ -1,0 +1,135 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+)
+
+// maxAliasPages bounds the aliases that an import reads. With more, it would spend more time on
+// reading them than overlapping requests can save.
+const maxAliasPages = 10
+
+// aliased is a Sender whose cluster may have aliases.
+type aliased interface {
+	Aliases(ctx context.Context, q client.Query) (*v1.AliasesResponse, error)
+}
+
+var _ aliased = (*client.Client)(nil)
+
+// slot is what claims have in common if their order in the log decides between them. The source is
+// no part of it, since the lens recency prefers the later of two claims from any sources.
+type slot struct {
+	entity, predicate string
+	timestamp         uint64
+}
+
+// order finds the slots of claims. It goes by the aliases that the cluster has when it is first used.
+type order struct {
+	aliases  aliased
+	entities Entities
+	// unsure says that the aliases could not all be read, so any two subjects may be one entity.
+	unsure bool
+}
+
+// place sets the slots of a batch.
+func (o *order) place(ctx context.Context, b *batch) error {
+	if o.entities == nil && b.claims > 0 {
+		if err := o.readAliases(ctx); err != nil {
+			return fmt.Errorf("read the aliases: %w", err)
+		}
+	}
+	b.slots = make(map[slot]bool, b.claims)
+	for _, row := range b.rows {
+		for _, u := range row.Claims {
+			at := slot{predicate: u.Claim.Predicate, timestamp: u.Claim.Timestamp}
+			if !o.unsure {
+				at.entity = o.entities.Root(u.Claim.Subject)
+			}
+			b.slots[at] = true
+		}
+	}
+	return nil
+}
+
+func (o *order) readAliases(ctx context.Context) error {
+	if o.entities = (Entities{}); o.aliases == nil {
+		return nil
+	}
+	q := client.Query{Limit: v1.MaxLimit}
+	for range maxAliasPages {
+		page, err := o.aliases.Aliases(ctx, q)
+		if _, refused := refusalOf(err); refused {
+			break
+		} else if err != nil {
+			return err
+		}
+		for _, a := range page.Aliases {
+			o.entities.Join(a.Name, a.Canonical)
+		}
+		if q.Cursor = page.NextCursor; q.Cursor == "" {
+			return nil
+		}
+	}
+	o.unsure = true
+	return nil
+}
+
+// turn says when a batch may be sent.
+type turn struct {
+	earlier []*batch // those that were in flight when it started
+	after   []*batch // those of them with which it shares a slot
+}
+
+func turnOf(b *batch, inFlight []*batch) (t turn) {
+	for _, other := range inFlight {
+		t.earlier = append(t.earlier, other)
+		for s := range b.slots {
+			if other.slots[s] {
+				t.after = append(t.after, other)
+				break
+			}
+		}
+	}
+	return t
+}
+
+// await waits until the batches that must come first are stored, and fails if any earlier one has failed.
+func (t turn) await(ctx context.Context) error {
+	for _, first := range t.after {
+		select {
+		case <-first.sent:
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+	}
+	for _, other := range t.earlier {
+		if other.failed.Load() {
+			return errors.New("not sent, because earlier lines have failed")
+		}
+	}
+	return nil
+}
+
+// Entities is a forest in which the names of each entity form one tree.
+type Entities map[string]string
+
+// Join makes two names those of one entity.
+func (e Entities) Join(a, b string) {
+	if a, b = e.Root(a), e.Root(b); a != b {
+		e[a] = b
+	}
+}
+
+// Root is the same name for all names of an entity.
+func (e Entities) Root(name string) string {
+	for e[name] != "" {
+		e[name] = cmp.Or(e[e[name]], e[name])
+		name = e[name]
+	}
+	return name
+}
