@@ -136,6 +136,37 @@ func TestBatchKeepsOrderOverSeveralRequests(t *testing.T) {
 	}
 }
 
+func TestBatchKeepsOrderAcrossRetries(t *testing.T) {
+	firsts := make(chan string, 10)
+	s, _ := server(t, func(n int32, w http.ResponseWriter, r *http.Request) {
+		var first struct{ Subject string }
+		_ = json.NewDecoder(r.Body).Decode(&first)
+		_, _ = io.Copy(io.Discard, r.Body)
+		firsts <- first.Subject
+		switch n {
+		case 1, 3:
+			problem(w, http.StatusServiceUnavailable, v1.CodeOutcomeUnknown)
+		case 2:
+			_ = json.NewEncoder(w).Encode(v1.BatchResponse{Results: make([]v1.BatchResult, v1.MaxBatchClaims)})
+		default:
+			problem(w, http.StatusForbidden, v1.CodeForbidden)
+		}
+	})
+	claim, claims := *signed(t), make([]*assertion.Assertion, 2*v1.MaxBatchClaims+1)
+	for i := range claims {
+		claim.Subject = fmt.Sprint("s", i)
+		claims[i] = new(claim)
+	}
+	_, err := newClient(t, []string{s.URL}).AssertBatch(t.Context(), claims)
+	var got []string
+	for len(firsts) > 0 {
+		got = append(got, <-firsts)
+	}
+	if !errors.Is(err, Code(v1.CodeForbidden)) || strings.Join(got, " ") != "s0 s0 s1000 s1000" {
+		t.Errorf("requests began with %v, and ended with %v", got, err)
+	}
+}
+
 // TestBatchRefusalsAndFailures: a refused line is a result, a failed request an
 // error together with the results before it.
 func TestBatchRefusalsAndFailures(t *testing.T) {

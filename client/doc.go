@@ -27,6 +27,12 @@
 // node, and starts with that node from then on. With two or three nodes, set deadlines
 // to twice the time that the slowest answer takes to begin.
 //
+// # Order
+//
+// AssertBatch stores claims in their order, however many there are. It sends one request at a
+// time, repeats a request as a whole, and sends nothing after one that has failed. Calls that run
+// concurrently have no order among each other.
+//
 // # Reading one's own writes
 //
 // With the option ReadYourWrites the client remembers the highest log index

@@ -32,7 +32,7 @@ func (c *Client) AssertJSON(ctx context.Context, body []byte) (*v1.AssertRespons
 	return out, nil
 }
 
-// AssertBatch stores signed claims, in as many requests as the limits need.
+// AssertBatch stores signed claims in their order, in as many requests as the limits need.
 // The results are in the order of the claims, numbered from 1; each claim is
 // accepted or refused by itself, so that an answer without an error may hold refusals. An
 // error means that the claims it names and those after them may not have been

@@ -14,7 +14,8 @@
 //
 //   - What reaches the Store is normalised, valid and verified. Nothing after it checks again.
 //   - A refused entry has no effect: it is refused before the Store, or by the Store's own outcome.
-//   - The entries of a batch are independent, and their results come in their order.
+//   - The entries of a batch or a restore go to the Store in one call and in their order, which the
+//     Store keeps. Each is refused or stored by itself, and their results come in the same order.
 //   - Whatever this node concludes about an entry, such as a quarantine, goes into the log with
 //     it, so that every node applies the same.
 //   - A failure after the proposal is reported as an unknown outcome, never as a refusal. A failure

@@ -110,6 +110,23 @@ def test_a_batch_splits_by_size_and_keeps_its_results(fake: FakeNodes) -> None:
     assert [result["status"] for result in broken.value.results] == ["created"] * 139
 
 
+@pytest.mark.parametrize("blocking", [True, False])
+def test_a_batch_keeps_its_order_across_retries(fake: FakeNodes, blocking: bool) -> None:
+    stored = Answer({"results": [{"status": "created"}] * 1000, "index": 1})
+    urls = fake.play(DROP, stored, problem(503, "outcome_unknown"), problem(403, "no"), nodes=2)
+    claims = [Claim("s", "p", number, "a") for number in range(2001)]
+
+    async def store() -> None:
+        async with AsyncClient(urls) as db:
+            await db.assert_batch(claims)
+
+    with pytest.raises(BatchError, match="claim 1001 and"), Client(urls) as db:
+        db.assert_batch(claims) if blocking else asyncio.run(store())
+    sent = [[json.loads(line) for line in each.body.splitlines()] for each in fake.requests]
+    first, second = ([claim.to_json() for claim in claims[at : at + 1000]] for at in (0, 1000))
+    assert sent == [first, first, second, second]
+
+
 def test_a_watch_resumes_after_its_last_whole_event(fake: FakeNodes, pauses: list[float]) -> None:
     urls = fake.play(
         Answer({"index": 4}),

@@ -48,7 +48,7 @@ export class Client {
   }
 
   /**
-   * Stores any number of claims, in as many requests as it takes. Each claim has a result, which may be `refused`.
+   * Stores any number of claims in order, one request at a time. Each claim has a result, which may be `refused`.
    * @throws BatchError with the results so far
    */
   assertBatch(claims: Claims, options?: CallOptions): Promise<Schemas["BatchResponse"]> {

@@ -139,6 +139,18 @@ test("batches are split by count and by bytes", async (t) => {
   );
 });
 
+test("a batch keeps its order across retries, and sends nothing after a failure", async (t) => {
+  const unknown = json({ code: "outcome_unknown" }, 503);
+  const node = await scripted(t, drop, acceptAll, unknown, json({ code: "forbidden" }, 403));
+  const claims = Array.from({ length: 2001 }, (_, i) => ({ ...claim, subject: `s${i}` }));
+  await assert.rejects(new Client(node.url).assertBatch(claims), { name: "BatchError" });
+  const [first, second] = [JSON.stringify(claims.slice(0, 1000)), JSON.stringify(claims.slice(1000, 2000))];
+  assert.deepEqual(
+    node.requests.map(({ body }) => body),
+    [first, first, second, second],
+  );
+});
+
 test("a batch repeats lines whose proof was spent, and keeps its results when it breaks off", async (t) => {
   const spent = json({ index: 1, results: [{ status: "exists" }, { status: "refused", code: "work_reused" }] });
   const db = new Client((await scripted(t, spent, acceptAll, acceptAll, json({ code: "forbidden" }, 403))).url);

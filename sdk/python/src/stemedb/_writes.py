@@ -23,9 +23,9 @@ class Writes(Reads):
         return await self._store("/v1/assert", claim.to_json())
 
     async def assert_batch(self, claims: Iterable[Claim]) -> BatchResponse:
-        """Store any number of signed claims. Each has a result, whose `status` may be refused.
+        """Store any number of signed claims in order. Each has a result, which may be a refusal.
 
-        If a request fails, BatchError carries the results up to there.
+        If a request fails, no later one is sent, and BatchError carries the results up to there.
         """
         return await _batch.store(self._cluster, claims)
 
