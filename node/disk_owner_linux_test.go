@@ -46,12 +46,12 @@ func TestTheDataStaysItsOwners(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	path, _, err := recovery.Backup(t.Context(), cfg.Offline(), store, false)
+	taken, err := recovery.Backup(t.Context(), cfg.Offline(), store, false)
 	if err != nil {
 		t.Fatal(err)
 	}
 	restore := func(cfg Config) error {
-		_, err := recovery.Restore(t.Context(), cfg.Offline(), recovery.RestoreRequest{Path: path, Replace: true})
+		_, err := recovery.Restore(t.Context(), cfg.Offline(), recovery.RestoreRequest{Path: taken.Path, Replace: true})
 		return err
 	}
 	empty := cfg

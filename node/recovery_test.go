@@ -160,7 +160,7 @@ func TestARestoreIsRepeated(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	path, whole, err := recovery.Backup(t.Context(), c.configs[0].Offline(), store, false)
+	whole, err := recovery.Backup(t.Context(), c.configs[0].Offline(), store, false)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -168,7 +168,7 @@ func TestARestoreIsRepeated(t *testing.T) {
 	cfg := c.configs[0]
 	restore := func(r recovery.RestoreRequest) recovery.Restored {
 		t.Helper()
-		r.Path = path
+		r.Path = whole.Path
 		out, err := recovery.Restore(t.Context(), cfg.Offline(), r)
 		if err != nil {
 			t.Fatal(err)
@@ -179,14 +179,14 @@ func TestARestoreIsRepeated(t *testing.T) {
 	if again.ClusterID != first.ClusterID || again.Digest != first.Digest || again.From != first.From || len(again.Backups) != 1 {
 		t.Errorf("repeated, it tells %+v, at first %+v", again, first)
 	}
-	if _, err := recovery.Restore(t.Context(), cfg.Offline(), recovery.RestoreRequest{Path: path, Target: backup.Target{Index: whole.Index}}); !errors.Is(err, recovery.ErrNotEmpty) {
+	if _, err := recovery.Restore(t.Context(), cfg.Offline(), recovery.RestoreRequest{Path: whole.Path, Target: backup.Target{Index: whole.Index}}); !errors.Is(err, recovery.ErrNotEmpty) {
 		t.Errorf("another restore into the same directory: %v, want ErrNotEmpty", err)
 	}
 	c.start(0)
 	c.waitReady()
 	member := c.nodes[0].member
 	c.halt(0)
-	if _, err := recovery.Restore(t.Context(), cfg.Offline(), recovery.RestoreRequest{Path: path}); !errors.Is(err, recovery.ErrNotEmpty) {
+	if _, err := recovery.Restore(t.Context(), cfg.Offline(), recovery.RestoreRequest{Path: whole.Path}); !errors.Is(err, recovery.ErrNotEmpty) {
 		t.Errorf("the same restore after a start: %v, want ErrNotEmpty", err)
 	}
 	if out := restore(recovery.RestoreRequest{Replace: true}); out.ClusterID == first.ClusterID || filepath.Dir(out.Replaced) != filepath.Dir(cfg.DataDir) {
@@ -237,7 +237,7 @@ func TestAStateIsNotContinuedByAnotherHistory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if path, _, err := recovery.Backup(t.Context(), cfg.Offline(), store, false); !errors.Is(err, cluster.ErrLogGap) {
-		t.Errorf("a backup of two histories at %q: %v", path, err)
+	if taken, err := recovery.Backup(t.Context(), cfg.Offline(), store, false); !errors.Is(err, cluster.ErrLogGap) {
+		t.Errorf("a backup of two histories at %q: %v", taken.Path, err)
 	}
 }

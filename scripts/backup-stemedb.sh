@@ -10,10 +10,9 @@
 # files are: those of a node that is stopped.
 #
 #   --output DIR   folder of backups, ./backups by default, or s3://BUCKET/PREFIX
-#   --wal-only     only the log after the last backup in that folder; refused if
-#                  the log does not reach back that far. Without a full backup
-#                  there: all that the log still holds. With nothing new in the
-#                  log: says so, and exits with 0
+#   --wal-only     only the log after the last backup in that folder. If the log
+#                  cannot continue the backups there: says why, and takes a full
+#                  backup. With nothing new in the log: says so, and exits with 0
 #   --recipient AGE      encrypt the backup for this age recipient; may be repeated
 #   --allow-unencrypted  without --recipient, write it even next to encrypted backups
 #

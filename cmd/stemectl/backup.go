@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"io"
 	"path"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/backup"
 )
 
@@ -79,12 +81,6 @@ func (p *backupLocation) list(ctx context.Context) ([]backup.Found, error) {
 	return backup.List(ctx, store)
 }
 
-// backupDone is what a new backup prints.
-type backupDone struct {
-	Path string `json:"path"`
-	*backup.Metadata
-}
-
 func backupCreateCommand(a *app) *cobra.Command {
 	var p backupLocation
 	var logOnly bool
@@ -96,15 +92,15 @@ which appears only after it has been stored and checked completely. This command
 with the role backup or admin.
 
 With --log-only, the backup contains the log entries since this cluster's last backup in --dir. If
-there is no full backup there, it contains every entry that the log still has. If there are no new
-entries, nothing is written and the exit code is 0.`,
+there are no new entries, nothing is written and the exit code is 0. If the log cannot continue the
+backups there, for example because it no longer reaches back that far, the command takes a full
+backup instead and says why.`,
 		Example: `  stemectl backup create --dir backups
   stemectl backup create --dir s3://my-bucket/stemedb --log-only`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			done, err := a.createBackup(cmd, &p, logOnly, f.consistency())
-			var refusal *client.Error
-			if errors.As(err, &refusal) && refusal.Code == v1.CodeLogUnchanged {
-				return a.show(cmd, backupDone{}, func(w io.Writer) { row(w, "nothing new in the log since the last backup") })
+			if errors.Is(err, cluster.ErrLogUnchanged) {
+				return a.show(cmd, backup.Taken{}, func(w io.Writer) { row(w, "nothing new in the log since the last backup") })
 			}
 			if err != nil {
 				return err
@@ -119,65 +115,57 @@ entries, nothing is written and the exit code is 0.`,
 	return cmd
 }
 
-func (a *app) createBackup(cmd *cobra.Command, into *backupLocation, logOnly bool, want client.Consistency) (*backupDone, error) {
+func (a *app) createBackup(cmd *cobra.Command, into *backupLocation, logOnly bool, want client.Consistency) (backup.Taken, error) {
 	store, err := into.openForWriting(cmd.Context())
 	if err != nil {
-		return nil, err
+		return backup.Taken{}, err
 	}
 	c, err := a.client()
 	if err != nil {
-		return nil, err
+		return backup.Taken{}, err
 	}
 	defer c.Close()
-	options := client.BackupOptions{LogOnly: logOnly, Consistency: want}
-	if logOnly {
-		if err := a.continueLast(cmd, store, into.dir, &options); err != nil {
-			return nil, err
-		}
+	source := backupSource(cmd, c, want)
+	if !logOnly {
+		return backup.TakeFull(cmd.Context(), store, source)
 	}
-	began := time.Now()
-	stream, err := c.Backup(cmd.Context(), options)
-	if cutByErasure(cmd.Context(), c, options.After, err) {
-		fmt.Fprintln(cmd.ErrOrStderr(), "an erasure has cut the log since then: taking a full backup instead")
-		stream, err = c.Backup(cmd.Context(), client.BackupOptions{Consistency: want})
-	}
+	running, err := a.cluster(cmd)
 	if err != nil {
-		return nil, err
+		return backup.Taken{}, err
 	}
-	defer stream.Close()
-	folder, err := store.Create(cmd.Context(), began)
-	if err != nil {
-		return nil, err
-	}
-	defer folder.Close()
-	p := newProgress(cmd.ErrOrStderr(), stream.Size)
-	m, err := backup.Receive(cmd.Context(), stream, folder, p.show)
-	p.end()
-	if err != nil {
-		return nil, err
-	}
-	return &backupDone{folder.Path(), m}, nil
+	return backup.TakeLog(cmd.Context(), store, running.ClusterID, source, func(what string) { fmt.Fprintln(cmd.ErrOrStderr(), what) })
 }
 
-// continueLast makes a log backup begin where the last backup of this cluster
-// ends.
-func (a *app) continueLast(cmd *cobra.Command, store backup.Store, dir string, o *client.BackupOptions) error {
-	cluster, err := a.cluster(cmd)
-	if err != nil {
-		return err
+// backupSource fetches backups from the running cluster, and shows their progress.
+func backupSource(cmd *cobra.Command, c *client.Client, want client.Consistency) backup.Source {
+	return func(r backup.Request, sink backup.Sink) (*backup.Metadata, error) {
+		stream, err := c.Backup(cmd.Context(), client.BackupOptions{LogOnly: r.Kind == backup.Log, After: r.After, AfterTerm: r.AfterTerm, Consistency: want})
+		var refusal *client.Error
+		switch {
+		case errors.As(err, &refusal) && refusal.Code == v1.CodeLogGap:
+			return nil, fmt.Errorf("%w%s", cluster.ErrLogGap, strings.TrimPrefix(refusal.Detail, cluster.ErrLogGap.Error()))
+		case refusal != nil && refusal.Code == v1.CodeLogUnchanged:
+			return nil, cluster.ErrLogUnchanged
+		case err != nil:
+			return nil, err
+		}
+		defer stream.Close()
+		p := newProgress(cmd.ErrOrStderr(), stream.Size)
+		defer p.end()
+		return backup.Receive(cmd.Context(), cuttable{stream}, sink, p.show)
 	}
-	all, err := backup.List(cmd.Context(), store)
-	if err != nil {
-		return err
+}
+
+// cuttable tells the failures of a stream from those of the store that it goes to.
+type cuttable struct{ io.Reader }
+
+// Read implements io.Reader.
+func (c cuttable) Read(p []byte) (int, error) {
+	n, err := c.Reader.Read(p)
+	if err != nil && !errors.Is(err, io.EOF) {
+		err = fmt.Errorf("%w: %w", backup.ErrCutOff, err)
 	}
-	tip := backup.Tip(all, cluster.ClusterID)
-	if tip == nil {
-		fmt.Fprintf(cmd.ErrOrStderr(), "no full backup of cluster %s in %s: taking everything that its log still holds\n", cluster.ClusterID, dir)
-		return nil
-	}
-	o.After, o.AfterTerm = tip.Metadata.Index, tip.Metadata.Term
-	fmt.Fprintf(cmd.ErrOrStderr(), "continuing %s, which ends with log index %d\n", tip.Name, o.After)
-	return nil
+	return n, err
 }
 
 // listed is a backup as `backup list` and `backup prune` show it.

@@ -174,14 +174,3 @@ func (s *eraseStatus) table(w io.Writer, status *v1.PurgeStatus) {
 		}
 	}
 }
-
-// cutByErasure reports whether a log backup failed because an erasure has dropped the
-// entries after the previous backup.
-func cutByErasure(ctx context.Context, c *client.Client, after uint64, failure error) bool {
-	var refusal *client.Error
-	if !errors.As(failure, &refusal) || refusal.Code != v1.CodeLogGap {
-		return false
-	}
-	status, err := c.PurgeStatus(ctx)
-	return err == nil && status.Index > after
-}

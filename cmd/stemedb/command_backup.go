@@ -27,7 +27,8 @@ The backup contains every entry in the node's log, even those whose outcome no c
 lacks writes that the other nodes acknowledged without this one.
 
 With --log-only, it contains the log entries since this cluster's last backup in --output. If there
-are none, nothing is written and the exit code is 0.`,
+are none, nothing is written and the exit code is 0. If the log cannot continue the backups there,
+the command takes a full backup instead and says why.`,
 		Example: "  stemedb backup --data-dir /var/lib/stemedb --output /srv/backups",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			_, s, err := readSettings(cmd)
@@ -40,7 +41,7 @@ are none, nothing is written and the exit code is 0.`,
 			if err != nil {
 				return err
 			}
-			made, m, err := recovery.Backup(ctx, offline(cmd, s), store, logOnly)
+			made, err := recovery.Backup(ctx, offline(cmd, s), store, logOnly)
 			if errors.Is(err, cluster.ErrLogUnchanged) {
 				_, err := fmt.Fprintln(cmd.OutOrStdout(), "nothing new in the log since the last backup")
 				return err
@@ -48,7 +49,10 @@ are none, nothing is written and the exit code is 0.`,
 			if err != nil {
 				return &exitcode.Error{Code: exitError, Err: err}
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s\n%s\n", made, m.Summary())
+			if made.Fallback != "" {
+				fmt.Fprintln(cmd.ErrOrStderr(), "took a full backup instead of a log backup: "+made.Fallback)
+			}
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s\n%s\n", made.Path, made.Summary())
 			return err
 		},
 	}

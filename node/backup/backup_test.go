@@ -373,10 +373,10 @@ func TestPlan(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if tip := Tip(all, "c1"); tip == nil || tip.Path != at(2) {
+	if tip := chain(all, "c1"); len(tip) != 2 || tip[1].Path != at(2) {
 		t.Errorf("the next log backup would continue %v", tip)
 	}
-	if tip := Tip(all, "c2"); tip != nil {
+	if tip := chain(all, "c2"); tip != nil {
 		t.Errorf("the next log backup of another cluster would continue %v", tip)
 	}
 }

@@ -13,6 +13,8 @@
 //     the end of the backup before it.
 //   - Stores of backups, folders and buckets that speak S3: which backups there
 //     are, which follow each other without a gap, which nothing needs any more.
+//   - Which backup is added to a store when a log backup is asked for: a full one wherever
+//     a restore could not use the log (TakeLog).
 //   - Encryption of segments, by age, between the format and a store.
 //   - Which backups may hold erased content, and when pruning will have removed them.
 //

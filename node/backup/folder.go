@@ -138,18 +138,13 @@ func NewestFull(all []Found, clusterID string) *Found {
 	return nil
 }
 
-// Tip returns the backup with which a new log backup of a cluster continues: the
-// end of the chain of the newest full backup; nil if there is no full backup of
-// that cluster.
-func Tip(all []Found, clusterID string) *Found {
-	tip := NewestFull(all, clusterID)
-	if tip == nil {
-		return nil
+// chain returns the backups that a new log backup of a cluster continues: its newest
+// full backup, if there is one, and the log backups that follow that.
+func chain(all []Found, clusterID string) (links []Found) {
+	for next := NewestFull(all, clusterID); next != nil; next = successor(all, next.Metadata) {
+		links = append(links, *next)
 	}
-	for next := successor(all, tip.Metadata); next != nil; next = successor(all, tip.Metadata) {
-		tip = next
-	}
-	return tip
+	return links
 }
 
 // successor is the log backup that follows one and reaches furthest, nil if none

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/backup"
+	"github.com/stemedb/stemedb/node/raftlog"
 )
 
 // Content is what a backup holds, ready to be written. Close it.
@@ -76,23 +77,29 @@ func OfLog(logs raft.LogStore, state *index.View, after, term uint64) (*Content,
 	switch {
 	case after > head.Index:
 		return nil, fmt.Errorf("%w: this node has applied the log up to index %d only, the backup before ends with %d: it is one of another cluster, or this node is behind", cluster.ErrLogGap, head.Index, after)
+	case after == head.Index && term != 0 && term != head.Term:
+		return nil, otherHistory(after, head.Term, term)
 	case after == head.Index:
 		return nil, fmt.Errorf("%w: the backup before ends with log index %d, as the log does", cluster.ErrLogUnchanged, after)
 	case first == 0 || after+1 < first && after != 0:
-		return nil, fmt.Errorf("%w: it begins with entry %d, and the backup before ends with %d: take a full backup, and log backups more often (trailing-logs says how many entries stay)", cluster.ErrLogGap, first, after)
+		return nil, fmt.Errorf("%w: it begins with entry %d, and the backup before ends with %d: take log backups more often (trailing-logs says how many entries stay)", cluster.ErrLogGap, first, after)
 	}
 	if after != 0 {
 		if head.PreviousTerm, err = termAt(logs, state, after); err != nil {
 			return nil, err
 		}
 		if term != 0 && head.PreviousTerm != term {
-			return nil, fmt.Errorf("%w: entry %d is of term %d here, and of term %d in the backup before: that one is of another history; take a full backup", cluster.ErrLogGap, after, head.PreviousTerm, term)
+			return nil, otherHistory(after, head.PreviousTerm, term)
 		}
 	}
 	if after != 0 && onlyBackups(logs, after+1, head.Index) {
 		return nil, fmt.Errorf("%w: since log index %d, with which the backup before ends, only backups were recorded", cluster.ErrLogUnchanged, after)
 	}
 	return &Content{Head: head, write: func(w io.Writer) error { return writeEntries(w, logs, head.FirstIndex, head.Index) }}, nil
+}
+
+func otherHistory(entry, here, there uint64) error {
+	return fmt.Errorf("%w: entry %d is of term %d here, and of term %d in the backup before: that one is of another history", cluster.ErrLogGap, entry, here, there)
 }
 
 // onlyBackups reports whether some entries hold nothing but the acts of backups. Otherwise each
@@ -113,12 +120,12 @@ func termAt(logs raft.LogStore, state *index.View, at uint64) (uint64, error) {
 	var entry raft.Log
 	if err := logs.GetLog(at, &entry); err == nil {
 		return entry.Term, nil
-	} else if !errors.Is(err, raft.ErrLogNotFound) {
+	} else if !errors.Is(err, raft.ErrLogNotFound) && !errors.Is(err, raftlog.ErrDamaged) {
 		return 0, fmt.Errorf("read entry %d of the raft log: %w", at, err)
 	}
 	lowest, highest, err := state.TermsAt(at)
 	if err == nil && lowest != highest {
-		err = fmt.Errorf("%w: entry %d, with which the backup before ends, is no longer there to be compared: take a full backup", cluster.ErrLogGap, at)
+		err = fmt.Errorf("%w: entry %d, with which the backup before ends, is no longer there to be compared", cluster.ErrLogGap, at)
 	}
 	return lowest, err
 }
@@ -128,7 +135,7 @@ func writeEntries(w io.Writer, logs raft.LogStore, from, to uint64) error {
 	for at := from; at <= to; at++ {
 		var entry raft.Log
 		if err := logs.GetLog(at, &entry); err != nil {
-			return fmt.Errorf("read entry %d of the raft log: %w: it was truncated meanwhile; take a full backup", at, err)
+			return fmt.Errorf("%w: entry %d cannot be read any more: %w", cluster.ErrLogGap, at, err)
 		}
 		buf = backup.AppendEntry(buf[:0], backup.Entry{Index: entry.Index, Term: entry.Term, Type: uint8(entry.Type), Data: entry.Data})
 		if _, err := w.Write(buf); err != nil {
@@ -158,50 +165,55 @@ func (c *Content) Close() error {
 	return c.close()
 }
 
-// Backup takes a backup of the node of a data directory that no server uses, into a store,
-// and returns where it is. It holds every entry in the node's log, also those that may not
-// have been committed: the node cannot know. With logOnly it holds the log after the last
-// backup in that store. The data directory stays as it is but for what opening it does,
-// and the act that waits there for the log.
+// Backup takes a backup of the node of a data directory that no server uses, into a store.
+// It holds every entry in the node's log, also those that may not have been committed: the
+// node cannot know. With logOnly it is what backup.TakeLog makes. The data directory stays as
+// it is but for what opening it does, and the act that waits there for the log.
 //
-// Errors: datadir.ErrInUse while a server uses the directory; ErrLogGap, ErrLogUnchanged.
-func Backup(ctx context.Context, cfg Config, store backup.Store, logOnly bool) (path string, m *backup.Metadata, err error) {
+// Errors: datadir.ErrInUse while a server uses the directory; ErrLogUnchanged.
+func Backup(ctx context.Context, cfg Config, store backup.Store, logOnly bool) (taken backup.Taken, err error) {
 	began := time.Now().UTC().Truncate(time.Second)
 	data, err := open(cfg)
 	if err != nil {
-		return "", nil, err
+		return taken, err
 	}
 	defer func() { err = errors.Join(err, data.Close()) }()
 	full, err := data.withLog()
 	if err != nil {
-		return "", nil, err
+		return taken, err
 	}
 	defer func() { err = errors.Join(err, full.Close()) }()
-	content, err := full.content(ctx, data.logs, store, logOnly)
+	at, err := headOf(full.FSM)
 	if err != nil {
-		return "", nil, err
+		return taken, err
 	}
-	defer func() { err = errors.Join(err, content.Close()) }()
 	node := data.who.Get().NodeID
-	if content.Head.ClusterID == "" {
-		return "", nil, fmt.Errorf("node %s has never been part of a cluster: there is nothing to back up", node)
+	if at.ClusterID == "" {
+		return taken, fmt.Errorf("node %s has never been part of a cluster: there is nothing to back up", node)
 	}
-	content.Head.Node, content.Head.SoftwareVersion, content.Head.Timestamp = node, cfg.Version, began
-	sink, err := store.Create(ctx, began)
-	if err != nil {
-		return "", nil, err
+	source := func(r backup.Request, sink backup.Sink) (*backup.Metadata, error) {
+		content, err := full.content(ctx, data.logs, r)
+		if err != nil {
+			return nil, err
+		}
+		content.Head.Node, content.Head.SoftwareVersion, content.Head.Timestamp = node, cfg.Version, began
+		m, err := content.WriteTo(ctx, sink, backup.Options{})
+		return m, errors.Join(err, content.Close())
 	}
-	defer func() { err = errors.Join(err, sink.Close()) }()
-	if m, err = content.WriteTo(ctx, sink, backup.Options{}); err == nil {
-		data.leave(assertion.Act{Topic: assertion.ActBackup, Action: string(m.Kind), Detail: fmt.Sprintf("at log index %d, of the stopped node", m.Index)})
+	if logOnly {
+		taken, err = backup.TakeLog(ctx, store, at.ClusterID, source, func(string) {})
+	} else {
+		taken, err = backup.TakeFull(ctx, store, source)
 	}
-	return sink.Path(), m, err
+	if err == nil {
+		data.leave(assertion.Act{Topic: assertion.ActBackup, Action: string(taken.Kind), Detail: fmt.Sprintf("at log index %d, of the stopped node", taken.Index)})
+	}
+	return taken, err
 }
 
-// content is what is to be backed up: the whole state, or the log after the last backup in
-// a store.
-func (f *fork) content(ctx context.Context, logs raft.LogStore, store backup.Store, logOnly bool) (*Content, error) {
-	if !logOnly {
+// content is what is to be backed up: the whole state, or a part of the log.
+func (f *fork) content(ctx context.Context, logs raft.LogStore, r backup.Request) (*Content, error) {
+	if r.Kind == backup.Full {
 		if err := f.Rewrite(ctx); err != nil {
 			return nil, fmt.Errorf("purge erased content: %w", err)
 		}
@@ -216,13 +228,5 @@ func (f *fork) content(ctx context.Context, logs raft.LogStore, store backup.Sto
 		return nil, err
 	}
 	defer view.Close()
-	all, err := backup.List(ctx, store)
-	if err != nil {
-		return nil, err
-	}
-	after, term := uint64(0), uint64(0)
-	if tip := backup.Tip(all, view.ClusterID()); tip != nil {
-		after, term = tip.Metadata.Index, tip.Metadata.Term
-	}
-	return OfLog(logs, view, after, term)
+	return OfLog(logs, view, r.After, r.AfterTerm)
 }

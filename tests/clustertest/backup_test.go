@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
@@ -250,41 +251,37 @@ func TestRestoreToATime(t *testing.T) {
 	c.mustLack(n, after)
 }
 
-// The log was truncated after the last backup: a log backup would have a gap.
-func TestLogBackupRefusesAGap(t *testing.T) {
+// The log was truncated after the last backup, so that a log backup would have a gap.
+func TestLogBackupFallsBackToAFullOne(t *testing.T) {
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1, Settings: map[string]string{"snapshot-threshold": "5", "snapshot-interval": "50ms", "trailing-logs": "3"}})
-	dir := filepath.Join(c.Dir, "backups")
-	createBackup(c, dir)
-	from := 0
+	n, dir, stopped := c.Nodes[0], filepath.Join(c.Dir, "backups"), filepath.Join(c.Dir, "stopped")
+	_, first := createBackup(c, dir)
+	c.do(os.CopyFS(stopped, os.DirFS(dir)))
+	var hashes []assertion.Hash
 	c.WaitFor("the log is truncated", func() bool {
-		c.Write(from, 1)
-		from++
-		output, exit := stemectl(c, "backup", "create", "--dir", dir, "--log-only")
-		if exit == 0 {
-			c.do(os.RemoveAll(dir)) // begin again: only a full backup may be there
-			createBackup(c, dir)
-			for range 30 {
-				c.Write(from, 1)
-				from++
-			}
-			return false
+		hashes = append(hashes, c.Write(len(hashes), 1)...)
+		stream, err := c.Client().Backup(t.Context(), client.BackupOptions{LogOnly: true, After: first.Index})
+		if err == nil {
+			c.do(stream.Close())
 		}
-		return exit == 4 && strings.Contains(output, "log_gap") && strings.Contains(output, "take a full backup")
+		return errors.Is(err, client.Code(v1.CodeLogGap))
 	})
-	// Without a full backup: all that there is, and from where to where.
-	var output string
-	c.WaitFor("a backup of the log is taken while nothing truncates it", func() bool {
-		var exit int
-		output, exit = stemectl(c, "backup", "create", "--dir", filepath.Join(c.Dir, "elsewhere"), "--log-only")
-		if exit != 0 {
-			t.Logf("exit code %d, %s", exit, output)
+	for _, folder := range []string{dir, filepath.Join(c.Dir, "empty")} {
+		output, exit := stemectl(c, "backup", "create", "--dir", folder, "--log-only", "-o", "json")
+		if exit != 0 || !strings.Contains(output, "taking a full backup instead") || !strings.Contains(output, `"kind": "full"`) || !strings.Contains(output, `"fallback": "the`) {
+			t.Errorf("%s: exit code %d, %s", folder, exit, output)
 		}
-		return exit == 0
-	})
-	if !strings.Contains(output, "taking everything that its log still holds") || !strings.Contains(output, "log entries ") {
-		t.Errorf("without a full backup: %s", output)
 	}
+	c.KillAll()
+	if output, exit := offline(c, n, "backup", "--output", stopped, "--log-only"); exit != 0 || !strings.Contains(output, "took a full backup instead") {
+		t.Errorf("of the stopped node: exit code %d, %s", exit, output)
+	}
+	all, err := backup.List(t.Context(), backup.Folder(dir))
+	c.do(err)
+	c.wipe()
+	c.restored(all[len(all)-1].Path)
+	c.MustHold(n, client.Consistency{}, hashes)
 }
 
 // A killed node's data directory holds everything that it acknowledged, and so

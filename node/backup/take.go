@@ -1,0 +1,127 @@
+package backup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// ErrCutOff is for a Source whose backup began and then broke off, as a log backup does when the
+// log is truncated while it is read.
+var ErrCutOff = errors.New("the backup was cut off")
+
+// errNoBase refuses a log backup that no restore could use.
+var errNoBase = errors.New("there is no full backup of this cluster to continue, and the log no longer begins with entry 1")
+
+// Request says which backup a Source is to write.
+type Request struct {
+	Kind Kind
+	// After and AfterTerm are the entry that a log backup follows. 0 asks for all that the log holds.
+	After, AfterTerm uint64
+}
+
+// Source writes one backup of a node into a sink.
+//
+// Errors: for a log backup, cluster.ErrLogGap, cluster.ErrLogUnchanged and ErrCutOff.
+type Source func(Request, Sink) (*Metadata, error)
+
+// Taken is a new backup.
+type Taken struct {
+	Path string `json:"path"`
+	*Metadata
+	// Fallback says why this is a full backup although a log backup was asked for.
+	Fallback string `json:"fallback,omitempty"`
+}
+
+// TakeFull adds a full backup to a store.
+func TakeFull(ctx context.Context, store Store, source Source) (Taken, error) {
+	return add(ctx, store, source, Request{Kind: Full})
+}
+
+// TakeLog adds the log since a cluster's last backup to a store. If the log cannot continue the
+// backups there, so that a restore could not use it, it adds a full backup instead. say is told
+// which it is, and why.
+//
+// Errors: cluster.ErrLogUnchanged if there is nothing to add.
+func TakeLog(ctx context.Context, store Store, clusterID string, source Source, say func(string)) (Taken, error) {
+	all, err := List(ctx, store)
+	if err != nil {
+		return Taken{}, err
+	}
+	taken, err := continueChain(ctx, store, chain(all, clusterID), source, say)
+	if ctx.Err() != nil || !errors.Is(err, cluster.ErrLogGap) && !errors.Is(err, ErrCutOff) && !errors.Is(err, ErrGap) && !errors.Is(err, errNoBase) {
+		return taken, err
+	}
+	reason := err.Error()
+	if errors.Is(err, errNoBase) { // without the name of the file that was refused
+		reason = errNoBase.Error()
+	}
+	say("taking a full backup instead of a log backup: " + reason)
+	taken, err = TakeFull(ctx, store, source)
+	taken.Fallback = reason
+	return taken, err
+}
+
+// continueChain adds a log backup to the backups that a restore would apply before it.
+func continueChain(ctx context.Context, store Store, before []Found, source Source, say func(string)) (Taken, error) {
+	request := Request{Kind: Log}
+	for _, f := range before {
+		// The sizes of encrypted files cannot be judged without recipients.
+		if err := f.Complete(); errors.Is(err, ErrDamaged) {
+			return Taken{}, fmt.Errorf("%w: %s cannot be continued: %w", ErrGap, f.Name, err)
+		} else if err != nil && !errors.Is(err, ErrEncrypted) {
+			return Taken{}, fmt.Errorf("%s: %w", f.Path, err)
+		}
+		request.After, request.AfterTerm = f.Metadata.Index, f.Metadata.Term
+	}
+	if len(before) == 0 {
+		say("no full backup of this cluster is there: taking everything that its log still holds")
+	} else {
+		say(fmt.Sprintf("continuing %s, which ends with log index %d", before[len(before)-1].Name, request.After))
+	}
+	taken, err := add(ctx, store, source, request)
+	if errors.Is(err, ErrCutOff) && ctx.Err() == nil { // if only the connection broke, the log still has the entries
+		return add(ctx, store, source, request)
+	}
+	return taken, err
+}
+
+func add(ctx context.Context, store Store, source Source, r Request) (taken Taken, err error) {
+	sink := &arrival{store: store, began: time.Now(), standsAlone: r.Kind == Log && r.After == 0}
+	if taken.Metadata, err = source(r, sink); sink.Place != nil {
+		taken.Path = sink.Path()
+		err = errors.Join(err, sink.Close())
+	}
+	return taken, err
+}
+
+// arrival is a Sink that touches its store only when the first file comes.
+type arrival struct {
+	Place
+	store Store
+	began time.Time
+	// standsAlone says that this log backup continues no other. Only its manifest tells where it begins.
+	standsAlone bool
+}
+
+// Put implements Sink.
+func (a *arrival) Put(ctx context.Context, name string, content []byte) error {
+	if a.standsAlone && name == MetadataName {
+		if m, err := DecodeMetadata(content); err != nil {
+			return err
+		} else if m.FirstIndex != 1 {
+			return errNoBase
+		}
+	}
+	if a.Place == nil {
+		place, err := a.store.Create(ctx, a.began)
+		if err != nil {
+			return err
+		}
+		a.Place = place
+	}
+	return a.Place.Put(ctx, name, content)
+}
