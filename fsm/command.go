@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -185,6 +186,18 @@ func OnlyRecordsBackups(data []byte) bool {
 		}
 	}
 	return true
+}
+
+// ChangesKeys reports whether a command holds a succession or a revocation.
+func ChangesKeys(data []byte) bool {
+	c, err := decodeCommand(data)
+	return err == nil && slices.ContainsFunc(c.records, func(record []byte) bool {
+		if len(record) == 0 {
+			return false
+		}
+		kind, _, _, err := assertion.OpenEntry(record)
+		return err == nil && (kind == assertion.KindSuccession || kind == assertion.KindRevocation)
+	})
 }
 
 // tooNew is the error of a build that is older than the cluster's format.

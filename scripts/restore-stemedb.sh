@@ -2,7 +2,7 @@
 # Makes the data directory of a stopped node of a backup: a new cluster of that
 # node alone, which the others join when they start with new data directories.
 #
-#   scripts/restore-stemedb.sh BACKUP [--data-dir DIR] [--force]
+#   scripts/restore-stemedb.sh BACKUP [--data-dir DIR] [--force] [--skip-key-changes]
 #                              [--to-index N | --to-time TIME] [flags of stemedb serve]
 #
 # BACKUP is a folder stemedb-backup-YYYYMMDD-HHMMSS: of a full backup, or of a log

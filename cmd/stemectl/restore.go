@@ -54,7 +54,8 @@ API keys are left out unless you give --with-keys. An API key that the cluster a
 takes only later revisions, and a revoked one stays revoked.
 
 Erasures in the backup, and in later backups of the same cluster in the same folder, are applied to
-the running cluster too. The exit code is 6 if some records were refused.`,
+the running cluster too. So are the revocations and successions of signing keys in those later
+backups, unless you give --skip-key-changes. The exit code is 6 if some records were refused.`,
 		Example: "  stemectl restore backups/stemedb-backup-20260102-030405",
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if toTime != "" {
@@ -73,6 +74,7 @@ the running cluster too. The exit code is 6 if some records were refused.`,
 	from.addIdentity(cmd)
 	cmd.Flags().BoolVar(&r.yes, "yes", false, "do not ask for confirmation")
 	cmd.Flags().BoolVar(&r.withKeys, "with-keys", false, "add the API keys of the backup that the cluster does not know, and later revisions of those that it knows")
+	cmd.Flags().BoolVar(&r.request.SkipKeyChanges, "skip-key-changes", false, "do not add later revocations and successions of signing keys")
 	cmd.Flags().Uint64Var(&r.request.Target.Index, "to-index", 0, "restore up to this log index")
 	cmd.Flags().StringVar(&toTime, "to-time", "", "restore up to this commit time: unix seconds or RFC 3339")
 	cmd.MarkFlagsMutuallyExclusive("to-index", "to-time")

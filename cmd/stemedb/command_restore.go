@@ -36,7 +36,8 @@ Everything is read and checked before anything is written. The data directory mu
 recognised as incomplete and must be run again.
 
 Later erasures are applied too: those listed by the backups in the same folder, those of the
-replaced data directory, and those of --erasures-from.`,
+replaced data directory, and those of --erasures-from. So are the later revocations and successions
+of signing keys that this cluster's backups in the same folder know, unless --skip-key-changes is given.`,
 		Example: "  stemedb restore /srv/backups/stemedb-backup-20260102-030405 --data-dir /var/lib/stemedb",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			_, s, err := readSettings(cmd)
@@ -66,6 +67,7 @@ replaced data directory, and those of --erasures-from.`,
 	cmd.Flags().BoolVar(&r.Replace, "force", false, "rename a data directory that is not empty")
 	cmd.Flags().Uint64Var(&r.Target.Index, "to-index", 0, "restore up to this log index")
 	cmd.Flags().StringVar(&toTime, "to-time", "", "restore up to this commit time: unix seconds or RFC 3339")
+	cmd.Flags().BoolVar(&r.SkipKeyChanges, "skip-key-changes", false, "do not apply later revocations and successions of signing keys")
 	addErasuresFrom(cmd, &erasuresFrom)
 	cmd.MarkFlagsMutuallyExclusive("to-index", "to-time")
 	return cmd
@@ -92,6 +94,11 @@ func printRestored(cmd *cobra.Command, r recovery.Restored) error {
 	for _, k := range r.Keys {
 		if err == nil {
 			_, err = fmt.Fprintf(out, "API key     %s (%s, %q) is good, also if it was revoked after the backup\n", k.ID, k.Role, k.Name)
+		}
+	}
+	for _, change := range r.KeyChanges {
+		if err == nil {
+			_, err = fmt.Fprintf(out, "signing key %s, as a later backup knows\n", change)
 		}
 	}
 	if err == nil && r.Erasures > 0 {

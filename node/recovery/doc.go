@@ -13,6 +13,8 @@
 //   - Read and BackupState, which open the contents of a data directory or a backup.
 //   - Erasures outside a running cluster. A restore applies erasures that are later than its
 //     backup, and Purge applies them to data that was set aside or replaced.
+//   - The later revocations and successions of signing keys, which a restore takes from the other
+//     backups of the same cluster (TestARestoreAppliesLaterKeyChanges).
 //
 // # Invariants
 //

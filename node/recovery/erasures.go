@@ -10,9 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
-	"github.com/hashicorp/raft"
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -194,31 +192,19 @@ func (all Erasures) missingIn(state *fsm.FSM) (Erasures, error) {
 
 // applyTo appends the erasures to the history of a state that no log will continue.
 func (all Erasures) applyTo(state *fsm.FSM) error {
-	at, err := headOf(state)
+	log, err := newSequel(state)
 	if err != nil || len(all) == 0 {
 		return err
 	}
-	now := uint64(time.Now().Unix()) // backups of the old cluster up to now may hold the content
-	apply := func(command []byte) error {
-		at.Index++
-		state.ApplyBatch([]*raft.Log{{Index: at.Index, Term: at.Term, Type: raft.LogCommand, Data: command}})
-		return state.Failed()
-	}
-	if state.Format() < assertion.ErasureFormat {
-		if err := apply(fsm.EncodeFormat(now, assertion.ErasureFormat)); err != nil {
-			return err
-		}
+	if err := log.raiseFormat(assertion.ErasureFormat); err != nil {
+		return err
 	}
 	for _, e := range all {
 		entry := *e
 		if state.Format() < assertion.ErasedWordsFormat {
 			entry.Words = nil
 		}
-		record, err := assertion.AppendEntry(nil, &entry)
-		if err == nil {
-			err = apply(fsm.EncodeWrite(state.Format(), now, [][]byte{record}))
-		}
-		if err != nil {
+		if _, err := log.write(&entry); err != nil {
 			return fmt.Errorf("apply the erasure %q: %w", e.ID, err)
 		}
 	}

@@ -43,6 +43,9 @@ type RestoreRequest struct {
 	Replace bool
 	// Erasures are applied in addition to those that the restore finds by itself.
 	Erasures Erasures
+	// SkipKeyChanges leaves out the later revocations and successions of signing keys that the
+	// cluster's other backups know.
+	SkipKeyChanges bool
 	// Progress, if not nil, is told what is being done.
 	Progress func(what string)
 }
@@ -67,6 +70,9 @@ type Restored struct {
 	// Erasures counts the later erasures that were applied; Index, Assertions and Digest
 	// include their effect.
 	Erasures int
+	// KeyChanges are the later revocations and successions that were applied, in order. Index and
+	// Digest include their effect too.
+	KeyChanges []KeyChange
 }
 
 // Restore makes the data directory of one node of a backup: a new cluster of
@@ -158,13 +164,20 @@ func (p *place) build(ctx context.Context, cfg *Config, plan []backup.Found, r R
 	if kind, err := raftlog.KindOf(cfg.DataDir); err == nil && staged.Log.Kind == "" {
 		staged.Log.Kind = kind // the service's settings may name it
 	}
+	keys, err := r.laterKeys(ctx, staged.statePath(), staged.State, plan)
+	if err != nil {
+		return err
+	}
 	state, err := restoreState(ctx, &staged, plan, r)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, state.Close()) }()
-	point, err := headOf(state) // before erasures move the index on
+	point, err := headOf(state) // before what came later moves the index on
 	if err != nil {
+		return err
+	}
+	if out.KeyChanges, err = applyKeyChanges(ctx, state, keys); err != nil {
 		return err
 	}
 	// Any cluster with backups in the same store may descend from this backup.
@@ -199,6 +212,12 @@ func (p *place) build(ctx context.Context, cfg *Config, plan []backup.Found, r R
 	act := assertion.Act{Topic: assertion.ActRestore, Action: "new_cluster", Target: who.ClusterID, Detail: fmt.Sprintf("from a backup of cluster %s at log index %d", out.From, point.Index)}
 	if out.Erasures > 0 {
 		act.Detail += fmt.Sprintf("; later erasures applied: %d", out.Erasures)
+	}
+	if len(out.KeyChanges) > 0 {
+		act.Detail += fmt.Sprintf("; later changes of signing keys applied: %d", len(out.KeyChanges))
+	}
+	if r.SkipKeyChanges {
+		act.Detail += "; later changes of signing keys skipped"
 	}
 	if err := acts.Leave(staged.DataDir, who.NodeID, act); err != nil {
 		return err
@@ -291,7 +310,8 @@ func restoreState(ctx context.Context, staged *Config, plan []backup.Found, r Re
 }
 
 // BackupState builds the state of a backup, up to a point, in a folder that does
-// not exist yet, to be read; the caller closes it and removes the folder.
+// not exist yet, to be read; the caller closes it and removes the folder. It has the
+// later key changes, which r.Progress is told, and the later erasures.
 func BackupState(ctx context.Context, dir string, r RestoreRequest) (*fsm.FSM, error) {
 	if r.Progress == nil {
 		r.Progress = func(string) {}
@@ -300,9 +320,21 @@ func BackupState(ctx context.Context, dir string, r RestoreRequest) (*fsm.FSM, e
 	if err != nil {
 		return nil, err
 	}
-	state, err := restoreState(ctx, &Config{DataDir: dir, State: fsm.Options{Logger: slog.New(slog.DiscardHandler)}}, plan, r)
+	cfg := &Config{DataDir: dir, State: fsm.Options{Logger: slog.New(slog.DiscardHandler)}}
+	keys, err := r.laterKeys(ctx, cfg.statePath(), cfg.State, plan)
 	if err != nil {
 		return nil, err
+	}
+	state, err := restoreState(ctx, cfg, plan, r)
+	if err != nil {
+		return nil, err
+	}
+	changes, err := applyKeyChanges(ctx, state, keys)
+	if err != nil {
+		return nil, errors.Join(err, state.Close())
+	}
+	for _, change := range changes {
+		r.Progress("a later backup adds that the signing key " + change.String())
 	}
 	// Only its own cluster's: these erasures may go on into a running cluster.
 	if _, err := r.applyErasures(ctx, state, plan[0].Metadata.ClusterID, ""); err != nil {

@@ -19,6 +19,9 @@ func (r *RestoreRequest) mark(cfg *Config, plan []backup.Found) string {
 	if len(r.Erasures) > 0 {
 		mark += " without " + r.Erasures.Version()
 	}
+	if r.SkipKeyChanges {
+		mark += " without later key changes"
+	}
 	return mark
 }
 

@@ -1,0 +1,50 @@
+package recovery
+
+import (
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// sequel appends entries of its own to the history of a state that no log will continue.
+type sequel struct {
+	state       *fsm.FSM
+	index, term uint64 // of the last entry
+	// now dates the entries. Backups of the old cluster up to now may hold what an erasure removes.
+	now uint64
+}
+
+func newSequel(state *fsm.FSM) (*sequel, error) {
+	at, err := headOf(state)
+	return &sequel{state: state, index: at.Index, term: at.Term, now: uint64(time.Now().Unix())}, err
+}
+
+func (s *sequel) apply(command []byte) *fsm.Response {
+	s.index++
+	return s.state.Apply(&raft.Log{Index: s.index, Term: s.term, Type: raft.LogCommand, Data: command}).(*fsm.Response)
+}
+
+// raiseFormat does nothing if the state has that command format, or a higher one.
+func (s *sequel) raiseFormat(format uint16) error {
+	if s.state.Format() >= format {
+		return nil
+	}
+	return s.apply(fsm.EncodeFormat(s.now, format)).Err
+}
+
+// write appends one record.
+func (s *sequel) write(e assertion.Entry) (cluster.Outcome, error) {
+	record, err := assertion.AppendEntry(nil, e)
+	if err != nil {
+		return 0, err
+	}
+	response := s.apply(fsm.EncodeWrite(s.state.Format(), s.now, [][]byte{record}))
+	if response.Err != nil {
+		return 0, response.Err
+	}
+	return response.Results[0].Outcome, nil
+}
