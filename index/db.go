@@ -1,6 +1,7 @@
 package index
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/flushretry"
 	"github.com/stemedb/stemedb/internal/pace"
 )
 
@@ -31,7 +33,7 @@ func (corruption) Unwrap() error { return cluster.ErrFailed }
 
 // Options size an index. The zero value has working defaults.
 type Options struct {
-	// FS is the file system; nil is the machine's.
+	// FS is the file system; nil is the machine's. An error of it that wraps cluster.ErrDisk is final.
 	FS vfs.FS
 	// CacheBytes is the memory for caches, 128 MiB by default: an eighth, up to 1 GiB,
 	// for what was written recently, the rest for blocks. Memtables take additional memory.
@@ -72,6 +74,10 @@ type DB struct {
 	head atomic.Pointer[head]
 	keys atomic.Pointer[assertion.KeyHistory] // the last that was read
 
+	// writable ends when the file system has refused a flush for good.
+	writable context.Context
+	refuse   context.CancelCauseFunc
+
 	background struct {
 		sync.Mutex
 		failures int       // since the index was opened
@@ -110,6 +116,7 @@ func Open(dir string, o Options) (*DB, error) {
 	// are fewer, blocks take it: the sum bounds the memory of both.
 	cache := o.CacheBytes - supportBytes + usualMemTables*int64(o.MemTableBytes)
 	d := &DB{options: o, cache: pebble.NewCache(cache), files: &pacedFS{FS: o.FS}}
+	d.writable, d.refuse = context.WithCancelCause(context.Background())
 	d.files.background = backgroundPace{written: d.written.Load, busy: pace.NewGauge().Busy, behind: d.behind}
 	defer d.files.background.hurry()() // Pebble may compact before there is a d.db to ask
 	db, err := pebble.Open(dir, d.pebbleOptions())
@@ -160,7 +167,7 @@ func (d *DB) pebbleOptions() *pebble.Options {
 		po.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
 		po.Levels[i].FilterType = pebble.TableFilter
 	}
-	po.EnsureDefaults()
+	flushretry.Install(po)
 	return po
 }
 
@@ -198,13 +205,20 @@ func (d *DB) Close() error {
 	return nil
 }
 
-// Flush makes everything applied durable.
+// Flush makes everything applied durable. It waits while the disk is full, but not for files
+// that are lost.
 func (d *DB) Flush() error {
 	defer d.files.background.hurry()()
-	if err := d.db.Flush(); err != nil {
+	flushed, err := d.db.AsyncFlush()
+	if err != nil {
 		return fmt.Errorf("flush the index: %w", d.explain(err))
 	}
-	return nil
+	select {
+	case <-flushed:
+		return nil
+	case <-d.writable.Done():
+		return fmt.Errorf("flush the index: %w", context.Cause(d.writable))
+	}
 }
 
 // FlushAhead is Flush while others go on writing, so that a Checkpoint right after
@@ -264,13 +278,17 @@ func (d *DB) explain(err error) error {
 }
 
 // backgroundLogPause is the pause between two log lines on what fails in the
-// background: Pebble repeats a flush at once.
+// background.
 const backgroundLogPause = 10 * time.Second
 
 // backgroundFailed notes what a flush or compaction ended with. Damage is as it
 // is; all else, as a full disk, Pebble tries again.
 func (d *DB) backgroundFailed(err error) {
 	if errors.Is(d.explain(err), ErrCorrupt) {
+		return
+	}
+	if errors.Is(err, cluster.ErrDisk) {
+		d.refuse(err)
 		return
 	}
 	d.background.Lock()

@@ -11,6 +11,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/objstorage/objstorageprovider"
 	"github.com/cockroachdb/pebble/v2/sstable"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/stemedb/stemedb/internal/flushretry"
 )
 
 // keyPurged holds the PurgeIndex as of the last rewrite. It describes the files, not the
@@ -66,6 +68,7 @@ func (r *Rewrite) Copy(ctx context.Context, dir string) error {
 	options := r.source.pebbleOptions()
 	options.EventListener = nil      // trouble with the copy is no damage of the index
 	options.FS = r.source.options.FS // nor is its work paced with that of the index
+	flushretry.Install(options)
 	tables, err := r.writeTables(ctx, options.MakeWriterOptions(len(options.Levels)-1, options.FormatMajorVersion.MaxTableFormat()))
 	if err != nil {
 		return err

@@ -26,7 +26,7 @@ func (l actLog) Append(ctx context.Context, caller cluster.Caller, entries ...as
 }
 
 func (n *Node) openActs() (err error) {
-	n.acts, err = acts.Open(acts.Config{Log: actLog{n}, Node: n.id, Dir: n.cfg.DataDir, Now: n.cfg.Now, Logger: n.log})
+	n.acts, err = acts.Open(acts.Config{Log: actLog{n}, Node: n.id, Dir: n.cfg.DataDir, Files: n.files, Now: n.cfg.Now, Logger: n.log})
 	return err
 }
 

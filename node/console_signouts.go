@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/datadir"
+	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
 )
 
@@ -31,6 +32,7 @@ const (
 // signOuts are those that this node has taken and its state does not hold yet.
 type signOuts struct {
 	path       string
+	files      *disk.Files
 	saving     sync.Mutex    // held while the file is written
 	publishing chan struct{} // holds one while they are written to the log
 
@@ -41,6 +43,7 @@ type signOuts struct {
 // loadSignOuts reads what earlier processes could not write to the log.
 func (n *Node) loadSignOuts() error {
 	s := &n.signOuts
+	s.files = n.files
 	s.path, s.publishing, s.pending = filepath.Join(n.cfg.DataDir, signOutsFile), make(chan struct{}, 1), map[string]*assertion.SignOut{}
 	raw, err := os.ReadFile(s.path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -99,6 +102,9 @@ func (s *signOuts) forget(published []*assertion.SignOut) {
 func (s *signOuts) save() error {
 	s.saving.Lock()
 	defer s.saving.Unlock()
+	if err := s.files.Check(); err != nil {
+		return err
+	}
 	raw, err := json.Marshal(s.all())
 	if err != nil {
 		return fmt.Errorf("encode the sign-outs: %w", err)

@@ -23,6 +23,7 @@ func (c *Config) logOptions(kind string) raftlog.Options {
 func (n *Node) openLog() (err error) {
 	o := n.cfg.logOptions(n.cfg.LogStore)
 	o.CompactPercent, o.Write, o.AppendSeconds = n.cfg.LogCompactPercent, n.disk.Run, n.metrics.appendSeconds
+	o.Holder = n.files
 	n.logs, err = raftlog.Open(n.cfg.DataDir, o)
 	if errors.Is(err, raftlog.ErrDamaged) {
 		n.damaged(damagedLog)
@@ -49,7 +50,7 @@ func (l logForRaft) StoreLogs(entries []*raft.Log) error {
 			return err
 		}
 	}
-	return l.Store.StoreLogs(entries)
+	return l.confirmed(l.Store.StoreLogs(entries))
 }
 
 // GetLog implements raft.LogStore. A damaged entry that a snapshot covers counts as removed:
@@ -116,11 +117,22 @@ func (n *Node) dropReplacedLog() error {
 }
 
 // Set implements raft.StableStore.
-func (l logForRaft) Set(key, value []byte) error { return l.kept(l.Store.Set(key, value)) }
+func (l logForRaft) Set(key, value []byte) error {
+	return l.kept(l.confirmed(l.Store.Set(key, value)))
+}
 
 // SetUint64 implements raft.StableStore.
 func (l logForRaft) SetUint64(key []byte, value uint64) error {
-	return l.kept(l.Store.SetUint64(key, value))
+	return l.kept(l.confirmed(l.Store.SetUint64(key, value)))
+}
+
+// confirmed lets a write count only if its file is still in the data directory afterwards. A
+// periodic check would leave a time in which entries are acknowledged that no start will find.
+func (l logForRaft) confirmed(err error) error {
+	if err != nil {
+		return err
+	}
+	return l.n.disk.Confirm()
 }
 
 // kept ends the goroutine if a write failed while the node stops.

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -29,7 +30,7 @@ const (
 
 // watchDisk makes the watch over the disk of the data directory.
 func (n *Node) watchDisk() *disk.Watch {
-	c := disk.Config{Disk: n.cfg.disk, Timeout: n.cfg.DiskTimeout, MinFree: n.cfg.MinFreeDisk, ByProgram: raftlog.ByProgram, Turned: n.diskTurned, TurnedLow: n.diskLowTurned}
+	c := disk.Config{Disk: n.cfg.disk, Files: n.files, Timeout: n.cfg.DiskTimeout, MinFree: n.cfg.MinFreeDisk, ByProgram: raftlog.ByProgram, Turned: n.diskTurned, TurnedLow: n.diskLowTurned}
 	if c.Disk == nil {
 		c.Disk = disk.Below(n.cfg.DataDir)
 	}
@@ -46,7 +47,11 @@ func (n *Node) diskTurned(trouble error) {
 		n.transport.SetDeaf(true)
 		n.raftNet.CloseStreams()
 		n.metrics.diskTroubles.Inc()
-		n.log.Error("the disk is in trouble: this node takes part in nothing until it is well again", "error", trouble)
+		if errors.Is(trouble, disk.ErrLost) {
+			n.log.Error("the node has lost its files: it takes part in nothing until it is stopped and started again", "data_dir", n.cfg.DataDir, "error", trouble)
+		} else {
+			n.log.Error("the disk is in trouble: this node takes part in nothing until it is well again", "error", trouble)
+		}
 	} else {
 		n.raftNet.CloseStreams() // else raft takes broken connections out of its pool, and loses its first election
 		n.transport.SetDeaf(false)
@@ -75,6 +80,21 @@ func (n *Node) DiskTrouble() error {
 	default:
 		return nil
 	}
+}
+
+// Files tells whether the data directory is still this node's own. Whatever writes there must ask.
+func (n *Node) Files() *disk.Files { return n.files }
+
+// changeIdentity stores a change of the identity of a node that runs.
+func (n *Node) changeIdentity(change func(*identity.Identity)) error {
+	who := n.who.Get()
+	changed := who
+	if change(&changed); changed != who { // else the disk, which may hang, is not touched
+		if err := n.files.Check(); err != nil {
+			return err
+		}
+	}
+	return n.who.Change(change)
 }
 
 // watchSpace checks, while this node leads, whether there is space for writes:

@@ -25,7 +25,7 @@ import (
 func (n *Node) openState() error {
 	memTable, firstFlush := staggered(n.cfg.MemTableBytes, n.id)
 	options := fsm.Options{
-		Logger: n.log, CacheBytes: n.cfg.CacheBytes, MemTableBytes: memTable, FirstFlushBytes: firstFlush, OnFatal: n.stateFailed, OnDamagedSnapshot: n.snapshotDamaged,
+		FS: n.files.HoldingFS(), Logger: n.log, CacheBytes: n.cfg.CacheBytes, MemTableBytes: memTable, FirstFlushBytes: firstFlush, OnFatal: n.stateFailed, OnDamagedSnapshot: n.snapshotDamaged,
 	}
 	dir := n.cfg.statePath()
 	first, _, err := n.logs.Bounds()

@@ -86,6 +86,9 @@
 //     disk, and the main loop, which could hand leadership over, waits for it. A write that is
 //     refused with ErrDisk or ErrDiskSpace certainly was not proposed. One that was under way ends
 //     with ErrOutcomeUnknown.
+//   - An append or a vote counts only if the log's files still have their names after it. A node
+//     that has lost its files changes nothing in their place, and does not start over
+//     (TestANodeThatLosesItsFilesTakesNoMoreWrites).
 //   - The log's time never goes back. One entry dated by a clock that is ahead would freeze it
 //     until real time has caught up. Meanwhile no past state would become final, and proofs of work
 //     would look too old. Such an entry cannot be corrected later, because all nodes, including

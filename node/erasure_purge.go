@@ -111,7 +111,10 @@ func (p *purge) steps() []purgeStep {
 // advance tries each step that is due, once.
 func (p *purge) advance() {
 	for _, step := range p.purging.due() {
-		err := step.run(p.ctx)
+		err := p.files.Check()
+		if err == nil {
+			err = step.run(p.ctx)
+		}
 		if p.ctx.Err() != nil {
 			return
 		}

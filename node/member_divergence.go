@@ -135,7 +135,7 @@ func (n *Node) keepHistory() {
 	defer again.Stop()
 	for {
 		found := n.history.get()
-		if err := n.who.Change(func(i *identity.Identity) { i.Diverged = found }); err != nil {
+		if err := n.changeIdentity(func(i *identity.Identity) { i.Diverged = found }); err != nil {
 			n.log.Warn("what this node knows of its history was not kept", "error", err)
 		}
 		if found.Index != 0 && n.Err() == nil {
@@ -185,7 +185,7 @@ func (n *Node) resolveDivergence(found identity.Divergence) string {
 	}
 	found.Confirmed = true
 	found.Reason += fmt.Sprintf(". The history of the leader %s counts, which a majority has", identity.NameOf(leader))
-	if err := n.who.Change(func(i *identity.Identity) { i.Diverged = found }); err != nil {
+	if err := n.changeIdentity(func(i *identity.Identity) { i.Diverged = found }); err != nil {
 		return fmt.Sprintf("until its disk can be written (%v)", err)
 	}
 	n.history.set(found)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/node/datadir"
+	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/node/recovery"
 	"github.com/stemedb/stemedb/sync/gossip"
@@ -82,14 +83,17 @@ func (m *memories) of(id string) *memory {
 
 // save writes what has changed, if it is time. Members that are none any more are
 // forgotten. It holds nobody up while it waits for the disk, but for another save.
-func (m *memories) save(members map[string]bool) error {
+func (m *memories) save(members map[string]bool, files *disk.Files) error {
 	m.saving.Lock()
 	defer m.saving.Unlock()
 	raw, write, err := m.due(members)
 	if raw == nil || err != nil {
 		return err
 	}
-	if err := write(m.path, append(raw, '\n')); err != nil {
+	if err = files.Check(); err == nil {
+		err = write(m.path, append(raw, '\n'))
+	}
+	if err != nil {
 		m.mu.Lock()
 		defer m.mu.Unlock()
 		m.changed, m.urgent = true, true
@@ -139,7 +143,7 @@ func (n *Node) remember() {
 	ticker := time.NewTicker(n.cfg.SyncInterval)
 	defer ticker.Stop()
 	for {
-		if err := n.memories.save(n.memberSet()); err != nil {
+		if err := n.memories.save(n.memberSet(), n.files); err != nil && n.files.Lost() == nil {
 			n.log.Warn("how far the other members are was not kept", "error", err)
 		}
 		select {

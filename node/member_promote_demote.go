@@ -138,7 +138,7 @@ func (n *Node) recordHold(req MemberRequest) (MemberResponse, error) {
 	if !on && n.cfg.NonVoter {
 		return MemberResponse{}, fmt.Errorf("%w: %s: %w", cluster.ErrMembership, n.id, errReadReplica)
 	}
-	err := n.who.Change(func(i *identity.Identity) {
+	err := n.changeIdentity(func(i *identity.Identity) {
 		if req.Index == 0 || req.Index >= i.HeldAt { // else the request has arrived late
 			i.Held, i.HeldAt = on, req.Index
 		}

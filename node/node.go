@@ -50,6 +50,7 @@ type Node struct {
 	loops  sync.WaitGroup
 
 	lock      io.Closer
+	files     *disk.Files
 	disk      *disk.Watch
 	logs      *raftlog.Store
 	committed *raftlog.Committed
@@ -167,6 +168,9 @@ func (n *Node) open() (err error) {
 	cfg := &n.cfg
 	if n.lock, err = datadir.Lock(cfg.DataDir); err != nil {
 		return err
+	}
+	if n.files, err = disk.HoldDir(cfg.DataDir); err != nil {
+		return fmt.Errorf("open the data directory: %w", err)
 	}
 	if recovery.Interrupted(cfg.DataDir) {
 		return fmt.Errorf("%w: repeat it, or give another --data-dir than %s", recovery.ErrInterrupted, cfg.DataDir)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/node/disk"
 )
 
 // ErrStartOver is wrapped by the error of a node that has to begin again from its
@@ -31,8 +32,12 @@ func (n *Node) fail(err error) {
 	n.end(err)
 }
 
-// end records the first error that ends the node.
+// end records the first error that ends the node. A node that has lost its files waits to be
+// stopped instead: the next start would take writes into whatever is in their place.
 func (n *Node) end(err error) {
+	if errors.Is(n.files.CheckAll(), disk.ErrLost) {
+		return
+	}
 	n.failOnce.Do(func() {
 		n.failure.Store(&err)
 		close(n.failed)

@@ -84,6 +84,9 @@ func (n *Node) awaitDisk(rest <-chan error) error {
 		case <-well.Done():
 			unguard()
 		}
+		if n.files.Lost() != nil { // that does not pass
+			n.disk.Stop()
+		}
 		for range 2 {
 			select {
 			case err := <-rest:
@@ -142,6 +145,7 @@ func (n *Node) closeRest() error {
 	if n.cfg.Registerer != nil && n.batcher != nil {
 		n.cfg.Registerer.Unregister(n)
 	}
+	n.files.Close()
 	if n.lock != nil {
 		step("unlock the data directory", n.lock.Close())
 	}

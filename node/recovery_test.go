@@ -76,7 +76,7 @@ func TestARecoverySaysWhatTheOthersHold(t *testing.T) {
 	more := memory{Starts: 1, Process: 1, Term: own.Term, TipTerm: own.Term, TipIndex: own.Index + 7}
 	heard.members = map[string]memory{ids[1]: more}
 	heard.changed, heard.urgent = true, true
-	if err := heard.save(nil); err != nil {
+	if err := heard.save(nil, nil); err != nil {
 		t.Fatal(err)
 	}
 	r, err := recovery.Recover(c.configs[0].Offline(), false)

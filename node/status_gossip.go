@@ -54,10 +54,10 @@ func (n *Node) reportOnce() {
 // identity, as soon as either changes.
 func (n *Node) announce() {
 	_, member := n.committedConfig(n.member)
-	if err := n.who.Change(func(i *identity.Identity) {
+	if err := n.changeIdentity(func(i *identity.Identity) {
 		i.ClusterID, i.Newcomer = n.ClusterID(), i.Newcomer && !member
 		n.updateHold(i)
-	}); err != nil {
+	}); err != nil && n.files.Lost() == nil {
 		n.log.Warn("the cluster's id was not kept beside the node's", "error", err)
 	}
 	meta := n.meta()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/internal/atomicfile"
+	"github.com/stemedb/stemedb/node/disk"
 )
 
 const (
@@ -25,7 +26,7 @@ const (
 // keepLastUsed reads when the API keys were last used from the data directory, and saves that
 // whenever it has changed. Nothing else depends on the file, so a failure is only logged. stop saves
 // it once more.
-func keepLastUsed(used *limits.LastUsed, dataDir string, log *slog.Logger) (stop func()) {
+func keepLastUsed(used *limits.LastUsed, dataDir string, files *disk.Files, log *slog.Logger) (stop func()) {
 	path := filepath.Join(dataDir, lastUsedFile)
 	stored, err := os.ReadFile(path)
 	if err == nil {
@@ -37,7 +38,7 @@ func keepLastUsed(used *limits.LastUsed, dataDir string, log *slog.Logger) (stop
 	var saved uint64
 	save := func() {
 		revision := used.Revision()
-		if revision == saved {
+		if revision == saved || files.Check() != nil {
 			return
 		}
 		err := atomicfile.WriteBytes(path, used.State(time.Now(), maxLastUsedBytes))

@@ -171,7 +171,7 @@ func (p *process) serve(ctx context.Context) error {
 		return &exitcode.Error{Code: code, Err: errors.Join(err, p.web.Close())}
 	}
 	p.node.Store(n)
-	defer keepLastUsed(used, config.DataDir, p.log)() //nolint:contextcheck // it saves once more after ctx has ended
+	defer keepLastUsed(used, config.DataDir, n.Files(), p.log)() //nolint:contextcheck // it saves once more after ctx has ended
 	p.startSearch(n, registry)
 	server.UseSearch(p.search)
 	served, endRootKey := p.ensureRootKey(ctx, n)
@@ -215,7 +215,7 @@ func (p *process) openAudit(n *node.Node) (*auditlog.Log, error) {
 	}
 	dir := filepath.Join(p.settings.Node.DataDir, auditFolder)
 	audit, err := auditlog.Open(dir, auditlog.Options{
-		MaxEntries: p.settings.AuditMaxEntries, Logger: p.log, Paused: func() bool { return n.DiskTrouble() != nil },
+		FS: n.Files().FS(), MaxEntries: p.settings.AuditMaxEntries, Logger: p.log, Paused: func() bool { return n.DiskTrouble() != nil },
 	})
 	if err != nil {
 		return nil, &exitcode.Error{Code: exitError, Err: err}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"path/filepath"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/node"
 	"github.com/stemedb/stemedb/node/datadir"
+	"github.com/stemedb/stemedb/node/disk"
 )
 
 // searchStopTimeout is short because the search index loses nothing if it is abandoned.
@@ -23,7 +25,7 @@ func (p *process) startSearch(n *node.Node, registry prometheus.Registerer) {
 	}
 	p.search = search.Start(n, search.Config{
 		Dir: filepath.Join(p.settings.Node.DataDir, datadir.SearchFolder), Logger: p.log, PurgeIndex: n.PurgeIndex,
-		Embedder: s.Embedding,
+		Embedder: s.Embedding, Lost: func() bool { return errors.Is(n.Files().Check(), disk.ErrLost) },
 	})
 	registry.MustRegister(p.search)
 }

@@ -11,6 +11,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/stemedb/stemedb/internal/flushretry"
 )
 
 // ErrNotFound means that no entry has the wanted id; it may have been removed
@@ -112,9 +114,11 @@ func Open(dir string, o Options) (*Log, error) {
 }
 
 func (l *Log) openFiles(dir string) (*pebble.DB, error) {
-	return pebble.Open(dir, &pebble.Options{
+	options := &pebble.Options{
 		FS: l.options.FS, MemTableSize: 4 << 20, CacheSize: 4 << 20, FormatMajorVersion: pebble.FormatValueSeparation, Logger: quiet{},
-	})
+	}
+	flushretry.Install(options)
+	return pebble.Open(dir, options)
 }
 
 // load opens the files, and learns which entries there are.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"sync/atomic"
 	"time"
 
@@ -24,6 +25,7 @@ const (
 // engine is one open scorch index. It has one writer and any number of readers.
 type engine struct {
 	scorch  *scorch.Scorch
+	folder  io.Closer // see pin
 	merger  *merger
 	queue   *bleve.AnalysisQueue
 	codes   codeCache
@@ -34,11 +36,15 @@ type engine struct {
 }
 
 func openEngine(dir string) (*engine, error) {
-	e := &engine{queue: bleve.NewAnalysisQueue(1)}
+	path, folder, err := pin(dir)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", errUnusable, err)
+	}
+	e := &engine{folder: folder, queue: bleve.NewAnalysisQueue(1)}
 	e.orders.Store(&tieOrders{})
-	err := guarded(func() error {
+	err = guarded(func() error {
 		opened, err := scorch.NewScorch(scorch.Name, map[string]any{
-			"path": dir, "bolt_timeout": "1s",
+			"path": path, "bolt_timeout": "1s",
 			// A batch is searchable at once, and is saved with its neighbours a moment later.
 			"unsafe_batch":           true,
 			"scorchPersisterOptions": map[string]any{"PersisterNapTimeMSec": 500, "PersisterNapUnderNumFiles": 1000},
@@ -53,6 +59,7 @@ func openEngine(dir string) (*engine, error) {
 	})
 	if err != nil {
 		e.queue.Close()
+		err = errors.Join(err, folder.Close())
 		if !errors.Is(err, errUnusable) {
 			err = fmt.Errorf("%w: %w", errUnusable, err)
 		}
@@ -64,7 +71,7 @@ func openEngine(dir string) (*engine, error) {
 
 func (e *engine) close() error {
 	defer e.queue.Close()
-	return e.merger.close()
+	return errors.Join(e.merger.close(), e.folder.Close())
 }
 
 // health reports damage, and failures of scorch's background work.

@@ -35,6 +35,9 @@ type Store interface {
 type Config struct {
 	// Dir is the index's own folder. A rebuild deletes it.
 	Dir string
+	// Lost, if not nil, reports whether the folder's name may lead to somebody else's files by now.
+	// The index ends then.
+	Lost func() bool
 	// Embedder, if it has a URL, lets plain text find questions by meaning.
 	Embedder embedding.Service
 	// PurgeIndex, if not nil, returns that of the store's newest state.
@@ -202,7 +205,7 @@ func (x *Index) run(ctx context.Context) {
 	for pause := firstRetry; ; pause = min(2*pause, lastRetry) {
 		began := time.Now()
 		err := x.follow(ctx, retired)
-		if ctx.Err() != nil {
+		if ctx.Err() != nil || x.lost() {
 			return
 		}
 		if retired = errors.Is(err, errErased); retired {
@@ -223,11 +226,13 @@ func (x *Index) run(ctx context.Context) {
 		if err != nil {
 			x.config.Logger.Warn("the search index failed and will be reopened", "error", err.Error())
 		}
-		if sleep(ctx, pause) != nil {
+		if sleep(ctx, pause) != nil || x.lost() {
 			return
 		}
 	}
 }
+
+func (x *Index) lost() bool { return x.config.Lost != nil && x.config.Lost() }
 
 func sleep(ctx context.Context, d time.Duration) error {
 	select {

@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
 )
 
@@ -44,8 +45,10 @@ type Config struct {
 	Log Log
 	// Node is the node's name, Dir its data directory.
 	Node, Dir string
-	Now       func() time.Time
-	Logger    *slog.Logger
+	// Files tells whether that directory is still the node's own.
+	Files  *disk.Files
+	Now    func() time.Time
+	Logger *slog.Logger
 }
 
 // Recorder records the acts of one running node. It is safe for concurrent use.
@@ -71,6 +74,14 @@ func Open(config Config) (*Recorder, error) {
 		err = os.Rename(path, path+identity.DamagedSuffix)
 	}
 	return &Recorder{config: config, waiting: waiting}, err
+}
+
+// save makes the file say which acts wait.
+func (r *Recorder) save(waiting []assertion.Act) error {
+	if err := r.config.Files.Check(); err != nil {
+		return err
+	}
+	return save(r.config.Dir, waiting)
 }
 
 // Write writes entries to the log, the administrative ones together with their acts.
@@ -263,7 +274,7 @@ func (r *Recorder) Keep(acts ...assertion.Act) {
 		}
 	}
 	r.setWaiting(waiting)
-	if err := save(r.config.Dir, waiting); err != nil {
+	if err := r.save(waiting); err != nil {
 		r.config.Logger.Error("the acts that wait for the log are lost if this node ends before the log takes them", "error", err)
 	}
 }
@@ -341,5 +352,5 @@ func (r *Recorder) publish(ctx context.Context, oldest []assertion.Act) error {
 	defer r.saving.Unlock()
 	rest := r.Waiting()[len(oldest):]
 	r.setWaiting(rest)
-	return save(r.config.Dir, rest)
+	return r.save(rest)
 }

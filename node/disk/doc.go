@@ -10,13 +10,18 @@
 //     nothing else writes.
 //   - The repetition of refused writes. Watch.Run returns when the write has succeeded or Stop was
 //     called.
+//   - Files, which notices that the data directory was emptied, moved or replaced under the node, and
+//     a file system for Pebble that then leaves the replacement alone.
 //
 // # Invariants
 //
+//   - Lost files are trouble until the process ends, and no probe is written after that
+//     (TestLostFilesAreTroubleForGood).
 //   - Trouble ends only when no write hangs or is refused, and a probe that began after the trouble
 //     was last seen has succeeded (TestAProbeThatFailsOrHangsIsTrouble).
 //   - Reasons name no path, because clients read them (TestTheFailureOfAProbeNamesNoPath).
-//   - Only the package's own goroutines, Run and Wait ever wait for the disk.
+//   - Only the package's own goroutines, Run, Confirm, Wait and the looks of Files ever wait
+//     for the disk.
 //
 // # Hazards
 //

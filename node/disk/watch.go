@@ -35,6 +35,8 @@ const (
 type Config struct {
 	// Disk is the one to watch. Required.
 	Disk Disk
+	// Files, if not nil, are checked before each probe. Their loss is trouble that never ends.
+	Files *Files
 	// Timeout is how long a write may take until the disk counts as hung; 0: for ever.
 	Timeout time.Duration
 	// MinFree is how many bytes must be free, or the disk is low; 0: it never is.
@@ -197,6 +199,10 @@ func (w *Watch) Run(what string, write func() error) error {
 	}
 }
 
+// Confirm makes sure that a write which has completed went to files that still have their names.
+// If they do not, that is trouble, and it returns only after Stop, like a write that keeps failing.
+func (w *Watch) Confirm() error { return w.Run("a look at the files", w.cfg.Files.Check) }
+
 // nextProbe returns a channel that closes when the next probe has gone well. Take it
 // before a write, so that no probe is missed.
 func (w *Watch) nextProbe() <-chan struct{} {
@@ -212,7 +218,10 @@ func (w *Watch) probeOnce() {
 		bytes = ProvingBytes
 	}
 	op := w.begin("a probe of the disk")
-	err := w.cfg.Disk.Probe(bytes)
+	err := w.cfg.Files.CheckAll()
+	if err == nil {
+		err = w.cfg.Disk.Probe(bytes)
+	}
 	w.end(op)
 	free, size, unknown := w.cfg.Disk.Space()
 
@@ -256,7 +265,11 @@ func (w *Watch) check() {
 		w.troubled = now
 	}
 	changed := true
-	switch {
+	switch lost := w.cfg.Files.Lost(); {
+	case lost != nil: // it takes the place of a failure that it has caused
+		changed = !errors.Is(w.trouble, ErrLost)
+		w.trouble = lost
+		w.fall(lost)
 	case reason != nil && w.trouble == nil:
 		w.trouble = fmt.Errorf("%w: %w", cluster.ErrDisk, reason)
 		w.fall(w.trouble)

@@ -73,7 +73,7 @@ func (s *Store) rewrite(ctx context.Context) error {
 	if s.engine.removals != removals {
 		return errors.Join(errTruncated, target.Close())
 	}
-	if err := errors.Join(appendMissing(ctx, s, target), copyStable(s, target), target.Close()); err != nil {
+	if err := errors.Join(appendMissing(ctx, s, target), copyStable(s, target), target.Close(), s.o.holder().Check()); err != nil {
 		return err
 	}
 	return s.adopt(target.dir)
@@ -82,7 +82,7 @@ func (s *Store) rewrite(ctx context.Context) error {
 // openCopy creates an empty log of the same kind in a folder that Open removes.
 func (s *Store) openCopy() (*Store, error) {
 	o := s.o
-	o.Write, o.AppendSeconds = nil, nil // a copy that fails is no trouble of the log
+	o.Write, o.AppendSeconds, o.Holder = nil, nil, nil // a copy that fails is no trouble of the log
 	if o.Kind == WAL {
 		segments, err := segmentFiles(s.dir)
 		if err != nil {
@@ -131,6 +131,7 @@ func (s *Store) adopt(staging string) error {
 	}
 	s.engine.mu.Lock()
 	defer s.engine.mu.Unlock()
+	s.o.holder().Release(pagesPath(s.dir, s.o.Kind))
 	if err := s.engine.inner.Close(); err != nil {
 		return fmt.Errorf("%w: %w", ErrReopen, err)
 	}

@@ -54,6 +54,8 @@ type Options struct {
 	// Write performs each write to the disk, and may repeat it unless ByProgram holds for
 	// its error. what names the write for people. Nil performs each write once.
 	Write func(what string, write func() error) error
+	// Holder, if not nil, is told which files the log has open.
+	Holder Holder
 	// AppendSeconds, if not nil, receives the duration of each StoreLogs call.
 	AppendSeconds prometheus.Observer
 	// Logger, if not nil, receives messages of the stores and about compactions.
@@ -106,11 +108,7 @@ func openKind(dir string, o Options) (store *Store, err error) {
 		o.Logger = hclog.NewNullLogger()
 	}
 	store = &Store{dir: dir, o: o}
-	pages := boltPath(dir)
-	if o.Kind == WAL {
-		pages = walMetaPath(walPath(dir))
-	}
-	if store.behind, err = checkBolt(pages); err != nil {
+	if store.behind, err = checkBolt(pagesPath(dir, o.Kind)); err != nil {
 		return nil, err
 	}
 	store.engine.inner, err = openEngine(dir, o)
@@ -132,7 +130,13 @@ func openEngine(dir string, o Options) (opened engine, err error) {
 		}
 		return err
 	})
-	return opened, err
+	if err != nil {
+		return nil, err
+	}
+	if err := o.holder().Hold(pagesPath(dir, o.Kind)); err != nil {
+		return nil, errors.Join(err, opened.Close())
+	}
+	return opened, nil
 }
 
 // FirstIndex implements raft.LogStore.
@@ -142,7 +146,10 @@ func (s *Store) FirstIndex() (uint64, error) { return s.engine.FirstIndex() }
 func (s *Store) LastIndex() (uint64, error) { return s.engine.LastIndex() }
 
 // Close closes the files.
-func (s *Store) Close() error { return s.engine.Close() }
+func (s *Store) Close() error {
+	s.o.holder().Release(pagesPath(s.dir, s.o.Kind))
+	return s.engine.Close()
+}
 
 // seedSizes assumes the mean size for each entry that is there.
 func (s *Store) seedSizes() error {

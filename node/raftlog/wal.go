@@ -68,7 +68,7 @@ func openWAL(dir string, o Options) (*walStore, error) {
 }
 
 func (s *walStore) open() (*walMeta, error) {
-	filer := segment.NewFiler(s.dir, walFiles{VFS: s.o.files, noSync: s.o.NoSync})
+	filer := segment.NewFiler(s.dir, heldSegments{walFiles{VFS: s.o.files, noSync: s.o.NoSync}, s.o.holder()})
 	meta := &walMeta{filer: filer, firstSegment: s.o.firstSegment}
 	log, err := wal.Open(s.dir, wal.WithSegmentFiler(filer), wal.WithMetaStore(meta), wal.WithSegmentSize(s.o.SegmentBytes), wal.WithLogger(s.o.Logger))
 	if err != nil {
@@ -114,6 +114,9 @@ func (s *walStore) write(change func(*wal.WAL) error, doubtful func(error) bool)
 }
 
 func (s *walStore) reopen() error {
+	if err := s.o.holder().Check(); err != nil {
+		return err
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if log := s.log; log != nil {
