@@ -111,3 +111,30 @@ func TestALeaderThatLosesItsFilesIsSucceeded(t *testing.T) {
 	mustHold(t, other, cluster.Consistency{}, append(hashes, write(t, other, 10, 3)...))
 	c.stopLost(lost)
 }
+
+// cp keeps the identity of the files that it writes into.
+func TestANodeNoticesAnOlderCopyInItsOpenLog(t *testing.T) {
+	t.Parallel()
+	for store, pattern := range map[string]string{raftlog.WAL: "raft-wal/*.wal", raftlog.Bolt: "raft.db"} {
+		c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.LogStore = store })
+		n := c.nodes[0]
+		write(t, n, 0, 1)
+		paths, err := filepath.Glob(filepath.Join(c.configs[0].DataDir, pattern))
+		if err != nil || len(paths) != 1 {
+			t.Fatal(paths, err)
+		}
+		older, err := os.ReadFile(paths[0])
+		write(t, n, 1, 1)
+		file, failed := os.OpenFile(paths[0], os.O_WRONLY, 0)
+		if err = errors.Join(err, failed); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := file.Write(older); errors.Join(err, file.Close()) != nil {
+			t.Fatal(err)
+		}
+		if _, err := n.Write(t.Context(), cluster.Caller{}, claimtest.Claim(100)); !errors.Is(err, disk.ErrLost) {
+			t.Errorf("%s: the next write: %v", store, err)
+		}
+		c.stopLost(n)
+	}
+}

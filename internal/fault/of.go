@@ -34,7 +34,7 @@ var clusterFaults = []clusterFault{
 	{cluster.ErrRecovering, v1.CodeRecovering, "ask another node, or this one again in a moment; /readyz tells when it is ready", ""},
 	{cluster.ErrRemoved, v1.CodeNodeRemoved, "ask another node; /readyz and the log of this one say how it is added anew", ""},
 	{cluster.ErrDiverged, v1.CodeNodeDiverged, "send the request to another node; this one keeps its data and is rebuilt from the others, and /readyz says what it waits for", ""},
-	{cluster.ErrDisk, v1.CodeDiskUnavailable, "send the request to another node; this one takes part again when its disk is well", ""},
+	{cluster.ErrDisk, v1.CodeDiskUnavailable, "send the request to another node; this one takes no part while its disk is in trouble", ""},
 	{cluster.ErrFormat, v1.CodeFormatTooLow, "upgrade every node; then `stemectl cluster raise-format`, or wait until it is raised by itself (format-raise-after)", ""},
 	{cluster.ErrDiskSpace, v1.CodeDiskSpaceLow, "the operator must make space on the disks; reads work", ""},
 	{cluster.ErrFailed, v1.CodeNodeFailed, "ask another node; the operator finds the cause in this node's log", ""},

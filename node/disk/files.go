@@ -22,6 +22,7 @@ var ErrLost = errors.New("the data directory was emptied, moved or replaced whil
 // names no longer lead to them. Writes to such a file still succeed, and no later start sees them.
 // A nil *Files holds nothing and finds nothing.
 type Files struct {
+	dir  string
 	lost atomic.Pointer[error]
 
 	mu sync.RWMutex // held for reading during a look, so that nothing is released meanwhile
@@ -39,7 +40,7 @@ type held struct {
 
 // HoldDir returns the Files of a data directory, which holds the directory itself. Close it.
 func HoldDir(dir string) (*Files, error) {
-	f := new(Files)
+	f := &Files{dir: dir}
 	return f, f.Hold(dir)
 }
 
@@ -126,7 +127,7 @@ func (f *Files) look(everything bool) error {
 	for _, h := range list {
 		switch named, err := os.Stat(h.path); {
 		case errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR):
-			return f.lose(h, "is gone")
+			return f.lose(h.path, "is gone")
 		case err != nil:
 			return err
 		case !os.SameFile(named, h.info):
@@ -134,15 +135,23 @@ func (f *Files) look(everything bool) error {
 			if now, err := h.file.Stat(); err != nil {
 				return err
 			} else if !os.SameFile(named, now) {
-				return f.lose(h, "is not the one that the node has opened")
+				return f.lose(h.path, "is not the one that the node has opened")
 			}
 		}
 	}
 	return nil
 }
 
-func (f *Files) lose(h *held, how string) error {
-	name, err := filepath.Rel(f.all[0].path, h.path)
+// Overwritten makes the files lost because of what their owner has found in one, and returns ErrLost.
+func (f *Files) Overwritten(path string) error {
+	if f == nil {
+		return fmt.Errorf("%w: %w", cluster.ErrDisk, ErrLost)
+	}
+	return f.lose(path, "was overwritten by an older copy")
+}
+
+func (f *Files) lose(path, how string) error {
+	name, err := filepath.Rel(f.dir, path)
 	if err != nil || name == "." {
 		name = "the directory"
 	}

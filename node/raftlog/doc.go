@@ -13,6 +13,7 @@
 //   - Committed, the record of how far the log is committed, which raft does not store.
 //   - The detection of damage: a read returns what was written, or ErrDamaged. The node
 //     decides what to do then, with the help of Past, RepairVote and CopyTo.
+//   - Telling a Holder which files are open, so that the node notices their loss.
 //   - The sizes of entries, from which Within derives when a snapshot is due.
 //   - The metrics stemedb_log_store_….
 //

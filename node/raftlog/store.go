@@ -201,7 +201,7 @@ func (s *Store) StoreLogs(logs []*raft.Log) error {
 	if err != nil {
 		return err
 	}
-	err = s.write("a write to the raft log", func() error { return s.engine.StoreLogs(stored) })
+	err = s.write("a write to the raft log", func() error { return s.appendHeld(stored) })
 	if s.o.AppendSeconds != nil {
 		s.o.AppendSeconds.Observe(time.Since(start).Seconds())
 	}
