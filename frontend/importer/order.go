@@ -65,7 +65,8 @@ func (o *order) readAliases(ctx context.Context) error {
 		page, err := o.aliases.Aliases(ctx, q)
 		if _, refused := refusalOf(err); refused {
 			break
-		} else if err != nil {
+		}
+		if err != nil {
 			return err
 		}
 		for _, a := range page.Aliases {
@@ -77,6 +78,32 @@ func (o *order) readAliases(ctx context.Context) error {
 	}
 	o.unsure = true
 	return nil
+}
+
+// streak follows the consecutive rows of a batch that have one subject. A batch that ended among them
+// would make the next one wait, and a table that is sorted by subject would be sent without any overlap.
+type streak struct {
+	subject string
+	claims  int
+	longest int // in claims, of those with several rows
+}
+
+func (s *streak) add(row *MappedRow) {
+	if !s.continuedBy(row) {
+		s.subject, s.claims = row.Claims[0].Claim.Subject, len(row.Claims)
+	} else if len(row.Claims) > 0 {
+		s.claims += len(row.Claims)
+		s.longest = max(s.longest, s.claims)
+	}
+}
+
+func (s *streak) continuedBy(row *MappedRow) bool {
+	return len(row.Claims) == 0 || row.Claims[0].Claim.Subject == s.subject
+}
+
+// endsBefore reports whether a row begins a streak that may not fit into a batch of some size.
+func (b *batch) endsBefore(row *MappedRow, size int) bool {
+	return !b.streak.continuedBy(row) && b.claims+b.streak.longest > size
 }
 
 // turn says when a batch may be sent.

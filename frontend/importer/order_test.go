@@ -29,6 +29,7 @@ type slowNode struct {
 
 	mu     sync.Mutex
 	stored []string
+	sizes  []int // of the requests
 }
 
 func (n *slowNode) Aliases(_ context.Context, q client.Query) (*v1.AliasesResponse, error) {
@@ -45,6 +46,9 @@ func (n *slowNode) Aliases(_ context.Context, q client.Query) (*v1.AliasesRespon
 
 func (n *slowNode) AssertBatchWithSources(_ context.Context, claims []*assertion.Assertion, _ map[assertion.Hash]string) (*v1.BatchResponse, error) {
 	answer := &v1.BatchResponse{}
+	n.mu.Lock()
+	n.sizes = append(n.sizes, len(claims))
+	n.mu.Unlock()
 	for _, claim := range claims {
 		value := strings.Trim(claim.Object.String(), `"`)
 		if value == "slow" {
@@ -102,6 +106,24 @@ func TestBatchesOverlapOnlyIfTheirOrderDecidesNothing(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestBatchesEndBetweenSubjects(t *testing.T) {
+	for subjects, want := range map[string][]int{
+		"abcdefghijkl": {5, 5, 2},
+		"aabbccddeeff": {4, 4, 4},
+		"aaabbbcccddd": {3, 3, 3, 3},
+		"aaaaaaabcdef": {5, 4, 3},
+	} {
+		input := "s,v\n"
+		for i, subject := range subjects {
+			input += fmt.Sprintf("%c,%d\n", subject, i)
+		}
+		node := &slowNode{}
+		if _, err := run1(t, twoColumns(), input, node, Options{BatchSize: 5, Workers: 1}); err != nil || !slices.Equal(node.sizes, want) {
+			t.Errorf("%s: requests of %v, %v; want %v", subjects, node.sizes, err, want)
+		}
 	}
 }
 

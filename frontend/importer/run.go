@@ -98,6 +98,7 @@ type batch struct {
 	rows                         []MappedRow
 	claims, claimBytes, rowBytes int
 	slots                        map[slot]bool
+	streak                       streak
 	spellings                    map[spelled]string
 	through                      mark
 
@@ -113,6 +114,7 @@ func newBatch() *batch { return &batch{sent: make(chan struct{}), done: make(cha
 func (b *batch) add(row MappedRow) {
 	const bytesPerCell = 40
 	b.rows = append(b.rows, row)
+	b.streak.add(&row)
 	b.rowBytes += len(row.Raw)
 	for _, cell := range row.Cells {
 		b.rowBytes += bytesPerCell + len(cell.Text)
@@ -246,6 +248,11 @@ func (r *run) read(ctx context.Context, plan *Plan) error {
 		return r.start(ctx, full)
 	}
 	err := plan.Each(ctx, func(row MappedRow) error {
+		if b.endsBefore(&row, r.options.BatchSize) {
+			if err := flush(); err != nil {
+				return err
+			}
+		}
 		if position.advance(row.Row); position.rows <= earlier.rows {
 			if position.rows == earlier.rows && position.mark() != earlier {
 				return otherInput
