@@ -21,6 +21,9 @@ const (
 	// a long storm from spending its time on backups, restores and snapshots of ever more data.
 	faultsPerBatch, mostBatches = 5, 48
 	faultsPerPair, mostPairs    = 12, 14
+	// A node reads up to 1,000 claims of a question for each claim on it that is sent again. To
+	// keep retries short, a batch has small questions, and a large question comes in small batches.
+	onQuestion, inSmallBatch = 25, 100
 	// bulkTryTime is how long a client waits for the answer to a batch or a key change.
 	bulkTryTime = 10 * time.Second
 	// longestLead is how long before a fault a batch or a key change begins at most.
@@ -116,7 +119,7 @@ func (b *bulk) sendBatches(ctx context.Context, count int) error {
 		shape, name := shapes[number%len(shapes)], fmt.Sprint(bulkPrefix, "batch", number)
 		claims := make([]*assertion.Assertion, shape.lines)
 		for i := range claims {
-			claim := bulkClaim(name, predicate, i)
+			claim := bulkClaim(fmt.Sprint(name, ":", i/onQuestion), predicate, i%onQuestion)
 			if shape.padding > 0 {
 				claim.Metadata(map[string]string{"padding": strings.Repeat("x", shape.padding)})
 			}
@@ -126,7 +129,7 @@ func (b *bulk) sendBatches(ctx context.Context, count int) error {
 		}
 		storming = b.toSend.wait(ctx)
 		// A retry fills the gaps that a failed try has left, so some batches get none.
-		if _, err := b.send(ctx, name, claims, number%4 != 3); err != nil {
+		if err := b.send(ctx, b.note(name, claims), claims, number%4 != 3); err != nil {
 			return err
 		}
 	}
@@ -139,29 +142,36 @@ func bulkClaim(subject, predicate string, source int) *client.ClaimBuilder {
 		Source(fmt.Sprint(bulkPrefix, source), assertion.Observational).Confidence(0.7).At(1_700_000_000)
 }
 
-// send sends claims as one batch. With retry it goes on until all are acknowledged, and
-// without, until some may have been stored.
-func (b *bulk) send(ctx context.Context, name string, claims []*assertion.Assertion, retry bool) (*batch, error) {
+// note puts claims on record that must be stored in their order.
+func (b *bulk) note(name string, claims []*assertion.Assertion) *batch {
 	sent := &batch{name: name}
 	for _, claim := range claims {
 		sent.lines = append(sent.lines, claim.ContentHash())
 	}
 	b.mu.Lock()
+	defer b.mu.Unlock()
 	b.batches = append(b.batches, sent)
-	b.mu.Unlock()
-	return sent, b.insist(ctx, "store "+name, func(ctx context.Context, n *node) error {
-		sent.tries++
-		answer, err := n.db.AssertBatch(ctx, claims)
+	return sent
+}
+
+// send sends those of the claims that are not acknowledged yet, as one batch. With retry it goes
+// on until all are acknowledged, and without, until some may have been stored.
+func (b *bulk) send(ctx context.Context, sent *batch, claims []*assertion.Assertion, retry bool) error {
+	return b.insist(ctx, "store "+sent.name, func(ctx context.Context, n *node) error {
+		answer, err := n.db.AssertBatch(ctx, claims[sent.acked:])
+		if err != nil {
+			sent.failures++
+		}
 		if answer == nil {
 			return &finalError{err}
 		}
 		for _, r := range answer.Results {
 			if r.Status != v1.StatusCreated && r.Status != v1.StatusExists {
-				return &finalError{fmt.Errorf("%s answers line %d with %s %s %s", n.Name, r.Line, r.Status, r.Code, r.Detail)}
+				return &finalError{fmt.Errorf("%s answers line %d with %s %s %s", n.Name, sent.acked+r.Line, r.Status, r.Code, r.Detail)}
 			}
 		}
-		if len(answer.Results) > sent.acked {
-			sent.acked, sent.index = len(answer.Results), answer.Index
+		if len(answer.Results) > 0 {
+			sent.acked, sent.index = sent.acked+len(answer.Results), answer.Index
 		}
 		if retry || refused(err) || untouched(err) {
 			return err
@@ -218,10 +228,10 @@ func firstOf(errs []error) error {
 
 // summary says how much was done, and how much of it met a fault.
 func (b *bulk) summary() string {
-	var again, abandoned, changes, repeated, during int
+	var failed, abandoned, changes, repeated, during int
 	for _, sent := range b.batches {
-		if sent.tries > 1 {
-			again++
+		if sent.failures > 0 {
+			failed++
 		}
 		if sent.acked < len(sent.lines) {
 			abandoned++
@@ -240,6 +250,6 @@ func (b *bulk) summary() string {
 			}
 		}
 	}
-	return fmt.Sprintf("%d large batches, of which %d were sent again and %d abandoned; %d key changes, of which %d were sent again, and %d answers during them",
-		len(b.batches), again, abandoned, changes, repeated, during)
+	return fmt.Sprintf("%d large batches, of which %d met a failure and %d were abandoned; %d key changes, of which %d were sent again, and %d answers during them",
+		len(b.batches), failed, abandoned, changes, repeated, during)
 }

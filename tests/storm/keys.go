@@ -82,9 +82,11 @@ func (b *bulk) fill(ctx context.Context, name string, count int) (*pair, error) 
 			return nil, err
 		}
 	}
-	sent, err := b.send(ctx, name, claims, true)
-	if err != nil {
-		return nil, err
+	sent := b.note(name, claims)
+	for sent.acked < len(claims) {
+		if err := b.send(ctx, sent, claims[:min(sent.acked+inSmallBatch, len(claims))], true); err != nil {
+			return nil, err
+		}
 	}
 	p.first, p.filled = sent.lines[0], sent.index
 	b.mu.Lock()

@@ -18,7 +18,8 @@ var ErrOrder = errors.New("OUT OF ORDER")
 type batch struct {
 	name  string
 	lines []assertion.Hash
-	tries int
+	// failures counts the tries that ended with an error.
+	failures int
 	// acked is how many of the first lines were acknowledged, and index is the log index of that answer.
 	acked int
 	index uint64

@@ -215,7 +215,7 @@ func (s *storm) record(plan []Event, failure error) error {
 func (s *storm) writeHistory(to io.Writer) error {
 	w := bufio.NewWriter(to)
 	for _, sent := range s.bulk.batches {
-		fmt.Fprintf(w, "%s: %d of %d lines were acknowledged by log index %d, in %d tries\n", sent.name, sent.acked, len(sent.lines), sent.index, sent.tries)
+		fmt.Fprintf(w, "%s: %d of %d lines were acknowledged by log index %d, after %d failed tries\n", sent.name, sent.acked, len(sent.lines), sent.index, sent.failures)
 	}
 	for _, p := range s.bulk.pairs {
 		p.story.write(w, s.began)
