@@ -7,6 +7,7 @@ linters:
     - bidichk
     - bodyclose
     - copyloopvar
+    - depguard
     - durationcheck
     - errcheck
     - errorlint
@@ -29,6 +30,13 @@ linters:
     - usetesting
     - wastedassign
   settings:
+    depguard:
+      rules:
+        unmaintained:
+          list-mode: lax
+          deny:
+            - pkg: gopkg.in/yaml
+              desc: it is no longer maintained, so use go.yaml.in/yaml/v3
     errcheck:
       exclude-functions:
         - fmt.Fprint

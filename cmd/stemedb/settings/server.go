@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"gopkg.in/yaml.v3"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/stemedb/stemedb/cmd/stemedb/otlp"
 	"github.com/stemedb/stemedb/guard/auth"

@@ -9,7 +9,7 @@ import (
 	"maps"
 	"slices"
 
-	"gopkg.in/yaml.v3"
+	"go.yaml.in/yaml/v3"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
