@@ -2,11 +2,14 @@ package search
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"math"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // page is how many events, claims or subjects are read at once. An event may hold a megabyte.
@@ -33,6 +36,19 @@ type changes struct {
 	// reached is the last log entry that the stretch covers in full, applied the store's last.
 	reached, applied uint64
 	stored           uint64 // claims in the store
+}
+
+// readingEvents runs a read of what events have changed, and gives up the index if that fails. A
+// reopened index would meet the same event again, whereas a new one follows the feed from its end.
+// A store that has failed as a whole says nothing about the index.
+func readingEvents(read func() error) error {
+	return guarded(func() error {
+		err := read()
+		if err == nil || errors.Is(err, cluster.ErrFailed) {
+			return err
+		}
+		return fmt.Errorf("%w: it cannot follow the log: %w", errUnusable, err)
+	})
 }
 
 func readChanges(view *index.View, after assertion.Position) (*changes, error) {
@@ -128,9 +144,11 @@ func (f *follower) spread(ctx context.Context, c *changes) error {
 	for _, source := range distinct(c.sources) {
 		for cursor, more := "", true; more; more = cursor != "" {
 			var claims []*assertion.Claim
-			err := f.viewing(ctx, func(view *index.View) (err error) {
-				claims, cursor, err = view.Page(assertion.Filter{Source: &source, Retracted: true}, cursor, page)
-				return err
+			err := f.viewing(ctx, func(view *index.View) error {
+				return readingEvents(func() (err error) {
+					claims, cursor, err = view.Page(assertion.Filter{Source: &source, Retracted: true}, cursor, page)
+					return err
+				})
 			})
 			if err != nil {
 				return err

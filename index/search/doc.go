@@ -22,7 +22,7 @@
 //     compute again, so replaying it is harmless, and an index that has caught up equals
 //     one built from nothing.
 //   - Every batch carries its checkpoint: after a crash the index continues from the last
-//     batch that reached the disk.
+//     batch that reached the disk. An index that fails on an event is discarded and built again.
 //   - The index yields candidates. Result.Confirm reads each from the caller's view, so a
 //     lagging index can miss a hit but cannot show a hidden claim.
 //   - An index from before an erasure is rebuilt. It is searched meanwhile, but its snapshots

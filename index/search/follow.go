@@ -178,11 +178,13 @@ func (f *follower) tail(ctx context.Context) error {
 
 // advance indexes what the next events of the feed have changed.
 func (f *follower) advance(ctx context.Context) (c *changes, err error) {
-	err = f.viewing(ctx, func(view *index.View) (err error) {
-		if c, err = readChanges(view, f.at.After); err == nil && c.events == 0 {
-			f.at.After = c.last // not worth a write
-		}
-		return err
+	err = f.viewing(ctx, func(view *index.View) error {
+		return readingEvents(func() (err error) {
+			if c, err = readChanges(view, f.at.After); err == nil && c.events == 0 {
+				f.at.After = c.last // not worth a write
+			}
+			return err
+		})
 	})
 	if err != nil || c.events == 0 {
 		return c, err

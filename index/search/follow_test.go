@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
@@ -220,5 +222,27 @@ func TestAFullDiskIsLeftAlone(t *testing.T) {
 		t.Errorf("before the build: %v", err)
 	}
 	s.diskFull.Store(false)
+	r.mustEqualFresh()
+}
+
+// forgetful hands out views that lack the claims after the first entry, although its feed names them.
+type forgetful struct{ *store }
+
+func (s forgetful) Read(ctx context.Context, c cluster.Consistency) (*index.View, error) {
+	view, err := s.store.Read(ctx, c)
+	if err == nil {
+		view.KnownAt(epoch + 1)
+	}
+	return view, err
+}
+
+func TestAnIndexThatFailsOnAnEventIsBuiltAgain(t *testing.T) {
+	s := newStore(t, claim("kept", "p", "kept"))
+	r := running{Start(forgetful{s}, Config{Dir: filepath.Join(t.TempDir(), "search"), Logger: slog.New(slog.DiscardHandler)}), s}
+	defer r.Stop(t.Context())
+	r.current()
+	wrong := claim("wrong", "p", "wrong")
+	r.write(wrong, retraction(wrong))
+	wait.For(t, "a second build", func() bool { return r.rebuilds.Load() == 2 })
 	r.mustEqualFresh()
 }
