@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"reflect"
 	"slices"
@@ -111,6 +112,10 @@ func TestConflictsFollowTheLog(t *testing.T) {
 	flats, predicates := []string{"a", "b", "c"}, []string{"rent", "price"}
 	for seed := range uint64(40) {
 		f, random := newFixture(t), rand.New(rand.NewPCG(seed, 1))
+		f.engine.UseLogger(slog.New(slog.NewTextHandler(failOnWrite{t}, nil)))
+		if seed >= 20 {
+			f.engine.LowerLimits(1 + int(seed%5))
+		}
 		var claims []*assertion.Assertion
 		for step := range 40 {
 			f.write(randomChange(random, f.log.Clock, flats, predicates, &claims))

@@ -13,12 +13,10 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// A diff of many subjects compares only the questions that something touched in between. It
-// reads that span in stretches of diffStretch records, and pages through each by name. An
-// entry that bears on more claims than that, as the retraction of a source may, spans several stretches.
-const diffStretch = 10_000
-
-// DiffCursor is where such a diff continues.
+// DiffCursor is where a diff of many subjects continues. Such a diff compares only the questions
+// that something touched in between. It reads that span in stretches of a limited number of records,
+// and pages through each by name. An entry that bears on more claims than that, as the retraction
+// of a source may, spans several stretches.
 type DiffCursor struct {
 	stretch string // where the stretch begins; empty for the first
 	after   assertion.Question
@@ -169,8 +167,8 @@ func (t *touched) datedClaims(cursor string) (string, error) {
 	if len(t.predicates) > 1 {
 		f.Predicate = ""
 	}
-	for ; t.records < diffStretch; t.records += v1.DefaultLimit {
-		claims, next, err := t.view.Page(f, cursor, v1.DefaultLimit)
+	for ; t.records < t.engine.limits.stretch; t.records += t.engine.limits.claims {
+		claims, next, err := t.view.Page(f, cursor, t.engine.limits.claims)
 		if err = cmp.Or(err, t.ctx.Err()); err != nil {
 			return "", err
 		}
@@ -206,7 +204,7 @@ func (t *touched) feed(start string, since uint64, wanted func(*assertion.Event)
 		}
 	}
 	for {
-		events, _, err := t.view.Feed(at, eventsPerRead, kinds...)
+		events, _, err := t.view.Feed(at, t.engine.limits.events, kinds...)
 		if err = cmp.Or(err, t.ctx.Err()); err != nil || len(events) == 0 {
 			return "", err
 		}
@@ -215,7 +213,7 @@ func (t *touched) feed(start string, since uint64, wanted func(*assertion.Event)
 			if t.known != nil && e.Commit.At > *t.known {
 				return "", nil
 			}
-			if t.records++; t.records > diffStretch {
+			if t.records++; t.records > t.engine.limits.stretch {
 				return v1.FormatPosition(at), nil
 			}
 			resumed := t.unread
@@ -256,11 +254,7 @@ func (t *touched) event(e *assertion.Event) error {
 	case *assertion.Succession, *assertion.Revocation:
 		return t.keyChange(e.Commit.Position)
 	case *assertion.Predicate:
-		filters := []assertion.Filter{{Predicate: entry.Name}}
-		for _, name := range entry.Aliases {
-			filters = append(filters, assertion.Filter{Predicate: name})
-		}
-		return t.claims(filters...)
+		return t.claimsUnder(entry.Names())
 	case *assertion.Alias:
 		if t.unread == "" {
 			t.renamed = append(t.renamed, entry.Name, entry.Canonical)
@@ -307,15 +301,25 @@ func (t *touched) claim(h assertion.Hash) error {
 	return err
 }
 
+// claimsUnder is claims for some names of predicates.
+func (t *touched) claimsUnder(predicates []string) error {
+	filters := make([]assertion.Filter, len(predicates))
+	for i, name := range predicates {
+		filters[i].Predicate = name
+	}
+	return t.claims(filters...)
+}
+
 // claims adds the questions of the claims that some filters select, in whatever state they are. It
-// begins at t.unread, reads a stretch of them, and leaves in t.unread where the rest begins.
+// begins at t.unread, reads a stretch of them, and leaves in t.unread where the rest begins. That
+// cursor fits only the same filters, so one event must pass all of its filters in one call.
 func (t *touched) claims(filters ...assertion.Filter) error {
 	i, cursor, err := splitCursor(t.unread, len(filters))
 	if err != nil {
 		return err
 	}
 	t.unread = ""
-	for end := t.records + diffStretch; i < len(filters); {
+	for end := t.records + t.engine.limits.stretch; i < len(filters); {
 		if has, err := t.mayHave(filters[i]); err != nil {
 			return err
 		} else if !has {
@@ -331,7 +335,7 @@ func (t *touched) claims(filters ...assertion.Filter) error {
 			f.Subject, f.SubjectPrefix = t.scope, true
 		}
 		f.Lifecycles, f.Superseded, f.Retracted = assertion.Lifecycles(), true, true
-		claims, next, err := t.view.Page(f, cursor, v1.DefaultLimit)
+		claims, next, err := t.view.Page(f, cursor, t.engine.limits.claims)
 		if err = cmp.Or(err, t.ctx.Err()); err != nil {
 			return err
 		}
@@ -341,7 +345,7 @@ func (t *touched) claims(filters ...assertion.Filter) error {
 		t.records += len(claims)
 		if cursor = next; next == "" {
 			i++
-		} else if len(claims) < v1.DefaultLimit && (f.Epoch != nil || f.SubjectPrefix) { // no index has these, so that was a long scan
+		} else if len(claims) < t.engine.limits.claims && (f.Epoch != nil || f.SubjectPrefix) { // no index has these, so that was a long scan
 			t.records = max(t.records, end)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"math"
+	"runtime/debug"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -16,8 +17,6 @@ import (
 )
 
 const (
-	// maxStale is how many touched questions are collected before they are resolved.
-	maxStale = 10_000
 	// A first page ranks up to maxReranked disputes again whose figures are older than rankedFor seconds.
 	maxReranked = 10_000
 	rankedFor   = 600
@@ -168,10 +167,20 @@ func (s *disputeState) update(r Reader, rerank bool, enough func() bool) (err er
 	}
 	s.basis, s.index, s.at = basis, r.index(), r.at
 	s.expire(rerank)
-	if err := s.catchUp(r, enough); err != nil {
-		return fmt.Errorf("update the list of conflicts: %w", err)
+	if err = s.catchUp(r, enough); err == nil {
+		return nil
 	}
-	return nil
+	if failureOfList(r, err) {
+		// Without its type, a bad cursor or a missing claim is not reported as the request's mistake.
+		err = errors.New(err.Error())
+	}
+	return fmt.Errorf("update the list of conflicts: %w", err)
+}
+
+// failureOfList reports whether an error is the list's own, rather than the end of the read or the
+// failure of the whole node.
+func failureOfList(r Reader, err error) bool {
+	return err != nil && r.ctx.Err() == nil && !errors.Is(err, cluster.ErrFailed)
 }
 
 func (s *disputeState) restart(r Reader) {
@@ -205,8 +214,8 @@ func (s *disputeState) catchUp(r Reader, enough func() bool) (err error) {
 	for end := assertion.EndOf(r.index()); err == nil; {
 		switch err = r.ctx.Err(); {
 		case err != nil:
-		case len(s.stale) < maxStale && s.after.Compare(end) < 0:
-			err = s.follow(r)
+		case len(s.stale) < r.engine.limits.stale && s.after.Compare(end) < 0:
+			err = s.followOrRestart(r)
 		case len(s.stale) > 0:
 			err = s.resolveStale(r, enough)
 		case !s.swept:
@@ -223,7 +232,7 @@ func (s *disputeState) catchUp(r Reader, enough func() bool) (err error) {
 
 // sweep marks the questions of the next subjects, and after the last those that have only a decision.
 func (s *disputeState) sweep(r Reader) error {
-	subjects, next, err := r.view.Subjects("", s.subjects, eventsPerRead)
+	subjects, next, err := r.view.Subjects("", s.subjects, r.engine.limits.events)
 	if err == nil {
 		err = s.markSubjects(r, subjects)
 	}
@@ -262,10 +271,27 @@ func (s *disputeState) markSubjects(r Reader, subjects []string) error {
 	return nil
 }
 
+// followOrRestart starts the list again if it fails on an event. Trying that event again might fail
+// forever, whereas a new list is built from the state and follows the log only from its end.
+func (s *disputeState) followOrRestart(r Reader) (err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
+		}
+		if failureOfList(r, err) {
+			r.engine.logger.Warn("the list of conflicts could not follow the log and is built again",
+				"after", v1.FormatPosition(s.after), "error", err.Error())
+			s.restart(r)
+			err = nil
+		}
+	}()
+	return s.follow(r)
+}
+
 // follow marks the questions that the next events bear on. If one bears on too many to tell, the
 // list starts again.
 func (s *disputeState) follow(r Reader) error {
-	events, more, err := r.view.Feed(s.after, eventsPerRead, assertion.KindAssertion, assertion.KindCosignature, assertion.KindSupersession,
+	events, more, err := r.view.Feed(s.after, r.engine.limits.events, assertion.KindAssertion, assertion.KindCosignature, assertion.KindSupersession,
 		assertion.KindDecision, assertion.KindSettlement, assertion.KindAlias, assertion.KindPredicate, assertion.KindSourceStatus, assertion.KindTombstone,
 		assertion.KindImportStep, assertion.KindSuccession, assertion.KindRevocation)
 	if err != nil {
@@ -273,7 +299,7 @@ func (s *disputeState) follow(r Reader) error {
 	}
 	t := touched{Reader: r, diff: new(DiffRequest), questions: s.stale}
 	var renamed []string
-	for i := 0; i < len(events) && t.records < maxStale; i++ {
+	for i := 0; i < len(events) && t.records < r.engine.limits.stale; i++ {
 		e := &events[i]
 		if stone, ok := e.Entry.(*assertion.Tombstone); ok {
 			e.Entry = stone.StandIn()
@@ -295,7 +321,7 @@ func (s *disputeState) follow(r Reader) error {
 			s.restart(r)
 			return nil
 		}
-		if t.records >= maxStale {
+		if t.records >= r.engine.limits.stale {
 			events, more = events[:i+1], true
 		}
 	}
@@ -322,10 +348,8 @@ func (s *disputeState) markPredicate(t *touched, description *assertion.Predicat
 			s.stale[q] = true
 		}
 	}
-	for _, name := range names {
-		if err := t.claims(assertion.Filter{Predicate: name}); err != nil || t.truncated {
-			return err
-		}
+	if err := t.claimsUnder(names); err != nil || t.unread != "" {
+		return err
 	}
 	return s.markDecisions(t.Reader, func(predicate string) bool { return slices.Contains(names, predicate) })
 }

@@ -19,7 +19,7 @@
 //   - Chains of answers along a path of predicates (follow.go).
 //   - The list of disputes and the counts by verdict, which follow the log in memory and are made
 //     of the same answers (dispute_list.go, verdicts.go). The caller keeps them close to the log
-//     with Engine.AdvanceDisputes.
+//     with Engine.AdvanceDisputes. If the list fails on an event, it logs that and is built again.
 //   - The last counts by verdict and reports on sources, for reads that cannot wait (kept.go). They
 //     are counted again in the background until Engine.StopCounting.
 //   - Passes over many entities, which resolve batches side by side and keep their order (pass.go).

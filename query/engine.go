@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 	"sync/atomic"
 	"time"
 
@@ -28,6 +29,15 @@ import (
 // v1.MaxScannedClaims decoded claims.
 const scanSlots = 4
 
+// followLimits bound the steps in which diffs, watches and the list of disputes follow the log. They
+// are not constants, so that tests can cross them with small inputs.
+type followLimits struct {
+	events  int // the events of the feed, or the subjects, that are read at once
+	claims  int // the claims that are read at once
+	stretch int // the records in a stretch of a diff, and the claims that are read for one event
+	stale   int // the questions that the list of disputes collects before it resolves them
+}
+
 // Opener opens a view of the state that satisfies a demand for consistency. The caller closes
 // the view. Its errors are those of package cluster.
 type Opener[V io.Closer] func(context.Context, cluster.Consistency) (V, error)
@@ -46,6 +56,8 @@ type Engine struct {
 	open   Opener[View]
 	sign   receipt.Sign
 	tracer trace.Tracer
+	logger *slog.Logger
+	limits followLimits
 
 	scans    chan struct{} // holds one element for each scan that runs
 	scores   atomic.Pointer[computed[trust.Scores]]
@@ -63,8 +75,12 @@ type Engine struct {
 // New returns an Engine that reads the views of open and signs receipts with sign. The tracer may be nil.
 func New(open Opener[View], sign receipt.Sign, tracer trace.Tracer) *Engine {
 	return &Engine{open: open, sign: sign, tracer: tracing.OrNone(tracer), scans: make(chan struct{}, scanSlots),
+		logger: slog.Default(), limits: followLimits{events: 256, claims: v1.DefaultLimit, stretch: 10_000, stale: 10_000},
 		sources: sourceSpellings{turn: make(chan struct{}, 1)}, disputes: disputeList{turn: make(chan struct{}, 1)}}
 }
+
+// UseLogger says where the Engine reports failures that no response shows. Call it before the first read.
+func (e *Engine) UseLogger(logger *slog.Logger) { e.logger = logger }
 
 // UseSearch gives the Engine the node's search index. Without one, search is switched off.
 func (e *Engine) UseSearch(index *search.Index) { e.search.Store(index) }

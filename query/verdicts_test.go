@@ -59,6 +59,9 @@ func TestVerdictsAgreeWithTheTable(t *testing.T) {
 	flats, predicates := []string{"a", "b", "c"}, []string{"rent", "price"}
 	for seed := range uint64(40) {
 		f, random := newFixture(t), rand.New(rand.NewPCG(seed, 3))
+		if seed >= 20 {
+			f.engine.LowerLimits(1 + int(seed%5))
+		}
 		var claims []*assertion.Assertion
 		for step := range 40 {
 			f.write(randomChange(random, f.log.Clock, flats, predicates, &claims))

@@ -8,9 +8,6 @@ import (
 	"github.com/stemedb/stemedb/lens"
 )
 
-// eventsPerRead bounds the events that are read from the feed at once.
-const eventsPerRead = 256
-
 // Watch is the state of one client that follows the log. The client's connection calls
 // WatchEvents, and with a lens also WatchAnswer, whenever the log has grown.
 type Watch struct {
@@ -39,7 +36,7 @@ type Watch struct {
 // there may be further events. With a lens nothing is sent, and touched says that the answer may
 // have changed.
 func (r Reader) WatchEvents(w *Watch, send func(v1.Event) (full bool, err error)) (more, touched bool, err error) {
-	events, more, err := r.view.Feed(w.After, eventsPerRead)
+	events, more, err := r.view.Feed(w.After, r.engine.limits.events)
 	if err != nil {
 		return false, false, err
 	}
