@@ -36,9 +36,11 @@ SIGNING_KEY ?=
 MAINTAINER  ?= The StemeDB authors
 SOURCE_DATE_EPOCH ?= $(shell git log -1 --no-show-signature --format=%ct 2>/dev/null || echo 0)
 
-# Pinned, so that a new release of the linter cannot turn an old commit red.
+# Pinned, so that a new release of a linter cannot turn an old commit red.
 GOLANGCI_VERSION := v2.15.0
 GOLANGCI         := .cache/golangci-lint-$(GOLANGCI_VERSION)/golangci-lint
+ACTIONLINT_VERSION := v1.7.12
+ACTIONLINT         := .cache/actionlint-$(ACTIONLINT_VERSION)/actionlint
 
 NPM          := npm --prefix sdk/typescript
 NODE_MODULES := sdk/typescript/node_modules/.package-lock.json
@@ -220,7 +222,9 @@ test-jobs: ## Run the job files in docs/examples/jobs on their real data (../sha
 compat: ## Check that programs written against the released versions keep working
 	scripts/compat.sh
 
-lint: $(GOLANGCI) ## Run go vet and golangci-lint
+# actionlint would use shellcheck and pyflakes in whatever version is installed, so they are switched off.
+lint: $(GOLANGCI) $(ACTIONLINT) ## Run actionlint, go vet and golangci-lint
+	$(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yml
 	$(GO) vet ./...
 	$(GOLANGCI) run ./...
 	cd deploy/packaging && $(GO) mod tidy -diff && ../../$(GOLANGCI) run ./...
@@ -255,6 +259,9 @@ clean: ## Remove what was built and cached here
 
 $(GOLANGCI):
 	GOBIN=$(CURDIR)/$(dir $(GOLANGCI)) $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(GOLANGCI_VERSION)
+
+$(ACTIONLINT):
+	GOBIN=$(CURDIR)/$(dir $(ACTIONLINT)) $(GO) install github.com/rhysd/actionlint/cmd/actionlint@$(ACTIONLINT_VERSION)
 
 $(NODE_MODULES): sdk/typescript/package-lock.json
 	$(NPM) ci --ignore-scripts --include=dev --no-audit --no-fund

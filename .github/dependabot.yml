@@ -1,0 +1,41 @@
+# Proposes updates once a week, of versions that are at least a week old. Minor and patch updates come
+# together, because each pull request runs all of CI. A test in tests/architecture finds folders that are missing here.
+version: 2
+updates:
+  - package-ecosystem: gomod
+    directories: [/, /deploy/packaging, /tests/bench/etcd]
+    schedule: {interval: weekly}
+    cooldown: {default-days: 7}
+    groups:
+      go: {update-types: [minor, patch]}
+    ignore: # go.mod says why these do not build
+      - {dependency-name: github.com/hashicorp/raft, versions: [">= 1.8.0"]}
+      - {dependency-name: github.com/hashicorp/memberlist, versions: [">= 0.7.0"]}
+      - {dependency-name: github.com/hashicorp/go-metrics, versions: [">= 0.7.0"]}
+
+  - package-ecosystem: npm
+    directories: [/sdk/typescript]
+    schedule: {interval: weekly}
+    cooldown: {default-days: 7}
+    versioning-strategy: increase-if-necessary # users of the SDK keep the ranges that still fit
+    groups:
+      npm: {update-types: [minor, patch]}
+    ignore: # these are the types of the oldest Node that the SDK supports
+      - {dependency-name: "@types/node", update-types: ["version-update:semver-major"]}
+
+  - package-ecosystem: pip
+    directories: [/sdk/python]
+    schedule: {interval: weekly}
+    cooldown: {default-days: 7}
+    versioning-strategy: increase-if-necessary
+    groups:
+      python: {update-types: [minor, patch]}
+    ignore: # make dist builds it, and a package of that name in a registry is not ours
+      - {dependency-name: stemedb-bin}
+
+  - package-ecosystem: github-actions
+    directories: [/]
+    schedule: {interval: weekly}
+    cooldown: {default-days: 7}
+    groups:
+      actions: {patterns: ["*"]}
