@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/ownfiles/ownfs"
 )
 
 // ErrFailed means that applying failed or the state is damaged; nothing is
@@ -52,9 +53,7 @@ type Options struct {
 }
 
 func (o Options) withDefaults() Options {
-	if o.FS == nil {
-		o.FS = vfs.Default
-	}
+	o.FS = ownfs.Over(o.FS)
 	if o.Retain == 0 {
 		o.Retain = 2
 	}

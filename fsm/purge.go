@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/ownfiles/ownfs"
 )
 
 // Erased content leaves the state folder in three steps: Rewrite, a new snapshot, and
@@ -87,7 +88,7 @@ func (f *FSM) finishRewrite(ctx context.Context, rewrite *index.Rewrite, built s
 		return fmt.Errorf("complete the copy of the index: %w", err)
 	}
 	fs, number := f.options.FS, f.databases.number+1
-	if err := fs.Rename(built, f.databases.path(number)); err != nil {
+	if err := ownfs.Over(fs).Move(built, f.databases.path(number)); err != nil {
 		return err
 	}
 	fresh, err := f.databases.openIndex(number)

@@ -82,7 +82,7 @@ func TestPowerFailureDuringARewrite(t *testing.T) {
 	var mu sync.Mutex
 	var crashes []vfs.FS
 	f := withErasure(t, "state", errorfs.Wrap(disk, errorfs.InjectorFunc(func(op errorfs.Op) error {
-		if armed.Load() && (op.Kind == errorfs.OpRename || op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpRemoveAll) {
+		if armed.Load() && (op.Kind == errorfs.OpRename || op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpRemove) {
 			mu.Lock()
 			defer mu.Unlock()
 			crashes = append(crashes, disk.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 50 * random.IntN(3), RNG: random}))

@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/errors/oserror"
 
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/ownfiles/ownfs"
 )
 
 // A database that the disk has damaged is not repaired but built anew, from a snapshot and the
@@ -158,7 +159,7 @@ func (d *databases) replaceDamaged() (last uint64, err error) {
 		}
 		last = max(last, n)
 		if kind == databasePrefix {
-			if err := d.fs.Rename(d.path(n), d.fs.PathJoin(d.dir, DamagedPrefix+number)); err != nil {
+			if err := ownfs.Over(d.fs).Move(d.path(n), d.fs.PathJoin(d.dir, DamagedPrefix+number)); err != nil {
 				return 0, fmt.Errorf("set the damaged database aside: %w", err)
 			}
 		}

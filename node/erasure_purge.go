@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/ownfiles"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/node/recovery"
 )
@@ -123,6 +123,9 @@ func (p *purge) advance() {
 			p.log.Error("erased content cannot be removed from the disk; the node keeps trying", "part", step.name, "error", err)
 		case left == 0:
 			p.log.Info("erased content is gone from this node's files", "index", p.index)
+			if warning := ownfiles.NotPurged(p.cfg.DataDir); warning != "" {
+				p.log.Warn(warning)
+			}
 		}
 	}
 }
@@ -225,7 +228,7 @@ func (p *purge) rewriteLog(ctx context.Context) error {
 	damaged, err := recovery.DamagedLogs(p.cfg.DataDir)
 	for _, folder := range damaged {
 		p.log.Warn("removing a damaged raft log that may hold erased content", "folder", folder)
-		err = errors.Join(err, os.RemoveAll(folder))
+		err = errors.Join(err, ownfiles.RemoveAll(ownfiles.Disk{}, folder))
 	}
 	if err = errors.Join(err, p.DiskTrouble()); err != nil {
 		return err

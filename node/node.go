@@ -136,6 +136,7 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	if err != nil {
 		return nil, fmt.Errorf("register metrics: %w", err)
 	}
+	datadir.WarnOfForeign(cfg.DataDir, cfg.Logger)
 	n, err := begin(ctx, cfg, m)
 	if lost := (*lostPart)(nil); errors.As(err, &lost) {
 		if err := lost.setAside(&cfg); err != nil {

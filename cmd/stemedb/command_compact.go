@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 	"github.com/stemedb/stemedb/internal/exitcode"
+	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/raftlog"
 )
 
@@ -28,6 +29,7 @@ gain. With --log-compact-percent, a node compacts its log when it starts.`,
 			if err != nil {
 				return err
 			}
+			datadir.WarnOfForeign(s.Node.DataDir, offline(cmd, s).Logger)
 			if kind, err := raftlog.KindOf(s.Node.DataDir); err == nil && kind == raftlog.WAL {
 				_, err = fmt.Fprintln(cmd.OutOrStdout(), "raft log: nothing to compact, a wal log gives its space back by itself")
 				return err

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 	"github.com/stemedb/stemedb/internal/exitcode"
+	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/raftlog"
 )
 
@@ -27,6 +28,7 @@ the command at any point and run it again.`,
 			if err != nil {
 				return err
 			}
+			datadir.WarnOfForeign(s.Node.DataDir, offline(cmd, s).Logger)
 			kind, since := cmp.Or(s.Node.LogStore, raftlog.Bolt), "now"
 			entries, err := raftlog.Convert(s.Node.DataDir, raftlog.Options{Kind: kind, NoSync: noFsync})
 			if errors.Is(err, raftlog.ErrConverted) {

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -17,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auditlog"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/internal/exitcode"
+	"github.com/stemedb/stemedb/internal/ownfiles"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/recovery"
@@ -51,6 +53,9 @@ Start the member instead; members purge their own files.`,
 			defer stop()
 			if err := purgeRetired(ctx, offline(cmd, s), from); err != nil {
 				return &exitcode.Error{Code: exitError, Err: err}
+			}
+			if warning := ownfiles.NotPurged(args[0]); warning != "" {
+				cmd.PrintErrln("warning:", warning)
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s holds no erased content\n", args[0])
 			return err
@@ -125,7 +130,7 @@ func (d *derived) PurgeRetired(ctx context.Context, dir string, erasures recover
 }
 
 func (d *derived) purgeClosedAudit(ctx context.Context, dir string, erasures recovery.Erasures) error {
-	if found, err := fs.Glob(os.DirFS(dir), auditFolder+"*"); len(found) == 0 {
+	if found, err := fs.Glob(os.DirFS(dir), auditFolder+"*"); !slices.ContainsFunc(found, ownfiles.AtTop) {
 		return err
 	}
 	audit, err := auditlog.Open(filepath.Join(dir, auditFolder), auditlog.Options{Logger: d.log})

@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/stemedb/stemedb/internal/flushretry"
+	"github.com/stemedb/stemedb/internal/ownfiles/ownfs"
 )
 
 // ErrNotFound means that no entry has the wanted id; it may have been removed
@@ -57,6 +58,7 @@ type Log struct {
 
 	dir     string
 	options Options
+	fs      ownfs.FS
 	queue   chan Entry
 	done    sync.WaitGroup
 	last    atomic.Uint64 // newest id given out
@@ -85,9 +87,6 @@ func idOf(key []byte) uint64 { return ^binary.BigEndian.Uint64(key[len(key)-8:])
 
 // Open opens or makes the log in dir.
 func Open(dir string, o Options) (*Log, error) {
-	if o.FS == nil {
-		o.FS = vfs.Default
-	}
 	if o.MaxEntries == 0 {
 		o.MaxEntries = 100_000
 	}
@@ -100,7 +99,7 @@ func Open(dir string, o Options) (*Log, error) {
 	if o.Logger == nil {
 		o.Logger = slog.Default()
 	}
-	l := &Log{dir: dir, options: o, queue: make(chan Entry, o.Queue), closeWithin: closeLimit}
+	l := &Log{dir: dir, fs: ownfs.Over(o.FS), options: o, queue: make(chan Entry, o.Queue), closeWithin: closeLimit}
 	if err := l.cleanUpSwap(); err != nil {
 		return nil, fmt.Errorf("open the audit log in %s: %w", dir, err)
 	}
@@ -115,7 +114,7 @@ func Open(dir string, o Options) (*Log, error) {
 
 func (l *Log) openFiles(dir string) (*pebble.DB, error) {
 	options := &pebble.Options{
-		FS: l.options.FS, MemTableSize: 4 << 20, CacheSize: 4 << 20, FormatMajorVersion: pebble.FormatValueSeparation, Logger: quiet{},
+		FS: l.fs, MemTableSize: 4 << 20, CacheSize: 4 << 20, FormatMajorVersion: pebble.FormatValueSeparation, Logger: quiet{},
 	}
 	flushretry.Install(options)
 	return pebble.Open(dir, options)
@@ -144,11 +143,11 @@ func (l *Log) load(dir string) (err error) {
 // old one stays.
 func (l *Log) beginAnew(dir string, damage error) error {
 	aside := dir + damagedInfix + l.options.Now().UTC().Format("20060102T150405Z")
-	if err := l.options.FS.Rename(dir, aside); err != nil {
+	if err := l.fs.Move(dir, aside); err != nil {
 		return damage
 	}
 	if err := l.load(dir); err != nil {
-		return errors.Join(damage, l.options.FS.RemoveAll(dir), l.options.FS.Rename(aside, dir))
+		return errors.Join(damage, l.fs.RemoveAll(dir), l.fs.Move(aside, dir))
 	}
 	l.options.Logger.Error("the audit log is damaged, and another one is begun; the damaged one is kept", "folder", aside, "error", damage)
 	return nil

@@ -9,13 +9,19 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/stemedb/stemedb/internal/ownfiles"
 )
 
-// Suffixes of the folders beside a log.
+// Suffixes of the folders and files beside a log.
 const (
 	copySuffix     = ".new"
 	replacedSuffix = ".old"
 	damagedInfix   = "-damaged-"
+	// A folder with foreign files cannot be swapped in one step, so an empty file says how far a swap
+	// has come: the copy is complete and the log is being removed, or the copy is moving in.
+	clearSuffix = ".clear"
+	fillSuffix  = ".fill"
 )
 
 var errUnavailable = errors.New("the audit log is closed, or its disk is in trouble")
@@ -33,7 +39,7 @@ func (l *Log) Redact(ctx context.Context, version string, redact Redactor) error
 	if l.db == nil || l.paused() {
 		return errUnavailable
 	}
-	files, mark := l.options.FS, "REDACTED-"+version
+	mark := "REDACTED-" + version
 	if err := l.cleanUpSwap(); err != nil {
 		return err
 	}
@@ -43,11 +49,20 @@ func (l *Log) Redact(ctx context.Context, version string, redact Redactor) error
 	if err := l.swap(); err != nil {
 		return fmt.Errorf("replace the audit log: %w", err)
 	}
-	marker, err := files.Create(files.PathJoin(l.dir, mark), vfs.WriteCategoryUnspecified)
+	return errors.Join(l.touch(l.fs.PathJoin(l.dir, mark)), l.removeDamaged(mark))
+}
+
+func (l *Log) touch(path string) error {
+	file, err := l.fs.Create(path, vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return err
 	}
-	return errors.Join(marker.Close(), l.removeDamaged(mark))
+	return file.Close()
+}
+
+func (l *Log) missing(path string) bool {
+	_, err := l.fs.Stat(path)
+	return errors.Is(err, fs.ErrNotExist)
 }
 
 func (l *Log) copyTo(ctx context.Context, dir string) error {
@@ -70,9 +85,9 @@ func (l *Log) copyTo(ctx context.Context, dir string) error {
 func (l *Log) swap() error {
 	l.files.Lock()
 	defer l.files.Unlock()
-	err := errors.Join(l.db.Close(), l.options.FS.Rename(l.dir, l.dir+replacedSuffix))
+	err := l.db.Close()
 	if l.db = nil; err == nil {
-		err = l.options.FS.Rename(l.dir+copySuffix, l.dir)
+		err = l.touch(l.dir + clearSuffix)
 	}
 	if failed := l.cleanUpSwap(); failed != nil {
 		return errors.Join(err, failed)
@@ -82,28 +97,40 @@ func (l *Log) swap() error {
 	return errors.Join(err, failed)
 }
 
-// cleanUpSwap cleans up after a swap, and undoes one that stopped halfway.
+// cleanUpSwap finishes a swap that has begun, and removes a copy that is incomplete.
 func (l *Log) cleanUpSwap() error {
-	files := l.options.FS
-	if _, err := files.Stat(l.dir); errors.Is(err, fs.ErrNotExist) {
-		if err := files.Rename(l.dir+replacedSuffix, l.dir); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if !l.missing(l.dir + clearSuffix) {
+		if err := l.fs.RemoveAll(l.dir); err != nil {
+			return err
+		}
+		if err := l.fs.Rename(l.dir+clearSuffix, l.dir+fillSuffix); err != nil {
 			return err
 		}
 	}
-	return errors.Join(files.RemoveAll(l.dir+replacedSuffix), files.RemoveAll(l.dir+copySuffix))
+	var err error
+	switch {
+	case !l.missing(l.dir+fillSuffix) && !l.missing(l.dir+copySuffix):
+		err = l.fs.Move(l.dir+copySuffix, l.dir)
+	case l.missing(l.dir) && !l.missing(l.dir+replacedSuffix): // version 0.3 was killed in a swap
+		err = l.fs.Move(l.dir+replacedSuffix, l.dir)
+	}
+	if err != nil {
+		return err
+	}
+	return errors.Join(l.fs.RemoveAll(l.dir+fillSuffix), l.fs.RemoveAll(l.dir+replacedSuffix), l.fs.RemoveAll(l.dir+copySuffix))
 }
 
 func (l *Log) removeDamaged(mark string) error {
-	files := l.options.FS
-	parent := files.PathDir(l.dir)
-	names, err := files.List(parent)
+	parent := l.fs.PathDir(l.dir)
+	names, err := l.fs.FS.List(parent)
 	for _, name := range names {
-		if !strings.HasPrefix(name, files.PathBase(l.dir)+damagedInfix) {
+		folder := l.fs.PathJoin(parent, name)
+		if !strings.HasPrefix(name, l.fs.PathBase(l.dir)+damagedInfix) || !ownfiles.AtTop(name) || l.missing(folder) {
 			continue
 		}
-		if _, missing := files.Stat(files.PathJoin(parent, name, mark)); missing != nil {
+		if _, unmarked := l.fs.Stat(l.fs.PathJoin(folder, mark)); unmarked != nil {
 			l.options.Logger.Warn("removing a damaged audit log that may hold erased content", "folder", name)
-			err = errors.Join(err, files.RemoveAll(files.PathJoin(parent, name)))
+			err = errors.Join(err, l.fs.RemoveAll(folder))
 		}
 	}
 	return err

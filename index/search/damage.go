@@ -13,6 +13,8 @@ import (
 	"runtime/debug"
 
 	segment "github.com/blevesearch/scorch_segment_api/v2"
+
+	"github.com/stemedb/stemedb/internal/ownfiles"
 )
 
 // errUnusable means that the index has to be built again.
@@ -33,15 +35,15 @@ func guarded(work func() error) (err error) {
 // checksums that it writes. A segment that a crash left unfinished is not missed; without
 // one that is in use, the index falls back to an earlier checkpoint or is rebuilt.
 func removeBrokenSegments(ctx context.Context, dir string) error {
-	files, err := os.ReadDir(dir)
+	names, err := ownfiles.List(ownfiles.Disk{}, dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%w: %w", errUnusable, err)
 	}
-	for _, file := range files {
+	for _, name := range names {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		path := filepath.Join(dir, file.Name())
+		path := filepath.Join(dir, name)
 		if filepath.Ext(path) == ".zap" && checkSegment(path) != nil {
 			if err := os.Remove(path); err != nil {
 				return fmt.Errorf("%w: %w", errUnusable, err)

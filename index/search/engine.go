@@ -31,6 +31,7 @@ type engine struct {
 	codes   codeCache
 	orders  atomic.Pointer[tieOrders]
 	unsaved atomic.Int64
+	detour  *detour // nil unless foreign segments lay in the folder when it was opened
 	// damage is what a reader has found wrong.
 	damage atomic.Pointer[error]
 }
@@ -42,9 +43,15 @@ func openEngine(dir string) (*engine, error) {
 	}
 	e := &engine{folder: folder, queue: bleve.NewAnalysisQueue(1)}
 	e.orders.Store(&tieOrders{})
+	foreign := foreignSegments(path)
+	if len(foreign) > 0 {
+		if e.detour, err = newDetour(path); err == nil { // otherwise the index has to be built again
+			path = e.detour.path()
+		}
+	}
 	err = guarded(func() error {
 		opened, err := scorch.NewScorch(scorch.Name, map[string]any{
-			"path": path, "bolt_timeout": "1s",
+			"path": path, "bolt_timeout": "1s", "eventCallbackName": spareForeignEvents,
 			// A batch is searchable at once, and is saved with its neighbours a moment later.
 			"unsafe_batch":           true,
 			"scorchPersisterOptions": map[string]any{"PersisterNapTimeMSec": 500, "PersisterNapUnderNumFiles": 1000},
@@ -55,11 +62,20 @@ func openEngine(dir string) (*engine, error) {
 			return err
 		}
 		e.scorch = opened.(*scorch.Scorch)
-		return e.scorch.Open()
+		for _, name := range foreign {
+			spare(e.scorch, name)
+		}
+		if err := e.scorch.Open(); err != nil || e.detour == nil {
+			return err
+		}
+		if err := e.detour.straighten(); err != nil {
+			return errors.Join(err, e.scorch.Close())
+		}
+		return nil
 	})
 	if err != nil {
 		e.queue.Close()
-		err = errors.Join(err, folder.Close())
+		err = errors.Join(err, e.detour.remove(), folder.Close())
 		if !errors.Is(err, errUnusable) {
 			err = fmt.Errorf("%w: %w", errUnusable, err)
 		}
@@ -71,7 +87,7 @@ func openEngine(dir string) (*engine, error) {
 
 func (e *engine) close() error {
 	defer e.queue.Close()
-	return errors.Join(e.merger.close(), e.folder.Close())
+	return errors.Join(e.merger.close(), e.detour.remove(), e.folder.Close())
 }
 
 // health reports damage, and failures of scorch's background work.

@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"sync"
 
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/search/embedding"
+	"github.com/stemedb/stemedb/internal/ownfiles"
 )
 
 // Segments keep the terms of deleted documents, and an erasure does not say which questions
@@ -21,7 +21,9 @@ var errErased = errors.New("the search index holds erased content")
 const retiredSuffix = ".old"
 
 // Remove deletes all files of an index that is not running.
-func Remove(dir string) error { return errors.Join(os.RemoveAll(dir), os.RemoveAll(dir+retiredSuffix)) }
+func Remove(dir string) error { return errors.Join(discard(dir), discard(dir+retiredSuffix)) }
+
+func discard(dir string) error { return ownfiles.RemoveAll(ownfiles.Disk{}, dir) }
 
 // AwaitPurged waits until the files of the index hold nothing that the store has erased.
 func (x *Index) AwaitPurged(ctx context.Context) error {
@@ -53,10 +55,11 @@ func (c *checkpoint) observeErasures(view *index.View) error {
 // retire makes way for a rebuild. The index becomes the stand-in, unless an interrupted rebuild
 // has left one, which is more complete.
 func (x *Index) retire() error {
-	if os.Rename(x.config.Dir, x.config.Dir+retiredSuffix) == nil {
+	retired := x.config.Dir + retiredSuffix
+	if there, _ := ownfiles.Exists(retired); !there && ownfiles.Move(ownfiles.Disk{}, x.config.Dir, retired) == nil {
 		return nil
 	}
-	return os.RemoveAll(x.config.Dir)
+	return discard(x.config.Dir)
 }
 
 // standIn is the index from before an erasure. It answers searches until the new index has
@@ -72,8 +75,8 @@ type standIn struct {
 // cannot. The files of one that was open a moment ago need no check.
 func (x *Index) startStandIn(ctx context.Context, wasOpen bool) error {
 	dir := x.config.Dir + retiredSuffix
-	if _, err := os.Stat(dir); err != nil || x.standIn != nil {
-		return nil //nolint:nilerr // there is none
+	if there, _ := ownfiles.Exists(dir); !there || x.standIn != nil {
+		return nil
 	}
 	f := &follower{Index: x, retired: true}
 	var err error
@@ -90,7 +93,7 @@ func (x *Index) startStandIn(ctx context.Context, wasOpen bool) error {
 	}
 	if err != nil && ctx.Err() == nil {
 		x.config.Logger.Warn("the search index from before an erasure cannot be used, so searches must wait for the new one", "error", err.Error())
-		return os.RemoveAll(dir)
+		return discard(dir)
 	}
 	if err == nil {
 		x.standIn = f.serveRetired(ctx)
@@ -149,7 +152,7 @@ func (f *follower) takeOver(ctx context.Context) error {
 	old.stop()
 	f.publish(f.open, reached, true)
 	f.closeStandIn()
-	if err := os.RemoveAll(f.config.Dir + retiredSuffix); err != nil {
+	if err := discard(f.config.Dir + retiredSuffix); err != nil {
 		return fmt.Errorf("remove the search index from before an erasure: %w", err)
 	}
 	return nil

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -221,7 +220,7 @@ func (x *Index) run(ctx context.Context) {
 		// An index that fails to save again and again may have a damaged root file.
 		if errors.Is(err, errUnusable) || errors.Is(err, errNotSaved) && pause == lastRetry {
 			x.config.Logger.Warn("discarding the search index", "reason", err.Error())
-			err = os.RemoveAll(x.config.Dir)
+			err = discard(x.config.Dir)
 		}
 		if err != nil {
 			x.config.Logger.Warn("the search index failed and will be reopened", "error", err.Error())

@@ -9,9 +9,11 @@ import (
 	"os"
 	"os/user"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/ownfiles"
 	"github.com/stemedb/stemedb/node/datadir"
 )
 
@@ -88,9 +90,11 @@ func purge(dir string, waiting []assertion.Act, erased *assertion.NameMatcher) e
 	for i := range waiting {
 		redact(&waiting[i], erased)
 	}
-	leftovers, err := filepath.Glob(filepath.Join(dir, FileName+".*")) // damaged, or of an interrupted write
-	for _, path := range leftovers {
-		err = errors.Join(err, os.Remove(path))
+	names, err := ownfiles.Disk{}.List(dir)
+	for _, name := range names {
+		if strings.HasPrefix(name, FileName+".") && ownfiles.AtTop(name) { // damaged, or of an interrupted write
+			err = errors.Join(err, os.Remove(filepath.Join(dir, name)))
+		}
 	}
 	return errors.Join(err, save(dir, waiting))
 }

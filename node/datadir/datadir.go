@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path/filepath"
 
@@ -12,6 +13,7 @@ import (
 
 	"github.com/stemedb/stemedb/internal/atomicfile"
 	"github.com/stemedb/stemedb/internal/fsync"
+	"github.com/stemedb/stemedb/internal/ownfiles"
 )
 
 // ErrInUse means that another process holds the data directory.
@@ -70,6 +72,13 @@ func LockStopped(dir string) (io.Closer, error) {
 // Close implements io.Closer.
 func (l stoppedLock) Close() error {
 	return errors.Join(KeepOwners(l.dir, l.dir), l.Closer.Close())
+}
+
+// WarnOfForeign logs which files in a data directory are not ours, and so are ignored.
+func WarnOfForeign(dir string, log *slog.Logger) {
+	if warning := ownfiles.Ignored(dir); warning != "" {
+		log.Warn(warning)
+	}
 }
 
 // WriteFile replaces a small file so that after a crash either the old or the new

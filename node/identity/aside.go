@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/internal/fsync"
+	"github.com/stemedb/stemedb/internal/ownfiles"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/raftlog"
 )
@@ -90,7 +91,7 @@ func moveAside(dir, folder string, was Identity) error {
 		return err
 	}
 	// What was derived from this data must not outlive it.
-	if err := os.RemoveAll(filepath.Join(dir, datadir.SearchFolder)); err != nil {
+	if err := ownfiles.RemoveAll(ownfiles.Disk{}, filepath.Join(dir, datadir.SearchFolder)); err != nil {
 		return err
 	}
 	there, err := memberData(dir)
@@ -98,7 +99,7 @@ func moveAside(dir, folder string, was Identity) error {
 		return err
 	}
 	for _, name := range there {
-		if err := os.Rename(filepath.Join(dir, name), filepath.Join(folder, name)); err != nil {
+		if err := ownfiles.Move(ownfiles.Disk{}, filepath.Join(dir, name), filepath.Join(folder, name)); err != nil {
 			return fmt.Errorf("%w: if it is a mount point, move what it holds yourself", err)
 		}
 	}
@@ -108,10 +109,10 @@ func moveAside(dir, folder string, was Identity) error {
 // memberData is what of a member's data there is in a data directory, by name.
 func memberData(dir string) (there []string, err error) {
 	for _, name := range append(raftlog.Files(), datadir.StateFolder) {
-		switch _, err := os.Lstat(filepath.Join(dir, name)); {
-		case err == nil:
+		switch found, err := ownfiles.Exists(filepath.Join(dir, name)); {
+		case found:
 			there = append(there, name)
-		case !errors.Is(err, fs.ErrNotExist):
+		case err != nil:
 			return nil, fmt.Errorf("look for the node's data: %w", err)
 		}
 	}
@@ -125,7 +126,7 @@ func Asides(dir string) (folders []string, err error) {
 		return nil, fmt.Errorf("look for data that was set aside: %w", err)
 	}
 	for _, e := range entries {
-		if e.IsDir() && strings.HasPrefix(e.Name(), asidePrefix) {
+		if e.IsDir() && strings.HasPrefix(e.Name(), asidePrefix) && ownfiles.AtTop(e.Name()) {
 			folders = append(folders, e.Name())
 		}
 	}

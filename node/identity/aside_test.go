@@ -12,7 +12,7 @@ import (
 func oldData(t *testing.T, who Identity) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
-	for _, name := range []string{"raft.db", "raft-wal/000.wal", "state/CURRENT", "node.key", "audit/CURRENT"} {
+	for _, name := range []string{"raft.db", "raft-wal/wal-meta.db", "state/CURRENT", "node.key", "audit/CURRENT"} {
 		path := filepath.Join(dir, name)
 		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 			t.Fatal(err)
@@ -57,7 +57,7 @@ func TestDataIsSetAsideWithItsReason(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	mustHoldFiles(t, folder, "raft.db", "raft-wal/000.wal", "state/CURRENT", "node.json")
+	mustHoldFiles(t, folder, "raft.db", "raft-wal/wal-meta.db", "state/CURRENT", "node.json")
 	mustHoldFiles(t, dir, "node.json", "node.key", "audit/CURRENT")
 	if left, err := memberData(dir); err != nil || len(left) > 0 {
 		t.Errorf("the node still has %v, %v", left, err)
@@ -101,7 +101,7 @@ func TestAnInterruptedMoveIsFinished(t *testing.T) {
 		if now := mustOpen(t, dir).Get(); now != held {
 			t.Errorf("%d parts moved: the node is %+v", done, now)
 		}
-		mustHoldFiles(t, folder, "raft.db", "raft-wal/000.wal", "state/CURRENT", "node.json", asideReason)
+		mustHoldFiles(t, folder, "raft.db", "raft-wal/wal-meta.db", "state/CURRENT", "node.json", asideReason)
 		if left, err := memberData(dir); err != nil || len(left) > 0 {
 			t.Errorf("%d parts moved: the node still has %v, %v", done, left, err)
 		}
@@ -112,7 +112,7 @@ func TestAnInterruptedMoveIsFinished(t *testing.T) {
 func TestAMoveThatFailsIsNotForgotten(t *testing.T) {
 	dir := oldData(t, Identity{NodeID: "n1", ClusterID: "c1", Aside: Move{Folder: "aside-1", Reason: "it differs"}})
 	folder := filepath.Join(dir, "aside-1")
-	if err := os.MkdirAll(filepath.Join(folder, "state", "in the way"), 0o700); err != nil {
+	if err := os.MkdirAll(filepath.Join(folder, "state", "CURRENT", "in the way"), 0o700); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := Open(dir, "", quiet); err == nil || !strings.Contains(err.Error(), folder) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/internal/fsync"
+	"github.com/stemedb/stemedb/internal/ownfiles"
 	"github.com/stemedb/stemedb/node/datadir"
 )
 
@@ -84,7 +86,7 @@ func copyLogAs(dir string, from, to Options) (err error) {
 	if err := removeConversion(dir); err != nil {
 		return err
 	}
-	if err := os.Mkdir(staging, 0o700); err != nil {
+	if err := os.MkdirAll(staging, 0o700); err != nil {
 		return err
 	}
 	source, err := openKind(dir, from)
@@ -102,7 +104,7 @@ func copyLogAs(dir string, from, to Options) (err error) {
 	}
 	built, place := logPath(staging, to.Kind), logPath(dir, to.Kind)
 	if to.Kind == WAL {
-		if err := os.RemoveAll(place); err != nil { // left by an interrupted first start
+		if err := ownfiles.RemoveAll(ownfiles.Disk{}, place); err != nil { // left by an interrupted first start
 			return err
 		}
 	}
@@ -112,7 +114,7 @@ func copyLogAs(dir string, from, to Options) (err error) {
 	if err := fsync.Path(staging); err != nil {
 		return err
 	}
-	if err := os.Rename(built, place); err != nil {
+	if err := ownfiles.Move(ownfiles.Disk{}, built, place); err != nil { // the list of segments goes last
 		return err
 	}
 	return fsync.Path(dir)
@@ -170,15 +172,19 @@ func sameEntries(a, b *Store) (entries uint64, err error) {
 	return ours, nil
 }
 
-// removeLog removes the log of a kind in one step.
+// removeLog removes the log of a kind in one step. Of a WAL log that step takes away the list of
+// segments, since the folder may hold foreign files; removeConversion does the rest.
 func removeLog(dir, kind string) error {
-	path := logPath(dir, kind)
+	path := boltPath(dir)
+	if kind == WAL {
+		path = walMetaPath(walPath(dir))
+	}
 	if err := removeConversion(dir); err != nil {
 		return err
 	}
-	err := os.Mkdir(convertPath(dir), 0o700)
+	err := os.MkdirAll(convertPath(dir), 0o700)
 	if err == nil {
-		err = os.Rename(path, filepath.Join(convertPath(dir), filepath.Base(path)))
+		err = ownfiles.Move(ownfiles.Disk{}, path, filepath.Join(convertPath(dir), filepath.Base(path)))
 	}
 	if err != nil {
 		return fmt.Errorf("remove the old raft log: %w", err)
@@ -187,8 +193,15 @@ func removeLog(dir, kind string) error {
 }
 
 // removeConversion removes what an interrupted conversion left behind.
-func removeConversion(dir string) error {
-	if err := os.RemoveAll(convertPath(dir)); err != nil {
+func removeConversion(dir string) (err error) {
+	_, unmoved := os.Stat(walMetaPath(convertPath(dir)))
+	if _, gone := os.Stat(walMetaPath(walPath(dir))); unmoved == nil && errors.Is(gone, fs.ErrNotExist) {
+		err = ownfiles.RemoveAll(ownfiles.Disk{}, walPath(dir))
+	}
+	if err == nil {
+		err = ownfiles.RemoveAll(ownfiles.Disk{}, convertPath(dir))
+	}
+	if err != nil {
 		return fmt.Errorf("remove what an interrupted conversion of the raft log left: %w", err)
 	}
 	return nil

@@ -3,7 +3,6 @@ package raftlog
 import (
 	"errors"
 	"os"
-	"path/filepath"
 	"testing"
 
 	"github.com/stemedb/stemedb/tests/testkit/logtest"
@@ -26,7 +25,7 @@ func TestALogIsConvertedThereAndBack(t *testing.T) {
 			t.Fatal(err)
 		}
 		// What an interrupted one has left does not disturb.
-		if err := os.MkdirAll(filepath.Join(walPath(convertPath(dir)), "left"), 0o700); err != nil {
+		if err := errors.Join(os.MkdirAll(walPath(convertPath(dir)), 0o700), os.WriteFile(walMetaPath(walPath(convertPath(dir))), nil, 0o600)); err != nil {
 			t.Fatal(err)
 		}
 		if entries, err := Convert(dir, Options{Kind: kind}); errors.Is(err, ErrConverted) != (kind == there) || err != nil && kind != there || entries != 200 {

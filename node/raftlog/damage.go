@@ -50,16 +50,14 @@ func (s *Store) Past() (Past, error) {
 
 // CopyTo copies the files of the log as they are into a new folder, and syncs them.
 func (s *Store) CopyTo(folder string) error {
-	files := []string{boltPath(s.dir)}
-	if s.bolt() == nil {
-		var err error
-		if files, err = filepath.Glob(filepath.Join(walPath(s.dir), "*")); err != nil {
-			return err
-		}
-	}
+	from, names := s.dir, []string{filepath.Base(boltPath(""))}
 	err := os.Mkdir(folder, 0o700)
-	for i := 0; i < len(files) && err == nil; i++ {
-		err = copyFile(files[i], filepath.Join(folder, filepath.Base(files[i])))
+	if s.bolt() == nil && err == nil {
+		from = walPath(s.dir)
+		names, err = ownNames(from)
+	}
+	for i := 0; i < len(names) && err == nil; i++ {
+		err = copyFile(filepath.Join(from, names[i]), filepath.Join(folder, names[i]))
 	}
 	if err != nil {
 		return fmt.Errorf("copy the raft log: %w", err)

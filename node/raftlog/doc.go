@@ -59,6 +59,8 @@
 //   - After a crash while a segment was sealed it refuses every append
 //     (TestAPartOfTheLastAppendCostsNothingElse).
 //   - Without its list of segments it deletes them (TestSegmentsWithoutTheirListAreDamage).
+//   - It calls a log corrupt if a foreign file in its folder ends in .wal
+//     (TestForeignFilesStayBesideALog).
 //   - It takes damage in the last segment for the end of the log; see Past.
 //
 // # What it must never do

@@ -6,6 +6,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/stemedb/stemedb/internal/ownfiles"
 )
 
 // The files of a log in a data directory.
@@ -46,9 +48,12 @@ func KindOf(dir string) (string, error) {
 	return "", fmt.Errorf("%w: %s holds two logs: a conversion was interrupted at its end; run `stemedb convert-log` again", ErrKind, dir)
 }
 
+// ownNames lists the folder of a WAL log without foreign files.
+func ownNames(folder string) ([]string, error) { return ownfiles.List(ownfiles.Disk{}, folder) }
+
 // hasSegments reports whether a data directory holds segments of a WAL log.
 func hasSegments(dir string) bool {
-	segments, err := fs.Glob(os.DirFS(walPath(dir)), "*.wal")
+	segments, err := segmentFiles(dir)
 	return err == nil && len(segments) > 0
 }
 
@@ -58,12 +63,12 @@ func (s *Store) size() (bytes int64, err error) {
 	if s.bolt() != nil {
 		return fileSize(boltPath(s.dir))
 	}
-	files, err := os.ReadDir(walPath(s.dir))
+	names, err := ownNames(walPath(s.dir))
 	if err != nil {
 		return 0, fmt.Errorf("look at the raft log: %w", err)
 	}
-	for _, f := range files {
-		if file, err := f.Info(); err == nil { // else it has just been removed
+	for _, name := range names {
+		if file, err := os.Stat(filepath.Join(walPath(s.dir), name)); err == nil { // else it has just been removed
 			bytes += file.Size()
 		}
 	}

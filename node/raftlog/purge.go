@@ -92,7 +92,7 @@ func (s *Store) openCopy() (*Store, error) {
 			o.firstSegment = max(o.firstSegment, id+segmentGap)
 		}
 	}
-	if err := os.Mkdir(convertPath(s.dir), 0o700); err != nil {
+	if err := os.MkdirAll(convertPath(s.dir), 0o700); err != nil {
 		return nil, err
 	}
 	return openKind(convertPath(s.dir), o)
@@ -100,12 +100,12 @@ func (s *Store) openCopy() (*Store, error) {
 
 // segmentFiles returns the ids of a WAL log's segments by file name.
 func segmentFiles(dir string) (map[string]uint64, error) {
-	files, err := os.ReadDir(walPath(dir))
+	names, err := ownNames(walPath(dir))
 	ids := map[string]uint64{}
-	for _, file := range files {
+	for _, name := range names {
 		var base, id uint64
-		if _, err := fmt.Sscanf(file.Name(), "%d-%x.wal", &base, &id); err == nil {
-			ids[file.Name()] = id
+		if _, err := fmt.Sscanf(name, "%d-%x.wal", &base, &id); err == nil {
+			ids[name] = id
 		}
 	}
 	return ids, err

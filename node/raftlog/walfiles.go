@@ -40,6 +40,10 @@ func (f walFiles) Create(dir, name string, size uint64) (types.WritableFile, err
 	return &walFile{WritableFile: file, dir: dir, noSync: f.noSync}, nil
 }
 
+// ListDir implements types.VFS. raft-wal calls a log corrupt if it cannot read the name of a file
+// that ends in .wal, so it gets to see no foreign ones.
+func (walFiles) ListDir(dir string) ([]string, error) { return ownNames(dir) }
+
 // OpenWriter implements types.VFS.
 func (f walFiles) OpenWriter(dir, name string) (types.WritableFile, error) {
 	file, err := f.VFS.OpenWriter(dir, name)

@@ -7,10 +7,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/fsync"
+	"github.com/stemedb/stemedb/internal/ownfiles"
 	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/datadir"
@@ -44,7 +46,7 @@ func PurgeSetAside(ctx context.Context, cfg Config, r PurgeRequest) error {
 		return err
 	}
 	parent, name := filepath.Split(dir)
-	folders, err := withPrefix(parent, name+replacedInfix)
+	folders, err := withPrefix(parent, name+replacedInfix, regexp.MustCompile(`-[0-9.]+$`).MatchString)
 	if errors.Is(err, fs.ErrPermission) { // as below a parent with the mode 711
 		cfg.Logger.Warn("data directories that a restore has replaced cannot be looked for", "error", err)
 		err = nil
@@ -169,19 +171,27 @@ func mergeLog(cfg *Config, state *fsm.FSM) error {
 		return err
 	}
 	cfg.Logger.Warn("a raft log that was set aside cannot be purged", "kept", kept, "error", unusable)
+	return moveLog(cfg.DataDir, kept)
+}
+
+// moveLog moves what there is of a raft log into a folder.
+func moveLog(dir, folder string) error {
 	for _, name := range raftlog.Files() {
-		err := os.Rename(filepath.Join(cfg.DataDir, name), filepath.Join(kept, name))
-		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		there, err := ownfiles.Exists(filepath.Join(dir, name))
+		if there {
+			err = ownfiles.Move(ownfiles.Disk{}, filepath.Join(dir, name), filepath.Join(folder, name))
+		}
+		if err != nil {
 			return err
 		}
 	}
-	return fsync.Path(cfg.DataDir)
+	return fsync.Path(dir)
 }
 
 // unreadable names the damaged parts of a retired directory, which nothing can rewrite.
 func unreadable(cfg *Config) error {
 	logs, logsErr := DamagedLogs(cfg.DataDir)
-	states, err := withPrefix(cfg.statePath(), fsm.DamagedPrefix)
+	states, err := withPrefix(cfg.statePath(), fsm.DamagedPrefix, ownfiles.Inner)
 	for _, folder := range append(logs, states...) {
 		err = errors.Join(err, fmt.Errorf("%s cannot be rewritten and may hold the last copy of other claims: delete it once you can do without it", folder))
 	}
@@ -189,13 +199,16 @@ func unreadable(cfg *Config) error {
 }
 
 // DamagedLogs returns the paths of the unusable logs that a data directory keeps.
-func DamagedLogs(dir string) ([]string, error) { return withPrefix(dir, DamagedLogPrefix) }
+func DamagedLogs(dir string) ([]string, error) {
+	return withPrefix(dir, DamagedLogPrefix, ownfiles.AtTop)
+}
 
-func withPrefix(dir, prefix string) (folders []string, err error) {
+func withPrefix(dir, prefix string, ours func(name string) bool) (folders []string, err error) {
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
-		if e.IsDir() && strings.HasPrefix(e.Name(), prefix) {
-			folders = append(folders, filepath.Join(dir, e.Name()))
+		path := filepath.Join(dir, e.Name())
+		if e.IsDir() && strings.HasPrefix(e.Name(), prefix) && ours(e.Name()) && !ownfiles.Abandoned(ownfiles.Disk{}, path) {
+			folders = append(folders, path)
 		}
 	}
 	return folders, err

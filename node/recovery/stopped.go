@@ -49,6 +49,7 @@ func open(cfg Config) (s *stopped, err error) {
 	if Interrupted(cfg.DataDir) {
 		return s, fmt.Errorf("%w: run it again", ErrInterrupted)
 	}
+	datadir.WarnOfForeign(cfg.DataDir, cfg.Logger)
 	if s.who, err = identity.Open(cfg.DataDir, cfg.NodeID, cfg.Logger); err != nil {
 		return s, err
 	}

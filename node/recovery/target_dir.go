@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/internal/fsync"
+	"github.com/stemedb/stemedb/internal/ownfiles"
 	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/identity"
@@ -36,7 +37,7 @@ type place struct {
 }
 
 // replaces tells whether a restore replaces what the data directory, which is locked,
-// holds. An empty one, and what an interrupted restore has left, is not replaced.
+// holds. One with nothing of ours, or only what an interrupted restore has left, is not replaced.
 //
 // Errors: ErrNotEmpty if it may not be.
 func replaces(dir string, may bool) (bool, error) {
@@ -49,7 +50,7 @@ func replaces(dir string, may bool) (bool, error) {
 	}
 	var held []string
 	for _, e := range entries {
-		if e.Name() != datadir.LockFile && e.Name() != "lost+found" {
+		if e.Name() != datadir.LockFile && e.Name() != ".gitignore" && ownfiles.AtTop(e.Name()) {
 			held = append(held, e.Name())
 		}
 	}
@@ -82,10 +83,14 @@ func choosePlace(dir string, replace bool) (*place, error) {
 	}
 	if Interrupted(dir) {
 		// What is there came from the staging folder, which is cleared last.
-		for _, name := range append(restoredNames(), stagingName) {
-			if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
-				return nil, fmt.Errorf("clear away an interrupted restore: %w", err)
-			}
+		for _, name := range restoredNames() {
+			err = errors.Join(err, ownfiles.RemoveAll(ownfiles.Disk{}, filepath.Join(dir, name)))
+		}
+		if err == nil {
+			err = os.RemoveAll(p.staging)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("clear away an interrupted restore: %w", err)
 		}
 	}
 	if err := os.Mkdir(p.staging, 0o700); err != nil {
@@ -135,7 +140,7 @@ func (p *place) commit() (replaced string, err error) {
 		if _, err := os.Lstat(from); errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
-		if err := os.Rename(from, filepath.Join(p.dataDir, name)); err != nil {
+		if err := ownfiles.Move(ownfiles.Disk{}, from, filepath.Join(p.dataDir, name)); err != nil {
 			return "", fmt.Errorf("put the restored data into its place: %w", err)
 		}
 	}
