@@ -41,8 +41,11 @@ type Config struct {
 	// GossipAddr is where the node listens for gossip, TCP and UDP (host:port).
 	GossipAddr string
 	// Alone opens neither of those ports, and calls no other node. A data directory
-	// whose cluster has other members is refused.
+	// whose cluster has other members is refused. Nobody operates such a node, so it replaces a
+	// log that it cannot use by itself, and a purge removes damaged files that it cannot rewrite.
 	Alone bool
+	// OnRecovery, if not nil, is told what may be missing when a start replaces the log.
+	OnRecovery func(warning string) error
 	// AdvertiseHost is the host that other nodes use to reach this one, for all
 	// its ports. Empty means the host of ClusterAddr. Required if that is a
 	// wildcard address.

@@ -27,7 +27,7 @@ func (n *Node) openLog() (err error) {
 	n.logs, err = raftlog.Open(n.cfg.DataDir, o)
 	if errors.Is(err, raftlog.ErrDamaged) {
 		n.damaged(damagedLog)
-		return &lostPart{err.Error()}
+		return &lostPart{reason: err.Error()}
 	}
 	return err
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -105,9 +106,13 @@ func (n *Node) repairLog() error {
 	if err != nil {
 		return err
 	}
+	if n.cfg.Alone && e.damage != nil {
+		return &lostPart{reason: firstLine(e.damage), peers: len(e.members.Servers) > 1}
+	}
 	if e.cut > 0 {
 		if alone, err := n.votesAlone(e.members); alone || err != nil {
-			return errors.Join(err, fmt.Errorf("entries from %d on, which no other node has, cannot be read: %w: restore the newest backup into another data directory, and keep this one", e.cut, e.damage))
+			return errors.Join(err, fmt.Errorf("entries from %d on, which no other node has, cannot be read: %w: restore the newest backup into another data directory and keep this one, "+
+				"or go on without them: `stemedb recover --data-dir %s --yes`", e.cut, e.damage, n.cfg.DataDir))
 		}
 	}
 	if e.damage != nil {
@@ -130,11 +135,16 @@ func (n *Node) repairLog() error {
 	return nil
 }
 
+func firstLine(err error) string {
+	line, _, _ := strings.Cut(err.Error(), "\n")
+	return line
+}
+
 // beginAfterState makes a snapshot of the state what the log begins after, so that the
 // entries which are lost are not needed.
 func (n *Node) beginAfterState(e *examined) error {
 	if at, _ := n.fsm.Configuration(); at == 0 {
-		return &lostPart{fmt.Sprintf("entries up to %d of the raft log are lost, and no other part says who the members are: %v", e.needed, e.damage)}
+		return &lostPart{reason: fmt.Sprintf("entries up to %d of the raft log are lost, and no other part says who the members are: %v", e.needed, e.damage)}
 	}
 	if err := n.fsm.StoreSnapshot(); err != nil {
 		return err
@@ -192,7 +202,7 @@ func (n *Node) repairVote(last uint64) error {
 		n.damaged(damagedLog)
 	}
 	if errors.Is(err, raftlog.ErrDamaged) {
-		return &lostPart{err.Error()}
+		return &lostPart{reason: err.Error()}
 	}
 	if term > 0 {
 		n.log.Warn("the disk has damaged raft's term or vote, or may have: the node goes on in a later term", "term", term, "error", damage)

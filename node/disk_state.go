@@ -43,6 +43,9 @@ func (n *Node) openState() error {
 		if options.Incomplete = !complete; !complete {
 			n.log.Error("the log does not lead on from a snapshot that is whole: the state comes from the leader")
 		}
+		if !complete && n.cfg.Alone {
+			return fmt.Errorf("the state in %s and its snapshots are damaged: restore a backup into another folder, and keep this one: %w", dir, err)
+		}
 		n.fsm, err = fsm.Open(dir, options)
 	}
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/ownfiles"
+	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/node/recovery"
 )
@@ -210,8 +211,9 @@ func (p *purge) replaceSnapshots(ctx context.Context) error {
 }
 
 func (p *purge) rewriteLog(ctx context.Context) error {
+	notePurged := func(i *identity.Identity) { i.LogPurged = p.index }
 	if p.logs.Purged(p.index) {
-		return nil
+		return p.who.Change(notePurged)
 	}
 	if err := p.commitSuccessor(ctx); err != nil {
 		return err
@@ -236,7 +238,10 @@ func (p *purge) rewriteLog(ctx context.Context) error {
 	if err = p.logs.Purge(ctx, p.index); errors.Is(err, raftlog.ErrReopen) {
 		p.startOver(err)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return p.who.Change(notePurged)
 }
 
 // commitSuccessor makes sure that a committed entry stays in the log. Raft compares logs by their
@@ -274,7 +279,7 @@ func (p *purge) rewriteSetAside(ctx context.Context) error {
 	if err := p.DiskTrouble(); err != nil {
 		return err
 	}
-	request := recovery.PurgeRequest{Erasures: p.erasures, CheckSpace: p.spaceForCopy}
+	request := recovery.PurgeRequest{Erasures: p.erasures, CheckSpace: p.spaceForCopy, DiscardDamaged: p.cfg.Alone}
 	if p.cfg.Derived != nil {
 		request.Derived = p.cfg.Derived.PurgeRetired
 	}

@@ -106,6 +106,12 @@ func (n *Node) purgeReport() *transport.PurgeReport {
 	return report
 }
 
+// Purging reports whether this node's files may hold erased content that it is still able to remove.
+func (n *Node) Purging() bool {
+	report := n.purgeReport()
+	return len(report.Remaining) > 0 && !report.Blocked && n.DiskTrouble() == nil
+}
+
 // answerPurge reports the progress, after starting the purge over if again is set.
 func (n *Node) answerPurge(again bool) MemberResponse {
 	if again {

@@ -67,7 +67,7 @@ func TestANodeWithoutItsDataFoundsNoOtherCluster(t *testing.T) {
 	c := startCluster(t, 1, nil)
 	write(t, c.leader(), 0, 1)
 	c.halt(0)
-	if err := (&lostPart{"for the test"}).setAside(&c.configs[0]); err != nil {
+	if err := (&lostPart{reason: "for the test"}).setAside(&c.configs[0]); err != nil {
 		t.Fatal(err)
 	}
 	c.start(0)

@@ -9,30 +9,10 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/transport"
 )
-
-// lostPart is the error of a data directory of which only a part is there, or parts
-// that do not belong together. It has no promise that could be kept.
-type lostPart struct{ reason string }
-
-func (l *lostPart) Error() string { return l.reason }
-
-// setAside makes the directory one of a newcomer.
-func (l *lostPart) setAside(cfg *Config) error {
-	lock, err := datadir.Lock(cfg.DataDir)
-	if err != nil {
-		return err
-	}
-	who, err := identity.Open(cfg.DataDir, cfg.NodeID, cfg.Logger)
-	if err == nil {
-		_, err = who.SetAside(l.reason, cfg.Logger)
-	}
-	return errors.Join(err, lock.Close())
-}
 
 // findMember learns which member the data directory holds, or makes the id of a new
 // one. n.fresh says that the log holds nothing, not even a promise.
@@ -64,9 +44,11 @@ func (n *Node) findMember(ctx context.Context) error {
 	n.fresh = last == 0 && term == 0 && n.promised.to() == ""
 	switch {
 	case n.fresh && applied > 0:
-		return &lostPart{"the raft log is lost: it is empty, and the state has entries up to " + fmt.Sprint(applied)}
+		return &lostPart{reason: "the raft log is lost: it is empty, and the state has entries up to " + fmt.Sprint(applied)}
+	case n.fresh && n.cfg.Alone && n.who.Get().ClusterID != "" && n.hadEntries():
+		return &lostPart{reason: "the raft log is lost"}
 	case applied > reach:
-		return &lostPart{fmt.Sprintf("the raft log is older than the state: it ends at %d, and the state has entries up to %d", reach, applied)}
+		return &lostPart{reason: fmt.Sprintf("the raft log is older than the state: it ends at %d, and the state has entries up to %d", reach, applied)}
 	case n.fresh:
 		if n.member, err = n.chooseMember(ctx); err == nil {
 			err = n.who.Change(func(i *identity.Identity) { i.Newcomer = true })
@@ -85,6 +67,12 @@ func (n *Node) findMember(ctx context.Context) error {
 	return n.matchState()
 }
 
+// hadEntries tells whether the log of this data directory is known to have had entries.
+func (n *Node) hadEntries() bool {
+	past, err := n.logs.Past()
+	return err == nil && past.Committed > 0
+}
+
 // matchState refuses a state that belongs to another log.
 func (n *Node) matchState() error {
 	whose, err := identity.StateOwner(n.cfg.DataDir)
@@ -94,7 +82,7 @@ func (n *Node) matchState() error {
 	case whose == n.member:
 		return nil
 	case whose != "" && n.fsm.AppliedIndex() > 0:
-		return &lostPart{fmt.Sprintf("the raft log is that of the member %s, the state that of %s: they come from different copies", n.member, whose)}
+		return &lostPart{reason: fmt.Sprintf("the raft log is that of the member %s, the state that of %s: they come from different copies", n.member, whose)}
 	}
 	return identity.SetStateOwner(n.cfg.DataDir, n.member)
 }

@@ -279,7 +279,7 @@ func (n *Node) checkAlone() error {
 		return nil
 	}
 	if slices.ContainsFunc(n.servers(), func(s raft.Server) bool { return string(s.ID) != n.member }) {
-		return errors.New("the data directory belongs to a cluster of several nodes: run it with `stemedb serve`, and connect to its URL")
+		return errHasPeers
 	}
 	return n.bereft()
 }

@@ -139,7 +139,7 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	datadir.WarnOfForeign(cfg.DataDir, cfg.Logger)
 	n, err := begin(ctx, cfg, m)
 	if lost := (*lostPart)(nil); errors.As(err, &lost) {
-		if err := lost.setAside(&cfg); err != nil {
+		if err := lost.resolve(&cfg); err != nil {
 			return nil, err
 		}
 		n, err = begin(ctx, cfg, m)
@@ -159,6 +159,9 @@ func begin(ctx context.Context, cfg Config, m *metrics) (*Node, error) {
 	}
 	n.ctx, n.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	if err := n.open(); err != nil {
+		if lost := (*lostPart)(nil); errors.As(err, &lost) && !lost.asked {
+			lost.peers = lost.peers || n.hasPeers()
+		}
 		return nil, datadir.ExplainDenied(cfg.DataDir, errors.Join(err, n.close()))
 	}
 	return n, nil
@@ -184,8 +187,11 @@ func (n *Node) open() (err error) {
 	}
 	who := n.who.Get()
 	n.id = who.NodeID
+	if who.Recovery != (identity.Recovery{}) {
+		return &lostPart{reason: recovery.ErrUnfinished.Error(), asked: true}
+	}
 	if n.history.set(who.Diverged); who.Diverged.Confirmed {
-		return &lostPart{who.Diverged.Reason}
+		return &lostPart{reason: who.Diverged.Reason, peers: true}
 	}
 	if who.ClusterID != "" {
 		n.clusterID.Store(&who.ClusterID)

@@ -2,13 +2,9 @@ package node
 
 import (
 	"errors"
-	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
-	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -86,65 +82,6 @@ func TestARecoverySaysWhatTheOthersHold(t *testing.T) {
 	want := []recovery.OtherLog{{NodeID: "n1", LastTerm: own.Term, LastIndex: own.Index + 7, HasMore: true}, {NodeID: "n2"}}
 	if !slices.Equal(r.Others, want) || r.LastIndex != own.Index {
 		t.Errorf("%+v; the others should be %+v", r, want)
-	}
-}
-
-// A node that was alone and has lost its log, or has an older copy of it, has nobody to take
-// its data from. A new cluster can be made of the state.
-func TestAStateWithoutItsLogIsRecovered(t *testing.T) {
-	t.Parallel()
-	for name, started := range map[string]bool{"set aside": true, "before a start": false} {
-		for _, older := range []bool{true, false} {
-			t.Run(fmt.Sprintf("%s, older copy %v", name, older), func(t *testing.T) {
-				c := startCluster(t, 1, func(_ int, cfg *Config) { // each start waits for an election, which a single node cannot lose
-					cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLease = 200*time.Millisecond, 200*time.Millisecond, 200*time.Millisecond
-				})
-				hashes := write(t, c.leader(), 0, 5)
-				cfg := &c.configs[0]
-				c.halt(0)
-				log, was := filepath.Join(cfg.DataDir, "raft-wal"), t.TempDir()
-				if err := os.CopyFS(was, os.DirFS(log)); err != nil {
-					t.Fatal(err)
-				}
-				c.start(0)
-				hashes = append(hashes, write(t, c.leader(), 5, 5)...)
-				c.halt(0)
-				if err := os.RemoveAll(log); err != nil {
-					t.Fatal(err)
-				}
-				if older {
-					if err := os.CopyFS(log, os.DirFS(was)); err != nil {
-						t.Fatal(err)
-					}
-				}
-				if started {
-					c.start(0)
-					folders, err := identity.Asides(cfg.DataDir)
-					if err != nil || len(folders) != 1 {
-						t.Fatalf("set aside are %v, %v", folders, err)
-					}
-					folder := filepath.Join(cfg.DataDir, folders[0])
-					if !slices.ContainsFunc(c.nodes[0].Ready(t.Context()).Checks, func(check Check) bool {
-						return check.Name == "member" && strings.Contains(check.Detail, "`stemedb recover --data-dir "+folder+"`")
-					}) {
-						t.Errorf("it does not say what to do: %+v", c.nodes[0].Ready(t.Context()))
-					}
-					c.halt(0)
-					cfg.DataDir = folder
-				}
-				r, err := recovery.Recover(cfg.Offline(), true)
-				if err != nil || !r.LogLost || r.LastIndex != r.Applied {
-					t.Fatalf("%+v, %v", r, err)
-				}
-				for range 2 {
-					c.start(0)
-					c.waitReady()
-					mustHold(t, c.leader(), cluster.Consistency{}, hashes)
-					hashes = append(hashes, write(t, c.leader(), len(hashes), 5)...)
-					c.halt(0)
-				}
-			})
-		}
 	}
 }
 

@@ -3,6 +3,8 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"os/exec"
@@ -65,7 +67,7 @@ func (a *app) clientOrLocal(cmd *cobra.Command, dataDir string) (c *client.Clien
 		c, err = a.client()
 		return c, func() {}, err
 	}
-	node := &privateNode{dataDir: dataDir}
+	node := &privateNode{dataDir: dataDir, warnings: cmd.ErrOrStderr()}
 	if node.program, err = serverFor(cmd); err != nil {
 		return nil, nil, err
 	}
@@ -93,6 +95,7 @@ func (a *app) clientOrLocal(cmd *cobra.Command, dataDir string) (c *client.Clien
 type privateNode struct {
 	program, dataDir string
 	transport        http.Transport
+	warnings         io.Writer
 
 	mu   sync.Mutex
 	user *localnode.User
@@ -109,6 +112,9 @@ func (n *privateNode) current(ctx context.Context) (*localnode.User, error) {
 	next, err := localnode.Join(ctx, n.program, n.dataDir)
 	if err != nil {
 		return nil, err
+	}
+	for _, warning := range next.Warnings {
+		fmt.Fprintln(n.warnings, "warning:", warning)
 	}
 	if n.user != nil {
 		err = n.user.Leave(ctx)

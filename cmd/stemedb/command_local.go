@@ -6,29 +6,40 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"os/signal"
+	"slices"
+	"strings"
 	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/internal/localnode"
+	"github.com/stemedb/stemedb/internal/ownfiles"
 )
+
+// purgePoll is the pause between two questions for the progress of a purge.
+const purgePoll = 25 * time.Millisecond
 
 func localCommand() *cobra.Command {
 	var dataDir string
-	var asNode bool
+	var asNode, awaitPurge bool
 	cmd := &cobra.Command{
 		Use: "local", Short: "Start or join a private node on a folder",
 		Long: `Start a private node on a folder, or join the one that already runs there, and print its url and
-api_key as one line of JSON. Memory(path=...) in the SDKs runs this command.
+api_key as one line of JSON. Memory(path=...) in the SDKs runs this command. After a recovery, or if
+the folder holds files of other programs, the line also has a list of warnings.
 
 The command ends when its standard input is closed, when its parent ends, on SIGTERM or SIGINT, or
-with exit code 1 if the node ends. The node stops when its last user has gone. It listens on a free
-port of 127.0.0.1, has no quotas, and opens no port for other nodes. It takes the settings for
-search, the content defence, logs and resources from the environment of the user that starts it.`,
+with exit code 1 if the node ends. The node stops when its last user has gone and erased content has
+left its files. It listens on a free port of 127.0.0.1, has no quotas, and opens no port for other
+nodes. It takes the settings for search, the content defence, logs and resources from the environment
+of the user that starts it.`,
 		Example: "  stemedb local --data-dir memory",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if dataDir == "" {
@@ -37,13 +48,18 @@ search, the content defence, logs and resources from the environment of the user
 			if asNode {
 				return servePrivately(cmd, dataDir)
 			}
-			if err := useLocalNode(cmd, dataDir); err != nil && !errors.Is(err, context.Canceled) {
+			use := useLocalNode
+			if awaitPurge {
+				use = awaitLocalPurge
+			}
+			if err := use(cmd, dataDir); err != nil && !errors.Is(err, context.Canceled) {
 				return &exitcode.Error{Code: exitError, Err: err}
 			}
 			return nil
 		},
 	}
 	cmd.Flags().StringVar(&dataDir, "data-dir", "", "folder for the data, which is made if it is missing")
+	cmd.Flags().BoolVar(&awaitPurge, "await-purge", false, "only wait until erased content has left the folder, and print a warning if it has foreign files")
 	cmd.Flags().BoolVar(&asNode, localnode.NodeFlag, false, "be the node itself")
 	cmd.Flags().Lookup(localnode.NodeFlag).Hidden = true
 	return cmd
@@ -57,11 +73,7 @@ func useLocalNode(cmd *cobra.Command, dataDir string) error {
 		stop()
 	}()
 	go whenOrphaned(ctx, os.Getppid(), stop)
-	self, err := os.Executable()
-	if err != nil {
-		return fmt.Errorf("find this program: %w", err)
-	}
-	user, err := localnode.Join(ctx, self, dataDir)
+	user, err := joinLocalNode(ctx, dataDir)
 	if err != nil {
 		return err
 	}
@@ -72,6 +84,56 @@ func useLocalNode(cmd *cobra.Command, dataDir string) error {
 		return errors.Join(errors.New("the node has ended: run this command again to restart it"), err)
 	}
 	return user.Leave(ctx)
+}
+
+func joinLocalNode(ctx context.Context, dataDir string) (*localnode.User, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return nil, fmt.Errorf("find this program: %w", err)
+	}
+	return localnode.Join(ctx, self, dataDir)
+}
+
+// awaitLocalPurge returns when none of our files in a folder holds erased content, also if other
+// users keep its node running. It prints one line for each warning.
+func awaitLocalPurge(cmd *cobra.Command, dataDir string) (err error) {
+	ctx := cmd.Context()
+	if _, err := os.Stat(dataDir); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	user, err := joinLocalNode(ctx, dataDir)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, user.Leave(ctx)) }()
+	c, err := client.New([]string{user.URL}, client.WithAPIKey(user.APIKey))
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	for {
+		status, err := c.PurgeStatus(ctx)
+		if err != nil {
+			return fmt.Errorf("erased content may still be in %s; the purge goes on when the folder is opened again: %w", dataDir, err)
+		}
+		if status.Done {
+			break
+		}
+		if i := slices.IndexFunc(status.Nodes, func(n v1.PurgeNode) bool { return n.State == v1.PurgeBlocked }); i >= 0 {
+			return fmt.Errorf("erased content is still in %s: %s; correct this and open the folder again", dataDir, strings.Join(status.Nodes[i].Remaining, "; "))
+		}
+		select {
+		case <-time.After(purgePoll):
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	for _, warning := range append(user.Warnings, ownfiles.NotPurged(dataDir)) {
+		if warning != "" {
+			fmt.Fprintln(cmd.OutOrStdout(), warning)
+		}
+	}
+	return nil
 }
 
 // whenOrphaned calls stop when the parent has ended. Standard input does not show that while

@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auditlog"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/internal/exitcode"
+	"github.com/stemedb/stemedb/internal/localnode"
 	"github.com/stemedb/stemedb/internal/ownfiles"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/identity"
@@ -107,6 +108,9 @@ func (d *derived) PurgeAudit(ctx context.Context, erasures recovery.Erasures) er
 	if err := d.await(ctx); err != nil {
 		return err
 	}
+	if err := localnode.PurgeLogs(d.dir, erasures.Version()); err != nil {
+		return err
+	}
 	if d.audit == nil {
 		return d.purgeClosedAudit(ctx, d.dir, erasures)
 	}
@@ -126,7 +130,7 @@ func (d *derived) PurgeSearch(ctx context.Context) error {
 
 // PurgeRetired implements node.Derived.
 func (d *derived) PurgeRetired(ctx context.Context, dir string, erasures recovery.Erasures) error {
-	return errors.Join(search.Remove(filepath.Join(dir, datadir.SearchFolder)), d.purgeClosedAudit(ctx, dir, erasures))
+	return errors.Join(search.Remove(filepath.Join(dir, datadir.SearchFolder)), d.purgeClosedAudit(ctx, dir, erasures), localnode.PurgeLogs(dir, erasures.Version()))
 }
 
 func (d *derived) purgeClosedAudit(ctx context.Context, dir string, erasures recovery.Erasures) error {

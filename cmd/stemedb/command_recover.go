@@ -28,11 +28,14 @@ cluster is permanently lost.
 func recoverCommand() *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
-		Use: "recover", Short: "Start a new cluster from one node after losing the majority",
+		Use: "recover", Short: "Start a new cluster from one node after losing the majority or its log",
 		Long: `Start a new cluster from one surviving node. It takes the flags of "stemedb serve" and needs
 --data-dir and the addresses that the node will have. The node must be stopped. Without --yes, the
 command only prints what the directory contains. The full procedure is in
 docs/runbooks/quorum-lost.md.
+
+If the node's Raft log is damaged or missing, the new cluster has what is in the index and what can
+still be read of the log. The old log is kept in a folder damaged-log-TIME.
 
 ` + lossStatement,
 		Example: `  stemedb recover --data-dir /var/lib/stemedb
@@ -63,11 +66,18 @@ func printRecovery(cmd *cobra.Command, r recovery.Report, dataDir string) error 
 		return err
 	}
 	if r.LogLost {
-		if _, err := fmt.Fprintln(out, "\nthe raft log is lost, or an older copy: what this node acknowledged after the last index above is LOST"); err != nil {
+		if _, err := fmt.Fprintln(out, "\nthe raft log is lost, damaged or an older copy: what this node acknowledged after the last index above is LOST"); err != nil {
 			return err
 		}
 	}
 	if err := printOthers(out, r); err != nil {
+		return err
+	}
+	if r.Warning != "" {
+		cmd.PrintErrln("warning:", r.Warning)
+	}
+	if r.NewClusterID == "" && r.Kept != "" {
+		_, err := fmt.Fprintln(out, "\nnothing could be read: the node founds an empty cluster when you start it")
 		return err
 	}
 	if r.NewClusterID == "" {

@@ -37,6 +37,7 @@ func servePrivately(cmd *cobra.Command, dataDir string) error {
 		return &exitcode.Error{Code: exitError, Err: err}
 	}
 	defer private.Close()
+	s.Node.OnRecovery = private.Warn
 	return (&process{settings: s, shown: displayed(effective), private: private}).logAndRun(cmd)
 }
 
@@ -48,7 +49,7 @@ func (p *process) waitForUsers(ctx context.Context, n *node.Node, listening net.
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan error, 2)
 	var tasks sync.WaitGroup
-	tasks.Go(func() { done <- p.private.WaitUnused(ctx) })
+	tasks.Go(func() { done <- p.private.WaitUnused(ctx, n.Purging) })
 	tasks.Go(func() {
 		if err := p.announce(ctx, n, listening); err != nil {
 			done <- &exitcode.Error{Code: exitError, Err: err}

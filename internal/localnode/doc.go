@@ -1,6 +1,7 @@
 // Package localnode lets several processes share one private node on a folder. The first user
-// starts the node, later ones join it, and it stops when the last one has gone. `stemedb local`
-// and `stemectl mcp --data-dir` are users; the SDKs run the former.
+// starts the node, later ones join it, and it stops when the last one has gone and erased
+// content is purged. `stemedb local` and `stemectl mcp --data-dir` are users; the SDKs run the
+// former.
 //
 // # What it owns
 //
@@ -11,7 +12,12 @@
 //   - running: whoever gets its lock starts the node, which inherits the lock for its lifetime.
 //   - address: the URL of a node that is ready. It counts only while that node has it locked.
 //   - api-key: the secret of an admin API key.
-//   - log and log.1: the messages of the last two nodes.
+//   - log and log.1: the messages of the last two nodes. An erasure empties them, and the file
+//     purged says for which erasures that was done.
+//   - recovered: warnings that no user has read yet. The first one renames the file to told, where
+//     the other users of the same node find it.
+//
+// It also gives the data directory a .gitignore, unless that has one.
 //
 // # Invariants
 //

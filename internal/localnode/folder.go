@@ -8,14 +8,21 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/stemedb/stemedb/internal/atomicfile"
 )
 
 const (
-	usersFile   = "users"
-	runningFile = "running"
-	addressFile = "address"
-	keyFile     = "api-key"
-	logFile     = "log"
+	usersFile     = "users"
+	runningFile   = "running"
+	addressFile   = "address"
+	keyFile       = "api-key"
+	logFile       = "log"
+	purgedFile    = "purged"
+	recoveredFile = "recovered"
+	toldFile      = "told"
+
+	ignoreAll = "# This folder holds a StemeDB database and its keys, which do not belong in git.\n*\n"
 
 	// A blocking lock could not be cancelled, so locks are tried at intervals: quickly while
 	// somebody waits, and slowly while nothing is expected to happen.
@@ -31,11 +38,11 @@ func folderIn(dataDir string) folder { return folder(filepath.Join(dataDir, "loc
 func (f folder) path(name string) string { return filepath.Join(string(f), name) }
 
 func (f folder) open(name string) (*os.File, error) {
-	return os.OpenFile(f.path(name), os.O_RDWR|os.O_CREATE, 0o600)
+	return os.OpenFile(f.path(name), os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
 }
 
-// create makes the folder. A node replaces some folders of its data directory when it cannot read
-// them, so a directory in which they belong to something else, such as a project, is refused.
+// create makes the folder, and hides the data directory from git. A node puts its files into folders
+// with common names, so a directory in which those belong to something else, such as a project, is refused.
 func (f folder) create() error {
 	dataDir := filepath.Dir(string(f))
 	exists := func(path string) bool {
@@ -47,7 +54,13 @@ func (f folder) create() error {
 			return fmt.Errorf("it is no data directory, but already has an entry %q: give a new or empty folder", name)
 		}
 	}
-	return os.MkdirAll(string(f), 0o700)
+	if err := os.MkdirAll(string(f), 0o700); err != nil {
+		return err
+	}
+	if path := filepath.Join(dataDir, ".gitignore"); !exists(path) {
+		return atomicfile.WriteBytes(path, []byte(ignoreAll))
+	}
+	return nil
 }
 
 // vacant reports whether no node runs or starts.

@@ -57,10 +57,11 @@ func (n *Node) Announce(url string) (err error) {
 	return os.Rename(n.address.Name(), n.folder.path(addressFile))
 }
 
-// WaitUnused returns nil when the last user has gone. New ones then wait until Close.
+// WaitUnused returns nil when the last user has gone and the node is not busy. New users then wait
+// until Close.
 //
 // Errors: ErrRemoved.
-func (n *Node) WaitUnused(ctx context.Context) error {
+func (n *Node) WaitUnused(ctx context.Context, busy func() bool) error {
 	return poll(ctx, idleInterval, func() (bool, error) {
 		held, err := n.users.Stat()
 		if err != nil {
@@ -69,7 +70,11 @@ func (n *Node) WaitUnused(ctx context.Context) error {
 		if named, err := os.Stat(n.users.Name()); errors.Is(err, fs.ErrNotExist) || err == nil && !os.SameFile(held, named) {
 			return false, ErrRemoved
 		}
-		return tryLock(n.users, exclusive)
+		if unused, err := tryLock(n.users, exclusive); !unused || !busy() {
+			return unused, err
+		}
+		_, err = tryLock(n.users, unlocked) // new users may join meanwhile
+		return false, err
 	})
 }
 

@@ -11,6 +11,7 @@ import (
 const (
 	shared = iota
 	exclusive
+	unlocked
 )
 
 // Supported says what to do instead on a system that has no server.

@@ -12,6 +12,7 @@ import (
 const (
 	shared    = syscall.LOCK_SH
 	exclusive = syscall.LOCK_EX
+	unlocked  = syscall.LOCK_UN
 )
 
 // Supported returns nil on systems that have the server.

@@ -24,6 +24,8 @@ type User struct {
 	// URL and APIKey give access to the node.
 	URL    string `json:"url"`
 	APIKey string `json:"api_key"`
+	// Warnings tell of a recovery and of foreign files. The user must pass them on.
+	Warnings []string `json:"warnings,omitempty"`
 
 	folder         folder
 	users, address *os.File
@@ -37,7 +39,10 @@ func Join(ctx context.Context, program, dataDir string) (*User, error) {
 		return nil, err
 	}
 	u := &User{folder: folderIn(dataDir)}
-	if err := u.join(ctx, program, dataDir); err != nil {
+	if err = u.join(ctx, program, dataDir); err == nil {
+		u.Warnings, err = u.folder.warnings(dataDir)
+	}
+	if err != nil {
 		u.close()
 		return nil, fmt.Errorf("open %s: %w", dataDir, err)
 	}
@@ -107,7 +112,7 @@ func (u *User) startIfVacant(program, dataDir string) (<-chan error, error) {
 		return nil, err
 	}
 	logPath := u.folder.path(logFile)
-	if err := os.Rename(logPath, logPath+".1"); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := errors.Join(unlessMissing(os.Rename(logPath, logPath+".1")), unlessMissing(os.Remove(u.folder.path(toldFile)))); err != nil {
 		return nil, err
 	}
 	log, err := u.folder.open(logFile)

@@ -39,6 +39,19 @@ type Identity struct {
 	Diverged Divergence `json:"diverged,omitzero"`
 	// Aside is the move of the node's data out of the way that has begun, if one has.
 	Aside Move `json:"aside,omitzero"`
+	// Recovery is the replacement of the node's log that has begun, if one has.
+	Recovery Recovery `json:"recovery,omitzero"`
+	// LogPurged is the log index up to which the log was purged, for when it cannot tell any more.
+	LogPurged uint64 `json:"log_purged,omitempty"`
+}
+
+// Recovery is what it takes to finish the replacement of a log.
+type Recovery struct {
+	// Folder is where the old log is kept, and Warning says why and what may be missing.
+	Folder  string `json:"folder"`
+	Warning string `json:"warning"`
+	// Purged is the log index of the newest erasure, if the old log is known to be free of it.
+	Purged uint64 `json:"purged,omitempty"`
 }
 
 // Divergence is where a node has something else than the cluster.

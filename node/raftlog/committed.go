@@ -102,15 +102,6 @@ func (s *Store) openCommitted(boot bootID) (*Committed, error) {
 	return c, nil
 }
 
-// ForgetCommitted removes the record, which nobody may have open, when other entries are
-// to replace committed ones.
-func (s *Store) ForgetCommitted() error {
-	if err := os.Remove(committedPath(s.dir)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("remove the record of what is committed: %w", err)
-	}
-	return nil
-}
-
 // Holds reports whether Last can be relied on: if so, no entry after it has ever taken
 // effect. If not, any entry in the log may have.
 func (c *Committed) Holds() bool {

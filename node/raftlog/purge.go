@@ -37,8 +37,11 @@ func (s *Store) Purge(ctx context.Context, through uint64) (err error) {
 	if err := s.rewrite(ctx); err != nil {
 		return fmt.Errorf("rewrite the raft log: %w", err)
 	}
-	return s.SetUint64([]byte(keyPurged), through)
+	return s.SetPurged(through)
 }
+
+// SetPurged notes that the files hold no trace of the entries up to an index.
+func (s *Store) SetPurged(through uint64) error { return s.SetUint64([]byte(keyPurged), through) }
 
 // Purged reports whether a Purge up to an index has succeeded.
 func (s *Store) Purged(through uint64) bool {

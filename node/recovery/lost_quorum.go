@@ -28,12 +28,18 @@ type Report struct {
 	// LastTerm and LastIndex are of the newest entry in its log. Of several nodes
 	// that are left, the one with the highest term, then index, has the most.
 	LastTerm, LastIndex uint64
-	// LogLost says that the log does not reach as far as the state: it is lost, or an
-	// older copy. The newest entry is that of the state then.
+	// LogLost says that the log is damaged, missing or an older copy. The newest entry is the
+	// last one that can be read then, or that of the state.
 	LogLost bool
+	// Kept is the folder to which the recovery has moved such a log, and Warning says why, and
+	// what may be missing.
+	Kept, Warning string
 	// Applied is the log index that the state has reached, Assertions what it
 	// holds.
 	Applied, Assertions uint64
+
+	lost    string // why the log cannot be used
+	reached uint64 // the last entry that it is known to have had
 }
 
 // OtherLog is how far the log of another member reached when this node last heard of it.
@@ -51,6 +57,8 @@ type OtherLog struct {
 // acknowledged without this one is lost. The new cluster has another name, so that
 // nodes of the old one that come back after all cannot mix with it.
 //
+// A log that cannot be used is replaced, as lost_log.go describes.
+//
 // Without really nothing is changed, but for what opening the state does. A
 // recovery that was interrupted may be repeated.
 //
@@ -59,18 +67,44 @@ func Recover(cfg Config, really bool) (r Report, err error) {
 	if r.Address, err = cfg.soleAddress("recover"); err != nil {
 		return r, err
 	}
-	data, err := open(cfg)
+	data, err := openWithoutLog(cfg)
 	if err != nil {
 		return r, err
 	}
 	defer func() { err = errors.Join(err, data.Close()) }()
-	if err := r.inspect(data); err != nil || !really {
+	if err := r.inspect(data); err != nil {
 		return r, err
 	}
-	if err = r.makeNew(data); err == nil {
+	if r.LastIndex == 0 && !r.LogLost {
+		return r, fmt.Errorf("node %s has never been part of a cluster: there is nothing to recover", r.NodeID)
+	}
+	if !really {
+		return r, nil
+	}
+	return r, r.recover(data, nil)
+}
+
+// recover makes the new cluster. Its name is written beside the node's at the very end: from the
+// moment at which the state has the new name until then the two differ, by which a recovery that
+// was interrupted is recognised when the node is started.
+func (r *Report) recover(data *stopped, warn func(string) error) (err error) {
+	if r.LogLost = r.lost != ""; r.LogLost {
+		err = r.replaceLog(data)
+	}
+	if err == nil && (!r.LogLost || data.state.AppliedIndex() > 0) { // a node without anything founds a cluster itself
+		err = r.makeNew(data)
+	}
+	if err == nil && warn != nil {
+		err = warn(r.Warning)
+	}
+	if err != nil {
+		return err
+	}
+	err = data.who.Change(func(i *identity.Identity) { *i = identity.Identity{NodeID: i.NodeID, ClusterID: r.NewClusterID} })
+	if err == nil && r.NewClusterID != "" {
 		data.leave(assertion.Act{Topic: assertion.ActCluster, Action: "recover", Target: r.NewClusterID, Detail: fmt.Sprintf("from cluster %s at log index %d", r.ClusterID, r.Applied)})
 	}
-	return r, err
+	return err
 }
 
 // inspect reads what the directory holds.
@@ -85,25 +119,23 @@ func (r *Report) inspect(data *stopped) error {
 	if err != nil {
 		return err
 	}
+	var snapshot uint64
 	if len(snapshots) > 0 {
-		r.LastIndex, r.LastTerm = snapshots[0].Index, snapshots[0].Term
+		snapshot = snapshots[0].Index
 	}
-	err = raftlog.Each(data.logs, r.LastIndex+1, func(entry *raft.Log) error {
+	r.LastIndex, r.LastTerm = at.Index, at.Term
+	if data.who.Get().Recovery != (identity.Recovery{}) { // the log may have moved in part
+		r.lost = ErrUnfinished.Error()
+	} else if err := r.examineLog(data, at, snapshot, func(entry *raft.Log) error {
 		r.LastIndex, r.LastTerm = entry.Index, entry.Term
 		if entry.Type == raft.LogConfiguration {
 			known = raft.DecodeConfiguration(entry.Data)
 		}
 		return nil
-	})
-	if err != nil {
+	}); err != nil {
 		return err
 	}
-	if r.LogLost = r.LastIndex < r.Applied; r.LogLost {
-		r.LastIndex, r.LastTerm = at.Index, at.Term
-	}
-	if r.LastIndex == 0 {
-		return fmt.Errorf("node %s has never been part of a cluster: there is nothing to recover", r.NodeID)
-	}
+	r.LogLost = r.lost != ""
 	remembered, err := Memories(data.DataDir)
 	if err != nil {
 		data.Logger.Warn("what this node remembered of the others is lost", "error", err)
@@ -123,10 +155,7 @@ func (r *Report) inspect(data *stopped) error {
 	return nil
 }
 
-// makeNew writes the new cluster, and its name beside the node's at the very end: from
-// the moment at which the state has the new name until then the two differ, by which a
-// recovery that was interrupted is recognised when the node is started. Before that
-// moment the node is what it was.
+// makeNew writes the new cluster into the state and the log.
 func (r *Report) makeNew(data *stopped) error {
 	r.NewClusterID = identity.NewCluster()
 	err := data.who.Change(func(i *identity.Identity) { // which has none if it was killed before it had kept that
@@ -156,27 +185,13 @@ func (r *Report) makeNew(data *stopped) error {
 		return fmt.Errorf("recover: %w: correct this and run the command again; the node does not start before", err)
 	}
 	r.Applied, _, r.Assertions = data.state.Current()
-	if err := identity.SetStateOwner(data.DataDir, member); err != nil { // a lost log's was another one
-		return err
-	}
-	return data.who.Change(func(i *identity.Identity) {
-		i.ClusterID, i.Held, i.HeldAt, i.Diverged = r.NewClusterID, false, 0, identity.Divergence{}
-	})
+	return identity.SetStateOwner(data.DataDir, member) // a lost log's was another one
 }
 
-// beginAfterState makes a snapshot of the state what the log begins after. With that the log
-// counts as whole: the state has the new name before, so that an interruption is noticed.
+// beginAfterState makes a snapshot of the state what a new log begins after.
 func (r *Report) beginAfterState(data *stopped, members raft.Configuration) error {
-	term, err := data.logs.GetUint64([]byte(raftlog.KeyTerm))
-	if err == nil {
-		err = data.logs.SetUint64([]byte(raftlog.KeyTerm), max(term, r.LastTerm)) // a log must not go back in its terms
-	}
-	if err != nil {
+	if err := data.logs.SetUint64([]byte(raftlog.KeyTerm), r.LastTerm); err != nil { // a log must not go back in its terms
 		return fmt.Errorf("keep the term of the state: %w", err)
-	}
-	// What was committed after the state is lost, and other entries take its place.
-	if err := data.logs.ForgetCommitted(); err != nil {
-		return err
 	}
 	if err := data.state.RenameCluster(r.NewClusterID, data.state.Format(), members); err != nil {
 		return fmt.Errorf("rename the cluster: %w", err)

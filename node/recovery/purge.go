@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/fsync"
 	"github.com/stemedb/stemedb/internal/ownfiles"
 	"github.com/stemedb/stemedb/node/acts"
@@ -34,6 +35,8 @@ type PurgeRequest struct {
 	Erasures Erasures
 	// Room, if not nil, refuses a state for whose copy the disk has no room.
 	CheckSpace func(*fsm.FSM) error
+	// DiscardDamaged removes the damaged logs and states that cannot be rewritten, instead of naming them.
+	DiscardDamaged bool
 	// Derived, if not nil, purges the audit and the search index in such a directory.
 	Derived func(ctx context.Context, dir string, erasures Erasures) error
 }
@@ -82,13 +85,17 @@ func Purge(ctx context.Context, cfg Config, r PurgeRequest) error {
 	if err != nil {
 		return fmt.Errorf("%s cannot be purged now; `stemedb purge` does it as a user who may write there: %w", cfg.DataDir, err)
 	}
-	if err = purgeData(ctx, &cfg, r); err != nil {
+	if err = purgeData(ctx, &cfg, r); r.DiscardDamaged && errors.Is(err, index.ErrCorrupt) {
+		cfg.Logger.Warn("removing damaged data that may hold erased content", "folder", cfg.DataDir, "error", err)
+		err = errors.Join(removeLog(cfg.DataDir), ownfiles.RemoveAll(ownfiles.Disk{}, cfg.statePath()))
+	}
+	if err != nil {
 		err = fmt.Errorf("%s: %w", cfg.DataDir, err)
 	}
 	if r.Derived != nil {
 		err = errors.Join(err, r.Derived(ctx, cfg.DataDir, r.Erasures))
 	}
-	if err = errors.Join(err, acts.Purge(cfg.DataDir, r.Erasures), PurgeSetAside(ctx, cfg, r), unreadable(&cfg)); err == nil {
+	if err = errors.Join(err, acts.Purge(cfg.DataDir, r.Erasures), PurgeSetAside(ctx, cfg, r), unreadable(&cfg, r.DiscardDamaged)); err == nil {
 		err = datadir.WriteFile(marker, []byte(version))
 	}
 	return errors.Join(err, lock.Close())
@@ -188,11 +195,27 @@ func moveLog(dir, folder string) error {
 	return fsync.Path(dir)
 }
 
-// unreadable names the damaged parts of a retired directory, which nothing can rewrite.
-func unreadable(cfg *Config) error {
+// removeLog removes what there is of a raft log, whether or not it can be read.
+func removeLog(dir string) (err error) {
+	for _, name := range raftlog.Files() {
+		err = errors.Join(err, ownfiles.RemoveAll(ownfiles.Disk{}, filepath.Join(dir, name)))
+	}
+	return err
+}
+
+// unreadable names or discards the damaged parts of a retired directory, which nothing can rewrite.
+func unreadable(cfg *Config, discard bool) error {
 	logs, logsErr := DamagedLogs(cfg.DataDir)
 	states, err := withPrefix(cfg.statePath(), fsm.DamagedPrefix, ownfiles.Inner)
+	if errors.Is(err, fs.ErrNotExist) { // the whole state was discarded
+		err = nil
+	}
 	for _, folder := range append(logs, states...) {
+		if discard {
+			cfg.Logger.Warn("removing damaged data that may hold erased content", "folder", folder)
+			err = errors.Join(err, ownfiles.RemoveAll(ownfiles.Disk{}, folder))
+			continue
+		}
 		err = errors.Join(err, fmt.Errorf("%s cannot be rewritten and may hold the last copy of other claims: delete it once you can do without it", folder))
 	}
 	return errors.Join(err, logsErr)

@@ -33,7 +33,20 @@ type stopped struct {
 // lost is an empty one, as when the node is started.
 //
 // Errors: datadir.ErrInUse while a server uses the directory.
-func open(cfg Config) (s *stopped, err error) {
+func open(cfg Config) (*stopped, error) {
+	s, err := openWithoutLog(cfg)
+	if err != nil {
+		return nil, err
+	}
+	if s.who.Get().Recovery != (identity.Recovery{}) {
+		err = fmt.Errorf("%w: start the node, which finishes it", ErrUnfinished)
+	} else if s.logs, err = cfg.openLog(); err == nil {
+		return s, nil
+	}
+	return nil, datadir.ExplainDenied(cfg.DataDir, errors.Join(err, s.Close()))
+}
+
+func openWithoutLog(cfg Config) (s *stopped, err error) {
 	if _, err := os.Stat(filepath.Join(cfg.DataDir, identity.FileName)); errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%s holds no node's data: give the data directory of a node", cfg.DataDir)
 	}
@@ -56,10 +69,6 @@ func open(cfg Config) (s *stopped, err error) {
 	if s.state, err = cfg.openState(); errors.Is(err, index.ErrCorrupt) {
 		return s, fmt.Errorf("%w; start the node, which builds it anew", err)
 	}
-	if err != nil {
-		return s, err
-	}
-	s.logs, err = cfg.openLog()
 	return s, err
 }
 

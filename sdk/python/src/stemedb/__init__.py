@@ -13,6 +13,7 @@ from .entries import Endorsement, Epoch, Supersession, Vote
 from .errors import (
     APIError,
     BatchError,
+    FolderWarning,
     InvalidError,
     StemeDBError,
     UnreachableError,
@@ -43,6 +44,7 @@ __all__ = [
     "Explanation",
     "ExportReport",
     "Fact",
+    "FolderWarning",
     "Followed",
     "Forgotten",
     "InvalidError",

@@ -6,14 +6,16 @@ import selectors
 import shutil
 import subprocess
 import sys
+import warnings
 import weakref
+from collections.abc import Iterable
 from contextlib import suppress
 from importlib import metadata
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from ._process import PerProcess, new_lock
-from .errors import StemeDBError
+from .errors import FolderWarning, StemeDBError
 
 
 class Access(NamedTuple):
@@ -56,11 +58,25 @@ class _Command:
         line = output.readline()
         if line.startswith(b"{"):
             answer = json.loads(line)
+            _warn(answer.get("warnings", ()))
             return Access(answer["url"], answer["api_key"])
         problem = (line + output.read()).decode(errors="replace").strip()
         if "unknown command" in problem:
             problem = f"{program} is too old: path= needs version 0.3 or later"
         raise StemeDBError(problem or f"{program} ended with status {self.process.wait()}")
+
+
+def _warn(messages: Iterable[str]) -> None:
+    for message in messages:
+        warnings.warn(message, FolderWarning, stacklevel=1)
+
+
+def _await_purge(folder: Path) -> None:
+    command = [_find_program(), "local", "--await-purge", "--data-dir", str(folder)]
+    ended = subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)
+    if ended.returncode:
+        raise StemeDBError(ended.stderr.strip() or f"erased content may still be in {folder}")
+    _warn(ended.stdout.splitlines())
 
 
 def _end(process: subprocess.Popen[bytes], owner: int) -> None:
@@ -87,10 +103,11 @@ class LocalNode:
             raise ValueError("path is empty: give a folder such as ./memory")
         self._folder, self._timeout = Path(path).expanduser().resolve(), timeout
         self._held: dict[int, _Command | None] = {}  # by process id; None after leave
+        self.erased = False  # whether leave has to wait for a purge
         self.join()
 
     def __getstate__(self) -> dict[str, Any]:
-        return {**vars(self), "_held": {}}
+        return {**vars(self), "_held": {}, "erased": False}
 
     def access(self) -> Access | None:
         """Return how to reach the node, or None if it has to be joined first."""
@@ -109,8 +126,13 @@ class LocalNode:
         return command.access
 
     def leave(self) -> None:
-        """Stop using the node, and wait until it has stopped if nobody else uses it."""
-        self._held[os.getpid()] = None
+        """Stop using the node. Wait for a purge, and for the node's end if nobody else uses it."""
+        erased, self.erased = self.erased, False
+        try:
+            if erased:
+                _await_purge(self._folder)
+        finally:
+            self._held[os.getpid()] = None
 
 
 def _find_program() -> str:

@@ -1,4 +1,4 @@
-"""The exceptions of this package. All derive from StemeDBError."""
+"""The exceptions of this package. All derive from StemeDBError, except the warning."""
 
 from collections.abc import Mapping
 from typing import Any
@@ -8,6 +8,10 @@ from .types import BatchResult
 
 class StemeDBError(Exception):
     """Base class of the errors that this package raises."""
+
+
+class FolderWarning(UserWarning):
+    """The folder of a private node was recovered, or holds files of other programs."""
 
 
 class InvalidError(StemeDBError, ValueError):

@@ -89,7 +89,10 @@ export class Memory {
     this.#key = key;
   }
 
-  /** Leaves the private node of `path`, and waits until it stops if nobody else uses it. Ending the process also leaves it. */
+  /**
+   * Leaves the private node of `path`. It waits until what this memory has erased has left the folder, and until the node
+   * stops if nobody else uses it. Ending the process also leaves it.
+   */
   async close(): Promise<void> {
     await this.#node?.leave();
   }

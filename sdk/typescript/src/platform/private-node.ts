@@ -1,5 +1,5 @@
 // A private node on a folder. The rules are in `stemedb local`, which this only keeps running.
-import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams, execFile, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import type { Socket } from "node:net";
@@ -11,9 +11,25 @@ import { refuse } from "../signing/fields.js";
 interface Access {
   url: string;
   api_key: string;
+  warnings?: string[];
 }
 
 const failure = (message: string) => new StemeDBError("private_node", message);
+
+function warn(messages: string[] = []): void {
+  for (const message of messages) process.emitWarning(message, "StemeDBFolderWarning");
+}
+
+/** Waits until erased content has left a folder, also if others keep its node running. */
+function awaitPurge(folder: string): Promise<void> {
+  return new Promise((resolve, reject) => {
+    execFile(findProgram(), ["local", "--await-purge", "--data-dir", folder], (error, output, problem) => {
+      if (error) return reject(failure(problem.trim() || `erased content may still be in ${folder}: ${error.message}`));
+      warn(output.split("\n").filter(Boolean));
+      resolve();
+    });
+  });
+}
 
 /** A running `stemedb local`. It sees its input closed however this process ends. */
 class Command {
@@ -45,7 +61,9 @@ class Command {
         if (this.ready || !/^{.*}\n$/.test(output)) return;
         this.ready = true;
         if (!this.ended) this.#keepProcessAlive(false);
-        resolve(JSON.parse(output));
+        const access: Access = JSON.parse(output);
+        warn(access.warnings);
+        resolve(access);
       });
       child.once("close", (code, signal) => {
         this.ended = true;
@@ -81,6 +99,7 @@ export class PrivateNode {
   readonly #folder: string;
   readonly #fetch?: typeof fetch;
   #command?: Command;
+  #erased = false;
 
   constructor(path: string, fetcher?: typeof fetch) {
     if (process.platform === "win32") {
@@ -98,16 +117,22 @@ export class PrivateNode {
     if (!this.#command) throw failure("the memory has been closed");
     const command = this.#command.ended ? this.#join() : this.#command;
     const access = await unlessAborted(command.access, init?.signal);
+    const path = String(target).slice(this.url.length);
+    this.#erased ||= init?.method?.toUpperCase() === "POST" && path.startsWith("/v1/erasures");
     const headers = new Headers(init?.headers);
     if (!headers.has("X-API-Key")) headers.set("X-API-Key", access.api_key);
-    return (this.#fetch ?? fetch)(access.url + String(target).slice(this.url.length), { ...init, headers });
+    return (this.#fetch ?? fetch)(access.url + path, { ...init, headers });
   };
 
   async leave(): Promise<void> {
     const command = this.#command;
     this.#command = undefined;
-    await command?.leave(this);
-    if (command?.ended && commands.get(this.#folder) === command) commands.delete(this.#folder);
+    try {
+      if (command && this.#erased) await awaitPurge(this.#folder);
+    } finally {
+      await command?.leave(this);
+      if (command?.ended && commands.get(this.#folder) === command) commands.delete(this.#folder);
+    }
   }
 
   #join(): Command {

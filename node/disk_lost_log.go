@@ -1,0 +1,86 @@
+package node
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/node/datadir"
+	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/node/recovery"
+)
+
+// A node that cannot use its log gets its data from the other members again. Without any, it
+// would wait for ever, so it recovers in place instead: a private node by itself, and a server
+// once its operator has asked for that.
+
+var errHasPeers = errors.New("the data directory belongs to a cluster of several nodes: run it with `stemedb serve`, and connect to its URL")
+
+// lostPart is the error of a data directory of which only a part is there, or parts
+// that do not belong together. It has no promise that could be kept.
+type lostPart struct {
+	reason string
+	// peers says that the node knows of other members, asked that a recovery has begun.
+	peers, asked bool
+}
+
+func (l *lostPart) Error() string { return l.reason }
+
+// resolve makes the directory one that a node can start on, or says why that takes an operator.
+func (l *lostPart) resolve(cfg *Config) error {
+	switch {
+	case l.asked, cfg.Alone && !l.peers:
+		r, err := recovery.ReplaceLog(cfg.Offline(), l.reason, cfg.OnRecovery)
+		if err != nil {
+			return fmt.Errorf("recover %s: %w", cfg.DataDir, err)
+		}
+		cfg.Logger.Warn(r.Warning)
+		return nil
+	case cfg.Alone:
+		return errHasPeers
+	case l.peers:
+		return l.setAside(cfg)
+	}
+	return fmt.Errorf("%w: %s, and no other node has its entries: put the log back, restore a backup, or go on with what can "+
+		"still be read, which may lose the newest writes: `stemedb recover --data-dir %s --yes`", raftlog.ErrDamaged, l.reason, cfg.DataDir)
+}
+
+// setAside makes the directory one of a newcomer.
+func (l *lostPart) setAside(cfg *Config) error {
+	lock, err := datadir.Lock(cfg.DataDir)
+	if err != nil {
+		return err
+	}
+	who, err := identity.Open(cfg.DataDir, cfg.NodeID, cfg.Logger)
+	if err == nil {
+		_, err = who.SetAside(l.reason, cfg.Logger)
+	}
+	return errors.Join(err, lock.Close())
+}
+
+// hasPeers tells whether a node that has opened only in part knows of other members. Its state
+// may be older than its last change of members, so one that it has heard of since counts too.
+func (n *Node) hasPeers() bool {
+	if n.fsm == nil {
+		n.fsm, _ = fsm.Open(n.cfg.statePath(), n.cfg.Offline().State) // a damaged state tells nothing
+	}
+	var changed uint64
+	var members raft.Configuration
+	if n.fsm != nil {
+		changed, members = n.fsm.Configuration()
+	}
+	remembered, _ := recovery.Memories(n.cfg.DataDir) // nor does a damaged file
+	for id, other := range remembered {
+		if identity.NameOf(id) != n.id && other.TipIndex > changed {
+			return true
+		}
+	}
+	if len(members.Servers) == 0 {
+		return len(n.cfg.Join) > 0 || n.cfg.BootstrapExpect > 1
+	}
+	return slices.ContainsFunc(members.Servers, func(s raft.Server) bool { return identity.NameOf(s.ID) != n.id })
+}
