@@ -47,6 +47,8 @@
 //     name. It replaces its former member if that does not answer and the others form a quorum. A
 //     node that returns with less than the others remember neither votes nor leads until it has
 //     caught up.
+//   - A lost log. A node with peers sets its data aside and gets it from them. One without peers
+//     recovers in place: by itself if it runs Alone, and otherwise when an operator asks.
 //   - The command format. The leader raises it when every member understands a higher one, either
 //     on an operator's request or after a configured time, and admits no member that does not
 //     understand it. Nodes can therefore be upgraded one at a time under load, and can go back

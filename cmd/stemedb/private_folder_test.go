@@ -105,7 +105,7 @@ func TestErasedTextLeavesALocalFolder(t *testing.T) {
 				t.Errorf("the warnings are %q", u.Warnings)
 			}
 			c, _ = client.New([]string{u.URL}, client.WithAPIKey(u.APIKey))
-			_, err = c.Erase(t.Context(), v1.EraseRequest{Hashes: []string{claim.ContentHash().String()}, Reason: "asked"})
+			_, err = c.Erase(t.Context(), v1.EraseRequest{Hashes: []assertion.Hash{claim.ContentHash()}, Reason: "asked"})
 			c.Close()
 			must(t, err)
 			end(t, u, dir)

@@ -10,6 +10,9 @@
 //   - Restore, which makes a new cluster of one node from a backup, and Recover, which makes one
 //     from a node's own data when the others are lost for good. A command or the node's first start
 //     calls them, and both lock the data directory.
+//   - Replacing a log that is damaged or lost, as part of Recover or at a start (ReplaceLog). The
+//     old log is kept, and the next start finishes an interrupted replacement
+//     (node.TestANodeWithoutPeersRecoversInPlace).
 //   - Read and BackupState, which open the contents of a data directory or a backup.
 //   - Erasures outside a running cluster. A restore applies erasures that are later than its
 //     backup, and Purge applies them to data that was set aside or replaced.
@@ -41,6 +44,6 @@
 //
 // # What it must never do
 //
-// Remove data that was not erased: whatever is replaced is renamed. Touch a data directory that is
-// in use.
+// Remove data that was not erased: whatever is replaced is renamed, and only the purge of a private
+// node discards damaged files. Touch a data directory that is in use.
 package recovery

@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 
 from nodes import ROOT, STEMEDB, wait_for
-from stemedb import AsyncMemory, Memory, StemeDBError
+from stemedb import AsyncMemory, FolderWarning, Memory, StemeDBError
 
 
 @pytest.fixture
@@ -149,3 +149,29 @@ def test_what_cannot_work_says_what_to_do(folder: Path, monkeypatch: pytest.Monk
         with pytest.raises(StemeDBError, match="WSL or Docker"):
             Memory(path=folder)
     assert not folder.exists()
+
+
+def test_a_lost_log_is_recovered_with_a_warning(folder: Path) -> None:
+    with Memory(path=folder) as memory:
+        state(memory, 1)
+    shutil.rmtree(folder / "raft-wal")
+    with pytest.warns(FolderWarning, match="may be missing"), Memory(path=folder) as memory:
+        assert memory.explain("Kiln", "probe 1").value == 1
+
+
+def test_closing_purges_what_was_erased_while_others_go_on(folder: Path) -> None:
+    def holders() -> list[str]:
+        files = [each for each in folder.rglob("*") if each.is_file() and "probe" not in each.name]
+        return [each.name for each in files if b"celadon-7" in each.read_bytes()]
+
+    with Memory(path=folder) as other:
+        memory = Memory(path=folder)
+        memory.remember("Kiln", "glaze", "celadon-7", "notes")
+        assert holders()
+        (folder / "notes (1).txt").write_text("celadon-7")
+        memory.forget("Kiln", "glaze", erase=True)
+        with pytest.warns(FolderWarning) as caught:
+            memory.close()
+        assert "erased content may remain" in str(caught[-1].message)
+        assert holders() == ["notes (1).txt"]
+        assert state(other, 1) == "created"

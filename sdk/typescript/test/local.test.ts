@@ -1,6 +1,6 @@
 // Memory({ path }): a private node that processes share.
 import assert from "node:assert/strict";
-import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
@@ -92,4 +92,28 @@ test("a name with a new key is warned once, and correct says that it replaced no
   assert.doesNotMatch(notes[2] ?? "", /replaced nothing|new key/);
   assert.match(notes[3] ?? "", /the two count as one/);
   assert.equal(warned.mock.callCount(), 2);
+});
+
+test("a lost log gives a warning, and closing purges what was erased while others go on", async (t) => {
+  const path = temporaryFolder();
+  const warnings: string[] = [];
+  t.mock.method(process, "emitWarning", (message: string, name: string) => warnings.push(`${name}: ${message}`));
+  const holders = () =>
+    readdirSync(path, { recursive: true, encoding: "utf8" })
+      .filter((name) => !name.includes("probe") && statSync(join(path, name)).isFile())
+      .filter((name) => readFileSync(join(path, name)).includes("celadon-7"));
+  const first = new Memory({ path });
+  await first.remember("Kiln", "glaze", "celadon-7", "notes");
+  await first.close();
+  rmSync(join(path, "raft-wal", "wal-meta.db"));
+
+  const [memory, other] = [new Memory({ path }), new Memory({ path })];
+  assert.equal((await memory.explain("Kiln", "glaze")).value, "celadon-7");
+  assert.match(warnings.join(), /StemeDBFolderWarning: .*may be missing/);
+  writeFileSync(join(path, "notes (1).txt"), "celadon-7");
+  await memory.forget("Kiln", "glaze", { erase: true });
+  await memory.close();
+  assert.deepEqual(holders(), ["notes (1).txt"]);
+  assert.match(warnings.join(), /erased content may remain/);
+  await other.close();
 });
