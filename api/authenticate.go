@@ -98,8 +98,10 @@ func (s *Server) catchUp(ctx context.Context, id string, revision uint64) (caugh
 // most.
 const accessStateAge = 250 * time.Millisecond
 
-// gate caches the accessState, and counts the watches of each sender.
+// gate caches the accessState, counts the watches of each sender, and knows the settings for
+// company accounts.
 type gate struct {
+	company  auth.Company // set before the Store is attached
 	cached   atomic.Pointer[accessState]
 	reading  sync.Mutex // one request at a time reads the keys
 	watching watchers

@@ -464,6 +464,10 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/keys/abc/rotate", body: `{"overlap_seconds":60}`, headers: bearer, prepare: rootKey},
 			{target: "/v1/keys/abc/rotate", body: `{"overlap_seconds":99999999}`, headers: bearer, prepare: rootKey}, {target: "/v1/keys/none/rotate", body: `{}`, headers: bearer},
 		},
+		"POST /v1/admin/sign-outs": {
+			{target: "/v1/admin/sign-outs", body: `{"person":"noor@example.com"}`, headers: bearer}, {target: "/v1/admin/sign-outs", body: `{"person":"root"}`, headers: bearer},
+			{target: "/v1/admin/sign-outs", body: `{"person":"noor@example.com"}`, headers: bearer, prepare: noLeader},
+		},
 		"GET /v1/verdicts":  {{target: "/v1/verdicts"}, {target: "/v1/verdicts?cursor=!"}},
 		"GET /v1/conflicts": {{target: "/v1/conflicts"}, {target: "/v1/conflicts?cursor=!"}},
 		"GET /v1/search":    {{target: "/v1/search?q=nausea", prepare: searchable}, {target: "/v1/search?q=nausea"}, {target: "/v1/search?cursor=!"}},

@@ -66,7 +66,7 @@ func routes() []route {
 		// Agents and keys.
 		trustRoute(), endorseRoute(), seedsRoute(), goldRoute(), labelRoute(), admissionRoute(), listBreakersRoute(), resetBreakerRoute(),
 		signingKeysRoute(), succeedRoute(), revokeOwnRoute(), nameSuccessorRoute(), revokeSigningKeyRoute(),
-		listKeysRoute(), createKeyRoute(), updateKeyRoute(), revokeKeyRoute(), rotateKeyRoute(),
+		listKeysRoute(), createKeyRoute(), updateKeyRoute(), revokeKeyRoute(), rotateKeyRoute(), signOutPersonRoute(),
 		quarantineRoute(), approveRoute(), rejectRoute(),
 		// The cluster.
 		clusterRoute(), nodeKeysRoute(), autopilotRoute(), joinRoute(), removeRoute(), promoteRoute(), demoteRoute(), transferRoute(), snapshotRoute(),

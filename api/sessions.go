@@ -42,25 +42,49 @@ func (s *Server) SignIn(ctx context.Context, secret string, lifetime time.Durati
 	return s.issue(ctx, session, key)
 }
 
-// SignInPerson returns the token of a new session for a person whom the caller has identified. Its
-// errors wrap auth.ErrSignInRefused, are a *limits.Refusal, or say that the node cannot tell yet.
-func (s *Server) SignInPerson(ctx context.Context, person auth.Person, lifetime time.Duration) (token string, err error) {
-	err = s.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
+// UseCompany says under which settings people sign in with a company account. It must be called
+// before Attach. Without it, the session of every person is refused.
+func (s *Server) UseCompany(company auth.Company) { s.gate.company = company }
+
+// SignInPerson returns the token of a new session for a person whom the caller has identified, and
+// records that as an act. It needs no leader. Its errors wrap auth.ErrSignInRefused, are a
+// *limits.Refusal, or say that the node cannot tell yet.
+func (s *Server) SignInPerson(ctx context.Context, person auth.Person) (token string, err error) {
+	store, err := s.store()
+	if err != nil {
+		return "", err
+	}
+	if store.Cluster(ctx).Leader != "" { // or a sign-out that this node has yet to apply would end the new session
+		if _, err := s.catchUp(ctx, person.Address, 0); err != nil {
+			return "", err
+		}
+	}
+	var mark uint64
+	err = s.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) (err error) {
 		if v.Format() < assertion.RolesFormat { // the log could name neither who acts nor who has signed out
 			return fmt.Errorf("%w: company accounts need command format %d; use an API key until an administrator has run stemectl cluster raise-format",
 				auth.ErrSignInRefused, assertion.RolesFormat)
 		}
-		return nil
+		mark, err = v.SignedOutThrough(auth.Everywhere(person.Address))
+		return err
 	})
 	if err != nil {
 		return "", err
 	}
-	session := person.SignIn(s.now() + uint64(lifetime.Seconds()))
+	session := s.gate.company.SignIn(person, mark, s.config.Now())
 	key, err := s.resume(ctx, session)
 	if err != nil {
 		return "", err
 	}
-	return s.issue(ctx, session, key)
+	if token, err = s.issue(ctx, session, key); err != nil {
+		return "", err
+	}
+	act := assertion.Act{Topic: assertion.ActSignIn, Action: assertion.ActionSignIn, Target: key.ID, Detail: "role " + key.Role.String()}
+	if key.SubjectPrefix != "" {
+		act.Subject = key.SubjectPrefix + "*"
+	}
+	store.RecordAct(ctx, cluster.Caller{By: auth.ActorOf(key)}, act)
+	return token, nil
 }
 
 // issue charges a sign-in to the key that its session acts as, and signs the session.
@@ -96,8 +120,8 @@ func (s *Server) OpenSession(ctx context.Context, token string) (*assertion.APIK
 	}), nil
 }
 
-// SignOut ends the session of a token, if there is one. After an error the session may
-// still be valid.
+// SignOut ends the session of a token, if there is one, and records that as an act if it was a
+// person's. After an error the session may still be valid.
 func (s *Server) SignOut(ctx context.Context, token string) error {
 	store, err := s.store()
 	if err != nil {
@@ -114,7 +138,14 @@ func (s *Server) SignOut(ctx context.Context, token string) error {
 	case s.now() >= session.Ref.ExpiresAt: // the state forgets these, so each repetition would be written again
 		return nil
 	}
-	return store.SignOut(ctx, session.SignsOutAs(), session.Ref)
+	key, ended := s.resume(ctx, session)
+	if err := store.SignOut(ctx, session.SignsOutAs(), session.Ref); err != nil {
+		return err
+	}
+	if ended == nil && assertion.IsPerson(key.ID) { // an old cookie must not be able to fill the audit
+		store.RecordAct(ctx, cluster.Caller{By: auth.ActorOf(key)}, assertion.Act{Topic: assertion.ActSignIn, Action: assertion.ActionSignOut, Target: key.ID})
+	}
+	return nil
 }
 
 // verifyToken returns the session in a token that a member of the cluster has signed. If there
@@ -180,7 +211,12 @@ func (s *Server) resume(ctx context.Context, session *auth.Session) (*assertion.
 	if err != nil {
 		return nil, err
 	}
-	switch ended, err := store.SignedOut(session.SignsOutAs(), session.Ref); {
+	if assertion.IsPerson(session.Identity) {
+		if err := s.gate.company.Check(session, s.config.Now()); err != nil {
+			return nil, err
+		}
+	}
+	switch ended, err := session.SignedOut(store.SignedOut); {
 	case err != nil:
 		return nil, err
 	case ended:

@@ -65,7 +65,7 @@ type Store interface {
 	Sign(message []byte) (key assertion.AgentID, signature assertion.SignatureBytes)
 }
 
-// View is the state at one log index. The server itself reads only keys and acts from it, and hands it to
+// View is the state at one log index. The server itself reads only keys, sign-outs and acts from it, and hands it to
 // packages query, prover and ingest, which declare what they need.
 type View interface {
 	query.View
@@ -73,8 +73,6 @@ type View interface {
 	prover.View
 	keyView
 	ingest.View
-	// Acts visits the administrative acts before a position, newest first, until visit returns false.
-	Acts(before assertion.Position, visit func(assertion.Recorded[*assertion.Act]) bool) error
 }
 
 // keyView is what authorization reads.

@@ -34,12 +34,24 @@ const (
 	ActBackup     = "backup"
 	ActRestore    = "restore"
 	ActErasure    = "erasure"
+	ActSignIn     = "sign_in"
+)
+
+// The actions of the topic ActSignIn.
+const (
+	// ActionSignIn and ActionSignOut are what a person does with one session of the console.
+	ActionSignIn  = "sign_in"
+	ActionSignOut = "sign_out"
+	// ActionEndAll is an administrator's end of all sessions of the person in Target.
+	ActionEndAll = "end_all"
+	// ActionSettingsChanged is the end of everybody's sessions on the node in Target.
+	ActionSettingsChanged = "settings_changed"
 )
 
 // ActTopics lists what acts can be about.
 func ActTopics() []string {
 	return []string{ActAPIKey, ActSigningKey, ActMember, ActLeadership, ActCluster, ActNode, ActPredicate, ActSource, ActAlias, ActLabel,
-		ActSeeds, ActDecision, ActReview, ActOverruling, ActBreaker, ActExport, ActBackup, ActRestore, ActErasure}
+		ActSeeds, ActDecision, ActReview, ActOverruling, ActBreaker, ActExport, ActBackup, ActRestore, ActErasure, ActSignIn}
 }
 
 // The types of actors.

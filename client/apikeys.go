@@ -37,4 +37,10 @@ func (c *Client) RevokeAPIKey(ctx context.Context, id string) (*v1.KeyResponse, 
 	return sendJSON[v1.KeyResponse](ctx, c, http.MethodDelete, keyPath(id), nil)
 }
 
+// SignOutPerson ends all console sessions that a person opened with a company account, on all
+// nodes; it needs the role admin. The person can sign in again afterwards.
+func (c *Client) SignOutPerson(ctx context.Context, address string) (*v1.SignOutResponse, error) {
+	return sendJSON[v1.SignOutResponse](ctx, c, http.MethodPost, "/v1/admin/sign-outs", v1.SignOutRequest{Person: address})
+}
+
 func keyPath(id string) string { return "/v1/keys/" + url.PathEscape(id) }

@@ -35,6 +35,15 @@ func (v *View) SignedOut(identity string, session assertion.SessionRef) (bool, e
 	return err == nil && held.Ends(session), err
 }
 
+// SignedOutThrough returns the expiry up to which all sessions of an identity have ended, or 0.
+func (v *View) SignedOutThrough(identity string) (uint64, error) {
+	held, _, err := v.db.signOutOf(v.snapshot, identity)
+	if err != nil {
+		return 0, err
+	}
+	return held.Through, nil
+}
+
 // signOutOf reads the ended sessions of an identity. The record is nil if there are none.
 func (d *DB) signOutOf(r pebble.Reader, identity string) (_ *assertion.SignOut, record []byte, err error) {
 	held := new(assertion.SignOut)

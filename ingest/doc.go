@@ -8,7 +8,8 @@
 //  3. Inspect a claim with the content defence.
 //  4. Propose it to the cluster, and report the outcome.
 //
-// Erasing (erase.go) and restoring (restore.go) are for administrators, and skip steps 2 and 3.
+// Erasing (erase.go), restoring (restore.go) and signing a person out (sign_out.go) are for
+// administrators, and skip steps 2 and 3.
 //
 // # Invariants
 //

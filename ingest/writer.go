@@ -30,6 +30,10 @@ type View interface {
 	SettlementsOn(subject, predicate string) ([]assertion.Recorded[*assertion.Settlement], error)
 	// APIKeys returns the newest state of every API key.
 	APIKeys() ([]*assertion.APIKey, error)
+	// SignedOutThrough returns the expiry up to which all sessions of an identity have ended, or 0.
+	SignedOutThrough(identity string) (uint64, error)
+	// Acts visits the administrative acts before a position, newest first, until visit returns false.
+	Acts(before assertion.Position, visit func(assertion.Recorded[*assertion.Act]) bool) error
 }
 
 // Store is the cluster that is written to. Its errors are those of package cluster.

@@ -176,6 +176,8 @@ func bodies() []any {
 		v1.SettledQuestion{},
 		v1.Settled{},
 		v1.Side{},
+		v1.SignOutRequest{},
+		v1.SignOutResponse{},
 		v1.Signature{},
 		v1.SigningKeysResponse{},
 		v1.SigningKey{},

@@ -55,6 +55,7 @@ see "stemectl signing-keys".`,
 		},
 	)
 	cli.AddGroup(cmd, "API keys", createAPIKeyCommand(a), listAPIKeysCommand(a), updateAPIKeyCommand(a), rotateAPIKeyCommand(a), revokeAPIKeyCommand(a))
+	cli.AddGroup(cmd, "Company accounts", signOutPersonCommand(a))
 	return cmd
 }
 
@@ -227,6 +228,29 @@ func revokeAPIKeyCommand(a *app) *cobra.Command {
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeyResponse, error) {
 				return c.RevokeAPIKey(ctx, args[0])
 			}, keyTable)
+		},
+	}
+}
+
+func signOutPersonCommand(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use: "sign-out ADDRESS", Short: "End all sign-ins of a person to the console",
+		Long: `End all sign-ins of a person with a company account, on all nodes. It needs the role admin.
+
+"stemectl audit --kind sign_in" shows who has signed in. The person can sign in again as long as the
+identity provider and the rules allow it, and API keys that they created stay valid.`,
+		Example: "  stemectl keys sign-out lee@example.com",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SignOutResponse, error) {
+				return c.SignOutPerson(ctx, args[0])
+			}, func(w io.Writer, got *v1.SignOutResponse) {
+				last := "none in the last 12 hours; check the address with: stemectl audit --kind sign_in"
+				if got.LastSignInAt != 0 {
+					last = moment(got.LastSignInAt)
+				}
+				row(w, "signed out", got.Person)
+				row(w, "last sign-in", last)
+			})
 		},
 	}
 }

@@ -174,6 +174,7 @@ func (p *process) serve(ctx context.Context) error {
 	defer keepLastUsed(used, config.DataDir, n.Files(), p.log)() //nolint:contextcheck // it saves once more after ctx has ended
 	p.startSearch(n, registry)
 	server.UseSearch(p.search)
+	server.UseCompany(p.company(ctx, n))
 	served, endRootKey := p.ensureRootKey(ctx, n)
 	defer endRootKey()
 	server.Attach(n.ID(), served)

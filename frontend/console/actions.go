@@ -35,6 +35,8 @@ var notices = map[string]string{
 	"retract-source":   "The source is retracted. Its claims no longer count.",
 	"reinstate-source": "The source is reinstated.",
 	"revoke-key":       "The API key is revoked, and its sessions have ended.",
+	"sign-out-person":  "All sign-ins of that person have ended.",
+	"sign-out-unknown": "Any sign-in under that address has ended, but the audit shows none from the last 12 hours. Check the spelling.",
 	"undo-import":      "The import is undone.",
 	"dismiss":          "This browser will not suggest those names again.",
 	"seen":             "Marked as seen.",

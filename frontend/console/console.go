@@ -24,7 +24,7 @@ type API interface {
 	// SignIn returns the token of a new session for the holder of an API key's secret.
 	SignIn(ctx context.Context, secret string, lifetime time.Duration) (token string, err error)
 	// SignInPerson does the same for a person whom the console has identified.
-	SignInPerson(ctx context.Context, person auth.Person, lifetime time.Duration) (token string, err error)
+	SignInPerson(ctx context.Context, person auth.Person) (token string, err error)
 	// OpenSession returns the API key that a token stands for, and the API as that session
 	// may use it.
 	OpenSession(ctx context.Context, token string) (*assertion.APIKey, http.Handler, error)
@@ -134,6 +134,8 @@ func (c *Console) routes() map[string]http.Handler {
 		"GET /console/access":      c.page(c.accessPage),
 		"POST /console/access":     c.page(c.createKey),
 		"POST /console/revoke-key": c.action(revokeKey),
+
+		"POST /console/sign-out-person": c.page(signOutPerson),
 
 		"GET " + beginPath:    c.public(c.beginCompanySignIn),
 		"GET " + CallbackPath: c.public(c.finishCompanySignIn),

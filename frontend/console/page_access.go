@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -122,4 +123,22 @@ func (v *visit) refuseRepeatedKey(want v1.KeyRequest, shown uint64) error {
 func revokeKey(v *visit, form url.Values) error {
 	_, err := v.api.RevokeAPIKey(v.ctx, form.Get("id"))
 	return err
+}
+
+// signOutPerson is an action whose notice depends on whether the person is known to have signed in.
+func signOutPerson(v *visit) (*page, error) {
+	form, err := v.readForm()
+	if err != nil {
+		return nil, err
+	}
+	ended, err := v.api.SignOutPerson(v.ctx, form.Get("person"))
+	if err != nil {
+		return nil, err
+	}
+	notice := "sign-out-person"
+	if ended.LastSignInAt == 0 {
+		notice = "sign-out-unknown"
+	}
+	v.setCookie(noticeCookie, notice, time.Minute)
+	return v.redirect(v.Here())
 }

@@ -36,6 +36,7 @@ var actKindLabels = map[string]string{
 	assertion.ActAlias: "Aliases", assertion.ActLabel: "Gold labels", assertion.ActSeeds: "Seeds of trust", assertion.ActDecision: "Decisions",
 	assertion.ActReview: "Quarantine reviews", assertion.ActOverruling: "Overruled agents", assertion.ActBreaker: "Circuit breakers",
 	assertion.ActExport: "Exports", assertion.ActBackup: "Backups", assertion.ActRestore: "Restores", assertion.ActErasure: "Erasures",
+	assertion.ActSignIn: "Sign-ins",
 }
 
 // actTexts say acts in words, by kind and action, or by kind alone.
@@ -53,6 +54,8 @@ var actTexts = map[string]string{
 	"breaker": "Reset a circuit breaker", "export": "Exported data", "export log_records": "Read all records of the history",
 	"backup full": "Took a full backup", "backup log": "Took a log backup",
 	"restore add": "Restored records", "restore new_cluster": "Restored the cluster", "erasure": "Erased data",
+	"sign_in sign_in": "Signed in", "sign_in sign_out": "Signed out", "sign_in end_all": "Ended all sign-ins of a person",
+	"sign_in settings_changed": "Ended everybody's sign-ins on a node",
 }
 
 func auditPage(v *visit) (*page, error) {

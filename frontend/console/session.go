@@ -15,10 +15,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 )
 
-const (
-	sessionCookie   = "stemedb_session"
-	sessionLifetime = 12 * time.Hour
-)
+const sessionCookie = "stemedb_session"
 
 // session returns the API key that a request is signed in as, nil if the node demands none,
 // and the API as that visitor may use it.
@@ -50,7 +47,7 @@ func (c *Console) signIn(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	token, err := c.config.API.SignIn(v.ctx, strings.TrimSpace(form.Get("key")), sessionLifetime)
+	token, err := c.config.API.SignIn(v.ctx, strings.TrimSpace(form.Get("key")), auth.SessionLifetime)
 	if signedOut(err) || errors.Is(err, auth.ErrSignInRefused) {
 		return c.signInFailed(v, v.Here(), err), nil
 	}
@@ -79,7 +76,7 @@ func (c *Console) enter(v *visit, token, back string) (*page, error) {
 			c.config.Logger.WarnContext(v.ctx, "the session that a sign-in replaces could not be ended", "remote", v.r.RemoteAddr, "error", err)
 		}
 	}
-	v.setCookie(sessionCookie, token, sessionLifetime)
+	v.setCookie(sessionCookie, token, auth.SessionLifetime)
 	return v.redirect(back)
 }
 

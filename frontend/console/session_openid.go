@@ -83,7 +83,7 @@ func (c *Console) finishCompanySignIn(v *visit) (*page, error) {
 	person, err := c.config.OpenID.Finish(v.ctx, a.Attempt, v.Param("code"))
 	var token string
 	if err == nil {
-		token, err = c.config.API.SignInPerson(v.ctx, person, sessionLifetime)
+		token, err = c.config.API.SignInPerson(v.ctx, person)
 	}
 	if errors.Is(err, auth.ErrSignInRefused) { // the person may have another account
 		v.setCookie(signedOutCookie, "1", attemptLifetime)

@@ -3,6 +3,8 @@ package openid
 import (
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"maps"
@@ -34,6 +36,22 @@ type Config struct {
 	// UserClaim names a person in the log, and GroupsClaim lists their groups.
 	UserClaim, GroupsClaim string
 	Rules                  []Rule
+}
+
+// Fingerprint is a hash of all that decides who a person is and what they may do, or "" if there is
+// no provider. It leaves out the client secret and the redirect URL, so changing these signs nobody
+// out. Sessions carry it, so it must stay the same from release to release.
+func (c *Config) Fingerprint() string {
+	if c.Issuer == "" {
+		return ""
+	}
+	scopes := slices.Compact(slices.Sorted(slices.Values(c.Scopes)))
+	text := fmt.Appendf(nil, "%q %q %q %q %q", c.Issuer, c.ClientID, c.UserClaim, c.GroupsClaim, scopes)
+	for _, rule := range c.Rules { // their order decides a person's prefix
+		text = fmt.Appendf(text, " %q %d %q", rule.Group, rule.Role, rule.Prefix)
+	}
+	sum := sha256.Sum256(text)
+	return hex.EncodeToString(sum[:16])
 }
 
 // Provider signs people in. It is safe for concurrent use.

@@ -8,6 +8,8 @@
 //     index.
 //   - Console sessions (session.go): an identity with a role, a prefix and an expiry, in a token
 //     that a node signs with its node key.
+//   - The sessions of people with a company account (person.go): they end when the identity provider
+//     or the rules change, and an administrator can end all of one person.
 //   - Rights (rights.go): what a route can demand, and which rights each role has.
 //   - Restrictions (access.go): whether an API key may store an entry or ask about a subject.
 //
@@ -19,9 +21,9 @@
 //     forge its token.
 //   - Secrets are compared in constant time. Ids are not secret.
 //   - A route that declares no demand is served to nobody.
-//   - Every result is a function of the API keys, the request and the time that is passed in. API
-//     keys change only through the replicated log, so all nodes that have applied a change give the
-//     same result.
+//   - Every result is a function of the API keys, the request and the time that is passed in, and
+//     for a person also of the node's settings. API keys change only through the replicated log, so
+//     all nodes that have applied a change give the same result.
 //
 // # What it must never do
 //

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/fxamacker/cbor/v2"
 
@@ -19,6 +20,9 @@ var ErrNoSession = errors.New("the session has ended")
 
 // ErrSignInRefused is wrapped by the reasons for which somebody gets no session, apart from a wrong secret.
 var ErrSignInRefused = errors.New("you cannot sign in")
+
+// SessionLifetime is how long a sign-in to the console lasts.
+const SessionLifetime = 12 * time.Hour
 
 // sessionContext keeps the signature of a session apart from all else that a node signs.
 const sessionContext = "stemedb 2026 console session v2"
@@ -38,6 +42,16 @@ type Session struct {
 	PreviousSecret bool   `cbor:"6,keyasint,omitempty"`
 	// Name is the full name of a person.
 	Name string `cbor:"7,keyasint,omitempty"`
+
+	// The rest is set for a person only, and not by version 0.3.
+
+	// Settings is the fingerprint of the identity provider and the rules that gave the role.
+	Settings string `cbor:"8,keyasint,omitempty"`
+	// Began is the time of the sign-in, in unix milliseconds.
+	Began int64 `cbor:"9,keyasint,omitempty"`
+	// After is the mark of the last time that the person was signed out everywhere before the
+	// sign-in. See SignOutEverywhere.
+	After uint64 `cbor:"10,keyasint,omitempty"`
 }
 
 // SignsOutAs is the identity under which the end of the session is stored. No erasure reaches
@@ -47,22 +61,6 @@ func (s *Session) SignsOutAs() string {
 		return fmt.Sprintf("@%x", sha256.Sum256([]byte(s.Identity)))
 	}
 	return s.Identity
-}
-
-// Person is somebody for whom an identity provider vouches.
-type Person struct {
-	// Address names the person in the log. assertion.IsPerson holds for it, and it has at most
-	// assertion.MaxActor bytes.
-	Address string
-	// Name is a label, like that of an API key.
-	Name          string
-	Role          assertion.Role
-	SubjectPrefix string
-}
-
-// SignIn makes a session for the person, which lasts until a time in unix seconds.
-func (p Person) SignIn(until uint64) *Session {
-	return &Session{Ref: newSessionRef(until), Identity: p.Address, Name: p.Name, Role: p.Role, SubjectPrefix: p.SubjectPrefix}
 }
 
 func newSessionRef(until uint64) assertion.SessionRef {

@@ -115,6 +115,7 @@ func TestEveryAdministrativeRouteLeavesAnAct(t *testing.T) {
 		{"PATCH /v1/keys/{id}", spare.ID, `{"quota_per_hour":5}`, "api_key update"},
 		{"POST /v1/keys/{id}/rotate", spare.ID, `{}`, "api_key rotate"},
 		{"DELETE /v1/keys/{id}", spare.ID, "", "api_key revoke"},
+		{"POST /v1/admin/sign-outs", "", `{"person":"noor@example.com"}`, "sign_in end_all"},
 		{"POST /v1/admin/revocations", "", `{"agent_id":"` + claimtest.Agent("lost").String() + `"}`, "signing_key revoke"},
 		{"POST /v1/admin/successions", "", `{"agent_id":"` + claimtest.Agent("lost").String() + `","successor":"` + claimtest.Agent("heir").String() + `"}`, "signing_key succeed"},
 		{"POST /v1/predicates", "", `{"name":"height","type":"number"}`, "predicate describe"},

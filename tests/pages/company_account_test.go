@@ -104,6 +104,7 @@ func TestErasingAPersonWhoSignedIn(t *testing.T) {
 		}
 	}
 	settle("Wegovy")
+	s.must(s.api.SignOutPerson(t.Context(), adaAddress))
 	erase("Analytical Engines")
 	expect("after the erasure of her company", "[settlement act] [settlement act]")
 	erase(adaAddress)
@@ -138,7 +139,7 @@ func (s *site) recordsWith(text string) (kinds []assertion.Kind) {
 		}
 	}
 	slices.Sort(kinds)
-	return kinds
+	return slices.Compact(kinds)
 }
 
 func TestNewRolesAndCompanyAccountsWaitForTheFormat(t *testing.T) {

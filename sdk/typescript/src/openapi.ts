@@ -309,6 +309,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/admin/sign-outs": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * End all sign-ins of a person
+         * @description Every console session that the person opened with a company account ends, on all nodes. The person can sign in again as long as the identity provider and the rules allow it, and API keys that they created stay valid. With authentication on: the role admin.
+         */
+        post: operations["signOutPerson"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/admin/successions": {
         parameters: {
             query?: never;
@@ -4876,6 +4896,20 @@ export interface components {
             tiers: components["schemas"]["TierSupport"][];
             voices: number;
         };
+        /** @description The body of POST /v1/admin/sign-outs. */
+        SignOutRequest: {
+            /** @description The address under which the audit names the person. Case does not matter. */
+            person: string;
+        };
+        /** @description All console sessions of a person have ended. */
+        SignOutResponse: {
+            /** @description The log index from which on the sessions have ended. */
+            index: number;
+            /** @description When the person last signed in, in Unix seconds. It is absent if the log has no sign-in of theirs from the last 12 hours, which may mean that the address is mistyped. */
+            last_sign_in_at?: number;
+            /** @description The address, spelt as at the last sign-in if that is known. */
+            person: string;
+        };
         /** @description One signer of a claim in an answer. */
         Signature: {
             agent_id: components["schemas"]["AgentID"];
@@ -6151,6 +6185,36 @@ export interface operations {
             };
         };
     };
+    signOutPerson: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description Who is signed out. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "person": "lee@example.com"
+                 *     }
+                 */
+                "application/json": components["schemas"]["SignOutRequest"];
+            };
+        };
+        responses: {
+            /** @description The sessions have ended. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignOutResponse"];
+                };
+            };
+        };
+    };
     nameSuccessor: {
         parameters: {
             query?: never;
@@ -6540,7 +6604,7 @@ export interface operations {
                  * @description Only acts of this kind.
                  * @example api_key
                  */
-                kind?: "api_key" | "signing_key" | "member" | "leadership" | "cluster" | "node" | "predicate" | "source" | "alias" | "label" | "seeds" | "decision" | "review" | "overruling" | "breaker" | "export" | "backup" | "restore" | "erasure";
+                kind?: "api_key" | "signing_key" | "member" | "leadership" | "cluster" | "node" | "predicate" | "source" | "alias" | "label" | "seeds" | "decision" | "review" | "overruling" | "breaker" | "export" | "backup" | "restore" | "erasure" | "sign_in";
                 /** @description Only acts on this subject, predicate, id, hash or node, or on those with this prefix if it ends in `*`. */
                 subject?: string;
                 /** @description Only acts from this time on: Unix seconds, RFC 3339, or a date in UTC. */

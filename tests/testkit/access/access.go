@@ -122,6 +122,7 @@ func Expected() map[string]auth.Access {
 		"POST /v1/cluster/snapshot":                     auth.Admin,
 		"POST /v1/cluster/transfer":                     auth.Admin,
 		"POST /v1/cluster/raise_format":                 auth.Admin,
+		"POST /v1/admin/sign-outs":                      auth.Admin,
 		"POST /v1/keys":                                 auth.Admin,
 		"POST /v1/keys/{id}/rotate":                     auth.Admin,
 		"POST /v1/sources/{hash}/reinstate":             auth.Admin,

@@ -190,5 +190,6 @@ func TeamPages() map[string]Calls {
 		"POST /console/undo-decision":              {asked + "&reason=again"},
 		"POST /console/sign-in":                    {Bare},
 		"POST /console/sign-out":                   {Bare},
+		"POST /console/sign-out-person":            {Closed},
 	}
 }

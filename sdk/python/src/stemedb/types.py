@@ -716,6 +716,16 @@ class SettlementContent(TypedDict):
     last_decision: NotRequired[int]
 
 
+class SignOutRequest(TypedDict):
+    person: str
+
+
+class SignOutResponse(TypedDict):
+    person: str
+    last_sign_in_at: NotRequired[int]
+    index: int
+
+
 class Signature(TypedDict):
     agent_id: AgentID
     signature: str
