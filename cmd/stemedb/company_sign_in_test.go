@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/ownfiles"
 )
 
 func TestANodeRemembersItsSettingsOfCompanySignIn(t *testing.T) {
@@ -47,5 +48,8 @@ func TestANodeRemembersItsSettingsOfCompanySignIn(t *testing.T) {
 		if start.settings == "a" {
 			session = company.SignIn(auth.Person{Address: "noor@example.com"}, 0, now)
 		}
+	}
+	if foreign := ownfiles.Foreign(filepath.Dir(path)); len(foreign) > 0 {
+		t.Errorf("the node takes %s for another program's", foreign)
 	}
 }
