@@ -113,6 +113,7 @@ func (n *privateNode) current(ctx context.Context) (*localnode.User, error) {
 	if err != nil {
 		return nil, err
 	}
+	next.ReadWarnings()
 	for _, warning := range next.Warnings {
 		fmt.Fprintln(n.warnings, "warning:", warning)
 	}

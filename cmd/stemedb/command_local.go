@@ -77,6 +77,7 @@ func useLocalNode(cmd *cobra.Command, dataDir string) error {
 	if err != nil {
 		return err
 	}
+	user.ReadWarnings()
 	if err := json.NewEncoder(cmd.OutOrStdout()).Encode(user); err != nil { //nolint:gosec // the caller asks for the key
 		return err
 	}
@@ -95,7 +96,7 @@ func joinLocalNode(ctx context.Context, dataDir string) (*localnode.User, error)
 }
 
 // awaitLocalPurge returns when none of our files in a folder holds erased content, also if other
-// users keep its node running. It prints one line for each warning.
+// users keep its node running. It prints a warning if the folder has foreign files.
 func awaitLocalPurge(cmd *cobra.Command, dataDir string) (err error) {
 	ctx := cmd.Context()
 	if _, err := os.Stat(dataDir); errors.Is(err, fs.ErrNotExist) {
@@ -128,10 +129,8 @@ func awaitLocalPurge(cmd *cobra.Command, dataDir string) (err error) {
 			return ctx.Err()
 		}
 	}
-	for _, warning := range append(user.Warnings, ownfiles.NotPurged(dataDir)) {
-		if warning != "" {
-			fmt.Fprintln(cmd.OutOrStdout(), warning)
-		}
+	if warning := ownfiles.NotPurged(dataDir); warning != "" {
+		fmt.Fprintln(cmd.OutOrStdout(), warning)
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -25,16 +26,18 @@ func (n *Node) Warn(warning string) error {
 	return fsync.Path(string(n.folder))
 }
 
-// warnings returns what a user who has joined must be told.
-func (f folder) warnings(dataDir string) ([]string, error) {
-	if err := unlessMissing(os.Rename(f.path(recoveredFile), f.path(toldFile))); err != nil {
-		return nil, err
-	}
+// ReadWarnings fills in Warnings. They count as delivered, so the caller must pass them on.
+func (u *User) ReadWarnings() {
+	f := u.folder
+	moveErr := unlessMissing(os.Rename(f.path(recoveredFile), f.path(toldFile)))
 	warnings, err := f.lines(toldFile)
-	if foreign := ownfiles.Ignored(dataDir); foreign != "" {
+	if err = errors.Join(moveErr, err); err != nil {
+		warnings = append(warnings, "a warning about a recovery cannot be read: "+err.Error())
+	}
+	if foreign := ownfiles.Ignored(filepath.Dir(string(f))); foreign != "" {
 		warnings = append(warnings, foreign)
 	}
-	return warnings, err
+	u.Warnings = warnings
 }
 
 func (f folder) lines(name string) ([]string, error) {

@@ -24,7 +24,7 @@ type User struct {
 	// URL and APIKey give access to the node.
 	URL    string `json:"url"`
 	APIKey string `json:"api_key"`
-	// Warnings tell of a recovery and of foreign files. The user must pass them on.
+	// Warnings tell of a recovery and of foreign files, once ReadWarnings has been called.
 	Warnings []string `json:"warnings,omitempty"`
 
 	folder         folder
@@ -39,10 +39,7 @@ func Join(ctx context.Context, program, dataDir string) (*User, error) {
 		return nil, err
 	}
 	u := &User{folder: folderIn(dataDir)}
-	if err = u.join(ctx, program, dataDir); err == nil {
-		u.Warnings, err = u.folder.warnings(dataDir)
-	}
-	if err != nil {
+	if err := u.join(ctx, program, dataDir); err != nil {
 		u.close()
 		return nil, fmt.Errorf("open %s: %w", dataDir, err)
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/internal/ownfiles"
+	"github.com/stemedb/stemedb/tests/testkit/logtest"
 	"github.com/stemedb/stemedb/tests/testkit/strays"
 )
 
@@ -48,5 +49,19 @@ func TestAnInterruptedRemovalOfSegmentsIsFinished(t *testing.T) {
 	}
 	if check(t, dir, 51, 100); hasSegments(dir) {
 		t.Error("the segments of the removed log are still there")
+	}
+}
+
+// A sync program may leave a file empty. A recovery opens the log again in the same process.
+func TestAnEmptyListOfSegmentsIsDamageEachTime(t *testing.T) {
+	dir := t.TempDir()
+	writeLog(t, dir, WAL, logtest.Entries(1, 10, 1))
+	if err := os.Truncate(walMetaPath(walPath(dir)), 0); err != nil {
+		t.Fatal(err)
+	}
+	for range 2 {
+		if _, err := Open(dir, Options{}); !errors.Is(err, ErrDamaged) || !hasSegments(dir) {
+			t.Errorf("open: %v; segments are left: %v", err, hasSegments(dir))
+		}
 	}
 }

@@ -70,7 +70,11 @@ func openWAL(dir string, o Options) (*walStore, error) {
 func (s *walStore) open() (*walMeta, error) {
 	filer := segment.NewFiler(s.dir, heldSegments{walFiles{VFS: s.o.files, noSync: s.o.NoSync}, s.o.holder()})
 	meta := &walMeta{filer: filer, firstSegment: s.o.firstSegment}
-	log, err := wal.Open(s.dir, wal.WithSegmentFiler(filer), wal.WithMetaStore(meta), wal.WithSegmentSize(s.o.SegmentBytes), wal.WithLogger(s.o.Logger))
+	var log *wal.WAL
+	err := guarded(func() (err error) { // after a panic too, the list must be closed, or it stays locked
+		log, err = wal.Open(s.dir, wal.WithSegmentFiler(filer), wal.WithMetaStore(meta), wal.WithSegmentSize(s.o.SegmentBytes), wal.WithLogger(s.o.Logger))
+		return err
+	})
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("open the raft log %s: %w", s.dir, err), meta.Close())
 	}
