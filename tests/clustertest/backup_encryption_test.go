@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // No command and no schedule adds an unencrypted backup to encrypted ones, unless asked to.
@@ -44,4 +45,26 @@ func TestAnEncryptedSeriesStaysEncrypted(t *testing.T) {
 	n.Settings["backup-allow-unencrypted"] = "true"
 	c.Restart(n)
 	c.WaitFor("the schedule has taken a backup", func() bool { return len(c.backups(dir)) > 2 })
+}
+
+func TestARestoreKeepsAKeyRevokedThatAnEncryptedBackupKnows(t *testing.T) {
+	t.Parallel()
+	c := Start(t, Options{Nodes: 1})
+	dir, agent := filepath.Join(c.Dir, "series"), claimtest.Agent(0).String()
+	identity, recipient := ageKey(c, "key.txt")
+	c.Write(0, 1)
+	early, _ := createBackup(c, dir, "--recipient", recipient)
+	if output, exit := stemectl(c, "signing-keys", "revoke", agent, "--after", "1"); exit != 0 {
+		t.Fatalf("revoke: exit code %d, %s", exit, output)
+	}
+	createBackup(c, dir, "--recipient", recipient, "--log-only")
+	for flag, revoked := range map[string]bool{"--skip-key-changes=false": true, "--skip-key-changes": false} {
+		c.KillAll()
+		c.wipe()
+		output := c.restored(early, "--backup-age-identity-file", identity, flag)
+		_, err := c.Client().Assert(t.Context(), claimtest.Claim(1))
+		if strings.Contains(output, "signing key "+agent+" is revoked") != revoked || (err != nil) != revoked {
+			t.Errorf("%s: a write with the key: %v; the restore said:\n%s", flag, err, output)
+		}
+	}
 }
