@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"net/http"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -44,6 +45,29 @@ func (c *Client) SigningKeys(ctx context.Context, agent *assertion.AgentID, want
 		keys, cursor = append(keys, page.Keys...), page.NextCursor
 	}
 	return keys, nil
+}
+
+// AwaitRecount waits until the cluster has counted the claims again that successions and revocations
+// bear on, and tells progress, if it is not nil, how far that has come. Answers reflect such a change
+// as soon as its request returns, but take longer until then.
+func (c *Client) AwaitRecount(ctx context.Context, progress func(v1.Recount)) error {
+	const interval = 250 * time.Millisecond
+	for {
+		query := pageValues("", 1)
+		c.freshness(query, Consistency{})
+		page, err := get[v1.SigningKeysResponse](ctx, c, "/v1/signing-keys", query)
+		if err != nil || page.Recount == nil {
+			return err
+		}
+		if progress != nil {
+			progress(*page.Recount)
+		}
+		select {
+		case <-time.After(interval):
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+	}
 }
 
 // predecessors maps each successor to the key before it. It is empty where the node is too old to

@@ -41,8 +41,8 @@ func (f *FSM) Configuration() (index uint64, c raft.Configuration) {
 	return 0, raft.Configuration{}
 }
 
-// ApplyBatch implements raft.BatchingFSM: the entries become one index batch.
-// Each response is a *Response.
+// ApplyBatch implements raft.BatchingFSM: the entries become one index batch, except that each
+// slice begins a new one. Each response is a *Response.
 func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	f.applying.Lock()
 	defer f.applying.Unlock()
@@ -64,11 +64,15 @@ func (f *FSM) Replay(logs []*raft.Log) error {
 func (f *FSM) applyAll(logs []*raft.Log) []any {
 	responses := make([]any, len(logs))
 	err := errors.Join(f.usable(), f.Incomplete())
-	if err == nil {
-		if err = f.apply(logs, responses); err != nil {
+	for from, to := 0, 1; err == nil && to <= len(logs); to++ {
+		if to < len(logs) && !isSlice(logs[to]) {
+			continue
+		}
+		if err = f.apply(logs[from:to], responses[from:to]); err != nil {
 			f.fail(err)
 			err = f.Failed()
 		}
+		from = to
 	}
 	if err != nil {
 		for i, log := range logs {
@@ -123,6 +127,7 @@ func (f *FSM) apply(logs []*raft.Log, responses []any) (err error) {
 		return err
 	}
 	f.format.Store(uint32(batch.Format()))
+	f.noteWork(batch.Work())
 	f.position.publishAll(states)
 	return nil
 }
@@ -164,6 +169,8 @@ func (f *FSM) applyEntry(batch *index.Batch, log *raft.Log, response *Response) 
 		}
 	case commandAnnounce:
 		err = batch.Announce(c.act, log.Term)
+	case commandSlice:
+		err = batch.Slice(int(c.steps))
 	case commandTermStart:
 		err = batch.DropAnnounced(log.Term)
 	}

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/stemedb/stemedb/assertion"
 )
 
@@ -18,6 +20,7 @@ const (
 	commandTermStart   commandType = 3
 	commandFormat      commandType = 4
 	commandAnnounce    commandType = 5
+	commandSlice       commandType = 6
 )
 
 // headLen is type, version and the proposer's clock in unix seconds.
@@ -41,6 +44,7 @@ type command struct {
 	records [][]byte       // commandWrite; they share the entry's memory
 	text    string         // commandClusterInit: the cluster's id; commandTermStart: the leader's id
 	format  uint16         // commandFormat
+	steps   uint16         // commandSlice
 	act     *assertion.Act // commandAnnounce, and commandFormat of version 2
 }
 
@@ -99,6 +103,17 @@ func EncodeAnnounce(now uint64, act *assertion.Act) []byte {
 	return append(appendHead(len(record), commandAnnounce, 1, now), record...)
 }
 
+// EncodeSlice makes the command that does up to a number of steps of the work that earlier entries
+// have left (index.Batch.Slice). The cluster's format must be index.SliceFormat or higher.
+func EncodeSlice(now uint64, steps uint16) []byte {
+	return binary.BigEndian.AppendUint16(appendHead(2, commandSlice, 1, now), steps)
+}
+
+// isSlice reports whether an entry of the log is the command of EncodeSlice.
+func isSlice(log *raft.Log) bool {
+	return log.Type == raft.LogCommand && len(log.Data) > 0 && commandType(log.Data[0]) == commandSlice
+}
+
 // newestVersion is the newest version of a command that this build reads, 0 for
 // an unknown command.
 func newestVersion(kind commandType) byte {
@@ -107,7 +122,7 @@ func newestVersion(kind commandType) byte {
 		return writeVersion(FormatVersion)
 	case commandFormat:
 		return 2
-	case commandClusterInit, commandTermStart, commandAnnounce:
+	case commandClusterInit, commandTermStart, commandAnnounce, commandSlice:
 		return 1
 	}
 	return 0
@@ -143,6 +158,12 @@ func decodeCommand(b []byte) (command, error) {
 		return c.withAct(body[2:])
 	case commandAnnounce:
 		return c.withAct(body)
+	case commandSlice:
+		if len(body) != 2 {
+			return command{}, fmt.Errorf("%w: a slice of %d bytes", errMalformed, len(body))
+		}
+		c.steps = binary.BigEndian.Uint16(body)
+		return c, nil
 	default:
 		c.text = string(body)
 		return c, nil

@@ -12,7 +12,9 @@
 //     kinds of entries may be written. A command raises it, and it never falls. A build that does
 //     not know the format stops.
 //   - ApplyBatch, which turns all entries that raft hands over into one index batch. The batch
-//     holds both the data and the applied position (index, term and committed_at).
+//     holds both the data and the applied position (index, term and committed_at). A slice of
+//     the work that earlier entries have left begins a new batch, so that it reads the same keys
+//     on every node.
 //   - The database folder of the index, and its replacement by a snapshot.
 //   - The snapshot store.
 //

@@ -91,6 +91,8 @@ type FSM struct {
 	position positions
 	handed   atomic.Uint64 // last entry that raft has handed over, 0 before the first
 	format   atomic.Uint32 // of the database that is served
+	jobs     atomic.Uint64 // that are unfinished in the database that is served
+	working  chan struct{} // holds an element if there has been a job since it was last emptied
 	failure  atomic.Pointer[error]
 	failed   chan struct{}
 	replay   replay
@@ -113,7 +115,7 @@ var (
 // Errors: index.ErrCorrupt if the disk has damaged the database; see Rebuild.
 func Open(dir string, o Options) (*FSM, error) {
 	o = o.withDefaults()
-	f := &FSM{options: o, log: o.Logger.With("component", "fsm"), failed: make(chan struct{})}
+	f := &FSM{options: o, log: o.Logger.With("component", "fsm"), failed: make(chan struct{}), working: make(chan struct{}, 1)}
 	f.databases = databases{fs: o.FS, dir: dir, onCorruption: f.corrupt, options: index.Options{
 		FS: o.FS, CacheBytes: o.CacheBytes, MemTableBytes: o.MemTableBytes, FirstFlushBytes: o.FirstFlushBytes, Logger: o.Logger,
 	}}
@@ -225,6 +227,7 @@ func (f *FSM) publishStored() error {
 	}
 	defer v.Close()
 	f.format.Store(uint32(v.Format()))
+	f.noteWork(v.Work())
 	f.position.reset(state{v.Applied().Index, v.Digest(), v.Count()})
 	return nil
 }
@@ -286,6 +289,30 @@ func (f *FSM) AppliedIndex() uint64 { return f.position.applied() }
 // Format is the command format that the cluster writes, as applied here. It never
 // falls.
 func (f *FSM) Format() uint16 { return uint16(f.format.Load()) }
+
+// Jobs is how many applied records have left work that needs further slices (EncodeSlice).
+func (f *FSM) Jobs() uint64 { return f.jobs.Load() }
+
+// WaitJob waits until there is a job, or ctx ends. It serves one caller at a time.
+func (f *FSM) WaitJob(ctx context.Context) error {
+	for f.Jobs() == 0 && ctx.Err() == nil {
+		select {
+		case <-f.working:
+		case <-ctx.Done():
+		}
+	}
+	return context.Cause(ctx)
+}
+
+func (f *FSM) noteWork(w cluster.Work) {
+	if f.jobs.Store(w.Jobs); w.Jobs == 0 {
+		return
+	}
+	select {
+	case f.working <- struct{}{}:
+	default:
+	}
+}
 
 // WaitApplied waits until the entry at a log index has taken effect, ctx ends,
 // or the FSM has failed.

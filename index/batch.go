@@ -36,6 +36,8 @@ type Batch struct {
 	closed         bool
 	// sweeping says that the batch has an entry that sweeps.
 	sweeping bool
+	// followed is how many derived claims it has looked at.
+	followed int
 }
 
 // writer is what batches hand on to each other.
@@ -59,6 +61,7 @@ type writer struct {
 	changed []claimChange
 	// questions is how many the last batch touched: the next one makes room for as many.
 	questions int
+	recounts  recounts
 }
 
 // NewBatch begins a batch. Only one may be open at a time, and it must be closed
@@ -86,6 +89,7 @@ func (b *Batch) Close() error {
 	b.closed = true
 	if w := &b.db.writer; w.head != b.head { // not committed, but the cache may have seen its writes
 		w.support.discard(w.head.applied.Index)
+		w.recounts = recounts{}
 	}
 	var err error
 	if b.recollection != nil {
@@ -115,7 +119,11 @@ func (b *Batch) RaiseFormat(format uint16) error {
 		return err
 	}
 	if format >= rollFormat {
-		if err := b.blind.Set(keyLayout, []byte{layoutVersion}, nil); err != nil {
+		layout := byte(rollLayout)
+		if format >= SliceFormat {
+			layout = layoutVersion
+		}
+		if err := b.blind.Set(keyLayout, []byte{layout}, nil); err != nil {
 			return err
 		}
 	}

@@ -113,8 +113,20 @@ func sharesSigner(a, b []assertion.Signature) bool {
 	})
 }
 
-// find returns the stored claim of a hash, or pebble.ErrNotFound.
-func (b *Batch) find(h assertion.Hash) (*storedClaim, error) {
+// find returns the claim of a hash for a record to act on, or pebble.ErrNotFound.
+func (b *Batch) find(h assertion.Hash) (*storedClaim, error) { return b.current(b.loadByHash(h)) }
+
+// current counts a claim again that is behind the history of keys. The code that keeps the sums
+// must not call it, since it changes them.
+func (b *Batch) current(s *storedClaim, err error) (*storedClaim, error) {
+	if err != nil || !b.head.behind(s) {
+		return s, err
+	}
+	return s, b.recount(s)
+}
+
+// loadByHash is load by a claim's hash. The error may be pebble.ErrNotFound.
+func (b *Batch) loadByHash(h assertion.Hash) (*storedClaim, error) {
 	raw, err := b.db.get(b.recall, hashKey(h))
 	if err != nil {
 		return nil, err
@@ -126,11 +138,11 @@ func (b *Batch) find(h assertion.Hash) (*storedClaim, error) {
 	return b.load(at)
 }
 
-// load returns a stored claim with all of its signatures, void or not.
+// load returns a claim as the sums count it, with all of its signatures, void or not.
 func (b *Batch) load(s seq) (*storedClaim, error) {
 	stored, err := b.db.load(b.recall, s)
 	if err == nil {
-		stored.claim.JudgeBy(b.head.keys)
+		stored.claim.JudgeBy(b.countedBy(stored))
 	}
 	return stored, err
 }
@@ -153,13 +165,20 @@ func (b *Batch) list(s *storedClaim) error {
 	return err
 }
 
-// listSigners lists a claim under some of its signers, and under the first key of each one's line.
+// listSigners lists a claim under some of its signers, and under their voices.
 func (b *Batch) listSigners(s *storedClaim, signatures []assertion.Signature) (err error) {
 	o := s.order()
 	for i := range signatures {
-		agent := signatures[i].AgentID
-		err = errors.Join(err, b.blind.Set(key(spaceAgent, agent[:], o[:]), nil, nil))
-		if voice := b.head.keys.Voice(agent); voice != agent {
+		err = errors.Join(err, b.blind.Set(key(spaceAgent, signatures[i].AgentID[:], o[:]), nil, nil))
+	}
+	return errors.Join(err, b.listVoices(s, signatures))
+}
+
+// listVoices lists a claim under the first key of the line of some of its signers.
+func (b *Batch) listVoices(s *storedClaim, signatures []assertion.Signature) (err error) {
+	o := s.order()
+	for i := range signatures {
+		if voice := s.claim.Keys.Voice(signatures[i].AgentID); voice != signatures[i].AgentID {
 			err = errors.Join(err, b.blind.Set(key(spaceAgent, voice[:], o[:]), nil, nil))
 		}
 	}
@@ -170,8 +189,18 @@ func (b *Batch) listSigners(s *storedClaim, signatures []assertion.Signature) (e
 func (b *Batch) unlistSigners(s *storedClaim) (err error) {
 	o := s.order()
 	for _, signature := range s.claim.Signatures {
-		voice := b.head.keys.Voice(signature.AgentID)
-		err = errors.Join(err, b.blind.Delete(key(spaceAgent, signature.AgentID[:], o[:]), nil), b.blind.Delete(key(spaceAgent, voice[:], o[:]), nil))
+		err = errors.Join(err, b.blind.Delete(key(spaceAgent, signature.AgentID[:], o[:]), nil))
+	}
+	return errors.Join(err, b.unlistVoices(s))
+}
+
+// unlistVoices leaves a claim listed only under the keys that have signed it.
+func (b *Batch) unlistVoices(s *storedClaim) (err error) {
+	o := s.order()
+	for _, signature := range s.claim.Signatures {
+		if voice := s.claim.Keys.Voice(signature.AgentID); !s.claim.HasSigner(voice) {
+			err = errors.Join(err, b.blind.Delete(key(spaceAgent, voice[:], o[:]), nil))
+		}
 	}
 	return err
 }
@@ -215,8 +244,11 @@ func (b *Batch) create(s *storedClaim) error {
 // forget takes a stored claim out of the digest, before a change to it.
 func (b *Batch) forget(s *storedClaim) { b.head.digest.Remove(b.db.writer.elements.claim(&s.claim)) }
 
-// save writes a stored claim and puts it into the digest.
+// save writes a stored claim, which follows the newest history of keys, and puts it into the digest.
 func (b *Batch) save(s *storedClaim) error {
+	if s.counted = 0; b.head.work.uncounted > 0 {
+		s.counted = b.head.keyChanges()
+	}
 	b.head.digest.Add(b.db.writer.elements.claim(&s.claim))
 	raw, err := s.append(b.db.writer.scratch[:0])
 	if err != nil {
@@ -233,7 +265,7 @@ func (b *Batch) save(s *storedClaim) error {
 // it passes ends a quarantine that nobody has reviewed: its signer could state
 // the same in other words, and nobody can hide a claim by stating it first.
 func (b *Batch) cosign(at seq, a *assertion.Assertion, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
-	s, err := b.load(at)
+	s, err := b.current(b.load(at))
 	if err != nil {
 		return 0, err
 	}

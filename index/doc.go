@@ -19,8 +19,11 @@
 //     (import_writes.go).
 //   - Administrative acts (acts.go), which the digest and the feed leave out.
 //   - The history of signing keys, in memory (key_history.go). Views leave out what it voids, and
-//     the sums count each signature for the first key of its line. A succession or revocation counts
-//     the claims that it bears on again, all in its own batch (key_history_writes.go).
+//     the sums count each signature for the first key of its line. A succession or revocation takes
+//     effect at once, and leaves a job to count the claims again that it bears on
+//     (key_history_recount.go). Before SliceFormat it does that in its own batch.
+//   - Jobs: work of any size that a record has left, and that later entries of the log do in
+//     bounded slices (work.go).
 //   - Console sessions that were signed out, in one bounded record for each identity (signouts.go).
 //   - A mark on each question with several values, from which version 0.2 lists its conflicts
 //     (several_values.go).

@@ -51,6 +51,7 @@ const (
 	aboutStanding     = 'U' // source, sequence of an edition that is not undone → sequence of the last takeover
 	aboutNamedStep    = 'N' // hash of a step, sequence of the edition or undo that names it
 	aboutKeyChange    = 'K' // sequence of a succession or revocation
+	aboutJob          = 'W' // sequence of a record whose work is unfinished → where that goes on
 	aboutTurn         = 'T' // claim, sequence of the step that withdrew or restored it → claimTurn
 )
 

@@ -336,7 +336,7 @@ func (v *View) Subjects(begin, cursor string, limit int) (subjects []string, nex
 func (v *View) knewSubject(it *pebble.Iterator, subject []byte) (bool, error) {
 	prefix := key(spaceSubject, subject, zero)
 	for ok := true; ok && bytes.HasPrefix(it.Key(), prefix); ok = it.Next() {
-		if v.known == nil {
+		if v.known == nil && !v.recounting() {
 			if len(it.Value()) == 0 {
 				return true, nil
 			}
@@ -360,6 +360,9 @@ func (v *View) knewSubject(it *pebble.Iterator, subject []byte) (bool, error) {
 // Predicates returns the predicates of a subject on which there are visible claims,
 // in their order, at most limit.
 func (v *View) Predicates(subject string, limit int) (predicates []string, err error) {
+	if v.recounting() {
+		return v.predicatesByReading(subject, limit)
+	}
 	prefix := questionStateKey(append([]byte(subject), 0))
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {

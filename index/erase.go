@@ -39,6 +39,11 @@ func (b *Batch) eraseClaim(h assertion.Hash) error {
 	if err != nil {
 		return err
 	}
+	if s.claim.Transition() { // through which alone the slices would find its parent
+		if _, err := b.find(*s.claim.ParentHash); err != nil && !errors.Is(err, pebble.ErrNotFound) {
+			return err
+		}
+	}
 	if err := b.uncount(s); err != nil {
 		return err
 	}

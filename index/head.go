@@ -45,6 +45,7 @@ type head struct {
 	digest  lthash.State
 	silent  bool // there are claims by keys that nobody owns, and they are no voices
 	keys    *assertion.KeyHistory
+	work    work
 }
 
 // write puts the head into a batch. The cluster's name and command format
@@ -106,6 +107,9 @@ func (d *DB) readHead(r pebble.Reader) (*head, error) {
 		return nil, d.explain(fmt.Errorf("%w: the digest state: %w", ErrCorrupt, err))
 	}
 	h.digest = lthash.State(raw)
+	if h.work, err = d.readWork(r); err != nil {
+		return nil, err
+	}
 	h.keys, err = d.readKeys(r)
 	return h, err
 }

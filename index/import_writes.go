@@ -67,6 +67,11 @@ func decodeTurn(k, value []byte) (t claimTurn, err error) {
 
 // judgeStep determines what becomes of a step.
 func (b *Batch) judgeStep(e *assertion.ImportStep) (cluster.Outcome, error) {
+	if b.head.work.uncounted > 0 { // the slices may not have come to this source yet
+		if _, err := b.restand(e.Source); err != nil {
+			return 0, err
+		}
+	}
 	outcome, err := b.judgeAction(e)
 	if err != nil || outcome != cluster.Created { // an administrator overrules NotOwner, so that comes last
 		return outcome, err

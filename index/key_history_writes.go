@@ -2,6 +2,7 @@ package index
 
 import (
 	"errors"
+	"maps"
 	"math"
 	"slices"
 
@@ -17,9 +18,7 @@ const maxKeyChanges = 50_000
 
 // view shows what the batch has written to recall, and needs no closing.
 func (b *Batch) view() (*View, error) {
-	head := *b.head
-	head.applied = b.db.writer.head.applied
-	return &View{db: b.db, snapshot: b.recall, head: &head, forked: true}, b.observeRecall()
+	return &View{db: b.db, snapshot: b.recall, head: b.head, forked: true, asStored: true}, b.observeRecall()
 }
 
 // newestInEffect returns the newest entry below a prefix that is not void, or nil.
@@ -60,49 +59,72 @@ func (b *Batch) judgeKeyChange(e assertion.Entry) cluster.Outcome {
 	return cluster.Created
 }
 
-// rekey applies a succession or revocation to the claims that it bears on, and to their sums.
+// rekey puts a succession or revocation into effect.
 func (b *Batch) rekey(change recordedEntry) error {
-	before, after := b.head.keys, b.head.keys.With(change)
+	at, after := newSeq(change.Commit.Position), b.head.keys.With(change)
+	var err error
+	if b.head.format >= SliceFormat {
+		b.head.keys = after
+		b.head.work.uncounted++
+		err = b.beginJob(at)
+	} else {
+		err = b.recountAtOnce(after)
+	}
+	return errors.Join(err, b.blind.Set(keyLastKeyChange, at[:], nil), b.outdateTrust(at))
+}
+
+// recountAtOnce goes over to another history of keys as version 0.3 does, however many claims that bears on.
+func (b *Batch) recountAtOnce(after *assertion.KeyHistory) error {
 	v, err := b.view()
 	if err != nil {
 		return err
 	}
+	wasVisible, sources := map[seq]bool{}, map[assertion.Hash]bool{}
+	found := stretch{Rekeying: NewRekeying(b.head.keys, after), view: v, left: math.MaxInt,
+		claim: func(s *storedClaim) error {
+			s.claim.JudgeBy(b.head.keys)
+			wasVisible[s.seq] = s.claim.Visible()
+			return nil
+		},
+		entry: func(e recordedEntry) error {
+			if step, ok := e.Entry.(*assertion.ImportStep); ok {
+				sources[step.Source] = true
+			}
+			return nil
+		}}
 	signed, err := b.newlySigned()
+	for i := 0; i < len(signed) && err == nil; i++ {
+		err = found.signedClaim(signed[i])
+	}
+	if err == nil {
+		_, err = found.walk()
+	}
 	if err != nil {
 		return err
 	}
-	found, err := v.findRekeyed(before, after, signed)
-	if err != nil {
+	// All leave the sums before any returns, since nothing tells which of them follow the new history.
+	claims := slices.SortedFunc(maps.Keys(wasVisible), func(a, b seq) int { return a.position().Compare(b.position()) })
+	if err := b.eachClaim(claims, b.withdraw); err != nil {
 		return err
 	}
-	claims, wasVisible := inLogOrder(found.claims), map[seq]bool{}
-	// All leave the sums before any returns, since one claim's part in them depends on others.
-	err = b.eachClaim(claims, func(s *storedClaim) error {
-		if wasVisible[s.seq] = s.claim.Visible(); !s.claim.Visible() {
-			return b.unlistSigners(s)
-		}
-		return errors.Join(b.unlistSigners(s), b.hide(s))
-	})
-	if err != nil {
-		return err
-	}
-	b.head.keys, v.head.keys = after, after
+	b.head.keys = after
 	var turned []seq
 	err = b.eachClaim(claims, func(s *storedClaim) error {
-		err := b.restate(v, s)
+		err := b.readmit(v, s)
 		if wasVisible[s.seq] != s.claim.Visible() {
 			turned = append(turned, s.seq)
 		}
 		return err
 	})
-	if err != nil {
-		return err
+	if err == nil {
+		err = b.eachClaim(turned, b.follow)
 	}
-	if err := b.eachClaim(turned, b.follow); err != nil {
-		return err
+	for source := range sources {
+		if err == nil {
+			_, err = b.restand(source)
+		}
 	}
-	at := newSeq(change.Commit.Position)
-	return errors.Join(b.restand(v, found.entries), b.blind.Set(keyLastKeyChange, at[:], nil), b.outdateTrust(v, at))
+	return err
 }
 
 // newlySigned returns the claims that were signed in this batch, whose keys are in blind.
@@ -131,67 +153,36 @@ func (b *Batch) eachClaim(claims []seq, visit func(*storedClaim) error) error {
 	return nil
 }
 
-// restate gives a claim that is not in the sums the state that follows from all that is not void,
-// and counts it again.
-func (b *Batch) restate(v *View, s *storedClaim) (err error) {
-	was := s.claim.Review
-	b.forget(s)
-	s.moved = s.moved || s.claim.Superseded // so that a view of the past looks what was known
-	if err := v.rewindState(s, math.MaxUint64); err != nil {
-		return err
+// restand works out again which editions of a source stand, and returns how many it has.
+func (b *Batch) restand(source assertion.Hash) (int, error) {
+	v, err := b.view()
+	if err != nil {
+		return 0, err
 	}
-	if s.releasedBy > 0 {
-		if s.claim.Review, err = v.reviewThen(s); err != nil {
-			return err
+	standing, err := b.keysBelow(lookup(aboutStanding, source[:]))
+	for _, k := range standing {
+		err = errors.Join(err, b.recall.Delete(k, nil))
+	}
+	editions, unread := all[*assertion.ImportStep](v, lookup(aboutEdition, source[:]))
+	if err = errors.Join(err, unread); err != nil {
+		return 0, err
+	}
+	for _, edition := range editions {
+		undone, err := v.undone(edition.Entry.Hash())
+		if err == nil && !undone {
+			err = b.stand(edition)
 		}
-	}
-	if s.moved {
-		transitions, err := v.Transitions(s.claim.Hash)
 		if err != nil {
-			return err
-		}
-		s.claim.Ruled = slices.ContainsFunc(transitions, func(t *assertion.Claim) bool { return !t.Void && t.Authority != "" })
-	}
-	if err := errors.Join(b.save(s), b.listSigners(s, s.claim.Signatures), b.noteReview(s, was)); err != nil || !s.claim.Visible() {
-		return err
-	}
-	return b.show(s)
-}
-
-// restand works out again which editions stand, on the sources of some steps.
-func (b *Batch) restand(v *View, entries []recordedEntry) error {
-	done := map[assertion.Hash]bool{}
-	for _, e := range entries {
-		changed, ok := e.Entry.(*assertion.ImportStep)
-		if !ok || done[changed.Source] {
-			continue
-		}
-		done[changed.Source] = true
-		standing, err := b.keysBelow(lookup(aboutStanding, changed.Source[:]))
-		for _, k := range standing {
-			err = errors.Join(err, b.recall.Delete(k, nil))
-		}
-		editions, unread := all[*assertion.ImportStep](v, lookup(aboutEdition, changed.Source[:]))
-		if err = errors.Join(err, unread); err != nil {
-			return err
-		}
-		for _, edition := range editions {
-			undone, err := v.undone(edition.Entry.Hash())
-			if err == nil && !undone {
-				err = b.stand(edition)
-			}
-			if err != nil {
-				return err
-			}
+			return 0, err
 		}
 	}
-	return nil
+	return len(editions), nil
 }
 
 // outdateTrust has the leader compute the trust in agents again, if there is anything that it rests on.
-func (b *Batch) outdateTrust(v *View, at seq) error {
+func (b *Batch) outdateTrust(at seq) error {
 	for _, about := range []byte{aboutLabel, aboutEndorsement, aboutSeeds} {
-		if found, err := v.has(lookup(about)); err != nil || found {
+		if found, err := b.db.any(b.recall, lookup(about)); err != nil || found {
 			return errors.Join(err, b.blind.Set(keyTrust, at[:], nil))
 		}
 	}

@@ -53,16 +53,20 @@ var (
 	keyLastKeyChange = []byte{spaceMeta, 'K'}
 	// keyTrust is the place in the log of the last entry that trust rests on.
 	keyTrust = []byte{spaceMeta, 't'}
+	// keyWork counts the unfinished jobs (work.go).
+	keyWork = []byte{spaceMeta, 'w'}
 )
 
 // layoutVersion is the version of this keyspace and of the values in it. An index has
 // legacyLayout until the cluster's command format is raised to supportFormat, since a
 // node may go back to a version that reads no other (legacy.go), and then supportLayout until
-// it is raised to rollFormat. Questions from before that keep their sums. In layouts 1 and 2, from
+// it is raised to rollFormat. Questions from before that keep their sums. It has rollLayout until
+// SliceFormat, which brings jobs and claims of recountedVersion. In layouts 1 and 2, from
 // before the first release, no current claim is missing in spaceVoice; layout 1 holds the
 // order alone in spaceCurrent. Both are read, and what is written to them is of layout 3.
 const (
-	layoutVersion = 5
+	layoutVersion = 6
+	rollLayout    = 5
 	supportLayout = 4
 	legacyLayout  = 3
 	oldestLayout  = 1

@@ -98,7 +98,7 @@ func committedAt(it *pebble.Iterator) (s seq, at uint64, err error) {
 	if len(k) == 1+seqLen && k[0] == spaceEntry && len(raw) >= entryHead {
 		return seq(k[1:]), binary.BigEndian.Uint64(raw[2:]), nil
 	}
-	if len(k) != 1+seqLen || len(raw) < storedHead || raw[0] != storedVersion {
+	if len(k) != 1+seqLen || !isStoredClaim(raw) {
 		return s, 0, fmt.Errorf("%w: record %x has no known form", ErrCorrupt, k)
 	}
 	return seq(k[1:]), binary.BigEndian.Uint64(raw[3:]), nil

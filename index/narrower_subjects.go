@@ -45,6 +45,9 @@ func (v *View) Narrower(subject, predicate string, past bool, limit int) (subjec
 			continue
 		}
 		t, err := decodeQuestionState(it.Value())
+		if err == nil && v.recounting() {
+			t.values, t.qualified, err = v.outlineByReading(string(name), predicate)
+		}
 		if err != nil {
 			return nil, false, v.db.explain(err)
 		}

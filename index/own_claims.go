@@ -36,8 +36,11 @@ func (v *View) recentState(q []byte) (questionState, error) {
 }
 
 // Opinions is how many values an agent gives on a question. It is for hints: the answer may be
-// that of a newer state than the view's.
+// that of a newer state than the view's, and is perhapsSeveral while claims are counted again.
 func (v *View) Opinions(subject, predicate string, agent assertion.AgentID) (values uint64, err error) {
+	if v.recounting() {
+		return perhapsSeveral, nil
+	}
 	agent = v.Keys().Voice(agent)
 	t, err := v.recentState(question(subject, predicate))
 	if err != nil || t.rolled || t.values == 0 {
@@ -57,6 +60,9 @@ func (v *View) Opinions(subject, predicate string, agent assertion.AgentID) (val
 // Statements is how many statements a source makes on a question, counting each signer and value
 // once. Like Opinions, it is for hints.
 func (v *View) Statements(subject, predicate string, source assertion.Hash) (uint64, error) {
+	if v.recounting() {
+		return perhapsSeveral, nil
+	}
 	raw, err := v.stateOf(questionStateKey(question(subject, predicate)))
 	if err == nil {
 		t, undecoded := decodeQuestionState(raw)
@@ -84,7 +90,7 @@ func (v *View) WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan 
 	if err != nil {
 		return err
 	}
-	if t.rolled && t.qualified == 0 && v.known == nil {
+	if t.rolled && t.qualified == 0 && v.known == nil && !v.recounting() {
 		stated := tagOf(a.Object)
 		others, err := v.loadRoll(t.roll, func(e *rollEntry) bool {
 			return e.agent() == nameTag(voice[:]) && e.value() != stated && e.seq().position().Index <= v.head.applied.Index
@@ -121,7 +127,7 @@ func (v *View) WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan 
 // statementsOf returns what an agent says on a question. That is complete in the common case, in
 // which each source has one plain claim with one signer.
 func (v *View) statementsOf(q []byte, agent assertion.AgentID) (said []statement, complete bool, err error) {
-	if v.known != nil || agent.Ownerless() {
+	if v.known != nil || v.recounting() || agent.Ownerless() {
 		return nil, false, nil
 	}
 	if said, complete = v.db.writer.support.statementsOf(q, agent, v.head.applied.Index); complete {

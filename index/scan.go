@@ -2,11 +2,13 @@ package index
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/zeebo/blake3"
@@ -22,6 +24,8 @@ type Iterator struct {
 	view     *View
 	filter   assertion.Filter
 	iter     *pebble.Iterator
+	line     []*pebble.Iterator // if not nil, iter is the one of these that is at the newest claim
+	prefix   []byte
 	ahead    []*aheadClaim // is walked instead if iter is nil, and begins with the current claim
 	started  bool
 	resume   []byte // key after which to begin
@@ -59,14 +63,28 @@ func (v *View) Scan(f assertion.Filter) *Iterator { return v.scanAfter(f, nil) }
 
 func (v *View) scanAfter(f assertion.Filter, after []byte) *Iterator {
 	prefix := v.prefixOf(&f)
-	it := &Iterator{view: v, filter: f, resume: after, bySigner: prefix[0] == spaceAgent}
+	it := &Iterator{view: v, filter: f, prefix: prefix, resume: after, bySigner: prefix[0] == spaceAgent}
+	it.iter = it.open(prefix)
+	if it.bySigner && v.recounting() { // the claims of the later keys may not be listed under the first yet
+		for _, agent := range v.head.keys.Line(*f.Agent)[1:] {
+			it.line = append(it.line, it.open(key(spaceAgent, agent[:])))
+		}
+		if it.line != nil {
+			it.line = append(it.line, it.iter)
+		}
+	}
+	return it
+}
+
+// open returns an iterator of the keys below a prefix, or nil after an error.
+func (it *Iterator) open(prefix []byte) *pebble.Iterator {
 	lower := prefix
-	if f.AsOf != nil && !f.Timed && !f.SubjectPrefix { // the newest that may match comes first
+	if f := &it.filter; f.AsOf != nil && !f.Timed && !f.SubjectPrefix { // the newest that may match comes first
 		lower = binary.BigEndian.AppendUint64(bytes.Clone(prefix), ^*f.AsOf)
 	}
-	it.iter, it.err = v.snapshot.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upperBound(prefix)})
-	it.err = v.db.explain(it.err)
-	return it
+	iter, err := it.view.snapshot.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upperBound(prefix)})
+	it.err = errors.Join(it.err, it.view.db.explain(err))
+	return iter
 }
 
 // Claims returns up to most claims that f selects, newest first, and reads up to
@@ -194,6 +212,8 @@ func (it *Iterator) advance() bool {
 	}
 	var ok bool
 	switch {
+	case it.line != nil:
+		ok = it.advanceInLine()
 	case it.started:
 		ok = it.iter.Next()
 	case it.resume == nil:
@@ -210,6 +230,38 @@ func (it *Iterator) advance() bool {
 	return ok
 }
 
+// advanceInLine merges the lists of several signing keys. After an error, iter is the one that failed.
+func (it *Iterator) advanceInLine() bool {
+	var last []byte // the order of the last claim
+	if it.started {
+		last = bytes.Clone(it.iter.Key()[len(it.prefix):])
+	} else if it.resume != nil {
+		last = it.resume[len(it.prefix):]
+	}
+	var newest *pebble.Iterator
+	for _, list := range it.line {
+		if !it.started && list.First() && last != nil {
+			list.SeekGE(slices.Concat(list.Key()[:len(it.prefix)], last))
+		}
+		if list.Valid() && bytes.Equal(list.Key()[len(it.prefix):], last) {
+			list.Next()
+		}
+		if it.iter = list; list.Error() != nil {
+			return false
+		}
+		if list.Valid() && (newest == nil || bytes.Compare(list.Key()[len(it.prefix):], newest.Key()[len(it.prefix):]) < 0) {
+			newest = list
+		}
+	}
+	it.iter = cmp.Or(newest, it.iter)
+	return newest != nil
+}
+
+// appendPlace appends the key that a cursor has for the current claim.
+func (it *Iterator) appendPlace(b []byte) []byte {
+	return append(append(b, it.prefix...), it.iter.Key()[len(it.prefix):]...)
+}
+
 // Claim is the claim that Next has found.
 func (it *Iterator) Claim() *assertion.Claim { return it.claim }
 
@@ -222,10 +274,16 @@ func (it *Iterator) Err() error { return it.err }
 
 // Close releases the iterator.
 func (it *Iterator) Close() error {
-	if it.iter == nil {
-		return it.err
+	err := it.err
+	for _, list := range it.line {
+		if list != nil && list != it.iter {
+			err = errors.Join(err, it.view.db.explain(list.Close()))
+		}
 	}
-	return errors.Join(it.err, it.view.db.explain(it.iter.Close()))
+	if it.iter == nil {
+		return err
+	}
+	return errors.Join(err, it.view.db.explain(it.iter.Close()))
 }
 
 // maxPageScan bounds the claims that one page reads.
@@ -273,10 +331,10 @@ func (v *View) page(f assertion.Filter, cursor string, limit, most int) (claims 
 			return claims, writeCursor(mark, last), nil
 		}
 		claims = append(claims, it.Claim())
-		last = append(last[:0], it.iter.Key()...)
+		last = it.appendPlace(last[:0])
 	}
 	if it.Stopped() {
-		return claims, writeCursor(mark, it.iter.Key()), nil
+		return claims, writeCursor(mark, it.appendPlace(nil)), nil
 	}
 	return claims, "", it.Err()
 }

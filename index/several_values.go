@@ -32,7 +32,7 @@ func (b *Batch) mark(q []byte, t *questionState) error {
 	return nil
 }
 
-// HasSeveralValues reports whether any question has more than one value, or a value and a denial.
+// HasSeveralValues reports whether any question may have more than one value, or a value and a denial.
 func (v *View) HasSeveralValues() (bool, error) {
 	prefix := supportKey(supportSeveral)
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
@@ -40,7 +40,7 @@ func (v *View) HasSeveralValues() (bool, error) {
 		return false, v.db.explain(err)
 	}
 	found := it.First()
-	return found, v.db.explain(errors.Join(it.Error(), it.Close()))
+	return found || v.recounting(), v.db.explain(errors.Join(it.Error(), it.Close()))
 }
 
 // SeveralValues returns up to limit such questions of subjects with a prefix, in no order.

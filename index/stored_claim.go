@@ -11,13 +11,16 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// storedVersion begins every stored claim.
-const storedVersion = 1
+// A stored claim begins with storedVersion, or with recountedVersion if it has counted.
+const (
+	storedVersion    = 1
+	recountedVersion = 2
+)
 
 // storedClaim is a claim with its sequence, as spaceClaim keeps it: version,
-// stage, flags, committed_at of the claim, number of signatures, per signature
-// its sequence and committed_at; the findings, the authority with its
-// length in one byte, and releasedBy in one byte, if the flags say so; then the assertion's record.
+// stage, flags, committed_at of the claim, number of signatures, counted if the version says so,
+// per signature its sequence and committed_at; the findings, the authority with its length in one
+// byte, and releasedBy in one byte, if the flags say so; then the assertion's record.
 type storedClaim struct {
 	claim assertion.Claim
 	seq   seq
@@ -27,6 +30,9 @@ type storedClaim struct {
 	// releasedBy is the number of the signature, from 0, that ended the quarantine;
 	// 0, which is that of the first signer, if none did.
 	releasedBy int
+	// counted is how many successions and revocations there were when the claim was saved, if some of
+	// them had an unfinished job then, and else 0.
+	counted uint64
 	// record is the encoded assertion of a new claim.
 	record []byte
 }
@@ -76,9 +82,16 @@ func (s *storedClaim) append(b []byte) (_ []byte, err error) {
 			return nil, fmt.Errorf("encode claim %s: %w", s.claim.Hash, err)
 		}
 	}
-	b = append(b, storedVersion, byte(s.claim.Stage), s.flags())
+	version := byte(storedVersion)
+	if s.counted > 0 {
+		version = recountedVersion
+	}
+	b = append(b, version, byte(s.claim.Stage), s.flags())
 	b = binary.BigEndian.AppendUint64(b, s.claim.Commit.At)
 	b = append(b, byte(len(s.claim.SignatureCommits)))
+	if s.counted > 0 {
+		b = binary.AppendUvarint(b, s.counted)
+	}
 	for _, c := range s.claim.SignatureCommits {
 		q := newSeq(c.Position)
 		b = append(b, q[:]...)
@@ -124,8 +137,13 @@ func (d *DB) loadContaining(r pebble.Reader, s seq, part []byte) (*storedClaim, 
 	return stored, d.explain(err)
 }
 
+// isStoredClaim reports whether a value begins like a stored claim.
+func isStoredClaim(b []byte) bool {
+	return len(b) >= storedHead && (b[0] == storedVersion || b[0] == recountedVersion)
+}
+
 func decodeStored(q seq, b []byte) (*storedClaim, error) {
-	if len(b) < storedHead || b[0] != storedVersion {
+	if !isStoredClaim(b) {
 		return nil, fmt.Errorf("%w: stored claim %x has no known form", ErrCorrupt, q)
 	}
 	flags := b[2]
@@ -135,9 +153,11 @@ func decodeStored(q seq, b []byte) (*storedClaim, error) {
 	s.claim.Review = assertion.Review(flags / flagReview & 3)
 	s.claim.Ruled = flags&flagRuled != 0
 	s.claim.Commit = assertion.Commit{Position: q.position(), At: binary.BigEndian.Uint64(b[3:])}
-	n := int(b[11])
-	b = b[storedHead:]
-	if len(b) < 18*n {
+	n, rest := int(b[11]), numbers{b: b[storedHead:]}
+	if b[0] == recountedVersion {
+		s.counted = rest.uvarint()
+	}
+	if b = rest.b; rest.err != nil || len(b) < 18*n {
 		return nil, fmt.Errorf("%w: stored claim %x ends early", ErrCorrupt, q)
 	}
 	for range n {

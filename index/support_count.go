@@ -25,12 +25,12 @@ const maxQualified = 1024
 // It reports false where sums cannot answer, so that the claims have to be read: a past
 // state, another half-life than those of the classes, agents as voices, claims that hold
 // at that time and not always or deny a value, retracted sources together with derived claims,
-// derived claims that are still looked at, and more than 10,000 sources and agents that may
-// give several of the values that are joined. If the caller asks for that, it also reports false
-// for lists and copies. Confidences below 2^-96 add nothing.
+// derived claims that are still looked at, a change of keys whose claims are still counted again,
+// and more than 10,000 sources and agents that may give several of the values that are joined. If the
+// caller asks for that, it also reports false for lists and copies. Confidences below 2^-96 add nothing.
 func (v *View) Support(subject, predicate string, at uint64, how assertion.Counting) (t *assertion.Tally, ok bool, err error) {
 	t = &assertion.Tally{Subject: subject, Predicate: predicate, At: at}
-	if v.known != nil || how.Agents || !how.Decay.ByClass() && !how.Decay.None() {
+	if v.known != nil || v.recounting() || how.Agents || !how.Decay.ByClass() && !how.Decay.None() {
 		return nil, false, nil
 	}
 	raw, err := v.db.get(v.snapshot, questionStateKey(question(subject, predicate)))

@@ -41,6 +41,7 @@ func (b *Batch) followAfter(from *storedClaim, after seq) error {
 	if err := errors.Join(it.Error(), it.Close()); err != nil {
 		return b.db.explain(err)
 	}
+	b.followed += len(derived)
 	for _, at := range derived {
 		s, err := b.load(at)
 		if err != nil {
@@ -102,7 +103,7 @@ func (b *Batch) pay() error {
 	if len(k) != seqLen+len(assertion.Hash{}) || len(rest) != seqLen {
 		return b.db.explain(fmt.Errorf("%w: key %x", ErrCorrupt, k))
 	}
-	from, err := b.find(assertion.Hash(k[seqLen:]))
+	from, err := b.loadByHash(assertion.Hash(k[seqLen:]))
 	if err != nil {
 		return err
 	}

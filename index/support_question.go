@@ -141,7 +141,7 @@ func (b *Batch) join(s *storedClaim, signature int) error {
 // isDerived reports whether a claim repeats a visible one that it is derived from.
 func (b *Batch) isDerived(s *storedClaim) (bool, error) {
 	for _, h := range s.claim.DerivedFrom {
-		from, err := b.find(h)
+		from, err := b.loadByHash(h)
 		if errors.Is(err, pebble.ErrNotFound) {
 			continue
 		}
@@ -185,7 +185,7 @@ func (b *Batch) noteDerived(s *storedClaim) error {
 		}
 	}
 	for _, h := range s.claim.DerivedFrom {
-		from, err := b.find(h)
+		from, err := b.loadByHash(h)
 		if errors.Is(err, pebble.ErrNotFound) {
 			b.awaited[h] = append(b.awaited[h], s.seq)
 			continue
@@ -251,6 +251,9 @@ func (b *Batch) writeSums(name sumsName, s *sums, empty bool) error {
 // Outline says how many values the visible claims on a question give, and how many of
 // them hold for a time only or deny a value.
 func (v *View) Outline(subject, predicate string) (values, qualified uint64, err error) {
+	if v.recounting() {
+		return v.outlineByReading(subject, predicate)
+	}
 	raw, err := v.stateOf(questionStateKey(question(subject, predicate)))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return 0, 0, nil

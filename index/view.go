@@ -30,6 +30,8 @@ type View struct {
 	editions map[assertion.Hash]editionUntil
 	// keys is nil unless the history of keys may differ from that of the head.
 	keys *viewKeys
+	// asStored shows the stored states of claims even if they are behind the history of keys.
+	asStored bool
 }
 
 // View opens a view of the newest state. ErrClosed if the index was closed.
@@ -181,6 +183,10 @@ func (v *View) load(s seq) (*assertion.Claim, error) {
 func (v *View) asKnown(stored *storedClaim) (_ *assertion.Claim, err error) {
 	if v.known != nil {
 		if known, err := v.rewind(stored); err != nil || !known {
+			return nil, err
+		}
+	} else if v.recounting() && v.head.behind(stored) {
+		if err := v.restate(stored); err != nil {
 			return nil, err
 		}
 	}

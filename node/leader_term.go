@@ -82,6 +82,7 @@ func (n *Node) watchLeader() {
 				endTerm = cancel
 				begun.Go(func() {
 					n.beginTerm(ctx)
+					begun.Go(func() { n.keepSlicing(ctx) })
 					begun.Go(func() { n.backups.Run(ctx) })
 					n.runAutopilot(ctx)
 				})

@@ -22,7 +22,11 @@ import (
 // ErrFormat (nothing was proposed),
 // ErrOutcomeUnknown (the entries may have taken effect up to some point; repeat the call).
 func (n *Node) Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
-	return n.acts.Write(ctx, caller, entries)
+	result, err := n.acts.Write(ctx, caller, entries)
+	if err == nil {
+		n.awaitJobs(ctx, entries, result.Index)
+	}
+	return result, err
 }
 
 // write is Write for entries that have their acts already.

@@ -132,7 +132,8 @@ func (r Reader) preview(before, after *assertion.KeyHistory) (_ *v1.KeyChangePre
 	out := &v1.KeyChangePreview{Records: []v1.RekeyedRecord{}, Answers: []v1.ChangedAnswer{}}
 	t := touched{Reader: r, diff: new(DiffRequest), questions: map[assertion.Question]bool{}}
 	var listed previewRecords
-	entries, err := t.rekeyed(before, after, maxCompared, func(c *assertion.Claim) {
+	err = r.view.Rekeyed(before, after, func() bool { return r.ctx.Err() != nil }, func(c *assertion.Claim) {
+		t.rekeyedClaim(c, maxCompared)
 		for i, at := range c.SignatureCommits {
 			key := c.Signatures[i].AgentID
 			if void := after.Voiding(key, at.Position, c.Hash) != nil; void != (before.Voiding(key, at.Position, c.Hash) != nil) {
@@ -140,12 +141,12 @@ func (r Reader) preview(before, after *assertion.KeyHistory) (_ *v1.KeyChangePre
 				break
 			}
 		}
-	})
-	if err != nil {
-		return nil, err
-	}
-	for _, e := range entries {
+	}, func(e assertion.Recorded[assertion.Entry]) error {
 		listed.add(out, e.Entry.Kind(), e.Entry.(interface{ Hash() assertion.Hash }).Hash(), e.Commit, after.Voids(e.Entry, e.Commit.Position))
+		return t.rekeyedEntry(e.Entry, maxCompared)
+	})
+	if err = cmp.Or(err, r.ctx.Err()); err != nil {
+		return nil, err
 	}
 	for _, record := range listed {
 		out.Records = append(out.Records, record.RekeyedRecord)
@@ -210,27 +211,31 @@ func (r Reader) compareWith(supposed Reader, questions []assertion.Question, out
 // keyChange adds the questions that the succession or revocation at a position bears on.
 func (t *touched) keyChange(at assertion.Position) error {
 	before, after := t.view.Keys().Around(at)
-	_, err := t.rekeyed(before, after, maxRekeyed, func(*assertion.Claim) {})
-	return err
+	err := t.view.Rekeyed(before, after, func() bool { return t.full(maxRekeyed) || t.ctx.Err() != nil },
+		func(c *assertion.Claim) { t.rekeyedClaim(c, maxRekeyed) },
+		func(e assertion.Recorded[assertion.Entry]) error { return t.rekeyedEntry(e.Entry, maxRekeyed) })
+	return cmp.Or(err, t.ctx.Err())
 }
 
-// rekeyed adds the questions that may have other answers under another history of keys, and returns
-// the entries that are void under only one. Beyond most questions it sets t.truncated.
-func (t *touched) rekeyed(before, after *assertion.KeyHistory, most int, visit func(*assertion.Claim)) ([]assertion.Recorded[assertion.Entry], error) {
-	full := func() bool {
-		t.truncated = t.truncated || len(t.questions) >= most
-		return len(t.questions) >= most
+// full reports whether there are most questions already, and then sets t.truncated.
+func (t *touched) full(most int) bool {
+	t.truncated = t.truncated || len(t.questions) >= most
+	return len(t.questions) >= most
+}
+
+// rekeyedClaim adds the question of a claim that counts otherwise after a change of keys.
+func (t *touched) rekeyedClaim(c *assertion.Claim, most int) {
+	if !t.full(most) {
+		t.add(c.Subject, c.Predicate)
 	}
-	entries, err := t.view.Rekeyed(before, after, func(c *assertion.Claim) {
-		if visit(c); !full() {
-			t.add(c.Subject, c.Predicate)
-		}
-	})
-	for i := 0; i < len(entries) && err == nil && !full(); i++ {
-		if e := entries[i].Entry; e.Kind() != assertion.KindSuccession {
-			err = t.event(&assertion.Event{Entry: e})
-			t.truncated, t.unread = t.truncated || t.unread != "", ""
-		}
+}
+
+// rekeyedEntry adds the questions that an entry bears on which a change of keys has voided or reinstated.
+func (t *touched) rekeyedEntry(e assertion.Entry, most int) error {
+	if t.full(most) || e.Kind() == assertion.KindSuccession {
+		return nil
 	}
-	return entries, err
+	err := t.event(&assertion.Event{Entry: e})
+	t.truncated, t.unread = t.truncated || t.unread != "", ""
+	return err
 }

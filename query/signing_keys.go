@@ -22,6 +22,11 @@ type SigningKeysRequest struct {
 // SigningKeys says where signing keys stand in their life cycle.
 func (r Reader) SigningKeys(req SigningKeysRequest) (*v1.SigningKeysResponse, error) {
 	history, out := r.view.Keys(), &v1.SigningKeysResponse{Keys: []v1.SigningKey{}, Index: r.index()}
+	if work := r.view.Work(); work.Jobs > 0 {
+		if out.Recount = (&v1.Recount{Changes: work.Jobs, Claims: work.Claims}); r.scope != "" {
+			out.Recount = new(v1.Recount)
+		}
+	}
 	var keys []assertion.AgentID
 	if req.Agent != nil {
 		keys = history.Line(*req.Agent)

@@ -199,9 +199,11 @@ type KeyView interface {
 	Keys() *assertion.KeyHistory
 	// SignedAt is where a key's signature on a record was committed, void or not.
 	SignedAt(agent assertion.AgentID, record assertion.Hash) (assertion.Position, error)
-	// Rekeyed visits the claims that may count otherwise under another history, and returns the other
-	// entries that are void under only one of the two.
-	Rekeyed(before, after *assertion.KeyHistory, visit func(*assertion.Claim)) ([]assertion.Recorded[assertion.Entry], error)
+	// Rekeyed visits the claims that may count otherwise after one more change of keys, and the other
+	// entries that are void only before or only after it. It ends soon after full reports true.
+	Rekeyed(before, after *assertion.KeyHistory, full func() bool, claim func(*assertion.Claim), entry func(assertion.Recorded[assertion.Entry]) error) error
+	// Work says how far the claims have been counted again after changes of keys.
+	Work() cluster.Work
 	// Supposing returns a View of the same state under another history. Like a view of the past, it
 	// cannot answer from sums. It is to be closed first.
 	Supposing(keys *assertion.KeyHistory) io.Closer

@@ -156,6 +156,7 @@ func bodies() []any {
 		v1.ReceiptOriginal{},
 		v1.ReceiptStatement{},
 		v1.Receipt{},
+		v1.Recount{},
 		v1.Referrer{},
 		v1.RekeyedRecord{},
 		v1.ResolutionChange{},

@@ -14,7 +14,19 @@ type SigningKeysResponse struct {
 	Keys []SigningKey `json:"keys"`
 	// NextCursor is set if there may be more.
 	NextCursor string `json:"next_cursor,omitempty"`
-	Index      uint64 `json:"index"`
+	// Recount is set while the cluster counts claims again after a succession or revocation.
+	Recount *Recount `json:"recount,omitempty"`
+	Index   uint64   `json:"index"`
+}
+
+// Recount says how far the cluster has come with counting claims again. Answers already reflect
+// every succession and revocation meanwhile, but take longer. An API key that is restricted to a
+// prefix sees neither number.
+type Recount struct {
+	// Changes is how many successions and revocations have claims left to count.
+	Changes uint64 `json:"changes,omitempty"`
+	// Claims is how many claims have been counted since the first of them.
+	Claims uint64 `json:"claims,omitempty"`
 }
 
 // SigningKey is where a signing key stands in its life cycle.

@@ -101,7 +101,8 @@ agent's name, its trust and the right to correct its claims. All that the old ke
 				return err
 			}
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
-				return rotate(ctx, c, old, next, keep)
+				answer, err := rotate(ctx, c, old, next, keep)
+				return answer, awaitRecount(ctx, cmd.ErrOrStderr(), c, err)
 			},
 				func(w io.Writer, _ *v1.AssertResponse) {
 					row(w, "old key", fmt.Sprintf("%s (%s)", assertion.AgentOf(old), map[bool]string{false: "revoked", true: "may still write"}[keep]))
@@ -111,6 +112,32 @@ agent's name, its trust and the right to correct its claims. All that the old ke
 	}
 	cmd.Flags().BoolVar(&keep, "keep", false, "let the old key go on writing, until you revoke it")
 	return cmd
+}
+
+// awaitRecount follows the work that a change of keys has left, unless the change has failed, and
+// shows its progress. The change is in effect, so it is no error if the work cannot be followed.
+func awaitRecount(ctx context.Context, out io.Writer, c *client.Client, failed error) error {
+	if failed != nil {
+		return failed
+	}
+	pause, layout := 5*time.Second, "%s\n"
+	if terminal(out) != nil {
+		pause, layout = 0, "\r%s "
+	}
+	var shown time.Time
+	err := c.AwaitRecount(ctx, func(r v1.Recount) {
+		if time.Since(shown) >= pause {
+			shown = time.Now()
+			fmt.Fprintf(out, layout, fmt.Sprintf("The change is in effect. The cluster has counted %d claims again so far.", r.Claims))
+		}
+	})
+	if pause == 0 && !shown.IsZero() {
+		fmt.Fprintln(out)
+	}
+	if err != nil && !shown.IsZero() {
+		fmt.Fprintf(out, "note: the cluster finishes the counting by itself, but this command has stopped following it: %v\n", err)
+	}
+	return nil
 }
 
 // rotate can be repeated after it was interrupted, since the cluster knows the succession again.
@@ -168,7 +195,11 @@ successors signed, and what it retracted comes back. Repeat the command with ano
 				return err
 			}
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeyChangeResponse, error) {
-				return c.RevokeSigningKey(ctx, req)
+				answer, err := c.RevokeSigningKey(ctx, req)
+				if req.DryRun {
+					return answer, err
+				}
+				return answer, awaitRecount(ctx, cmd.ErrOrStderr(), c, err)
 			}, keyChangeTable)
 		},
 	}
@@ -211,7 +242,11 @@ SUCCESSOR is the full agent id that "stemectl keys generate" prints. This does n
 				return &usageError{err}
 			}
 			return fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeyChangeResponse, error) {
-				return c.NameSuccessor(ctx, req)
+				answer, err := c.NameSuccessor(ctx, req)
+				if req.DryRun {
+					return answer, err
+				}
+				return answer, awaitRecount(ctx, cmd.ErrOrStderr(), c, err)
 			}, keyChangeTable)
 		},
 	}

@@ -26,9 +26,10 @@ const (
 type changes struct {
 	questions []assertion.Question
 	touched   map[assertion.Question]bool // those in questions
-	// terms select documents, and sources claims, of which there may be very many.
-	terms   []string
-	sources []assertion.Hash
+	// terms select documents, and sources and changes of keys select claims, of which there may be very many.
+	terms      []string
+	sources    []assertion.Hash
+	keyChanges []assertion.Position
 
 	events int
 	// The stretch begins behind after, and ends with last.
@@ -93,8 +94,7 @@ func (c *changes) note(view *index.View, event assertion.Event) (err error) {
 	case *assertion.ImportStep:
 		err = view.WalkTurned(entry, func(claim *assertion.Claim) { c.touch(claim.Subject, claim.Predicate) })
 	case *assertion.Succession, *assertion.Revocation:
-		before, after := view.Keys().Around(event.Commit.Position)
-		_, err = view.Rekeyed(before, after, func(claim *assertion.Claim) { c.touch(claim.Subject, claim.Predicate) })
+		c.keyChanges = append(c.keyChanges, event.Commit.Position)
 	case *assertion.Predicate:
 		c.terms = append(c.terms, termDescribed+entry.Name, termPredicate+entry.Name)
 		c.terms = append(c.terms, prefixed(termPredicate, entry.Aliases)...)
@@ -128,9 +128,11 @@ func (c *changes) touch(subject, predicate string) {
 	}
 }
 
-func (c *changes) size() int { return len(c.questions) + len(c.terms) + len(c.sources) }
+func (c *changes) size() int {
+	return len(c.questions) + len(c.terms) + len(c.sources) + len(c.keyChanges)
+}
 
-// spread turns terms and sources into questions, and indexes each full batch of them.
+// spread turns terms, sources and changes of keys into questions, and indexes each full batch of them.
 func (f *follower) spread(ctx context.Context, c *changes) error {
 	flush := func() error {
 		if len(c.questions) < batchQuestions {
@@ -159,6 +161,24 @@ func (f *follower) spread(ctx context.Context, c *changes) error {
 				}
 			}
 			if err := flush(); err != nil {
+				return err
+			}
+		}
+	}
+	for _, at := range c.keyChanges {
+		var walk *index.Rekeying
+		for more := true; more; {
+			err := f.viewing(ctx, func(view *index.View) (err error) {
+				if walk == nil {
+					walk = index.NewRekeying(view.Keys().Around(at))
+				}
+				more, err = walk.Next(view, func(claim *assertion.Claim) { c.touch(claim.Subject, claim.Predicate) })
+				return err
+			})
+			if err == nil {
+				err = flush()
+			}
+			if err != nil {
 				return err
 			}
 		}

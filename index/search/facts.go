@@ -139,9 +139,10 @@ func (r *factReader) readValues(f *facts) error {
 		for i := 0; ok && i < len(tally.Values); i++ {
 			f.values = append(f.values, tally.Values[i].Object)
 		}
+		f.cut = !ok
 	}
 	f.values = distinct(f.values)
-	f.cut = len(f.values) > maxValues || f.partial && f.qualified
+	f.cut = f.cut || len(f.values) > maxValues || f.partial && f.qualified
 	f.values = f.values[:min(len(f.values), maxValues)]
 	for _, value := range f.values {
 		text := spell(value)

@@ -60,3 +60,11 @@ type Mark struct {
 
 // Before reports whether m is an earlier state of the same index.
 func (m Mark) Before(other Mark) bool { return m.Opening == other.Opening && m.Index < other.Index }
+
+// Work is what records have left for later entries of the log to do, in bounded slices.
+type Work struct {
+	// Jobs is how many records have unfinished work.
+	Jobs uint64
+	// Claims is how many claims the slices have rewritten since there was last no job.
+	Claims uint64
+}

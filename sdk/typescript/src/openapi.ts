@@ -4596,6 +4596,13 @@ export interface components {
              */
             version: 1 | 2 | 3;
         };
+        /** @description How far the cluster has come with counting claims again. Answers already reflect every succession and revocation meanwhile, but take longer. An API key that is restricted to a prefix sees neither number. */
+        Recount: {
+            /** @description How many successions and revocations have claims left to count. */
+            changes?: number;
+            /** @description How many claims have been counted since the first of them. */
+            claims?: number;
+        };
         /** @description A question that has an entity among its values. */
         Referrer: {
             /** @description The entity is an answer to the question, and not a value that lost. */
@@ -4964,6 +4971,8 @@ export interface components {
             keys: components["schemas"]["SigningKey"][];
             /** @description Set if there may be more. */
             next_cursor?: string;
+            /** @description Set while the cluster counts claims again after a succession or revocation. */
+            recount?: components["schemas"]["Recount"];
         };
         /** @description One value and how much stands behind it. */
         SkepticClaim: {

@@ -125,8 +125,10 @@ func (k keyed) store(ctx context.Context, db *client.Client) error {
 func (k keyed) rotate(ctx context.Context, db *client.Client) error {
 	succession := &assertion.Succession{Timestamp: uint64(time.Now().Unix())}
 	succession.Sign(k.old, k.successor)
-	_, err := db.Succeed(ctx, succession)
-	return err
+	if _, err := db.Succeed(ctx, succession); err != nil {
+		return err
+	}
+	return db.AwaitRecount(ctx, nil)
 }
 
 // revoke voids all claims of the successor.
@@ -136,7 +138,10 @@ func (k keyed) revoke(ctx context.Context, db *client.Client) error {
 		return err
 	}
 	_, err = db.RevokeSigningKey(ctx, v1.RevokeRequest{AgentID: assertion.AgentOf(k.successor), From: new(first.ContentHash())})
-	return err
+	if err != nil {
+		return err
+	}
+	return db.AwaitRecount(ctx, nil)
 }
 
 // refused makes sure that the successor can no longer write.

@@ -594,6 +594,11 @@ class ReceiptOriginal(TypedDict):
     denies: NotRequired[bool]
 
 
+class Recount(TypedDict):
+    changes: NotRequired[int]
+    claims: NotRequired[int]
+
+
 class Referrer(TypedDict):
     subject: str
     predicate: str
@@ -755,6 +760,7 @@ class SigningKey(TypedDict):
 class SigningKeysResponse(TypedDict):
     keys: list[SigningKey]
     next_cursor: NotRequired[str]
+    recount: NotRequired[Recount]
     index: int
 
 

@@ -1,0 +1,119 @@
+package index
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// A record that bears on any number of stored ones does not rewrite them in its own log entry. It
+// leaves a job, and further entries, the slices, each do a bounded number of steps of the oldest job.
+// The jobs and their cursors are part of the state, so every node does the same steps at the same
+// log index, and any leader can propose the next slice.
+
+const (
+	// SliceFormat is the first command format with jobs and slices.
+	SliceFormat uint16 = 6
+	// SliceSteps is the usual size of a slice. It takes about as long as the largest command of writes.
+	SliceSteps = 8192
+)
+
+// What a job is charged, in steps. A charge must depend on the log alone, and never on a cache or on
+// where batches ended.
+const (
+	stepsPerKey     = 1
+	stepsPerRead    = 3
+	stepsPerRewrite = 12
+)
+
+// work is what the head knows of the unfinished jobs.
+type work struct {
+	cluster.Work
+	// uncounted is how many of the newest successions and revocations have a job among them.
+	uncounted uint64
+}
+
+func (w work) encode() []byte {
+	return binary.AppendUvarint(binary.AppendUvarint(binary.AppendUvarint(nil, w.Jobs), w.Claims), w.uncounted)
+}
+
+func (d *DB) readWork(r pebble.Reader) (w work, err error) {
+	raw, err := d.get(r, keyWork)
+	if errors.Is(err, pebble.ErrNotFound) {
+		return w, nil
+	}
+	if err != nil {
+		return w, err
+	}
+	n := numbers{b: raw}
+	w.Jobs, w.Claims, w.uncounted = n.uvarint(), n.uvarint(), n.uvarint()
+	return w, d.explain(n.err)
+}
+
+// Work says what the slices have yet to finish.
+func (v *View) Work() cluster.Work { return v.head.work.Work }
+
+// Work says what the slices have yet to finish after this batch.
+func (b *Batch) Work() cluster.Work { return b.head.work.Work }
+
+// LeavesJob reports whether storing an entry may leave a job.
+func LeavesJob(e assertion.Entry) bool {
+	switch e := e.(type) {
+	case *assertion.Admitted:
+		return LeavesJob(e.Entry)
+	case *assertion.Succession, *assertion.Revocation:
+		return true
+	}
+	return false
+}
+
+// beginJob leaves the rest of what the record at a position requires to the slices.
+func (b *Batch) beginJob(at seq) error {
+	b.head.work.Jobs++
+	return errors.Join(b.recall.Set(lookup(aboutJob, at[:]), nil, nil), b.blind.Set(keyWork, b.head.work.encode(), nil))
+}
+
+// Slice does up to a number of steps of the oldest unfinished job, if there is one. It must be the
+// first thing in its batch, because it reads keys that a batch does not show before its commit.
+func (b *Batch) Slice(steps int) error {
+	if !b.blind.Empty() || !b.recall.Empty() {
+		return errors.New("a slice must begin its batch")
+	}
+	if b.head.work.Jobs == 0 {
+		return nil
+	}
+	at, cursor, err := b.below(lookup(aboutJob))
+	if err != nil {
+		return err
+	}
+	if len(at) != seqLen {
+		return b.db.explain(fmt.Errorf("%w: the oldest of %d jobs has the key %x", ErrCorrupt, b.head.work.Jobs, at))
+	}
+	record, err := b.db.entryAt(b.recall, seq(at))
+	if err != nil {
+		return err
+	}
+	switch record.Entry.(type) {
+	case *assertion.Succession, *assertion.Revocation:
+		cursor, err = b.continueRecount(cursor, steps)
+	default:
+		err = b.db.explain(fmt.Errorf("%w: a %s has left a job", ErrCorrupt, record.Entry.Kind()))
+	}
+	if err != nil {
+		return err
+	}
+	if cursor != nil {
+		err = b.recall.Set(lookup(aboutJob, at), cursor, nil)
+	} else {
+		err = b.recall.Delete(lookup(aboutJob, at), nil)
+		if b.head.work.Jobs--; b.head.work.Jobs == 0 {
+			b.head.work = work{}
+		}
+	}
+	return errors.Join(err, b.blind.Set(keyWork, b.head.work.encode(), nil))
+}

@@ -1,0 +1,66 @@
+package node
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+const (
+	// slicePause is how long a leader waits after a slice that it could not write.
+	slicePause = 250 * time.Millisecond
+	// jobPatience is how long a write waits for the job that it has left. Most jobs need a single
+	// slice, and their callers then never see the cluster at work.
+	jobPatience = time.Second
+)
+
+// keepSlicing finishes the jobs that records have left, until ctx ends. The leader runs it, and one
+// that is new carries on where the state says. Only one slice is under way at a time, so other
+// writes never wait for more than one.
+func (n *Node) keepSlicing(ctx context.Context) {
+	var failing bool
+	for n.fsm.WaitJob(ctx) == nil {
+		err := n.proposeSlice(ctx)
+		if err != nil && !failing && ctx.Err() == nil && !errors.Is(err, cluster.ErrNoLeader) && !errors.Is(err, cluster.ErrStopping) {
+			n.log.Warn("the work that a record has left is held up; it is tried again", "jobs", n.fsm.Jobs(), "error", err)
+		}
+		if failing = err != nil; failing {
+			select {
+			case <-time.After(slicePause):
+			case <-ctx.Done():
+			}
+		}
+	}
+}
+
+func (n *Node) proposeSlice(ctx context.Context) error {
+	if n.stopping.Load() {
+		return cluster.ErrStopping
+	}
+	if err := errors.Join(n.barred(), n.disk.Err(), n.refusesForSpace()); err != nil {
+		return err
+	}
+	// Without a deadline, slices cannot pile up behind a quorum that is slow.
+	_, err := n.propose(ctx, fsm.EncodeSlice(n.unixNow(), index.SliceSteps))
+	return err
+}
+
+// awaitJobs gives the slices a moment to finish what the entries of a write may have left.
+func (n *Node) awaitJobs(ctx context.Context, entries []assertion.Entry, written uint64) {
+	if !slices.ContainsFunc(entries, index.LeavesJob) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, jobPatience)
+	defer cancel()
+	for n.fsm.WaitApplied(ctx, written) == nil {
+		if written = n.fsm.AppliedIndex() + 1; n.fsm.Jobs() == 0 {
+			return
+		}
+	}
+}
