@@ -127,7 +127,7 @@ func (a *app) createBackup(cmd *cobra.Command, into *backupLocation, logOnly boo
 	defer c.Close()
 	source := backupSource(cmd, c, want)
 	if !logOnly {
-		return backup.TakeFull(cmd.Context(), store, source)
+		return backup.TakeFull(store, source)
 	}
 	running, err := a.cluster(cmd)
 	if err != nil {

@@ -37,8 +37,8 @@ type Taken struct {
 }
 
 // TakeFull adds a full backup to a store.
-func TakeFull(ctx context.Context, store Store, source Source) (Taken, error) {
-	return add(ctx, store, source, Request{Kind: Full})
+func TakeFull(store Store, source Source) (Taken, error) {
+	return add(store, source, Request{Kind: Full})
 }
 
 // TakeLog adds the log since a cluster's last backup to a store. If the log cannot continue the
@@ -60,7 +60,7 @@ func TakeLog(ctx context.Context, store Store, clusterID string, source Source, 
 		reason = errNoBase.Error()
 	}
 	say("taking a full backup instead of a log backup: " + reason)
-	taken, err = TakeFull(ctx, store, source)
+	taken, err = TakeFull(store, source)
 	taken.Fallback = reason
 	return taken, err
 }
@@ -82,14 +82,14 @@ func continueChain(ctx context.Context, store Store, before []Found, source Sour
 	} else {
 		say(fmt.Sprintf("continuing %s, which ends with log index %d", before[len(before)-1].Name, request.After))
 	}
-	taken, err := add(ctx, store, source, request)
+	taken, err := add(store, source, request)
 	if errors.Is(err, ErrCutOff) && ctx.Err() == nil { // if only the connection broke, the log still has the entries
-		return add(ctx, store, source, request)
+		return add(store, source, request)
 	}
 	return taken, err
 }
 
-func add(ctx context.Context, store Store, source Source, r Request) (taken Taken, err error) {
+func add(store Store, source Source, r Request) (taken Taken, err error) {
 	sink := &arrival{store: store, began: time.Now(), standsAlone: r.Kind == Log && r.After == 0}
 	if taken.Metadata, err = source(r, sink); sink.Place != nil {
 		taken.Path = sink.Path()

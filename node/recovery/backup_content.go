@@ -203,7 +203,7 @@ func Backup(ctx context.Context, cfg Config, store backup.Store, logOnly bool) (
 	if logOnly {
 		taken, err = backup.TakeLog(ctx, store, at.ClusterID, source, func(string) {})
 	} else {
-		taken, err = backup.TakeFull(ctx, store, source)
+		taken, err = backup.TakeFull(store, source)
 	}
 	if err == nil {
 		data.leave(assertion.Act{Topic: assertion.ActBackup, Action: string(taken.Kind), Detail: fmt.Sprintf("at log index %d, of the stopped node", taken.Index)})
