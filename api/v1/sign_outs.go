@@ -1,6 +1,8 @@
 package v1
 
 // SignOutRequest is the body of POST /v1/admin/sign-outs.
+//
+//schema:closed
 type SignOutRequest struct {
 	// Person is the address under which the audit names the person. Case does not matter.
 	Person string `json:"person"`
