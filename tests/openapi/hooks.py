@@ -33,6 +33,7 @@ BEYOND_SCHEMAS = [
     r"(bad_cursor|unknown_lens|batch_empty) .*|invalid_field decay",
     r"invalid_parameter (as_of|known_at|from|to|since|until|after|cursor|id|agent|name|subject)",
     r"invalid_parameter (lens|lifecycle|include|source_class|status|kind|where|sort|show|path)",
+    r"invalid_parameter person",
     # Fields and parameters that need or exclude each other.
     r"invalid_parameter (max_stale|tolerance|hierarchy|explain|receipt|source|after_term)",
     r"missing_parameter (max_stale|subject|predicate|where|agent_id)",
