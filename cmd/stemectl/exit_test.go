@@ -1,54 +1,12 @@
 package main
 
 import (
-	"errors"
-	"fmt"
-	"net/http/httptest"
 	"strings"
 	"testing"
 
-	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/cli"
 )
-
-func TestExitCodes(t *testing.T) {
-	for _, tc := range []struct {
-		err  error
-		want int
-	}{
-		{nil, exitOK},
-		{errors.New("x"), exitError},
-		{errUnhealthy, exitUnhealthy},
-		{fmt.Errorf("x: %w", &usageError{errors.New("x")}), exitUsage},
-		{&client.Error{Problem: v1.Problem{Status: 404}}, exitNotFound},
-		{&client.Error{Problem: v1.Problem{Status: 400}}, exitRefused},
-		{fmt.Errorf("gave up: %w", &client.Error{Problem: v1.Problem{Status: 503}}), exitUnavailable},
-		{fmt.Errorf("x: %w", client.ErrUnreachable), exitUnavailable},
-		{fmt.Errorf("%w: 3", errPartial), exitPartial},
-	} {
-		if got := exitCode(tc.err); got != tc.want {
-			t.Errorf("%v gives %d, want %d", tc.err, got, tc.want)
-		}
-	}
-}
-
-func TestAMissingNodeIsExplained(t *testing.T) {
-	gone := httptest.NewServer(nil)
-	gone.Close()
-	c, err := client.New([]string{gone.URL}, client.WithAttempts(1))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-	_, err = c.Health(t.Context(), 0)
-	if got := fmt.Sprint(withAdvice(err)); !strings.Contains(got, "stemedb serve") {
-		t.Errorf("no advice in %q", got)
-	}
-	if got := withAdvice(client.ErrUnreachable).Error(); strings.Contains(got, "stemedb serve") {
-		t.Errorf("a broken connection gets the advice %q", got)
-	}
-}
 
 func TestWrongCommandLinesAreExplained(t *testing.T) {
 	for line, want := range map[string]string{
@@ -65,8 +23,8 @@ func TestWrongCommandLinesAreExplained(t *testing.T) {
 	} {
 		root := rootCommand()
 		root.SetArgs(strings.Fields(line))
-		if err := cli.Execute(t.Context(), root); exitCode(err) != exitUsage || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: exit code %d, %v; want %d and %q", line, exitCode(err), err, exitUsage, want)
+		if err := cli.Execute(t.Context(), root); shell.ExitCode(err) != shell.ExitUsage || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: exit code %d, %v; want %d and %q", line, shell.ExitCode(err), err, shell.ExitUsage, want)
 		}
 	}
 }

@@ -1,18 +1,12 @@
 // Command stemectl is the command line client and administration tool of
 // StemeDB.
 //
-// Each command is in the file that is named like it, with its flags and help:
-// `stemectl skeptic` in skeptic.go, all of `stemectl backup` in backup.go,
-// `stemectl log-level` in log_level.go. root.go puts them into groups, and
-// internal/cli checks their arguments. Shared code is in these files:
+// This package only lists the commands, in root.go. They are declared in the packages read, write,
+// imports, archive, agents and operate, and what they share is in shell. Each command is in the file
+// that is named like it, with its flags and help: `stemectl skeptic` in read/skeptic.go, and
+// `stemectl log-level` in operate/log_level.go. internal/cli checks their arguments.
 //
-//   - flags.go and claim_flags.go: groups of flags, such as those that select
-//     claims.
-//   - arguments.go, short_hashes.go and past_times.go: reading the hashes, times and files
-//     that the command line names.
-//   - request.go: sending a request to the cluster, or to each node, and showing the response.
-//   - print.go, print_answers.go and progress.go: tables, JSON, and the progress of long commands.
-//   - exit.go: exit codes.
+// The tests of this package run whole command lines. Those of single functions are beside them.
 package main
 
 import (
@@ -22,6 +16,7 @@ import (
 	"os/signal"
 	"syscall"
 
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/cli"
 )
 
@@ -30,7 +25,7 @@ func main() {
 	err := cli.Execute(ctx, rootCommand())
 	stop()
 	if err != nil {
-		fmt.Fprintln(os.Stderr, "stemectl:", withAdvice(err))
-		os.Exit(exitCode(err))
+		fmt.Fprintln(os.Stderr, "stemectl:", shell.WithAdvice(err))
+		os.Exit(shell.ExitCode(err))
 	}
 }

@@ -12,6 +12,7 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/mcphost"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/mcptest"
 )
@@ -37,7 +38,7 @@ func TestMCPOnAFolder(t *testing.T) {
 	first := mcptest.Connect(t, &sdk.CommandTransport{Command: asStemectl(exec.Command(entry.Command, entry.Args...))})
 	first.Call(`state {"subject":"Kiln","predicate":"peak","source":"log","value":"1200"}`, "created #")
 
-	t.Setenv(signingKeyVariable, strings.Repeat("5e", 32))
+	t.Setenv(shell.SigningKeyVariable, strings.Repeat("5e", 32))
 	second := mcptest.Connect(t, &sdk.CommandTransport{Command: exec.Command("stemectl", "mcp", "--data-dir", dir)})
 	second.Call(`state {"subject":"Kiln","predicate":"peak","source":"manual","value":"900"}`, "created #")
 
@@ -55,20 +56,5 @@ func TestMCPOnAFolder(t *testing.T) {
 	out, err := exec.Command("stemectl", "mcp", "--data-dir", dir, "--api-key", "k").CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "leave out --url, --api-key") {
 		t.Errorf("with --api-key: %v: %s", err, out)
-	}
-}
-
-func TestMCPPassesOnWarningsAboutItsFolder(t *testing.T) {
-	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "Thumbs.db"), nil, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	var warnings strings.Builder
-	node := &privateNode{program: clustertest.Binary(t, "stemedb"), dataDir: dir, warnings: &warnings}
-	if _, err := node.current(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	if err := node.leave(t.Context()); err != nil || !strings.Contains(warnings.String(), "Thumbs.db") {
-		t.Errorf("%v; the warnings are %q", err, &warnings)
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"github.com/stemedb/stemedb/cmd/stemectl/agents"
 	"github.com/stemedb/stemedb/cmd/stemectl/mcphost"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/testkit/mcptest"
@@ -25,7 +26,7 @@ func TestMCP(t *testing.T) {
 	}
 	defer cluster.Close()
 	t.Setenv("STEMEDB_KEYRING", t.TempDir())
-	t.Setenv(mcpTokenVariable, "")
+	t.Setenv(agents.TokenVariable, "")
 	file := filepath.Join(t.TempDir(), "mcp.json")
 	if out, err := exec.Command("stemectl", "mcp", "install", "cursor", "--config", file, "--url", cluster.URLs()[0], "--write").CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
@@ -71,17 +72,5 @@ func TestMCP(t *testing.T) {
 	listening.Process.Signal(os.Interrupt)
 	if err := listening.Wait(); err != nil {
 		t.Errorf("after an interrupt: %v", err)
-	}
-}
-
-func TestMCPAddress(t *testing.T) {
-	token := strings.Repeat("t", minMCPTokenLength)
-	for given, accepted := range map[[2]string]bool{
-		{":1", ""}: true, {"[::1]:1", ""}: true, {"0.0.0.0:1", token}: true,
-		{"0.0.0.0:1", ""}: false, {"[::]:1", ""}: false, {":1", "short"}: false, {"18190", ""}: false,
-	} {
-		if _, err := mcpAddress(given[0], given[1]); (err == nil) != accepted {
-			t.Errorf("%q: %v", given, err)
-		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/api/export"
+	"github.com/stemedb/stemedb/cmd/stemectl/read"
 )
 
 func TestCommandsOnAnOlderNode(t *testing.T) {
@@ -52,7 +53,7 @@ func TestCommandsOnAnOlderNode(t *testing.T) {
 	if out, err := run("conflicts --sort dissent"); err == nil {
 		t.Errorf("an order that was asked for is ignored: %q", out)
 	}
-	if out, err := run("export --answers --format csv"); !errors.Is(err, errNoTables) || out != "" {
+	if out, err := run("export --answers --format csv"); !errors.Is(err, read.ErrNoTables) || out != "" {
 		t.Errorf("export: %q, %v", out, err)
 	}
 	file := filepath.Join(t.TempDir(), "all.ndjson")

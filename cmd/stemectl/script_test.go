@@ -6,11 +6,14 @@ import (
 	"encoding/json"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/testkit/clitest"
@@ -88,7 +91,7 @@ func asStemectl(cmd *exec.Cmd) *exec.Cmd {
 }
 
 func TestCommandLine(t *testing.T) {
-	clitest.Program{Root: rootCommand, ExitCode: exitCode, ExitUsage: exitUsage}.Check(t)
+	clitest.Program{Root: rootCommand, ExitCode: shell.ExitCode, ExitUsage: shell.ExitUsage}.Check(t)
 }
 
 // TestTheCLIPageListsEveryCommand checks that docs/reference/cli.md has the groups of the help,
@@ -116,9 +119,12 @@ func TestACommandIsInTheFileNamedLikeIt(t *testing.T) {
 			continue
 		}
 		file := strings.ReplaceAll(cmd.Name(), "-", "_") + ".go"
-		source, err := os.ReadFile(file)
-		if err != nil || !strings.Contains(string(source), `"`+cmd.Use+`"`) {
-			t.Errorf("%s does not declare `stemectl %s` (%v)", file, cmd.Name(), err)
+		found, _ := filepath.Glob(filepath.Join("*", file))
+		if !slices.ContainsFunc(found, func(path string) bool {
+			source, err := os.ReadFile(path)
+			return err == nil && strings.Contains(string(source), `"`+cmd.Use+`"`)
+		}) {
+			t.Errorf("no package declares `stemectl %s` in a file named %s", cmd.Name(), file)
 		}
 	}
 }

@@ -1,0 +1,345 @@
+package archive
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/backup"
+)
+
+func BackupCommand(a *shell.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "backup", Short: "Create, list, verify and prune backups",
+		Example: `  stemectl backup create --dir backups
+  stemectl backup list --dir backups`,
+	}
+	cmd.AddCommand(backupCreateCommand(a), backupListCommand(a), backupVerifyCommand(a), backupPruneCommand(a))
+	return cmd
+}
+
+// backupLocation holds the flags that say where backups are and how they are encrypted.
+type backupLocation struct {
+	dir, identity    string
+	recipients       []string
+	allowUnencrypted bool
+}
+
+func (p *backupLocation) add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&p.dir, "dir", backup.DefaultFolder, "folder of backups, or s3://BUCKET/PREFIX; endpoint, region and credentials come from the AWS_… variables")
+}
+
+// addIdentity adds the flag of commands that read what is encrypted.
+func (p *backupLocation) addIdentity(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&p.identity, "identity", "", "file with the age identities that decrypt backups")
+}
+
+// addEncryption adds the flags of commands that write a backup.
+func (p *backupLocation) addEncryption(cmd *cobra.Command) {
+	cmd.Flags().StringSliceVar(&p.recipients, "recipient", nil, "age recipient (age1…) for whom the new backup is encrypted; may be repeated")
+	cmd.Flags().BoolVar(&p.allowUnencrypted, "allow-unencrypted", false, "without --recipient, write the backup even if others in the same place are encrypted")
+}
+
+func (p *backupLocation) keys() (backup.Keys, error) {
+	keys, err := backup.ParseKeys(p.recipients, p.identity)
+	keys.AllowUnencrypted = p.allowUnencrypted
+	return keys, err
+}
+
+func (p *backupLocation) open() (backup.Store, error) {
+	keys, err := p.keys()
+	if err != nil {
+		return nil, err
+	}
+	return backup.OpenStore(p.dir, keys)
+}
+
+// openForWriting opens the store, and fails at once if it would refuse a new backup.
+func (p *backupLocation) openForWriting(ctx context.Context) (backup.Store, error) {
+	store, err := p.open()
+	if err != nil {
+		return nil, err
+	}
+	return store, backup.CheckEncryption(ctx, store)
+}
+
+// list returns the backups there.
+func (p *backupLocation) list(ctx context.Context) ([]backup.Found, error) {
+	store, err := p.open()
+	if err != nil {
+		return nil, err
+	}
+	return backup.List(ctx, store)
+}
+
+func backupCreateCommand(a *shell.App) *cobra.Command {
+	var p backupLocation
+	var logOnly bool
+	var f shell.ReadFlags
+	cmd := &cobra.Command{
+		Use: "create", Short: "Back up the running cluster",
+		Long: `Back up the running cluster from the first node that answers. The backup is a new folder in --dir,
+which appears only after it has been stored and checked completely. This command needs an API key
+with the role backup or admin.
+
+With --log-only, the backup contains the log entries since this cluster's last backup in --dir. If
+there are no new entries, nothing is written and the exit code is 0. If the log cannot continue the
+backups there, for example because it no longer reaches back that far, the command takes a full
+backup instead and says why.`,
+		Example: `  stemectl backup create --dir backups
+  stemectl backup create --dir s3://my-bucket/stemedb --log-only`,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			done, err := createBackup(a, cmd, &p, logOnly, f.Consistency())
+			if errors.Is(err, cluster.ErrLogUnchanged) {
+				return a.Show(cmd, backup.Taken{}, func(w io.Writer) { shell.Row(w, "nothing new in the log since the last backup") })
+			}
+			if err != nil {
+				return err
+			}
+			return a.Show(cmd, done, func(w io.Writer) { shell.Row(w, done.Path); shell.Row(w, done.Summary()) })
+		},
+	}
+	p.add(cmd)
+	p.addEncryption(cmd)
+	cmd.Flags().BoolVar(&logOnly, "log-only", false, "back up only the log entries since the last backup")
+	f.Add(cmd)
+	return cmd
+}
+
+func createBackup(a *shell.App, cmd *cobra.Command, into *backupLocation, logOnly bool, want client.Consistency) (backup.Taken, error) {
+	store, err := into.openForWriting(cmd.Context())
+	if err != nil {
+		return backup.Taken{}, err
+	}
+	c, err := a.Client()
+	if err != nil {
+		return backup.Taken{}, err
+	}
+	defer c.Close()
+	source := backupSource(cmd, c, want)
+	if !logOnly {
+		return backup.TakeFull(store, source)
+	}
+	running, err := a.Cluster(cmd)
+	if err != nil {
+		return backup.Taken{}, err
+	}
+	return backup.TakeLog(cmd.Context(), store, running.ClusterID, source, func(what string) { fmt.Fprintln(cmd.ErrOrStderr(), what) })
+}
+
+// backupSource fetches backups from the running cluster, and shows their progress.
+func backupSource(cmd *cobra.Command, c *client.Client, want client.Consistency) backup.Source {
+	return func(r backup.Request, sink backup.Sink) (*backup.Metadata, error) {
+		stream, err := c.Backup(cmd.Context(), client.BackupOptions{LogOnly: r.Kind == backup.Log, After: r.After, AfterTerm: r.AfterTerm, Consistency: want})
+		var refusal *client.Error
+		switch {
+		case errors.As(err, &refusal) && refusal.Code == v1.CodeLogGap:
+			return nil, fmt.Errorf("%w%s", cluster.ErrLogGap, strings.TrimPrefix(refusal.Detail, cluster.ErrLogGap.Error()))
+		case refusal != nil && refusal.Code == v1.CodeLogUnchanged:
+			return nil, cluster.ErrLogUnchanged
+		case err != nil:
+			return nil, err
+		}
+		defer stream.Close()
+		p := shell.NewProgress(cmd.ErrOrStderr(), stream.Size)
+		defer p.End()
+		return backup.Receive(cmd.Context(), cuttable{stream}, sink, p.Show)
+	}
+}
+
+// cuttable tells the failures of a stream from those of the store that it goes to.
+type cuttable struct{ io.Reader }
+
+// Read implements io.Reader.
+func (c cuttable) Read(p []byte) (int, error) {
+	n, err := c.Reader.Read(p)
+	if err != nil && !errors.Is(err, io.EOF) {
+		err = fmt.Errorf("%w: %w", backup.ErrCutOff, err)
+	}
+	return n, err
+}
+
+// listed is a backup as `backup list` and `backup prune` show it.
+type listed struct {
+	Path     string           `json:"path"`
+	Metadata *backup.Metadata `json:"metadata,omitempty"`
+	Error    string           `json:"error,omitempty"`
+}
+
+func showListed(a *shell.App, cmd *cobra.Command, found []backup.Found) error {
+	all := make([]listed, len(found))
+	for i, f := range found {
+		all[i] = listed{Path: f.Path, Metadata: f.Metadata}
+		if f.Err != nil {
+			all[i].Error = f.Err.Error()
+		}
+	}
+	return a.Show(cmd, all, func(w io.Writer) {
+		shell.Row(w, "BACKUP", "KIND", "CLUSTER", "LOG INDEX", "COMMITTED", "ASSERTIONS", "BYTES")
+		for _, f := range all {
+			m := f.Metadata
+			if m == nil {
+				shell.Row(w, path.Base(f.Path), "UNUSABLE: "+f.Error)
+				continue
+			}
+			span := fmt.Sprint(m.Index)
+			if m.Kind == backup.Log {
+				span = fmt.Sprintf("%d-%d", m.FirstIndex, m.Index)
+			}
+			shell.Row(w, path.Base(f.Path), m.Kind, shell.Shorten(m.ClusterID, 12), span, shell.Moment(m.CommittedAt), m.AssertionCount, m.TotalBytes)
+		}
+	})
+}
+
+func backupListCommand(a *shell.App) *cobra.Command {
+	var p backupLocation
+	cmd := &cobra.Command{
+		Use: "list", Short: "List the backups in a folder or bucket",
+		Long: `List the backups in a folder or bucket. Only their manifests are read; "stemectl backup verify"
+checks their files.`,
+		Example: "  stemectl backup list --dir backups",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			all, err := p.list(cmd.Context())
+			if err != nil {
+				return err
+			}
+			return showListed(a, cmd, all)
+		},
+	}
+	p.add(cmd)
+	return cmd
+}
+
+func backupVerifyCommand(a *shell.App) *cobra.Command {
+	var p backupLocation
+	cmd := &cobra.Command{
+		Use: "verify [BACKUP...]", Short: "Check every byte of some or all backups",
+		Long: `Check every byte of the named backups, or of all backups in --dir if none is named. The command
+fails if one of them is damaged.`,
+		Example: `  stemectl backup verify --dir backups
+  stemectl backup verify backups/stemedb-backup-20260102-030405`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			found, err := p.find(cmd.Context(), args)
+			if err != nil {
+				return err
+			}
+			if len(found) == 0 {
+				return fmt.Errorf("there is no backup in %s", p.dir)
+			}
+			return verifyAll(cmd.Context(), a, cmd, found)
+		},
+	}
+	p.add(cmd)
+	p.addIdentity(cmd)
+	return cmd
+}
+
+// find returns the backups that are named, or all if none is.
+func (p *backupLocation) find(ctx context.Context, locations []string) (found []backup.Found, err error) {
+	if len(locations) == 0 {
+		return p.list(ctx)
+	}
+	keys, err := p.keys()
+	if err != nil {
+		return nil, err
+	}
+	for _, location := range locations {
+		store, name, err := backup.Locate(location, keys)
+		if err != nil {
+			return nil, err
+		}
+		found = append(found, backup.Find(ctx, store, name))
+	}
+	return found, nil
+}
+
+func verifyAll(ctx context.Context, a *shell.App, cmd *cobra.Command, found []backup.Found) error {
+	checked := make([]listed, len(found))
+	unsound := 0
+	for i, f := range found {
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+		m, err := backup.Verify(f.FS())
+		checked[i] = listed{Path: f.Path, Metadata: m}
+		if err != nil {
+			checked[i].Error = err.Error()
+			unsound++
+		}
+	}
+	err := a.Show(cmd, checked, func(w io.Writer) {
+		for _, c := range checked {
+			if c.Error != "" {
+				shell.Row(w, c.Path, "NOT SOUND: "+c.Error)
+				continue
+			}
+			shell.Row(w, c.Path, "sound: "+c.Metadata.Summary())
+		}
+	})
+	if err == nil && unsound > 0 {
+		err = fmt.Errorf("%d of %d backups are not sound", unsound, len(found))
+	}
+	return err
+}
+
+func backupPruneCommand(a *shell.App) *cobra.Command {
+	var p backupLocation
+	var keep int
+	var within time.Duration
+	var dry bool
+	cmd := &cobra.Command{
+		Use: "prune", Short: "Remove old backups",
+		Long: `Remove old backups from a folder or bucket. For each cluster, the newest --keep full backups are
+kept, as are those younger than --keep-within. A log backup is kept as long as the full backup that
+it continues.
+
+The newest full backup is never removed, and unusable backups are not touched. The remains of
+interrupted backups are removed once they are a day old.`,
+		Example: "  stemectl backup prune --dir backups --keep 7 --keep-within 720h --dry-run",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := shell.Required(keep >= 1 && within >= 0, "--keep must be at least 1 and --keep-within not negative"); err != nil {
+				return err
+			}
+			store, err := p.open()
+			if err != nil {
+				return err
+			}
+			all, err := backup.List(cmd.Context(), store)
+			if err != nil {
+				return err
+			}
+			now := time.Now()
+			gone := backup.Prune(all, backup.Keep{Full: keep, Since: now.Add(-within)})
+			left, err := store.Leftovers(cmd.Context(), now.Add(-24*time.Hour))
+			if err != nil {
+				return err
+			}
+			for _, name := range left {
+				gone = append(gone, backup.Found{Path: store.Path(name), Name: name, Err: errors.New("unfinished")})
+			}
+			if !dry {
+				for _, f := range gone {
+					if err := store.Remove(cmd.Context(), f.Name); err != nil {
+						return err
+					}
+				}
+			}
+			return showListed(a, cmd, gone)
+		},
+	}
+	p.add(cmd)
+	cmd.Flags().IntVar(&keep, "keep", 7, "number of full backups to keep for each cluster")
+	cmd.Flags().DurationVar(&within, "keep-within", 0, "also keep all backups that are younger than this")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "only list what would be removed")
+	return cmd
+}

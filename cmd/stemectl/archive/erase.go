@@ -1,0 +1,158 @@
+package archive
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+type eraseFlags struct {
+	request   v1.EraseRequest
+	sources   []string
+	yes, list bool
+	files     eraseStatus
+}
+
+func EraseCommand(a *shell.App) *cobra.Command {
+	var f eraseFlags
+	cmd := &cobra.Command{
+		Use: "erase [HASH...]", Short: "Erase claims, or all data about a person, permanently", SuggestFor: []string{"delete"},
+		Long: `Erase claims, or all data about a person, permanently from every node. This command needs an admin
+API key.
+
+It shows what will be erased and asks for confirmation. Hashes, signatures and times remain, so
+anyone who guesses the content can confirm the guess. The full procedure is in
+docs/runbooks/erasure.md.`,
+		Example: `  stemectl erase --subject "Jane Doe" --dry-run
+  stemectl erase --subject "Jane Doe" --reason "GDPR Art. 17, ticket 4711"
+  stemectl erase --subject 'legal/*' --dry-run
+  stemectl erase 40b0e8ce4901 --reason "a password was stored by mistake"
+  stemectl erase --status`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			named := len(args)+len(f.sources)+len(f.request.Subjects) > 0
+			if f.files.wanted() {
+				if err := shell.Required(!named && !f.list && !f.request.DryRun, "--status and --rewrite cover all erasures: use them without HASH, --subject, --source, --list and --dry-run"); err != nil {
+					return err
+				}
+				return f.files.run(a, cmd)
+			}
+			if err := shell.Required(named != f.list, "name what to erase with HASH, --subject or --source, or use --list or --status alone"); err != nil {
+				return err
+			}
+			if f.list {
+				return listErasures(a, cmd)
+			}
+			if err := f.files.beforeErasure(cmd.Context()); err != nil {
+				return err
+			}
+			if err := f.erase(a, cmd, args); err != nil || f.request.DryRun {
+				return err
+			}
+			return f.files.afterErasure(a, cmd)
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringArrayVar(&f.request.Subjects, "subject", nil, "name to erase, with its aliases and whatever mentions it, or PREFIX/* for all that belongs to a prefix; may be repeated")
+	flags.StringArrayVar(&f.sources, "source", nil, "source whose URI, title and text to erase, by hash or name; may be repeated")
+	flags.StringVar(&f.request.Reason, "reason", "", "legal ground or ticket number; it is kept, so leave the name out")
+	flags.BoolVar(&f.request.DryRun, "dry-run", false, "only show what would be erased")
+	flags.BoolVar(&f.yes, "yes", false, "do not ask for confirmation")
+	flags.BoolVar(&f.list, "list", false, "list past erasures")
+	f.files.addFlags(cmd)
+	return cmd
+}
+
+func (f *eraseFlags) erase(a *shell.App, cmd *cobra.Command, hashes []string) error {
+	if err := shell.Required(f.request.DryRun || f.request.Reason != "", "give the legal ground or a ticket number with --reason"); err != nil {
+		return err
+	}
+	for _, text := range hashes {
+		hash, err := a.ExpandHash(cmd, v1.HashOfClaim, text)
+		if err != nil {
+			return err
+		}
+		f.request.Hashes = append(f.request.Hashes, hash)
+	}
+	for _, text := range f.sources {
+		hash, err := a.SourceArg(cmd, text)
+		if err != nil {
+			return err
+		}
+		f.request.Sources = append(f.request.Sources, hash)
+	}
+	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.EraseResponse, error) {
+		if !f.yes && !f.request.DryRun {
+			if err := confirmErasure(cmd, c, f.request); err != nil {
+				return nil, err
+			}
+		}
+		return c.Erase(ctx, f.request)
+	}, printErased)
+}
+
+func confirmErasure(cmd *cobra.Command, c *client.Client, request v1.EraseRequest) error {
+	request.DryRun = true
+	preview, err := c.Erase(cmd.Context(), request)
+	if err != nil {
+		return err
+	}
+	table := tabwriter.NewWriter(cmd.ErrOrStderr(), 0, 0, 2, ' ', 0)
+	printErased(table, preview)
+	if err := table.Flush(); err != nil {
+		return err
+	}
+	return confirm(cmd, "Erase this for good?")
+}
+
+func printErased(w io.Writer, e *v1.EraseResponse) {
+	switch {
+	case e.Claims == 0 && len(e.Entries) == 0:
+		shell.Row(w, "No stored record matches: it is erased already, or spelled differently.")
+	case e.DryRun:
+		shell.Row(w, "This would be erased:")
+	}
+	if e.ID != "" {
+		shell.Row(w, "erasure", e.ID)
+		shell.Row(w, "index", e.Index)
+	}
+	if e.Mentions > 0 {
+		shell.Row(w, "claims", fmt.Sprintf("%d, including %d on other subjects", e.Claims, e.Mentions))
+	} else {
+		shell.Row(w, "claims", e.Claims)
+	}
+	for _, kind := range slices.Sorted(maps.Keys(e.Entries)) {
+		shell.Row(w, kind+" entries", e.Entries[kind])
+	}
+	column := func(title string, names []string) {
+		for _, name := range names {
+			shell.Row(w, title, name)
+			title = ""
+		}
+	}
+	column("everything on", e.Subjects)
+	column("some claims on", e.Affected)
+	column("NOT erased", e.Kept)
+	if len(e.Kept) > 0 {
+		shell.Row(w, "If one of these names means the same person, add it with --subject.")
+	}
+}
+
+func listErasures(a *shell.App, cmd *cobra.Command) error {
+	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ErasuresResponse, error) {
+		return c.Erasures(ctx)
+	}, func(w io.Writer, got *v1.ErasuresResponse) {
+		shell.Row(w, "ID", "COMMITTED", "BY", "CLAIMS", "ENTRIES", "REASON")
+		for _, e := range got.Erasures {
+			shell.Row(w, e.ID, shell.Day(e.CommittedAt), e.By, e.Claims, e.Entries, e.Reason)
+		}
+	})
+}

@@ -1,0 +1,56 @@
+package archive
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/read"
+)
+
+var answerColumns = []string{"subject", "predicate", "settled", "value", "type", "share", "voices", "status", "conflict_score", "lens", "verdict", "dissent"}
+
+// answers writes the cells of the resolved table one below the other.
+func (t *tableExport) answers(ctx context.Context) error {
+	q := client.TableQuery{With: v1.TableWithAnswers, Exact: t.query.Subject != "" && !strings.HasSuffix(t.query.Subject, "*")}
+	q.Query = t.query
+	if q.Predicate, q.Limit = "", 0; t.query.Predicate != "" {
+		q.Show = []string{t.query.Predicate}
+	}
+	end, err := read.ReadTable(ctx, t.client, q, func(*v1.TableHeader) error { return nil }, func(r *v1.TableRow) error {
+		if q.Exact { // under the name that was asked for
+			r.Subject = q.Subject
+		}
+		for _, predicate := range slices.Sorted(maps.Keys(r.Cells)) {
+			if err := t.answer(r.Subject, r.Cells[predicate].Answer); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	if err == nil {
+		read.PrintNotes(t.log, end)
+	}
+	return err
+}
+
+// answer writes a row for each value of an answer.
+func (t *tableExport) answer(subject string, a *v1.Answer) error {
+	var settled any
+	if a.Settled != nil {
+		settled, _ = cellOf(a.Settled.Value)
+	}
+	for _, v := range a.Shown {
+		value, kind := cellOf(v.Value)
+		if v.Denied {
+			value, kind = v.Text, "denial"
+		}
+		if err := t.row(subject, a.Predicate, settled, value, kind, v.Share, v.Voices, a.Status, a.ConflictScore, a.Lens, a.Verdict, a.Dissent); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,264 @@
+package imports
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/api/export"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+func ImportCommand(a *shell.App) *cobra.Command {
+	var f importFlags
+	cmd := &cobra.Command{
+		Use: "import FILE", Short: "Import a table as signed claims, or import an export",
+		Long: `Turn the rows of a table into signed claims. FILE is CSV, TSV, JSON, YAML, .xlsx or Parquet, optionally
+in .gz or .zip, a folder of such files, or - for standard input.
+
+The command reads the whole file first and reports how it interprets it. If something is ambiguous,
+it stores nothing and names the flag that you need to give. Bad rows and cells are written to a file
+that you can correct and import. Each source signs with its own signing key from the keyring.
+Importing a file again adds nothing.
+
+With --snapshot the file is a new edition: all that its sources now state. Only what differs is stored,
+and what is gone is withdrawn. "stemectl imports" lists imports, and undoes one.
+
+A file written by "stemectl export" needs no mapping. It is verified completely, and then its
+records are stored with their signatures.`,
+		Example: `  stemectl import trials.xlsx --dry-run
+  stemectl import trials.xlsx --subject-column drug --source-column study --value-columns rate,lot \
+    --object-type auto --object-type lot=text --timestamp-column published
+  stemectl import claims.ndjson`,
+		RunE: func(cmd *cobra.Command, args []string) error { return f.run(a, cmd, args[0]) },
+	}
+	f.declare(cmd.Flags())
+	return cmd
+}
+
+func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) error {
+	if f.batch < 1 || f.batch > 1000 || f.workers < 1 {
+		return shell.Usage(fmt.Errorf("--batch must be 1 to 1000 and --workers at least 1"))
+	}
+	if f.snapshot && f.state != "" {
+		return shell.Usage(errors.New("--snapshot does not take --resume: running an interrupted edition again completes it"))
+	}
+	if !f.snapshot && (f.edition.AllowRemovals || f.edition.TakeOver) {
+		return shell.Usage(errors.New("--allow-removals and --take-over need --snapshot"))
+	}
+	mapping, err := f.resolveMapping(cmd.Context(), cmd.Flags())
+	if err != nil {
+		return shell.Usage(err)
+	}
+	in, err := f.open(cmd, path, mapping.File.Member)
+	if err != nil {
+		return fmt.Errorf("nothing was stored: %w", err)
+	}
+	defer in.Close()
+	file := in.File
+	if file.HasPrefix(export.Magic) {
+		if f.snapshot {
+			return shell.Usage(errors.New("--snapshot takes a table, but this file is an export"))
+		}
+		return f.signed(a, cmd, file)
+	}
+	if f.dryRun && mapping.SubjectColumn == "" {
+		return previewColumns(a, cmd, file, mapping.File)
+	}
+	plan, err := in.Plan(cmd.Context(), mapping, f.keyring)
+	if errors.As(err, new(importer.MappingError)) {
+		return shell.Usage(err)
+	} else if err != nil {
+		return fmt.Errorf("nothing was stored: %w", err)
+	}
+	var result *importResult
+	switch {
+	case !f.dryRun:
+		result, err = f.send(a, cmd, plan, in.Path)
+	case f.snapshot:
+		result, err = f.compare(a, cmd, plan, cmd.ErrOrStderr())
+	default:
+		return previewPlan(a, cmd, plan)
+	}
+	if err != nil {
+		return err
+	}
+	if err := a.Show(cmd, result, result.print); err != nil {
+		return err
+	}
+	return importOutcome(result.Summary)
+}
+
+func (f *importFlags) open(cmd *cobra.Command, path, member string) (*importer.Input, error) {
+	resources := table.Resources{TempDir: f.tempDir()}
+	if path != "-" {
+		return importer.OpenPath(cmd.Context(), path, member, resources)
+	}
+	// Standard input is copied even if it is a file, since a part of it may have been read.
+	file, err := table.Unpack(cmd.Context(), io.NopCloser(cmd.InOrStdin()), path, member, resources)
+	return &importer.Input{File: file, Path: path}, err
+}
+
+// tempDir falls back on the keyring's folder where there is no other, as in the container image.
+func (f *importFlags) tempDir() string {
+	if _, err := os.Stat(os.TempDir()); err != nil && os.MkdirAll(f.keyring, 0o700) == nil {
+		return f.keyring
+	}
+	return os.TempDir()
+}
+
+// importResult is what the import of a table prints.
+type importResult struct {
+	importer.Summary
+	Understood  []string `json:"understood"`
+	Notes       []string `json:"notes,omitempty"`
+	RefusedFile string   `json:"refused_file,omitempty"`
+	DryRun      bool     `json:"dry_run,omitempty"`
+}
+
+// compare is the dry run of an edition. It explains the file on stderr.
+func (f *importFlags) compare(a *shell.App, cmd *cobra.Command, plan *importer.Plan, stderr io.Writer) (*importResult, error) {
+	keys, err := client.OpenKeyring(f.keyring)
+	if err != nil {
+		return nil, err
+	}
+	c, err := a.Client()
+	if err != nil {
+		return nil, err
+	}
+	printUnderstood(stderr, plan.Understood)
+	for _, refusal := range plan.FirstRefusals {
+		fmt.Fprintln(stderr, refusal)
+	}
+	r := &importResult{Summary: importer.Summary{Rows: plan.Rows, Claims: plan.Claims, Nulls: plan.Nulls, Refused: plan.Refused}, Understood: plan.Understood, DryRun: true}
+	r.Edition, err = importer.Compare(cmd.Context(), plan, keys, importer.Options{Node: c, Snapshot: &f.edition, Speller: c, Adopt: f.adopt,
+		IgnoreQuota: f.ignoreQuota, Budget: f.budget, Warned: func(note string) { fmt.Fprintln(stderr, "note:", note) }})
+	if errors.Is(err, importer.ErrNoEdition) {
+		err = shell.Usage(err)
+	} else if errors.Is(err, importer.ErrQuota) {
+		err = shell.NotStarted(err)
+	}
+	return r, err
+}
+
+// send stores the claims of a plan, and reports on standard error while it does.
+func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *importer.Plan, path string) (*importResult, error) {
+	keys, err := client.OpenKeyring(f.keyring)
+	if err != nil {
+		return nil, err
+	}
+	c, err := a.Client()
+	if err != nil {
+		return nil, err
+	}
+	refusals, err := newRefusalFile(plan, path, f.refused)
+	if err != nil {
+		return nil, shell.Usage(err)
+	}
+	plan.RememberTime()
+	stderr := cmd.ErrOrStderr()
+	printUnderstood(stderr, plan.Understood)
+	meter := shell.NewImportMeter(stderr, "rows")
+	var notes []string
+	unlisted := 0
+	var snapshot *importer.Snapshot
+	if f.snapshot {
+		snapshot = &f.edition
+	}
+	summary, err := importer.Run(cmd.Context(), plan, keys, c, importer.Options{
+		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Speller: c, Adopt: f.adopt, NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota,
+		Node: c, Snapshot: snapshot,
+		Progress: func(s importer.Summary) { meter.Show(s.Rows-s.Skipped, s.Skipped, plan.Rows) },
+		Warned: func(note string) {
+			switch {
+			case slices.Contains(notes, note):
+			case len(notes) == shownRefusals:
+				unlisted++
+			default:
+				notes = append(notes, note)
+				meter.EndLine()
+				fmt.Fprintln(stderr, "note:", note)
+			}
+		},
+		Refused: func(r importer.Refusal) error {
+			if refusals.count < shownRefusals {
+				meter.EndLine()
+				fmt.Fprintln(stderr, r)
+			}
+			return refusals.add(r)
+		},
+	})
+	meter.EndLine()
+	if errors.Is(err, importer.ErrQuota) {
+		return nil, shell.NotStarted(err)
+	}
+	if errors.Is(err, importer.ErrNoEdition) {
+		return nil, shell.Usage(err)
+	}
+	if unlisted > 0 {
+		fmt.Fprintf(stderr, "and %s about names; stemectl lint lists similar names\n", table.Count(unlisted, "more note"))
+	}
+	if err = errors.Join(err, refusals.finish(stderr, cmd.Flags())); err != nil {
+		return nil, fmt.Errorf("%w (%d rows done, %d claims acknowledged; importing again adds only what is missing)", err, summary.Rows, summary.Claims)
+	}
+	if summary.Quarantined > 0 && summary.Import != nil {
+		fmt.Fprintf(stderr, "to approve all that this import has in quarantine: stemectl quarantine approve --import %s --reason TEXT\n", shell.Brief(*summary.Import))
+	}
+	return &importResult{Summary: summary, Understood: plan.Understood, Notes: notes, RefusedFile: refusals.name()}, nil
+}
+
+func (r *importResult) print(w io.Writer) {
+	shell.Row(w, "rows", r.Rows)
+	shell.Row(w, "claims", r.Claims)
+	if r.DryRun {
+		shell.Row(w, "refused", r.Refused)
+		printEdition(w, r.Edition)
+		printEditionChanges(w, r.Edition)
+		shell.Row(w, "dry run, nothing was stored")
+		return
+	}
+	shell.Row(w, "created", r.Created)
+	shell.Row(w, "existed", r.Exists)
+	shell.Row(w, "cosigned", r.Cosigned)
+	shell.Row(w, "quarantined", r.Quarantined)
+	if r.Flagged > 0 {
+		shell.Row(w, "flagged", r.Flagged)
+	}
+	if r.MoreReplaced {
+		shell.Row(w, "replaced values", fmt.Sprint("at least ", r.Replaced))
+	} else if r.Replaced > 0 {
+		shell.Row(w, "replaced values", r.Replaced)
+	}
+	shell.Row(w, "empty values", r.Nulls)
+	shell.Row(w, "skipped rows", r.Skipped)
+	shell.Row(w, "refused", r.Refused)
+	if r.Restored > 0 {
+		shell.Row(w, "restored", r.Restored)
+	}
+	if r.Retracted > 0 {
+		shell.Row(w, "still retracted", r.Retracted)
+	}
+	if r.Import != nil {
+		shell.Row(w, "import", shell.Brief(*r.Import))
+	}
+	if r.Edition != nil {
+		printEdition(w, r.Edition)
+		printEditionChanges(w, r.Edition)
+	}
+}
+
+// importOutcome is the error that decides the exit code of an import that went through.
+func importOutcome(s importer.Summary) error {
+	if err := shell.ImportEnding(s.Refused, s.Quarantined); err != nil || s.Outdated == 0 {
+		return err
+	}
+	return fmt.Errorf("%w: this file was imported before, and later imports have replaced %d of its values; if the source has gone back to it, "+
+		"import it with --snapshot or with a later --timestamp", shell.ErrPartial, s.Outdated)
+}

@@ -1,0 +1,185 @@
+package imports
+
+import (
+	"context"
+	"maps"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer"
+)
+
+const (
+	defaultBatch   = 500
+	defaultWorkers = 4
+	keyringUsage   = "folder with one signing key per source (STEMEDB_KEYRING)"
+)
+
+type importFlags struct {
+	mapping              importer.Mapping
+	mappingFile          string
+	keyring              string
+	state                string
+	refused              string
+	batch                int
+	workers              int
+	dryRun               bool
+	adopt                bool
+	noVouch, ignoreQuota bool
+	snapshot             bool
+	edition              importer.Snapshot
+	// budget is set if several files are imported one after another.
+	budget *importer.Budget
+	// Each of these is VALUE or COLUMN=VALUE.
+	objectTypes, decimalMarks, missing, splits []string
+}
+
+func (f *importFlags) declare(flags *pflag.FlagSet) {
+	flags.SortFlags = false
+	flags.BoolVar(&f.dryRun, "dry-run", false, "show what was understood and the first claims, and store nothing")
+	flags.BoolVar(&f.snapshot, "snapshot", false, "the file is all that its sources now state: store what differs, and withdraw what is gone")
+	f.declareEdition(flags)
+	flags.StringVar(&f.refused, "refused", "", "file for refused rows and cells (default: NAME.refused.csv next to the input)")
+	m := &f.mapping
+	flags.StringVar(&f.mappingFile, "mapping", "", "YAML file with the mapping; the flags below replace parts of it")
+	flags.StringVar(&f.keyring, "keyring", shell.DefaultKeyring(), keyringUsage)
+	flags.StringVar(&f.state, "resume", "", "file that records the progress, so that an interrupted import can continue")
+	flags.IntVar(&f.batch, "batch", defaultBatch, "maximum number of claims per request, 1 to 1000; fewer on a slow connection")
+	flags.IntVar(&f.workers, "workers", defaultWorkers, "number of concurrent requests")
+	f.declareGuards(flags)
+	flags.StringVar(&m.SubjectColumn, "subject-column", "", "column of the subject")
+	flags.StringSliceVar(&m.ValueColumns, "value-columns", nil, "columns that become one claim each, with the column's name as the predicate")
+	flags.StringVar(&m.PredicateColumn, "predicate-column", "", "column of the predicate, if each row is one claim")
+	flags.StringVar(&m.Predicate, "predicate", "", "predicate of every row")
+	flags.StringVar(&m.ObjectColumn, "object-column", "", "column of the value, if each row is one claim")
+	flags.StringVar(&m.SourceColumn, "source-column", "", "column of the source's name")
+	flags.StringVar(&m.Source, "source", "", "source of every row")
+	flags.StringVar(&m.SourceClassColumn, "class-column", "", "column of the source class")
+	flags.StringVar(&m.SourceClass, "class", "Anecdotal", "source class of every row")
+	flags.StringVar(&m.ConfidenceColumn, "confidence-column", "", "column of the confidence")
+	flags.Float64Var(&m.Confidence, "confidence", 1, "confidence of every row")
+	flags.StringVar(&m.TimestampColumn, "timestamp-column", "", "column of the date or time")
+	flags.StringVar(&m.Timestamp, "timestamp", "", "time of every row (default: the file's modification time at its first import)")
+	flags.StringVar(&m.ValidFromColumn, "valid-from-column", "", "column of the date from which a row's values hold")
+	flags.StringVar(&m.ValidFrom, "valid-from", "", "date from which the values of every row hold")
+	flags.StringVar(&m.ValidUntilColumn, "valid-until-column", "", "column of the date from which a row's values no longer hold")
+	flags.StringVar(&m.ValidUntil, "valid-until", "", "date from which the values of every row no longer hold")
+	flags.StringVar(&m.NullPattern, "null-pattern", "", "regular expression: values that contain a match give no claim")
+	flags.StringArrayVar(&m.Normalize, "normalize", nil, "PATTERN=TEMPLATE: the first match in a value, expanded, replaces it")
+	flags.StringArrayVar(&f.objectTypes, "object-type", nil, "text (default), number, boolean, reference or auto; COLUMN=TYPE for one column")
+	flags.StringArrayVar(&f.decimalMarks, "decimal-mark", nil, "point or comma; COLUMN=MARK for one column (default: detected)")
+	flags.StringArrayVar(&f.missing, "missing", nil, "a whole cell that means no value, such as NA; COLUMN=TEXT for one column (default: detected)")
+	flags.StringArrayVar(&f.splits, "split", nil, "text between the values of a list in a cell, or json for arrays; COLUMN=TEXT for one column")
+	flags.BoolVar(&m.RowsAsList, "rows-as-list", false, "read rows with the same subject, source and time as a list (default: the last one counts)")
+	flags.BoolVar(&f.adopt, "adopt", false, shell.AdoptUsage)
+	flags.StringVar((*string)(&m.DateFormat), "date-format", "", "dmy, mdy, ymd, month, year, unix, unix-ms or excel (default: detected)")
+	flags.StringVar(&m.Timezone, "timezone", "", "time zone of times that have none, such as Europe/Berlin (default: UTC)")
+
+	file := &m.File
+	flags.StringVar((*string)(&file.Format), "format", "", "csv, tsv, json, ndjson, yaml, xlsx or parquet (default: detected)")
+	flags.StringVar(&file.Member, "member", "", "file to read in a zip archive (default: the only table), or pattern for the files of a folder")
+	flags.StringVar(&file.Rows, "rows", "", "path to the records in JSON or YAML, such as data.items, or * for an object keyed by name")
+	flags.StringVar(&file.Sheet, "sheet", "", "sheet to read in a workbook (default: the one with the columns)")
+	flags.StringVar(&file.Encoding, "encoding", "", "encoding of a file that is not Unicode, such as windows-1252")
+	flags.StringVar(&file.Separator, "separator", "", "one character, or comma, semicolon, tab, pipe or space (default: detected)")
+	flags.StringVar(&file.Quotes, "quotes", "", "double (RFC 4180), backslash, line (no cell spans lines) or none (default: detected)")
+	flags.BoolVar(&file.Unescape, "unescape", false, `decode \n, \t, \r and \\ as in database dumps`)
+	flags.IntVar(&file.HeaderRow, "header-row", 0, "line with the names of the columns (default: detected)")
+	flags.IntVar(&file.LastRow, "last-row", 0, "last line to read, to leave out totals and footnotes")
+	flags.StringSliceVar(&file.ColumnNames, "column-names", nil, "names of the columns of a table without a header")
+}
+
+// declareGuards adds the flags about the content defence and the quotas.
+func (f *importFlags) declareGuards(flags *pflag.FlagSet) {
+	flags.BoolVar(&f.noVouch, "no-vouch", false, "do not vouch for the file, so that the built-in rules of the content defence may quarantine its claims")
+	flags.BoolVar(&f.ignoreQuota, "ignore-quota", false, "start even if a quota will stop the import")
+}
+
+// declareEdition declares the flags that give consent to an unusual edition.
+func (f *importFlags) declareEdition(flags *pflag.FlagSet) {
+	flags.BoolVar(&f.edition.AllowRemovals, "allow-removals", false, "accept an edition that removes more than half of a source")
+	flags.BoolVar(&f.edition.TakeOver, "take-over", false, "as an administrator, replace the claims of the signing key that imported a source before")
+}
+
+// resolveMapping puts the mapping file and the flags together.
+func (f *importFlags) resolveMapping(ctx context.Context, given *pflag.FlagSet) (importer.Mapping, error) {
+	m := f.mapping
+	m.ObjectType = "text"
+	if f.mappingFile != "" {
+		file, err := importer.LoadMapping(ctx, f.mappingFile)
+		if err != nil {
+			return m, err
+		}
+		m = overlay(given, file, f.mapping)
+	}
+	// The options for all columns stand under the empty name for now.
+	columns := map[string]importer.ColumnOptions{"": {ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split}}
+	maps.Copy(columns, m.Columns)
+	apply := func(arguments []string, set func(o *importer.ColumnOptions, value string)) {
+		for _, argument := range arguments {
+			at := strings.LastIndexByte(argument, '=')
+			name := argument[:max(at, 0)]
+			o := columns[name]
+			set(&o, argument[at+1:])
+			columns[name] = o
+		}
+	}
+	apply(f.objectTypes, func(o *importer.ColumnOptions, value string) { o.ObjectType = value })
+	apply(f.decimalMarks, func(o *importer.ColumnOptions, value string) { o.DecimalMark = value })
+	apply(f.missing, func(o *importer.ColumnOptions, _ string) { o.Missing = nil })
+	apply(f.missing, func(o *importer.ColumnOptions, value string) { o.Missing = append(o.Missing, value) })
+	apply(f.splits, func(o *importer.ColumnOptions, value string) { o.Split = value })
+	all := columns[""]
+	delete(columns, "")
+	m.ObjectType, m.DecimalMark, m.Missing, m.Split, m.Columns = all.ObjectType, all.DecimalMark, all.Missing, all.Split, columns
+	return m, nil
+}
+
+// overlay replaces the parts of a mapping whose flags were given.
+func overlay(given *pflag.FlagSet, file, flags importer.Mapping) importer.Mapping {
+	for name, set := range map[string]func(){
+		"subject-column":     func() { file.SubjectColumn = flags.SubjectColumn },
+		"value-columns":      func() { file.ValueColumns = flags.ValueColumns },
+		"predicate-column":   func() { file.PredicateColumn = flags.PredicateColumn },
+		"predicate":          func() { file.Predicate = flags.Predicate },
+		"object-column":      func() { file.ObjectColumn = flags.ObjectColumn },
+		"source-column":      func() { file.SourceColumn = flags.SourceColumn },
+		"source":             func() { file.Source = flags.Source },
+		"class-column":       func() { file.SourceClassColumn = flags.SourceClassColumn },
+		"class":              func() { file.SourceClass = flags.SourceClass },
+		"confidence-column":  func() { file.ConfidenceColumn = flags.ConfidenceColumn },
+		"confidence":         func() { file.Confidence = flags.Confidence },
+		"timestamp-column":   func() { file.TimestampColumn = flags.TimestampColumn },
+		"timestamp":          func() { file.Timestamp = flags.Timestamp },
+		"valid-from-column":  func() { file.ValidFromColumn = flags.ValidFromColumn },
+		"valid-from":         func() { file.ValidFrom = flags.ValidFrom },
+		"valid-until-column": func() { file.ValidUntilColumn = flags.ValidUntilColumn },
+		"valid-until":        func() { file.ValidUntil = flags.ValidUntil },
+		"null-pattern":       func() { file.NullPattern = flags.NullPattern },
+		"normalize":          func() { file.Normalize = flags.Normalize },
+		"rows-as-list":       func() { file.RowsAsList = flags.RowsAsList },
+		"date-format":        func() { file.DateFormat = flags.DateFormat },
+		"timezone":           func() { file.Timezone = flags.Timezone },
+		"format":             func() { file.File.Format = flags.File.Format },
+		"member":             func() { file.File.Member = flags.File.Member },
+		"rows":               func() { file.File.Rows = flags.File.Rows },
+		"sheet":              func() { file.File.Sheet = flags.File.Sheet },
+		"encoding":           func() { file.File.Encoding = flags.File.Encoding },
+		"separator":          func() { file.File.Separator = flags.File.Separator },
+		"quotes":             func() { file.File.Quotes = flags.File.Quotes },
+		"unescape":           func() { file.File.Unescape = flags.File.Unescape },
+		"header-row":         func() { file.File.HeaderRow = flags.File.HeaderRow },
+		"last-row":           func() { file.File.LastRow = flags.File.LastRow },
+		"column-names":       func() { file.File.ColumnNames = flags.File.ColumnNames },
+	} {
+		if given.Changed(name) {
+			set()
+		}
+	}
+	if file.SourceClass == "" {
+		file.SourceClass = flags.SourceClass
+	}
+	return file
+}

@@ -1,0 +1,56 @@
+package imports
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+func printUnderstood(w io.Writer, lines []string) {
+	fmt.Fprintln(w, "understood:")
+	for _, line := range lines {
+		fmt.Fprintln(w, " ", line)
+	}
+}
+
+// previewColumns is the dry run of a file for which there is no mapping yet.
+func previewColumns(a *shell.App, cmd *cobra.Command, file *table.File, o table.Options) error {
+	t, err := table.Open(cmd.Context(), file, o, nil)
+	if err != nil {
+		return err
+	}
+	understood := []string{t.Layout(), "columns: " + table.List(t.Columns)}
+	return a.Show(cmd, map[string][]string{"understood": understood, "columns": t.Columns}, func(w io.Writer) {
+		printUnderstood(w, understood)
+		shell.Row(w, "to see claims, add --subject-column, --value-columns, and --source-column or --source")
+	})
+}
+
+// previewPlan is the dry run of a table. It ends as the import would.
+func previewPlan(a *shell.App, cmd *cobra.Command, plan *importer.Plan) error {
+	err := a.Show(cmd, plan, func(w io.Writer) {
+		printUnderstood(w, plan.Understood)
+		shell.Row(w)
+		shell.Row(w, "LINE", "SUBJECT", "PREDICATE", "VALUE", "TYPE", "SOURCE", "TIME")
+		for _, u := range plan.FirstClaims {
+			c := u.Claim
+			shell.Row(w, u.Line, table.Name(c.Subject), table.Name(c.Predicate), table.Name(u.Value()), c.Object.Kind(),
+				table.Name(u.Source), shell.Moment(c.Timestamp))
+		}
+		shell.Row(w)
+		for _, refusal := range plan.FirstRefusals {
+			shell.Row(w, refusal)
+		}
+		fmt.Fprintf(w, "dry run, nothing was stored: %s, %s, %d refused\n",
+			table.Count(plan.Claims, "claim"), table.Count(plan.Nulls, "empty value"), plan.Refused)
+	})
+	if err == nil && plan.Refused > 0 {
+		return fmt.Errorf("%w: %d", shell.ErrPartial, plan.Refused)
+	}
+	return err
+}

@@ -1,0 +1,99 @@
+package imports
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/stemedb/stemedb/api/export"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// signed takes in an export. It is verified as a whole before anything is sent.
+func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) error {
+	var alien []string
+	cmd.Flags().Visit(func(given *pflag.Flag) {
+		if !slices.Contains([]string{"batch", "workers", "resume", "member", "dry-run", "no-vouch", "ignore-quota"}, given.Name) && cmd.Root().PersistentFlags().Lookup(given.Name) == nil {
+			alien = append(alien, "--"+given.Name)
+		}
+	})
+	if len(alien) > 0 {
+		return shell.Usage(fmt.Errorf("the file is an export, whose claims are signed already: leave out %s", strings.Join(alien, ", ")))
+	}
+	file, err := in.PlainText(cmd.Context())
+	if err != nil {
+		return err
+	}
+	if f.dryRun {
+		return previewExport(a, cmd, file)
+	}
+	c, err := a.Client()
+	if err != nil {
+		return err
+	}
+	meter := shell.NewImportMeter(cmd.ErrOrStderr(), "records")
+	summary, err := importer.Signed(cmd.Context(), file, c, importer.SignedOptions{
+		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Refused: showRefusals(cmd.ErrOrStderr()),
+		NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota, Warned: func(note string) { cmd.PrintErrln("note:", note) },
+		Progress: func(s importer.SignedSummary) {
+			meter.Show(s.Created+s.Exists+s.Cosigned+s.Quarantined+s.Refused, s.Skipped, s.Records)
+		},
+	})
+	meter.EndLine()
+	if errors.Is(err, importer.ErrQuota) {
+		return shell.NotStarted(err)
+	}
+	if errors.Is(err, export.ErrInvalid) {
+		return fmt.Errorf("nothing was sent: %w", err)
+	}
+	if err != nil {
+		return fmt.Errorf("%w (importing again adds only what is missing)", err)
+	}
+	if err := a.Show(cmd, summary, func(w io.Writer) {
+		shell.Row(w, "records", summary.Records)
+		shell.Row(w, "created", summary.Created)
+		shell.Row(w, "existed", summary.Exists)
+		shell.Row(w, "cosigned", summary.Cosigned)
+		shell.Row(w, "quarantined", summary.Quarantined)
+		if summary.Unreplaced > 0 {
+			shell.Row(w, "supersessions stored as tombstones, since their replacing claim is missing", summary.Unreplaced)
+		}
+		shell.Row(w, "skipped", summary.Skipped)
+		shell.Row(w, "refused", summary.Refused)
+		shell.Row(w, "content digest", summary.Digest)
+	}); err != nil {
+		return err
+	}
+	return shell.ImportEnding(summary.Refused, summary.Quarantined)
+}
+
+func previewExport(a *shell.App, cmd *cobra.Command, file io.Reader) error {
+	report, err := export.Read(file, export.Options{})
+	if err == nil {
+		err = report.Err()
+	}
+	if err != nil {
+		return err
+	}
+	summary := importer.SignedSummary{Records: report.Trailer.Lines - 1, Digest: report.Trailer.Digest}
+	return a.Show(cmd, summary, func(w io.Writer) {
+		shell.Row(w, "dry run, nothing was stored: a valid export of "+table.Count(summary.Records, "record"))
+	})
+}
+
+// showRefusals prints the first rows that were refused.
+func showRefusals(w io.Writer) func(line int, err error) {
+	shown := 0
+	return func(line int, err error) {
+		if shown++; shown <= shownRefusals {
+			fmt.Fprintf(w, "line %d: %v\n", line, err)
+		}
+	}
+}

@@ -1,0 +1,169 @@
+package imports
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/read"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+func ImportsCommand(a *shell.App) *cobra.Command {
+	var source, cursor string
+	var limit int
+	cmd := &cobra.Command{
+		Use: "imports", Short: "List the imports and editions, or undo one", SuggestFor: []string{"undo", "editions"},
+		Example: `  stemectl imports
+  stemectl imports --source "price list"
+  stemectl imports undo 5f0c91ab27d3`,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			var of *assertion.Hash
+			if source != "" {
+				of = new(client.SourceHash(table.CleanName(source)))
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ImportsResponse, error) {
+				return c.Imports(ctx, of, cursor, limit)
+			}, printImports)
+		},
+	}
+	cmd.Flags().StringVar(&source, "source", "", "list only the imports of the source with this name")
+	cmd.Flags().StringVar(&cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	cmd.Flags().IntVar(&limit, "limit", 0, "maximum number of imports (default: the node's)")
+	cmd.AddCommand(undoCommand(a))
+	return cmd
+}
+
+func printImports(w io.Writer, got *v1.ImportsResponse) {
+	shell.Row(w, "IMPORT", "STORED", "FILE", "SOURCE", "EDITION", "ADDED", "WITHDRAWN", "STATE")
+	for i := range got.Imports {
+		made := &got.Imports[i]
+		source, edition := made.Sources[0].Name, "–"
+		if made.SourceCount > 1 {
+			source = table.Count(made.SourceCount, "source")
+		}
+		if e := made.Sources[0].Edition; e != nil {
+			edition = shell.Day(e.Timestamp)
+		}
+		shell.Row(w, shell.Brief(made.ID), time.Unix(int64(made.CommittedAt), 0).UTC().Format(time.RFC3339), made.File, source, edition,
+			made.Added, made.Withdrawn, strings.ReplaceAll(made.State, "_", " "))
+	}
+	shell.More(w, got.NextCursor)
+}
+
+// FindImport returns the import that the first digits of an id name.
+func FindImport(ctx context.Context, c *client.Client, digits string) (*v1.Import, error) {
+	if len(digits) < importer.MinIDDigits {
+		return nil, shell.Usage(fmt.Errorf("%q: give at least %d digits of an id that stemectl imports lists", digits, importer.MinIDDigits))
+	}
+	return importer.Find(ctx, c, digits)
+}
+
+func undoCommand(a *shell.App) *cobra.Command {
+	var keyring string
+	var asAdmin bool
+	cmd := &cobra.Command{
+		Use: "undo IMPORT", Short: "Remove what an import added, and restore what it withdrew",
+		Long: `Take the claims that an import added out of the answers, and bring back those that it withdrew.
+The history keeps both, and you can import the file again afterwards. Editions of a source are undone
+newest first. You need the keyring that signed the import, or --as-admin.`,
+		Example: `  stemectl imports undo 5f0c91ab27d3`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			keys, err := client.OpenKeyring(keyring)
+			if err != nil {
+				return err
+			}
+			var made *v1.Import
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*importer.Undone, error) {
+				if made, err = FindImport(ctx, c, args[0]); err != nil {
+					return nil, err
+				}
+				undone, err := importer.Undo(ctx, c, made.ID, keys, asAdmin)
+				if errors.Is(err, importer.ErrNotUndone) {
+					err = shell.Usage(err)
+				}
+				return &undone, err
+			}, func(w io.Writer, got *importer.Undone) {
+				shell.Row(w, "removed claims", got.Removed)
+				shell.Row(w, "restored claims", got.Restored)
+				switch made.State {
+				case v1.ImportUndone:
+					shell.Row(w, "the import had been undone already")
+				case v1.ImportInterrupted:
+					shell.Row(w, "the import was interrupted, so the claims of its last requests may be unrecorded and still count")
+				}
+			})
+		},
+	}
+	cmd.Flags().StringVar(&keyring, "keyring", shell.DefaultKeyring(), keyringUsage)
+	cmd.Flags().BoolVar(&asAdmin, "as-admin", false, "undo the import of another signing key; needs an admin API key if authentication is on")
+	return cmd
+}
+
+// printEdition prints how a file differs from what its sources stated before.
+func printEdition(w io.Writer, e *importer.EditionReport) {
+	if e.Editions == 0 {
+		shell.Row(w, "edition", "none, since nothing has changed")
+	} else {
+		shell.Row(w, "edition", time.Unix(int64(e.Date), 0).UTC().Format(time.RFC3339))
+	}
+	shell.Row(w, "added", e.Added)
+	shell.Row(w, "changed", e.Changed)
+	shell.Row(w, "removed", e.Removed)
+	shell.Row(w, "unchanged", e.Unchanged)
+	if e.Kept > 0 {
+		shell.Row(w, "kept", fmt.Sprintf("%d, because their rows or cells were refused", e.Kept))
+	}
+	if e.Answers != nil {
+		count := fmt.Sprint(e.Answers.Count)
+		if e.Answers.AtLeast {
+			count = "at least " + count
+		}
+		shell.Row(w, "changed answers", count)
+	}
+}
+
+// printEditionChanges lists the first changes of an edition, and the first answers that they changed.
+func printEditionChanges(w io.Writer, e *importer.EditionReport) {
+	orNone := func(text string) string {
+		if text == "" {
+			return "–"
+		}
+		return text
+	}
+	if len(e.Changes) > 0 {
+		shell.Row(w)
+		shell.Row(w, "CHANGE", "SOURCE", "SUBJECT", "PREDICATE", "BEFORE", "AFTER")
+		for _, c := range e.Changes {
+			if c.Period != "" {
+				c.Predicate += " (" + c.Period + ")"
+			}
+			shell.Row(w, c.Kind, c.Source, c.Subject, c.Predicate, orNone(c.Before), orNone(c.After))
+		}
+		if rest := e.Added + e.Changed + e.Removed - len(e.Changes); rest > 0 {
+			shell.Row(w, "and "+table.Count(rest, "more change"))
+		}
+	}
+	if e.Answers == nil || e.Answers.Count == 0 {
+		return
+	}
+	shell.Row(w)
+	shell.Row(w, "SUBJECT", "PREDICATE", "ANSWER BEFORE", "ANSWER AFTER")
+	for i := range e.Answers.First {
+		d := &e.Answers.First[i]
+		shell.Row(w, d.Subject, d.Predicate, read.OutcomeText(&d.Before), read.OutcomeText(&d.After))
+	}
+	if rest := e.Answers.Count - len(e.Answers.First); rest > 0 {
+		shell.Row(w, fmt.Sprintf("and %s: stemectl diff --from %d", table.Count(rest, "more answer"), e.Answers.Since))
+	}
+}

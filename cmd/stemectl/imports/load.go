@@ -1,0 +1,188 @@
+package imports
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/job"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+func LoadCommand(a *shell.App) *cobra.Command {
+	f := importFlags{batch: defaultBatch, workers: defaultWorkers, snapshot: true}
+	var dir string
+	var files []string
+	cmd := &cobra.Command{
+		Use: "load FILE", Short: "Load the sources, descriptions and aliases of a job file",
+		Long: `Bring the sources, predicates and aliases that a YAML file names to the state that it describes.
+Each source's file is imported as an edition: what differs is stored, and what is gone is withdrawn.
+Nothing is stored before all files have been read and compared with the cluster, and loading the same
+files again changes nothing. Descriptions and aliases need a reviewer or admin API key.
+
+  sources:
+    survey:
+      file: survey.csv
+      class: Expert
+      mapping: {subject_column: well, value_columns: [depth], object_type: auto}
+    atlas: {file: atlas.json, mapping: atlas.yaml, copies: survey}
+  predicates:
+    depth: {type: number, unit: m, tolerance: 0.5}
+  aliases:
+    - {alias: Old Well, canonical: W-1}
+    - {file: names.csv, alias: local_name, canonical: well}
+
+A mapping has the keys of "stemectl import --mapping". In a table of aliases, alias and canonical
+are columns.`,
+		Example: `  stemectl load wells.yaml --dry-run
+  stemectl load wells.yaml --file survey=survey-june.csv`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			o := job.Options{Dir: dir, Files: map[string]string{}, Keyring: f.keyring, TempDir: f.tempDir()}
+			for _, argument := range files {
+				name, path, _ := strings.Cut(argument, "=")
+				if err := shell.Required(path != "" && o.Files[name] == "", "--file takes SOURCE=PATH, once for a source"); err != nil {
+					return err
+				}
+				o.Files[name] = path
+			}
+			return f.load(a, cmd, args[0], o)
+		},
+	}
+	flags := cmd.Flags()
+	flags.BoolVar(&f.dryRun, "dry-run", false, "show what would change, and store nothing")
+	flags.StringVar(&dir, "dir", "", "folder where the job's paths start (default: that of FILE)")
+	flags.StringArrayVar(&files, "file", nil, "SOURCE=PATH: read this file instead of the one in the job; may be repeated")
+	flags.StringVar(&f.keyring, "keyring", shell.DefaultKeyring(), keyringUsage)
+	f.declareEdition(flags)
+	f.declareGuards(flags)
+	return cmd
+}
+
+func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.Options) error {
+	c, err := a.Client()
+	if err != nil {
+		return err
+	}
+	if !f.ignoreQuota {
+		f.budget = importer.NewBudget()
+		o.Admit = func() error { return f.budget.Check(cmd.Context(), c) }
+	}
+	j, err := job.Open(cmd.Context(), path, o)
+	if err != nil {
+		return fmt.Errorf("nothing was stored: %w", err)
+	}
+	defer j.Close()
+	report, err := j.Load(cmd.Context(), c, func(s *job.Source, stands func(importer.Unsigned, func() assertion.Hash), dryRun bool) (_ importer.Summary, err error) {
+		var r *importResult
+		f.edition.Stands = stands
+		notes := cmd.ErrOrStderr()
+		if dryRun && !f.dryRun { // a file that has changed is explained when it is stored
+			notes = io.Discard
+		}
+		fmt.Fprintf(notes, "source %s, from %s\n", table.Name(s.Name), s.Input.Path)
+		if dryRun {
+			r, err = f.compare(a, cmd, s.Plan, notes)
+		} else {
+			r, err = f.send(a, cmd, s.Plan, s.Input.Path)
+		}
+		if err != nil {
+			return importer.Summary{}, err
+		}
+		return r.Summary, nil
+	}, f.dryRun)
+	if err != nil {
+		return err
+	}
+	if err := a.Show(cmd, report, func(w io.Writer) { printLoad(w, report) }); err != nil {
+		return err
+	}
+	var all importer.Summary
+	for _, s := range report.Sources {
+		all.Refused, all.Quarantined = all.Refused+s.Refused, all.Quarantined+s.Quarantined
+	}
+	return importOutcome(all)
+}
+
+func printLoad(w io.Writer, r *job.Report) {
+	for _, change := range r.Predicates {
+		line := "predicate " + table.Name(change.After.Name) + ": " + descriptionKeys(change.After)
+		if change.Before != nil {
+			line += " (was " + descriptionKeys(change.Before) + ")"
+		}
+		shell.Row(w, line)
+	}
+	printAliases(w, "removed", r.Aliases.Removed)
+	printAliases(w, "added", r.Aliases.Added)
+	if n := r.Aliases.Unlisted; n > 0 {
+		shell.Row(w, fmt.Sprintf("aliases that the job does not list, but that lead to its names: %d; they stay until stemectl alias --remove", n))
+	}
+	printSourceChanges(w, r.Sources)
+	switch {
+	case !r.Changed:
+		shell.Row(w, "nothing to change: the cluster is as the job describes it")
+	case r.DryRun:
+		shell.Row(w, "dry run, nothing was stored")
+	}
+}
+
+func printSourceChanges(w io.Writer, sources []job.SourceReport) {
+	if len(sources) > 0 {
+		shell.Row(w, "SOURCE", "ADDED", "CHANGED", "REMOVED", "UNCHANGED", "EDITION")
+	}
+	for _, s := range sources {
+		e, edition := s.Edition, "no new one"
+		if e.Editions > 0 {
+			edition = shell.Day(e.Date)
+		}
+		if s.Import != nil {
+			edition += ", import " + shell.Brief(*s.Import)
+		}
+		for _, count := range []struct {
+			n    int
+			what string
+		}{{s.Refused, "refused"}, {e.Kept, "kept as they were"}, {s.Quarantined, "quarantined"}, {s.Flagged, "flagged"}, {s.Retracted, "still retracted"}} {
+			if count.n > 0 {
+				edition += fmt.Sprintf("; %d %s", count.n, count.what)
+			}
+		}
+		shell.Row(w, s.Name, e.Added, e.Changed, e.Removed, e.Unchanged, edition)
+	}
+	for _, s := range sources {
+		if s.Edition.Editions == 0 && len(s.FirstRefusals) > 0 {
+			shell.Row(w, fmt.Sprintf("the first refusal in %s: %s", s.File, s.FirstRefusals[0]))
+		}
+		printEditionChanges(w, s.Edition)
+	}
+}
+
+// descriptionKeys writes a description with the keys of a job file, apart from its name and defaults.
+func descriptionKeys(p *assertion.Predicate) string {
+	var keys map[string]any
+	raw, _ := json.Marshal(p) // texts and booleans always encode and decode
+	_ = json.Unmarshal(raw, &keys)
+	var parts []string
+	for _, key := range slices.Sorted(maps.Keys(keys)) {
+		if key != "name" && (key != "values" || p.Values != assertion.ValuesOne) {
+			parts = append(parts, fmt.Sprintf("%s: %v", key, keys[key]))
+		}
+	}
+	return "{" + strings.Join(parts, ", ") + "}"
+}
+
+func printAliases(w io.Writer, change string, aliases []assertion.Alias) {
+	const shown = 10
+	for _, alias := range aliases[:min(len(aliases), shown)] {
+		shell.Row(w, fmt.Sprintf("alias %s: %s for %s", change, table.Name(alias.Name), table.Name(alias.Canonical)))
+	}
+	if len(aliases) > shown {
+		shell.Row(w, fmt.Sprintf("and %d more %s; -o json lists all", len(aliases)-shown, change))
+	}
+}

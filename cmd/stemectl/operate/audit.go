@@ -1,0 +1,128 @@
+package operate
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/unixtime"
+)
+
+func AuditCommand(a *shell.App) *cobra.Command {
+	var f shell.ReadFlags
+	var q client.ActsQuery
+	cmd := &cobra.Command{
+		Use: "audit", Short: "List who did what to the cluster, and when", SuggestFor: []string{"acts"},
+		Long: `List the administrative acts in the replicated log, newest first. It needs the role auditor or admin.
+
+The kinds are ` + kindsOfActs() + `.
+
+Acts that the log cannot take yet wait on the node that recorded them, and only that node lists
+them. Without a leader, add --consistency local.`,
+		Example: "  stemectl audit\n  stemectl audit --kind api_key --since 2026-01-01\n  stemectl audit --by alice --subject 'sales/*'",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			q.Consistency = f.Consistency()
+			if err := resolvePeriod(&q); err != nil {
+				return err
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ActsResponse, error) { return c.Acts(ctx, q) }, actTable)
+		},
+	}
+	f.Add(cmd)
+	flags := cmd.Flags()
+	flags.StringVar(&q.By, "by", "", "only acts of the API key, person or node with this id or name")
+	flags.StringVar(&q.Kind, "kind", "", "only acts of this kind, such as api_key, member or backup")
+	flags.StringVar(&q.Subject, "subject", "", "only acts on this subject, predicate, id, hash or node; a trailing * makes it a prefix")
+	flags.StringVar(&q.Since, "since", "", "only acts from this time on: "+shell.PastTimes)
+	flags.StringVar(&q.Until, "until", "", "only acts up to this time, in the same forms; a date includes that day")
+	flags.IntVar(&q.Limit, "limit", 0, "maximum number of entries (1 to 1000)")
+	flags.StringVar(&q.Cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	return cmd
+}
+
+// resolvePeriod turns ages and words such as today into seconds. It leaves dates to the node, so
+// that a day begins and ends in UTC, as the times of acts are printed.
+func resolvePeriod(q *client.ActsQuery) error {
+	now := time.Now()
+	if _, isDate := unixtime.ParseDay(q.Since, now); q.Since != "" && !isDate {
+		at, err := shell.PastTime("since", q.Since)
+		if err != nil {
+			return err
+		}
+		q.Since = strconv.FormatUint(at, 10)
+	}
+	if q.Until == "" {
+		return nil
+	}
+	at, present, err := unixtime.ParseEnd(q.Until, now)
+	if err != nil {
+		return shell.Usage(fmt.Errorf("--until: %w", err))
+	}
+	if q.Until = ""; !present {
+		q.Until = strconv.FormatUint(at, 10)
+	}
+	return nil
+}
+
+// kindsOfActs lists the kinds in lines that fit a terminal.
+func kindsOfActs() string {
+	var lines []string
+	for kinds := range slices.Chunk(assertion.ActTopics(), 7) {
+		lines = append(lines, strings.Join(kinds, ", "))
+	}
+	return strings.Join(lines, ",\n")
+}
+
+func actTable(w io.Writer, got *v1.ActsResponse) {
+	if len(got.Acts)+len(got.Waiting) == 0 {
+		shell.Row(w, "no acts found")
+		return
+	}
+	shell.Row(w, "WHEN", "WHO", "KIND", "ACTION", "ON", "DETAIL")
+	for i := range got.Waiting {
+		actRow(w, &got.Waiting[i], "waits on this node for the log")
+	}
+	for i := range got.Acts {
+		note := ""
+		if by := got.Acts[i].RestoredBy; by != "" {
+			note = "restored by " + by
+		}
+		actRow(w, &got.Acts[i].Act, note)
+	}
+	shell.More(w, got.NextCursor)
+}
+
+func actRow(w io.Writer, act *assertion.Act, note string) {
+	who := act.By.ID
+	switch act.By.Type {
+	case assertion.ActorAPIKey:
+		who = "key " + who
+	case assertion.ActorNode:
+		who = "node " + who
+	}
+	if act.By.Name != "" {
+		who += " (" + shell.Shorten(act.By.Name, shell.CellWidth) + ")"
+	}
+	target := act.Target
+	if hash, err := assertion.ParseHash(target); err == nil {
+		target = shell.Brief(hash)
+	}
+	shell.Row(w, shell.Moment(act.At), who, act.Topic, act.Action, joinGiven(" ", target, joinGiven(" = ", act.Subject, act.Canonical), act.Predicate),
+		cmp.Or(joinGiven("; ", act.Detail, note), "-"))
+}
+
+// joinGiven joins the texts that are not empty.
+func joinGiven(separator string, texts ...string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), separator)
+}

@@ -1,0 +1,214 @@
+package operate
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/doctor"
+	"github.com/stemedb/stemedb/internal/cli"
+)
+
+func ClusterCommand(a *shell.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "cluster", Short: "Inspect the cluster and change its members", SuggestFor: []string{"node", "nodes"},
+		Example: `  stemectl cluster status
+  stemectl cluster transfer node2`,
+	}
+	cli.AddGroup(cmd, "Inspect the cluster", clusterStatusCommand(a), membersCommand(a), autopilotCommand(a), clusterWaitCommand(a), nodeKeysCommand(a))
+	cli.AddGroup(cmd, "Change the cluster", changeCommands(a)...)
+	return cmd
+}
+
+func clusterStatusCommand(a *shell.App) *cobra.Command {
+	return &cobra.Command{
+		Use: "status", Short: "Show the leader, the members and how far each has caught up",
+		Example: "  stemectl cluster status",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			answer, err := a.Cluster(cmd)
+			if err != nil {
+				return err
+			}
+			return a.Show(cmd, answer, func(w io.Writer) { clusterTable(w, answer) })
+		},
+	}
+}
+
+func clusterTable(w io.Writer, c *v1.Cluster) {
+	shell.Row(w, "cluster", c.ClusterID)
+	shell.Row(w, "seen by", c.Node)
+	shell.Row(w, "leader", shell.OrNone(c.Leader))
+	shell.Row(w, "term", c.Term)
+	shell.Row(w, "applied", fmt.Sprintf("%d of %d", c.AppliedIndex, c.CommitIndex))
+	shell.Row(w, "assertions", c.AssertionsCount)
+	shell.Row(w, "digest", c.Digest)
+	shell.Row(w, "converged", c.Converged)
+	if c.CommandFormat != nil {
+		shell.Row(w, "command format", doctor.FormatText(c.CommandFormat))
+	}
+	if c.Recovering != "" {
+		shell.Row(w, "recovering", c.Recovering)
+	}
+	shell.Row(w)
+	memberTable(w, c)
+}
+
+func memberTable(w io.Writer, c *v1.Cluster) {
+	shell.Row(w, "NODE", "STATE", "SUFFRAGE", "LEADER", "APPLIED", "LAG", "DIGEST", "DISK", "HTTP", "CLUSTER", "VERSION")
+	for _, m := range c.Members {
+		applied, lag, digest := fmt.Sprint(m.AppliedIndex), fmt.Sprint(m.LagEntries), "agrees"
+		switch {
+		case !doctor.Reported(m):
+			applied, lag, digest = "–", "–", "unknown"
+		case !m.DigestAgrees:
+			digest = "DIFFERS"
+		}
+		disk := shell.OrNone(m.Disk)
+		if m.State != "alive" {
+			disk = "–"
+		}
+		state := m.State
+		if m.Recovering && state == "alive" {
+			state = "recovering"
+		}
+		leader := ""
+		if m.Leader {
+			leader = "leader"
+		}
+		shell.Row(w, m.Node, state, m.Suffrage, leader, applied, lag, digest, disk, m.HTTPAddr, m.ClusterAddr, m.Version)
+	}
+}
+
+// nodeKeysCommand lists the keys that receipts are checked against.
+func nodeKeysCommand(a *shell.App) *cobra.Command {
+	var f shell.ReadFlags
+	cmd := &cobra.Command{
+		Use: "keys", Short: "List the node keys, with which nodes sign receipts",
+		Example: "  stemectl cluster keys -o json > node-keys.json",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.NodeKeysResponse, error) {
+				return c.NodeKeys(ctx, f.Consistency())
+			}, func(w io.Writer, got *v1.NodeKeysResponse) {
+				shell.Row(w, "NODE", "KEY", "REGISTERED")
+				for _, k := range got.Keys {
+					shell.Row(w, k.NodeID, k.Key, fmt.Sprintf("at log index %d", k.LogIndex))
+				}
+			})
+		},
+	}
+	f.Add(cmd)
+	return cmd
+}
+
+func changeCommands(a *shell.App) []*cobra.Command {
+	return []*cobra.Command{
+		changeCommand(a, "join NODE", "Add a running node that was started without --join", "node4 --cluster-addr 192.0.2.4:18182"),
+		changeCommand(a, "remove NODE", "Remove a node permanently, unless that would cost the quorum", "node4"),
+		changeCommand(a, "promote NODE", "Make a non-voter a voter now", "node4"),
+		changeCommand(a, "demote NODE", "Make a voter a non-voter until it is promoted", "node4"),
+		changeCommand(a, "transfer [NODE]", "Hand leadership to a voter, by default the most up-to-date one", "node2"),
+		changeCommand(a, "snapshot [NODE]", "Take a snapshot on a node, by default the one that answers", "node2"),
+		raiseFormatCommand(a),
+	}
+}
+
+// changeCommand makes a command that posts the cluster change of the same name.
+func changeCommand(a *shell.App, use, short, exampleArguments string) *cobra.Command {
+	var change v1.ClusterChange
+	action, _, _ := strings.Cut(use, " ")
+	cmd := &cobra.Command{
+		Use: use, Short: short, Example: "  stemectl cluster " + action + " " + exampleArguments,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) > 0 {
+				change.Node = args[0]
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, db *client.Client) (*v1.ClusterChanged, error) {
+				return db.ChangeCluster(ctx, action, change)
+			}, showChange)
+		},
+	}
+	if action == "join" {
+		cmd.Flags().StringVar(&change.ClusterAddr, "cluster-addr", "", "node-to-node address of the node (host:port)")
+		if err := cmd.MarkFlagRequired("cluster-addr"); err != nil {
+			panic(err) // a flag that was never declared
+		}
+	}
+	if action != "snapshot" {
+		cmd.Flags().BoolVar(&change.Force, "force", false, "skip all safety checks except the one that keeps the last voter; this may cost the quorum")
+	}
+	return cmd
+}
+
+func showChange(w io.Writer, got *v1.ClusterChanged) {
+	shell.Row(w, got.Action, got.Node, got.Status, fmt.Sprintf("log index %d", got.Index))
+	if got.Detail != "" && got.Status == v1.ChangeDone {
+		shell.Row(w, got.Detail)
+	}
+}
+
+func raiseFormatCommand(a *shell.App) *cobra.Command {
+	return &cobra.Command{
+		Use: "raise-format", Short: "Switch to the newest command format, which rules out a downgrade",
+		Long:    "Let the cluster write the newest command format. Afterwards no node can go back to an older version.",
+		Example: "  stemectl cluster raise-format",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return shell.Fetch(a, cmd, func(ctx context.Context, db *client.Client) (*v1.ClusterChanged, error) { return db.RaiseFormat(ctx) }, showChange)
+		},
+	}
+}
+
+func membersCommand(a *shell.App) *cobra.Command {
+	return &cobra.Command{
+		Use: "members", Short: "List the members of the cluster", SuggestFor: []string{"list"},
+		Example: "  stemectl cluster members",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			answer, err := a.Cluster(cmd)
+			if err != nil {
+				return err
+			}
+			return a.Show(cmd, answer.Members, func(w io.Writer) { memberTable(w, answer) })
+		},
+	}
+}
+
+func autopilotCommand(a *shell.App) *cobra.Command {
+	return &cobra.Command{
+		Use: "autopilot", Short: "Show the members' health and how many voters may fail",
+		Example: "  stemectl cluster autopilot",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.Autopilot, error) { return c.Autopilot(ctx) }, autopilotTable)
+		},
+	}
+}
+
+func autopilotTable(w io.Writer, p *v1.Autopilot) {
+	shell.Row(w, "healthy", p.Healthy)
+	shell.Row(w, "voters that may be lost", p.FailureTolerance)
+	shell.Row(w, "leader", p.Leader)
+	shell.Row(w, "promotes after", seconds(p.StabilizationSeconds))
+	removes := "never"
+	if p.DeadAfterSeconds > 0 {
+		removes = fmt.Sprintf("%v, not below %d voters", seconds(p.DeadAfterSeconds), p.MinQuorum)
+	}
+	shell.Row(w, "removes the dead after", removes)
+	shell.Row(w)
+	shell.Row(w, "NODE", "STATE", "SUFFRAGE", "HEALTHY", "SINCE", "LAST CONTACT", "INDEX")
+	for _, s := range p.Servers {
+		suffrage := s.Suffrage
+		if s.ReadReplica {
+			suffrage += " (stays)"
+		}
+		shell.Row(w, s.Node, s.State, suffrage, s.Healthy, shell.Moment(s.StableSince), seconds(s.LastContactSeconds), s.LastIndex)
+	}
+}
+
+func seconds(s float64) time.Duration {
+	return time.Duration(s * float64(time.Second)).Round(time.Millisecond)
+}

@@ -1,0 +1,3 @@
+// Package operate holds the commands of stemectl that inspect and change the cluster itself: its
+// members, health, metrics, logs and audit.
+package operate

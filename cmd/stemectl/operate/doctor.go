@@ -1,0 +1,66 @@
+package operate
+
+import (
+	"context"
+	"crypto/x509"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/doctor"
+)
+
+func DoctorCommand(a *shell.App) *cobra.Command {
+	return &cobra.Command{
+		Use: "doctor", Short: "Check the cluster for problems and say how to fix them",
+		Long: `Check the cluster for problems and say how to fix them. The checks cover readiness, leader, quorum,
+digests, lag, clocks, versions, certificates, ports, exposure and disks.
+
+Give the --url of every node, and an API key that is not restricted to a prefix if the cluster
+requires one. The exit code is 7 if a check fails; warnings do not count.`,
+		Example: "  stemectl doctor --url http://localhost:18180,http://localhost:18190,http://localhost:18200",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			_, d, err := examine(cmd.Context(), a)
+			if err != nil {
+				return err
+			}
+			err = a.Show(cmd, d, func(w io.Writer) {
+				shell.Row(w, "VERDICT", "CHECK", "NODE", "FINDING")
+				for _, f := range d {
+					shell.Row(w, f.Verdict, f.Check, f.About, f.Detail)
+					if f.Fix != "" {
+						shell.Row(w, "", "", "", "→ "+f.Fix)
+					}
+				}
+			})
+			if err == nil && d.Worst() == doctor.Fail {
+				err = shell.ErrUnhealthy
+			}
+			return err
+		},
+	}
+}
+
+// examine looks at every node given by --url.
+func examine(ctx context.Context, a *shell.App) ([]doctor.Sighting, doctor.Diagnosis, error) {
+	c, err := a.Client()
+	if err != nil {
+		return nil, nil, err
+	}
+	defer c.Close()
+	var roots *x509.CertPool
+	if a.CA != "" {
+		if roots, err = client.ReadRootCAs(a.CA); err != nil {
+			return nil, nil, shell.Usage(err)
+		}
+	}
+	plain := doctor.HTTPClient(roots)
+	defer plain.CloseIdleConnections()
+	var seen []doctor.Sighting
+	for i := range c.Endpoints() {
+		seen = append(seen, doctor.Look(ctx, c, i, plain))
+	}
+	return seen, doctor.Diagnose(ctx, seen), nil
+}

@@ -1,0 +1,71 @@
+package read
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+func ConflictsCommand(a *shell.App) *cobra.Command {
+	var f shell.SelectFlags
+	var cursor, sort string
+	var open bool
+	cmd := &cobra.Command{
+		Use: "conflicts", Short: "List the questions on which sources disagree", SuggestFor: []string{"disputes"},
+		Example: "  stemectl conflicts --limit 10\n  stemectl conflicts --predicate nausea_rate --open",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			q, err := f.Query()
+			if err != nil {
+				return err
+			}
+			q.Cursor, q.Sort, q.OmitSettled = cursor, sort, open
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ConflictsResponse, error) {
+				got, err := c.Conflicts(ctx, q)
+				if errors.Is(err, client.Code(v1.CodeUnknownParameter)) && !cmd.Flags().Changed("sort") {
+					q.Sort = "" // version 0.2 has only one order
+					return c.Conflicts(ctx, q)
+				}
+				return got, err
+			}, conflictTable)
+		},
+	}
+	f.ReadFlags.Add(cmd)
+	flags := cmd.Flags()
+	flags.StringVar(&f.Subject, "subject", "", "only this subject; a trailing * makes it a prefix")
+	flags.StringVar(&f.Predicate, "predicate", "", "only this predicate")
+	flags.StringVar(&f.SourceText, "source", "", "only questions with a claim from this source, given by name or URL")
+	flags.StringVar(&f.Source, "source-hash", "", "only questions with a claim from the source with this hash")
+	flags.BoolVar(&open, "open", false, "leave out settled questions, unless they are challenged")
+	flags.StringVar(&sort, "sort", v1.SortByDissent, "what to order by, highest first: dissent or conflict_score")
+	flags.IntVar(&f.Limit, "limit", 0, "maximum number of entries (1 to 1000)")
+	flags.StringVar(&cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	cmd.MarkFlagsMutuallyExclusive("source", "source-hash")
+	shell.HashFlag(cmd, v1.HashOfSource, "source-hash")
+	shell.SourceFlag(cmd)
+	return cmd
+}
+
+func conflictTable(w io.Writer, got *v1.ConflictsResponse) {
+	if len(got.Questions) > 0 {
+		shell.Row(w, "SUBJECT", "PREDICATE", "ANSWER", "VERDICT", "DISSENT", "VOICES", "AGAINST")
+	}
+	for _, q := range got.Questions {
+		a := orReleased(q.Answer, &q.Leading, q.Status)
+		dissent := "–"
+		if q.Answer != nil {
+			dissent = shell.Percent(a.Dissent)
+		}
+		shell.Row(w, q.Subject, q.Predicate, answerText(a, shell.CellWidth), a.Verdict, dissent, q.Voices, rivalsCell(a))
+	}
+	if got.Total >= len(got.Questions) { // version 0.2 gives no total
+		shell.Row(w, fmt.Sprintf("%d found", got.Total))
+	}
+	shell.More(w, got.NextCursor)
+}

@@ -1,0 +1,109 @@
+package read
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+func DescribeCommand(a *shell.App) *cobra.Command {
+	var f shell.AnswerFlags
+	cmd := &cobra.Command{
+		Use: "describe [NAME]", Short: "Show everything known about an entity, or list the predicates",
+		Example: "  stemectl describe\n  stemectl describe Semaglutide --lens authority",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			q, err := f.Query()
+			if err != nil {
+				return err
+			}
+			if len(args) == 0 {
+				return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DirectoryResponse, error) {
+					return c.Directory(ctx, q)
+				}, directoryTable)
+			}
+			if err := shell.Required(args[0] != "" && q.Subject == "", "give either a name, or a prefix with --subject"); err != nil {
+				return err
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DescribeResponse, error) {
+				return c.Describe(ctx, args[0], q)
+			}, entityTable)
+		},
+	}
+	f.Add(cmd)
+	return cmd
+}
+
+func entityTable(w io.Writer, got *v1.DescribeResponse) {
+	shell.Row(w, "subject", got.Subject)
+	if len(got.Aliases) > 0 {
+		shell.Row(w, "aliases", strings.Join(got.Aliases, ", "))
+	}
+	for _, subject := range got.Narrower {
+		shell.Row(w, "narrower", subject)
+	}
+	for _, r := range got.ReferredBy {
+		status := r.Status
+		if !r.Holds {
+			status += ", not the answer"
+		}
+		shell.Row(w, "referred to by", fmt.Sprintf("%s/%s (%s)", r.Subject, r.Predicate, status))
+	}
+	if got.Totals.Answers == 0 {
+		shell.Row(w, "answers", "none")
+	}
+	if len(got.Answers) > 0 {
+		shell.Row(w)
+		shell.Row(w, "PREDICATE", "ANSWER", "VERDICT", "VOICES", "NEWEST", "AGAINST")
+	}
+	for _, answer := range got.Answers {
+		a := orReleased(&answer, &answer.Value, answer.Status)
+		newest := "–" // a decision may answer a question that has no claims
+		if answer.Newest > 0 {
+			newest = shell.Day(answer.Newest)
+		}
+		shell.Row(w, answer.Predicate, answerText(a, shell.CellWidth), a.Verdict, answer.Voices, newest, rivalsCell(a))
+	}
+	if got.Truncated {
+		shell.Row(w, "truncated: the lists may be incomplete")
+	}
+	didYouMean(w, got.DidYouMean)
+	shell.More(w, got.NextCursor)
+}
+
+func directoryTable(w io.Writer, got *v1.DirectoryResponse) {
+	shell.Row(w, "PREDICATE", "SUBJECTS", "TYPE", "EXAMPLES")
+	for _, p := range got.Predicates {
+		count, kind := strconv.Itoa(p.Subjects), ""
+		if p.Approximate {
+			count += "+"
+		}
+		if d := p.Description; d != nil {
+			kind = strings.TrimSpace(string(d.Type) + " " + d.Unit)
+		}
+		if assertion.ManyValued(p.Name, p.Description) {
+			kind = strings.TrimSpace(kind + " (many)")
+		}
+		if p.Authority != "" {
+			kind = strings.TrimSpace(kind + " (described " + v1.Attribution("", p.Authority) + ")")
+		}
+		var examples []string
+		for _, e := range p.Examples {
+			examples = append(examples, shell.Shorten(e.Subject, 40)+": "+shell.Shorten(e.Value.String(), 24))
+		}
+		shell.Row(w, p.Name, count, kind, strings.Join(examples, "; "))
+	}
+	if got.Truncated {
+		shell.Row(w, "truncated: there may be more predicates")
+	}
+	didYouMean(w, got.DidYouMean)
+	shell.More(w, got.NextCursor)
+}

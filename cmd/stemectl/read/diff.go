@@ -1,0 +1,130 @@
+package read
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/unixtime"
+)
+
+func DiffCommand(a *shell.App) *cobra.Command {
+	var f shell.PageFlags
+	var subject, predicate, from, to, lens string
+	var asOf, noAliases, changed bool
+	cmd := &cobra.Command{
+		Use: "diff", Short: "Show which answers have changed since a given time", SuggestFor: []string{"history"},
+		Example: "  stemectl diff --from today\n  stemectl diff --subject 'Sema*' --from 2026-01-01 --to 2026-02-01",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			q := f.Query()
+			q.Subject, q.Predicate, q.Lens, q.NoAliases = subject, predicate, lens, noAliases
+			if err := shell.Required(from != "", "--from is missing: give "+shell.PastTimes); err != nil {
+				return err
+			}
+			begin, err := shell.PastTime("from", from)
+			if err != nil {
+				return err
+			}
+			if day, ok := unixtime.ParseDay(from, time.Now()); ok { // in UTC, like --to
+				begin = day.Start
+			}
+			end, present, err := unixtime.ParseEnd(cmp.Or(to, "now"), time.Now())
+			if err != nil {
+				return shell.Usage(fmt.Errorf("--to: %w", err))
+			}
+			chosen := cmd.Flags().Changed("changed")
+			q.OnlyChanged = changed || !chosen && a.Output != "json"
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DiffResponse, error) {
+				page := func(q client.Query) (*v1.DiffResponse, error) {
+					if present && !asOf {
+						return c.Changes(ctx, q, begin)
+					}
+					return c.Diff(ctx, q, begin, end, asOf)
+				}
+				if q.OnlyChanged {
+					got, err := changedAnswers(q, page)
+					if chosen || !errors.Is(err, client.Code(v1.CodeUnknownParameter)) {
+						return got, err
+					}
+					q.OnlyChanged = false // a node of version 0.2 can only list everything
+				}
+				return page(q)
+			}, func(w io.Writer, got *v1.DiffResponse) { printDiff(w, got, q.OnlyChanged) })
+		},
+	}
+	f.Add(cmd)
+	flags := cmd.Flags()
+	flags.StringVar(&subject, "subject", "", "subject, or prefix with * (default: all)")
+	flags.StringVar(&predicate, "predicate", "", "one predicate (default: all)")
+	flags.StringVar(&from, "from", "", shell.PastTimes)
+	flags.StringVar(&to, "to", "", "end of the period, in the same forms as --from; a date includes that day in UTC (default: now)")
+	flags.StringVar(&lens, "lens", "", shell.LensUsage)
+	flags.BoolVar(&asOf, "by-timestamp", false, "compare by the claims' own timestamps instead of when they were stored")
+	flags.BoolVar(&noAliases, "no-aliases", false, "do not include claims that were made under an alias")
+	flags.BoolVar(&changed, "changed", false, "list only the answers that changed, as the table does by default; --changed=false adds those whose claims changed")
+	return cmd
+}
+
+// changedAnswers joins pages until they hold as many questions as were asked for. A page ends after
+// a bounded number of comparisons, so it may be empty although changes follow.
+func changedAnswers(q client.Query, page func(client.Query) (*v1.DiffResponse, error)) (*v1.DiffResponse, error) {
+	limit := cmp.Or(q.Limit, v1.DefaultLimit)
+	all, err := page(q)
+	for err == nil && all.NextCursor != "" && len(all.Questions) < limit {
+		q.Cursor, q.Limit = all.NextCursor, limit-len(all.Questions)
+		next, err := page(q)
+		if err != nil {
+			return nil, err
+		}
+		for _, d := range next.Questions {
+			if !slices.ContainsFunc(all.Questions, func(e v1.QuestionDiff) bool { return e.Subject == d.Subject && e.Predicate == d.Predicate }) {
+				all.Questions, all.DidYouMean = append(all.Questions, d), nil
+			}
+		}
+		all.NextCursor, all.Unchanged, all.Truncated = next.NextCursor, all.Unchanged+next.Unchanged, all.Truncated || next.Truncated
+	}
+	return all, err
+}
+
+func printDiff(w io.Writer, got *v1.DiffResponse, onlyChanged bool) {
+	many := got.Subject == "" || strings.HasSuffix(got.Subject, "*")
+	line := func(cells ...any) {
+		if !many {
+			cells = cells[1:]
+		}
+		shell.Row(w, cells...)
+	}
+	line("SUBJECT", "PREDICATE", "BEFORE", "AFTER", "ADDED", "REMOVED")
+	for _, d := range got.Questions {
+		line(d.Subject, d.Predicate, OutcomeText(&d.Before), OutcomeText(&d.After), len(d.Added), len(d.Removed))
+	}
+	for _, d := range got.Questions {
+		if d.Truncated {
+			shell.Row(w, fmt.Sprintf("the counts for %s %s are lower bounds: more claims changed than one answer lists", d.Subject, d.Predicate))
+		}
+	}
+	if !many {
+		shell.Row(w, fmt.Sprintf("%d predicates unchanged", got.Unchanged))
+	} else if onlyChanged && got.Unchanged > 0 {
+		shell.Row(w, "answers that stayed the same are left out; --changed=false lists those whose claims changed")
+	}
+	if got.Truncated {
+		shell.Row(w, "there is more than is listed: name a --subject and a --predicate")
+	}
+	didYouMean(w, got.DidYouMean)
+	shell.More(w, got.NextCursor)
+}
+
+func OutcomeText(o *v1.Outcome) string {
+	return answerCell(orReleased(o.Answer, o.Winner, o.Status))
+}

@@ -1,0 +1,89 @@
+package read
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+func FeedCommand(a *shell.App) *cobra.Command {
+	var f shell.ReadFlags
+	var after, since string
+	var limit int
+	cmd := &cobra.Command{
+		Use: "feed", Short: "List changes in the order in which they were committed", SuggestFor: []string{"log", "history"},
+		Example: "  stemectl feed --since 8h --limit 20",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.FeedResponse, error) {
+				start, err := shell.StartOfFeed(ctx, c, after, since)
+				if err != nil {
+					return nil, err
+				}
+				return c.Feed(ctx, start, limit, f.Consistency())
+			}, func(w io.Writer, got *v1.FeedResponse) {
+				shell.Row(w, "POSITION", "COMMITTED", "KIND", "WHAT")
+				for i := range got.Events {
+					e := &got.Events[i]
+					shell.Row(w, e.Position, shell.Day(e.CommittedAt), e.Kind, eventText(e))
+				}
+				next := "next: --after " + got.Next
+				if got.ClusterID != "" {
+					next += " --cluster-id " + got.ClusterID
+				}
+				shell.Row(w, next)
+				if got.More {
+					shell.Row(w, "the page is full: more changes may follow")
+				}
+			})
+		},
+	}
+	f.Add(cmd)
+	cmd.Flags().StringVar(&after, "after", "", "position to continue after (default: the beginning)")
+	cmd.Flags().StringVar(&since, "since", "", "time to start at: "+shell.PastTimes)
+	cmd.Flags().IntVar(&limit, "limit", 0, "maximum number of changes (1 to 1000)")
+	return cmd
+}
+
+func eventText(e *v1.Event) string {
+	switch {
+	case e.Assertion != nil:
+		return shell.Shorten(fmt.Sprintf("%s %s %s", e.Assertion.Subject, e.Assertion.Predicate, e.Assertion.Object), 60)
+	case e.Settlement != nil && e.Settlement.Value == nil:
+		return strings.TrimSpace(fmt.Sprintf("%s %s reopened %s", e.Settlement.Subject, e.Settlement.Predicate, v1.Attribution(e.Settlement.By, e.Authority)))
+	case e.Settlement != nil:
+		settled := strings.TrimSpace("settled " + v1.Attribution(e.Settlement.By, e.Authority))
+		return fmt.Sprintf("%s %s %s: %s", e.Settlement.Subject, e.Settlement.Predicate, settled, shell.Value(e.Settlement.Value))
+	case e.Predicate != nil && e.Predicate.Removed:
+		return strings.TrimSpace(e.Predicate.Name + " description removed " + v1.Attribution("", e.Authority))
+	case e.Predicate != nil:
+		return strings.TrimSpace(e.Predicate.Name + " " + v1.Attribution("", e.Authority))
+	case e.Vote != nil:
+		return fmt.Sprintf("%g on %s", e.Vote.Weight, shell.Brief(e.Vote.AssertionHash))
+	case e.Restoration != nil:
+		return fmt.Sprintf("%s %s", e.Restoration.Type, shell.Brief(e.Restoration.Superseded))
+	case e.Supersession != nil:
+		return fmt.Sprintf("%s %s", e.Supersession.Type, shell.Brief(e.Supersession.Superseded))
+	case e.ImportStep != nil:
+		return fmt.Sprintf("%s by the import %s", e.ImportStep.Action, shell.Brief(e.ImportStep.Import))
+	case e.Succession != nil:
+		return fmt.Sprintf("%s succeeds %s", e.Succession.Successor.Short(), e.Succession.AgentID.Short())
+	case e.Revocation != nil:
+		return "of the key " + e.Revocation.AgentID.Short()
+	case e.SourceStatus != nil:
+		return fmt.Sprintf("%s, retracted: %t", shell.Brief(e.SourceStatus.Source), e.SourceStatus.Retracted)
+	case e.Erasure != nil:
+		return fmt.Sprintf("%s, claims: %d", e.Erasure.ID, len(e.Erasure.Claims))
+	case e.Tombstone != nil:
+		return fmt.Sprintf("erased %s %s", e.Tombstone.Of, shell.Brief(e.Tombstone.Hash))
+	case e.Alias != nil:
+		return fmt.Sprintf("%s = %s", e.Alias.Name, e.Alias.Canonical)
+	}
+	return ""
+}

@@ -1,0 +1,78 @@
+package read
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+func FindCommand(a *shell.App) *cobra.Command {
+	var f shell.AnswerFlags
+	var q client.FindQuery
+	cmd := &cobra.Command{
+		Use: "find [CONDITION...]", Short: "Find the subjects whose answers meet conditions",
+		Long: `Find the subjects whose resolved answers meet all conditions.
+
+A condition is a predicate, one of : = != < <= > >= ~ (contains), and a value.
+A predicate alone asks for any answer. Quote < and > for the shell.`,
+		Example: `  stemectl find 'nausea_rate<20' --sort nausea_rate --lens authority
+  stemectl find drug_class:GLP1ReceptorAgonist --show nausea_rate`,
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			q.Where = append(q.Where, args...)
+			if err := shell.Required(len(q.Where) > 0 || q.Sort != "", "give a condition such as treats:obesity, or --sort"); err != nil {
+				return err
+			}
+			if q.Query, err = f.Query(); err != nil {
+				return err
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.FindResponse, error) {
+				return c.Find(ctx, q)
+			}, matchTable)
+		},
+	}
+	f.Add(cmd)
+	cmd.Flags().StringArrayVar(&q.Where, "where", nil, "a condition, like an argument; may be repeated")
+	cmd.Flags().StringVar(&q.Sort, "sort", "", "predicate to sort by; a leading - puts the highest first")
+	cmd.Flags().StringArrayVar(&q.Show, "show", nil, "another predicate to show; may be repeated")
+	return cmd
+}
+
+func matchTable(w io.Writer, got *v1.FindResponse) {
+	header, column := []any{"SUBJECT"}, map[string]int{}
+	for _, match := range got.Matches {
+		for _, answer := range match.Answers {
+			if column[answer.Predicate] == 0 {
+				column[answer.Predicate], header = len(header), append(header, answer.Predicate)
+			}
+		}
+	}
+	if len(got.Matches) > 0 {
+		shell.Row(w, header...)
+	}
+	for _, match := range got.Matches {
+		cells := slices.Repeat([]any{shell.Value(nil)}, len(header))
+		cells[0] = match.Subject
+		for _, answer := range match.Answers {
+			cells[column[answer.Predicate]] = answerCell(orReleased(&answer, &answer.Value, answer.Status))
+		}
+		shell.Row(w, cells...)
+	}
+	if !got.Truncated {
+		shell.Row(w, fmt.Sprintf("%d found by %s", got.Total, got.Lens))
+	} else {
+		shell.Row(w, fmt.Sprintf("%d found by %s so far", got.Total, got.Lens))
+		shell.Row(w, fmt.Sprintf("truncated after %d candidates: others may match and sort first; add a condition or --subject", got.Candidates))
+	}
+	for _, note := range got.Notes {
+		shell.Row(w, "note: "+note)
+	}
+	didYouMean(w, got.DidYouMean)
+	shell.More(w, got.NextCursor)
+}

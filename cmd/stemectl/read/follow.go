@@ -1,0 +1,81 @@
+package read
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+func FollowCommand(a *shell.App) *cobra.Command {
+	var f shell.SelectFlags
+	var q client.FollowQuery
+	var lens, cursor string
+	cmd := &cobra.Command{
+		Use: "follow SUBJECT PREDICATE...", Short: "Follow a path of predicates from a subject",
+		Long: `Follow a path of predicates from a subject. A predicate with a leading ^ goes backwards, to the
+subjects that have the entity as their value.
+
+Each chain has the verdict of its weakest hop. Where an answer is disputed, a further chain shows
+where its rival leads.`,
+		Example: `  stemectl follow Semaglutide manufacturer country
+  stemectl follow GLP1ReceptorAgonist ^drug_class nausea_rate`,
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			if q.Query, err = f.Query(); err != nil {
+				return err
+			}
+			q.Subject, q.Path, q.Lens, q.Cursor = args[0], args[1:], lens, cursor
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.FollowResponse, error) {
+				got, err := c.Follow(ctx, q)
+				if errors.Is(err, client.Code(v1.CodeRouteNotFound)) {
+					err = fmt.Errorf("this node is older than version 0.3: name an upgraded one with --url: %w", err)
+				}
+				return got, err
+			}, printChains)
+		},
+	}
+	f.AddExcept(cmd, "subject", "predicate", "explain")
+	cmd.Flags().Lookup("limit").Usage = "maximum number of chains (1 to 1000)"
+	cmd.Flags().StringVar(&lens, "lens", "", shell.LensUsage)
+	cmd.Flags().StringVar(&cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	cmd.Flags().StringVar(&q.Scope, "scope", "", "visit only subjects with this prefix, such as alice/, and put it before names that lack it")
+	return cmd
+}
+
+func printChains(w io.Writer, got *v1.FollowResponse) {
+	shell.Row(w, fmt.Sprintf("%s (%s)", cmp.Or(got.Text, "nothing"), got.Verdict))
+	shell.Row(w)
+	shell.Row(w, "CHAIN", "FROM", "PREDICATE", "TO", "ANSWER")
+	for _, chain := range got.Chains {
+		label := chain.Verdict
+		if chain.Rival {
+			label += ", rival"
+		}
+		for _, hop := range chain.Hops {
+			predicate, answer := hop.Predicate, "nothing is claimed"
+			if hop.Backwards {
+				predicate = "^" + predicate
+			}
+			if hop.Answer != nil {
+				answer = answerCell(hop.Answer)
+			}
+			shell.Row(w, label, shell.Shorten(hop.From, shell.CellWidth), predicate, cmp.Or(shell.Shorten(hop.Text, shell.CellWidth), shell.Value(nil)), answer)
+			label = ""
+		}
+	}
+	if got.Truncated {
+		shell.Row(w, "truncated: there may be other chains")
+	}
+	for _, note := range got.Notes {
+		shell.Row(w, "note: "+note)
+	}
+	didYouMean(w, got.DidYouMean)
+	shell.More(w, got.NextCursor)
+}

@@ -1,0 +1,153 @@
+package read
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// PrintVerdict prints what an answer says, how well that is supported, and why.
+func PrintVerdict(w io.Writer, a *v1.Answer) {
+	if a.Verdict == v1.VerdictNone {
+		shell.Row(w, "answer", "none: there is no claim")
+	} else {
+		shell.Row(w, "answer", answerText(a, 4*shell.CellWidth))
+	}
+	if a.Dissent > 0 {
+		shell.Row(w, "verdict", fmt.Sprintf("%s (dissent %s)", a.Verdict, shell.Percent(a.Dissent)))
+	} else {
+		shell.Row(w, "verdict", a.Verdict)
+	}
+	if a.Reason != "" {
+		shell.Row(w, "because", a.Reason)
+	}
+	printDecision(w, a.Settled)
+	if a.Truncated {
+		shell.Row(w, "truncated", "the answer rests on the newest claims only")
+	}
+}
+
+func printDecision(w io.Writer, s *v1.Settled) {
+	if s != nil {
+		made := strings.TrimSpace(shell.Day(s.At) + " " + v1.Attribution(s.By, s.Authority))
+		shell.Row(w, "settled", fmt.Sprintf("%s: %s (%s; %s since)", shell.Value(&s.Value), shell.Shorten(s.Reason, 80), made, s.SincePrefix()+table.Count(s.Since, "claim")))
+	}
+}
+
+// printSources prints each value of an answer with the sources behind it, after an empty line.
+func printSources(w io.Writer, a *v1.Answer) {
+	if len(a.Shown)+len(a.Against)+len(a.Previously) > 0 {
+		shell.Row(w)
+	}
+	printValues(w, "for", a.Shown)
+	printValues(w, "against", a.Against)
+	printValues(w, "compatible", a.Compatible)
+	printValues(w, "previously", a.Previously)
+	if a.Unlisted > 0 {
+		shell.Row(w, "", fmt.Sprintf("and %s; stemectl skeptic lists them", table.Count(a.Unlisted, "other value")))
+	}
+}
+
+func printValues(w io.Writer, label string, values []v1.AnswerValue) {
+	for _, v := range values {
+		var lines []string
+		for _, s := range v.Sources {
+			line := fmt.Sprintf("%s (%s, %s)", shell.Shorten(s.Name, 80), s.SourceClass, shell.Day(s.Timestamp))
+			if s.Wrote != v.Value && s.Wrote.String() != v.Text {
+				line += fmt.Sprintf(` wrote "%s"`, shell.Value(&s.Wrote))
+			}
+			lines = append(lines, line)
+		}
+		switch unnamed := int(v.Voices) - len(v.Sources); {
+		case len(lines) == 0:
+			lines = append(lines, table.Count(unnamed, "source"))
+		case unnamed > 0:
+			lines = append(lines, fmt.Sprintf("and %d more", unnamed))
+		}
+		text := shell.Shorten(v.Text, 40) + findingsAfter(v.Findings)
+		if len(values) > 1 && v.Verdict != "" {
+			text += " (" + v.Verdict + ")"
+		}
+		for _, line := range lines {
+			shell.Row(w, label, text, line)
+			label, text = "", ""
+		}
+	}
+}
+
+// printRelated prints the questions that a reader of an answer may have meant, after an empty line.
+func printRelated(w io.Writer, got *v1.AnswerResponse) {
+	if len(got.Narrower)+len(got.OtherSpellings) > 0 {
+		shell.Row(w)
+	}
+	for _, n := range got.Narrower {
+		shell.Row(w, "narrower", shell.Shorten(n.Subject, 60)+": "+answerCell(&v1.Answer{Text: n.Text, Verdict: n.Verdict}))
+	}
+	if got.NarrowerTruncated {
+		shell.Row(w, "narrower", "there are more; stemectl describe lists them")
+	}
+	for _, s := range got.OtherSpellings {
+		shell.Row(w, "also spelled", fmt.Sprintf("%q has claims that are not counted here", s))
+	}
+}
+
+// answerText is what an answer says, in about as many characters as are given.
+func answerText(a *v1.Answer, most int) string {
+	if a.Verdict == v1.VerdictNone {
+		return shell.Value(nil)
+	}
+	return shell.Shorten(a.Text, most) + findingsAfter(a.Findings)
+}
+
+// answerCell is an answer and its verdict in one cell of a table.
+func answerCell(a *v1.Answer) string {
+	if a.Verdict == v1.VerdictNone {
+		return shell.Value(nil)
+	}
+	return fmt.Sprintf("%s (%s)", answerText(a, shell.CellWidth), a.Verdict)
+}
+
+// rivalsCell lists the strongest values that speak against an answer.
+func rivalsCell(a *v1.Answer) string {
+	const most = 3
+	var texts []string
+	for _, v := range a.Against[:min(len(a.Against), most)] {
+		texts = append(texts, shell.Shorten(v.Text, 40))
+	}
+	if len(a.Against) > most {
+		texts = append(texts, "…")
+	}
+	return strings.Join(texts, ", ")
+}
+
+func findingsAfter(findings []assertion.Finding) string {
+	if len(findings) == 0 {
+		return ""
+	}
+	return " [" + shell.FindingList(findings) + "]"
+}
+
+// orReleased returns the answer. A node of version 0.2 gives none, so its leading value and its
+// status stand in.
+func orReleased(a *v1.Answer, leading *assertion.ObjectValue, status string) *v1.Answer {
+	if a != nil && a.Verdict != "" {
+		return a
+	}
+	plain := &v1.Answer{Text: shell.Value(leading), Verdict: status}
+	if a != nil && a.Denied {
+		plain.Text = "not " + plain.Text
+	}
+	return plain
+}
+
+// didYouMean quotes the names, since they may differ only in spaces.
+func didYouMean(w io.Writer, suggestions []v1.Suggestion) {
+	for _, s := range suggestions {
+		shell.Row(w, fmt.Sprintf("did you mean %q?", s))
+	}
+}

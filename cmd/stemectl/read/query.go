@@ -1,0 +1,103 @@
+package read
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+func QueryCommand(a *shell.App) *cobra.Command {
+	var f shell.SelectFlags
+	var lens, cursor string
+	var all bool
+	cmd := &cobra.Command{
+		Use: "query", Short: "List claims, or answer one question through a lens", SuggestFor: []string{"claims"},
+		Long: `List the claims that match the flags, newest first. With --lens, --subject and --predicate, also
+resolve that question to one answer and give the reason for it.`,
+		Example: `  stemectl query --subject Semaglutide
+  stemectl query --subject Semaglutide --predicate nausea_rate --lens authority`,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			q, err := f.Query()
+			if err != nil {
+				return err
+			}
+			q.Lens, q.Cursor = lens, cursor
+			c, err := a.Client()
+			if err != nil {
+				return err
+			}
+			answer, err := c.Query(cmd.Context(), q)
+			if err != nil {
+				return err
+			}
+			for next := answer.NextCursor; all && next != ""; {
+				q.Cursor = next
+				page, err := c.Query(cmd.Context(), q)
+				if err != nil {
+					return err
+				}
+				answer.Assertions = append(answer.Assertions, page.Assertions...)
+				next = page.NextCursor
+				answer.NextCursor = next
+			}
+			var head *v1.AnswerResponse
+			if r := answer.Resolution; r != nil {
+				if head, err = answerBeside(cmd.Context(), a, c, q, r.Verdict); err != nil {
+					return err
+				}
+			}
+			return a.Show(cmd, answer, func(w io.Writer) {
+				if answer.Resolution != nil {
+					resolution(w, answer.Resolution, head)
+					shell.Row(w)
+				}
+				claimTable(w, answer.Assertions, a.AgentNames(cmd, shell.SignersOf(answer.Assertions...)...))
+				if answer.NextCursor != "" {
+					shell.Row(w, "more: --cursor "+answer.NextCursor)
+				}
+				didYouMean(w, answer.DidYouMean)
+			})
+		},
+	}
+	f.Add(cmd)
+	cmd.Flags().StringVar(&lens, "lens", "", "lens that resolves the question (see stemectl lenses); needs --subject and --predicate")
+	cmd.Flags().StringVar(&cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	cmd.Flags().BoolVar(&all, "all", false, "fetch every page")
+	return cmd
+}
+
+// resolution prints the answer under a lens, and the lens's own figures.
+func resolution(w io.Writer, r *v1.Resolution, head *v1.AnswerResponse) {
+	if head != nil {
+		PrintVerdict(w, &head.Answer)
+	} else if printDecision(w, r.Settled); r.Winner != nil {
+		shell.Row(w, "winner", r.Winner.Object)
+	}
+	shell.Row(w, "lens", r.Lens)
+	shell.Row(w, "confidence", fmt.Sprintf("%.4f", r.Confidence))
+	shell.Row(w, "status", fmt.Sprintf("%s (conflict %.3f, disagreement %.3f)", r.Status, r.ConflictScore, r.Disagreement))
+	if head != nil {
+		printSources(w, &head.Answer)
+		printRelated(w, head)
+	}
+}
+
+func claimTable(w io.Writer, claims []v1.Assertion, names shell.AgentNames) {
+	shell.Row(w, "HASH", "SUBJECT", "PREDICATE", "OBJECT", "CONFIDENCE", "CLASS", "STAGE", "DATE", "SIGNERS")
+	for i := range claims {
+		c := &claims[i]
+		signers := names.Signers(c.Signatures)
+		if c.SignatureVersion == assertion.SignatureV1 {
+			signers += " (v1: object not signed)"
+		}
+		if c.SignatureValid != nil && !*c.SignatureValid {
+			signers = "none (nobody owns the key)"
+		}
+		shell.Row(w, shell.Brief(c.Hash), shell.Shorten(c.Subject, 40), shell.Shorten(c.Predicate, 40), shell.Shorten(c.Object.String(), 40), c.Confidence, c.SourceClass, c.Lifecycle, shell.Day(c.Timestamp), signers)
+	}
+}

@@ -1,0 +1,172 @@
+package read
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+type searchFlags struct {
+	shell.SelectFlags
+	since, until, vector, cursor string
+	status                       []string
+	minSimilarity                float64
+	by                           string
+}
+
+func SearchCommand(a *shell.App) *cobra.Command {
+	var f searchFlags
+	cmd := &cobra.Command{
+		Use: "search [WORDS...]", Short: "Search for questions by words or by a vector, and answer them",
+		Long: `Search for questions by their names, descriptions, values and source titles, and list the best
+matches first. Case, separators, accents, word endings and small typing errors do not matter.
+Each matching value of a question with many values is a result of its own, and so is each passage.
+Without words, list the questions that match the filters.`,
+		Example: "  stemectl search semaglutide nausea\n  stemectl search --status Contested --since 8h",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			s, err := f.search(cmd, strings.Join(args, " "))
+			if err != nil {
+				return err
+			}
+			if err := shell.Required(f.by == "" || f.by == "value" || f.by == "question", "--by: give value or question"); err != nil {
+				return err
+			}
+			s.ByValue = f.by == "value" || f.by == "" && a.Output != "json" // programs count on one hit for each question
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SearchResponse, error) {
+				return c.Search(ctx, s)
+			}, hitTable)
+		},
+	}
+	f.ReadFlags.Add(cmd)
+	flags := cmd.Flags()
+	flags.StringVar(&f.Subject, "subject", "", "only this subject; a trailing * makes it a prefix")
+	flags.StringVar(&f.Predicate, "predicate", "", "only this predicate")
+	flags.StringVar(&f.SourceText, "source", "", "only questions with a claim from this source, given by name or URL")
+	flags.StringVar(&f.Source, "source-hash", "", "only questions with a claim from the source with this hash")
+	flags.StringVar(&f.Agent, "agent", "", "only questions with a claim by the agent with this id or name")
+	flags.StringVar(&f.Class, "class", "", "only questions with a claim of this source class")
+	flags.StringVar(&f.since, "since", "", "only questions with a claim stored at this time or later: "+shell.PastTimes)
+	flags.StringVar(&f.until, "until", "", "only questions with a claim stored at this time or earlier")
+	flags.StringSliceVar(&f.status, "status", nil, "any of Unanimous, Agreed, Contested and Settled")
+	flags.StringVar(&f.vector, "vector", "", "a JSON array of numbers, or a file with one (- is standard input)")
+	flags.Float64Var(&f.minSimilarity, "min-similarity", 0, "minimum cosine similarity of a match by vector or by meaning")
+	flags.StringVar(&f.by, "by", "", "rank by value or by question (default: value, but question with --output json)")
+	flags.IntVar(&f.Limit, "limit", 0, "maximum number of hits (1 to 1000, default 20)")
+	flags.StringVar(&f.cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	cmd.MarkFlagsMutuallyExclusive("source", "source-hash")
+	shell.HashFlag(cmd, v1.HashOfSource, "source-hash")
+	shell.SourceFlag(cmd)
+	shell.HashFlag(cmd, v1.HashOfAgent, "agent")
+	return cmd
+}
+
+func (f *searchFlags) search(cmd *cobra.Command, text string) (s client.Search, err error) {
+	q, err := f.Query()
+	if err != nil {
+		return s, err
+	}
+	s = client.Search{
+		Text: text, Subject: q.Subject, Predicate: q.Predicate, Source: q.Source, Agent: q.Agent, SourceClass: q.SourceClass,
+		Status: f.status, Limit: q.Limit, Cursor: f.cursor, Consistency: q.Consistency,
+	}
+	if cmd.Flags().Changed("min-similarity") {
+		s.MinSimilarity = &f.minSimilarity
+	}
+	if s.Since, err = timeBound("since", f.since); err != nil {
+		return s, err
+	}
+	if s.Until, err = timeBound("until", f.until); err != nil {
+		return s, err
+	}
+	if f.vector != "" {
+		s.Vector, err = readVector(cmd, f.vector)
+	}
+	return s, err
+}
+
+// timeBound is nil for an empty text.
+func timeBound(flag, text string) (*uint64, error) {
+	if text == "" {
+		return nil, nil
+	}
+	at, err := shell.PastTime(flag, text)
+	return &at, err
+}
+
+func readVector(cmd *cobra.Command, given string) (vector []float32, err error) {
+	data := []byte(given)
+	if !strings.HasPrefix(given, "[") {
+		if data, err = shell.ReadInput(cmd, given, v1.MaxAssertBytes); err != nil {
+			return nil, err
+		}
+	}
+	ok := json.Unmarshal(data, &vector) == nil && len(vector) > 0
+	return vector, shell.Required(ok, "--vector: give a JSON array of numbers, such as [0.1, -0.4]")
+}
+
+// fromMatch drops the beginning of a long value if a cell would end before the word that matched.
+func fromMatch(a *v1.Answer, hit *v1.SearchHit) *v1.Answer {
+	i := slices.IndexFunc(hit.Matched, func(m v1.SearchMatch) bool { return m.Field == "value" && len(m.Words) > 0 })
+	if i < 0 || hit.Value == nil || hit.Value.Denied || hit.Value.Text != a.Text {
+		return a
+	}
+	before, _, found := strings.Cut(strings.ToLower(a.Text), hit.Matched[i].Words[0])
+	text, at := []rune(a.Text), utf8.RuneCountInString(before)
+	if !found || len(text) <= shell.CellWidth || at < shell.CellWidth/2 {
+		return a
+	}
+	shifted := *a
+	shifted.Text = "…" + string(text[at-shell.CellWidth/4:])
+	return &shifted
+}
+
+func hitTable(w io.Writer, got *v1.SearchResponse) {
+	if len(got.Hits) > 0 {
+		shell.Row(w, "SUBJECT", "PREDICATE", "ANSWER", "VERDICT", "VOICES", "MATCHED", "SOURCE", "DATE")
+	}
+	for _, hit := range got.Hits {
+		var reasons []string
+		for _, match := range hit.Matched {
+			reason := match.Field
+			if match.Similarity != nil {
+				reason += fmt.Sprintf(" %.2f", *match.Similarity)
+			} else if match.Text != hit.Subject && match.Text != hit.Predicate && (hit.Answer == nil || match.Text != hit.Answer.Text) {
+				reason += fmt.Sprintf(" %q", shell.Shorten(match.Text, 30))
+			}
+			if match.Field == "value" && hit.Value != nil && hit.Standing != v1.StandingShown {
+				reason += " (" + hit.Standing + ")"
+			}
+			reasons = append(reasons, reason)
+		}
+		a, source, date := orReleased(hit.Answer, hit.Leading, hit.Status), shell.Value(nil), shell.Value(nil)
+		if values := slices.Concat(a.Shown, a.Previously); len(values) > 0 && len(values[0].Sources) > 0 {
+			source = shell.Shorten(values[0].Sources[0].Name, 30)
+		}
+		if hit.Newest > 0 {
+			date = shell.Day(hit.Newest)
+		}
+		shell.Row(w, hit.Subject, hit.Predicate, answerText(fromMatch(a, &hit), shell.CellWidth), a.Verdict, hit.Voices, strings.Join(reasons, ", "), source, date)
+	}
+	if len(got.Unmatched) > 0 {
+		shell.Row(w, "no match for: "+strings.Join(got.Unmatched, ", "))
+	}
+	if got.Truncated {
+		shell.Row(w, fmt.Sprintf("at most %d found", got.Total))
+	} else {
+		shell.Row(w, fmt.Sprintf("%d found", got.Total))
+	}
+	for _, warning := range got.Warnings {
+		shell.Row(w, "note: "+warning)
+	}
+	shell.More(w, got.NextCursor)
+}

@@ -1,0 +1,42 @@
+package read
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+func SubjectsCommand(a *shell.App) *cobra.Command {
+	var f shell.PageFlags
+	var prefix string
+	cmd := &cobra.Command{
+		Use: "subjects", Short: "List the subjects and their predicates",
+		Example: "  stemectl subjects --prefix Sema",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SubjectsResponse, error) {
+				return c.Subjects(ctx, prefix, f.Query())
+			}, func(w io.Writer, got *v1.SubjectsResponse) {
+				shell.Row(w, "SUBJECT", "PREDICATES")
+				for _, s := range got.Subjects {
+					shell.Row(w, s.Subject, fmt.Sprint(s.Predicates))
+				}
+				for _, s := range got.Subjects {
+					if s.Truncated {
+						shell.Row(w, fmt.Sprintf("%s has more predicates than the %d that are listed", s.Subject, len(s.Predicates)))
+					}
+				}
+				shell.More(w, got.NextCursor)
+				didYouMean(w, got.DidYouMean)
+			})
+		},
+	}
+	f.Add(cmd)
+	cmd.Flags().StringVar(&prefix, "prefix", "", "only subjects with this prefix")
+	return cmd
+}

@@ -1,0 +1,50 @@
+package read
+
+import (
+	"context"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+func VerdictsCommand(a *shell.App) *cobra.Command {
+	var f shell.SelectFlags
+	var cursor string
+	cmd := &cobra.Command{
+		Use: "verdicts", Short: "Count the answers by verdict, for each predicate and in total",
+		Example: "  stemectl verdicts\n  stemectl verdicts --subject 'Sema*'",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			q, err := f.Query()
+			if err != nil {
+				return err
+			}
+			q.Cursor = cursor
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.VerdictsResponse, error) {
+				got, err := c.Verdicts(ctx, q)
+				return got, orNoTables(err)
+			}, verdictTable)
+		},
+	}
+	f.ReadFlags.Add(cmd)
+	flags := cmd.Flags()
+	flags.StringVar(&f.Subject, "subject", "", "only subjects with this prefix")
+	flags.IntVar(&f.Limit, "limit", 0, "maximum number of predicates (1 to 1000)")
+	flags.StringVar(&cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	return cmd
+}
+
+func verdictTable(w io.Writer, got *v1.VerdictsResponse) {
+	counts := func(name string, c v1.VerdictCounts) {
+		shell.Row(w, name, c.Total, c.Confirmed, c.SingleSource, c.Leading, c.Disputed, c.Tied, c.Settled, c.Challenged)
+	}
+	shell.Row(w, "PREDICATE", "ANSWERS", "CONFIRMED", "SINGLE SOURCE", "LEADING", "DISPUTED", "TIED", "SETTLED", "CHALLENGED")
+	for _, p := range got.Predicates {
+		counts(p.Predicate, p.Counts)
+	}
+	counts("(all)", got.Counts)
+	shell.More(w, got.NextCursor)
+}

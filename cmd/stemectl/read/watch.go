@@ -1,0 +1,127 @@
+package read
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/url"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/cmd/stemectl/webhook"
+)
+
+const webhookSecretVariable = "STEMEDB_WEBHOOK_SECRET"
+
+func WatchCommand(a *shell.App) *cobra.Command {
+	var q client.Query
+	var after, since, secretFile string
+	var relay webhook.Relay
+	cmd := &cobra.Command{
+		Use: "watch", Short: "Follow changes as they happen, or post them to a webhook", SuggestFor: []string{"tail"},
+		Long: `Print changes as they are committed, one JSON object per line, until interrupted. If a node fails,
+the watch continues on the next --url without missing or repeating a change. If the cluster is
+restored from a backup, the watch ends with the error history_mismatch.
+
+With --webhook, each change of an answer is posted as JSON. You can watch one question, a subject, a
+prefix or everything. When you run the same command again, it resumes where it stopped. With a secret,
+the posts are signed as Standard Webhooks specifies.`,
+		Example: `  stemectl watch --subject Semaglutide --predicate nausea_rate --lens skeptic
+  stemectl watch --subject 'Semaglutide*' --webhook http://localhost:8080/changes`,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := shell.Required(relay.URL != "" || q.Lens == "" || q.Subject != "" && q.Predicate != "", "--lens needs --subject and --predicate"); err != nil {
+				return err
+			}
+			if err := shell.Required(relay.URL != "" || relay.StateFile == "", "--state needs --webhook"); err != nil {
+				return err
+			}
+			if err := shell.Required(relay.URL != "" || secretFile == "", "--webhook-secret-file needs --webhook"); err != nil {
+				return err
+			}
+			if relay.URL != "" {
+				var err error
+				if relay.Secrets, err = webhookSecrets(secretFile); err != nil {
+					return err
+				}
+			}
+			c, err := a.Client()
+			if err != nil {
+				return err
+			}
+			start, err := shell.StartOfFeed(cmd.Context(), c, after, since)
+			if err != nil {
+				return err
+			}
+			if relay.URL == "" {
+				return printChanges(cmd, c, start, q)
+			}
+			relay.Cluster, relay.Query, relay.Out, relay.Log = c, q, cmd.OutOrStdout(), cmd.ErrOrStderr()
+			return postChanges(cmd, &relay, start)
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&q.Subject, "subject", "", "claims on this subject, or prefix with *")
+	flags.StringVar(&q.Predicate, "predicate", "", "claims on this predicate")
+	flags.StringVar(&after, "after", "", "position to continue after (default: now)")
+	flags.StringVar(&q.ClusterID, "cluster-id", "", shell.ClusterIDUsage)
+	flags.StringVar(&since, "since", "", "time to start at: "+shell.PastTimes)
+	flags.StringVar(&q.Lens, "lens", "", "report only changes of the answer under this lens (default with --webhook: skeptic)")
+	flags.StringVar(&relay.URL, "webhook", "", "post each change of an answer to this URL")
+	flags.StringVar(&secretFile, "webhook-secret-file", "", "file with the whsec_ secrets that sign the posts (default: those in "+webhookSecretVariable+")")
+	flags.StringVar(&relay.StateFile, "state", "", "file that keeps the webhook's progress (default: one in the user's configuration folder)")
+	return cmd
+}
+
+func printChanges(cmd *cobra.Command, c *client.Client, after string, q client.Query) error {
+	out := json.NewEncoder(cmd.OutOrStdout())
+	for change, err := range c.Watch(cmd.Context(), after, q) {
+		if err != nil {
+			return err
+		}
+		var line any = change.Event
+		if change.Resolution != nil {
+			line = change.Resolution
+		}
+		if err := out.Encode(line); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func postChanges(cmd *cobra.Command, relay *webhook.Relay, after string) error {
+	target, err := url.Parse(relay.URL)
+	if err := shell.Required(err == nil && target.Host != "" && (target.Scheme == "http" || target.Scheme == "https"), "--webhook takes an http:// or https:// URL"); err != nil {
+		return err
+	}
+	if relay.StateFile == "" {
+		config, err := os.UserConfigDir()
+		if err != nil {
+			return fmt.Errorf("no folder for the webhook's progress (%w): give --state", err)
+		}
+		relay.StateDir = filepath.Join(config, "stemedb", "webhooks")
+	}
+	return relay.Run(cmd.Context(), after)
+}
+
+// webhookSecrets reads a file, or else the environment. With neither, posts are not signed.
+func webhookSecrets(file string) (webhook.Secrets, error) {
+	origin, text := webhookSecretVariable, os.Getenv(webhookSecretVariable)
+	if file != "" {
+		raw, err := os.ReadFile(file)
+		if err != nil {
+			return nil, fmt.Errorf("--webhook-secret-file: %w", err)
+		}
+		origin, text = file, string(raw)
+	} else if text == "" {
+		return nil, nil
+	}
+	secrets, err := webhook.ParseSecrets(text)
+	if err != nil {
+		return nil, shell.Usage(fmt.Errorf("%s: %w; make one with: echo whsec_$(openssl rand -base64 32)", origin, err))
+	}
+	return secrets, nil
+}

@@ -1,0 +1,107 @@
+package shell
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/time/rate"
+
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/cli"
+)
+
+// App holds what every command shares: the flags of the root.
+type App struct {
+	URLs    []string
+	APIKey  string
+	CA      string
+	Output  string
+	timeout time.Duration
+	cancel  context.CancelFunc // ends the bound on the command
+	OnWait  func(reason error)
+}
+
+// NewRoot returns the root command without subcommands, and the App that its flags fill.
+func NewRoot() (*cobra.Command, *App) {
+	a := &App{}
+	root := &cobra.Command{
+		Use:   "stemectl",
+		Short: "Query, write to and administer a StemeDB cluster",
+		Long: `Query, write to and administer a StemeDB cluster.
+
+Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by the server,
+5 no node could answer, 6 an import or restore left something out, 7 a check of doctor failed,
+8 claims of an import were quarantined.`,
+		Example: `  stemectl ask Semaglutide nausea_rate
+  stemectl search semaglutide nausea`,
+		Version: cli.Version("stemectl"),
+		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
+			a.OnWait = waitNotice(cmd.ErrOrStderr())
+			if a.timeout > 0 {
+				var ctx context.Context
+				ctx, a.cancel = context.WithTimeout(cmd.Context(), a.timeout)
+				cmd.SetContext(ctx)
+			}
+			if err := a.check(); err != nil {
+				return err
+			}
+			if err := a.respellSource(cmd); err != nil {
+				return err
+			}
+			return a.expandHashes(cmd, args)
+		},
+		PersistentPostRun: func(*cobra.Command, []string) {
+			if a.cancel != nil {
+				a.cancel()
+			}
+		},
+	}
+	flags := root.PersistentFlags()
+	flags.StringSliceVar(&a.URLs, "url", nil, "node to talk to; several are tried in turn (STEMEDB_URL, default "+cli.DefaultURL+")")
+	flags.StringVar(&a.APIKey, "api-key", os.Getenv("STEMEDB_API_KEY"), "API key (STEMEDB_API_KEY)")
+	flags.StringVar(&a.CA, "ca", os.Getenv("STEMECTL_CA"), "PEM file with the CA certificates to trust for https (STEMECTL_CA, default: the system's)")
+	flags.StringVarP(&a.Output, "output", "o", "table", "output format: table or json")
+	flags.DurationVar(&a.timeout, "timeout", 0, "time limit for the whole command (default: none)")
+	flags.Lookup("api-key").DefValue, flags.Lookup("ca").DefValue = "", ""
+	return root, a
+}
+
+func (a *App) check() error {
+	if a.Output != "table" && a.Output != "json" {
+		return Usage(fmt.Errorf("--output %q is neither table nor json", a.Output))
+	}
+	a.URLs, _ = cli.NodeURLs("--url", a.URLs)
+	return nil
+}
+
+// Client connects to the nodes that the flags name.
+func (a *App) Client() (*client.Client, error) {
+	options := []client.Option{client.OnWait(a.OnWait)}
+	if a.APIKey != "" {
+		options = append(options, client.WithAPIKey(a.APIKey))
+	}
+	if a.CA != "" {
+		roots, err := client.ReadRootCAs(a.CA)
+		if err != nil {
+			return nil, Usage(fmt.Errorf("--ca: %w", err))
+		}
+		options = append(options, client.WithRootCAs(roots))
+	}
+	c, err := client.New(a.URLs, options...)
+	if err != nil {
+		return nil, Usage(err)
+	}
+	return c, nil
+}
+
+// waitNotice says what a command waits for: at once, and then every ten seconds at most.
+func waitNotice(w io.Writer) func(reason error) {
+	sometimes := rate.Sometimes{Interval: 10 * time.Second}
+	return func(reason error) {
+		sometimes.Do(func() { fmt.Fprintln(w, "stemectl: still trying:", printable(reason.Error())) })
+	}
+}

@@ -1,0 +1,12 @@
+// Package shell holds what the commands of stemectl share. It declares no commands besides the
+// root, and imports none of the packages that do.
+//
+//   - app.go: the root command, and the App that holds its flags and connects to the cluster.
+//   - flags.go and node_keys.go: groups of flags, such as those that select claims.
+//   - arguments.go, short_hashes.go, past_times.go, spellings.go and agent_names.go: reading the
+//     hashes, times and names on the command line.
+//   - files.go and signing_key.go: output files and signing keys.
+//   - request.go: sending a request to the cluster, or to each node, and showing the response.
+//   - print.go and progress.go: tables, JSON, and the progress of long commands.
+//   - exit.go: exit codes.
+package shell

@@ -1,0 +1,103 @@
+package shell
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+	"time"
+	"unicode"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// Show prints an answer: as JSON for programs, or by table for people.
+func (a *App) Show(cmd *cobra.Command, answer any, table func(w io.Writer)) error {
+	out := cmd.OutOrStdout()
+	if a.Output == "json" {
+		e := json.NewEncoder(out)
+		e.SetIndent("", "  ")
+		return e.Encode(answer)
+	}
+	w := tabwriter.NewWriter(out, 0, 4, 2, ' ', 0)
+	table(w)
+	return w.Flush()
+}
+
+func Row(w io.Writer, cells ...any) {
+	for i, c := range cells {
+		if i > 0 {
+			fmt.Fprint(w, "\t")
+		}
+		fmt.Fprint(w, printable(fmt.Sprint(c)))
+	}
+	fmt.Fprintln(w)
+}
+
+// printable escapes control characters, with which stored text could add rows to a
+// table or give commands to the terminal.
+func printable(text string) string {
+	var out strings.Builder
+	for _, r := range text {
+		if unicode.In(r, unicode.Cc, unicode.Bidi_Control) {
+			out.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
+		} else {
+			out.WriteRune(r)
+		}
+	}
+	return out.String()
+}
+
+func More(w io.Writer, cursor string) {
+	if cursor != "" {
+		Row(w, "more: --cursor "+cursor)
+	}
+}
+
+// Brief is the short form of a hash, as tables show it.
+func Brief(h assertion.Hash) string { return h.Short() }
+
+func Day(unix uint64) string { return time.Unix(int64(unix), 0).UTC().Format(time.DateOnly) }
+
+func Moment(at uint64) string { return time.Unix(int64(at), 0).UTC().Format(time.RFC3339) }
+
+func Percent(share float64) string { return fmt.Sprintf("%.1f %%", 100*share) }
+
+// Shorten keeps a table readable.
+func Shorten(text string, most int) string {
+	runes := []rune(text)
+	if len(runes) <= most {
+		return text
+	}
+	return string(runes[:most-1]) + "…"
+}
+
+// Value is a value for a table, a dash where there is none.
+func Value(v *assertion.ObjectValue) string {
+	if v == nil {
+		return "–"
+	}
+	return Shorten(v.String(), 60)
+}
+
+func OrNone(s string) string {
+	if s == "" {
+		return "(none)"
+	}
+	return s
+}
+
+func FindingList(all []assertion.Finding) string {
+	names := make([]string, len(all))
+	for i, f := range all {
+		names[i] = f.String()
+	}
+	return strings.Join(names, ", ")
+}
+
+// CellWidth bounds an answer in a table of many.
+const CellWidth = 100

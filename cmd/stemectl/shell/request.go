@@ -1,0 +1,143 @@
+package shell
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+)
+
+// Fetch asks the cluster and shows the answer.
+func Fetch[T any](a *App, cmd *cobra.Command, ask func(context.Context, *client.Client) (*T, error), table func(io.Writer, *T)) error {
+	c, err := a.Client()
+	if err != nil {
+		return err
+	}
+	answer, err := ask(cmd.Context(), c)
+	if err != nil {
+		return err
+	}
+	return a.Show(cmd, answer, func(w io.Writer) { table(w, answer) })
+}
+
+// Store runs a write and shows what became of it.
+func (a *App) Store(cmd *cobra.Command, write func(context.Context, *client.Client) (*v1.AssertResponse, error)) error {
+	return Fetch(a, cmd, write, func(w io.Writer, answer *v1.AssertResponse) {
+		Row(w, "status", answer.Status)
+		Row(w, "hash", answer.Hash)
+		Row(w, "index", answer.Index)
+		if answer.Hint != "" {
+			Row(w, "hint", answer.Hint)
+		}
+		for _, old := range answer.Replaced {
+			Row(w, "replaces", fmt.Sprintf("%s (%s), which you gave for the same source", Value(&old.Object), Day(old.Timestamp)))
+		}
+		for _, own := range answer.OwnClaims {
+			Row(w, "you also say", fmt.Sprintf("%s (%s); to replace it, add --corrects %s", Value(&own.Object), Day(own.Timestamp), own.Hash.Short()))
+		}
+		if max(len(answer.Replaced), len(answer.OwnClaims)) == v1.MaxOwnClaims {
+			Row(w, "", "there may be more such claims; stemectl query lists them all")
+		}
+		for _, warning := range answer.Warnings {
+			Row(w, "warning", warning.Message)
+		}
+		if len(answer.Findings) > 0 {
+			Row(w, "findings", FindingList(answer.Findings))
+		}
+	})
+}
+
+// Cluster is the cluster as the first node that answers sees it.
+func (a *App) Cluster(cmd *cobra.Command) (answer *v1.Cluster, err error) {
+	c, err := a.Client()
+	if err != nil {
+		return nil, err
+	}
+	for i := range c.Endpoints() {
+		if answer, err = c.Cluster(cmd.Context(), i); err == nil {
+			return answer, nil
+		}
+	}
+	return nil, err
+}
+
+// PerNode makes a command that asks every endpoint by itself and prints a row
+// for each. It reports every node that did not answer well, and fails with the last one's error.
+func PerNode[T any](a *App, use, short string, header []any, ask func(*client.Client, context.Context, int) (*T, error), cells func(*T) []any) *cobra.Command {
+	return &cobra.Command{
+		Use: use, Short: short, Example: "  stemectl " + use,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			c, err := a.Client()
+			if err != nil {
+				return err
+			}
+			answers := map[string]*T{}
+			var failed error
+			for i, url := range c.Endpoints() {
+				answer, err := ask(c, cmd.Context(), i)
+				if err != nil {
+					if failed != nil {
+						fmt.Fprintln(cmd.ErrOrStderr(), "stemectl:", failed)
+					}
+					failed = withChecks(err)
+					continue
+				}
+				answers[url] = answer
+			}
+			err = a.Show(cmd, answers, func(w io.Writer) {
+				Row(w, append([]any{"URL"}, header...)...)
+				for _, url := range c.Endpoints() {
+					if answer := answers[url]; answer != nil {
+						Row(w, append([]any{url}, cells(answer)...)...)
+					}
+				}
+			})
+			if failed != nil {
+				return failed
+			}
+			return err
+		},
+	}
+}
+
+// withChecks adds a line to a refusal for each condition of readiness that the node does not meet.
+func withChecks(err error) error {
+	if refusal, ok := errors.AsType[*client.Error](err); ok {
+		for _, check := range refusal.Checks {
+			if !check.OK {
+				err = fmt.Errorf("%w\n  %s: %s", err, check.Name, check.Detail)
+			}
+		}
+	}
+	return err
+}
+
+// Document makes a command that prints a document of the first node that
+// answers.
+func Document(a *App, use, short string, path string) *cobra.Command {
+	return &cobra.Command{
+		Use: use, Short: short, Example: "  stemectl " + use,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			c, err := a.Client()
+			if err != nil {
+				return err
+			}
+			var body []byte
+			for i := range c.Endpoints() {
+				if body, err = c.Document(cmd.Context(), i, path); err == nil {
+					break
+				}
+			}
+			if err != nil {
+				return err
+			}
+			_, err = cmd.OutOrStdout().Write(body)
+			return err
+		},
+	}
+}

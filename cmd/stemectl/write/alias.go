@@ -1,0 +1,33 @@
+package write
+
+import (
+	"context"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/spelling"
+)
+
+func AliasCommand(a *shell.App) *cobra.Command {
+	var remove bool
+	cmd := &cobra.Command{
+		Use: "alias NAME CANONICAL", Short: "Join two names of the same entity, or separate them again",
+		Example: `  stemectl alias Ozempic Semaglutide
+  stemectl alias Ozempic Semaglutide --remove`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			alias := &assertion.Alias{Name: args[0], Canonical: args[1], Removed: remove}
+			// The spaces may be the very difference that the alias bridges.
+			if name, canonical := strings.TrimSpace(args[0]), strings.TrimSpace(args[1]); !remove && spelling.Key(name) != spelling.Key(canonical) {
+				alias.Name, alias.Canonical = name, canonical
+			}
+			return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) { return c.SetAlias(ctx, alias) })
+		},
+	}
+	cmd.Flags().BoolVar(&remove, "remove", false, "separate the names again")
+	return cmd
+}

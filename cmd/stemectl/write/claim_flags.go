@@ -1,0 +1,171 @@
+package write
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+// claimFlags describe one claim on the command line.
+type claimFlags struct {
+	subject, predicate, text, reference string
+	number                              float64
+	boolean                             bool
+	confidence                          float64
+	class, source, metadata, lifecycle  string
+	parent                              string
+	derived                             []string
+	timestamp, validFrom, validUntil    string
+	denies                              bool
+	file                                string
+}
+
+func (f *claimFlags) add(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.StringVar(&f.subject, "subject", "", "what the claim is about")
+	flags.StringVar(&f.predicate, "predicate", "", "the property of the subject that the claim states")
+	flags.StringVar(&f.text, "text", "", "the value, as text")
+	flags.Float64Var(&f.number, "number", 0, "the value, as a number")
+	flags.BoolVar(&f.boolean, "boolean", false, "the value, as true or false")
+	flags.StringVar(&f.reference, "reference", "", "the value, as the name of an entity")
+	flags.Float64Var(&f.confidence, "confidence", 1, "how sure the author is, 0 to 1")
+	flags.StringVar(&f.class, "class", "Anecdotal", "source class: Regulatory, Clinical, Observational, Expert, Community, Anecdotal")
+	flags.StringVar(&f.source, "source", "", "name or URL of the source, which readers see; its BLAKE3 hash is the source_hash")
+	flags.StringVar(&f.metadata, "metadata", "", "JSON object that describes the source")
+	flags.StringVar(&f.lifecycle, "lifecycle", "Proposed", "stage: Proposed, UnderReview, Approved, Deprecated, Rejected")
+	flags.StringVar(&f.parent, "parent", "", "hash of the claim whose stage this one changes")
+	flags.StringSliceVar(&f.derived, "derived-from", nil, "hashes of the claims that this one was concluded from")
+	shell.HashFlag(cmd, v1.HashOfClaim, "parent", "derived-from")
+	flags.StringVar(&f.timestamp, "timestamp", "", "unix seconds or RFC 3339 (default: now)")
+	flags.StringVar(&f.validFrom, "valid-from", "", "start of the time for which the claim is valid: a year, month, date or RFC 3339 time")
+	flags.StringVar(&f.validUntil, "valid-until", "", "end of the time for which the claim is valid, exclusive")
+	flags.BoolVar(&f.denies, "denies", false, "state that this value is not the answer")
+	flags.StringVar(&f.file, "file", "", "take the claim from a JSON file instead, - for standard input")
+	cmd.MarkFlagsOneRequired("text", "number", "boolean", "reference", "file")
+	cmd.MarkFlagsMutuallyExclusive("text", "number", "boolean", "reference", "file")
+}
+
+// claim makes the unsigned, normalised claim that the flags describe.
+func (f *claimFlags) claim(cmd *cobra.Command) (*assertion.Assertion, error) {
+	if f.file != "" {
+		return f.fromFile(cmd)
+	}
+	if f.parent == "" { // a transition repeats its parent's names exactly
+		f.subject, f.predicate, f.reference = strings.TrimSpace(f.subject), strings.TrimSpace(f.predicate), strings.TrimSpace(f.reference)
+	}
+	if err := shell.Required(f.subject != "" && f.predicate != "" && f.source != "", "a claim needs --subject, --predicate and --source"); err != nil {
+		return nil, err
+	}
+	var object assertion.ObjectValue
+	switch flags := cmd.Flags(); {
+	case flags.Changed("number"):
+		object = assertion.Number(f.number)
+	case flags.Changed("boolean"):
+		object = assertion.Boolean(f.boolean)
+	case flags.Changed("reference"):
+		object = assertion.Reference(f.reference)
+	default:
+		object = assertion.Text(f.text)
+	}
+	class, err := assertion.ParseSourceClass(f.class)
+	if err != nil {
+		return nil, shell.Usage(err)
+	}
+	stage, err := assertion.ParseLifecycle(f.lifecycle)
+	if err != nil {
+		return nil, shell.Usage(err)
+	}
+	b := client.NewClaim(f.subject, f.predicate, object).Source(f.source, class).Confidence(f.confidence).Lifecycle(stage)
+	metadata, err := f.qualified()
+	if err != nil {
+		return nil, err
+	}
+	if metadata != nil {
+		b.Metadata(metadata)
+	}
+	if f.parent != "" {
+		h, err := assertion.ParseHash(f.parent)
+		if err != nil {
+			return nil, shell.Usage(fmt.Errorf("--parent: %w", err))
+		}
+		b.Parent(h)
+	}
+	for _, text := range f.derived {
+		h, err := assertion.ParseHash(text)
+		if err != nil {
+			return nil, shell.Usage(fmt.Errorf("--derived-from: %w", err))
+		}
+		b.DerivedFrom(h)
+	}
+	if f.timestamp != "" {
+		t, err := shell.ParseTime(f.timestamp)
+		if err != nil {
+			return nil, err
+		}
+		b.At(t)
+	}
+	return b.Build()
+}
+
+// qualified is the metadata with what the flags say of the statement itself.
+func (f *claimFlags) qualified() (json.RawMessage, error) {
+	if f.validFrom == "" && f.validUntil == "" && !f.denies {
+		if f.metadata == "" {
+			return nil, nil
+		}
+		return json.RawMessage(f.metadata), nil
+	}
+	all := map[string]json.RawMessage{}
+	if f.metadata != "" {
+		if err := json.Unmarshal([]byte(f.metadata), &all); err != nil {
+			return nil, shell.Usage(fmt.Errorf("--metadata: %w", err))
+		}
+		if all == nil {
+			return nil, shell.Usage(errors.New("--metadata: null, not an object"))
+		}
+	}
+	set := func(name string, value any) error {
+		raw, err := json.Marshal(value)
+		all[name] = raw
+		return err
+	}
+	var err error
+	if f.validFrom != "" {
+		err = set(assertion.MetaValidFrom, f.validFrom)
+	}
+	if f.validUntil != "" {
+		err = errors.Join(err, set(assertion.MetaValidUntil, f.validUntil))
+	}
+	if f.denies {
+		err = errors.Join(err, set(assertion.MetaDenies, true))
+	}
+	if err != nil {
+		return nil, err
+	}
+	raw, err := json.Marshal(all)
+	a := assertion.Assertion{SourceMetadata: raw}
+	if q := a.Qualifiers(); (f.validFrom != "") != (q.From != nil) || (f.validUntil != "") != (q.Until != nil) {
+		return nil, shell.Usage(errors.New("--valid-from, --valid-until: give a year, a month (2024-03), a date or an RFC 3339 time"))
+	}
+	return raw, err
+}
+
+func (f *claimFlags) fromFile(cmd *cobra.Command) (*assertion.Assertion, error) {
+	raw, err := shell.ReadInput(cmd, f.file, assertion.MaxJSONBytes+1)
+	if err != nil {
+		return nil, fmt.Errorf("read the claim: %w", err)
+	}
+	a, err := assertion.DecodeJSON(raw)
+	if err != nil {
+		return nil, err
+	}
+	return a, a.Validate()
+}

@@ -1,0 +1,86 @@
+package write
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+func DecisionsCommand(a *shell.App) *cobra.Command {
+	var history bool
+	var q client.HistoryQuery
+	cmd := &cobra.Command{
+		Use: "decisions", Short: "List the settled questions and their decisions",
+		Example: "  stemectl decisions\n  stemectl decisions --history --by Ada --since 2026-01-01",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if history || q.Subject+q.Predicate+q.By+q.Since != "" {
+				return decisionHistory(a, cmd, q)
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionsResponse, error) {
+				return allDecisions(ctx, c)
+			}, func(w io.Writer, answer *v1.DecisionsResponse) {
+				shell.Row(w, "SUBJECT", "PREDICATE", "VALUE", "BY", "KEY", "DATE", "CLAIMS SINCE", "REASON")
+				for i := range answer.Decisions {
+					d := &answer.Decisions[i]
+					shell.Row(w, shell.Shorten(d.Subject, 40), shell.Shorten(d.Predicate, 40), shell.Shorten(d.Value.String(), 40), shell.Shorten(d.By, 30), cmp.Or(d.Authority, "-"), shell.Day(d.At), fmt.Sprint(d.SincePrefix(), d.Since), shell.Shorten(d.Reason, 60))
+				}
+			})
+		},
+	}
+	cmd.Flags().BoolVar(&history, "history", false, "list every decision and reopening, newest first; the filters imply it")
+	cmd.Flags().StringVar(&q.Subject, "subject", "", "only the history of this subject, or of a prefix that ends in *")
+	cmd.Flags().StringVar(&q.Predicate, "predicate", "", "only the history of this predicate")
+	cmd.Flags().StringVar(&q.By, "by", "", "only what this person or API key decided; a part of the name is enough")
+	cmd.Flags().StringVar(&q.Since, "since", "", "only what was decided from this date or time on")
+	return cmd
+}
+
+func decisionHistory(a *shell.App, cmd *cobra.Command, q client.HistoryQuery) error {
+	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionHistoryResponse, error) {
+		all := &v1.DecisionHistoryResponse{Decisions: []v1.PastDecision{}}
+		for q.Limit = v1.MaxLimit; ; {
+			page, err := c.DecisionHistory(ctx, q)
+			if err != nil {
+				return nil, err
+			}
+			all.Index, all.Decisions = page.Index, append(all.Decisions, page.Decisions...)
+			if q.Cursor = page.NextCursor; q.Cursor == "" {
+				return all, nil
+			}
+		}
+	}, func(w io.Writer, answer *v1.DecisionHistoryResponse) {
+		shell.Row(w, "LOG INDEX", "DATE", "SUBJECT", "PREDICATE", "VALUE", "BY", "KEY", "REASON")
+		for _, d := range answer.Decisions {
+			decided := "(reopened)"
+			if d.Value != nil {
+				decided = shell.Shorten(d.Value.String(), 40)
+			}
+			shell.Row(w, d.LogIndex, shell.Day(d.At), shell.Shorten(d.Subject, 40), shell.Shorten(d.Predicate, 40), decided, shell.Shorten(cmp.Or(d.By, "-"), 30), cmp.Or(d.Authority, "-"), shell.Shorten(d.Reason, 60))
+		}
+	})
+}
+
+// allDecisions reads every page.
+func allDecisions(ctx context.Context, c *client.Client) (*v1.DecisionsResponse, error) {
+	all := &v1.DecisionsResponse{Decisions: []v1.SettledQuestion{}}
+	for after := (assertion.Question{}); ; {
+		page, more, err := c.DecisionsPage(ctx, after, 0)
+		if err != nil {
+			return nil, err
+		}
+		all.Index, all.Decisions = page.Index, append(all.Decisions, page.Decisions...)
+		if !more {
+			return all, nil
+		}
+		last := page.Decisions[len(page.Decisions)-1]
+		after = assertion.Question{Subject: last.Subject, Predicate: last.Predicate}
+	}
+}

@@ -1,0 +1,38 @@
+package write
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+func EndorseCommand(a *shell.App) *cobra.Command {
+	var f shell.SignFlags
+	var weight float64
+	cmd := &cobra.Command{
+		Use: "endorse AGENT", Short: "Endorse another agent, which passes some of your trust on to it",
+		Example:     "  stemectl endorse 7d3a91c04be2 --key me.pem --weight 0.8",
+		Annotations: shell.HashArgument(v1.HashOfAgent),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			agent, err := assertion.ParseAgentID(args[0])
+			if err != nil {
+				return shell.Usage(err)
+			}
+			key, timestamp, err := f.Read()
+			if err != nil {
+				return err
+			}
+			e := &assertion.Endorsement{Endorsed: agent, Weight: weight, Timestamp: timestamp}
+			e.Sign(key)
+			return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) { return c.Endorse(ctx, e) })
+		},
+	}
+	f.Add(cmd)
+	cmd.Flags().Float64Var(&weight, "weight", 1, "strength of the endorsement, 0 to 1; 0 withdraws it")
+	return cmd
+}

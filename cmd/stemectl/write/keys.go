@@ -1,0 +1,257 @@
+package write
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/cli"
+)
+
+func KeysCommand(a *shell.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "keys", Short: "Create signing keys for agents, and manage API keys",
+		Long: `Create signing keys for agents, and manage API keys.
+
+A signing key is a local file with which an agent signs its claims. An API key is a secret with
+which the cluster admits a request; managing API keys needs an admin API key. The node keys, with
+which nodes sign receipts, are listed by "stemectl cluster keys". To rotate or revoke a signing key,
+see "stemectl signing-keys".`,
+		Example: `  stemectl keys generate me.pem
+  stemectl keys create --name ingest --role write`,
+	}
+	cli.AddGroup(cmd, "Signing keys",
+		&cobra.Command{
+			Use: "generate FILE", Short: "Create a signing key in a new file",
+			Long:    "Create a signing key (Ed25519, PKCS #8 PEM, mode 0600). An existing file is never overwritten.",
+			Example: "  stemectl keys generate me.pem",
+			RunE: func(cmd *cobra.Command, args []string) error {
+				key, err := client.GenerateKey()
+				if err != nil {
+					return err
+				}
+				if err := client.SaveKey(args[0], key); err != nil {
+					return err
+				}
+				return showSigningKey(a, cmd, args[0], assertion.AgentOf(key))
+			},
+		},
+		&cobra.Command{
+			Use: "show FILE", Short: "Print the agent id (public key) of a signing key",
+			Example: "  stemectl keys show me.pem",
+			RunE: func(cmd *cobra.Command, args []string) error {
+				key, err := client.LoadKey(args[0])
+				if err != nil {
+					return err
+				}
+				return showSigningKey(a, cmd, args[0], assertion.AgentOf(key))
+			},
+		},
+	)
+	cli.AddGroup(cmd, "API keys", createAPIKeyCommand(a), listAPIKeysCommand(a), updateAPIKeyCommand(a), rotateAPIKeyCommand(a), revokeAPIKeyCommand(a))
+	cli.AddGroup(cmd, "Company accounts", signOutPersonCommand(a))
+	return cmd
+}
+
+func showSigningKey(a *shell.App, cmd *cobra.Command, file string, id assertion.AgentID) error {
+	return a.Show(cmd, map[string]string{"file": file, "agent_id": id.String()}, func(w io.Writer) {
+		fmt.Fprintf(w, "agent id\t%s\nfile\t%s\n", id, file)
+	})
+}
+
+func listAPIKeysCommand(a *shell.App) *cobra.Command {
+	return &cobra.Command{
+		Use: "list", Short: "List the API keys of the cluster",
+		Example: "  stemectl keys list",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeysResponse, error) { return c.APIKeys(ctx) },
+				func(w io.Writer, got *v1.KeysResponse) {
+					shell.Row(w, "ID", "NAME", "ROLE", "STATE", "AGENT", "SUBJECTS", "RATE", "LAST USED")
+					for _, k := range got.Keys {
+						keyRow(w, k)
+					}
+				})
+		},
+	}
+}
+
+func keyRow(w io.Writer, k v1.Key) {
+	state, agent, used := "valid", "any", "–"
+	switch {
+	case k.Revoked:
+		state = "revoked"
+	case k.ExpiresAt != 0:
+		state = "until " + shell.Moment(k.ExpiresAt)
+	}
+	if k.AgentID != nil {
+		agent = k.AgentID.Short()
+	}
+	if k.LastUsedAt != 0 {
+		used = shell.Moment(k.LastUsedAt)
+	}
+	shell.Row(w, k.ID, k.Name, k.Role, state, agent, k.SubjectPrefix+"*", k.RatePerSecond, used)
+}
+
+// apiKeyFlags say what an API key may do.
+type apiKeyFlags struct {
+	name, role, agent, subjects string
+	expires                     time.Duration
+	rate, quota                 uint64
+}
+
+func (f *apiKeyFlags) add(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.name, "name", "", "name that identifies the API key in lists")
+	cmd.Flags().StringVar(&f.role, "role", "", "read-only, write, reviewer, auditor, backup or admin")
+	cmd.Flags().DurationVar(&f.expires, "expires-in", 0, "how long the API key is valid, such as 720h (default: no expiry)")
+	cmd.Flags().Uint64Var(&f.quota, "quota", 0, "units per hour, also for claims that exceed their agent's quota (default: the cluster's quota)")
+	cmd.Flags().Uint64Var(&f.rate, "rate", 0, "requests per second across the cluster (default: unlimited)")
+}
+
+func (f *apiKeyFlags) expiresAt() (uint64, error) {
+	switch {
+	case f.expires < 0:
+		return 0, shell.Usage(fmt.Errorf("--expires-in %v is in the past", f.expires))
+	case f.expires == 0:
+		return 0, nil
+	}
+	return uint64(time.Now().Add(f.expires).Unix()), nil
+}
+
+func createAPIKeyCommand(a *shell.App) *cobra.Command {
+	var f apiKeyFlags
+	cmd := &cobra.Command{
+		Use: "create", Short: "Create an API key and print its secret once",
+		Example: "  stemectl keys create --name ingest --role write --subjects Semaglutide",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			expires, err := f.expiresAt()
+			if err != nil {
+				return err
+			}
+			want := v1.KeyRequest{Name: f.name, ExpiresAt: expires, SubjectPrefix: f.subjects, RatePerSecond: f.rate, QuotaPerHour: f.quota}
+			if err := want.Role.UnmarshalText([]byte(f.role)); err != nil {
+				return shell.Usage(fmt.Errorf("--role: %w", err))
+			}
+			if f.agent != "" {
+				agent, err := assertion.ParseAgentID(f.agent)
+				if err != nil {
+					return shell.Usage(fmt.Errorf("--agent: %w", err))
+				}
+				want.AgentID = &agent
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeySecret, error) { return c.CreateAPIKey(ctx, want) }, secretTable)
+		},
+	}
+	f.add(cmd)
+	cmd.Flags().StringVar(&f.agent, "agent", "", "id of the agent that must sign everything written with the API key")
+	shell.HashFlag(cmd, v1.HashOfAgent, "agent")
+	cmd.Flags().StringVar(&f.subjects, "subjects", "", "restrict the API key to subjects with this prefix")
+	return cmd
+}
+
+func secretTable(w io.Writer, k *v1.KeySecret) {
+	shell.Row(w, "id", k.ID)
+	shell.Row(w, "role", k.Role)
+	shell.Row(w, "secret", k.Secret)
+	shell.Row(w, "", "Save the secret now. It cannot be shown again.")
+}
+
+func updateAPIKeyCommand(a *shell.App) *cobra.Command {
+	var f apiKeyFlags
+	cmd := &cobra.Command{
+		Use: "update ID", Short: "Change the name, role, expiry, rate or quota of an API key",
+		Example: "  stemectl keys update 5f2c8e1a9b3d7c40 --role read-only --expires-in 720h",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			var want v1.KeyUpdate
+			given := cmd.Flags().Changed
+			if given("name") {
+				want.Name = &f.name
+			}
+			if given("role") {
+				want.Role = new(assertion.Role)
+				if err := want.Role.UnmarshalText([]byte(f.role)); err != nil {
+					return shell.Usage(fmt.Errorf("--role: %w", err))
+				}
+			}
+			if given("expires-in") {
+				at, err := f.expiresAt()
+				if err != nil {
+					return err
+				}
+				want.ExpiresAt = &at
+			}
+			if given("quota") {
+				want.QuotaPerHour = &f.quota
+			}
+			if given("rate") {
+				want.RatePerSecond = &f.rate
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeyResponse, error) {
+				return c.UpdateAPIKey(ctx, args[0], want)
+			}, keyTable)
+		},
+	}
+	f.add(cmd)
+	return cmd
+}
+
+func keyTable(w io.Writer, k *v1.KeyResponse) { keyRow(w, k.Key) }
+
+func rotateAPIKeyCommand(a *shell.App) *cobra.Command {
+	var overlap time.Duration
+	cmd := &cobra.Command{
+		Use: "rotate ID", Short: "Give an API key a new secret and print it once",
+		Example: "  stemectl keys rotate 5f2c8e1a9b3d7c40 --overlap 10m",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if overlap < 0 {
+				return shell.Usage(fmt.Errorf("--overlap %v is negative", overlap))
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeySecret, error) {
+				return c.RotateAPIKey(ctx, args[0], uint64(overlap/time.Second))
+			}, secretTable)
+		},
+	}
+	cmd.Flags().DurationVar(&overlap, "overlap", time.Hour, "how long the old secret remains valid; use 0 after a leak. Another rotation ends the overlap")
+	return cmd
+}
+
+func revokeAPIKeyCommand(a *shell.App) *cobra.Command {
+	return &cobra.Command{
+		Use: "revoke ID", Short: "Revoke an API key permanently",
+		Example: "  stemectl keys revoke 5f2c8e1a9b3d7c40",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeyResponse, error) {
+				return c.RevokeAPIKey(ctx, args[0])
+			}, keyTable)
+		},
+	}
+}
+
+func signOutPersonCommand(a *shell.App) *cobra.Command {
+	return &cobra.Command{
+		Use: "sign-out ADDRESS", Short: "End all sign-ins of a person to the console",
+		Long: `End all sign-ins of a person with a company account, on all nodes. It needs the role admin.
+
+"stemectl audit --kind sign_in" shows who has signed in. The person can sign in again as long as the
+identity provider and the rules allow it, and API keys that they created stay valid.`,
+		Example: "  stemectl keys sign-out lee@example.com",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SignOutResponse, error) {
+				return c.SignOutPerson(ctx, args[0])
+			}, func(w io.Writer, got *v1.SignOutResponse) {
+				last := "none in the last 12 hours; check the address with: stemectl audit --kind sign_in"
+				if got.LastSignInAt != 0 {
+					last = shell.Moment(got.LastSignInAt)
+				}
+				shell.Row(w, "signed out", got.Person)
+				shell.Row(w, "last sign-in", last)
+			})
+		},
+	}
+}

@@ -1,0 +1,157 @@
+package write
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+func PredicateCommand(a *shell.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "predicate", Short: "List the predicates, or describe how their values are compared",
+		Example: `  stemectl predicate list
+  stemectl predicate set nausea_rate --type number --unit %`,
+	}
+	cmd.AddCommand(predicateListCommand(a), predicateSetCommand(a), predicateImportCommand(a))
+	return cmd
+}
+
+func predicateListCommand(a *shell.App) *cobra.Command {
+	var after string
+	var limit int
+	cmd := &cobra.Command{
+		Use: "list", Short: "List the predicates with their descriptions and the types in use",
+		Example: "  stemectl predicate list",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.PredicatesResponse, error) {
+				return c.Predicates(ctx, after, limit)
+			}, func(w io.Writer, answer *v1.PredicatesResponse) {
+				shell.Row(w, "PREDICATE", "VALUES", "TYPE", "SUBJECTS", "SEEN", "DO NOT FIT", "DESCRIBED BY KEY")
+				sampled := 0
+				for i := range answer.Predicates {
+					p := &answer.Predicates[i]
+					values, kind := assertion.ValuesOne, ""
+					if d := p.Description; d != nil {
+						values, kind = d.Values, strings.TrimSpace(string(d.Type)+" "+d.Unit)
+						if d.Changes {
+							values += ", changes"
+						}
+						if d.LooseText {
+							values += ", loose text"
+						}
+					}
+					var misfits []string
+					for _, v := range p.Misfits {
+						misfits = append(misfits, shell.Shorten(v.String(), 20))
+					}
+					if len(misfits) == v1.MaxMisfits {
+						misfits = append(misfits, "…")
+					}
+					subjects := fmt.Sprint(p.Subjects)
+					if p.More {
+						subjects, sampled = subjects+"+", p.Claims
+					}
+					shell.Row(w, shell.Shorten(p.Name, 40), values, kind, subjects, strings.Join(slices.Sorted(maps.Keys(p.Types)), " "), strings.Join(misfits, "; "), p.Authority)
+				}
+				if sampled > 0 {
+					shell.Row(w, fmt.Sprintf("+ only the newest %d claims were looked at; stemectl describe counts all subjects, and stemectl lint checks all values", sampled))
+				}
+				if answer.Next != "" {
+					shell.Row(w, "more: --after "+answer.Next)
+				}
+			})
+		},
+	}
+	cmd.Flags().StringVar(&after, "after", "", "list the predicates after this name")
+	cmd.Flags().IntVar(&limit, "limit", 0, "maximum number of predicates (1 to 1000)")
+	return cmd
+}
+
+func predicateSetCommand(a *shell.App) *cobra.Command {
+	var p assertion.Predicate
+	var kind string
+	var many, remove bool
+	cmd := &cobra.Command{
+		Use: "set NAME", Short: "Describe a predicate's type, unit, tolerance and decay",
+		Example: `  stemectl predicate set nausea_rate --type number --unit % --alias "nausea incidence"
+  stemectl predicate set treats --many --type entity
+  stemectl predicate set price --changes`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			p.Name, p.Type, p.Values, p.Removed = args[0], assertion.ValueType(kind), assertion.ValuesOne, remove
+			if !remove {
+				p.Name = strings.TrimSpace(p.Name)
+			}
+			if many {
+				p.Values = assertion.ValuesMany
+			}
+			return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+				return c.DescribePredicate(ctx, &p)
+			})
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&p.Description, "description", "", "what it means, in a sentence")
+	flags.StringSliceVar(&p.Aliases, "alias", nil, "another name for the predicate; may be repeated")
+	flags.StringVar(&kind, "type", "", "type of its values: text, number, boolean, entity, date, code")
+	flags.StringVar(&p.Unit, "unit", "", "unit of its numbers, a UCUM code such as mg, %, h")
+	flags.BoolVar(&many, "many", false, "a subject can have several values that do not contradict each other")
+	flags.BoolVar(&p.Changes, "changes", false, "the value changes over time, so the newest one holds; cannot be combined with --many")
+	flags.BoolVar(&p.LooseText, "loose-text", false, "texts that differ only in accents and punctuation count as the same value")
+	flags.StringVar(&p.Tolerance, "tolerance", "", "numbers within this distance count as the same value: 0.5 or 1%")
+	flags.StringVar(&p.Decay, "decay", "", "how its evidence ages: class, none, or a half-life as in 180d")
+	flags.BoolVar(&p.DecimalComma, "decimal-comma", false, "treat a comma in a number as the decimal mark")
+	flags.StringVar(&p.DateOrder, "date-order", "", "order of day and month in 05/03/2024: dmy or mdy")
+	flags.BoolVar(&remove, "remove", false, "remove the description")
+	return cmd
+}
+
+func predicateImportCommand(a *shell.App) *cobra.Command {
+	return &cobra.Command{
+		Use: "import FILE", Short: "Describe several predicates from a file",
+		Long: `Describe several predicates from a file with one JSON object per line. FILE may be - for standard
+input.`,
+		Example: `  echo '{"name":"treats","values":"many"}' | stemectl predicate import -`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			raw, err := shell.ReadInput(cmd, args[0], assertion.MaxJSONBytes+1)
+			if err != nil {
+				return fmt.Errorf("read the descriptions: %w", err)
+			}
+			var all []*assertion.Predicate
+			line := 0
+			for text := range strings.Lines(string(raw)) {
+				line++
+				if strings.TrimSpace(text) == "" {
+					continue
+				}
+				p, err := assertion.DecodePredicateJSON([]byte(text))
+				if err == nil {
+					err = p.Validate()
+				}
+				if err != nil {
+					return fmt.Errorf("line %d: %w; nothing was described", line, err)
+				}
+				all = append(all, p)
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*json.RawMessage, error) {
+				for i, p := range all {
+					if _, err := c.DescribePredicate(ctx, p); err != nil {
+						return nil, fmt.Errorf("%s, after %d others: %w", p.Name, i, err)
+					}
+				}
+				answer := json.RawMessage(fmt.Sprintf(`{"described": %d}`, len(all)))
+				return &answer, nil
+			}, func(w io.Writer, _ *json.RawMessage) { shell.Row(w, "described", len(all)) })
+		},
+	}
+}

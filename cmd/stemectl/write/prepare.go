@@ -1,0 +1,35 @@
+package write
+
+import (
+	"context"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+func PrepareCommand(a *shell.App) *cobra.Command {
+	var f claimFlags
+	cmd := &cobra.Command{
+		Use: "prepare", Short: "Print the canonical bytes and hash of a claim without storing it",
+		Example: `  stemectl prepare --subject Semaglutide --predicate nausea_rate --number 15.8 --source "Ozempic label"`,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			claim, err := f.claim(cmd)
+			if err != nil {
+				return err
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.PrepareResponse, error) {
+				return c.Prepare(ctx, claim)
+			}, func(w io.Writer, answer *v1.PrepareResponse) {
+				shell.Row(w, "hash", answer.Hash)
+				shell.Row(w, "content", answer.Content)
+				shell.Row(w, "sign", answer.Sign)
+			})
+		},
+	}
+	f.add(cmd)
+	return cmd
+}

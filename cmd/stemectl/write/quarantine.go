@@ -1,0 +1,130 @@
+package write
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/imports"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer"
+)
+
+func QuarantineCommand(a *shell.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "quarantine", Short: "Review the claims that the content defence keeps out of answers", SuggestFor: []string{"review"},
+		Example: `  stemectl quarantine list
+  stemectl quarantine approve 40b0e8ce4901 --reason "quotes an attack, but is harmless"`,
+	}
+	cmd.AddCommand(quarantineListCommand(a),
+		reviewCommand(a, "approve", "Approve a quarantined claim, so that answers include it", (*client.Client).ApproveClaim),
+		reviewCommand(a, "reject", "Reject a quarantined claim, so that it stays out of answers", (*client.Client).RejectClaim))
+	return cmd
+}
+
+func quarantineListCommand(a *shell.App) *cobra.Command {
+	var state, cursor string
+	var limit int
+	cmd := &cobra.Command{
+		Use: "list", Short: "List the quarantined claims",
+		Example: `  stemectl quarantine list
+  stemectl quarantine list --state rejected`,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			var review assertion.Review
+			if err := review.UnmarshalText([]byte(state)); err != nil || review == assertion.NotQuarantined {
+				return shell.Usage(fmt.Errorf("--state %q: use pending, approved or rejected", state))
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.QuarantineResponse, error) {
+				return c.Quarantine(ctx, review, cursor, limit)
+			}, func(w io.Writer, got *v1.QuarantineResponse) {
+				var agents []assertion.AgentID
+				for i := range got.Claims {
+					agents = append(agents, shell.SignersOf(got.Claims[i].Assertion)...)
+				}
+				quarantineTable(w, got, a.AgentNames(cmd, agents...))
+			})
+		},
+	}
+	cmd.Flags().StringVar(&state, "state", "pending", "state of the review: pending, approved or rejected")
+	cmd.Flags().StringVar(&cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	cmd.Flags().IntVar(&limit, "limit", 0, "maximum number of claims (default: the node's)")
+	return cmd
+}
+
+func quarantineTable(w io.Writer, got *v1.QuarantineResponse, names shell.AgentNames) {
+	shell.Row(w, "HASH", "SUBJECT", "PREDICATE", "VALUE", "SIGNERS", "FINDINGS", "REVIEW")
+	for i := range got.Claims {
+		c := &got.Claims[i]
+		review := "–"
+		if n := len(c.Decisions); n > 0 {
+			review = c.Review + " by " + c.Decisions[n-1].Reviewer
+		}
+		shell.Row(w, c.Hash, c.Subject, c.Predicate, c.Object, names.Signers(c.Signatures), shell.FindingList(c.Findings), review)
+	}
+	shell.Row(w, "pending in all", got.Pending)
+	if got.NextCursor != "" {
+		shell.Row(w, "more with", "--cursor "+got.NextCursor)
+	}
+}
+
+func reviewCommand(a *shell.App, verb, short string, review func(c *client.Client, ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)) *cobra.Command {
+	var reason, ofImport string
+	cmd := &cobra.Command{
+		Use: verb + " [HASH]", Short: short,
+		Example: "  stemectl quarantine " + verb + ` 40b0e8ce4901 --reason "checked against the source"
+  stemectl quarantine ` + verb + ` --import 5f0c91ab27d3 --reason "read all of them"`,
+		Annotations: shell.HashArgument(v1.HashOfClaim),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := cmp.Or(shell.Required((len(args) == 0) != (ofImport == ""), "give either the HASH of a claim or --import"),
+				shell.Required(reason != "", "--reason is missing: a review must record its reason")); err != nil {
+				return err
+			}
+			if ofImport != "" {
+				return reviewImport(a, cmd, ofImport, func(c *client.Client, ctx context.Context, claim assertion.Hash) (*v1.DecisionResponse, error) {
+					return review(c, ctx, claim, reason)
+				})
+			}
+			hash, err := shell.HashArg(args[0])
+			if err != nil {
+				return err
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionResponse, error) {
+				return review(c, ctx, hash, reason)
+			}, func(w io.Writer, got *v1.DecisionResponse) {
+				shell.Row(w, got.Hash, got.Review)
+			})
+		},
+	}
+	cmd.Flags().StringVar(&reason, "reason", "", "reason for the review (required)")
+	cmd.Flags().StringVar(&ofImport, "import", "", "review all pending claims of the import with this id")
+	return cmd
+}
+
+// reviewImport reviews each claim of an import that waits for it.
+func reviewImport(a *shell.App, cmd *cobra.Command, id string, review func(*client.Client, context.Context, assertion.Hash) (*v1.DecisionResponse, error)) error {
+	type result struct {
+		Reviewed int `json:"reviewed"`
+	}
+	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*result, error) {
+		made, err := imports.FindImport(ctx, c, id)
+		if err != nil {
+			return nil, err
+		}
+		waiting, err := importer.Quarantined(ctx, c, made.ID)
+		if err != nil {
+			return nil, err
+		}
+		for i, claim := range waiting {
+			if _, err := review(c, ctx, claim); err != nil {
+				return nil, fmt.Errorf("%w (%d of %d claims were reviewed; running the command again does the rest)", err, i, len(waiting))
+			}
+		}
+		return &result{len(waiting)}, nil
+	}, func(w io.Writer, got *result) { shell.Row(w, "reviewed claims", got.Reviewed) })
+}

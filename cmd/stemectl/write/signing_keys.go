@@ -1,0 +1,315 @@
+package write
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+func SigningKeysCommand(a *shell.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "signing-keys", Short: "Rotate and revoke the signing keys of agents",
+		Example: `  stemectl signing-keys rotate old.pem new.pem
+  stemectl signing-keys revoke 7d3a91c04be2 --since 2026-03-01T09:00:00Z --dry-run`,
+	}
+	cmd.AddCommand(listSigningKeysCommand(a), rotateSigningKeyCommand(a), revokeSigningKeyCommand(a), nameSuccessorCommand(a))
+	return cmd
+}
+
+func listSigningKeysCommand(a *shell.App) *cobra.Command {
+	return &cobra.Command{
+		Use: "list [AGENT]", Short: "List the keys that were rotated or revoked, or all keys of one agent",
+		Example: "  stemectl signing-keys list", Annotations: shell.HashArgument(v1.HashOfAgent),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			var agent *assertion.AgentID
+			if len(args) > 0 {
+				id, err := assertion.ParseAgentID(args[0])
+				if err != nil {
+					return shell.Usage(err)
+				}
+				agent = &id
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SigningKeysResponse, error) {
+				keys, err := c.SigningKeys(ctx, agent, client.Consistency{})
+				return &v1.SigningKeysResponse{Keys: append([]v1.SigningKey{}, keys...)}, err
+			}, signingKeysTable(a, cmd))
+		},
+	}
+}
+
+func signingKeysTable(a *shell.App, cmd *cobra.Command) func(io.Writer, *v1.SigningKeysResponse) {
+	return func(w io.Writer, got *v1.SigningKeysResponse) {
+		var agents []assertion.AgentID
+		for _, key := range got.Keys {
+			agents = append(agents, key.AgentID)
+		}
+		names := a.AgentNames(cmd, agents...)
+		shell.Row(w, "KEY", "STATE", "SUCCESSOR", "REVOCATION")
+		for _, key := range got.Keys {
+			successor := "–"
+			if key.Successor != nil {
+				successor = key.Successor.AgentID.Short()
+			}
+			shell.Row(w, key.AgentID.Short()+names.After(key.AgentID), key.State, successor, revocationText(key))
+		}
+	}
+}
+
+func revocationText(key v1.SigningKey) string {
+	switch r := key.Revocation; {
+	case r == nil:
+		return "–"
+	case r.AgentID != key.AgentID:
+		return fmt.Sprintf("with %s, whose succession is void", r.AgentID.Short())
+	case r.Imported:
+		return "imported, with a list of what is void"
+	default:
+		return "void after position " + r.After
+	}
+}
+
+func rotateSigningKeyCommand(a *shell.App) *cobra.Command {
+	var keep bool
+	cmd := &cobra.Command{
+		Use: "rotate OLD NEW", Short: "Name the successor of your own key, and revoke the old one from now on",
+		Long: `Name the successor of your own key, and revoke the old one from now on.
+
+OLD and NEW are files with signing keys; NEW is created if it does not exist. The new key inherits the
+agent's name, its trust and the right to correct its claims. All that the old key signed stays in effect.`,
+		Example: "  stemectl signing-keys rotate old.pem new.pem",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			old, err := client.LoadKey(args[0])
+			if err != nil {
+				return err
+			}
+			next, err := client.LoadKey(args[1])
+			if errors.Is(err, fs.ErrNotExist) {
+				if next, err = client.GenerateKey(); err == nil {
+					err = client.SaveKey(args[1], next)
+				}
+			}
+			if err != nil {
+				return err
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+				answer, err := rotate(ctx, c, old, next, keep)
+				return answer, awaitRecount(ctx, cmd.ErrOrStderr(), c, err)
+			},
+				func(w io.Writer, _ *v1.AssertResponse) {
+					shell.Row(w, "old key", fmt.Sprintf("%s (%s)", assertion.AgentOf(old), map[bool]string{false: "revoked", true: "may still write"}[keep]))
+					shell.Row(w, "successor", fmt.Sprintf("%s (%s)", assertion.AgentOf(next), args[1]))
+				})
+		},
+	}
+	cmd.Flags().BoolVar(&keep, "keep", false, "let the old key go on writing, until you revoke it")
+	return cmd
+}
+
+// awaitRecount follows the work that a change of keys has left, unless the change has failed, and
+// shows its progress. The change is in effect, so it is no error if the work cannot be followed.
+func awaitRecount(ctx context.Context, out io.Writer, c *client.Client, failed error) error {
+	if failed != nil {
+		return failed
+	}
+	pause, layout := 5*time.Second, "%s\n"
+	if shell.Terminal(out) != nil {
+		pause, layout = 0, "\r%s "
+	}
+	var shown time.Time
+	err := c.AwaitRecount(ctx, func(r v1.Recount) {
+		if time.Since(shown) >= pause {
+			shown = time.Now()
+			fmt.Fprintf(out, layout, fmt.Sprintf("The change is in effect. The cluster has counted %d claims again so far.", r.Claims))
+		}
+	})
+	if pause == 0 && !shown.IsZero() {
+		fmt.Fprintln(out)
+	}
+	if err != nil && !shown.IsZero() {
+		fmt.Fprintf(out, "note: the cluster finishes the counting by itself, but this command has stopped following it: %v\n", err)
+	}
+	return nil
+}
+
+// rotate can be repeated after it was interrupted, since the cluster knows the succession again.
+func rotate(ctx context.Context, c *client.Client, old, next assertion.PrivateKey, keep bool) (*v1.AssertResponse, error) {
+	succession := &assertion.Succession{Timestamp: uint64(time.Now().Unix())}
+	succession.Sign(old, next)
+	answer, err := c.Succeed(ctx, succession)
+	if err != nil || keep {
+		return answer, err
+	}
+	revocation := &assertion.Revocation{Timestamp: succession.Timestamp}
+	revocation.Sign(old)
+	if answer, err = c.RevokeOwnKey(ctx, revocation); err != nil {
+		return nil, fmt.Errorf("the successor is named, but the old key is not revoked; repeat the command: %w", err)
+	}
+	return answer, nil
+}
+
+func revokeSigningKeyCommand(a *shell.App) *cobra.Command {
+	var req v1.RevokeRequest
+	var keyFile, from, since string
+	cmd := &cobra.Command{
+		Use: "revoke [AGENT]", Short: "Revoke a signing key, or correct the point from which it is revoked",
+		Long: `Revoke a signing key, or correct the point from which it is revoked.
+
+With --key, a key revokes itself from now on. With AGENT, an administrator revokes it, and may choose an
+earlier point. Everything that the key signed after the point is void, including successions and what those
+successors signed, and what it retracted comes back. Repeat the command with another point to correct it.`,
+		Example: `  stemectl signing-keys revoke 7d3a91c04be2 --from 3f9a1c2b7d4e --dry-run
+  stemectl signing-keys revoke --key me.pem`,
+		Annotations: shell.HashArgument(v1.HashOfAgent),
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			if err := shell.Required((len(args) == 0) != (keyFile == ""), "give either the id of an agent, or your own key with --key"); err != nil {
+				return err
+			}
+			if keyFile != "" {
+				return revokeOwnKey(a, cmd, keyFile)
+			}
+			if req.AgentID, err = assertion.ParseAgentID(args[0]); err != nil {
+				return shell.Usage(err)
+			}
+			if cmd.Flags().Changed("from") {
+				hash, err := assertion.ParseHash(from)
+				if req.From = &hash; err != nil {
+					return shell.Usage(fmt.Errorf("--from: %w", err))
+				}
+			}
+			if cmd.Flags().Changed("since") {
+				at, err := shell.PastTime("since", since)
+				if req.Since = &at; err != nil {
+					return err
+				}
+			}
+			if err := shell.Required(req.After != "" || !cmd.Flags().Changed("after"), "--after needs a position in the log"); err != nil {
+				return err
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeyChangeResponse, error) {
+				answer, err := c.RevokeSigningKey(ctx, req)
+				if req.DryRun {
+					return answer, err
+				}
+				return answer, awaitRecount(ctx, cmd.ErrOrStderr(), c, err)
+			}, keyChangeTable)
+		},
+	}
+	cmd.Flags().StringVar(&keyFile, "key", "", "file with the signing key that revokes itself")
+	cmd.Flags().StringVar(&from, "from", "", "hash of the first void record; any but a claim needs all 64 digits")
+	cmd.Flags().StringVar(&req.After, "after", "", "last position in the log that is not void, as INDEX.OFFSET or INDEX")
+	cmd.Flags().StringVar(&since, "since", "", "void what was committed at or after this time: "+shell.PastTimes)
+	cmd.Flags().BoolVar(&req.DryRun, "dry-run", false, "show which records and answers would change, and change nothing")
+	cmd.MarkFlagsMutuallyExclusive("key", "from", "after", "since")
+	cmd.MarkFlagsMutuallyExclusive("key", "dry-run")
+	shell.HashFlag(cmd, v1.HashOfClaim, "from")
+	return cmd
+}
+
+func revokeOwnKey(a *shell.App, cmd *cobra.Command, file string) error {
+	key, err := client.LoadKey(file)
+	if err != nil {
+		return err
+	}
+	revocation := &assertion.Revocation{Timestamp: uint64(time.Now().Unix())}
+	revocation.Sign(key)
+	return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+		return c.RevokeOwnKey(ctx, revocation)
+	})
+}
+
+func nameSuccessorCommand(a *shell.App) *cobra.Command {
+	var req v1.NameSuccessorRequest
+	cmd := &cobra.Command{
+		Use: "succeed AGENT SUCCESSOR", Short: "Name the successor of a lost or revoked key, as an administrator",
+		Long: `Name the successor of a lost or revoked key, as an administrator.
+
+SUCCESSOR is the full agent id that "stemectl keys generate" prints. This does not revoke the old key.`,
+		Example: "  stemectl signing-keys succeed 7d3a91c04be2 \"$NEW_AGENT_ID\"", Annotations: shell.HashArgument(v1.HashOfAgent),
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			if req.AgentID, err = assertion.ParseAgentID(args[0]); err == nil {
+				req.Successor, err = assertion.ParseAgentID(args[1])
+			}
+			if err != nil {
+				return shell.Usage(err)
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeyChangeResponse, error) {
+				answer, err := c.NameSuccessor(ctx, req)
+				if req.DryRun {
+					return answer, err
+				}
+				return answer, awaitRecount(ctx, cmd.ErrOrStderr(), c, err)
+			}, keyChangeTable)
+		},
+	}
+	cmd.Flags().BoolVar(&req.DryRun, "dry-run", false, "show which records and answers would change, and change nothing")
+	return cmd
+}
+
+func keyRows(w io.Writer, key v1.SigningKey) {
+	shell.Row(w, "state", key.State)
+	if key.Revocation != nil {
+		shell.Row(w, "revocation", revocationText(key))
+	}
+	if key.Predecessor != nil {
+		shell.Row(w, "succeeds", key.Predecessor.AgentID)
+	}
+	if key.Successor != nil {
+		shell.Row(w, "successor", key.Successor.AgentID)
+	}
+}
+
+func keyChangeTable(w io.Writer, got *v1.KeyChangeResponse) {
+	shell.Row(w, "key", got.Key.AgentID)
+	keyRows(w, got.Key)
+	if !got.Changed {
+		shell.Row(w, "note", "the cluster holds this already")
+	}
+	p := got.Preview
+	if p == nil {
+		return
+	}
+	shell.Row(w, "records", fmt.Sprintf("%d would be void, %d would count again", p.Voided, p.Reinstated))
+	answers := fmt.Sprintf("%d would change, %d would not", len(p.Answers), p.Unchanged)
+	if p.Truncated {
+		answers += ", and the rest were not compared"
+	}
+	shell.Row(w, "answers", answers)
+	if len(p.Records) > 0 {
+		fmt.Fprintln(w)
+		shell.Row(w, "POSITION", "COMMITTED", "KIND", "HASH", "WOULD")
+	}
+	for _, r := range p.Records {
+		shell.Row(w, r.Position, shell.Moment(r.CommittedAt), r.Kind, r.Hash.Short(), map[bool]string{true: "be void", false: "count again"}[r.Void])
+	}
+	if more := p.Voided + p.Reinstated - len(p.Records); more > 0 {
+		fmt.Fprintf(w, "and %d more\n", more)
+	}
+	if len(p.Answers) > 0 {
+		fmt.Fprintln(w)
+		shell.Row(w, "SUBJECT", "PREDICATE", "NOW", "AFTERWARDS")
+	}
+	text := func(answer *v1.Answer) string {
+		if answer.Verdict == v1.VerdictNone {
+			return "no answer"
+		}
+		return fmt.Sprintf("%s (%s)", shell.Shorten(answer.Text, 40), answer.Verdict)
+	}
+	for i := range p.Answers {
+		change := &p.Answers[i]
+		shell.Row(w, change.Before.Subject, change.Before.Predicate, text(&change.Before), text(&change.After))
+	}
+	if p.Truncated {
+		fmt.Fprintln(w, "There are too many questions to compare them all, so more answers may change.")
+	}
+	fmt.Fprintln(w, "\nThis was a dry run, and nothing was changed.")
+}

@@ -1,0 +1,159 @@
+package write
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/read"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+func SourceCommand(a *shell.App) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "source", Short: "Compare, register, inspect, retract and reinstate sources",
+		Long: `Compare, register, inspect, retract and reinstate sources. SOURCE is the name or URL that claims give as
+their source, or its full or short hash.`,
+		Example: `  stemectl source list
+  stemectl source show "Ozempic label"
+  stemectl source impact "Ozempic label"`,
+	}
+	cmd.AddCommand(sourceListCommand(a), sourceRegisterCommand(a), sourceShowCommand(a), sourceImpactCommand(a), sourceStatusCommand(a, true), sourceStatusCommand(a, false))
+	return cmd
+}
+
+func sourceRegisterCommand(a *shell.App) *cobra.Command {
+	var hash, uri, title, class, file string
+	cmd := &cobra.Command{
+		Use: "register", Short: "Register a source's title, URI, class and text",
+		Example: `  stemectl source register --file label.txt --title "Prescribing information" --uri fda://label/215256`,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			s := &assertion.Source{URI: uri, Title: title, SourceClass: assertion.Anecdotal}
+			if err := shell.Required(hash != "" || file != "", "give --source-hash, --file or both"); err != nil {
+				return err
+			}
+			h, err := shell.OptionalHash("source-hash", hash)
+			if err != nil {
+				return err
+			}
+			if h != nil {
+				s.Hash = *h
+			}
+			if byScheme, ok := assertion.SchemeClass(uri); ok {
+				s.SourceClass = byScheme
+			}
+			if class != "" {
+				if s.SourceClass, err = assertion.ParseSourceClass(class); err != nil {
+					return shell.Usage(fmt.Errorf("--class: %w", err))
+				}
+			}
+			if file != "" {
+				content, err := os.ReadFile(file)
+				if err != nil {
+					return err
+				}
+				s.Content = string(content)
+			}
+			return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+				return c.RegisterSource(ctx, s)
+			})
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&hash, "source-hash", "", "the source_hash that claims use (default: the hash of --file)")
+	shell.HashFlag(cmd, v1.HashOfSource, "source-hash")
+	flags.StringVar(&uri, "uri", "", "URI of the source")
+	flags.StringVar(&title, "title", "", "title of the source")
+	flags.StringVar(&class, "class", "", "source class (default: that of the URI's scheme)")
+	flags.StringVar(&file, "file", "", "file with the source's text")
+	return cmd
+}
+
+func sourceStatusCommand(a *shell.App, retract bool) *cobra.Command {
+	var reason string
+	use, short := "reinstate", "Undo the retraction of a source"
+	if retract {
+		use, short = "retract", "Retract a source, which takes its claims out of all answers"
+	}
+	cmd := &cobra.Command{
+		Use: use + " SOURCE", Short: short,
+		Example: "  stemectl source " + use + ` "Ozempic label" --reason "notice from the publisher"`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			h, err := a.SourceArg(cmd, args[0])
+			if err != nil {
+				return err
+			}
+			s := &assertion.SourceStatus{Source: h, Retracted: retract, Reason: reason}
+			return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+				return c.SetSourceStatus(ctx, s)
+			})
+		},
+	}
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, which is recorded with the change")
+	return cmd
+}
+
+func sourceShowCommand(a *shell.App) *cobra.Command {
+	return &cobra.Command{
+		Use: "show SOURCE", Short: "Show what is known about a source",
+		Example: `  stemectl source show "Ozempic label"`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			h, err := a.SourceArg(cmd, args[0])
+			if err != nil {
+				return err
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SourceResponse, error) {
+				return c.Source(ctx, h, client.Query{})
+			}, func(w io.Writer, answer *v1.SourceResponse) {
+				shell.Row(w, "hash", answer.Hash)
+				shell.Row(w, "title", answer.Title)
+				shell.Row(w, "uri", answer.URI)
+				shell.Row(w, "status", answer.Status)
+				for _, change := range answer.Changes {
+					shell.Row(w, change.Status, shell.Day(change.CommittedAt)+" "+change.Reason)
+				}
+			})
+		},
+	}
+}
+
+func sourceImpactCommand(a *shell.App) *cobra.Command {
+	var lens string
+	cmd := &cobra.Command{
+		Use: "impact SOURCE", Short: "Show which claims and answers depend on a source",
+		Example: `  stemectl source impact "Ozempic label"`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			h, err := a.SourceArg(cmd, args[0])
+			if err != nil {
+				return err
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ImpactResponse, error) {
+				return c.Impact(ctx, h, client.Query{Lens: lens})
+			}, func(w io.Writer, answer *v1.ImpactResponse) {
+				shell.Row(w, "claims", fmt.Sprintf("%d by %d agents; %d derived from them elsewhere", answer.Claims, answer.Agents, answer.Derived))
+				shell.Row(w, "answers", fmt.Sprintf("%d of %d depend on it", answer.Changed, len(answer.Questions)))
+				if answer.Truncated {
+					shell.Row(w, "truncated", "there are more claims than were read, so the counts are lower bounds")
+				}
+				if answer.MoreQuestions {
+					shell.Row(w, "truncated", fmt.Sprintf("it bears on more answers than the %d that were compared", len(answer.Questions)))
+				}
+				shell.Row(w)
+				shell.Row(w, "SUBJECT", "PREDICATE", "WITH", "WITHOUT")
+				for _, q := range answer.Questions {
+					shell.Row(w, q.Subject, q.Predicate, cmp.Or(shell.Shorten(q.WithText, shell.CellWidth), shell.Value(q.With)), cmp.Or(shell.Shorten(q.WithoutText, shell.CellWidth), shell.Value(q.Without)))
+				}
+				read.PrintConclusions(w, answer.Conclusions, answer.ConclusionsTruncated)
+			})
+		},
+	}
+	cmd.Flags().StringVar(&lens, "lens", "", shell.LensUsage)
+	return cmd
+}

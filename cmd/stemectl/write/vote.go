@@ -1,0 +1,38 @@
+package write
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+func VoteCommand(a *shell.App) *cobra.Command {
+	var f shell.SignFlags
+	var weight float64
+	cmd := &cobra.Command{
+		Use: "vote HASH", Short: "Vote for a claim",
+		Example:     "  stemectl vote 40b0e8ce4901 --key me.pem --weight 0.8",
+		Annotations: shell.HashArgument(v1.HashOfClaim),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			h, err := shell.HashArg(args[0])
+			if err != nil {
+				return err
+			}
+			key, timestamp, err := f.Read()
+			if err != nil {
+				return err
+			}
+			v := &assertion.Vote{AssertionHash: h, Weight: weight, Timestamp: timestamp}
+			v.Sign(key)
+			return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) { return c.Vote(ctx, v) })
+		},
+	}
+	f.Add(cmd)
+	cmd.Flags().Float64Var(&weight, "weight", 1, "strength of the vote, 0 to 1")
+	return cmd
+}
