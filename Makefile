@@ -52,7 +52,7 @@ COMMANDS := stemedb stemectl pharma-ingest load-test
 LDFLAGS  := -s -w -X $(MODULE)/internal/version.number=$(VERSION) -X $(MODULE)/internal/version.commit=$(COMMIT)
 
 # Packages with goroutines of their own: what the race detector is for. The longest first.
-CONCURRENT := ./node/... ./api ./ingest ./query ./index/search ./frontend/mcp ./api/export ./guard/auth ./guard/limits ./client/... ./fsm/... ./sync/... ./transport/...
+CONCURRENT := ./node/... ./api ./ingest ./query ./query/changes ./query/find ./query/table ./index/search ./frontend/mcp ./api/export ./guard/auth ./guard/limits ./client/... ./fsm/... ./sync/... ./transport/...
 # The index starts no goroutine. These are its tests that read beside the writer.
 INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim|TestOwnClaimsAreReadDuringWrites
 # go test starts packages in this order. Long tests that mostly wait come first, beside the longest

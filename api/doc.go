@@ -31,7 +31,7 @@
 //
 // Write a function that returns the route, and add it to the list in routes.go. There are three kinds:
 //
-//   - read makes a route from a parser and a method of query.Reader; route_answers.go has short ones.
+//   - read makes a route from a parser and a read of query or its parts; route_answers.go has short ones.
 //   - accept makes a route that stores one entry, such as a vote; see route_entries.go.
 //   - Any other route names a method of Server as its handler; see route_admin.go.
 //

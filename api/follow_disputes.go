@@ -35,7 +35,7 @@ func (s *Server) FollowDisputes() (stop func()) {
 	return func() {
 		cancel()
 		following.Wait()
-		s.engine.StopCounting()
+		s.tracker.StopCounting()
 	}
 }
 
@@ -79,5 +79,5 @@ func (s *Server) advanceDisputes(ctx context.Context, until time.Time) (index ui
 			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
 		}
 	}()
-	return s.engine.AdvanceDisputes(ctx, s.now(), func() bool { return time.Now().After(until) })
+	return s.tracker.AdvanceDisputes(ctx, s.now(), func() bool { return time.Now().After(until) })
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/unixtime"
-	"github.com/stemedb/stemedb/query"
 )
 
 // queryString is the query string of a request. Its methods read parameters; what is
@@ -195,8 +195,8 @@ func (q *queryString) flag(name string, absent bool) bool {
 	return absent
 }
 
-func (q *queryString) window() query.Window {
-	return query.Window{Limit: q.limit(), Offset: q.offset()}
+func (q *queryString) window() paging.Window {
+	return paging.Window{Limit: q.limit(), Offset: q.offset()}
 }
 
 // offset reads the cursor of a window.

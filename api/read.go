@@ -14,12 +14,20 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/table"
 )
 
-// read completes the route of a read. parse makes the request from the parameters, and a method of
-// query.Reader answers it from a state that is as fresh as the client demands. A mistake of the
-// client is reported before anything waits.
+// read completes the route of a read. parse makes the request from the parameters, and a function of
+// query or of one of its parts answers it from a state that is as fresh as the client demands.
+// A mistake of the client is reported before anything waits.
 func read[Request, Response any](parse func(*call) Request, answer func(query.Reader, Request) (Response, error), r route) route {
+	return readTracked(parse, func(_ *table.Tracker, reader query.Reader, request Request) (Response, error) {
+		return answer(reader, request)
+	}, r)
+}
+
+// readTracked is read for a method of the Server's table.Tracker.
+func readTracked[Request, Response any](parse func(*call) Request, answer func(*table.Tracker, query.Reader, Request) (Response, error), r route) route {
 	r.method = cmp.Or(r.method, http.MethodGet)
 	r.params = append(r.params, consistencyParams()...)
 	r.codes = append(r.codes, readCodes()...)
@@ -29,7 +37,9 @@ func read[Request, Response any](parse func(*call) Request, answer func(query.Re
 			return c.query.err
 		}
 		options.Endpoint, options.Consistency.After = r.endpoint, c.after
-		result, err := query.Run(c.bounded(), s.engine, options, answer, request)
+		result, err := query.Run(c.bounded(), s.engine, options, func(reader query.Reader, request Request) (Response, error) {
+			return answer(s.tracker, reader, request)
+		}, request)
 		if err != nil {
 			return err
 		}

@@ -10,10 +10,11 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/records"
 )
 
 func claimRoute() route {
-	return read(parseClaim, query.Reader.Claim, route{
+	return read(parseClaim, records.Claim, route{
 		path: "/v1/assertions/:hash", access: auth.Read, scope: byHash, endpoint: "assertions",
 		id: "assertion", tag: tagAnswers, summary: "One claim by its hash",
 		description: "With signatures, votes, lifecycle, supersessions, source and position in the log, whatever its stage.",
@@ -23,12 +24,12 @@ func claimRoute() route {
 	})
 }
 
-func parseClaim(c *call) query.ClaimRequest {
-	return query.ClaimRequest{Hash: c.hashInPath(), AsOf: c.query.asOf()}
+func parseClaim(c *call) records.ClaimRequest {
+	return records.ClaimRequest{Hash: c.hashInPath(), AsOf: c.query.asOf()}
 }
 
 func traceRoute() route {
-	return read(parseTrace, query.Reader.Trace, route{
+	return read(parseTrace, records.Trace, route{
 		path: "/v1/trace/:hash", access: auth.Read, scope: byHash, endpoint: "trace",
 		id: "trace", tag: tagHistory, summary: "Where a claim comes from",
 		description: "The chain of parents, derivations and supersessions, with votes, stages and sources.",
@@ -40,9 +41,9 @@ func traceRoute() route {
 	})
 }
 
-func parseTrace(c *call) query.TraceRequest {
+func parseTrace(c *call) records.TraceRequest {
 	hash, depth := c.hashInPath(), c.query.number("depth", defaultTraceDepth, 0, maxTraceDepth)
-	return query.TraceRequest{ClaimRequest: query.ClaimRequest{Hash: hash, AsOf: c.query.asOf()}, Depth: depth}
+	return records.TraceRequest{ClaimRequest: records.ClaimRequest{Hash: hash, AsOf: c.query.asOf()}, Depth: depth}
 }
 
 // The bounds of a trace.
@@ -52,7 +53,7 @@ const (
 )
 
 func hashRoute() route {
-	return read(parseHash, query.Reader.ExpandHash, route{
+	return read(parseHash, records.ExpandHash, route{
 		path: "/v1/hashes/:prefix", access: auth.Read, scope: byHash,
 		id: "expandHash", tag: tagAnswers, summary: "The full hash for a short one",
 		description: "What is signed names full hashes. A key that is restricted to some subjects finds only the hashes in claims on them.",
@@ -67,22 +68,22 @@ func hashRoute() route {
 	})
 }
 
-func parseHash(c *call) query.HashRequest {
+func parseHash(c *call) records.HashRequest {
 	kind := v1.HashOfClaim
 	if c.query.Has("kind") {
 		kind = v1.HashKind(c.query.Get("kind"))
 	}
-	if !query.Expands(kind) {
+	if !records.Expands(kind) {
 		c.query.refuse(fault.Invalid("kind", fmt.Sprintf("%.40q is no kind of hash", kind), "use claim, source, epoch or agent"))
 	}
 	return c.shortHash("prefix", kind)
 }
 
 // shortHash reads a path parameter that holds the first digits of a hash.
-func (c *call) shortHash(param string, kind v1.HashKind) query.HashRequest {
+func (c *call) shortHash(param string, kind v1.HashKind) records.HashRequest {
 	prefix, err := assertion.ParseHashPrefix(c.Param(param))
 	c.query.refuse(assertion.InField(param, err))
-	return query.HashRequest{Kind: kind, Prefix: prefix, Field: param, Digits: c.Param(param)}
+	return records.HashRequest{Kind: kind, Prefix: prefix, Field: param, Digits: c.Param(param)}
 }
 
 // expandPath replaces a short hash in the path with the full one, so that handlers
@@ -96,7 +97,7 @@ func (s *Server) expandPath(c *call, p *paramDoc) error {
 		return c.query.err
 	}
 	return s.engine.With(c.bounded(), options, func(r query.Reader) error {
-		full, err := r.ExpandHash(short)
+		full, err := records.ExpandHash(r, short)
 		if err == nil {
 			c.ParamValues()[slices.Index(c.ParamNames(), p.name)] = full.Hash.String()
 		}

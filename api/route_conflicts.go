@@ -8,11 +8,11 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/table"
 )
 
 func conflictsRoute() route {
-	return read(parseConflicts, query.Reader.Conflicts, route{
+	return readTracked(parseConflicts, (*table.Tracker).Conflicts, route{
 		path: "/v1/conflicts", access: auth.Read, scope: optionalPrefix, endpoint: "conflicts",
 		id: "conflicts", tag: tagAnswers, summary: "The questions on which sources disagree",
 		description: "Every question whose status is Agreed or Contested, or whose decision is challenged, once, under the main names of its subject and predicate, with its answer. The read waits until the list has caught up with the log.",
@@ -38,12 +38,12 @@ func disputeParams() []paramDoc {
 	}
 }
 
-func parseConflicts(c *call) query.ConflictsRequest {
+func parseConflicts(c *call) table.ConflictsRequest {
 	q := &c.query
 	order := cmp.Or(q.Get("sort"), v1.SortByConflict)
 	if order != v1.SortByConflict && order != v1.SortByDissent {
 		q.refuse(fault.Invalid("sort", "neither conflict_score nor dissent", "use conflict_score or dissent"))
 	}
-	return query.ConflictsRequest{Filter: q.selection(), Verdicts: q.verdicts(), OmitSettled: !q.flag("settled", true), ByDissent: order == v1.SortByDissent,
+	return table.ConflictsRequest{Filter: q.selection(), Verdicts: q.verdicts(), OmitSettled: !q.flag("settled", true), ByDissent: order == v1.SortByDissent,
 		Limit: q.limit(), Cursor: q.Get("cursor")}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/table"
 )
 
 func settleRoute() route {
@@ -105,9 +106,9 @@ func parseDecisionHistory(c *call) query.DecisionHistoryRequest {
 }
 
 func decisionPreviewRoute() route {
-	parse := func(c *call) query.DecisionPreviewRequest {
+	parse := func(c *call) table.DecisionPreviewRequest {
 		q := &c.query
-		req := query.DecisionPreviewRequest{Filter: q.selection(), Limit: q.number("limit", assertion.MaxSettlements, 1, assertion.MaxSettlements)}
+		req := table.DecisionPreviewRequest{Filter: q.selection(), Limit: q.number("limit", assertion.MaxSettlements, 1, assertion.MaxSettlements)}
 		if prefer := q.hash("prefer"); prefer != nil {
 			req.Prefer = *prefer
 		} else {
@@ -115,7 +116,7 @@ func decisionPreviewRoute() route {
 		}
 		return req
 	}
-	return read(parse, query.Reader.DecisionPreview, route{
+	return readTracked(parse, (*table.Tracker).DecisionPreview, route{
 		path: "/v1/decisions/preview", access: auth.Read, scope: conflictsRoute().scope, endpoint: "conflicts",
 		id: "decisionPreview", tag: tagKnowledge, summary: "What preferring a source would decide",
 		description: "Proposes to settle each disputed or tied question on the value that a source gives, and says which are left out and why. Nothing is stored: send the decisions to POST /v1/decisions/batch.",

@@ -7,7 +7,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
-	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/records"
 )
 
 func voteRoute() route {
@@ -41,7 +41,7 @@ func declareEpochRoute() route {
 }
 
 func epochRoute() route {
-	return read((*call).hashInPath, query.Reader.Epoch, route{
+	return read((*call).hashInPath, records.Epoch, route{
 		path: "/v1/epochs/:hash", access: auth.Read, scope: keptByReader, endpoint: "epochs",
 		id: "readEpoch", tag: tagKnowledge, summary: "One epoch",
 		params:  slices.Concat([]paramDoc{hashParamDoc(v1.HashOfEpoch)}, pastParams()),

@@ -11,11 +11,11 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/changes"
 )
 
 func erasuresRoute() route {
-	return read(noParameters, query.Reader.Erasures, route{
+	return read(noParameters, changes.Erasures, route{
 		path: "/v1/erasures", access: auth.Audit,
 		id: "erasures", tag: tagHistory, summary: "Who erased how much, when and why",
 		answers: []answerDoc{{http.StatusOK, "The erasures, oldest first.", v1.MediaJSON, "ErasuresResponse"}},

@@ -10,10 +10,11 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/changes"
 )
 
 func feedRoute() route {
-	return read(parseFeed, query.Reader.Feed, route{
+	return read(parseFeed, changes.Feed, route{
 		path: "/v1/feed", access: auth.Read, scope: keptByReader, endpoint: "feed",
 		id: "feed", tag: tagHistory, summary: "Every change, in the order of the log",
 		description: "The feed is the same on every node: what continues from `next`, here or elsewhere, misses and repeats nothing. A page of large events is shorter than `limit`; continue until a page is empty. A claim that the content defence hides is not in it; its approval is, as an event of the kind `decision`.",
@@ -23,8 +24,8 @@ func feedRoute() route {
 	})
 }
 
-func parseFeed(c *call) query.FeedRequest {
-	req := query.FeedRequest{Limit: c.query.limit(), Since: c.query.since(), Patience: c.patience()}
+func parseFeed(c *call) changes.FeedRequest {
+	req := changes.FeedRequest{Limit: c.query.limit(), Since: c.query.since(), Patience: c.patience()}
 	if c.query.Has("after") {
 		req.After = c.query.position(c.query.Get("after"))
 		c.after = req.After.Index
@@ -75,8 +76,8 @@ func diffRoute() route {
 	}
 }
 
-func parseDiff(q *queryString, now uint64) query.DiffRequest {
-	d := query.DiffRequest{Ask: q.askOf(q.selection()), Lens: q.lens(query.DefaultLens), Cursor: cursor(q, query.ParseDiffCursor), Axis: query.AxisKnown}
+func parseDiff(q *queryString, now uint64) changes.DiffRequest {
+	d := changes.DiffRequest{Ask: q.askOf(q.selection()), Lens: q.lens(query.DefaultLens), Cursor: cursor(q, changes.ParseDiffCursor), Axis: changes.AxisKnown}
 	if q.Has("cursor") && !d.Paged() {
 		q.refuse(cluster.ErrBadCursor)
 	}
@@ -91,7 +92,7 @@ func parseDiff(q *queryString, now uint64) query.DiffRequest {
 	if q.Has("axis") {
 		d.Axis = q.Get("axis")
 	}
-	if d.Axis != query.AxisKnown && d.Axis != query.AxisAsOf {
+	if d.Axis != changes.AxisKnown && d.Axis != changes.AxisAsOf {
 		q.refuse(fault.Invalid("axis", "neither known_at nor as_of", "use known_at or as_of"))
 	}
 	d.Limit, d.OnlyChanged = q.limit(), q.flag("changed", false)
@@ -104,7 +105,7 @@ func (s *Server) diff(c *call) error {
 		return c.query.err
 	}
 	request.Patience = c.patience()
-	result, err := s.engine.Diff(c.bounded(), options, request)
+	result, err := changes.Diff(c.bounded(), s.engine, options, request)
 	if err != nil {
 		return err
 	}

@@ -13,11 +13,12 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/find"
 )
 
 func findRoute() route {
 	list := fmt.Sprintf(`{"type":"array","items":{"type":"string","minLength":1},"maxItems":%d}`, v1.MaxFindConditions)
-	return read(parseFind, query.Reader.Find, route{
+	return read(parseFind, find.Find, route{
 		path: "/v1/find", access: auth.Read, scope: optionalPrefix, endpoint: "find",
 		id: "find", tag: tagAnswers, summary: "The subjects whose answers meet conditions",
 		description: "Conditions test what the lens resolves, not single claims. Conditions, sorting and `total` cover all subjects; " +
@@ -37,21 +38,21 @@ func findRoute() route {
 	})
 }
 
-func parseFind(c *call) query.FindRequest {
+func parseFind(c *call) find.FindRequest {
 	f := parseSelection(c, v1.MaxFindConditions)
 	f.Window, f.Patience = c.query.window(), c.patience()
 	if len(f.Where) == 0 && f.Sort == "" {
-		c.query.refuse(missing("where", query.ConditionFix))
+		c.query.refuse(missing("where", find.ConditionFix))
 	}
 	return f
 }
 
 // parseSelection reads the parameters that /v1/find and /v1/table share.
-func parseSelection(c *call, mostShown int) query.FindRequest {
+func parseSelection(c *call, mostShown int) find.FindRequest {
 	q := &c.query
 	filter := query.Under(c.subjectPrefix(), "")
 	q.narrow(&filter)
-	f := query.FindRequest{Ask: q.askOf(filter), Lens: q.lens(query.DefaultLens), Where: q.terms("where", v1.MaxFindConditions), Show: q.terms("show", mostShown)}
+	f := find.FindRequest{Ask: q.askOf(filter), Lens: q.lens(query.DefaultLens), Where: q.terms("where", v1.MaxFindConditions), Show: q.terms("show", mostShown)}
 	for _, term := range q.terms("sort", 1) {
 		if f.Sort, f.Descending = strings.CutPrefix(term, "-"); f.Sort == "" {
 			q.refuse(fault.Invalid("sort", "the predicate is missing", "write sort=price, or sort=-price for the highest first"))

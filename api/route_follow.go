@@ -11,11 +11,12 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/find"
 )
 
 func followRoute() route {
 	path := fmt.Sprintf(`{"type":"array","items":{"type":"string","minLength":1},"minItems":1,"maxItems":%d}`, v1.MaxHops)
-	return read(parseFollow, query.Reader.Follow, route{
+	return read(parseFollow, find.Follow, route{
 		path: "/v1/follow", access: auth.Read, scope: followScope, endpoint: "follow",
 		id: "follow", tag: tagAnswers, summary: "Where a path of predicates leads from a subject",
 		description: "Each hop has its answer, and each chain the verdict of its weakest hop. A list forks a chain, and so does the rival of a disputed answer. " +
@@ -41,9 +42,9 @@ func followScope(c *call) error {
 	return checkSubject(c, "subject")
 }
 
-func parseFollow(c *call) query.FollowRequest {
+func parseFollow(c *call) find.FollowRequest {
 	q := &c.query
-	f := query.FollowRequest{
+	f := find.FollowRequest{
 		Ask: q.askOf(q.subjectOnly()), Lens: q.lens(query.DefaultLens), Path: q.terms("path", v1.MaxHops),
 		Scope: norm.NFC.String(strings.TrimSuffix(q.Get("scope"), "*")), Window: q.window(), Patience: c.patience(),
 	}

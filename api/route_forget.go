@@ -10,11 +10,11 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/texts"
 )
 
 func prepareForgetRoute() route {
-	return read(parseForget, query.Reader.PrepareForget, route{
+	return read(parseForget, texts.PrepareForget, route{
 		method: http.MethodPost, path: "/v1/forget/prepare", access: auth.Read, scope: noSubject,
 		id: "prepareForget", tag: tagClaims, summary: "The claims to retract or erase in order to forget something",
 		description: "Selects a value, a question, a text with the claims extracted from it, or the whole scope of the request. " +

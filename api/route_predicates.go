@@ -14,6 +14,9 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens/measure"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/find"
+	"github.com/stemedb/stemedb/query/lint"
+	"github.com/stemedb/stemedb/query/records"
 )
 
 func describeRoute() route {
@@ -39,7 +42,7 @@ func describedPredicate(_ *call, body []byte) (assertion.Entry, error) {
 }
 
 func predicatesRoute() route {
-	return read(parsePredicates, query.Reader.Predicates, route{
+	return read(parsePredicates, records.Predicates, route{
 		path: "/v1/predicates", access: auth.Read, scope: keptByReader, endpoint: "predicates",
 		id: "predicates", tag: tagKnowledge, summary: "The predicates, and what the data say",
 		description: "Each with its description, if it has one, and what its newest claims show: subjects, types of value, and spellings that do not fit the description.",
@@ -50,12 +53,12 @@ func predicatesRoute() route {
 	})
 }
 
-func parsePredicates(c *call) query.PredicatesRequest {
-	return query.PredicatesRequest{Limit: c.query.limit(), After: c.query.Get("after"), Only: norm.NFC.String(c.query.Get("name"))}
+func parsePredicates(c *call) records.PredicatesRequest {
+	return records.PredicatesRequest{Limit: c.query.limit(), After: c.query.Get("after"), Only: norm.NFC.String(c.query.Get("name"))}
 }
 
 func directoryRoute() route {
-	return read(parseDirectory, query.Reader.Directory, route{
+	return read(parseDirectory, find.Directory, route{
 		path: "/v1/directory", access: auth.Read, scope: optionalPrefix, endpoint: "directory",
 		id: "directory", tag: tagAnswers, summary: "The predicates in use, with examples",
 		description: "Each predicate with its description, its number of subjects, and some of them with their answers.",
@@ -65,15 +68,15 @@ func directoryRoute() route {
 	})
 }
 
-func parseDirectory(c *call) query.DirectoryRequest {
-	return query.DirectoryRequest{Prefix: c.subjectPrefix(), Window: c.query.window(), Lens: c.query.lens(query.DefaultLens)}
+func parseDirectory(c *call) find.DirectoryRequest {
+	return find.DirectoryRequest{Prefix: c.subjectPrefix(), Window: c.query.window(), Lens: c.query.lens(query.DefaultLens)}
 }
 
 var lintKinds = []string{v1.LintNearPredicates, v1.LintNearSubjects, v1.LintNearSources, v1.LintMisfit, v1.LintStale, v1.LintOrphaned}
 
 func lintRoute() route {
 	kind := "(" + strings.Join(lintKinds, "|") + ")"
-	return read(parseLint, query.Reader.Lint, route{
+	return read(parseLint, lint.Lint, route{
 		path: "/v1/lint", access: auth.Read, scope: optionalPrefix, endpoint: "lint",
 		id: "lint", tag: tagKnowledge, summary: "Near names, misfit values, stale and orphaned claims",
 		description: "A page does a bounded amount of work, so it can be empty and still have a `next_cursor`.",
@@ -85,9 +88,9 @@ func lintRoute() route {
 	})
 }
 
-func parseLint(c *call) query.LintRequest {
+func parseLint(c *call) lint.LintRequest {
 	q := &c.query
-	req := query.LintRequest{Prefix: c.subjectPrefix(), Limit: q.limit(), Cursor: q.Get("cursor"), Kinds: lintKinds}
+	req := lint.LintRequest{Prefix: c.subjectPrefix(), Limit: q.limit(), Cursor: q.Get("cursor"), Kinds: lintKinds}
 	if q.Has("kind") {
 		req.Kinds = slices.Sorted(strings.SplitSeq(q.Get("kind"), ","))
 	}

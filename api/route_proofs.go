@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/records"
 )
 
 func checkpointRoute() route {
@@ -126,7 +127,7 @@ func (s *Server) proveConsistency(c *call) error {
 func (s *Server) proveInclusion(c *call) error {
 	hash, size := c.hashInPath(), c.query.treeSize("size")
 	return prove(c, c.query.consistency(), func(v View) (*v1.InclusionProof, error) {
-		claim, err := query.ClaimInScope(v, hash, c.scope)
+		claim, err := records.ClaimInScope(v, hash, c.scope)
 		if err != nil {
 			return nil, err
 		}

@@ -8,11 +8,11 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/records"
 )
 
 func quarantineRoute() route {
-	return read(parseQuarantine, query.Reader.Quarantine, route{
+	return read(parseQuarantine, records.Quarantine, route{
 		path: "/v1/admin/quarantine", access: auth.Review, scope: keptByReader, endpoint: "quarantine",
 		id: "quarantine", tag: tagDefense, summary: "The claims that the content defence keeps out of answers",
 		description: "With what it found in each, and its reviews.",
@@ -26,9 +26,9 @@ func quarantineRoute() route {
 	})
 }
 
-func parseQuarantine(c *call) query.QuarantineRequest {
+func parseQuarantine(c *call) records.QuarantineRequest {
 	q := &c.query
-	req := query.QuarantineRequest{Limit: q.limit(), State: assertion.ReviewPending}
+	req := records.QuarantineRequest{Limit: q.limit(), State: assertion.ReviewPending}
 	if q.Has("state") {
 		if err := req.State.UnmarshalText([]byte(q.Get("state"))); err != nil || req.State == assertion.NotQuarantined {
 			q.refuse(fault.Invalid("state", "no state of a review", "use pending, approved or rejected"))

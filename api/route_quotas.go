@@ -8,11 +8,11 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/records"
 )
 
 func admissionRoute() route {
-	return read(parseAdmission, query.Reader.Admission, route{
+	return read(parseAdmission, records.Admission, route{
 		path: "/v1/admission/status", access: auth.Read, scope: noSubject, endpoint: "admission",
 		id: "admissionStatus", tag: tagKeys, summary: "What an agent may do",
 		description: "Its trust and tier, the proof of work that its next assertion takes (none with authentication on), what is left of its quota and of the sender's as this node knows, and its circuit breaker.",
@@ -22,7 +22,7 @@ func admissionRoute() route {
 	})
 }
 
-func parseAdmission(c *call) query.AdmissionRequest {
+func parseAdmission(c *call) records.AdmissionRequest {
 	agent := c.agent
 	if c.key != nil && c.key.AgentID != nil {
 		agent = c.key.AgentID
@@ -32,10 +32,10 @@ func parseAdmission(c *call) query.AdmissionRequest {
 	}
 	if agent == nil {
 		c.query.refuse(missing("agent_id", "name the agent, or use an API key that is bound to it"))
-		return query.AdmissionRequest{}
+		return records.AdmissionRequest{}
 	}
 	config := &c.server.config
-	req := query.AdmissionRequest{Agent: *agent, Limits: config.Limits, Authenticated: config.Auth.Enabled, Key: c.key, Clock: attachedStore{c.server}}
+	req := records.AdmissionRequest{Agent: *agent, Limits: config.Limits, Authenticated: config.Auth.Enabled, Key: c.key, Clock: attachedStore{c.server}}
 	if c.key == nil || !auth.May(c.key, auth.Admin) {
 		req.Sender = c.server.sender(c)
 	}

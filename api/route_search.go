@@ -15,7 +15,7 @@ import (
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
-	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/find"
 )
 
 const (
@@ -55,7 +55,7 @@ func searching(r route, wanted func(*call) (v1.SearchRequest, error)) route {
 	r.params = slices.Concat(r.params, searchParams())
 	r.codes = slices.Concat(r.codes, []string{v1.CodeBadCursor, v1.CodeSearchDisabled, v1.CodeSearchUnavailable})
 	r.answers = []answerDoc{{http.StatusOK, "The questions found, best first.", v1.MediaJSON, "SearchResponse"}}
-	return read(func(c *call) query.SearchRequest { return parseSearch(c, wanted) }, query.Reader.Search, r)
+	return read(func(c *call) find.SearchRequest { return parseSearch(c, wanted) }, find.Search, r)
 }
 
 func searchParams() []paramDoc {
@@ -80,7 +80,7 @@ func searchParams() []paramDoc {
 	}...)
 }
 
-func parseSearch(c *call, wanted func(*call) (v1.SearchRequest, error)) (req query.SearchRequest) {
+func parseSearch(c *call, wanted func(*call) (v1.SearchRequest, error)) (req find.SearchRequest) {
 	q := &c.query
 	request, err := wanted(c)
 	if err != nil {
@@ -88,7 +88,7 @@ func parseSearch(c *call, wanted func(*call) (v1.SearchRequest, error)) (req que
 		return req
 	}
 	q.refuse(checkSearch(request))
-	req = query.SearchRequest{
+	req = find.SearchRequest{
 		Text: strings.TrimSpace(request.Text), Vector: request.Vector,
 		Statuses: q.statuses(), Limit: q.number("limit", defaultSearchLimit, 1, v1.MaxLimit), From: q.searchCursor(request),
 		Consistency: q.consistency(), MinSimilarity: q.minSimilarity(request),
@@ -102,20 +102,20 @@ func parseSearch(c *call, wanted func(*call) (v1.SearchRequest, error)) (req que
 		q.refuse(fault.Invalid("until", "before since", "swap the two"))
 	}
 	if q.err == nil { // only a valid request reaches the embedding service
-		c.server.engine.Embed(c.Request().Context(), &req)
+		find.Embed(c.Request().Context(), c.server.engine, &req)
 	}
 	return req
 }
 
 // searchCursor reads the cursor, which must come from a search with the same parameters.
-func (q *queryString) searchCursor(request v1.SearchRequest) query.SearchCursor {
+func (q *queryString) searchCursor(request v1.SearchRequest) find.SearchCursor {
 	asked := fnv.New32a()
 	fmt.Fprintln(asked, request.Text, request.Vector)
 	// Not since and until: a client may compute them from its clock for each page.
 	for _, name := range []string{"subject", "predicate", "source", "source_hash", "source_class", "agent_id", "status", "min_similarity", "by"} {
 		fmt.Fprintln(asked, q.Get(name))
 	}
-	from := query.SearchCursor{Search: asked.Sum32()}
+	from := find.SearchCursor{Search: asked.Sum32()}
 	if q.Has("cursor") {
 		q.refuse(from.Continue(q.Get("cursor")))
 	}
@@ -137,7 +137,7 @@ func (q *queryString) statuses() (statuses []string) {
 	if !q.Has("status") {
 		return nil
 	}
-	known := []string{string(lens.Unanimous), string(lens.Agreed), string(lens.Contested), query.StatusSettled}
+	known := []string{string(lens.Unanimous), string(lens.Agreed), string(lens.Contested), find.StatusSettled}
 	for given := range strings.SplitSeq(q.Get("status"), ",") {
 		i := slices.IndexFunc(known, func(status string) bool { return strings.EqualFold(status, strings.TrimSpace(given)) })
 		if i < 0 {

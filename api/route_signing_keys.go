@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/changes"
 )
 
 func signingKeysRoute() route {
@@ -66,7 +67,7 @@ func signedByKey[E assertion.Entry](decode func([]byte) (E, error)) func(*call, 
 
 func nameSuccessorRoute() route {
 	example := fmt.Sprintf(`{"agent_id":"%s","successor":"%s","dry_run":true}`, assertion.AgentOf(exampleKey(6)), assertion.AgentOf(exampleKey(7)))
-	return keyChange(query.Reader.PlanSuccession, route{
+	return keyChange(changes.PlanSuccession, route{
 		path: "/v1/admin/successions", id: "nameSuccessor", summary: "Name the successor of a signing key that is lost or revoked",
 		description: "It replaces a successor that an administrator named before.",
 		body:        entryBody("NameSuccessorRequest", example),
@@ -75,7 +76,7 @@ func nameSuccessorRoute() route {
 }
 
 func revokeSigningKeyRoute() route {
-	return keyChange(query.Reader.PlanRevocation, route{
+	return keyChange(changes.PlanRevocation, route{
 		path: "/v1/admin/revocations", id: "revokeSigningKey", summary: "Revoke a signing key from a point in the log, or correct that point",
 		description: "Everything that the key signed behind the point is void, including successions and what those successors signed. What it retracted comes back.",
 		body:        entryBody("RevokeRequest", fmt.Sprintf(`{"agent_id":"%s","dry_run":true}`, assertion.AgentOf(exampleKey(6)))),
@@ -84,7 +85,7 @@ func revokeSigningKeyRoute() route {
 }
 
 // keyChange completes the route of an administrator's succession or revocation.
-func keyChange[Request any](plan func(query.Reader, Request) (*query.KeyChange, error), r route) route {
+func keyChange[Request any](plan func(query.Reader, Request) (*changes.KeyChange, error), r route) route {
 	r.method, r.access, r.tag = http.MethodPost, auth.Admin, tagTrust
 	r.answers = []answerDoc{{http.StatusOK, "The state of the key, and for a dry run what would change.", v1.MediaJSON, "KeyChangeResponse"}}
 	r.codes = slices.Concat(r.codes, bodyCodes(), writeCodes(), []string{assertion.CodeKeyChangeInvalid, v1.CodeTimeout})
@@ -113,7 +114,7 @@ func keyChange[Request any](plan func(query.Reader, Request) (*query.KeyChange, 
 }
 
 // changeKey writes a change, and puts what became of it into its response.
-func (s *Server) changeKey(c *call, change *query.KeyChange) error {
+func (s *Server) changeKey(c *call, change *changes.KeyChange) error {
 	written, err := s.writer.ChangeKey(c.Request().Context(), c.writeRequest(), change.Entry)
 	if err != nil {
 		return err

@@ -14,7 +14,9 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/table"
 )
 
 func sourceReportRoute() route {
@@ -45,15 +47,15 @@ func (s *Server) sourceReport(c *call) error {
 	if c.query.Has("predicate") && c.query.Get("predicate") == "" {
 		c.query.refuse(fault.Invalid("predicate", "empty", "name one, or leave the parameter out"))
 	}
-	request := query.SourceReportRequest{Prefix: c.subjectPrefix(), Predicate: norm.NFC.String(c.query.Get("predicate")), Source: selected.Source,
-		Sort: c.query.Get("sort"), Window: query.Window{Offset: c.query.offset(), Limit: c.query.number("limit", 0, 1, math.MaxInt32)}, Wait: c.query.wait()}
+	request := table.SourceReportRequest{Prefix: c.subjectPrefix(), Predicate: norm.NFC.String(c.query.Get("predicate")), Source: selected.Source,
+		Sort: c.query.Get("sort"), Window: paging.Window{Offset: c.query.offset(), Limit: c.query.number("limit", 0, 1, math.MaxInt32)}, Wait: c.query.wait()}
 	if c.query.Has("sort") && !slices.Contains(v1.SourceOrders(), request.Sort) {
 		c.query.refuse(fault.Invalid("sort", "not an order of sources", "use one of "+strings.Join(v1.SourceOrders(), ", ")))
 	}
 	return s.servePass(c, func(r query.Reader) (func() error, error) {
 		return func() error {
 			return s.sendLines(c, func(ctx context.Context, send func(any) error) error {
-				report, err := r.SourceReport(ctx, request)
+				report, err := s.tracker.SourceReport(ctx, r, request)
 				if err != nil {
 					return err
 				}

@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/records"
 )
 
 func registerSourceRoute() route {
@@ -74,7 +75,7 @@ func sourceRoute() route {
 }
 
 func impactRoute() route {
-	return read(parseImpact, query.Reader.Impact, route{
+	return read(parseImpact, records.Impact, route{
 		path: "/v1/sources/:hash/impact", access: auth.Read, scope: keptByReader, endpoint: "impact",
 		id: "impact", tag: tagKnowledge, summary: "What rests on a source",
 		description: "The claims on the source, what is derived from them, and which answers would be others without it.",
@@ -84,6 +85,6 @@ func impactRoute() route {
 	})
 }
 
-func parseImpact(c *call) query.ImpactRequest {
-	return query.ImpactRequest{Source: c.hashInPath(), Limit: c.query.limit(), Lens: c.query.lens(query.DefaultLens)}
+func parseImpact(c *call) records.ImpactRequest {
+	return records.ImpactRequest{Source: c.hashInPath(), Limit: c.query.limit(), Lens: c.query.lens(query.DefaultLens)}
 }

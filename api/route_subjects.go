@@ -14,10 +14,12 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/find"
+	"github.com/stemedb/stemedb/query/records"
 )
 
 func subjectsRoute() route {
-	return read(parseSubjects, query.Reader.Subjects, route{
+	return read(parseSubjects, records.Subjects, route{
 		path: "/v1/subjects", access: auth.Read, scope: prefixOfSubjects, endpoint: "subjects",
 		id: "subjects", tag: tagAnswers, summary: "The subjects and their predicates",
 		description: "`/v1/subjects/{name}` describes one subject, and `/v1/directory` lists the predicates with examples.",
@@ -30,13 +32,13 @@ func subjectsRoute() route {
 
 func prefixOfSubjects(c *call) error { return checkOptionalPrefix(c, "prefix") }
 
-func parseSubjects(c *call) query.SubjectsRequest {
+func parseSubjects(c *call) records.SubjectsRequest {
 	q := &c.query
-	return query.SubjectsRequest{Prefix: cmp.Or(strings.TrimSuffix(norm.NFC.String(q.Get("prefix")), "*"), c.scope), Limit: q.limit(), Cursor: q.Get("cursor")}
+	return records.SubjectsRequest{Prefix: cmp.Or(strings.TrimSuffix(norm.NFC.String(q.Get("prefix")), "*"), c.scope), Limit: q.limit(), Cursor: q.Get("cursor")}
 }
 
 func describeSubjectRoute() route {
-	return read(parseDescribe, query.Reader.Describe, route{
+	return read(parseDescribe, find.Describe, route{
 		path: "/v1/subjects/:name", access: auth.Read, scope: subjectInPath, endpoint: "describe",
 		id: "describeSubject", tag: tagAnswers, summary: "Everything known of an entity",
 		description: "Its aliases, the answer for each predicate, narrower subjects, and the questions that have it as a value. " +
@@ -53,14 +55,14 @@ func subjectInPath(c *call) error {
 	return c.checkInScope("name", c.Param("name"))
 }
 
-func parseDescribe(c *call) query.DescribeRequest {
+func parseDescribe(c *call) find.DescribeRequest {
 	q := &c.query
 	f := assertion.Filter{Subject: norm.NFC.String(c.Param("name"))}
 	if f.Subject == "" || !utf8.ValidString(f.Subject) || strings.ContainsRune(f.Subject, 0) {
 		q.refuse(fault.Invalid("name", "not the name of a subject", "give a percent-encoded UTF-8 name, or see /v1/directory"))
 	}
 	q.narrow(&f)
-	return query.DescribeRequest{Ask: q.askOf(f), Lens: q.lens(query.DefaultLens), Window: q.window()}
+	return find.DescribeRequest{Ask: q.askOf(f), Lens: q.lens(query.DefaultLens), Window: q.window()}
 }
 
 func conceptRoute() route {

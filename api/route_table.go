@@ -17,7 +17,9 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/table"
 )
 
 const (
@@ -75,10 +77,10 @@ func offsetCursorParam() paramDoc {
 	return p
 }
 
-func parseTable(c *call) query.TableRequest {
+func parseTable(c *call) table.TableRequest {
 	q := &c.query
-	t := query.TableRequest{FindRequest: parseSelection(c, v1.MaxLimit)}
-	t.Window = query.Window{Offset: q.offset(), Limit: q.number("limit", 0, 1, math.MaxInt32)}
+	t := table.TableRequest{FindRequest: parseSelection(c, v1.MaxLimit)}
+	t.Window = paging.Window{Offset: q.offset(), Limit: q.number("limit", 0, 1, math.MaxInt32)}
 	t.Exact = q.flag("exact", false) && q.Get("subject") != "" && !strings.HasSuffix(q.Get("subject"), "*")
 	t.Sources, t.Answers = q.Get("with") == v1.TableWithSources, q.Get("with") == v1.TableWithAnswers
 	if q.Has("with") && !t.Sources && !t.Answers {
@@ -102,13 +104,13 @@ func (s *Server) table(c *call) error {
 	request := parseTable(c)
 	file := parseTableFile(&c.query, &request)
 	return s.servePass(c, func(r query.Reader) (func() error, error) {
-		table, err := r.Table(request)
+		rows, err := s.tracker.Table(r, request)
 		return func() error {
 			if file != nil {
-				return s.sendTableFile(c, table, file)
+				return s.sendTableFile(c, rows, file)
 			}
 			return s.sendLines(c, func(ctx context.Context, send func(any) error) error {
-				return table.Write(ctx, func(line v1.TableLine) error { return send(line) })
+				return rows.Write(ctx, func(line v1.TableLine) error { return send(line) })
 			})
 		}, err
 	})

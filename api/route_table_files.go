@@ -11,7 +11,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/sheet"
-	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/table"
 )
 
 // tableMedia are the media types of the formats of a table.
@@ -24,7 +24,7 @@ type tableFile struct {
 }
 
 // parseTableFile returns nil for NDJSON. A file has no room for whole answers, so it gets their sources.
-func parseTableFile(q *queryString, request *query.TableRequest) *tableFile {
+func parseTableFile(q *queryString, request *table.TableRequest) *tableFile {
 	file := &tableFile{cmp.Or(q.Get("format"), "ndjson"), sheet.Layout{Verdicts: q.flag("verdicts", false), Sources: request.Sources || request.Answers}}
 	if tableMedia[file.format] == "" {
 		q.refuse(fault.Invalid("format", "not a format of tables", "use ndjson, csv, parquet or xlsx"))
@@ -38,7 +38,7 @@ func parseTableFile(q *queryString, request *query.TableRequest) *tableFile {
 
 // sendTableFile answers with a file. A failure is an ordinary problem as long as nothing was sent,
 // and later cuts the connection, so that the client cannot take a part for the whole.
-func (s *Server) sendTableFile(c *call, table *query.Table, file *tableFile) error {
+func (s *Server) sendTableFile(c *call, rows *table.Table, file *tableFile) error {
 	header := c.Response().Header()
 	header.Set("Content-Type", tableMedia[file.format]+map[string]string{"csv": "; charset=utf-8"}[file.format])
 	header.Set("Content-Disposition", `attachment; filename="table.`+file.format+`"`)
@@ -49,7 +49,7 @@ func (s *Server) sendTableFile(c *call, table *query.Table, file *tableFile) err
 	defer stop()
 	defer context.AfterFunc(s.draining, stop)()
 	to := &exportStream{server: s, call: c}
-	err := file.write(ctx, c, table, to)
+	err := file.write(ctx, c, rows, to)
 	switch {
 	case err == nil:
 		return nil
@@ -70,14 +70,14 @@ func (s *Server) sendTableFile(c *call, table *query.Table, file *tableFile) err
 	return err
 }
 
-func (f *tableFile) write(ctx context.Context, c *call, table *query.Table, to *exportStream) error {
+func (f *tableFile) write(ctx context.Context, c *call, rows *table.Table, to *exportStream) error {
 	var out sheet.Writer
 	defer func() {
 		if out != nil {
 			out.Abort()
 		}
 	}()
-	return table.Write(ctx, func(line v1.TableLine) (err error) {
+	return rows.Write(ctx, func(line v1.TableLine) (err error) {
 		switch {
 		case line.Header != nil:
 			f.layout.Columns = line.Header.Columns

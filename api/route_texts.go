@@ -9,14 +9,14 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/texts"
 )
 
 // exampleAgent is the agent in examples of requests that nobody signs.
 const exampleAgent = `"agent_id":"d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a"`
 
 func prepareTextRoute() route {
-	return read(parseText, query.Reader.PrepareText, route{
+	return read(parseText, texts.PrepareText, route{
 		method: http.MethodPost, path: "/v1/texts/prepare", access: auth.Read, scope: noSubject,
 		id: "prepareText", tag: tagClaims, summary: "Cut a text into passages to sign",
 		description: "Returns a claim for each passage, with a subject in the scope of the request. Search finds passages; tables, " +
@@ -41,7 +41,7 @@ func parseText(c *call) (req v1.TextRequest) {
 }
 
 func extractRoute() route {
-	return read(parseExtract, query.Reader.Extract, route{
+	return read(parseExtract, texts.Extract, route{
 		method: http.MethodPost, path: "/v1/texts/extract", access: auth.Read, scope: byHash,
 		id: "extract", tag: tagClaims, summary: "What to ask a model about passages, and the claims in its reply",
 		description: "Without `reply`, returns the messages for a chat model, which hold the passages and related answers. With `reply`, " +

@@ -10,11 +10,11 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/records"
 )
 
 func trustRoute() route {
-	return read(parseTrust, query.Reader.Trust, route{
+	return read(parseTrust, records.Trust, route{
 		path: "/v1/trust/:agent", access: auth.Read, scope: keptByReader, endpoint: "trust",
 		id: "trust", tag: tagTrust, summary: "How far an agent is trusted, and why",
 		params: slices.Concat([]paramDoc{{in: inPath, name: "agent", schema: hashSchema, required: true, example: exampleHash(v1.HashOfAgent).String(), description: "The agent's public key."},
@@ -24,12 +24,12 @@ func trustRoute() route {
 	})
 }
 
-func parseTrust(c *call) query.TrustRequest {
+func parseTrust(c *call) records.TrustRequest {
 	agent, err := assertion.ParseAgentID(c.Param("agent"))
 	if err != nil {
 		c.query.refuse(fault.Invalid("agent", err.Error(), "give the agent's public key in lower-case hexadecimal"))
 	}
-	return query.TrustRequest{Agent: agent, Predicate: norm.NFC.String(c.query.Get("predicate"))}
+	return records.TrustRequest{Agent: agent, Predicate: norm.NFC.String(c.query.Get("predicate"))}
 }
 
 func endorseRoute() route {
@@ -61,7 +61,7 @@ func labelRoute() route {
 }
 
 func goldRoute() route {
-	return read(noParameters, query.Reader.Gold, route{
+	return read(noParameters, records.Gold, route{
 		path: "/v1/admin/gold", access: auth.Admin, endpoint: "gold",
 		id: "goldLabels", tag: tagTrust, summary: "The gold labels and seeds",
 		params:  pastParams()[1:],

@@ -20,6 +20,7 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/changes"
 )
 
 func watchRoute() route {
@@ -114,7 +115,7 @@ type watch struct {
 	server *Server
 	call   *call
 	ctx    context.Context
-	query.Watch
+	changes.Watch
 	// unchecked is set if the node could not tell yet whether the log reaches the position.
 	unchecked bool
 	buf       bytes.Buffer
@@ -297,10 +298,10 @@ func (w *watch) reading(read func(query.Reader) error) error {
 	return w.server.engine.With(w.ctx, options, read)
 }
 
-// page queues the next events. Its results are those of query.Reader.WatchEvents.
+// page queues the next events. Its results are those of changes.WatchEvents.
 func (w *watch) page() (more, touched bool, err error) {
 	err = w.reading(func(r query.Reader) (err error) {
-		more, touched, err = r.WatchEvents(&w.Watch, func(event v1.Event) (full bool, err error) {
+		more, touched, err = changes.WatchEvents(r, &w.Watch, func(event v1.Event) (full bool, err error) {
 			err = w.send(v1.WatchEvent, event.Position, event)
 			return w.buf.Len() >= paging.MaxBytes, err // as JSON, events may be several times their stored size
 		})
@@ -312,7 +313,7 @@ func (w *watch) page() (more, touched bool, err error) {
 // resolve queues the answer to the watched question if it has changed.
 func (w *watch) resolve() error {
 	return w.reading(func(r query.Reader) error {
-		change, err := r.WatchAnswer(&w.Watch)
+		change, err := changes.WatchAnswer(r, &w.Watch)
 		if err != nil || change == nil {
 			return err
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/records"
 )
 
 // route is one route of the API: who may call it, what answers it, and what the
@@ -175,7 +175,7 @@ func (r *route) refusals() (codes []string) {
 	}
 	for _, p := range r.params {
 		if p.hashOf != "" {
-			codes = slices.Concat(codes, readCodes(), []string{v1.CodeHashAmbiguous, query.NotFoundCode(p.hashOf)})
+			codes = slices.Concat(codes, readCodes(), []string{v1.CodeHashAmbiguous, records.NotFoundCode(p.hashOf)})
 		}
 	}
 	return codes

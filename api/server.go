@@ -22,6 +22,7 @@ import (
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/prover"
+	"github.com/stemedb/stemedb/query/table"
 )
 
 // The time-outs and bounds of HTTPServer. A client that is slower than these
@@ -51,6 +52,7 @@ type Server struct {
 	tracer   trace.Tracer
 	attached atomic.Pointer[attachment]
 	engine   *query.Engine
+	tracker  *table.Tracker
 	prover   *prover.Prover
 	writer   *ingest.Writer
 	exports  chan struct{} // holds one for each that runs
@@ -90,6 +92,7 @@ func New(config Config) (*Server, error) {
 	s := &Server{config: config, echo: echo.New(), kinds: byCode(), routes: routes(), patterns: map[string]struct{}{}, tracer: tracing.OrNone(config.Tracer), watches: make(chan struct{}, maxWatches), lingering: make(chan struct{}, lingerSlots), exports: make(chan struct{}, exportSlots), tables: make(chan struct{}, tableSlots)}
 	s.engine = query.New(func(ctx context.Context, c cluster.Consistency) (query.View, error) { return s.open(ctx, c) }, s.sign, s.tracer)
 	s.engine.UseLogger(config.Logger)
+	s.tracker = table.NewTracker(s.engine)
 	s.prover = prover.New(s.sign)
 	s.draining, s.drain = context.WithCancel(context.Background())
 	s.writer = ingest.New(ingest.Config{

@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/exporter"
 	"github.com/stemedb/stemedb/query/prover"
+	"github.com/stemedb/stemedb/query/records"
 )
 
 // Store is the node behind the API. Its errors are those of the package cluster.
@@ -129,7 +130,7 @@ func (n attachedStore) Signers(e assertion.Entry) ([]assertion.AgentID, error) {
 
 func (n attachedStore) Assertions(ctx context.Context, agent assertion.AgentID, most int) (count int, err error) {
 	err = n.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
-		count, err = query.CountSigned(v, agent, most)
+		count, err = records.CountSigned(v, agent, most)
 		return err
 	})
 	return count, err

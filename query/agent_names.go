@@ -15,16 +15,16 @@ func AsksForAgentNames(f assertion.Filter) bool {
 
 // agentNames returns a page of the names that the agents of the scope have given themselves.
 func (r Reader) agentNames(f assertion.Filter, cursor string, limit int) (*v1.QueryResponse, error) {
-	out := &v1.QueryResponse{Assertions: []v1.Assertion{}, Index: r.index()}
+	out := &v1.QueryResponse{Assertions: []v1.Assertion{}, Index: r.Index()}
 	for {
-		claims, next, err := r.view.Page(f, cursor, v1.MaxLimit)
+		claims, next, err := r.View.Page(f, cursor, v1.MaxLimit)
 		if err != nil {
 			return nil, err
 		}
 		for i, claim := range claims {
 			agent, own := claim.NamesItsSigner()
 			if own {
-				if own, err = r.inside.HasAgent(agent); err != nil {
+				if own, err = r.Inside.HasAgent(agent); err != nil {
 					return nil, err
 				}
 			}
@@ -32,7 +32,7 @@ func (r Reader) agentNames(f assertion.Filter, cursor string, limit int) (*v1.Qu
 				continue
 			}
 			if out.Assertions = append(out.Assertions, v1.FromClaim(claim)); len(out.Assertions) == limit {
-				_, out.NextCursor, err = r.view.Page(f, cursor, i+1) // a cursor names its claim, so it must be that of this one
+				_, out.NextCursor, err = r.View.Page(f, cursor, i+1) // a cursor names its claim, so it must be that of this one
 				return out, err
 			}
 		}

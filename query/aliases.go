@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
 // AliasesRequest asks for a page of the aliases.
@@ -29,12 +30,12 @@ func ParseAliasCursor(text string) (after *assertion.Alias, _ error) {
 
 // Aliases lists the aliases that are in effect.
 func (r Reader) Aliases(req AliasesRequest) (*v1.AliasesResponse, error) {
-	stored, err := r.view.AliasPage(req.After, req.Limit+1)
+	stored, err := r.View.AliasPage(req.After, req.Limit+1)
 	if err != nil {
 		return nil, err
 	}
-	out := &v1.AliasesResponse{Index: r.index()}
-	if out.Aliases, err = fillPage(fromAliases(stored), req.Limit, func(a v1.Alias) (v1.Alias, error) { return a, nil }); err != nil {
+	out := &v1.AliasesResponse{Index: r.Index()}
+	if out.Aliases, err = paging.Fill(fromAliases(stored), req.Limit, func(a v1.Alias) (v1.Alias, error) { return a, nil }); err != nil {
 		return nil, err
 	}
 	if listed := len(out.Aliases); listed < len(stored) {
@@ -50,7 +51,7 @@ func (r Reader) Aliases(req AliasesRequest) (*v1.AliasesResponse, error) {
 // StillJoined returns a shortest chain of aliases between the names of a removed one, and a warning
 // that names them. Both are nil if the names are separate.
 func (r Reader) StillJoined(removed *assertion.Alias) (chain []assertion.Alias, _ []v1.NameWarning, _ error) {
-	_, joins, err := r.view.Aliases(removed.Name)
+	_, joins, err := r.View.Aliases(removed.Name)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -75,7 +76,7 @@ func (r Reader) StillJoined(removed *assertion.Alias) (chain []assertion.Alias, 
 	if len(chain) == 1 {
 		fix = "remove that alias"
 	}
-	return chain, []v1.NameWarning{{Field: subjectField.label, Name: removed.Name, Existing: []string{removed.Canonical},
+	return chain, []v1.NameWarning{{Field: SubjectField.Label, Name: removed.Name, Existing: []string{removed.Canonical},
 		Message: fmt.Sprintf("%q and %q are still joined, because %s; to separate them, %s",
 			removed.Name, removed.Canonical, strings.Join(links, " and "), fix)}}, nil
 }

@@ -17,8 +17,8 @@ const (
 )
 
 // annotate adds what the routes of version 0.2 say in addition to the lens's values.
-func (r Reader) annotate(a Ask, q *question, j *lens.Judgement, out *v1.Beside) (err error) {
-	out.Verdict, out.Dissent, out.Settled = string(j.Verdict), j.Dissent, q.settled
+func (r Reader) annotate(a Ask, q *Reading, j *lens.Judgement, out *v1.Beside) (err error) {
+	out.Verdict, out.Dissent, out.Settled = string(j.Verdict), j.Dissent, q.Settled
 	if d := q.Rules.Description; d != nil {
 		out.Unit = d.Unit
 	}
@@ -27,7 +27,7 @@ func (r Reader) annotate(a Ask, q *question, j *lens.Judgement, out *v1.Beside) 
 }
 
 // narrower returns how the subjects below any name of a question's subject answer it.
-func (r Reader) narrower(a Ask, q *question) (answers []v1.NarrowerAnswer, truncated bool, err error) {
+func (r Reader) narrower(a Ask, q *Reading) (answers []v1.NarrowerAnswer, truncated bool, err error) {
 	var below []string
 	subjects := q.Aliases
 	if subjects == nil {
@@ -35,7 +35,7 @@ func (r Reader) narrower(a Ask, q *question) (answers []v1.NarrowerAnswer, trunc
 	}
 	for _, subject := range subjects {
 		for _, predicate := range assertion.PredicateNames(q.Predicate, q.Rules.Description) {
-			found, more, err := r.view.Narrower(subject, predicate, a.Filter.AsOf != nil, maxNarrower)
+			found, more, err := r.View.Narrower(subject, predicate, a.Filter.AsOf != nil, maxNarrower)
 			if err != nil {
 				return nil, false, err
 			}
@@ -43,15 +43,15 @@ func (r Reader) narrower(a Ask, q *question) (answers []v1.NarrowerAnswer, trunc
 		}
 	}
 	answered := slices.Clone(subjects)
-	for _, subject := range sortedSet(below) {
+	for _, subject := range SortedSet(below) {
 		if slices.Contains(answered, subject) { // under another of its names
 			continue
 		}
 		if len(answers) == maxNarrower {
 			return answers, true, nil
 		}
-		each := Ask{Filter: a.Filter, Aliases: a.Aliases, Decay: a.Decay, AgentVoices: a.AgentVoices, Grouping: a.Grouping, scan: scannedInList}
-		narrower, resolution, err := r.resolve(each.about(subject, a.Filter.Predicate), defaultLens)
+		each := Ask{Filter: a.Filter, Aliases: a.Aliases, Decay: a.Decay, AgentVoices: a.AgentVoices, Grouping: a.Grouping, Scan: scannedInList}
+		narrower, resolution, err := r.resolve(each.About(subject, a.Filter.Predicate), ParsedDefaultLens)
 		if err != nil {
 			return nil, false, err
 		}
@@ -59,7 +59,7 @@ func (r Reader) narrower(a Ask, q *question) (answers []v1.NarrowerAnswer, trunc
 		if narrower.Truncated { // a part of the claims answers nothing
 			truncated = true
 		} else if j := resolution.Judgement; len(j.Shown) > 0 {
-			answers = append(answers, v1.NarrowerAnswer{Subject: subject, Text: narrower.Rules.Text(j, maxWords), Verdict: string(j.Verdict),
+			answers = append(answers, v1.NarrowerAnswer{Subject: subject, Text: narrower.Rules.Text(j, MaxWords), Verdict: string(j.Verdict),
 				Leading: j.Shown[0].Object, Share: j.Shown[0].Share, ConflictScore: resolution.Conflict.Score, Status: string(resolution.Conflict.Status)})
 		}
 	}

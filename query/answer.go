@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 )
 
@@ -13,21 +14,21 @@ import (
 const (
 	maxShown   = 100
 	maxOthers  = 10
-	maxRivals  = 3 // in the field of version 0.2
+	MaxRivals  = 3 // in the field of version 0.2
 	maxSources = 5
-	// maxWords bounds the values in its text.
-	maxWords = 10
-	// sampledForSources bounds the claims that are read only to name the sources.
-	sampledForSources = 200
-	// scannedForOneOfMany bounds the claims read for one of many questions in a response.
-	scannedForOneOfMany = 10_000
+	// MaxWords bounds the values in its text.
+	MaxWords = 10
+	// SampledForSources bounds the claims that are read only to name the sources.
+	SampledForSources = 200
+	// ScannedForOneOfMany bounds the claims read for one of many questions in a response.
+	ScannedForOneOfMany = 10_000
 )
 
 // DefaultLens ranks the values wherever a request names no lens.
 const DefaultLens = "skeptic"
 
-// defaultLens is for the reads that take no lens.
-var defaultLens, _ = lens.Parse(DefaultLens)
+// ParsedDefaultLens is for the reads that take no lens.
+var ParsedDefaultLens, _ = lens.Parse(DefaultLens)
 
 // AnswerRequest asks for the answer to one question.
 type AnswerRequest struct {
@@ -38,20 +39,20 @@ type AnswerRequest struct {
 // Answer returns the answer to a question, with what else its reader may want to know.
 func (r Reader) Answer(req AnswerRequest) (*v1.AnswerResponse, error) {
 	a := req.Ask
-	a.sources = true
+	a.WithSources = true
 	q, resolution, err := r.resolve(a, req.Lens)
 	if err != nil {
 		return nil, err
 	}
-	answer, err := r.answerFrom(a, &q, resolution)
+	answer, err := r.AnswerFrom(a, &q, resolution)
 	if err != nil {
 		return nil, err
 	}
-	out := &v1.AnswerResponse{Answer: *answer, Index: r.index()}
+	out := &v1.AnswerResponse{Answer: *answer, Index: r.Index()}
 	if out.Receipt, err = r.receipt(a, req.Lens, &q, resolution); err != nil {
 		return nil, err
 	}
-	if out.LastDecision, err = r.lastDecisionSeen(a, &q); err != nil {
+	if out.LastDecision, err = r.LastDecisionSeen(a, &q); err != nil {
 		return nil, err
 	}
 	if out.Narrower, out.NarrowerTruncated, err = r.narrower(req.Ask, &q); err != nil {
@@ -61,35 +62,35 @@ func (r Reader) Answer(req AnswerRequest) (*v1.AnswerResponse, error) {
 		return nil, err
 	}
 	if answer.Verdict == v1.VerdictNone {
-		out.DidYouMean, err = r.suggest(req.Ask)
+		out.DidYouMean, err = r.Suggest(req.Ask)
 	}
 	return out, err
 }
 
-// resolveOneOfMany is resolve for one of many questions in a response.
-func (r Reader) resolveOneOfMany(a Ask, l lens.Lens) (question, *lens.Resolution, error) {
-	if err := r.ctx.Err(); err != nil {
-		return question{}, nil, err
+// ResolveOneOfMany is resolve for one of many questions in a response.
+func (r Reader) ResolveOneOfMany(a Ask, l lens.Lens) (Reading, *lens.Resolution, error) {
+	if err := r.Ctx.Err(); err != nil {
+		return Reading{}, nil, err
 	}
-	a.scan = cmp.Or(a.scan, scannedForOneOfMany)
+	a.Scan = cmp.Or(a.Scan, ScannedForOneOfMany)
 	return r.resolve(a, l)
 }
 
-// answer returns the Answer to one of many questions in a response, nil if its verdict is none.
-func (r Reader) answer(a Ask, l lens.Lens) (*v1.Answer, error) {
-	a.sources = true
-	q, resolution, err := r.resolveOneOfMany(a, l)
+// AnswerOneOfMany returns the Answer to one of many questions in a response, nil if its verdict is none.
+func (r Reader) AnswerOneOfMany(a Ask, l lens.Lens) (*v1.Answer, error) {
+	a.WithSources = true
+	q, resolution, err := r.ResolveOneOfMany(a, l)
 	if err != nil || resolution.Judgement.Verdict == lens.Unclaimed {
 		return nil, err
 	}
-	return r.answerFrom(a, &q, resolution)
+	return r.AnswerFrom(a, &q, resolution)
 }
 
-// answers returns the answers of a subject, without the predicates that have none.
-func (r Reader) answers(a Ask, l lens.Lens, subject string, predicates []string) ([]v1.Answer, error) {
+// AnswersOf returns the answers of a subject, without the predicates that have none.
+func (r Reader) AnswersOf(a Ask, l lens.Lens, subject string, predicates []string) ([]v1.Answer, error) {
 	answers := []v1.Answer{}
 	for _, predicate := range predicates {
-		answer, err := r.answer(a.about(subject, predicate), l)
+		answer, err := r.AnswerOneOfMany(a.About(subject, predicate), l)
 		if err != nil {
 			return nil, err
 		}
@@ -100,38 +101,38 @@ func (r Reader) answers(a Ask, l lens.Lens, subject string, predicates []string)
 	return answers, nil
 }
 
-// outcome returns the Answer to a question in the form that diffs and watches have.
-func (r Reader) outcome(a Ask, l lens.Lens, more lens.Needs) (lens.Input, answered, error) {
-	a.sources = true
-	q, err := r.input(a, l.Needs()|more)
+// Outcome returns the Answer to a question in the form that diffs and watches have.
+func (r Reader) Outcome(a Ask, l lens.Lens, more lens.Needs) (lens.Input, Answered, error) {
+	a.WithSources = true
+	q, err := r.Input(a, l.Needs()|more)
 	if err != nil {
-		return q.Input, answered{}, err
+		return q.Input, Answered{}, err
 	}
-	resolution, err := resolveBy(l, q.Input)
+	resolution, err := ResolveBy(l, q.Input)
 	if err != nil {
-		return q.Input, answered{}, err
+		return q.Input, Answered{}, err
 	}
-	out := &v1.Outcome{Settled: q.settled, Winner: winnerOf(resolution), Confidence: resolution.Confidence, ConflictScore: resolution.Conflict.Score,
+	out := &v1.Outcome{Settled: q.Settled, Winner: WinnerOf(resolution), Confidence: resolution.Confidence, ConflictScore: resolution.Conflict.Score,
 		Status: string(resolution.Conflict.Status), Values: resolution.Explanation.Values, Voices: resolution.Explanation.Voices}
-	out.Answer, err = r.answerFrom(a, &q, resolution)
-	return q.Input, answered{out, resolution.Judgement.Shown}, err
+	out.Answer, err = r.AnswerFrom(a, &q, resolution)
+	return q.Input, Answered{out, resolution.Judgement.Shown}, err
 }
 
-// winnerOf is the lens's winner, or nil if there is none or it is denied.
-func winnerOf(r *lens.Resolution) *assertion.ObjectValue {
+// WinnerOf is the lens's winner, or nil if there is none or it is denied.
+func WinnerOf(r *lens.Resolution) *assertion.ObjectValue {
 	if r.Winner == nil || !r.Winner.Holds && r.Winner.Denied.Voices > 0 {
 		return nil
 	}
 	return &r.Winner.Object
 }
 
-// answerFrom makes the one Answer out of a resolved question. It adds the names of the sources and
+// AnswerFrom makes the one Answer out of a resolved question. It adds the names of the sources and
 // what the content defence found, and decides nothing.
-func (r Reader) answerFrom(a Ask, q *question, resolution *lens.Resolution) (*v1.Answer, error) {
+func (r Reader) AnswerFrom(a Ask, q *Reading, resolution *lens.Resolution) (*v1.Answer, error) {
 	j, conflict := resolution.Judgement, resolution.Conflict
 	out := &v1.Answer{
-		Subject: a.Filter.Subject, Predicate: a.Filter.Predicate, Text: q.Rules.Text(j, maxWords), Lens: resolution.Explanation.Lens,
-		Verdict: string(j.Verdict), Dissent: j.Dissent, Reason: j.Reason, Settled: q.settled, Truncated: q.Truncated,
+		Subject: a.Filter.Subject, Predicate: a.Filter.Predicate, Text: q.Rules.Text(j, MaxWords), Lens: resolution.Explanation.Lens,
+		Verdict: string(j.Verdict), Dissent: j.Dissent, Reason: j.Reason, Settled: q.Settled, Truncated: q.Truncated,
 		Status: string(conflict.Status), ConflictScore: conflict.Score, Aged: conflict.Aged,
 		Values: resolution.Explanation.Values, Voices: resolution.Explanation.Voices, Shown: []v1.AnswerValue{},
 	}
@@ -141,7 +142,7 @@ func (r Reader) answerFrom(a Ask, q *question, resolution *lens.Resolution) (*v1
 	if d := q.Rules.Description; d != nil {
 		out.Unit = d.Unit
 	}
-	found, err := r.findings(a, q.Input)
+	found, err := r.Findings(a, q.Input)
 	if err != nil {
 		return nil, err
 	}
@@ -156,21 +157,21 @@ func (r Reader) answerFrom(a Ask, q *question, resolution *lens.Resolution) (*v1
 		most   int
 	}{{&out.Shown, j.Shown, maxShown}, {&out.Against, j.Rivals, maxOthers}, {&out.Compatible, j.Compatible, maxOthers}, {&out.Previously, previous, maxOthers}} {
 		out.Unlisted += max(len(list.values)-list.most, 0)
-		for _, v := range firstN(list.values, list.most) {
-			one := answerValue(&q.Rules, v)
-			one.Findings = found.of(v.Object)
-			if one.Sources, err = r.sourcesOf(evidence.Behind(v, maxSources), names); err != nil {
+		for _, v := range paging.First(list.values, list.most) {
+			one := AnswerValue(&q.Rules, v)
+			one.Findings = found.Of(v.Object)
+			if one.Sources, err = r.SourcesOf(evidence.Behind(v, maxSources), names); err != nil {
 				return nil, err
 			}
-			*list.into, out.Findings = append(*list.into, one), withFindings(out.Findings, one.Findings)
+			*list.into, out.Findings = append(*list.into, one), WithFindings(out.Findings, one.Findings)
 		}
 	}
 	fillReleasedFields(out, j)
 	return out, nil
 }
 
-// answerValue is a value of an Answer without its sources and findings.
-func answerValue(rules *lens.Rules, v lens.Value) v1.AnswerValue {
+// AnswerValue is a value of an Answer without its sources and findings.
+func AnswerValue(rules *lens.Rules, v lens.Value) v1.AnswerValue {
 	return v1.AnswerValue{Value: v.Object, Denied: v.Denied, Text: rules.Words(v), Verdict: string(v.Verdict), Dissent: v.Dissent,
 		Support: v.Support, Share: v.Share, Voices: v.Voices, Newest: v.Newest, Sources: []v1.AnswerSource{}}
 }
@@ -191,7 +192,7 @@ func fillReleasedFields(out *v1.Answer, j *lens.Judgement) {
 		}
 	}
 	for _, v := range slices.Concat(rivals, j.Rivals) {
-		if !v.Denied && v.Object != out.Value && len(out.Rivals) < maxRivals {
+		if !v.Denied && v.Object != out.Value && len(out.Rivals) < MaxRivals {
 			out.Rivals = append(out.Rivals, v.Object)
 		}
 	}
@@ -203,25 +204,25 @@ func fillReleasedFields(out *v1.Answer, j *lens.Judgement) {
 // evidence returns the input that has the claims behind a judgement, and the previous values. Sums
 // have neither, so for them both come from the newest claims. If those lack the first shown
 // value, the newest claims of its strongest source class are read too.
-func (r Reader) evidence(a Ask, q *question, j *lens.Judgement) (*lens.Input, []lens.Value, error) {
-	if q.sample == nil {
+func (r Reader) evidence(a Ask, q *Reading, j *lens.Judgement) (*lens.Input, []lens.Value, error) {
+	if q.Sample == nil {
 		return &q.Input, j.Previous, nil
 	}
-	sample := q.sample
+	sample := q.Sample
 	if class, ok := q.StrongestClass(j); ok && len(sample.Behind(j.Shown[0], 1)) == 0 {
 		f := a.Filter
 		f.Subject, f.Predicate, f.SourceClass = q.Tally.Subject, q.Tally.Predicate, &class
-		older, _, _, err := r.view.Claims(f, sampledForSources, scannedForOneOfMany)
+		older, _, _, err := r.View.Claims(f, SampledForSources, ScannedForOneOfMany)
 		if err != nil {
 			return nil, nil, err
 		}
-		sample = new(lens.Weigh(f.Subject, f.Predicate, slices.Concat(sample.Stated, older), r.at, sample.Grouping, sample.Rules))
+		sample = new(lens.Weigh(f.Subject, f.Predicate, slices.Concat(sample.Stated, older), r.At, sample.Grouping, sample.Rules))
 	}
 	return sample, sample.Previous(j), nil
 }
 
-// sourcesOf names the sources of claims. names remembers those of one answer.
-func (r Reader) sourcesOf(claims []*assertion.Claim, names map[assertion.Hash]string) ([]v1.AnswerSource, error) {
+// SourcesOf names the sources of claims. names remembers those of one answer.
+func (r Reader) SourcesOf(claims []*assertion.Claim, names map[assertion.Hash]string) ([]v1.AnswerSource, error) {
 	sources := make([]v1.AnswerSource, 0, len(claims))
 	for _, c := range claims {
 		if names[c.SourceHash] == "" {
@@ -238,7 +239,7 @@ func (r Reader) sourcesOf(claims []*assertion.Claim, names map[assertion.Hash]st
 
 // sourceName is what people call a source. metadata is that of a claim on it, or nil.
 func (r Reader) sourceName(source assertion.Hash, metadata []byte) (string, error) {
-	record, err := r.view.Source(source)
+	record, err := r.View.Source(source)
 	return v1.SourceName(source, metadata, func() string {
 		if record.Source == nil {
 			return ""

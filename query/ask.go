@@ -23,20 +23,20 @@ type Ask struct {
 	// Receipt asks for the node's signed statement of the answer.
 	Receipt bool
 
-	// scan is how many claims are read at most where sums do not answer; 0 is v1.MaxScannedClaims.
-	scan int
-	// sources asks for the claims that name the sources of an answer.
-	sources bool
-	// terse is lens.Input.Terse.
-	terse bool
-	// everySource asks for those of every value, and not only for the newest claims.
-	everySource bool
-	// decided lets a decision override the lens whatever the filter selects.
-	decided bool
+	// Scan is how many claims are read at most where sums do not answer; 0 is v1.MaxScannedClaims.
+	Scan int
+	// WithSources asks for the claims that name the sources of an answer.
+	WithSources bool
+	// Terse is lens.Input.Terse.
+	Terse bool
+	// EverySource asks for those of every value, and not only for the newest claims.
+	EverySource bool
+	// Decided lets a decision override the lens whatever the filter selects.
+	Decided bool
 }
 
-// about returns the Ask for another question, read in the same way.
-func (a Ask) about(subject, predicate string) Ask {
+// About returns the Ask for another question, read in the same way.
+func (a Ask) About(subject, predicate string) Ask {
 	a.Filter.Subject, a.Filter.SubjectPrefix, a.Filter.Predicate = subject, false, predicate
 	return a
 }
@@ -52,16 +52,16 @@ func Narrowed(f assertion.Filter) bool {
 // what only some of the claims say, but it does for a past time.
 func (a Ask) heedsDecisions() bool {
 	a.Filter.AsOf = nil
-	return a.decided || !Narrowed(a.Filter)
+	return a.Decided || !Narrowed(a.Filter)
 }
 
-// forever is the bound on time that leaves nothing out.
-const forever = math.MaxUint64
+// Forever is the bound on time that leaves nothing out.
+const Forever = math.MaxUint64
 
-// until is the last second that counts for an as_of, which may be nil.
-func until(asOf *uint64) uint64 {
+// Until is the last second that counts for an as_of, which may be nil.
+func Until(asOf *uint64) uint64 {
 	if asOf == nil {
-		return forever
+		return Forever
 	}
 	return *asOf
 }
@@ -86,7 +86,7 @@ func parameters(a Ask, r Reader) map[string]any {
 	set("source_hash", f.Source != nil, f.Source)
 	set("min_confidence", f.MinConfidence > 0, f.MinConfidence)
 	set("as_of", f.AsOf != nil, f.AsOf)
-	set("known_at", r.known != nil, r.known)
+	set("known_at", r.Known != nil, r.Known)
 	set("include_superseded", f.Superseded, true)
 	set("include_retracted", f.Retracted, true)
 	set("include_quarantined", f.Quarantined, true)

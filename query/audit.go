@@ -5,17 +5,18 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 )
 
 // maxAuditedClaims bounds the claims that an audit record names.
 const maxAuditedClaims = 100
 
-// asked lets claimsBehind find the Ask of a request, which is one or embeds one.
+// asked lets ClaimsBehind find the Ask of a request, which is one or embeds one.
 func (a Ask) asked() Ask { return a }
 
-// claimsBehind returns the claims that an audit record names for a response, as v1.AuditRecord says.
-func (r Reader) claimsBehind(request, response any) ([]assertion.Hash, error) {
+// ClaimsBehind returns the claims that an audit record names for a response, as v1.AuditRecord says.
+func (r Reader) ClaimsBehind(request, response any) ([]assertion.Hash, error) {
 	var a Ask
 	if asking, ok := request.(interface{ asked() Ask }); ok {
 		a = asking.asked()
@@ -58,13 +59,13 @@ func (r Reader) claimsBehind(request, response any) ([]assertion.Hash, error) {
 	case *v1.SearchResponse:
 		questions := make([]Ask, len(body.Hits))
 		for i := range body.Hits {
-			questions[i] = a.about(body.Hits[i].Subject, body.Hits[i].Predicate)
+			questions[i] = a.About(body.Hits[i].Subject, body.Hits[i].Predicate)
 		}
 		return r.newestOfEach(questions)
 	case *v1.SubjectsResponse:
 		questions := make([]Ask, len(body.Subjects))
 		for i := range body.Subjects {
-			questions[i] = a.about(body.Subjects[i].Subject, "")
+			questions[i] = a.About(body.Subjects[i].Subject, "")
 		}
 		return r.newestOfEach(questions)
 	case *v1.FollowResponse:
@@ -97,7 +98,7 @@ func (r Reader) newestBehind(a Ask, matches ...v1.FindMatch) ([]assertion.Hash, 
 	var questions []Ask
 	for _, match := range matches {
 		for _, answer := range match.Answers {
-			questions = append(questions, a.about(match.Subject, answer.Predicate))
+			questions = append(questions, a.About(match.Subject, answer.Predicate))
 		}
 	}
 	return r.newestOfEach(questions)
@@ -105,7 +106,7 @@ func (r Reader) newestBehind(a Ask, matches ...v1.FindMatch) ([]assertion.Hash, 
 
 // newestOfEach are the newest claims on some questions, an equal part for each.
 func (r Reader) newestOfEach(questions []Ask) (hashes []assertion.Hash, err error) {
-	questions = firstN(questions, maxAuditedClaims)
+	questions = paging.First(questions, maxAuditedClaims)
 	for _, question := range questions {
 		page, err := r.page(question, "", maxAuditedClaims/len(questions))
 		if err != nil {

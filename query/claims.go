@@ -23,7 +23,7 @@ func (r Reader) Query(req Request) (*v1.QueryResponse, error) {
 	if req.Lens != nil {
 		return r.resolvedPage(req.Ask, req.Lens, req.Cursor, req.Limit)
 	}
-	if !r.sees(req.Filter.Subject) && AsksForAgentNames(req.Filter) {
+	if !r.Sees(req.Filter.Subject) && AsksForAgentNames(req.Filter) {
 		return r.agentNames(req.Filter, req.Cursor, req.Limit)
 	}
 	a := req.Ask
@@ -62,17 +62,17 @@ func (r Reader) resolvedPage(a Ask, l lens.Lens, cursor string, limit int) (*v1.
 	}
 	for i := range page.Assertions {
 		a := &page.Assertions[i]
-		left := a.SourceClass.EffectiveConfidence(a.Confidence, max(a.Timestamp, renewed[a.Hash]), r.at)
+		left := a.SourceClass.EffectiveConfidence(a.Confidence, max(a.Timestamp, renewed[a.Hash]), r.At)
 		a.EffectiveConfidence = &left
 	}
-	found, err := r.findings(a, in.Input)
+	found, err := r.Findings(a, in.Input)
 	if err != nil {
 		return nil, err
 	}
 	page.Resolution, page.Receipt = fromResolution(resolution, limit), signed
 	found.mark(page.Resolution)
 	if resolution.Winner == nil {
-		if page.DidYouMean, err = r.suggest(a); err != nil {
+		if page.DidYouMean, err = r.Suggest(a); err != nil {
 			return nil, err
 		}
 	}
@@ -87,22 +87,22 @@ func (r Reader) page(a Ask, cursor string, limit int) (*v1.QueryResponse, error)
 
 // pageOf is page under several names of the predicate, too.
 func (r Reader) pageOf(a Ask, predicates []string, cursor string, limit int) (*v1.QueryResponse, error) {
-	names, _, err := r.entity(a)
+	names, _, err := r.Entity(a)
 	if err != nil {
 		return nil, err
 	}
 	slices.Sort(names[1:])
 	at, lists := 0, len(names)*len(predicates)
 	if lists > 1 {
-		if at, cursor, err = splitCursor(cursor, lists); err != nil {
+		if at, cursor, err = paging.SplitCursor(cursor, lists); err != nil {
 			return nil, err
 		}
 	}
-	page := &v1.QueryResponse{Assertions: []v1.Assertion{}, Index: r.index()}
+	page := &v1.QueryResponse{Assertions: []v1.Assertion{}, Index: r.Index()}
 	for budget := paging.NewBudget(limit); at < lists; at++ {
 		f := a.Filter
 		f.Subject, f.Predicate = names[at/len(predicates)], predicates[at%len(predicates)]
-		claims, next, err := r.view.Page(f, cursor, budget.Items())
+		claims, next, err := r.View.Page(f, cursor, budget.Items())
 		if err != nil {
 			return nil, err
 		}
@@ -118,9 +118,9 @@ func (r Reader) pageOf(a Ask, predicates []string, cursor string, limit int) (*v
 		case lists == 1:
 			page.NextCursor = next
 		case next != "":
-			page.NextCursor = joinCursor(at, next)
+			page.NextCursor = paging.JoinCursor(at, next)
 		case at+1 < lists:
-			page.NextCursor = joinCursor(at+1, "")
+			page.NextCursor = paging.JoinCursor(at+1, "")
 		}
 		return page, nil
 	}

@@ -9,15 +9,15 @@ import (
 	"github.com/stemedb/stemedb/lens/truth"
 )
 
-// trust is the newest trust in agents; that of nobody if none was computed yet.
-func (r Reader) trust() (*trust.Scores, error) {
-	scores, err := newest(r.view, r.known, assertion.KindTrust, &r.engine.scores, trust.Decode)
-	return scores.WithKeys(r.view.Keys()), err
+// TrustScores is the newest trust in agents; that of nobody if none was computed yet.
+func (r Reader) TrustScores() (*trust.Scores, error) {
+	scores, err := newest(r.View, r.Known, assertion.KindTrust, &r.Engine.scores, trust.Decode)
+	return scores.WithKeys(r.View.Keys()), err
 }
 
-// truth is the newest model of the truth lens; nil if none was learnt yet.
-func (r Reader) truth() (*truth.Model, error) {
-	return newest(r.view, r.known, assertion.KindTruth, &r.engine.model, truth.Decode)
+// TruthModel is the newest model of the truth lens; nil if none was learnt yet.
+func (r Reader) TruthModel() (*truth.Model, error) {
+	return newest(r.View, r.Known, assertion.KindTruth, &r.Engine.model, truth.Decode)
 }
 
 // computed is a result of a background computation, kept because decoding it

@@ -7,22 +7,23 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
 // Concept returns the names and predicates of an entity, and its neighbours if it is a concept path.
 func (r Reader) Concept(name string) (*v1.ConceptResponse, error) {
-	names, joins, err := r.view.Aliases(name)
+	names, joins, err := r.View.Aliases(name)
 	if err != nil {
 		return nil, err
 	}
-	out := &v1.ConceptResponse{Name: name, Names: names, Canonical: canonicalName(names, joins), Aliases: fromAliases(joins),
-		Children: []string{}, Predicates: []string{}, Path: assertion.IsConceptPath(name), Index: r.index()}
+	out := &v1.ConceptResponse{Name: name, Names: names, Canonical: CanonicalName(names, joins), Aliases: fromAliases(joins),
+		Children: []string{}, Predicates: []string{}, Path: assertion.IsConceptPath(name), Index: r.Index()}
 	for _, n := range names {
-		predicates, err := r.view.Predicates(n, v1.MaxLimit+1)
+		predicates, err := r.View.Predicates(n, v1.MaxLimit+1)
 		if err != nil {
 			return nil, err
 		}
-		out.Predicates, out.Truncated = union(out.Predicates, firstN(predicates, v1.MaxLimit)), out.Truncated || len(predicates) > v1.MaxLimit
+		out.Predicates, out.Truncated = Union(out.Predicates, paging.First(predicates, v1.MaxLimit)), out.Truncated || len(predicates) > v1.MaxLimit
 	}
 	if out.Path {
 		if class, ok := assertion.SchemeClass(name); ok {
@@ -34,7 +35,7 @@ func (r Reader) Concept(name string) (*v1.ConceptResponse, error) {
 		if out.Children, err = r.children(name); err != nil {
 			return nil, err
 		}
-		out.Children, out.Truncated = firstN(out.Children, v1.MaxLimit), out.Truncated || len(out.Children) > v1.MaxLimit
+		out.Children, out.Truncated = paging.First(out.Children, v1.MaxLimit), out.Truncated || len(out.Children) > v1.MaxLimit
 	}
 	if len(names) == 1 && len(out.Predicates) == 0 && len(out.Children) == 0 {
 		return nil, r.unknownConcept(name)
@@ -43,7 +44,7 @@ func (r Reader) Concept(name string) (*v1.ConceptResponse, error) {
 }
 
 func (r Reader) unknownConcept(name string) error {
-	near, err := r.suggest(Ask{Aliases: true}.about(name, ""))
+	near, err := r.Suggest(Ask{Aliases: true}.About(name, ""))
 	if err != nil {
 		return err
 	}
@@ -54,10 +55,10 @@ func (r Reader) unknownConcept(name string) error {
 	return &fault.Error{Code: v1.CodeNotFound, Field: "path", Detail: "no claim and no alias has this name", Fix: fix, DidYouMean: near}
 }
 
-// canonicalName is where the aliases of an entity lead: the first of its names
+// CanonicalName is where the aliases of an entity lead: the first of its names
 // that an alias leads to and that is no alias itself; the name asked for if
 // there is none.
-func canonicalName(names []string, joins []assertion.Recorded[*assertion.Alias]) string {
+func CanonicalName(names []string, joins []assertion.Recorded[*assertion.Alias]) string {
 	leads, led := map[string]bool{}, map[string]bool{}
 	for _, a := range joins {
 		leads[a.Entry.Name], led[a.Entry.Canonical] = true, true
@@ -76,7 +77,7 @@ func (r Reader) children(path string) ([]string, error) {
 	out := []string{}
 	begin, cursor := path+"/", ""
 	for len(out) <= v1.MaxLimit {
-		subjects, next, err := r.subjects(begin, cursor, v1.MaxLimit)
+		subjects, next, err := r.SubjectsInUse(begin, cursor, v1.MaxLimit)
 		if err != nil {
 			return nil, err
 		}

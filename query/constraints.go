@@ -12,16 +12,16 @@ func (r Reader) Constraints(a Ask) (*v1.ConstraintsResponse, error) {
 	for _, predicate := range lens.ConstraintPredicates() {
 		each := a
 		each.Filter.Predicate = predicate
-		in, err := r.input(each, lens.NeedsTally)
+		in, err := r.Input(each, lens.NeedsTally)
 		if err != nil {
 			return nil, err
 		}
 		tallies[predicate] = lens.Undenied(in.Input)
 	}
-	out := fromConstraints(a.Filter.Subject, r.index(), lens.Constraints(tallies))
+	out := fromConstraints(a.Filter.Subject, r.Index(), lens.Constraints(tallies))
 	var err error
 	if len(out.Constraints) == 0 {
-		out.DidYouMean, err = r.suggest(a)
+		out.DidYouMean, err = r.Suggest(a)
 	}
 	return &out, err
 }

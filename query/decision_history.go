@@ -38,11 +38,11 @@ func (r Reader) DecisionHistory(req DecisionHistoryRequest) (*v1.DecisionHistory
 	if req.LogIndex != 0 && req.LogIndex < before.Index {
 		before = assertion.EndOf(req.LogIndex)
 	}
-	out := &v1.DecisionHistoryResponse{Decisions: []v1.PastDecision{}, Index: r.index()}
+	out := &v1.DecisionHistoryResponse{Decisions: []v1.PastDecision{}, Index: r.Index()}
 	var previous settlement
 	var group []decidedTogether
 	budget, scanned := paging.NewBudget(req.Limit), 0
-	err = r.view.WalkSettlements(prefixes, wanted, before, scannedDecisions+1, func(s assertion.Recorded[*assertion.Settlement]) (_ bool, err error) {
+	err = r.View.WalkSettlements(prefixes, wanted, before, scannedDecisions+1, func(s assertion.Recorded[*assertion.Settlement]) (_ bool, err error) {
 		if s.Commit.At < req.Since || s.Commit.Index < req.LogIndex {
 			return false, nil
 		}
@@ -53,7 +53,7 @@ func (r Reader) DecisionHistory(req DecisionHistoryRequest) (*v1.DecisionHistory
 			return false, nil
 		}
 		if before = s.Commit.Position; !listed {
-			return true, r.ctx.Err()
+			return true, r.Ctx.Err()
 		}
 		if previous = &s; !sameGroup {
 			if group, err = r.decidedTogether(&s); err != nil {
@@ -69,8 +69,8 @@ func (r Reader) DecisionHistory(req DecisionHistoryRequest) (*v1.DecisionHistory
 			}
 		}
 		out.Decisions = append(out.Decisions, *past)
-		budget.Add(jsonSize(past))
-		return true, r.ctx.Err()
+		budget.Add(paging.JSONSize(past))
+		return true, r.Ctx.Err()
 	})
 	return out, err
 }
@@ -83,18 +83,18 @@ func (req *DecisionHistoryRequest) selects(s settlement) bool {
 
 // decidedQuestions turns a filter into the arguments of View.WalkSettlements.
 func (r Reader) decidedQuestions(f assertion.Filter) (prefixes []string, wanted func(assertion.Question) bool, err error) {
-	prefixes = []string{cmp.Or(f.Subject, r.scope)}
+	prefixes = []string{cmp.Or(f.Subject, r.Scope)}
 	if f.Subject != "" && !f.SubjectPrefix {
-		if prefixes, err = subjectField.joined(r, f.Subject); err != nil {
+		if prefixes, err = SubjectField.Joined(r, f.Subject); err != nil {
 			return nil, nil, err
 		}
 		for i := range prefixes {
 			prefixes[i] += "\x00"
 		}
 	}
-	predicates, _, err := r.predicateNames(f.Predicate)
+	predicates, _, err := r.PredicateNames(f.Predicate)
 	return prefixes, func(q assertion.Question) bool {
-		return r.sees(q.Subject) && (f.Predicate == "" || slices.Contains(predicates, q.Predicate))
+		return r.Sees(q.Subject) && (f.Predicate == "" || slices.Contains(predicates, q.Predicate))
 	}, err
 }
 
@@ -122,14 +122,14 @@ type decidedTogether struct {
 
 // decidedTogether returns the group of a decision, with one entry for each question.
 func (r Reader) decidedTogether(s settlement) (group []decidedTogether, err error) {
-	stored, err := r.view.SettlementsIn(s.Commit.Index)
+	stored, err := r.View.SettlementsIn(s.Commit.Index)
 	if err != nil {
 		return nil, err
 	}
 	places := map[assertion.Question]int{}
 	for i := range stored {
 		member := &stored[i]
-		if !madeTogether(s, member) || !r.sees(member.Entry.Subject) {
+		if !madeTogether(s, member) || !r.Sees(member.Entry.Subject) {
 			continue
 		}
 		main, last, err := r.lastSettlements(member.Entry.Subject, member.Entry.Predicate, assertion.EndOfLog())
@@ -150,15 +150,15 @@ func (r Reader) decidedTogether(s settlement) (group []decidedTogether, err erro
 
 // lastSettlements returns the main names of a question, and View.LastSettlements under all its names.
 func (r Reader) lastSettlements(subject, predicate string, before assertion.Position) (main assertion.Question, last []assertion.Recorded[*assertion.Settlement], err error) {
-	subjects, err := subjectField.joined(r, subject)
+	subjects, err := SubjectField.Joined(r, subject)
 	if err != nil {
 		return main, nil, err
 	}
-	predicates, _, err := r.predicateNames(predicate)
+	predicates, _, err := r.PredicateNames(predicate)
 	if err != nil {
 		return main, nil, err
 	}
-	last, err = r.view.LastSettlements(subjects, predicates, before)
+	last, err = r.View.LastSettlements(subjects, predicates, before)
 	return assertion.Question{Subject: subjects[0], Predicate: predicates[0]}, last, err
 }
 
@@ -173,19 +173,19 @@ func (r Reader) LastDecision(subject, predicate string) (*v1.PastDecision, error
 	return past, nil
 }
 
-// lastDecisionSeen is the log index of the last decision or reopening that an answer rests on, or 0.
-func (r Reader) lastDecisionSeen(a Ask, q *question) (uint64, error) {
+// LastDecisionSeen is the log index of the last decision or reopening that an answer rests on, or 0.
+func (r Reader) LastDecisionSeen(a Ask, q *Reading) (uint64, error) {
 	subjects := q.Aliases
 	if subjects == nil {
 		subjects = []string{a.Filter.Subject}
 	}
 	for before := assertion.EndOfLog(); ; {
-		last, err := r.view.LastSettlements(subjects, assertion.PredicateNames(a.Filter.Predicate, q.Rules.Description), before)
+		last, err := r.View.LastSettlements(subjects, assertion.PredicateNames(a.Filter.Predicate, q.Rules.Description), before)
 		if err != nil || len(last) == 0 {
 			return 0, err
 		}
-		if last[0].Commit.At <= until(a.Filter.AsOf) {
-			return last[0].Commit.Index, r.ctx.Err()
+		if last[0].Commit.At <= Until(a.Filter.AsOf) {
+			return last[0].Commit.Index, r.Ctx.Err()
 		}
 		before = assertion.Position{Index: last[0].Commit.Index}
 	}
@@ -193,7 +193,7 @@ func (r Reader) lastDecisionSeen(a Ask, q *question) (uint64, error) {
 
 // StoredIn returns the decisions and reopenings that a log entry has stored.
 func (r Reader) StoredIn(logIndex uint64) ([]assertion.Recorded[*assertion.Settlement], error) {
-	return r.view.SettlementsIn(logIndex)
+	return r.View.SettlementsIn(logIndex)
 }
 
 // Undoing returns the decisions that undo one, together with those that were made with it: each

@@ -15,21 +15,21 @@ import (
 // decision returns the newest decision under any name of a question, nil if it is open. With
 // as_of it is the one that was in force then, by the time at which it was stored.
 func (r Reader) decision(a Ask, names []string, description *assertion.Predicate) (*v1.Settled, error) {
-	stored, err := r.settlements(names, a.Filter.Predicate, description, until(a.Filter.AsOf))
+	stored, err := r.Settlements(names, a.Filter.Predicate, description, Until(a.Filter.AsOf))
 	if err != nil || len(stored) == 0 {
 		return nil, err
 	}
-	return r.settled(slices.MaxFunc(stored, func(a, b settlement) int { return a.Commit.Compare(b.Commit.Position) }), names, until(a.Filter.AsOf))
+	return r.settled(slices.MaxFunc(stored, func(a, b settlement) int { return a.Commit.Compare(b.Commit.Position) }), names, Until(a.Filter.AsOf))
 }
 
 type settlement = *assertion.Recorded[*assertion.Settlement]
 
-// settlements are the decisions that stand on a question at a time, under each name of its subject and predicate.
-func (r Reader) settlements(subjects []string, predicate string, described *assertion.Predicate, at uint64) (stored []settlement, err error) {
+// Settlements are the decisions that stand on a question at a time, under each name of its subject and predicate.
+func (r Reader) Settlements(subjects []string, predicate string, described *assertion.Predicate, at uint64) (stored []settlement, err error) {
 	predicates := assertion.PredicateNames(predicate, described)
 	for _, subject := range subjects {
 		for _, predicate := range predicates {
-			one, err := r.view.SettlementAt(subject, predicate, at)
+			one, err := r.View.SettlementAt(subject, predicate, at)
 			if err != nil {
 				return nil, err
 			}
@@ -49,13 +49,13 @@ func (r Reader) settled(stored settlement, subjects []string, at uint64) (*v1.Se
 		return nil, err
 	}
 	out := &v1.Settled{Value: *s.Value, Reason: s.Reason, By: cmp.Or(s.By, stored.Authority), Authority: stored.Authority, Evidence: s.Evidence, At: stored.Commit.At, LogIndex: made.Index}
-	predicates, _, err := r.predicateNames(s.Predicate)
+	predicates, _, err := r.PredicateNames(s.Predicate)
 	if err != nil {
 		return nil, err
 	}
 	for _, subject := range subjects {
 		for _, predicate := range predicates {
-			since, err := r.view.Since(subject, predicate, made, at, v1.MaxSince-out.Since)
+			since, err := r.View.Since(subject, predicate, made, at, v1.MaxSince-out.Since)
 			if err != nil {
 				return nil, err
 			}
@@ -65,11 +65,11 @@ func (r Reader) settled(stored settlement, subjects []string, at uint64) (*v1.Se
 	return out, nil
 }
 
-// eachDecision visits the questions of subjects with a prefix that were settled at a time.
-func (r Reader) eachDecision(prefix string, at uint64, visit func(assertion.Question) error) error {
+// EachDecision visits the questions of subjects with a prefix that were settled at a time.
+func (r Reader) EachDecision(prefix string, at uint64, visit func(assertion.Question) error) error {
 	for after := (assertion.Question{Subject: prefix}); ; {
-		decisions, err := r.view.Settlements(after, at, v1.DefaultLimit)
-		if err = cmp.Or(err, r.ctx.Err()); err != nil || len(decisions) == 0 {
+		decisions, err := r.View.Settlements(after, at, v1.DefaultLimit)
+		if err = cmp.Or(err, r.Ctx.Err()); err != nil || len(decisions) == 0 {
 			return err
 		}
 		for _, d := range decisions {
@@ -105,13 +105,13 @@ func ParseDecisionCursor(text string) (assertion.Question, error) {
 // Decisions lists the settled questions, in the order of their names.
 func (r Reader) Decisions(req DecisionsRequest) (*v1.DecisionsResponse, error) {
 	after := req.After
-	if after.Subject < r.scope {
-		after = assertion.Question{Subject: r.scope}
+	if after.Subject < r.Scope {
+		after = assertion.Question{Subject: r.Scope}
 	}
-	out := &v1.DecisionsResponse{Decisions: []v1.SettledQuestion{}, Index: r.index()}
+	out := &v1.DecisionsResponse{Decisions: []v1.SettledQuestion{}, Index: r.Index()}
 	for budget := paging.NewBudget(req.Limit); ; {
-		stored, err := r.view.Settlements(after, forever, 1)
-		if err != nil || len(stored) == 0 || !r.sees(stored[0].Entry.Subject) {
+		stored, err := r.View.Settlements(after, Forever, 1)
+		if err != nil || len(stored) == 0 || !r.Sees(stored[0].Entry.Subject) {
 			return out, err
 		}
 		if len(out.Decisions) == req.Limit || req.Paged && budget.Full() {
@@ -119,31 +119,31 @@ func (r Reader) Decisions(req DecisionsRequest) (*v1.DecisionsResponse, error) {
 			return out, nil
 		}
 		after = assertion.Question{Subject: stored[0].Entry.Subject, Predicate: stored[0].Entry.Predicate}
-		names, err := subjectField.joined(r, after.Subject)
+		names, err := SubjectField.Joined(r, after.Subject)
 		if err != nil {
 			return nil, err
 		}
-		settled, err := r.settled(&stored[0], names, forever)
+		settled, err := r.settled(&stored[0], names, Forever)
 		if err != nil {
 			return nil, err
 		}
 		out.Decisions = append(out.Decisions, v1.SettledQuestion{Subject: after.Subject, Predicate: after.Predicate, Settled: *settled})
-		budget.Add(jsonSize(settled))
+		budget.Add(paging.JSONSize(settled))
 	}
 }
 
 // SettledAs returns the names under which a question is settled: every pair of a name of its
 // subject and a name of its predicate that has a decision.
 func (r Reader) SettledAs(q assertion.Question) ([]assertion.Question, error) {
-	subjects, _, err := r.entity(Ask{Aliases: true}.about(q.Subject, q.Predicate))
+	subjects, _, err := r.Entity(Ask{Aliases: true}.About(q.Subject, q.Predicate))
 	if err != nil {
 		return nil, err
 	}
-	_, description, err := r.predicateNames(q.Predicate)
+	_, description, err := r.PredicateNames(q.Predicate)
 	if err != nil {
 		return nil, err
 	}
-	decisions, err := r.settlements(subjects, q.Predicate, description, forever)
+	decisions, err := r.Settlements(subjects, q.Predicate, description, Forever)
 	names := make([]assertion.Question, len(decisions))
 	for i, d := range decisions {
 		names[i] = assertion.Question{Subject: d.Entry.Subject, Predicate: d.Entry.Predicate}

@@ -18,7 +18,6 @@ import (
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/internal/recount"
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/lens/trust"
 	"github.com/stemedb/stemedb/lens/truth"
@@ -29,13 +28,13 @@ import (
 // v1.MaxScannedClaims decoded claims.
 const scanSlots = 4
 
-// followLimits bound the steps in which diffs, watches and the list of disputes follow the log. They
+// FollowLimits bound the steps in which diffs, watches and the list of disputes follow the log. They
 // are not constants, so that tests can cross them with small inputs.
-type followLimits struct {
-	events  int // the events of the feed, or the subjects, that are read at once
-	claims  int // the claims that are read at once
-	stretch int // the records in a stretch of a diff, and the claims that are read for one event
-	stale   int // the questions that the list of disputes collects before it resolves them
+type FollowLimits struct {
+	Events  int // the events of the feed, or the subjects, that are read at once
+	Claims  int // the claims that are read at once
+	Stretch int // the records in a stretch of a diff, and the claims that are read for one event
+	Stale   int // the questions that the list of disputes collects before it resolves them
 }
 
 // Opener opens a view of the state that satisfies a demand for consistency. The caller closes
@@ -53,11 +52,11 @@ func (open Opener[V]) With(ctx context.Context, want cluster.Consistency, use fu
 
 // Engine answers reads. It is safe for concurrent use.
 type Engine struct {
-	open   Opener[View]
+	Open   Opener[View]
 	sign   receipt.Sign
 	tracer trace.Tracer
-	logger *slog.Logger
-	limits followLimits
+	Logger *slog.Logger
+	Limits FollowLimits
 
 	scans    chan struct{} // holds one element for each scan that runs
 	scores   atomic.Pointer[computed[trust.Scores]]
@@ -65,25 +64,25 @@ type Engine struct {
 	search   atomic.Pointer[search.Index]
 	written  recentNames
 	sources  sourceSpellings
-	disputes disputeList
-	censuses recount.Keeper[dated[answerCensus]]
-	reports  recount.Keeper[dated[v1.SourceReport]]
 	scopes   scope.Memory
 	prepared prepared.Cache
 }
 
 // New returns an Engine that reads the views of open and signs receipts with sign. The tracer may be nil.
 func New(open Opener[View], sign receipt.Sign, tracer trace.Tracer) *Engine {
-	return &Engine{open: open, sign: sign, tracer: tracing.OrNone(tracer), scans: make(chan struct{}, scanSlots),
-		logger: slog.Default(), limits: followLimits{events: 256, claims: v1.DefaultLimit, stretch: 10_000, stale: 10_000},
-		sources: sourceSpellings{turn: make(chan struct{}, 1)}, disputes: disputeList{turn: make(chan struct{}, 1)}}
+	return &Engine{Open: open, sign: sign, tracer: tracing.OrNone(tracer), scans: make(chan struct{}, scanSlots),
+		Logger: slog.Default(), Limits: FollowLimits{Events: 256, Claims: v1.DefaultLimit, Stretch: 10_000, Stale: 10_000},
+		sources: sourceSpellings{turn: make(chan struct{}, 1)}}
 }
 
 // UseLogger says where the Engine reports failures that no response shows. Call it before the first read.
-func (e *Engine) UseLogger(logger *slog.Logger) { e.logger = logger }
+func (e *Engine) UseLogger(logger *slog.Logger) { e.Logger = logger }
 
 // UseSearch gives the Engine the node's search index. Without one, search is switched off.
 func (e *Engine) UseSearch(index *search.Index) { e.search.Store(index) }
+
+// SearchIndex is the node's search index, or nil if search is switched off.
+func (e *Engine) SearchIndex() *search.Index { return e.search.Load() }
 
 // Options say which state a read sees, and on whose behalf it is made.
 type Options struct {
@@ -100,46 +99,46 @@ type Options struct {
 
 // Reader answers reads from one state. Its exported methods are the reads.
 type Reader struct {
-	ctx    context.Context
-	engine *Engine
-	view   View
-	// whole is the view without regard to the scope, and inside says what of it belongs to the scope.
-	whole  View
-	inside *scope.Scope
-	at     uint64  // as in Options
-	scope  string  // as in Options
-	known  *uint64 // the time whose knowledge the view shows; nil is now
-	// background keeps a pass to one processor, since nobody waits for it.
-	background bool
+	Ctx    context.Context
+	Engine *Engine
+	View   View
+	// Whole is the view without regard to the scope, and inside says what of it belongs to the scope.
+	Whole  View
+	Inside *scope.Scope
+	At     uint64  // as in Options
+	Scope  string  // as in Options
+	Known  *uint64 // the time whose knowledge the view shows; nil is now
+	// Background keeps a pass to one processor, since nobody waits for it.
+	Background bool
 }
 
-// reader opens a view, which the caller closes.
-func (e *Engine) reader(ctx context.Context, o Options) (Reader, error) {
-	view, err := e.open(ctx, o.Consistency)
-	return Reader{ctx: ctx, engine: e, at: o.At, scope: o.Scope, known: o.Consistency.KnownAt}.on(view), err
+// Reader opens a view, which the caller closes.
+func (e *Engine) Reader(ctx context.Context, o Options) (Reader, error) {
+	view, err := e.Open(ctx, o.Consistency)
+	return Reader{Ctx: ctx, Engine: e, At: o.At, Scope: o.Scope, Known: o.Consistency.KnownAt}.On(view), err
 }
 
 // With calls read with a Reader, which is valid until read returns.
 func (e *Engine) With(ctx context.Context, o Options, read func(Reader) error) (err error) {
-	r, err := e.reader(ctx, o)
+	r, err := e.Reader(ctx, o)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, r.view.Close()) }()
+	defer func() { err = errors.Join(err, r.View.Close()) }()
 	return read(r)
 }
 
-// within returns a Reader whose context ends after some time; 0 is no limit.
-func (r Reader) within(patience time.Duration) (Reader, context.CancelFunc) {
+// Within returns a Reader whose context ends after some time; 0 is no limit.
+func (r Reader) Within(patience time.Duration) (Reader, context.CancelFunc) {
 	cancel := func() {}
 	if patience != 0 {
-		r.ctx, cancel = context.WithTimeout(r.ctx, patience)
+		r.Ctx, cancel = context.WithTimeout(r.Ctx, patience)
 	}
 	return r, cancel
 }
 
-// index is the log index of the view.
-func (r Reader) index() uint64 { return r.view.Applied().Index }
+// Index is the log index of the view.
+func (r Reader) Index() uint64 { return r.View.Applied().Index }
 
 // Result is the response to a read, with what the audit records of it.
 type Result[Response any] struct {
@@ -152,7 +151,7 @@ type Result[Response any] struct {
 
 // Run answers one request with a method of Reader, as in Run(ctx, e, o, Reader.Skeptic, request).
 func Run[Request, Response any](ctx context.Context, e *Engine, o Options, read func(Reader, Request) (Response, error), request Request) (out Result[Response], err error) {
-	r, err := e.reader(ctx, o)
+	r, err := e.Reader(ctx, o)
 	if err != nil {
 		return out, err
 	}
@@ -161,16 +160,16 @@ func Run[Request, Response any](ctx context.Context, e *Engine, o Options, read 
 	}
 	ctx, span := tracing.Start(ctx, e.tracer, "resolve")
 	defer func() {
-		err = errors.Join(err, r.view.Close())
+		err = errors.Join(err, r.View.Close())
 		fault.EndSpan(span, err)
 	}()
 	if span.IsRecording() {
 		span.SetAttributes(attribute.String("stemedb.endpoint", o.Endpoint))
-		r.view = tracedView{r.view, ctx, e.tracer}
+		r.View = tracedView{r.View, ctx, e.tracer}
 	}
-	out.Index = r.index()
+	out.Index = r.Index()
 	if out.Response, err = read(r, request); err == nil && o.Audited {
-		out.Claims, err = r.claimsBehind(request, out.Response)
+		out.Claims, err = r.ClaimsBehind(request, out.Response)
 	}
 	return out, err
 }

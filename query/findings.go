@@ -12,13 +12,13 @@ import (
 // value.
 type findings map[assertion.Hash][]assertion.Finding
 
-// findings reads them for an answer: from its claims if it was scanned, else
+// Findings reads them for an answer: from its claims if it was scanned, else
 // from the index.
-func (r Reader) findings(a Ask, in lens.Input) (findings, error) {
+func (r Reader) Findings(a Ask, in lens.Input) (findings, error) {
 	claims := in.Stated
 	if in.Source == lens.FromAggregates {
 		var err error
-		if claims, err = r.view.Found(in.Subject, a.Filter.Predicate); err != nil {
+		if claims, err = r.View.Found(in.Subject, a.Filter.Predicate); err != nil {
 			return nil, err
 		}
 	}
@@ -40,13 +40,13 @@ func (r Reader) findings(a Ask, in lens.Input) (findings, error) {
 		if all == nil {
 			all = findings{}
 		}
-		all[key] = withFindings(all[key], c.Findings)
+		all[key] = WithFindings(all[key], c.Findings)
 	}
 	return all, nil
 }
 
-// of is what was found in claims for a value.
-func (f findings) of(object assertion.ObjectValue) []assertion.Finding {
+// Of is what was found in claims for a value.
+func (f findings) Of(object assertion.ObjectValue) []assertion.Finding {
 	if f == nil {
 		return nil
 	}
@@ -56,15 +56,15 @@ func (f findings) of(object assertion.ObjectValue) []assertion.Finding {
 // mark adds the findings to the values of a resolution.
 func (f findings) mark(r *v1.Resolution) {
 	if r.Winner != nil {
-		r.Winner.Findings = f.of(r.Winner.Object)
+		r.Winner.Findings = f.Of(r.Winner.Object)
 	}
 	for i := range r.RunnersUp {
-		r.RunnersUp[i].Findings = f.of(r.RunnersUp[i].Object)
+		r.RunnersUp[i].Findings = f.Of(r.RunnersUp[i].Object)
 	}
 }
 
-// withFindings adds the findings that are not there yet.
-func withFindings(all, more []assertion.Finding) []assertion.Finding {
+// WithFindings adds the findings that are not there yet.
+func WithFindings(all, more []assertion.Finding) []assertion.Finding {
 	for _, f := range more {
 		if !slices.Contains(all, f) {
 			all = append(all, f)

@@ -25,33 +25,33 @@ type ImportsRequest struct {
 
 // Imports sums up the steps of each import.
 func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
-	out := &v1.ImportsResponse{Imports: []v1.Import{}, Index: r.index(), CommittedAt: r.view.Applied().CommittedAt, ClusterID: r.view.ClusterID(),
-		Recorded: r.view.Format() >= assertion.ImportFormat}
+	out := &v1.ImportsResponse{Imports: []v1.Import{}, Index: r.Index(), CommittedAt: r.View.Applied().CommittedAt, ClusterID: r.View.ClusterID(),
+		Recorded: r.View.Format() >= assertion.ImportFormat}
 	var before *assertion.Position
 	if req.Before.Index > 0 {
 		before = &req.Before
 	}
 	var last assertion.Position
-	err := r.view.Imports(req.Source, before, func(id assertion.Hash, at assertion.Position) (bool, error) {
+	err := r.View.Imports(req.Source, before, func(id assertion.Hash, at assertion.Position) (bool, error) {
 		if len(out.Imports) == req.Limit {
 			out.NextCursor = v1.FormatPosition(last)
 			return false, nil
 		}
 		one, err := r.summary(id, req.Source)
 		out.Imports, last = append(out.Imports, one), at
-		return true, cmp.Or(err, r.ctx.Err())
+		return true, cmp.Or(err, r.Ctx.Err())
 	})
 	return out, err
 }
 
 func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import, err error) {
 	out = v1.Import{ID: id, State: v1.ImportInterrupted}
-	ended, err := r.view.ImportEnded(id)
+	ended, err := r.View.ImportEnded(id)
 	if ended {
 		out.State = v1.ImportComplete
 	}
 	places, gone, standing, undone := map[assertion.Hash]int{}, map[assertion.Hash]int{}, 0, 0
-	walked := r.view.ImportSteps(id, only, assertion.Position{}, func(step recordedStep) bool {
+	walked := r.View.ImportSteps(id, only, assertion.Position{}, func(step recordedStep) bool {
 		e := step.Entry
 		if len(places) == 0 {
 			out.File, out.Commit = e.File, v1.FromCommit(step.Commit)
@@ -105,8 +105,8 @@ type ImportRequest struct {
 
 // Import lists the steps of an import in the order of the log.
 func (r Reader) Import(req ImportRequest) (*v1.ImportResponse, error) {
-	out, budget, last := &v1.ImportResponse{Steps: []v1.ImportStep{}, Index: r.index()}, paging.NewBudget(req.Limit), req.After
-	err := r.view.ImportSteps(req.ID, req.Source, req.After, func(step recordedStep) bool {
+	out, budget, last := &v1.ImportResponse{Steps: []v1.ImportStep{}, Index: r.Index()}, paging.NewBudget(req.Limit), req.After
+	err := r.View.ImportSteps(req.ID, req.Source, req.After, func(step recordedStep) bool {
 		if budget.Full() {
 			out.NextCursor = v1.FormatPosition(last)
 			return false
@@ -126,16 +126,16 @@ func (r Reader) Import(req ImportRequest) (*v1.ImportResponse, error) {
 
 // HasStep reports whether a new step belongs to the reader's scope, together with its import.
 func (r Reader) HasStep(step *assertion.ImportStep) (bool, error) {
-	if has, err := r.inside.HasImport(step.Import); !has || err != nil {
+	if has, err := r.Inside.HasImport(step.Import); !has || err != nil {
 		return false, err
 	}
-	return r.inside.HasStep(step)
+	return r.Inside.HasStep(step)
 }
 
 // editions returns the latest editions of those sources that they make more recent than their claims.
 func (r Reader) editions(claims []*assertion.Claim) (found map[assertion.Hash]*recordedStep, _ error) {
 	for _, c := range claims {
-		edition, err := r.view.Edition(c.SourceHash, r.at)
+		edition, err := r.View.Edition(c.SourceHash, r.At)
 		if err != nil {
 			return nil, err
 		}
@@ -152,7 +152,7 @@ func (r Reader) editions(claims []*assertion.Claim) (found map[assertion.Hash]*r
 // Existing says what an importer needs to know of a claim that it has sent again, and how to bring
 // it back if it does not count. It returns nil if this node does not have the claim yet.
 func (r Reader) Existing(a *assertion.Assertion, h assertion.Hash) (existing *v1.Existing, hint string, err error) {
-	claim, err := r.view.Get(h)
+	claim, err := r.View.Get(h)
 	if errors.Is(err, cluster.ErrNotFound) {
 		return nil, "", nil
 	}
@@ -164,7 +164,7 @@ func (r Reader) Existing(a *assertion.Assertion, h assertion.Hash) (existing *v1
 		existing.Outdated, err = r.outdated(a)
 		return existing, "", err
 	}
-	all, err := r.view.Supersessions(h)
+	all, err := r.View.Supersessions(h)
 	existing.Withdrawn = len(all) > 0 && all[len(all)-1].Entry.ByImport()
 	return existing, "this claim was retracted or replaced, and does not count; to bring it back: stemectl supersede --restore --key KEY " +
 		h.String() + " (POST /v1/supersede with type Restores)", err
@@ -173,15 +173,15 @@ func (r Reader) Existing(a *assertion.Assertion, h assertion.Hash) (existing *v1
 // outdated reports whether the first signer of a claim has given another value on its source since.
 func (r Reader) outdated(a *assertion.Assertion) (bool, error) {
 	agent := a.Signatures[0].AgentID
-	if values, err := r.view.Statements(a.Subject, a.Predicate, a.SourceHash); err != nil || values == 0 {
+	if values, err := r.View.Statements(a.Subject, a.Predicate, a.SourceHash); err != nil || values == 0 {
 		return false, err
 	}
-	_, description, err := r.predicateNames(a.Predicate)
+	_, description, err := r.PredicateNames(a.Predicate)
 	if err != nil || assertion.ManyValued(a.Predicate, description) || a.Qualifiers().Timed() {
 		return false, err
 	}
 	f := assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Source: &a.SourceHash, Agent: &agent}
-	newest, _, _, err := r.view.Claims(f, 1, scannedForOwn)
+	newest, _, _, err := r.View.Claims(f, 1, scannedForOwn)
 	if err != nil || len(newest) == 0 {
 		return false, err
 	}

@@ -15,19 +15,19 @@ func (r Reader) Layered(a Ask) (*v1.LayeredResponse, error) {
 	if a.Explain {
 		lens.Explain(in.Input, &result.Explanation)
 	}
-	found, err := r.findings(a, in.Input)
+	found, err := r.Findings(a, in.Input)
 	if err != nil {
 		return nil, err
 	}
 	answer := fromLayered(in.Input, result)
 	if answer.Winner != nil {
-		answer.Winner.Findings = found.of(answer.Winner.Object)
+		answer.Winner.Findings = found.Of(answer.Winner.Object)
 	}
 	for i := range answer.Tiers {
-		answer.Tiers[i].Winner.Findings = found.of(answer.Tiers[i].Winner.Object)
+		answer.Tiers[i].Winner.Findings = found.Of(answer.Tiers[i].Winner.Object)
 	}
 	if answer.Values == 0 {
-		if answer.DidYouMean, err = r.suggest(a); err != nil {
+		if answer.DidYouMean, err = r.Suggest(a); err != nil {
 			return nil, err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
 // maxWarnedSpellings bounds the existing spellings that a warning lists.
@@ -21,11 +22,11 @@ const maxWarnedSpellings = 5
 // push each other out for ever.
 type recentNames [1 << 11][8]atomic.Uint64
 
-var recentSeed = maphash.MakeSeed()
+var RecentSeed = maphash.MakeSeed()
 
 // add records a name for a key's scope, and reports whether it was absent.
 func (n *recentNames) add(scope, field, name string) bool {
-	hash := maphash.Comparable(recentSeed, [...]string{scope, field, name})
+	hash := maphash.Comparable(RecentSeed, [...]string{scope, field, name})
 	set := &n[hash%uint64(len(n))]
 	for i := range set {
 		if set[i].Load() == hash {
@@ -43,17 +44,17 @@ func (n *recentNames) add(scope, field, name string) bool {
 func (r Reader) NameWarnings(created ...*assertion.Assertion) (map[*assertion.Assertion][]v1.NameWarning, error) {
 	var warnings map[*assertion.Assertion][]v1.NameWarning
 	var written map[assertion.Hash]int
-	for _, field := range []*nameField{&subjectField, &predicateField} {
+	for _, field := range []*NameField{&SubjectField, &PredicateField} {
 		var names []string
 		for _, claim := range created {
-			if name := field.of(claim); !assertion.IsPassage(claim.Predicate) && r.sees(claim.Subject) && r.engine.written.add(r.scope, field.label, name) {
+			if name := field.of(claim); !assertion.IsPassage(claim.Predicate) && r.Sees(claim.Subject) && r.Engine.written.add(r.Scope, field.Label, name) {
 				names = append(names, name)
 			}
 		}
 		if len(names) == 0 {
 			continue
 		}
-		spellings, err := field.spellings(r.view, sortedSet(slices.Clone(names))...)
+		spellings, err := field.Spellings(r.View, SortedSet(slices.Clone(names))...)
 		if err != nil {
 			return nil, err
 		}
@@ -94,8 +95,8 @@ func (r Reader) NameWarnings(created ...*assertion.Assertion) (map[*assertion.As
 				}
 				delete(near.names, name)
 				if len(existing) > 0 {
-					warnings[claim] = append(warnings[claim], v1.NameWarning{Field: field.label, Name: name, Existing: existing,
-						Message: fmt.Sprintf("the new %s %q %s %s; their claims are not read together", field.label, name, near.relation, quoteAll(existing))})
+					warnings[claim] = append(warnings[claim], v1.NameWarning{Field: field.Label, Name: name, Existing: existing,
+						Message: fmt.Sprintf("the new %s %q %s %s; their claims are not read together", field.Label, name, near.relation, QuoteAll(existing))})
 				}
 			}
 		}
@@ -105,10 +106,10 @@ func (r Reader) NameWarnings(created ...*assertion.Assertion) (map[*assertion.As
 
 // earlierSpellings returns the spellings that have an earlier claim and are not joined to
 // name. It returns none if name has an earlier claim itself.
-func (r Reader) earlierSpellings(field *nameField, name string, spellings []string, earlier func(assertion.Hash) bool) ([]string, error) {
+func (r Reader) earlierSpellings(field *NameField, name string, spellings []string, earlier func(assertion.Hash) bool) ([]string, error) {
 	inUse := func(name string) (found bool, err error) {
-		if f, ok := field.claims(r.scope, name); ok {
-			_, err = r.walk(f, v1.MaxBatchClaims+1, func(claim *assertion.Claim) bool {
+		if f, ok := field.Claims(r.Scope, name); ok {
+			_, err = r.Walk(f, v1.MaxBatchClaims+1, func(claim *assertion.Claim) bool {
 				found = earlier(claim.Hash)
 				return !found
 			})
@@ -118,15 +119,15 @@ func (r Reader) earlierSpellings(field *nameField, name string, spellings []stri
 	if used, err := inUse(name); used || err != nil {
 		return nil, err
 	}
-	joined, err := field.joined(r, name)
+	joined, err := field.Joined(r, name)
 	if err != nil {
 		return nil, err
 	}
 	apart := slices.DeleteFunc(spellings, func(other string) bool { return slices.Contains(joined, other) })
-	return keep(apart, maxWarnedSpellings, inUse)
+	return paging.Keep(apart, maxWarnedSpellings, inUse)
 }
 
-func quoteAll(names []string) string {
+func QuoteAll(names []string) string {
 	quoted := make([]string, len(names))
 	for i, name := range names {
 		quoted[i] = strconv.Quote(name)

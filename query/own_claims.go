@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// maxOwnClaims bounds the claims that the answer to a write names.
-	maxOwnClaims = v1.MaxOwnClaims
+	// MaxOwnClaims bounds the claims that the answer to a write names.
+	MaxOwnClaims = v1.MaxOwnClaims
 	// scannedForOwn bounds those that are read to find them.
 	scannedForOwn = 1000
 )
@@ -24,21 +24,21 @@ const (
 // which has the given index, nor the correction that came with it.
 func (r Reader) OwnClaims(a *assertion.Assertion, index uint64, with *assertion.Correction) (own []v1.OwnClaim, several bool, err error) {
 	var unapplied uint64
-	if r.view.Applied().Index < index {
+	if r.View.Applied().Index < index {
 		unapplied = 1
 	}
 	var readings *measure.Reader
 	var stated measure.Reading
 	for i := range a.Signatures {
 		agent := a.Signatures[i].AgentID
-		if values, err := r.view.Opinions(a.Subject, a.Predicate, agent); err != nil || values+unapplied < 2 {
+		if values, err := r.View.Opinions(a.Subject, a.Predicate, agent); err != nil || values+unapplied < 2 {
 			if err != nil {
 				return nil, false, err
 			}
 			continue
 		}
 		if readings == nil {
-			described, err := r.view.Predicate(a.Predicate)
+			described, err := r.View.Predicate(a.Predicate)
 			if err != nil {
 				return nil, false, err
 			}
@@ -52,15 +52,15 @@ func (r Reader) OwnClaims(a *assertion.Assertion, index uint64, with *assertion.
 			readings = measure.NewReader(description)
 			stated = readings.Read(a.Object)
 		}
-		err := r.view.WalkOthers(a, agent, scannedForOwn, func(other *assertion.Claim) bool {
+		err := r.View.WalkOthers(a, agent, scannedForOwn, func(other *assertion.Claim) bool {
 			replaced := other.SourceHash == a.SourceHash && (other.Timestamp <= a.Timestamp || a.List() != "" && other.List() == a.List())
 			corrected := with != nil && slices.ContainsFunc(with.Supersessions, func(s *assertion.Supersession) bool { return s.Superseded == other.Hash })
 			if !replaced && !corrected && readings.Read(other.Object) != stated {
 				own = append(own, v1.OwnClaim{Hash: other.Hash, Object: other.Object, Timestamp: other.Timestamp})
 			}
-			return len(own) < maxOwnClaims
+			return len(own) < MaxOwnClaims
 		})
-		if err != nil || len(own) == maxOwnClaims {
+		if err != nil || len(own) == MaxOwnClaims {
 			return own, true, err
 		}
 	}

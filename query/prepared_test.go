@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
+	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
 // scanWatcher calls a function before each scan of a large question.
@@ -32,11 +33,8 @@ func (w scanWatcher) Claims(f assertion.Filter, most, scan int) ([]*assertion.Cl
 	return w.View.Claims(f, most, scan)
 }
 
-func (f *fixture) watchScans(large func()) {
-	f.engine = query.New(func(ctx context.Context, c cluster.Consistency) (query.View, error) {
-		view, err := f.log.Read(ctx, c)
-		return scanWatcher{view, large}, err
-	}, nil, nil)
+func watchScans(f *querytest.Fixture, large func()) {
+	f.Wrap = func(view query.View) query.View { return scanWatcher{view, large} }
 }
 
 func withMetadata(text string) func(*assertion.Assertion) {
@@ -45,7 +43,7 @@ func withMetadata(text string) func(*assertion.Assertion) {
 
 // vote is the nth claim of a poll in which every source speaks once.
 func vote(n int, edits ...func(*assertion.Assertion)) *assertion.Assertion {
-	return rent("loft", float64(700+100*(n%3)), fmt.Sprint("tenant ", n), now-1000-uint64(n*7919%40000)*600, edits...)
+	return querytest.Rent("loft", float64(700+100*(n%3)), fmt.Sprint("tenant ", n), now-1000-uint64(n*7919%40000)*600, edits...)
 }
 
 func edition(a *assertion.Assertion) *assertion.ImportStep {
@@ -55,27 +53,27 @@ func edition(a *assertion.Assertion) *assertion.ImportStep {
 }
 
 func TestALargeQuestionIsReadOnceAndFollowsEveryChange(t *testing.T) {
-	f := newFixture(t)
+	f := querytest.New(t)
 	scans := 0
-	f.watchScans(func() { scans++ })
+	watchScans(f, func() { scans++ })
 	var poll []assertion.Entry
 	for n := range 400 {
 		poll = append(poll, vote(n))
 	}
-	f.write(poll...)
-	denial, cosigned := rent("loft", 700, "doubter", now-50, withMetadata(`{"denies":true}`)), *vote(9)
+	f.Write(poll...)
+	denial, cosigned := querytest.Rent("loft", 700, "doubter", now-50, withMetadata(`{"denies":true}`)), *vote(9)
 	cosigned.Sign(claimtest.Key("neighbour"), now)
 	owner, heir := claimtest.Key("owner"), claimtest.Key("heir")
-	succession, byHeir := &assertion.Succession{Timestamp: now}, rent("loft", 990, "tenant 6", now-15)
+	succession, byHeir := &assertion.Succession{Timestamp: now}, querytest.Rent("loft", 990, "tenant 6", now-15)
 	succession.Sign(owner, heir)
 	byHeir.Signatures = nil
 	byHeir.Sign(heir, now)
 	revocation := &assertion.Revocation{AgentID: assertion.AgentOf(heir), Timestamp: now, After: &assertion.LogPoint{Index: 1}}
 	answers := func(r query.Reader, explain bool) (all []v1.Answer) {
 		for _, name := range []string{"skeptic", "authority", "recency"} {
-			a := ask("loft", "rent")
+			a := querytest.Ask("loft", "rent")
 			a.Explain = explain // which reads the claims anew, and weighs them one by one
-			found, err := r.Answer(query.AnswerRequest{Ask: a, Lens: f.lens(name)})
+			found, err := r.Answer(query.AnswerRequest{Ask: a, Lens: f.Lens(name)})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -97,16 +95,16 @@ func TestALargeQuestionIsReadOnceAndFollowsEveryChange(t *testing.T) {
 	}{
 		{"a denial", denial, 1},
 		{"a new claim", vote(400), 0},
-		{"a correction", rent("loft", 950, "tenant 3", now-20), 0},
-		{"a retraction", supersede(vote(5), assertion.Retracts, now-10), 0},
-		{"a restored claim", supersede(vote(5), assertion.Restores, now-5), 0},
+		{"a correction", querytest.Rent("loft", 950, "tenant 3", now-20), 0},
+		{"a retraction", querytest.Supersede(vote(5), assertion.Retracts, now-10), 0},
+		{"a restored claim", querytest.Supersede(vote(5), assertion.Restores, now-5), 0},
 		{"a co-signature", &cosigned, 0},
-		{"a period that has ended", rent("loft", 500, "archive", now-60, withMetadata(`{"valid_until":"2001"}`)), 0},
-		{"a copy", rent("loft", 800, "portal", now-30, func(a *assertion.Assertion) { a.DerivedFrom = []assertion.Hash{vote(1).ContentHash()} }), 0},
+		{"a period that has ended", querytest.Rent("loft", 500, "archive", now-60, withMetadata(`{"valid_until":"2001"}`)), 0},
+		{"a copy", querytest.Rent("loft", 800, "portal", now-30, func(a *assertion.Assertion) { a.DerivedFrom = []assertion.Hash{vote(1).ContentHash()} }), 0},
 		{"a half-life", &assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Decay: "30d"}, 0},
 		{"a decision", &assertion.Settlement{Subject: "loft", Predicate: "rent", Value: new(assertion.Number(800)), Reason: "the contract"}, 0},
 		{"a claim after it", vote(402), 0},
-		{"a claim elsewhere", rent("attic", 700, "advert", now-40), 0},
+		{"a claim elsewhere", querytest.Rent("attic", 700, "advert", now-40), 0},
 		{"an alias", &assertion.Alias{Name: "attic", Canonical: "loft"}, 2}, // one for each name
 		{"a retracted source", &assertion.SourceStatus{Source: vote(7).SourceHash, Retracted: true, Reason: "made up"}, 2},
 		{"an edition", edition(vote(4)), 2},
@@ -116,9 +114,9 @@ func TestALargeQuestionIsReadOnceAndFollowsEveryChange(t *testing.T) {
 		{"a fact that changes", &assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Changes: true}, 0},
 		{"an erasure", &assertion.Erasure{ID: "e", Reason: "r", Claims: []assertion.Hash{vote(4).ContentHash()}}, 2},
 	} {
-		err := f.engine.With(t.Context(), f.options, func(before query.Reader) error {
-			f.write(step.entry)
-			err := f.engine.With(t.Context(), f.options, func(after query.Reader) error {
+		err := f.Engine.With(t.Context(), f.Options, func(before query.Reader) error {
+			f.Write(step.entry)
+			err := f.Engine.With(t.Context(), f.Options, func(after query.Reader) error {
 				check(step.what, after, step.scans)
 				return nil
 			})
@@ -134,14 +132,14 @@ func TestALargeQuestionIsReadOnceAndFollowsEveryChange(t *testing.T) {
 }
 
 func TestASmallQuestionDoesNotWaitBehindLargeScans(t *testing.T) {
-	f := newFixture(t)
+	f := querytest.New(t)
 	for n := range 300 {
-		f.write(vote(n))
+		f.Write(vote(n))
 	}
 	const slots = 4
 	var scanning atomic.Int32
 	full, release := make(chan struct{}), make(chan struct{})
-	f.watchScans(func() {
+	watchScans(f, func() {
 		if scanning.Add(1) == slots {
 			close(full)
 		}
@@ -152,14 +150,14 @@ func TestASmallQuestionDoesNotWaitBehindLargeScans(t *testing.T) {
 	defer close(release)
 	for range 2 * slots {
 		readers.Go(func() {
-			if _, err := query.Run(t.Context(), f.engine, f.options, query.Reader.Query, query.Request{Ask: ask("loft", "rent"), Lens: f.lens("votes"), Limit: 1}); err != nil {
+			if _, err := query.Run(t.Context(), f.Engine, f.Options, query.Reader.Query, query.Request{Ask: querytest.Ask("loft", "rent"), Lens: f.Lens("votes"), Limit: 1}); err != nil {
 				t.Error(err)
 			}
 		})
 	}
 	<-full
-	small := run(f, query.Reader.Query, query.Request{Ask: ask("Ozempic", "dose"), Lens: f.lens("authority"), Limit: 1})
-	if small.Resolution.Winner.Object != f.label.Object {
+	small := querytest.Run(f, query.Reader.Query, query.Request{Ask: querytest.Ask("Ozempic", "dose"), Lens: f.Lens("authority"), Limit: 1})
+	if small.Resolution.Winner.Object != f.Label.Object {
 		t.Errorf("the answer is %v", small.Resolution.Winner.Object)
 	}
 }
@@ -172,7 +170,7 @@ func BenchmarkLargeQuestion(b *testing.B) {
 	}
 	plain := func(n int) *assertion.Assertion { return vote(n) }
 	reading := func(n int) *assertion.Assertion {
-		return rent("loft", float64(n), fmt.Sprint("meter ", n%3), now-1_000_000+uint64(n))
+		return querytest.Rent("loft", float64(n), fmt.Sprint("meter ", n%3), now-1_000_000+uint64(n))
 	}
 	var editions []assertion.Entry
 	for n := range claims {
@@ -185,12 +183,12 @@ func BenchmarkLargeQuestion(b *testing.B) {
 		more  []assertion.Entry
 	}{
 		{"plain", plain, nil},
-		{"denial", plain, []assertion.Entry{rent("loft", 700, "doubter", now-50, withMetadata(`{"denies":true}`))}},
-		{"alias", plain, []assertion.Entry{rent("attic", 700, "advert", now-40), &assertion.Alias{Name: "attic", Canonical: "loft"}}},
+		{"denial", plain, []assertion.Entry{querytest.Rent("loft", 700, "doubter", now-50, withMetadata(`{"denies":true}`))}},
+		{"alias", plain, []assertion.Entry{querytest.Rent("attic", 700, "advert", now-40), &assertion.Alias{Name: "attic", Canonical: "loft"}}},
 		{"half-life", plain, []assertion.Entry{&assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Decay: "30d"}}},
 		{"periods", period, nil},
-		{"list", plain, []assertion.Entry{rent("loft", 1, "rooms", now-50, withMetadata(`{"stemedb:list":"1"}`)), rent("loft", 2, "rooms", now-50, withMetadata(`{"stemedb:list":"1"}`))}},
-		{"copy", plain, []assertion.Entry{rent("loft", 800, "portal", now-30, func(a *assertion.Assertion) { a.DerivedFrom = []assertion.Hash{vote(1).ContentHash()} })}},
+		{"list", plain, []assertion.Entry{querytest.Rent("loft", 1, "rooms", now-50, withMetadata(`{"stemedb:list":"1"}`)), querytest.Rent("loft", 2, "rooms", now-50, withMetadata(`{"stemedb:list":"1"}`))}},
+		{"copy", plain, []assertion.Entry{querytest.Rent("loft", 800, "portal", now-30, func(a *assertion.Assertion) { a.DerivedFrom = []assertion.Hash{vote(1).ContentHash()} })}},
 		{"decision", plain, []assertion.Entry{&assertion.Settlement{Subject: "loft", Predicate: "rent", Value: new(assertion.Number(800)), Reason: "r"}}},
 		{"editions", plain, editions},
 		{"changes", plain, changes},
@@ -213,7 +211,7 @@ func BenchmarkLargeQuestion(b *testing.B) {
 			for _, name := range []string{"skeptic", "authority"} {
 				l, _ := lens.Parse(name)
 				answer := func() {
-					if _, err := query.Run(b.Context(), engine, query.Options{At: now}, query.Reader.Answer, query.AnswerRequest{Ask: ask("loft", "rent"), Lens: l}); err != nil {
+					if _, err := query.Run(b.Context(), engine, query.Options{At: now}, query.Reader.Answer, query.AnswerRequest{Ask: querytest.Ask("loft", "rent"), Lens: l}); err != nil {
 						b.Fatal(err)
 					}
 				}

@@ -13,13 +13,13 @@ import (
 )
 
 // receipt is the node's signed statement of an answer; nil if none is wanted.
-func (r Reader) receipt(a Ask, l lens.Lens, q *question, resolution *lens.Resolution) (*v1.Receipt, error) {
+func (r Reader) receipt(a Ask, l lens.Lens, q *Reading, resolution *lens.Resolution) (*v1.Receipt, error) {
 	if !a.Receipt {
 		return nil, nil
 	}
-	applied := r.view.Applied()
-	state := receipt.State{ClusterID: r.view.ClusterID(), Index: applied.Index, CommittedAt: applied.CommittedAt, Digest: r.view.Digest(), Settled: q.settled}
-	signed, err := receipt.Make(r.forReceipt(q.Input), l, resolution, state, r.counted, r.engine.sign)
+	applied := r.View.Applied()
+	state := receipt.State{ClusterID: r.View.ClusterID(), Index: applied.Index, CommittedAt: applied.CommittedAt, Digest: r.View.Digest(), Settled: q.Settled}
+	signed, err := receipt.Make(r.forReceipt(q.Input), l, resolution, state, r.counted, r.Engine.sign)
 	if errors.Is(err, receipt.ErrTooManyClaims) {
 		return nil, fault.Invalid("receipt", err.Error(), "narrow the question by a filter, or ask without a receipt")
 	}
@@ -31,7 +31,7 @@ func (r Reader) receipt(a Ask, l lens.Lens, q *question, resolution *lens.Resolu
 // question's own values reads like that name.
 func (r Reader) forReceipt(in lens.Input) lens.Input {
 	common := in.Rules.Alias
-	if r.scope == "" || common == nil {
+	if r.Scope == "" || common == nil {
 		return in
 	}
 	values, shown := measure.NewReader(in.Rules.Description), map[measure.Reading]string{}
@@ -61,7 +61,7 @@ func (r Reader) forReceipt(in lens.Input) lens.Input {
 
 // counted are the votes on a claim that count at the time of the answer.
 func (r Reader) counted(claim assertion.Hash) ([]assertion.Vote, error) {
-	votes, err := r.view.Votes(claim, r.at)
+	votes, err := r.View.Votes(claim, r.At)
 	var out []assertion.Vote
 	for _, v := range votes {
 		out = append(out, *v.Entry)
@@ -71,11 +71,11 @@ func (r Reader) counted(claim assertion.Hash) ([]assertion.Vote, error) {
 
 // NodeKeys lists the keys with which the nodes sign receipts.
 func (r Reader) NodeKeys(struct{}) (*v1.NodeKeysResponse, error) {
-	keys, err := r.view.NodeKeys()
+	keys, err := r.View.NodeKeys()
 	if err != nil {
 		return nil, err
 	}
-	out := &v1.NodeKeysResponse{ClusterID: r.view.ClusterID(), Keys: make([]v1.NodeKey, len(keys)), Index: r.index()}
+	out := &v1.NodeKeysResponse{ClusterID: r.View.ClusterID(), Keys: make([]v1.NodeKey, len(keys)), Index: r.Index()}
 	if out.Revoked, err = r.voidKeysInside(); err != nil {
 		return nil, err
 	}

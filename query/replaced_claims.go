@@ -22,7 +22,7 @@ type speaker struct {
 // created, which are given in the order of the log. The values that a list replaces are on its
 // first claim. A follower may not have applied the write yet, which has the given index.
 func (r Reader) Replaced(index uint64, created ...*assertion.Assertion) (map[*assertion.Assertion][]v1.OwnClaim, error) {
-	applied := r.index() >= index
+	applied := r.Index() >= index
 	var written map[speaker][]*assertion.Assertion
 	var last speaker
 	var several bool // of last, since the values of a list follow each other
@@ -65,16 +65,16 @@ func (r Reader) saysSeveral(who speaker, applied bool) (bool, error) {
 	if !applied {
 		several = 1
 	}
-	if values, err := r.view.Opinions(who.Subject, who.Predicate, who.agent); values < several || err != nil {
+	if values, err := r.View.Opinions(who.Subject, who.Predicate, who.agent); values < several || err != nil {
 		return false, err
 	}
-	statements, err := r.view.Statements(who.Subject, who.Predicate, who.source)
+	statements, err := r.View.Statements(who.Subject, who.Predicate, who.source)
 	return statements >= several, err
 }
 
 // addReplaced adds what each of a speaker's new claims replaces.
 func (r Reader) addReplaced(replaced map[*assertion.Assertion][]v1.OwnClaim, who speaker, claims []*assertion.Assertion) error {
-	_, description, err := r.predicateNames(who.Predicate)
+	_, description, err := r.PredicateNames(who.Predicate)
 	if err != nil || assertion.ManyValued(who.Predicate, description) {
 		return err
 	}
@@ -84,7 +84,7 @@ func (r Reader) addReplaced(replaced map[*assertion.Assertion][]v1.OwnClaim, who
 	}
 	var said []*assertion.Assertion // in the order in which they replace each other
 	f := assertion.Filter{Subject: who.Subject, Predicate: who.Predicate, Source: &who.source, Agent: &who.agent}
-	_, err = r.view.Walk(f, scannedForReplaced+len(claims), func(c *assertion.Claim) bool {
+	_, err = r.View.Walk(f, scannedForReplaced+len(claims), func(c *assertion.Claim) bool {
 		if !isNew[c.Hash] {
 			said = append(said, &c.Assertion)
 		}
@@ -115,7 +115,7 @@ func (r Reader) addReplaced(replaced map[*assertion.Assertion][]v1.OwnClaim, who
 				}
 			}
 			for _, b := range said {
-				if value := readings.Read(b.Object); together(last, b) && !stated[value] && len(replaced[a]) < maxOwnClaims {
+				if value := readings.Read(b.Object); together(last, b) && !stated[value] && len(replaced[a]) < MaxOwnClaims {
 					stated[value] = true
 					replaced[a] = append(replaced[a], v1.OwnClaim{Hash: b.ContentHash(), Object: b.Object, Timestamp: b.Timestamp})
 				}

@@ -12,22 +12,22 @@ import (
 	"github.com/stemedb/stemedb/lens"
 )
 
-// question is what was read of one question.
-type question struct {
+// Reading is what was read of one question.
+type Reading struct {
 	lens.Input
-	// settled is the decision on it, or nil.
-	settled *v1.Settled
-	// sample has its newest claims, if the reader wants sources and the input is from sums.
-	sample *lens.Input
+	// Settled is the decision on it, or nil.
+	Settled *v1.Settled
+	// Sample has its newest claims, if the reader wants sources and the input is from sums.
+	Sample *lens.Input
 }
 
 // resolve answers a question by a lens, with the voices if the reader wants an explanation. Every
 // answer comes from here.
-func (r Reader) resolve(a Ask, l lens.Lens) (q question, resolution *lens.Resolution, err error) {
-	if q, err = r.input(a, l.Needs()); err != nil {
+func (r Reader) resolve(a Ask, l lens.Lens) (q Reading, resolution *lens.Resolution, err error) {
+	if q, err = r.Input(a, l.Needs()); err != nil {
 		return q, nil, err
 	}
-	if resolution, err = resolveBy(l, q.Input); err != nil {
+	if resolution, err = ResolveBy(l, q.Input); err != nil {
 		return q, nil, err
 	}
 	if a.Explain {
@@ -38,12 +38,12 @@ func (r Reader) resolve(a Ask, l lens.Lens) (q question, resolution *lens.Resolu
 
 // fullInput reads the input of a question whose full answer says more than a
 // winner, and the receipt of what the lens of that name makes of it, if wanted.
-func (r Reader) fullInput(a Ask, name string) (in question, signed *v1.Receipt, err error) {
+func (r Reader) fullInput(a Ask, name string) (in Reading, signed *v1.Receipt, err error) {
 	l, err := lens.Parse(name)
 	if err != nil {
 		return in, nil, err
 	}
-	if in, err = r.input(a, l.Needs()); err != nil || !a.Receipt {
+	if in, err = r.Input(a, l.Needs()); err != nil || !a.Receipt {
 		return in, nil, err
 	}
 	resolution, err := l.Resolve(in.Input)
@@ -54,9 +54,9 @@ func (r Reader) fullInput(a Ask, name string) (in question, signed *v1.Receipt, 
 	return in, signed, err
 }
 
-// resolveBy is what a lens makes of an input. A lens that does not answer such
+// ResolveBy is what a lens makes of an input. A lens that does not answer such
 // questions is the reader's choice, and no failure.
-func resolveBy(l lens.Lens, in lens.Input) (*lens.Resolution, error) {
+func ResolveBy(l lens.Lens, in lens.Input) (*lens.Resolution, error) {
 	resolution, err := l.Resolve(in)
 	if errors.Is(err, lens.ErrNotForQuestion) {
 		return nil, fault.Invalid("lens", err.Error(), "choose another lens, or another question")
@@ -67,44 +67,44 @@ func resolveBy(l lens.Lens, in lens.Input) (*lens.Resolution, error) {
 	return resolution, nil
 }
 
-// input reads what a lens needs of a question: from sums where they can answer, else by a scan of
+// Input reads what a lens needs of a question: from sums where they can answer, else by a scan of
 // at most v1.MaxScannedClaims.
-func (r Reader) input(a Ask, needs lens.Needs) (q question, err error) {
-	names, joins, err := r.entity(a)
+func (r Reader) Input(a Ask, needs lens.Needs) (q Reading, err error) {
+	names, joins, err := r.Entity(a)
 	if err != nil {
 		return q, err
 	}
-	rules, questions, err := r.read(a, names)
+	rules, questions, err := r.RulesOf(a, names)
 	if err != nil {
 		return q, err
 	}
-	if q.settled, err = r.decision(a, names, rules.Description); err != nil {
+	if q.Settled, err = r.decision(a, names, rules.Description); err != nil {
 		return q, err
 	}
-	if q.settled != nil && a.heedsDecisions() {
-		rules.Decision = &lens.Decision{Value: q.settled.Value, Index: q.settled.LogIndex}
-		if q.settled.Since > 0 { // one of them may challenge it
+	if q.Settled != nil && a.heedsDecisions() {
+		rules.Decision = &lens.Decision{Value: q.Settled.Value, Index: q.Settled.LogIndex}
+		if q.Settled.Since > 0 { // one of them may challenge it
 			needs |= lens.NeedsClaims
 		}
 	}
 	if err := r.count(&q, a, questions, rules, needs); err != nil {
 		return q, err
 	}
-	q.Subject, q.Index, q.Parameters, q.Aliases = a.Filter.Subject, r.index(), parameters(a, r), aliasNames(names, joins)
-	q.Terse = a.terse
+	q.Subject, q.Index, q.Parameters, q.Aliases = a.Filter.Subject, r.Index(), parameters(a, r), aliasNames(names, joins)
+	q.Terse = a.Terse
 	return q, r.provide(a, &q.Input, needs)
 }
 
-// entity is the names that a question's subject is read under.
-func (r Reader) entity(a Ask) (names []string, joins []assertion.Recorded[*assertion.Alias], err error) {
+// Entity is the names that a question's subject is read under.
+func (r Reader) Entity(a Ask) (names []string, joins []assertion.Recorded[*assertion.Alias], err error) {
 	if !a.Aliases {
 		return []string{a.Filter.Subject}, nil, nil
 	}
-	if names, joins, err = r.view.Aliases(a.Filter.Subject); err != nil {
+	if names, joins, err = r.View.Aliases(a.Filter.Subject); err != nil {
 		return nil, nil, err
 	}
 	// An alias must not lead a restricted key out of its scope.
-	names = slices.DeleteFunc(names, func(name string) bool { return name != a.Filter.Subject && !r.sees(name) })
+	names = slices.DeleteFunc(names, func(name string) bool { return name != a.Filter.Subject && !r.Sees(name) })
 	return names, joins, nil
 }
 
@@ -115,11 +115,11 @@ func aliasNames(names []string, joins []assertion.Recorded[*assertion.Alias]) []
 	return names
 }
 
-// read says by which rules a question is read, and which questions are read for it: under
+// RulesOf says by which rules a question is read, and which questions are read for it: under
 // each name of its subject and of its predicate, as far as claims answer them.
-func (r Reader) read(a Ask, names []string) (rules lens.Rules, questions []assertion.Question, err error) {
+func (r Reader) RulesOf(a Ask, names []string) (rules lens.Rules, questions []assertion.Question, err error) {
 	rules = lens.Rules{Agents: a.AgentVoices, Decay: a.Decay}
-	described, err := r.view.Predicate(a.Filter.Predicate)
+	described, err := r.View.Predicate(a.Filter.Predicate)
 	if err != nil {
 		return rules, nil, err
 	}
@@ -127,22 +127,22 @@ func (r Reader) read(a Ask, names []string) (rules lens.Rules, questions []asser
 		rules.Description = described.Entry
 	}
 	predicates := assertion.PredicateNames(a.Filter.Predicate, rules.Description)
-	if aliased, err := r.view.HasAliases(); err != nil {
+	if aliased, err := r.View.HasAliases(); err != nil {
 		return rules, nil, err
 	} else if aliased {
-		rules.Alias = r.view.CommonName
+		rules.Alias = r.View.CommonName
 	}
 	for _, subject := range names {
 		for _, predicate := range predicates {
 			questions = append(questions, assertion.Question{Subject: subject, Predicate: predicate})
 		}
 	}
-	if len(questions) == 1 || r.known != nil || Narrowed(a.Filter) {
+	if len(questions) == 1 || r.Known != nil || Narrowed(a.Filter) {
 		return rules, questions, nil
 	}
 	answered := questions[:0:0]
 	for _, q := range questions {
-		if values, qualified, err := r.view.Outline(q.Subject, q.Predicate); err != nil {
+		if values, qualified, err := r.View.Outline(q.Subject, q.Predicate); err != nil {
 			return rules, nil, err
 		} else if values+qualified > 0 {
 			answered = append(answered, q)
@@ -164,7 +164,7 @@ func (r Reader) originals(a Ask, claims []*assertion.Claim, description *asserti
 	if len(wanted) == 0 {
 		return nil, nil
 	}
-	subjects, _, err := r.entity(a)
+	subjects, _, err := r.Entity(a)
 	if err != nil {
 		return nil, err
 	}
@@ -178,7 +178,7 @@ func (r Reader) originals(a Ask, claims []*assertion.Claim, description *asserti
 			continue
 		}
 		seen[h] = true
-		switch c, err := r.view.Get(h); {
+		switch c, err := r.View.Get(h); {
 		case errors.Is(err, cluster.ErrErased):
 			found[h] = lens.Original{Source: h}
 		case errors.Is(err, cluster.ErrNotFound):
@@ -193,7 +193,7 @@ func (r Reader) originals(a Ask, claims []*assertion.Claim, description *asserti
 
 // pathOf is the concept path that a name is an alias of, "" if there is none.
 func (r Reader) pathOf(name string) string {
-	names, _, err := r.view.Aliases(name)
+	names, _, err := r.View.Aliases(name)
 	if err != nil { // a value that cannot be placed stays a value of its own
 		return ""
 	}
@@ -214,17 +214,17 @@ func (r Reader) provide(a Ask, in *lens.Input, needs lens.Needs) (err error) {
 		}
 	}
 	if needs&lens.NeedsEpochs != 0 {
-		if in.SupersededEpochs, err = r.view.SupersededEpochs(until(a.Filter.AsOf)); err != nil {
+		if in.SupersededEpochs, err = r.View.SupersededEpochs(Until(a.Filter.AsOf)); err != nil {
 			return err
 		}
 	}
 	if needs&lens.NeedsTrust != 0 {
-		if in.Trust, err = r.trust(); err != nil {
+		if in.Trust, err = r.TrustScores(); err != nil {
 			return err
 		}
 	}
 	if needs&lens.NeedsTruth != 0 {
-		in.Truth, err = r.truth()
+		in.Truth, err = r.TruthModel()
 	}
 	return err
 }

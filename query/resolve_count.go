@@ -12,33 +12,33 @@ import (
 // count takes the cheapest way to the voices on some questions, which are one under several names:
 // the stored sums, a scan of a small question, or the prepared claims of a large one. The way depends
 // on the question and the request alone. What is in memory only saves steps that would fail or be cut short.
-func (r Reader) count(q *question, a Ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) (err error) {
-	plainly := r.known == nil && !Narrowed(a.Filter) && !a.Filter.Transitions && !a.Filter.Void && !a.Explain && !a.Receipt
+func (r Reader) count(q *Reading, a Ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) (err error) {
+	plainly := r.Known == nil && !Narrowed(a.Filter) && !a.Filter.Transitions && !a.Filter.Void && !a.Explain && !a.Receipt
 	summable := plainly && len(questions) == 1 && needs&^(lens.NeedsTally|lens.NeedsNewest) == 0
 	preparable := plainly && needs&^(lens.NeedsTally|lens.NeedsNewest|lens.NeedsClaims) == 0
 	var large *prepared.Question
-	if preparable && !r.engine.prepared.Empty() {
-		if large, err = r.engine.prepared.Load(r.view, prepared.KeyOf(r.scope, questions), questions); err != nil {
+	if preparable && !r.Engine.prepared.Empty() {
+		if large, err = r.Engine.prepared.Load(r.View, prepared.KeyOf(r.Scope, questions), questions); err != nil {
 			return err
 		}
 	}
 	var few *scanned
 	isSmall := func() (bool, error) {
-		if large != nil && large.Len() > sampledForSources || few != nil {
+		if large != nil && large.Len() > SampledForSources || few != nil {
 			return false, nil
 		}
-		if few, err = r.scan(a, questions, sampledForSources); err != nil || few.truncated {
+		if few, err = r.scan(a, questions, SampledForSources); err != nil || few.truncated {
 			return false, err
 		}
 		q.Input, err = r.weigh(a, questions, rules, few)
 		return true, err
 	}
-	if a.sources { // sums name none
+	if a.WithSources { // sums name none
 		if small, err := isSmall(); small || err != nil {
 			return err
 		}
 	}
-	if summable && !a.everySource {
+	if summable && !a.EverySource {
 		var ok bool
 		if q.Input, ok, err = r.sums(a, questions[0], rules, needs); err != nil {
 			return err
@@ -58,17 +58,17 @@ func (r Reader) count(q *question, a Ask, questions []assertion.Question, rules 
 }
 
 // addSample adds the newest claims to an input from sums, if the reader wants sources. few may have them already.
-func (r Reader) addSample(q *question, a Ask, questions []assertion.Question, rules lens.Rules, few *scanned) (err error) {
-	if !a.sources {
+func (r Reader) addSample(q *Reading, a Ask, questions []assertion.Question, rules lens.Rules, few *scanned) (err error) {
+	if !a.WithSources {
 		return nil
 	}
 	if few == nil {
-		if few, err = r.scan(a, questions, sampledForSources); err != nil {
+		if few, err = r.scan(a, questions, SampledForSources); err != nil {
 			return err
 		}
 	}
 	in, err := r.weigh(a, questions, rules, few)
-	q.sample = &in
+	q.Sample = &in
 	return err
 }
 
@@ -76,17 +76,17 @@ func (r Reader) addSample(q *question, a Ask, questions []assertion.Question, ru
 // scanSlots such scans run at once, because each may hold many claims in memory.
 func (r Reader) countLarge(a Ask, questions []assertion.Question, rules lens.Rules, prepare bool) (in lens.Input, err error) {
 	select {
-	case r.engine.scans <- struct{}{}:
-	case <-r.ctx.Done():
-		return in, r.ctx.Err()
+	case r.Engine.scans <- struct{}{}:
+	case <-r.Ctx.Done():
+		return in, r.Ctx.Err()
 	}
-	defer func() { <-r.engine.scans }()
+	defer func() { <-r.Engine.scans }()
 	all, err := r.scan(a, questions, a.scanLimit())
 	if err != nil {
 		return in, err
 	}
-	if prepare && !all.truncated && len(all.claims) > sampledForSources {
-		large, err := r.engine.prepared.Store(r.view, prepared.KeyOf(r.scope, questions), all.claims)
+	if prepare && !all.truncated && len(all.claims) > SampledForSources {
+		large, err := r.Engine.prepared.Store(r.View, prepared.KeyOf(r.Scope, questions), all.claims)
 		if err != nil {
 			return in, err
 		}
@@ -97,10 +97,10 @@ func (r Reader) countLarge(a Ask, questions []assertion.Question, rules lens.Rul
 	return r.weigh(a, questions, rules, all)
 }
 
-func (a Ask) scanLimit() int { return cmp.Or(a.scan, v1.MaxScannedClaims) }
+func (a Ask) scanLimit() int { return cmp.Or(a.Scan, v1.MaxScannedClaims) }
 
 func (r Reader) canWeigh(a Ask, large *prepared.Question) bool {
-	return large != nil && large.Len() > sampledForSources && large.Len() < a.scanLimit() && large.NewestEdition <= r.at
+	return large != nil && large.Len() > SampledForSources && large.Len() < a.scanLimit() && large.NewestEdition <= r.At
 }
 
 func (r Reader) weighPrepared(a Ask, questions []assertion.Question, rules lens.Rules, large *prepared.Question) (in lens.Input, err error) {
@@ -108,7 +108,7 @@ func (r Reader) weighPrepared(a Ask, questions []assertion.Question, rules lens.
 		return in, err
 	}
 	a.Grouping.Path = r.pathOf
-	in = large.Weigh(a.Filter.Subject, questions[0].Predicate, r.at, a.Grouping, rules)
+	in = large.Weigh(a.Filter.Subject, questions[0].Predicate, r.At, a.Grouping, rules)
 	in.Scanned = large.Len()
 	return in, nil
 }
@@ -118,13 +118,13 @@ func (r Reader) sums(a Ask, q assertion.Question, rules lens.Rules, needs lens.N
 	if rules.Description != nil && rules.Description.Changes { // the sums do not know the order of claims
 		return in, false, nil
 	}
-	if renewed, err := r.view.MayBeRenewed(q.Subject, q.Predicate); err != nil || renewed { // nor the dates of editions
+	if renewed, err := r.View.MayBeRenewed(q.Subject, q.Predicate); err != nil || renewed { // nor the dates of editions
 		return in, false, err
 	}
 	a.Grouping.Path = r.pathOf
 	how := rules.Summing(q.Predicate, a.Grouping)
 	how.NoListsOrCopies = true
-	tally, ok, err := r.view.Support(q.Subject, q.Predicate, r.at, how)
+	tally, ok, err := r.View.Support(q.Subject, q.Predicate, r.At, how)
 	if err != nil || !ok {
 		return in, ok, err
 	}
@@ -150,10 +150,10 @@ func (r Reader) newestClaim(f assertion.Filter, tally *assertion.Tally) (newest 
 	f.AsOf, f.Current = &at, true
 	limit := 1
 	for cursor, more := "", len(tally.Values) > 0; more; more = cursor != "" {
-		if err := r.ctx.Err(); err != nil {
+		if err := r.Ctx.Err(); err != nil {
 			return nil, false, err
 		}
-		claims, next, err := r.view.Page(f, cursor, limit)
+		claims, next, err := r.View.Page(f, cursor, limit)
 		if err != nil {
 			return nil, false, err
 		}
@@ -181,13 +181,13 @@ func (r Reader) scan(a Ask, questions []assertion.Question, most int) (*scanned,
 		f := a.Filter
 		f.Subject, f.Predicate = q.Subject, q.Predicate
 		if f.AsOf != nil { // a claim that holds for a time may have been made later
-			_, qualified, err := r.view.Outline(q.Subject, q.Predicate)
+			_, qualified, err := r.View.Outline(q.Subject, q.Predicate)
 			if err != nil {
 				return nil, err
 			}
 			f.Timed = qualified > 0
 		}
-		more, read, cut, err := r.view.Claims(f, most-len(s.claims), most)
+		more, read, cut, err := r.View.Claims(f, most-len(s.claims), most)
 		if err != nil {
 			return nil, err
 		}
@@ -205,7 +205,7 @@ func (r Reader) weigh(a Ask, questions []assertion.Question, rules lens.Rules, s
 		return in, err
 	}
 	a.Grouping.Path = r.pathOf
-	in = lens.Weigh(a.Filter.Subject, questions[0].Predicate, s.claims, r.at, a.Grouping, rules)
+	in = lens.Weigh(a.Filter.Subject, questions[0].Predicate, s.claims, r.At, a.Grouping, rules)
 	in.Scanned, in.Truncated = s.read, s.truncated
 	return in, nil
 }

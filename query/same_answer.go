@@ -8,15 +8,15 @@ import (
 	"github.com/stemedb/stemedb/lens"
 )
 
-// answered is an outcome with all of its shown values, of which an Answer lists only the first.
-type answered struct {
+// Answered is an outcome with all of its shown values, of which an Answer lists only the first.
+type Answered struct {
 	*v1.Outcome
 	shown []lens.Value
 }
 
-// sameValues reports whether two answers to a question have the same shown values and winner, by
+// SameValues reports whether two answers to a question have the same shown values and winner, by
 // the rules of the later one's input. Which of several shown values is the winner does not matter.
-func sameValues(in *lens.Input, then, now answered) bool {
+func SameValues(in *lens.Input, then, now Answered) bool {
 	isNumber := func(v lens.Value) bool { return v.Object.Kind() == assertion.KindNumber }
 	if then.Answer.Unit != now.Answer.Unit && slices.ContainsFunc(then.shown, isNumber) {
 		return false
@@ -24,11 +24,11 @@ func sameValues(in *lens.Input, then, now answered) bool {
 	return in.SameValues(then.shown, now.shown) && (then.showsWinner() && now.showsWinner() || in.SameValues(then.winner(), now.winner()))
 }
 
-func (a answered) showsWinner() bool {
+func (a Answered) showsWinner() bool {
 	return a.Winner != nil && slices.ContainsFunc(a.shown, func(v lens.Value) bool { return v.Object == *a.Winner })
 }
 
-func (a answered) winner() []lens.Value {
+func (a Answered) winner() []lens.Value {
 	if a.Winner == nil {
 		return nil
 	}

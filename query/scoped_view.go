@@ -6,24 +6,25 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/scope"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
-// on returns a Reader of a view, within the same scope.
-func (r Reader) on(view View) Reader {
-	r.view, r.whole, r.inside = view, view, nil
-	if r.scope == "" {
-		r.inside = scope.Everything
+// On returns a Reader of a view, within the same scope.
+func (r Reader) On(view View) Reader {
+	r.View, r.Whole, r.Inside = view, view, nil
+	if r.Scope == "" {
+		r.Inside = scope.Everything
 		return r
 	}
-	r.inside = scope.New(r.ctx, view, r.scope, &r.engine.scopes)
-	r.view = scopedView{view, r.scope, r.inside}
+	r.Inside = scope.New(r.Ctx, view, r.Scope, &r.Engine.scopes)
+	r.View = scopedView{view, r.Scope, r.Inside}
 	return r
 }
 
-// unscoped returns a Reader of all subjects, for what the Engine keeps for everybody.
-func (r Reader) unscoped() Reader {
-	r.scope = ""
-	return r.on(r.whole)
+// Unscoped returns a Reader of all subjects, for what the Engine keeps for everybody.
+func (r Reader) Unscoped() Reader {
+	r.Scope = ""
+	return r.On(r.Whole)
 }
 
 // scopedView is a View that lists only the aliases, sources and imports of a scope, and has only the
@@ -42,7 +43,7 @@ func (v scopedView) Aliases(name string) ([]string, []assertion.Recorded[*assert
 func (v scopedView) AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error) {
 	all, err := v.View.AliasPage(after, math.MaxInt)
 	all = slices.DeleteFunc(all, func(a assertion.Recorded[*assertion.Alias]) bool { return !v.inside.HasAlias(a.Entry) })
-	return firstN(all, limit), err
+	return paging.First(all, limit), err
 }
 
 func (v scopedView) Source(h assertion.Hash) (assertion.SourceRecord, error) {
@@ -54,7 +55,7 @@ func (v scopedView) Sources(after *assertion.Hash, limit int) ([]assertion.Hash,
 	if err != nil {
 		return nil, err
 	}
-	return keep(all, limit, func(h assertion.Hash) (bool, error) {
+	return paging.Keep(all, limit, func(h assertion.Hash) (bool, error) {
 		if has, err := v.inside.HasSource(h); !has || err != nil {
 			return false, err
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
 // SigningKeysRequest asks for the keys that are one voice with a key, from the first to the last.
@@ -21,9 +22,9 @@ type SigningKeysRequest struct {
 
 // SigningKeys says where signing keys stand in their life cycle.
 func (r Reader) SigningKeys(req SigningKeysRequest) (*v1.SigningKeysResponse, error) {
-	history, out := r.view.Keys(), &v1.SigningKeysResponse{Keys: []v1.SigningKey{}, Index: r.index()}
-	if work := r.view.Work(); work.Jobs > 0 {
-		if out.Recount = (&v1.Recount{Changes: work.Jobs, Claims: work.Claims}); r.scope != "" {
+	history, out := r.View.Keys(), &v1.SigningKeysResponse{Keys: []v1.SigningKey{}, Index: r.Index()}
+	if work := r.View.Work(); work.Jobs > 0 {
+		if out.Recount = (&v1.Recount{Changes: work.Jobs, Claims: work.Claims}); r.Scope != "" {
 			out.Recount = new(v1.Recount)
 		}
 	}
@@ -34,7 +35,7 @@ func (r Reader) SigningKeys(req SigningKeysRequest) (*v1.SigningKeysResponse, er
 	} else {
 		keys = slices.DeleteFunc(namedKeys(history), func(key assertion.AgentID) bool { return bytes.Compare(key[:], req.After[:]) <= 0 })
 	}
-	keys, err := keep(keys, req.Limit+1, r.inside.HasAgent)
+	keys, err := paging.Keep(keys, req.Limit+1, r.Inside.HasAgent)
 	if err != nil {
 		return nil, err
 	}
@@ -62,13 +63,13 @@ func namedKeys(history *assertion.KeyHistory) []assertion.AgentID {
 
 // voidKeysInside are the voidKeys that have signed a claim of the reader's scope.
 func (r Reader) voidKeysInside() (_ []v1.VoidKey, err error) {
-	all := voidKeys(r.view.Keys())
-	if r.scope == "" || len(all) == 0 {
+	all := voidKeys(r.View.Keys())
+	if r.Scope == "" || len(all) == 0 {
 		return all, nil
 	}
-	unrevoked := r.on(r.whole.Supposing(nil).(View)) // which has the void co-signatures too
-	defer func() { err = errors.Join(err, unrevoked.whole.Close()) }()
-	return keep(all, len(all), func(key v1.VoidKey) (bool, error) { return unrevoked.inside.HasAgent(key.AgentID) })
+	unrevoked := r.On(r.Whole.Supposing(nil).(View)) // which has the void co-signatures too
+	defer func() { err = errors.Join(err, unrevoked.Whole.Close()) }()
+	return paging.Keep(all, len(all), func(key v1.VoidKey) (bool, error) { return unrevoked.Inside.HasAgent(key.AgentID) })
 }
 
 // voidKeys are the keys of which signatures may be void.

@@ -18,21 +18,21 @@ const (
 
 // similarNames returns a function that finds stored names which resemble a new one, by
 // spelling.Alike. They may have no visible claims. The function serves one request.
-func (r Reader) similarNames(field *nameField) func(name string) ([]string, error) {
+func (r Reader) similarNames(field *NameField) func(name string) ([]string, error) {
 	left := maxComparedNames
 	var stored []string // all predicates, if there are few
 	return func(name string) (alike []string, err error) {
 		// Subjects with digits are mostly identifiers, which come in great numbers.
-		if left == 0 || field == &subjectField && strings.ContainsFunc(name, unicode.IsDigit) {
+		if left == 0 || field == &SubjectField && strings.ContainsFunc(name, unicode.IsDigit) {
 			return nil, nil
 		}
 		left--
-		if field == &predicateField && stored == nil {
-			if stored, err = r.predicatesInUse("", comparedPredicates); err != nil {
+		if field == &PredicateField && stored == nil {
+			if stored, err = r.PredicatesInUse("", comparedPredicates); err != nil {
 				return nil, err
 			}
 		}
-		if field == &predicateField && len(stored) < comparedPredicates {
+		if field == &PredicateField && len(stored) < comparedPredicates {
 			return spelling.Alike(name, stored), nil
 		}
 		near, err := r.neighbours(field, name)
@@ -41,14 +41,14 @@ func (r Reader) similarNames(field *nameField) func(name string) ([]string, erro
 }
 
 // neighbours returns some names that begin like one. Subjects are those of the same scope.
-func (r Reader) neighbours(field *nameField, name string) (names []string, _ error) {
-	scope, list := "", func(begin string) ([]string, error) { return r.predicatesInUse(begin, comparedNeighbours) }
-	if field == &subjectField {
-		if !r.sees(name) {
+func (r Reader) neighbours(field *NameField, name string) (names []string, _ error) {
+	scope, list := "", func(begin string) ([]string, error) { return r.PredicatesInUse(begin, comparedNeighbours) }
+	if field == &SubjectField {
+		if !r.Sees(name) {
 			return nil, nil
 		}
-		scope, list = name[:max(len(r.scope), strings.LastIndexByte(name, '/')+1)], func(begin string) ([]string, error) {
-			found, _, err := r.subjects(begin, "", comparedNeighbours)
+		scope, list = name[:max(len(r.Scope), strings.LastIndexByte(name, '/')+1)], func(begin string) ([]string, error) {
+			found, _, err := r.SubjectsInUse(begin, "", comparedNeighbours)
 			return found, err
 		}
 	}
@@ -65,5 +65,5 @@ func (r Reader) neighbours(field *nameField, name string) (names []string, _ err
 		}
 		names = append(names, found...)
 	}
-	return sortedSet(names), nil
+	return SortedSet(names), nil
 }

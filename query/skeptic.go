@@ -23,16 +23,16 @@ func (r Reader) Skeptic(req SkepticRequest) (*v1.SkepticResponse, error) {
 	if a.Explain {
 		lens.Explain(in.Input, &result.Explanation)
 	}
-	found, err := r.findings(a, in.Input)
+	found, err := r.Findings(a, in.Input)
 	if err != nil {
 		return nil, err
 	}
 	answer := fromSkeptic(in.Input, result, req.Limit)
 	for i := range answer.Claims {
-		answer.Claims[i].Findings = found.of(answer.Claims[i].Object)
+		answer.Claims[i].Findings = found.Of(answer.Claims[i].Object)
 	}
 	if answer.Values == 0 {
-		if answer.DidYouMean, err = r.suggest(a); err != nil {
+		if answer.DidYouMean, err = r.Suggest(a); err != nil {
 			return nil, err
 		}
 	}

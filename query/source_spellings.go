@@ -8,6 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/spelling"
 )
 
@@ -30,7 +31,7 @@ type sourceSpellings struct {
 	newer, older map[uint64]assertion.Position
 }
 
-func sourceSlot(key string, n int) uint64 { return maphash.String(recentSeed, key) + uint64(n) }
+func sourceSlot(key string, n int) uint64 { return maphash.String(RecentSeed, key) + uint64(n) }
 
 func (s *sourceSpellings) lookup(key string) (found []assertion.Position) {
 	for _, generation := range []map[uint64]assertion.Position{s.older, s.newer} {
@@ -59,27 +60,27 @@ func (s *sourceSpellings) add(key string, at assertion.Position) {
 
 // registrations returns where sources with a spelling.SameSource key were registered, oldest first.
 func (r Reader) registrations(key string) ([]assertion.Position, error) {
-	s := &r.engine.sources
+	s := &r.Engine.sources
 	select {
 	case s.turn <- struct{}{}:
 		defer func() { <-s.turn }()
-	case <-r.ctx.Done():
-		return nil, r.ctx.Err()
+	case <-r.Ctx.Done():
+		return nil, r.Ctx.Err()
 	}
-	if id := r.view.ClusterID(); id != s.cluster {
+	if id := r.View.ClusterID(); id != s.cluster {
 		s.cluster, s.after, s.newer, s.older = id, assertion.Position{}, nil, nil
 	}
-	end := assertion.EndOf(r.index())
+	end := assertion.EndOf(r.Index())
 	for s.after.Compare(end) < 0 {
-		if err := r.ctx.Err(); err != nil {
+		if err := r.Ctx.Err(); err != nil {
 			return nil, err
 		}
-		events, more, err := r.view.Feed(s.after, v1.MaxLimit, assertion.KindSource)
+		events, more, err := r.View.Feed(s.after, v1.MaxLimit, assertion.KindSource)
 		if err != nil {
 			return nil, err
 		}
 		for _, e := range events {
-			if name := sourceText(e.Entry); name != "" {
+			if name := SourceText(e.Entry); name != "" {
 				s.add(spelling.SameSource(name), e.Commit.Position)
 			}
 			s.after = e.Commit.Position
@@ -91,14 +92,14 @@ func (r Reader) registrations(key string) ([]assertion.Position, error) {
 	return s.lookup(key), nil
 }
 
-func sourceHash(text string) assertion.Hash { return blake3.Sum256([]byte(text)) }
+func SourceHash(text string) assertion.Hash { return blake3.Sum256([]byte(text)) }
 
-// sourceText returns the text that a registered source's hash was made from, or "" if the
+// SourceText returns the text that a registered source's hash was made from, or "" if the
 // registration does not have it.
-func sourceText(e assertion.Entry) string {
+func SourceText(e assertion.Entry) string {
 	if source, ok := e.(*assertion.Source); ok {
 		for _, text := range []string{source.Title, source.URI} {
-			if sourceHash(text) == source.Hash {
+			if SourceHash(text) == source.Hash {
 				return text
 			}
 		}
@@ -106,9 +107,9 @@ func sourceText(e assertion.Entry) string {
 	return ""
 }
 
-// sourcesLike returns the sources in use that are the same as a name by spelling.SameSource, the
+// SourcesLike returns the sources in use that are the same as a name by spelling.SameSource, the
 // first registered first. They may include the name.
-func (r Reader) sourcesLike(name string) (names []string, _ error) {
+func (r Reader) SourcesLike(name string) (names []string, _ error) {
 	key := spelling.SameSource(name)
 	positions, err := r.registrations(key)
 	if err != nil {
@@ -119,41 +120,41 @@ func (r Reader) sourcesLike(name string) (names []string, _ error) {
 		if at.Offset == 0 {
 			before.Index--
 		}
-		events, _, err := r.view.Feed(before, 1, assertion.KindSource)
+		events, _, err := r.View.Feed(before, 1, assertion.KindSource)
 		if err != nil {
 			return nil, err
 		}
-		if len(events) > 0 && spelling.SameSource(sourceText(events[0].Entry)) == key {
-			names = union(names, []string{sourceText(events[0].Entry)})
+		if len(events) > 0 && spelling.SameSource(SourceText(events[0].Entry)) == key {
+			names = Union(names, []string{SourceText(events[0].Entry)})
 		}
 	}
 	// A DOI is also found if claims have only its hash.
-	return keep(union(names, sortedSet(spelling.DOIForms(name))), maxSourceSpellings, r.sourceInUse)
+	return paging.Keep(Union(names, SortedSet(spelling.DOIForms(name))), maxSourceSpellings, r.sourceInUse)
 }
 
 // sourceInUse reports whether a claim in the reader's scope rests on a source, whatever has become
 // of the two. Without a scope, it is enough that the source is registered.
 func (r Reader) sourceInUse(name string) (bool, error) {
-	hash := sourceHash(name)
-	if r.scope == "" {
-		if record, err := r.view.Source(hash); record.Source != nil || err != nil {
+	hash := SourceHash(name)
+	if r.Scope == "" {
+		if record, err := r.View.Source(hash); record.Source != nil || err != nil {
 			return err == nil, err
 		}
 	}
-	return r.citedInScope(onSource(hash))
+	return r.CitedInScope(OnSource(hash))
 }
 
-// citedInScope reports whether a short scan finds a claim in the reader's scope among those on a source.
-func (r Reader) citedInScope(onSource assertion.Filter) (found bool, _ error) {
-	complete, err := r.walk(onSource, shortScan, func(c *assertion.Claim) bool {
-		found = r.sees(c.Subject)
+// CitedInScope reports whether a short scan finds a claim in the reader's scope among those on a source.
+func (r Reader) CitedInScope(onSource assertion.Filter) (found bool, _ error) {
+	complete, err := r.Walk(onSource, ShortScan, func(c *assertion.Claim) bool {
+		found = r.Sees(c.Subject)
 		return !found
 	})
 	if found || complete || err != nil {
 		return found, err
 	}
-	onSource.Subject, onSource.SubjectPrefix = r.scope, r.scope != "" // the scope may have fewer claims
-	return r.exists(onSource)
+	onSource.Subject, onSource.SubjectPrefix = r.Scope, r.Scope != "" // the scope may have fewer claims
+	return r.Exists(onSource)
 }
 
 func (r Reader) spellSources(names []string, exact bool) ([]v1.Spelling, error) {
@@ -162,7 +163,7 @@ func (r Reader) spellSources(names []string, exact bool) ([]v1.Spelling, error) 
 		if used, err := r.sourceInUse(name); used || err != nil {
 			return s, err
 		}
-		others, err := r.sourcesLike(name)
+		others, err := r.SourcesLike(name)
 		if err != nil {
 			return s, err
 		}
@@ -176,8 +177,8 @@ func (r Reader) spellSources(names []string, exact bool) ([]v1.Spelling, error) 
 		if _, doi := spelling.DOI(name); doi || !exact {
 			return v1.Spelling{Use: others[0]}, nil
 		}
-		s.Similar = firstN(others, maxWarnedSpellings)
-		s.Note = fmt.Sprintf("the new source %q differs only in spelling from %s; they count as separate sources", name, quoteAll(s.Similar))
+		s.Similar = paging.First(others, maxWarnedSpellings)
+		s.Note = fmt.Sprintf("the new source %q differs only in spelling from %s; they count as separate sources", name, QuoteAll(s.Similar))
 		return s, nil
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
 // SourcesRequest asks for a page of the registered sources.
@@ -14,15 +15,15 @@ type SourcesRequest struct {
 
 // Sources lists the registered sources, without their content.
 func (r Reader) Sources(req SourcesRequest) (*v1.SourcesResponse, error) {
-	hashes, err := r.view.Sources(req.After, req.Limit+1)
+	hashes, err := r.View.Sources(req.After, req.Limit+1)
 	if err != nil {
 		return nil, err
 	}
-	sources, err := fillPage(hashes, req.Limit, r.knownSource)
+	sources, err := paging.Fill(hashes, req.Limit, r.KnownSource)
 	if err != nil {
 		return nil, err
 	}
-	out := &v1.SourcesResponse{Sources: dereferenced(sources), Index: r.index()}
+	out := &v1.SourcesResponse{Sources: paging.Present(sources), Index: r.Index()}
 	if len(sources) < len(hashes) {
 		out.NextCursor = hashes[len(sources)-1].String()
 	}
@@ -32,14 +33,14 @@ func (r Reader) Sources(req SourcesRequest) (*v1.SourcesResponse, error) {
 // Source returns a source with its content. One that claims rest on is found even if nobody has
 // registered it.
 func (r Reader) Source(hash assertion.Hash) (*v1.SourceResponse, error) {
-	source, err := r.source(hash)
+	source, err := r.SourceInfo(hash)
 	if err != nil {
 		return nil, err
 	}
-	return &v1.SourceResponse{Source: *source, Index: r.index()}, nil
+	return &v1.SourceResponse{Source: *source, Index: r.Index()}, nil
 }
 
-func fromSource(h assertion.Hash, record *assertion.SourceRecord) v1.Source {
+func FromSource(h assertion.Hash, record *assertion.SourceRecord) v1.Source {
 	out := v1.Source{Hash: h, Status: v1.SourceActive, Changes: make([]v1.SourceChange, len(record.Statuses))}
 	for i, s := range record.Statuses {
 		out.Changes[i] = v1.SourceChange{Status: v1.SourceActive, Reason: s.Entry.Reason, Authority: s.Authority, Commit: v1.FromCommit(s.Commit)}
@@ -58,15 +59,15 @@ func fromSource(h assertion.Hash, record *assertion.SourceRecord) v1.Source {
 	return out
 }
 
-func (r Reader) source(h assertion.Hash) (*v1.Source, error) {
-	record, err := r.view.Source(h)
+func (r Reader) SourceInfo(h assertion.Hash) (*v1.Source, error) {
+	record, err := r.View.Source(h)
 	if err != nil {
 		return nil, err
 	}
-	found, err := r.inside.HasSource(h)
-	if err == nil && r.scope == "" && record.Source == nil && len(record.Statuses) == 0 {
+	found, err := r.Inside.HasSource(h)
+	if err == nil && r.Scope == "" && record.Source == nil && len(record.Statuses) == 0 {
 		var claims []*assertion.Claim
-		claims, _, _, err = r.view.Claims(onSource(h), 1, v1.MaxScannedClaims)
+		claims, _, _, err = r.View.Claims(OnSource(h), 1, v1.MaxScannedClaims)
 		found = len(claims) > 0
 	}
 	if err != nil {
@@ -76,23 +77,23 @@ func (r Reader) source(h assertion.Hash) (*v1.Source, error) {
 		return nil, &fault.Error{Code: v1.CodeNotFound, Field: "hash", Detail: "no source is registered under this hash and no claim rests on it",
 			Fix: "check the hash; register it with POST /v1/sources"}
 	}
-	source := fromSource(h, &record)
+	source := FromSource(h, &record)
 	return &source, nil
 }
 
-// knownSource is what is registered of a source, without its content; nil if
+// KnownSource is what is registered of a source, without its content; nil if
 // nothing is.
-func (r Reader) knownSource(h assertion.Hash) (*v1.Source, error) {
-	record, err := r.view.Source(h)
+func (r Reader) KnownSource(h assertion.Hash) (*v1.Source, error) {
+	record, err := r.View.Source(h)
 	if err != nil || record.Source == nil && len(record.Statuses) == 0 {
 		return nil, err
 	}
-	source := fromSource(h, &record)
+	source := FromSource(h, &record)
 	source.Content = ""
 	return &source, nil
 }
 
-// onSource selects every claim on a source, whatever its state.
-func onSource(h assertion.Hash) assertion.Filter {
+// OnSource selects every claim on a source, whatever its state.
+func OnSource(h assertion.Hash) assertion.Filter {
 	return assertion.Filter{Source: &h, Lifecycles: assertion.Lifecycles(), Superseded: true, Retracted: true}
 }

@@ -10,41 +10,42 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/spelling"
 )
 
 // Spellings says under which spelling to write and read names, by the rule that
 // v1.SpellingsRequest states. The caller has checked that the request's scope is within the key's.
 func (r Reader) Spellings(req v1.SpellingsRequest) (out *v1.SpellingsResponse, err error) {
-	r.scope = cmp.Or(req.Scope, r.scope)
-	out = &v1.SpellingsResponse{Index: r.index()}
-	if out.Subjects, err = r.spellNames(&subjectField, req.Subjects, req.Exact); err != nil {
+	r.Scope = cmp.Or(req.Scope, r.Scope)
+	out = &v1.SpellingsResponse{Index: r.Index()}
+	if out.Subjects, err = r.spellNames(&SubjectField, req.Subjects, req.Exact); err != nil {
 		return nil, err
 	}
-	if out.Predicates, err = r.spellNames(&predicateField, req.Predicates, req.Exact); err != nil {
+	if out.Predicates, err = r.spellNames(&PredicateField, req.Predicates, req.Exact); err != nil {
 		return nil, err
 	}
 	out.Sources, err = r.spellSources(req.Sources, req.Exact)
 	return out, err
 }
 
-func (r Reader) spellNames(field *nameField, names []string, exact bool) ([]v1.Spelling, error) {
+func (r Reader) spellNames(field *NameField, names []string, exact bool) ([]v1.Spelling, error) {
 	similar, first := r.similarNames(field), map[string]string{}
 	inUse := func(name string) (bool, error) {
-		n, err := r.uses(field, name, 1)
+		n, err := r.Uses(field, name, 1)
 		return n > 0, err
 	}
-	return spellEach(field.label, names, func(given string) (s v1.Spelling, err error) {
+	return spellEach(field.Label, names, func(given string) (s v1.Spelling, err error) {
 		name := norm.NFC.String(given)
 		if used, err := inUse(name); used || err != nil {
 			return s, err
 		}
-		spellings, err := field.spellings(r.view, name)
+		spellings, err := field.Spellings(r.View, name)
 		if err != nil {
 			return s, err
 		}
-		if key := field.same(name, r.scope); !exact {
-			same := slices.DeleteFunc(slices.Clone(spellings[name]), func(other string) bool { return field.same(other, r.scope) != key })
+		if key := field.same(name, r.Scope); !exact {
+			same := slices.DeleteFunc(slices.Clone(spellings[name]), func(other string) bool { return field.same(other, r.Scope) != key })
 			if s.Use, err = r.mostUsed(field, same); s.Use != "" || err != nil {
 				return s, err
 			}
@@ -57,7 +58,7 @@ func (r Reader) spellNames(field *nameField, names []string, exact bool) ([]v1.S
 		if err != nil {
 			return s, err
 		}
-		s.Similar, err = keep(union(spellings[name], alike), maxWarnedSpellings, inUse)
+		s.Similar, err = paging.Keep(Union(spellings[name], alike), maxWarnedSpellings, inUse)
 		return s, err
 	})
 }
@@ -83,14 +84,14 @@ func spellEach(label string, names []string, spell func(string) (v1.Spelling, er
 	return out, nil
 }
 
-// uses counts the visible claims in the reader's scope that have a name, up to most. An alias or a
+// Uses counts the visible claims in the reader's scope that have a name, up to most. An alias or a
 // description counts as one.
-func (r Reader) uses(field *nameField, name string, most int) (n int, err error) {
-	f, ok := field.claims(r.scope, name)
+func (r Reader) Uses(field *NameField, name string, most int) (n int, err error) {
+	f, ok := field.Claims(r.Scope, name)
 	if !ok {
 		return 0, nil
 	}
-	_, err = r.walk(f, shortScan, func(*assertion.Claim) bool {
+	_, err = r.Walk(f, ShortScan, func(*assertion.Claim) bool {
 		n++
 		return n < most
 	})
@@ -104,11 +105,11 @@ func (r Reader) uses(field *nameField, name string, most int) (n int, err error)
 }
 
 // mostUsed returns the name with the most claims, or "" if none is in use.
-func (r Reader) mostUsed(field *nameField, names []string) (best string, _ error) {
+func (r Reader) mostUsed(field *NameField, names []string) (best string, _ error) {
 	const enough = 100
 	most := 0
 	for _, name := range names {
-		n, err := r.uses(field, name, min(enough, 1+enough*(len(names)-1)))
+		n, err := r.Uses(field, name, min(enough, 1+enough*(len(names)-1)))
 		if err != nil {
 			return "", err
 		}
@@ -122,32 +123,32 @@ func (r Reader) mostUsed(field *nameField, names []string) (best string, _ error
 // otherSpellings returns the questions with claims that differ from the asked one only in
 // spelling, and are not read together with it.
 func (r Reader) otherSpellings(a Ask) (others []v1.Suggestion, err error) {
-	subjects, _, err := r.entity(a)
+	subjects, _, err := r.Entity(a)
 	if err != nil {
 		return nil, err
 	}
-	predicates, _, err := r.predicateNames(a.Filter.Predicate)
+	predicates, _, err := r.PredicateNames(a.Filter.Predicate)
 	if err != nil {
 		return nil, err
 	}
-	allSubjects, err := r.withSpellings(&subjectField, subjects)
+	allSubjects, err := r.WithSpellings(&SubjectField, subjects)
 	if err != nil {
 		return nil, err
 	}
-	allPredicates, err := r.withSpellings(&predicateField, predicates)
+	allPredicates, err := r.WithSpellings(&PredicateField, predicates)
 	if err != nil {
 		return nil, err
 	}
 	checks := 0
 	for i, subject := range allSubjects {
 		for j, predicate := range allPredicates {
-			if i < len(subjects) && j < len(predicates) || !r.sees(subject) {
+			if i < len(subjects) && j < len(predicates) || !r.Sees(subject) {
 				continue
 			}
-			if checks++; checks > shortScan || len(others) == maxOtherSpellings {
+			if checks++; checks > ShortScan || len(others) == MaxOtherSpellings {
 				return others, nil
 			}
-			if found, err := r.exists(a.about(subject, predicate).Filter); err != nil {
+			if found, err := r.Exists(a.About(subject, predicate).Filter); err != nil {
 				return nil, err
 			} else if found {
 				others = append(others, v1.Suggestion{Subject: subject, Predicate: predicate})
@@ -157,18 +158,18 @@ func (r Reader) otherSpellings(a Ask) (others []v1.Suggestion, err error) {
 	return others, nil
 }
 
-// maxOtherSpellings bounds the other spellings that an answer names.
-const maxOtherSpellings = 10
+// MaxOtherSpellings bounds the other spellings that an answer names.
+const MaxOtherSpellings = 10
 
-// withSpellings returns names, followed by their other spellings. Short subjects have some too,
+// WithSpellings returns names, followed by their other spellings. Short subjects have some too,
 // because naming them joins nothing. Other scopes are never named.
-func (r Reader) withSpellings(field *nameField, names []string) ([]string, error) {
-	spellings, err := field.spellings(r.view, names...)
+func (r Reader) WithSpellings(field *NameField, names []string) ([]string, error) {
+	spellings, err := field.Spellings(r.View, names...)
 	all := slices.Clone(names)
 	for _, name := range names {
 		scope := name[:strings.IndexByte(name, '/')+1]
-		all = union(all, slices.DeleteFunc(spellings[name], func(other string) bool {
-			return spelling.Same(other) != spelling.Same(name) || field == &subjectField && !strings.HasPrefix(other, scope)
+		all = Union(all, slices.DeleteFunc(spellings[name], func(other string) bool {
+			return spelling.Same(other) != spelling.Same(name) || field == &SubjectField && !strings.HasPrefix(other, scope)
 		}))
 	}
 	return all, err

@@ -8,31 +8,32 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/spelling"
 )
 
 const (
-	maxSuggestions = 5
+	MaxSuggestions = 5
 	// maxChecked bounds the similar names that are checked for claims.
 	maxChecked = 50
 	// comparedSubjects bounds each run of subjects that is compared with a name.
 	comparedSubjects = 500
 )
 
-// suggest returns did_you_mean for a request that found nothing. It returns nil if the
+// Suggest returns did_you_mean for a request that found nothing. It returns nil if the
 // names have claims, because then a filter left nothing and other names would mislead.
 // Every suggestion has a claim that the request's filters and key let through.
-func (r Reader) suggest(a Ask) ([]v1.Suggestion, error) {
+func (r Reader) Suggest(a Ask) ([]v1.Suggestion, error) {
 	f := a.Filter
 	if f.Subject == "" && f.Predicate == "" || max(len(f.Subject), len(f.Predicate)) > assertion.MaxNameBytes {
 		return nil, nil
 	}
 	unfiltered := assertion.Filter{Subject: f.Subject, SubjectPrefix: f.SubjectPrefix, Predicate: f.Predicate}
-	if found, err := r.hasClaims(Ask{Filter: unfiltered, Aliases: a.Aliases}); found || err != nil {
+	if found, err := r.HasClaims(Ask{Filter: unfiltered, Aliases: a.Aliases}); found || err != nil {
 		return nil, err
 	}
 	unfiltered.Predicate = ""
-	subjectKnown, err := r.hasClaims(Ask{Filter: unfiltered, Aliases: a.Aliases})
+	subjectKnown, err := r.HasClaims(Ask{Filter: unfiltered, Aliases: a.Aliases})
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +52,7 @@ func (r Reader) suggest(a Ask) ([]v1.Suggestion, error) {
 	if f.Predicate != "" {
 		return r.nearQuestions(a, subjects)
 	}
-	for _, subject := range firstN(subjects, maxSuggestions) {
+	for _, subject := range paging.First(subjects, MaxSuggestions) {
 		out = append(out, v1.Suggestion{Subject: subject})
 	}
 	return out, nil
@@ -60,17 +61,17 @@ func (r Reader) suggest(a Ask) ([]v1.Suggestion, error) {
 // suggestForList is suggest for a list of claims. A list has one name of its predicate only,
 // so the claims may be under another.
 func (r Reader) suggestForList(a Ask) (out []v1.Suggestion, err error) {
-	names, _, err := r.predicateNames(a.Filter.Predicate)
+	names, _, err := r.PredicateNames(a.Filter.Predicate)
 	if err != nil {
 		return nil, err
 	}
-	subjects, _, err := r.entity(a)
+	subjects, _, err := r.Entity(a)
 	if err != nil {
 		return nil, err
 	}
-	names, err = keep(names, maxSuggestions, func(name string) (bool, error) { return r.existsUnder(a.Filter, subjects, []string{name}) })
+	names, err = paging.Keep(names, MaxSuggestions, func(name string) (bool, error) { return r.existsUnder(a.Filter, subjects, []string{name}) })
 	if err == nil && len(names) == 0 {
-		return r.suggest(a)
+		return r.Suggest(a)
 	}
 	if a.Filter.SubjectPrefix {
 		a.Filter.Subject = ""
@@ -86,17 +87,17 @@ func (r Reader) suggestForList(a Ask) (out []v1.Suggestion, err error) {
 func (r Reader) nearQuestions(a Ask, subjects []string) ([]v1.Suggestion, error) {
 	var near, others []v1.Suggestion
 	for i, subject := range subjects {
-		stated, _, err := r.statedPredicates(a.about(subject, ""))
+		stated, _, err := r.StatedPredicates(a.About(subject, ""))
 		if err != nil {
 			return nil, err
 		}
-		answered := func(predicate string) (bool, error) { return r.hasClaims(a.about(subject, predicate)) }
+		answered := func(predicate string) (bool, error) { return r.HasClaims(a.About(subject, predicate)) }
 		similar := spelling.Nearest(a.Filter.Predicate, append([]string{a.Filter.Predicate}, stated...))
-		predicates, err := keep(firstN(similar, maxChecked), maxSuggestions, answered)
+		predicates, err := paging.Keep(paging.First(similar, maxChecked), MaxSuggestions, answered)
 		into := &near
 		if err == nil && len(predicates) == 0 && i == 0 {
 			into = &others
-			predicates, err = keep(firstN(stated, maxChecked), maxSuggestions, answered)
+			predicates, err = paging.Keep(paging.First(stated, maxChecked), MaxSuggestions, answered)
 		}
 		if err != nil {
 			return nil, err
@@ -115,22 +116,22 @@ func (r Reader) nearQuestions(a Ask, subjects []string) ([]v1.Suggestion, error)
 		return spelling.Similarity(a.Filter.Subject, s.Subject) * spelling.Similarity(a.Filter.Predicate, s.Predicate)
 	}
 	slices.SortStableFunc(near, func(x, y v1.Suggestion) int { return cmp.Compare(score(y), score(x)) })
-	return firstN(near, maxSuggestions), nil
+	return paging.First(near, MaxSuggestions), nil
 }
 
 // nearPredicates returns similar predicates that have claims under a subject prefix.
 func (r Reader) nearPredicates(a Ask) ([]string, error) {
-	names, err := r.predicatesInUse("", maxNames)
+	names, err := r.PredicatesInUse("", MaxNames)
 	if err != nil {
 		return nil, err
 	}
 	if a.Filter.Subject == "" {
-		a.Filter.Subject, a.Filter.SubjectPrefix = r.scope, r.scope != ""
+		a.Filter.Subject, a.Filter.SubjectPrefix = r.Scope, r.Scope != ""
 	}
 	similar := spelling.Nearest(a.Filter.Predicate, names)
-	return keep(firstN(similar, maxChecked), maxSuggestions, func(name string) (bool, error) {
+	return paging.Keep(paging.First(similar, maxChecked), MaxSuggestions, func(name string) (bool, error) {
 		a.Filter.Predicate = name
-		return r.hasClaims(a)
+		return r.HasClaims(a)
 	})
 }
 
@@ -139,12 +140,12 @@ func (r Reader) nearPredicates(a Ask) ([]string, error) {
 func (r Reader) nearSubjects(a Ask) ([]string, error) {
 	asked := a.Filter.Subject
 	best := func(names []string) ([]string, error) {
-		names = slices.DeleteFunc(names, func(name string) bool { return !r.sees(name) || assertion.IsPassageSubject(name) })
-		return keep(firstN(spelling.Nearest(asked, names), maxChecked), 2*maxSuggestions, func(name string) (bool, error) {
-			return r.hasClaims(a.about(name, ""))
+		names = slices.DeleteFunc(names, func(name string) bool { return !r.Sees(name) || assertion.IsPassageSubject(name) })
+		return paging.Keep(paging.First(spelling.Nearest(asked, names), maxChecked), 2*MaxSuggestions, func(name string) (bool, error) {
+			return r.HasClaims(a.About(name, ""))
 		})
 	}
-	spellings, err := r.view.SubjectSpellings(asked)
+	spellings, err := r.View.SubjectSpellings(asked)
 	if err != nil {
 		return nil, err
 	}
@@ -161,11 +162,11 @@ func (r Reader) nearSubjects(a Ask) ([]string, error) {
 // subjectsToCompare returns the names among which to look for one similar to asked: all of
 // them if there are few, else those that begin alike and those that the search index offers.
 func (r Reader) subjectsToCompare(asked string) ([]string, error) {
-	names, next, err := r.subjects(r.scope, "", comparedSubjects)
+	names, next, err := r.SubjectsInUse(r.Scope, "", comparedSubjects)
 	if err != nil {
 		return nil, err
 	}
-	aliases, err := r.view.AliasPage(nil, maxNames)
+	aliases, err := r.View.AliasPage(nil, MaxNames)
 	if err != nil {
 		return nil, err
 	}
@@ -176,18 +177,18 @@ func (r Reader) subjectsToCompare(asked string) ([]string, error) {
 		return names, nil
 	}
 	names = append(names, r.indexedSubjects(asked)...)
-	rest := strings.TrimPrefix(asked, r.scope)
+	rest := strings.TrimPrefix(asked, r.Scope)
 	_, size := utf8.DecodeRuneInString(rest)
 	capitalized := strings.ToUpper(rest[:size]) + rest[size:]
-	for _, form := range sortedSet([]string{rest, strings.ToLower(rest), strings.ToUpper(rest), capitalized}) {
+	for _, form := range SortedSet([]string{rest, strings.ToLower(rest), strings.ToUpper(rest), capitalized}) {
 		// Widen the prefix until it covers too many subjects.
 		for end, next := len(form), ""; end > 0 && next == ""; end = end * 3 / 4 {
 			var alike []string
-			if alike, next, err = r.subjects(r.scope+form[:end], "", comparedSubjects); err != nil {
+			if alike, next, err = r.SubjectsInUse(r.Scope+form[:end], "", comparedSubjects); err != nil {
 				return nil, err
 			}
 			names = append(names, alike...)
 		}
 	}
-	return sortedSet(names), nil
+	return SortedSet(names), nil
 }

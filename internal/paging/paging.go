@@ -4,6 +4,8 @@
 //
 // A page that is full may be shorter than its limit. Whoever returns one must therefore
 // say whether more follows, and no reader may conclude that from its length.
+//
+// It also fills pages by that rule, and makes the cursors that several lists have in common.
 package paging
 
 // MaxBytes is the size at which a page ends. A thousand ordinary claims fit into it.

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/changes"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
 )
@@ -62,7 +63,7 @@ func TestTeamsLearnOnlyOfTheirOwnRevocations(t *testing.T) {
 	}
 	for scope, want := range map[string][]string{"legal/": {"assertion", "import_step", "revocation"}, "yard/": {"assertion"}} {
 		var kinds []string
-		for _, e := range ask(t, log, scope, query.Reader.Feed, query.FeedRequest{Limit: 100}).Events {
+		for _, e := range ask(t, log, scope, changes.Feed, changes.FeedRequest{Limit: 100}).Events {
 			kinds = append(kinds, e.Kind)
 		}
 		if !slices.Equal(kinds, want) {
@@ -80,10 +81,10 @@ func TestWatchOfAnAgentFollowsItsSuccessor(t *testing.T) {
 	t.Parallel()
 	log := indextest.New(t, modelTime)
 	write(t, log, succession("old", "new", modelTime), signed("new", draft("s", "p", "1", "source", modelTime)))
-	seen := ask(t, log, "", func(r query.Reader, w *query.Watch) (events int, err error) {
-		_, _, err = r.WatchEvents(w, func(v1.Event) (bool, error) { events++; return false, nil })
+	seen := ask(t, log, "", func(r query.Reader, w *changes.Watch) (events int, err error) {
+		_, _, err = changes.WatchEvents(r, w, func(v1.Event) (bool, error) { events++; return false, nil })
 		return events, err
-	}, &query.Watch{Claims: &assertion.Filter{Agent: new(claimtest.Agent("old"))}})
+	}, &changes.Watch{Claims: &assertion.Filter{Agent: new(claimtest.Agent("old"))}})
 	if seen != 1 {
 		t.Errorf("the watch has seen %d claims", seen)
 	}

@@ -1,0 +1,238 @@
+package changes
+
+import (
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/query"
+)
+
+// The axes of time that a diff may be taken along.
+const (
+	AxisKnown = "known_at"
+	AxisAsOf  = "as_of"
+)
+
+// maxDiffPredicates bounds the questions that a diff of one subject compares.
+const maxDiffPredicates = 200
+
+// maxDiffClaims bounds the claims that a diff of many subjects lists for each question.
+const maxDiffClaims = 10
+
+// maxCompared bounds the questions that one page compares in search of changed answers.
+const maxCompared = 5000
+
+// DiffRequest asks what changed between two times, in unix seconds.
+type DiffRequest struct {
+	query.Ask
+	Lens     lens.Lens
+	From, To uint64
+	// ToPresent says that To is the current second, which the read then need not wait out.
+	ToPresent bool
+	Axis      string
+	Limit     int
+	Cursor    DiffCursor
+	// OnlyChanged leaves out the questions whose answer is the same, whatever claims came and went.
+	OnlyChanged bool
+	// Patience is how long a page may take to fill before it ends early; 0 is no limit.
+	Patience time.Duration
+
+	// listed bounds the claims in a diff of one subject, which has no further pages.
+	listed paging.Budget
+}
+
+// Paged reports whether the diff is of a prefix or of everything, and so comes in pages.
+func (d *DiffRequest) Paged() bool { return d.Filter.SubjectPrefix || d.Filter.Subject == "" }
+
+// Diff compares claims and answers at two times. It takes an Engine because it may need two
+// views: along AxisKnown it reads two past states, and along AxisAsOf one state at two times.
+func Diff(ctx context.Context, e *query.Engine, o query.Options, d DiffRequest) (out query.Result[*v1.DiffResponse], err error) {
+	open := func(param string, at uint64, past bool) (query.Reader, error) {
+		o := o
+		if o.At = at; past {
+			o.Consistency.KnownAt = &at
+		}
+		r, err := e.Reader(ctx, o)
+		if errors.Is(err, cluster.ErrFutureState) {
+			err = fault.InField(param, err)
+		}
+		return r, err
+	}
+	after, err := open("to", d.To, d.Axis == AxisKnown && !d.ToPresent)
+	if err != nil {
+		return out, err
+	}
+	defer func() { err = errors.Join(err, after.View.Close()) }()
+	before := after
+	before.At = d.From
+	if d.Axis == AxisKnown {
+		if before, err = open("from", d.From, true); err != nil {
+			return out, err
+		}
+		defer func() { err = errors.Join(err, before.View.Close()) }()
+	}
+	out.Index, d.listed = after.Index(), paging.NewBudget(math.MaxInt)
+	if out.Response, err = d.compare(before, after); err == nil && o.Audited {
+		out.Claims, err = after.ClaimsBehind(d, out.Response)
+	}
+	return out, err
+}
+
+func (d *DiffRequest) compare(before, after query.Reader) (*v1.DiffResponse, error) {
+	out := &v1.DiffResponse{Subject: d.Filter.Subject, From: d.From, To: d.To, Axis: d.Axis, Lens: d.Lens.Name(),
+		Questions: []v1.QuestionDiff{}, Index: after.Index()}
+	if d.Filter.SubjectPrefix {
+		out.Subject += "*"
+	}
+	hurried, cancel := after.Within(d.Patience)
+	defer cancel()
+	questions, err := d.questions(before, after, out)
+	if err != nil {
+		return nil, err
+	}
+	budget := paging.NewBudget(d.Limit)
+	for i, q := range questions {
+		if d.Paged() && i > 0 && (budget.Full() || i == maxCompared || hurried.Ctx.Err() != nil) {
+			out.NextCursor = DiffCursor{d.Cursor.stretch, questions[i-1]}.String()
+			break
+		}
+		question, short, err := d.question(before, after, q)
+		if err != nil {
+			return nil, err
+		}
+		if !d.OnlyChanged || !question.SameAnswer() {
+			budget.Add(paging.JSONSize(question))
+		}
+		out.Truncated = out.Truncated || short
+		if question.SameAnswer() && (d.OnlyChanged || len(question.Added)+len(question.Removed) == 0) {
+			out.Unchanged++
+			continue
+		}
+		out.Questions = append(out.Questions, *question)
+	}
+	if len(out.Questions) == 0 {
+		out.DidYouMean, err = after.Suggest(d.Ask)
+	}
+	return out, err
+}
+
+// questions are those to compare; out is told if there are more.
+func (d *DiffRequest) questions(before, after query.Reader, out *v1.DiffResponse) (questions []assertion.Question, err error) {
+	if d.Paged() {
+		return d.touchedPage(after, out)
+	}
+	predicates := []string{d.Filter.Predicate}
+	if predicates[0] == "" {
+		if predicates, err = d.predicates(before, after); err != nil {
+			return nil, err
+		}
+		if len(predicates) > maxDiffPredicates {
+			predicates, out.Truncated = predicates[:maxDiffPredicates], true
+		}
+	}
+	for _, predicate := range predicates {
+		questions = append(questions, assertion.Question{Subject: d.Filter.Subject, Predicate: predicate})
+	}
+	return questions, nil
+}
+
+// predicates are those of the subject under each name that it has at one of the
+// times: names may have been joined or parted between them.
+func (d *DiffRequest) predicates(before, after query.Reader) (all []string, err error) {
+	for _, r := range []query.Reader{before, after} {
+		names, _, err := r.Entity(d.Ask)
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range names {
+			more, err := r.View.Predicates(name, maxDiffPredicates+1)
+			if err != nil {
+				return nil, err
+			}
+			hidden, err := d.hiddenPredicates(r, name, more)
+			if err != nil {
+				return nil, err
+			}
+			all = query.Union(query.Union(all, more), hidden)
+		}
+	}
+	return after.MainPredicates(all)
+}
+
+// hiddenPredicates are those of a subject that are not visible now, but have a claim for the
+// reader: the last one may have been retracted since.
+func (d *DiffRequest) hiddenPredicates(r query.Reader, subject string, visible []string) ([]string, error) {
+	stated, err := r.View.StatedPredicates(subject, query.MaxNames)
+	if err != nil {
+		return nil, err
+	}
+	stated = slices.DeleteFunc(stated, func(predicate string) bool { return slices.Contains(visible, predicate) })
+	return paging.Keep(stated, maxDiffPredicates+1, func(predicate string) (bool, error) {
+		return r.Exists(d.Ask.About(subject, predicate).Filter)
+	})
+}
+
+// question compares one question at the two times. Short says that it has more
+// claims than were read.
+func (d *DiffRequest) question(before, after query.Reader, q assertion.Question) (out *v1.QuestionDiff, short bool, err error) {
+	had, then, err := d.side(before, q)
+	if err != nil {
+		return nil, false, err
+	}
+	has, now, err := d.side(after, q)
+	if err != nil {
+		return nil, false, err
+	}
+	short = had.Truncated || has.Truncated
+	out = &v1.QuestionDiff{Subject: q.Subject, Predicate: q.Predicate, Before: *then.Outcome, After: *now.Outcome, Changed: !query.SameValues(&has, then, now), Truncated: short}
+	var cut bool
+	out.Added, cut = d.missingFrom(had.Stated, has.Stated)
+	out.Truncated = out.Truncated || cut
+	out.Removed, cut = d.missingFrom(has.Stated, had.Stated)
+	out.Truncated = out.Truncated || cut
+	return out, short, nil
+}
+
+// side reads and resolves a question at one of the times.
+func (d *DiffRequest) side(r query.Reader, q assertion.Question) (lens.Input, query.Answered, error) {
+	a := d.Ask
+	a.Filter.Subject, a.Filter.SubjectPrefix, a.Filter.Predicate = q.Subject, false, q.Predicate
+	if d.Axis == AxisAsOf {
+		a.Filter.AsOf = &r.At
+	}
+	return r.Outcome(a, d.Lens, lens.NeedsClaims)
+}
+
+// missingFrom are the newest claims of list that others lack, and at least one if there
+// are any; cut says that there are more.
+func (d *DiffRequest) missingFrom(others, list []*assertion.Claim) (missing []v1.Assertion, cut bool) {
+	limit := d.Limit
+	if d.Paged() {
+		limit = maxDiffClaims
+	}
+	there := make(map[assertion.Hash]bool, len(others))
+	for _, c := range others {
+		there[c.Hash] = true
+	}
+	missing = []v1.Assertion{}
+	for _, c := range slices.SortedFunc(slices.Values(list), assertion.NewestFirst) {
+		if there[c.Hash] {
+			continue
+		}
+		if len(missing) == limit || len(missing) > 0 && !d.Paged() && d.listed.Full() {
+			return missing, true
+		}
+		missing = append(missing, v1.FromClaim(c))
+		d.listed.Add(c.Size())
+	}
+	return missing, false
+}

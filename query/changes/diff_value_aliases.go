@@ -1,0 +1,101 @@
+package changes
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/query"
+)
+
+// maxSeveral bounds the questions with several values that a diff examines after an alias.
+const maxSeveral = 10_000
+
+// renamedValues adds the questions with a value that the aliases of the stretch have joined with
+// another or parted from it. No index has claims by their value, so it reads those that the diff
+// selects. If they are too many, it goes on with the questions that have several values now.
+func (t *Touched) renamedValues() error {
+	if len(t.renamed) == 0 {
+		return nil
+	}
+	s := valueSearch{Touched: t, names: map[string]bool{}}
+	for _, end := range query.SortedSet(t.renamed) {
+		names, _, err := t.Whole.Aliases(end)
+		if err != nil {
+			return err
+		}
+		for _, name := range names {
+			s.names[name] = true
+		}
+	}
+	s.left = v1.MaxScannedClaims
+	if complete, err := s.inSelection(); complete || err != nil {
+		return err
+	}
+	s.left, t.Truncated = v1.MaxScannedClaims, true
+	questions, err := t.View.SeveralValues(t.Diff.Filter.Subject, maxSeveral)
+	for i := 0; err == nil && i < len(questions); i++ {
+		_, err = s.in(assertion.Filter{Subject: questions[i].Subject, Predicate: questions[i].Predicate})
+	}
+	return err
+}
+
+// valueSearch looks for claims whose value is one of some names.
+type valueSearch struct {
+	*Touched
+	names map[string]bool
+	left  int // claims that may still be read
+}
+
+// inSelection searches the subjects of the diff, also under their names that lack its prefix.
+func (s *valueSearch) inSelection() (complete bool, err error) {
+	prefix, predicate := s.Diff.Filter.Subject, ""
+	if len(s.predicates) == 1 {
+		predicate = s.Diff.Filter.Predicate
+	}
+	if complete, err = s.in(query.Under(prefix, predicate)); !complete || err != nil || prefix == "" || !s.Diff.Aliases {
+		return complete, err
+	}
+	aliases, err := s.View.AliasPage(nil, query.MaxNames)
+	if err != nil {
+		return false, err
+	}
+	searched := map[string]bool{}
+	for _, a := range aliases {
+		if strings.HasPrefix(a.Entry.Name, prefix) == strings.HasPrefix(a.Entry.Canonical, prefix) {
+			continue
+		}
+		names, _, err := s.View.Aliases(a.Entry.Name)
+		if err != nil {
+			return false, err
+		}
+		for _, name := range names {
+			if searched[name] || strings.HasPrefix(name, prefix) || !s.Sees(name) {
+				continue
+			}
+			searched[name] = true
+			if complete, err = s.in(assertion.Filter{Subject: name, Predicate: predicate}); !complete || err != nil {
+				return false, err
+			}
+		}
+	}
+	return len(aliases) < query.MaxNames, nil
+}
+
+// in searches the claims on some names, with the diff's other filters.
+func (s *valueSearch) in(names assertion.Filter) (complete bool, err error) {
+	if s.left <= 0 {
+		return false, nil
+	}
+	f := s.Diff.Filter
+	f.Subject, f.SubjectPrefix, f.Predicate = names.Subject, names.SubjectPrefix, names.Predicate
+	return s.Walk(f, s.left, func(c *assertion.Claim) bool {
+		reference, _ := c.Object.Reference()
+		text, _ := c.Object.Text()
+		if s.left--; s.names[cmp.Or(reference, text)] {
+			s.add(c.Subject, c.Predicate)
+		}
+		return true
+	})
+}

@@ -1,0 +1,35 @@
+package changes
+
+import (
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/query"
+)
+
+// Erasures lists who erased how much, when and why, oldest first.
+func Erasures(r query.Reader, _ struct{}) (*v1.ErasuresResponse, error) {
+	parts, err := r.View.Erasures()
+	out := &v1.ErasuresResponse{Erasures: []v1.Erasure{}, Index: r.Index()}
+	indexes := map[string]int{}
+	for _, part := range parts {
+		id := part.Entry.ID
+		if _, listed := indexes[id]; !listed {
+			indexes[id] = len(out.Erasures)
+			out.Erasures = append(out.Erasures, v1.Erasure{ID: id, Reason: part.Entry.Reason, By: part.Authority})
+		}
+		e := &out.Erasures[indexes[id]]
+		e.Claims += len(part.Entry.Claims)
+		e.Entries += len(part.Entry.Redactions)
+		e.Commit = v1.FromCommit(part.Commit)
+	}
+	return out, err
+}
+
+// erasureEvent leaves out the reason and the hashes of names, which are for administrators.
+func erasureEvent(e *assertion.Erasure) *v1.ErasureEvent {
+	event := &v1.ErasureEvent{ID: e.ID, Claims: e.Claims}
+	for _, r := range e.Redactions {
+		event.Positions = append(event.Positions, v1.FormatPosition(r.Position))
+	}
+	return event
+}

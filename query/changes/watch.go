@@ -1,0 +1,173 @@
+package changes
+
+import (
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/query"
+)
+
+// Watch is the state of one client that follows the log. The client's connection calls
+// WatchEvents, and with a lens also WatchAnswer, whenever the log has grown.
+type Watch struct {
+	// After is the position up to which the client has been told everything.
+	After assertion.Position
+	// Claims selects the claims of interest; nil selects every event. Decisions selects the
+	// decisions that are reported with those claims; nil selects none.
+	Claims, Decisions *assertion.Filter
+	// Aliases makes both select the other names of an exact subject too.
+	Aliases bool
+	// Lens, if not nil, reports only changes of the answer to Ask instead.
+	Lens lens.Lens
+	Ask  query.Ask
+
+	// last is the answer as it was last read, and told as it was last reported. Comparing with told
+	// keeps a value from creeping away in steps that are each within a tolerance.
+	last   *v1.Outcome
+	told   query.Answered
+	purged uint64
+	// These are all names of what is watched.
+	subjects   []string
+	predicates []string
+}
+
+// WatchEvents passes the next events to send, until that reports that it is full. more says that
+// there may be further events. With a lens nothing is sent, and touched says that the answer may
+// have changed.
+func WatchEvents(r query.Reader, w *Watch, send func(v1.Event) (full bool, err error)) (more, touched bool, err error) {
+	events, more, err := r.View.Feed(w.After, r.Engine.Limits.Events)
+	if err != nil {
+		return false, false, err
+	}
+	if w.Lens == nil && w.Claims != nil && len(events) > 0 {
+		f := *w.Claims
+		if err := watchNames(r, w, query.Ask{Filter: f, Aliases: w.Aliases && f.Subject != "" && !f.SubjectPrefix}); err != nil {
+			return false, false, err
+		}
+	}
+	for i := range events {
+		e := &events[i]
+		w.After = e.Commit.Position
+		if w.Lens != nil {
+			touched = touched || w.bears(e)
+			continue
+		}
+		if w.Claims != nil && !w.matches(e, r.View.Keys()) {
+			continue
+		}
+		if told, err := r.Inside.Tells(e); err != nil {
+			return false, false, err
+		} else if !told {
+			continue
+		}
+		event, err := fromEvent(e)
+		if err != nil {
+			return false, false, err
+		}
+		if full, err := send(event); full || err != nil {
+			return full, false, err
+		}
+	}
+	if !more && r.Index() > w.After.Index {
+		w.After = assertion.EndOf(r.Index()) // entries without an event
+	}
+	return more, touched, nil
+}
+
+// bears reports whether an event may change the watched answer: a claim on the
+// question or new signatures of one, a transition, which may be of any claim,
+// and everything that is no claim.
+func (w *Watch) bears(e *assertion.Event) bool {
+	var claim *assertion.Assertion
+	if e.Claim != nil {
+		claim = &e.Claim.Assertion
+	} else if cosigned, ok := e.Entry.(*assertion.Cosignature); ok {
+		claim = cosigned.Assertion
+	}
+	if claim == nil || claim.ParentHash != nil {
+		return true
+	}
+	return slices.Contains(w.predicates, claim.Predicate) && slices.Contains(w.subjects, claim.Subject)
+}
+
+// matches reports whether an event is a claim, or new signatures of one, that
+// the filter selects, or a decision on a question that it selects.
+func (w *Watch) matches(e *assertion.Event, keys *assertion.KeyHistory) bool {
+	if s, ok := e.Entry.(*assertion.Settlement); ok {
+		return w.Decisions != nil && w.selects(*w.Decisions, &assertion.Claim{Assertion: assertion.Assertion{Subject: s.Subject, Predicate: s.Predicate}})
+	}
+	var claim assertion.Claim
+	if e.Claim != nil {
+		claim = *e.Claim
+	} else {
+		cosigned, ok := e.Entry.(*assertion.Cosignature)
+		if !ok {
+			return false
+		}
+		claim = assertion.Claim{Assertion: *cosigned.Assertion, Hash: cosigned.Hash, Stage: cosigned.Assertion.Lifecycle}
+	}
+	claim.Keys = keys
+	claim.ParentHash = nil // a transition is an event of what it is about
+	return w.selects(*w.Claims, &claim)
+}
+
+// selects is f.Match under every name of what is watched.
+func (w *Watch) selects(f assertion.Filter, c *assertion.Claim) bool {
+	if slices.Contains(w.subjects, c.Subject) {
+		f.Subject = c.Subject
+	}
+	if slices.Contains(w.predicates, c.Predicate) {
+		f.Predicate = c.Predicate
+	}
+	return f.Match(c)
+}
+
+// watchNames notes the names that a watched subject and predicate have now.
+func watchNames(r query.Reader, w *Watch, a query.Ask) (err error) {
+	if w.predicates, _, err = r.PredicateNames(a.Filter.Predicate); err == nil {
+		w.subjects, _, err = r.Entity(a)
+	}
+	return err
+}
+
+// WatchAnswer answers the watched question. It returns nil if the answer is the same as the last
+// one. The watch continues after the state that was read.
+func WatchAnswer(r query.Reader, w *Watch) (_ *v1.ResolutionChange, err error) {
+	if err := watchNames(r, w, w.Ask); err != nil {
+		return nil, err
+	}
+	in, outcome, err := r.Outcome(w.Ask, w.Lens, 0)
+	if err != nil {
+		return nil, err
+	}
+	w.After = assertion.EndOf(r.Index())
+	purged, err := r.View.PurgeIndex()
+	if err != nil {
+		return nil, err
+	}
+	before, first, erased := w.last, w.last == nil, purged != w.purged
+	same := !first && w.told.SameVerdict(outcome.Outcome) && query.SameValues(&in, w.told, outcome)
+	if w.last, w.purged = outcome.Outcome, purged; !same || erased {
+		w.told = outcome
+	}
+	if same {
+		return nil, nil
+	}
+	change := &v1.ResolutionChange{Position: v1.FormatPosition(w.After), Subject: w.Ask.Filter.Subject, Predicate: w.Ask.Filter.Predicate,
+		First: first, Lens: w.Lens.Name(), Before: before, After: *outcome.Outcome}
+	if erased && !first { // the last answer may hold what was erased
+		change.Before = new(v1.Outcome)
+	}
+	if first && outcome.Winner == nil {
+		near, err := r.Suggest(w.Ask)
+		if err != nil {
+			return nil, err
+		}
+		if len(near) > 0 {
+			change.DidYouMean = &near
+		}
+	}
+	return change, nil
+}

@@ -1,0 +1,7 @@
+// Package find answers reads that do not name one exact question: all answers of a subject (Describe),
+// the predicates in use (Directory), the subjects that meet conditions (Find), chains of answers along
+// a path of predicates (Follow), and words or vectors (Search).
+//
+// A scan or the search index only offers candidates, and the view decides. The invariants of package
+// query apply.
+package find

@@ -1,0 +1,218 @@
+package find
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/zeebo/blake3"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/query"
+)
+
+// maxClaimed bounds the questions that are collected for one condition.
+const maxClaimed = 20_000
+
+// maxCandidates bounds the subjects that one request remembers having tested, at 16 bytes each.
+const maxCandidates = 1_000_000
+
+var errTooManyCandidates = fmt.Errorf("one request tests at most %d subjects", maxCandidates)
+
+// claimed are questions on which some claim may meet a condition. Only resolving them
+// shows whether the answer does.
+type claimed struct {
+	questions map[assertion.Question]bool
+	// complete says that no other question can meet the condition.
+	complete bool
+	// final says that a long scan would not find a better set.
+	final bool
+}
+
+// walkClaimed visits the questions on which a claim or a decision meets a condition, some of them
+// several times, until visit returns false. It reads up to scan claims per name of the predicate and
+// as many decisions, and reports whether it reached the end.
+func walkClaimed(r query.Reader, f assertion.Filter, c *Condition, scan int, visit func(assertion.Question) bool) (complete bool, err error) {
+	complete, wanted := true, true
+	offer := func(subject, predicate string, value assertion.ObjectValue) bool {
+		wanted = r.Ctx.Err() == nil && (!c.concerns(predicate) || !c.accepts(value) || visit(assertion.Question{Subject: subject, Predicate: predicate}))
+		return wanted
+	}
+	f.Timed = true // a claim that holds for a time may have been made later
+	for _, f.Predicate = range c.predicates {
+		all, err := r.Walk(f, scan, func(claim *assertion.Claim) bool { return offer(claim.Subject, claim.Predicate, claim.Object) })
+		if err != nil || !wanted {
+			return false, cmp.Or(err, r.Ctx.Err())
+		}
+		complete = complete && all
+	}
+	// A decision may have a value that no claim has.
+	for after := (assertion.Question{Subject: f.Subject}); scan > 0; scan -= query.ShortScan {
+		decisions, err := r.View.Settlements(after, query.Until(f.AsOf), query.ShortScan)
+		for _, decision := range decisions {
+			d := decision.Entry
+			if !strings.HasPrefix(d.Subject, f.Subject) {
+				return complete, err
+			}
+			if after = (assertion.Question{Subject: d.Subject, Predicate: d.Predicate}); !offer(d.Subject, d.Predicate, *d.Value) {
+				return false, r.Ctx.Err()
+			}
+		}
+		if err != nil || len(decisions) < query.ShortScan {
+			return complete, err
+		}
+	}
+	return false, nil
+}
+
+// scanClaimed collects the questions that walkClaimed visits.
+func scanClaimed(r query.Reader, f assertion.Filter, c *Condition, scan int) (out claimed, err error) {
+	out.questions = map[assertion.Question]bool{}
+	out.complete, err = walkClaimed(r, f, c, scan, func(q assertion.Question) bool {
+		out.questions[q] = true
+		return len(out.questions) <= maxClaimed
+	})
+	return out, err
+}
+
+// lookUpClaimed tries the cheap ways: a short scan, then the search index.
+func lookUpClaimed(r query.Reader, f assertion.Filter, c *Condition) (claimed, error) {
+	found, err := scanClaimed(r, f, c, query.ShortScan)
+	if found.final = found.complete; err == nil && !found.complete {
+		err = addIndexed(r, f, c, &found)
+	}
+	return found, err
+}
+
+// scanAllClaimed makes a long scan.
+func scanAllClaimed(r query.Reader, f assertion.Filter, c *Condition) (claimed, error) {
+	return scanClaimed(r, f, c, v1.MaxScannedClaims)
+}
+
+// eachCandidate calls test once for each entity that may meet the conditions, with its main name.
+func eachCandidate(r query.Reader, a query.Ask, conditions []*Condition, test func(subject string) error) error {
+	mainName, err := MainNames(r, a)
+	if err != nil {
+		return err
+	}
+	unseen, err := aliasedOutside(r, a)
+	if err != nil {
+		return err
+	}
+	few, err := fewCandidates(r, a, conditions, mainName, unseen)
+	if err != nil {
+		return err
+	}
+	if few != nil {
+		for _, subject := range slices.Sorted(maps.Keys(few)) {
+			if err := test(subject); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	// Every condition has too many to collect, so test them as the claims on one of them come by.
+	seen := map[[16]byte]bool{}
+	var failed error
+	visit := func(q assertion.Question) bool {
+		var name string
+		if name, failed = mainName(q.Subject); failed != nil {
+			return false
+		}
+		sum := blake3.Sum256([]byte(name))
+		switch id := [16]byte(sum[:]); {
+		case seen[id]:
+		case len(seen) == maxCandidates:
+			failed = errTooManyCandidates
+		default:
+			seen[id], failed = true, test(name)
+		}
+		return failed == nil
+	}
+	for q := range unseen {
+		if !visit(q) {
+			return failed
+		}
+	}
+	withValue := max(0, slices.IndexFunc(conditions, func(c *Condition) bool { return c.operator != "" }))
+	_, err = walkClaimed(r, a.Filter, conditions[withValue], math.MaxInt, visit)
+	return cmp.Or(failed, err)
+}
+
+// fewCandidates returns the main names of all entities that may meet the conditions, or nil if no
+// condition narrows them to a set that can be collected.
+func fewCandidates(r query.Reader, a query.Ask, conditions []*Condition, mainName func(string) (string, error), unseen map[assertion.Question]bool) (few map[string]bool, err error) {
+	// Resolving this many costs less than narrowing them by another condition, or by a long scan.
+	const fewEnough, notWorthAScan = 100, 1000
+	final := map[*Condition]bool{}
+	for _, lookUp := range []func(query.Reader, assertion.Filter, *Condition) (claimed, error){lookUpClaimed, scanAllClaimed} {
+		for _, c := range conditions {
+			if final[c] || few != nil && len(few) <= fewEnough {
+				continue
+			}
+			found, err := lookUp(r, a.Filter, c)
+			if err != nil {
+				return nil, err
+			}
+			if final[c] = found.final; !found.complete {
+				continue
+			}
+			maps.Copy(found.questions, unseen)
+			narrowed := map[string]bool{}
+			for question := range found.questions {
+				name, err := mainName(question.Subject)
+				if err != nil {
+					return nil, err
+				}
+				if few == nil || few[name] {
+					narrowed[name] = true
+				}
+			}
+			few = narrowed
+		}
+		if few != nil && len(few) <= notWorthAScan {
+			break
+		}
+	}
+	return few, nil
+}
+
+// aliasedOutside returns the subjects with the prefix of a that have an alias without it. A
+// lookup by prefix misses some of their claims, so they are always candidates.
+func aliasedOutside(r query.Reader, a query.Ask) (map[assertion.Question]bool, error) {
+	prefix := a.Filter.Subject
+	if !a.Aliases || prefix == r.Scope {
+		return nil, nil
+	}
+	aliases, err := r.View.AliasPage(nil, math.MaxInt)
+	subjects := map[assertion.Question]bool{}
+	for _, alias := range aliases {
+		inside, outside := alias.Entry.Name, alias.Entry.Canonical
+		if strings.HasPrefix(outside, prefix) {
+			inside, outside = outside, inside
+		}
+		if strings.HasPrefix(inside, prefix) && !strings.HasPrefix(outside, prefix) {
+			subjects[assertion.Question{Subject: inside}] = true
+		}
+	}
+	return subjects, err
+}
+
+// MainNames returns a function that maps all names of an entity to the same one.
+func MainNames(r query.Reader, a query.Ask) (func(string) (string, error), error) {
+	aliased, err := r.View.HasAliases()
+	return func(name string) (string, error) {
+		if !aliased || !a.Aliases {
+			return name, nil
+		}
+		names, err := query.SubjectField.Joined(r, name)
+		if err != nil {
+			return "", err
+		}
+		return names[0], nil
+	}, err
+}

@@ -1,0 +1,255 @@
+package find
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/lens/measure"
+	"github.com/stemedb/stemedb/query"
+)
+
+// operators are those of a condition; one that begins with another comes first.
+var operators = []string{"!=", "<=", ">=", "==", "<", ">", "=", ":", "~"}
+
+const (
+	// referenceMark begins a printed reference, which people copy into conditions.
+	referenceMark = "→"
+	// maxSplits bounds the positions at which a condition's predicate may end.
+	maxSplits = 8
+	// ConditionFix tells a client how to write a condition.
+	ConditionFix = "write a predicate, one of : != < <= > >= ~, and a value, as in treats:obesity or price<200"
+)
+
+// Readers for values whose predicate does not state a type.
+var (
+	numberReader  = measure.NewReader(&assertion.Predicate{Type: assertion.TypeNumber})
+	dateReader    = measure.NewReader(&assertion.Predicate{Type: assertion.TypeDate})
+	booleanReader = measure.NewReader(&assertion.Predicate{Type: assertion.TypeBoolean})
+)
+
+// clause is a condition as it was written. Without an operator it asks for any answer.
+type clause struct{ Predicate, operator, operand string }
+
+func (c clause) String() string { return c.Predicate + c.operator + c.operand }
+
+func (c clause) isEquality() bool {
+	return c.operator == ":" || c.operator == "=" || c.operator == "=="
+}
+
+func (c clause) isOrdering() bool { return strings.ContainsAny(c.operator, "<>") }
+
+// splitClause returns the ways to read a condition, the shortest predicate first. There can
+// be several because names and values may contain operators, as in dc:source:https://a.
+func splitClause(text string) (readings []clause) {
+	for i := 0; i < len(text) && len(readings) < maxSplits; i++ {
+		for _, operator := range operators {
+			if operand, ok := strings.CutPrefix(text[i:], operator); ok {
+				readings = append(readings, clause{strings.TrimSpace(text[:i]), operator, strings.TrimSpace(operand)})
+				i += len(operator) - 1
+				break
+			}
+		}
+	}
+	return append(readings, clause{Predicate: strings.TrimSpace(text)})
+}
+
+// Condition is a clause with what it takes to test values.
+type Condition struct {
+	clause
+	// predicates are all names of the predicate; a single "" stands for any predicate.
+	predicates  []string
+	description *assertion.Predicate
+	values      *measure.Reader
+	// names are the operand and its aliases, and equals what each of them reads as.
+	names  []string
+	equals []measure.Reading
+	// bounds are the operand on each scale that it has a place on.
+	bounds []scaleBound
+	// Note says which unit was assumed for the operand, if there was a choice.
+	Note string
+}
+
+type scaleBound struct {
+	scale *measure.Reader
+	measure.Reading
+}
+
+// ScalesOf returns the readers that can order the values of a predicate.
+func ScalesOf(description *assertion.Predicate) []*measure.Reader {
+	if description != nil && (description.Type == assertion.TypeNumber || description.Type == assertion.TypeDate) {
+		return []*measure.Reader{measure.NewReader(description)}
+	}
+	return []*measure.Reader{numberReader, dateReader}
+}
+
+// ParseCondition reads a condition, taking the longest predicate that is in use.
+func ParseCondition(r query.Reader, text string) (*Condition, error) {
+	readings := splitClause(text)
+	chosen := readings[0]
+	for _, reading := range readings[1:] {
+		inUse, err := r.HasClaims(query.Ask{Filter: query.Under(r.Scope, reading.Predicate)})
+		if err != nil {
+			return nil, err
+		}
+		if inUse {
+			chosen = reading
+		}
+	}
+	if chosen.Predicate == "" || chosen.operator != "" && chosen.operand == "" {
+		return nil, fault.Invalid("where", fmt.Sprintf("%.80q lacks a predicate or a value", text), ConditionFix)
+	}
+	chosen.operand = strings.TrimPrefix(chosen.operand, referenceMark)
+	if unquoted, err := strconv.Unquote(chosen.operand); err == nil && strings.HasPrefix(chosen.operand, `"`) {
+		chosen.operand = unquoted
+	}
+	c, err := newCondition(r, chosen)
+	if err == nil && c.isOrdering() && len(c.bounds) == 0 {
+		return nil, fault.Invalid("where", fmt.Sprintf("%.80q is not a number or date that %.80q can be compared with", c.operand, c.Predicate),
+			"give a number, an amount as in 200 EUR, or a date as in 2026-01-31; a unit must convert to the one in the predicate's description")
+	}
+	return c, err
+}
+
+func newCondition(r query.Reader, written clause) (c *Condition, err error) {
+	c = &Condition{clause: written}
+	if c.predicates, c.description, err = r.PredicateNames(c.Predicate); err != nil {
+		return nil, err
+	}
+	// Lenses count values as equal by their aliases, whatever the key's scope. The names
+	// are only compared, and never shown.
+	if c.names, _, err = r.Whole.Aliases(c.operand); err != nil {
+		return nil, err
+	}
+	c.values = measure.NewReader(c.description)
+	for _, name := range c.names {
+		c.equals = append(c.equals, c.values.Read(assertion.Text(name)))
+	}
+	for _, scale := range ScalesOf(c.description) {
+		if reading := scale.Read(assertion.Text(c.operand)); reading.Type != "" && (reading.Unit == "" || !c.hasUnit()) {
+			c.bounds = append(c.bounds, scaleBound{scale, reading})
+		}
+	}
+	return c, nil
+}
+
+// alsoEquals lets an equality accept another name.
+func (c *Condition) alsoEquals(name string) {
+	if !slices.Contains(c.names, name) {
+		c.names, c.equals = append(c.names, name), append(c.equals, c.values.Read(assertion.Text(name)))
+	}
+}
+
+// hasUnit reports whether the description says what a plain number means.
+func (c *Condition) hasUnit() bool { return c.description != nil && c.description.Unit != "" }
+
+// AssumeUnit lets a plain number be compared with amounts, as in price<200. The number is taken
+// to be in the unit that is written most often in a sample of the claims.
+func AssumeUnit(r query.Reader, f assertion.Filter, c *Condition) error {
+	if !c.isOrdering() || c.hasUnit() || c.bounds[0].Type != assertion.TypeNumber || c.bounds[0].Unit != "" {
+		return nil
+	}
+	scale, counts, sawAll := c.bounds[0].scale, map[string]int{}, true
+	for _, f.Predicate = range c.predicates {
+		complete, err := r.Walk(f, query.ShortScan, func(claim *assertion.Claim) bool {
+			if unit := scale.UnitOf(claim.Object); unit != "" && len(claim.Findings) == 0 {
+				counts[unit]++
+			}
+			return true
+		})
+		if err != nil {
+			return err
+		}
+		sawAll = sawAll && complete
+	}
+	units := slices.SortedFunc(maps.Keys(counts), func(a, b string) int { return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b)) })
+	if len(units) == 0 {
+		return nil
+	}
+	with := func(unit string) measure.Reading { return scale.Read(assertion.Text(c.operand + " " + unit)) }
+	assumed := with(units[0])
+	if assumed.Unit == "" {
+		return nil
+	}
+	c.bounds = append(c.bounds, scaleBound{scale, assumed})
+	if !sawAll || slices.ContainsFunc(units, func(unit string) bool { return with(unit) != assumed }) {
+		c.Note = fmt.Sprintf("%s was taken to mean %s %s, in the most common unit; write a unit to choose another", c.clause, c.operand, units[0])
+	}
+	return nil
+}
+
+func (c *Condition) concerns(predicate string) bool {
+	return c.Predicate == "" && !assertion.IsPassage(predicate) || slices.Contains(c.predicates, predicate)
+}
+
+// MetBy reports whether the values that answer a question meet the condition.
+func (c *Condition) MetBy(held []assertion.ObjectValue) bool {
+	if c.operator == "!=" {
+		return len(held) > 0 && !slices.ContainsFunc(held, c.equal)
+	}
+	return slices.ContainsFunc(held, c.accepts)
+}
+
+// accepts tests a single value.
+func (c *Condition) accepts(value assertion.ObjectValue) bool {
+	switch {
+	case c.isEquality():
+		return c.equal(value)
+	case c.isOrdering():
+		inOrder, _ := c.compare(value)
+		return inOrder
+	case c.operator == "!=":
+		return !c.equal(value)
+	case c.operator == "~":
+		return c.values.HasText(value, c.operand)
+	}
+	return true
+}
+
+func (c *Condition) equal(value assertion.ObjectValue) bool {
+	reading := c.values.Read(value)
+	if slices.Contains(c.equals, reading) || c.equals[0].Contains(reading) {
+		return true
+	}
+	if c.Predicate == "" { // the operand is the name of an entity
+		return false
+	}
+	if reading.Comparable(c.equals[0]) {
+		converts := false
+		c.values.Conversions([]assertion.ObjectValue{assertion.Text(c.operand), value}, func(int, int) { converts = true })
+		return converts
+	}
+	// An operand has no type, so 20.0 has to find the number 20, and yes the boolean true.
+	if number, ok := value.Number(); ok && len(c.bounds) > 0 {
+		return c.bounds[0].Type == assertion.TypeNumber && c.bounds[0].Unit == "" && c.bounds[0].Low <= number && number <= c.bounds[0].High
+	}
+	_, isBoolean := value.Boolean()
+	return isBoolean && booleanReader.Read(value) == booleanReader.Read(assertion.Text(c.operand))
+}
+
+// compare tests a value by an ordering operator. A range must meet it as a whole. ok is
+// false if value and operand share no scale.
+func (c *Condition) compare(value assertion.ObjectValue) (inOrder, ok bool) {
+	for _, bound := range c.bounds {
+		reading := bound.scale.Read(value)
+		if !reading.Comparable(bound.Reading) {
+			continue
+		}
+		switch c.operator {
+		case "<":
+			return reading.High < bound.Low, true
+		case "<=":
+			return reading.High <= bound.High, true
+		case ">":
+			return reading.Low > bound.High, true
+		default:
+			return reading.Low >= bound.Low, true
+		}
+	}
+	return false, false
+}

@@ -1,0 +1,126 @@
+package find
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/spelling"
+	"github.com/stemedb/stemedb/query"
+)
+
+// maxNoted bounds the subjects or values that a note quotes.
+const maxNoted = 3
+
+// maxHintBytes bounds a value that a hint quotes.
+const maxHintBytes = 200
+
+func quoteSome(names []string) string {
+	return someNames{paging.First(names, maxNoted), len(names)}.String()
+}
+
+// someNames counts names for a note, and keeps the few that it quotes.
+type someNames struct {
+	first []string
+	count int
+}
+
+func (s *someNames) add(name string) {
+	s.first, s.count = paging.First(query.SortedSet(append(s.first, name)), maxNoted), s.count+1
+}
+
+func (s someNames) String() string {
+	if s.count <= len(s.first) {
+		return query.QuoteAll(s.first)
+	}
+	return fmt.Sprintf("%s and %d more", query.QuoteAll(s.first), s.count-len(s.first))
+}
+
+func outweighedNote(c *Condition, subjects someNames) string {
+	note := fmt.Sprintf("%s is claimed for %s, but is not the answer", c.clause, subjects)
+	if c.isEquality() && c.description == nil {
+		note += fmt.Sprintf("; if %s can have several values, describe it with values=many", c.Predicate)
+	}
+	return note
+}
+
+// addHints explains what a find may have missed: unknown predicates, misspelt values, and
+// values that cannot be compared.
+func addHints(r query.Reader, a query.Ask, conditions []*Condition, columns []string, out *v1.FindResponse) error {
+	for _, predicate := range columns {
+		a.Filter.Predicate = predicate
+		inUse, err := r.HasClaims(a)
+		if err != nil {
+			return err
+		}
+		if inUse || answersAny(out.Matches, predicate) {
+			continue
+		}
+		out.Notes = append(out.Notes, fmt.Sprintf("found no claim with the predicate %q", predicate))
+		suggestions, err := r.Suggest(a)
+		if err != nil {
+			return err
+		}
+		tested := slices.IndexFunc(conditions, func(c *Condition) bool { return c.Predicate == predicate })
+		for _, s := range suggestions {
+			if tested >= 0 && s.Subject == "" {
+				s.Where = clause{s.Predicate, conditions[tested].operator, conditions[tested].operand}.String()
+			}
+			out.DidYouMean = append(out.DidYouMean, s)
+		}
+	}
+	for _, c := range conditions {
+		if c.Note != "" {
+			out.Notes = append(out.Notes, c.Note)
+		}
+		if c.isOrdering() || c.isEquality() && out.Total == 0 {
+			if err := addValueHints(r, a.Filter, c, out); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func answersAny(matches []v1.FindMatch, predicate string) bool {
+	return slices.ContainsFunc(matches, func(m v1.FindMatch) bool {
+		return slices.ContainsFunc(m.Answers, func(a v1.Answer) bool { return a.Predicate == predicate })
+	})
+}
+
+// addValueHints looks at a sample of the claims on a condition's predicate.
+func addValueHints(r query.Reader, f assertion.Filter, c *Condition, out *v1.FindResponse) error {
+	var texts []string // the values that share no scale with the operand
+	accepted := false
+	for _, f.Predicate = range c.predicates {
+		_, err := r.Walk(f, query.ShortScan, func(claim *assertion.Claim) bool {
+			accepted = accepted || c.accepts(claim.Object)
+			if _, ok := c.compare(claim.Object); !ok && len(claim.Findings) == 0 && len(claim.Object.String()) <= maxHintBytes {
+				texts = append(texts, strings.TrimPrefix(claim.Object.String(), referenceMark))
+			}
+			return true
+		})
+		if err != nil {
+			return err
+		}
+	}
+	texts = query.SortedSet(texts)
+	switch {
+	case len(texts) == 0:
+	case c.isOrdering():
+		out.Notes = append(out.Notes, fmt.Sprintf("%s skips values that it cannot compare, such as %s; check the predicate's type and unit",
+			c.clause, query.QuoteAll(paging.First(texts, maxNoted))))
+	case !accepted:
+		near := spelling.Nearest(c.operand, texts)
+		for _, text := range paging.First(near, query.MaxSuggestions) {
+			out.DidYouMean = append(out.DidYouMean, v1.Suggestion{Predicate: c.Predicate, Where: clause{c.Predicate, c.operator, text}.String()})
+		}
+		if len(near) == 0 {
+			out.Notes = append(out.Notes, fmt.Sprintf("%s has values such as %s", c.Predicate, query.QuoteAll(paging.First(texts, maxNoted))))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,136 @@
+package find
+
+import (
+	"math"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/search"
+	"github.com/stemedb/stemedb/lens/measure"
+	"github.com/stemedb/stemedb/query"
+)
+
+// maxLag bounds the events that are read to cover what the search index lacks.
+const maxLag = 5000
+
+// indexedCount returns how many subjects with a prefix have a predicate, and whether that
+// count is up to date.
+func indexedCount(r query.Reader, predicate, prefix string, wait bool) (count int, current bool) {
+	open := r.Engine.SearchIndex().Snapshot
+	if wait {
+		open = func() (*search.Snapshot, error) { return searchSnapshot(r) }
+	}
+	ok := query.TrySearch(open, func(s *search.Snapshot) (err error) {
+		count, err = s.Count(predicate, prefix)
+		current = s.Index() >= r.Index()
+		return err
+	})
+	return count, ok && current
+}
+
+// addIndexed adds the questions that the search index has for a condition, and those of
+// claims that it has not seen yet.
+func addIndexed(r query.Reader, f assertion.Filter, c *Condition, found *claimed) (err error) {
+	if r.Known != nil || f.AsOf != nil || f.Lifecycles != nil || f.Superseded || f.Retracted || f.Quarantined {
+		return nil // the index has only what is visible now
+	}
+	waiting := func() (*search.Snapshot, error) { return searchSnapshot(r) }
+	// Waiting makes the index write a small batch, so try without it first.
+	for _, open := range []func() (*search.Snapshot, error){r.Engine.SearchIndex().Snapshot, waiting} {
+		var indexed uint64
+		var more bool
+		ok := query.TrySearch(open, func(s *search.Snapshot) error {
+			questions, truncated, err := s.ByValue(c.valueQuery(f.Subject), maxClaimed)
+			for _, q := range questions {
+				found.questions[q] = true
+			}
+			indexed, more = s.Index(), truncated
+			return err
+		})
+		if !ok || more {
+			found.final = ok && c.indexedExactly()
+			return nil
+		}
+		if found.complete, err = addUnindexed(r, indexed, f.Subject, c, found); found.complete || err != nil {
+			found.final = c.indexedExactly()
+			return err
+		}
+	}
+	return nil
+}
+
+// addUnindexed adds the questions of the claims after a log index. It returns false if there
+// are too many, or if an entry may have changed which older claims match.
+func addUnindexed(r query.Reader, after uint64, prefix string, c *Condition, found *claimed) (complete bool, err error) {
+	at, changed := assertion.EndOf(after), false
+	for left := maxLag; left > 0; {
+		events, more, err := r.View.Feed(at, left, assertion.KindAssertion,
+			assertion.KindSupersession, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindImportStep,
+			assertion.KindSuccession, assertion.KindRevocation)
+		if err != nil {
+			return false, err
+		}
+		for _, event := range events {
+			step, _ := event.Entry.(*assertion.ImportStep)
+			switch claim := event.Claim; {
+			case step != nil && step.Action == assertion.ImportAdded:
+			case claim == nil || claim.Transition():
+				changed = true
+			case strings.HasPrefix(claim.Subject, prefix) && c.concerns(claim.Predicate) && c.accepts(claim.Object):
+				found.questions[assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}] = true
+			}
+			at = event.Commit.Position
+		}
+		if !more {
+			return !changed, nil
+		}
+		left -= len(events)
+	}
+	return false, nil
+}
+
+// indexedExactly reports whether valueQuery selects hardly more than the condition accepts.
+func (c *Condition) indexedExactly() bool {
+	typed := len(c.bounds) > 0 && c.equals[0].Type == c.bounds[0].Type && c.bounds[0].scale != dateReader
+	return c.operator == "" || c.isEquality() && (typed || len(c.bounds) == 0) || c.isOrdering() && typed
+}
+
+// valueQuery asks the search index for at least the values that the condition accepts.
+func (c *Condition) valueQuery(prefix string) search.ValueQuery {
+	q := search.ValueQuery{SubjectPrefix: prefix}
+	if c.isEquality() {
+		for i, name := range c.names {
+			q.Folds = append(q.Folds, measure.Fold(assertion.Text(name)), c.equals[i].Text)
+		}
+	}
+	if c.Predicate == "" {
+		return q
+	}
+	q.Predicates = c.predicates
+	if c.isEquality() {
+		q.Folds = append(q.Folds, booleanReader.Read(assertion.Text(c.operand)).Text)
+	}
+	include := func(low, high float64) {
+		if q.Range != nil {
+			low, high = min(low, q.Range.Low), max(high, q.Range.High)
+		}
+		q.Range = &search.Range{Low: low, High: high}
+	}
+	for _, reading := range c.equals {
+		if c.isEquality() && (reading.Type == assertion.TypeNumber || reading.Type == assertion.TypeDate) {
+			include(c.values.Reach(reading))
+		}
+	}
+	for _, bound := range c.bounds {
+		switch {
+		case bound.scale == dateReader: // the index orders dates only if they are described
+		case c.isEquality():
+			include(bound.Low, bound.High)
+		case strings.HasPrefix(c.operator, "<"):
+			include(math.Inf(-1), bound.High)
+		case strings.HasPrefix(c.operator, ">"):
+			include(bound.Low, math.Inf(1))
+		}
+	}
+	return q
+}

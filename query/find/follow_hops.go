@@ -1,0 +1,209 @@
+package find
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/spelling"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/lens/measure"
+	"github.com/stemedb/stemedb/query"
+)
+
+// The bounds of one walk along a path.
+const (
+	maxHopQuestions = 2000
+	maxHopBytes     = 32 << 20 // of the answers that it holds
+	maxHopLookUps   = 200      // of the subjects that have a value
+)
+
+// step is one step of a path, taken from an entity.
+type step struct {
+	from, predicate string
+	backwards       bool
+}
+
+// walker finds the chains of one request.
+type walker struct {
+	query.Reader
+	request FollowRequest
+	chains  []v1.Chain
+	// hops remembers where a step leads from an entity, since chains meet.
+	hops map[step][]v1.Hop
+	// questions, bytes and lookUps count towards the bounds.
+	questions, bytes, lookUps int
+	// cuts say what was left out.
+	cuts []string
+	// respelled are the subjects that a value named in another spelling.
+	respelled []string
+}
+
+func newWalker(r query.Reader, req FollowRequest) *walker {
+	return &walker{Reader: r, request: req, hops: map[step][]v1.Hop{}}
+}
+
+func (w *walker) cut(note string) { w.cuts = query.Union(w.cuts, []string{note}) }
+
+// scoped is the subject that a text names within the request's scope.
+func (w *walker) scoped(name string) string {
+	return w.request.Scope + strings.TrimPrefix(name, w.request.Scope)
+}
+
+// subjectOf is the subject that a value names, "" if it names none that the reader may visit.
+func (w *walker) subjectOf(value assertion.ObjectValue) string {
+	name, isReference := value.Reference()
+	if !isReference {
+		plain := lens.Rules{} // a number is a name without its unit
+		name = w.scoped(strings.TrimSpace(plain.Words(lens.Value{Object: value})))
+	}
+	if isPlaceholder(value) || !w.Sees(name) || len(name) > assertion.MaxURIBytes || strings.ContainsRune(name, 0) {
+		return ""
+	}
+	return name
+}
+
+// isPlaceholder reports whether a value says that there is none, or that it is unknown.
+func isPlaceholder(value assertion.ObjectValue) bool {
+	return lens.IsUnknown(value) || measure.Says(value, "none")
+}
+
+// hopsFrom returns where one step of the path leads from an entity, with the rivals last. fromValue
+// says that a value has named the entity, and the request has not.
+func (w *walker) hopsFrom(s step, fromValue bool) (hops []v1.Hop, err error) {
+	hops, known := w.hops[s]
+	switch {
+	case known:
+	case s.backwards:
+		hops, err = w.backwards(s.from, s.predicate)
+	default:
+		hops, err = w.forwards(s.from, s.predicate)
+	}
+	if w.hops[s] = hops; err == nil && len(hops) == 0 && fromValue && !s.backwards {
+		return w.forwardsRespelled(s.from, s.predicate)
+	}
+	return hops, err
+}
+
+// forwards returns a hop for each shown value of a question, and for each rival if it is open.
+func (w *walker) forwards(subject, predicate string) (hops []v1.Hop, _ error) {
+	if w.questions++; w.questions > maxHopQuestions || w.bytes > maxHopBytes {
+		return nil, limitError(fmt.Sprintf("one request reads at most %d answers, or %d MiB of them; shorten the path, or start further along it",
+			maxHopQuestions, maxHopBytes>>20))
+	}
+	a := w.request.About(subject, predicate)
+	a.WithSources = true
+	q, resolution, err := w.ResolveOneOfMany(a, w.request.Lens)
+	if err != nil || resolution.Judgement.Verdict == lens.Unclaimed {
+		return nil, err
+	}
+	answer, err := w.AnswerFrom(a, &q, resolution)
+	if err != nil {
+		return nil, err
+	}
+	if w.bytes += paging.JSONSize(answer); answer.Truncated {
+		w.cut(fmt.Sprintf("some answers rest on only the newest %d claims, and are marked as truncated", query.ScannedForOneOfMany))
+	}
+	add := func(v lens.Value, verdict lens.AnswerVerdict, rival bool) {
+		text := q.Rules.Words(v)
+		hops = append(hops, v1.Hop{From: subject, Predicate: predicate, To: &v.Object, Text: text, Denied: v.Denied,
+			Verdict: string(verdict), Rival: rival, Answer: answer})
+		w.bytes += len(text)
+	}
+	j := resolution.Judgement
+	for _, v := range j.Shown {
+		add(v, v.Verdict, false)
+	}
+	for _, v := range j.Rivals {
+		if j.Verdict.Open() && !v.Denied {
+			add(v, j.Verdict, true)
+		}
+	}
+	return hops, nil
+}
+
+// forwardsRespelled is forwards under another spelling of a name. Values that differ in case are
+// one, so the spelling that an answer shows need not be that of the subject. A short name that is
+// a subject itself is never taken for another, as CO is not Co.
+func (w *walker) forwardsRespelled(name, predicate string) ([]v1.Hop, error) {
+	spellings, err := w.WithSpellings(&query.SubjectField, []string{name})
+	if err != nil {
+		return nil, err
+	}
+	for _, other := range spellings[1:] {
+		uses := 0
+		if spelling.SameSubject(other, w.Scope) != spelling.SameSubject(name, w.Scope) {
+			if uses, err = w.Uses(&query.SubjectField, name, 1); err != nil {
+				return nil, err
+			}
+		}
+		if uses > 0 || !w.Sees(other) {
+			continue
+		}
+		if hops, err := w.hopsFrom(step{other, predicate, false}, false); err != nil || len(hops) > 0 {
+			w.respelled = query.Union(w.respelled, []string{other})
+			return hops, err
+		}
+	}
+	return nil, nil
+}
+
+// backwards returns a hop for each subject from which a hop forwards would lead to an entity.
+func (w *walker) backwards(entity, predicate string) ([]v1.Hop, error) {
+	if w.lookUps++; w.lookUps > maxHopLookUps {
+		return nil, limitError(fmt.Sprintf("one request goes backwards from at most %d entities; shorten the path, or start further along it", maxHopLookUps))
+	}
+	isEntity, err := w.naming(entity, predicate)
+	if err != nil {
+		return nil, err
+	}
+	questions, complete, err := questionsMeeting(w.Reader, w.request.Ask, isEntity)
+	if err != nil {
+		return nil, err
+	}
+	if !complete {
+		w.cut(fmt.Sprintf("a hop backwards along %.80q considered only some of the subjects, at most %d; find lists them all", predicate, v1.MaxFindCandidates))
+	}
+	var held, rivals []v1.Hop
+	for _, question := range questions {
+		hops, err := w.hopsFrom(step{question.Subject, predicate, false}, false)
+		if err != nil {
+			return nil, err
+		}
+		i := slices.IndexFunc(hops, func(hop v1.Hop) bool { return !hop.Denied && isEntity.accepts(*hop.To) })
+		if i < 0 {
+			continue
+		}
+		hop := hops[i]
+		hop.From, hop.Backwards, hop.To, hop.Text = entity, true, new(assertion.Reference(question.Subject)), question.Subject
+		if hop.Rival {
+			rivals = append(rivals, hop)
+		} else {
+			held = append(held, hop)
+		}
+	}
+	return append(held, rivals...), nil
+}
+
+// naming is the condition that a value names an entity: by any of its aliases, without the scope,
+// or with other separators between its words.
+func (w *walker) naming(entity, predicate string) (*Condition, error) {
+	c, err := newCondition(w.Reader, clause{Predicate: predicate, operator: ":", operand: strings.TrimPrefix(entity, w.request.Scope)})
+	if err != nil {
+		return nil, err
+	}
+	names, _, err := w.View.Aliases(entity)
+	for _, name := range names {
+		words := strings.FieldsFunc(strings.TrimPrefix(name, w.request.Scope), func(r rune) bool { return r == ' ' || r == '_' || r == '-' })
+		for _, separator := range []string{" ", "_", "-"} {
+			if other := strings.Join(words, separator); spelling.SameSubject(w.scoped(other), w.Scope) == spelling.SameSubject(name, w.Scope) {
+				c.alsoEquals(other)
+			}
+		}
+		c.alsoEquals(name)
+	}
+	return c, err
+}

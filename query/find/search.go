@@ -1,0 +1,206 @@
+package find
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/search"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/query"
+)
+
+const (
+	// maxConfirmed bounds the candidates that one request reads from the store.
+	maxConfirmed = 1000
+	spareRanks   = 20
+	topValues    = 5
+)
+
+// StatusSettled selects the questions that have a decision, in SearchRequest.Statuses.
+const StatusSettled = "Settled"
+
+// SearchRequest asks for the questions that match a text, a vector or both.
+type SearchRequest struct {
+	Text          string
+	Vector        []float32
+	MinSimilarity float64
+	// Filter may name a subject or prefix, a predicate, a source, a source class and an agent.
+	Filter assertion.Filter
+	// Since and Until bound the time at which a claim on the question was stored.
+	Since, Until *uint64
+	// Statuses, if not nil, are the verdicts of which a question must have one.
+	Statuses []string
+	// ByValue ranks single values.
+	ByValue bool
+	// Consistency is how fresh the search index must be.
+	Consistency cluster.Consistency
+	Limit       int
+	From        SearchCursor
+
+	embedded bool // Vector is that of Text
+	warnings []string
+}
+
+// Embed adds the vector of its text to a request without one, if the node has an embedding
+// service. Call it before the read, so that no view is open while the service answers.
+func Embed(ctx context.Context, e *query.Engine, req *SearchRequest) {
+	index := e.SearchIndex()
+	if !index.Embeds() || req.Text == "" || req.Vector != nil {
+		return
+	}
+	var err error
+	req.Vector, err = index.Embed(ctx, req.Text)
+	switch req.embedded = err == nil; {
+	case errors.Is(err, search.ErrModelChanged):
+		req.warnings = append(req.warnings, "the embedding model has changed and the questions will be embedded again, so only words were searched")
+	case errors.Is(err, context.DeadlineExceeded):
+		req.warnings = append(req.warnings, "the embedding service is slow or still loading its model, so only words were searched")
+	case err != nil:
+		req.warnings = append(req.warnings, "the embedding service failed, so only words were searched; the node's log says why")
+	}
+}
+
+// indexQuery is what the search index is asked.
+func (p *SearchRequest) indexQuery(scope string, outdated bool) search.Query {
+	f := search.Filter{
+		Subject: p.Filter.Subject, SubjectPrefix: p.Filter.SubjectPrefix, Predicate: p.Filter.Predicate,
+		Source: p.Filter.Source, Agent: p.Filter.Agent, Class: p.Filter.SourceClass, Since: p.Since, Until: p.Until,
+	}
+	if !slices.Contains(p.Statuses, string(lens.Unanimous)) {
+		f.Settled = slices.Contains(p.Statuses, StatusSettled)
+		f.Disputed = slices.ContainsFunc(p.Statuses, func(status string) bool { return status != StatusSettled })
+	}
+	q := search.Query{Text: p.Text, Vector: p.Vector, MinSimilarity: p.MinSimilarity, Scope: scope, Filter: f, ByValue: p.ByValue}
+	q.Depth = p.From.rank + p.Limit + spareRanks // the store may not confirm them all
+	if outdated || p.Statuses != nil || f != (search.Filter{}) {
+		q.Depth += maxConfirmed
+	}
+	return q
+}
+
+// SearchCursor is a position in the ranking of one search.
+type SearchCursor struct {
+	// Search is a hash of what was asked.
+	Search uint32
+	// rank counts the candidates before the position, and hits those of them that were shown.
+	rank, hits int
+}
+
+const searchCursorFormat = "%x-%d-%d"
+
+func (c SearchCursor) String() string {
+	return fmt.Sprintf(searchCursorFormat, c.Search, c.rank, c.hits)
+}
+
+// Continue moves the cursor to the next_cursor of an earlier page of the same search.
+func (c *SearchCursor) Continue(text string) error {
+	asked := c.Search
+	_, err := fmt.Sscanf(text, searchCursorFormat, &c.Search, &c.rank, &c.hits)
+	if err != nil || c.String() != text || c.Search != asked || c.hits < 0 || c.rank < c.hits || c.rank > search.MaxDepth {
+		return cluster.ErrBadCursor
+	}
+	return nil
+}
+
+// Search finds questions in the search index, and answers each from the view.
+func Search(r query.Reader, p SearchRequest) (_ *v1.SearchResponse, err error) {
+	defer func() { err = searchFault(err) }()
+	snapshot, err := searchSnapshotFor(r, p.Consistency)
+	if err != nil {
+		return nil, err
+	}
+	defer snapshot.Close()
+	if p.Filter.Agent != nil {
+		p.Filter.Agent = new(r.View.Keys().Voice(*p.Filter.Agent))
+	}
+	result, err := snapshot.Search(r.View, p.indexQuery(r.Scope, snapshot.Outdated()))
+	if err != nil {
+		return nil, err
+	}
+	out := &v1.SearchResponse{Hits: []v1.SearchHit{}, Unmatched: result.Unmatched, Warnings: p.warnings, Index: r.Index(), SearchIndex: snapshot.Index()}
+	warn := func(format string, args ...any) { out.Warnings = append(out.Warnings, fmt.Sprintf(format, args...)) }
+	if out.SearchIndex < out.Index && p.Consistency.Level != cluster.Local {
+		warn("the search index is %d log entries behind, so the newest claims may be missing", out.Index-out.SearchIndex)
+	}
+	if p.embedded && result.Unembedded > 0 {
+		warn("questions that wait for their embedding are found by words only: %d", result.Unembedded)
+	}
+	if p.embedded && result.Refused > 0 {
+		warn("questions whose text the embedding service refuses are found by words only: %d", result.Refused)
+	}
+	if !p.embedded && result.NoVectors {
+		warn("no stored vector within the filters has %d components", len(p.Vector))
+	}
+	if result.TooLong {
+		warn("the query is too long, so only its beginning was searched for")
+	}
+	for _, q := range paging.First(result.Cut, 3) {
+		warn("%q %q has more values than are searched", q.Subject, q.Predicate)
+	}
+	return out, p.fill(r, result, snapshot.Outdated(), out)
+}
+
+// fill confirms candidates until the page is full. If the index could not decide the
+// filters, it goes on in order to count. An outdated index adds nothing to that count.
+func (p *SearchRequest) fill(r query.Reader, result *search.Result, outdated bool, out *v1.SearchResponse) error {
+	exact := result.Exact && p.Statuses == nil
+	end := min(len(result.Candidates), p.From.rank+maxConfirmed)
+	at, next, budget := p.From, p.From, paging.NewBudget(p.Limit)
+	hits := hitReader{Reader: r, resolved: map[assertion.Question]*resolvedQuestion{}, listed: map[listedValue]bool{}}
+	for at.rank < end && (!budget.Full() || !exact) {
+		hit, err := p.confirm(&hits, result, result.Candidates[at.rank])
+		if err != nil {
+			return err
+		}
+		if at.rank++; hit != nil {
+			at.hits++
+		}
+		if !budget.Full() {
+			if next = at; hit != nil {
+				out.Hits = append(out.Hits, *hit)
+				budget.Add(paging.JSONSize(hit))
+			}
+		}
+	}
+	if hits.moreValues {
+		out.Warnings = append(out.Warnings, "too many questions match, so some have a hit for their best value only; add words or filters")
+	}
+	unchecked := max(result.Total-at.rank, 0)
+	if out.Total = at.hits; !outdated {
+		out.Total += unchecked
+	}
+	if at.hits+unchecked > next.hits && next.rank > p.From.rank && next.rank < search.MaxDepth {
+		out.NextCursor = next.String()
+	}
+	out.Truncated = unchecked > 0 && (!exact || out.NextCursor == "")
+	return nil
+}
+
+// confirm answers a candidate from the store; nil if it turns out not to match.
+func (p *SearchRequest) confirm(r *hitReader, result *search.Result, c search.Candidate) (*v1.SearchHit, error) {
+	if err := r.Ctx.Err(); err != nil {
+		return nil, err
+	}
+	confirmed, err := result.Confirm(c)
+	if err != nil || confirmed == nil {
+		return nil, err
+	}
+	hit, err := r.hit(c, confirmed)
+	if err != nil || hit == nil {
+		return nil, err
+	}
+	has := func(status string) bool { return status == hit.Status || status == StatusSettled && hit.Settled != nil }
+	if p.Statuses != nil && !slices.ContainsFunc(p.Statuses, has) {
+		return nil, nil
+	}
+	for _, reason := range confirmed.Reasons {
+		hit.Matched = append(hit.Matched, v1.SearchMatch(reason))
+	}
+	return hit, nil
+}

@@ -1,0 +1,164 @@
+package lint
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/lens/measure"
+	"github.com/stemedb/stemedb/query"
+)
+
+// staleBelow is the part of its confidence that a claim has left after three half-lives.
+const staleBelow = 0.125
+
+func (l linter) checkClaims(chunk string) (findings []v1.LintFinding, next string, err error) {
+	if !l.wants(v1.LintMisfit) && !l.wants(v1.LintStale) && !l.wants(v1.LintOrphaned) {
+		return nil, "", nil
+	}
+	claims, next, err := l.View.Page(query.Under(l.prefix, ""), chunk, lintChunk)
+	if err != nil {
+		return nil, "", err
+	}
+	checker := claimChecker{l, map[assertion.Question]assertion.Hash{}}
+	checks := []struct {
+		kind, fix string
+		problem   func(*assertion.Claim, *assertion.Predicate) (string, error)
+	}{
+		{v1.LintMisfit, "correct the claim, or the predicate's description", checker.misfit},
+		{v1.LintStale, "add current evidence, or describe the predicate with decay none", checker.stale},
+		{v1.LintOrphaned, "derive the claim again, or retract it", checker.orphaned},
+	}
+	for _, claim := range claims {
+		if assertion.IsPassage(claim.Predicate) {
+			continue
+		}
+		_, description, err := l.PredicateNames(claim.Predicate)
+		if err != nil {
+			return nil, "", err
+		}
+		for _, check := range checks {
+			if !l.wants(check.kind) {
+				continue
+			}
+			problem, err := check.problem(claim, description)
+			if err != nil {
+				return nil, "", err
+			}
+			if problem != "" {
+				findings = append(findings, v1.LintFinding{
+					Kind: check.kind, Message: claim.Subject + "/" + claim.Predicate + ": " + problem, Fix: check.fix,
+					Subject: claim.Subject, Predicate: claim.Predicate, Value: &claim.Object, Claim: &claim.Hash,
+				})
+			}
+		}
+	}
+	return findings, next, l.Ctx.Err()
+}
+
+// claimChecker checks the claims of one chunk. Each check returns the problem, "" for none.
+type claimChecker struct {
+	linter
+	// staleAt caches newestIfStale.
+	staleAt map[assertion.Question]assertion.Hash
+}
+
+func (claimChecker) misfit(claim *assertion.Claim, d *assertion.Predicate) (string, error) {
+	if d == nil || measure.NewReader(d).Fits(claim.Object) {
+		return "", nil
+	}
+	problem := fmt.Sprintf("%q is not of type %s", fault.Excerpt(claim.Object.String()), d.Type)
+	if d.Unit != "" {
+		problem += " in " + d.Unit
+	}
+	return problem, nil
+}
+
+// stale reports a question once, at its newest claim.
+func (c claimChecker) stale(claim *assertion.Claim, d *assertion.Predicate) (problem string, err error) {
+	var decay assertion.Decay
+	if d != nil && d.Decay != "" {
+		if decay, err = assertion.ParseDecay(d.Decay); err != nil {
+			return "", err
+		}
+	}
+	if faded, err := c.faded(claim, decay); err != nil || !faded {
+		return "", err
+	}
+	q := assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}
+	if _, checked := c.staleAt[q]; !checked {
+		if c.staleAt[q], err = c.newestIfStale(q, decay); err != nil {
+			return "", err
+		}
+	}
+	if c.staleAt[q] != claim.Hash {
+		return "", nil
+	}
+	return "all evidence has decayed or expired; the newest is from " + time.Unix(int64(claim.Timestamp), 0).UTC().Format(time.DateOnly), nil
+}
+
+func (c claimChecker) faded(claim *assertion.Claim, decay assertion.Decay) (bool, error) {
+	if until := claim.Qualifiers().Until; until != nil {
+		return *until <= int64(c.At), nil
+	}
+	edition, err := c.View.Edition(claim.SourceHash, c.At)
+	return decay.Left(claim.SourceClass, 1, assertion.Renewed(edition, claim).EffectiveTime(), c.At) < staleBelow, err
+}
+
+// newestIfStale returns the newest claim on a question if every claim under any of its names
+// has faded, and else the zero hash.
+func (c claimChecker) newestIfStale(q assertion.Question, decay assertion.Decay) (newest assertion.Hash, err error) {
+	subjects, err := query.SubjectField.Joined(c.Reader, q.Subject)
+	if err != nil {
+		return newest, err
+	}
+	predicates, _, err := c.PredicateNames(q.Predicate)
+	if err != nil {
+		return newest, err
+	}
+	var latest uint64
+	for _, subject := range subjects {
+		for _, predicate := range predicates {
+			var failed error
+			allFaded, err := c.Walk(assertion.Filter{Subject: subject, Predicate: predicate}, query.ShortScan, func(claim *assertion.Claim) bool {
+				if claim.Timestamp >= latest {
+					newest, latest = claim.Hash, claim.Timestamp
+				}
+				faded, err := c.faded(claim, decay)
+				failed = err
+				return faded && err == nil
+			})
+			if err = cmp.Or(err, failed); err != nil || !allFaded {
+				return assertion.Hash{}, err
+			}
+		}
+	}
+	return newest, nil
+}
+
+func (c claimChecker) orphaned(claim *assertion.Claim, _ *assertion.Predicate) (string, error) {
+	for _, hash := range claim.DerivedFrom {
+		premise, err := c.View.Get(hash)
+		switch {
+		case errors.Is(err, cluster.ErrErased) && c.Scope == "":
+			return fmt.Sprintf("derived from %s, which was erased", hash.Short()), nil
+		case errors.Is(err, cluster.ErrNotFound):
+			if c.Scope == "" { // a restricted key must not learn which claims exist elsewhere
+				return fmt.Sprintf("derived from %s, which is not stored here", hash.Short()), nil
+			}
+		case err != nil:
+			return "", err
+		case !c.Sees(premise.Subject):
+		case premise.SourceRetracted:
+			return fmt.Sprintf("derived from %s, whose source is retracted", hash.Short()), nil
+		case !premise.Visible() && !premise.Transition():
+			return fmt.Sprintf("derived from %s, which no longer counts", hash.Short()), nil
+		}
+	}
+	return "", nil
+}

@@ -1,0 +1,118 @@
+package records
+
+import (
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/query"
+)
+
+// maxImpactClaims bounds the claims of a source that its impact is counted
+// over.
+const maxImpactClaims = 10_000
+
+// ImpactRequest asks what rests on a source.
+type ImpactRequest struct {
+	Source assertion.Hash
+	Lens   lens.Lens
+	// Limit bounds the questions that are resolved.
+	Limit int
+}
+
+// Impact counts what rests on a source and resolves each question that it
+// speaks to with the source and without it.
+func Impact(r query.Reader, req ImpactRequest) (*v1.ImpactResponse, error) {
+	h := req.Source
+	source, err := r.SourceInfo(h)
+	if err != nil {
+		return nil, err
+	}
+	source.Content = ""
+	out := &v1.ImpactResponse{Source: *source, Questions: []v1.QuestionImpact{}, Index: r.Index()}
+	claims, truncated, err := r.ClaimsInScope(query.OnSource(h), maxImpactClaims)
+	if err != nil {
+		return nil, err
+	}
+	out.Claims, out.Truncated = len(claims), truncated
+	agents, asked := map[assertion.AgentID]bool{}, map[assertion.Question]bool{}
+	var premises []assertion.Hash
+	for _, claim := range claims {
+		for _, s := range claim.Signatures {
+			if !s.AgentID.Ownerless() {
+				agents[claim.Keys.Voice(s.AgentID)] = true
+			}
+		}
+		derived, err := r.View.Derived(claim.Hash, v1.MaxLimit+1)
+		if err != nil {
+			return nil, err
+		}
+		out.Truncated = out.Truncated || len(derived) > v1.MaxLimit
+		if len(derived) > 0 {
+			premises = append(premises, claim.Hash)
+		}
+		for _, d := range derived {
+			if d.SourceHash != h && r.Sees(d.Subject) {
+				out.Derived++
+			}
+		}
+		question := assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}
+		if asked[question] || !claim.Visible() {
+			continue
+		}
+		if len(out.Questions) == req.Limit {
+			out.MoreQuestions = true
+			continue
+		}
+		a := query.Ask{Filter: assertion.Filter{Subject: question.Subject, Predicate: question.Predicate, Retracted: true}, Aliases: true, Decided: true}
+		names, _, err := r.Entity(a)
+		if err != nil {
+			return nil, err
+		}
+		predicates, _, err := r.PredicateNames(question.Predicate)
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range names { // under another name it is the same question
+			for _, predicate := range predicates {
+				asked[assertion.Question{Subject: name, Predicate: predicate}] = true
+			}
+		}
+		impact, err := questionImpact(r, a, h, req.Lens)
+		if err != nil {
+			return nil, err
+		}
+		if impact.Changes {
+			out.Changed++
+		}
+		out.Questions = append(out.Questions, *impact)
+	}
+	out.Agents = len(agents)
+	out.Conclusions, out.ConclusionsTruncated, err = conclusions(r, premises, query.Forever)
+	out.ConclusionsTruncated = out.ConclusionsTruncated || truncated
+	return out, err
+}
+
+// questionImpact reads the claims on a question under its names once and
+// resolves them with those on the source and without.
+func questionImpact(r query.Reader, a query.Ask, h assertion.Hash, l lens.Lens) (*v1.QuestionImpact, error) {
+	in, err := r.Input(a, l.Needs()|lens.NeedsClaims)
+	if err != nil {
+		return nil, err
+	}
+	outcome := func(drops func(*assertion.Claim) bool) (*lens.Resolution, error) {
+		kept, _ := in.Without(drops)
+		return query.ResolveBy(l, kept)
+	}
+	with, err := outcome(func(c *assertion.Claim) bool { return c.SourceRetracted && c.SourceHash != h })
+	if err != nil {
+		return nil, err
+	}
+	without, err := outcome(func(c *assertion.Claim) bool { return c.SourceRetracted || c.SourceHash == h })
+	if err != nil {
+		return nil, err
+	}
+	return &v1.QuestionImpact{Subject: a.Filter.Subject, Predicate: a.Filter.Predicate,
+		With: query.WinnerOf(with), WithText: in.Rules.Text(with.Judgement, query.MaxWords),
+		Without: query.WinnerOf(without), WithoutText: in.Rules.Text(without.Judgement, query.MaxWords),
+		Changes: !in.SameValues(with.Judgement.Shown, without.Judgement.Shown)}, nil
+}

@@ -1,0 +1,32 @@
+package records_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/query/records"
+	"github.com/stemedb/stemedb/tests/testkit/querytest"
+)
+
+const now = querytest.Now
+
+func TestImpactIsOnTheAnswer(t *testing.T) {
+	f := querytest.New(t)
+	advert := querytest.Rent("loft", 700, "advert", now-100)
+	f.Write(advert, &assertion.Settlement{Subject: "loft", Predicate: "rent", Value: new(assertion.Number(720)), Reason: "a test"})
+	f.Write(querytest.Says("loft", "street", "Mill Road", "advert"),
+		querytest.Says("loft", "notice", "14 days", "advert"), querytest.Says("loft", "notice", "14 days", "lease"), querytest.Says("loft", "notice", "14 days", "agent"),
+		querytest.Says("barn", "notice", "14 days", "advert"), querytest.Rent("barn", 0, "lease", now-100, func(a *assertion.Assertion) {
+			a.Predicate, a.Object, a.Confidence = "notice", assertion.Text("2 weeks"), 0.5
+		}))
+	got := map[string]string{}
+	for _, q := range querytest.Run(f, records.Impact, records.ImpactRequest{Source: advert.SourceHash, Lens: f.Lens("skeptic"), Limit: 10}).Questions {
+		got[q.Subject+" "+q.Predicate] = fmt.Sprintf("%s/%s/%t", q.WithText, q.WithoutText, q.Changes)
+	}
+	for question, want := range map[string]string{"loft rent": "720/720/false", "loft street": "Mill Road//true", "barn notice": "14 days/2 weeks/false"} {
+		if got[question] != want {
+			t.Errorf("%s: %s, want %s", question, got[question], want)
+		}
+	}
+}

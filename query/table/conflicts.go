@@ -1,0 +1,204 @@
+package table
+
+import (
+	"cmp"
+	"encoding/base64"
+	"encoding/json"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/query"
+)
+
+// ConflictsRequest asks for a page of the questions on which sources disagree.
+type ConflictsRequest struct {
+	// Filter may name a subject or prefix, a predicate and a source.
+	Filter assertion.Filter
+	// OmitSettled leaves out the questions whose verdict is settled.
+	OmitSettled bool
+	// Verdicts, unless it is empty, keeps the questions that have one of these.
+	Verdicts []string
+	// ByDissent orders by dissent and gap instead of by conflict score.
+	ByDissent bool
+	Limit     int
+	Cursor    string
+}
+
+// Conflicts lists the disputes. The Engine's disputeList says which there are and in what order,
+// and the view answers each one on the page.
+func (t *Tracker) Conflicts(r query.Reader, req ConflictsRequest) (out *v1.ConflictsResponse, err error) {
+	if r.Known != nil {
+		return nil, fault.Invalid("known_at", "the list of conflicts is of the present state", "ask single questions instead")
+	}
+	after, err := req.parseCursor()
+	if err != nil {
+		return nil, err
+	}
+	err = req.withSelected(r, &t.disputes, after == nil, func(r query.Reader, selected []*dispute) (err error) {
+		out, err = req.page(r, selected, after)
+		return err
+	})
+	return out, err
+}
+
+// withSelected is withDisputes for those that pass the filters.
+func (req *ConflictsRequest) withSelected(r query.Reader, list *disputeList, rerank bool, use func(query.Reader, []*dispute) error) error {
+	return withDisputes(r, list, rerank, (*disputeState).listed, func(r query.Reader, all []*dispute) error {
+		all, err := disputesInScope(r, all)
+		if err != nil {
+			return err
+		}
+		selected, err := req.selectFrom(r, all)
+		if err != nil {
+			return err
+		}
+		return use(r, selected)
+	})
+}
+
+// selectFrom keeps the disputes that pass the filters.
+func (req *ConflictsRequest) selectFrom(r query.Reader, all []*dispute) (selected []*dispute, err error) {
+	f := req.Filter
+	predicates, _, err := r.PredicateNames(f.Predicate)
+	if err != nil {
+		return nil, err
+	}
+	named := func(name string) bool {
+		return name == f.Subject || (f.SubjectPrefix || f.Subject == "") && strings.HasPrefix(name, f.Subject)
+	}
+	for _, d := range all {
+		if req.OmitSettled && d.settled || f.Predicate != "" && d.Predicate != predicates[0] || !slices.ContainsFunc(d.names, named) {
+			continue
+		}
+		if len(req.Verdicts) > 0 && !slices.Contains(req.Verdicts, string(d.verdict)) {
+			continue
+		}
+		cited := f.Source == nil
+		if !cited {
+			if cited, err = cites(r, d, *f.Source); err != nil {
+				return nil, err
+			}
+		}
+		if cited {
+			selected = append(selected, d)
+		}
+	}
+	return selected, nil
+}
+
+// cites reports whether a visible claim on a disputed question rests on a source.
+func cites(r query.Reader, d *dispute, source assertion.Hash) (found bool, _ error) {
+	if d.sources.known() {
+		return d.sources.has(source), nil
+	}
+	predicates, _, err := r.PredicateNames(d.Predicate)
+	if err != nil {
+		return false, err
+	}
+	for _, subject := range d.names {
+		for _, predicate := range predicates {
+			f := assertion.Filter{Subject: subject, Predicate: predicate, Source: &source}
+			if _, err := r.Walk(f, v1.MaxScannedClaims, func(*assertion.Claim) bool { found = true; return false }); found || err != nil {
+				return found, err
+			}
+		}
+	}
+	return false, nil
+}
+
+// page answers the disputes that follow a place, which is nil for the first page.
+func (req *ConflictsRequest) page(r query.Reader, disputes []*dispute, after *place) (*v1.ConflictsResponse, error) {
+	out := &v1.ConflictsResponse{Questions: []v1.ContestedQuestion{}, Total: len(disputes), Index: r.Index()}
+	if after != nil {
+		// Ageing moves the figures a little, and nodes rank at different moments. So the page begins
+		// behind the last question itself, unless that has really moved.
+		const drift = 0.002
+		for _, d := range disputes {
+			if now := req.placeOf(d); now.Subject == after.Subject && now.Predicate == after.Predicate && math.Abs(now.Figure-after.Figure) < drift {
+				after.Figure = now.Figure
+			}
+		}
+		disputes = slices.DeleteFunc(disputes, func(d *dispute) bool { return req.placeOf(d).compare(*after) <= 0 })
+	}
+	slices.SortFunc(disputes, func(a, b *dispute) int { return req.placeOf(a).compare(req.placeOf(b)) })
+	budget := paging.NewBudget(req.Limit)
+	for i, d := range disputes {
+		if budget.Full() {
+			raw, err := json.Marshal(req.placeOf(disputes[i-1]))
+			out.NextCursor = base64.RawURLEncoding.EncodeToString(raw)
+			return out, err
+		}
+		contested, err := contested(r, d.Question)
+		if err != nil {
+			return nil, err
+		}
+		out.Questions = append(out.Questions, *contested)
+		budget.Add(paging.JSONSize(contested))
+	}
+	return out, nil
+}
+
+// place is where a dispute stands in an order. A cursor is the place of the last one on a page.
+type place struct {
+	ByDissent          bool
+	Figure, Gap        float64
+	Subject, Predicate string
+}
+
+func (req *ConflictsRequest) placeOf(d *dispute) place {
+	if req.ByDissent {
+		return place{true, d.dissent, d.gap, d.Subject, d.Predicate}
+	}
+	return place{false, d.score, 0, d.Subject, d.Predicate}
+}
+
+func (p place) compare(o place) int {
+	if order := cmp.Or(cmp.Compare(o.Figure, p.Figure), cmp.Compare(o.Gap, p.Gap)); order != 0 {
+		return order
+	}
+	return cmp.Or(cmp.Compare(p.Subject, o.Subject), cmp.Compare(p.Predicate, o.Predicate))
+}
+
+func (req *ConflictsRequest) parseCursor() (*place, error) {
+	if req.Cursor == "" {
+		return nil, nil
+	}
+	var after place
+	raw, err := base64.RawURLEncoding.DecodeString(req.Cursor)
+	if err != nil || json.Unmarshal(raw, &after) != nil || after.Subject == "" || after.ByDissent != req.ByDissent {
+		return nil, cluster.ErrBadCursor
+	}
+	return &after, nil
+}
+
+// contested answers a disputed question.
+func contested(r query.Reader, disputed assertion.Question) (*v1.ContestedQuestion, error) {
+	a := askOfDispute(disputed)
+	q, resolution, err := r.ResolveOneOfMany(a, query.ParsedDefaultLens)
+	if err != nil {
+		return nil, err
+	}
+	answer, err := r.AnswerFrom(a, &q, resolution)
+	if err != nil {
+		return nil, err
+	}
+	out := &v1.ContestedQuestion{
+		Subject: disputed.Subject, Predicate: disputed.Predicate, Answer: answer, Leading: answer.Value, Values: answer.Values, Voices: answer.Voices,
+		ConflictScore: answer.ConflictScore, Disagreement: resolution.Conflict.Disagreement, Status: answer.Status,
+	}
+	if leading := resolution.Winner; leading != nil {
+		out.Leading, out.Share = leading.Object, leading.Share
+	}
+	if out.LastDecision, err = r.LastDecisionSeen(a, &q); err != nil {
+		return nil, err
+	}
+	found, err := r.Findings(a, q.Input)
+	out.Findings = found.Of(out.Leading)
+	return out, err
+}

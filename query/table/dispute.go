@@ -1,0 +1,219 @@
+package table
+
+import (
+	"cmp"
+	"hash/maphash"
+	"math"
+	"slices"
+	"strings"
+	"unique"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/lens/measure"
+	"github.com/stemedb/stemedb/query"
+)
+
+// dispute is what the disputeList keeps of a question on which sources disagree, or may come to
+// disagree without a new entry on it. It is never changed, so reads can share it.
+type dispute struct {
+	assertion.Question // under its main names
+	// names are all those of the subject.
+	names           []string
+	listed, settled bool
+	// watched says that the list keeps it. Of other questions, only the verdict is counted.
+	watched bool
+	verdict lens.AnswerVerdict
+	// score, dissent and gap order the list. They were worked out at the time rankedAt.
+	score, dissent, gap float64
+	rankedAt            uint64
+	// sources are those of its claims. They are not known if it has too many claims to say.
+	sources sourceSet
+	// turns is when the period of one of its claims next begins or ends, or forever.
+	turns uint64
+	// values has the names among its values, which an alias may join or part.
+	values nameFilter
+}
+
+func askOfDispute(q assertion.Question) query.Ask {
+	return query.Ask{Aliases: true, WithSources: true}.About(q.Subject, q.Predicate)
+}
+
+// sourceSet has the first bytes of the hashes of some sources. The questions of a table mostly rest
+// on the same sources, so equal sets share their memory.
+type sourceSet struct{ hashes unique.Handle[string] }
+
+const shortSourceLen = 8
+
+func sourcesOf(claims []*assertion.Claim) sourceSet {
+	short := make([]string, len(claims))
+	for i, c := range claims {
+		short[i] = string(c.SourceHash[:shortSourceLen])
+	}
+	return sourceSet{unique.Make(strings.Join(query.SortedSet(short), ""))}
+}
+
+func (s sourceSet) known() bool { return s != sourceSet{} }
+
+// has may only be called on a set that is known.
+func (s sourceSet) has(source assertion.Hash) bool {
+	for rest := s.hashes.Value(); rest != ""; rest = rest[shortSourceLen:] {
+		if rest[:shortSourceLen] == string(source[:shortSourceLen]) {
+			return true
+		}
+	}
+	return false
+}
+
+// nameFilter is a set of names in 64 bits. It may seem to have names that were never added.
+type nameFilter uint64
+
+func (f *nameFilter) add(name string) { *f |= 1 << (maphash.String(query.RecentSeed, name) % 64) }
+
+// notingView notes the names whose aliases an answer has looked up.
+type notingView struct {
+	query.View
+	subject string
+	names   *nameFilter
+}
+
+func (v notingView) CommonName(name string) string {
+	v.names.add(name)
+	return v.View.CommonName(name)
+}
+
+func (v notingView) Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error) {
+	if name != v.subject {
+		v.names.add(name)
+	}
+	return v.View.Aliases(name)
+}
+
+// resolveDispute resolves a question, given all names of its subject and of its predicate, the main ones
+// first. The result is not watched if only a new entry on the question can change its verdict.
+// stated is a pair of its names that has a claim or a decision, if there is one.
+func resolveDispute(r query.Reader, subjects, predicates []string) (d *dispute, stated assertion.Question, err error) {
+	d = &dispute{Question: assertion.Question{Subject: subjects[0], Predicate: predicates[0]}, names: subjects, rankedAt: r.At, turns: query.Forever}
+	if stated, err = outline(r, d, predicates); stated.Subject == "" || err != nil {
+		return d, stated, err
+	}
+	return d, stated, judgeDispute(r, d)
+}
+
+// judgeDispute fills in the verdict on a question, and the figures that order the list.
+func judgeDispute(r query.Reader, d *dispute) error {
+	r.View = notingView{r.View, d.Subject, &d.values}
+	a := askOfDispute(d.Question)
+	a.Terse = true
+	q, resolution, err := r.ResolveOneOfMany(a, query.ParsedDefaultLens)
+	if err != nil {
+		return err
+	}
+	j, status := resolution.Judgement, resolution.Conflict.Status
+	d.verdict, d.listed = j.Verdict, status == lens.Agreed || status == lens.Contested || j.Verdict == lens.Challenged
+	// Two ranges may both fit the shown value but not each other, and ageing may bring one to the top.
+	if d.watched = d.listed || d.turns != query.Forever || d.values != 0 || len(j.Compatible) > 1; !d.listed {
+		return nil
+	}
+	// Claims that are minutes apart differ a little in age, and that must not come before the gap.
+	d.dissent, d.score = math.Round(j.Dissent*1e4)/1e4, math.Round(resolution.Conflict.Score*1e12)/1e12
+	d.gap, d.settled = gapOf(j, q.Rules.Description), j.Verdict == lens.Settled
+	if q.Sample == nil && !q.Truncated && len(q.Stated) > 0 && len(q.Stated) <= query.SampledForSources {
+		d.sources = sourcesOf(q.Stated)
+	}
+	return nil
+}
+
+// disputesInScope returns the listed disputes as the reader's scope has them. The Engine's list reads
+// an entity under all its names, so one that has names outside the scope is resolved again.
+func disputesInScope(r query.Reader, all []*dispute) ([]*dispute, error) {
+	if r.Scope == "" {
+		return all, nil
+	}
+	aliases, err := r.Whole.AliasPage(nil, math.MaxInt)
+	if err != nil {
+		return nil, err
+	}
+	var parted []string
+	for _, a := range aliases {
+		if name, other := a.Entry.Name, a.Entry.Canonical; r.Sees(name) != r.Sees(other) {
+			if r.Sees(other) {
+				name = other
+			}
+			names, err := query.SubjectField.Joined(r, name)
+			if err != nil {
+				return nil, err
+			}
+			parted = append(parted, names...)
+		}
+	}
+	var own disputeState
+	own.restart(r)
+	if err = own.markSubjects(r, query.SortedSet(parted)); err == nil {
+		err = own.resolveStale(r, func() bool { return false })
+	}
+	outside := func(name string) bool { return !r.Sees(name) }
+	all = slices.DeleteFunc(all, func(d *dispute) bool { return slices.ContainsFunc(d.names, outside) })
+	return append(all, own.listed()...), cmp.Or(err, r.Ctx.Err())
+}
+
+// outline returns a pair of a question's names that has a claim or a decision. It is empty if there
+// is none, and so no answer. It also finds when the question turns.
+func outline(r query.Reader, d *dispute, predicates []string) (stated assertion.Question, _ error) {
+	if assertion.IsPassage(d.Predicate) {
+		return stated, nil
+	}
+	for _, subject := range d.names {
+		for _, predicate := range predicates {
+			values, qualified, err := r.View.Outline(subject, predicate)
+			if err == nil && qualified > 0 {
+				_, err = r.Walk(assertion.Filter{Subject: subject, Predicate: predicate}, query.ScannedForOneOfMany, d.notePeriod)
+			}
+			if err != nil {
+				return stated, err
+			}
+			if values+qualified > 0 {
+				stated = assertion.Question{Subject: subject, Predicate: predicate}
+			}
+		}
+	}
+	if stated.Subject != "" {
+		return stated, nil
+	}
+	decisions, err := r.Settlements(d.names, d.Predicate, &assertion.Predicate{Name: d.Predicate, Aliases: predicates[1:]}, query.Forever)
+	for _, decision := range decisions {
+		stated = assertion.Question{Subject: decision.Entry.Subject, Predicate: decision.Entry.Predicate}
+	}
+	return stated, err
+}
+
+func (d *dispute) notePeriod(c *assertion.Claim) bool {
+	period := c.Qualifiers()
+	for _, bound := range []*int64{period.From, period.Until} {
+		if bound != nil && *bound > int64(d.rankedAt) {
+			d.turns = min(d.turns, uint64(*bound))
+		}
+	}
+	return true
+}
+
+// gapOf is the widest distance from the first shown number or amount to a rival, as a part of the
+// larger of the two. It is 0 for other values.
+func gapOf(j *lens.Judgement, description *assertion.Predicate) (gap float64) {
+	reader := measure.NewReader(description)
+	shown := reader.Read(j.Shown[0].Object)
+	if shown.Type != assertion.TypeNumber {
+		return 0
+	}
+	for _, v := range slices.Concat(j.Shown[1:], j.Rivals) {
+		rival := reader.Read(v.Object)
+		if rival.Type != shown.Type || rival.Unit != shown.Unit || v.Verdict != "" && v.Verdict != lens.Tied {
+			continue
+		}
+		if low, high := min(shown.High, rival.High), max(shown.Low, rival.Low); low < high {
+			larger := max(math.Abs(low), math.Abs(high))
+			gap = max(gap, high/larger-low/larger)
+		}
+	}
+	return gap
+}

@@ -1,0 +1,459 @@
+package table
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"runtime/debug"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/changes"
+	"github.com/stemedb/stemedb/query/find"
+)
+
+const (
+	// A first page ranks up to maxReranked disputes again whose figures are older than rankedFor seconds.
+	maxReranked = 10_000
+	rankedFor   = 600
+	// In a list of up to maxAligned, it also ranks again what AdvanceDisputes has ranked at other
+	// moments, so that equal disputes have equal figures.
+	maxAligned = 1000
+	// clockSlack is how many seconds a read's time may lie before the list's, as it does after a wait.
+	clockSlack = 120
+)
+
+// disputeList knows the questions on which sources disagree, and counts the verdicts on all. It
+// follows the log: AdvanceDisputes keeps it close, and the read that needs it does the rest. That
+// work is done in small steps, so whatever one has done before its time ran out is there for the next.
+type disputeList struct {
+	turn chan struct{} // holds an element while the rest is in use
+	disputeState
+}
+
+type disputeState struct {
+	// When the basis changes, the list starts again.
+	basis disputeBasis
+	// index and at are those of the last read that worked on the list.
+	index, at uint64
+	// after is how far the log was followed. The questions from before the start are found by going
+	// through all subjects, which has reached the cursor subjects.
+	after    assertion.Position
+	subjects string
+	swept    bool
+	// stale are the questions that have yet to be resolved, under any of their names.
+	stale map[assertion.Question]bool
+	// queue has those of them that are next, sorted. Sorting them all can take longer than a step may.
+	queue  []assertion.Question
+	known  map[assertion.Question]*dispute
+	ledger verdictLedger
+	// joined has, for the name of a predicate, all names that it was ever resolved together with.
+	joined map[string][]string
+	// advanced says that AdvanceDisputes has had a turn since the last first page.
+	advanced bool
+}
+
+type disputeBasis struct {
+	cluster string
+	purged  uint64
+	aliased bool // until then, answers look up no names
+}
+
+// AdvanceDisputes brings the list of disputes closer to this node's state at a time, so that reads
+// find little left to do. It asks enough between small steps, and stops when that is true. It
+// returns the log index of the state, and whether work remains. If a read is at work on the list,
+// it leaves the work to that read.
+func (t *Tracker) AdvanceDisputes(ctx context.Context, at uint64, enough func() bool) (index uint64, more bool, err error) {
+	err = t.engine.With(ctx, query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: at}, func(r query.Reader) error {
+		list := &t.disputes
+		select {
+		case list.turn <- struct{}{}:
+			defer func() { <-list.turn }()
+		default:
+			return nil
+		}
+		if index = r.Index(); index < list.index || index == list.index && !list.behind() {
+			return nil
+		}
+		r.At, list.advanced = list.timeFor(at), true
+		err := list.update(r, false, enough)
+		more = list.behind()
+		return err
+	})
+	return index, more, err
+}
+
+// withDisputes passes on what take copies from the list, and a Reader of the state that it is of. That
+// is newer than r's if another read has already taken the list further. With rerank, figures that
+// have aged are worked out again.
+func withDisputes[T any](r query.Reader, list *disputeList, rerank bool, take func(*disputeState) T, use func(query.Reader, T) error) (err error) {
+	select {
+	case list.turn <- struct{}{}:
+	case <-r.Ctx.Done():
+		return stillListing(r.Ctx.Err())
+	}
+	var newer query.View
+	taken, err := func() (none T, err error) {
+		defer func() { <-list.turn }()
+		if r.Index() < list.index {
+			if newer, err = r.Engine.Open(r.Ctx, cluster.Consistency{Level: cluster.Local}); err != nil {
+				newer = nil
+				return none, err
+			}
+			r = r.On(newer)
+		}
+		r.At = list.timeFor(r.At)
+		if err := list.update(r.Unscoped(), rerank, func() bool { return false }); err != nil {
+			return none, err
+		}
+		return take(&list.disputeState), nil
+	}()
+	if newer != nil {
+		defer func() { err = errors.Join(err, newer.Close()) }()
+	}
+	if err != nil {
+		return stillListing(err)
+	}
+	return use(r, taken)
+}
+
+func stillListing(err error) error {
+	if errors.Is(err, context.DeadlineExceeded) {
+		return &fault.Error{Code: v1.CodeTimeout, Detail: "this node's list of conflicts has not caught up with the log yet",
+			Fix: "ask this node again; it continues where it stopped"}
+	}
+	return err
+}
+
+// timeFor keeps the list's time from going back, unless the clock was really set back.
+func (s *disputeState) timeFor(at uint64) uint64 {
+	if at+clockSlack >= s.at {
+		return max(at, s.at)
+	}
+	return at
+}
+
+// behind reports whether work remains for the state that the list was last used with.
+func (s *disputeState) behind() bool {
+	return !s.swept || len(s.stale) > 0 || s.after.Compare(assertion.EndOf(s.index)) < 0
+}
+
+// listed returns the disputes in no order.
+func (s *disputeState) listed() (listed []*dispute) {
+	for _, d := range s.known {
+		if d.listed {
+			listed = append(listed, d)
+		}
+	}
+	return listed
+}
+
+// update works towards a Reader's state and time until it is there or has done enough.
+func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (err error) {
+	basis := disputeBasis{cluster: r.View.ClusterID()}
+	if basis.purged, err = r.View.PurgeIndex(); err != nil {
+		return err
+	}
+	if basis.aliased, err = r.View.HasAliases(); err != nil {
+		return err
+	}
+	if s.known == nil || basis != s.basis || r.Index() < s.index || r.At < s.at {
+		s.restart(r)
+	}
+	s.basis, s.index, s.at = basis, r.Index(), r.At
+	s.expire(rerank)
+	if err = s.catchUp(r, enough); err == nil {
+		return nil
+	}
+	if failureOfList(r, err) {
+		// Without its type, a bad cursor or a missing claim is not reported as the request's mistake.
+		err = errors.New(err.Error())
+	}
+	return fmt.Errorf("update the list of conflicts: %w", err)
+}
+
+// failureOfList reports whether an error is the list's own, rather than the end of the read or the
+// failure of the whole node.
+func failureOfList(r query.Reader, err error) bool {
+	return err != nil && r.Ctx.Err() == nil && !errors.Is(err, cluster.ErrFailed)
+}
+
+func (s *disputeState) restart(r query.Reader) {
+	s.after, s.subjects, s.swept, s.queue, s.ledger = assertion.EndOf(r.Index()), "", false, nil, newVerdictLedger()
+	s.stale, s.known, s.joined = map[assertion.Question]bool{}, map[assertion.Question]*dispute{}, map[string][]string{}
+}
+
+// expire marks the questions that time has changed.
+func (s *disputeState) expire(rerank bool) {
+	var aged []*dispute
+	lasts := uint64(rankedFor)
+	if rerank && s.advanced {
+		if s.advanced = false; len(s.known) <= maxAligned {
+			lasts = 0
+		}
+	}
+	for q, d := range s.known {
+		if d.turns <= s.at {
+			s.stale[q] = true
+		} else if rerank && d.rankedAt+lasts < s.at {
+			aged = append(aged, d)
+		}
+	}
+	slices.SortFunc(aged, func(a, b *dispute) int { return cmp.Compare(a.rankedAt, b.rankedAt) })
+	for _, d := range paging.First(aged, maxReranked) {
+		s.stale[d.Question] = true
+	}
+}
+
+func (s *disputeState) catchUp(r query.Reader, enough func() bool) (err error) {
+	for end := assertion.EndOf(r.Index()); err == nil; {
+		switch err = r.Ctx.Err(); {
+		case err != nil:
+		case len(s.stale) < r.Engine.Limits.Stale && s.after.Compare(end) < 0:
+			err = s.followOrRestart(r)
+		case len(s.stale) > 0:
+			err = s.resolveStale(r, enough)
+		case !s.swept:
+			err = s.sweep(r)
+		default:
+			return nil
+		}
+		if enough() {
+			break
+		}
+	}
+	return err
+}
+
+// sweep marks the questions of the next subjects, and after the last those that have only a decision.
+func (s *disputeState) sweep(r query.Reader) error {
+	subjects, next, err := r.View.Subjects("", s.subjects, r.Engine.Limits.Events)
+	if err == nil {
+		err = s.markSubjects(r, subjects)
+	}
+	if err == nil && next == "" {
+		err = s.markDecisions(r, func(string) bool { return true })
+	}
+	if err == nil {
+		s.subjects, s.swept = next, next == ""
+	}
+	return err
+}
+
+func (s *disputeState) markDecisions(r query.Reader, wanted func(predicate string) bool) error {
+	return r.EachDecision("", query.Forever, func(q assertion.Question) error {
+		if wanted(q.Predicate) {
+			s.stale[q] = true
+		}
+		return nil
+	})
+}
+
+func (s *disputeState) markSubjects(r query.Reader, subjects []string) error {
+	for _, subject := range subjects {
+		predicates, err := r.View.Predicates(subject, math.MaxInt)
+		if err != nil {
+			return err
+		}
+		settled, err := find.SettledPredicates(r, query.Ask{}.About(subject, ""))
+		if err != nil {
+			return err
+		}
+		for _, predicate := range append(predicates, settled...) {
+			s.stale[assertion.Question{Subject: subject, Predicate: predicate}] = true
+		}
+	}
+	return nil
+}
+
+// followOrRestart starts the list again if it fails on an event. Trying that event again might fail
+// forever, whereas a new list is built from the state and follows the log only from its end.
+func (s *disputeState) followOrRestart(r query.Reader) (err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
+		}
+		if failureOfList(r, err) {
+			r.Engine.Logger.Warn("the list of conflicts could not follow the log and is built again",
+				"after", v1.FormatPosition(s.after), "error", err.Error())
+			s.restart(r)
+			err = nil
+		}
+	}()
+	return s.follow(r)
+}
+
+// follow marks the questions that the next events bear on. If one bears on too many to tell, the
+// list starts again.
+func (s *disputeState) follow(r query.Reader) error {
+	events, more, err := r.View.Feed(s.after, r.Engine.Limits.Events, assertion.KindAssertion, assertion.KindCosignature, assertion.KindSupersession,
+		assertion.KindDecision, assertion.KindSettlement, assertion.KindAlias, assertion.KindPredicate, assertion.KindSourceStatus, assertion.KindTombstone,
+		assertion.KindImportStep, assertion.KindSuccession, assertion.KindRevocation)
+	if err != nil {
+		return err
+	}
+	t := changes.Touched{Reader: r, Diff: new(changes.DiffRequest), Questions: s.stale}
+	var renamed []string
+	for i := 0; i < len(events) && t.Records < r.Engine.Limits.Stale; i++ {
+		e := &events[i]
+		if stone, ok := e.Entry.(*assertion.Tombstone); ok {
+			e.Entry = stone.StandIn()
+		}
+		switch entry := e.Entry.(type) {
+		case *assertion.Predicate:
+			err = s.markPredicate(&t, entry)
+		case *assertion.Alias:
+			renamed = append(renamed, entry.Name, entry.Canonical)
+		default:
+			if err = t.Event(e); err == nil && e.Claim != nil && e.Claim.ParentHash != nil {
+				err = t.Claim(*e.Claim.ParentHash)
+			}
+		}
+		if err != nil {
+			return err
+		}
+		if t.Truncated || t.Unread != "" {
+			s.restart(r)
+			return nil
+		}
+		if t.Records >= r.Engine.Limits.Stale {
+			events, more = events[:i+1], true
+		}
+	}
+	if err := s.markAliases(r, renamed); err != nil {
+		return err
+	}
+	if !more {
+		s.after = assertion.EndOf(r.Index())
+	} else if len(events) > 0 {
+		s.after = events[len(events)-1].Commit.Position
+	}
+	return nil
+}
+
+// markPredicate marks the questions under the names that a description has, or has taken away.
+func (s *disputeState) markPredicate(t *changes.Touched, description *assertion.Predicate) error {
+	names := description.Names()
+	for _, name := range names {
+		names = append(names, s.joined[name]...)
+	}
+	names = query.SortedSet(names)
+	for q := range s.known {
+		if _, described := slices.BinarySearch(names, q.Predicate); described {
+			s.stale[q] = true
+		}
+	}
+	if err := t.ClaimsUnder(names); err != nil || t.Unread != "" {
+		return err
+	}
+	return s.markDecisions(t.Reader, func(predicate string) bool { return slices.Contains(names, predicate) })
+}
+
+// markAliases marks the questions whose subjects or values are joined with some names.
+func (s *disputeState) markAliases(r query.Reader, ends []string) error {
+	if len(ends) == 0 {
+		return nil
+	}
+	var all []string
+	var filter nameFilter
+	for _, end := range query.SortedSet(ends) {
+		names, _, err := r.View.Aliases(end)
+		if err != nil {
+			return err
+		}
+		for _, name := range names {
+			filter.add(name)
+		}
+		all = append(all, names...)
+	}
+	all = query.SortedSet(all)
+	for q, d := range s.known {
+		if _, renamed := slices.BinarySearch(all, q.Subject); renamed || d.values&filter != 0 {
+			s.stale[q] = true
+		}
+	}
+	return s.markSubjects(r, all)
+}
+
+// resolveStale resolves the marked questions, each once, under its main names.
+func (s *disputeState) resolveStale(r query.Reader, enough func() bool) error {
+	subjects, predicates, done := map[string][]string{}, map[string][]string{}, map[assertion.Question]bool{}
+	names := func(field query.NameField, known map[string][]string, name string) (_ []string, err error) {
+		if known[name] == nil {
+			known[name], err = field.Joined(r, name)
+		}
+		return known[name], err
+	}
+	defer func() {
+		for _, together := range predicates {
+			s.noteJoined(together)
+		}
+	}()
+	if len(s.queue) == 0 {
+		s.queue = slices.SortedFunc(maps.Keys(s.stale), assertion.Question.Compare)
+	}
+	stale := s.queue
+	for i, q := range stale {
+		if i == 0 || q.Subject != stale[i-1].Subject {
+			if err := readAhead(r, askOfDispute(q), predicatesOfFirst(stale[i:])); err != nil {
+				return err
+			}
+		}
+		subject, err1 := names(query.SubjectField, subjects, q.Subject)
+		predicate, err2 := names(query.PredicateField, predicates, q.Predicate)
+		if err := cmp.Or(err1, err2, r.Ctx.Err()); err != nil {
+			return err
+		}
+		main := assertion.Question{Subject: subject[0], Predicate: predicate[0]}
+		if !done[main] {
+			d, stated, err := resolveDispute(r, subject, predicate)
+			if err != nil {
+				return err
+			}
+			s.ledger.replace(d, stated, predicate)
+			if done[main] = true; d.watched {
+				s.known[main] = d
+			} else {
+				delete(s.known, main)
+			}
+		}
+		if q != main {
+			delete(s.known, q)
+		}
+		delete(s.stale, q)
+		if s.queue = stale[i+1:]; enough() && len(s.queue) > 0 {
+			return nil
+		}
+	}
+	if s.queue = nil; len(s.stale) == 0 {
+		s.stale = map[assertion.Question]bool{} // an emptied map keeps its memory
+	}
+	return nil
+}
+
+// predicatesOfFirst returns the predicates of the first subject of some sorted questions.
+func predicatesOfFirst(questions []assertion.Question) (predicates []string) {
+	for _, q := range paging.First(questions, batchEntities) {
+		if q.Subject != questions[0].Subject {
+			break
+		}
+		predicates = append(predicates, q.Predicate)
+	}
+	return predicates
+}
+
+func (s *disputeState) noteJoined(predicates []string) {
+	if len(predicates) > 1 {
+		for _, name := range predicates {
+			s.joined[name] = query.SortedSet(slices.Concat(s.joined[name], predicates))
+		}
+	}
+}

@@ -1,0 +1,16 @@
+// Package table answers reads that go through many entities: the resolved table, the list of disputes,
+// the preview of decisions, the counts by verdict and the report on sources. All are made of the same
+// answers as a single question, and all are methods of Tracker.
+//
+// # What it owns
+//
+//   - The list of disputes and the counts by verdict, which follow the log in memory (dispute_list.go,
+//     verdicts.go). The caller keeps them close to the log with Tracker.AdvanceDisputes. If the list
+//     fails on an event, it logs that and is built again.
+//   - The last counts by verdict and reports on sources, for reads that cannot wait (kept.go). They
+//     are counted again in the background until Tracker.StopCounting.
+//   - Passes over many entities, which resolve batches side by side and keep their order (pass.go).
+//
+// The invariants of package query apply, except that a table and a report take as long as their
+// entities need.
+package table

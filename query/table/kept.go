@@ -1,0 +1,52 @@
+package table
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/recount"
+	"github.com/stemedb/stemedb/query"
+)
+
+// dated are some figures with the time that they were counted at.
+type dated[T any] struct {
+	figures T
+	at      uint64
+}
+
+// keptCount says how some figures are counted in the background. Its key need not name the scope.
+type keptCount[T any] struct {
+	keeper      *recount.Keeper[dated[T]]
+	key         string
+	incremental bool
+	// count also returns how many items the figures have.
+	count func(query.Reader) (figures T, size int, err error)
+}
+
+// within returns the figures of a Reader's state if they can be had after a wait, and else the last
+// ones that this node has counted, with their log index. Without any, it returns the zero value.
+func (k keptCount[T]) within(r query.Reader, wait time.Duration) (figures T, index uint64, fresh v1.Freshness, err error) {
+	purged, err := r.View.PurgeIndex()
+	if err != nil {
+		return figures, 0, fresh, err
+	}
+	engine, options := r.Engine, query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: r.At, Scope: r.Scope}
+	last, err := k.keeper.Get(r.Ctx, recount.Request[dated[T]]{
+		Key: r.Scope + "\x00" + k.key, Basis: fmt.Sprint(r.View.ClusterID(), " ", purged), Index: r.Index(), Wait: wait, Incremental: k.incremental,
+		Count: func(ctx context.Context) (out recount.Result[dated[T]], err error) {
+			err = engine.With(ctx, options, func(r query.Reader) (err error) {
+				r.Background, out.Index, out.Value.at = true, r.Index(), r.At
+				out.Value.figures, out.Size, err = k.count(r)
+				return err
+			})
+			return out, err
+		},
+	})
+	if last == nil {
+		return figures, r.Index(), v1.Freshness{Counting: true}, err
+	}
+	return last.Value.figures, last.Index, v1.Freshness{Outdated: last.Index < r.Index(), CountedAt: last.Value.at}, err
+}

@@ -1,0 +1,120 @@
+package table
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"runtime"
+	"runtime/debug"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/query"
+)
+
+const (
+	// passWorkers bounds the processors that one pass over many entities takes.
+	passWorkers = 4
+	// A batch of a pass has up to batchEntities, and fewer if they would have more than batchCells.
+	batchEntities = 256
+	batchCells    = 4096
+)
+
+// entityWalk visits the main names of some entities in order, each once.
+type entityWalk func(visit func(name string) error) error
+
+// forked returns a Reader of the same state for another goroutine. The caller closes its view.
+func forked(r query.Reader) query.Reader {
+	return r.On(r.Whole.Fork().(query.View)) //nolint:forcetypeassert // as PassView promises
+}
+
+// readAhead announces that some predicates of an entity will be resolved, under all their names.
+func readAhead(r query.Reader, a query.Ask, predicates []string) error {
+	subjects, _, err := r.Entity(a)
+	if err != nil {
+		return err
+	}
+	questions := make([]assertion.Question, 0, len(predicates))
+	for _, predicate := range predicates {
+		names, _, err := r.PredicateNames(predicate)
+		if err != nil {
+			return err
+		}
+		for _, subject := range subjects {
+			for _, name := range names {
+				questions = append(questions, assertion.Question{Subject: subject, Predicate: name})
+			}
+		}
+	}
+	slices.SortFunc(questions, assertion.Question.Compare)
+	return r.View.ReadAhead(slices.Compact(questions))
+}
+
+// batch is some entities of a pass with their results, which are there once done is closed.
+type batch[T any] struct {
+	names   []string
+	results []T
+	err     error
+	done    chan struct{}
+}
+
+// inOrder does some work for each entity, in batches that run side by side, and passes the results
+// to use in the order of the entities. One result has about as many cells as width says.
+func inOrder[T any](r query.Reader, entities entityWalk, width int, work func(query.Reader, string) (T, error), use func(string, T) error) error {
+	size, workers := min(1+batchCells/max(width, 1), batchEntities), min(runtime.GOMAXPROCS(0), passWorkers)
+	if r.Background {
+		workers = 0
+	}
+	var names []string
+	var running []*batch[T]
+	defer func() {
+		for _, b := range running {
+			<-b.done
+		}
+	}()
+	// advance starts a batch, and uses the oldest ones until no more than most are left.
+	advance := func(most int) (err error) {
+		if len(names) > 0 {
+			b, fork := &batch[T]{names: names, done: make(chan struct{})}, forked(r)
+			names, running = nil, append(running, b)
+			go b.run(fork, work)
+		}
+		for len(running) > most && err == nil {
+			b := running[0]
+			<-b.done
+			running, err = slices.Delete(running, 0, 1), b.err
+			for i := 0; i < len(b.names) && err == nil; i++ {
+				err = use(b.names[i], b.results[i])
+			}
+		}
+		return err
+	}
+	err := entities(func(name string) error {
+		if names = append(names, name); len(names) < size {
+			return nil
+		}
+		return advance(workers)
+	})
+	if err != nil {
+		return err
+	}
+	return advance(0)
+}
+
+// run turns a panic into an error, as the goroutine of a request would.
+func (b *batch[T]) run(r query.Reader, work func(query.Reader, string) (T, error)) {
+	defer close(b.done)
+	defer func() {
+		if cause := recover(); cause != nil {
+			b.err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
+		}
+		if err := r.View.Close(); err != nil {
+			b.err = errors.Join(b.err, err)
+		}
+	}()
+	b.results = make([]T, len(b.names))
+	for i := 0; i < len(b.names) && b.err == nil; i++ {
+		b.results[i], b.err = work(r, b.names[i])
+		b.err = cmp.Or(b.err, r.Ctx.Err())
+	}
+}

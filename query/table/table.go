@@ -1,0 +1,331 @@
+package table
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"sync/atomic"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/find"
+)
+
+// TableRequest asks for a row for each entity that FindRequest selects. Show are the columns, and
+// none means every predicate with an answer. A Window without a limit has all rows.
+type TableRequest struct {
+	find.FindRequest
+	// Exact takes the subject of the filter as a name, not as a prefix.
+	Exact bool
+	// Entities, if there are any, are the only ones to have a row. Each is a name, or a prefix
+	// that ends in *. The subject of the filter then plays no part.
+	Entities []string
+	// Verdicts, if there are any, keep the rows with such a cell: on the predicate VerdictOn, or
+	// else in any column.
+	Verdicts  []string
+	VerdictOn string
+	// NoTotal ends an unsorted page without counting the rows after it.
+	NoTotal bool
+	// Sources and Answers ask for those fields of each cell.
+	Sources, Answers bool
+}
+
+// Table is a request that was found valid. It can be written once, while its Reader is valid.
+type Table struct {
+	r          query.Reader
+	disputes   *disputeList
+	req        TableRequest
+	conditions []*find.Condition
+	columns    map[string]*tableColumn
+	end        v1.TableEnd
+	// filled are the columns in which a row that was sent has an answer.
+	filled map[string]bool
+	// plain says that every visible claim counts, so that one without a period or a denial is enough
+	// for an answer.
+	plain bool
+	// likely is the column in which the last row was found to have an answer.
+	likely atomic.Pointer[string]
+	// candidates, unless nil, has the ledger's key of every entity with one of the wanted verdicts.
+	candidates map[[8]byte]bool
+	// tied and truncated count such cells among the rows that were sent.
+	tied, truncated int
+}
+
+// Table checks a request, so that mistakes are reported before anything is sent.
+func (t *Tracker) Table(r query.Reader, req TableRequest) (*Table, error) {
+	req.Scan = v1.MaxScannedClaims // as for a question that is asked by itself
+	req.WithSources, req.Terse, req.Show = true, !req.Answers, query.Union(nil, req.Show)
+	retracted, err := r.View.HasRetractedSources()
+	if err != nil {
+		return nil, err
+	}
+	table := &Table{r: r, disputes: &t.disputes, req: req, columns: map[string]*tableColumn{}, filled: map[string]bool{}}
+	table.plain = !retracted && r.Known == nil && !query.Narrowed(req.Filter) && req.Lens.Name() == query.DefaultLens
+	for _, text := range req.Where {
+		c, err := find.ParseCondition(r, text)
+		if err != nil {
+			return nil, err
+		}
+		if err := find.AssumeUnit(r, req.Filter, c); err != nil {
+			return nil, err
+		}
+		if table.conditions = append(table.conditions, c); c.Note != "" {
+			table.end.Notes = append(table.end.Notes, c.Note)
+		}
+	}
+	return table, nil
+}
+
+// Write sends the header, the rows and the end. It may take longer than other reads, so it has a
+// context of its own. It holds a few batches of rows, and the names of all rows only to sort them.
+func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error {
+	reader := t.r
+	reader.Ctx = ctx
+	t.r = reader
+	entities, err := t.entities()
+	if err != nil {
+		return err
+	}
+	header, err := t.header(entities)
+	if err != nil {
+		return err
+	}
+	if err := send(v1.TableLine{Header: header}); err != nil {
+		return err
+	}
+	if t.candidates, err = t.withVerdicts(); err != nil {
+		return err
+	}
+	page := t.req.Window
+	selects := len(t.conditions) > 0 || len(t.req.Verdicts) > 0 || t.req.Sort != "" || page != paging.Window{}
+	if selects {
+		entities = t.page(entities)
+	}
+	err = inOrder(t.r, entities, len(t.columns), t.row, func(name string, row tableRow) error {
+		if len(row.cells) == 0 && !selects {
+			return nil
+		}
+		for predicate := range row.cells {
+			t.filled[predicate] = true
+		}
+		t.end.Rows, t.tied, t.truncated = t.end.Rows+1, t.tied+row.tied, t.truncated+row.truncated
+		return send(v1.TableLine{Row: &v1.TableRow{Subject: name, Cells: row.cells}})
+	})
+	if err != nil {
+		return err
+	}
+	if !selects {
+		t.end.Total = t.end.Rows
+	}
+	if page.Limit > 0 {
+		t.end.NextCursor = page.Next(t.end.Total)
+	}
+	if err := t.addNotes(); err != nil {
+		return err
+	}
+	return send(v1.TableLine{End: &t.end})
+}
+
+// page returns a walk over the entities on the page, in the order that Find gives them. The walk
+// also counts those on all pages.
+func (t *Table) page(entities entityWalk) entityWalk {
+	return func(visit func(string) error) error {
+		end := math.MaxInt
+		if t.req.Window.Limit > 0 {
+			end = t.req.Window.Offset + t.req.Window.Limit
+		}
+		if t.req.Sort != "" {
+			return t.sorted(entities, end, visit)
+		}
+		err := inOrder(t.r, entities, 1, t.match, func(name string, m tableMatch) error {
+			if !m.matches {
+				return nil
+			}
+			if t.end.Total++; t.end.Total > t.req.Window.Offset && t.end.Total <= end {
+				return visit(name)
+			}
+			if t.end.AtLeast = t.req.NoTotal && t.end.Total > end; t.end.AtLeast {
+				return errPageFull
+			}
+			return nil
+		})
+		if errors.Is(err, errPageFull) {
+			return nil
+		}
+		return err
+	}
+}
+
+// errPageFull ends the walk of a page whose total is not wanted.
+var errPageFull = errors.New("the page is full")
+
+// sorted visits the matches from the page's offset up to end.
+func (t *Table) sorted(entities entityWalk, end int, visit func(string) error) error {
+	_, description, err := t.r.PredicateNames(t.req.Sort)
+	if err != nil {
+		return err
+	}
+	order := find.NewRanking(find.ScalesOf(description), t.req.Descending, end)
+	err = inOrder(t.r, entities, 1, t.match, func(name string, m tableMatch) error {
+		if m.matches {
+			order.Add(name, m.sortedBy)
+		}
+		return nil
+	})
+	t.end.Total, t.end.Notes = order.Total, append(t.end.Notes, order.Notes(t.req.Sort)...)
+	names := order.Subjects()
+	for i := t.req.Window.Offset; i < len(names) && err == nil; i++ {
+		err = visit(names[i])
+	}
+	return err
+}
+
+// tableMatch says whether an entity has a row, and by which values that is sorted.
+type tableMatch struct {
+	matches  bool
+	sortedBy []assertion.ObjectValue
+}
+
+// match gives a row to an entity that meets the conditions or, without any, has an answer in a column.
+func (t *Table) match(r query.Reader, name string) (m tableMatch, err error) {
+	if t.candidates != nil && !t.candidates[ledgerKey(name)] {
+		return m, nil
+	}
+	held := func(predicate string) ([]assertion.ObjectValue, error) {
+		if kept, err := withoutAgentName(r, t.req.Filter.Subject, name, []string{predicate}); err != nil || len(kept) == 0 {
+			return nil, err
+		}
+		a := t.req.About(name, predicate)
+		if err := readAhead(r, a, []string{predicate}); err != nil {
+			return nil, err
+		}
+		q, err := find.ToTest(r, a, t.req.Lens)
+		return q.Held, err
+	}
+	for _, c := range t.conditions {
+		if values, err := held(c.Predicate); err != nil || !c.MetBy(values) {
+			return m, err
+		}
+	}
+	if len(t.req.Verdicts) > 0 {
+		if ok, err := t.hasVerdict(r, name); !ok || err != nil {
+			return m, err
+		}
+	}
+	if t.req.Sort != "" {
+		if m.sortedBy, err = held(t.req.Sort); err != nil {
+			return m, err
+		}
+	}
+	if m.matches = len(t.conditions)+len(t.req.Verdicts) > 0 || len(m.sortedBy) > 0 && t.columns[t.req.Sort] != nil; m.matches {
+		return m, nil
+	}
+	m.matches, err = t.hasAnswer(r, name)
+	return m, err
+}
+
+// hasAnswer reports whether an entity has an answer in a column. Neighbours tend to have the same
+// predicates, so the last one that had an answer mostly saves listing them.
+func (t *Table) hasAnswer(r query.Reader, name string) (bool, error) {
+	if likely := t.likely.Load(); likely != nil && t.plain && !assertion.IsAgentName(name, assertion.AgentNamePredicate) {
+		if ok, err := plainlyAnswered(r, name, *likely); ok || err != nil {
+			return ok, err
+		}
+	}
+	predicates, err := t.columnsOf(r, name)
+	for i := 0; i < len(predicates) && err == nil; i++ {
+		var ok bool
+		if ok, err = t.isAnswered(r, name, predicates[i]); ok {
+			t.likely.Store(&predicates[i])
+			return true, err
+		}
+	}
+	return false, err
+}
+
+// hasVerdict reports whether an entity has a cell with one of the wanted verdicts.
+func (t *Table) hasVerdict(r query.Reader, name string) (_ bool, err error) {
+	var predicates []string
+	if t.req.VerdictOn == "" {
+		predicates, err = t.columnsOf(r, name)
+	} else {
+		predicates, err = withoutAgentName(r, t.req.Filter.Subject, name, []string{t.req.VerdictOn})
+	}
+	if err == nil {
+		err = readAhead(r, t.req.About(name, ""), predicates)
+	}
+	for i := 0; i < len(predicates) && err == nil; i++ {
+		var resolution *lens.Resolution
+		_, resolution, err = r.ResolveOneOfMany(t.req.About(name, predicates[i]), t.req.Lens)
+		if err == nil && slices.Contains(t.req.Verdicts, string(resolution.Judgement.Verdict)) {
+			return true, nil
+		}
+	}
+	return false, err
+}
+
+// columnsOf returns the columns that may have an answer for an entity.
+func (t *Table) columnsOf(r query.Reader, name string) ([]string, error) {
+	predicates, err := t.predicatesOf(r, name)
+	return slices.DeleteFunc(slices.Clone(predicates), func(p string) bool { return t.columns[p] == nil }), err
+}
+
+// tableRow has the cells of an entity, and counts those that a note mentions.
+type tableRow struct {
+	cells           map[string]v1.TableCell
+	tied, truncated int
+}
+
+// row answers the columns of an entity.
+func (t *Table) row(r query.Reader, name string) (row tableRow, err error) {
+	predicates, err := t.columnsOf(r, name)
+	if err != nil {
+		return row, err
+	}
+	if err := readAhead(r, t.req.About(name, ""), predicates); err != nil {
+		return row, err
+	}
+	row.cells = make(map[string]v1.TableCell, len(predicates))
+	for _, predicate := range predicates {
+		a := t.req.About(name, predicate)
+		q, resolution, err := r.ResolveOneOfMany(a, t.req.Lens)
+		if err == nil && resolution.Judgement.Verdict != lens.Unclaimed {
+			row.cells[predicate], err = t.cell(r, a, &q, resolution, &row)
+		}
+		if err != nil {
+			return row, err
+		}
+	}
+	return row, nil
+}
+
+func (t *Table) addNotes() error {
+	if t.tied > 0 && !t.req.Answers {
+		t.end.Notes = append(t.end.Notes, fmt.Sprintf("tied cells hold the first of their values, and have the verdict tied: %d", t.tied))
+	}
+	if t.truncated > 0 {
+		t.end.Notes = append(t.end.Notes, fmt.Sprintf("cells that rest on only the newest %d of their claims: %d", v1.MaxScannedClaims, t.truncated))
+	}
+	named := query.Union(nil, t.req.Show)
+	for _, c := range t.conditions {
+		named = query.Union(named, []string{c.Predicate})
+	}
+	for _, predicate := range query.Union(named, []string{t.req.Sort, t.req.VerdictOn}) {
+		if predicate == "" || t.filled[predicate] {
+			continue
+		}
+		inUse, err := t.r.HasClaims(query.Ask{Filter: query.Under(t.r.Scope, predicate)})
+		if err != nil {
+			return err
+		}
+		if !inUse {
+			t.end.Notes = append(t.end.Notes, fmt.Sprintf("no claim with the predicate %.80q was found; check its spelling", predicate))
+		}
+	}
+	return nil
+}

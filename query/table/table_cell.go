@@ -1,0 +1,96 @@
+package table
+
+import (
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/lens/measure"
+	"github.com/stemedb/stemedb/query"
+)
+
+// tableColumn is what the cells of one predicate share.
+type tableColumn struct {
+	unit string
+	// many says that the predicate is described as having several values.
+	many bool
+	// values reads texts as the described type; it is nil without a description.
+	values *measure.Reader
+}
+
+func newTableColumn(d *assertion.Predicate) *tableColumn {
+	if d == nil {
+		return &tableColumn{}
+	}
+	return &tableColumn{unit: d.Unit, many: d.Values == assertion.ValuesMany, values: measure.NewReader(d)}
+}
+
+// plain returns a value as programs want it. An exact amount of a described number is converted
+// to the column's unit, so that 0.12 g and 120 mg are both 120.
+func (c *tableColumn) plain(rules *lens.Rules, v lens.Value) any {
+	if lens.IsUnknown(v.Object) && !v.Denied {
+		return nil
+	}
+	if v.Denied {
+		return rules.Words(v)
+	}
+	if number, ok := v.Object.Number(); ok {
+		return number
+	}
+	if boolean, ok := v.Object.Boolean(); ok {
+		return boolean
+	}
+	text, ok := v.Object.Text()
+	if !ok {
+		return rules.Words(v)
+	}
+	if c.values != nil {
+		if read := c.values.Read(v.Object); read.Type == assertion.TypeNumber && read.Unit == "" && read.Low == read.High {
+			return read.Low
+		}
+	}
+	return text
+}
+
+// cell puts a resolved question into the form of a table. It decides nothing.
+func (t *Table) cell(r query.Reader, a query.Ask, q *query.Reading, resolution *lens.Resolution, row *tableRow) (v1.TableCell, error) {
+	j, column := resolution.Judgement, t.columns[a.Filter.Predicate]
+	shown, cell := j.Shown, v1.TableCell{Verdict: string(j.Verdict)}
+	if len(shown) > 1 && shown[0].Verdict == lens.Tied && !column.many {
+		shown = shown[:1]
+		row.tied++
+	}
+	if q.Truncated {
+		row.truncated++
+	}
+	values := make([]any, len(shown))
+	for i, v := range shown {
+		values[i] = column.plain(&q.Rules, v)
+	}
+	if cell.Value = values; len(values) == 1 {
+		cell.Value = values[0]
+	}
+	if !t.req.Sources && !t.req.Answers {
+		return cell, nil
+	}
+	answer, err := r.AnswerFrom(a, q, resolution)
+	if err != nil {
+		return cell, err
+	}
+	for _, v := range paging.First(answer.Shown, len(shown)) {
+		for _, source := range v.Sources {
+			if t.req.Sources && !slices.Contains(cell.Sources, source.Name) {
+				cell.Sources = append(cell.Sources, source.Name)
+			}
+		}
+	}
+	if t.req.Answers {
+		for _, v := range j.Shown[len(answer.Shown):] {
+			answer.Shown, answer.Unlisted = append(answer.Shown, query.AnswerValue(&q.Rules, v)), answer.Unlisted-1
+		}
+		cell.Answer = answer
+	}
+	return cell, nil
+}

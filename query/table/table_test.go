@@ -1,0 +1,96 @@
+package table_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/tests/testkit/querytest"
+)
+
+type written struct {
+	v1.TableEnd
+	columns []string
+	rows    []v1.TableRow
+}
+
+func (f *fixture) table(req table.TableRequest) (got written) {
+	f.Helper()
+	req.Aliases, req.Lens = true, f.Lens("skeptic")
+	err := f.Engine.With(f.Context(), f.Options, func(r query.Reader) error {
+		t, err := f.tracker.Table(r, req)
+		if err != nil {
+			return err
+		}
+		return t.Write(f.Context(), func(line v1.TableLine) error {
+			switch {
+			case line.Header != nil:
+				for _, c := range line.Header.Columns {
+					got.columns = append(got.columns, c.Predicate)
+				}
+			case line.Row != nil:
+				got.rows = append(got.rows, *line.Row)
+			default:
+				got.TableEnd = *line.End
+			}
+			return nil
+		})
+	})
+	if err != nil {
+		f.Fatal(err)
+	}
+	return got
+}
+
+// A table reads ahead, and counts most rows without resolving them. Neither may show.
+func TestTableAgreesWithSingleAnswers(t *testing.T) {
+	flats, predicates := []string{"a", "b", "c"}, []string{"rent", "price"}
+	for seed := range uint64(20) {
+		f, random := newFixture(t), rand.New(rand.NewPCG(seed, 2))
+		var claims []*assertion.Assertion
+		for step := range 30 {
+			f.Write(querytest.RandomChange(random, f.Store.Clock, flats, predicates, &claims))
+			f.Options.At = f.Store.Clock
+			var req table.TableRequest
+			if req.Answers = true; step%3 == 0 {
+				req.Filter.AsOf = new(f.Store.Clock - random.Uint64N(200))
+			}
+			whole := f.table(req)
+			if req.Window.Limit = 1; f.table(req).Total != len(whole.rows) {
+				t.Fatalf("seed %d, step %d: a total of %d for %d rows", seed, step, f.table(req).Total, len(whole.rows))
+			}
+			for _, row := range whole.rows {
+				for _, predicate := range whole.columns {
+					a := querytest.Ask(row.Subject, predicate)
+					a.Filter.AsOf = req.Filter.AsOf
+					alone := querytest.Run(f.Fixture, query.Reader.Answer, query.AnswerRequest{Ask: a, Lens: f.Lens("skeptic")}).Answer
+					if cell, ok := row.Cells[predicate]; ok != (alone.Verdict != v1.VerdictNone) || ok && querytest.AsJSON(cell.Answer) != querytest.AsJSON(alone) {
+						t.Fatalf("seed %d, step %d: %s, but asked alone %s", seed, step, querytest.AsJSON(cell), querytest.AsJSON(alone))
+					}
+				}
+			}
+		}
+	}
+}
+
+func TestTableFindsColumnsAndClaimsBeyondWhatItReadsAhead(t *testing.T) {
+	f := newFixture(t)
+	entries := []assertion.Entry{&assertion.Settlement{Subject: "zoo", Predicate: "keeper", Value: new(assertion.Text("Ada")), Reason: "appointed"}}
+	for i := range 600 {
+		entries = append(entries, querytest.Rent(fmt.Sprintf("flat %03d", i), float64(i), "site", now))
+	}
+	for i := range 100 {
+		entries = append(entries, querytest.Rent("flat 007", 7, fmt.Sprint("site ", i), now))
+	}
+	f.Write(entries...)
+	got := f.table(table.TableRequest{Answers: true})
+	at := slices.IndexFunc(got.rows, func(row v1.TableRow) bool { return row.Subject == "flat 007" })
+	if voices := got.rows[at].Cells["rent"].Answer.Voices; voices != 101 || !slices.Contains(got.columns, "keeper") || got.rows[got.Total-1].Subject != "zoo" {
+		t.Errorf("%d voices, the columns %q and %d rows", voices, got.columns, got.Total)
+	}
+}

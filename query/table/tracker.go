@@ -1,0 +1,27 @@
+package table
+
+import (
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/internal/recount"
+	"github.com/stemedb/stemedb/query"
+)
+
+// Tracker keeps what tables, conflicts, counts by verdict and reports on sources remember between
+// reads. Those reads are its methods. It is safe for concurrent use.
+type Tracker struct {
+	engine   *query.Engine
+	disputes disputeList
+	censuses recount.Keeper[dated[answerCensus]]
+	reports  recount.Keeper[dated[v1.SourceReport]]
+}
+
+// NewTracker returns a Tracker for the Readers of an Engine.
+func NewTracker(engine *query.Engine) *Tracker {
+	return &Tracker{engine: engine, disputes: disputeList{turn: make(chan struct{}, 1)}}
+}
+
+// StopCounting ends the counts that reads have left running in the background, and waits for them.
+func (t *Tracker) StopCounting() {
+	t.censuses.Close()
+	t.reports.Close()
+}

@@ -1,0 +1,255 @@
+package table
+
+import (
+	"cmp"
+	"encoding/binary"
+	"hash/maphash"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/find"
+)
+
+// VerdictsRequest asks how many answers on the subjects with a prefix have each verdict. The Window
+// is a page of predicates.
+type VerdictsRequest struct {
+	Prefix string
+	Window paging.Window
+	// Wait, if not nil, is how long to wait for current counts before the last ones will do.
+	Wait *time.Duration
+}
+
+// answerCensus is what is counted of the answers on some subjects.
+type answerCensus struct {
+	counts   predicateCounts
+	entities int
+	// disputes are the first v1.MostDisputed of those that wait for a decision, by dissent.
+	disputes []*dispute
+}
+
+// Verdicts counts the cells of the table. The Tracker's disputeList has the counts of all subjects in
+// the present state. Any others are made from the table itself.
+func (t *Tracker) Verdicts(r query.Reader, req VerdictsRequest) (out *v1.VerdictsResponse, err error) {
+	prefix := cmp.Or(req.Prefix, r.Scope)
+	if req.Wait == nil || r.Known != nil {
+		err = t.census(r, prefix, func(r query.Reader, c answerCensus) (err error) {
+			out, err = req.respond(r, c)
+			return err
+		})
+		return out, err
+	}
+	kept := keptCount[answerCensus]{&t.censuses, prefix, prefix == "", func(r query.Reader) (found answerCensus, size int, err error) {
+		err = t.census(r, prefix, func(_ query.Reader, c answerCensus) error { found = c; return nil })
+		return found, len(found.counts), err
+	}}
+	c, index, fresh, err := kept.within(r, *req.Wait)
+	if err != nil {
+		return nil, err
+	}
+	if out, err = req.respond(r, c); err == nil {
+		out.Index, out.Freshness = index, fresh
+	}
+	return out, err
+}
+
+// census passes on the counts of the subjects with a prefix, and a Reader of the state that they are of.
+func (t *Tracker) census(r query.Reader, prefix string, use func(query.Reader, answerCensus) error) error {
+	if prefix == "" && r.Known == nil {
+		return withDisputes(r, &t.disputes, true, func(s *disputeState) answerCensus {
+			c := answerCensus{counts: maps.Clone(s.ledger.counts), entities: len(s.ledger.entities)}
+			for _, d := range s.known {
+				if !assertion.IsAgentName(d.Subject, d.Predicate) { // the ledger does not count those
+					c.consider(d)
+				}
+			}
+			return c
+		}, use)
+	}
+	table, err := t.Table(r, TableRequest{FindRequest: find.FindRequest{Ask: query.Ask{Filter: query.Under(prefix, ""), Aliases: true}, Lens: query.ParsedDefaultLens}})
+	if err != nil {
+		return err
+	}
+	c := answerCensus{counts: predicateCounts{}}
+	err = table.Write(r.Ctx, func(line v1.TableLine) error {
+		if line.Row == nil {
+			return nil
+		}
+		return c.addRow(r, line.Row)
+	})
+	if err != nil {
+		return err
+	}
+	return use(r, c)
+}
+
+func (c *answerCensus) addRow(r query.Reader, row *v1.TableRow) error {
+	c.entities++
+	for predicate, cell := range row.Cells {
+		verdict := lens.AnswerVerdict(cell.Verdict)
+		if c.counts.add(predicate, slices.Index(countedVerdicts[:], verdict), 1); !awaitsDecision(verdict) {
+			continue
+		}
+		subjects, _, err := r.Entity(askOfDispute(assertion.Question{Subject: row.Subject, Predicate: predicate}))
+		if err != nil {
+			return err
+		}
+		predicates, _, err := r.PredicateNames(predicate)
+		if err != nil {
+			return err
+		}
+		d, _, err := resolveDispute(r, subjects, predicates)
+		if err != nil {
+			return err
+		}
+		c.consider(d)
+	}
+	return nil
+}
+
+func awaitsDecision(v lens.AnswerVerdict) bool {
+	return slices.Contains(v1.WaitingVerdicts(), string(v))
+}
+
+// consider keeps a question if it is among the most disputed, in the order of Conflicts.
+func (c *answerCensus) consider(d *dispute) {
+	if !awaitsDecision(d.verdict) {
+		return
+	}
+	order := ConflictsRequest{ByDissent: true}
+	at, _ := slices.BinarySearchFunc(c.disputes, d, func(a, b *dispute) int { return order.placeOf(a).compare(order.placeOf(b)) })
+	c.disputes = paging.First(slices.Insert(c.disputes, at, d), v1.MostDisputed)
+}
+
+// withVerdicts returns the entities that the ledger has one of a table's verdicts for, which saves
+// resolving all others. It returns nil unless the ledger has counted the same cells as the table has.
+func (t *Table) withVerdicts() (found map[[8]byte]bool, _ error) {
+	req, asked := t.req, t.r.Index()
+	sameAnswers := req.Lens.Name() == query.DefaultLens && !query.Narrowed(req.Filter) && t.r.Known == nil && t.r.Scope == "" &&
+		req.Aliases && !req.AgentVoices && req.Decay == nil && !req.Grouping.Hierarchy && req.Grouping.Tolerance == lens.Tolerance{}
+	sameCells := len(req.Show)+len(req.Entities) == 0 && req.VerdictOn == "" && req.Filter.Subject == ""
+	if len(req.Verdicts) == 0 || !sameAnswers || !sameCells {
+		return nil, nil
+	}
+	err := withDisputes(t.r, t.disputes, false, func(s *disputeState) map[[8]byte]bool {
+		entities := map[[8]byte]bool{}
+		for _, entered := range s.ledger.verdicts {
+			if slices.Contains(req.Verdicts, string(countedVerdicts[entered.verdict])) {
+				entities[entered.entity] = true
+			}
+		}
+		return entities
+	}, func(r query.Reader, entities map[[8]byte]bool) error {
+		if r.Index() == asked {
+			found = entities
+		}
+		return nil
+	})
+	return found, err
+}
+
+// respond adds up the counts under the main names of their predicates.
+func (req VerdictsRequest) respond(r query.Reader, c answerCensus) (*v1.VerdictsResponse, error) {
+	joined, total := predicateCounts{}, verdictTally{}
+	for predicate, tally := range c.counts {
+		names, _, err := r.PredicateNames(predicate)
+		if err != nil {
+			return nil, err
+		}
+		for verdict, n := range tally {
+			joined.add(names[0], verdict, n)
+			total[verdict] += n
+		}
+	}
+	out := &v1.VerdictsResponse{
+		Counts: total.named(), Entities: c.entities, PredicateCount: len(joined), Predicates: []v1.PredicateVerdicts{},
+		NextCursor: req.Window.Next(len(joined)), Index: r.Index(),
+	}
+	for _, predicate := range paging.InWindow(req.Window, slices.Sorted(maps.Keys(joined))) {
+		out.Predicates = append(out.Predicates, v1.PredicateVerdicts{Predicate: predicate, Counts: joined[predicate].named()})
+	}
+	for _, d := range c.disputes {
+		out.MostDisputed = append(out.MostDisputed, v1.DisputedQuestion{Subject: d.Subject, Predicate: d.Predicate})
+	}
+	return out, nil
+}
+
+// countedVerdicts are in the order of a verdictTally.
+var countedVerdicts = [...]lens.AnswerVerdict{lens.Confirmed, lens.SingleSource, lens.Leading, lens.Disputed, lens.Tied, lens.Settled, lens.Challenged}
+
+type verdictTally [len(countedVerdicts)]int
+
+func (t verdictTally) named() v1.VerdictCounts {
+	counts := v1.VerdictCounts{Confirmed: t[0], SingleSource: t[1], Leading: t[2], Disputed: t[3], Tied: t[4], Settled: t[5], Challenged: t[6]}
+	for i, n := range t {
+		if counts.Total += n; awaitsDecision(countedVerdicts[i]) {
+			counts.Open += n
+		}
+	}
+	return counts
+}
+
+// predicateCounts has no entry for a predicate without answers.
+type predicateCounts map[string]verdictTally
+
+func (c predicateCounts) add(predicate string, verdict, n int) {
+	tally := c[predicate]
+	tally[verdict] += n
+	if c[predicate] = tally; tally == (verdictTally{}) {
+		delete(c, predicate)
+	}
+}
+
+// verdictLedger keeps the counts of all questions up to date. To take a question's earlier verdict
+// out, it remembers that under a hash of its names, which costs about 35 bytes.
+//
+// A question with several names is entered under a pair that has a claim or a decision, not under
+// the main ones. Such a pair is resolved again whenever its names are joined or parted.
+type verdictLedger struct {
+	verdicts map[[8]byte]ledgerEntry
+	counts   predicateCounts
+	// entities has the number of answers on each entity that has any, by a hash of its main name.
+	entities map[[8]byte]uint32
+}
+
+type ledgerEntry struct {
+	entity  [8]byte
+	verdict uint8
+}
+
+func newVerdictLedger() verdictLedger {
+	return verdictLedger{map[[8]byte]ledgerEntry{}, predicateCounts{}, map[[8]byte]uint32{}}
+}
+
+func ledgerKey[T comparable](name T) (key [8]byte) {
+	binary.BigEndian.PutUint64(key[:], maphash.Comparable(query.RecentSeed, name))
+	return key
+}
+
+// replace enters the verdict on a question in place of whatever was entered under any of its names.
+func (l verdictLedger) replace(d *dispute, stated assertion.Question, predicates []string) {
+	for _, subject := range d.names {
+		for _, predicate := range predicates {
+			key := ledgerKey(assertion.Question{Subject: subject, Predicate: predicate})
+			if entered, ok := l.verdicts[key]; ok {
+				l.counts.add(predicate, int(entered.verdict), -1)
+				if l.entities[entered.entity]--; l.entities[entered.entity] == 0 {
+					delete(l.entities, entered.entity)
+				}
+				delete(l.verdicts, key)
+			}
+		}
+	}
+	agentName := slices.ContainsFunc(predicates, func(p string) bool { return assertion.IsAgentName(d.Subject, p) })
+	if verdict := slices.Index(countedVerdicts[:], d.verdict); verdict >= 0 && !agentName {
+		entity := ledgerKey(d.Subject)
+		l.verdicts[ledgerKey(stated)] = ledgerEntry{entity, uint8(verdict)}
+		l.entities[entity]++
+		l.counts.add(stated.Predicate, verdict, 1)
+	}
+}

@@ -1,0 +1,216 @@
+package texts
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/query"
+)
+
+// forgetting is one call of PrepareForget.
+type forgetting struct {
+	query.Reader
+	v1.ForgetRequest
+	out *v1.ForgetResponse
+	// checked has the sources that were considered for erasure.
+	checked map[assertion.Hash]bool
+}
+
+// PrepareForget returns a page of the claims that must go for something to be forgotten, and of those
+// that will still state it.
+func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, error) {
+	f := forgetting{r, req, &v1.ForgetResponse{Claims: []assertion.Hash{}, Others: []v1.StillStated{}, Index: r.Index()}, map[assertion.Hash]bool{}}
+	rules, filters, err := f.selection()
+	if err != nil || len(filters) == 0 {
+		return f.out, err
+	}
+	i, cursor, err := paging.SplitCursor(req.Cursor, len(filters))
+	if err != nil {
+		return nil, err
+	}
+	filter := filters[i]
+	if req.Subject != "" {
+		err = f.decided(filter.Subject, filter.Predicate, rules, req.Value)
+	} else if req.All && req.Cursor == "" {
+		err = r.EachDecision(r.Scope, query.Forever, func(q assertion.Question) error { return f.decided(q.Subject, q.Predicate, rules, nil) })
+	}
+	if err != nil {
+		return nil, err
+	}
+	// What is hidden today may count again after a review, or when its source is reinstated.
+	filter.Lifecycles, filter.Quarantined, filter.Retracted, filter.Superseded, filter.Void = assertion.Lifecycles(), true, true, req.Erase, req.Erase
+	claims, next, err := r.View.Page(filter, cursor, v1.MaxEraseTargets/2) // each may bring a source
+	if err != nil {
+		return nil, err
+	}
+	for _, claim := range claims {
+		if req.Value == nil || sameValue(rules, *req.Value, claim.Object) {
+			if err := f.take(claim); err != nil {
+				return nil, err
+			}
+		}
+	}
+	if next == "" {
+		i++
+	}
+	if i < len(filters) {
+		f.out.NextCursor = paging.JoinCursor(i, next)
+	}
+	return f.out, nil
+}
+
+// selection returns filters for the claims that the request names, and the rules of their values.
+func (f *forgetting) selection() (rules lens.Rules, filters []assertion.Filter, err error) {
+	inScope := query.Under(f.Scope, "")
+	switch {
+	case f.All:
+		return rules, []assertion.Filter{inScope}, nil
+	case f.Text != "":
+		prefix, err := assertion.ParseHashPrefix(f.Text)
+		if err != nil {
+			return rules, nil, err
+		}
+		sources, err := f.View.SourceHashes(prefix, 1)
+		if err != nil || len(sources) == 0 {
+			return rules, nil, err
+		}
+		inScope.Source = &sources[0]
+		return rules, []assertion.Filter{inScope}, nil
+	}
+	return everyName(f.Reader, assertion.Question{Subject: f.Subject, Predicate: f.Predicate})
+}
+
+// take adds a selected claim to those that go, or to those that stay.
+func (f *forgetting) take(claim *assertion.Claim) error {
+	if !f.Erase && !claim.Owner(f.AgentID) {
+		return f.stays(claim)
+	}
+	f.out.Claims = append(f.out.Claims, claim.Hash)
+	switch {
+	case f.All && f.Erase:
+		return f.takeSource(claim.SourceHash)
+	case f.All || assertion.IsPassage(claim.Predicate):
+	case f.Text != "":
+		return f.saidElsewhere(claim)
+	case textOf(claim) != "":
+		f.out.Texts = query.Union(f.out.Texts, []string{textOf(claim)})
+	}
+	return nil
+}
+
+func (f *forgetting) stays(claim *assertion.Claim) error {
+	if !claim.Visible() || claim.SourceRetracted || f.listed(claim.Hash) {
+		return nil
+	}
+	sources, err := f.SourcesOf([]*assertion.Claim{claim}, map[assertion.Hash]string{})
+	if err != nil {
+		return err
+	}
+	f.out.Others = append(f.out.Others, v1.StillStated{Hash: claim.Hash, Subject: claim.Subject, Predicate: claim.Predicate, Object: claim.Object,
+		Denies: claim.Qualifiers().Denies, Source: sources[0].Name, AgentID: claim.Signatures[0].AgentID})
+	return nil
+}
+
+func (f *forgetting) listed(h assertion.Hash) bool {
+	return slices.ContainsFunc(f.out.Others, func(o v1.StillStated) bool { return o.Hash == h })
+}
+
+// decided adds the decision on a question to what stays, since it answers the question even without
+// claims. If a value is given, only a decision for that value counts.
+func (f *forgetting) decided(subject, predicate string, rules lens.Rules, value *assertion.ObjectValue) error {
+	stored, err := f.View.Settlement(subject, predicate)
+	if err != nil || stored == nil {
+		return err
+	}
+	if f.Erase { // erasing the claims that state its value also reopens the question
+		stated := false
+		every := assertion.Filter{Subject: subject, Predicate: predicate, Lifecycles: assertion.Lifecycles(), Quarantined: true, Retracted: true, Superseded: true, Void: true}
+		_, err := f.Walk(every, v1.MaxScannedClaims, func(c *assertion.Claim) bool {
+			stated = c.Object == *stored.Entry.Value
+			return !stated
+		})
+		if err != nil || stated {
+			return err
+		}
+	}
+	h, err := assertion.EntryHash(stored.Entry)
+	if chosen := *stored.Entry.Value; err == nil && !f.listed(h) && (value == nil || sameValue(rules, *value, chosen)) {
+		f.out.Others = append(f.out.Others, v1.StillStated{Hash: h, Subject: subject, Predicate: predicate, Object: chosen, Source: "a decision"})
+	}
+	return err
+}
+
+// saidElsewhere adds the claims from other sources that agree with one from a text, the newest few.
+func (f *forgetting) saidElsewhere(extracted *assertion.Claim) error {
+	rules, claims, err := claimsOn(f.Reader, assertion.Question{Subject: extracted.Subject, Predicate: extracted.Predicate})
+	claims = slices.DeleteFunc(claims, func(c *assertion.Claim) bool {
+		return c.SourceHash == extracted.SourceHash || c.Qualifiers().Denies != extracted.Qualifiers().Denies || !sameValue(rules, c.Object, extracted.Object)
+	})
+	for _, claim := range paging.First(claims, query.MaxOwnClaims) {
+		err = cmp.Or(err, f.stays(claim))
+	}
+	return cmp.Or(err, f.decided(extracted.Subject, extracted.Predicate, rules, &extracted.Object))
+}
+
+// takeSource adds a source whose description is merely the name that claims gave it, if all of those
+// claims are in the scope. Such a name may be as personal as they are.
+func (f *forgetting) takeSource(h assertion.Hash) error {
+	if f.checked[h] {
+		return nil
+	}
+	f.checked[h] = true
+	record, err := f.Whole.Source(h)
+	if err != nil || record.Source == nil {
+		return err
+	}
+	if s := record.Source.Entry; s.Content != "" || query.SourceHash(cmp.Or(s.Title, s.URI)) != h {
+		return nil
+	}
+	inside := true
+	every := assertion.Filter{Source: &h, Lifecycles: assertion.Lifecycles(), Quarantined: true, Retracted: true, Superseded: true, Void: true}
+	complete, err := f.Walk(every, v1.MaxScannedClaims, func(c *assertion.Claim) bool {
+		inside = f.Sees(c.Subject)
+		return inside
+	})
+	if complete && inside {
+		f.out.Sources = append(f.out.Sources, h)
+	}
+	return err
+}
+
+// everyName returns a filter for each pair of names of a question, and the rules of its values.
+func everyName(r query.Reader, q assertion.Question) (rules lens.Rules, filters []assertion.Filter, err error) {
+	a := query.Ask{Aliases: true}.About(q.Subject, q.Predicate)
+	subjects, _, err := r.Entity(a)
+	if err != nil {
+		return rules, nil, err
+	}
+	rules, _, err = r.RulesOf(a, subjects[:1])
+	for _, subject := range subjects {
+		for _, predicate := range assertion.PredicateNames(q.Predicate, rules.Description) {
+			filters = append(filters, assertion.Filter{Subject: subject, Predicate: predicate})
+		}
+	}
+	return rules, filters, err
+}
+
+// claimsOn returns the newest visible claims on a question under all of its names, and the rules of their values.
+func claimsOn(r query.Reader, q assertion.Question) (rules lens.Rules, claims []*assertion.Claim, err error) {
+	rules, filters, err := everyName(r, q)
+	for i := 0; i < len(filters) && err == nil; i++ {
+		var more []*assertion.Claim
+		more, _, _, err = r.View.Claims(filters[i], query.ShortScan, query.ScannedForOneOfMany)
+		claims = append(claims, more...)
+	}
+	return rules, claims, cmp.Or(err, r.Ctx.Err())
+}
+
+// sameValue reports whether an answer by these rules counts two values as one.
+func sameValue(rules lens.Rules, a, b assertion.ObjectValue) bool {
+	in := lens.Input{Rules: rules}
+	return in.SameValues([]lens.Value{{Object: a}}, []lens.Value{{Object: b}})
+}
