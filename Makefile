@@ -17,6 +17,13 @@ export GOFLAGS     := $(shell $(GO) env GOFLAGS) -trimpath
 # Property tests try the same inputs in every run. make test-random tries others.
 export RAPID_SEED := 1
 
+# What make mutants draws from: packages of a checkout, and of their files those whose names match ONLY.
+COUNT    ?= 100
+CHECKOUT ?= .
+ONLY     ?=
+MUTATED  := lens query $(addprefix query/,lint records changes find texts table) index api/proof
+PACKAGES ?= $(patsubst $(CHECKOUT)/%,%,$(wildcard $(addprefix $(CHECKOUT)/,$(MUTATED))))
+
 # What make storm runs: SEED 0 draws a new seed, no KINDS are all, and no BINARY is the server of this checkout.
 SEED     ?= 0
 FAULTS   ?= 30
@@ -73,7 +80,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
 .PHONY: bench bench-all bench-growth bench-keys bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-console screenshots bench-search bench-recall bench-limits costs
-.PHONY: test-jobs lens-bench compat lint vuln fmt docs schemas rules image dist test-dist clean
+.PHONY: mutants test-jobs lens-bench compat lint vuln fmt docs schemas rules image dist test-dist clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -150,6 +157,9 @@ test-docker: image ## docker-compose.yml with images made here: ingest, ask, eve
 
 storm: ## Break a cluster in random ways under load: SEED= FAULTS= NODES=3,5 STORE=boltdb,wal KINDS=kill,loss,… KEY_CLAIMS= BINARY=
 	$(GO) run ./tests/storm/cmd -seed '$(SEED)' -faults '$(FAULTS)' -nodes '$(NODES)' -store '$(STORE)' -kinds '$(KINDS)' -key-claims '$(KEY_CLAIMS)' -binary '$(BINARY)'
+
+mutants: ## Count how many of COUNT=100 small mistakes the tests of their own package notice: SEED= PACKAGES= ONLY= CHECKOUT=
+	$(GO) run ./tests/mutants -count '$(COUNT)' -seed '$(or $(SEED),0)' -only '$(ONLY)' -checkout '$(CHECKOUT)' $(PACKAGES)
 
 fuzz: ## Run every fuzz target for FUZZTIME (5s)
 	scripts/fuzz.sh $(FUZZTIME) $(FUZZGUIDE)
