@@ -56,3 +56,34 @@ func TestTheSignatureOfAnExport(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatIsNoSignatureOfAnExportIsCalledSo(t *testing.T) {
+	sum := assertion.Hash{1}
+	for _, text := range []string{
+		"stemedb export v1\ncluster c1\nnode-key nobody\nsha256 " + sum.String() + "\n",
+		"stemedb export v1\ncluster c1\nnode-key " + claimtest.Agent("node").String() + "\n",
+	} {
+		if _, err := proof.CheckExport(text, "c1", sum); !invalid(err, `it is no signature of an export, which begins with "stemedb export v1"`) {
+			t.Errorf("%q: %v", text, err)
+		}
+	}
+}
+
+func TestSplittingAnExport(t *testing.T) {
+	const signature = `{"stemedb_signature":"signed"}`
+	for name, c := range map[string]struct {
+		answer                   io.Reader
+		export, signature, fault string
+	}{
+		"no signature":           {strings.NewReader("a\nb"), "a\nb", "", ""},
+		"no end of the line":     {strings.NewReader("a\n" + signature), "a\n", "signed", ""},
+		"half a signature":       {strings.NewReader("a\n" + signature[:25]), "a\n", "", "read the signature of the export"},
+		"a connection that ends": {io.MultiReader(strings.NewReader("a\nb"), iotest.ErrReader(io.ErrUnexpectedEOF)), "a\n", "", "unexpected EOF"},
+	} {
+		split := proof.SplitExport(c.answer)
+		got, err := io.ReadAll(split)
+		if string(got) != c.export || split.Signature != c.signature || (err == nil) != (c.fault == "") || err != nil && !strings.Contains(err.Error(), c.fault) {
+			t.Errorf("%s: the export %q with the signature %q, %v", name, got, split.Signature, err)
+		}
+	}
+}
