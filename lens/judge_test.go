@@ -19,9 +19,12 @@ import (
 
 const aDay = 24 * 60 * 60
 
+// Fields of the description of a predicate.
+const many, changes, mg = `"values":"many"`, `"changes":true`, `"type":"number","unit":"mg"`
+
 // told makes claims from lines such as "label Regulatory 3d: 20" or "blog by=ben copies=0: not a + b".
 // Before the colon stand the source, and optionally its class, the age, the agent, the confidence,
-// and the number of the claim that this one copies. Values joined by + are a list.
+// a co-signer (also=), a period (from=, until=) and the number of the claim that this one copies. Values joined by + are a list.
 func told(t rapid.TB, lines ...string) (claims []*assertion.Claim) {
 	for n, line := range lines {
 		who, what, _ := strings.Cut(line, ": ")
@@ -29,6 +32,7 @@ func told(t rapid.TB, lines ...string) (claims []*assertion.Claim) {
 		s := said{source: words[0], agent: words[0], class: assertion.Expert, confidence: 0.8, index: uint64(n + 1)}
 		metadata := map[string]any{}
 		var from []assertion.Hash
+		var cosigners []assertion.Signature
 		for _, word := range words[1:] {
 			name, value, _ := strings.Cut(word, "=")
 			number, _ := strconv.ParseFloat(strings.TrimSuffix(stdcmp.Or(value, name), "d"), 64)
@@ -41,6 +45,10 @@ func told(t rapid.TB, lines ...string) (claims []*assertion.Claim) {
 				s.confidence = number
 			case name == "copies":
 				from = append(from, claims[int(number)].Hash)
+			case name == "also":
+				cosigners = append(cosigners, assertion.Signature{AgentID: agentNamed(value)})
+			case name == "from":
+				metadata[assertion.MetaValidFrom] = value
 			case name == "until":
 				metadata[assertion.MetaValidUntil] = value
 			default:
@@ -64,11 +72,23 @@ func told(t rapid.TB, lines ...string) (claims []*assertion.Claim) {
 					t.Fatal(err)
 				}
 			}
+			for _, signature := range cosigners {
+				c.Signatures, c.SignatureCommits = append(c.Signatures, signature), append(c.SignatureCommits, c.Commit)
+			}
 			c.Commit.Offset, c.Hash = uint16(len(claims)), c.ContentHash()
 			claims = append(claims, c)
 		}
 	}
 	return claims
+}
+
+// story is told for lines that are joined by "|".
+func story(t rapid.TB, lines string) []*assertion.Claim {
+	return told(t, strings.FieldsFunc(lines, func(r rune) bool { return r == '|' })...)
+}
+
+func weigh(claims []*assertion.Claim, rules lens.Rules) lens.Input {
+	return withAll(lens.Weigh("Semaglutide", "nausea_rate", claims, at, lens.Grouping{}, rules))
 }
 
 func valueOf(text string) assertion.ObjectValue {
@@ -99,7 +119,7 @@ func judged(t rapid.TB, name string, claims []*assertion.Claim, rules lens.Rules
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := l.Resolve(withAll(lens.Weigh("Semaglutide", "nausea_rate", claims, at, lens.Grouping{}, rules)))
+	r, err := l.Resolve(weigh(claims, rules))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -125,7 +145,6 @@ func inShort(rules lens.Rules, j *lens.Judgement) string {
 }
 
 func TestJudgements(t *testing.T) {
-	const many, changes, mg = `"values":"many"`, `"changes":true`, `"type":"number","unit":"mg"`
 	for _, c := range []struct{ lens, description, claims, want string }{
 		{"", "", "", "none"},
 		{"", "", "a: x", "x, single_source"},
@@ -160,6 +179,11 @@ func TestJudgements(t *testing.T) {
 		{"", many, "a 9d: Flu|a: not flu", "not flu, single_source"},
 		{"", many, "a: nuts|b sure=0.5: none", "nuts, disputed; against none"},
 		{"", many, "a sure=0.5: nuts|b: none", "none, disputed; against nuts"},
+		{"", many, "a: nuts|b sure=0.5: none|c sure=0.3: soy", "nuts, disputed; against none, soy"},
+		{"", many, "a: nuts|b sure=0.5: none|c sure=0.499: soy", "nuts, soy, disputed; against none"},
+		{"", "", "a sure=0.3: not x|b: not y", "not y, not x, single_source"},
+		{"", "", "a: not x|b: not X", "not X, confirmed"},
+		{"", "", "a from=2999: x|b until=2020: not y|c until=2020: z", "none; previously z"},
 
 		// Lists.
 		{"", "", "a: x + y + z", "x, y, z, single_source"},
@@ -170,6 +194,12 @@ func TestJudgements(t *testing.T) {
 		{"", "", "a: x + y + z|b sure=0.7: v|c sure=0.7: w", "x, y, z, disputed; against v, w"},
 		{"", many, "a: x + y|b: x|c: x", "x, y, single_source"},
 		{"", "", "a 2d: x + y|a: z", "z, single_source; previously x, y"},
+		{"", "", "a: x + y|b: not y|c: not y", "x, single_source; against y"},
+		{"", "", "a: x + y|b: x + y|c: unknown|d: not z", "x, y, confirmed"},
+		{"", "", "a: x + y + z|b: x + y|c: x + y|d: x + v", "x, y, disputed; against v, z"},
+		{"", "", "a sure=0.7: x + y|b sure=0.7: x + z|c: w|d: v", "x, disputed; against v, w, y, z"},
+		{"", "", "a: x + y|b: v + w", "v, w, x, y, tied"},
+		{"", "", "a: 15 + 30|b: 10 to 20 + 30", "30, 10 to 20, 15, single_source"},
 		{"authority", "", "a Regulatory sure=0.3: x + y|b: x|c: x", "x, y, disputed"},
 
 		// Facts that change.
@@ -184,6 +214,22 @@ func TestJudgements(t *testing.T) {
 		{"", changes, "a Regulatory 30d: 1|b 9d: 2|c Expert sure=0.1: 3", "1, disputed; against 3, 2"},
 		{"", changes, "a 9d: x + y|b: y + z", "y, z, leading; previously x"},
 		{"", changes, "a 9d: 100|b: 120|c Regulatory: not 120", "100, disputed; against 120"},
+		{"", changes, "a 1d: 100|b: 120", "120, leading; previously 100"},
+		{"", changes, "a 9d: 100|b sure=0.5: 120|c sure=0.3: not 120", "120, disputed; against not 120; previously 100"},
+		{"", changes, "a 9d by=ann: 100|a 9d by=ben sure=0.5: 120", "100, disputed; against 120"},
+		{"", changes, "a 9d: 100|b: not 120", "100, single_source"},
+		{"", changes, "a 9d: x + y|b: x + y", "x, y, confirmed"},
+		{"", changes, "a Regulatory 9d: x|b: x + y", "x, confirmed; against y"},
+		{"", changes, "a 9d: x|b: x + y", "x, y, single_source"},
+		{"", changes, "a 1d: x|b: x + y", "x, y, single_source"},
+		{"", changes, "a 0.5d: x|b: x + y", "x, y, disputed"},
+		{"", changes, "a 30d: 1|b 9d: 2|c Regulatory 40d: 1", "1, disputed; against 2"},
+		{"", "", "a 9d: x|a: y|b 9d: v|b sure=0.5: w", "y, disputed; against w; previously x"},
+		{"", "", "a until=2020: x|b: not x|c: y", "y, single_source; previously x"},
+		{"", "", "a until=2020: X|b: x", "x, single_source"},
+		{"", "", "a until=2020: unknown|b: x", "x, single_source"},
+		{"", "", "a 9d until=2020: x|b until=2020: X", "none; previously X"},
+		{"", "", "a 9d until=2020: X|b until=2020: x", "none; previously x"},
 		{"", "", "a until=2020: Ada|b: Bob", "Bob, single_source; previously Ada"},
 
 		// Ranges.
@@ -193,6 +239,10 @@ func TestJudgements(t *testing.T) {
 		{"", mg, "a Regulatory: 10-20 mg|b: 11|c sure=0.7: 19", "10-20 mg, disputed; against 19 mg"},
 		{"", mg, "a Regulatory: 15|b: not 10-20 mg", "15 mg, disputed; against not 10-20 mg"},
 		{"", mg, "a: 15|b Regulatory: not 10-20 mg", "not 10-20 mg, disputed; against 15 mg"},
+		{"", mg, "a: 15|b: not 10-20 mg", "15 mg, disputed; against not 10-20 mg"},
+		{"", mg, "a: 15|b sure=0.3: not 10-20 mg|c sure=0.3: not 15|d sure=0.3: not 14-16 mg", "not 15 mg, not 10-20 mg, not 14-16 mg, disputed; against 15 mg"},
+		{"", mg, "a Regulatory: 10-20 mg|b sure=0.1: 11|c: 19", "10-20 mg, leading; against 11 mg"},
+		{"", many + "," + mg, "a: 10-20 mg|b sure=0.7: 11|c sure=0.6: 19", "10-20 mg, 11 mg, 19 mg, single_source"},
 		{"", "", "a: 15|b: 10 to 20|c: <30", "15, single_source"},
 		{"", "", "a: 25|b sure=0.5: between 10 and 20", "25, disputed; against between 10 and 20"},
 		{"", "", "a: 2-3|b: 1-4", "1-4 or 2-3, tied"},
@@ -205,15 +255,13 @@ func TestJudgements(t *testing.T) {
 		{"", "", "a 9d: x|b 5d: x|b copies=0: x", "x, confirmed"},
 		{"", "", "a until=2020: 6 weeks|b copies=0: 42 days|c copies=0: 42 days", "42 days, single_source"},
 		{"", "", "a until=2020: 5|b copies=0: 9|c copies=0: 9", "9, confirmed; previously 5"},
+		{"", "", "a: 9|b copies=0: 5|c copies=0: 5", "5, disputed; against 9"},
+		{"", "", "a: 9|b: 9|c copies=0 copies=1: 9|d copies=1: 9|a: not 9|e sure=1: 5|f sure=1: 5", "5, disputed; against 9"},
 		{"authority", "", "a Anecdotal: 5|b Regulatory copies=0: 5|c Community: 9", "5, disputed; against 9"},
 		{"", mg, "a sure=0.9: 0.12 g|b copies=0: 120", "0.12 g, single_source"},
 	} {
-		var lines []string
-		if c.claims != "" {
-			lines = strings.Split(c.claims, "|")
-		}
 		rules := described(t, c.description)
-		r := judged(t, stdcmp.Or(c.lens, "skeptic"), told(t, lines...), rules)
+		r := judged(t, stdcmp.Or(c.lens, "skeptic"), story(t, c.claims), rules)
 		if got := inShort(rules, r.Judgement); got != c.want {
 			t.Errorf("%s {%s} %s\n got %s\nwant %s\n%s", c.lens, c.description, c.claims, got, c.want, r.Judgement.Reason)
 		}
@@ -262,12 +310,13 @@ func TestDecisions(t *testing.T) {
 		{"", "a: x|b: X|c: unknown", "x", 1, "x, settled", lens.Unanimous},
 		{"", "a: x|b Anecdotal: not x", "x", 1, "x, challenged; against not x", lens.Contested},
 		{"", "a: x", "y", 1, "y, settled; against x", lens.Unanimous},
+		{"", "a: not x|b: y", "x", 2, "x, settled; against y, not x", lens.Unanimous},
 		{"", "a: x + y", "y", 0, "y, x, settled", lens.Unanimous},
 		{`"values":"many"`, "a: x|b: y", "z", 0, "z, x, y, settled", lens.Unanimous},
 	} {
 		rules := described(t, c.description)
 		rules.Decision = &lens.Decision{Value: valueOf(c.value), Index: c.index}
-		r := judged(t, "skeptic", told(t, strings.Split(c.claims, "|")...), rules)
+		r := judged(t, "skeptic", story(t, c.claims), rules)
 		if got := inShort(rules, r.Judgement); got != c.want || r.Conflict.Status != c.status {
 			t.Errorf("%s settled on %s: got %s, %s; want %s, %s", c.claims, c.value, got, r.Conflict.Status, c.want, c.status)
 		}
@@ -282,9 +331,28 @@ func TestReasons(t *testing.T) {
 		{"authority", "", "a Regulatory: not 20|b Clinical: 20|c Anecdotal: 60", `"20" is ruled out, because its denials outweigh it. 1 source gives "60", and 89 % of the weight is against that.`},
 		{"skeptic", "", "a Regulatory 3d: 20|b Anecdotal: not 20", `1 source gives "20", and 9 % of the weight is against that. The newest evidence says not "20".`},
 		{"trust", "", "a: x|b: x|c: y", `"x" comes before "y" because its sources add up to more confidence; all agents are trusted alike. 2 sources give "x", and 33 % of the weight is against that.`},
+		{"skeptic", "", "a until=2020: x|b from=2999: y", "No claim holds at this time. Claims that hold at other times: 2."},
+		{"skeptic", "", "", "No claim answers the question."},
+		{"skeptic", "", "a: x|b: X", `2 sources give "X" or an equal value, and nothing contradicts that.`},
+		{"skeptic", "", "a: not x", `1 source denies "x", and nothing contradicts that.`},
+		{"skeptic", "", "a: not x|b: not x", `2 sources deny "x", and nothing contradicts that.`},
+		{"skeptic", "", "a: x|b: y|c: z|d sure=0.1: w", `"x", "y" and "z" have about the same support, and the sources disagree about them.`},
+		{"skeptic", "", "a: v|b: w|c: x|d: y|e: z", `"v", "w", "x" and 2 more have about the same support, and the sources disagree about them.`},
+		{"skeptic", "", "a: x + y|b sure=0.2: x", `Each of the 2 values is judged by itself. 1 source gives "y", and 20 % of the weight is against that.`},
+		{"skeptic", `"changes":true`, "a 9d: 1|b: 2", `1 source gives "2", and nothing contradicts that. It has overtaken older sources, and no second source has confirmed it yet.`},
+		{"skeptic", "", "a sure=1: x|b sure=0.01: not x", `1 source gives "x", and less than 1 % of the weight is against that.`},
+		{"skeptic", "", "a sure=0.99: x|b sure=0.0101: not x", `1 source gives "x", and 1 % of the weight is against that.`},
+		{"skeptic", "", "a sure=0.892: x|b sure=0.108: not x", `1 source gives "x", and 10 % of the weight is against that.`},
+		{"skeptic", "", "a sure=0.889: x|b sure=0.111: not x", `1 source gives "x", and 11 % of the weight is against that.`},
+		{"recency", "", "a 1d sure=1: not x|b sure=0.001: x", `1 source gives "x", and more than 99 % of the weight is against that.`},
+		{"recency", "", "a 1d sure=1: not x|b sure=0: x", `1 source gives "x", and 100 % of the weight is against that.`},
+		{"recency", "", "a: x|b: y", `"y" comes before "x" because its claim is newer. 1 source gives "y", and 50 % of the weight is against that.`},
+		{"authority", "", "a Regulatory sure=0.1: x|b Anecdotal sure=1: y", `"x" comes before "y" because a source of a stronger class, Regulatory, gives it. 1 source gives "x", and 50 % of the weight is against that.`},
+		{"layered", "", "a Regulatory sure=0.1: x|b Anecdotal sure=1: y", `"x" comes before "y" because a source of a stronger class, Regulatory, gives it. 1 source gives "x", and 50 % of the weight is against that.`},
+		{"layered", "", "a: x|b sure=0.2: y", `"x" comes before "y" because it has more support in the strongest source class. 1 source gives "x", and 20 % of the weight is against that.`},
 		{"votes", "", "a: x|b: x|c: y", `"x" comes before "y" because it has more support; the votes lens does not separate them. 2 sources give "x", and 33 % of the weight is against that.`},
 	} {
-		if got := judged(t, c.lens, told(t, strings.Split(c.claims, "|")...), described(t, c.description)).Judgement.Reason; got != c.want {
+		if got := judged(t, c.lens, story(t, c.claims), described(t, c.description)).Judgement.Reason; got != c.want {
 			t.Errorf("%s, %s:\n got %s\nwant %s", c.lens, c.claims, got, c.want)
 		}
 	}

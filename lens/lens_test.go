@@ -28,12 +28,14 @@ type said struct {
 	index         uint64 // log index
 }
 
+func agentNamed(name string) assertion.AgentID { return blake3.Sum256([]byte(name)) }
+
 func (s said) claim() *assertion.Claim {
 	c := &assertion.Claim{
 		Assertion: assertion.Assertion{
 			Subject: "Semaglutide", Predicate: "nausea_rate", Object: s.value, Confidence: s.confidence,
 			SourceClass: s.class, SourceHash: blake3.Sum256([]byte(s.source)), Timestamp: at - s.age,
-			Signatures: []assertion.Signature{{AgentID: blake3.Sum256([]byte(s.agent)), Version: assertion.SignatureV2}},
+			Signatures: []assertion.Signature{{AgentID: agentNamed(s.agent), Version: assertion.SignatureV2}},
 		},
 		Commit: assertion.Commit{Position: assertion.Position{Index: s.index}, At: at},
 	}

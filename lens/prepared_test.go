@@ -2,6 +2,7 @@ package lens_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"testing"
 
@@ -59,7 +60,6 @@ func drawCrowd(t *rapid.T) []*assertion.Claim {
 }
 
 func TestPreparedClaimsGiveTheSameAnswers(t *testing.T) {
-	type editions = map[assertion.Hash]*assertion.Recorded[*assertion.ImportStep]
 	rapid.Check(t, func(t *rapid.T) {
 		all, rules := drawCrowd(t), described(t, rapid.SampledFrom(append(someDescriptions, `"decay":"30d"`)).Draw(t, "description"))
 		rules.Agents, rules.Editions = rapid.IntRange(0, 4).Draw(t, "voices") == 4, editions{}
@@ -82,30 +82,102 @@ func TestPreparedClaimsGiveTheSameAnswers(t *testing.T) {
 		half := rapid.IntRange(0, len(all)).Draw(t, "first")
 		prepared := new(lens.Prepared).With(nil, all[:half], rules.Editions).With(nil, all[half:], rules.Editions).With(withdrawn, nil, nil)
 
-		l, err := lens.Parse(rapid.SampledFrom([]string{"skeptic", "authority", "confidence", "consensus", "layered", "recency"}).Draw(t, "lens"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		answer := func(in lens.Input) any {
-			r, err := l.Resolve(in)
-			if err != nil {
-				t.Fatal(err)
-			}
-			behind, stances := map[string][]assertion.Hash{}, map[assertion.Hash]int{}
-			for _, v := range slices.Concat(r.Judgement.Shown, r.Judgement.Rivals, r.Judgement.Compatible, r.Judgement.Previous) {
-				for _, c := range in.Behind(v, 3) {
-					behind[rules.Words(v)] = append(behind[rules.Words(v)], c.Hash)
-				}
-			}
-			for _, s := range in.Stances() {
-				stances[s.Source] = len(s.Claims)
-			}
-			return []any{r, behind, stances, in.Elsewhen, len(slices.Collect(in.Current()))}
-		}
-		want := answer(lens.Weigh("Semaglutide", "nausea_rate", claims, at, lens.Grouping{}, rules))
-		got := answer(prepared.Weigh("Semaglutide", "nausea_rate", at, lens.Grouping{}, rules))
-		if diff := cmp.Diff(want, got, cmpopts.EquateApprox(1e-9, 1e-12)); diff != "" {
+		name := rapid.SampledFrom([]string{"skeptic", "authority", "confidence", "consensus", "layered", "recency"}).Draw(t, "lens")
+		if diff := preparedDiffers(t, name, claims, prepared, rules); diff != "" {
 			t.Fatal(diff)
 		}
 	})
+}
+
+// preparedDiffers says how the answer from prepared claims differs from that of the claims themselves.
+func preparedDiffers(t rapid.TB, name string, claims []*assertion.Claim, prepared *lens.Prepared, rules lens.Rules) string {
+	l, err := lens.Parse(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	answer := func(in lens.Input) any {
+		r, err := l.Resolve(in)
+		if err != nil {
+			t.Fatal(err)
+		}
+		behind, stances := map[string][]string{}, map[string]string{}
+		for _, v := range slices.Concat(r.Judgement.Shown, r.Judgement.Rivals, r.Judgement.Compatible, r.Judgement.Previous) {
+			for _, c := range in.Behind(v, 3) {
+				behind[rules.Words(v)] = append(behind[rules.Words(v)], c.Hash.String())
+			}
+		}
+		for _, s := range in.Stances() {
+			stances[s.Source.String()] = fmt.Sprint(len(s.Claims), s.With, s.Against)
+		}
+		return []any{r, behind, stances, in.Elsewhen, ages(in), len(in.Stated)}
+	}
+	want := answer(lens.Weigh("Semaglutide", "nausea_rate", claims, at, lens.Grouping{}, rules))
+	got := answer(prepared.Weigh("Semaglutide", "nausea_rate", at, lens.Grouping{}, rules))
+	return cmp.Diff(want, got, cmpopts.EquateApprox(1e-9, 1e-12))
+}
+
+// Few sources that report again and again reach the rules for facts that change, which a crowd seldom does.
+func TestPreparedReadingsGiveTheSameAnswers(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	pick := func(among ...string) string { return among[random.IntN(len(among))] }
+	for range 300 {
+		var lines []string
+		for range 2 + random.IntN(14) {
+			source := random.IntN(6)
+			agent := fmt.Sprint("reader", source)
+			if source == 0 || random.IntN(20) == 0 {
+				agent = pick("ann", "ben")
+			}
+			lines = append(lines, fmt.Sprintf("s%d by=%s %s %s sure=%s: %s", source, agent, pick("Expert", "Regulatory", "Regulatory", "Regulatory"),
+				pick("0d", "0.5d", "1d", "2d", "3d", "5d"), pick("0", "0.3", "0.8", "0.8", "0.8"), pick("10 mg", "10 mg", "0.01 g", "15 mg", "15 mg", "19 mg")))
+		}
+		claims, rules := told(t, lines...), described(t, pick(changes, changes, changes, many, ""))
+		for i, c := range claims {
+			c.Hash[0] = byte(i) // the same claim may have been drawn twice
+		}
+		name := pick("skeptic", "confidence", "recency")
+		if diff := preparedDiffers(t, name, claims, new(lens.Prepared).With(nil, claims, nil), rules); diff != "" {
+			t.Fatalf("%s, %+v, %q:\n%s", name, rules.Description, lines, diff)
+		}
+	}
+}
+
+func TestPreparedClaimsKeepTrackOfCopies(t *testing.T) {
+	claims := story(t, "a: x|b copies=0: x|c copies=1: x|d: y")
+	all := new(lens.Prepared).With(nil, claims, nil)
+	without := func(i int) *lens.Prepared { return all.With([]assertion.Position{claims[i].Commit.Position}, nil, nil) }
+	for _, c := range []struct {
+		prepared *lens.Prepared
+		claims   int
+		copies   []int
+	}{{without(2), 3, []int{0, 1}}, {without(1), 3, []int{2}}, {all, 4, []int{0, 1, 2}}, {new(lens.Prepared).With(nil, claims[3:], nil), 1, nil}} {
+		var copies []int
+		for _, claim := range c.prepared.Copies() {
+			copies = append(copies, slices.Index(claims, claim))
+		}
+		if slices.Sort(copies); !slices.Equal(copies, c.copies) || c.prepared.Len() != c.claims {
+			t.Errorf("%d claims with the copies %v, want %d with %v", c.prepared.Len(), copies, c.claims, c.copies)
+		}
+	}
+}
+
+func TestPreparedCopiesOfClaimsThatDoNotCountStayOneVoice(t *testing.T) {
+	claims := story(t, "gone: x|lost: x|a until=2020: x|b copies=0: x|c copies=0: x|d copies=1: x|e copies=2: x|f copies=2: x|g: x")
+	rules := lens.Rules{Originals: map[assertion.Hash]lens.Original{claims[0].Hash: lens.OriginalOf(claims[0]), claims[1].Hash: lens.OriginalOf(claims[1])}}
+	for way, in := range inBothWays(claims[2:], rules) {
+		if got := resolve(t, "skeptic", in).Winner.Voices; got != 4 {
+			t.Errorf("%s: %d voices, want 4", way, got)
+		}
+	}
+}
+
+func TestPreparedClaimsKnowTheNewest200PreviousValues(t *testing.T) {
+	var lines []string
+	for i := range 203 {
+		lines = append(lines, fmt.Sprintf("a %dd: %d", i, i))
+	}
+	previous := resolve(t, "skeptic", inBothWays(told(t, lines...), lens.Rules{})["prepared"]).Judgement.Previous
+	if len(previous) != 200 || previous[0].Object != valueOf("1") || previous[199].Object != valueOf("200") {
+		t.Errorf("%d previous values, from %+v", len(previous), previous[0])
+	}
 }
