@@ -3,35 +3,15 @@ package ingest_test
 import (
 	"context"
 	"encoding/json"
-	"log/slog"
 	"slices"
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/ingest"
-	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
-	"github.com/stemedb/stemedb/tests/testkit/indextest"
 )
-
-const now = uint64(1_800_000_000)
-
-type store struct{ *indextest.Log }
-
-func (store) WaitApplied(context.Context, uint64) error { return nil }
-
-func newWriter(t *testing.T) (*ingest.Writer, *indextest.Log) {
-	log := indextest.New(t, now)
-	return ingest.New(ingest.Config{
-		Store:  store{log},
-		Open:   func(ctx context.Context, c cluster.Consistency) (ingest.View, error) { return log.Read(ctx, c) },
-		Engine: query.New(func(ctx context.Context, c cluster.Consistency) (query.View, error) { return log.Read(ctx, c) }, nil, nil),
-		Now:    func() uint64 { return now }, Logger: slog.New(slog.DiscardHandler),
-	}), log
-}
 
 func text(t *testing.T, claim *assertion.Assertion) []byte {
 	t.Helper()

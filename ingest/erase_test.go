@@ -1,0 +1,98 @@
+package ingest_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/ingest"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+func erasable(t *testing.T, format uint16) *fixture {
+	return newFixture(t).raiseFormat(format).holds(says("ann", "Jane Doe", "red"), says("ann", "Janet", "red"), says("ann", "legal/a", "red"), says("ann", "ops:a", "red"),
+		&assertion.APIKey{ID: "k", Revision: 1, Role: assertion.RoleWrite, SubjectPrefix: "ops:"})
+}
+
+func erases(subjects ...string) v1.EraseRequest {
+	return v1.EraseRequest{Subjects: subjects, Reason: "ticket 7"}
+}
+
+func TestErasuresThatAreRefused(t *testing.T) {
+	f := erasable(t, 5)
+	const invalid = assertion.CodeInvalidField + " "
+	for name, c := range map[string]struct {
+		request v1.EraseRequest
+		want    string
+	}{
+		"nothing is named":       {erases(), assertion.CodeMissingField + " hashes"},
+		"too much is named":      {v1.EraseRequest{Hashes: make([]assertion.Hash, v1.MaxEraseTargets-1), Sources: []assertion.Hash{{}}, Subjects: []string{"a"}}, invalid + "hashes"},
+		"an impossible subject":  {erases("Janet", "a\x00"), invalid + "subjects[1]"},
+		"no letter":              {erases("*"), invalid + "subjects[0]"},
+		"half a name":            {erases("legal/*", "Jane*"), invalid + "subjects[1]"},
+		"the name in the reason": {v1.EraseRequest{Subjects: []string{"Jane Doe"}, Reason: "Jane Doe asked"}, invalid + "reason"},
+		"no reason":              {v1.EraseRequest{Subjects: []string{"Jane Doe"}}, invalid + "reason"},
+		"an undescribed source":  {v1.EraseRequest{Sources: []assertion.Hash{{1}}, Reason: "ticket 7"}, v1.CodeNotFound + " sources[0]"},
+	} {
+		if _, err := f.Erase(t.Context(), ingest.Request{}, c.request); refusal(err) != c.want || len(f.sent) != 0 {
+			t.Errorf("%s: got %q after %d entries, want %q", name, refusal(err), len(f.sent), c.want)
+		}
+	}
+	if _, err := erasable(t, assertion.ErasureFormat-1).Erase(t.Context(), ingest.Request{}, erases("Janet")); refusal(err) != refusal(cluster.ErrFormat) {
+		t.Errorf("in an older format: %v", err)
+	}
+}
+
+func TestAnErasureIsRehearsedDoneAndRepeated(t *testing.T) {
+	for _, format := range []uint16{assertion.ErasureFormat, assertion.ErasedWordsFormat} {
+		f, request := erasable(t, format), erases("Jane Doe", "legal/*", "ops:*")
+		rehearsal, err := f.Erase(t.Context(), ingest.Request{}, v1.EraseRequest{Subjects: request.Subjects, DryRun: true})
+		if err != nil || rehearsal.Claims != 3 || !rehearsal.DryRun || rehearsal.ID != "" || rehearsal.Index != 1 || len(f.sent) != 0 {
+			t.Fatalf("the dry run: %+v, %v", rehearsal, err)
+		}
+		done, err := f.Erase(t.Context(), with(assertion.RoleAdmin, ""), request)
+		if err != nil || done.Claims != 3 || done.Index != 2 || len(f.sent) != 1 {
+			t.Fatalf("%+v, %v, after %d entries", done, err, len(f.sent))
+		}
+		e := f.sent[0].Entry.(*assertion.Erasure)
+		if e.ID != done.ID || e.Reason != "ticket 7" || f.sent[0].Admission.Authority != "admin" || (len(e.Words) > 0) != (format == assertion.ErasedWordsFormat) ||
+			slices.Contains(e.Claims, says("ann", "Janet", "red").ContentHash()) {
+			t.Errorf("in format %d the log has %+v by %+v", format, e, f.sent[0].Admission)
+		}
+		if again, err := f.Erase(t.Context(), ingest.Request{}, request); err != nil || again.Claims != 0 {
+			t.Errorf("repeated: %+v, %v", again, err)
+		}
+	}
+}
+
+func TestAnErasureFollowsARacingWriterForFourRounds(t *testing.T) {
+	f := erasable(t, 5)
+	f.answer = func() (cluster.WriteResult, error) {
+		return f.Log.Write(t.Context(), cluster.Caller{}, &f.sent[len(f.sent)-1], says("ben", "Janet", fmt.Sprint("shade ", len(f.sent))))
+	}
+	answer, err := f.Erase(t.Context(), ingest.Request{}, erases("Janet"))
+	if err != nil || answer.Claims != 4 || answer.Index != 5 || len(f.sent) != 4 || f.sent[3].Entry.(*assertion.Erasure).Part != 3 {
+		t.Errorf("%+v, %v, after %d entries", answer, err, len(f.sent))
+	}
+}
+
+func TestAnInterruptedErasureSaysThatItMayBeIncomplete(t *testing.T) {
+	for _, c := range []struct {
+		written int
+		failure error
+		want    string
+	}{{0, cluster.ErrNoLeader, refusal(cluster.ErrNoLeader)}, {0, cluster.ErrOutcomeUnknown, v1.CodeOutcomeUnknown + " "}, {1, cluster.ErrNoLeader, v1.CodeOutcomeUnknown + " "}} {
+		f := erasable(t, 5)
+		f.answer = func() (cluster.WriteResult, error) {
+			if len(f.sent) > c.written {
+				return cluster.WriteResult{}, c.failure
+			}
+			return f.Log.Write(t.Context(), cluster.Caller{}, &f.sent[0], says("ben", "Janet", "blue"))
+		}
+		if _, err := f.Erase(t.Context(), ingest.Request{}, erases("Janet")); refusal(err) != c.want {
+			t.Errorf("%v after %d parts: got %q, want %q", c.failure, c.written, refusal(err), c.want)
+		}
+	}
+}
