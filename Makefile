@@ -165,22 +165,22 @@ fuzz: ## Run every fuzz target for FUZZTIME (5s)
 	scripts/fuzz.sh $(FUZZTIME) $(FUZZGUIDE)
 
 bench: ## Measure writes against three nodes with each log store, beside raft and that log store alone
-	$(GO) run ./tests/bench/clusterbench
+	$(GO) run ./tests/bench cluster
 
 bench-all: ## Writes, batches, reads, write gaps, and what 5,000,000 stored claims change: medians of 5 rounds, about an hour
-	$(GO) run ./tests/bench/clusterbench -only writes,batches,reads,gaps,stored -rounds 5
+	$(GO) run ./tests/bench cluster -only writes,batches,reads,gaps,stored -rounds 5
 
 bench-growth: ## Memory over an hour, then writes, restart and a newcomer at 5,000,000 claims; about 80 minutes
-	$(GO) run ./tests/bench/clusterbench -only stored -steady 1h -rounds 5 -duration 2s
+	$(GO) run ./tests/bench cluster -only stored -steady 1h -rounds 5 -duration 2s
 
 bench-keys: ## Rotate and revoke a key with two thirds of CLAIMS=1000000 claims, beside their import; BINARY= is another server
-	$(GO) run ./tests/bench/clusterbench -only keys -claims '$(CLAIMS)' -binary '$(BINARY)'
+	$(GO) run ./tests/bench cluster -only keys -claims '$(CLAIMS)' -binary '$(BINARY)'
 
 # DuckDB is installed only if there are airports for it.
 DUCKDB := $(if $(wildcard $(DATA)/duckdb.sql),$(PYTHON_TOOLS))
 
 bench-peers: .cache/etcd $(DUCKDB:=/installed) ## Compare with etcd, the newest release, rqlite (RQLITE) and DuckDB (DATA); ARGS=-h lists options
-	$(GO) run ./tests/bench/peerbench -etcd .cache/etcd -rqlite '$(RQLITE)' -data '$(DATA)' -python '$(DUCKDB:%=$(CURDIR)/%/bin/python)' $(ARGS)
+	$(GO) run ./tests/bench peers -etcd .cache/etcd -rqlite '$(RQLITE)' -data '$(DATA)' -python '$(DUCKDB:%=$(CURDIR)/%/bin/python)' $(ARGS)
 
 .cache/etcd: $(wildcard tests/bench/etcd/*)
 	$(GO) build -C tests/bench/etcd -o $(CURDIR)/$@ .
@@ -200,8 +200,8 @@ bench-reads: ## Answer one question by skeptic, consensus, layered with 1,000 an
 bench-cliffs: ## Answer a question of 20,000 claims while it is written to: plain, with a denial, an alias, periods and so on
 	$(GO) test -run '^$$' -bench '^BenchmarkLargeQuestion$$' -benchtime 200x -count 5 ./query
 
-bench-table: build $(PYTHON_TOOLS)/installed ## Time the table of the airports in the folder DATA beside its duckdb.sql
-	$(GO) run ./tests/bench/tablebench -data '$(DATA)' -python $(CURDIR)/$(PYTHON_TOOLS)/bin/python $(ARGS)
+bench-table: $(PYTHON_TOOLS)/installed ## Time the table of the airports in the folder DATA beside its duckdb.sql
+	$(GO) run ./tests/bench table -data '$(DATA)' -python $(CURDIR)/$(PYTHON_TOOLS)/bin/python $(ARGS)
 
 bench-console: ## Time the console's page of a question with 1,000 claims
 	$(GO) test -run '^$$' -bench . ./tests/pages
@@ -210,10 +210,10 @@ screenshots: build ## Take the pictures of the console in docs/images; needs Chr
 	$(GO) run ./tests/screenshots
 
 bench-search: ## Measure search among QUESTIONS questions: rebuild, size, latency beside writes, cost for writes
-	$(GO) run ./tests/bench/searchbench -questions $(QUESTIONS)
+	$(GO) run ./tests/bench search -questions $(QUESTIONS)
 
 bench-recall: ## Compare search with SQLite's FTS5 on LoCoMo, whose data is in the folder LOCOMO; needs sqlite3
-	$(GO) run ./tests/bench/recallbench $(LOCOMO)
+	$(GO) run ./tests/bench recall $(LOCOMO)
 
 bench-limits: ## Profile writes at 2,000 a second: what keys, quotas, breakers and the content defence take
 	$(GO) test -run '^$$' -bench '^BenchmarkWritesUnderLimits$$' -benchtime 40000x -o bin/limits.test ./cmd/stemedb -limits-profile $(CURDIR)/bin/limits.prof
@@ -224,7 +224,7 @@ costs: ## Print what operations cost in allocations, bytes, keys, log entries an
 	@$(GO) test -v -count=1 -run '^TestCost' ./api ./assertion ./node ./fsm ./index | grep -E 'cost: |budgets.go|^(ok|FAIL)'
 
 lens-bench: ## Test every lens on claim sets with known answers (../shared/data)
-	$(GO) run ./tests/bench/lensbench/cmd
+	$(GO) run ./tests/bench lens
 
 test-jobs: ## Run the job files in docs/examples/jobs on their real data (../shared/data), which takes minutes
 	$(GO) test -count=1 -timeout 30m -v ./tests/jobs -data '$(abspath ../shared/data)'

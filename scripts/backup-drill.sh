@@ -10,5 +10,5 @@ set -euo pipefail
 
 cd "$(dirname "$0")/.."
 mkdir -p bin
-go build -o bin/backup-drill ./tests/bench/backupdrill/cmd # not go run: it would not pass a signal on
-exec bin/backup-drill "$@"
+go build -o bin/ ./tests/bench # not go run: it would not pass a signal on
+exec bin/bench backup-drill "$@"

@@ -35,7 +35,7 @@ variant() { # suffix, build tags
 variant next stemedb_next_format
 variant unsafe stemedb_next_format,stemedb_unsafe_reads
 # Not go run: the shell must be able to wait for it, and to end it.
-go build -ldflags=-s -o bin/ ./tests/bench/writegap ./tests/dashboards/cmd/panelcheck
+go build -ldflags=-s -o bin/ ./tests/bench ./tests/dashboards/cmd/panelcheck
 
 work=$(mktemp -d)
 # Ports, a network and secrets of its own, so that a cluster on the usual ones
@@ -139,7 +139,7 @@ echo "three nodes and HAProxy are up"
 # write_through ACTION...: writes through HAProxy, ACTION, writes for five seconds more.
 write_through() {
   mkfifo "$work/until"
-  bin/writegap --url "$front" --ca "$ca" <"$work/until" >"$work/gap" &
+  bin/bench write-gap --url "$front" --ca "$ca" <"$work/until" >"$work/gap" &
   gap=$!
   exec 9>"$work/until"
   until_ok 60 grep -q writing "$work/gap" || fail "no writes"

@@ -21,10 +21,12 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/node/backup"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 // Config says how large a drill is.
 type Config struct {
+	harness.Setup
 	// Claims are stored before the load begins.
 	Claims int
 	// Writers store one claim after another each while backups are taken.
@@ -91,18 +93,17 @@ type drill struct {
 // questions is how many questions the claims before the load are about.
 const questions = 500
 
-// Run does a drill with programs of the checkout. The error says what came out
-// otherwise than it must.
+// Run does a drill. The error says what came out wrong.
 func Run(ctx context.Context, c Config) (_ *Report, err error) {
 	d := &drill{Config: c}
-	if d.dir, err = os.MkdirTemp("", "stemedb-drill-"); err != nil {
+	if d.dir, err = os.MkdirTemp(c.Dir, "stemedb-drill-"); err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(d.dir)) }()
-	if d.server, err = localcluster.Build(ctx, "cmd/stemedb"); err != nil {
+	if d.server, err = c.Program(ctx, "stemedb"); err != nil {
 		return nil, err
 	}
-	if d.stemectl, err = localcluster.Build(ctx, "cmd/stemectl"); err != nil {
+	if d.stemectl, err = c.Program(ctx, "stemectl"); err != nil {
 		return nil, err
 	}
 	d.say("starting three nodes")
@@ -110,7 +111,7 @@ func Run(ctx context.Context, c Config) (_ *Report, err error) {
 	if d.BackupRate != "" {
 		settings["backup-rate"] = d.BackupRate
 	}
-	if d.source, err = localcluster.Temporary(ctx, 3, settings); err != nil {
+	if d.source, err = c.Start(ctx, 3, settings); err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, d.source.Close()) }()
@@ -172,10 +173,10 @@ func (d *drill) fill(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		if err := harness.CheckBatch(answer, len(claims)); err != nil {
+			return fmt.Errorf("the claims from %d on: %w", from, err)
+		}
 		for _, r := range answer.Results {
-			if r.Hash == nil || r.Status != v1.StatusCreated && r.Status != v1.StatusExists {
-				return fmt.Errorf("claim %d was refused: %+v", from+r.Line, r)
-			}
 			d.hashes = append(d.hashes, *r.Hash)
 		}
 	}
@@ -196,7 +197,7 @@ func (d *drill) backups(ctx context.Context) (path string, l *load, err error) {
 	quiet := d.Quiet
 	for round := range d.Rounds {
 		l.phase(phaseQuiet)
-		if err := wait(ctx, quiet); err != nil {
+		if err := harness.Sleep(ctx, quiet); err != nil {
 			return "", l, err
 		}
 		l.phase(phaseBackup)
@@ -219,22 +220,13 @@ func (d *drill) backups(ctx context.Context) (path string, l *load, err error) {
 		d.say("round %d: backup of log index %d in %v", round+1, m.Index, d.report.BackupTook.Round(time.Millisecond))
 	}
 	d.report.QuietP99, d.report.BackupP99 = l.p99(phaseQuiet), l.p99(phaseBackup)
-	if err := wait(ctx, d.Quiet); err != nil { // there are claims after the backup
+	if err := harness.Sleep(ctx, d.Quiet); err != nil { // there are claims after the backup
 		return "", l, err
 	}
 	began := time.Now()
 	_, err = d.create(ctx, folder, "--log-only")
 	d.report.LogBackupTook = time.Since(began)
 	return path, l, err
-}
-
-func wait(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
 }
 
 // create takes a backup with stemectl, at the priority that the timers in

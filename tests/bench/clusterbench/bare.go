@@ -1,4 +1,4 @@
-package main
+package clusterbench
 
 import (
 	"context"
@@ -14,6 +14,7 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 // nothing is a state machine that does nothing.
@@ -28,7 +29,7 @@ func (nothing) Restore(r io.ReadCloser) error       { return r.Close() }
 // a log store of StemeDB's nodes and nothing else: no HTTP, no signatures, no
 // index.
 func measureBare(ctx context.Context, c *config, kind string) ([]*loadtest.Measurement, error) {
-	dir, err := os.MkdirTemp(c.dir, "stemedb-bare-")
+	dir, err := os.MkdirTemp(c.Dir, "stemedb-bare-")
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +49,7 @@ func measureBare(ctx context.Context, c *config, kind string) ([]*loadtest.Measu
 		load := loadtest.Load{Workers: n, Duration: c.duration, Do: func(context.Context, int, uint64) error {
 			return leader.Apply(payload, 10*time.Second).Error()
 		}}
-		m, err := measured(ctx, c, load, loadtest.KindWrite, 1)
+		m, err := harness.Measure(ctx, load, 1)
 		if err != nil {
 			return nil, err
 		}

@@ -1,4 +1,4 @@
-package main
+package clusterbench
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 // batches are how many claims the requests have.
@@ -64,5 +65,5 @@ func verifications(ctx context.Context, c *config, batch int) (*loadtest.Measure
 		}
 		return nil
 	}}
-	return measured(ctx, c, load, loadtest.KindWrite, batch)
+	return harness.Measure(ctx, load, batch)
 }

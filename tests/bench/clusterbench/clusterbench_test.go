@@ -1,11 +1,10 @@
-package main
+package clusterbench
 
 import (
 	"bytes"
 	"context"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -13,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 func TestRowsAreMediansAndRatiosArePaired(t *testing.T) {
@@ -26,7 +26,7 @@ func TestRowsAreMediansAndRatiosArePaired(t *testing.T) {
 	var out bytes.Buffer
 	table.print(&out)
 	for _, want := range []string{"bare 200 100 to 1000 0.00 0.0", "full 60 50 to 100 2.00 60.0 30%", "a fact about 3"} {
-		if got := strings.Join(strings.Fields(out.String()), " "); !strings.Contains(got, want) {
+		if got := strings.Join(strings.Fields(strings.ReplaceAll(out.String(), "|", "")), " "); !strings.Contains(got, want) {
 			t.Errorf("no %q in:\n%s", want, out.String())
 		}
 	}
@@ -85,20 +85,11 @@ func TestAFileWithTwoNamesTakesItsSpaceOnce(t *testing.T) {
 	}
 }
 
-func TestResidentMemoryIsThatOfTheKernel(t *testing.T) {
-	if runtime.GOOS != "linux" {
-		t.Skip("/proc is Linux's")
-	}
-	if now, err := residentOf(os.Getpid()); err != nil || now.anonymous < 64<<10 || now.mapped < 64<<10 {
-		t.Errorf("%v, %v", now, err)
-	}
-}
-
 func TestAPeakIsKeptWithItsParts(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	samples := []resident{{300 * mebi, 20 * mebi}, {250 * mebi, 90 * mebi}, {310 * mebi, 20 * mebi}}
-	most := watch(ctx, func() (resident, error) {
+	samples := []harness.Resident{{Anonymous: 300 * mebi, Mapped: 20 * mebi}, {Anonymous: 250 * mebi, Mapped: 90 * mebi}, {Anonymous: 310 * mebi, Mapped: 20 * mebi}}
+	most := watch(ctx, func() (harness.Resident, error) {
 		now := samples[0]
 		if len(samples) > 1 {
 			samples = samples[1:]

@@ -1,4 +1,4 @@
-package main
+package clusterbench
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 const (
@@ -82,7 +83,7 @@ func (n *nodes) writeWhileLeaderEnds(ctx context.Context, c *config, first int, 
 	})
 	var mu sync.Mutex
 	var acknowledged []assertion.Hash
-	m, err := measured(ctx, c, loadtest.Load{Workers: clients, Duration: c.duration, Do: func(ctx context.Context, _ int, k uint64) error {
+	m, err := harness.Measure(ctx, loadtest.Load{Workers: clients, Duration: c.duration, Do: func(ctx context.Context, _ int, k uint64) error {
 		claim, err := n.source.signed(first + int(k))
 		if err != nil {
 			return err
@@ -98,7 +99,7 @@ func (n *nodes) writeWhileLeaderEnds(ctx context.Context, c *config, first int, 
 		defer mu.Unlock()
 		acknowledged = append(acknowledged, answer.Hash)
 		return nil
-	}}, loadtest.KindWrite, 1)
+	}}, 1)
 	ending.Wait()
 	if err != nil {
 		return nil, err
@@ -114,11 +115,11 @@ func (n *nodes) writeWhileLeaderEnds(ctx context.Context, c *config, first int, 
 	if err := n.WaitReady(ready); err != nil {
 		return nil, err
 	}
-	_, err = measured(ctx, c, loadtest.Load{Workers: clients, Count: uint64(len(acknowledged)), Do: func(ctx context.Context, _ int, k uint64) error {
+	_, err = harness.Measure(ctx, loadtest.Load{Workers: clients, Count: uint64(len(acknowledged)), Do: func(ctx context.Context, _ int, k uint64) error {
 		if _, err := db.Get(ctx, acknowledged[k], client.Consistency{}); err != nil {
 			return fmt.Errorf("LOST: the acknowledged claim %s cannot be read: %w", acknowledged[k], err)
 		}
 		return nil
-	}}, loadtest.KindRead, 1)
+	}}, 1)
 	return m, err
 }

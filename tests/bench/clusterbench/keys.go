@@ -1,4 +1,4 @@
-package main
+package clusterbench
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 const (
@@ -117,8 +118,8 @@ func (k keyed) store(ctx context.Context, db *client.Client) error {
 		_, err := send(ctx, db, k.signed, first, min(size, claims-first))
 		return err
 	}}
-	_, err := measured(ctx, &config{duration: progressEvery}, load, loadtest.KindWrite, size)
-	return errors.Join(err, ctx.Err())
+	_, err := harness.Measure(ctx, load, size)
+	return err
 }
 
 // rotate makes the key with most of the claims the successor of the other.

@@ -1,42 +1,21 @@
-package main
+package clusterbench
 
 import (
 	"context"
-	"fmt"
 	"sync"
 	"time"
 
-	"github.com/prometheus/procfs"
-
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 // watchEvery is far shorter than the peaks of memory, which last for seconds.
 const watchEvery = 250 * time.Millisecond
 
-// resident is the memory of a process, as the kernel counts it. Mapped files are the program, the
-// search index and a boltdb log. The kernel can take back what it needs of them, unless they are on a tmpfs.
-type resident struct{ anonymous, mapped uint64 }
-
-func (r resident) total() uint64 { return r.anonymous + r.mapped }
-
-func (r resident) String() string {
-	return fmt.Sprintf("%d MiB (%d anonymous, %d of mapped files)", r.total()/mebi, r.anonymous/mebi, r.mapped/mebi)
-}
-
-func residentOf(pid int) (resident, error) {
-	process, err := procfs.NewProc(pid)
-	if err != nil {
-		return resident{}, err
-	}
-	status, err := process.NewStatus()
-	return resident{status.RssAnon, status.RssFile + status.RssShmem}, err
-}
-
 // memory tells what each node has resident.
 func memory(t *table, n *nodes, when string) {
 	for _, each := range n.Nodes {
-		if now, err := residentOf(each.PID()); err != nil {
+		if now, err := harness.ResidentOf(each.PID()); err != nil {
 			t.fact("memory of %s %s: %v", n.describe(each), when, err)
 		} else {
 			t.fact("memory of %s %s: %v", n.describe(each), when, now)
@@ -54,19 +33,17 @@ func (n *nodes) describe(node *localcluster.Node) string {
 
 // peak is the most memory that a process was seen to have.
 type peak struct {
-	resident
+	harness.Resident
 	after time.Duration
 }
 
 // watch samples the memory of a process until ctx ends, and at least once.
-func watch(ctx context.Context, read func() (resident, error), began time.Time) (most peak) {
+func watch(ctx context.Context, read func() (harness.Resident, error), began time.Time) (most peak) {
 	for {
-		if now, err := read(); err == nil && now.total() > most.total() {
+		if now, err := read(); err == nil && now.Total() > most.Total() {
 			most = peak{now, time.Since(began)}
 		}
-		select {
-		case <-time.After(watchEvery):
-		case <-ctx.Done():
+		if harness.Sleep(ctx, watchEvery) != nil {
 			return most
 		}
 	}
@@ -80,15 +57,17 @@ func withPeaks(ctx context.Context, t *table, n *nodes, began time.Time, work fu
 	var watchers sync.WaitGroup
 	for i, each := range n.Nodes {
 		pid := each.PID()
-		watchers.Go(func() { peaks[i] = watch(ctx, func() (resident, error) { return residentOf(pid) }, began) })
+		watchers.Go(func() {
+			peaks[i] = watch(ctx, func() (harness.Resident, error) { return harness.ResidentOf(pid) }, began)
+		})
 	}
 	err = work()
 	stop()
 	watchers.Wait()
 	for i, most := range peaks {
-		highest = max(highest, most.total())
-		if most.total() > 0 {
-			t.fact("peak of %s meanwhile: %v, after %v", n.describe(n.Nodes[i]), most.resident, most.after.Round(time.Second))
+		highest = max(highest, most.Total())
+		if most.Total() > 0 {
+			t.fact("peak of %s meanwhile: %v, after %v", n.describe(n.Nodes[i]), most.Resident, most.after.Round(time.Second))
 		}
 	}
 	return highest, err

@@ -1,4 +1,4 @@
-package main
+package clusterbench
 
 import (
 	"context"
@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 // readable is how many claims there are to be read.
@@ -68,10 +69,10 @@ func readClaims(ctx context.Context, c *config, url, level string, hashes []asse
 		return nil, err
 	}
 	defer db.Close()
-	return measured(ctx, c, loadtest.Load{Workers: clients, Duration: c.duration, Do: func(ctx context.Context, _ int, k uint64) error {
+	return harness.Measure(ctx, loadtest.Load{Workers: clients, Duration: c.duration, Do: func(ctx context.Context, _ int, k uint64) error {
 		_, err := db.Get(ctx, hashes[k%uint64(len(hashes))], client.Consistency{Level: level})
 		return err
-	}}, loadtest.KindRead, 1)
+	}}, 1)
 }
 
 // bareReads measures what is left of a read without StemeDB: a server of net/http

@@ -1,15 +1,15 @@
-package main
+package clusterbench
 
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 const (
@@ -185,11 +185,7 @@ func (m *metered) awaitSearch(ctx context.Context) error {
 
 func (m *metered) idle(c *config, name string) *work {
 	return &work{name: name, on: m, do: func(ctx context.Context) (float64, error) {
-		select {
-		case <-time.After(c.duration):
-		case <-ctx.Done():
-		}
-		return c.duration.Seconds(), ctx.Err()
+		return c.duration.Seconds(), harness.Sleep(ctx, c.duration)
 	}}
 }
 
@@ -207,7 +203,7 @@ func (m *metered) writes(c *config, t *table, name string) *work {
 			_, err := send(ctx, db, m.source.signed, first+int(k), 1)
 			return err
 		}}
-		written, err := measured(ctx, c, load, loadtest.KindWrite, 1)
+		written, err := harness.Measure(ctx, load, 1)
 		if err != nil {
 			return 0, err
 		}

@@ -1,4 +1,4 @@
-package main
+package clusterbench
 
 import (
 	"bytes"
@@ -8,10 +8,10 @@ import (
 	"fmt"
 	"sync/atomic"
 
-	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 const (
@@ -97,16 +97,14 @@ func (s *source) store(ctx context.Context, n *nodes, first, claims, size int, r
 		s.sent.Add(int64(sent))
 		return err
 	}}
-	recorder := loadtest.NewRecorder(progressEvery)
-	load.Run(ctx, recorder)
-	m := recorder.Measured(loadtest.KindWrite, load, size)
-	if m.Failed > 0 {
-		return fmt.Errorf("%d requests failed: %s", m.Failed, m.FirstFailure)
+	m, err := harness.Measure(ctx, load, size)
+	if err != nil {
+		return err
 	}
-	if sent := int(m.Operations) * size; sent < claims && ctx.Err() == nil { // an open loop that falls behind gives up
+	if sent := int(m.Operations) * size; sent < claims { // an open loop that falls behind gives up
 		return s.store(ctx, n, first+sent, claims-sent, size, 0)
 	}
-	return ctx.Err()
+	return nil
 }
 
 // send sends one request, which starts with claim first, and returns its bytes.
@@ -127,13 +125,8 @@ func send(ctx context.Context, db *client.Client, signed func(int) (*assertion.A
 	if err != nil {
 		return 0, err
 	}
-	for _, r := range answer.Results {
-		if r.Status != v1.StatusCreated && r.Status != v1.StatusExists { // the client may have retried
-			return 0, fmt.Errorf("claim %d: %s: %s %s", first+r.Line-1, r.Status, r.Code, r.Detail)
-		}
-	}
-	if len(answer.Results) != size {
-		return 0, fmt.Errorf("%d results for %d claims", len(answer.Results), size)
+	if err := harness.CheckBatch(answer, size); err != nil {
+		return 0, fmt.Errorf("the claims from %d on: %w", first, err)
 	}
 	return body.Len(), nil
 }

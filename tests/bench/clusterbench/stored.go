@@ -1,4 +1,4 @@
-package main
+package clusterbench
 
 import (
 	"bytes"
@@ -17,10 +17,10 @@ import (
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 const (
-	progressEvery = 10 * time.Second
 	// sampled is how many of the stored claims are read back, from every node.
 	sampled = 1000
 	// asked is how often each of the two questions is asked in a round.
@@ -128,10 +128,8 @@ func (n *nodes) agree(ctx context.Context) (claims uint64, err error) {
 		if same {
 			return claims, nil
 		}
-		select {
-		case <-ctx.Done():
+		if harness.Sleep(ctx, time.Second) != nil {
 			return 0, errors.New("the nodes do not come to the same state")
-		case <-time.After(time.Second):
 		}
 	}
 }
@@ -168,7 +166,6 @@ func skeptic(ctx context.Context, c *config, t *table, n *nodes, store string) e
 	questions := []string{fewSubject, hotSubject}
 	names := []string{fmt.Sprintf("%s, skeptic, %d claims, c=1", store, few), fmt.Sprintf("%s, skeptic, %d claims, c=1", store, c.hot)}
 	for range c.rounds {
-		recorders := []*loadtest.Recorder{loadtest.NewRecorder(progressEvery), loadtest.NewRecorder(progressEvery)}
 		of := func(k uint64) int { return int(k % 2) }
 		load := loadtest.Load{Workers: 1, Count: 2 * asked, Of: of, Do: func(ctx context.Context, _ int, k uint64) error {
 			answer, err := db.Skeptic(ctx, client.Query{Subject: questions[of(k)], Predicate: predicate, Consistency: client.Consistency{Level: "local"}})
@@ -177,12 +174,11 @@ func skeptic(ctx context.Context, c *config, t *table, n *nodes, store string) e
 			}
 			return err
 		}}
-		load.Run(ctx, recorders...)
-		for i, r := range recorders {
-			m := r.Measured(loadtest.KindRead, load, 1)
-			if m.Failed > 0 {
-				return fmt.Errorf("%d questions failed: %s", m.Failed, m.FirstFailure)
-			}
+		measured, err := harness.MeasureKinds(ctx, load, len(questions), 1)
+		if err != nil {
+			return err
+		}
+		for i, m := range measured {
 			t.row(names[i]).add(m, nil)
 		}
 	}
@@ -276,10 +272,8 @@ func awaitCompactions(ctx context.Context, n *nodes) error {
 		if now != before {
 			before, since = now, time.Now()
 		}
-		select {
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		case <-time.After(time.Second):
+		if err := harness.Sleep(ctx, time.Second); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -1,13 +1,12 @@
-package main
+package clusterbench
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"os"
-	"slices"
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 // table holds the rows of one section and what else it found.
@@ -54,30 +53,17 @@ func (t *table) fact(format string, args ...any) {
 func (t *table) print(w io.Writer) {
 	if len(t.rows) == 0 {
 		fmt.Fprintf(w, "\n%s\n", t.section)
-	} else {
-		fmt.Fprintf(w, "\n%-40s %10s %19s %9s %9s %8s\n", t.section, "a second", "least to most", "p50 ms", "p99 ms", "ratio")
 	}
+	var rows [][]string
 	for _, r := range t.rows {
 		ratio := ""
 		if len(r.ratios) > 0 {
 			ratio = fmt.Sprintf("%.0f%%", 100*loadtest.Median(r.ratios))
 		}
-		fmt.Fprintf(w, "%-40s %10.0f %19s %9.2f %9.1f %8s\n", r.name, loadtest.Median(r.rates),
-			fmt.Sprintf("%.0f to %.0f", slices.Min(r.rates), slices.Max(r.rates)), loadtest.Median(r.p50s), loadtest.Median(r.p99s), ratio)
+		rows = append(rows, []string{r.name, harness.Median(r.rates, 0), harness.Range(r.rates, 0), harness.Median(r.p50s, 2), harness.Median(r.p99s, 1), ratio})
 	}
+	harness.PrintTable(w, []string{t.section, "a second", "least to most", "p50 ms", "p99 ms", "ratio"}, rows)
 	for _, f := range t.facts {
 		fmt.Fprintln(w, f)
 	}
-}
-
-// measured runs a load, each operation of which has so many items. One that fails
-// fails the measurement.
-func measured(ctx context.Context, c *config, load loadtest.Load, kind string, items int) (*loadtest.Measurement, error) {
-	recorder := loadtest.NewRecorder(c.duration)
-	load.Run(ctx, recorder)
-	m := recorder.Measured(kind, load, items)
-	if m.Failed > 0 {
-		return nil, fmt.Errorf("%d operations failed: %s", m.Failed, m.FirstFailure)
-	}
-	return m, nil
 }

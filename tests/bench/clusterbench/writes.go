@@ -1,9 +1,8 @@
-package main
+package clusterbench
 
 import (
 	"context"
 	"fmt"
-	"os/exec"
 	"time"
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
@@ -76,20 +75,8 @@ type nodes struct {
 	source           *source
 }
 
-// server is the program of the nodes.
-func (c *config) server(ctx context.Context) (string, error) {
-	if c.binary != "" {
-		return exec.LookPath(c.binary)
-	}
-	return localcluster.Build(ctx, "cmd/stemedb")
-}
-
 func startNodes(ctx context.Context, c *config, store string) (*nodes, error) {
-	program, err := c.server(ctx)
-	if err != nil {
-		return nil, err
-	}
-	cluster, err := localcluster.TemporaryOf(ctx, program, c.dir, 3, map[string]string{"log-store": store})
+	cluster, err := c.Start(ctx, 3, map[string]string{"log-store": store})
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-package main
+package peerbench
 
 import (
 	"bytes"
@@ -53,7 +53,7 @@ func TestBothVersionsLoadTheSameAirports(t *testing.T) {
 		t.Fatal(err, &out)
 	}
 	for _, want := range []string{"| claims | 24.0 | 24.0 | 1.00 |", "| " + airportsTable.label + " | ", "at most 1 × version " + versions.Previous.Name} {
-		if !strings.Contains(out.String(), want) {
+		if !shows(&out, want) {
 			t.Errorf("no %q in:\n%s", want, &out)
 		}
 	}

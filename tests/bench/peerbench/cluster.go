@@ -1,4 +1,4 @@
-package main
+package peerbench
 
 import (
 	"context"
@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/procfs"
 
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 const (
@@ -106,9 +107,7 @@ func (c *cluster) waitFor(ctx context.Context, records int) (status, error) {
 		if errors.Is(err, errSearchBehind) && c.searchAll(ctx) == nil {
 			continue
 		}
-		select {
-		case <-time.After(pollEvery):
-		case <-ctx.Done():
+		if harness.Sleep(ctx, pollEvery) != nil {
 			return status{}, err
 		}
 	}

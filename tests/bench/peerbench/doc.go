@@ -1,4 +1,4 @@
-// Command peerbench compares StemeDB with etcd, rqlite, DuckDB and its own previous release,
+// Package peerbench compares StemeDB with etcd, rqlite, DuckDB and its own previous release,
 // and prints the comparison as Markdown. `make bench-peers` runs it. It
 // needs Linux, where it reads the nodes' processor time from /proc.
 //
@@ -31,4 +31,4 @@
 //   - On a busy machine StemeDB puts off search indexing until the load has ended.
 //   - Loads are short and clusters are new, so there are few compactions or snapshots, and
 //     StemeDB's writer finds recent questions in its cache.
-package main
+package peerbench

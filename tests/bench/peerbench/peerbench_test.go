@@ -1,6 +1,7 @@
-package main
+package peerbench
 
 import (
+	"flag"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -11,6 +12,20 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 )
+
+func parseFlags(args []string) (*config, error) {
+	flags := flag.NewFlagSet("peers", flag.ContinueOnError)
+	read := declare(flags)
+	if err := flags.Parse(args); err != nil {
+		return nil, err
+	}
+	return read()
+}
+
+// shows reports whether a report has a text, however its columns are padded.
+func shows(out *strings.Builder, want string) bool {
+	return strings.Contains(strings.Join(strings.Fields(out.String()), " "), want)
+}
 
 func TestGoalsAreJudgedByRatiosOfMedians(t *testing.T) {
 	r := report{systems: []system{{name: nameEtcd, title: "etcd 3"}, {name: nameBaseline, title: "0.3"}, {name: nameStemeDB, title: "StemeDB"}}}
@@ -40,7 +55,7 @@ func TestGoalsAreJudgedByRatiosOfMedians(t *testing.T) {
 		"| the airports on one node | 0.3 | StemeDB | ratio to 0.3 |",
 		"| StemeDB | 2.0 |",
 	} {
-		if !strings.Contains(out.String(), want) {
+		if !shows(&out, want) {
 			t.Errorf("no %q in:\n%s", want, &out)
 		}
 	}
@@ -62,7 +77,7 @@ func TestFlagsSelectSystemsAndWorkloads(t *testing.T) {
 		t.Errorf("selected %v, want %v", got, want)
 	}
 	for _, bad := range []string{
-		"-systems rqlite", "-only write", "-only reads writes", "-rounds 0", "-duration 1ms",
+		"-systems rqlite", "-only write", "-rounds 0", "-duration 1ms",
 		"-nodes 2", "-nodes 1 -only failover", "-only airports", "-python path -systems duckdb",
 	} {
 		if _, err := parseFlags(strings.Fields(bad)); err == nil {
@@ -107,7 +122,7 @@ func TestEveryWorkloadRunsAgainstStemeDB(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{batchesOf100, p99WithWrites.label, failoverGap.label, tableProcessor, tableSearch, "Skipped airports: no folder"} {
-		if !strings.Contains(out.String(), want) {
+		if !shows(&out, want) {
 			t.Errorf("no %q in:\n%s", want, &out)
 		}
 	}

@@ -1,16 +1,16 @@
-package main
+package peerbench
 
 import (
 	"cmp"
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"golang.org/x/text/language"
 	"golang.org/x/text/message"
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 // The tables, by the heading of their first column.
@@ -91,10 +91,10 @@ func (r *report) ratio(m metric, to string) (float64, bool) {
 func (r *report) print(w io.Writer) {
 	for _, table := range []string{tableSpeed, tableProcessor, tableSearch, tableAirports} {
 		heading, rows := r.table(table)
-		printTable(w, heading, rows)
+		harness.PrintTable(w, heading, rows)
 	}
-	printTable(w, []string{"system", "p99 of reads during writes, divided by that of reads alone"}, r.readersRatios())
-	printTable(w, []string{"load", "goal", "measured", "result"}, r.verdicts())
+	harness.PrintTable(w, []string{"system", "p99 of reads during writes, divided by that of reads alone"}, r.readersRatios())
+	harness.PrintTable(w, []string{"load", "goal", "measured", "result"}, r.verdicts())
 }
 
 // table has the medians of the systems that have any of its metrics, then StemeDB's ratios to them.
@@ -160,16 +160,6 @@ func (r *report) verdicts() (rows [][]string) {
 		rows = append(rows, []string{label, bound, fmt.Sprintf("%.3f ×", ratio), verdict})
 	}
 	return rows
-}
-
-func printTable(w io.Writer, heading []string, rows [][]string) {
-	if len(rows) == 0 {
-		return
-	}
-	fmt.Fprintf(w, "\n| %s |\n|%s\n", strings.Join(heading, " | "), strings.Repeat("---|", len(heading)))
-	for _, row := range rows {
-		fmt.Fprintf(w, "| %s |\n", strings.Join(row, " | "))
-	}
 }
 
 func number(value float64) string {

@@ -1,4 +1,4 @@
-package main
+package peerbench
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 const (
@@ -31,7 +32,7 @@ type turn struct {
 }
 
 func (t *turn) run(ctx context.Context, s system, nodes int, work func(context.Context, *turn) error) (err error) {
-	if t.dir, err = os.MkdirTemp(t.config.dir, "peerbench-"); err != nil {
+	if t.dir, err = os.MkdirTemp(t.config.Dir, "peerbench-"); err != nil {
 		return err
 	}
 	t.cluster = &cluster{system: s, size: nodes}
@@ -110,16 +111,11 @@ func (t *turn) readLoad(send sender) load {
 func (t *turn) measure(ctx context.Context, l load) (*loadtest.Measurement, error) {
 	ctx, cancel := context.WithTimeout(ctx, l.Duration+patience)
 	defer cancel()
-	recorder := loadtest.NewRecorder(time.Second)
-	l.Run(ctx, recorder)
-	m := recorder.Measured("", l.Load, max(l.batch, 1))
-	if m.Failed > 0 {
-		return nil, fmt.Errorf("%d requests failed, the first with: %s", m.Failed, m.FirstFailure)
-	}
+	m, err := harness.Measure(ctx, l.Load, max(l.batch, 1))
 	if l.batch > 0 {
 		t.stored += int(m.Operations) * l.batch
 	}
-	return m, ctx.Err()
+	return m, err
 }
 
 // throughput runs a closed loop, and notes its rate and what it costs.

@@ -1,4 +1,4 @@
-package main
+package peerbench
 
 import (
 	"context"
@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 const (
@@ -185,9 +186,7 @@ func retry(ctx context.Context, node endpoint, r request, timeout time.Duration)
 		if err == nil {
 			return nil
 		}
-		select {
-		case <-time.After(10 * time.Millisecond):
-		case <-ctx.Done():
+		if harness.Sleep(ctx, 10*time.Millisecond) != nil {
 			return err
 		}
 	}

@@ -1,4 +1,4 @@
-package main
+package searchbench
 
 import (
 	"context"
@@ -10,13 +10,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/prometheus/procfs"
-
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/node/datadir"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 // node is the server that is measured.
@@ -28,8 +27,8 @@ type node struct {
 }
 
 // startNode starts with search off. The content defence would take the made-up words for noise.
-func startNode(ctx context.Context) (*node, error) {
-	cluster, err := localcluster.Temporary(ctx, 1, map[string]string{"search-enabled": "false", "defense": "off"})
+func startNode(ctx context.Context, setup harness.Setup) (*node, error) {
+	cluster, err := setup.Start(ctx, 1, map[string]string{"search-enabled": "false", "defense": "off"})
 	if err != nil {
 		return nil, err
 	}
@@ -45,8 +44,11 @@ func (n *node) storeBatch(ctx context.Context, first uint64) error {
 	for q := first; q < first+loadBatch; q++ {
 		claims = append(claims, claim(q, q))
 	}
-	_, err := n.db.AssertBatch(ctx, claims)
-	return err
+	answer, err := n.db.AssertBatch(ctx, claims)
+	if err != nil {
+		return err
+	}
+	return harness.CheckBatch(answer, len(claims))
 }
 
 // restart switches search on or off, and says how long the node took to be ready and its
@@ -77,16 +79,11 @@ func (n *node) restart(ctx context.Context, search bool) (ready, searchable time
 }
 
 func (n *node) printMemory(when string) error {
-	process, err := procfs.NewProc(n.process.PID())
+	now, err := harness.ResidentOf(n.process.PID())
 	if err != nil {
 		return err
 	}
-	status, err := process.NewStatus()
-	if err != nil {
-		return err
-	}
-	fmt.Printf("memory %s: %d MiB and %d MiB of mapped files, together at most %d MiB\n",
-		when, status.RssAnon>>20, status.RssFile>>20, status.VmHWM>>20)
+	fmt.Printf("memory %s: %v, and at most %d MiB so far\n", when, now, now.Most>>20)
 	return nil
 }
 

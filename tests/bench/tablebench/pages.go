@@ -1,13 +1,14 @@
-package main
+package tablebench
 
 import (
 	"context"
 	"fmt"
-	"slices"
+	"os"
 	"time"
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 // pages are those of the console, with the seconds that each may take.
@@ -51,6 +52,7 @@ func (b *bench) timePages(ctx context.Context, cluster *localcluster.TemporaryCl
 		}})
 	}
 	for _, s := range states {
+		var rows [][]string
 		for _, page := range pages {
 			times := make([]float64, b.rounds)
 			for i := range times {
@@ -62,9 +64,9 @@ func (b *bench) timePages(ctx context.Context, cluster *localcluster.TemporaryCl
 					return fmt.Errorf("%s %s: %w", page.path, s.name, err)
 				}
 			}
-			slices.Sort(times)
-			fmt.Printf("%-48s %-16s %6.3f s of %.1f s  (%.3f to %.3f s)\n", page.path, s.name, times[len(times)/2], page.target, times[0], times[len(times)-1])
+			rows = append(rows, []string{page.path, harness.Median(times, 3), harness.Range(times, 3), fmt.Sprint(page.target)})
 		}
+		harness.PrintTable(os.Stdout, []string{"a page " + s.name, "seconds", "least to most", "target"}, rows)
 	}
 	return nil
 }

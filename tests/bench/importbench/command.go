@@ -1,6 +1,4 @@
-// Command importbench imports a generated table with stemectl into nodes of its own,
-// and prints the rate and the peak memory of stemectl. It needs Linux.
-package main
+package importbench
 
 import (
 	"bufio"
@@ -11,35 +9,31 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"os/signal"
 	"path/filepath"
 	"strings"
 	"syscall"
 	"time"
 
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
-func main() {
-	rows := flag.Int("rows", 1_000_000, "rows of the table, each with one claim")
-	sources := flag.Int("sources", 100, "different sources among them")
-	nodes := flag.Int("nodes", 1, "nodes of the cluster")
-	bin := flag.String("bin", "bin", "folder with stemedb and stemectl, as make build leaves them")
-	flag.Parse()
-	if err := run(*bin, *rows, max(*sources, 1), *nodes); err != nil {
-		fmt.Fprintln(os.Stderr, "importbench:", err)
-		os.Exit(1)
-	}
+// Command declares the flags of `bench import`.
+func Command(flags *flag.FlagSet) harness.Run {
+	var setup harness.Setup
+	setup.AddFlags(flags)
+	rows := flags.Int("rows", 1_000_000, "rows of the table, each with one claim")
+	sources := flags.Int("sources", 100, "different sources among them")
+	nodes := flags.Int("nodes", 1, "nodes of the cluster")
+	return func(ctx context.Context) error { return run(ctx, setup, *rows, max(*sources, 1), *nodes) }
 }
 
-func run(bin string, rows, sources, nodes int) error {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	defer stop()
-	bin, err := filepath.Abs(bin)
+func run(ctx context.Context, setup harness.Setup, rows, sources, nodes int) error {
+	stemectl, err := setup.Program(ctx, "stemectl")
 	if err != nil {
 		return err
 	}
-	cluster, err := localcluster.TemporaryOf(ctx, filepath.Join(bin, "stemedb"), "", nodes, nil)
+	cluster, err := setup.Start(ctx, nodes, nil)
 	if err != nil {
 		return err
 	}
@@ -48,7 +42,7 @@ func run(bin string, rows, sources, nodes int) error {
 	if err := writeTable(path, rows, sources); err != nil {
 		return err
 	}
-	cmd := exec.CommandContext(ctx, filepath.Join(bin, "stemectl"), "import", path, "-o", "json",
+	cmd := exec.CommandContext(ctx, stemectl, "import", path, "-o", "json",
 		"--url", strings.Join(cluster.URLs(), ","), "--keyring", filepath.Join(cluster.Dir(), "keys"),
 		"--subject-column", "well", "--value-columns", "depth", "--object-type", "auto",
 		"--source-column", "source", "--timestamp-column", "date", "--confidence", "0.8")

@@ -1,8 +1,4 @@
-// Command writegap writes claims through one URL in a closed loop until its
-// standard input ends, and tells the longest time between two acknowledgements.
-// Then it reads every acknowledged claim back. It prints a line once the first
-// claims are acknowledged, so that whoever started it can break something.
-package main
+package writegap
 
 import (
 	"bufio"
@@ -21,23 +17,22 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 // warm is how many acknowledged claims make the beginning.
 const warm = 200
 
-func main() {
-	url := flag.String("url", "", "the API")
-	ca := flag.String("ca", "", "PEM file of the authorities of its certificate")
-	writers := flag.Int("writers", 8, "writers at once")
-	bound := flag.Duration("for", 2*time.Minute, "bound on the whole run")
-	flag.Parse()
-	ctx, cancel := context.WithTimeout(context.Background(), *bound)
-	defer cancel()
-	if err := run(ctx, *url, *ca, *writers); err != nil {
-		fmt.Fprintln(os.Stderr, "writegap:", err)
-		cancel()
-		os.Exit(1)
+// Command declares the flags of `bench write-gap`.
+func Command(flags *flag.FlagSet) harness.Run {
+	url := flags.String("url", "", "the API")
+	ca := flags.String("ca", "", "PEM file of the authorities of its certificate")
+	writers := flags.Int("writers", 8, "writers at once")
+	bound := flags.Duration("for", 2*time.Minute, "bound on the whole run")
+	return func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, *bound)
+		defer cancel()
+		return run(ctx, *url, *ca, *writers)
 	}
 }
 

@@ -1,7 +1,4 @@
-// Command tablebench loads the airports of docs/examples/jobs into a node of its own, and times
-// their table beside DuckDB doing the same job. The folder of the data must also hold that job, as
-// duckdb.sql. The two take turns, and the medians are printed. Then it times the pages of the console.
-package main
+package tablebench
 
 import (
 	"context"
@@ -11,54 +8,49 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"os/signal"
-	"path/filepath"
-	"slices"
 	"time"
 
+	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/bench/airports"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 type bench struct {
-	data, bin, python string
-	stemectl          airports.Stemectl
-	rounds            int
-	onlyPages         bool
+	harness.Setup
+	data, python string
+	stemectl     airports.Stemectl
+	rounds       int
+	onlyPages    bool
 }
 
-func main() {
+// Command declares the flags of `bench table`.
+func Command(flags *flag.FlagSet) harness.Run {
 	var b bench
-	flag.StringVar(&b.data, "data", "", "folder with the lists of airports and duckdb.sql")
-	flag.StringVar(&b.bin, "bin", "bin", "folder with stemedb and stemectl, as make build leaves them")
-	flag.StringVar(&b.python, "python", "python3", "a Python that has the package duckdb")
-	flag.StringVar(&b.stemectl.URL, "url", "", "a node that has the airports already, instead of a new one")
-	flag.IntVar(&b.rounds, "rounds", 5, "how often each thing is timed")
-	flag.BoolVar(&b.onlyPages, "pages", false, "time only the pages of the console")
-	flag.Parse()
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	err := b.run(ctx)
-	if stop(); err != nil {
-		fmt.Fprintln(os.Stderr, "tablebench:", err)
-		os.Exit(1)
-	}
+	b.AddFlags(flags)
+	flags.StringVar(&b.data, "data", "", "folder with the lists of airports and duckdb.sql")
+	flags.StringVar(&b.python, "python", "python3", "a Python that has the package duckdb")
+	flags.StringVar(&b.stemectl.URL, "url", "", "a node that has the airports already, instead of a new one")
+	flags.IntVar(&b.rounds, "rounds", 5, "how often each thing is timed")
+	flags.BoolVar(&b.onlyPages, "pages", false, "time only the pages of the console")
+	return b.run
 }
 
 func (b *bench) run(ctx context.Context) (err error) {
 	if err := airports.Check(b.data); err != nil {
-		return fmt.Errorf("-data: %w", err)
+		return cli.UsageError("-data: " + err.Error())
 	}
 	if b.rounds < 1 {
-		return errors.New("-rounds must be at least 1")
+		return cli.UsageError("-rounds must be at least 1")
 	}
-	if b.bin, err = filepath.Abs(b.bin); err != nil {
+	if b.stemectl.Program, err = b.Program(ctx, "stemectl"); err != nil {
 		return err
 	}
-	b.stemectl.Program = filepath.Join(b.bin, "stemectl")
 	var cluster *localcluster.TemporaryCluster
 	if b.stemectl.URL == "" {
 		// The search index would be built while the table is timed.
-		cluster, err = localcluster.TemporaryOf(ctx, filepath.Join(b.bin, "stemedb"), "", 1, map[string]string{"search-enabled": "false", "meter-enabled": "false"})
+		cluster, err = b.Start(ctx, 1, map[string]string{"search-enabled": "false", "meter-enabled": "false"})
 		if err != nil {
 			return err
 		}
@@ -102,10 +94,12 @@ func (b *bench) compare(ctx context.Context) error {
 			tasks[i].times = append(tasks[i].times, took)
 		}
 	}
-	median := func(t task) float64 { return slices.Sorted(slices.Values(t.times))[len(t.times)/2] }
+	var rows [][]string
 	for _, t := range tasks {
-		fmt.Printf("%-42s %6.3f s %5.1f times DuckDB  (%.3f to %.3f s)\n", t.name, median(t), median(t)/median(tasks[0]), slices.Min(t.times), slices.Max(t.times))
+		ratio := loadtest.Median(t.times) / loadtest.Median(tasks[0].times)
+		rows = append(rows, []string{t.name, harness.Median(t.times, 3), harness.Range(t.times, 3), fmt.Sprintf("%.1f", ratio)})
 	}
+	harness.PrintTable(os.Stdout, []string{"the table", "seconds", "least to most", "times DuckDB"}, rows)
 	return nil
 }
 

@@ -1,4 +1,4 @@
-package main
+package peerbench
 
 import (
 	"cmp"
@@ -8,17 +8,14 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/signal"
-	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
-	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/tests/bench/airports"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
@@ -32,6 +29,7 @@ const (
 )
 
 type config struct {
+	harness.Setup
 	systems    []string
 	workloads  []workload
 	airports   bool
@@ -40,42 +38,37 @@ type config struct {
 	rounds     int
 	duration   time.Duration
 	valueBytes int
-	dir        string
 	settings   map[string]string // of StemeDB, not of the baseline
 
-	etcd, rqlite, baseline, stemedb string // paths of the servers
-	python, data                    string // for the airports
+	etcd, rqlite, baseline string // paths of the servers
+	python, data           string // for the airports
 }
 
-func main() {
-	c, err := parseFlags(os.Args[1:])
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "peerbench:", err)
-		os.Exit(2)
-	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err = run(ctx, c, os.Stdout, os.Stderr)
-	stop()
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "peerbench:", err)
-		os.Exit(1)
+// Command declares the flags of `bench peers`.
+func Command(flags *flag.FlagSet) harness.Run {
+	read := declare(flags)
+	return func(ctx context.Context) error {
+		c, err := read()
+		if err != nil {
+			return cli.UsageError(err.Error())
+		}
+		return run(ctx, c, os.Stdout, os.Stderr)
 	}
 }
 
-func parseFlags(args []string) (*config, error) {
+// declare declares the flags, and returns a function that reads them once they are parsed.
+func declare(flags *flag.FlagSet) func() (*config, error) {
 	c := &config{settings: map[string]string{}}
-	flags := flag.NewFlagSet("peerbench", flag.ExitOnError)
 	systems := flags.String("systems", "", "some of etcd,rqlite,baseline,stemedb,duckdb; default: all that are available")
 	only := flags.String("only", "", "some of "+workloadNames()+"; writes and batches stand for all of their sizes; default: all that can run")
 	flags.IntVar(&c.nodes, "nodes", 3, "nodes of each cluster, 1 or 3; the airports always have one")
 	flags.IntVar(&c.rounds, "rounds", 5, "number of rounds; the tables show medians")
 	flags.DurationVar(&c.duration, "duration", 2*time.Second, "length of each load")
 	flags.IntVar(&c.valueBytes, "value", 256, "bytes of each value")
-	flags.StringVar(&c.dir, "dir", "", "folder on the disk to measure; default: the one for temporary files")
+	c.AddFlags(flags)
 	flags.StringVar(&c.etcd, nameEtcd, "", "path of etcd")
 	flags.StringVar(&c.rqlite, nameRqlite, "", "path of rqlited")
 	flags.StringVar(&c.baseline, nameBaseline, "", "path of the stemedb to compare with, which has its stemectl beside it; default: build version "+versions.Previous.Name)
-	flags.StringVar(&c.stemedb, nameStemeDB, "", "path of the stemedb to measure, which has its stemectl beside it; default: build this checkout")
 	flags.StringVar(&c.data, "data", "", "folder with the lists of airports and duckdb.sql")
 	flags.StringVar(&c.python, "python", "", "absolute path of a Python that has the package duckdb")
 	flags.Func("set", "a setting of the measured stemedb as `name=value`; may be repeated", func(pair string) error {
@@ -86,23 +79,21 @@ func parseFlags(args []string) (*config, error) {
 		c.settings[name] = value
 		return nil
 	})
-	err := flags.Parse(args)
-	if err != nil {
-		return nil, err
-	}
-	if flags.NArg() > 0 {
-		return nil, fmt.Errorf("unexpected argument %q: separate the items of a list with commas", flags.Arg(0))
-	}
+	return func() (*config, error) { return c, c.complete(*only, *systems) }
+}
+
+// complete checks the flags, and selects the workloads and the systems that two lists name.
+func (c *config) complete(only, systems string) error {
 	if c.rounds < 1 || c.duration < minDuration || c.valueBytes < 1 {
-		return nil, fmt.Errorf("-rounds and -value must be positive, and -duration at least %v", minDuration)
+		return fmt.Errorf("-rounds and -value must be positive, and -duration at least %v", minDuration)
 	}
 	if c.nodes != 1 && c.nodes != 3 {
-		return nil, errors.New("-nodes must be 1 or 3")
+		return errors.New("-nodes must be 1 or 3")
 	}
-	if err := c.selectWork(*only); err != nil {
-		return nil, err
+	if err := c.selectWork(only); err != nil {
+		return err
 	}
-	return c, c.selectSystems(*systems)
+	return c.selectSystems(systems)
 }
 
 // selectWork leaves out what cannot run. That is an error if the list names it.
@@ -174,27 +165,26 @@ func (c *config) system(ctx context.Context, name string) (s system, err error) 
 	case nameDuckDB:
 		s.title, err = duckDBTitle(ctx, c.python)
 	case nameBaseline:
-		s, err = c.version(ctx, c.baseline, versions.Previous.Build)
-		if s.title = name; c.baseline == "" {
+		if c.baseline != "" {
+			s, err = c.version(ctx, harness.Setup{Binary: c.baseline}.Program)
+			s.title = name
+		} else {
+			s, err = c.version(ctx, versions.Previous.Build)
 			s.title = "version " + versions.Previous.Name
 		}
 	default:
-		s, err = c.version(ctx, c.stemedb, func(ctx context.Context, program string) (string, error) {
-			return localcluster.Build(ctx, "cmd/"+program)
-		})
+		s, err = c.version(ctx, c.Program)
 		s.title, s.settings = "StemeDB", c.settings
 	}
 	s.name = name
 	return s, err
 }
 
-// version is a version of StemeDB: the one with that server, or without one what build makes.
-func (c *config) version(ctx context.Context, server string, build func(context.Context, string) (string, error)) (s system, err error) {
-	s = system{protocol: stemedb{}, binary: server}
-	if server != "" {
-		s.stemectl, err = filepath.Abs(filepath.Join(filepath.Dir(server), "stemectl"))
-	} else if s.binary, err = build(ctx, "stemedb"); err == nil && c.airports {
-		s.stemectl, err = build(ctx, "stemectl")
+// version is the version of StemeDB whose programs a function finds or builds.
+func (c *config) version(ctx context.Context, program func(context.Context, string) (string, error)) (s system, err error) {
+	s.protocol = stemedb{}
+	if s.binary, err = program(ctx, "stemedb"); err == nil && c.airports {
+		s.stemectl, err = program(ctx, "stemectl")
 	}
 	return s, err
 }
@@ -244,7 +234,7 @@ func run(ctx context.Context, c *config, out, progress io.Writer) error {
 			}
 		}
 	}
-	fmt.Fprintf(out, "%v, %s. Medians of %d rounds.\n", loadtest.ThisMachine(), runtime.Version(), c.rounds)
+	fmt.Fprintf(out, "%s. Medians of %d rounds.\n", harness.Machine(), c.rounds)
 	if len(c.workloads) > 0 {
 		fmt.Fprintf(out, "Loads of %v on clusters of %d, with values of %d bytes.\n", c.duration, c.nodes, c.valueBytes)
 	}

@@ -1,27 +1,21 @@
-// Recallbench measures how often the first five results of a search hold the evidence for a
-// question of LoCoMo (github.com/snap-research/LoCoMo), for one real node and for SQLite's FTS5.
-//
-// It stores the data set's observations, each of which cites the turns of the conversation that it
-// is drawn from. A result holds the evidence if it cites a turn that the question cites. Each
-// conversation is searched by itself. Questions that no observation can answer are left out, and so
-// are those of category 5, which rest on a false premise. It needs the program sqlite3.
-package main
+package recallbench
 
 import (
 	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
-	"os/signal"
 	"slices"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/memoryfile"
-	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 const results = 5
@@ -42,25 +36,24 @@ var layouts = []layout{
 // searcher returns, for each question of a conversation, the texts that it finds first.
 type searcher func(context.Context, layout, conversation) ([][]string, error)
 
-func main() {
-	if len(os.Args) != 2 {
-		fmt.Fprintln(os.Stderr, "recallbench: give the folder that holds locomo10.json, as in make bench-recall LOCOMO=../LoCoMo/data")
-		os.Exit(2)
-	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	err := run(ctx, os.Args[1])
-	if stop(); err != nil {
-		fmt.Fprintln(os.Stderr, "recallbench:", err)
-		os.Exit(1)
+// Command declares the flags of `bench recall`.
+func Command(flags *flag.FlagSet) harness.Run {
+	var setup harness.Setup
+	setup.AddFlags(flags)
+	return func(ctx context.Context) error {
+		if flags.NArg() != 1 {
+			return cli.UsageError("give the folder that holds locomo10.json, as in make bench-recall LOCOMO=../LoCoMo/data")
+		}
+		return run(ctx, setup, flags.Arg(0))
 	}
 }
 
-func run(ctx context.Context, folder string) (err error) {
+func run(ctx context.Context, setup harness.Setup, folder string) (err error) {
 	conversations, err := readConversations(folder)
 	if err != nil {
 		return err
 	}
-	cluster, err := localcluster.Temporary(ctx, 1, map[string]string{"defense": "off"})
+	cluster, err := setup.Start(ctx, 1, map[string]string{"defense": "off"})
 	if err != nil {
 		return err
 	}
@@ -73,7 +66,10 @@ func run(ctx context.Context, folder string) (err error) {
 		return err
 	}
 	ours := &node{db: db}
-	fmt.Println("| layout | questions | StemeDB | FTS5 | FTS5 without stop words |\n|---|---|---|---|---|")
+	var rows [][]string
+	defer func() {
+		harness.PrintTable(os.Stdout, []string{"layout", "questions", "StemeDB", "FTS5", "FTS5 without stop words"}, rows)
+	}()
 	for _, l := range layouts {
 		var found []int
 		var asked int
@@ -84,8 +80,8 @@ func run(ctx context.Context, folder string) (err error) {
 			}
 			found = append(found, hits)
 		}
-		percent := func(i int) float64 { return 100 * float64(found[i]) / float64(asked) }
-		fmt.Printf("| %s | %d | %.1f %% | %.1f %% | %.1f %% |\n", l.name, asked, percent(0), percent(1), percent(2))
+		percent := func(i int) string { return fmt.Sprintf("%.1f %%", 100*float64(found[i])/float64(asked)) }
+		rows = append(rows, []string{l.name, fmt.Sprint(asked), percent(0), percent(1), percent(2)})
 		if found[0] <= max(found[1], found[2]) {
 			return errors.New("FTS5 finds the evidence at least as often")
 		}
@@ -163,10 +159,5 @@ func (n *node) store(ctx context.Context, scope string, l layout, c conversation
 	if err != nil {
 		return err
 	}
-	for _, result := range stored.Results {
-		if result.Code != "" {
-			return fmt.Errorf("store claim %d: %s: %s", result.Line, result.Code, result.Detail)
-		}
-	}
-	return nil
+	return harness.CheckBatch(stored, len(claims))
 }

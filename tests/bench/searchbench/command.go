@@ -1,6 +1,4 @@
-// Searchbench measures the search index of one real node over HTTP: the time to rebuild
-// it, its size, the latency of searches during a stream of writes, and its cost for writes.
-package main
+package searchbench
 
 import (
 	"context"
@@ -8,14 +6,13 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/signal"
-	"runtime"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 const (
@@ -27,33 +24,30 @@ const (
 
 type bench struct {
 	*node
+	setup     harness.Setup
 	questions uint64
 	duration  time.Duration
 	rounds    int
 	data      string
 }
 
-func main() {
+// Command declares the flags of `bench search`.
+func Command(flags *flag.FlagSet) harness.Run {
 	var b bench
-	flag.Uint64Var(&b.questions, "questions", 1_000_000, "questions to store")
-	flag.DurationVar(&b.duration, "duration", 90*time.Second, "how long to search; each measurement of writes takes a tenth of it")
-	flag.StringVar(&b.data, "data", "", "keep the node's data in this folder, and use what an earlier run left there")
-	flag.IntVar(&b.rounds, "rounds", 3, "rounds of writes with search off and on; 0 leaves them out")
-	flag.Parse()
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	err := b.run(ctx)
-	if stop(); err != nil {
-		fmt.Fprintln(os.Stderr, "searchbench:", err)
-		os.Exit(1)
-	}
+	b.setup.AddFlags(flags)
+	flags.Uint64Var(&b.questions, "questions", 1_000_000, "questions to store")
+	flags.DurationVar(&b.duration, "duration", 90*time.Second, "how long to search; each measurement of writes takes a tenth of it")
+	flags.StringVar(&b.data, "data", "", "keep the node's data in this folder, and use what an earlier run left there")
+	flags.IntVar(&b.rounds, "rounds", 3, "rounds of writes with search off and on; 0 leaves them out")
+	return b.run
 }
 
 func (b *bench) run(ctx context.Context) (err error) {
 	if b.questions == 0 || b.questions%loadBatch != 0 || b.duration < time.Second {
-		return fmt.Errorf("-questions must be a multiple of %d, and -duration at least a second", loadBatch)
+		return cli.UsageError(fmt.Sprintf("-questions must be a multiple of %d, and -duration at least a second", loadBatch))
 	}
-	fmt.Printf("machine: %v, %s\n", loadtest.ThisMachine(), runtime.Version())
-	if b.node, err = startNode(ctx); err != nil {
+	fmt.Println("machine:", harness.Machine())
+	if b.node, err = startNode(ctx, b.setup); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, b.cluster.Close()) }()
@@ -65,20 +59,6 @@ func (b *bench) run(ctx context.Context) (err error) {
 	}
 	// A machine that cannot keep up with the searches can still compare the writes.
 	return errors.Join(b.search(ctx), b.compareWrites(ctx))
-}
-
-func measure(ctx context.Context, load loadtest.Load) (*loadtest.Measurement, error) {
-	recorder := loadtest.NewRecorder(time.Minute)
-	load.Run(ctx, recorder)
-	m := recorder.Measured(loadtest.KindWrite, load, 1)
-	return m, errors.Join(ctx.Err(), failures(m))
-}
-
-func failures(m *loadtest.Measurement) error {
-	if m.Failed+m.Unsent > 0 {
-		return fmt.Errorf("%d operations failed and %d were never sent: %s", m.Failed, m.Unsent, m.FirstFailure)
-	}
-	return nil
 }
 
 func (b *bench) load(ctx context.Context) error {
@@ -96,9 +76,9 @@ func (b *bench) load(ctx context.Context) error {
 			return nil
 		}
 	}
-	m, err := measure(ctx, loadtest.Load{Workers: 4, Count: b.questions / loadBatch, Do: func(ctx context.Context, _ int, k uint64) error {
+	m, err := harness.Measure(ctx, loadtest.Load{Workers: 4, Count: b.questions / loadBatch, Do: func(ctx context.Context, _ int, k uint64) error {
 		return b.storeBatch(ctx, k*loadBatch)
-	}})
+	}}, 1)
 	if err != nil {
 		return err
 	}
@@ -135,23 +115,27 @@ func (b *bench) search(ctx context.Context) error {
 		}
 		return err
 	}
-	recorders := make([]*loadtest.Recorder, len(queries))
-	for i := range recorders {
-		recorders[i] = loadtest.NewRecorder(time.Minute)
-	}
 	var searching sync.WaitGroup
-	searching.Go(func() { searches.Run(ctx, recorders...) })
-	writes, err := measure(ctx, loadtest.Load{Workers: writers, Rate: steadyWrites, Duration: b.duration, Do: b.write})
+	var searched []*loadtest.Measurement
+	var searchErr error
+	searching.Go(func() { searched, searchErr = harness.MeasureKinds(ctx, searches, len(queries), 1) })
+	writes, err := harness.Measure(ctx, loadtest.Load{Workers: writers, Rate: steadyWrites, Duration: b.duration, Do: b.write}, 1)
 	searching.Wait()
+	err = errors.Join(err, searchErr)
 
-	fmt.Printf("\n| %d searches and %.0f writes a second | count | p50 | p99 |\n|---|---|---|---|\n", searchRate, writes.PerSecond)
-	const row = "| %s | %d | %.1f ms | %.1f ms |\n"
-	for i, recorder := range recorders {
-		m := recorder.Measured(loadtest.KindRead, searches, 1)
-		fmt.Printf(row, queries[i].name, m.Operations, m.P50, m.P99)
-		err = errors.Join(err, failures(m))
+	var rows [][]string
+	add := func(name string, m *loadtest.Measurement) {
+		rows = append(rows, []string{name, fmt.Sprint(m.Operations), fmt.Sprintf("%.1f ms", m.P50), fmt.Sprintf("%.1f ms", m.P99)})
+		if m.Unsent > 0 {
+			err = errors.Join(err, fmt.Errorf("%s: %d operations were never sent", name, m.Unsent))
+		}
 	}
-	fmt.Printf(row+"\n", "the writes", writes.Operations, writes.P50, writes.P99)
+	for i, m := range searched {
+		add(queries[i].name, m)
+	}
+	add("the writes", writes)
+	harness.PrintTable(os.Stdout, []string{fmt.Sprintf("%d searches and %.0f writes a second", searchRate, writes.PerSecond), "count", "p50", "p99"}, rows)
+	fmt.Println()
 	return errors.Join(err, b.printMemory("after the searches"), b.printDisk())
 }
 
@@ -177,16 +161,16 @@ func (b *bench) compareWrites(ctx context.Context) error {
 		if _, _, err := b.restart(ctx, on); err != nil {
 			return err
 		}
-		m, err := measure(ctx, loadtest.Load{Workers: writers, Duration: b.duration / 10, Do: b.write})
+		m, err := harness.Measure(ctx, loadtest.Load{Workers: writers, Duration: b.duration / 10, Do: b.write}, 1)
 		if err != nil {
 			return err
 		}
 		rates[on], tails[on] = append(rates[on], m.PerSecond), append(tails[on], m.P99)
 	}
-	median := func(values []float64) float64 { return slices.Sorted(slices.Values(values))[len(values)/2] }
-	fmt.Printf("\n| writes of %d clients, medians of %d rounds | a second | p99 |\n|---|---|---|\n", writers, b.rounds)
+	var rows [][]string
 	for _, on := range []bool{false, true} {
-		fmt.Printf("| search-enabled=%t | %.0f | %.1f ms |\n", on, median(rates[on]), median(tails[on]))
+		rows = append(rows, []string{fmt.Sprint("search-enabled=", on), harness.Median(rates[on], 0), harness.Median(tails[on], 1) + " ms"})
 	}
+	harness.PrintTable(os.Stdout, []string{fmt.Sprintf("writes of %d clients, medians of %d rounds", writers, b.rounds), "a second", "p99"}, rows)
 	return nil
 }

@@ -1,0 +1,3 @@
+// Package importbench imports a generated table with stemectl into nodes of its own,
+// and prints the rate and the peak memory of stemectl. It needs Linux.
+package importbench

@@ -1,0 +1,87 @@
+// Command bench runs the benchmarks of StemeDB. Each is a subcommand, with a package of its own in
+// this folder. Run it from the root of the checkout, as in `go run ./tests/bench cluster -h`.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"slices"
+	"syscall"
+
+	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/tests/bench/backupdrill"
+	"github.com/stemedb/stemedb/tests/bench/clusterbench"
+	"github.com/stemedb/stemedb/tests/bench/harness"
+	"github.com/stemedb/stemedb/tests/bench/importbench"
+	"github.com/stemedb/stemedb/tests/bench/lensbench"
+	"github.com/stemedb/stemedb/tests/bench/peerbench"
+	"github.com/stemedb/stemedb/tests/bench/recallbench"
+	"github.com/stemedb/stemedb/tests/bench/searchbench"
+	"github.com/stemedb/stemedb/tests/bench/tablebench"
+	"github.com/stemedb/stemedb/tests/bench/writegap"
+)
+
+type benchmark struct {
+	name      string
+	arguments string // empty if it takes only flags
+	summary   string
+	declare   func(*flag.FlagSet) harness.Run
+}
+
+var benchmarks = []benchmark{
+	{"cluster", "", "writes, reads, failures, growth and key changes on three nodes", clusterbench.Command},
+	{"peers", "", "a comparison with etcd, rqlite, DuckDB and the newest release", peerbench.Command},
+	{"import", "", "the rate and the memory of stemectl import", importbench.Command},
+	{"table", "", "the table of the airports beside DuckDB, and the pages of the console", tablebench.Command},
+	{"search", "", "the rebuild, size and latency of the search index", searchbench.Command},
+	{"recall", "FOLDER", "how often search finds the evidence of LoCoMo, beside SQLite's FTS5", recallbench.Command},
+	{"lens", "[FOLDER…]", "how often each lens finds the known answer", lensbench.Command},
+	{"backup-drill", "", "backups under load, and a restore as a new cluster", backupdrill.Command},
+	{"write-gap", "", "the longest time without an acknowledged write, on a cluster that is running", writegap.Command},
+}
+
+func main() {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	code := run(ctx, os.Args[1:], os.Stderr)
+	stop()
+	os.Exit(code)
+}
+
+// run returns the exit code: 1 if the benchmark fails, and 2 if the command line is wrong.
+func run(ctx context.Context, args []string, stderr io.Writer) int {
+	at := slices.IndexFunc(benchmarks, func(b benchmark) bool { return len(args) > 0 && b.name == args[0] })
+	if at < 0 {
+		fmt.Fprintln(stderr, "Usage: bench NAME [flags]. NAME is one of these, and -h after it lists its flags.")
+		for _, b := range benchmarks {
+			fmt.Fprintf(stderr, "  %-17s %s\n", b.name+" "+b.arguments, b.summary)
+		}
+		return 2
+	}
+	b := benchmarks[at]
+	flags := flag.NewFlagSet("bench "+b.name, flag.ContinueOnError)
+	flags.SetOutput(stderr)
+	measure := b.declare(flags)
+	switch err := flags.Parse(args[1:]); {
+	case errors.Is(err, flag.ErrHelp):
+		return 0
+	case err != nil:
+		return 2
+	case b.arguments == "" && flags.NArg() > 0:
+		fmt.Fprintf(stderr, "%s: unexpected argument %q: separate the items of a list with commas\n", flags.Name(), flags.Arg(0))
+		return 2
+	}
+	err := measure(ctx)
+	if err == nil {
+		return 0
+	}
+	fmt.Fprintf(stderr, "%s: %v\n", flags.Name(), err)
+	if errors.As(err, new(cli.UsageError)) {
+		return 2
+	}
+	return 1
+}

@@ -1,0 +1,47 @@
+package main
+
+import (
+	"os"
+	"strings"
+	"testing"
+)
+
+func TestCommandLinesThatMeasureNothing(t *testing.T) {
+	for line, want := range map[string]struct {
+		code int
+		text string
+	}{
+		"":                        {2, "backup-drill"},
+		"clusters":                {2, "Usage: bench NAME"},
+		"search -h":               {0, "-questions"},
+		"search -question 5":      {2, "not defined: -question"},
+		"search -questions 7":     {2, "must be a multiple"},
+		"peers -only reads write": {2, `unexpected argument "write"`},
+		"peers -nodes 2":          {2, "must be 1 or 3"},
+		"cluster -only all":       {2, "-only all"},
+		"table":                   {2, "-data"},
+		"recall":                  {2, "locomo10.json"},
+		"recall no-such-folder":   {1, "bench recall: open no-such-folder"},
+	} {
+		var stderr strings.Builder
+		if code := run(t.Context(), strings.Fields(line), &stderr); code != want.code || !strings.Contains(stderr.String(), want.text) {
+			t.Errorf("bench %s: exit code %d, want %d and %q in:\n%s", line, code, want.code, want.text, &stderr)
+		}
+	}
+}
+
+func TestEveryBenchmarkHasHelpAndIsInTheREADME(t *testing.T) {
+	page, err := os.ReadFile("README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, b := range benchmarks {
+		var help strings.Builder
+		if code := run(t.Context(), []string{b.name, "-h"}, &help); code != 0 || !strings.Contains(help.String(), "\n  -") {
+			t.Errorf("bench %s -h: exit code %d:\n%s", b.name, code, &help)
+		}
+		if !strings.Contains(string(page), "\n| `"+b.name) {
+			t.Errorf("README.md does not list %s", b.name)
+		}
+	}
+}
