@@ -151,9 +151,9 @@ func backupSource(cmd *cobra.Command, c *client.Client, want client.Consistency)
 			return nil, err
 		}
 		defer stream.Close()
-		p := shell.NewProgress(cmd.ErrOrStderr(), stream.Size)
-		defer p.End()
-		return backup.Receive(cmd.Context(), cuttable{stream}, sink, p.Show)
+		meter := shell.NewMeter(cmd.ErrOrStderr())
+		defer meter.EndLine()
+		return backup.Receive(cmd.Context(), cuttable{stream}, sink, func(bytes int64) { meter.Received(bytes, stream.Size) })
 	}
 }
 

@@ -106,10 +106,10 @@ type checkedExport struct {
 
 // readExport checks an export. trusted skips the signatures of its records.
 func readExport(cmd *cobra.Command, in io.Reader, trusted bool) (*checkedExport, error) {
-	counted, sum := shell.ProgressOf(cmd.ErrOrStderr(), "records"), sha256.New()
-	defer counted.Finish()
+	meter, sum := shell.NewMeter(cmd.ErrOrStderr()), sha256.New()
+	defer meter.EndLine()
 	report, err := export.Read(io.TeeReader(in, sum), export.Options{Trusted: trusted, Each: func(_ []export.Record, through int) error {
-		counted.Show(through - 1)
+		meter.Count(through-1, "records")
 		return cmd.Context().Err()
 	}})
 	if err != nil {

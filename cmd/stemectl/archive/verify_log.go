@@ -53,10 +53,10 @@ After a restore the command fails and reports the new cluster id, until you acce
 			if err != nil {
 				return err
 			}
-			counted := shell.ProgressOf(cmd.ErrOrStderr(), "records")
-			o.Consistency, o.Progress = f.Consistency(), func(leaves uint64) { counted.Show(int(leaves)) }
+			meter := shell.NewMeter(cmd.ErrOrStderr())
+			o.Consistency, o.Progress = f.Consistency(), func(leaves uint64) { meter.Count(int(leaves), "records") }
 			result, err := logcheck.Run(cmd.Context(), c, o)
-			if counted.Finish(); err != nil {
+			if meter.EndLine(); err != nil {
 				return err
 			}
 			return a.Show(cmd, result, func(w io.Writer) { printLogCheck(w, result, o.Path) })

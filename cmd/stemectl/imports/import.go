@@ -165,7 +165,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *importer.Plan
 	plan.RememberTime()
 	stderr := cmd.ErrOrStderr()
 	printUnderstood(stderr, plan.Understood)
-	meter := shell.NewImportMeter(stderr, "rows")
+	meter := shell.NewMeter(stderr)
 	var notes []string
 	unlisted := 0
 	var snapshot *importer.Snapshot
@@ -175,7 +175,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *importer.Plan
 	summary, err := importer.Run(cmd.Context(), plan, keys, c, importer.Options{
 		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Speller: c, Adopt: f.adopt, NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota,
 		Node: c, Snapshot: snapshot,
-		Progress: func(s importer.Summary) { meter.Show(s.Rows-s.Skipped, s.Skipped, plan.Rows) },
+		Progress: func(s importer.Summary) { meter.Share(s.Rows-s.Skipped, s.Skipped, plan.Rows, "rows") },
 		Warned: func(note string) {
 			switch {
 			case slices.Contains(notes, note):

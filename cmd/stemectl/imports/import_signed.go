@@ -38,12 +38,12 @@ func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) e
 	if err != nil {
 		return err
 	}
-	meter := shell.NewImportMeter(cmd.ErrOrStderr(), "records")
+	meter := shell.NewMeter(cmd.ErrOrStderr())
 	summary, err := importer.Signed(cmd.Context(), file, c, importer.SignedOptions{
 		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Refused: showRefusals(cmd.ErrOrStderr()),
 		NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota, Warned: func(note string) { cmd.PrintErrln("note:", note) },
 		Progress: func(s importer.SignedSummary) {
-			meter.Show(s.Created+s.Exists+s.Cosigned+s.Quarantined+s.Refused, s.Skipped, s.Records)
+			meter.Share(s.Created+s.Exists+s.Cosigned+s.Quarantined+s.Refused, s.Skipped, s.Records, "records")
 		},
 	})
 	meter.EndLine()

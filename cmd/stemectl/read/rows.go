@@ -29,14 +29,14 @@ func WriteRows(cmd *cobra.Command, path, format string, columns []string, fill f
 			}
 			return err
 		}
-		counted := shell.ProgressOf(cmd.ErrOrStderr(), "rows")
-		defer counted.Finish()
+		meter := shell.NewMeter(cmd.ErrOrStderr())
+		defer meter.EndLine()
 		to.Row = func(cells ...any) error {
 			if err := begin(); err != nil {
 				return err
 			}
 			rows++
-			counted.Show(rows)
+			meter.Count(rows, "rows")
 			return out.Row(cells...)
 		}
 		err := fill(to)

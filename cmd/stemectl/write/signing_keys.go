@@ -101,44 +101,37 @@ agent's name, its trust and the right to correct its claims. All that the old ke
 			if err != nil {
 				return err
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
-				answer, err := rotate(ctx, c, old, next, keep)
-				return answer, awaitRecount(ctx, cmd.ErrOrStderr(), c, err)
-			},
-				func(w io.Writer, _ *v1.AssertResponse) {
-					shell.Row(w, "old key", fmt.Sprintf("%s (%s)", assertion.AgentOf(old), map[bool]string{false: "revoked", true: "may still write"}[keep]))
-					shell.Row(w, "successor", fmt.Sprintf("%s (%s)", assertion.AgentOf(next), args[1]))
-				})
+			return changeKeys(a, cmd, false, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+				return rotate(ctx, c, old, next, keep)
+			}, func(w io.Writer, _ *v1.AssertResponse) {
+				shell.Row(w, "old key", fmt.Sprintf("%s (%s)", assertion.AgentOf(old), map[bool]string{false: "revoked", true: "may still write"}[keep]))
+				shell.Row(w, "successor", fmt.Sprintf("%s (%s)", assertion.AgentOf(next), args[1]))
+			})
 		},
 	}
 	cmd.Flags().BoolVar(&keep, "keep", false, "let the old key go on writing, until you revoke it")
 	return cmd
 }
 
-// awaitRecount follows the work that a change of keys has left, unless the change has failed, and
-// shows its progress. The change is in effect, so it is no error if the work cannot be followed.
-func awaitRecount(ctx context.Context, out io.Writer, c *client.Client, failed error) error {
-	if failed != nil {
-		return failed
-	}
-	pause, layout := 5*time.Second, "%s\n"
-	if shell.Terminal(out) != nil {
-		pause, layout = 0, "\r%s "
-	}
-	var shown time.Time
-	err := c.AwaitRecount(ctx, func(r v1.Recount) {
-		if time.Since(shown) >= pause {
-			shown = time.Now()
-			fmt.Fprintf(out, layout, fmt.Sprintf("The change is in effect. The cluster has counted %d claims again so far.", r.Claims))
+// changeKeys makes a change of keys and shows the result. Unless it is a dry run, it first follows
+// the recount that the change has begun, and shows its progress. The change is in effect by then, so
+// it is no error if the recount cannot be followed.
+func changeKeys[T any](a *shell.App, cmd *cobra.Command, dryRun bool, change func(context.Context, *client.Client) (*T, error), table func(io.Writer, *T)) error {
+	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*T, error) {
+		answer, err := change(ctx, c)
+		if err != nil || dryRun {
+			return answer, err
 		}
-	})
-	if pause == 0 && !shown.IsZero() {
-		fmt.Fprintln(out)
-	}
-	if err != nil && !shown.IsZero() {
-		fmt.Fprintf(out, "note: the cluster finishes the counting by itself, but this command has stopped following it: %v\n", err)
-	}
-	return nil
+		meter, begun := shell.NewMeter(cmd.ErrOrStderr()), false
+		err = c.AwaitRecount(ctx, func(r v1.Recount) {
+			begun = true
+			meter.Show("The change is in effect. The cluster has counted %d claims again so far.", r.Claims)
+		})
+		if meter.EndLine(); err != nil && begun {
+			cmd.PrintErrln("note: the cluster finishes the counting by itself, but this command has stopped following it:", err)
+		}
+		return answer, nil
+	}, table)
 }
 
 // rotate can be repeated after it was interrupted, since the cluster knows the succession again.
@@ -195,12 +188,8 @@ successors signed, and what it retracted comes back. Repeat the command with ano
 			if err := shell.Required(req.After != "" || !cmd.Flags().Changed("after"), "--after needs a position in the log"); err != nil {
 				return err
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeyChangeResponse, error) {
-				answer, err := c.RevokeSigningKey(ctx, req)
-				if req.DryRun {
-					return answer, err
-				}
-				return answer, awaitRecount(ctx, cmd.ErrOrStderr(), c, err)
+			return changeKeys(a, cmd, req.DryRun, func(ctx context.Context, c *client.Client) (*v1.KeyChangeResponse, error) {
+				return c.RevokeSigningKey(ctx, req)
 			}, keyChangeTable)
 		},
 	}
@@ -242,12 +231,8 @@ SUCCESSOR is the full agent id that "stemectl keys generate" prints. This does n
 			if err != nil {
 				return shell.Usage(err)
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeyChangeResponse, error) {
-				answer, err := c.NameSuccessor(ctx, req)
-				if req.DryRun {
-					return answer, err
-				}
-				return answer, awaitRecount(ctx, cmd.ErrOrStderr(), c, err)
+			return changeKeys(a, cmd, req.DryRun, func(ctx context.Context, c *client.Client) (*v1.KeyChangeResponse, error) {
+				return c.NameSuccessor(ctx, req)
 			}, keyChangeTable)
 		},
 	}
