@@ -1,7 +1,6 @@
 package api
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"runtime/pprof"
@@ -12,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 func profileRoute() route {
@@ -44,6 +44,8 @@ func (s *Server) profile(c *call) error {
 	if c.query.err != nil {
 		return c.query.err
 	}
+	// A caller that has gone ends the profile early.
+	pause := func() { _ = timing.Sleep(c.Request().Context(), time.Duration(seconds)*time.Second) }
 	var err error
 	response := c.Response()
 	response.Header()["Content-Type"] = []string{v1.MediaBinary}
@@ -51,13 +53,13 @@ func (s *Server) profile(c *call) error {
 	case "profile":
 		err = pprof.StartCPUProfile(response)
 		if err == nil {
-			pause(c.Request().Context(), seconds)
+			pause()
 			pprof.StopCPUProfile()
 		}
 	case "trace":
 		err = trace.Start(response)
 		if err == nil {
-			pause(c.Request().Context(), seconds)
+			pause()
 			trace.Stop()
 		}
 	default:
@@ -80,13 +82,4 @@ func profiles() []string {
 		names = append(names, p.Name())
 	}
 	return names
-}
-
-func pause(ctx context.Context, seconds int) {
-	timer := time.NewTimer(time.Duration(seconds) * time.Second)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-	case <-ctx.Done():
-	}
 }

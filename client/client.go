@@ -14,6 +14,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 // Client talks to the nodes of one cluster. It is safe for concurrent use.
@@ -89,7 +91,7 @@ func New(endpoints []string, options ...Option) (*Client, error) {
 	if len(endpoints) == 0 {
 		return nil, errors.New("no endpoint: give the URL of at least one node")
 	}
-	c := &Client{attempts: attemptsPerEndpoint * len(endpoints), pause: sleep, maxWork: defaultWork}
+	c := &Client{attempts: attemptsPerEndpoint * len(endpoints), pause: timing.Sleep, maxWork: defaultWork}
 	for _, e := range endpoints {
 		base, err := baseURL(e)
 		if err != nil {

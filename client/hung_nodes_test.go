@@ -15,6 +15,7 @@ import (
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 // network is one in memory, so that time can be that of a bubble of synctest: each node
@@ -95,7 +96,7 @@ func on(t *testing.T, test func(t *testing.T, w *network, c *Client)) {
 		w := &network{nodes: map[string]*fakeNode{}}
 		c := newClient(t, []string{"http://a", "http://b", "http://c"},
 			WithHTTPClient(&http.Client{Transport: &http.Transport{DialContext: w.dial, DisableKeepAlives: true}}))
-		c.pause = sleep
+		c.pause = timing.Sleep
 		defer func() {
 			for _, n := range w.nodes {
 				if n.server != nil {

@@ -110,14 +110,3 @@ func backoff(pause int) time.Duration {
 // spread adds up to a quarter to what a server asks for: never less, and not
 // everybody at once.
 func spread(asked time.Duration) time.Duration { return asked + rand.N(asked/4+1) }
-
-func sleep(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
-}

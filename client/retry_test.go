@@ -15,6 +15,7 @@ import (
 	"go.uber.org/goleak"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 func TestAssertRetriesWhatMayPassWithTheSameBytes(t *testing.T) {
@@ -183,7 +184,7 @@ func TestCancellingEndsAPause(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	c.pause = func(ctx context.Context, d time.Duration) error {
 		cancel() // while the client waits
-		return sleep(ctx, d)
+		return timing.Sleep(ctx, d)
 	}
 	_, err := c.Assert(ctx, signed(t))
 	if !errors.Is(err, context.Canceled) || !errors.Is(err, Code(v1.CodeNoLeader)) {

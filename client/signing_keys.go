@@ -7,6 +7,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 // Succeed stores a succession that both keys have signed. The old key may write until it is revoked.
@@ -62,10 +63,8 @@ func (c *Client) AwaitRecount(ctx context.Context, progress func(v1.Recount)) er
 		if progress != nil {
 			progress(*page.Recount)
 		}
-		select {
-		case <-time.After(interval):
-		case <-ctx.Done():
-			return context.Cause(ctx)
+		if err := timing.Sleep(ctx, interval); err != nil {
+			return err
 		}
 	}
 }

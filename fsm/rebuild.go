@@ -12,6 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/ownfiles/ownfs"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 // A database that the disk has damaged is not repaired but built anew, from a snapshot and the
@@ -236,10 +237,5 @@ func paced(ctx context.Context, rest int, do func() error) error {
 	if err := do(); err != nil || rest == 0 {
 		return err
 	}
-	select {
-	case <-time.After(time.Duration(rest) * time.Since(began)):
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
+	return timing.Sleep(ctx, time.Duration(rest)*time.Since(began))
 }

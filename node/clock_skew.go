@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/identity"
 )
 
@@ -179,11 +180,9 @@ func (n *Node) LogTime() uint64 { return max(n.committedAt(), n.unixNow()) }
 // watchClock compares this node's clock with the other voters'. While it is far off,
 // the node leaves the leadership to a voter whose clock is right.
 func (n *Node) watchClock() {
-	ticker := time.NewTicker(clockInterval)
-	defer ticker.Stop()
 	defers := false // to others in elections
 	var yielded time.Time
-	for {
+	for range timing.NowAndTicks(n.ctx, clockInterval) {
 		n.askClocks(func() bool { return false })
 		v := n.judgeClock(n.cfg.Now())
 		if v.far() != n.clocks.far.Load() {
@@ -195,11 +194,6 @@ func (n *Node) watchClock() {
 		}
 		if wanted := v.far() && v.majority && !n.leads(); wanted != defers && n.deferElections(wanted) {
 			defers = wanted
-		}
-		select {
-		case <-ticker.C:
-		case <-n.ctx.Done():
-			return
 		}
 	}
 }

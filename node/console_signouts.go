@@ -15,6 +15,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
@@ -185,14 +186,7 @@ func (n *Node) publishSignOuts(ctx context.Context) error {
 
 // keepPublishingSignOuts tries again what SignOut could not write to the log.
 func (n *Node) keepPublishingSignOuts() {
-	ticker := time.NewTicker(n.cfg.SyncInterval)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ticker.C:
-		case <-n.ctx.Done():
-			return
-		}
+	for range timing.Ticks(n.ctx, n.cfg.SyncInterval) {
 		if err := n.publishSignOuts(n.ctx); err != nil && n.ctx.Err() == nil {
 			n.log.Debug("sign-outs still wait for the log", "reason", err)
 		}

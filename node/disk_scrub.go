@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/raftlog"
 )
 
@@ -82,12 +83,10 @@ func (n *Node) scrubOnce(ctx context.Context, rest int) error {
 		if at%scrubbedAtOnce != 0 {
 			continue
 		}
-		select {
-		case <-time.After(time.Duration(rest) * time.Since(began)):
-			began = time.Now()
-		case <-ctx.Done():
-			return context.Cause(ctx)
+		if err := timing.Sleep(ctx, time.Duration(rest)*time.Since(began)); err != nil {
+			return err
 		}
+		began = time.Now()
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/raftlog"
@@ -102,11 +103,9 @@ func (n *Node) changeIdentity(change func(*identity.Identity)) error {
 // writes where it cannot, and where some voters are low and too few have room to
 // commit without those.
 func (n *Node) watchSpace() {
-	ticker := time.NewTicker(spaceInterval)
-	defer ticker.Stop()
 	var tried time.Time
 	failures := 0 // to hand over, in a row
-	for {
+	for range timing.NowAndTicks(n.ctx, spaceInterval) {
 		heir, handOver, refusal := n.judgeSpace(n.disk.View(), failures)
 		n.noSpace.Store(&refusal)
 		switch {
@@ -117,11 +116,6 @@ func (n *Node) watchSpace() {
 				failures = 0
 			}
 			tried = time.Now()
-		}
-		select {
-		case <-ticker.C:
-		case <-n.ctx.Done():
-			return
 		}
 	}
 }

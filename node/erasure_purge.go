@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/ownfiles"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/node/recovery"
@@ -325,11 +326,4 @@ func (n *Node) waitUntil(ctx context.Context, condition func() bool) bool {
 }
 
 // tick waits for one SyncInterval; false means that ctx ended first.
-func (n *Node) tick(ctx context.Context) bool {
-	select {
-	case <-time.After(n.cfg.SyncInterval):
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
+func (n *Node) tick(ctx context.Context) bool { return timing.Sleep(ctx, n.cfg.SyncInterval) == nil }

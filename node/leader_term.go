@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/identity"
 )
 
@@ -20,12 +21,10 @@ const routeRetry = 20 * time.Millisecond
 // leaderNews waits for news of the leader on a channel of leaderWatch.changed,
 // at most for routeRetry. It reports whether ctx goes on.
 func leaderNews(ctx context.Context, changed <-chan struct{}) bool {
-	retry := time.NewTimer(routeRetry)
-	defer retry.Stop()
 	select {
 	case <-changed:
 		return true
-	case <-retry.C:
+	case <-time.After(routeRetry):
 		return true
 	case <-ctx.Done():
 		return false
@@ -165,9 +164,7 @@ func (n *Node) beginTerm(ctx context.Context) {
 			n.startOver(fmt.Errorf("this leader refuses proposals because of a leadership transfer that has long ended (term %d)", term))
 			return
 		}
-		select {
-		case <-time.After(routeRetry):
-		case <-ctx.Done():
+		if timing.Sleep(ctx, routeRetry) != nil {
 			return
 		}
 	}

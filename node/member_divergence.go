@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/transport"
 )
@@ -131,9 +132,7 @@ const historyPause = time.Second
 
 // keepHistory resolves divergences until the node stops.
 func (n *Node) keepHistory() {
-	again := time.NewTicker(historyPause)
-	defer again.Stop()
-	for {
+	for range timing.NowAndTicks(n.ctx, historyPause) {
 		found := n.history.get()
 		if err := n.changeIdentity(func(i *identity.Identity) { i.Diverged = found }); err != nil {
 			n.log.Warn("what this node knows of its history was not kept", "error", err)
@@ -142,11 +141,6 @@ func (n *Node) keepHistory() {
 			if what := n.resolveDivergence(found); what != "" && n.history.wait(what) {
 				n.log.Warn("this node has another history than the cluster", "waits", what)
 			}
-		}
-		select {
-		case <-again.C:
-		case <-n.ctx.Done():
-			return
 		}
 	}
 }

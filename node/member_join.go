@@ -71,13 +71,10 @@ func (n *Node) discover() {
 		if done {
 			pause = joinedInterval
 		}
-		timer := time.NewTimer(pause)
 		select {
-		case <-timer.C:
+		case <-time.After(pause):
 		case <-n.gate.strangers:
-			timer.Stop()
 		case <-n.ctx.Done():
-			timer.Stop()
 			return
 		}
 	}

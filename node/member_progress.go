@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/raftlog"
@@ -140,16 +141,9 @@ func replaceFile(path string, content []byte) error {
 // remember keeps what is known of the others until the node stops. A disk that hangs
 // holds up this loop alone.
 func (n *Node) remember() {
-	ticker := time.NewTicker(n.cfg.SyncInterval)
-	defer ticker.Stop()
-	for {
+	for range timing.NowAndTicks(n.ctx, n.cfg.SyncInterval) {
 		if err := n.memories.save(n.memberSet(), n.files); err != nil && n.files.Lost() == nil {
 			n.log.Warn("how far the other members are was not kept", "error", err)
-		}
-		select {
-		case <-ticker.C:
-		case <-n.ctx.Done():
-			return
 		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"log/slog"
 	"net"
 	"time"
+
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 const (
@@ -39,12 +41,10 @@ func awaitNames(ctx context.Context, hosts []string, lookUp func(ctx context.Con
 		}
 		log.Warn("this node's own name cannot be looked up yet: trying again", "host", host, "patience", namePatience.String(), "error", err)
 		for err != nil {
-			select {
-			case <-time.After(nameInterval):
-				_, err = lookUp(ctx, host)
-			case <-ctx.Done():
+			if timing.Sleep(ctx, nameInterval) != nil {
 				return fmt.Errorf("this node's own name %q cannot be looked up: %w: correct the name, or what DNS or /etc/hosts says of it", host, err)
 			}
+			_, err = lookUp(ctx, host)
 		}
 		log.Info("this node's own name can be looked up now", "host", host)
 	}

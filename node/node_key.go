@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/identity"
 )
@@ -76,9 +77,7 @@ func (n *Node) registerKey() {
 		if !errors.Is(err, cluster.ErrNoLeader) && n.ctx.Err() == nil {
 			n.log.Warn("the key for receipts is not registered yet", "error", err)
 		}
-		select {
-		case <-time.After(pause):
-		case <-n.ctx.Done():
+		if timing.Sleep(n.ctx, pause) != nil {
 			return
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/internal/tracing"
 )
 
@@ -197,12 +198,8 @@ func (n *Node) passTime(ctx context.Context, at uint64, again bool) error {
 	if left <= 0 {
 		return nil
 	}
-	wait := time.NewTimer(left)
-	defer wait.Stop()
-	select {
-	case <-wait.C:
-		return nil
-	case <-ctx.Done():
-		return fmt.Errorf("%w: the second %d has not passed at the leader yet (%w)", cluster.ErrFutureState, at, context.Cause(ctx))
+	if err := timing.Sleep(ctx, left); err != nil {
+		return fmt.Errorf("%w: the second %d has not passed at the leader yet (%w)", cluster.ErrFutureState, at, err)
 	}
+	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/sync/gossip"
 )
@@ -12,15 +13,8 @@ import (
 // report tells the other nodes how far this one is, and keeps the local view
 // of them current, until the node stops.
 func (n *Node) report() {
-	ticker := time.NewTicker(n.cfg.SyncInterval)
-	defer ticker.Stop()
-	for {
+	for range timing.NowAndTicks(n.ctx, n.cfg.SyncInterval) {
 		n.reportOnce()
-		select {
-		case <-ticker.C:
-		case <-n.ctx.Done():
-			return
-		}
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/sync/gossip"
 	"github.com/stemedb/stemedb/transport"
@@ -71,16 +72,9 @@ func (n *Node) Format() Format {
 // understood a higher one for long enough. The operator's word comes through
 // raiseFormat.
 func (n *Node) followFormat() {
-	ticker := time.NewTicker(n.cfg.SyncInterval)
-	defer ticker.Stop()
-	for {
+	for range timing.NowAndTicks(n.ctx, n.cfg.SyncInterval) {
 		if err := n.raiseDueFormat(); err != nil && n.ctx.Err() == nil {
 			n.log.Warn("the command format was not raised; it is tried again", "error", err)
-		}
-		select {
-		case <-ticker.C:
-		case <-n.ctx.Done():
-			return
 		}
 	}
 }

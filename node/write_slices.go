@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 const (
@@ -31,10 +32,7 @@ func (n *Node) keepSlicing(ctx context.Context) {
 			n.log.Warn("the work that a record has left is held up; it is tried again", "jobs", n.fsm.Jobs(), "error", err)
 		}
 		if failing = err != nil; failing {
-			select {
-			case <-time.After(slicePause):
-			case <-ctx.Done():
-			}
+			_ = timing.Sleep(ctx, slicePause) // the loop looks at the context
 		}
 	}
 }

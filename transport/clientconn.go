@@ -8,6 +8,8 @@ import (
 	"net"
 	"sync"
 	"time"
+
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 // errNotSent means that no byte of a request was handed to its connection.
@@ -109,19 +111,12 @@ func (c *clientConn) deliver(h header, body []byte) {
 // keepAlive shows the peer that this side is alive, which makes the peer
 // answer, and closes a connection that nobody has used for long.
 func (c *clientConn) keepAlive(ctx context.Context) {
-	ticker := time.NewTicker(pingInterval)
-	defer ticker.Stop()
-	for {
-		select {
-		case now := <-ticker.C:
-			if c.retire(now) {
-				_ = c.conn.Close()
-				return
-			}
-			if _, err := c.writer.queue(ctx, header{kind: kindPing}, nil); err != nil {
-				return
-			}
-		case <-ctx.Done():
+	for now := range timing.Ticks(ctx, pingInterval) {
+		if c.retire(now) {
+			_ = c.conn.Close()
+			return
+		}
+		if _, err := c.writer.queue(ctx, header{kind: kindPing}, nil); err != nil {
 			return
 		}
 	}

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 // Transport is the node-to-node port of one node: it listens, and it dials the
@@ -215,11 +217,7 @@ func (t *Transport) acceptLoop() {
 			return
 		}
 		t.log.Error("a connection could not be accepted", "error", err, "retry_in", pause.String())
-		timer := time.NewTimer(pause)
-		select {
-		case <-timer.C:
-		case <-t.ctx.Done():
-			timer.Stop()
+		if timing.Sleep(t.ctx, pause) != nil {
 			return
 		}
 		pause = min(2*pause, slowest)

@@ -21,6 +21,7 @@ import (
 	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/internal/localnode"
 	"github.com/stemedb/stemedb/internal/ownfiles"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 // purgePoll is the pause between two questions for the progress of a purge.
@@ -123,9 +124,7 @@ func awaitLocalPurge(cmd *cobra.Command, dataDir string) (err error) {
 		if i := slices.IndexFunc(status.Nodes, func(n v1.PurgeNode) bool { return n.State == v1.PurgeBlocked }); i >= 0 {
 			return fmt.Errorf("erased content is still in %s: %s; correct this and open the folder again", dataDir, strings.Join(status.Nodes[i].Remaining, "; "))
 		}
-		select {
-		case <-time.After(purgePoll):
-		case <-ctx.Done():
+		if timing.Sleep(ctx, purgePoll) != nil {
 			return ctx.Err()
 		}
 	}
@@ -139,9 +138,7 @@ func awaitLocalPurge(cmd *cobra.Command, dataDir string) (err error) {
 // processes that the parent has forked keep the pipe open.
 func whenOrphaned(ctx context.Context, parent int, stop func()) {
 	for os.Getppid() == parent {
-		select {
-		case <-time.After(time.Second):
-		case <-ctx.Done():
+		if timing.Sleep(ctx, time.Second) != nil {
 			return
 		}
 	}

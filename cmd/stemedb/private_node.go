@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/internal/localnode"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node"
 )
 
@@ -68,9 +69,7 @@ func (p *process) waitForUsers(ctx context.Context, n *node.Node, listening net.
 // announce lets users in as soon as the node is ready and has an API key for them.
 func (p *process) announce(ctx context.Context, n *node.Node, listening net.Addr) error {
 	for !n.Ready(ctx).Ready {
-		select {
-		case <-time.After(10 * time.Millisecond):
-		case <-ctx.Done():
+		if timing.Sleep(ctx, 10*time.Millisecond) != nil {
 			return ctx.Err()
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node"
 )
 
@@ -55,11 +56,7 @@ func (p *process) ensureRootKey(ctx context.Context, n *node.Node) (_ api.Store,
 				return
 			}
 			p.log.Debug("the root API key cannot be made yet", "error", err)
-			pause := time.NewTimer(rootKeyRetry)
-			select {
-			case <-pause.C:
-			case <-ctx.Done():
-				pause.Stop()
+			if timing.Sleep(ctx, rootKeyRetry) != nil {
 				return
 			}
 		}

@@ -9,6 +9,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 // stored takes note of what has become of one of the edition's claims.
@@ -84,12 +85,10 @@ func (r *record) awaitNextSecond(ctx context.Context) error {
 	if uint64(time.Now().Unix()) > r.StartedAt+clockSkew {
 		return nil
 	}
-	select {
-	case <-time.After(time.Until(r.opened.Add(time.Second))):
-		return nil
-	case <-ctx.Done():
+	if timing.Sleep(ctx, time.Until(r.opened.Add(time.Second))) != nil {
 		return ctx.Err()
 	}
+	return nil
 }
 
 func changedAnswers(ctx context.Context, node *client.Client, since uint64) (*ChangedAnswers, error) {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 // Together these stay below a second.
@@ -29,12 +30,7 @@ func requireNode(parent context.Context, c *client.Client) (_ context.Context, s
 	var connecting atomic.Bool
 	var watcher sync.WaitGroup
 	watcher.Go(func() {
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-time.After(probeInterval):
-			}
+		for timing.Sleep(ctx, probeInterval) == nil {
 			if connecting.Load() && !anyAccepts(ctx, c) && connecting.Load() {
 				cancel(fmt.Errorf("%w at %s", errNoNode, strings.Join(c.Endpoints(), ", ")))
 			}

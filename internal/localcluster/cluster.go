@@ -12,6 +12,8 @@ import (
 	"reflect"
 	"strings"
 	"time"
+
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 // Each node has a block of ports of its own.
@@ -122,10 +124,8 @@ func (c *Cluster) WaitReady(ctx context.Context, nodes ...*Node) error {
 			if !n.Running() {
 				return fmt.Errorf("%s ended while it was awaited: %w", n.Name, n.Wait(ctx))
 			}
-			select {
-			case <-time.After(readyPause):
-			case <-ctx.Done():
-				return fmt.Errorf("%s is not ready: %w", n.Name, context.Cause(ctx))
+			if err := timing.Sleep(ctx, readyPause); err != nil {
+				return fmt.Errorf("%s is not ready: %w", n.Name, err)
 			}
 		}
 	}

@@ -173,15 +173,13 @@ func (n *Node) Stop(within time.Duration) error {
 	if err := n.Signal(syscall.SIGTERM); err != nil && n.Running() {
 		return err
 	}
-	timer := time.NewTimer(within)
-	defer timer.Stop()
 	select {
 	case <-n.process.ended:
 		if n.process.err != nil {
 			return fmt.Errorf("stop %s: %w", n.Name, n.process.err)
 		}
 		return nil
-	case <-timer.C:
+	case <-time.After(within):
 		return errors.Join(fmt.Errorf("stop %s: it did not end within %v and was killed", n.Name, within), n.Kill())
 	}
 }

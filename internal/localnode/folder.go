@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/internal/atomicfile"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 const (
@@ -78,16 +79,10 @@ func (f folder) vacant() (bool, error) {
 
 // poll calls done until it returns true or fails, or ctx ends.
 func poll(ctx context.Context, interval time.Duration, done func() (bool, error)) error {
-	ticker := time.NewTicker(interval)
-	defer ticker.Stop()
-	for {
+	for range timing.NowAndTicks(ctx, interval) {
 		if ok, err := done(); ok || err != nil {
 			return err
 		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return context.Cause(ctx)
-		}
 	}
+	return context.Cause(ctx)
 }

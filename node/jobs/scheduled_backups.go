@@ -14,6 +14,7 @@ import (
 
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/backup"
 )
 
@@ -150,10 +151,7 @@ func (b *Backups) await(ctx context.Context, wait time.Duration, seen *erasureMa
 	waiting, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	for waiting.Err() == nil && b.erasureMark() == *seen {
-		select {
-		case <-time.After(b.Poll):
-		case <-waiting.Done():
-		}
+		_ = timing.Sleep(waiting, b.Poll) // the loop looks at the context
 	}
 	*seen = b.erasureMark()
 	return ctx.Err() == nil

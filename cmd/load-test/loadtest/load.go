@@ -6,6 +6,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 const (
@@ -141,11 +143,7 @@ func (s *run) claim(ctx context.Context) (k uint64, begin time.Time, ok bool) {
 	}
 	begin = s.load.due(s.start, k)
 	if wait := begin.Sub(now); wait > 0 {
-		timer := time.NewTimer(wait)
-		defer timer.Stop()
-		select {
-		case <-timer.C:
-		case <-ctx.Done():
+		if timing.Sleep(ctx, wait) != nil {
 			s.next.Add(^uint64(0)) // it was not sent
 			return k, begin, false
 		}

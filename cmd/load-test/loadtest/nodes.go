@@ -11,6 +11,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 // nodes are the nodes under test.
@@ -115,9 +116,7 @@ func Roles(ctx context.Context, urls []string) (leader, follower int, err error)
 		if ctx.Err() == nil || err == nil {
 			err = now
 		}
-		select {
-		case <-time.After(100 * time.Millisecond):
-		case <-ctx.Done():
+		if timing.Sleep(ctx, 100*time.Millisecond) != nil {
 			return 0, 0, err
 		}
 	}

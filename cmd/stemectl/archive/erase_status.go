@@ -13,6 +13,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/backup"
 )
 
@@ -114,10 +115,8 @@ func (s *eraseStatus) ask(a *shell.App, cmd *cobra.Command, wait bool) (*v1.Purg
 		if !told {
 			fmt.Fprintln(cmd.ErrOrStderr(), "waiting for the nodes to rewrite their files")
 		}
-		select {
-		case <-time.After(purgePoll):
-		case <-ctx.Done():
-			return nil, context.Cause(ctx)
+		if err := timing.Sleep(ctx, purgePoll); err != nil {
+			return nil, err
 		}
 		status, err = c.PurgeStatus(ctx)
 	}

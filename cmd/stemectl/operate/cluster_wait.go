@@ -13,6 +13,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 const (
@@ -59,12 +60,10 @@ func awaitHealth(ctx context.Context, a *shell.App, c *client.Client) (*v1.Autop
 		if reason == nil || ctx.Err() == nil {
 			reason = err
 		}
-		select {
-		case <-ctx.Done():
+		if timing.Sleep(ctx, healthInterval) != nil {
 			return nil, fmt.Errorf("gave up waiting for a healthy cluster: %w", reason)
-		case <-time.After(healthInterval):
-			a.OnWait(reason)
 		}
+		a.OnWait(reason)
 	}
 }
 

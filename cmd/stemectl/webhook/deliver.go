@@ -14,6 +14,7 @@ import (
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 const (
@@ -43,9 +44,7 @@ func (r *Relay) deliver(ctx context.Context, change *Change) error {
 		}
 		pause := max(backoff, retryAfter)
 		fmt.Fprintf(r.Log, "webhook: %v; trying again in %s\n", err, pause)
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if timing.Sleep(ctx, pause) != nil {
 			return ctx.Err()
 		}
 	}

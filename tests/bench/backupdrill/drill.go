@@ -20,6 +20,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/tests/bench/harness"
 )
@@ -197,7 +198,7 @@ func (d *drill) backups(ctx context.Context) (path string, l *load, err error) {
 	quiet := d.Quiet
 	for round := range d.Rounds {
 		l.phase(phaseQuiet)
-		if err := harness.Sleep(ctx, quiet); err != nil {
+		if err := timing.Sleep(ctx, quiet); err != nil {
 			return "", l, err
 		}
 		l.phase(phaseBackup)
@@ -220,7 +221,7 @@ func (d *drill) backups(ctx context.Context) (path string, l *load, err error) {
 		d.say("round %d: backup of log index %d in %v", round+1, m.Index, d.report.BackupTook.Round(time.Millisecond))
 	}
 	d.report.QuietP99, d.report.BackupP99 = l.p99(phaseQuiet), l.p99(phaseBackup)
-	if err := harness.Sleep(ctx, d.Quiet); err != nil { // there are claims after the backup
+	if err := timing.Sleep(ctx, d.Quiet); err != nil { // there are claims after the backup
 		return "", l, err
 	}
 	began := time.Now()

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
@@ -43,7 +44,7 @@ func watch(ctx context.Context, read func() (harness.Resident, error), began tim
 		if now, err := read(); err == nil && now.Total() > most.Total() {
 			most = peak{now, time.Since(began)}
 		}
-		if harness.Sleep(ctx, watchEvery) != nil {
+		if timing.Sleep(ctx, watchEvery) != nil {
 			return most
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/tests/bench/harness"
 )
@@ -185,7 +186,7 @@ func (m *metered) awaitSearch(ctx context.Context) error {
 
 func (m *metered) idle(c *config, name string) *work {
 	return &work{name: name, on: m, do: func(ctx context.Context) (float64, error) {
-		return c.duration.Seconds(), harness.Sleep(ctx, c.duration)
+		return c.duration.Seconds(), timing.Sleep(ctx, c.duration)
 	}}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/tests/bench/harness"
 )
@@ -128,7 +129,7 @@ func (n *nodes) agree(ctx context.Context) (claims uint64, err error) {
 		if same {
 			return claims, nil
 		}
-		if harness.Sleep(ctx, time.Second) != nil {
+		if timing.Sleep(ctx, time.Second) != nil {
 			return 0, errors.New("the nodes do not come to the same state")
 		}
 	}
@@ -272,7 +273,7 @@ func awaitCompactions(ctx context.Context, n *nodes) error {
 		if now != before {
 			before, since = now, time.Now()
 		}
-		if err := harness.Sleep(ctx, time.Second); err != nil {
+		if err := timing.Sleep(ctx, time.Second); err != nil {
 			return err
 		}
 	}

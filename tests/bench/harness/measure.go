@@ -49,16 +49,6 @@ func CheckBatch(answer *v1.BatchResponse, claims int) error {
 	return nil
 }
 
-// Sleep waits for a time. It returns an error if ctx ends first.
-func Sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
-}
-
 // Resident is the memory of a process in bytes, as Linux counts it. Mapped files are the program, the
 // search index and a boltdb log. The kernel can take back what it needs of them, unless they are on a tmpfs.
 type Resident struct {

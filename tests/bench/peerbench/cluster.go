@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/procfs"
 
 	"github.com/stemedb/stemedb/internal/localcluster"
-	"github.com/stemedb/stemedb/tests/bench/harness"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 const (
@@ -107,7 +107,7 @@ func (c *cluster) waitFor(ctx context.Context, records int) (status, error) {
 		if errors.Is(err, errSearchBehind) && c.searchAll(ctx) == nil {
 			continue
 		}
-		if harness.Sleep(ctx, pollEvery) != nil {
+		if timing.Sleep(ctx, pollEvery) != nil {
 			return status{}, err
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
-	"github.com/stemedb/stemedb/tests/bench/harness"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 const (
@@ -186,7 +186,7 @@ func retry(ctx context.Context, node endpoint, r request, timeout time.Duration)
 		if err == nil {
 			return nil
 		}
-		if harness.Sleep(ctx, 10*time.Millisecond) != nil {
+		if timing.Sleep(ctx, 10*time.Millisecond) != nil {
 			return err
 		}
 	}

@@ -1,0 +1,3 @@
+// Package timing holds the two ways to wait for the clock that end with a context: a single pause,
+// and a loop at a fixed interval.
+package timing
