@@ -2,9 +2,7 @@ package client
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -27,24 +25,12 @@ func (c *Client) SettleIf(ctx context.Context, s *assertion.Settlement, lastDeci
 
 // SettleAll stores those of several decisions whose conditions hold. They can be undone as one.
 func (c *Client) SettleAll(ctx context.Context, s *assertion.Settlements) (*v1.DecidedResponse, error) {
-	return c.decide(ctx, "/v1/decisions/batch", s)
+	return sendJSON[v1.DecidedResponse](ctx, c, http.MethodPost, "/v1/decisions/batch", s)
 }
 
 // UndoDecision undoes a decision and those that were made with it, except where somebody has decided since.
 func (c *Client) UndoDecision(ctx context.Context, undo v1.UndoDecisionRequest) (*v1.DecidedResponse, error) {
-	return c.decide(ctx, "/v1/decisions/undo", undo)
-}
-
-func (c *Client) decide(ctx context.Context, path string, request any) (*v1.DecidedResponse, error) {
-	body, err := json.Marshal(request)
-	if err != nil {
-		return nil, fmt.Errorf("encode the decisions: %w", err)
-	}
-	out := new(v1.DecidedResponse)
-	if err := c.do(ctx, call{method: http.MethodPost, path: path, contentType: v1.MediaJSON, body: body}, out); err != nil {
-		return nil, err
-	}
-	return out, nil
+	return sendJSON[v1.DecidedResponse](ctx, c, http.MethodPost, "/v1/decisions/undo", undo)
 }
 
 // DecisionPreview says what preferring a source would decide, in the disputes that q's Subject,

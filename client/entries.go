@@ -2,8 +2,6 @@ package client
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"net/http"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -13,15 +11,7 @@ import (
 // put stores one entry that is no claim. Like a claim it may be sent again: what
 // is there already answers with the status exists.
 func (c *Client) put(ctx context.Context, path string, entry any) (*v1.AssertResponse, error) {
-	body, err := json.Marshal(entry)
-	if err != nil {
-		return nil, fmt.Errorf("encode the entry: %w", err)
-	}
-	out := new(v1.AssertResponse)
-	if err := c.do(ctx, call{method: http.MethodPost, path: path, contentType: v1.MediaJSON, body: body}, out); err != nil {
-		return nil, err
-	}
-	return out, nil
+	return sendJSON[v1.AssertResponse](ctx, c, http.MethodPost, path, entry)
 }
 
 // Vote stores a signed vote.

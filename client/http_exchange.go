@@ -169,6 +169,7 @@ func sendJSON[T any](ctx context.Context, c *Client, method, path string, body a
 	return exchange[T](ctx, c, call{method: method, path: path}, body)
 }
 
+// exchange makes a call and decodes its answer. A body that is not nil is sent as JSON.
 func exchange[T any](ctx context.Context, c *Client, k call, body any) (*T, error) {
 	if body != nil {
 		raw, err := json.Marshal(body)

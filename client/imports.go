@@ -2,8 +2,6 @@ package client
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"iter"
 	"net/http"
 	"net/url"
@@ -54,15 +52,7 @@ func (c *Client) ImportStepsOn(ctx context.Context, id assertion.Hash, source *a
 // RecordImport stores signed steps of imports, which must not depend on each other. asAdmin lets
 // them take over the source of another signing key, or undo its import.
 func (c *Client) RecordImport(ctx context.Context, steps []assertion.ImportStep, asAdmin bool) (*v1.ImportStepsResponse, error) {
-	body, err := json.Marshal(v1.ImportStepsRequest{Steps: steps, AsAdmin: asAdmin})
-	if err != nil {
-		return nil, fmt.Errorf("encode the steps: %w", err)
-	}
-	out := new(v1.ImportStepsResponse)
-	if err := c.do(ctx, call{method: http.MethodPost, path: "/v1/imports", contentType: v1.MediaJSON, body: body}, out); err != nil {
-		return nil, err
-	}
-	return out, nil
+	return sendJSON[v1.ImportStepsResponse](ctx, c, http.MethodPost, "/v1/imports", v1.ImportStepsRequest{Steps: steps, AsAdmin: asAdmin})
 }
 
 func pageValues(cursor string, limit int) url.Values {

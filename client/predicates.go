@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/url"
-	"strconv"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -17,12 +16,9 @@ func (c *Client) DescribePredicate(ctx context.Context, p *assertion.Predicate) 
 
 // Predicates lists up to limit predicates after a name; limit 0 is the server's default.
 func (c *Client) Predicates(ctx context.Context, after string, limit int) (*v1.PredicatesResponse, error) {
-	v := url.Values{}
+	v := pageValues("", limit)
 	if after != "" {
 		v.Set("after", after)
-	}
-	if limit > 0 {
-		v.Set("limit", strconv.Itoa(limit))
 	}
 	return get[v1.PredicatesResponse](ctx, c, "/v1/predicates", v)
 }

@@ -157,11 +157,7 @@ func (c *Client) freshness(v url.Values, want Consistency) {
 }
 
 func get[T any](ctx context.Context, c *Client, path string, query url.Values) (*T, error) {
-	out := new(T)
-	if err := c.do(ctx, call{method: http.MethodGet, path: path, query: query}, out); err != nil {
-		return nil, err
-	}
-	return out, nil
+	return exchange[T](ctx, c, call{method: http.MethodGet, path: path, query: query}, nil)
 }
 
 // Get returns the claim of a hash with everything that bears on it.

@@ -2,9 +2,7 @@ package client
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
 	"strconv"
 	"strings"
@@ -76,14 +74,5 @@ func (c *Client) search(ctx context.Context, s Search) (*v1.SearchResponse, erro
 		}
 		return get[v1.SearchResponse](ctx, c, "/v1/search", params)
 	}
-	body, err := json.Marshal(v1.SearchRequest{Text: s.Text, Vector: s.Vector})
-	if err != nil {
-		return nil, fmt.Errorf("encode the vector: %w", err)
-	}
-	out := new(v1.SearchResponse)
-	request := call{method: http.MethodPost, path: "/v1/search", query: params, contentType: v1.MediaJSON, body: body}
-	if err := c.do(ctx, request, out); err != nil {
-		return nil, err
-	}
-	return out, nil
+	return exchange[v1.SearchResponse](ctx, c, call{method: http.MethodPost, path: "/v1/search", query: params}, v1.SearchRequest{Text: s.Text, Vector: s.Vector})
 }

@@ -2,8 +2,6 @@ package client
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"net/http"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -27,13 +25,5 @@ func (c *Client) PrepareForget(ctx context.Context, req v1.ForgetRequest) (*v1.F
 
 // readByPost is a read whose request is a body.
 func readByPost[T any](ctx context.Context, c *Client, path string, req any) (*T, error) {
-	body, err := json.Marshal(req)
-	if err != nil {
-		return nil, fmt.Errorf("encode the request: %w", err)
-	}
-	out := new(T)
-	if err := c.do(ctx, call{method: http.MethodPost, path: path, query: c.values(Query{}), contentType: v1.MediaJSON, body: body}, out); err != nil {
-		return nil, err
-	}
-	return out, nil
+	return exchange[T](ctx, c, call{method: http.MethodPost, path: path, query: c.values(Query{})}, req)
 }

@@ -25,11 +25,7 @@ func (c *Client) Assert(ctx context.Context, a *assertion.Assertion) (*v1.Assert
 
 // AssertJSON stores a signed claim that is encoded already.
 func (c *Client) AssertJSON(ctx context.Context, body []byte) (*v1.AssertResponse, error) {
-	out := new(v1.AssertResponse)
-	if err := c.do(ctx, call{method: http.MethodPost, path: "/v1/assert", contentType: v1.MediaJSON, body: body}, out); err != nil {
-		return nil, err
-	}
-	return out, nil
+	return exchange[v1.AssertResponse](ctx, c, call{method: http.MethodPost, path: "/v1/assert", contentType: v1.MediaJSON, body: body}, nil)
 }
 
 // AssertBatch stores signed claims in their order, in as many requests as the limits need.
@@ -149,11 +145,7 @@ func chunk(lines [][]byte, at int) int {
 // AssertNDJSON stores the claims of one request that is encoded already: one
 // claim a line, within the limits of a batch.
 func (c *Client) AssertNDJSON(ctx context.Context, body []byte) (*v1.BatchResponse, error) {
-	out := new(v1.BatchResponse)
-	if err := c.do(ctx, call{method: http.MethodPost, path: "/v1/assert/batch", contentType: v1.MediaNDJSON, body: body}, out); err != nil {
-		return nil, err
-	}
-	return out, nil
+	return exchange[v1.BatchResponse](ctx, c, call{method: http.MethodPost, path: "/v1/assert/batch", contentType: v1.MediaNDJSON, body: body}, nil)
 }
 
 // Prepare asks a node for the canonical bytes and the hash of a claim, to
@@ -161,13 +153,5 @@ func (c *Client) AssertNDJSON(ctx context.Context, body []byte) (*v1.BatchRespon
 func (c *Client) Prepare(ctx context.Context, a *assertion.Assertion) (*v1.PrepareResponse, error) {
 	unsigned := *a
 	unsigned.Signatures = nil
-	body, err := json.Marshal(&unsigned)
-	if err != nil {
-		return nil, fmt.Errorf("encode the claim: %w", err)
-	}
-	out := new(v1.PrepareResponse)
-	if err := c.do(ctx, call{method: http.MethodPost, path: "/v1/assert/prepare", contentType: v1.MediaJSON, body: body}, out); err != nil {
-		return nil, err
-	}
-	return out, nil
+	return sendJSON[v1.PrepareResponse](ctx, c, http.MethodPost, "/v1/assert/prepare", &unsigned)
 }
