@@ -1,6 +1,8 @@
 package main
 
 import (
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -25,6 +27,28 @@ func TestWrongCommandLinesAreExplained(t *testing.T) {
 		root.SetArgs(strings.Fields(line))
 		if err := cli.Execute(t.Context(), root); shell.ExitCode(err) != shell.ExitUsage || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: exit code %d, %v; want %d and %q", line, shell.ExitCode(err), err, shell.ExitUsage, want)
+		}
+	}
+}
+
+// Commands rely on the shell to refuse what is not a hash, and it does so only where they have marked one.
+func TestAMalformedHashIsAWrongCommandLine(t *testing.T) {
+	node := httptest.NewServer(http.NotFoundHandler())
+	defer node.Close()
+	const claim = " --subject a --predicate b --source c --text d"
+	for _, line := range []string{
+		"get ?", "trace ?", "vote ?", "supersede ?", "quarantine approve ? --reason r", "admission ?", "endorse ?", "trust ?",
+		"signing-keys list ?", "signing-keys revoke ?", "signing-keys succeed ? FULL", "signing-keys succeed FULL ?",
+		"signing-keys revoke FULL --from ?", "signing-keys revoke FULL --from=", "supersede FULL --by ?", "epoch e --supersedes ?",
+		"query --epoch ?", "query --agent ?", "query --source-hash ?", "search --agent ?", "search --source-hash ?",
+		"conflicts --source-hash ?", "source register --source-hash ?", "keys create --role write --agent ?", "verify-log --claim ?",
+		`settle --object {"Number":1} --evidence FULL,?`, "prepare --parent ?" + claim, "prepare --derived-from FULL,,FULL" + claim,
+		"assert --corrects ?" + claim,
+	} {
+		root := rootCommand()
+		root.SetArgs(strings.Fields(strings.ReplaceAll(line, "FULL", strings.Repeat("ab", 32)) + " --url " + node.URL))
+		if err := cli.Execute(t.Context(), root); shell.ExitCode(err) != shell.ExitUsage || !strings.Contains(err.Error(), "hash") && !strings.Contains(err.Error(), "digits") {
+			t.Errorf("%s: exit code %d, %v", line, shell.ExitCode(err), err)
 		}
 	}
 }

@@ -36,13 +36,7 @@ After a restore the command fails and reports the new cluster id, until you acce
 			if len(args) == 1 {
 				o.Path = args[0]
 			}
-			for _, text := range claims {
-				claim, err := assertion.ParseHash(text)
-				if err != nil {
-					return shell.Usage(fmt.Errorf("--claim: %w", err))
-				}
-				o.Claims = append(o.Claims, claim)
-			}
+			o.Claims = shell.Hashes(claims)
 			if keys.Given() {
 				o.Trust = func(clusterID string, key assertion.AgentID) error {
 					_, err := keys.NodeOf("the checkpoint", clusterID, key)

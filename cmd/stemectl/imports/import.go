@@ -209,7 +209,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *importer.Plan
 		return nil, fmt.Errorf("%w (%d rows done, %d claims acknowledged; importing again adds only what is missing)", err, summary.Rows, summary.Claims)
 	}
 	if summary.Quarantined > 0 && summary.Import != nil {
-		fmt.Fprintf(stderr, "to approve all that this import has in quarantine: stemectl quarantine approve --import %s --reason TEXT\n", shell.Brief(*summary.Import))
+		fmt.Fprintf(stderr, "to approve all that this import has in quarantine: stemectl quarantine approve --import %s --reason TEXT\n", summary.Import.Short())
 	}
 	return &importResult{Summary: summary, Understood: plan.Understood, Notes: notes, RefusedFile: refusals.name()}, nil
 }
@@ -246,7 +246,7 @@ func (r *importResult) print(w io.Writer) {
 		shell.Row(w, "still retracted", r.Retracted)
 	}
 	if r.Import != nil {
-		shell.Row(w, "import", shell.Brief(*r.Import))
+		shell.Row(w, "import", r.Import.Short())
 	}
 	if r.Edition != nil {
 		printEdition(w, r.Edition)

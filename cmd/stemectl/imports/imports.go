@@ -38,7 +38,7 @@ func ImportsCommand(a *shell.App) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&source, "source", "", "list only the imports of the source with this name")
-	cmd.Flags().StringVar(&cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	shell.AddCursor(cmd, &cursor)
 	cmd.Flags().IntVar(&limit, "limit", 0, "maximum number of imports (default: the node's)")
 	cmd.AddCommand(undoCommand(a))
 	return cmd
@@ -55,7 +55,7 @@ func printImports(w io.Writer, got *v1.ImportsResponse) {
 		if e := made.Sources[0].Edition; e != nil {
 			edition = shell.Day(e.Timestamp)
 		}
-		shell.Row(w, shell.Brief(made.ID), time.Unix(int64(made.CommittedAt), 0).UTC().Format(time.RFC3339), made.File, source, edition,
+		shell.Row(w, made.ID.Short(), time.Unix(int64(made.CommittedAt), 0).UTC().Format(time.RFC3339), made.File, source, edition,
 			made.Added, made.Withdrawn, strings.ReplaceAll(made.State, "_", " "))
 	}
 	shell.More(w, got.NextCursor)

@@ -143,7 +143,7 @@ func printSourceChanges(w io.Writer, sources []job.SourceReport) {
 			edition = shell.Day(e.Date)
 		}
 		if s.Import != nil {
-			edition += ", import " + shell.Brief(*s.Import)
+			edition += ", import " + s.Import.Short()
 		}
 		for _, count := range []struct {
 			n    int

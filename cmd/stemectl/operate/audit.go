@@ -2,7 +2,6 @@ package operate
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"io"
 	"slices"
@@ -36,7 +35,7 @@ them. Without a leader, add --consistency local.`,
 			if err := resolvePeriod(&q); err != nil {
 				return err
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ActsResponse, error) { return c.Acts(ctx, q) }, actTable)
+			return shell.Call(a, cmd, (*client.Client).Acts, q, actTable)
 		},
 	}
 	f.Add(cmd)
@@ -47,7 +46,7 @@ them. Without a leader, add --consistency local.`,
 	flags.StringVar(&q.Since, "since", "", "only acts from this time on: "+shell.PastTimes)
 	flags.StringVar(&q.Until, "until", "", "only acts up to this time, in the same forms; a date includes that day")
 	flags.IntVar(&q.Limit, "limit", 0, "maximum number of entries (1 to 1000)")
-	flags.StringVar(&q.Cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	shell.AddCursor(cmd, &q.Cursor)
 	return cmd
 }
 
@@ -116,7 +115,7 @@ func actRow(w io.Writer, act *assertion.Act, note string) {
 	}
 	target := act.Target
 	if hash, err := assertion.ParseHash(target); err == nil {
-		target = shell.Brief(hash)
+		target = hash.Short()
 	}
 	shell.Row(w, shell.Moment(act.At), who, act.Topic, act.Action, joinGiven(" ", target, joinGiven(" = ", act.Subject, act.Canonical), act.Predicate),
 		cmp.Or(joinGiven("; ", act.Detail, note), "-"))

@@ -93,9 +93,7 @@ func nodeKeysCommand(a *shell.App) *cobra.Command {
 		Use: "keys", Short: "List the node keys, with which nodes sign receipts",
 		Example: "  stemectl cluster keys -o json > node-keys.json",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.NodeKeysResponse, error) {
-				return c.NodeKeys(ctx, f.Consistency())
-			}, func(w io.Writer, got *v1.NodeKeysResponse) {
+			return shell.Call(a, cmd, (*client.Client).NodeKeys, f.Consistency(), func(w io.Writer, got *v1.NodeKeysResponse) {
 				shell.Row(w, "NODE", "KEY", "REGISTERED")
 				for _, k := range got.Keys {
 					shell.Row(w, k.NodeID, k.Key, fmt.Sprintf("at log index %d", k.LogIndex))

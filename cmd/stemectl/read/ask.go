@@ -17,7 +17,7 @@ import (
 
 func AskCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
-	var lens, proofFile string
+	var proofFile string
 	cmd := &cobra.Command{
 		Use: "ask SUBJECT PREDICATE", Short: "Answer one question, with a verdict and the sources", SuggestFor: []string{"answer"},
 		Long: `Answer one question. The output has the answer, a verdict on how well it is supported, the reason
@@ -36,7 +36,7 @@ challenged, and without any claim it is none.`,
 			if err != nil {
 				return err
 			}
-			q.Subject, q.Predicate, q.Lens = args[0], args[1], lens
+			q.Subject, q.Predicate = args[0], args[1]
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AnswerResponse, error) {
 				q.Receipt = q.Receipt || proofFile != ""
 				got, err := ask(ctx, c, q)
@@ -56,7 +56,7 @@ challenged, and without any claim it is none.`,
 		},
 	}
 	f.AddExcept(cmd, "subject", "predicate", "limit", "explain")
-	cmd.Flags().StringVar(&lens, "lens", "", shell.LensUsage)
+	cmd.Flags().StringVar(&f.Lens, "lens", "", shell.LensUsage)
 	cmd.Flags().StringVar(&proofFile, "proof", "", "also write a proof of the answer to this HTML file, for people to read and print (see verify-receipt)")
 	return cmd
 }

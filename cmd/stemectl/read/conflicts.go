@@ -15,7 +15,7 @@ import (
 
 func ConflictsCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
-	var cursor, sort string
+	var sort string
 	var open bool
 	cmd := &cobra.Command{
 		Use: "conflicts", Short: "List the questions on which sources disagree", SuggestFor: []string{"disputes"},
@@ -25,7 +25,7 @@ func ConflictsCommand(a *shell.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			q.Cursor, q.Sort, q.OmitSettled = cursor, sort, open
+			q.Sort, q.OmitSettled = sort, open
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ConflictsResponse, error) {
 				got, err := c.Conflicts(ctx, q)
 				if errors.Is(err, client.Code(v1.CodeUnknownParameter)) && !cmd.Flags().Changed("sort") {
@@ -36,19 +36,11 @@ func ConflictsCommand(a *shell.App) *cobra.Command {
 			}, conflictTable)
 		},
 	}
-	f.ReadFlags.Add(cmd)
+	f.AddQuestions(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&f.Subject, "subject", "", "only this subject; a trailing * makes it a prefix")
-	flags.StringVar(&f.Predicate, "predicate", "", "only this predicate")
-	flags.StringVar(&f.SourceText, "source", "", "only questions with a claim from this source, given by name or URL")
-	flags.StringVar(&f.Source, "source-hash", "", "only questions with a claim from the source with this hash")
 	flags.BoolVar(&open, "open", false, "leave out settled questions, unless they are challenged")
 	flags.StringVar(&sort, "sort", v1.SortByDissent, "what to order by, highest first: dissent or conflict_score")
 	flags.IntVar(&f.Limit, "limit", 0, "maximum number of entries (1 to 1000)")
-	flags.StringVar(&cursor, "cursor", "", "continue from the cursor that the previous page printed")
-	cmd.MarkFlagsMutuallyExclusive("source", "source-hash")
-	shell.HashFlag(cmd, v1.HashOfSource, "source-hash")
-	shell.SourceFlag(cmd)
 	return cmd
 }
 

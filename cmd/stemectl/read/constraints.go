@@ -1,7 +1,6 @@
 package read
 
 import (
-	"context"
 	"fmt"
 	"io"
 
@@ -22,9 +21,7 @@ func ConstraintsCommand(a *shell.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ConstraintsResponse, error) {
-				return c.Constraints(ctx, q)
-			}, func(w io.Writer, got *v1.ConstraintsResponse) {
+			return shell.Call(a, cmd, (*client.Client).Constraints, q, func(w io.Writer, got *v1.ConstraintsResponse) {
 				shell.Row(w, "VERDICT", "THING", "CONFLICT", "BECAUSE")
 				for _, c := range got.Constraints {
 					for i, reason := range c.Reasons {

@@ -26,9 +26,7 @@ func DescribeCommand(a *shell.App) *cobra.Command {
 				return err
 			}
 			if len(args) == 0 {
-				return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DirectoryResponse, error) {
-					return c.Directory(ctx, q)
-				}, directoryTable)
+				return shell.Call(a, cmd, (*client.Client).Directory, q, directoryTable)
 			}
 			if err := shell.Required(args[0] != "" && q.Subject == "", "give either a name, or a prefix with --subject"); err != nil {
 				return err

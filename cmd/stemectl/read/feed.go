@@ -65,23 +65,23 @@ func eventText(e *v1.Event) string {
 	case e.Predicate != nil:
 		return strings.TrimSpace(e.Predicate.Name + " " + v1.Attribution("", e.Authority))
 	case e.Vote != nil:
-		return fmt.Sprintf("%g on %s", e.Vote.Weight, shell.Brief(e.Vote.AssertionHash))
+		return fmt.Sprintf("%g on %s", e.Vote.Weight, e.Vote.AssertionHash.Short())
 	case e.Restoration != nil:
-		return fmt.Sprintf("%s %s", e.Restoration.Type, shell.Brief(e.Restoration.Superseded))
+		return fmt.Sprintf("%s %s", e.Restoration.Type, e.Restoration.Superseded.Short())
 	case e.Supersession != nil:
-		return fmt.Sprintf("%s %s", e.Supersession.Type, shell.Brief(e.Supersession.Superseded))
+		return fmt.Sprintf("%s %s", e.Supersession.Type, e.Supersession.Superseded.Short())
 	case e.ImportStep != nil:
-		return fmt.Sprintf("%s by the import %s", e.ImportStep.Action, shell.Brief(e.ImportStep.Import))
+		return fmt.Sprintf("%s by the import %s", e.ImportStep.Action, e.ImportStep.Import.Short())
 	case e.Succession != nil:
 		return fmt.Sprintf("%s succeeds %s", e.Succession.Successor.Short(), e.Succession.AgentID.Short())
 	case e.Revocation != nil:
 		return "of the key " + e.Revocation.AgentID.Short()
 	case e.SourceStatus != nil:
-		return fmt.Sprintf("%s, retracted: %t", shell.Brief(e.SourceStatus.Source), e.SourceStatus.Retracted)
+		return fmt.Sprintf("%s, retracted: %t", e.SourceStatus.Source.Short(), e.SourceStatus.Retracted)
 	case e.Erasure != nil:
 		return fmt.Sprintf("%s, claims: %d", e.Erasure.ID, len(e.Erasure.Claims))
 	case e.Tombstone != nil:
-		return fmt.Sprintf("erased %s %s", e.Tombstone.Of, shell.Brief(e.Tombstone.Hash))
+		return fmt.Sprintf("erased %s %s", e.Tombstone.Of, e.Tombstone.Hash.Short())
 	case e.Alias != nil:
 		return fmt.Sprintf("%s = %s", e.Alias.Name, e.Alias.Canonical)
 	}

@@ -1,7 +1,6 @@
 package read
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"slices"
@@ -32,9 +31,7 @@ A predicate alone asks for any answer. Quote < and > for the shell.`,
 			if q.Query, err = f.Query(); err != nil {
 				return err
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.FindResponse, error) {
-				return c.Find(ctx, q)
-			}, matchTable)
+			return shell.Call(a, cmd, (*client.Client).Find, q, matchTable)
 		},
 	}
 	f.Add(cmd)

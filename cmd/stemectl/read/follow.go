@@ -17,7 +17,6 @@ import (
 func FollowCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
 	var q client.FollowQuery
-	var lens, cursor string
 	cmd := &cobra.Command{
 		Use: "follow SUBJECT PREDICATE...", Short: "Follow a path of predicates from a subject",
 		Long: `Follow a path of predicates from a subject. A predicate with a leading ^ goes backwards, to the
@@ -31,7 +30,7 @@ where its rival leads.`,
 			if q.Query, err = f.Query(); err != nil {
 				return err
 			}
-			q.Subject, q.Path, q.Lens, q.Cursor = args[0], args[1:], lens, cursor
+			q.Subject, q.Path = args[0], args[1:]
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.FollowResponse, error) {
 				got, err := c.Follow(ctx, q)
 				if errors.Is(err, client.Code(v1.CodeRouteNotFound)) {
@@ -43,8 +42,8 @@ where its rival leads.`,
 	}
 	f.AddExcept(cmd, "subject", "predicate", "explain")
 	cmd.Flags().Lookup("limit").Usage = "maximum number of chains (1 to 1000)"
-	cmd.Flags().StringVar(&lens, "lens", "", shell.LensUsage)
-	cmd.Flags().StringVar(&cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	cmd.Flags().StringVar(&f.Lens, "lens", "", shell.LensUsage)
+	shell.AddCursor(cmd, &f.Cursor)
 	cmd.Flags().StringVar(&q.Scope, "scope", "", "visit only subjects with this prefix, such as alice/, and put it before names that lack it")
 	return cmd
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 )
@@ -20,10 +19,7 @@ func GetCommand(a *shell.App) *cobra.Command {
 		Example:     "  stemectl get 40b0e8ce4901",
 		Annotations: shell.HashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			h, err := assertion.ParseHash(args[0])
-			if err != nil {
-				return shell.Usage(err)
-			}
+			h := shell.Hash(args[0])
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertionDetail, error) {
 				return c.Get(ctx, h, f.Consistency())
 			}, func(w io.Writer, claim *v1.AssertionDetail) {

@@ -13,7 +13,6 @@ import (
 
 func QueryCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
-	var lens, cursor string
 	var all bool
 	cmd := &cobra.Command{
 		Use: "query", Short: "List claims, or answer one question through a lens", SuggestFor: []string{"claims"},
@@ -26,7 +25,6 @@ resolve that question to one answer and give the reason for it.`,
 			if err != nil {
 				return err
 			}
-			q.Lens, q.Cursor = lens, cursor
 			c, err := a.Client()
 			if err != nil {
 				return err
@@ -57,16 +55,14 @@ resolve that question to one answer and give the reason for it.`,
 					shell.Row(w)
 				}
 				claimTable(w, answer.Assertions, a.AgentNames(cmd, shell.SignersOf(answer.Assertions...)...))
-				if answer.NextCursor != "" {
-					shell.Row(w, "more: --cursor "+answer.NextCursor)
-				}
+				shell.More(w, answer.NextCursor)
 				didYouMean(w, answer.DidYouMean)
 			})
 		},
 	}
 	f.Add(cmd)
-	cmd.Flags().StringVar(&lens, "lens", "", "lens that resolves the question (see stemectl lenses); needs --subject and --predicate")
-	cmd.Flags().StringVar(&cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	cmd.Flags().StringVar(&f.Lens, "lens", "", "lens that resolves the question (see stemectl lenses); needs --subject and --predicate")
+	shell.AddCursor(cmd, &f.Cursor)
 	cmd.Flags().BoolVar(&all, "all", false, "fetch every page")
 	return cmd
 }
@@ -98,6 +94,6 @@ func claimTable(w io.Writer, claims []v1.Assertion, names shell.AgentNames) {
 		if c.SignatureValid != nil && !*c.SignatureValid {
 			signers = "none (nobody owns the key)"
 		}
-		shell.Row(w, shell.Brief(c.Hash), shell.Shorten(c.Subject, 40), shell.Shorten(c.Predicate, 40), shell.Shorten(c.Object.String(), 40), c.Confidence, c.SourceClass, c.Lifecycle, shell.Day(c.Timestamp), signers)
+		shell.Row(w, c.Hash.Short(), shell.Shorten(c.Subject, 40), shell.Shorten(c.Predicate, 40), shell.Shorten(c.Object.String(), 40), c.Confidence, c.SourceClass, c.Lifecycle, shell.Day(c.Timestamp), signers)
 	}
 }

@@ -1,7 +1,6 @@
 package read
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -18,10 +17,10 @@ import (
 
 type searchFlags struct {
 	shell.SelectFlags
-	since, until, vector, cursor string
-	status                       []string
-	minSimilarity                float64
-	by                           string
+	since, until, vector string
+	status               []string
+	minSimilarity        float64
+	by                   string
 }
 
 func SearchCommand(a *shell.App) *cobra.Command {
@@ -42,17 +41,11 @@ Without words, list the questions that match the filters.`,
 				return err
 			}
 			s.ByValue = f.by == "value" || f.by == "" && a.Output != "json" // programs count on one hit for each question
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SearchResponse, error) {
-				return c.Search(ctx, s)
-			}, hitTable)
+			return shell.Call(a, cmd, (*client.Client).Search, s, hitTable)
 		},
 	}
-	f.ReadFlags.Add(cmd)
+	f.AddQuestions(cmd)
 	flags := cmd.Flags()
-	flags.StringVar(&f.Subject, "subject", "", "only this subject; a trailing * makes it a prefix")
-	flags.StringVar(&f.Predicate, "predicate", "", "only this predicate")
-	flags.StringVar(&f.SourceText, "source", "", "only questions with a claim from this source, given by name or URL")
-	flags.StringVar(&f.Source, "source-hash", "", "only questions with a claim from the source with this hash")
 	flags.StringVar(&f.Agent, "agent", "", "only questions with a claim by the agent with this id or name")
 	flags.StringVar(&f.Class, "class", "", "only questions with a claim of this source class")
 	flags.StringVar(&f.since, "since", "", "only questions with a claim stored at this time or later: "+shell.PastTimes)
@@ -62,10 +55,6 @@ Without words, list the questions that match the filters.`,
 	flags.Float64Var(&f.minSimilarity, "min-similarity", 0, "minimum cosine similarity of a match by vector or by meaning")
 	flags.StringVar(&f.by, "by", "", "rank by value or by question (default: value, but question with --output json)")
 	flags.IntVar(&f.Limit, "limit", 0, "maximum number of hits (1 to 1000, default 20)")
-	flags.StringVar(&f.cursor, "cursor", "", "continue from the cursor that the previous page printed")
-	cmd.MarkFlagsMutuallyExclusive("source", "source-hash")
-	shell.HashFlag(cmd, v1.HashOfSource, "source-hash")
-	shell.SourceFlag(cmd)
 	shell.HashFlag(cmd, v1.HashOfAgent, "agent")
 	return cmd
 }
@@ -77,7 +66,7 @@ func (f *searchFlags) search(cmd *cobra.Command, text string) (s client.Search, 
 	}
 	s = client.Search{
 		Text: text, Subject: q.Subject, Predicate: q.Predicate, Source: q.Source, Agent: q.Agent, SourceClass: q.SourceClass,
-		Status: f.status, Limit: q.Limit, Cursor: f.cursor, Consistency: q.Consistency,
+		Status: f.status, Limit: q.Limit, Cursor: q.Cursor, Consistency: q.Consistency,
 	}
 	if cmd.Flags().Changed("min-similarity") {
 		s.MinSimilarity = &f.minSimilarity

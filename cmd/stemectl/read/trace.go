@@ -21,17 +21,14 @@ func TraceCommand(a *shell.App) *cobra.Command {
 		Example:     "  stemectl trace 40b0e8ce4901",
 		Annotations: shell.HashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			h, err := shell.HashArg(args[0])
-			if err != nil {
-				return err
-			}
+			h := shell.Hash(args[0])
 			q, err := f.Query()
 			if err != nil {
 				return err
 			}
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.TraceResponse, error) {
 				return c.Trace(ctx, h, depth, q)
-			}, func(w io.Writer, got *v1.TraceResponse) { printTrace(w, got) })
+			}, printTrace)
 		},
 	}
 	f.ReadFlags.Add(cmd)
@@ -44,7 +41,7 @@ func printTrace(w io.Writer, got *v1.TraceResponse) {
 	relations := map[assertion.Hash]string{}
 	for _, e := range got.Edges {
 		if _, known := relations[e.To]; !known {
-			relations[e.To] = fmt.Sprintf("%s of %s", e.Relation, shell.Brief(e.From))
+			relations[e.To] = fmt.Sprintf("%s of %s", e.Relation, e.From.Short())
 		}
 	}
 	shell.Row(w, "DEPTH", "HASH", "CLAIM", "RELATION", "STAGE", "VOTES", "SOURCE")
@@ -56,12 +53,12 @@ func printTrace(w io.Writer, got *v1.TraceResponse) {
 			if c.Superseded {
 				stage += ", superseded"
 			}
-			source = shell.Brief(c.SourceHash)
+			source = c.SourceHash.Short()
 			if n.Source != nil {
 				source = fmt.Sprintf("%s (%s)", shell.Shorten(n.Source.Title, 30), n.Source.Status)
 			}
 		}
-		shell.Row(w, n.Depth, shell.Brief(n.Hash), text, relations[n.Hash], stage, len(n.Votes), source)
+		shell.Row(w, n.Depth, n.Hash.Short(), text, relations[n.Hash], stage, len(n.Votes), source)
 	}
 	PrintConclusions(w, got.Conclusions, got.ConclusionsTruncated)
 }
@@ -74,7 +71,7 @@ func PrintConclusions(w io.Writer, conclusions []v1.Conclusion, truncated bool) 
 	}
 	for i := range conclusions {
 		c := &conclusions[i].Assertion
-		shell.Row(w, conclusions[i].Depth, shell.Brief(c.Hash), c.Subject, c.Predicate, shell.Value(&c.Object))
+		shell.Row(w, conclusions[i].Depth, c.Hash.Short(), c.Subject, c.Predicate, shell.Value(&c.Object))
 	}
 	if truncated {
 		shell.Row(w, "truncated: there may be more conclusions; trace single claims to see theirs")

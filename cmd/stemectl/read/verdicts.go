@@ -13,7 +13,6 @@ import (
 
 func VerdictsCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
-	var cursor string
 	cmd := &cobra.Command{
 		Use: "verdicts", Short: "Count the answers by verdict, for each predicate and in total",
 		Example: "  stemectl verdicts\n  stemectl verdicts --subject 'Sema*'",
@@ -22,7 +21,6 @@ func VerdictsCommand(a *shell.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			q.Cursor = cursor
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.VerdictsResponse, error) {
 				got, err := c.Verdicts(ctx, q)
 				return got, orNoTables(err)
@@ -33,7 +31,7 @@ func VerdictsCommand(a *shell.App) *cobra.Command {
 	flags := cmd.Flags()
 	flags.StringVar(&f.Subject, "subject", "", "only subjects with this prefix")
 	flags.IntVar(&f.Limit, "limit", 0, "maximum number of predicates (1 to 1000)")
-	flags.StringVar(&cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	shell.AddCursor(cmd, &f.Cursor)
 	return cmd
 }
 

@@ -2,13 +2,11 @@ package shell
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"os"
 
 	"github.com/spf13/cobra"
 
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
@@ -18,25 +16,6 @@ func Required(ok bool, what string) error {
 		return nil
 	}
 	return Usage(errors.New(what))
-}
-
-func HashArg(text string) (assertion.Hash, error) {
-	h, err := assertion.ParseHash(text)
-	if err != nil {
-		return h, Usage(fmt.Errorf("%.80q: %w", text, err))
-	}
-	return h, nil
-}
-
-func OptionalHash(flag, text string) (*assertion.Hash, error) {
-	if text == "" {
-		return nil, nil
-	}
-	h, err := assertion.ParseHash(text)
-	if err != nil {
-		return nil, Usage(fmt.Errorf("--%s: %w", flag, err))
-	}
-	return &h, nil
 }
 
 // ParseTime reads a time of the command line.

@@ -40,11 +40,11 @@ func (f *ReadFlags) Consistency() client.Consistency {
 // SelectFlags select claims.
 type SelectFlags struct {
 	ReadFlags
-	Subject, Predicate, lifecycle, epoch, Class, Agent, Source string
+	Subject, Predicate, lifecycle, epoch, Class, Agent, source string
 	minConfidence                                              float64
 	Limit                                                      int
 	asOf, knownAt, include, tolerance                          string
-	decay, SourceText                                          string
+	decay, sourceText, Lens, Cursor                            string
 	noAliases, hierarchy, explain, receipt, agentVoices        bool
 }
 
@@ -63,9 +63,7 @@ func (f *SelectFlags) Add(cmd *cobra.Command) {
 	flags.StringVar(&f.epoch, "epoch", "", "only claims in the epoch with this hash")
 	flags.StringVar(&f.Class, "class", "", "only claims of this source class")
 	flags.StringVar(&f.Agent, "agent", "", "only claims signed by the agent with this id or name")
-	flags.StringVar(&f.Source, "source-hash", "", "only claims from the source with this hash")
-	flags.StringVar(&f.SourceText, "source", "", "only claims from this source, given by name or URL")
-	cmd.MarkFlagsMutuallyExclusive("source", "source-hash")
+	f.addSource(cmd, "only claims")
 	flags.Float64Var(&f.minConfidence, "min-confidence", 0, "only claims with at least this confidence")
 	flags.IntVar(&f.Limit, "limit", 0, "maximum number of claims or values (1 to 1000)")
 	f.Past(cmd)
@@ -79,6 +77,28 @@ func (f *SelectFlags) Add(cmd *cobra.Command) {
 	flags.BoolVar(&f.explain, "explain", false, "list the voices behind the answer (with -o json)")
 	HashFlag(cmd, v1.HashOfEpoch, "epoch")
 	HashFlag(cmd, v1.HashOfAgent, "agent")
+}
+
+// AddCursor adds --cursor, for a command that lists a page.
+func AddCursor(cmd *cobra.Command, cursor *string) {
+	cmd.Flags().StringVar(cursor, "cursor", "", "continue from the cursor that the previous page printed")
+}
+
+// AddQuestions adds the flags of a command that lists questions instead of claims.
+func (f *SelectFlags) AddQuestions(cmd *cobra.Command) {
+	f.ReadFlags.Add(cmd)
+	flags := cmd.Flags()
+	flags.StringVar(&f.Subject, "subject", "", "only this subject; a trailing * makes it a prefix")
+	flags.StringVar(&f.Predicate, "predicate", "", "only this predicate")
+	f.addSource(cmd, "only questions with a claim")
+	AddCursor(cmd, &f.Cursor)
+}
+
+// addSource adds the two ways to name a source. Their help begins with only.
+func (f *SelectFlags) addSource(cmd *cobra.Command, only string) {
+	cmd.Flags().StringVar(&f.source, "source-hash", "", only+" from the source with this hash")
+	cmd.Flags().StringVar(&f.sourceText, "source", "", only+" from this source, given by name or URL")
+	cmd.MarkFlagsMutuallyExclusive("source", "source-hash")
 	HashFlag(cmd, v1.HashOfSource, "source-hash")
 	SourceFlag(cmd)
 }
@@ -107,7 +127,8 @@ func (f *SelectFlags) Query() (client.Query, error) {
 	bad := func(flag string, err error) (client.Query, error) {
 		return q, Usage(fmt.Errorf("--%s: %w", flag, err))
 	}
-	q.Decay, q.AgentVoices = f.decay, f.agentVoices
+	q.Decay, q.AgentVoices, q.Lens, q.Cursor = f.decay, f.agentVoices, f.Lens, f.Cursor
+	q.Epoch, q.Source = OptionalHash(f.epoch), OptionalHash(f.source)
 	q.NoAliases, q.Tolerance, q.Hierarchy, q.Explain, q.Receipt = f.noAliases, f.tolerance, f.hierarchy, f.explain, f.receipt
 	if err := q.SetPast(f.asOf, f.knownAt, time.Now()); err != nil {
 		return q, Usage(err)
@@ -133,10 +154,6 @@ func (f *SelectFlags) Query() (client.Query, error) {
 			q.Lifecycles = append(q.Lifecycles, stage)
 		}
 	}
-	var err error
-	if q.Epoch, err = OptionalHash("epoch", f.epoch); err != nil {
-		return q, err
-	}
 	if f.Class != "" {
 		class, err := assertion.ParseSourceClass(f.Class)
 		if err != nil {
@@ -145,18 +162,12 @@ func (f *SelectFlags) Query() (client.Query, error) {
 		q.SourceClass = &class
 	}
 	if f.Agent != "" {
-		id, err := assertion.ParseAgentID(f.Agent)
-		if err != nil {
-			return bad("agent", err)
-		}
-		q.Agent = &id
+		q.Agent = new(Agent(f.Agent))
 	}
-	if f.SourceText != "" {
-		q.Source = new(client.SourceHash(f.SourceText))
-		return q, nil
+	if f.sourceText != "" {
+		q.Source = new(client.SourceHash(f.sourceText))
 	}
-	q.Source, err = OptionalHash("source-hash", f.Source)
-	return q, err
+	return q, nil
 }
 
 // PageFlags are those of a list in pages.
@@ -168,7 +179,7 @@ type PageFlags struct {
 
 func (f *PageFlags) Add(cmd *cobra.Command) {
 	f.ReadFlags.Add(cmd)
-	cmd.Flags().StringVar(&f.cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	AddCursor(cmd, &f.cursor)
 	cmd.Flags().IntVar(&f.limit, "limit", 0, "maximum number of entries (1 to 1000)")
 }
 
@@ -199,22 +210,13 @@ func (f *SignFlags) Read() (key assertion.PrivateKey, timestamp uint64, err erro
 }
 
 // AnswerFlags are the flags of commands that resolve many questions at once.
-type AnswerFlags struct {
-	SelectFlags
-	lens, cursor string
-}
+type AnswerFlags struct{ SelectFlags }
 
 func (f *AnswerFlags) Add(cmd *cobra.Command) {
 	f.AddExcept(cmd, "predicate", "receipt", "explain")
 	flags := cmd.Flags()
 	flags.Lookup("subject").Usage = "only subjects with this prefix"
 	flags.Lookup("limit").Usage = "maximum number of entries in a list (1 to 1000)"
-	flags.StringVar(&f.lens, "lens", "", LensUsage)
-	flags.StringVar(&f.cursor, "cursor", "", "continue from the cursor that the previous page printed")
-}
-
-func (f *AnswerFlags) Query() (client.Query, error) {
-	q, err := f.SelectFlags.Query()
-	q.Lens, q.Cursor = f.lens, f.cursor
-	return q, err
+	flags.StringVar(&f.Lens, "lens", "", LensUsage)
+	AddCursor(cmd, &f.Cursor)
 }

@@ -58,9 +58,6 @@ func More(w io.Writer, cursor string) {
 	}
 }
 
-// Brief is the short form of a hash, as tables show it.
-func Brief(h assertion.Hash) string { return h.Short() }
-
 func Day(unix uint64) string { return time.Unix(int64(unix), 0).UTC().Format(time.DateOnly) }
 
 func Moment(at uint64) string { return time.Unix(int64(at), 0).UTC().Format(time.RFC3339) }

@@ -25,31 +25,34 @@ func Fetch[T any](a *App, cmd *cobra.Command, ask func(context.Context, *client.
 	return a.Show(cmd, answer, func(w io.Writer) { table(w, answer) })
 }
 
-// Store runs a write and shows what became of it.
-func (a *App) Store(cmd *cobra.Command, write func(context.Context, *client.Client) (*v1.AssertResponse, error)) error {
-	return Fetch(a, cmd, write, func(w io.Writer, answer *v1.AssertResponse) {
-		Row(w, "status", answer.Status)
-		Row(w, "hash", answer.Hash)
-		Row(w, "index", answer.Index)
-		if answer.Hint != "" {
-			Row(w, "hint", answer.Hint)
-		}
-		for _, old := range answer.Replaced {
-			Row(w, "replaces", fmt.Sprintf("%s (%s), which you gave for the same source", Value(&old.Object), Day(old.Timestamp)))
-		}
-		for _, own := range answer.OwnClaims {
-			Row(w, "you also say", fmt.Sprintf("%s (%s); to replace it, add --corrects %s", Value(&own.Object), Day(own.Timestamp), own.Hash.Short()))
-		}
-		if max(len(answer.Replaced), len(answer.OwnClaims)) == v1.MaxOwnClaims {
-			Row(w, "", "there may be more such claims; stemectl query lists them all")
-		}
-		for _, warning := range answer.Warnings {
-			Row(w, "warning", warning.Message)
-		}
-		if len(answer.Findings) > 0 {
-			Row(w, "findings", FindingList(answer.Findings))
-		}
-	})
+// Call is Fetch for a method of the client that takes one argument.
+func Call[Q, T any](a *App, cmd *cobra.Command, method func(*client.Client, context.Context, Q) (*T, error), q Q, table func(io.Writer, *T)) error {
+	return Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*T, error) { return method(c, ctx, q) }, table)
+}
+
+// PrintStored shows what became of a write.
+func PrintStored(w io.Writer, answer *v1.AssertResponse) {
+	Row(w, "status", answer.Status)
+	Row(w, "hash", answer.Hash)
+	Row(w, "index", answer.Index)
+	if answer.Hint != "" {
+		Row(w, "hint", answer.Hint)
+	}
+	for _, old := range answer.Replaced {
+		Row(w, "replaces", fmt.Sprintf("%s (%s), which you gave for the same source", Value(&old.Object), Day(old.Timestamp)))
+	}
+	for _, own := range answer.OwnClaims {
+		Row(w, "you also say", fmt.Sprintf("%s (%s); to replace it, add --corrects %s", Value(&own.Object), Day(own.Timestamp), own.Hash.Short()))
+	}
+	if max(len(answer.Replaced), len(answer.OwnClaims)) == v1.MaxOwnClaims {
+		Row(w, "", "there may be more such claims; stemectl query lists them all")
+	}
+	for _, warning := range answer.Warnings {
+		Row(w, "warning", warning.Message)
+	}
+	if len(answer.Findings) > 0 {
+		Row(w, "findings", FindingList(answer.Findings))
+	}
 }
 
 // Cluster is the cluster as the first node that answers sees it.

@@ -30,6 +30,34 @@ func HashFlag(cmd *cobra.Command, kind v1.HashKind, names ...string) {
 	}
 }
 
+// Hash reads an argument or a flag that HashArgument or HashFlag has marked.
+func Hash(text string) assertion.Hash {
+	hash, err := assertion.ParseHash(text)
+	if err != nil {
+		panic(err) // it is not marked, or expandHashes would have refused it
+	}
+	return hash
+}
+
+// Hashes is Hash for a list.
+func Hashes(texts []string) (hashes []assertion.Hash) {
+	for _, text := range texts {
+		hashes = append(hashes, Hash(text))
+	}
+	return hashes
+}
+
+// OptionalHash is Hash for a flag that may be empty, which gives nil.
+func OptionalHash(text string) *assertion.Hash {
+	if text == "" {
+		return nil
+	}
+	return new(Hash(text))
+}
+
+// Agent is Hash for the id of an agent.
+func Agent(text string) assertion.AgentID { return assertion.AgentID(Hash(text)) }
+
 // expandHashes replaces the short hashes in a command's arguments and flags.
 func (a *App) expandHashes(cmd *cobra.Command, args []string) (err error) {
 	if kind := cmd.Annotations[hashKind]; kind != "" && len(args) > 0 {

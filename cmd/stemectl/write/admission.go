@@ -1,14 +1,13 @@
 package write
 
 import (
-	"context"
+	"cmp"
 	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 )
@@ -19,13 +18,8 @@ func AdmissionCommand(a *shell.App) *cobra.Command {
 		Example:     "  stemectl admission 7d3a91c04be2",
 		Annotations: shell.HashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			agent, err := assertion.ParseAgentID(args[0])
-			if err != nil {
-				return shell.Usage(fmt.Errorf("%q: %w", args[0], err))
-			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AdmissionStatus, error) {
-				return c.AdmissionStatus(ctx, agent)
-			}, admissionTable)
+			agent := shell.Agent(args[0])
+			return shell.Call(a, cmd, (*client.Client).AdmissionStatus, agent, admissionTable)
 		},
 	}
 }
@@ -34,17 +28,14 @@ func admissionTable(w io.Writer, s *v1.AdmissionStatus) {
 	shell.Row(w, "trust", s.Trust)
 	shell.Row(w, "tier", fmt.Sprintf("%s (quota × %v)", s.Tier, s.Multiplier))
 	shell.Row(w, "assertions", s.Assertions)
-	work, quota, breaker := "none", "not metered", "none"
+	work, quota := "none", "not metered"
 	if s.Work != nil {
 		work = fmt.Sprintf("%d leading zero bits for the next assertion", s.Work.Bits)
 	}
 	if s.Quota != nil {
 		quota = fmt.Sprintf("%d of %d units left until %s", s.Quota.Remaining, s.Quota.Limit, shell.Moment(s.Quota.Reset))
 	}
-	if s.Breaker != "" {
-		breaker = s.Breaker
-	}
 	shell.Row(w, "proof of work", work)
 	shell.Row(w, "quota", quota)
-	shell.Row(w, "circuit breaker", breaker)
+	shell.Row(w, "circuit breaker", cmp.Or(s.Breaker, "none"))
 }

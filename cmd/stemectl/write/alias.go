@@ -1,12 +1,10 @@
 package write
 
 import (
-	"context"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
@@ -25,7 +23,7 @@ func AliasCommand(a *shell.App) *cobra.Command {
 			if name, canonical := strings.TrimSpace(args[0]), strings.TrimSpace(args[1]); !remove && spelling.Key(name) != spelling.Key(canonical) {
 				alias.Name, alias.Canonical = name, canonical
 			}
-			return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) { return c.SetAlias(ctx, alias) })
+			return shell.Call(a, cmd, (*client.Client).SetAlias, alias, shell.PrintStored)
 		},
 	}
 	cmd.Flags().BoolVar(&remove, "remove", false, "separate the names again")

@@ -60,12 +60,12 @@ signing key that signed the original, or an admin API key.`,
 			if err != nil {
 				return err
 			}
-			return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
 				if f.file != "" {
 					return c.Correct(ctx, claim, others...)
 				}
 				return c.AssertWithSource(ctx, claim, f.source, others...)
-			})
+			}, shell.PrintStored)
 		},
 	}
 	f.add(cmd)
@@ -90,13 +90,7 @@ func corrected(claim *assertion.Assertion, keyFiles, hashes []string, reason str
 	if err != nil {
 		return nil, err
 	}
-	targets := make([]assertion.Hash, len(hashes))
-	for i, text := range hashes {
-		if targets[i], err = shell.HashArg(text); err != nil {
-			return nil, err
-		}
-	}
-	if others, err = client.SupersedeBy(key, claim, reason, targets...); err != nil {
+	if others, err = client.SupersedeBy(key, claim, reason, shell.Hashes(hashes)...); err != nil {
 		return nil, shell.Usage(err)
 	}
 	return others, nil

@@ -46,9 +46,7 @@ func BreakersCommand(a *shell.App) *cobra.Command {
 "stemectl breakers list" shows it: agent:HEX, key:ID (an API key) or address:IP.`,
 			Example: "  stemectl breakers reset address:192.0.2.7",
 			RunE: func(cmd *cobra.Command, args []string) error {
-				return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.CircuitBreakerReset, error) {
-					return c.ResetCircuitBreaker(ctx, args[0])
-				}, func(w io.Writer, got *v1.CircuitBreakerReset) {
+				return shell.Call(a, cmd, (*client.Client).ResetCircuitBreaker, args[0], func(w io.Writer, got *v1.CircuitBreakerReset) {
 					state := "was closed"
 					if got.Reset {
 						state = "closed"

@@ -92,18 +92,10 @@ func (f *claimFlags) claim(cmd *cobra.Command) (*assertion.Assertion, error) {
 		b.Metadata(metadata)
 	}
 	if f.parent != "" {
-		h, err := assertion.ParseHash(f.parent)
-		if err != nil {
-			return nil, shell.Usage(fmt.Errorf("--parent: %w", err))
-		}
-		b.Parent(h)
+		b.Parent(shell.Hash(f.parent))
 	}
 	for _, text := range f.derived {
-		h, err := assertion.ParseHash(text)
-		if err != nil {
-			return nil, shell.Usage(fmt.Errorf("--derived-from: %w", err))
-		}
-		b.DerivedFrom(h)
+		b.DerivedFrom(shell.Hash(text))
 	}
 	if f.timestamp != "" {
 		t, err := shell.ParseTime(f.timestamp)

@@ -24,9 +24,7 @@ func DecisionsCommand(a *shell.App) *cobra.Command {
 			if history || q.Subject+q.Predicate+q.By+q.Since != "" {
 				return decisionHistory(a, cmd, q)
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionsResponse, error) {
-				return allDecisions(ctx, c)
-			}, func(w io.Writer, answer *v1.DecisionsResponse) {
+			return shell.Fetch(a, cmd, allDecisions, func(w io.Writer, answer *v1.DecisionsResponse) {
 				shell.Row(w, "SUBJECT", "PREDICATE", "VALUE", "BY", "KEY", "DATE", "CLAIMS SINCE", "REASON")
 				for i := range answer.Decisions {
 					d := &answer.Decisions[i]

@@ -1,8 +1,6 @@
 package write
 
 import (
-	"context"
-
 	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -19,17 +17,14 @@ func EndorseCommand(a *shell.App) *cobra.Command {
 		Example:     "  stemectl endorse 7d3a91c04be2 --key me.pem --weight 0.8",
 		Annotations: shell.HashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			agent, err := assertion.ParseAgentID(args[0])
-			if err != nil {
-				return shell.Usage(err)
-			}
+			agent := shell.Agent(args[0])
 			key, timestamp, err := f.Read()
 			if err != nil {
 				return err
 			}
 			e := &assertion.Endorsement{Endorsed: agent, Weight: weight, Timestamp: timestamp}
 			e.Sign(key)
-			return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) { return c.Endorse(ctx, e) })
+			return shell.Call(a, cmd, (*client.Client).Endorse, e, shell.PrintStored)
 		},
 	}
 	f.Add(cmd)

@@ -1,7 +1,6 @@
 package write
 
 import (
-	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -20,10 +19,7 @@ func EpochCommand(a *shell.App) *cobra.Command {
 		Example: `  stemectl epoch "guideline 2025" --key me.pem
   stemectl epoch "guideline 2026" --key me.pem --supersedes 9c1f27d5a3e8`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			e := &assertion.Epoch{Name: args[0]}
-			if e.Supersedes, err = shell.OptionalHash("supersedes", supersedes); err != nil {
-				return err
-			}
+			e := &assertion.Epoch{Name: args[0], Supersedes: shell.OptionalHash(supersedes)}
 			if e.Supersedes != nil {
 				if e.SupersessionType, err = assertion.ParseSupersessionType(kind); err != nil {
 					return shell.Usage(fmt.Errorf("--type: %w", err))
@@ -38,7 +34,7 @@ func EpochCommand(a *shell.App) *cobra.Command {
 				return shell.Usage(err)
 			}
 			e.Sign(key)
-			return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) { return c.Epoch(ctx, e) })
+			return shell.Call(a, cmd, (*client.Client).Epoch, e, shell.PrintStored)
 		},
 	}
 	f.Add(cmd)

@@ -1,7 +1,6 @@
 package write
 
 import (
-	"context"
 	"fmt"
 	"io"
 
@@ -31,7 +30,7 @@ func GoldCommand(a *shell.App) *cobra.Command {
 			if err := l.Object.UnmarshalJSON([]byte(object)); err != nil {
 				return shell.Usage(fmt.Errorf("--object: %w", err))
 			}
-			return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) { return c.SetGold(ctx, l) })
+			return shell.Call(a, cmd, (*client.Client).SetGold, l, shell.PrintStored)
 		},
 	}
 	cmd.Flags().StringVar(&subject, "subject", "", "subject")
@@ -42,9 +41,7 @@ func GoldCommand(a *shell.App) *cobra.Command {
 }
 
 func gold(a *shell.App, cmd *cobra.Command) error {
-	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.GoldResponse, error) {
-		return c.Gold(ctx, client.Query{})
-	}, func(w io.Writer, answer *v1.GoldResponse) {
+	return shell.Call(a, cmd, (*client.Client).Gold, client.Query{}, func(w io.Writer, answer *v1.GoldResponse) {
 		shell.Row(w, "SUBJECT", "PREDICATE", "RIGHT", "INDEX")
 		for _, l := range answer.Labels {
 			shell.Row(w, l.Subject, l.Predicate, l.Object, l.LogIndex)

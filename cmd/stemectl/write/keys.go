@@ -139,13 +139,9 @@ func createAPIKeyCommand(a *shell.App) *cobra.Command {
 				return shell.Usage(fmt.Errorf("--role: %w", err))
 			}
 			if f.agent != "" {
-				agent, err := assertion.ParseAgentID(f.agent)
-				if err != nil {
-					return shell.Usage(fmt.Errorf("--agent: %w", err))
-				}
-				want.AgentID = &agent
+				want.AgentID = new(shell.Agent(f.agent))
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeySecret, error) { return c.CreateAPIKey(ctx, want) }, secretTable)
+			return shell.Call(a, cmd, (*client.Client).CreateAPIKey, want, secretTable)
 		},
 	}
 	f.add(cmd)
@@ -226,9 +222,7 @@ func revokeAPIKeyCommand(a *shell.App) *cobra.Command {
 		Use: "revoke ID", Short: "Revoke an API key permanently",
 		Example: "  stemectl keys revoke 5f2c8e1a9b3d7c40",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeyResponse, error) {
-				return c.RevokeAPIKey(ctx, args[0])
-			}, keyTable)
+			return shell.Call(a, cmd, (*client.Client).RevokeAPIKey, args[0], keyTable)
 		},
 	}
 }
@@ -242,9 +236,7 @@ func signOutPersonCommand(a *shell.App) *cobra.Command {
 identity provider and the rules allow it, and API keys that they created stay valid.`,
 		Example: "  stemectl keys sign-out lee@example.com",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SignOutResponse, error) {
-				return c.SignOutPerson(ctx, args[0])
-			}, func(w io.Writer, got *v1.SignOutResponse) {
+			return shell.Call(a, cmd, (*client.Client).SignOutPerson, args[0], func(w io.Writer, got *v1.SignOutResponse) {
 				last := "none in the last 12 hours; check the address with: stemectl audit --kind sign_in"
 				if got.LastSignInAt != 0 {
 					last = shell.Moment(got.LastSignInAt)

@@ -95,9 +95,7 @@ func predicateSetCommand(a *shell.App) *cobra.Command {
 			if many {
 				p.Values = assertion.ValuesMany
 			}
-			return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
-				return c.DescribePredicate(ctx, &p)
-			})
+			return shell.Call(a, cmd, (*client.Client).DescribePredicate, &p, shell.PrintStored)
 		},
 	}
 	flags := cmd.Flags()

@@ -1,7 +1,6 @@
 package write
 
 import (
-	"context"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -21,9 +20,7 @@ func PrepareCommand(a *shell.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.PrepareResponse, error) {
-				return c.Prepare(ctx, claim)
-			}, func(w io.Writer, answer *v1.PrepareResponse) {
+			return shell.Call(a, cmd, (*client.Client).Prepare, claim, func(w io.Writer, answer *v1.PrepareResponse) {
 				shell.Row(w, "hash", answer.Hash)
 				shell.Row(w, "content", answer.Content)
 				shell.Row(w, "sign", answer.Sign)

@@ -52,7 +52,7 @@ func quarantineListCommand(a *shell.App) *cobra.Command {
 		},
 	}
 	cmd.Flags().StringVar(&state, "state", "pending", "state of the review: pending, approved or rejected")
-	cmd.Flags().StringVar(&cursor, "cursor", "", "continue from the cursor that the previous page printed")
+	shell.AddCursor(cmd, &cursor)
 	cmd.Flags().IntVar(&limit, "limit", 0, "maximum number of claims (default: the node's)")
 	return cmd
 }
@@ -90,10 +90,7 @@ func reviewCommand(a *shell.App, verb, short string, review func(c *client.Clien
 					return review(c, ctx, claim, reason)
 				})
 			}
-			hash, err := shell.HashArg(args[0])
-			if err != nil {
-				return err
-			}
+			hash := shell.Hash(args[0])
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionResponse, error) {
 				return review(c, ctx, hash, reason)
 			}, func(w io.Writer, got *v1.DecisionResponse) {

@@ -30,13 +30,7 @@ func SettleCommand(a *shell.App) *cobra.Command {
 			if err := s.Value.UnmarshalJSON([]byte(object)); err != nil {
 				return shell.Usage(fmt.Errorf(`--object takes a typed value, such as '{"Number":48}' or '{"Text":"yes"}': %w`, err))
 			}
-			for _, text := range evidence {
-				h, err := assertion.ParseHash(text)
-				if err != nil {
-					return shell.Usage(fmt.Errorf("--evidence: %w", err))
-				}
-				s.Evidence = append(s.Evidence, h)
-			}
+			s.Evidence = shell.Hashes(evidence)
 			return storeDecision(a, cmd, &s)
 		},
 	}
@@ -63,14 +57,14 @@ func storeDecision(a *shell.App, cmd *cobra.Command, s *assertion.Settlement) er
 		return err
 	}
 	if !cmd.Flags().Changed("last-decision") {
-		return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) { return c.Settle(ctx, s) })
+		return shell.Call(a, cmd, (*client.Client).Settle, s, shell.PrintStored)
 	}
 	seen := cmd.Flag("last-decision").Value.String()
 	last, err := strconv.ParseUint(seen, 10, 64)
 	if err != nil && seen != "none" {
 		return shell.Usage(fmt.Errorf(`--last-decision takes a log index or "none", not %q`, seen))
 	}
-	return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
 		return c.SettleIf(ctx, s, last)
-	})
+	}, shell.PrintStored)
 }

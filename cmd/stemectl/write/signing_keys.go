@@ -33,11 +33,7 @@ func listSigningKeysCommand(a *shell.App) *cobra.Command {
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var agent *assertion.AgentID
 			if len(args) > 0 {
-				id, err := assertion.ParseAgentID(args[0])
-				if err != nil {
-					return shell.Usage(err)
-				}
-				agent = &id
+				agent = new(shell.Agent(args[0]))
 			}
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SigningKeysResponse, error) {
 				keys, err := c.SigningKeys(ctx, agent, client.Consistency{})
@@ -163,21 +159,16 @@ successors signed, and what it retracted comes back. Repeat the command with ano
 		Example: `  stemectl signing-keys revoke 7d3a91c04be2 --from 3f9a1c2b7d4e --dry-run
   stemectl signing-keys revoke --key me.pem`,
 		Annotations: shell.HashArgument(v1.HashOfAgent),
-		RunE: func(cmd *cobra.Command, args []string) (err error) {
+		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := shell.Required((len(args) == 0) != (keyFile == ""), "give either the id of an agent, or your own key with --key"); err != nil {
 				return err
 			}
 			if keyFile != "" {
 				return revokeOwnKey(a, cmd, keyFile)
 			}
-			if req.AgentID, err = assertion.ParseAgentID(args[0]); err != nil {
-				return shell.Usage(err)
-			}
-			if cmd.Flags().Changed("from") {
-				hash, err := assertion.ParseHash(from)
-				if req.From = &hash; err != nil {
-					return shell.Usage(fmt.Errorf("--from: %w", err))
-				}
+			req.AgentID, req.From = shell.Agent(args[0]), shell.OptionalHash(from)
+			if err := shell.Required(from != "" || !cmd.Flags().Changed("from"), "--from needs the hash of a record"); err != nil {
+				return err
 			}
 			if cmd.Flags().Changed("since") {
 				at, err := shell.PastTime("since", since)
@@ -211,9 +202,7 @@ func revokeOwnKey(a *shell.App, cmd *cobra.Command, file string) error {
 	}
 	revocation := &assertion.Revocation{Timestamp: uint64(time.Now().Unix())}
 	revocation.Sign(key)
-	return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
-		return c.RevokeOwnKey(ctx, revocation)
-	})
+	return shell.Call(a, cmd, (*client.Client).RevokeOwnKey, revocation, shell.PrintStored)
 }
 
 func nameSuccessorCommand(a *shell.App) *cobra.Command {
@@ -225,10 +214,8 @@ func nameSuccessorCommand(a *shell.App) *cobra.Command {
 SUCCESSOR is the full agent id that "stemectl keys generate" prints. This does not revoke the old key.`,
 		Example: "  stemectl signing-keys succeed 7d3a91c04be2 \"$NEW_AGENT_ID\"", Annotations: shell.HashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if req.AgentID, err = assertion.ParseAgentID(args[0]); err == nil {
-				req.Successor, err = assertion.ParseAgentID(args[1])
-			}
-			if err != nil {
+			req.AgentID = shell.Agent(args[0])
+			if req.Successor, err = assertion.ParseAgentID(args[1]); err != nil {
 				return shell.Usage(err)
 			}
 			return changeKeys(a, cmd, req.DryRun, func(ctx context.Context, c *client.Client) (*v1.KeyChangeResponse, error) {

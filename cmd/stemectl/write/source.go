@@ -34,17 +34,13 @@ func sourceRegisterCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "register", Short: "Register a source's title, URI, class and text",
 		Example: `  stemectl source register --file label.txt --title "Prescribing information" --uri fda://label/215256`,
-		RunE: func(cmd *cobra.Command, _ []string) error {
+		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			s := &assertion.Source{URI: uri, Title: title, SourceClass: assertion.Anecdotal}
 			if err := shell.Required(hash != "" || file != "", "give --source-hash, --file or both"); err != nil {
 				return err
 			}
-			h, err := shell.OptionalHash("source-hash", hash)
-			if err != nil {
-				return err
-			}
-			if h != nil {
-				s.Hash = *h
+			if hash != "" {
+				s.Hash = shell.Hash(hash)
 			}
 			if byScheme, ok := assertion.SchemeClass(uri); ok {
 				s.SourceClass = byScheme
@@ -61,9 +57,7 @@ func sourceRegisterCommand(a *shell.App) *cobra.Command {
 				}
 				s.Content = string(content)
 			}
-			return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
-				return c.RegisterSource(ctx, s)
-			})
+			return shell.Call(a, cmd, (*client.Client).RegisterSource, s, shell.PrintStored)
 		},
 	}
 	flags := cmd.Flags()
@@ -91,9 +85,7 @@ func sourceStatusCommand(a *shell.App, retract bool) *cobra.Command {
 				return err
 			}
 			s := &assertion.SourceStatus{Source: h, Retracted: retract, Reason: reason}
-			return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
-				return c.SetSourceStatus(ctx, s)
-			})
+			return shell.Call(a, cmd, (*client.Client).SetSourceStatus, s, shell.PrintStored)
 		},
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, which is recorded with the change")

@@ -23,14 +23,8 @@ func SupersedeCommand(a *shell.App) *cobra.Command {
   stemectl supersede 40b0e8ce4901 --key me.pem --by 9c1f27d5a3e8 --reason "new table"`,
 		Annotations: shell.HashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			h, err := shell.HashArg(args[0])
-			if err != nil {
-				return err
-			}
-			s := &assertion.Supersession{Superseded: h, Type: assertion.Retracts, Reason: reason}
-			if s.By, err = shell.OptionalHash("by", by); err != nil {
-				return err
-			}
+			h := shell.Hash(args[0])
+			s := &assertion.Supersession{Superseded: h, Type: assertion.Retracts, Reason: reason, By: shell.OptionalHash(by)}
 			if err := shell.Required(!refines || s.By != nil, "--refines needs --by"); err != nil {
 				return err
 			}
@@ -51,7 +45,7 @@ func SupersedeCommand(a *shell.App) *cobra.Command {
 				return shell.Usage(err)
 			}
 			s.Sign(key)
-			return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
 				answer, err := c.Supersede(ctx, s)
 				if err != nil || answer.Status != v1.StatusExists || f.Timestamp != "" || refines {
 					return answer, err
@@ -66,7 +60,7 @@ func SupersedeCommand(a *shell.App) *cobra.Command {
 				}
 				s.Sign(key)
 				return c.Supersede(ctx, s)
-			})
+			}, shell.PrintStored)
 		},
 	}
 	f.Add(cmd)

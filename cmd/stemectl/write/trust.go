@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 )
@@ -20,10 +19,7 @@ func TrustCommand(a *shell.App) *cobra.Command {
 		Example:     "  stemectl trust 7d3a91c04be2",
 		Annotations: shell.HashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			agent, err := assertion.ParseAgentID(args[0])
-			if err != nil {
-				return shell.Usage(err)
-			}
+			agent := shell.Agent(args[0])
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.TrustResponse, error) {
 				return c.Trust(ctx, agent, client.Query{Predicate: predicate})
 			}, func(w io.Writer, got *v1.TrustResponse) {

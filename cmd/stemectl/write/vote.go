@@ -1,8 +1,6 @@
 package write
 
 import (
-	"context"
-
 	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -19,17 +17,14 @@ func VoteCommand(a *shell.App) *cobra.Command {
 		Example:     "  stemectl vote 40b0e8ce4901 --key me.pem --weight 0.8",
 		Annotations: shell.HashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			h, err := shell.HashArg(args[0])
-			if err != nil {
-				return err
-			}
+			h := shell.Hash(args[0])
 			key, timestamp, err := f.Read()
 			if err != nil {
 				return err
 			}
 			v := &assertion.Vote{AssertionHash: h, Weight: weight, Timestamp: timestamp}
 			v.Sign(key)
-			return a.Store(cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) { return c.Vote(ctx, v) })
+			return shell.Call(a, cmd, (*client.Client).Vote, v, shell.PrintStored)
 		},
 	}
 	f.Add(cmd)
