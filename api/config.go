@@ -18,9 +18,6 @@ import (
 
 // Config is what a Server is made of.
 type Config struct {
-	// NodeID is sent with every answer. It may be empty if the id is known only
-	// when the Store is; Attach sets it then.
-	NodeID string
 	// Version is the software's version, shown in the OpenAPI document.
 	Version string
 	// AcceptV1 admits claims with signatures of version 1, which do not cover

@@ -100,7 +100,7 @@ func New(config Config) (*Server, error) {
 		Engine: s.engine, Inspector: config.Inspector, Trust: s.trust, AcceptV1: config.AcceptV1, Now: s.now,
 		Timeout: config.RequestTimeout, Stopping: s.draining, Logger: config.Logger, Tracer: s.tracer,
 	})
-	s.attached.Store(&attachment{node: config.NodeID})
+	s.attached.Store(&attachment{})
 	if s.metrics, err = newMetrics(config); err != nil {
 		return nil, err
 	}

@@ -1,15 +1,12 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"os/signal"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -34,16 +31,7 @@ const (
 
 const apiKeyVar = "STEMEDB_API_KEY"
 
-func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := cli.Execute(ctx, rootCommand())
-	stop()
-	if err == nil {
-		return
-	}
-	fmt.Fprintln(os.Stderr, "load-test:", err)
-	os.Exit(exitCode(err))
-}
+func main() { cli.Main(rootCommand(), exitCode) }
 
 // exitCode is that of an error; one without a code comes from reading the
 // command line.

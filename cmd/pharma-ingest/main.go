@@ -1,13 +1,10 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"os"
-	"os/signal"
 	"path/filepath"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -26,16 +23,7 @@ const (
 
 const apiKeyVar = "STEMEDB_API_KEY"
 
-func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := cli.Execute(ctx, rootCommand())
-	stop()
-	if err == nil {
-		return
-	}
-	fmt.Fprintln(os.Stderr, "pharma-ingest:", err)
-	os.Exit(exitCode(err))
-}
+func main() { cli.Main(rootCommand(), exitCode) }
 
 // exitCode is that of an error; one without a code comes from reading the
 // command line.

@@ -30,11 +30,7 @@ With --log-only, it contains the log entries since this cluster's last backup in
 are none, nothing is written and the exit code is 0. If the log cannot continue the backups there,
 the command takes a full backup instead and says why.`,
 		Example: "  stemedb backup --data-dir /var/lib/stemedb --output /srv/backups",
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			_, s, err := readSettings(cmd)
-			if err != nil {
-				return err
-			}
+		RunE: withSettings(func(cmd *cobra.Command, _ []string, s *settings.Server) error {
 			ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 			defer stop()
 			store, err := backup.OpenStore(output, s.BackupKeys)
@@ -54,7 +50,7 @@ the command takes a full backup instead and says why.`,
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s\n%s\n", made.Path, made.Summary())
 			return err
-		},
+		}),
 	}
 	settings.AddFlags(cmd.Flags())
 	cmd.Flags().StringVar(&output, "output", backup.DefaultFolder, "folder of backups, or s3://BUCKET/PREFIX")

@@ -24,11 +24,7 @@ the remaining entries. You can interrupt the command at any point and run it aga
 The metrics stemedb_log_store_size_bytes and stemedb_log_store_free_bytes show how much you would
 gain. With --log-compact-percent, a node compacts its log when it starts.`,
 		Example: "  stemedb compact --data-dir /var/lib/stemedb",
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			_, s, err := readSettings(cmd)
-			if err != nil {
-				return err
-			}
+		RunE: withSettings(func(cmd *cobra.Command, _ []string, s *settings.Server) error {
 			datadir.WarnOfForeign(s.Node.DataDir, offline(cmd, s).Logger)
 			if kind, err := raftlog.KindOf(s.Node.DataDir); err == nil && kind == raftlog.WAL {
 				_, err = fmt.Fprintln(cmd.OutOrStdout(), "raft log: nothing to compact, a wal log gives its space back by itself")
@@ -40,7 +36,7 @@ gain. With --log-compact-percent, a node compacts its log when it starts.`,
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "raft log: %d bytes before, %d bytes after\n", before, after)
 			return err
-		},
+		}),
 	}
 	settings.AddFlags(cmd.Flags())
 	return cmd

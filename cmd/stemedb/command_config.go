@@ -33,6 +33,17 @@ func readSettings(cmd *cobra.Command) ([]settings.Effective, *settings.Server, e
 	return effective, s, err
 }
 
+// withSettings reads the settings before it runs a command.
+func withSettings(run func(*cobra.Command, []string, *settings.Server) error) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, args []string) error {
+		_, s, err := readSettings(cmd)
+		if err != nil {
+			return err
+		}
+		return run(cmd, args, s)
+	}
+}
+
 func configCommand() *cobra.Command {
 	var output string
 	cmd := &cobra.Command{

@@ -23,11 +23,7 @@ It takes the flags of "stemedb serve" and needs --data-dir. The disk must have s
 the log. The copy is compared with the original before the original is removed. You can interrupt
 the command at any point and run it again.`,
 		Example: "  stemedb convert-log --data-dir /var/lib/stemedb --log-store wal",
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			_, s, err := readSettings(cmd)
-			if err != nil {
-				return err
-			}
+		RunE: withSettings(func(cmd *cobra.Command, _ []string, s *settings.Server) error {
 			datadir.WarnOfForeign(s.Node.DataDir, offline(cmd, s).Logger)
 			kind, since := cmp.Or(s.Node.LogStore, raftlog.Bolt), "now"
 			entries, err := raftlog.Convert(s.Node.DataDir, raftlog.Options{Kind: kind, NoSync: noFsync})
@@ -39,7 +35,7 @@ the command at any point and run it again.`,
 			}
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "raft log: %d entries, %s in %s; start the node with log-store=%s, or without that setting\n", entries, since, kind, kind)
 			return err
-		},
+		}),
 	}
 	settings.AddFlags(cmd.Flags())
 	return cmd

@@ -28,11 +28,7 @@ folder aside-* in it with data that the node has set aside.
 The export includes every entry in the node's log, even those whose outcome no client has learnt.
 Damaged records are left out and reported.`,
 		Example: "  stemedb export all.ndjson --data-dir /var/lib/stemedb",
-		RunE: func(cmd *cobra.Command, args []string) error {
-			_, s, err := readSettings(cmd)
-			if err != nil {
-				return err
-			}
+		RunE: withSettings(func(cmd *cobra.Command, args []string, s *settings.Server) error {
 			trailer, err := exportStopped(offline(cmd, s), args[0], func(left *export.Unsound) {
 				_, _ = fmt.Fprintf(cmd.ErrOrStderr(), "left out, since it is damaged: %v\n", left)
 			})
@@ -42,7 +38,7 @@ Damaged records are left out and reported.`,
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "file            %s\nassertions      %d\ncontent digest  %s\n\nload it into a cluster with `stemectl import %s`, which changes nothing that the cluster already has\n",
 				args[0], trailer.Records["assertion"], trailer.Digest, args[0])
 			return err
-		},
+		}),
 	}
 	settings.AddFlags(cmd.Flags())
 	return cmd

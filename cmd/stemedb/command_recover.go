@@ -40,18 +40,14 @@ still be read of the log. The old log is kept in a folder damaged-log-TIME.
 ` + lossStatement,
 		Example: `  stemedb recover --data-dir /var/lib/stemedb
   stemedb recover --data-dir /var/lib/stemedb --yes`,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			_, s, err := readSettings(cmd)
-			if err != nil {
-				return err
-			}
+		RunE: withSettings(func(cmd *cobra.Command, _ []string, s *settings.Server) error {
 			cfg := offline(cmd, s)
 			r, err := recovery.Recover(cfg, yes)
 			if err != nil {
 				return &exitcode.Error{Code: exitError, Err: err}
 			}
 			return printRecovery(cmd, r, cfg.DataDir)
-		},
+		}),
 	}
 	settings.AddFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&yes, "yes", false, "go ahead, and accept the possible loss of writes")

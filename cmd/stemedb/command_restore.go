@@ -39,11 +39,7 @@ Later erasures are applied too: those listed by the backups in the same folder, 
 replaced data directory, and those of --erasures-from. So are the later revocations and successions
 of signing keys that this cluster's backups in the same folder know, unless --skip-key-changes is given.`,
 		Example: "  stemedb restore /srv/backups/stemedb-backup-20260102-030405 --data-dir /var/lib/stemedb",
-		RunE: func(cmd *cobra.Command, args []string) error {
-			_, s, err := readSettings(cmd)
-			if err != nil {
-				return err
-			}
+		RunE: withSettings(func(cmd *cobra.Command, args []string, s *settings.Server) (err error) {
 			if toTime != "" {
 				if r.Target.Time, err = unixtime.Parse(toTime); err != nil {
 					return fmt.Errorf("--to-time: %w", err)
@@ -61,7 +57,7 @@ of signing keys that this cluster's backups in the same folder know, unless --sk
 				return &exitcode.Error{Code: exitError, Err: err}
 			}
 			return printRestored(cmd, out)
-		},
+		}),
 	}
 	settings.AddFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&r.Replace, "force", false, "rename a data directory that is not empty")

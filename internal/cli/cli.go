@@ -9,8 +9,11 @@ package cli
 import (
 	"context"
 	"fmt"
+	"os"
+	"os/signal"
 	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -25,6 +28,16 @@ func init() { cobra.EnableCommandSorting = false }
 type UsageError string
 
 func (e UsageError) Error() string { return string(e) }
+
+// Main runs a program until it ends or is interrupted. After an error, it prints that and exits.
+func Main(root *cobra.Command, exitCode func(error) int) {
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	err := Execute(ctx, root)
+	if stop(); err != nil {
+		fmt.Fprintf(os.Stderr, "%s: %v\n", root.Name(), err)
+		os.Exit(exitCode(err))
+	}
+}
 
 // Version returns the line that a program prints for --version.
 func Version(program string, details ...string) string {

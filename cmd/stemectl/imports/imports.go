@@ -1,12 +1,12 @@
 package imports
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -55,7 +55,7 @@ func printImports(w io.Writer, got *v1.ImportsResponse) {
 		if e := made.Sources[0].Edition; e != nil {
 			edition = shell.Day(e.Timestamp)
 		}
-		shell.Row(w, made.ID.Short(), time.Unix(int64(made.CommittedAt), 0).UTC().Format(time.RFC3339), made.File, source, edition,
+		shell.Row(w, made.ID.Short(), shell.Moment(made.CommittedAt), made.File, source, edition,
 			made.Added, made.Withdrawn, strings.ReplaceAll(made.State, "_", " "))
 	}
 	shell.More(w, got.NextCursor)
@@ -115,7 +115,7 @@ func printEdition(w io.Writer, e *importer.EditionReport) {
 	if e.Editions == 0 {
 		shell.Row(w, "edition", "none, since nothing has changed")
 	} else {
-		shell.Row(w, "edition", time.Unix(int64(e.Date), 0).UTC().Format(time.RFC3339))
+		shell.Row(w, "edition", shell.Moment(e.Date))
 	}
 	shell.Row(w, "added", e.Added)
 	shell.Row(w, "changed", e.Changed)
@@ -135,12 +135,6 @@ func printEdition(w io.Writer, e *importer.EditionReport) {
 
 // printEditionChanges lists the first changes of an edition, and the first answers that they changed.
 func printEditionChanges(w io.Writer, e *importer.EditionReport) {
-	orNone := func(text string) string {
-		if text == "" {
-			return "–"
-		}
-		return text
-	}
 	if len(e.Changes) > 0 {
 		shell.Row(w)
 		shell.Row(w, "CHANGE", "SOURCE", "SUBJECT", "PREDICATE", "BEFORE", "AFTER")
@@ -148,7 +142,7 @@ func printEditionChanges(w io.Writer, e *importer.EditionReport) {
 			if c.Period != "" {
 				c.Predicate += " (" + c.Period + ")"
 			}
-			shell.Row(w, c.Kind, c.Source, c.Subject, c.Predicate, orNone(c.Before), orNone(c.After))
+			shell.Row(w, c.Kind, c.Source, c.Subject, c.Predicate, cmp.Or(c.Before, "–"), cmp.Or(c.After, "–"))
 		}
 		if rest := e.Added + e.Changed + e.Removed - len(e.Changes); rest > 0 {
 			shell.Row(w, "and "+table.Count(rest, "more change"))

@@ -1,6 +1,7 @@
 package shell
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -81,12 +82,7 @@ func Value(v *assertion.ObjectValue) string {
 	return Shorten(v.String(), 60)
 }
 
-func OrNone(s string) string {
-	if s == "" {
-		return "(none)"
-	}
-	return s
-}
+func OrNone(s string) string { return cmp.Or(s, "(none)") }
 
 func FindingList(all []assertion.Finding) string {
 	names := make([]string, len(all))
