@@ -14,7 +14,7 @@ import (
 // NodeKeyFlags say which node keys the user trusts.
 type NodeKeyFlags struct {
 	File, Key string
-	// Listed is the content of the file, once nodeOf has read it.
+	// Listed is the content of the file, once NodeOf has read it.
 	Listed v1.NodeKeysResponse
 }
 

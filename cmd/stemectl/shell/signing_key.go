@@ -10,7 +10,7 @@ import (
 
 const SigningKeyVariable = client.SigningKeyVariable
 
-// HasSigningKey reports whether signingKey has a file or a variable to read.
+// HasSigningKey reports whether SigningKey has a file or a variable to read.
 func HasSigningKey(file string) bool { return file != "" || os.Getenv(SigningKeyVariable) != "" }
 
 // SigningKey reads the file of a --key flag, or the environment if there is none.
@@ -21,7 +21,7 @@ func SigningKey(file string) (assertion.PrivateKey, error) {
 	return client.LoadKey(file)
 }
 
-// MemoryKey is signingKey, with a key of the keyring as the last resort.
+// MemoryKey is SigningKey, with a key of the keyring as the last resort.
 func MemoryKey(file string) (assertion.PrivateKey, error) {
 	if !HasSigningKey(file) {
 		file = filepath.Join(DefaultKeyring(), "mcp-memory.pem")

@@ -44,7 +44,7 @@ func SourceFlag(cmd *cobra.Command) {
 
 const sourceName = "stemectl-source-name"
 
-// respellSource applies sourceInUse to a flag that sourceFlag has marked.
+// respellSource applies sourceInUse to a flag that SourceFlag has marked.
 func (a *App) respellSource(cmd *cobra.Command) error {
 	flag := cmd.Flags().Lookup("source")
 	if flag == nil || flag.Annotations[sourceName] == nil {
