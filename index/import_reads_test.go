@@ -1,0 +1,102 @@
+package index
+
+import (
+	"testing"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+func TestTheEditionOfASource(t *testing.T) {
+	x, source := newImports(), assertion.Hash{7}
+	expect(t, logIndexOf(newLedger(t).viewAt(0).Edition(source, shelfTime)), "0")
+
+	s := x.ledger(t, x.second, undoing(ann, x.second)) // the editions are in the entries 6 and 8
+	v := s.viewAt(8)
+	for range 2 { // the view remembers what it has found
+		expect(t, logIndexOf(v.Edition(source, shelfTime-40)), "8")
+		expect(t, logIndexOf(v.Edition(source, shelfTime-40)), "8")
+		expect(t, logIndexOf(v.Edition(source, shelfTime-41)), "6")
+		expect(t, logIndexOf(v.Edition(source, shelfTime-51)), "0")
+		expect(t, logIndexOf(v.Edition(assertion.Hash{8}, shelfTime)), "0")
+	}
+	expect(t, logIndexOf(v.Edition(source, shelfTime)), "8")
+	v.KnownAt(shelfTime + 7)
+	expect(t, logIndexOf(v.Edition(source, shelfTime)), "6")
+	expect(t, logIndexOf(s.viewAt(0).Edition(source, shelfTime)), "6")
+}
+
+func TestWhichQuestionsAnEditionMayRenew(t *testing.T) {
+	expect(t, printed(newLedger(t).viewAt(0).MayBeRenewed("a", "p")), "false")
+	s := newImports().ledger(t)
+	editionOf := func(source int) {
+		step := importStep(ann, 9, assertion.ImportEdition, 0)
+		step.Source = assertion.Hash{9, byte(source)}
+		s.store(step)
+	}
+	for source := 1; source < maxEditionSources; source++ {
+		editionOf(source)
+	}
+	expect(t, printed(s.viewAt(0).MayBeRenewed("a", "p")), "true")
+	expect(t, printed(s.viewAt(0).MayBeRenewed("d", "p")), "false")
+	editionOf(0) // too many to look at
+	expect(t, printed(s.viewAt(0).MayBeRenewed("d", "p")), "true")
+}
+
+func TestImportsAndTheirStepsAreListed(t *testing.T) {
+	x := newImports()
+	// The steps in the entries 5 to 11 belong to the imports 1, 1, 2, 3, 2, 2 and 3.
+	s := x.ledger(t, onOtherSource(importStep(bob, 3, assertion.ImportAdded, 0)), x.second,
+		onOtherSource(importStep(bob, 2, assertion.ImportAdded, 0)), importStep(bob, 3, assertion.ImportAdded, 0))
+	v := s.viewAt(0)
+	list := func(v *View, source *assertion.Hash, before *assertion.Position, most int) string {
+		var found [][2]uint64
+		err := v.Imports(source, before, func(id assertion.Hash, at assertion.Position) (bool, error) {
+			found = append(found, [2]uint64{uint64(id[0]), at.Index})
+			return len(found) < most, nil
+		})
+		return printed(found, err)
+	}
+	expect(t, list(v, nil, nil, 9), "[[3 8] [2 7] [1 5]]")
+	expect(t, list(v, nil, nil, 2), "[[3 8] [2 7]]")
+	expect(t, list(v, nil, &assertion.Position{Index: 7}, 9), "[[1 5]]")
+	expect(t, list(v, &assertion.Hash{7}, nil, 9), "[[3 11] [2 7] [1 5]]")
+	expect(t, list(v, &assertion.Hash{8}, nil, 9), "[[2 10] [3 8]]")
+	expect(t, list(s.viewAt(7), nil, nil, 9), "[[2 7] [1 5]]")
+
+	steps := func(v *View, source *assertion.Hash, after uint64, most int) string {
+		var found []recordedStep
+		err := v.ImportSteps(assertion.Hash{2}, source, assertion.Position{Index: after}, func(step recordedStep) bool {
+			found = append(found, step)
+			return len(found) < most
+		})
+		return logIndexes(found, err)
+	}
+	expect(t, steps(v, nil, 0, 9), "[7 9 10]")
+	expect(t, steps(v, nil, 7, 9), "[9 10]")
+	expect(t, steps(v, nil, 0, 2), "[7 9]")
+	expect(t, steps(v, &assertion.Hash{8}, 0, 9), "[10]")
+	expect(t, steps(s.viewAt(9), nil, 0, 9), "[7 9]")
+
+	expect(t, printed(v.ImportEnded(assertion.Hash{1})), "true")
+	expect(t, printed(v.ImportEnded(assertion.Hash{2})), "false")
+	expect(t, printed(s.viewAt(5).ImportEnded(assertion.Hash{1})), "false")
+}
+
+func TestTheClaimsThatAStepMayHaveTurned(t *testing.T) {
+	x := newImports()
+	erased := stating(ann, "e", "p", "1")
+	again := importStep(ann, 3, assertion.ImportRestored, 30, stating(ann, "z", "p", "1"), erased, x.b, x.a)
+	v := x.ledger(t, x.second, erased, again, &assertion.Erasure{ID: "1", Reason: "asked", Claims: []assertion.Hash{erased.ContentHash()}}).viewAt(0)
+	turned := func(step *assertion.ImportStep) string {
+		var subjects []string
+		err := v.WalkTurned(step, func(c *assertion.Claim) { subjects = append(subjects, c.Subject) })
+		return printed(subjects, err)
+	}
+	expect(t, turned(x.added), "[]")
+	expect(t, turned(x.gone), "[]")
+	expect(t, turned(x.second), "[b]")
+	expect(t, turned(again), "[b a]")
+	expect(t, turned(undoing(ann, x.added)), "[a b]")
+	expect(t, turned(undoing(ann, x.second)), "[b]")
+	expect(t, turned(undoing(ann, importStep(ann, 9, assertion.ImportAdded, 0, x.a))), "[]")
+}
