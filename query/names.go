@@ -200,7 +200,7 @@ func Union(all, more []string) []string {
 	}
 	for _, s := range more {
 		if !seen[s] {
-			all = append(all, s)
+			all, seen[s] = append(all, s), true
 		}
 	}
 	return all
