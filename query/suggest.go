@@ -58,7 +58,7 @@ func (r Reader) Suggest(a Ask) ([]v1.Suggestion, error) {
 	return out, nil
 }
 
-// suggestForList is suggest for a list of claims. A list has one name of its predicate only,
+// suggestForList is Suggest for a list of claims. A list has one name of its predicate only,
 // so the claims may be under another.
 func (r Reader) suggestForList(a Ask) (out []v1.Suggestion, err error) {
 	names, _, err := r.PredicateNames(a.Filter.Predicate)

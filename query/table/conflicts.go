@@ -30,7 +30,7 @@ type ConflictsRequest struct {
 	Cursor    string
 }
 
-// Conflicts lists the disputes. The Engine's disputeList says which there are and in what order,
+// Conflicts lists the disputes. The Tracker's disputeList says which there are and in what order,
 // and the view answers each one on the page.
 func (t *Tracker) Conflicts(r query.Reader, req ConflictsRequest) (out *v1.ConflictsResponse, err error) {
 	if r.Known != nil {

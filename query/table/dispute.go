@@ -124,7 +124,7 @@ func judgeDispute(r query.Reader, d *dispute) error {
 	return nil
 }
 
-// disputesInScope returns the listed disputes as the reader's scope has them. The Engine's list reads
+// disputesInScope returns the listed disputes as the reader's scope has them. The Tracker's list reads
 // an entity under all its names, so one that has names outside the scope is resolved again.
 func disputesInScope(r query.Reader, all []*dispute) ([]*dispute, error) {
 	if r.Scope == "" {
