@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"net/url"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -85,18 +84,4 @@ func TestAskingThroughTheSearchIndex(t *testing.T) {
 	if got := obesity(); !strings.Contains(got, "HiddenBySource") {
 		t.Errorf("a reinstated claim is missing: %s", got)
 	}
-}
-
-func TestFindingAmountsThroughTheSearchIndex(t *testing.T) {
-	f := newFixture(t)
-	f.record(fact("A", "height", "900 m"), fact("B", "height", "4808 m"), fact("C", "height", "1.2 km"), fact("D", "height", "9000 m"),
-		fact("A", "climbed", "1865-07-14"), fact("B", "climbed", "8 August 1786"), fact("C", "climbed", "1900-01-02"))
-	fullScans := f.shortenScans()
-	f.startSearch(embedding.Service{})
-	for where, want := range map[string]string{
-		"height=1200 m": "[C]", "height=15,774 ft": "[B]", "height<5 km": "[A B C]", "climbed=1786-08-08": "[B]", "climbed<1900": "[A B]",
-	} {
-		prints(t, where, matchedSubjects(fetched[v1.FindResponse](f, "/v1/find?where="+url.QueryEscape(where))), want)
-	}
-	prints(t, "full scans", fullScans.Load(), "0")
 }

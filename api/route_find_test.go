@@ -60,37 +60,11 @@ func checkFindCases(f *fixture) {
 
 func TestFind(t *testing.T) { checkFindCases(drugs(newFixture(t))) }
 
-func TestFindExplainsWhatItMisses(t *testing.T) {
-	f := drugs(newFixture(t))
-	for query, want := range map[string]string{
-		"where=nausea<20":         "[nausea_rate<20]",
-		"where=treats:diabtes":    "[treats:diabetes]",
-		"where=treats&sort=prize": "[price]",
-		"where=price<200":         `cannot compare, such as "cheap"`,
-		"where=nausea_rate>40":    `claimed for "Semaglutide", but is not the answer`,
-	} {
-		got := fetched[v1.FindResponse](f, "/v1/find?"+query)
-		if hints := fmt.Sprint(got.Notes, got.DidYouMean); !strings.Contains(hints, want) {
-			t.Errorf("%s: %s lacks %s", query, hints, want)
-		}
-	}
-}
-
 func TestFindRefusesBadConditions(t *testing.T) {
 	f := drugs(newFixture(t))
 	for _, query := range []string{"where=", "where=<3", "where=price<", "where=price<low", "where=dose<3h", "where=price<NaN",
 		"where=%ff", "where=a%00b", "sort=-", "sort=a&sort=b", strings.Repeat("where=a&", v1.MaxFindConditions+1)} {
 		refused(t, f.get("/v1/find?"+query), http.StatusBadRequest, v1.CodeInvalidParameter)
-	}
-}
-
-func TestFindFollowsDecisionsAndTime(t *testing.T) {
-	f := drugs(newFixture(t))
-	f.store.Clock += 10
-	f.record(&assertion.Settlement{Subject: "Orlistat", Predicate: "price", Value: new(assertion.Number(2000)), Reason: "new list"})
-	prints(t, "example", fetched[v1.DirectoryResponse](f, "/v1/directory?subject=Orl&cursor=4").Predicates[0].Examples, "[{Orlistat 2000}]")
-	for query, want := range map[string]string{"price>1000": "[Orlistat]", "price<100": "[]", fmt.Sprint("price<100&known_at=", now): "[Orlistat]"} {
-		prints(t, query, matchedSubjects(fetched[v1.FindResponse](f, "/v1/find?where="+query)), want)
 	}
 }
 

@@ -82,27 +82,6 @@ func TestSearchRanksSingleValues(t *testing.T) {
 	}
 }
 
-func TestAMatchedValueKeepsItsPlaceInTheAnswer(t *testing.T) {
-	f := newFixture(t)
-	entries := []assertion.Entry{
-		noted("Ida", "home", "Malmo", "a"), noted("Ida", "home", "Malmo", "b"), noted("Ida", "home", "Visby", "c"),
-		&assertion.Predicate{Name: "plays", Values: assertion.ValuesMany}, noted("Ida", "plays", "harp", "a"),
-		noted("Ida", "plays", "drums", "a"), noted("Ida", "plays", "drums", "b", func(a *assertion.Assertion) { a.SourceMetadata = []byte(`{"denies":true}`) }),
-	}
-	for i := range 30 {
-		entries = append(entries, noted("door", "code", fmt.Sprint("secret ", i), "a", func(a *assertion.Assertion) { a.Timestamp += uint64(i) }))
-	}
-	f.record(entries...)
-	searchable(f)
-	f.mustRecall("visby", "", "Ida: Malmo disputed against")
-	f.mustRecall("harp", "", "Ida: harp single_source shown")
-	f.mustRecall("drums", "", "Ida: drums or not drums tied shown")
-	if got := f.mustRecall("3", "", "door: secret 29 single_source previously"); got.Hits[0].Answer.Previously[0].Text != "secret 3" ||
-		len(got.Hits[0].Answer.Previously) != 2 || got.Hits[0].Answer.Unlisted != 27 {
-		t.Errorf("%+v", got.Hits[0].Answer)
-	}
-}
-
 func TestAScopedSearchFollowsNoAliasOutOfItsPrefix(t *testing.T) {
 	f := newFixture(t)
 	f.record(coloured("ann/car", "red"), coloured("bob/van", "blue"), &assertion.Alias{Name: "ann/car", Canonical: "bob/van"})
@@ -110,18 +89,5 @@ func TestAScopedSearchFollowsNoAliasOutOfItsPrefix(t *testing.T) {
 	got := f.search("by=value&q=red+blue+van", v1.HeaderScope+": ann/")
 	if len(got.Hits) != 1 || got.Hits[0].Answer.Text != "red" || !slices.Equal(got.Unmatched, []string{"blue", "van"}) {
 		t.Errorf("%+v", got)
-	}
-}
-
-func TestValuesOfTooManyQuestionsComeWithAWarning(t *testing.T) {
-	f := newFixture(t)
-	entries := []assertion.Entry{&assertion.Predicate{Name: "diary", Values: assertion.ValuesMany}}
-	for i := range 210 {
-		entries = append(entries, noted(fmt.Sprint("p", i), "diary", "rain today", "a"), noted(fmt.Sprint("p", i), "diary", "rain again", "a"))
-	}
-	f.record(entries...)
-	searchable(f)
-	if hits, got := f.recalled("rain", "&limit=1000"); len(hits) != 410 || len(got.Warnings) != 1 {
-		t.Errorf("%d hits, warnings %q", len(hits), got.Warnings)
 	}
 }

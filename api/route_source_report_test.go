@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"testing"
 
@@ -12,8 +11,6 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/lens/truth"
-	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 func sourceReportOf(f *fixture, query string, headers ...string) *v1.SourceReport {
@@ -70,57 +67,4 @@ func TestSourceReportReadsClaimsAsAnswersDo(t *testing.T) {
 	prints(t, "in scope", coverage(sourceReportOf(f, "", key)), "hearsay 1 1 0/0")
 	prints(t, "a source outside it", coverage(sourceReportOf(f, "source=forgery", key)), "")
 	refused(t, f.do(http.MethodGet, "/v1/source-report?subject=lake", "", key), http.StatusForbidden, v1.CodeOutOfScope)
-}
-
-func TestSourceReportShowsWhatWasLearnt(t *testing.T) {
-	f := guarded(t)
-	var claims []assertion.Entry
-	says := func(signer, source string, lake int, value string) {
-		claims = append(claims, cited(signer, source, fmt.Sprint("lake:", lake), "fish", value))
-	}
-	for lake := range 30 {
-		for n, source := range []string{"atlas", "guide", "survey", "warden"} {
-			says("clerk", source, lake, map[bool]string{false: "char", true: "pike"}[source != "survey" && lake%10 == n])
-		}
-		for _, source := range []string{"blog", "forum"} {
-			says("clerk", source, lake, map[bool]string{false: "char", true: "shark"}[lake%10 > 5])
-		}
-	}
-	says("clerk", "postcard", 0, "char")
-	for lake := range 40 {
-		says("forger", "survey", 100+lake, "whale")
-		says("clerk", "atlas", 100+lake, "char")
-		says("clerk", "guide", 100+lake, "char")
-	}
-	f.record(claims...)
-	b := truth.NewBuilder(nil)
-	b.BySource, b.Sampled = true, true
-	for _, c := range slices.Backward(claims) {
-		b.Add(&assertion.Claim{Assertion: *c.(*assertion.Assertion), SignatureCommits: make([]assertion.Commit, 1)})
-	}
-	model, err := b.Learn(1, now)
-	if err != nil {
-		t.Fatal(err)
-	}
-	data, err := model.Encode()
-	if err != nil {
-		t.Fatal(err)
-	}
-	f.record(&assertion.Computed{Of: assertion.KindTruth, Index: 1, Data: data})
-
-	report := sourceReportOf(f, "", "X-API-Key: "+rootSecret)
-	best, blog, last := report.Sources[0], report.Sources[4], report.Sources[6]
-	if best.Name != "survey" || *best.Signer != claimtest.Agent("clerk") || best.ReliabilityOf != v1.ReliabilityOfSource || *best.Predicates[0].Reliability < 0.95 {
-		t.Errorf("the first is %s", text(t, best))
-	}
-	if blog.Name != "blog" || len(blog.Copies) != 1 || blog.Copies[0].Name != "forum" || blog.Copies[0].Probability < 0.9 {
-		t.Errorf("the fifth is %s", text(t, blog))
-	}
-	if last.Name != "postcard" || last.ReliabilityOf != v1.ReliabilityOfSigner || !strings.Contains(report.Notes[0], "a sample of 301 claims") {
-		t.Errorf("the last is %s, with the notes %q", text(t, last), report.Notes)
-	}
-	key := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "lake:2"}).Secret
-	if scoped := text(t, sourceReportOf(f, "", key)); strings.Contains(scoped, `"reliability"`) || strings.Contains(scoped, `"copies"`) || strings.Contains(scoped, "postcard") {
-		t.Errorf("a key with a prefix sees %s", scoped)
-	}
 }

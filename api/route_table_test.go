@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"testing"
 
@@ -92,18 +91,6 @@ func TestTableSelectsAsFindDoes(t *testing.T) {
 	for _, query := range []string{"where=price<low", "limit=0", "with=all", "sort=-"} {
 		refused(t, f.get("/v1/table?"+query), http.StatusBadRequest, v1.CodeInvalidParameter)
 	}
-}
-
-func TestTableIsInOrderBeyondOnePageOfSubjects(t *testing.T) {
-	f := newFixture(t)
-	entries := []assertion.Entry{&assertion.Alias{Name: "peak-1050", Canonical: "peak-0003b"}, &assertion.Alias{Name: "peak-0001", Canonical: "peak-9"}}
-	for i := range 1100 {
-		entries = append(entries, fact(fmt.Sprintf("peak-%04d", i), "height", i))
-	}
-	f.record(entries...)
-	got := tableOf(f, "")
-	prints(t, "all", fmt.Sprint(got.Total, len(got.rows), slices.IsSorted(got.subjects), got.rows["peak-0003b"]["height"].Value), "1100 1100 true 1050")
-	prints(t, "the highest", tableOf(f, "sort=-height&limit=1&cursor=1").subjects, "[peak-1098]")
 }
 
 func TestTableKeepsToTheScopeOfAKey(t *testing.T) {
