@@ -1,0 +1,45 @@
+package query_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/changes"
+	"github.com/stemedb/stemedb/query/find"
+	"github.com/stemedb/stemedb/query/records"
+	"github.com/stemedb/stemedb/tests/testkit/querytest"
+)
+
+func audited[Request, Response any](f *querytest.Fixture, read func(query.Reader, Request) (Response, error), request Request) []assertion.Hash {
+	f.Helper()
+	result, err := query.Run(f.Context(), f.Engine, f.Options, read, request)
+	if err != nil {
+		f.Fatal(err)
+	}
+	return result.Claims
+}
+
+func TestEachKindOfReadNamesTheClaimsBehindIt(t *testing.T) {
+	f := querytest.New(t)
+	f.Options.Audited = true
+	label, blog := f.Label.ContentHash(), f.Blog.ContentHash()
+	skeptic, question, page := f.Lens("skeptic"), querytest.Ask("Semaglutide", "dose"), paging.Window{Limit: 10}
+	for name, c := range map[string][2][]assertion.Hash{
+		"query":    {audited(f, query.Reader.Query, query.Request{Ask: question, Limit: 1}), {label}},
+		"answer":   {audited(f, query.Reader.Answer, query.AnswerRequest{Ask: question, Lens: skeptic}), {label, blog}},
+		"claim":    {audited(f, records.Claim, records.ClaimRequest{Hash: blog}), {blog}},
+		"trace":    {audited(f, records.Trace, records.TraceRequest{ClaimRequest: records.ClaimRequest{Hash: blog}}), {blog}},
+		"subjects": {audited(f, records.Subjects, records.SubjectsRequest{Limit: 10}), {blog, label}},
+		"feed":     {audited(f, changes.Feed, changes.FeedRequest{Limit: 10}), {label, blog}},
+		"describe": {audited(f, find.Describe, find.DescribeRequest{Ask: querytest.Ask("Semaglutide", ""), Lens: skeptic, Window: page}), {label, blog}},
+		"find":     {audited(f, find.Find, find.FindRequest{Ask: querytest.Ask("", ""), Lens: skeptic, Sort: "dose", Window: page}), {label, blog}},
+		"follow":   {audited(f, find.Follow, find.FollowRequest{Ask: querytest.Ask("Semaglutide", ""), Lens: skeptic, Path: []string{"dose"}, Window: page}), {label, blog}},
+	} {
+		if !slices.Equal(c[0], c[1]) {
+			t.Errorf("%s names %v, want %v", name, c[0], c[1])
+		}
+	}
+}

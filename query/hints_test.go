@@ -1,0 +1,109 @@
+package query_test
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/tests/testkit/querytest"
+)
+
+// The hints are the same whether or not this node has applied the write.
+func TestAWriteIsToldWhatItReplacesAndWhatStillCounts(t *testing.T) {
+	type claims = []*assertion.Assertion
+	rent, listed := querytest.Rent, withMetadata(`{"`+assertion.MetaList+`":"1"}`)
+	for name, c := range map[string]struct {
+		before, written claims
+		many            bool
+		replaced, own   string
+	}{
+		"a first claim":     {nil, claims{rent("loft", 2, "a", now)}, false, "", ""},
+		"the same source":   {claims{rent("loft", 0, "a", now-9), rent("loft", 1, "a", now-5)}, claims{rent("loft", 2, "a", now)}, false, "1", ""},
+		"another source":    {claims{rent("loft", 1, "b", now-5)}, claims{rent("loft", 2, "a", now)}, false, "", "1"},
+		"the same value":    {claims{rent("loft", 2, "a", now-5), rent("loft", 2, "b", now-5)}, claims{rent("loft", 2, "a", now)}, false, "", ""},
+		"an older claim":    {claims{rent("loft", 1, "a", now)}, claims{rent("loft", 2, "a", now-5)}, false, "", "1"},
+		"many values":       {claims{rent("loft", 1, "a", now-5), rent("loft", 3, "b", now-5)}, claims{rent("loft", 2, "a", now)}, true, "", ""},
+		"a list":            {claims{rent("loft", 1, "a", now-6, listed), rent("loft", 3, "a", now-5, listed)}, claims{rent("loft", 2, "a", now)}, false, "13", ""},
+		"a value of a list": {claims{rent("loft", 1, "a", now-5, listed)}, claims{rent("loft", 2, "a", now, listed)}, false, "", ""},
+		"a denial":          {claims{rent("loft", 1, "a", now-5)}, claims{rent("loft", 2, "a", now, withMetadata(`{"denies":true}`))}, false, "", ""},
+		"one request":       {nil, claims{rent("loft", 1, "a", now), rent("loft", 2, "a", now)}, false, "1", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := querytest.Empty(t)
+			f.Write(&assertion.Predicate{Name: "rent", Values: map[bool]string{true: assertion.ValuesMany, false: assertion.ValuesOne}[c.many]})
+			for _, claim := range c.before {
+				f.Write(claim)
+			}
+			index, last := uint64(1+len(c.before)+len(c.written)), c.written[len(c.written)-1]
+			values := func(claims []v1.OwnClaim) (text string) {
+				for _, claim := range claims {
+					text += claim.Object.String()
+				}
+				return text
+			}
+			check := func(r query.Reader) error {
+				replaced, err := r.Replaced(index, c.written...)
+				own, _, ownErr := r.OwnClaims(last, index, nil)
+				if values(replaced[last]) != c.replaced || values(own) != c.own {
+					t.Errorf("at index %d of %d: it replaces %q and leaves %q, want %q and %q", r.Index(), index, values(replaced[last]), values(own), c.replaced, c.own)
+				}
+				return errors.Join(err, ownErr)
+			}
+			before := f.Engine.With(t.Context(), f.Options, check)
+			for _, claim := range c.written {
+				f.Write(claim)
+			}
+			if err := errors.Join(before, f.Engine.With(t.Context(), f.Options, check)); err != nil {
+				t.Fatal(err)
+			}
+		})
+	}
+}
+
+func TestANewNameIsWarnedOfOnce(t *testing.T) {
+	f := querytest.New(t)
+	f.Write(&assertion.Alias{Name: "OZEMPIC", Canonical: "Ozempic"})
+	for i, c := range []struct{ subject, predicate, want string }{
+		{"Semaglutide", "dose", ""},
+		{"semaglutide", "dose", `the new subject "semaglutide" differs only in spelling from "Semaglutide"; their claims are not read together`},
+		{"semaglutide", "dose", ""},
+		{"OZEMPIC", "dose", ""},
+		{"Metformin", "Dose", `the new predicate "Dose" differs only in spelling from "dose"; their claims are not read together`},
+	} {
+		claim := querytest.Says(c.subject, c.predicate, fmt.Sprint(i), "a")
+		f.Write(claim)
+		got := querytest.Run(f.Restarted(), func(r query.Reader, a *assertion.Assertion) (text string, _ error) {
+			warnings, err := r.NameWarnings(a)
+			for _, warning := range warnings[a] {
+				text += warning.Message
+			}
+			return text, err
+		}, claim)
+		if got != c.want {
+			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}
+
+func TestAClaimThatIsSentAgainIsToldWhetherItCounts(t *testing.T) {
+	f := querytest.Empty(t)
+	old, newer, retracted := querytest.Rent("loft", 1, "a", now-5), querytest.Rent("loft", 2, "a", now), querytest.Rent("barn", 1, "a", now)
+	f.Write(old, newer, retracted, querytest.Supersede(retracted, assertion.Retracts, now))
+	for claim, want := range map[*assertion.Assertion]string{
+		old: "outdated true, hint false", newer: "outdated false, hint false", retracted: "outdated false, hint true", querytest.Rent("shed", 1, "a", now): "unknown",
+	} {
+		got := querytest.Run(f, func(r query.Reader, a *assertion.Assertion) (string, error) {
+			existing, hint, err := r.Existing(a, a.ContentHash())
+			if existing == nil {
+				return "unknown", err
+			}
+			return fmt.Sprintf("outdated %t, hint %t", existing.Outdated, hint != ""), err
+		}, claim)
+		if got != want {
+			t.Errorf("%s %s: %s, want %s", claim.Subject, claim.Object, got, want)
+		}
+	}
+}
