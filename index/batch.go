@@ -25,7 +25,6 @@ type Batch struct {
 	observed int
 	// sources are those of the batch's new claims, whose keys are in blind.
 	sources        map[assertion.Hash]struct{}
-	legacy         legacyWriter
 	sums           map[sumsName]*sums        // touched values; written at Commit
 	questionStates map[string]*questionState // touched questions by name; written at Commit
 	agents         map[string]*agentRecord   // agents on questions by key; written at Commit
@@ -46,7 +45,7 @@ type writer struct {
 	head     *head       // as committed
 	elements *expander   // of claims
 	entries  *expander   // of the rest
-	// supported says that spaceSupport counts every claim. Only legacyBatch needs to know.
+	// supported says that spaceSupport counts every claim. Only noteSupport needs to know.
 	supported bool
 	// owes says that there may be derived claims that have yet to be looked at.
 	owes bool
@@ -77,7 +76,7 @@ func (d *DB) NewBatch() (*Batch, error) {
 		sums:    map[sumsName]*sums{}, questionStates: make(map[string]*questionState, questions), agents: map[string]*agentRecord{},
 		awaited: map[assertion.Hash][]seq{}, head: &next,
 	}
-	b.legacy, d.writer.run, d.writer.changed = newLegacyWriter(b), d.writer.run[:0], d.writer.changed[:0]
+	d.writer.run, d.writer.changed = d.writer.run[:0], d.writer.changed[:0]
 	return b, nil
 }
 
@@ -114,9 +113,6 @@ func (b *Batch) SetClusterID(id string) error {
 func (b *Batch) RaiseFormat(format uint16) error {
 	if format <= b.head.format {
 		return nil
-	}
-	if err := b.legacy.raiseFormat(format); err != nil {
-		return err
 	}
 	if format >= rollFormat {
 		layout := byte(rollLayout)
@@ -161,7 +157,7 @@ func (b *Batch) Commit() error {
 	if err := b.pay(); err != nil {
 		return err
 	}
-	if err := errors.Join(b.legacy.commit(), b.writeSupport(), b.writeAgents(), b.dropEmptyQuestions()); err != nil {
+	if err := errors.Join(b.noteSupport(), b.writeSupport(), b.writeAgents(), b.dropEmptyQuestions()); err != nil {
 		return err
 	}
 	if err := errors.Join(b.writeTurns(), b.writeRun(b.blind)); err != nil {

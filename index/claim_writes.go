@@ -230,11 +230,6 @@ func (b *Batch) create(s *storedClaim) error {
 	if !c.Visible() {
 		return nil
 	}
-	for i := range c.Signatures {
-		if err := b.legacy.addVoice(s, c.Signatures[i].AgentID); err != nil {
-			return err
-		}
-	}
 	if err := b.show(s); err != nil || len(b.awaited[c.Hash]) == 0 {
 		return err
 	}
@@ -309,9 +304,9 @@ func (b *Batch) cosign(at seq, a *assertion.Assertion, c assertion.Commit, admis
 	if err := errors.Join(b.noteCosignature(s, fresh, c), b.listSigners(s, fresh)); err != nil {
 		return 0, err
 	}
-	for i, signature := range fresh {
+	for i := range fresh {
 		if s.claim.Visible() {
-			if err := errors.Join(b.legacy.addVoice(s, signature.AgentID), b.join(s, len(s.claim.Signatures)-len(fresh)+i)); err != nil {
+			if err := b.join(s, len(s.claim.Signatures)-len(fresh)+i); err != nil {
 				return 0, err
 			}
 		}
@@ -352,21 +347,5 @@ func (b *Batch) change(s *storedClaim, edit func()) error {
 	if was {
 		turn = b.hide
 	}
-	if err := errors.Join(turn(s), b.follow(s)); err != nil {
-		return err
-	}
-	for i := range s.claim.Signatures {
-		agent := s.claim.Signatures[i].AgentID
-		var err error
-		switch now := s.claim.Visible(); {
-		case was && !now:
-			err = b.legacy.removeVoice(s, agent)
-		case !was && now:
-			err = b.legacy.addVoice(s, agent)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	return errors.Join(turn(s), b.follow(s))
 }

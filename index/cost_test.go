@@ -76,7 +76,7 @@ func stocked(t *testing.T, n int) *DB {
 	return db
 }
 
-// raiseFormat ends the keeping of what only earlier versions read.
+// raiseFormat goes to the first format that version 0.1 cannot apply.
 func raiseFormat(t testing.TB, db *DB) {
 	t.Helper()
 	b, err := db.NewBatch()

@@ -174,16 +174,16 @@ func (d *DB) pebbleOptions() *pebble.Options {
 func (d *DB) checkLayout() error {
 	raw, closer, err := d.db.Get(keyLayout)
 	if errors.Is(err, pebble.ErrNotFound) {
-		return d.db.Set(keyLayout, []byte{legacyLayout}, pebble.NoSync)
+		return d.db.Set(keyLayout, []byte{supportLayout}, pebble.NoSync)
 	}
 	if err != nil {
 		return d.explain(err)
 	}
 	defer closer.Close()
-	if len(raw) == 1 && raw[0] >= oldestLayout && raw[0] < legacyLayout {
-		return d.db.Set(keyLayout, []byte{legacyLayout}, pebble.NoSync)
+	if len(raw) == 1 && raw[0] >= oldestLayout && raw[0] < supportLayout {
+		return d.db.Set(keyLayout, []byte{supportLayout}, pebble.NoSync)
 	}
-	if len(raw) != 1 || raw[0] < legacyLayout || raw[0] > layoutVersion {
+	if len(raw) != 1 || raw[0] < supportLayout || raw[0] > layoutVersion {
 		return fmt.Errorf("the index has layout %x, this version of stemedb reads up to %d: start the version that wrote it, or a newer one", raw, layoutVersion)
 	}
 	return nil

@@ -59,12 +59,12 @@
 //     arithmetic on their mantissas. Adding and removing commute, so replacing, hiding or showing a
 //     claim costs the same as adding one, and a removed claim leaves nothing behind. The time of a
 //     read enters only when a sum is evaluated, as the factor 2^(−T / half-life). The sums are
-//     rebuilt only after an earlier version has written to the index (legacy_recount.go).
+//     rebuilt only after version 0.1 has written to the index (legacy.go).
 //   - Only an erasure changes stored content (erase.go). Afterwards no live key or value holds the
 //     content, even in views of the past, and it is never stored again (erase_tombstones.go).
 //   - A signing key that nobody owns adds no voice.
-//   - A node can go back to a version that writes command format 1 or 2. Until the format is
-//     raised, the index also keeps what such a version reads (legacy.go).
+//   - Until the command format is raised, a node can go back to the previous version. It cannot go
+//     back to 0.1, whose sums are removed when the index is opened (legacy.go).
 //   - Retracting a source only adds it to a set. Its voices are subtracted from the sums when they
 //     are read.
 //   - Damage on disk is an error (ErrCorrupt), which is reported once and remembered. It never

@@ -2,7 +2,6 @@ package index
 
 import (
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -14,7 +13,6 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -70,11 +68,11 @@ func TestACrashLeavesAConsistentPrefix(t *testing.T) {
 			t.Errorf("seed %d: the digest is not that of the first %d claims", seed, held)
 		}
 		for _, subject := range []string{"subject-0", "subject-42"} {
-			got, err := v.Tally(subject, "value", testNow)
+			got, err := v.tally(subject, "value", testNow)
 			if err != nil {
 				t.Fatal(err)
 			}
-			w, err := want.Tally(subject, "value", testNow)
+			w, err := want.tally(subject, "value", testNow)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -282,97 +280,5 @@ func TestANewerLayoutIsRefused(t *testing.T) {
 	}
 	if _, err := Open(dir, Options{}); err == nil || !strings.Contains(err.Error(), "layout") {
 		t.Errorf("open: %v, want an error about the layout", err)
-	}
-}
-
-// An index of an older layout goes on as one that was never of it.
-func TestOlderLayoutsAreReadAndReplaced(t *testing.T) {
-	again := func(i int) *assertion.Assertion { // of 100 voices, each on one question
-		a := plain(i)
-		a.Subject, a.SourceHash = fmt.Sprintf("subject-%d", i%20), assertion.Hash{byte(i % 100)}
-		a.Signatures[0].AgentID = assertion.AgentID{byte(i % 100), 1}
-		return a
-	}
-	tallies := func(layout byte) (all []*assertion.Tally) {
-		dir := t.TempDir()
-		db, err := Open(dir, Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		fill(t, db, 0, 150, 50, again)
-		if layout != legacyLayout {
-			downgrade(t, db, layout)
-			if err := errors.Join(db.Flush(), db.Close()); err != nil {
-				t.Fatal(err)
-			}
-			if db, err = Open(dir, Options{}); err != nil {
-				t.Fatal(err)
-			}
-		}
-		fill(t, db, 150, 30, 10, again)
-		// Current claims, whose voices fall back to one that was current in the older
-		// layout (150, 151) or was not any more; claims that were followed by others;
-		// and in the end the last ones of their voices.
-		for n, i := range []int{100, 101, 102, 150, 151, 20, 21, 0, 1, 99} {
-			superseded := &assertion.Supersession{Superseded: again(i).ContentHash(), Type: assertion.Retracts, AgentID: assertion.AgentID{byte(i % 100), 1}, Timestamp: testNow}
-			c := assertion.Commit{Position: assertion.Position{Index: uint64(1000 + n)}, At: 1000}
-			if outcome := put(t, db, superseded, c, assertion.Admission{}); outcome != cluster.Created {
-				t.Fatalf("claim %d was not superseded: %v", i, outcome)
-			}
-		}
-		v, err := db.View()
-		if err != nil {
-			t.Fatal(err)
-		}
-		for i := range 20 {
-			tally, err := v.Tally(fmt.Sprintf("subject-%d", i), "value", testNow)
-			if err != nil {
-				t.Fatal(err)
-			}
-			all = append(all, tally)
-		}
-		if raw, err := db.get(v.snapshot, keyLayout); err != nil || len(raw) != 1 || raw[0] != legacyLayout {
-			t.Errorf("the layout is %x (%v), want %d", raw, err, legacyLayout)
-		}
-		if err := errors.Join(v.Close(), db.Close()); err != nil {
-			t.Fatal(err)
-		}
-		return all
-	}
-	want := tallies(legacyLayout)
-	for layout := byte(oldestLayout); layout < legacyLayout; layout++ {
-		for i, got := range tallies(layout) {
-			if diff := tallyDiff(got, want[i]); diff != "" {
-				t.Errorf("from layout %d, subject-%d: %s", layout, i, diff)
-			}
-		}
-	}
-}
-
-// downgrade makes an index one of an older layout.
-func downgrade(t *testing.T, db *DB, layout byte) {
-	t.Helper()
-	it, err := db.db.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceCurrent}, UpperBound: []byte{spaceCurrent + 1}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	voices := 0
-	for ok := it.First(); ok; ok = it.Next() {
-		at := it.Value()[:orderLen]
-		if err := db.db.Set(key(spaceVoice, it.Key()[1:], at), nil, pebble.NoSync); err != nil {
-			t.Fatal(err)
-		}
-		if layout == 1 {
-			if err := db.db.Set(it.Key(), at, pebble.NoSync); err != nil {
-				t.Fatal(err)
-			}
-		}
-		voices++
-	}
-	if err := errors.Join(it.Error(), it.Close(), db.db.Set(keyLayout, []byte{layout}, pebble.NoSync)); err != nil {
-		t.Fatal(err)
-	}
-	if voices != 100 {
-		t.Fatalf("%d voices, want 100", voices)
 	}
 }

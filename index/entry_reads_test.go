@@ -254,11 +254,11 @@ func checkTallies(t *rapid.T, v *View) {
 				if err := it.Close(); err != nil {
 					t.Fatal(err)
 				}
-				got, err := v.Tally(subject, predicate, at)
+				got, err := v.tally(subject, predicate, at)
 				if err != nil {
 					t.Fatal(err)
 				}
-				want := assertion.NewTally(subject, predicate, claims, at)
+				want := assertion.Count(subject, predicate, claims, max(at, v.Applied().CommittedAt), assertion.Counting{})
 				if diff := tallyDiff(got, want); diff != "" {
 					t.Fatalf("%s %s at %d: %s", subject, predicate, at, diff)
 				}

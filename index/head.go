@@ -43,7 +43,6 @@ type head struct {
 	pending uint64 // quarantined claims that nobody has reviewed
 	leaves  uint64 // of the tree over the records
 	digest  lthash.State
-	silent  bool // there are claims by keys that nobody owns, and they are no voices
 	keys    *assertion.KeyHistory
 	work    work
 }

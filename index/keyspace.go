@@ -21,22 +21,19 @@ const (
 	spaceAll       = 'g' // ^time ^sequence
 	spaceChild     = 'k' // parent's hash, sequence of the child
 	spaceDerived   = 'j' // hash in derived_from, sequence of the claim that names it
-	spaceCurrent   = 'w' // question, source, agent → what the voice's current claim says (legacy_voices.go)
-	spaceVoice     = 'v' // question, source, agent, ^time ^sequence: the voice's visible claims; the current one may be missing
-	spaceMember    = 'm' // question, value, tier, ^time ^sequence, agent, source → contribution
-	spaceBucket    = 'b' // question, value → bucket
-	spaceValue     = 'y' // question, value → canonical object
 	spaceEntry     = 'r' // sequence → entry that is no claim, in log order
 	spaceLookup    = 'i' // what an entry is about (entry_lookups.go) → its sequence
 	spaceSupport   = 'e' // what stands behind the values of questions (support.go)
-	spaceContested = 'n' // ^conflict score, question: questions of several values
-	spaceDispute   = 'q' // question → its place in spaceContested
 	spaceWork      = 'u' // time, agent, nonce of a proof of work → tag of the request that used it
 	spaceTurn      = 'l' // log index of the first entry of a term → the term, and the entry before (raft_terms.go)
 	spaceSignOut   = 'z' // identity → its console sessions that have ended (signouts.go)
 	spaceTree      = 'f' // the leaves of the Merkle tree over the records (tree_writes.go)
 	spaceMeta      = 'x' // name → singleton
 )
+
+// legacySpaces held the sums of version 0.1 (legacy.go). They are not to be used again, and neither is
+// the name 's' in spaceMeta.
+const legacySpaces = "bmnqvwy"
 
 var (
 	keyApplied   = []byte{spaceMeta, 'a'}
@@ -47,7 +44,6 @@ var (
 	keyLayout    = []byte{spaceMeta, 'l'}
 	keyMembers   = []byte{spaceMeta, 'm'}
 	keyPending   = []byte{spaceMeta, 'p'}
-	keySilent    = []byte{spaceMeta, 's'}
 	keySupport   = []byte{spaceMeta, 'e'}
 	// keyLastKeyChange is the place in the log of the last succession or revocation.
 	keyLastKeyChange = []byte{spaceMeta, 'K'}
@@ -58,17 +54,13 @@ var (
 )
 
 // layoutVersion is the version of this keyspace and of the values in it. An index has
-// legacyLayout until the cluster's command format is raised to supportFormat, since a
-// node may go back to a version that reads no other (legacy.go), and then supportLayout until
-// it is raised to rollFormat. Questions from before that keep their sums. It has rollLayout until
-// SliceFormat, which brings jobs and claims of recountedVersion. In layouts 1 and 2, from
-// before the first release, no current claim is missing in spaceVoice; layout 1 holds the
-// order alone in spaceCurrent. Both are read, and what is written to them is of layout 3.
+// supportLayout until the cluster's command format is raised to rollFormat. Questions from before
+// that keep their sums. It has rollLayout until SliceFormat, which brings jobs and claims of
+// recountedVersion. The layouts before supportLayout differ from it only in what adoptLegacy replaces.
 const (
 	layoutVersion = 6
 	rollLayout    = 5
 	supportLayout = 4
-	legacyLayout  = 3
 	oldestLayout  = 1
 )
 

@@ -1,94 +1,108 @@
 package index
 
 import (
+	"bytes"
+	"encoding/binary"
 	"errors"
+	"fmt"
+	"time"
 
-	"github.com/stemedb/stemedb/assertion"
+	"github.com/cockroachdb/pebble/v2"
 )
 
-// Version 0.1, and every build that writes command format 1 or 2, keeps the support of values in
-// other key spaces: the legacy spaces. Until the cluster's format is raised, a node may go back to
-// such a version, so every batch keeps these spaces current. No answer is read from them, and
-// raising the format removes them.
-//
-// The files legacy_*.go do this work. A batch reaches them only through legacyWriter, and Open only
-// through adoptLegacy.
+// Version 0.1 keeps its sums in legacySpaces, and 0.2 and 0.3 keep those current for it until the
+// command format is raised to supportFormat. This version removes them. Versions 0.2 and 0.3 read no
+// answer from them, so a node can still go back to these, while 0.1 refuses the layout of the index.
 
-// supportFormat is the first command format whose versions read the support of values
-// from spaceSupport alone.
+// supportFormat is the first command format that version 0.1 cannot apply.
 const supportFormat = 3
 
-// legacyWriter keeps the legacy spaces current during one batch.
-type legacyWriter interface {
-	// addVoice counts a visible claim for one of its signers, and removeVoice undoes that.
-	addVoice(*storedClaim, assertion.AgentID) error
-	removeVoice(*storedClaim, assertion.AgentID) error
-	// raiseFormat removes the legacy spaces if no version of the new format reads them.
-	raiseFormat(format uint16) error
-	// commit adds what is still in memory to the batch.
-	commit() error
-}
-
-// newLegacyWriter returns the writer that the format of a new batch calls for.
-func newLegacyWriter(b *Batch) legacyWriter {
-	if b.head.format >= supportFormat {
-		return noLegacy{}
-	}
-	return &legacyBatch{Batch: b, buckets: map[string]*bucket{}, disputes: map[string]*dispute{}}
-}
-
-// adoptLegacy brings an index up to date that an earlier version may have written to.
+// adoptLegacy brings an index up to date that version 0.1 may have written to.
 func (d *DB) adoptLegacy() error {
 	if d.writer.head.format >= supportFormat {
 		return nil
 	}
-	if err := d.silence(); err != nil {
-		return err
+	for _, space := range []byte(legacySpaces) {
+		found, err := d.any(d.db, []byte{space})
+		if found {
+			err = d.explain(d.db.DeleteRange([]byte{space}, []byte{space + 1}, pebble.NoSync))
+		}
+		if err != nil {
+			return err
+		}
 	}
 	return d.recount()
 }
 
-// noLegacy is the legacyWriter of an index without legacy spaces.
-type noLegacy struct{}
-
-func (noLegacy) addVoice(*storedClaim, assertion.AgentID) error    { return nil }
-func (noLegacy) removeVoice(*storedClaim, assertion.AgentID) error { return nil }
-func (noLegacy) raiseFormat(uint16) error                          { return nil }
-func (noLegacy) commit() error                                     { return nil }
-
-// legacyBatch is the legacyWriter of an index that still has the legacy spaces.
-type legacyBatch struct {
-	*Batch
-
-	buckets  map[string]*bucket  // touched buckets by key
-	disputes map[string]*dispute // touched questions by key
-}
-
-func (b *legacyBatch) raiseFormat(format uint16) error {
-	if format < supportFormat {
+// noteSupport spares the next version that opens the index a recount.
+func (b *Batch) noteSupport() error {
+	if b.head.format >= supportFormat || !b.db.writer.supported {
 		return nil
 	}
-	b.legacy = noLegacy{}
-	for _, space := range []byte{spaceCurrent, spaceVoice, spaceMember, spaceBucket, spaceValue, spaceDispute, spaceContested} {
-		if err := b.recall.DeleteRange([]byte{space}, []byte{space + 1}, nil); err != nil {
-			return err
-		}
-	}
-	return b.blind.Set(keyLayout, []byte{supportLayout}, nil)
+	return b.blind.Set(keySupport, b.head.supportNote(), nil)
 }
 
-func (b *legacyBatch) commit() error {
-	for k, bucket := range b.buckets {
-		if err := b.writeBucket([]byte(k), bucket); err != nil {
-			return err
+// recountBatch is how many claims are counted in one batch.
+const recountBatch = 1000
+
+// supportNote is what keySupport has while the support of values (support.go) is that
+// of all claims: the entry that was applied last. A version that does not keep it
+// leaves another one behind. From supportFormat on there is no such version.
+func (h *head) supportNote() []byte { return binary.BigEndian.AppendUint64(nil, h.applied.Index) }
+
+// recount counts every claim anew if a version that keeps no support has written to the
+// index.
+func (d *DB) recount() error {
+	noted, err := d.get(d.db, keySupport)
+	if err != nil && !errors.Is(err, pebble.ErrNotFound) {
+		return err
+	}
+	h := d.writer.head
+	if bytes.Equal(noted, h.supportNote()) || h.applied.Index == 0 {
+		d.writer.supported = true
+		return nil
+	}
+	began := time.Now()
+	d.writer.owes = true
+	d.options.Logger.Info("an earlier version wrote to the index: what stands behind the values is counted anew, once", "claims", h.count)
+	if err := d.db.DeleteRange([]byte{spaceSupport}, []byte{spaceSupport + 1}, pebble.NoSync); err != nil {
+		return d.explain(err)
+	}
+	it, err := d.db.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceClaim}, UpperBound: []byte{spaceClaim + 1}})
+	if err != nil {
+		return d.explain(err)
+	}
+	for more := it.First(); more && err == nil; {
+		more, err = d.recountSome(it)
+	}
+	if err := d.explain(errors.Join(err, it.Error(), it.Close())); err != nil {
+		return fmt.Errorf("count the claims anew: %w", err)
+	}
+	d.writer.supported = true
+	d.options.Logger.Info("every claim is counted", "took", time.Since(began).Round(time.Millisecond))
+	return d.explain(d.db.Set(keySupport, d.writer.head.supportNote(), pebble.NoSync))
+}
+
+// recountSome counts the next claims of an iterator, and reports whether there are more.
+func (d *DB) recountSome(it *pebble.Iterator) (more bool, err error) {
+	b, err := d.NewBatch()
+	if err != nil {
+		return false, err
+	}
+	defer func() { err = errors.Join(err, b.Close()) }()
+	more = true
+	for n := 0; more && n < recountBatch; n++ {
+		s, err := decodeStored(seq(it.Key()[1:]), it.Value())
+		if err == nil {
+			err = b.noteDerived(s)
 		}
+		if err == nil && s.claim.Visible() {
+			err = b.show(s)
+		}
+		if err != nil {
+			return false, err
+		}
+		more = it.Next()
 	}
-	err := b.writeDisputes()
-	if b.db.writer.supported {
-		err = errors.Join(err, b.blind.Set(keySupport, b.head.supportNote(), nil))
-	}
-	if b.head.silent {
-		err = errors.Join(err, b.blind.Set(keySilent, b.head.silentNote(), nil))
-	}
-	return err
+	return more, b.Commit()
 }

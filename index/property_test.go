@@ -171,7 +171,6 @@ func TestAggregatesEqualThePlainScan(t *testing.T) {
 			}
 		}
 		h.check(t)
-		h.hearEverybody(t)
 		if err := errors.Join(db.Flush(), db.Close()); err != nil {
 			t.Fatal(err)
 		}
@@ -180,33 +179,6 @@ func TestAggregatesEqualThePlainScan(t *testing.T) {
 		}
 		h.check(t)
 	})
-}
-
-// hearEverybody writes to the aggregates as an earlier version did, which counted
-// keys that nobody owns.
-func (h *history) hearEverybody(t *rapid.T) {
-	batch, err := h.db.NewBatch()
-	if err != nil {
-		t.Fatal(err)
-	}
-	batch.head.silent = false
-	for _, c := range h.claims {
-		if !c.Visible() || !c.HasSigner(assertion.AgentID{}) {
-			continue
-		}
-		s, err := batch.find(c.Hash)
-		if err == nil {
-			err = batch.legacy.(*legacyBatch).hear(s, assertion.AgentID{})
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	h.log++
-	batch.SetApplied(cluster.Applied{Index: h.log, Term: 1, CommittedAt: h.log})
-	if err := errors.Join(batch.Commit(), batch.Close()); err != nil {
-		t.Fatal(err)
-	}
 }
 
 // check compares everything that the index says with the plain list.
@@ -243,11 +215,11 @@ func (h *history) check(t *rapid.T) {
 					visible = append(visible, c)
 				}
 			}
-			got, err := v.Tally(subject, predicate, at)
+			got, err := v.tally(subject, predicate, at)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if diff := tallyDiff(got, assertion.NewTally(subject, predicate, visible, at)); diff != "" {
+			if diff := tallyDiff(got, assertion.Count(subject, predicate, visible, at, assertion.Counting{})); diff != "" {
 				t.Fatalf("%s/%s at %d: %s", subject, predicate, at, diff)
 			}
 		}

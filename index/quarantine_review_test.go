@@ -98,7 +98,7 @@ func (s *shelf) shown(subject string) string {
 		if err != nil {
 			s.t.Fatal(err)
 		}
-		tally, err := v.Tally(subject, "p", shelfTime)
+		tally, err := v.tally(subject, "p", shelfTime)
 		if err != nil {
 			s.t.Fatal(err)
 		}
@@ -317,7 +317,7 @@ func TestAuthority(t *testing.T) {
 		if err != nil || c.Authority != "ops-1" {
 			t.Errorf("the ruling is %+v, %v", c, err)
 		}
-		tally, err := v.Tally("x", "p", shelfTime)
+		tally, err := v.tally("x", "p", shelfTime)
 		if err != nil || len(tally.Values) != 1 || tally.Values[0].Tiers[assertion.Expert].Voices != 1 {
 			t.Errorf("the ruling is a voice: %+v, %v", tally, err)
 		}

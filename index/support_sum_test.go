@@ -64,49 +64,12 @@ func TestWhatIsRemovedLeavesNothingBehind(t *testing.T) {
 	})
 }
 
-func TestBucketsComeBackAsTheyWere(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		var in bucket
-		for i := range in.tiers {
-			parts, _ := drawContributions(t)
-			for _, p := range parts {
-				in.tiers[i].sum.add(p)
-				in.tiers[i].voices++
-				in.tiers[i].newest = rapid.Uint64().Draw(t, "newest")
-			}
-		}
-		out, err := decodeBucket(in.encode())
-		if err != nil {
-			t.Fatal(err)
-		}
-		for i := range in.tiers {
-			a, b := &in.tiers[i], &out.tiers[i]
-			if a.voices != b.voices || a.newest != b.newest || a.sum.magnitude.Cmp(&b.sum.magnitude) != 0 || a.voices > 0 && a.sum.shift != b.sum.shift {
-				t.Fatalf("tier %d: %+v, want %+v", i, b, a)
-			}
-		}
-	})
-}
-
 func TestRemovingWhatWasNeverAddedIsNoticed(t *testing.T) {
 	var s sum
 	s.add(newContribution(assertion.Expert, 0.1, 1000))
 	if err := s.remove(newContribution(assertion.Expert, 0.2, 1000)); !errors.Is(err, ErrCorrupt) {
 		t.Errorf("got %v, want ErrCorrupt", err)
 	}
-}
-
-func FuzzDecodeBucket(f *testing.F) {
-	var b bucket
-	b.tiers[2].voices = 3
-	b.tiers[2].sum.add(newContribution(assertion.Observational, 0.5, testNow))
-	f.Add(b.encode())
-	f.Add([]byte{0xff})
-	f.Fuzz(func(t *testing.T, raw []byte) {
-		if _, err := decodeBucket(raw); err != nil && !errors.Is(err, ErrCorrupt) {
-			t.Errorf("an error without ErrCorrupt: %v", err)
-		}
-	})
 }
 
 func FuzzDecodeStored(f *testing.F) {

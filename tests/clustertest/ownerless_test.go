@@ -60,8 +60,8 @@ func (c *Cluster) checkOldWord(n *Node) {
 	}
 }
 
-// A cluster of version 0.1 that accepted claims by keys that nobody owns is upgraded node by node,
-// and one node goes back for a while. All nodes hold the same at all times; those of
+// A cluster of version 0.1 that accepted claims by keys that nobody owns is upgraded node by node.
+// All nodes hold the same at all times; those of
 // the current version refuse more of these claims and count none.
 func TestClaimsOfNobodyThroughAnUpgrade(t *testing.T) {
 	t.Parallel()
@@ -121,8 +121,6 @@ func TestClaimsOfNobodyThroughAnUpgrade(t *testing.T) {
 	if status, body := c.byNobody(upgraded, 99); status != http.StatusBadRequest || !strings.Contains(body, assertion.CodeAgentOwnerless) {
 		t.Errorf("a node of current answers %d: %s", status, body)
 	}
-	run(upgraded, v01)
-	take(leader)
 	for _, n := range c.Nodes {
 		run(n, current)
 	}
