@@ -24,6 +24,8 @@ type Counting struct {
 	// NoListsOrCopies asks stored sums not to answer if a claim belongs to a list or is derived
 	// from another one, because the caller weighs those by rules of its own. Count ignores it.
 	NoListsOrCopies bool
+	// NoneAfter, if not 0, asks the same if a claim was stored after this log index.
+	NoneAfter uint64
 }
 
 // EffectiveTime is the time from which a claim ages: when it was made, but not later

@@ -74,6 +74,9 @@ type DB struct {
 	head atomic.Pointer[head]
 	keys atomic.Pointer[assertion.KeyHistory] // the last that was read
 
+	surveys  sync.Map // a question's id → *survey
+	rankings rankings
+
 	// writable ends when the file system has refused a flush for good.
 	writable context.Context
 	refuse   context.CancelCauseFunc

@@ -10,7 +10,8 @@
 //     other and for values that can coexist. Every write updates them, so the cost of the lenses
 //     skeptic, consensus and layered depends on the number of distinct values and not on the number
 //     of claims. From command format 5 on, a question with a few plain claims has only a list of
-//     them instead (support_roll.go).
+//     them instead (support_roll.go). Each question records whether its sums have lists or copies
+//     (support_lists_copies.go), and the strongest sources are found beside them (support_evidence.go).
 //   - All other log entries, such as votes, epochs, supersessions, sources, aliases and labels.
 //     They are stored in log order and found through one space of lookups (entry_lookups.go). A
 //     view can therefore show what was known at any committed_at (known_at.go), and the feed is a

@@ -47,14 +47,18 @@ func (n *numbers) uvarint() uint64 {
 	return v
 }
 
-func (n *numbers) sum(s *sum) {
-	shift, length := binary.Varint(n.b)
+func (n *numbers) varint() int64 {
+	v, length := binary.Varint(n.b)
 	if length <= 0 {
 		n.fail()
-		return
+		return 0
 	}
 	n.b = n.b[length:]
-	s.shift = int32(shift)
+	return v
+}
+
+func (n *numbers) sum(s *sum) {
+	s.shift = int32(n.varint())
 	s.magnitude.SetBytes(n.take(n.uvarint()))
 }
 

@@ -27,7 +27,8 @@ const maxQualified = 1024
 // at that time and not always or deny a value, retracted sources together with derived claims,
 // derived claims that are still looked at, a change of keys whose claims are still counted again,
 // and more than 10,000 sources and agents that may give several of the values that are joined. If the
-// caller asks for that, it also reports false for lists and copies. Confidences below 2^-96 add nothing.
+// caller asks for that, it also reports false for lists, copies and claims after a log index.
+// Confidences below 2^-96 add nothing.
 func (v *View) Support(subject, predicate string, at uint64, how assertion.Counting) (t *assertion.Tally, ok bool, err error) {
 	t = &assertion.Tally{Subject: subject, Predicate: predicate, At: at}
 	if v.known != nil || v.recounting() || how.Agents || !how.Decay.ByClass() && !how.Decay.None() {
@@ -62,10 +63,8 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 	if err := c.read(); err != nil {
 		return nil, false, v.db.explain(err)
 	}
-	if how.NoListsOrCopies {
-		if found, err := c.anyListOrCopy(); err != nil || found {
-			return nil, false, err
-		}
+	if ok, err := c.suffices(subject, predicate, &about, how); err != nil || !ok {
+		return nil, false, err
 	}
 	retracted, err := c.takeRetracted()
 	if err != nil {
@@ -117,6 +116,8 @@ type counted struct {
 	id     valueID
 	object assertion.ObjectValue
 	tally  *tally
+	// newest is the newest timestamp of its statements, replaced ones too.
+	newest uint64
 	// into is the value that this one counts for, nil for its own.
 	into *counted
 }
@@ -161,6 +162,9 @@ func (c *counter) read() error {
 			break
 		}
 		one := &counted{id: id, tally: c.of(s)}
+		for i := range s.all().tiers {
+			one.newest = max(one.newest, s.all().tiers[i].newest)
+		}
 		if one.object, err = s.object(); err != nil {
 			break
 		}

@@ -1,55 +1,98 @@
 package index
 
-import "github.com/stemedb/stemedb/assertion"
+import (
+	"encoding/binary"
+	"sync"
 
-// maxInspected is how many claims of a question are inspected for list marks and derived_from.
-const maxInspected = 256
+	"github.com/stemedb/stemedb/assertion"
+)
 
-// anyListOrCopy reports whether a claim in the sums belongs to a list or is derived from another.
+// makeup says what kinds of claims the sums of a question are made of, so that a reader can tell
+// whether the sums suffice.
 //
-// The index stores neither fact by question, so the claims have to be inspected. All values of a
-// list but one count as replaced, so lists are looked for only among replaced statements, and not
-// at all if values can coexist. A copy that repeats its original exactly is always found. For the
-// rest, after maxInspected claims only the newest of each value and source class is inspected.
-func (c *counter) anyListOrCopy() (found bool, err error) {
-	lists, copies := c.replaced && !c.many, !c.view.unused([]byte{spaceDerived})
-	if copies {
-		if found, err := c.anyExactCopy(); err != nil || found {
-			return found, err
-		}
-	} else if !lists {
-		return false, nil
-	}
-	var mark []byte // what a stored claim must contain to be worth decoding
-	if !copies {
-		mark = []byte(assertion.MetaList)
-	}
-	const tail = orderLen + len(assertion.AgentID{})
-	db, inspected := c.view.db, 0
-	err = db.groups(c.view.snapshot, supportKey(supportMember, c.question[:]), tail, func(k, _ []byte) (bool, error) {
-		if !copies && layer(k[len(k)-tail-2]) == layerCurrent {
-			return true, nil
-		}
-		s, err := db.loadContaining(c.view.snapshot, order(k[len(k)-tail:][:orderLen]).seq(), mark)
-		if found = s != nil && (len(s.claim.DerivedFrom) > 0 || lists && s.claim.List() != ""); found {
-			return true, errStop
-		}
-		inspected++
-		return inspected >= maxInspected, err
-	})
-	return found, err
+// It is stored behind all that versions 0.2 and 0.3 read of a questionState, and they drop it when
+// they change the question. It then begins again at zero and is not whole: it has only the changes
+// since. A reader finds the rest by a survey.
+type makeup struct {
+	whole                 bool
+	claims, lists, copies int64
+	// latest is at least the log index of each of the claims.
+	latest uint64
 }
 
-// anyExactCopy reports whether a visible claim repeats one that it is derived from. If very many
-// such claims are hidden, it says so without looking further.
-func (c *counter) anyExactCopy() (found bool, err error) {
-	inspected := 0
-	err = c.view.db.groups(c.view.snapshot, supportKey(supportDerived, c.question[:]), seqLen, func(k, _ []byte) (bool, error) {
-		s, err := c.view.stored(seq(k[len(k)-seqLen:]))
-		if inspected++; err == nil && (s.claim.Visible() || inspected > maxInspected) {
-			found, err = true, errStop
+// note counts a claim once more or once less.
+func (m *makeup) note(c *assertion.Claim, by int64) {
+	m.claims, m.latest = m.claims+by, max(m.latest, c.Commit.Index)
+	if c.List() != "" {
+		m.lists += by
+	}
+	if len(c.DerivedFrom) > 0 {
+		m.copies += by
+	}
+}
+
+func (m *makeup) append(b []byte) []byte {
+	whole := byte(0)
+	if m.whole {
+		whole = 1
+	}
+	b = binary.AppendUvarint(append(b, whole), m.latest)
+	return binary.AppendVarint(binary.AppendVarint(binary.AppendVarint(b, m.claims), m.lists), m.copies)
+}
+
+func (m *makeup) decode(n *numbers) {
+	m.whole, m.latest = n.byte() == 1, n.uvarint()
+	m.claims, m.lists, m.copies = n.varint(), n.varint(), n.varint()
+}
+
+// survey is what the stored makeup of a question lacks. That stays the same while the index is
+// open, so the claims of a large question are read for it only once.
+type survey struct {
+	sync.Mutex
+	lacking makeup
+}
+
+// makeupOf returns the whole makeup of a question with sums.
+func (v *View) makeupOf(subject, predicate string, t *questionState) (makeup, error) {
+	m := t.makeup
+	if m.whole {
+		return m, nil
+	}
+	held, _ := v.db.surveys.LoadOrStore(t.id, new(survey))
+	s := held.(*survey)
+	s.Lock()
+	defer s.Unlock()
+	if !s.lacking.whole {
+		lacking, read := makeup{whole: true, claims: -m.claims, lists: -m.lists, copies: -m.copies}, 0
+		err := v.db.groups(v.snapshot, key(spaceQuestion, question(subject, predicate)), orderLen, func(k, _ []byte) (bool, error) {
+			c, err := v.load(order(k[len(k)-orderLen:]).seq())
+			if err != nil {
+				return false, err
+			}
+			if read, lacking.latest = read+1, max(lacking.latest, c.Commit.Index); c.Visible() && !c.Qualified() {
+				lacking.note(c, 1)
+			}
+			return false, nil
+		})
+		if err != nil {
+			return m, err
 		}
-		return false, err
-	})
-	return found, err
+		if s.lacking = lacking; read <= maxRoll { // there may be millions of such questions
+			v.db.surveys.Delete(t.id)
+		}
+	}
+	l := &s.lacking
+	return makeup{true, m.claims + l.claims, m.lists + l.lists, m.copies + l.copies, max(m.latest, l.latest)}, nil
+}
+
+// suffices reports whether the sums lack all that the caller wants to weigh by itself. A list matters
+// only where values exclude each other, and then all of its values but one count as replaced.
+func (c *counter) suffices(subject, predicate string, t *questionState, how assertion.Counting) (bool, error) {
+	lists := how.NoListsOrCopies && c.replaced && !c.many
+	copies := how.NoListsOrCopies && !c.view.unused([]byte{spaceDerived})
+	if !lists && !copies && how.NoneAfter == 0 {
+		return true, nil
+	}
+	m, err := c.view.makeupOf(subject, predicate, t)
+	return (!lists || m.lists == 0) && (!copies || m.copies == 0) && (how.NoneAfter == 0 || m.latest <= how.NoneAfter), err
 }

@@ -26,6 +26,8 @@ type questionState struct {
 	// rolled says that it has a roll of its claims instead of sums (support_roll.go).
 	rolled bool
 	roll   roll
+	// makeup is that of its sums (support_lists_copies.go).
+	makeup makeup
 }
 
 // rolledMark begins the state of a question with a roll. Other states begin with the highest byte of
@@ -46,7 +48,7 @@ func (t *questionState) append(b []byte) []byte {
 		return append(b, t.roll...)
 	}
 	// Version 0.2 expects two more numbers and two floats. Zeros tell it to work out the rank again.
-	return append(b, make([]byte, 2+16)...)
+	return t.makeup.append(append(b, make([]byte, 2+16)...))
 }
 
 // decodeQuestionState returns a state whose roll is a part of b.
@@ -57,6 +59,13 @@ func decodeQuestionState(b []byte) (t questionState, err error) {
 	n := numbers{b: b}
 	copy(t.id[:], n.take(seqLen))
 	t.qualified, t.owed, t.values, t.rank = n.uvarint(), n.uvarint(), n.uvarint(), uint16(n.uvarint())
+	if !t.rolled {
+		n.uvarint() // what only version 0.2 uses
+		n.uvarint()
+		if n.take(16); len(n.b) > 0 {
+			t.makeup.decode(&n)
+		}
+	}
 	if n.err != nil {
 		return t, fmt.Errorf("a question: %w", n.err)
 	}
@@ -77,7 +86,7 @@ func (b *Batch) questionStateOf(s *storedClaim) (*questionState, error) {
 		return known, nil
 	}
 	raw, err := b.seek(questionStateKey(q))
-	t := questionState{id: s.seq, rolled: b.head.format >= rollFormat}
+	t := questionState{id: s.seq, rolled: b.head.format >= rollFormat, makeup: makeup{whole: true}}
 	if err == nil {
 		t, err = decodeQuestionState(append(make([]byte, 0, len(raw)+rollEntryLen), raw...))
 	}
@@ -90,15 +99,15 @@ func (b *Batch) questionStateOf(s *storedClaim) (*questionState, error) {
 
 // show lets a claim count that has become visible, hide ends that.
 func (b *Batch) show(s *storedClaim) error { return b.turn(s, (*Batch).say, 1) }
-func (b *Batch) hide(s *storedClaim) error { return b.turn(s, (*Batch).unsay, ^uint64(0)) }
+func (b *Batch) hide(s *storedClaim) error { return b.turn(s, (*Batch).unsay, -1) }
 
-func (b *Batch) turn(s *storedClaim, each func(*Batch, seq, *storedClaim, assertion.AgentID) error, by uint64) error {
+func (b *Batch) turn(s *storedClaim, each func(*Batch, seq, *storedClaim, assertion.AgentID) error, by int64) error {
 	t, err := b.questionStateOf(s)
 	if err != nil {
 		return err
 	}
 	if s.claim.Qualified() {
-		t.qualified += by
+		t.qualified += uint64(by)
 		o := s.order()
 		k := supportKey(supportQualified, t.id[:], o[:])
 		if by == 1 {
@@ -115,6 +124,7 @@ func (b *Batch) turn(s *storedClaim, each func(*Batch, seq, *storedClaim, assert
 	if err := b.startSums(t); err != nil {
 		return err
 	}
+	t.makeup.note(&s.claim, by)
 	for i := range s.claim.Signatures {
 		if agent, counts := s.claim.Voice(i); counts {
 			if err := each(b, t.id, s, agent); err != nil {

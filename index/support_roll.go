@@ -116,12 +116,13 @@ func (b *Batch) startSums(t *questionState) error {
 		return nil
 	}
 	claims := t.roll
-	t.rolled, t.roll, t.values = false, nil, 0
+	t.rolled, t.roll, t.values, t.makeup = false, nil, 0, makeup{whole: true}
 	for e := range claims.entries {
 		s, err := b.load(e.seq())
 		if err != nil {
 			return err
 		}
+		t.makeup.note(&s.claim, 1)
 		agent, _ := s.claim.Voice(0)
 		if err := b.say(t.id, s, agent); err != nil {
 			return err
@@ -137,7 +138,9 @@ func (v *View) countRoll(t *assertion.Tally, r roll, at uint64, how assertion.Co
 		return nil, false, err
 	}
 	claims = slices.DeleteFunc(claims, func(c *assertion.Claim) bool { return c.SourceRetracted })
-	if how.NoListsOrCopies && !how.Many && slices.ContainsFunc(claims, func(c *assertion.Claim) bool { return c.List() != "" }) {
+	if slices.ContainsFunc(claims, func(c *assertion.Claim) bool {
+		return how.NoListsOrCopies && !how.Many && c.List() != "" || how.NoneAfter != 0 && c.Commit.Index > how.NoneAfter
+	}) {
 		return nil, false, nil
 	}
 	for _, c := range claims { // as in the sums, a signature counts for the first key of its line

@@ -415,12 +415,22 @@ func (in *Input) Previous(of *Judgement) []Value {
 		return nil
 	}
 	out, showing := *of, map[side]bool{}
-	for _, v := range of.Shown[:min(len(of.Shown), maxTied)] {
-		showing[side{in.countsAs(v.Object), v.Denied}] = true
+	out.Shown = slices.Clone(of.Shown)
+	for i, v := range of.Shown[:min(len(of.Shown), maxTied)] {
+		out.Shown[i].Object = in.countsAs(v.Object)
+		showing[side{out.Shown[i].Object, v.Denied}] = true
 	}
 	out.Previous = nil
 	(&judge{in: in}).addPrevious(&out, showing, nil)
 	return out.Previous
+}
+
+// Spellings returns the stated values that count as a value of a Judgement, the one in the tally first.
+func (in *Input) Spellings(v Value) []assertion.ObjectValue {
+	if d := in.Rules.Decision; d != nil && v.Object == d.Value { // which may be spelled in another way
+		v.Object = in.countsAs(v.Object)
+	}
+	return append([]assertion.ObjectValue{v.Object}, in.Tally.Others[v.Object]...)
 }
 
 // StrongestClass returns the strongest source class behind the first shown value of a Judgement.

@@ -21,7 +21,7 @@ type Prepared struct {
 
 	numbers *numbering
 	// The entries' numbers are below these.
-	sources, agents, speakers, kinds int
+	sources, agents, speakers, values, kinds int
 }
 
 // entry is what one signer of a claim says, with numbers in the place of names.
@@ -151,7 +151,7 @@ func (p *Prepared) number(claims []*assertion.Claim) []*entry {
 			all = append(all, e)
 		}
 	}
-	p.sources, p.agents, p.speakers, p.kinds = len(n.sources), len(n.agents), len(n.speakers), len(n.kinds)
+	p.sources, p.agents, p.speakers, p.values, p.kinds = len(n.sources), len(n.agents), len(n.speakers), len(n.values), len(n.kinds)
 	entries := make([]*entry, len(all))
 	for i := range all {
 		entries[i] = &all[i]
@@ -223,9 +223,8 @@ func (p *Prepared) premises() map[assertion.Hash]bool {
 	return premises
 }
 
-// Weigh is the function Weigh for these claims and their editions, with two limits. The input serves
+// Weigh is the function Weigh for these claims and their editions, with one limit. The input serves
 // only lenses that need no more than NeedsTally, NeedsNewest and NeedsClaims, and cannot be explained.
-// Of the values that held before, it may know only the newest maxHistory.
 func (p *Prepared) Weigh(subject, predicate string, at uint64, g Grouping, rules Rules) Input {
 	rules.Editions = p.editions
 	in := Input{Subject: subject, Predicate: predicate, At: at, Stated: p.claims, Source: FromScan, Grouping: g, Version: RulesV3, Rules: rules, prepared: p}

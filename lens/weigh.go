@@ -50,6 +50,17 @@ func FromSums(t *assertion.Tally, g Grouping, rules Rules) Input {
 	return in
 }
 
+// WithEvidence returns an input of FromSums that serves Behind and Previous. stated are the values
+// as Counting.Join was given them. The claims must include the strongest for each value that is asked
+// for, all for values that nobody gives any more, and the current ones of the latter's sources.
+func (in Input) WithEvidence(stated []assertion.ValueTally, claims []*assertion.Claim) *Input {
+	in.Stated = claims
+	timely := in.timely()
+	in.statements = in.unreplaced(timely)
+	in.join(stated, in.statements, timely)
+	return &in
+}
+
 // statement is what one signer of a claim says.
 type statement struct {
 	claim *assertion.Claim
@@ -128,10 +139,14 @@ func (in *Input) joinValues(current, timely []statement) (others map[assertion.O
 	if len(in.ended)+len(in.replaced) == 0 && !slices.ContainsFunc(timely, func(s statement) bool { return s.value != timely[0].value }) {
 		return nil // as for most questions
 	}
-	stated := in.tally(current, false)
+	return in.join(in.tally(current, false).Values, current, timely)
+}
+
+// join is joinValues, given the support of the current values as they are written.
+func (in *Input) join(stated []assertion.ValueTally, current, timely []statement) (others map[assertion.ObjectValue][]assertion.ObjectValue) {
 	countsFor := map[assertion.ObjectValue]assertion.ObjectValue{}
-	for i, to := range in.Rules.joiner(in.Grouping, RulesV3)(stated.Values) {
-		from, into := stated.Values[i].Object, stated.Values[to].Object
+	for i, to := range in.Rules.joiner(in.Grouping, RulesV3)(stated) {
+		from, into := stated[i].Object, stated[to].Object
 		if countsFor[from] = into; from != into {
 			if others == nil {
 				others = map[assertion.ObjectValue][]assertion.ObjectValue{}
@@ -139,8 +154,9 @@ func (in *Input) joinValues(current, timely []statement) (others map[assertion.O
 			others[into] = append(others[into], from)
 		}
 	}
+	in.replaced, in.ended = recentHistory(in.replaced, countsFor), recentHistory(in.ended, countsFor)
 	// Values that are only denied, or no longer stated, join the others but draw none to themselves.
-	all := stated.Values
+	all := slices.Clip(stated)
 	for _, statements := range [][]statement{timely, in.replaced, in.ended} {
 		for i := range statements {
 			if s := &statements[i]; countsFor[s.value].IsZero() {
@@ -149,12 +165,12 @@ func (in *Input) joinValues(current, timely []statement) (others map[assertion.O
 			}
 		}
 	}
-	if len(all) > len(stated.Values) {
+	if len(all) > len(stated) {
 		roots := in.Rules.joiner(in.Grouping, RulesV3)(all)
 		for i, root := range roots {
-			if i >= len(stated.Values) {
+			if i >= len(stated) {
 				countsFor[all[i].Object] = countsFor[all[root].Object]
-			} else if root >= len(stated.Values) { // a stated value without any support
+			} else if root >= len(stated) { // a stated value without any support
 				countsFor[all[root].Object] = countsFor[all[i].Object]
 			}
 		}
@@ -165,6 +181,28 @@ func (in *Input) joinValues(current, timely []statement) (others map[assertion.O
 		}
 	}
 	return others
+}
+
+// maxHistory bounds the values that only replaced statements give, and those that only ended ones give.
+const maxHistory = 200
+
+// recentHistory keeps the statements for the current values and for the newest maxHistory others.
+func recentHistory(statements []statement, current map[assertion.ObjectValue]assertion.ObjectValue) []statement {
+	if len(statements) <= maxHistory {
+		return statements
+	}
+	slices.SortStableFunc(statements, newestStatementFirst)
+	recent, kept := map[assertion.ObjectValue]bool{}, statements[:0]
+	for _, s := range statements {
+		_, stated := current[s.value]
+		if !stated && len(recent) < maxHistory {
+			recent[s.value] = true
+		}
+		if stated || recent[s.value] {
+			kept = append(kept, s)
+		}
+	}
+	return kept
 }
 
 // countsAs returns the value of the input that another one counts for, or the value itself.

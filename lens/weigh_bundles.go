@@ -6,9 +6,6 @@ import "slices"
 // that their source says bears on them. Such statements go through the rules together, as one
 // statement with a bundle. All others go through them one by one, as on a small question.
 
-// maxHistory bounds the bundles of replaced statements, and those of ended ones. The newest are kept.
-const maxHistory = 200
-
 // bundler sorts the entries of a Prepared into bundles.
 type bundler struct {
 	in            *Input
@@ -18,8 +15,10 @@ type bundler struct {
 	// said has the values of speakers that may give several.
 	said map[[2]int32]bool
 
-	current, replaced, ended bundles
-	meansTheSame             func(a, b *entry) bool
+	current bundles
+	// alive marks the values that may be current.
+	alive        []bool
+	meansTheSame func(a, b *entry) bool
 }
 
 type sourceState struct {
@@ -42,7 +41,6 @@ type speakerState struct {
 type bundles struct {
 	byKind  []int32 // one more than the place in members
 	members [][]member
-	most    int
 	// room, if not nil, is how many members to expect of each kind.
 	room []int32
 }
@@ -52,15 +50,13 @@ func (b *bundles) add(m member, kinds int) {
 		b.byKind = make([]int32, kinds)
 	}
 	place := &b.byKind[m.kind]
-	if *place == 0 && len(b.members) < b.most {
+	if *place == 0 {
 		b.members = append(b.members, nil)
 		if *place = int32(len(b.members)); b.room != nil {
 			b.members[*place-1] = make([]member, 0, b.room[m.kind])
 		}
 	}
-	if *place > 0 {
-		b.members[*place-1] = append(b.members[*place-1], m)
-	}
+	b.members[*place-1] = append(b.members[*place-1], m)
 }
 
 // appendTo adds a statement for each bundle to a list, which it leaves sorted, newest first.
@@ -78,7 +74,7 @@ func (in *Input) bundled() (timely []statement) {
 	b := bundler{
 		in: in, many: in.Rules.many(in.Predicate), changes: in.changes(), said: map[[2]int32]bool{},
 		sources: make([]sourceState, p.sources), speakers: make([]speakerState, p.speakers),
-		current: bundles{most: p.kinds, room: make([]int32, p.kinds)}, replaced: bundles{most: maxHistory}, ended: bundles{most: maxHistory},
+		current: bundles{room: make([]int32, p.kinds)}, alive: make([]bool, p.values),
 		meansTheSame: in.sameMeaning(),
 	}
 	b.survey()
@@ -86,6 +82,7 @@ func (in *Input) bundled() (timely []statement) {
 	weighed := func(e *entry) member {
 		return member{entry: e, left: e.confidence * decay.Left(e.class, 1, e.effective, in.At)}
 	}
+	var replaced, past []*entry
 	for _, e := range p.entries {
 		ended := e.until <= int64(in.At)
 		holds := !ended && e.from <= int64(in.At)
@@ -93,7 +90,7 @@ func (in *Input) bundled() (timely []statement) {
 			in.Elsewhen++
 		}
 		single := e.silent || b.single(e)
-		if single && e.first {
+		if b.alive[e.value] = b.alive[e.value] || single; single && e.first {
 			in.unbundled = append(in.unbundled, e.claim)
 		}
 		switch {
@@ -103,10 +100,10 @@ func (in *Input) bundled() (timely []statement) {
 		case single:
 			in.ended = append(in.ended, e.statement())
 		case ended:
-			b.ended.add(weighed(e), p.kinds)
+			past = append(past, e)
 		case !b.isCurrent(e):
 			if !b.many && e.value != b.speakers[e.speaker].newest.value {
-				b.replaced.add(weighed(e), p.kinds)
+				replaced = append(replaced, e)
 			}
 		case e.renewed != nil:
 			b.current.add(weighed(e.renewed), p.kinds)
@@ -119,8 +116,25 @@ func (in *Input) bundled() (timely []statement) {
 			b.current.members[i][j].since = b.speakers[m.speaker].since
 		}
 	}
-	in.replaced, in.ended = b.replaced.appendTo(nil), b.ended.appendTo(in.ended)
+	for _, members := range b.current.members {
+		b.alive[members[0].value] = true
+	}
+	in.replaced, in.ended = b.history(replaced, weighed).appendTo(nil), b.history(past, weighed).appendTo(in.ended)
 	return b.current.appendTo(timely)
+}
+
+// history bundles those of some entries, newest first, that recentHistory may keep.
+func (b *bundler) history(entries []*entry, weighed func(*entry) member) *bundles {
+	kept, wanted, others := new(bundles), slices.Clone(b.alive), 0
+	for _, e := range entries {
+		if !wanted[e.value] && others < maxHistory {
+			wanted[e.value], others = true, others+1
+		}
+		if wanted[e.value] {
+			kept.add(weighed(e), b.in.prepared.kinds)
+		}
+	}
+	return kept
 }
 
 // survey notes what else each source and speaker says.

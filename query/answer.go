@@ -18,7 +18,7 @@ const (
 	maxSources = 5
 	// MaxWords bounds the values in its text.
 	MaxWords = 10
-	// SampledForSources bounds the claims that are read only to name the sources.
+	// SampledForSources is up to how many claims are read and weighed for an answer that names its sources.
 	SampledForSources = 200
 	// ScannedForOneOfMany bounds the claims read for one of many questions in a response.
 	ScannedForOneOfMany = 10_000
@@ -202,23 +202,34 @@ func fillReleasedFields(out *v1.Answer, j *lens.Judgement) {
 }
 
 // evidence returns the input that has the claims behind a judgement, and the previous values. Sums
-// have neither, so for them both come from the newest claims. If those lack the first shown
-// value, the newest claims of its strongest source class are read too.
+// have neither, so the index picks the claims that tell. If those are too many, all are weighed.
 func (r Reader) evidence(a Ask, q *Reading, j *lens.Judgement) (*lens.Input, []lens.Value, error) {
-	if q.Sample == nil {
+	if q.Source != lens.FromAggregates || !a.WithSources {
 		return &q.Input, j.Previous, nil
 	}
-	sample := q.Sample
-	if class, ok := q.StrongestClass(j); ok && len(sample.Behind(j.Shown[0], 1)) == 0 {
-		f := a.Filter
-		f.Subject, f.Predicate, f.SourceClass = q.Tally.Subject, q.Tally.Predicate, &class
-		older, _, _, err := r.View.Claims(f, SampledForSources, ScannedForOneOfMany)
-		if err != nil {
+	var listed [][]assertion.ObjectValue
+	for _, v := range slices.Concat(j.Shown[:min(len(j.Shown), maxShown)], j.Rivals[:min(len(j.Rivals), maxOthers)], j.Compatible[:min(len(j.Compatible), maxOthers)]) {
+		listed = append(listed, q.Spellings(v))
+	}
+	asked := assertion.Question{Subject: q.Tally.Subject, Predicate: q.Tally.Predicate}
+	how := q.Rules.Summing(asked.Predicate, q.Grouping)
+	claims, ok, err := r.View.Evidence(asked.Subject, asked.Predicate, how, listed, maxSources, v1.MaxScannedClaims)
+	if err == nil && !ok {
+		var all Reading
+		a.EverySource, a.WithSources, a.Scan = true, false, 0
+		if err := r.count(&all, a, []assertion.Question{asked}, q.Rules, lens.NeedsTally); err != nil {
 			return nil, nil, err
 		}
-		sample = new(lens.Weigh(f.Subject, f.Predicate, slices.Concat(sample.Stated, older), r.At, sample.Grouping, sample.Rules))
+		if !all.Truncated {
+			return &all.Input, all.Previous(j), nil
+		}
+		claims, _, err = r.View.Evidence(asked.Subject, asked.Predicate, how, listed, maxSources, 0)
 	}
-	return sample, sample.Previous(j), nil
+	if err != nil {
+		return nil, nil, err
+	}
+	in := q.WithEvidence(q.written, claims)
+	return in, in.Previous(j), nil
 }
 
 // SourcesOf names the sources of claims. names remembers those of one answer.

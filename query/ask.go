@@ -29,7 +29,7 @@ type Ask struct {
 	WithSources bool
 	// Terse is lens.Input.Terse.
 	Terse bool
-	// EverySource asks for those of every value, and not only for the newest claims.
+	// EverySource asks for those of every source, and not only of the strongest.
 	EverySource bool
 	// Decided lets a decision override the lens whatever the filter selects.
 	Decided bool

@@ -54,6 +54,7 @@ func edition(a *assertion.Assertion) *assertion.ImportStep {
 
 func TestALargeQuestionIsReadOnceAndFollowsEveryChange(t *testing.T) {
 	f := querytest.New(t)
+	f.Options.At = now + 1000 // after every commit
 	scans := 0
 	watchScans(f, func() { scans++ })
 	var poll []assertion.Entry
@@ -120,9 +121,7 @@ func TestALargeQuestionIsReadOnceAndFollowsEveryChange(t *testing.T) {
 				check(step.what, after, step.scans)
 				return nil
 			})
-			if step.entry != denial { // sums name their sources from the newest claims only
-				check("a view from before "+step.what, before, -min(step.scans, 1))
-			}
+			check("a view from before "+step.what, before, -min(step.scans, 1))
 			return err
 		})
 		if err != nil {

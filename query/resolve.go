@@ -17,8 +17,8 @@ type Reading struct {
 	lens.Input
 	// Settled is the decision on it, or nil.
 	Settled *v1.Settled
-	// Sample has its newest claims, if the reader wants sources and the input is from sums.
-	Sample *lens.Input
+	// written is the support of the values as they are written, if the reader wants sources and the input is from sums.
+	written []assertion.ValueTally
 }
 
 // resolve answers a question by a lens, with the voices if the reader wants an explanation. Every
@@ -83,9 +83,6 @@ func (r Reader) Input(a Ask, needs lens.Needs) (q Reading, err error) {
 	}
 	if q.Settled != nil && a.heedsDecisions() {
 		rules.Decision = &lens.Decision{Value: q.Settled.Value, Index: q.Settled.LogIndex}
-		if q.Settled.Since > 0 { // one of them may challenge it
-			needs |= lens.NeedsClaims
-		}
 	}
 	if err := r.count(&q, a, questions, rules, needs); err != nil {
 		return q, err

@@ -33,17 +33,14 @@ func (r Reader) count(q *Reading, a Ask, questions []assertion.Question, rules l
 		q.Input, err = r.weigh(a, questions, rules, few)
 		return true, err
 	}
-	if a.WithSources { // sums name none
+	if a.WithSources { // it is cheaper to weigh a few claims than to find the evidence for their sums
 		if small, err := isSmall(); small || err != nil {
 			return err
 		}
 	}
 	if summable && !a.EverySource {
-		var ok bool
-		if q.Input, ok, err = r.sums(a, questions[0], rules, needs); err != nil {
+		if ok, err := r.sums(q, a, questions[0], rules, needs); ok || err != nil {
 			return err
-		} else if ok {
-			return r.addSample(q, a, questions, rules, few)
 		}
 	}
 	if small, err := isSmall(); small || err != nil {
@@ -54,21 +51,6 @@ func (r Reader) count(q *Reading, a Ask, questions []assertion.Question, rules l
 		return err
 	}
 	q.Input, err = r.weighPrepared(a, questions, rules, large)
-	return err
-}
-
-// addSample adds the newest claims to an input from sums, if the reader wants sources. few may have them already.
-func (r Reader) addSample(q *Reading, a Ask, questions []assertion.Question, rules lens.Rules, few *scanned) (err error) {
-	if !a.WithSources {
-		return nil
-	}
-	if few == nil {
-		if few, err = r.scan(a, questions, SampledForSources); err != nil {
-			return err
-		}
-	}
-	in, err := r.weigh(a, questions, rules, few)
-	q.Sample = &in
 	return err
 }
 
@@ -113,28 +95,38 @@ func (r Reader) weighPrepared(a Ask, questions []assertion.Question, rules lens.
 	return in, nil
 }
 
-// sums reads the support of a question's values; false if the claims have to be read.
-func (r Reader) sums(a Ask, q assertion.Question, rules lens.Rules, needs lens.Needs) (in lens.Input, ok bool, err error) {
+// sums reads the support of a question's values into q; false if the claims have to be read.
+func (r Reader) sums(q *Reading, a Ask, asked assertion.Question, rules lens.Rules, needs lens.Needs) (ok bool, err error) {
 	if rules.Description != nil && rules.Description.Changes { // the sums do not know the order of claims
-		return in, false, nil
+		return false, nil
 	}
-	if renewed, err := r.View.MayBeRenewed(q.Subject, q.Predicate); err != nil || renewed { // nor the dates of editions
-		return in, false, err
+	if renewed, err := r.View.MayBeRenewed(asked.Subject, asked.Predicate); err != nil || renewed { // nor the dates of editions
+		return false, err
 	}
 	a.Grouping.Path = r.pathOf
-	how := rules.Summing(q.Predicate, a.Grouping)
-	how.NoListsOrCopies = true
-	tally, ok, err := r.View.Support(q.Subject, q.Predicate, r.At, how)
-	if err != nil || !ok {
-		return in, ok, err
+	how := rules.Summing(asked.Predicate, a.Grouping)
+	if how.NoListsOrCopies = true; rules.Decision != nil { // a later claim may challenge it
+		how.NoneAfter = rules.Decision.Index
 	}
-	in = lens.FromSums(tally, a.Grouping, rules)
+	if a.WithSources {
+		join, written := how.Join, new([]assertion.ValueTally)
+		how.Join = func(values []assertion.ValueTally) []int {
+			*written = values
+			return join(values)
+		}
+		defer func() { q.written = *written }()
+	}
+	tally, ok, err := r.View.Support(asked.Subject, asked.Predicate, r.At, how)
+	if err != nil || !ok {
+		return false, err
+	}
+	q.Input = lens.FromSums(tally, a.Grouping, rules)
 	if needs&lens.NeedsNewest != 0 {
 		f := a.Filter
-		f.Subject, f.Predicate = q.Subject, q.Predicate
-		in.Claims, ok, err = r.newestClaim(f, tally)
+		f.Subject, f.Predicate = asked.Subject, asked.Predicate
+		q.Claims, ok, err = r.newestClaim(f, tally)
 	}
-	return in, ok, err
+	return ok, err
 }
 
 // newestClaim reads the newest claim of a question whose support is known. It begins at

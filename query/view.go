@@ -71,6 +71,10 @@ type PassView interface {
 type SumView interface {
 	// Support counts the visible claims on a question at a time. It returns false if it cannot.
 	Support(subject, predicate string, at uint64, how assertion.Counting) (*assertion.Tally, bool, error)
+	// Evidence returns the claims of the strongest sources for each group of values in such a count,
+	// and those that tell which values held before. It may return false if the question has fewer
+	// than scannable claims.
+	Evidence(subject, predicate string, how assertion.Counting, groups [][]assertion.ObjectValue, sources, scannable int) ([]*assertion.Claim, bool, error)
 	// Outline says how many values a question has, and how many of its claims hold only for a
 	// time or deny a value. Both are 0 if no claim answers it.
 	Outline(subject, predicate string) (values, qualified uint64, err error)

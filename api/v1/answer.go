@@ -97,8 +97,7 @@ type AnswerValue struct {
 	Voices uint64 `json:"voices"`
 	// Newest is the timestamp of its newest claim, in Unix seconds.
 	Newest uint64 `json:"newest"`
-	// Sources are the strongest of its sources, at most 5. For a question with more than 200
-	// claims, they may be chosen from the newest 200.
+	// Sources are the strongest of its sources, at most 5.
 	Sources []AnswerSource `json:"sources"`
 	// Findings are what the content defence found in claims for the value.
 	Findings []assertion.Finding `json:"findings,omitempty"`

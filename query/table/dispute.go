@@ -118,7 +118,7 @@ func judgeDispute(r query.Reader, d *dispute) error {
 	// Claims that are minutes apart differ a little in age, and that must not come before the gap.
 	d.dissent, d.score = math.Round(j.Dissent*1e4)/1e4, math.Round(resolution.Conflict.Score*1e12)/1e12
 	d.gap, d.settled = gapOf(j, q.Rules.Description), j.Verdict == lens.Settled
-	if q.Sample == nil && !q.Truncated && len(q.Stated) > 0 && len(q.Stated) <= query.SampledForSources {
+	if !q.Truncated && len(q.Stated) > 0 && len(q.Stated) <= query.SampledForSources {
 		d.sources = sourcesOf(q.Stated)
 	}
 	return nil

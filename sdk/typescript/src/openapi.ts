@@ -2315,7 +2315,7 @@ export interface components {
             newest: number;
             /** @description The part of all support that it has, 0 to 1. */
             share?: number;
-            /** @description The strongest of its sources, at most 5. For a question with more than 200 claims, they may be chosen from the newest 200. */
+            /** @description The strongest of its sources, at most 5. */
             sources: components["schemas"]["AnswerSource"][];
             /** @description The sum over its voices of confidence, age and the weight of the source class. */
             support: number;

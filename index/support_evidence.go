@@ -1,0 +1,302 @@
+package index
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+const (
+	// maxEarlier bounds the claims that are read for the values that sources have replaced.
+	maxEarlier = 1000
+	// maxRanked bounds the values whose strongest statements are kept in memory.
+	maxRanked = 20_000
+	// rerankAfter is after how many changed claims a kept ranking is replaced. Until then it also
+	// serves the views that are a little older than the newest.
+	rerankAfter = 16
+)
+
+// Evidence returns the claims that explain a tally of Support without lists and copies. They are
+// those of the strongest sources for each group of values, and those that tell which values held before.
+//
+// If the latter are too many, it reports false for a question with fewer than scannable claims, which
+// the caller then has to read. Of a larger question it returns those for the newest such values.
+func (v *View) Evidence(subject, predicate string, how assertion.Counting, groups [][]assertion.ObjectValue, sources, scannable int) (claims []*assertion.Claim, ok bool, err error) {
+	raw, err := v.db.get(v.snapshot, questionStateKey(question(subject, predicate)))
+	if errors.Is(err, pebble.ErrNotFound) {
+		return nil, true, nil
+	}
+	if err != nil {
+		return nil, false, err
+	}
+	t, err := decodeQuestionState(raw)
+	if err != nil {
+		return nil, false, v.db.explain(err)
+	}
+	c, wanted := counter{view: v, question: t.id, many: how.Many}, map[seq]bool{}
+	defer func() { err = v.db.explain(errors.Join(err, c.close())) }()
+	if err := c.earlier(wanted); err != nil {
+		return nil, false, err
+	}
+	if len(wanted) > maxEarlier {
+		if m, err := v.makeupOf(subject, predicate, &t); err != nil || m.claims < int64(scannable) {
+			return nil, false, err
+		}
+	}
+	by := ranking{t.id, how.Many, how.Decay.None(), sources}
+	ranked, err := c.ranked(by, v.db.changes.hash(subject, predicate))
+	if err != nil {
+		return nil, false, err
+	}
+	for _, group := range groups {
+		var all []witness
+		for _, value := range group {
+			all = append(all, ranked[idOf(value)]...)
+		}
+		for _, w := range by.strongest(all) {
+			wanted[w.order.seq()] = true
+		}
+	}
+	for e := range t.roll.entries {
+		wanted[e.seq()] = true
+	}
+	if err := c.want(wanted, supportKey(supportQualified, t.id[:]), len(wanted)+maxQualified); err != nil {
+		return nil, false, err
+	}
+	for s := range wanted {
+		claim, err := v.load(s)
+		if err != nil {
+			return nil, false, err
+		}
+		if !claim.SourceRetracted {
+			claims = append(claims, claim)
+		}
+	}
+	return claims, true, nil
+}
+
+// want adds the claims whose orders end the keys below a prefix, until there are more than most.
+func (c *counter) want(wanted map[seq]bool, prefix []byte, most int) error {
+	return c.view.db.groups(c.view.snapshot, prefix, orderLen, func(k, _ []byte) (bool, error) {
+		if wanted[order(k[len(k)-orderLen:]).seq()] = true; len(wanted) > most {
+			return false, errStop
+		}
+		return false, nil
+	})
+}
+
+// earlier adds the claims for values that nobody gives any more, newest value first, and what their
+// sources say instead. It stops soon after maxEarlier claims.
+func (c *counter) earlier(wanted map[seq]bool) error {
+	db, snapshot := c.view.db, c.view.snapshot
+	if replaced, err := db.any(snapshot, supportKey(supportReplaced, c.question[:])); err != nil || !replaced || c.many {
+		return err
+	}
+	if err := c.read(); err != nil {
+		return err
+	}
+	if _, err := c.takeRetracted(); err != nil {
+		return err
+	}
+	former := slices.DeleteFunc(slices.Collect(maps.Values(c.byID)), func(v *counted) bool { return !v.tally.empty() })
+	slices.SortFunc(former, func(a, b *counted) int { return cmp.Or(cmp.Compare(b.newest, a.newest), a.object.Compare(b.object)) })
+	const tail = orderLen + len(assertion.AgentID{})
+	heard := map[assertion.Hash]bool{}
+	for i := 0; i < len(former) && len(wanted) <= maxEarlier; i++ {
+		value := former[i].id
+		err := db.groups(snapshot, supportKey(supportMember, c.question[:], value[:]), tail, func(k, source []byte) (bool, error) {
+			who := speaker{c.question, assertion.Hash(source), assertion.AgentID(k[len(k)-tail+orderLen:])}
+			if _, gone := c.gone[who.source]; gone {
+				return false, nil
+			}
+			if !heard[who.source] {
+				heard[who.source] = true
+				err := c.witnesses(source, nil, func(w witness) error {
+					if wanted[w.order.seq()] = true; len(wanted) > maxEarlier {
+						return errStop
+					}
+					return nil
+				})
+				if err != nil {
+					return false, err
+				}
+			}
+			if wanted[order(k[len(k)-tail:]).seq()] = true; len(wanted) > maxEarlier {
+				return false, errStop
+			}
+			return false, c.want(wanted, who.key(supportEarlier, value[:]), maxEarlier)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// witness is a statement that counts, and who makes it.
+type witness struct {
+	speaker
+	statement
+}
+
+// witnesses visits the statements that count: all, or at least those of a source or of an agent on it.
+func (c *counter) witnesses(source, agent []byte, visit func(witness) error) error {
+	err := c.each(supportKey(supportSource, c.question[:], source), func(k, value []byte) error {
+		r, err := decodeSource(value)
+		if err != nil || r.kept > 0 {
+			return err
+		}
+		return visit(witness{speaker{c.question, assertion.Hash(k[questionPrefixLen:]), r.agent}, r.only})
+	})
+	several := func(k, value []byte) error {
+		st, err := decodeStatement(value)
+		if err != nil {
+			return err
+		}
+		k = k[questionPrefixLen:]
+		return visit(witness{speaker{c.question, assertion.Hash(k), assertion.AgentID(k[len(assertion.Hash{}):])}, st})
+	}
+	if err == nil {
+		err = c.each(supportKey(supportCurrent, c.question[:], source, agent), several)
+	}
+	if err == nil && c.many {
+		err = c.each(supportKey(supportReplaced, c.question[:], source, agent), several)
+	}
+	return err
+}
+
+// ranking is a way to find the strongest sources of each value of a question. Statements of one
+// source class age alike, so their order does not depend on the time.
+type ranking struct {
+	question      seq
+	many, ageless bool
+	sources       int
+}
+
+func (r ranking) compare(a, b witness) int {
+	switch {
+	case a.class != b.class:
+		return cmp.Compare(a.class, b.class)
+	case r.ageless && a.stated != b.stated:
+		return cmp.Compare(b.stated, a.stated)
+	case r.ageless || a.part == b.part:
+		return bytes.Compare(a.order[:], b.order[:])
+	case b.part.less(a.part):
+		return -1
+	}
+	return 1
+}
+
+// strongest returns the strongest statement of each of the strongest sources. It reorders all.
+func (r ranking) strongest(all []witness) (kept []witness) {
+	slices.SortStableFunc(all, r.compare)
+	for _, w := range all {
+		if len(kept) < r.sources && !slices.ContainsFunc(kept, func(k witness) bool { return k.source == w.source }) {
+			kept = append(kept, w)
+		}
+	}
+	return kept
+}
+
+// rankings keeps the results of rankings, since finding one reads a key for each statement. What it
+// holds never changes, and no answer depends on it.
+type rankings struct {
+	sync.Mutex
+	kept   map[ranking]keptRanking
+	values int
+}
+
+type keptRanking struct {
+	index   uint64
+	byValue map[valueID][]witness
+}
+
+func (r *rankings) get(by ranking) keptRanking {
+	r.Lock()
+	defer r.Unlock()
+	return r.kept[by]
+}
+
+func (r *rankings) keep(by ranking, next keptRanking) {
+	r.Lock()
+	defer r.Unlock()
+	if next.index < r.kept[by].index || len(next.byValue) == 0 {
+		return
+	}
+	if r.values += len(next.byValue) - len(r.kept[by].byValue); r.kept == nil || r.values > maxRanked {
+		r.kept, r.values = map[ranking]keptRanking{}, len(next.byValue)
+	}
+	r.kept[by] = next
+}
+
+// ranked returns the strongest statements of each value. If it can, it starts from a kept result and
+// reads only the speakers whose claims have changed since. name is the question's in the changeLog.
+func (c *counter) ranked(by ranking, name uint32) (map[valueID][]witness, error) {
+	db, now := c.view.db, c.view.head.applied.Index
+	kept := db.rankings.get(by)
+	byValue := maps.Clone(kept.byValue)
+	offer := func(w witness) error {
+		list := byValue[w.value]
+		if len(list) == by.sources && by.compare(w, list[len(list)-1]) >= 0 {
+			return nil
+		}
+		retracted, err := c.view.isRetracted(w.source)
+		if !retracted {
+			byValue[w.value] = by.strongest(append(slices.Clip(list), w))
+		}
+		return err
+	}
+	if byValue != nil {
+		changed, known := db.changes.between([]uint32{name}, min(kept.index, now), max(kept.index, now))
+		if known && (kept.index <= now || len(changed) == 0) {
+			holds, err := c.catchUp(byValue, changed, offer)
+			if holds && (len(changed) == 0 || len(changed) >= rerankAfter) {
+				db.rankings.keep(by, keptRanking{now, byValue})
+			}
+			if err != nil || holds {
+				return byValue, err
+			}
+		}
+	}
+	byValue = map[valueID][]witness{}
+	if err := c.witnesses(nil, nil, offer); err != nil {
+		return nil, err
+	}
+	db.rankings.keep(by, keptRanking{now, byValue})
+	return byValue, nil
+}
+
+// catchUp offers what the signers of some claims say. It reports false if one of the strongest
+// statements does not count any more, because nothing tells which one takes its place.
+func (c *counter) catchUp(byValue map[valueID][]witness, changed []seq, offer func(witness) error) (holds bool, err error) {
+	asked, counts := map[speaker]bool{}, map[witness]bool{}
+	for _, s := range changed {
+		claim, err := c.view.load(s)
+		for i := 0; err == nil && i < len(claim.Signatures); i++ {
+			agent, _ := claim.Voice(i)
+			if who := (speaker{c.question, claim.SourceHash, agent}); !asked[who] {
+				asked[who] = true
+				err = c.witnesses(who.source[:], agent[:], func(w witness) error {
+					counts[w] = true
+					return offer(w)
+				})
+			}
+		}
+		if err != nil {
+			return false, err
+		}
+	}
+	for _, list := range byValue {
+		if slices.ContainsFunc(list, func(w witness) bool { return asked[w.speaker] && !counts[w] }) {
+			return false, nil
+		}
+	}
+	return true, nil
+}
