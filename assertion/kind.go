@@ -41,23 +41,81 @@ const (
 	KindSettlements // Settlements: decisions with conditions; it exists in the log's commands only
 	KindSuccession  // Succession
 	KindRevocation  // Revocation
+	endOfKinds
 )
 
+// kinds has the name of each kind, and makes the entry that DecodeEntry reads its record into.
+var kinds = [endOfKinds]struct {
+	name  string
+	blank func() decodable
+}{
+	KindAssertion:    {"assertion", nil},
+	KindVote:         {"vote", blank[Vote]},
+	KindEpoch:        {"epoch", blank[Epoch]},
+	KindSupersession: {"supersession", blank[Supersession]},
+	KindEndorsement:  {"endorsement", blank[Endorsement]},
+	KindSource:       {"source", blank[Source]},
+	KindSourceStatus: {"source_status", blank[SourceStatus]},
+	KindAlias:        {"alias", blank[Alias]},
+	KindLabel:        {"label", blank[Label]},
+	KindSeeds:        {"seeds", blank[Seeds]},
+	KindNodeKey:      {"node_key", blank[NodeKey]},
+	KindTrust:        {"trust", func() decodable { return &Computed{Of: KindTrust} }},
+	KindTruth:        {"truth", func() decodable { return &Computed{Of: KindTruth} }},
+	KindClock:        {"clock", blank[Clock]},
+	KindCosignature:  {"cosignature", nil},
+	KindAPIKey:       {"api_key", blank[APIKey]},
+	KindDecision:     {"decision", blank[Decision]},
+	KindAdmitted:     {"admitted", nil},
+	KindPredicate:    {"predicate", blank[Predicate]},
+	KindSettlement:   {"settlement", blank[Settlement]},
+	KindCorrection:   {"correction", blank[Correction]},
+	KindErasure:      {"erasure", blank[Erasure]},
+	KindTombstone:    {"tombstone", blank[Tombstone]},
+	KindSignOut:      {"sign_out", blank[SignOut]},
+	KindImportStep:   {"import_step", blank[ImportStep]},
+	KindAct:          {"act", blank[Act]},
+	KindSettlements:  {"settlements", blank[Settlements]},
+	KindSuccession:   {"succession", blank[Succession]},
+	KindRevocation:   {"revocation", blank[Revocation]},
+}
+
+type decodable interface {
+	Entry
+	UnmarshalBinary([]byte) error
+}
+
+func blank[E any]() decodable { return any(new(E)).(decodable) }
+
+// Known reports whether this version has the kind.
+func (k Kind) Known() bool { return k > 0 && k < endOfKinds }
+
 func (k Kind) String() string {
-	names := [...]string{"", "assertion", "vote", "epoch", "supersession", "endorsement", "source", "source_status",
-		"alias", "label", "seeds", "node_key", "trust", "truth", "clock", "cosignature", "api_key", "decision", "admitted", "predicate", "settlement", "correction",
-		"erasure", "tombstone", "sign_out", "import_step", "act", "settlements", "succession", "revocation"}
-	if k > 0 && int(k) < len(names) {
-		return names[k]
+	if k.Known() {
+		return kinds[k].name
 	}
 	return fmt.Sprintf("Kind(%d)", uint8(k))
+}
+
+func (k Kind) onlyInCommands() bool {
+	return k == KindAdmitted || k == KindCorrection || k == KindSettlements
+}
+
+// RecordKinds returns all kinds except those that exist in the log's commands only.
+func RecordKinds() (all []Kind) {
+	for k := KindAssertion; k.Known(); k++ {
+		if !k.onlyInCommands() {
+			all = append(all, k)
+		}
+	}
+	return all
 }
 
 // ParseKind reads a kind by its name, as String writes it. The error is an
 // *Error with the code invalid_field.
 func ParseKind(s string) (Kind, error) {
-	for k := KindAssertion; k <= KindRevocation; k++ {
-		if k != KindAdmitted && k != KindCorrection && k != KindSettlements && k.String() == s {
+	for k := KindAssertion; k.Known(); k++ {
+		if kinds[k].name == s && !k.onlyInCommands() {
 			return k, nil
 		}
 	}
@@ -183,64 +241,10 @@ func AppendEntry(b []byte, e Entry) ([]byte, error) {
 // DecodeRecord reads with its hash. The error is an *Error with the code
 // record_invalid.
 func DecodeEntry(k Kind, record []byte) (Entry, error) {
-	var e interface {
-		Entry
-		UnmarshalBinary([]byte) error
-	}
-	switch k {
-	case KindVote:
-		e = new(Vote)
-	case KindEpoch:
-		e = new(Epoch)
-	case KindSupersession:
-		e = new(Supersession)
-	case KindEndorsement:
-		e = new(Endorsement)
-	case KindSource:
-		e = new(Source)
-	case KindSourceStatus:
-		e = new(SourceStatus)
-	case KindAlias:
-		e = new(Alias)
-	case KindLabel:
-		e = new(Label)
-	case KindSeeds:
-		e = new(Seeds)
-	case KindNodeKey:
-		e = new(NodeKey)
-	case KindTrust, KindTruth:
-		e = &Computed{Of: k}
-	case KindClock:
-		e = new(Clock)
-	case KindAPIKey:
-		e = new(APIKey)
-	case KindDecision:
-		e = new(Decision)
-	case KindPredicate:
-		e = new(Predicate)
-	case KindSettlement:
-		e = new(Settlement)
-	case KindSettlements:
-		e = new(Settlements)
-	case KindCorrection:
-		e = new(Correction)
-	case KindErasure:
-		e = new(Erasure)
-	case KindTombstone:
-		e = new(Tombstone)
-	case KindAct:
-		e = new(Act)
-	case KindSignOut:
-		e = new(SignOut)
-	case KindSuccession:
-		e = new(Succession)
-	case KindRevocation:
-		e = new(Revocation)
-	case KindImportStep:
-		e = new(ImportStep)
-	default:
+	if !k.Known() || kinds[k].blank == nil {
 		return nil, &Error{Code: CodeRecordInvalid, Detail: fmt.Sprintf("no entry has the kind %s", k)}
 	}
+	e := kinds[k].blank()
 	if err := e.UnmarshalBinary(record); err != nil {
 		return nil, err
 	}

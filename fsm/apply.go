@@ -207,7 +207,7 @@ func store(batch *index.Batch, kind assertion.Kind, record []byte, c assertion.C
 		r.Outcome, r.Hash, err = batch.AssertRecord(record, c, admission)
 		return r, 1, err
 	}
-	if kind == 0 || kind == assertion.KindCosignature || kind == assertion.KindAdmitted || kind > assertion.KindRevocation {
+	if !kind.Known() || kind == assertion.KindCosignature || kind == assertion.KindAdmitted {
 		return r, 0, fmt.Errorf("%w: an entry of the kind %d; it was written by a newer stemedb: upgrade this node", ErrUnknownCommand, kind)
 	}
 	e, err := assertion.DecodeEntry(kind, record)
