@@ -80,3 +80,13 @@ type Event struct {
 	// Authority is that of the entry.
 	Authority string
 }
+
+// Stated returns the claim that an event stores or adds signatures to, and nil for other events.
+func (e *Event) Stated() *Assertion {
+	if cosigned, ok := e.Entry.(*Cosignature); ok {
+		return cosigned.Assertion
+	} else if e.Claim != nil {
+		return &e.Claim.Assertion
+	}
+	return nil
+}

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -59,7 +60,7 @@ func (l *changeLog) record(changes []claimChange, from, to uint64, sweeping bool
 		l.ring = make([]claimChange, changeLogLen)
 	}
 	for i := 0; i < len(changes) && l.floor < to; i++ {
-		slot := &l.ring[l.written%changeLogLen]
+		slot := &l.ring[l.written%len(l.ring)]
 		l.floor = max(l.floor, slot.index)
 		*slot, l.written = changes[i], l.written+1
 		slot.index = to
@@ -74,26 +75,16 @@ func (l *changeLog) between(questions []uint32, from, to uint64) (changed []seq,
 		return nil, false
 	}
 	seen := map[seq]bool{}
-	for i := l.written - 1; i >= max(l.written-changeLogLen, 0) && l.ring[i%changeLogLen].index > from; i-- {
-		if c := &l.ring[i%changeLogLen]; c.index <= to && slices.Contains(questions, c.question) && !seen[c.seq] {
+	for i := l.written - 1; i >= max(l.written-len(l.ring), 0) && l.ring[i%len(l.ring)].index > from; i-- {
+		if c := &l.ring[i%len(l.ring)]; c.index <= to && slices.Contains(questions, c.question) && !seen[c.seq] {
 			changed, seen[c.seq] = append(changed, c.seq), true
 		}
 	}
 	return changed, true
 }
 
-// sweeps reports whether an entry may change claims, or their editions, without rewriting them.
-func sweeps(e assertion.Entry) bool {
-	switch e := e.(type) {
-	case *assertion.Vote, *assertion.Epoch, *assertion.Supersession, *assertion.Endorsement, *assertion.Source, *assertion.Alias,
-		*assertion.Label, *assertion.Computed, *assertion.Clock, *assertion.APIKey, *assertion.Decision, *assertion.Predicate,
-		*assertion.Settlement, *assertion.SignOut, *assertion.Act:
-		return false
-	case *assertion.ImportStep:
-		return e.Action != assertion.ImportAdded
-	}
-	return true
-}
+// sweeps are the ways in which an entry may change claims, or their editions, without rewriting them.
+const sweeps = effects.Sources | effects.Editions | effects.Keys | effects.Erasures
 
 // Mark names the state of the view, for ClaimsChanged.
 func (v *View) Mark() cluster.Mark {

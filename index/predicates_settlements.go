@@ -63,6 +63,15 @@ func (v *View) described(name string) (*assertion.Recorded[*assertion.Predicate]
 	return &assertion.Recorded[*assertion.Predicate]{Entry: p, Commit: e.Commit, Authority: e.Authority}, nil
 }
 
+// FormerNames returns the names in the last description of a predicate before a position, if it has one.
+func (v *View) FormerNames(predicate string, before assertion.Position) (names []string, err error) {
+	err = backwards(v, lookup(aboutPredicate, []byte(predicate), zero), &before, func(p assertion.Recorded[*assertion.Predicate]) (bool, error) {
+		names = p.Entry.Names()
+		return false, nil
+	})
+	return names, err
+}
+
 // Settlement returns what was decided on a question, nil if it is open.
 func (v *View) Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error) {
 	if v.db.used.lacks(aboutSettlement) {

@@ -4,6 +4,7 @@ import (
 	"io"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query/prepared"
@@ -29,6 +30,7 @@ type View interface {
 	QuarantineView
 	LogView
 	PassView
+	effects.View
 	scope.View
 	prepared.View
 	io.Closer
@@ -186,8 +188,6 @@ type ImportView interface {
 	ImportEnded(id assertion.Hash) (bool, error)
 	// NamedStep returns a step that an edition or an undo names, or nil.
 	NamedStep(h assertion.Hash) (*assertion.ImportStep, error)
-	// WalkTurned visits the claims that a step may have withdrawn or restored.
-	WalkTurned(step *assertion.ImportStep, visit func(*assertion.Claim)) error
 }
 
 // TrustView reads what trust in agents is computed from.
@@ -203,9 +203,6 @@ type KeyView interface {
 	Keys() *assertion.KeyHistory
 	// SignedAt is where a key's signature on a record was committed, void or not.
 	SignedAt(agent assertion.AgentID, record assertion.Hash) (assertion.Position, error)
-	// Rekeyed visits the claims that may count otherwise after one more change of keys, and the other
-	// entries that are void only before or only after it. It ends soon after full reports true.
-	Rekeyed(before, after *assertion.KeyHistory, full func() bool, claim func(*assertion.Claim), entry func(assertion.Recorded[assertion.Entry]) error) error
 	// Work says how far the claims have been counted again after changes of keys.
 	Work() cluster.Work
 	// Supposing returns a View of the same state under another history. Like a view of the past, it

@@ -136,7 +136,7 @@ func (f *follower) build(ctx context.Context) error {
 			if f.at.After == (assertion.Position{}) {
 				f.at.After = assertion.EndOf(view.Applied().Index)
 			}
-			questions, next, err = questionsAfter(view, f.at.Cursor)
+			questions, next, err = questionsAfter(view, f.at.Cursor, f.config.batch())
 			return err
 		})
 		if err != nil {
@@ -180,7 +180,7 @@ func (f *follower) tail(ctx context.Context) error {
 func (f *follower) advance(ctx context.Context) (c *changes, err error) {
 	err = f.viewing(ctx, func(view *index.View) error {
 		return readingEvents(func() (err error) {
-			if c, err = readChanges(view, f.at.After); err == nil && c.events == 0 {
+			if c, err = f.readChanges(view); err == nil && c.events == 0 {
 				f.at.After = c.last // not worth a write
 			}
 			return err
@@ -192,7 +192,7 @@ func (f *follower) advance(ctx context.Context) (c *changes, err error) {
 	if err := f.spread(ctx, c); err != nil {
 		return nil, err
 	}
-	return c, f.catchUp(ctx, c.questions, c.last.Index, func(at *checkpoint) { at.After = c.last })
+	return c, f.catchUp(ctx, c, func(at *checkpoint) { at.After = c.last })
 }
 
 func (f *follower) waitForEntry(ctx context.Context, logIndex uint64) error {

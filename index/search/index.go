@@ -42,7 +42,12 @@ type Config struct {
 	// PurgeIndex, if not nil, returns that of the store's newest state.
 	PurgeIndex func() uint64
 	Logger     *slog.Logger
+
+	// smallBatch, unless it is 0, takes the place of batchQuestions, so that tests can fill batches.
+	smallBatch int
 }
+
+func (c *Config) batch() int { return cmp.Or(c.smallBatch, batchQuestions) }
 
 // Index is the search index of one node. A nil Index is one that is switched off.
 type Index struct {

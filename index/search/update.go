@@ -3,6 +3,7 @@ package search
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"time"
 
@@ -21,9 +22,10 @@ const (
 // embeddings are vectors by the hash of their text.
 type embeddings map[uint64][]float32
 
-// catchUp is update for questions that changed up to a log index. Documents are always made from
+// catchUp is update for the questions of some changes. Documents are always made from
 // the newest state, so in a backlog many of them reflect that change already.
-func (f *follower) catchUp(ctx context.Context, questions []assertion.Question, changed uint64, progress func(*checkpoint)) error {
+func (f *follower) catchUp(ctx context.Context, c *changes, progress func(*checkpoint)) error {
+	questions, changed := slices.Collect(maps.Keys(c.Questions)), c.last.Index
 	if changed <= f.lastRead.Load() {
 		err := f.open.inspect(func(s *Snapshot) error {
 			questions = slices.DeleteFunc(questions, func(q assertion.Question) bool { return s.find(documentID(q)).Read >= changed })

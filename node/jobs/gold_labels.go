@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/trust"
 )
@@ -110,9 +111,11 @@ func rulesOf(view *index.View, predicate string) (rules lens.Rules, err error) {
 	return rules, cmp.Or(err, unread)
 }
 
-// rulesChanged reports whether an alias, a description, a succession or a revocation was committed after a log index.
-func rulesChanged(view *index.View, since uint64) (bool, error) {
-	events, _, err := view.Records(assertion.EndOf(since), 1, assertion.KindAlias, assertion.KindPredicate,
-		assertion.KindSuccession, assertion.KindRevocation)
+// ruleAspects are the aspects that may turn old claims into rivals, or rivals into one value or one voice.
+const ruleAspects = effects.Names | effects.Keys
+
+// changedSince reports whether a record after a log index may have changed one of some aspects.
+func changedSince(view *index.View, since uint64, aspects effects.Aspect) (bool, error) {
+	events, _, err := view.Records(assertion.EndOf(since), 1, aspects.Kinds()...)
 	return len(events) > 0, err
 }

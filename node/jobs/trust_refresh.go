@@ -57,7 +57,7 @@ func computeTrust(view *index.View, checked uint64) (*trust.Scores, error) {
 	}
 	sameLabels := found && newest.Index <= stored.Entry.Index
 	if sameLabels && checked > 0 {
-		if changed, err := rulesChanged(view, checked); err != nil || !changed {
+		if changed, err := changedSince(view, checked, ruleAspects); err != nil || !changed {
 			return nil, err
 		}
 	}

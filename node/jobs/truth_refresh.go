@@ -10,6 +10,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/pace"
 	"github.com/stemedb/stemedb/lens"
@@ -137,8 +138,7 @@ func (l *learner) learn(ctx context.Context, n Node, quiet bool) (*learner, erro
 
 // due reports whether a new model may say something new.
 func (l *learner) due(view *index.View, quiet bool) (bool, error) {
-	// An alias or a description may turn claims into rivals, or rivals into one value.
-	renamed, err := rulesChanged(view, l.index)
+	renamed, err := changedSince(view, l.index, ruleAspects)
 	if err != nil {
 		return false, err
 	}
@@ -164,11 +164,11 @@ func (l *learner) due(view *index.View, quiet bool) (bool, error) {
 	more := view.Count() - l.claims
 	grown := float64(more) > truthGrowth*float64(l.claims) || more > 0 && view.Count() <= truthSmall
 	// An edition, an undo or the retraction of a source can withdraw many claims and add none.
-	steps, _, err := view.Records(assertion.EndOf(l.index), 1, assertion.KindImportStep, assertion.KindSourceStatus)
+	withdrawn, err := changedSince(view, l.index, effects.Sources)
 	if err != nil {
 		return false, err
 	}
-	settled := quiet && (len(steps) > 0 || more > 0 && (l.midway || float64(more) > truthSettled*float64(l.claims)))
+	settled := quiet && (withdrawn || more > 0 && (l.midway || float64(more) > truthSettled*float64(l.claims)))
 	upgraded := !l.bySource && view.Format() >= truth.SourcesFormat
 	return labelled || renamed || grown || settled || upgraded || applied > l.index && time.Since(l.at) > truthAge, nil
 }

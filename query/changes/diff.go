@@ -1,6 +1,7 @@
 package changes
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math"
@@ -128,11 +129,11 @@ func (d *DiffRequest) compare(before, after query.Reader) (*v1.DiffResponse, err
 // questions are those to compare; out is told if there are more.
 func (d *DiffRequest) questions(before, after query.Reader, out *v1.DiffResponse) (questions []assertion.Question, err error) {
 	if d.Paged() {
-		return d.touchedPage(after, out)
+		return d.touchedPage(before, after, out)
 	}
 	predicates := []string{d.Filter.Predicate}
 	if predicates[0] == "" {
-		if predicates, err = d.predicates(before, after); err != nil {
+		if predicates, err = d.predicates(before, after, d.Filter.Subject, maxDiffPredicates+1); err != nil {
 			return nil, err
 		}
 		if len(predicates) > maxDiffPredicates {
@@ -145,50 +146,56 @@ func (d *DiffRequest) questions(before, after query.Reader, out *v1.DiffResponse
 	return questions, nil
 }
 
-// predicates are those of the subject under each name that it has at one of the
-// times: names may have been joined or parted between them.
-func (d *DiffRequest) predicates(before, after query.Reader) (all []string, err error) {
+// predicates are those of a subject under each name that it has at one of the times: names may have
+// been joined or parted between them. It reads up to most of each sort for a name.
+func (d *DiffRequest) predicates(before, after query.Reader, subject string, most int) (all []string, err error) {
 	for _, r := range []query.Reader{before, after} {
-		names, _, err := r.Entity(d.Ask)
+		names, _, err := r.Entity(d.About(subject, ""))
 		if err != nil {
 			return nil, err
 		}
 		for _, name := range names {
-			more, err := r.View.Predicates(name, maxDiffPredicates+1)
-			if err != nil {
+			visible, err1 := r.View.Predicates(name, most)
+			stated, err2 := r.View.StatedPredicates(name, query.MaxNames)
+			// One that is not visible now may have a claim for the reader, which was retracted since.
+			hidden, err3 := paging.Keep(query.Union(visible, stated)[len(visible):], most, func(predicate string) (bool, error) {
+				return r.Exists(d.Ask.About(name, predicate).Filter)
+			})
+			settled, err4 := d.settledPredicates(r, name)
+			if err := cmp.Or(err1, err2, err3, err4); err != nil {
 				return nil, err
 			}
-			hidden, err := d.hiddenPredicates(r, name, more)
-			if err != nil {
-				return nil, err
-			}
-			all = query.Union(query.Union(all, more), hidden)
+			all = slices.Concat(all, visible, hidden, settled)
 		}
 	}
 	return after.MainPredicates(all)
 }
 
-// hiddenPredicates are those of a subject that are not visible now, but have a claim for the
-// reader: the last one may have been retracted since.
-func (d *DiffRequest) hiddenPredicates(r query.Reader, subject string, visible []string) ([]string, error) {
-	stated, err := r.View.StatedPredicates(subject, query.MaxNames)
-	if err != nil {
-		return nil, err
+// settledPredicates are those with a decision under one name of a subject. They need no claim.
+func (d *DiffRequest) settledPredicates(r query.Reader, subject string) (predicates []string, err error) {
+	at := uint64(query.Forever)
+	if d.Axis == AxisAsOf {
+		at = r.At
 	}
-	stated = slices.DeleteFunc(stated, func(predicate string) bool { return slices.Contains(visible, predicate) })
-	return paging.Keep(stated, maxDiffPredicates+1, func(predicate string) (bool, error) {
-		return r.Exists(d.Ask.About(subject, predicate).Filter)
-	})
+	ever, err := r.View.HasSettlements(subject)
+	for q := (assertion.Question{Subject: subject}); ever && len(predicates) < query.MaxNames; predicates = append(predicates, q.Predicate) {
+		next, err := r.View.Settlements(q, at, 1)
+		if len(next) == 0 || next[0].Entry.Subject != subject || err != nil {
+			return predicates, err
+		}
+		q.Predicate = next[0].Entry.Predicate
+	}
+	return predicates, err
 }
 
 // question compares one question at the two times. Short says that it has more
 // claims than were read.
 func (d *DiffRequest) question(before, after query.Reader, q assertion.Question) (out *v1.QuestionDiff, short bool, err error) {
-	had, then, err := d.side(before, q)
+	had, then, err := before.Outcome(d.askAt(before, q.Subject, q.Predicate), d.Lens, lens.NeedsClaims)
 	if err != nil {
 		return nil, false, err
 	}
-	has, now, err := d.side(after, q)
+	has, now, err := after.Outcome(d.askAt(after, q.Subject, q.Predicate), d.Lens, lens.NeedsClaims)
 	if err != nil {
 		return nil, false, err
 	}
@@ -202,14 +209,13 @@ func (d *DiffRequest) question(before, after query.Reader, q assertion.Question)
 	return out, short, nil
 }
 
-// side reads and resolves a question at one of the times.
-func (d *DiffRequest) side(r query.Reader, q assertion.Question) (lens.Input, query.Answered, error) {
-	a := d.Ask
-	a.Filter.Subject, a.Filter.SubjectPrefix, a.Filter.Predicate = q.Subject, false, q.Predicate
+// askAt asks a question at one of the times.
+func (d *DiffRequest) askAt(r query.Reader, subject, predicate string) query.Ask {
+	a := d.About(subject, predicate)
 	if d.Axis == AxisAsOf {
 		a.Filter.AsOf = &r.At
 	}
-	return r.Outcome(a, d.Lens, lens.NeedsClaims)
+	return a
 }
 
 // missingFrom are the newest claims of list that others lack, and at least one if there

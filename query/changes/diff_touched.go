@@ -3,15 +3,14 @@ package changes
 import (
 	"cmp"
 	"encoding/base64"
-	"errors"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -38,133 +37,120 @@ func ParseDiffCursor(text string) (DiffCursor, error) {
 	return DiffCursor{parts[0], assertion.Question{Subject: parts[1], Predicate: parts[2]}}, nil
 }
 
+// stretch is a part of the span of a diff, with the questions that it has touched.
+type stretch struct {
+	Touched
+	diff *DiffRequest
+	// predicates are the names that the one which is asked for has at either time.
+	predicates []string
+	truncated  bool
+}
+
 // touchedPage returns the questions of a stretch that are still to be compared, and notes in
 // out where the next stretch begins.
-func (d *DiffRequest) touchedPage(r query.Reader, out *v1.DiffResponse) ([]assertion.Question, error) {
-	predicates, _, err := r.PredicateNames(d.Filter.Predicate)
-	if err != nil {
+func (d *DiffRequest) touchedPage(before, after query.Reader, out *v1.DiffResponse) ([]assertion.Question, error) {
+	then, _, err := before.PredicateNames(d.Filter.Predicate)
+	now, _, unread := after.PredicateNames(d.Filter.Predicate)
+	if err = cmp.Or(err, unread); err != nil {
 		return nil, err
 	}
-	t := Touched{Reader: r, Diff: d, predicates: predicates, Questions: map[assertion.Question]bool{}}
-	collect := t.byCommit
+	t := stretch{Touched: Touched{Reader: after, Wanted: compared, Questions: map[assertion.Question]bool{}}, diff: d, predicates: query.Union(now, then)}
+	var next string
 	if d.Axis == AxisAsOf {
-		collect = t.byTimestamp
+		next, err = t.byTimestamp(d.Cursor.stretch)
+	} else {
+		next, err = t.feed(d.Cursor.stretch, d.From+1, compared)
 	}
-	next, err := collect(d.Cursor.stretch)
+	if err == nil {
+		err = cmp.Or(t.AddDecisions(), t.renamedSubjects(before), t.renamedValues())
+	}
 	if err != nil {
 		return nil, err
 	}
-	if err := t.renamedValues(); err != nil {
-		return nil, err
-	}
-	if err := t.joinNames(); err != nil {
-		return nil, err
-	}
-	out.Truncated = t.Truncated
-	questions := slices.DeleteFunc(slices.SortedFunc(maps.Keys(t.Questions), assertion.Question.Compare), func(q assertion.Question) bool {
-		return q.Compare(d.Cursor.after) <= 0
-	})
-	if next != "" {
+	if out.Truncated = t.truncated; next != "" {
 		out.NextCursor = DiffCursor{stretch: next}.String()
 	}
-	return questions, nil
+	questions, err := t.joined()
+	return slices.DeleteFunc(questions, func(q assertion.Question) bool { return q.Compare(d.Cursor.after) <= 0 }), err
 }
 
-// Touched collects the questions of one stretch.
-type Touched struct {
-	query.Reader
-	Diff       *DiffRequest
-	predicates []string // all names of the one that is asked for
-	Questions  map[assertion.Question]bool
-	renamed    []string // the names in its aliases
-	Records    int      // read so far
-	Truncated  bool
-	// Unread is where the claims that the current event bears on continue, "" if none are left.
-	Unread string
-}
-
-// inEvent parts a position in the log from the place among the claims of the event behind it.
-const inEvent = "/"
-
-func (t *Touched) add(subject, predicate string) {
-	if !t.Sees(subject) {
-		return
+// renamedSubjects adds what a diff of each end of an alias alone would compare.
+func (t *stretch) renamedSubjects(before query.Reader) error {
+	for _, names := range t.Entities {
+		if !t.diff.Aliases || !t.Sees(names[0]) {
+			continue
+		}
+		predicates, err := t.diff.predicates(before, t.Reader, names[0], query.MaxNames)
+		if err = cmp.Or(err, t.Ctx.Err()); err != nil {
+			return err
+		}
+		t.truncated = t.truncated || len(predicates) >= query.MaxNames
+		for _, predicate := range predicates {
+			t.add(names[0], predicate)
+		}
 	}
-	if asked := t.Diff.Filter.Predicate; asked == "" && !assertion.IsPassage(predicate) || slices.Contains(t.predicates, predicate) {
-		t.Questions[assertion.Question{Subject: subject, Predicate: cmp.Or(asked, predicate)}] = true
-	}
+	return nil
 }
 
-// joinNames gives each question one name: the main one, or else the first that has the prefix. It
-// drops the questions that have no such name.
-func (t *Touched) joinNames() error {
-	outside := func(subject string) bool { return !strings.HasPrefix(subject, t.Diff.Filter.Subject) }
-	joined := make(map[assertion.Question]bool, len(t.Questions))
+// joined returns the questions that are asked for, sorted, and each under one name: the main one, or
+// else the first that has the prefix.
+func (t *stretch) joined() ([]assertion.Question, error) {
+	asked, joined := t.diff.Filter, make(map[assertion.Question]bool, len(t.Questions))
+	outside := func(subject string) bool { return !strings.HasPrefix(subject, asked.Subject) }
 	for q := range t.Questions {
-		subjects, predicates, err := []string{q.Subject}, []string{q.Predicate}, t.Ctx.Err()
-		if err == nil && t.Diff.Aliases {
+		if (asked.Predicate != "" || assertion.IsPassage(q.Predicate)) && !slices.Contains(t.predicates, q.Predicate) {
+			continue
+		}
+		subjects, predicates, err := []string{q.Subject}, []string{asked.Predicate}, t.Ctx.Err()
+		if err == nil && t.diff.Aliases {
 			subjects, err = query.SubjectField.Joined(t.Reader, q.Subject)
 		}
-		if err == nil && t.Diff.Filter.Predicate == "" {
+		if err == nil && asked.Predicate == "" {
 			predicates, _, err = t.PredicateNames(q.Predicate)
 		}
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if subjects = slices.DeleteFunc(subjects, outside); len(subjects) > 0 {
 			joined[assertion.Question{Subject: subjects[0], Predicate: predicates[0]}] = true
 		}
 	}
-	t.Questions = joined
-	return nil
+	return slices.SortedFunc(maps.Keys(joined), assertion.Question.Compare), nil
 }
+
+// compared are the aspects that a diff follows. An erasure changes both of its times alike, and
+// recomputed trust would make it compare every question.
+const compared = effects.Answers | effects.Opinions
+
+// inEvent parts a position in the log from the place among the claims of the event behind it.
+const inEvent = "/"
 
 // inEntries begins a stretch along as_of that lies behind all claims, at a position in the log.
 const inEntries = "@"
 
 // byTimestamp reads the claims and then the other entries that are dated in between, and returns
 // where the next stretch begins, "" if there is none.
-func (t *Touched) byTimestamp(stretch string) (next string, err error) {
-	start, claimsDone := strings.CutPrefix(stretch, inEntries)
+func (t *stretch) byTimestamp(cursor string) (next string, err error) {
+	start, claimsDone := strings.CutPrefix(cursor, inEntries)
 	if !claimsDone {
-		if next, err = t.datedClaims(stretch); next != "" || err != nil {
+		if next, err = t.datedClaims(cursor); next != "" || err != nil {
 			return next, err
 		}
 		start = ""
 	}
 	// An entry may be committed long after its timestamp, but only a little before it.
 	const clockAhead = 24 * 60 * 60
-	next, err = t.feed(start, t.Diff.From-min(t.Diff.From, clockAhead), func(e *assertion.Event) bool {
-		at := timestampOf(e.Entry, e.Commit)
-		return t.Diff.From < at && at <= t.Diff.To
-	}, assertion.KindSupersession, assertion.KindEpoch, assertion.KindSettlement, assertion.KindVote, assertion.KindTombstone, assertion.KindImportStep)
+	next, err = t.feed(start, t.diff.From-min(t.diff.From, clockAhead), effects.Dated)
 	if next != "" {
 		next = inEntries + next
 	}
 	return next, err
 }
 
-// timestampOf is the time from which an entry counts for as_of.
-func timestampOf(entry assertion.Entry, commit assertion.Commit) uint64 {
-	switch e := entry.(type) {
-	case *assertion.Supersession:
-		return e.Timestamp
-	case *assertion.Epoch:
-		return e.Timestamp
-	case *assertion.ImportStep:
-		return e.Timestamp
-	case *assertion.Vote:
-		return e.Timestamp
-	case *assertion.Tombstone:
-		return e.Timestamp
-	}
-	return commit.At
-}
-
 // datedClaims reads the claims and transitions that are dated in between.
-func (t *Touched) datedClaims(cursor string) (string, error) {
-	f := t.Diff.Filter
-	f.Subject, f.SubjectPrefix, f.AsOf = "", false, &t.Diff.To // with a prefix they would come by name
+func (t *stretch) datedClaims(cursor string) (string, error) {
+	f := t.diff.Filter
+	f.Subject, f.SubjectPrefix, f.AsOf = "", false, &t.diff.To // with a prefix they would come by name
 	f.Transitions, f.Lifecycles = true, assertion.Lifecycles()
 	if len(t.predicates) > 1 {
 		f.Predicate = ""
@@ -175,7 +161,7 @@ func (t *Touched) datedClaims(cursor string) (string, error) {
 			return "", err
 		}
 		for _, c := range claims {
-			if c.Timestamp <= t.Diff.From {
+			if c.Timestamp <= t.diff.From {
 				return "", nil
 			}
 			t.add(c.Subject, c.Predicate)
@@ -187,14 +173,9 @@ func (t *Touched) datedClaims(cursor string) (string, error) {
 	return cursor, nil
 }
 
-// byCommit does the same for the events that were committed in between.
-func (t *Touched) byCommit(start string) (string, error) {
-	return t.feed(start, t.Diff.From+1, func(*assertion.Event) bool { return true })
-}
-
-// feed adds the questions of the wanted events of some kinds, or of all. It begins behind the
-// position start or, without one, with what was committed at the time since.
-func (t *Touched) feed(start string, since uint64, wanted func(*assertion.Event) bool, kinds ...assertion.Kind) (string, error) {
+// feed adds the questions of the events that change some aspects. It begins behind the position
+// start or, without one, with what was committed at the time since.
+func (t *stretch) feed(start string, since uint64, aspects effects.Aspect) (string, error) {
 	at, err := t.View.PositionBefore(since)
 	if err != nil {
 		return "", err
@@ -206,7 +187,7 @@ func (t *Touched) feed(start string, since uint64, wanted func(*assertion.Event)
 		}
 	}
 	for {
-		events, _, err := t.View.Feed(at, t.Engine.Limits.Events, kinds...)
+		events, _, err := t.View.Feed(at, t.Engine.Limits.Events, aspects.Kinds()...)
 		if err = cmp.Or(err, t.Ctx.Err()); err != nil || len(events) == 0 {
 			return "", err
 		}
@@ -219,7 +200,7 @@ func (t *Touched) feed(start string, since uint64, wanted func(*assertion.Event)
 				return v1.FormatPosition(at), nil
 			}
 			resumed := t.Unread
-			if wanted(e) {
+			if date := effects.Date(e); t.diff.Axis == AxisKnown || t.diff.From < date && date <= t.diff.To {
 				if err := t.Event(e); err != nil {
 					return "", err
 				}
@@ -230,137 +211,4 @@ func (t *Touched) feed(start string, since uint64, wanted func(*assertion.Event)
 			at, t.Unread = e.Commit.Position, ""
 		}
 	}
-}
-
-// Event adds the questions that one event bears on.
-func (t *Touched) Event(e *assertion.Event) error {
-	if e.Claim != nil {
-		t.add(e.Claim.Subject, e.Claim.Predicate)
-		return nil
-	}
-	switch entry := e.Entry.(type) {
-	case *assertion.Settlement:
-		t.add(entry.Subject, entry.Predicate)
-	case *assertion.Cosignature:
-		return t.Claim(entry.Hash)
-	case *assertion.Vote:
-		return t.Claim(entry.AssertionHash)
-	case *assertion.Supersession:
-		return t.Claim(entry.Superseded)
-	case *assertion.Decision:
-		return t.Claim(entry.Claim)
-	case *assertion.SourceStatus:
-		return t.claims(assertion.Filter{Source: &entry.Source})
-	case *assertion.ImportStep:
-		return t.step(entry)
-	case *assertion.Succession, *assertion.Revocation:
-		return t.keyChange(e.Commit.Position)
-	case *assertion.Predicate:
-		return t.ClaimsUnder(entry.Names())
-	case *assertion.Alias:
-		if t.Unread == "" {
-			t.renamed = append(t.renamed, entry.Name, entry.Canonical)
-		}
-		// A cursor would name the subject, and one outside a key's prefix does not count for that key.
-		filters := []assertion.Filter{{Subject: entry.Name}, {Subject: entry.Canonical}}
-		return t.claims(slices.DeleteFunc(filters, func(f assertion.Filter) bool { return !t.Sees(f.Subject) })...)
-	case *assertion.Tombstone:
-		return t.Event(&assertion.Event{Entry: entry.StandIn()})
-	case *assertion.Epoch:
-		if entry.Supersedes != nil {
-			return t.claims(assertion.Filter{Epoch: entry.Supersedes})
-		}
-	}
-	return nil
-}
-
-// step adds the questions that a step of an import bears on. An edition, and its undoing, changes
-// the date of every claim of its source.
-func (t *Touched) step(e *assertion.ImportStep) (err error) {
-	done := e
-	if e.Action == assertion.ImportUndo {
-		if done, err = t.View.NamedStep(e.Hashes[0]); done == nil {
-			return err
-		}
-	}
-	if done.Action == assertion.ImportEdition {
-		return t.claims(assertion.Filter{Source: &e.Source})
-	}
-	return t.View.WalkTurned(e, func(c *assertion.Claim) {
-		t.add(c.Subject, c.Predicate)
-		t.Records++
-	})
-}
-
-func (t *Touched) Claim(h assertion.Hash) error {
-	c, err := t.View.Get(h)
-	if errors.Is(err, cluster.ErrNotFound) {
-		return nil
-	}
-	if err == nil {
-		t.add(c.Subject, c.Predicate)
-	}
-	return err
-}
-
-// ClaimsUnder is claims for some names of predicates.
-func (t *Touched) ClaimsUnder(predicates []string) error {
-	filters := make([]assertion.Filter, len(predicates))
-	for i, name := range predicates {
-		filters[i].Predicate = name
-	}
-	return t.claims(filters...)
-}
-
-// claims adds the questions of the claims that some filters select, in whatever state they are. It
-// begins at t.unread, reads a stretch of them, and leaves in t.unread where the rest begins. That
-// cursor fits only the same filters, so one event must pass all of its filters in one call.
-func (t *Touched) claims(filters ...assertion.Filter) error {
-	i, cursor, err := paging.SplitCursor(t.Unread, len(filters))
-	if err != nil {
-		return err
-	}
-	t.Unread = ""
-	for end := t.Records + t.Engine.Limits.Stretch; i < len(filters); {
-		if has, err := t.mayHave(filters[i]); err != nil {
-			return err
-		} else if !has {
-			i, cursor = i+1, ""
-			continue
-		}
-		if t.Records >= end {
-			t.Unread = paging.JoinCursor(i, cursor)
-			break
-		}
-		f := filters[i]
-		if f.Subject == "" && t.Scope != "" { // a cursor would otherwise name a source or predicate that the scope may not have
-			f.Subject, f.SubjectPrefix = t.Scope, true
-		}
-		f.Lifecycles, f.Superseded, f.Retracted = assertion.Lifecycles(), true, true
-		claims, next, err := t.View.Page(f, cursor, t.Engine.Limits.Claims)
-		if err = cmp.Or(err, t.Ctx.Err()); err != nil {
-			return err
-		}
-		for _, c := range claims {
-			t.add(c.Subject, c.Predicate)
-		}
-		t.Records += len(claims)
-		if cursor = next; next == "" {
-			i++
-		} else if len(claims) < t.Engine.Limits.Claims && (f.Epoch != nil || f.SubjectPrefix) { // no index has these, so that was a long scan
-			t.Records = max(t.Records, end)
-		}
-	}
-	return nil
-}
-
-// mayHave reports whether the scope may have claims on the source or the predicate of a filter.
-func (t *Touched) mayHave(f assertion.Filter) (bool, error) {
-	switch {
-	case f.Source != nil:
-		return t.Inside.Cites(*f.Source)
-	case f.Predicate != "":
-		return t.Inside.HasPredicate(f.Predicate)
-	}
-	return true, nil
 }

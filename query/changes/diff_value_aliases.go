@@ -2,6 +2,7 @@ package changes
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -15,26 +16,20 @@ const maxSeveral = 10_000
 // renamedValues adds the questions with a value that the aliases of the stretch have joined with
 // another or parted from it. No index has claims by their value, so it reads those that the diff
 // selects. If they are too many, it goes on with the questions that have several values now.
-func (t *Touched) renamedValues() error {
-	if len(t.renamed) == 0 {
+func (t *stretch) renamedValues() error {
+	if len(t.Entities) == 0 {
 		return nil
 	}
-	s := valueSearch{Touched: t, names: map[string]bool{}}
-	for _, end := range query.SortedSet(t.renamed) {
-		names, _, err := t.Whole.Aliases(end)
-		if err != nil {
-			return err
-		}
-		for _, name := range names {
-			s.names[name] = true
-		}
+	s := valueSearch{stretch: t, names: map[string]bool{}}
+	for _, name := range slices.Concat(t.Entities...) {
+		s.names[name] = true
 	}
 	s.left = v1.MaxScannedClaims
 	if complete, err := s.inSelection(); complete || err != nil {
 		return err
 	}
-	s.left, t.Truncated = v1.MaxScannedClaims, true
-	questions, err := t.View.SeveralValues(t.Diff.Filter.Subject, maxSeveral)
+	s.left, t.truncated = v1.MaxScannedClaims, true
+	questions, err := t.View.SeveralValues(t.diff.Filter.Subject, maxSeveral)
 	for i := 0; err == nil && i < len(questions); i++ {
 		_, err = s.in(assertion.Filter{Subject: questions[i].Subject, Predicate: questions[i].Predicate})
 	}
@@ -43,18 +38,18 @@ func (t *Touched) renamedValues() error {
 
 // valueSearch looks for claims whose value is one of some names.
 type valueSearch struct {
-	*Touched
+	*stretch
 	names map[string]bool
 	left  int // claims that may still be read
 }
 
 // inSelection searches the subjects of the diff, also under their names that lack its prefix.
 func (s *valueSearch) inSelection() (complete bool, err error) {
-	prefix, predicate := s.Diff.Filter.Subject, ""
+	prefix, predicate := s.diff.Filter.Subject, ""
 	if len(s.predicates) == 1 {
-		predicate = s.Diff.Filter.Predicate
+		predicate = s.diff.Filter.Predicate
 	}
-	if complete, err = s.in(query.Under(prefix, predicate)); !complete || err != nil || prefix == "" || !s.Diff.Aliases {
+	if complete, err = s.in(query.Under(prefix, predicate)); !complete || err != nil || prefix == "" || !s.diff.Aliases {
 		return complete, err
 	}
 	aliases, err := s.View.AliasPage(nil, query.MaxNames)
@@ -88,7 +83,7 @@ func (s *valueSearch) in(names assertion.Filter) (complete bool, err error) {
 	if s.left <= 0 {
 		return false, nil
 	}
-	f := s.Diff.Filter
+	f := s.diff.Filter
 	f.Subject, f.SubjectPrefix, f.Predicate = names.Subject, names.SubjectPrefix, names.Predicate
 	return s.Walk(f, s.left, func(c *assertion.Claim) bool {
 		reference, _ := c.Object.Reference()

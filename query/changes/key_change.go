@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
@@ -23,9 +23,6 @@ const (
 	maxPreviewAnswers = 1000
 	previewPatience   = 3 * time.Second
 )
-
-// maxRekeyed bounds the questions that are collected for one succession or revocation.
-const maxRekeyed = 100_000
 
 // KeyChange is an administrator's succession or revocation, ready to be written.
 type KeyChange struct {
@@ -131,10 +128,8 @@ func planKeyChange(r query.Reader, e assertion.Entry, key assertion.AgentID, pre
 // addPreview compares the answers of the present state with those under another history of keys.
 func addPreview(r query.Reader, before, after *assertion.KeyHistory) (_ *v1.KeyChangePreview, err error) {
 	out := &v1.KeyChangePreview{Records: []v1.RekeyedRecord{}, Answers: []v1.ChangedAnswer{}}
-	t := Touched{Reader: r, Diff: new(DiffRequest), Questions: map[assertion.Question]bool{}}
 	var listed previewRecords
 	err = r.View.Rekeyed(before, after, func() bool { return r.Ctx.Err() != nil }, func(c *assertion.Claim) {
-		t.rekeyedClaim(c, maxCompared)
 		for i, at := range c.SignatureCommits {
 			key := c.Signatures[i].AgentID
 			if void := after.Voiding(key, at.Position, c.Hash) != nil; void != (before.Voiding(key, at.Position, c.Hash) != nil) {
@@ -144,23 +139,27 @@ func addPreview(r query.Reader, before, after *assertion.KeyHistory) (_ *v1.KeyC
 		}
 	}, func(e assertion.Recorded[assertion.Entry]) error {
 		listed.add(out, e.Entry.Kind(), e.Entry.(interface{ Hash() assertion.Hash }).Hash(), e.Commit, after.Voids(e.Entry, e.Commit.Position))
-		return t.rekeyedEntry(e.Entry, maxCompared)
+		return nil
 	})
-	if err = cmp.Or(err, r.Ctx.Err()); err != nil {
+	c := effects.Changes{Wanted: compared}
+	if err = cmp.Or(err, c.AddRekeyed(r.Ctx, r.Whole, before, after, maxCompared)); err != nil {
 		return nil, err
 	}
 	for _, record := range listed {
 		out.Records = append(out.Records, record.RekeyedRecord)
 	}
-	t.Diff.Aliases = true
-	if err := t.joinNames(); err != nil {
+	t := stretch{Touched: Touched{Reader: r, Questions: map[assertion.Question]bool{}}, diff: &DiffRequest{Ask: query.Ask{Aliases: true}}}
+	out.Truncated, c.Everything = c.Everything, false // the first questions will do
+	unread := t.addChanges(&c)
+	questions, err := t.joined()
+	if err = cmp.Or(err, unread); err != nil {
 		return nil, err
 	}
 	supposed := r
 	supposed.View, supposed.Known = r.View.Supposing(after).(query.View), new(uint64(math.MaxUint64))
 	defer func() { err = errors.Join(err, supposed.View.Close()) }()
-	out.Truncated = t.Truncated
-	return out, compareWith(r, supposed, slices.SortedFunc(maps.Keys(t.Questions), assertion.Question.Compare), out)
+	out.Truncated = out.Truncated || t.Unread != ""
+	return out, compareWith(r, supposed, questions, out)
 }
 
 // previewRecords keeps the records that come first in the log.
@@ -207,36 +206,4 @@ func compareWith(r query.Reader, supposed query.Reader, questions []assertion.Qu
 		budget.Add(paging.JSONSize(changed))
 	}
 	return nil
-}
-
-// keyChange adds the questions that the succession or revocation at a position bears on.
-func (t *Touched) keyChange(at assertion.Position) error {
-	before, after := t.View.Keys().Around(at)
-	err := t.View.Rekeyed(before, after, func() bool { return t.full(maxRekeyed) || t.Ctx.Err() != nil },
-		func(c *assertion.Claim) { t.rekeyedClaim(c, maxRekeyed) },
-		func(e assertion.Recorded[assertion.Entry]) error { return t.rekeyedEntry(e.Entry, maxRekeyed) })
-	return cmp.Or(err, t.Ctx.Err())
-}
-
-// full reports whether there are most questions already, and then sets t.truncated.
-func (t *Touched) full(most int) bool {
-	t.Truncated = t.Truncated || len(t.Questions) >= most
-	return len(t.Questions) >= most
-}
-
-// rekeyedClaim adds the question of a claim that counts otherwise after a change of keys.
-func (t *Touched) rekeyedClaim(c *assertion.Claim, most int) {
-	if !t.full(most) {
-		t.add(c.Subject, c.Predicate)
-	}
-}
-
-// rekeyedEntry adds the questions that an entry bears on which a change of keys has voided or reinstated.
-func (t *Touched) rekeyedEntry(e assertion.Entry, most int) error {
-	if t.full(most) || e.Kind() == assertion.KindSuccession {
-		return nil
-	}
-	err := t.Event(&assertion.Event{Entry: e})
-	t.Truncated, t.Unread = t.Truncated || t.Unread != "", ""
-	return err
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 )
@@ -76,20 +77,13 @@ func WatchEvents(r query.Reader, w *Watch, send func(v1.Event) (full bool, err e
 	return more, touched, nil
 }
 
-// bears reports whether an event may change the watched answer: a claim on the
-// question or new signatures of one, a transition, which may be of any claim,
-// and everything that is no claim.
+// bears reports whether an event may change the watched answer. Every watch asks this of every
+// event, so it reads nothing to find the question of one that is no claim.
 func (w *Watch) bears(e *assertion.Event) bool {
-	var claim *assertion.Assertion
-	if e.Claim != nil {
-		claim = &e.Claim.Assertion
-	} else if cosigned, ok := e.Entry.(*assertion.Cosignature); ok {
-		claim = cosigned.Assertion
+	if claim := e.Stated(); claim != nil {
+		return slices.Contains(w.predicates, claim.Predicate) && slices.Contains(w.subjects, claim.Subject)
 	}
-	if claim == nil || claim.ParentHash != nil {
-		return true
-	}
-	return slices.Contains(w.predicates, claim.Predicate) && slices.Contains(w.subjects, claim.Subject)
+	return (compared | effects.Trust | effects.Erasures).ChangedBy(e.Entry)
 }
 
 // matches reports whether an event is a claim, or new signatures of one, that

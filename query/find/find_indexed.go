@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/lens/measure"
 	"github.com/stemedb/stemedb/query"
@@ -12,6 +13,9 @@ import (
 
 // maxLag bounds the events that are read to cover what the search index lacks.
 const maxLag = 5000
+
+// matched are the aspects that decide which claims match a condition.
+const matched = effects.Answers | effects.Erasures
 
 // indexedCount returns how many subjects with a prefix have a predicate, and whether that
 // count is up to date.
@@ -64,17 +68,15 @@ func addIndexed(r query.Reader, f assertion.Filter, c *Condition, found *claimed
 func addUnindexed(r query.Reader, after uint64, prefix string, c *Condition, found *claimed) (complete bool, err error) {
 	at, changed := assertion.EndOf(after), false
 	for left := maxLag; left > 0; {
-		events, more, err := r.View.Feed(at, left, assertion.KindAssertion,
-			assertion.KindSupersession, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure, assertion.KindImportStep,
-			assertion.KindSuccession, assertion.KindRevocation)
+		events, more, err := r.View.Feed(at, left, matched.Kinds()...)
 		if err != nil {
 			return false, err
 		}
 		for _, event := range events {
-			step, _ := event.Entry.(*assertion.ImportStep)
-			switch claim := event.Claim; {
-			case step != nil && step.Action == assertion.ImportAdded:
-			case claim == nil || claim.Transition():
+			switch claim := event.Stated(); {
+			case claim == nil:
+				changed = changed || matched.ChangedBy(event.Entry)
+			case claim.ParentHash != nil:
 				changed = true
 			case strings.HasPrefix(claim.Subject, prefix) && c.concerns(claim.Predicate) && c.accepts(claim.Object):
 				found.questions[assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}] = true

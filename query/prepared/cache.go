@@ -73,12 +73,9 @@ func (c *Cache) Load(view View, key Key, questions []assertion.Question) (*Quest
 		return nil, nil
 	}
 	stale, fresh, known, err := view.ClaimsChanged(questions, q.mark)
-	if err != nil {
-		return nil, err
-	}
-	if !known {
+	if err != nil || !known { // after an error too, the next read begins afresh
 		c.keep(key, Question{mark: view.Mark()})
-		return nil, nil
+		return nil, err
 	}
 	return c.update(view, key, q, stale, fresh)
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
@@ -55,8 +56,6 @@ type disputeState struct {
 	queue  []assertion.Question
 	known  map[assertion.Question]*dispute
 	ledger verdictLedger
-	// joined has, for the name of a predicate, all names that it was ever resolved together with.
-	joined map[string][]string
 	// advanced says that AdvanceDisputes has had a turn since the last first page.
 	advanced bool
 }
@@ -188,7 +187,7 @@ func failureOfList(r query.Reader, err error) bool {
 
 func (s *disputeState) restart(r query.Reader) {
 	s.after, s.subjects, s.swept, s.queue, s.ledger = assertion.EndOf(r.Index()), "", false, nil, newVerdictLedger()
-	s.stale, s.known, s.joined = map[assertion.Question]bool{}, map[assertion.Question]*dispute{}, map[string][]string{}
+	s.stale, s.known = map[assertion.Question]bool{}, map[assertion.Question]*dispute{}
 }
 
 // expire marks the questions that time has changed.
@@ -240,21 +239,12 @@ func (s *disputeState) sweep(r query.Reader) error {
 		err = s.markSubjects(r, subjects)
 	}
 	if err == nil && next == "" {
-		err = s.markDecisions(r, func(string) bool { return true })
+		err = (&changes.Touched{Reader: r, Questions: s.stale, Everything: true}).AddDecisions()
 	}
 	if err == nil {
 		s.subjects, s.swept = next, next == ""
 	}
 	return err
-}
-
-func (s *disputeState) markDecisions(r query.Reader, wanted func(predicate string) bool) error {
-	return r.EachDecision("", query.Forever, func(q assertion.Question) error {
-		if wanted(q.Predicate) {
-			s.stale[q] = true
-		}
-		return nil
-	})
 }
 
 func (s *disputeState) markSubjects(r query.Reader, subjects []string) error {
@@ -294,33 +284,16 @@ func (s *disputeState) followOrRestart(r query.Reader) (err error) {
 // follow marks the questions that the next events bear on. If one bears on too many to tell, the
 // list starts again.
 func (s *disputeState) follow(r query.Reader) error {
-	events, more, err := r.View.Feed(s.after, r.Engine.Limits.Events, assertion.KindAssertion, assertion.KindCosignature, assertion.KindSupersession,
-		assertion.KindDecision, assertion.KindSettlement, assertion.KindAlias, assertion.KindPredicate, assertion.KindSourceStatus, assertion.KindTombstone,
-		assertion.KindImportStep, assertion.KindSuccession, assertion.KindRevocation)
+	events, more, err := r.View.Feed(s.after, r.Engine.Limits.Events, effects.Answers.Kinds()...)
 	if err != nil {
 		return err
 	}
-	t := changes.Touched{Reader: r, Diff: new(changes.DiffRequest), Questions: s.stale}
-	var renamed []string
-	for i := 0; i < len(events) && t.Records < r.Engine.Limits.Stale; i++ {
-		e := &events[i]
-		if stone, ok := e.Entry.(*assertion.Tombstone); ok {
-			e.Entry = stone.StandIn()
-		}
-		switch entry := e.Entry.(type) {
-		case *assertion.Predicate:
-			err = s.markPredicate(&t, entry)
-		case *assertion.Alias:
-			renamed = append(renamed, entry.Name, entry.Canonical)
-		default:
-			if err = t.Event(e); err == nil && e.Claim != nil && e.Claim.ParentHash != nil {
-				err = t.Claim(*e.Claim.ParentHash)
-			}
-		}
-		if err != nil {
+	t := changes.Touched{Reader: r, Wanted: effects.Answers, Questions: s.stale}
+	for i := 0; i < len(events); i++ {
+		if err := t.Event(&events[i]); err != nil {
 			return err
 		}
-		if t.Truncated || t.Unread != "" {
+		if t.Everything || t.Unread != "" {
 			s.restart(r)
 			return nil
 		}
@@ -328,7 +301,7 @@ func (s *disputeState) follow(r query.Reader) error {
 			events, more = events[:i+1], true
 		}
 	}
-	if err := s.markAliases(r, renamed); err != nil {
+	if err := s.markRenamed(&t); err != nil {
 		return err
 	}
 	if !more {
@@ -339,48 +312,23 @@ func (s *disputeState) follow(r query.Reader) error {
 	return nil
 }
 
-// markPredicate marks the questions under the names that a description has, or has taken away.
-func (s *disputeState) markPredicate(t *changes.Touched, description *assertion.Predicate) error {
-	names := description.Names()
-	for _, name := range names {
-		names = append(names, s.joined[name]...)
-	}
-	names = query.SortedSet(names)
-	for q := range s.known {
-		if _, described := slices.BinarySearch(names, q.Predicate); described {
-			s.stale[q] = true
-		}
-	}
-	if err := t.ClaimsUnder(names); err != nil || t.Unread != "" {
-		return err
-	}
-	return s.markDecisions(t.Reader, func(predicate string) bool { return slices.Contains(names, predicate) })
-}
-
-// markAliases marks the questions whose subjects or values are joined with some names.
-func (s *disputeState) markAliases(r query.Reader, ends []string) error {
-	if len(ends) == 0 {
+// markRenamed marks the questions whose subject, predicate or values have gained or lost a name.
+func (s *disputeState) markRenamed(t *changes.Touched) error {
+	if len(t.Entities)+len(t.Predicates) == 0 {
 		return nil
 	}
-	var all []string
+	names, predicates := query.SortedSet(slices.Concat(t.Entities...)), query.SortedSet(slices.Clone(t.Predicates))
 	var filter nameFilter
-	for _, end := range query.SortedSet(ends) {
-		names, _, err := r.View.Aliases(end)
-		if err != nil {
-			return err
-		}
-		for _, name := range names {
-			filter.add(name)
-		}
-		all = append(all, names...)
+	for _, name := range names {
+		filter.add(name)
 	}
-	all = query.SortedSet(all)
 	for q, d := range s.known {
-		if _, renamed := slices.BinarySearch(all, q.Subject); renamed || d.values&filter != 0 {
+		_, renamed := slices.BinarySearch(names, q.Subject)
+		if _, described := slices.BinarySearch(predicates, q.Predicate); renamed || described || d.values&filter != 0 {
 			s.stale[q] = true
 		}
 	}
-	return s.markSubjects(r, all)
+	return cmp.Or(s.markSubjects(t.Reader, names), t.AddDecisions())
 }
 
 // resolveStale resolves the marked questions, each once, under its main names.
@@ -392,11 +340,6 @@ func (s *disputeState) resolveStale(r query.Reader, enough func() bool) error {
 		}
 		return known[name], err
 	}
-	defer func() {
-		for _, together := range predicates {
-			s.noteJoined(together)
-		}
-	}()
 	if len(s.queue) == 0 {
 		s.queue = slices.SortedFunc(maps.Keys(s.stale), assertion.Question.Compare)
 	}
@@ -448,12 +391,4 @@ func predicatesOfFirst(questions []assertion.Question) (predicates []string) {
 		predicates = append(predicates, q.Predicate)
 	}
 	return predicates
-}
-
-func (s *disputeState) noteJoined(predicates []string) {
-	if len(predicates) > 1 {
-		for _, name := range predicates {
-			s.joined[name] = query.SortedSet(slices.Concat(s.joined[name], predicates))
-		}
-	}
 }

@@ -1,0 +1,143 @@
+package effects
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// View is one state of the index; package index documents the methods.
+type View interface {
+	Get(h assertion.Hash) (*assertion.Claim, error)
+	Derived(claim assertion.Hash, limit int) ([]*assertion.Claim, error)
+	Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error)
+	FormerNames(predicate string, before assertion.Position) ([]string, error)
+	NamedStep(h assertion.Hash) (*assertion.ImportStep, error)
+	WalkTurned(step *assertion.ImportStep, visit func(*assertion.Claim)) error
+	Rekeyed(before, after *assertion.KeyHistory, full func() bool, claim func(*assertion.Claim), entry func(assertion.Recorded[assertion.Entry]) error) error
+}
+
+// Changes names what some events may have changed in the aspects that are Wanted.
+type Changes struct {
+	Wanted    Aspect
+	Questions map[assertion.Question]bool
+	// Entities has all names of each end of an alias, that end first. They may be subjects or values.
+	Entities [][]string
+	// Every question under one of the Predicates may have changed, and every one that has a claim on
+	// one of the Sources or in one of the Epochs.
+	Predicates      []string
+	Sources, Epochs []assertion.Hash
+	// KeyChanges are the positions of successions and revocations. One may bear on any number of
+	// claims, so a follower calls AddRekeyed for it, or walks them at its own pace.
+	KeyChanges []assertion.Position
+	Everything bool
+}
+
+func (c *Changes) touchClaim(claim *assertion.Claim) { c.Touch(claim.Subject, claim.Predicate) }
+
+// Touch adds a question.
+func (c *Changes) Touch(subject, predicate string) {
+	if c.Questions == nil {
+		c.Questions = map[assertion.Question]bool{}
+	}
+	c.Questions[assertion.Question{Subject: subject, Predicate: predicate}] = true
+}
+
+// Add adds what an event may have changed.
+func (c *Changes) Add(v View, e *assertion.Event) error {
+	entry := e.Entry
+	if stated := e.Stated(); stated != nil {
+		entry = stated
+	}
+	if !c.Wanted.ChangedBy(entry) {
+		return nil
+	}
+	switch entry := entry.(type) {
+	case *assertion.Assertion:
+		c.Touch(entry.Subject, entry.Predicate)
+	case *assertion.Settlement:
+		c.Touch(entry.Subject, entry.Predicate)
+	case *assertion.Supersession:
+		return c.addClaim(v, entry.Superseded)
+	case *assertion.Decision:
+		return c.addClaim(v, entry.Claim)
+	case *assertion.Vote:
+		return c.addClaim(v, entry.AssertionHash)
+	case *assertion.Tombstone:
+		if standIn := entry.StandIn(); standIn != nil {
+			return c.Add(v, &assertion.Event{Entry: standIn})
+		}
+		copies, err := v.Derived(entry.Hash, math.MaxInt) // an erased original keeps its copies one voice
+		for _, claim := range copies {
+			c.touchClaim(claim)
+		}
+		return err
+	case *assertion.Epoch:
+		if entry.Supersedes != nil {
+			c.Epochs = append(c.Epochs, *entry.Supersedes)
+		}
+	case *assertion.Source:
+		c.Sources = append(c.Sources, entry.Hash)
+	case *assertion.SourceStatus:
+		c.Sources = append(c.Sources, entry.Source)
+	case *assertion.ImportStep:
+		return c.addStep(v, entry)
+	case *assertion.Succession, *assertion.Revocation:
+		c.KeyChanges = append(c.KeyChanges, e.Commit.Position)
+	case *assertion.Predicate:
+		former, err := v.FormerNames(entry.Name, e.Commit.Position)
+		c.Predicates = append(append(c.Predicates, entry.Names()...), former...)
+		return err
+	case *assertion.Alias:
+		names, _, err := v.Aliases(entry.Name)
+		others, _, unread := v.Aliases(entry.Canonical)
+		c.Entities = append(c.Entities, names, others)
+		return cmp.Or(err, unread)
+	default:
+		c.Everything = true
+	}
+	return nil
+}
+
+func (c *Changes) addClaim(v View, h assertion.Hash) error {
+	claim, err := v.Get(h)
+	if errors.Is(err, cluster.ErrNotFound) { // so its question is unknown
+		c.Everything = true
+		return nil
+	}
+	if err == nil {
+		c.touchClaim(claim)
+	}
+	return err
+}
+
+// addStep adds the claims that a step withdraws or restores. An edition, and its undoing, also
+// changes the date of every other claim of its source.
+func (c *Changes) addStep(v View, step *assertion.ImportStep) (err error) {
+	done := step
+	if step.Action == assertion.ImportUndo {
+		if done, err = v.NamedStep(step.Hashes[0]); done == nil {
+			return err
+		}
+	}
+	if done.Action == assertion.ImportEdition && c.Wanted&Editions != 0 {
+		c.Sources = append(c.Sources, step.Source)
+		return nil
+	}
+	return v.WalkTurned(step, c.touchClaim)
+}
+
+// AddRekeyed adds what differs between a history of keys and the one that follows from one more
+// change. Soon after there are more than most questions, it stops and says Everything.
+func (c *Changes) AddRekeyed(ctx context.Context, v View, before, after *assertion.KeyHistory, most int) error {
+	err := v.Rekeyed(before, after, func() bool { return len(c.Questions) > most || ctx.Err() != nil }, c.touchClaim,
+		func(e assertion.Recorded[assertion.Entry]) error {
+			return c.Add(v, &assertion.Event{Entry: e.Entry, Commit: e.Commit})
+		})
+	c.Everything = c.Everything || len(c.Questions) > most
+	return cmp.Or(err, ctx.Err())
+}

@@ -1,0 +1,139 @@
+package changes
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/effects"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/query"
+)
+
+// Touched turns what events change into the questions of a reader's scope.
+type Touched struct {
+	query.Reader
+	Wanted    effects.Aspect
+	Questions map[assertion.Question]bool
+	// These collect the fields of effects.Changes. The caller finds the questions of the Entities.
+	Entities   [][]string
+	Predicates []string
+	Everything bool
+	Records    int // read so far
+	// Unread is where the claims that the current event bears on continue, "" if none are left.
+	Unread string
+}
+
+// rekeyedStretches is how many stretches of questions are collected for one succession or revocation.
+const rekeyedStretches = 10
+
+func (t *Touched) add(subject, predicate string) {
+	if t.Sees(subject) {
+		t.Questions[assertion.Question{Subject: subject, Predicate: predicate}] = true
+	}
+}
+
+// Event adds the questions that one event bears on, or the next stretch of them.
+func (t *Touched) Event(e *assertion.Event) error {
+	c := effects.Changes{Wanted: t.Wanted}
+	err := c.Add(t.Whole, e)
+	if err == nil && len(c.KeyChanges) > 0 {
+		before, after := t.View.Keys().Around(e.Commit.Position)
+		err = c.AddRekeyed(t.Ctx, t.Whole, before, after, rekeyedStretches*t.Engine.Limits.Stretch)
+	}
+	if err != nil {
+		return err
+	}
+	return t.addChanges(&c)
+}
+
+func (t *Touched) addChanges(c *effects.Changes) error {
+	if c.Everything {
+		t.Everything = true
+		return t.claims(assertion.Filter{})
+	}
+	if t.Unread == "" {
+		for q := range c.Questions {
+			t.add(q.Subject, q.Predicate)
+		}
+		t.Entities, t.Predicates = append(t.Entities, c.Entities...), append(t.Predicates, c.Predicates...)
+		t.Records += max(len(c.Questions)-1, len(c.Entities))
+	}
+	var filters []assertion.Filter
+	for _, name := range query.SortedSet(c.Predicates) {
+		filters = append(filters, assertion.Filter{Predicate: name})
+	}
+	for _, source := range slices.Compact(c.Sources) {
+		filters = append(filters, assertion.Filter{Source: &source})
+	}
+	for _, epoch := range c.Epochs {
+		filters = append(filters, assertion.Filter{Epoch: &epoch})
+	}
+	return t.claims(filters...)
+}
+
+// AddDecisions adds the settled questions under the Predicates, since they may have no claim.
+func (t *Touched) AddDecisions() error {
+	if t.Predicates = query.SortedSet(t.Predicates); len(t.Predicates) == 0 && !t.Everything {
+		return nil
+	}
+	return t.EachDecision(t.Scope, query.Forever, func(q assertion.Question) error {
+		if _, described := slices.BinarySearch(t.Predicates, q.Predicate); described || t.Everything {
+			t.add(q.Subject, q.Predicate)
+		}
+		return nil
+	})
+}
+
+// claims adds the questions of the claims that some filters select, in whatever state they are. It
+// begins at t.Unread, reads a stretch of them, and leaves in t.Unread where the rest begins. That
+// cursor fits only the same filters, so one event must pass all of its filters in one call.
+func (t *Touched) claims(filters ...assertion.Filter) error {
+	i, cursor, err := paging.SplitCursor(t.Unread, len(filters))
+	if err != nil {
+		return err
+	}
+	t.Unread = ""
+	for end := t.Records + t.Engine.Limits.Stretch; i < len(filters); {
+		if has, err := t.mayHave(filters[i]); err != nil {
+			return err
+		} else if !has {
+			i, cursor = i+1, ""
+			continue
+		}
+		if t.Records >= end {
+			t.Unread = paging.JoinCursor(i, cursor)
+			break
+		}
+		f := filters[i]
+		if t.Scope != "" { // a cursor would otherwise name a source or predicate that the scope may not have
+			f.Subject, f.SubjectPrefix = t.Scope, true
+		}
+		f.Lifecycles, f.Superseded, f.Retracted, f.Void = assertion.Lifecycles(), true, true, true
+		claims, next, err := t.View.Page(f, cursor, t.Engine.Limits.Claims)
+		if err = cmp.Or(err, t.Ctx.Err()); err != nil {
+			return err
+		}
+		for _, c := range claims {
+			t.add(c.Subject, c.Predicate)
+		}
+		t.Records += len(claims)
+		if cursor = next; next == "" {
+			i++
+		} else if len(claims) < t.Engine.Limits.Claims && (f.Epoch != nil || f.SubjectPrefix) { // no index has these, so that was a long scan
+			t.Records = max(t.Records, end)
+		}
+	}
+	return nil
+}
+
+// mayHave reports whether the scope may have claims on the source or the predicate of a filter.
+func (t *Touched) mayHave(f assertion.Filter) (bool, error) {
+	switch {
+	case f.Source != nil:
+		return t.Inside.Cites(*f.Source)
+	case f.Predicate != "":
+		return t.Inside.HasPredicate(f.Predicate)
+	}
+	return true, nil
+}
