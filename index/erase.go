@@ -3,7 +3,6 @@ package index
 import (
 	"bytes"
 	"errors"
-	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -64,31 +63,7 @@ func (b *Batch) uncount(s *storedClaim) error {
 		b.thinned = map[string]*questionState{}
 	}
 	b.thinned[string(question(c.Subject, c.Predicate))] = t
-
-	// Later batches cannot pay what is owed for a claim that is gone.
-	for t.owed > 0 {
-		rest, err := b.db.get(b.recall, supportKey(supportOwed, t.id[:], c.Hash[:]))
-		if errors.Is(err, pebble.ErrNotFound) {
-			break
-		}
-		if err == nil {
-			err = b.followAfter(s, seq(rest))
-		}
-		if err != nil {
-			return err
-		}
-	}
-	links, err := b.keysBelow(supportKey(supportDerived, t.id[:], c.Hash[:]))
-	for _, from := range c.DerivedFrom {
-		links = append(links, supportKey(supportDerived, t.id[:], from[:], s.seq[:]))
-		if waiting, ok := b.awaited[from]; ok {
-			b.awaited[from] = slices.DeleteFunc(waiting, func(at seq) bool { return at == s.seq })
-		}
-	}
-	for _, k := range links {
-		err = errors.Join(err, b.recall.Delete(k, nil))
-	}
-	return err
+	return b.unlink(t, s)
 }
 
 func (b *Batch) keysBelow(prefix []byte) (keys [][]byte, err error) {

@@ -225,26 +225,96 @@ func TestAnErasureLeavesNothingAndChangesNothingElse(t *testing.T) {
 	})
 }
 
-// One batch follows only some of the claims that are derived from a hidden one. An erasure
-// cannot leave the rest for later.
+// One batch follows only some of the claims that are derived from an erased one. Before SliceFormat
+// the erasure must follow them all, because a node may go back to a version that cannot do the rest.
 func TestErasingAClaimThatManyRepeat(t *testing.T) {
-	l := newLedger(t)
-	raiseFormat(t, l.db)
+	const copies = 3*maxFollowed + 5
 	original := claimOf(0, 1)
-	const copies = 2*maxFollowed + 5
-	fill(t, l.db, 0, copies+1, 500, func(i int) *assertion.Assertion {
+	nth := func(i int) *assertion.Assertion {
 		a := *original
 		if i > 0 {
 			a.SourceHash, a.DerivedFrom = assertion.Hash{9, byte(i), byte(i >> 8)}, []assertion.Hash{original.ContentHash()}
 		}
 		return &a
-	})
-	erase := &assertion.Erasure{ID: "1", Reason: "r", Claims: []assertion.Hash{original.ContentHash()}}
-	put(t, l.db, erase, assertion.Commit{Position: assertion.Position{Index: 2 * copies}, At: testNow}, assertion.Admission{})
+	}
+	for name, c := range map[string]struct {
+		format uint16
+		// The copies from erasedFrom on are erased in the same entry as their original.
+		erasedFrom, wantBatches int
+	}{
+		"in the format of 0.3":    {SliceFormat - 1, copies + 1, 1},
+		"over several batches":    {SliceFormat, copies + 1, 3},
+		"the last copies go too":  {SliceFormat, copies - 9, 2},
+		"the remaining copies go": {SliceFormat, maxFollowed + 1, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := newLedger(t)
+			b, err := l.db.NewBatch()
+			if err == nil {
+				err = errors.Join(b.RaiseFormat(c.format), b.Commit(), b.Close())
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			fill(t, l.db, 0, copies+1, 500, nth)
+			erase := &assertion.Erasure{ID: "1", Reason: "r", Claims: []assertion.Hash{original.ContentHash()}}
+			for i := c.erasedFrom; i <= copies; i++ {
+				erase.Claims = append(erase.Claims, nth(i).ContentHash())
+			}
+			for batch, e := 1, assertion.Entry(erase); batch <= c.wantBatches; batch, e = batch+1, new(assertion.Clock) {
+				put(t, l.db, e, assertion.Commit{Position: assertion.Position{Index: uint64(2*copies + batch)}, At: testNow}, assertion.Admission{})
+				l.view(func(v *View) {
+					got, summed, err := v.Support(original.Subject, original.Predicate, testNow, assertion.Counting{})
+					linked, unread := v.db.any(v.snapshot, supportKey(supportDerived))
+					if done := batch == c.wantBatches; err != nil || unread != nil || summed != done || linked == done {
+						t.Fatalf("after batch %d: answered from sums %t (%v), links left %t (%v)", batch, summed, err, linked, unread)
+					}
+					if summed && int(got.Values[0].Tiers[original.SourceClass].Voices) != c.erasedFrom-1 {
+						t.Errorf("%+v, want %d voices", got, c.erasedFrom-1)
+					}
+				})
+			}
+		})
+	}
+}
+
+func TestTheVotesOnAClaimAreErasedBeforeItInBoundedParts(t *testing.T) {
+	l, claim := newLedger(t), plain(0)
+	raiseFormat(t, l.db)
+	fill(t, l.db, 0, 2, 2, plain)
+	at := uint64(10)
+	store := func(e assertion.Entry) {
+		at++
+		put(t, l.db, e, assertion.Commit{Position: assertion.Position{Index: at}, At: testNow}, assertion.Admission{})
+	}
+	store(&assertion.Vote{AssertionHash: plain(1).ContentHash(), Weight: 1})
+	for i := range assertion.MaxErased + 1 {
+		store(&assertion.Vote{AssertionHash: claim.ContentHash(), Weight: 1, AgentID: assertion.AgentID{byte(i), byte(i >> 8)}})
+	}
+	var parts []*assertion.Erasure
 	l.view(func(v *View) {
-		got, ok, err := v.Support(original.Subject, original.Predicate, testNow, assertion.Counting{})
-		if err != nil || !ok || got.Values[0].Tiers[original.SourceClass].Voices != copies {
-			t.Errorf("%+v, %t, %v; want %d voices", got, ok, err, copies)
+		planner, err := erasure.NewPlanner(t.Context(), v, erasure.Request{Claims: []assertion.Hash{claim.ContentHash()}})
+		if err != nil {
+			t.Fatal(err)
 		}
+		plan, err := planner.Next(t.Context(), v)
+		if err != nil {
+			t.Fatal(err)
+		}
+		parts = plan.Parts("1", "r", 0)
 	})
+	var left []int
+	for _, part := range parts {
+		store(part)
+		l.view(func(v *View) {
+			votes, _, err := v.Feed(assertion.Position{}, 1000, assertion.KindVote)
+			if err != nil {
+				t.Fatal(err)
+			}
+			left = append(left, len(votes))
+		})
+	}
+	if !slices.Equal(left, []int{2, 1, 1}) || len(parts[2].Claims) != 1 {
+		t.Errorf("the parts leave %v votes, want 2, 1 and then the one on the other claim", left)
+	}
 }

@@ -19,6 +19,10 @@ func (p *Planner) examineEntry(view View, e *assertion.Event) (err error) {
 	if s, ok := e.Entry.(*assertion.Settlement); ok && byPerson && s.By != "" && s.By != assertion.ErasedText {
 		owned |= assertion.FieldBy
 	}
+	// Erasing a claim would take its votes along, but any number of them may not fit into one log entry.
+	vote, onErased := e.Entry.(*assertion.Vote)
+	onErased = onErased && p.claims[vote.AssertionHash]
+	whole = whole || onErased
 	stays := !whole && !p.erasesEntirely(e.Entry)
 	if stays {
 		if r.Fields, err = p.fieldsOf(view, e.Entry); err != nil || r.Fields|owned == 0 && !byPerson {

@@ -12,7 +12,7 @@ type Plan struct {
 	Claims       []assertion.Hash
 	Redactions   []assertion.Redaction
 	// First are redactions that go before the claims, because a second try finds them only by those.
-	// So do those of an authority, which a tombstone would inherit.
+	// So do those of an authority, which a tombstone would inherit, and those of the votes on the claims.
 	First []assertion.Redaction
 }
 

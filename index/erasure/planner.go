@@ -147,7 +147,7 @@ func (p *Planner) read(view View) (events []assertion.Event, more bool, err erro
 	if len(p.names.hashes)+len(p.scopes) > 0 || p.again {
 		return view.Records(p.scanned, page)
 	}
-	return view.Feed(p.scanned, page, assertion.KindSupersession, assertion.KindLabel, assertion.KindSettlement, assertion.KindSource, assertion.KindImportStep)
+	return view.Feed(p.scanned, page, assertion.KindVote, assertion.KindSupersession, assertion.KindLabel, assertion.KindSettlement, assertion.KindSource, assertion.KindImportStep)
 }
 
 func (p *Planner) examine(view View, e *assertion.Event) error {
