@@ -74,6 +74,7 @@ func (r *factReader) document(f *facts) *document {
 		d.addVector(slices.Clone(claim.Hash[:]), claim.Vector)
 	}
 	d.flag(flagPartial, f.partial)
+	d.flag(flagRecounting, f.recounting)
 	d.flag(flagSettled, f.settled)
 	d.flag(flagDisputable, len(f.values) > 1 || f.qualified || f.partial)
 	slices.Sort(d.terms)

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // View is the part of a store's state that documents are made from.
@@ -18,6 +19,7 @@ type View interface {
 	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
 	Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error)
 	Source(h assertion.Hash) (assertion.SourceRecord, error)
+	Work() cluster.Work
 }
 
 // These bound what one question costs each time it changes.
@@ -39,7 +41,7 @@ type facts struct {
 	texts       []fieldText
 	valueBytes  int
 
-	partial, qualified, settled bool
+	partial, qualified, settled, recounting bool
 	// cut says that some values are not among the texts.
 	cut bool
 }
@@ -85,6 +87,7 @@ func (r *factReader) readClaims(f *facts) error {
 	if f.claims, _, f.partial, err = r.view.Claims(filter, newestClaims, maxScanned); err != nil {
 		return err
 	}
+	f.recounting = (f.partial || f.qualified) && r.view.Work().Jobs > 0
 	hasVector := func(c *assertion.Claim) bool { return len(c.Vector) > 0 }
 	if f.partial && (f.qualified || slices.ContainsFunc(f.claims, hasVector)) {
 		f.claims, _, f.partial, err = r.view.Claims(filter, maxClaims, maxScanned)

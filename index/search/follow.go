@@ -47,6 +47,8 @@ type follower struct {
 	at      checkpoint
 	// lastRead is the log index of the newest state that it has written documents from.
 	lastRead atomic.Uint64
+	// recounted is after how many changes of keys it has last renewed the documents with flagRecounting.
+	recounted int
 }
 
 // follow opens the index and keeps it current until something fails. retired says that the
@@ -183,10 +185,13 @@ func (f *follower) advance(ctx context.Context) (c *changes, err error) {
 			if c, err = f.readChanges(view); err == nil && c.events == 0 {
 				f.at.After = c.last // not worth a write
 			}
+			if changes := len(view.Keys().Changes()); err == nil && changes > f.recounted && view.Work().Jobs == 0 {
+				c.terms, f.recounted = append(c.terms, flagRecounting), changes
+			}
 			return err
 		})
 	})
-	if err != nil || c.events == 0 {
+	if err != nil || c.events+len(c.terms) == 0 {
 		return c, err
 	}
 	if err := f.spread(ctx, c); err != nil {

@@ -29,6 +29,7 @@ const (
 	termHigh       = "]" // predicate, then its upper end
 
 	flagPartial    = "!p" // not all claims were read
+	flagRecounting = "!r" // it may be incomplete, since it was read while the store had no sums because of a change of keys
 	flagJoined     = "!j" // the question has other names
 	flagDisputable = "!d" // its status may be other than Unanimous
 	flagSettled    = "!s"
