@@ -1,0 +1,59 @@
+package node
+
+import (
+	"errors"
+	"sync/atomic"
+	"testing"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+)
+
+func TestARevocationLetsOthersWriteAndANewLeaderFinishesIt(t *testing.T) {
+	t.Parallel()
+	var slices atomic.Int32
+	var dying atomic.Pointer[Node]
+	c := startCluster(t, 3, func(_ int, cfg *Config) {
+		id := cfg.NodeID
+		cfg.beforeAppend = func() error {
+			if n := dying.Load(); n != nil && n.id == id && n.fsm.Jobs() > 0 && slices.Add(1) > 1 {
+				return errors.New("the leader loses its disk after the first slice")
+			}
+			return nil
+		}
+	})
+	const claims = 2500 // five slices
+	key, entries := claimtest.Key(77), make([]assertion.Entry, claims)
+	for i := range entries {
+		entries[i] = claimtest.ClaimBy(key, i)
+	}
+	leader, follower := c.leader(), c.follower()
+	if _, err := leader.Write(t.Context(), cluster.Caller{}, entries...); err != nil {
+		t.Fatal(err)
+	}
+	dying.Store(leader)
+	revocation := &assertion.Revocation{AgentID: assertion.AgentOf(key), Timestamp: 1, After: &assertion.LogPoint{}}
+	revoked, err := leader.Write(t.Context(), cluster.Caller{}, &assertion.Admitted{Entry: revocation, Admission: assertion.Admission{Authority: "ops"}})
+	if err != nil || revoked.Results[0].Outcome != cluster.Created {
+		t.Fatalf("%+v, %v", revoked, err)
+	}
+	waitFor(t, func() bool { return slices.Load() > 1 })
+	c.halt(c.number(leader))
+
+	other := write(t, follower, claims, 1)
+	waitFor(t, func() bool { return c.up()[0].fsm.Jobs()+c.up()[1].fsm.Jobs() == 0 })
+	c.waitEqual()
+	view, err := follower.Read(t.Context(), cluster.Consistency{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer view.Close()
+	counting, _, _, err := view.Claims(assertion.Filter{}, claims, 2*claims)
+	if err != nil || len(counting) != 1 || counting[0].Hash != other[0] {
+		t.Errorf("%d claims count (%v), want only that of the other writer", len(counting), err)
+	}
+	if entries := view.Applied().Index - revoked.Index; entries < 5 {
+		t.Errorf("the recount took %d log entries, want one for each slice", entries)
+	}
+}
