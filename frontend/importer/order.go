@@ -22,10 +22,11 @@ type aliased interface {
 var _ aliased = (*client.Client)(nil)
 
 // slot is what claims have in common if their order in the log decides between them. The source is
-// no part of it, since the lens recency prefers the later of two claims from any sources.
+// no part of it, since the lens recency prefers the later of two claims from any sources. Nor is the
+// predicate, since a description can make any two of them one.
 type slot struct {
-	entity, predicate string
-	timestamp         uint64
+	entity    string
+	timestamp uint64
 }
 
 // order finds the slots of claims. It goes by the aliases that the cluster has when it is first used.
@@ -46,7 +47,7 @@ func (o *order) place(ctx context.Context, b *batch) error {
 	b.slots = make(map[slot]bool, b.claims)
 	for _, row := range b.rows {
 		for _, u := range row.Claims {
-			at := slot{predicate: u.Claim.Predicate, timestamp: u.Claim.Timestamp}
+			at := slot{timestamp: u.Claim.Timestamp}
 			if !o.unsure {
 				at.entity = o.entities.Root(u.Claim.Subject)
 			}

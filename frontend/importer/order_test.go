@@ -91,7 +91,7 @@ func TestBatchesOverlapOnlyIfTheirOrderDecidesNothing(t *testing.T) {
 		"the same cell":           {&slowNode{}, "ferry,status,harbour,1999-01-01", inOrder},
 		"another source":          {&slowNode{}, "ferry,status,radio,1999-01-01", inOrder},
 		"another subject":         {&slowNode{}, "tug,status,harbour,1999-01-01", overlapping},
-		"another predicate":       {&slowNode{}, "ferry,berth,harbour,1999-01-01", overlapping},
+		"another predicate":       {&slowNode{}, "ferry,state,harbour,1999-01-01", inOrder},
 		"another time":            {&slowNode{}, "ferry,status,harbour,1999-01-02", overlapping},
 		"an alias":                {&slowNode{aliases: [][2]string{{"tug", "ferry"}}}, "tug,status,harbour,1999-01-01", inOrder},
 		"two aliases of one name": {&slowNode{aliases: [][2]string{{"tug", "ship"}, {"ferry", "ship"}}}, "tug,status,harbour,1999-01-01", inOrder},
