@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -208,6 +209,20 @@ func applyKeyChanges(ctx context.Context, state *fsm.FSM, later *assertion.KeyHi
 		}
 	}
 	return applied, nil
+}
+
+// AsRecorded returns a revocation of a restored state with the point that it had in the old log, if it
+// is one of the later changes. Another cluster knows a revocation by that point. With a moved one, it
+// would take the short list of an early backup for a correction, and let void records count again.
+func AsRecorded(v *assertion.Revocation, later []KeyChange) *assertion.Revocation {
+	for _, c := range slices.Backward(later) {
+		if old, ok := c.Entry.(*assertion.Revocation); ok && old.AgentID == v.AgentID && old.Timestamp == v.Timestamp && (old.After == nil) == (v.After == nil) {
+			recorded := *old
+			recorded.After = cmp.Or(old.After, (*assertion.LogPoint)(&c.Commit.Position))
+			return &recorded
+		}
+	}
+	return v
 }
 
 // movedPoints translates points of the old log into the restored one. The two agree up to end. Behind

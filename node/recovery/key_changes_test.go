@@ -137,3 +137,37 @@ func TestAPointBehindTheRestoreKeepsItsMeaning(t *testing.T) {
 		}
 	}
 }
+
+// A running cluster that has got the newest backup must keep its ban when it gets an early one.
+func TestAnEarlyBackupDoesNotCorrectTheRevocationOfALateOne(t *testing.T) {
+	forged := claimtest.ClaimBy(claimtest.Key("stolen"), 1)
+	dir, early := t.TempDir(), appended(t, history(1), claimtest.Claim(2))
+	paths := []string{taken(t, dir, appended(t, early, claimtest.Claim(3), forged, revocation("stolen", 3)), 0, nil), taken(t, dir, early, 0, nil)}
+	var running *assertion.KeyHistory
+	for i, path := range paths {
+		state, later, err := BackupState(t.Context(), filepath.Join(t.TempDir(), "state"), RestoreRequest{Path: path})
+		if err != nil {
+			t.Fatal(err)
+		}
+		view, err := state.View()
+		if err != nil {
+			t.Fatal(err)
+		}
+		voids, ban := assertion.NewVoidList(view.Keys()), view.Keys().BanOf(claimtest.Agent("stolen"))
+		events, _, err := view.Records(assertion.Position{}, 100)
+		if err = errors.Join(err, view.Close(), state.Close()); err != nil || len(later) != i {
+			t.Fatalf("%d later changes, %v", len(later), err)
+		}
+		for _, e := range events {
+			voids.Add(&e)
+		}
+		for _, part := range voids.Portable(AsRecorded(ban.Entry, later), ban.Commit) {
+			if !running.Holds(part) {
+				running = running.With(assertion.Recorded[assertion.Entry]{Entry: part, Commit: assertion.Commit{Position: assertion.EndOf(uint64(100 + i))}})
+			}
+		}
+		if running.Voiding(claimtest.Agent("stolen"), assertion.EndOf(1), forged.ContentHash()) == nil {
+			t.Errorf("the forged claim counts after %s", path)
+		}
+	}
+}

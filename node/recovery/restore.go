@@ -311,36 +311,36 @@ func restoreState(ctx context.Context, staged *Config, plan []backup.Found, r Re
 
 // BackupState builds the state of a backup, up to a point, in a folder that does
 // not exist yet, to be read; the caller closes it and removes the folder. It has the
-// later key changes, which r.Progress is told, and the later erasures.
-func BackupState(ctx context.Context, dir string, r RestoreRequest) (*fsm.FSM, error) {
+// later erasures, and the later key changes, which it returns and tells to r.Progress.
+func BackupState(ctx context.Context, dir string, r RestoreRequest) (*fsm.FSM, []KeyChange, error) {
 	if r.Progress == nil {
 		r.Progress = func(string) {}
 	}
 	plan, err := checkedPlan(ctx, r)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	cfg := &Config{DataDir: dir, State: fsm.Options{Logger: slog.New(slog.DiscardHandler)}}
 	keys, err := r.laterKeys(ctx, cfg.statePath(), cfg.State, plan)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	state, err := restoreState(ctx, cfg, plan, r)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	changes, err := applyKeyChanges(ctx, state, keys)
 	if err != nil {
-		return nil, errors.Join(err, state.Close())
+		return nil, nil, errors.Join(err, state.Close())
 	}
 	for _, change := range changes {
 		r.Progress("a later backup adds that the signing key " + change.String())
 	}
 	// Only its own cluster's: these erasures may go on into a running cluster.
 	if _, err := r.applyErasures(ctx, state, plan[0].Metadata.ClusterID, ""); err != nil {
-		return nil, errors.Join(err, state.Close())
+		return nil, nil, errors.Join(err, state.Close())
 	}
-	return state, nil
+	return state, changes, nil
 }
 
 // checkedPlan is the plan of a restore, of which every byte was checked.

@@ -139,7 +139,7 @@ func TestRestoreToAPointChecksEachBackupAgainstItsManifest(t *testing.T) {
 		}, backup.Target{Index: 1}, errAny, "no name yet"},
 	} {
 		dir := t.TempDir()
-		state, err := BackupState(t.Context(), filepath.Join(t.TempDir(), "state"), RestoreRequest{Path: test.take(dir), Target: test.to})
+		state, _, err := BackupState(t.Context(), filepath.Join(t.TempDir(), "state"), RestoreRequest{Path: test.take(dir), Target: test.to})
 		if test.want == nil {
 			if err != nil {
 				t.Errorf("%s: %v", what, err)

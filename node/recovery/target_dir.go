@@ -147,7 +147,7 @@ func (p *place) commit() (replaced string, err error) {
 	if err := fsync.Path(p.dataDir); err != nil {
 		return "", err
 	}
-	if err := os.Remove(p.staging); err != nil { // from here on the directory counts
+	if err := os.RemoveAll(p.staging); err != nil { // from here on the directory counts
 		return "", fmt.Errorf("put the restored data into its place: %w", err)
 	}
 	p.done = true

@@ -93,6 +93,7 @@ type restoring struct {
 	// earlier are the decisions on each question that wait for its last one, since a history is sent as a whole.
 	earlier map[string][][]byte
 	voids   *assertion.VoidList
+	later   []recovery.KeyChange
 	records [][]byte
 	bytes   int
 	done    restored
@@ -113,11 +114,12 @@ func (r *restoring) run(cmd *cobra.Command) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	state, err := recovery.BackupState(ctx, filepath.Join(dir, "data"), r.request)
+	state, later, err := recovery.BackupState(ctx, filepath.Join(dir, "data"), r.request)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, state.Close()) }()
+	r.later = later
 	if err := r.agreed(cmd, state, cluster); err != nil {
 		return err
 	}
@@ -272,7 +274,7 @@ func (r *restoring) take(ctx context.Context, view *index.View, e assertion.Even
 // takeRevocation sends an administrator's revocation with a list of what it voids, since its point
 // means nothing in another log.
 func (r *restoring) takeRevocation(ctx context.Context, v *assertion.Revocation, at assertion.Commit, admission assertion.Admission) error {
-	for _, part := range r.voids.Portable(v, at) {
+	for _, part := range r.voids.Portable(recovery.AsRecorded(v, r.later), at) {
 		record, err := assertion.AppendEntry(nil, &assertion.Admitted{Entry: part, Admission: admission})
 		if err == nil {
 			err = r.gather(ctx, [][]byte{record})
