@@ -437,6 +437,9 @@ func TestIncompleteBackups(t *testing.T) {
 					}
 				}
 			}
+			if err := os.WriteFile(filepath.Join(at.dir, what, name, ".DS_Store"), nil, 0o600); err != nil {
+				t.Fatal(err)
+			}
 			if err := complete(s); err != nil {
 				t.Errorf("%s, %s: whole again: %v", kind, what, err)
 			}

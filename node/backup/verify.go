@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"strings"
 )
 
 // Verify reads a whole backup and checks all of it.
@@ -22,7 +23,7 @@ func Verify(backup fs.FS) (*Metadata, error) {
 }
 
 // filesOf are the files of a backup by their names. One that the manifest does not
-// list is ErrDamaged.
+// list is ErrDamaged, unless it is hidden, as are .DS_Store and others that a file manager leaves.
 func filesOf(backup fs.FS, m *Metadata) (map[string]fs.DirEntry, error) {
 	all, err := fs.ReadDir(backup, ".")
 	if err != nil {
@@ -34,8 +35,8 @@ func filesOf(backup fs.FS, m *Metadata) (map[string]fs.DirEntry, error) {
 	}
 	there := map[string]fs.DirEntry{}
 	for _, e := range all {
-		if !known[e.Name()] {
-			return nil, fmt.Errorf("%w: it holds %s, which %s does not list", ErrDamaged, e.Name(), MetadataName)
+		if !known[e.Name()] && !strings.HasPrefix(e.Name(), ".") {
+			return nil, fmt.Errorf("%w: it holds %s, which %s does not list: move that elsewhere", ErrDamaged, e.Name(), MetadataName)
 		}
 		there[e.Name()] = e
 	}
