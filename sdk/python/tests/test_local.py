@@ -136,6 +136,17 @@ def test_a_removed_folder_starts_empty(folder: Path) -> None:
             assert new.recall("kiln") == []
 
 
+def test_an_open_memory_does_not_go_on_without_its_folder(folder: Path) -> None:
+    with Memory(path=folder) as memory:
+        state(memory, 1)
+        moved = folder.rename(folder.with_name("moved"))
+        with pytest.raises(StemeDBError, match="was moved or deleted"):
+            state(memory, 2)
+        wait_for(lambda: not runs(moved))
+        moved.rename(folder)
+        assert memory.explain("Kiln", "probe 1").value == 1
+
+
 def test_what_cannot_work_says_what_to_do(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     with pytest.raises(ValueError, match="not both"):
         Memory("http://127.0.0.1:1", path=folder)

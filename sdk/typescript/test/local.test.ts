@@ -1,6 +1,6 @@
 // Memory({ path }): a private node that processes share.
 import assert from "node:assert/strict";
-import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
@@ -116,4 +116,14 @@ test("a lost log gives a warning, and closing purges what was erased while other
   assert.deepEqual(holders(), ["notes (1).txt"]);
   assert.match(warnings.join(), /erased content may remain/);
   await other.close();
+});
+
+test("an open memory does not go on without its folder", async () => {
+  const path = join(temporaryFolder(), "memory");
+  const memory = new Memory({ path });
+  await memory.remember("Kiln", "peak", 1200, "log");
+  renameSync(path, `${path} moved`);
+  await assert.rejects(memory.remember("Kiln", "glaze", "celadon", "notes"), /was moved or deleted/);
+  assert.equal(existsSync(path), false);
+  await memory.close();
 });

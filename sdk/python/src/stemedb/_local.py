@@ -118,6 +118,11 @@ class LocalNode:
         """Start the node or join it, and wait until it is ready."""
         if self._held.get(os.getpid(), True) is None:
             raise RuntimeError("Cannot send a request, as the client has been closed.")
+        if os.getpid() in self._held and not self._folder.exists():
+            raise StemeDBError(
+                f"{self._folder} was moved or deleted while it was open: "
+                "put it back, or open a new memory"
+            )
         with _starting.get():
             command = _commands.get().get(self._folder)
             if not command or command.process.poll() is not None or not self._folder.exists():

@@ -115,6 +115,9 @@ export class PrivateNode {
   /** Sends a request for `url` to the node, which it restarts if that has ended. */
   readonly fetch: typeof fetch = async (target, init) => {
     if (!this.#command) throw failure("the memory has been closed");
+    if (this.#command.ended && this.#command.ready && !existsSync(this.#folder)) {
+      throw failure(`${this.#folder} was moved or deleted while it was open: put it back, or open a new memory`);
+    }
     const command = this.#command.ended ? this.#join() : this.#command;
     const access = await unlessAborted(command.access, init?.signal);
     const path = String(target).slice(this.url.length);
