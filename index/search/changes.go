@@ -28,6 +28,8 @@ const indexed = effects.Answers&^effects.Editions | effects.Titles
 // changes say which documents a stretch of the feed may have changed.
 type changes struct {
 	effects.Changes
+	// recounted says that the store has its sums back after a change of keys.
+	recounted bool
 	events int
 	last   assertion.Position // where the stretch ends
 	// reached is the last log entry that the stretch covers in full, applied the store's last.
@@ -136,6 +138,9 @@ func (f *follower) spread(ctx context.Context, c *changes) error {
 		}
 	}
 	terms := append(prefixed(termSubject, slices.Concat(c.Entities...)), prefixed(termPredicate, c.Predicates)...)
+	if c.recounted {
+		terms = append(terms, flagRecounting)
+	}
 	if len(terms) == 0 {
 		return nil
 	}

@@ -185,13 +185,13 @@ func (f *follower) advance(ctx context.Context) (c *changes, err error) {
 			if c, err = f.readChanges(view); err == nil && c.events == 0 {
 				f.at.After = c.last // not worth a write
 			}
-			if changes := len(view.Keys().Changes()); err == nil && changes > f.recounted && view.Work().Jobs == 0 {
-				c.terms, f.recounted = append(c.terms, flagRecounting), changes
+			if changes := len(view.Keys().Changes()); err == nil && changes > f.recounted && view.Work().Jobs == 0 && c.reached == c.applied {
+				c.recounted, f.recounted = true, changes
 			}
 			return err
 		})
 	})
-	if err != nil || c.events+len(c.terms) == 0 {
+	if err != nil || c.events == 0 && !c.recounted {
 		return c, err
 	}
 	if err := f.spread(ctx, c); err != nil {
