@@ -30,8 +30,8 @@ type changes struct {
 	effects.Changes
 	// recounted says that the store has its sums back after a change of keys.
 	recounted bool
-	events int
-	last   assertion.Position // where the stretch ends
+	events    int
+	last      assertion.Position // where the stretch ends
 	// reached is the last log entry that the stretch covers in full, applied the store's last.
 	reached, applied uint64
 	stored           uint64 // claims in the store
