@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
@@ -40,6 +41,30 @@ func TestEachKindOfReadNamesTheClaimsBehindIt(t *testing.T) {
 	} {
 		if !slices.Equal(c[0], c[1]) {
 			t.Errorf("%s names %v, want %v", name, c[0], c[1])
+		}
+	}
+}
+
+func TestAResponseNamesAtMostAHundredOfItsClaims(t *testing.T) {
+	f := querytest.New(t)
+	label, blog := v1.Assertion{Hash: f.Label.ContentHash()}, v1.Assertion{Hash: f.Blog.ContentHash()}
+	rule := querytest.ClaimOf("policy: billing forbidden mongo")
+	f.Write(rule)
+	for _, c := range []struct {
+		response any
+		want     []assertion.Hash
+	}{
+		{&v1.TraceResponse{Conclusions: []v1.Conclusion{{Assertion: blog}}}, []assertion.Hash{blog.Hash}},
+		{&v1.QuarantineResponse{Claims: []v1.QuarantinedClaim{{Assertion: blog}}}, []assertion.Hash{blog.Hash}},
+		{&v1.DiffResponse{Questions: []v1.QuestionDiff{{Added: []v1.Assertion{label}, Removed: []v1.Assertion{blog}}}}, []assertion.Hash{label.Hash, blog.Hash}},
+		{&v1.SearchResponse{Hits: []v1.SearchHit{{Subject: "Ozempic", Predicate: "dose"}}}, []assertion.Hash{blog.Hash, label.Hash}},
+		{&v1.LintResponse{Findings: []v1.LintFinding{{}, {Claim: &label.Hash}}}, []assertion.Hash{label.Hash}},
+		{&v1.ConstraintsResponse{}, []assertion.Hash{rule.ContentHash()}},
+		{&v1.QueryResponse{Assertions: slices.Repeat([]v1.Assertion{blog}, 101)}, slices.Repeat([]assertion.Hash{blog.Hash}, 100)},
+	} {
+		got := querytest.Run(f, func(r query.Reader, a query.Ask) ([]assertion.Hash, error) { return r.ClaimsBehind(a, c.response) }, querytest.Ask("billing", ""))
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%T names %v, want %v", c.response, got, c.want)
 		}
 	}
 }

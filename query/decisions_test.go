@@ -122,3 +122,17 @@ func TestAnUndoBringsBackWhatStoodBefore(t *testing.T) {
 		}
 	}
 }
+
+func TestARestoredDecisionKeepsThePlaceWhereItWasFirstMade(t *testing.T) {
+	for _, c := range []struct {
+		value, reason string
+		want          uint64
+	}{{"Liege", "the lease (restored: a mistake)", 2}, {"Namur", "the lease (restored: a mistake)", 6}, {"Liege", "the lease", 6}} {
+		f := decided(t)
+		f.Write(decide("a/loft", c.value, "Ada", c.reason))
+		got := querytest.Run(f, query.Reader.Answer, query.AnswerRequest{Ask: querytest.Ask("a/attic", "city"), Lens: query.ParsedDefaultLens})
+		if got.Settled.LogIndex != c.want || got.LastDecision != 6 {
+			t.Errorf("%+v: the decision is %+v, and the last one %d", c, got.Settled, got.LastDecision)
+		}
+	}
+}

@@ -1,12 +1,14 @@
 package query_test
 
 import (
+	"errors"
 	"fmt"
 	"reflect"
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
@@ -101,5 +103,38 @@ func TestAnImportIsSummedUpFromItsSteps(t *testing.T) {
 	f.Options.Scope = "other/"
 	if got := querytest.Run(f, query.Reader.Imports, query.ImportsRequest{Limit: 1}).Imports; len(got) != 0 {
 		t.Errorf("another scope sees %+v", got)
+	}
+}
+
+func TestSubjectsArePagedWithoutThoseOfPassages(t *testing.T) {
+	f := querytest.Empty(t)
+	for _, subject := range []string{"a", "b", "u", "v", "w"} {
+		f.Write(querytest.Says(subject, "city", "Lyon", "one"))
+	}
+	for n := 1; n <= 3; n++ {
+		f.Write(querytest.Says(assertion.PassageSubject("", assertion.Hash{1}, n), assertion.PassagePredicate, "A text.", "one"))
+	}
+	for limit, want := range map[int]string{1: "[a][b][u][v][w]", 2: "[a b][u v][w]", 3: "[a b u][v w]", 5: "[a b u v w]"} {
+		got := querytest.Run(f, func(r query.Reader, cursor string) (pages string, err error) {
+			for more := true; more && len(pages) < 100; more = cursor != "" {
+				var subjects []string
+				subjects, cursor, err = r.SubjectsInUse("", cursor, limit)
+				pages += fmt.Sprint(subjects)
+			}
+			return pages, err
+		}, "")
+		if got != want {
+			t.Errorf("in pages of %d: %s, want %s", limit, got, want)
+		}
+	}
+}
+
+func TestACursorOfAnotherKindIsRefused(t *testing.T) {
+	for _, cursor := range []string{"!", "bnVsbA", "eA"} { // not base64, "null" and "x"
+		_, alias := query.ParseAliasCursor(cursor)
+		_, decision := query.ParseDecisionCursor(cursor)
+		if !errors.Is(alias, cluster.ErrBadCursor) || !errors.Is(decision, cluster.ErrBadCursor) {
+			t.Errorf("%q gives %v and %v", cursor, alias, decision)
+		}
 	}
 }
