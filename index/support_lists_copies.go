@@ -69,8 +69,12 @@ func (v *View) makeupOf(subject, predicate string, t *questionState) (makeup, er
 			if err != nil {
 				return false, err
 			}
-			if read, lacking.latest = read+1, max(lacking.latest, c.Commit.Index); c.Visible() && !c.Qualified() {
+			switch read++; {
+			case c.Qualified() || c.Transition() || c.Review.Hides(): // a write does not note these either
+			case c.Visible():
 				lacking.note(c, 1)
+			default: // it has left the sums
+				lacking.note(c, 0)
 			}
 			return false, nil
 		})
