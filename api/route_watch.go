@@ -226,7 +226,7 @@ func (w *watch) run() error {
 			return err
 		}
 	}
-	for {
+	for resolved := time.Now(); ; {
 		if err := w.server.stillAllowed(w.call); err != nil {
 			return err
 		}
@@ -234,10 +234,12 @@ func (w *watch) run() error {
 		if err != nil {
 			return err
 		}
-		if touched && w.Lens != nil {
+		// Confidences decay and periods end, so an answer may change by itself.
+		if w.Lens != nil && (touched || time.Since(resolved) >= heartbeat) {
 			if err := w.resolve(); err != nil {
 				return err
 			}
+			resolved = time.Now()
 		}
 		if err := w.flush(); err != nil {
 			return err
@@ -245,14 +247,8 @@ func (w *watch) run() error {
 		if more {
 			continue
 		}
-		quiet, err := w.wait(w.After.Index + 1)
-		if err != nil {
+		if _, err := w.wait(w.After.Index + 1); err != nil {
 			return err
-		}
-		if quiet && w.Lens != nil { // confidences decay, so that an answer may change by itself
-			if err := w.resolve(); err != nil {
-				return err
-			}
 		}
 	}
 }
