@@ -25,7 +25,7 @@ func (r Reader) decision(a Ask, names []string, description *assertion.Predicate
 type settlement = *assertion.Recorded[*assertion.Settlement]
 
 // Settlements are the decisions that stand on a question at a time, under each name of its subject and predicate.
-func (r Reader) Settlements(subjects []string, predicate string, described *assertion.Predicate, at uint64) (stored []settlement, err error) {
+func (r Reader) Settlements(subjects []string, predicate string, described *assertion.Predicate, at uint64) (stored []*assertion.Recorded[*assertion.Settlement], err error) {
 	predicates := assertion.PredicateNames(predicate, described)
 	for _, subject := range subjects {
 		for _, predicate := range predicates {

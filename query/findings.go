@@ -8,13 +8,13 @@ import (
 	"github.com/stemedb/stemedb/lens"
 )
 
-// findings are what the content defence found in the claims behind an answer, by
+// Findings are what the content defence found in the claims behind an answer, by
 // value.
-type findings map[assertion.Hash][]assertion.Finding
+type Findings map[assertion.Hash][]assertion.Finding
 
 // Findings reads them for an answer: from its claims if it was scanned, else
 // from the index.
-func (r Reader) Findings(a Ask, in lens.Input) (findings, error) {
+func (r Reader) Findings(a Ask, in lens.Input) (Findings, error) {
 	claims := in.Stated
 	if in.Source == lens.FromAggregates {
 		var err error
@@ -28,7 +28,7 @@ func (r Reader) Findings(a Ask, in lens.Input) (findings, error) {
 			counted[v.Key()] = j.Object.Key()
 		}
 	}
-	var all findings
+	var all Findings
 	for _, c := range claims {
 		if len(c.Findings) == 0 {
 			continue
@@ -38,7 +38,7 @@ func (r Reader) Findings(a Ask, in lens.Input) (findings, error) {
 			key = as
 		}
 		if all == nil {
-			all = findings{}
+			all = Findings{}
 		}
 		all[key] = WithFindings(all[key], c.Findings)
 	}
@@ -46,7 +46,7 @@ func (r Reader) Findings(a Ask, in lens.Input) (findings, error) {
 }
 
 // Of is what was found in claims for a value.
-func (f findings) Of(object assertion.ObjectValue) []assertion.Finding {
+func (f Findings) Of(object assertion.ObjectValue) []assertion.Finding {
 	if f == nil {
 		return nil
 	}
@@ -54,7 +54,7 @@ func (f findings) Of(object assertion.ObjectValue) []assertion.Finding {
 }
 
 // mark adds the findings to the values of a resolution.
-func (f findings) mark(r *v1.Resolution) {
+func (f Findings) mark(r *v1.Resolution) {
 	if r.Winner != nil {
 		r.Winner.Findings = f.Of(r.Winner.Object)
 	}

@@ -116,8 +116,10 @@ func TestAWatchedAnswerMissesNoKindOfChange(t *testing.T) {
 		spared := 0
 		for _, w := range watches {
 			touched := querytest.Run(f, func(r query.Reader, w *changes.Watch) (touched bool, err error) {
-				for more, now := true, false; more && err == nil; touched = touched || now {
+				for more := true; more && err == nil; {
+					var now bool
 					more, now, err = changes.WatchEvents(r, w, nil)
+					touched = touched || now
 				}
 				return touched, err
 			}, w)

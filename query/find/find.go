@@ -106,7 +106,7 @@ type matcher struct {
 	query.Reader
 	request    FindRequest
 	conditions []*Condition
-	ranking    *ranking
+	ranking    *Ranking
 	tested     int
 	// outweighed has for each condition the subjects on which only a losing value meets it.
 	outweighed []someNames
@@ -116,8 +116,8 @@ type matcher struct {
 
 // test adds a subject to the ranking if its answers meet all conditions.
 func (m *matcher) test(subject string) error {
-	resolved, partly := map[string]tested{}, false
-	resolve := func(predicate string) (q tested, err error) {
+	resolved, partly := map[string]Tested{}, false
+	resolve := func(predicate string) (q Tested, err error) {
 		q, ok := resolved[predicate]
 		if !ok && predicate != "" {
 			q, err = ToTest(m.Reader, m.request.About(subject, predicate), m.request.Lens)
@@ -149,15 +149,15 @@ func (m *matcher) test(subject string) error {
 	return err
 }
 
-// tested are the values of a question that a condition is tested on.
-type tested struct {
+// Tested are the values of a question that a condition is tested on.
+type Tested struct {
 	// Held are the shown values that are neither denied nor unknown, and lost are all others.
 	Held, lost []assertion.ObjectValue
 	status     lens.Status
 	truncated  bool
 }
 
-func ToTest(r query.Reader, a query.Ask, l lens.Lens) (out tested, err error) {
+func ToTest(r query.Reader, a query.Ask, l lens.Lens) (out Tested, err error) {
 	q, resolution, err := r.ResolveOneOfMany(a, l)
 	if err != nil {
 		return out, err

@@ -46,8 +46,8 @@ func (a sortKey) compare(b sortKey, descending bool) int {
 	return cmp.Or(a.scale-b.scale, cmp.Compare(a.unit, b.unit), order)
 }
 
-// ranking counts any number of matches, and keeps only the first ones in order.
-type ranking struct {
+// Ranking counts any number of matches, and keeps only the first ones in order.
+type Ranking struct {
 	scales     []*measure.Reader
 	descending bool
 	most       int
@@ -64,16 +64,16 @@ type ranked struct {
 	key     sortKey
 }
 
-func NewRanking(scales []*measure.Reader, descending bool, most int) *ranking {
-	return &ranking{scales: scales, descending: descending, most: most, kinds: map[sortKey]ranked{}}
+func NewRanking(scales []*measure.Reader, descending bool, most int) *Ranking {
+	return &Ranking{scales: scales, descending: descending, most: most, kinds: map[sortKey]ranked{}}
 }
 
-func (r *ranking) compare(a, b ranked) int {
+func (r *Ranking) compare(a, b ranked) int {
 	return cmp.Or(a.key.compare(b.key, r.descending), cmp.Compare(a.subject, b.subject))
 }
 
 // Add takes a match with the values that it is sorted by.
-func (r *ranking) Add(subject string, held []assertion.ObjectValue) {
+func (r *Ranking) Add(subject string, held []assertion.ObjectValue) {
 	key := sortKeyOf(r.scales, held)
 	match := ranked{subject, key}
 	if r.Total, r.kept = r.Total+1, append(r.kept, match); len(r.kept)/2 > r.most {
@@ -91,13 +91,13 @@ func (r *ranking) Add(subject string, held []assertion.ObjectValue) {
 	}
 }
 
-func (r *ranking) trim() {
+func (r *Ranking) trim() {
 	slices.SortFunc(r.kept, r.compare)
 	r.kept = paging.First(r.kept, r.most)
 }
 
 // Subjects returns the first matches in order.
-func (r *ranking) Subjects() (subjects []string) {
+func (r *Ranking) Subjects() (subjects []string) {
 	r.trim()
 	for _, match := range r.kept {
 		subjects = append(subjects, match.subject)
@@ -106,7 +106,7 @@ func (r *ranking) Subjects() (subjects []string) {
 }
 
 // Notes says where the order of the matches is not that of their amounts.
-func (r *ranking) Notes(predicate string) (notes []string) {
+func (r *Ranking) Notes(predicate string) (notes []string) {
 	var kinds []string
 	hasAmounts := false
 	for _, first := range slices.SortedFunc(maps.Values(r.kinds), r.compare) {

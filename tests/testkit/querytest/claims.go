@@ -138,6 +138,7 @@ func (f *Fixture) Lakes(n int) {
 
 // WithDosage adds a claim of the blog under another name of the predicate, with a value that has aliases.
 func WithDosage(t testing.TB) *Fixture {
+	t.Helper()
 	f := New(t)
 	dosage := *f.Blog
 	dosage.Predicate, dosage.Object, dosage.Signatures = "dosage", assertion.Text("high"), nil

@@ -30,11 +30,13 @@ type Fixture struct {
 
 // Empty returns a Fixture without any records.
 func Empty(t testing.TB) *Fixture {
+	t.Helper()
 	return Fixture{TB: t, Store: indextest.New(t, Now), Options: query.Options{At: Now}}.Restarted()
 }
 
 // New returns a Fixture in which a label and a blog disagree about a dose, under two names of one drug.
 func New(t testing.TB) *Fixture {
+	t.Helper()
 	f := Empty(t)
 	f.Label, f.Blog = Dose("Semaglutide", 20, assertion.Regulatory), Dose("Ozempic", 60, assertion.Anecdotal)
 	f.Write(f.Label, f.Blog, &assertion.Alias{Name: "Ozempic", Canonical: "Semaglutide"})

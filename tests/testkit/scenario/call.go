@@ -92,6 +92,7 @@ type arguments struct {
 }
 
 func parseArguments(t testing.TB, words []string) arguments {
+	t.Helper()
 	a := arguments{t, map[string][]string{}, map[string]bool{}}
 	for _, word := range words {
 		name, value, _ := strings.Cut(word, "=")
