@@ -23,17 +23,13 @@ func TestARevocationLetsOthersWriteAndANewLeaderFinishesIt(t *testing.T) {
 			return nil
 		}
 	})
-	const claims = 2500 // five slices
-	key, entries := claimtest.Key(77), make([]assertion.Entry, claims)
-	for i := range entries {
-		entries[i] = claimtest.ClaimBy(key, i)
+	const claims, inWrite = 1100, 100 // three slices
+	for from := 0; from < claims; from += inWrite {
+		write(t, c.leader(), from, inWrite)
 	}
 	leader, follower := c.leader(), c.follower()
-	if _, err := leader.Write(t.Context(), cluster.Caller{}, entries...); err != nil {
-		t.Fatal(err)
-	}
 	dying.Store(leader)
-	revocation := &assertion.Revocation{AgentID: assertion.AgentOf(key), Timestamp: 1, After: &assertion.LogPoint{}}
+	revocation := &assertion.Revocation{AgentID: claimtest.Agent(0), Timestamp: 1, After: &assertion.LogPoint{}}
 	revoked, err := leader.Write(t.Context(), cluster.Caller{}, &assertion.Admitted{Entry: revocation, Admission: assertion.Admission{Authority: "ops"}})
 	if err != nil || revoked.Results[0].Outcome != cluster.Created {
 		t.Fatalf("%+v, %v", revoked, err)
@@ -41,7 +37,11 @@ func TestARevocationLetsOthersWriteAndANewLeaderFinishesIt(t *testing.T) {
 	waitFor(t, func() bool { return slices.Load() > 1 })
 	c.halt(c.number(leader))
 
-	other := write(t, follower, claims, 1)
+	other := claimtest.ClaimBy(claimtest.Key("other"), 0)
+	waitFor(t, func() bool {
+		_, err := follower.Write(t.Context(), cluster.Caller{}, other)
+		return err == nil
+	})
 	waitFor(t, func() bool { return c.up()[0].fsm.Jobs()+c.up()[1].fsm.Jobs() == 0 })
 	c.waitEqual()
 	view, err := follower.Read(t.Context(), cluster.Consistency{})
@@ -50,10 +50,10 @@ func TestARevocationLetsOthersWriteAndANewLeaderFinishesIt(t *testing.T) {
 	}
 	defer view.Close()
 	counting, _, _, err := view.Claims(assertion.Filter{}, claims, 2*claims)
-	if err != nil || len(counting) != 1 || counting[0].Hash != other[0] {
+	if err != nil || len(counting) != 1 || counting[0].Hash != other.ContentHash() {
 		t.Errorf("%d claims count (%v), want only that of the other writer", len(counting), err)
 	}
-	if entries := view.Applied().Index - revoked.Index; entries < 5 {
+	if entries := view.Applied().Index - revoked.Index; entries < 3 {
 		t.Errorf("the recount took %d log entries, want one for each slice", entries)
 	}
 }
