@@ -41,12 +41,19 @@ func flipMiddle(raw []byte) []byte {
 	return raw
 }
 
+// flipEarly damages the first record of a manifest. Damage in a later one can pass for a write that
+// a crash has torn, so that the snapshot replaces the database without keeping it as damaged.
+func flipEarly(raw []byte) []byte {
+	raw[16] ^= 0x10
+	return raw
+}
+
 // stateDamages are what a disk can do to the live database alone.
 var stateDamages = map[string]func(t *testing.T, dir string){
 	"flipped":          func(t *testing.T, dir string) { rewrite(t, filepath.Join(dir, "db-1"), "", ".sst", flipMiddle) },
 	"truncated":        func(t *testing.T, dir string) { rewrite(t, filepath.Join(dir, "db-1"), "", ".sst", truncate) },
 	"a table missing":  func(t *testing.T, dir string) { rewrite(t, filepath.Join(dir, "db-1"), "", ".sst", nil) },
-	"manifest flipped": func(t *testing.T, dir string) { rewrite(t, filepath.Join(dir, "db-1"), "MANIFEST", "", flipMiddle) },
+	"manifest flipped": func(t *testing.T, dir string) { rewrite(t, filepath.Join(dir, "db-1"), "MANIFEST", "", flipEarly) },
 	"manifest missing": func(t *testing.T, dir string) { rewrite(t, filepath.Join(dir, "db-1"), "MANIFEST", "", nil) },
 	"folder missing": func(t *testing.T, dir string) {
 		if err := os.RemoveAll(filepath.Join(dir, "db-1")); err != nil {
