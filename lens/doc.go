@@ -10,8 +10,8 @@
 //  3. The judge turns any ranking into a Judgement: the shown values, their rivals, the verdict and
 //     the reason (judge*.go, verdict.go, reason.go). It is the same for every lens.
 //
-// These are the rules of version 3. FromClaims and Read keep those of versions 1 and 2, by which
-// older receipts are verified.
+// These are the rules of version 4. Older receipts are verified by their own: Rules.Version selects
+// those of version 3, and FromClaims and Read keep those of versions 1 and 2.
 //
 // # Invariants
 //

@@ -12,7 +12,7 @@ type Grade struct {
 // claims are those of one question, in any order. An agent that has neither given nor contradicted
 // the value gets no grade.
 func (r *Rules) Grades(predicate string, claims []*assertion.Claim, at uint64, right assertion.ObjectValue) (grades []Grade) {
-	in := Input{Predicate: predicate, At: at, Stated: claims, Version: RulesV3, Rules: *r}
+	in := Input{Predicate: predicate, At: at, Stated: claims, Version: r.version(), Rules: *r}
 	var agents []assertion.AgentID
 	byAgent := map[assertion.AgentID][]statement{}
 	for _, s := range in.unreplaced(in.timely()) {
@@ -21,7 +21,7 @@ func (r *Rules) Grades(predicate string, claims []*assertion.Claim, at uint64, r
 		}
 		byAgent[s.agent] = append(byAgent[s.agent], s)
 	}
-	g := grader{right: right, values: in.relations(), join: r.joiner(Grouping{}, RulesV3), equal: map[assertion.ObjectValue]bool{right: true}}
+	g := grader{right: right, values: in.relations(), join: r.joiner(Grouping{}, in.Version), equal: map[assertion.ObjectValue]bool{right: true}}
 	for _, agent := range agents {
 		if isRight, graded := g.grade(byAgent[agent]); graded {
 			grades = append(grades, Grade{agent, isRight})

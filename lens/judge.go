@@ -7,7 +7,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Judgement is the answer to a question by RulesV3. A lens only ranks the values; what is shown of
+// Judgement is the answer to a question from RulesV3 on. A lens only ranks the values; what is shown of
 // them, and with which verdict, is worked out in the same way for every lens.
 type Judgement struct {
 	// Shown are the values that answer the question, a decided one first.

@@ -227,7 +227,7 @@ func (p *Prepared) premises() map[assertion.Hash]bool {
 // only lenses that need no more than NeedsTally, NeedsNewest and NeedsClaims, and cannot be explained.
 func (p *Prepared) Weigh(subject, predicate string, at uint64, g Grouping, rules Rules) Input {
 	rules.Editions = p.editions
-	in := Input{Subject: subject, Predicate: predicate, At: at, Stated: p.claims, Source: FromScan, Grouping: g, Version: RulesV3, Rules: rules, prepared: p}
+	in := Input{Subject: subject, Predicate: predicate, At: at, Stated: p.claims, Source: FromScan, Grouping: g, Version: rules.version(), Rules: rules, prepared: p}
 	in.weigh(in.bundled())
 	return in
 }

@@ -19,7 +19,8 @@ const (
 const (
 	RulesV1 = 1 // those of FromClaims: every signer on a source is a voice, only equal values are one, conflict ages
 	RulesV2 = 2 // those of Read
-	RulesV3 = 3 // those of Weigh, whose resolutions have a Judgement
+	RulesV3 = 3 // those of Weigh in version 0.3, whose resolutions have a Judgement
+	RulesV4 = 4 // those of Weigh today
 )
 
 // Rules say how a question is read from RulesV2 on, in addition to what the reader joins by a
@@ -37,8 +38,10 @@ type Rules struct {
 	// "" a name that has no alias.
 	Alias func(name string) string
 
-	// The rest is read by RulesV3 alone.
+	// The rest is read from RulesV3 on.
 
+	// Version is RulesV3 for a receipt that was made by those rules. Zero means the newest ones.
+	Version int
 	// Decision, if not nil, settles the question.
 	Decision *Decision
 	// Originals are the claims on the question that no longer count, but from which others are
@@ -72,6 +75,9 @@ func OriginalOf(c *assertion.Claim) Original {
 	}
 	return o
 }
+
+// version is that of the rules by which Weigh and its shortcuts count.
+func (r *Rules) version() int { return cmp.Or(r.Version, RulesV4) }
 
 // Question gives all names of a question the same one.
 func (r *Rules) Question(subject, predicate string) assertion.Question {
@@ -142,9 +148,9 @@ func (r *Rules) Counting(predicate string, g Grouping) assertion.Counting {
 	return r.counting(predicate, g, RulesV2)
 }
 
-// Summing is Counting by RulesV3, for FromSums.
+// Summing is Counting by the rules of Weigh, for FromSums.
 func (r *Rules) Summing(predicate string, g Grouping) assertion.Counting {
-	return r.counting(predicate, g, RulesV3)
+	return r.counting(predicate, g, r.version())
 }
 
 func (r *Rules) counting(predicate string, g Grouping, version int) assertion.Counting {
@@ -154,7 +160,7 @@ func (r *Rules) counting(predicate string, g Grouping, version int) assertion.Co
 
 // Numbers returns a function that reads a value as one number, in the predicate's unit, and
 // returns NaN if it is none. Texts are numbers only where the predicate is described so.
-func (r *Rules) Numbers() func(assertion.ObjectValue) float64 { return r.numbers(RulesV3) }
+func (r *Rules) Numbers() func(assertion.ObjectValue) float64 { return r.numbers(r.version()) }
 
 func (r *Rules) numbers(version int) func(assertion.ObjectValue) float64 {
 	if r.Description == nil || r.Description.Type != assertion.TypeNumber {

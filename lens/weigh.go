@@ -8,11 +8,11 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Weigh makes the Input of a question out of the claims that were read for it, by RulesV3. The
+// Weigh makes the Input of a question out of the claims that were read for it. The
 // claims are those of the question, filtered, in any order. The caller fills in Index, Scanned and
 // Truncated, and what its lens needs.
 func Weigh(subject, predicate string, claims []*assertion.Claim, at uint64, g Grouping, rules Rules) Input {
-	in := Input{Subject: subject, Predicate: predicate, At: at, Stated: claims, Source: FromScan, Grouping: g, Version: RulesV3, Rules: rules}
+	in := Input{Subject: subject, Predicate: predicate, At: at, Stated: claims, Source: FromScan, Grouping: g, Version: rules.version(), Rules: rules}
 	in.weigh(in.timely())
 	return in
 }
@@ -41,12 +41,12 @@ func (in *Input) weigh(timely []statement) {
 	}
 }
 
-// FromSums makes the Input of a question by RulesV3 from a tally that was counted with
+// FromSums makes the Input of a question from a tally that was counted with
 // Rules.Summing. That is only right for a question without denials, periods, lists or copies, whose
 // predicate does not change, whose sources have no editions, and on which nothing was stored after a decision.
 func FromSums(t *assertion.Tally, g Grouping, rules Rules) Input {
 	in := FromCount(t, g, rules)
-	in.Version = RulesV3
+	in.Version = rules.version()
 	return in
 }
 
@@ -145,7 +145,7 @@ func (in *Input) joinValues(current, timely []statement) (others map[assertion.O
 // join is joinValues, given the support of the current values as they are written.
 func (in *Input) join(stated []assertion.ValueTally, current, timely []statement) (others map[assertion.ObjectValue][]assertion.ObjectValue) {
 	countsFor := map[assertion.ObjectValue]assertion.ObjectValue{}
-	for i, to := range in.Rules.joiner(in.Grouping, RulesV3)(stated) {
+	for i, to := range in.Rules.joiner(in.Grouping, in.Version)(stated) {
 		from, into := stated[i].Object, stated[to].Object
 		if countsFor[from] = into; from != into {
 			if others == nil {
@@ -166,7 +166,7 @@ func (in *Input) join(stated []assertion.ValueTally, current, timely []statement
 		}
 	}
 	if len(all) > len(stated) {
-		roots := in.Rules.joiner(in.Grouping, RulesV3)(all)
+		roots := in.Rules.joiner(in.Grouping, in.Version)(all)
 		for i, root := range roots {
 			if i >= len(stated) {
 				countsFor[all[i].Object] = countsFor[all[root].Object]
@@ -218,7 +218,7 @@ func (in *Input) countsAs(value assertion.ObjectValue) assertion.ObjectValue {
 	slices.SortStableFunc(all, func(a, b assertion.ValueTally) int { return a.Object.Compare(b.Object) })
 	all = slices.CompactFunc(all, func(a, b assertion.ValueTally) bool { return a.Object == b.Object })
 	all = append(all, assertion.ValueTally{Object: value})
-	roots := in.Rules.joiner(in.Grouping, RulesV3)(all)
+	roots := in.Rules.joiner(in.Grouping, in.Version)(all)
 	if root := roots[len(all)-1]; root < len(all)-1 {
 		return all[root].Object
 	}

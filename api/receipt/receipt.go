@@ -18,7 +18,7 @@ import (
 )
 
 // Version is that of the first receipts, whose claims are counted by lens.RulesV1. Those
-// that a node makes now are of version 3, by lens.RulesV3.
+// that a node makes now are of version 4, by lens.RulesV4.
 const Version = lens.RulesV1
 
 // MaxClaims bounds the claims of a receipt.

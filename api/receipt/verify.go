@@ -34,7 +34,7 @@ type Report struct {
 // caller to check, against the cluster's list. The error wraps ErrInvalid.
 func Verify(r *v1.Receipt) (*Report, error) {
 	s := &r.Statement
-	if s.Version < lens.RulesV1 || s.Version > lens.RulesV3 {
+	if s.Version < lens.RulesV1 || s.Version > lens.RulesV4 {
 		return nil, invalid("version %d is not known here: a newer stemectl may know it", s.Version)
 	}
 	message, err := digest(statementContext, s)
@@ -118,6 +118,7 @@ func counted(r *v1.Receipt, claims []*assertion.Claim, g lens.Grouping) (in lens
 	if s.Version == lens.RulesV2 {
 		return lens.Read(s.Subject, s.Predicate, claims, s.At, g, rules), nil
 	}
+	rules.Version = s.Version
 	if s.Settled != nil {
 		rules.Decision = &lens.Decision{Value: s.Settled.Value, Index: s.Settled.LogIndex}
 	}
@@ -144,7 +145,7 @@ func counted(r *v1.Receipt, claims []*assertion.Claim, g lens.Grouping) (in lens
 	return lens.Weigh(s.Subject, s.Predicate, claims, s.At, g, rules), nil
 }
 
-// keysOf checks the successions, which only the rules of version 3 know.
+// keysOf checks the successions, which the rules know from version 3 on.
 func keysOf(r *v1.Receipt) (*assertion.KeyHistory, error) {
 	var changes []assertion.Recorded[assertion.Entry]
 	for i := range r.Evidence.Successions {

@@ -1730,7 +1730,7 @@ class ReceiptEvidence(TypedDict):
 
 
 class ReceiptStatement(TypedDict):
-    version: Literal[1, 2, 3]
+    version: Literal[1, 2, 3, 4]
     cluster_id: str
     subject: str
     predicate: str
