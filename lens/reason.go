@@ -199,15 +199,3 @@ func percent(part float64) string {
 	}
 	return strconv.Itoa(int(math.Round(part*100))) + " %"
 }
-
-// decidedReason explains a decision. agrees says whether the evidence shows the decided value too.
-func (j *judge) decidedReason(out, undecided *Judgement, agrees bool) string {
-	reason := "A reviewer has settled the question on " + j.quote(out.Shown[0].Object) + "."
-	if out.Verdict == Challenged {
-		reason += " A claim that contradicts the decision was stored after it."
-	}
-	if !agrees && len(undecided.Shown) > 0 {
-		reason += " Without the decision, the answer would be " + j.quoteSome(undecided.Shown) + "."
-	}
-	return reason
-}
