@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/measure"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
@@ -23,7 +24,7 @@ func describeRoute() route {
 	return accept(v1.MaxAssertBytes, describedPredicate, route{
 		path: "/v1/predicates", access: auth.Describe,
 		id: "describePredicate", tag: tagKnowledge, summary: "Describe a predicate",
-		description: "How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. With `removed` the description is taken back.",
+		description: "How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. It replaces the whole description, except that the standing rules `prefer` and `lens` stay unless it names them. With `removed` the description is taken back.",
 		body:        entryBody("PredicateContent", `{"name": "nausea_rate", "description": "Share of patients who report nausea", "aliases": ["nausea incidence"], "type": "number", "unit": "%", "values": "one"}`),
 		codes:       []string{assertion.CodePredicateInvalid, v1.CodeFormatTooLow},
 	})
@@ -38,7 +39,8 @@ func describedPredicate(_ *call, body []byte) (assertion.Entry, error) {
 		return nil, &assertion.Error{Code: assertion.CodePredicateInvalid, Field: "unit", Detail: "no unit that is known here",
 			Fix: "use a UCUM code such as mg, %, h or mmol/L; currencies are none"}
 	}
-	return p, nil
+	_, err = lens.Described(p)
+	return p, err
 }
 
 func predicatesRoute() route {

@@ -153,6 +153,9 @@ func FormatOf(e Entry) uint16 {
 	case *Tombstone:
 		return ErasureFormat
 	case *Predicate:
+		if e.RivalsWithin != "" || e.Lens != "" || e.Prefer != nil {
+			return RulesFormat
+		}
 		if e.Changes || e.LooseText {
 			return optionsFormat
 		}

@@ -50,7 +50,7 @@ const (
 	maxPredicateAliases     = 32
 	maxPredicateDescription = 1024
 	maxUnit                 = 64
-	predicateFields         = 11 // in a record without Changes and LooseText
+	predicateFields         = 11 // in a record without the optional ones
 )
 
 // Predicate describes a predicate: what it means, what else it is called, and
@@ -93,7 +93,21 @@ type Predicate struct {
 	// LooseText makes texts equal regardless of accents and punctuation, except where these belong
 	// to a number, as in 1.5 and -3. The type must be text, entity or none. It needs command format 5.
 	LooseText bool `json:"loose_text,omitempty"`
-	// Removed takes the description back.
+	// RivalsWithin shortens the day within which statements on a fact that changes are rivals, as in
+	// 1h, 30m or 0s. It needs Changes and command format 6.
+	RivalsWithin string `json:"rivals_within,omitempty"`
+	// Prefer are sources, by name or hash, of which the first that answers a question gives its
+	// value. They stay if a write leaves the field out, and an empty list clears them. It needs
+	// command format 6.
+	//
+	// Nil leaves the field out.
+	Prefer []string `json:"prefer,omitzero" constraint:"maxItems=8,minLength=1"`
+	// Lens ranks the values unless a request names another lens. It stays if a write leaves the
+	// field out, and an empty text or the word default clears it. It needs command format 6.
+	//
+	// "" leaves the field out, so Go programs clear it with DefaultLens.
+	Lens string `json:"lens,omitempty"`
+	// Removed takes the description back, with its standing rules.
 	Removed bool `json:"removed,omitempty"`
 }
 
@@ -105,16 +119,7 @@ func DecodePredicateJSON(b []byte) (*Predicate, error) {
 		return r.fields("a predicate", []jsonField{
 			{"name", true, readString(&p.Name)},
 			{"description", false, readString(&p.Description)},
-			{"aliases", false, func(r *jsonReader) error {
-				return r.array(func(i int) error {
-					var alias string
-					if err := readString(&alias)(r); err != nil {
-						return inField(fmt.Sprintf("[%d]", i), err)
-					}
-					p.Aliases = append(p.Aliases, alias)
-					return nil
-				})
-			}},
+			{"aliases", false, readStrings(&p.Aliases)},
 			{"type", false, readString((*string)(&p.Type))},
 			{"unit", false, readString(&p.Unit)},
 			{"values", false, readString(&p.Values)},
@@ -124,6 +129,9 @@ func DecodePredicateJSON(b []byte) (*Predicate, error) {
 			{"date_order", false, readString(&p.DateOrder)},
 			{"changes", false, readBool(&p.Changes)},
 			{"loose_text", false, readBool(&p.LooseText)},
+			{"rivals_within", false, readString(&p.RivalsWithin)},
+			{"prefer", false, p.readPrefer},
+			{"lens", false, p.readLens},
 			{"removed", false, readBool(&p.Removed)},
 		})
 	})
@@ -131,6 +139,19 @@ func DecodePredicateJSON(b []byte) (*Predicate, error) {
 		return nil, err
 	}
 	return p, p.Normalize()
+}
+
+func readStrings(into *[]string) func(*jsonReader) error {
+	return func(r *jsonReader) error {
+		return r.array(func(i int) error {
+			var text string
+			if err := readString(&text)(r); err != nil {
+				return inField(fmt.Sprintf("[%d]", i), err)
+			}
+			*into = append(*into, text)
+			return nil
+		})
+	}
 }
 
 // Names returns all names of the predicate, the main one first.
@@ -155,6 +176,11 @@ func (p *Predicate) Normalize() (err error) {
 	}
 	for i := range p.Aliases {
 		if p.Aliases[i], err = normalText(p.Aliases[i], CodePredicateInvalid, fmt.Sprintf("aliases[%d]", i)); err != nil {
+			return err
+		}
+	}
+	for i := range p.Prefer {
+		if p.Prefer[i], err = normalText(p.Prefer[i], CodePredicateInvalid, fmt.Sprintf("prefer[%d]", i)); err != nil {
 			return err
 		}
 	}
@@ -212,7 +238,7 @@ func (p *Predicate) Validate() error {
 			return recode(err, CodeInvalidField, CodePredicateInvalid)
 		}
 	}
-	return nil
+	return p.validateRules()
 }
 
 func (p *Predicate) validateNames() error {
@@ -253,18 +279,15 @@ func validTolerance(s string) bool {
 func (p *Predicate) Has(name string) bool { return name == p.Name || slices.Contains(p.Aliases, name) }
 
 // MarshalBinary returns the record, the array of the fields in the order of the
-// type, except that Changes and LooseText come last, and only up to the last one that is set, so
-// that other records are those of version 0.2. The error is always nil.
+// type, except that Changes, LooseText, RivalsWithin, Lens and Prefer come last, and only up to the
+// last one that is set, so that other records are those of earlier versions. The error is always nil.
 func (p *Predicate) MarshalBinary() ([]byte, error) {
 	size := 64 + len(p.Name) + len(p.Description) + len(p.Unit) + len(p.Tolerance) + len(p.Decay)
 	for _, alias := range p.Aliases {
 		size += 3 + len(alias)
 	}
-	optional := []bool{p.Changes, p.LooseText}
-	for len(optional) > 0 && !optional[len(optional)-1] {
-		optional = optional[:len(optional)-1]
-	}
-	b := appendArray(beginRecord(size), predicateFields+len(optional))
+	optional := p.optionalFields()
+	b := appendArray(beginRecord(size), predicateFields+optional)
 	b = appendText(b, p.Name)
 	b = appendText(b, p.Description)
 	b = appendArray(b, len(p.Aliases))
@@ -277,10 +300,34 @@ func (p *Predicate) MarshalBinary() ([]byte, error) {
 	b = appendBool(b, p.DecimalComma)
 	b = appendText(b, p.DateOrder)
 	b = appendBool(b, p.Removed)
-	for _, set := range optional {
-		b = appendBool(b, set)
+	for i := range optional {
+		switch i {
+		case 0:
+			b = appendBool(b, p.Changes)
+		case 1:
+			b = appendBool(b, p.LooseText)
+		case 2:
+			b = appendText(b, p.RivalsWithin)
+		case 3:
+			b = appendText(b, p.Lens)
+		default:
+			b = appendArray(b, len(p.Prefer))
+			for _, source := range p.Prefer {
+				b = appendText(b, source)
+			}
+		}
 	}
 	return b, nil
+}
+
+// optionalFields is how many of the optional fields the record has.
+func (p *Predicate) optionalFields() (n int) {
+	for i, set := range [...]bool{p.Changes, p.LooseText, p.RivalsWithin != "", p.Lens != "", p.Prefer != nil} {
+		if set {
+			n = i + 1
+		}
+	}
+	return n
 }
 
 // UnmarshalBinary reads a record and accepts only the bytes that MarshalBinary
@@ -291,7 +338,7 @@ func (p *Predicate) UnmarshalBinary(b []byte) error {
 	if err != nil {
 		return err
 	}
-	fields := r.array(predicateFields, predicateFields+2)
+	fields := r.array(predicateFields, predicateFields+5)
 	decoded.Name = r.text()
 	decoded.Description = r.text()
 	for i := range r.array(0, maxPredicateAliases) {
@@ -308,10 +355,25 @@ func (p *Predicate) UnmarshalBinary(b []byte) error {
 	decoded.DecimalComma = r.bool()
 	decoded.DateOrder = r.text()
 	decoded.Removed = r.bool()
-	for i, set := range []*bool{&decoded.Changes, &decoded.LooseText}[:max(fields-predicateFields, 0)] {
-		if *set = r.bool(); !*set && predicateFields+i+1 == fields {
-			r.fail("the last field is written although it is not set")
+	for i := range fields - predicateFields {
+		switch i {
+		case 0:
+			decoded.Changes = r.bool()
+		case 1:
+			decoded.LooseText = r.bool()
+		case 2:
+			decoded.RivalsWithin = r.text()
+		case 3:
+			decoded.Lens = r.text()
+		default:
+			decoded.Prefer = make([]string, r.array(0, maxPreferred))
+			for n := range decoded.Prefer {
+				decoded.Prefer[n] = r.text()
+			}
 		}
+	}
+	if fields > predicateFields+decoded.optionalFields() {
+		r.fail("the last field is written although it is not set")
 	}
 	if err := r.done(); err != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -18,6 +19,11 @@ func genPredicate() *rapid.Generator[*Predicate] {
 			Type:  rapid.SampledFrom([]ValueType{"", TypeText, TypeNumber, TypeBoolean, TypeEntity, TypeDate, TypeCode}).Draw(t, "type"),
 			Decay: rapid.SampledFrom([]string{"", "class", "none", "180d"}).Draw(t, "decay"), Removed: rapid.Bool().Draw(t, "removed")}
 		p.Changes = p.Values != ValuesMany && rapid.Bool().Draw(t, "changes")
+		p.Prefer = rapid.SampledFrom([][]string{nil, {}, {"codes"}, {"b", Hash{1}.String(), "a"}}).Draw(t, "prefer")
+		if p.Lens = rapid.SampledFrom([]string{"", DefaultLens, "recency"}).Draw(t, "lens"); p.Changes {
+			p.RivalsWithin = rapid.SampledFrom([]string{"", "0s", "90m"}).Draw(t, "rivals within")
+		}
+		p.Prefer = slices.Clone(p.Prefer)
 		switch p.Type {
 		case TypeNumber:
 			p.Unit, p.DecimalComma = rapid.SampledFrom([]string{"", "%", "mm[Hg]"}).Draw(t, "unit"), rapid.Bool().Draw(t, "comma")
@@ -136,6 +142,14 @@ func TestPredicateIsHeldToItsRules(t *testing.T) {
 		`"name":"p","type":"text","decimal_comma":true`:                         "decimal_comma",
 		`"name":"p","type":"number","date_order":"dmy"`:                         "date_order",
 		`"name":"p","type":"date","date_order":"ymd"`:                           "date_order",
+		`"name":"p","rivals_within":"1h"`:                                       "rivals_within",
+		`"name":"p","changes":true,"rivals_within":"25h"`:                       "rivals_within",
+		`"name":"p","changes":true,"rivals_within":"-1s"`:                       "rivals_within",
+		`"name":"p","changes":true,"rivals_within":"1ms"`:                       "rivals_within",
+		`"name":"p","prefer":["a",""]`:                                          "prefer[1]",
+		`"name":"p","prefer":["a","` + SourceNamed("a").String() + `"]`:         "prefer[1]",
+		`"name":"p","prefer":[` + strings.Join(many[:9], ",") + `]`:             "prefer",
+		`"name":"p","prefer":[],"lens":""`:                                      "",
 		`"name":"p","decay":"0d"`:                                               "decay",
 		`"name":"p","decay":"36501d"`:                                           "decay",
 		`"name":"p","decay":"180"`:                                              "decay",
@@ -170,7 +184,8 @@ func TestPredicateIsHeldToItsRules(t *testing.T) {
 func TestEntriesOfNewerFormats(t *testing.T) {
 	for want, entries := range map[uint16][]Entry{1: {&Assertion{}, &Vote{}, &Supersession{Type: Retracts}, &Admitted{Entry: &Alias{}}},
 		3: {&Predicate{}, &Settlement{}, &Correction{}, &Supersession{Type: Restores}, &Admitted{Entry: &Predicate{}}},
-		5: {&Predicate{Changes: true}, &Predicate{LooseText: true}, &Admitted{Entry: &Predicate{Changes: true}}}} {
+		5: {&Predicate{Changes: true}, &Predicate{LooseText: true}, &Admitted{Entry: &Predicate{Changes: true}}},
+		6: {&Predicate{Prefer: []string{}}, &Predicate{Lens: "recency"}, &Predicate{Changes: true, RivalsWithin: "1h"}}} {
 		for _, e := range entries {
 			if got := FormatOf(e); got != want {
 				t.Errorf("%s needs command format %d, not %d", e.Kind(), want, got)

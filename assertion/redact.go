@@ -93,6 +93,9 @@ func textFields(e Entry) []textField {
 				e.Aliases = slices.DeleteFunc(e.Aliases, func(other string) bool { return other == alias })
 			}})
 		}
+		for i, name := range e.Prefer { // the hash names the same source, so the rule stays
+			fields = append(fields, textField{name, func() { e.Prefer[i] = SourceNamed(name).String() }})
+		}
 		return fields
 	}
 	return nil

@@ -9,7 +9,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// DescribePredicate says how the values of a predicate are read and compared.
+// DescribePredicate says how the values of a predicate are read and compared. It replaces the
+// whole description, except for the standing rules that p does not name.
 func (c *Client) DescribePredicate(ctx context.Context, p *assertion.Predicate) (*v1.AssertResponse, error) {
 	return c.put(ctx, "/v1/predicates", p)
 }
@@ -36,4 +37,22 @@ func (c *Client) Predicate(ctx context.Context, name string, want Consistency) (
 		return nil, fmt.Errorf("%q is no name of a predicate", name)
 	}
 	return &answer.Predicates[0], nil
+}
+
+// SetRules changes the standing rules of a predicate, and keeps the rest of its description. A nil
+// prefer and an empty lens stay as they are, while an empty list and assertion.DefaultLens clear
+// them. It needs command format 6.
+func (c *Client) SetRules(ctx context.Context, predicate string, prefer []string, lens string) (*v1.AssertResponse, error) {
+	known, err := c.Predicate(ctx, predicate, Consistency{})
+	if err != nil {
+		return nil, err
+	}
+	d := known.Description
+	if d == nil {
+		if d = (&assertion.Predicate{Name: predicate, Values: assertion.ValuesOne}); assertion.ManyValued(predicate, nil) {
+			d.Values = assertion.ValuesMany
+		}
+	}
+	d.Prefer, d.Lens = prefer, lens
+	return c.DescribePredicate(ctx, d)
 }

@@ -18,6 +18,10 @@ import (
 // of the data, of an unsigned entry that of its record. An error means that the
 // index can no longer be trusted.
 func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, assertion.Hash, error) {
+	e, record, err := b.keepRules(e, record)
+	if err != nil {
+		return 0, assertion.Hash{}, err
+	}
 	hash := identity(e, record)
 	if e.Kind() == assertion.KindClock {
 		return cluster.Created, hash, nil // its commit time is all that it is

@@ -60,7 +60,23 @@ func (v *View) described(name string) (*assertion.Recorded[*assertion.Predicate]
 	if !ok || p.Removed {
 		return nil, nil
 	}
-	return &assertion.Recorded[*assertion.Predicate]{Entry: p, Commit: e.Commit, Authority: e.Authority}, nil
+	return &assertion.Recorded[*assertion.Predicate]{Entry: p.InForce(), Commit: e.Commit, Authority: e.Authority}, nil
+}
+
+// keepRules adds to a description the standing rules that it does not name. That is done when the
+// entry is applied, so that no writer can erase a rule which it has not seen.
+func (b *Batch) keepRules(e assertion.Entry, record []byte) (assertion.Entry, []byte, error) {
+	p, ok := e.(*assertion.Predicate)
+	if !ok {
+		return e, record, nil
+	}
+	newest, _, err := b.newest(lookup(aboutPredicate, []byte(p.Name), zero))
+	before, _ := newest.Entry.(*assertion.Predicate)
+	if kept := p.Keeping(before); kept != p && err == nil {
+		record, err = kept.MarshalBinary()
+		return kept, record, err
+	}
+	return e, record, err
 }
 
 // FormerNames returns the names in the last description of a predicate before a position, if it has one.

@@ -198,6 +198,7 @@ func bodies() []any {
 		v1.SpellingsRequest{},
 		v1.SpellingsResponse{},
 		v1.Spelling{},
+		v1.StandingRule{},
 		v1.StillStated{},
 		v1.SubjectsResponse{},
 		v1.Subject{},

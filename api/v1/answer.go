@@ -33,6 +33,8 @@ type Answer struct {
 	Reason string `json:"reason" constraint:"optional"`
 	// Lens is the lens that ranked the values.
 	Lens string `json:"lens" constraint:"optional"`
+	// Rule is the standing rule of the predicate that chose the values, if one did.
+	Rule *StandingRule `json:"rule,omitempty"`
 	// Shown are the values that answer the question, a decided one first; at most 100.
 	Shown []AnswerValue `json:"shown" constraint:"optional"`
 	// Against are the rivals of the shown values, strongest first; at most 10.
@@ -77,6 +79,37 @@ type Answer struct {
 	// Truncated says that the answer rests on the newest claims only.
 	Truncated bool `json:"truncated,omitempty"`
 }
+
+// StandingRule says which rule in the description of a predicate has chosen an answer. It has
+// either prefer or lens.
+type StandingRule struct {
+	// Prefer is the name of the preferred source that gave the values.
+	Prefer string `json:"prefer,omitempty"`
+	// Outvoted says that the evidence alone would have given another answer than that source does.
+	Outvoted bool `json:"outvoted,omitempty"`
+	// Divided says that the source itself gives rival values, so that a dispute stays in the queue.
+	Divided bool `json:"divided,omitempty"`
+	// Lens is the predicate's own lens, if no preferred source answers.
+	Lens string `json:"lens,omitempty"`
+}
+
+// String says the rule in a few words, such as "prefer codes, outvoted". It is empty for nil.
+func (r *StandingRule) String() string {
+	switch {
+	case r == nil:
+		return ""
+	case r.Prefer == "":
+		return "lens " + r.Lens
+	case r.Divided:
+		return "prefer " + r.Prefer + ", which gives rival values"
+	case r.Outvoted:
+		return "prefer " + r.Prefer + ", outvoted"
+	}
+	return "prefer " + r.Prefer
+}
+
+// Decides reports whether the rule takes a dispute out of the queue. It is false for nil.
+func (r *StandingRule) Decides() bool { return r != nil && r.Prefer != "" && !r.Divided }
 
 // AnswerValue is one value of an answer, with the sources behind it.
 type AnswerValue struct {

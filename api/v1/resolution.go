@@ -45,6 +45,8 @@ type Beside struct {
 	Verdict string `json:"verdict,omitempty" constraint:"enum=confirmed|single_source|leading|disputed|tied|settled|challenged|none"`
 	// Dissent is that of the same Answer.
 	Dissent float64 `json:"dissent,omitempty" constraint:"minimum=0,maximum=1"`
+	// Rule is that of the same Answer.
+	Rule *StandingRule `json:"rule,omitempty"`
 	// Settled is an administrator's decision on the question.
 	Settled *Settled `json:"settled,omitempty"`
 	// Unit is the unit of values of type Number, if the predicate's description has one.

@@ -57,6 +57,8 @@ type TableCell struct {
 	// is that nobody knows. Of tied values it is the first, and a denial is a text such as "not flu".
 	Value   any    `json:"value"`
 	Verdict string `json:"verdict" constraint:"enum=confirmed|single_source|leading|disputed|tied|settled|challenged"`
+	// Rule is the standing rule of the predicate that chose the value, if one did.
+	Rule *StandingRule `json:"rule,omitempty"`
 	// Sources are the names of the strongest sources, at most 5 for each value, if they were asked for.
 	Sources []string `json:"sources,omitempty"`
 	// Answer is the whole answer, if it was asked for. Its shown values are not limited to 100.

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"net/url"
 	"slices"
 	"strings"
@@ -54,12 +55,23 @@ func editable(p *v1.Predicate) *assertion.Predicate {
 
 func describePredicate(v *visit, form url.Values) error {
 	field := func(name string) string { return strings.TrimSpace(form.Get(name)) }
-	return v.describe(&assertion.Predicate{
+	lines := func(name string) []string {
+		return strings.FieldsFunc(form.Get(name), func(r rune) bool { return r == '\r' || r == '\n' })
+	}
+	d := &assertion.Predicate{
 		Name: form.Get("name"), Description: field("description"), Type: assertion.ValueType(field("type")),
 		Unit: field("unit"), Values: field("values"), Tolerance: field("tolerance"), Decay: field("decay"),
 		DecimalComma: form.Has("decimal_comma"), DateOrder: field("date_order"), Changes: form.Has("changes"), LooseText: form.Has("loose_text"),
-		Aliases: strings.FieldsFunc(form.Get("aliases"), func(r rune) bool { return r == '\r' || r == '\n' }),
-	})
+		Aliases: lines("aliases"), RivalsWithin: field("rivals_within"),
+	}
+	// A rule is sent only if the visitor has edited it, because somebody else may have set it since.
+	if prefer := lines("prefer"); !slices.Equal(prefer, form["preferred"]) {
+		d.Prefer = append([]string{}, prefer...)
+	}
+	if field("lens") != field("lens_before") {
+		d.Lens = cmp.Or(field("lens"), assertion.DefaultLens)
+	}
+	return v.describe(d)
 }
 
 func (v *visit) describe(d *assertion.Predicate) error {

@@ -104,6 +104,15 @@ func (l layout) predicateText(entry *v1.DirectoryEntry) string {
 		if d.Changes {
 			notes = append(notes, "changes, so the newest value holds")
 		}
+		if d.RivalsWithin != "" {
+			notes = append(notes, "statements within "+d.RivalsWithin+" are rivals")
+		}
+		if len(d.Prefer) > 0 {
+			notes = append(notes, "prefers "+enumerate(d.Prefer, 0, l.valueWidth(), quote))
+		}
+		if d.Lens != "" {
+			notes = append(notes, "lens "+quote(d.Lens))
+		}
 		if d.LooseText {
 			notes = append(notes, "ignores accents and punctuation")
 		}

@@ -1,6 +1,7 @@
 package write
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -50,6 +52,15 @@ func predicateListCommand(a *shell.App) *cobra.Command {
 						if d.LooseText {
 							values += ", loose text"
 						}
+						if d.RivalsWithin != "" {
+							values += ", rivals within " + d.RivalsWithin
+						}
+						if len(d.Prefer) > 0 {
+							values += ", prefer " + shell.Shorten(strings.Join(d.Prefer, " then "), shell.CellWidth)
+						}
+						if d.Lens != "" {
+							values += ", lens " + d.Lens
+						}
 					}
 					var misfits []string
 					for _, v := range p.Misfits {
@@ -83,10 +94,13 @@ func predicateSetCommand(a *shell.App) *cobra.Command {
 	var kind string
 	var many, remove bool
 	cmd := &cobra.Command{
-		Use: "set NAME", Short: "Describe a predicate's type, unit, tolerance and decay",
+		Use: "set NAME", Short: "Describe a predicate's type, unit, tolerance, decay and standing rules",
+		Long: `Describe a predicate. This replaces its whole description, except that the standing rules --prefer
+and --lens stay unless you give them. If you give nothing but those, the rest stays too.`,
 		Example: `  stemectl predicate set nausea_rate --type number --unit % --alias "nausea incidence"
   stemectl predicate set treats --many --type entity
-  stemectl predicate set price --changes`,
+  stemectl predicate set price --changes --rivals-within 1h
+  stemectl predicate set currency --prefer codes,geonames`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			p.Name, p.Type, p.Values, p.Removed = args[0], assertion.ValueType(kind), assertion.ValuesOne, remove
 			if !remove {
@@ -95,7 +109,23 @@ func predicateSetCommand(a *shell.App) *cobra.Command {
 			if many {
 				p.Values = assertion.ValuesMany
 			}
-			return shell.Call(a, cmd, (*client.Client).DescribePredicate, &p, shell.PrintStored)
+			if cmd.Flags().Changed("lens") {
+				p.Lens = cmp.Or(p.Lens, assertion.DefaultLens)
+			}
+			for i, name := range p.Prefer {
+				// A name that matches no source is stored as it is, and the node warns of it.
+				if hash, err := a.SourceArg(cmd, name); err == nil && hash != assertion.SourceNamed(name) {
+					p.Prefer[i] = hash.String()
+				}
+			}
+			onlyRules := p.Prefer != nil || p.Lens != ""
+			cmd.LocalFlags().VisitAll(func(f *pflag.Flag) { onlyRules = onlyRules && (!f.Changed || f.Name == "prefer" || f.Name == "lens") })
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+				if onlyRules {
+					return c.SetRules(ctx, p.Name, p.Prefer, p.Lens)
+				}
+				return c.DescribePredicate(ctx, &p)
+			}, shell.PrintStored)
 		},
 	}
 	flags := cmd.Flags()
@@ -105,6 +135,9 @@ func predicateSetCommand(a *shell.App) *cobra.Command {
 	flags.StringVar(&p.Unit, "unit", "", "unit of its numbers, a UCUM code such as mg, %, h")
 	flags.BoolVar(&many, "many", false, "a subject can have several values that do not contradict each other")
 	flags.BoolVar(&p.Changes, "changes", false, "the value changes over time, so the newest one holds; cannot be combined with --many")
+	flags.StringVar(&p.RivalsWithin, "rivals-within", "", "with --changes, statements within this time are rivals: 0s, 30m, 1h (default: a day)")
+	flags.StringSliceVar(&p.Prefer, "prefer", nil, "sources, by name or hash, of which the first that answers gives the value; '' clears the rule")
+	flags.StringVar(&p.Lens, "lens", "", "lens that ranks its values unless a request names one; '' clears the rule")
 	flags.BoolVar(&p.LooseText, "loose-text", false, "texts that differ only in accents and punctuation count as the same value")
 	flags.StringVar(&p.Tolerance, "tolerance", "", "numbers within this distance count as the same value: 0.5 or 1%")
 	flags.StringVar(&p.Decay, "decay", "", "how its evidence ages: class, none, or a half-life as in 180d")

@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
@@ -60,6 +61,10 @@ func readPredicate(name string, keys map[string]yaml.Node) (*assertion.Predicate
 		switch {
 		case key == "aliases":
 			fields[key], err = decodeAs[importer.OneOrMore](&node)
+		case key == "prefer":
+			var sources importer.OneOrMore
+			sources, err = decodeAs[importer.OneOrMore](&node)
+			fields[key] = slices.DeleteFunc(append([]string{}, sources...), func(name string) bool { return name == "" })
 		case node.ShortTag() == "!!bool":
 			fields[key], err = decodeAs[bool](&node)
 		default: // a tolerance is text, however much it looks like a number
@@ -83,7 +88,8 @@ func readPredicate(name string, keys map[string]yaml.Node) (*assertion.Predicate
 	if p.Unit != "" && !measure.KnowsUnit(p.Unit) {
 		return nil, errors.New("the unit " + table.Quote(p.Unit) + " is unknown: use a UCUM code such as mg, % or [ft_i]; currencies are none")
 	}
-	return p, nil
+	_, err = lens.Described(p)
+	return p, err
 }
 
 func decodeAs[T any](node *yaml.Node) (value T, _ error) {
@@ -103,7 +109,7 @@ func comparePredicates(ctx context.Context, node Node, wanted []*assertion.Predi
 		if stored != nil && stored.Name != p.Name { // that of a predicate which has this name as an alias
 			stored = nil
 		}
-		if stored == nil && !p.Removed || stored != nil && !sameDescription(stored, p) {
+		if stored == nil && !p.Removed || stored != nil && !sameDescription(stored, p.Keeping(stored).InForce()) {
 			changes = append(changes, PredicateChange{stored, p})
 		}
 	}

@@ -1492,7 +1492,7 @@ export interface paths {
         put?: never;
         /**
          * Describe a predicate
-         * @description How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. With `removed` the description is taken back. With authentication on: the role reviewer or admin.
+         * @description How its values are read and compared: type, unit, one value or many, tolerance, whether evidence ages, and other names that ask for it. It changes no claim. It replaces the whole description, except that the standing rules `prefer` and `lens` stay unless it names them. With `removed` the description is taken back. With authentication on: the role reviewer or admin.
          */
         post: operations["describePredicate"];
         delete?: never;
@@ -2192,6 +2192,8 @@ export interface components {
             reason?: string;
             /** @description The strongest values that do not hold, at most 3. */
             rivals?: components["schemas"]["Object"][];
+            /** @description The standing rule of the predicate that chose the values, if one did. */
+            rule?: components["schemas"]["StandingRule"];
             /** @description An administrator's decision on the question. */
             settled?: components["schemas"]["Settled"];
             /** @description The part of all support that `value` has, 0 to 1. */
@@ -2263,6 +2265,8 @@ export interface components {
             receipt?: components["schemas"]["Receipt"];
             /** @description The strongest values that do not hold, at most 3. */
             rivals?: components["schemas"]["Object"][];
+            /** @description The standing rule of the predicate that chose the values, if one did. */
+            rule?: components["schemas"]["StandingRule"];
             /** @description An administrator's decision on the question. */
             settled?: components["schemas"]["Settled"];
             /** @description The part of all support that `value` has, 0 to 1. */
@@ -3873,6 +3877,8 @@ export interface components {
             predicate: string;
             /** @description The node's signed statement of the answer, if receipt=true asks for it. */
             receipt?: components["schemas"]["Receipt"];
+            /** @description That of the same Answer. */
+            rule?: components["schemas"]["StandingRule"];
             /** @description An administrator's decision on the question. */
             settled?: components["schemas"]["Settled"];
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
@@ -4016,7 +4022,7 @@ export interface components {
         NameWarning: {
             /** @description The other names, at most 5. */
             existing: string[];
-            /** @description Either subject or predicate. */
+            /** @description Subject or predicate, or prefer for a preferred source that is not known. */
             field: string;
             /** @description All of this in a sentence. */
             message: string;
@@ -4183,12 +4189,18 @@ export interface components {
             decimal_comma?: boolean;
             /** @description For people: NFC without NUL, up to 1,024 bytes. */
             description?: string;
+            /** @description Ranks the values unless a request names another lens. It stays if a write leaves the field out, and an empty text or the word default clears it. It needs command format 6. */
+            lens?: string;
             /** @description Makes texts equal regardless of accents and punctuation, except where these belong to a number, as in 1.5 and -3. The type must be text, entity or none. It needs command format 5. */
             loose_text?: boolean;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             name: string;
-            /** @description Takes the description back. */
+            /** @description Sources, by name or hash, of which the first that answers a question gives its value. They stay if a write leaves the field out, and an empty list clears them. It needs command format 6. */
+            prefer?: string[];
+            /** @description Takes the description back, with its standing rules. */
             removed?: boolean;
+            /** @description Shortens the day within which statements on a fact that changes are rivals, as in 1h, 30m or 0s. It needs `changes` and command format 6. */
+            rivals_within?: string;
             /** @description How far numbers may lie apart and still be one value: a distance, or a part of the larger magnitude in per cent. */
             tolerance?: string;
             /** @enum {string} */
@@ -4639,6 +4651,8 @@ export interface components {
             narrower?: components["schemas"]["NarrowerAnswer"][];
             /** @description There are more narrower subjects. */
             narrower_truncated?: boolean;
+            /** @description That of the same Answer. */
+            rule?: components["schemas"]["StandingRule"];
             /** @description The other values in the lens's order, at most limit of them. */
             runners_up: components["schemas"]["Candidate"][];
             /** @description An administrator's decision on the question. */
@@ -5019,6 +5033,8 @@ export interface components {
             predicate: string;
             /** @description The node's signed statement of the answer, if receipt=true asks for it. */
             receipt?: components["schemas"]["Receipt"];
+            /** @description That of the same Answer. */
+            rule?: components["schemas"]["StandingRule"];
             /** @description An administrator's decision on the question. */
             settled?: components["schemas"]["Settled"];
             /** @enum {string} */
@@ -5273,6 +5289,17 @@ export interface components {
             sources: components["schemas"]["Spelling"][];
             subjects: components["schemas"]["Spelling"][];
         };
+        /** @description Which rule in the description of a predicate has chosen an answer. It has either prefer or lens. */
+        StandingRule: {
+            /** @description The source itself gives rival values, so that a dispute stays in the queue. */
+            divided?: boolean;
+            /** @description The predicate's own lens, if no preferred source answers. */
+            lens?: string;
+            /** @description The evidence alone would have given another answer than that source does. */
+            outvoted?: boolean;
+            /** @description The name of the preferred source that gave the values. */
+            prefer?: string;
+        };
         /** @description A claim that forgetting leaves as it is. It may also be a decision, which stands until the question is reopened; its source is then "a decision", and its agent is all zeros. */
         StillStated: {
             agent_id: components["schemas"]["AgentID"];
@@ -5361,6 +5388,8 @@ export interface components {
         TableCell: {
             /** @description The whole answer, if it was asked for. Its shown values are not limited to 100. */
             answer?: components["schemas"]["Answer"];
+            /** @description The standing rule of the predicate that chose the value, if one did. */
+            rule?: components["schemas"]["StandingRule"];
             /** @description The names of the strongest sources, at most 5 for each value, if they were asked for. */
             sources?: string[];
             /** @description A number, a boolean or a text, a list of those if several hold, or null if the answer is that nobody knows. Of tied values it is the first, and a denial is a text such as "not flu". */

@@ -87,6 +87,9 @@ class Writes(Reads):
 
         With `changes=True`, the newest value holds and older ones become previous values.
         With `loose_text=True`, accents and punctuation make no difference between texts.
+        `rivals_within="1h"` shortens the day within which changing values are rivals.
+        The standing rules `prefer=["a", "b"]` and `lens="recency"` stay unless you name them,
+        and an empty one clears the rule. Everything else that you leave out is reset.
         """
         return await self._store("/v1/predicates", {"name": name, "values": "one", **description})
 

@@ -511,6 +511,9 @@ class PastDecision(TypedDict):
 Alias1: TypeAlias = str
 
 
+PreferItem: TypeAlias = str
+
+
 class PredicateContent(TypedDict):
     name: str
     description: NotRequired[str]
@@ -524,6 +527,9 @@ class PredicateContent(TypedDict):
     date_order: NotRequired[Literal["dmy", "mdy"]]
     changes: NotRequired[bool]
     loose_text: NotRequired[bool]
+    rivals_within: NotRequired[str]
+    prefer: NotRequired[list[PreferItem]]
+    lens: NotRequired[str]
     removed: NotRequired[bool]
 
 
@@ -888,6 +894,13 @@ class SpellingsResponse(TypedDict):
     predicates: list[Spelling]
     sources: list[Spelling]
     index: int
+
+
+class StandingRule(TypedDict):
+    prefer: NotRequired[str]
+    outvoted: NotRequired[bool]
+    divided: NotRequired[bool]
+    lens: NotRequired[str]
 
 
 class StillStated(TypedDict):
@@ -1911,6 +1924,7 @@ class Answer(TypedDict):
     dissent: NotRequired[float]
     reason: NotRequired[str]
     lens: NotRequired[str]
+    rule: NotRequired[StandingRule]
     shown: NotRequired[list[AnswerValue]]
     against: NotRequired[list[AnswerValue]]
     compatible: NotRequired[list[AnswerValue]]
@@ -2290,6 +2304,7 @@ class Resolution(TypedDict):
         ]
     ]
     dissent: NotRequired[float]
+    rule: NotRequired[StandingRule]
     settled: NotRequired[Settled]
     unit: NotRequired[str]
     aged: NotRequired[bool]
@@ -2365,6 +2380,7 @@ class SkepticResponse(TypedDict):
         ]
     ]
     dissent: NotRequired[float]
+    rule: NotRequired[StandingRule]
     settled: NotRequired[Settled]
     unit: NotRequired[str]
     aged: NotRequired[bool]
@@ -2389,6 +2405,7 @@ class TableCell(TypedDict):
     verdict: Literal[
         "confirmed", "single_source", "leading", "disputed", "tied", "settled", "challenged"
     ]
+    rule: NotRequired[StandingRule]
     sources: NotRequired[list[str]]
     answer: NotRequired[Answer]
 
@@ -2417,6 +2434,7 @@ class AnswerResponse(TypedDict):
     dissent: NotRequired[float]
     reason: NotRequired[str]
     lens: NotRequired[str]
+    rule: NotRequired[StandingRule]
     shown: NotRequired[list[AnswerValue]]
     against: NotRequired[list[AnswerValue]]
     compatible: NotRequired[list[AnswerValue]]
@@ -2518,6 +2536,7 @@ class LayeredResponse(TypedDict):
         ]
     ]
     dissent: NotRequired[float]
+    rule: NotRequired[StandingRule]
     settled: NotRequired[Settled]
     unit: NotRequired[str]
     aged: NotRequired[bool]
