@@ -49,7 +49,7 @@ func TestOnlyADenialContestsAConstraint(t *testing.T) {
 		lens.Contested: lens.Weigh("app", lens.MustUse, claims, at, lens.Grouping{}, lens.Rules{}),
 	} {
 		r := resolve(t, "constraints", in)
-		if r.Conflict.Status != want || r.Confidence != 1 || (r.RunnersUp[0].Denied.Voices == 1) != (in.Version == lens.RulesV3) {
+		if r.Conflict.Status != want || r.Confidence != 1 || (r.RunnersUp[0].Denied.Voices == 1) != (in.Version >= lens.RulesV3) {
 			t.Errorf("version %d: %+v", in.Version, r)
 		}
 		if in.Version == lens.RulesV2 && r.Explanation.Decision != `2 constraints by 2 voices; "x" has the largest support` {

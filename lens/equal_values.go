@@ -31,6 +31,11 @@ func (r *Rules) joiner(g Grouping, version int) func([]assertion.ValueTally) []i
 			j.joinConversions(reader)
 		}
 		if (g.Tolerance != Tolerance{}) {
+			if version >= RulesV4 { // a number is near to another however it is written
+				for value := range readings {
+					readings[value] = reader.Span(value)
+				}
+			}
 			j.joinNear(g.Tolerance, readings)
 		}
 		if version < RulesV3 {

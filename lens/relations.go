@@ -13,18 +13,20 @@ func isNone(v assertion.ObjectValue) bool { return measure.Says(v, "none") }
 // relations says how different values of one question relate to each other.
 type relations struct {
 	description *assertion.Predicate
+	version     int // as in Rules
 	many        bool
 	reader      *measure.Reader
 	readings    map[assertion.ObjectValue]measure.Reading
 }
 
 func (in *Input) relations() relations {
-	return relations{description: in.Rules.Description, many: in.Rules.many(in.Predicate)}
+	return relations{description: in.Rules.Description, version: in.Rules.Version, many: in.Rules.many(in.Predicate)}
 }
 
 func (r *relations) read(v assertion.ObjectValue) measure.Reading {
 	if r.reader == nil {
-		r.reader, r.readings = measure.NewReader(r.description), map[assertion.ObjectValue]measure.Reading{}
+		rules := Rules{Description: r.description, Version: r.version}
+		r.reader, r.readings = rules.reader(rules.version()), map[assertion.ObjectValue]measure.Reading{}
 	}
 	reading, ok := r.readings[v]
 	if !ok {

@@ -104,7 +104,7 @@ func (in *Input) LearntAs(predicate string) string {
 
 // Contains returns a test of whether inner is a more precise form of outer, as a number in a range is.
 func (r *Rules) Contains() func(outer, inner assertion.ObjectValue) bool {
-	values := relations{description: r.Description}
+	values := relations{description: r.Description, version: r.Version}
 	return values.contains
 }
 
@@ -118,8 +118,11 @@ func (r *Rules) valueAlias() func(string) string {
 
 // reader reads values by a version of the rules.
 func (r *Rules) reader(version int) *measure.Reader {
-	if version < RulesV3 {
+	switch {
+	case version < RulesV3:
 		return measure.NewLegacyReader(r.Description)
+	case version < RulesV4:
+		return measure.NewLiteralReader(r.Description)
 	}
 	return measure.NewReader(r.Description)
 }

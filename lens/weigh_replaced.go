@@ -9,7 +9,7 @@ import (
 
 // meanings returns a function that gives all spellings of a value the same result.
 func (in *Input) meanings() func(assertion.ObjectValue) measure.Reading {
-	reader, alias := measure.NewReader(in.Rules.Description), in.Rules.valueAlias()
+	reader, alias := in.Rules.reader(in.Rules.version()), in.Rules.valueAlias()
 	known := map[assertion.ObjectValue]measure.Reading{}
 	return func(value assertion.ObjectValue) measure.Reading {
 		reading, ok := known[value]

@@ -122,11 +122,11 @@ func letters(s string) (n int) {
 }
 
 // cutMultiplier takes a word such as million off the beginning of s. The short ones count
-// only in sums of money, since 5 m is otherwise a length.
-func cutMultiplier(s string, money bool) (factor float64, rest string) {
+// only if asked for, as in sums of money, since 5 m is otherwise a length.
+func cutMultiplier(s string, short bool) (factor float64, rest string) {
 	s = strings.TrimLeft(s, " ")
 	n := letters(s)
-	if n < len("million") && !money {
+	if n < len("million") && !short {
 		return 1, s
 	}
 	if factor, ok := multipliers[strings.ToLower(s[:n])]; ok {

@@ -15,7 +15,6 @@ func texts(all ...string) (values []assertion.ObjectValue) {
 	return values
 }
 
-// The texts of a row are equal to each other, and to those of no other row.
 func TestEqualWithoutDescription(t *testing.T) {
 	rows := [][]string{
 		{"28 days", "4 weeks", "4 Weeks", "672 h", "4 wks"}, {"18 months", "1.5 years"}, {"1 month"}, {"30 days"}, {"1 h 30 min", "90 minutes"},
@@ -31,20 +30,8 @@ func TestEqualWithoutDescription(t *testing.T) {
 		{"2023-11-25T10:00:00.1Z"}, {"2023-11-25T10:00:00.2Z"}, {"2023-11"}, {"November 2023"},
 		{"1.1"}, {"1.10"}, {"007"}, {"7"}, {"09L"}, {"9L"}, {"4K", "4k"}, {"6G"}, {"6G1", "6g1"}, {"24IN"}, {"2 ft", "2FT"}, {"3D", "3d"}, {"PHP 8.1"}, {"PHP 8.10"}, {"120/80"}, {"3/2"}, {"1980s"}, {"33 min"}, {"5 pm", "5 PM"},
 	}
-	r, seen := NewReader(nil), map[Reading]string{}
-	for _, row := range rows {
-		want := r.Read(assertion.Text(row[0]))
-		if other, ok := seen[want]; ok {
-			t.Errorf("%q and %q both read as %q", other, row[0], want)
-		}
-		seen[want] = row[0]
-		for _, text := range row {
-			checkReading(t, assertion.Text(text))
-			if got := r.Read(assertion.Text(text)); got != want {
-				t.Errorf("%q reads as %#v, but %q as %#v", text, got, row[0], want)
-			}
-		}
-	}
+	checkRows(t, NewReader(nil), rows)
+	checkRows(t, NewLiteralReader(nil), rows)
 }
 
 func TestRangesKeepToTheirDimension(t *testing.T) {

@@ -19,6 +19,9 @@
 //   - The words unknown and none equal the references stemedb:unknown and stemedb:none,
 //     and fit every type.
 //   - A complete date that can mean only one day or time is a date.
+//   - Everyday wording is read as its usual spelling: yes as true, 1.2 million and 1,200,000 as
+//     1200000, about 35 as 35, and 2 pm as 14:00. 5m, 1,200 and almost 35 stay as they are, and
+//     so does everything that is described as a text, an entity or a code.
 //
 // Equal readings are exact. Reader.Conversions finds the amounts that agree only after
 // rounding, such as 8848 m and 29,029 ft.
@@ -51,6 +54,6 @@
 //
 // The package is pure, and no text makes it panic or take long: one of more than
 // 128 bytes is no number and no date. A change of what a value reads as changes
-// answers, so it is a new version of the rules that receipts name. NewLegacyReader
-// keeps the readings of version 0.2.
+// answers, so it is a new version of the rules that receipts name. NewLiteralReader
+// keeps the readings of version 0.3, and NewLegacyReader those of version 0.2.
 package measure

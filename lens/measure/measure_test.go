@@ -219,7 +219,7 @@ func checkReading(t rapid.TB, v assertion.ObjectValue) {
 			t.Fatalf("%+v: %q reads as %+v", p, v, got)
 		}
 		if got.Type == "" {
-			if got != (Reading{Text: got.Text}) || foldText(got.Text) != fold {
+			if got != (Reading{Text: got.Text}) || foldText(got.Text) != fold && got.Text != r.plainly(fold) {
 				t.Fatalf("%+v: %q has no reading but %+v", p, v, got)
 			}
 		} else if again := r.Read(assertion.Text(got.String())); again != got && got.Unit == "" {

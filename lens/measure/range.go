@@ -93,9 +93,10 @@ func (p *parser) between(first float64, firstUnit, s string) (low, high float64,
 // inUnit converts a number with the unit that a text gives it, if any, to the target unit.
 func (p *parser) inUnit(v float64, text string) (float64, bool) {
 	text = strings.Trim(text, " ")
-	if !p.legacy && (p.free || p.hasUnit) {
+	if !p.literal || !p.legacy && (p.free || p.hasUnit) {
 		var factor float64
-		if factor, text = cutMultiplier(text, p.money); factor != 1 {
+		short := p.money || !p.literal && strings.EqualFold(text[:letters(text)], "bn") // which is no unit
+		if factor, text = cutMultiplier(text, short); factor != 1 {
 			v, p.step = rounded(v*factor), p.step*factor
 		}
 	}

@@ -82,7 +82,8 @@ type Reader struct {
 	comma     bool
 	dateOrder string
 	loose     bool
-	legacy    bool
+	// literal selects the rules of version 0.3, and legacy with it those of version 0.2.
+	literal, legacy bool
 }
 
 // NewReader returns the reader of a predicate's values. The description may be nil or a
@@ -96,10 +97,18 @@ func NewReader(p *assertion.Predicate) *Reader {
 	return r
 }
 
+// NewLiteralReader returns a reader with the rules of version 0.3, which its receipts need. It
+// does not know everyday wording, so yes is not true and 2 pm is not 14:00.
+func NewLiteralReader(p *assertion.Predicate) *Reader {
+	r := NewReader(p)
+	r.literal = true
+	return r
+}
+
 // NewLegacyReader returns a reader with the rules of version 0.2, which its receipts need. It
 // reads no amounts and no dates without a description, and takes every UCUM code at its word.
 func NewLegacyReader(p *assertion.Predicate) *Reader {
-	r := NewReader(p)
+	r := NewLiteralReader(p)
 	r.legacy, r.loose = true, false
 	return r
 }
@@ -108,7 +117,12 @@ func NewLegacyReader(p *assertion.Predicate) *Reader {
 func (r *Reader) Read(v assertion.ObjectValue) Reading {
 	p := parser{Reader: r}
 	reading := p.value(v)
-	if r.loose && !reading.scale() {
+	switch {
+	case reading.Type == "" && r.loose: // "Yes!" is a boolean only without its punctuation
+		reading.Text = r.plainly(loosen(r.plainly(reading.Text)))
+	case reading.Type == "":
+		reading.Text = r.plainly(reading.Text)
+	case r.loose && !reading.scale():
 		reading.Text = loosen(reading.Text)
 	}
 	return reading
@@ -131,7 +145,7 @@ func (r *Reader) Span(v assertion.ObjectValue) Reading {
 	if number, err := strconv.ParseFloat(reading.Text, 64); err == nil && spelling(assertion.Number(number)) == reading.Text {
 		return Reading{Type: assertion.TypeNumber, Low: number, High: number}
 	}
-	p, s := parser{Reader: &Reader{kind: assertion.TypeNumber}}, tidy(spelling(v))
+	p, s := parser{Reader: &Reader{kind: assertion.TypeNumber, literal: r.literal}}, r.unhedged(tidy(spelling(v)))
 	if low, high, ok := p.interval(s); ok && low < high && strings.Trim(s, "0123456789.,+- ") != "" {
 		return Reading{Type: assertion.TypeNumber, Low: low, High: high}
 	}
@@ -169,12 +183,12 @@ func (p *parser) value(v assertion.ObjectValue) Reading {
 	var ok bool
 	switch p.kind {
 	case assertion.TypeNumber:
-		out, ok = p.read(tidy(s))
+		out, ok = p.read(p.unhedged(tidy(s)))
 	case assertion.TypeDate:
 		if p.legacy {
 			out.Low, out.High, ok = readDate(tidy(s), p.dateOrder)
 		} else {
-			out.Low, out.High, ok = readAnyDate(tidy(s), p.dateOrder)
+			out.Low, out.High, ok = readAnyDate(p.unhedged(tidy(s)), p.dateOrder)
 		}
 	case assertion.TypeBoolean:
 		out.Text, ok = readBoolean(v)
@@ -186,7 +200,7 @@ func (p *parser) value(v assertion.ObjectValue) Reading {
 		if p.legacy || isNumber || !mayHaveNumber(s) {
 			return Reading{Text: foldText(s)}
 		}
-		tidied := tidy(s)
+		tidied := p.unhedged(tidy(s))
 		if low, high, ok := readCompleteDate(tidied, p.dateOrder); ok {
 			return Reading{Type: assertion.TypeDate, Low: low, High: high}
 		}

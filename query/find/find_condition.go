@@ -127,6 +127,9 @@ func newCondition(r query.Reader, written clause) (c *Condition, err error) {
 		return nil, err
 	}
 	c.values = measure.NewReader(c.description)
+	if c.Predicate == "" { // the operand names an entity, and false does not refer to one called NO
+		c.values = measure.NewLiteralReader(nil)
+	}
 	for _, name := range c.names {
 		c.equals = append(c.equals, c.values.Read(assertion.Text(name)))
 	}
