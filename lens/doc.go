@@ -8,7 +8,7 @@
 //     plain questions, and Prepared its shortcut for large ones.
 //  2. A lens ranks the values. Each lens has a file of its name.
 //  3. The judge turns any ranking into a Judgement: the shown values, their rivals, the verdict and
-//     the reason (judge*.go, verdict.go, reason.go). It is the same for every lens.
+//     the reason (judge*.go, verdict.go, reason*.go). It is the same for every lens.
 //
 // These are the rules of version 4. Older receipts are verified by their own: Rules.Version selects
 // those of version 3, and FromClaims and Read keep those of versions 1 and 2.
@@ -21,6 +21,7 @@
 //     the newest claim, then the smallest canonical bytes.
 //   - As long as the same values are shown, more support never worsens the verdict, and more
 //     dissent never improves it.
+//   - An answer that is Confirmed or SingleSource has no rival.
 //   - Shares and conflict scores are between 0 and 1.
 //
 // The package does no I/O, reads no clock (Input.At is the time), and keeps no state.

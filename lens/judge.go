@@ -19,7 +19,7 @@ type Judgement struct {
 	Previous []Value
 	// Newer is the rival that has the newest evidence, if that is newer than all for a shown value.
 	Newer *Value
-	// Verdict and Dissent are the worst among the shown values.
+	// Verdict and Dissent are the worst among the shown values. An outvoted rival can make them worse.
 	Verdict AnswerVerdict
 	Dissent float64
 	// Reason says in plain sentences why this is the answer.
@@ -60,6 +60,8 @@ type judge struct {
 	contested int
 	// outdated are the values that only a rival has overtaken. They cannot win, but they are dissent.
 	outdated []Candidate
+	// outvoted is the rival that the dissent of the last judgement is due to, if no shown value has as much.
+	outvoted outvoted
 	// byValue indexes in.statements.
 	byValue map[side][]statement
 }
@@ -211,7 +213,7 @@ func (c *Candidate) value(denied bool) Value {
 }
 
 // judgement gives the shown values their verdicts, and sorts the others. The balances are
-// parallel to the shown values.
+// those of the shown values, and then those of the outvoted ones.
 func (j *judge) judgement(answer []shown) (*Judgement, []balance) {
 	out, balances := &Judgement{Verdict: Unclaimed}, make([]balance, len(answer))
 	showing := make(map[side]bool, len(answer))
@@ -230,6 +232,7 @@ func (j *judge) judgement(answer []shown) (*Judgement, []balance) {
 	}
 	if len(answer) > 0 {
 		j.addOthers(out, answer, showing)
+		balances = append(balances, j.addOutvoted(out, showing)...)
 	}
 	j.addPrevious(out, showing, replaced)
 	return out, balances
@@ -331,9 +334,9 @@ func (j *judge) conflict(judgement *Judgement, balances []balance) (c Conflict) 
 		c = j.in.conflict(contradicting)
 	}
 	_, chosen := j.in.Rules.decay()
-	aged := 0.0
+	aged, newestFor, newestAgainst := 0.0, uint64(0), uint64(0)
 	for _, b := range balances {
-		aged = max(aged, b.agedDissent())
+		aged, newestFor, newestAgainst = max(aged, b.agedDissent()), max(newestFor, b.pro.newest), max(newestAgainst, b.contra.newest)
 		if j.ballots == nil || b.contra.voices == 0 {
 			continue
 		}
@@ -346,12 +349,13 @@ func (j *judge) conflict(judgement *Judgement, balances []balance) (c Conflict) 
 		}
 	}
 	c.Status, c.Aged = judgement.Verdict.status(), judgement.Verdict == Disputed && aged < DisputedFrom
+	c.Aged = c.Aged && newestAgainst < newestFor && judgement.Newer == nil // the newest evidence is not old
 	return c
 }
 
 // Behind returns the claims behind a value of a Judgement, as they were written: one for each of
-// at most so many sources, strongest first. For a value that no longer counts, it returns the claims
-// that gave it. The input must hold its claims.
+// at most so many sources, strongest first, but an original before its copies. For a value that no longer
+// counts, it returns the claims that gave it. The input must hold its claims.
 func (in *Input) Behind(v Value, most int) (claims []*assertion.Claim) {
 	among := func(value assertion.ObjectValue, lists ...[]statement) (found []statement) {
 		for _, statements := range lists {
@@ -374,10 +378,18 @@ func (in *Input) Behind(v Value, most int) (claims []*assertion.Claim) {
 		return cmp.Or(in.compareStrength(a, b), newestStatementFirst(a, b))
 	})
 	sources := map[assertion.Hash]bool{}
-	for _, s := range found {
-		if !sources[s.claim.SourceHash] && len(claims) < most {
-			sources[s.claim.SourceHash], claims = true, append(claims, s.claim)
+	add := func(c *assertion.Claim) {
+		if !sources[c.SourceHash] && len(claims) < most {
+			sources[c.SourceHash], claims = true, append(claims, c)
 		}
+	}
+	for _, s := range found {
+		if s.origin != s.claim.SourceHash && !sources[s.claim.SourceHash] && len(claims) < most {
+			if i := slices.IndexFunc(found, func(o statement) bool { return o.claim.SourceHash == s.origin }); i >= 0 {
+				add(found[i].claim)
+			}
+		}
+		add(s.claim)
 	}
 	return claims
 }

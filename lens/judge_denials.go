@@ -68,6 +68,19 @@ func (j *judge) againstDenials(c *Candidate) outcome {
 	return won
 }
 
+// denialsOf returns the denials of a value, and those of the ranges that it lies in.
+func (j *judge) denialsOf(value assertion.ObjectValue) (denials []statement) {
+	if j.in.Denied == nil {
+		return nil
+	}
+	for _, d := range j.deniedRanges {
+		if j.values.contains(d.Object, value) {
+			denials = append(denials, j.statementsOn(d.Object, true)...)
+		}
+	}
+	return slices.Concat(j.statementsOn(value, true), denials)
+}
+
 // statementsOn returns those that give a value, or those that deny it.
 func (j *judge) statementsOn(value assertion.ObjectValue, denies bool) []statement {
 	if j.byValue == nil {
@@ -82,8 +95,14 @@ func (j *judge) statementsOn(value assertion.ObjectValue, denies bool) []stateme
 // contest lets the lens choose between a value and the statements against it. This gives a denial
 // the weight that a claim of its source would have under that lens.
 func (j *judge) contest(value assertion.ObjectValue, against []statement) outcome {
+	result, _, _ := j.rankAgainst(value, against)
+	return result
+}
+
+// rankAgainst is contest with the lens's input and ranking, which are nil if nothing is against the value.
+func (j *judge) rankAgainst(value assertion.ObjectValue, against []statement) (outcome, *Input, *Resolution) {
 	if len(against) == 0 {
-		return won
+		return won, nil, nil
 	}
 	opposite := assertion.Boolean(value != assertion.Boolean(true)) // any other value can stand for what is against
 	both := slices.Clone(j.statementsOn(value, false))
@@ -97,14 +116,14 @@ func (j *judge) contest(value assertion.ObjectValue, against []statement) outcom
 	in.counted, in.rankOnly = in.Claims, true
 	r, err := j.lens.Resolve(in)
 	switch {
-	case err != nil: // the lens has just ranked these claims
-		return won
+	case err != nil, len(r.RunnersUp) == 0: // the lens has just ranked these claims, and an outdated value has none
+		return won, nil, nil
 	case tied(j.lens, r.Winner, &r.RunnersUp[0]):
-		return drawn
+		return drawn, &in, r
 	case r.Winner.Object == opposite:
-		return lost
+		return lost, &in, r
 	}
-	return won
+	return won, &in, r
 }
 
 // contrary returns the statements against a value: its denials, and the answers that exclude it.

@@ -2,6 +2,7 @@ package lens
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -9,10 +10,10 @@ import (
 // LayeredResult is the answer of each source class on its own, and of the
 // strongest for the whole.
 type LayeredResult struct {
-	// Tiers are those with claims, strongest first.
+	// Tiers are those with claims, strongest first. A tier that denies all its values is left out.
 	Tiers []TierResult
 	// Winner is the value that wins the strongest tier with claims, with its
-	// support over all tiers; nil without claims.
+	// support over all tiers; nil without claims, or if every value is denied.
 	Winner *Candidate
 	// CrossTierConflict is the Shannon entropy of what the tiers' winners weigh,
 	// over ln(distinct winners): each tier adds the weight of its class to the
@@ -65,12 +66,15 @@ func (l layered) resolve(in Input) (LayeredResult, *Resolution) {
 	}
 	if r.supported() {
 		r.because("%s", result.Explanation.Decision)
-		r.Explanation.TieBreak, r.Confidence = result.Explanation.TieBreak, result.Tiers[0].Winner.Share
-		if in.Version >= RulesV3 {
-			r.Confidence = r.Winner.Score
+		r.Explanation.TieBreak, r.Confidence = result.Explanation.TieBreak, r.Winner.Score
+		if in.Version < RulesV3 {
+			r.Confidence = result.Tiers[0].Winner.Share
 		}
 	}
 	result.Winner, result.Explanation, result.Judgement = r.Winner, r.Explanation, r.Judgement
+	if w := r.Winner; in.Version >= RulesV4 && w != nil && !w.Holds && !IsUnknown(w.Object) {
+		result.Winner = nil
+	}
 	return result, r
 }
 
@@ -87,7 +91,11 @@ func (l layered) layers(in Input) (LayeredResult, []Candidate) {
 		if strongest == nil {
 			strongest = ranked
 		}
-		tier := TierResult{Class: class, Winner: ranked[0], Conflict: in.conflict(ranked), Values: len(ranked)}
+		winner := in.firstUndenied(ranked, class)
+		if winner < 0 {
+			continue
+		}
+		tier := TierResult{Class: class, Winner: ranked[winner], Conflict: in.conflict(ranked), Values: len(ranked)}
 		for i := range ranked {
 			tier.Voices += ranked[i].Voices
 		}
@@ -101,9 +109,22 @@ func (l layered) layers(in Input) (LayeredResult, []Candidate) {
 		result.CrossTierConflict = crossTierConflict(result.Tiers)
 		result.Explanation.TieBreak = tieBreak(strongest)
 		result.Explanation.Decision = fmt.Sprintf("%s is the strongest of %s with claims; %s has the largest support in it",
-			result.Tiers[0].Class, plural(uint64(len(result.Tiers)), "tier"), quoted(result.Winner))
+			strongest[0].Tiers[0].Class, plural(uint64(len(result.Tiers)), "tier"), quoted(result.Winner))
 	}
 	return result, overall
+}
+
+// firstUndenied finds the first value of a tier that the tier does not deny with more support, or returns -1.
+func (in *Input) firstUndenied(ranked []Candidate, class assertion.SourceClass) int {
+	if in.Version < RulesV4 || in.Denied == nil {
+		return 0
+	}
+	denied := candidates(tierOf(in.Denied, class))
+	places := positionsOf(denied)
+	return slices.IndexFunc(ranked, func(c Candidate) bool {
+		at, ok := places[c.Object]
+		return !ok || compareSums(denied[at].Support, c.Support) <= 0
+	})
 }
 
 // overall orders the values of all tiers: those of the strongest tier in its

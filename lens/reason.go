@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/series"
 )
 
 // Words returns a value as people read it, with the unit of the predicate's description.
@@ -34,22 +35,20 @@ func (r *Rules) Words(v Value) string {
 	return text
 }
 
-// Text returns the shown values of a judgement in a few words. Tied values are joined by "or".
+// Text returns the shown values of a judgement in a few words. A tie reads "A, B or C".
 func (r *Rules) Text(j *Judgement, most int) string {
-	var text strings.Builder
-	for i, v := range j.Shown {
-		switch {
-		case i == most:
-			fmt.Fprintf(&text, " and %d more", len(j.Shown)-most)
-			return text.String()
-		case i > 0 && v.Verdict == Tied && j.Shown[0].Verdict == Tied && len(j.Shown) == 2:
-			text.WriteString(" or ")
-		case i > 0:
-			text.WriteString(", ")
-		}
-		text.WriteString(r.Words(v))
+	if len(j.Shown) == 1 && most > 0 { // as for most questions
+		return r.Words(j.Shown[0])
 	}
-	return text.String()
+	ties := r.version() >= RulesV4 || len(j.Shown) == 2 // before, a larger tie reads like a list
+	values, more := make([]series.Value, min(len(j.Shown), most)), ""
+	for i, v := range j.Shown[:len(values)] {
+		values[i] = series.Value{Text: r.Words(v), Tied: ties && v.Verdict == Tied, Denied: v.Denied}
+	}
+	if len(j.Shown) > most {
+		more = fmt.Sprintf("%d more", len(j.Shown)-most)
+	}
+	return series.Answer(values, more)
 }
 
 // quote is a value for a sentence.
@@ -69,10 +68,7 @@ func (j *judge) quoteSome(values []Value) string {
 	if len(values) > most {
 		quoted = append(quoted, fmt.Sprintf("%d more", len(values)-most))
 	}
-	if last := len(quoted) - 1; last > 0 {
-		return strings.Join(quoted[:last], ", ") + " and " + quoted[last]
-	}
-	return quoted[0]
+	return series.Join(quoted, "and")
 }
 
 // reason explains a judgement of the evidence. first is the value that the lens itself ranked first.
@@ -84,91 +80,113 @@ func (j *judge) reason(out *Judgement, balances []balance, first assertion.Objec
 		return "No claim answers the question."
 	}
 	var sentences []string
-	lead := out.Shown[0]
-	ruledOut := j.denials[first] == lost && !lead.Denied
-	if ruledOut {
-		sentences = append(sentences, j.quote(first)+" is ruled out, because its denials outweigh it.")
+	if j.denials[first] == lost && !out.Shown[0].Denied && !slices.ContainsFunc(out.Shown, func(v Value) bool { return v.Object == first }) {
+		sentences = append(sentences, j.ruledOut(first))
 	}
-	worst := slices.IndexFunc(out.Shown, func(v Value) bool { return v.Verdict == out.Verdict })
-	switch {
-	case out.Verdict == Tied:
+	worst := 0
+	for i, v := range out.Shown {
+		if before := out.Shown[worst].Verdict; Weaker(before, v.Verdict) != before {
+			worst = i
+		}
+	}
+	if v := out.Shown[worst]; v.Verdict == Tied {
 		tied := slices.DeleteFunc(slices.Clone(out.Shown), func(v Value) bool { return v.Verdict != Tied })
 		sentences = append(sentences, j.quoteSome(tied)+" have about the same support, and the sources disagree about them.")
-	case len(out.Shown) > 1:
-		sentences = append(sentences, fmt.Sprintf("Each of the %d values is judged by itself.", len(out.Shown)), j.evidence(out.Shown[worst], balances[worst]))
-	default:
-		if rival := j.strongestRival(lead); rival != nil {
-			sentences = append(sentences, j.ground(&j.ranked[0], rival, lead.Object != first))
+	} else {
+		if len(out.Shown) > 1 {
+			sentences = append(sentences, fmt.Sprintf("Each of the %d values is judged by itself.", len(out.Shown)))
 		}
-		sentences = append(sentences, j.evidence(lead, balances[0]))
+		if balances[worst].contra.voices > 0 {
+			sentences = append(sentences, j.decisive(v, len(out.Shown) == 1))
+		}
+		sentences = append(sentences, j.evidence(v, balances[worst]))
+		if v.Verdict == Leading && balances[worst].contra.voices == 0 {
+			sentences = append(sentences, "It has overtaken older sources, and no second source has confirmed it yet.")
+		}
 	}
-	if out.Verdict == Leading && balances[worst].contra.voices == 0 {
-		sentences = append(sentences, "It has overtaken older sources, and no second source has confirmed it yet.")
+	if c := j.outvoted.Candidate; c != nil {
+		sentences = append(sentences, fmt.Sprintf("%s is outvoted%s, but %s of the weight speaks for it.", j.quote(c.Object), j.groundOfLoss(c), percent(j.outvoted.dissent)))
 	}
+	sentences = append(sentences, j.strongerUnknown(out.Shown))
 	if out.Newer != nil {
 		sentences = append(sentences, "The newest evidence says "+j.quoteSome([]Value{*out.Newer})+".")
 	}
-	return strings.Join(sentences, " ")
+	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
 }
 
-// strongestRival is the best value that the lens has put behind a shown one, and that excludes it.
-func (j *judge) strongestRival(lead Value) *Candidate {
-	for i := 1; i < len(j.ranked) && !lead.Denied; i++ {
-		if c := &j.ranked[i]; j.denials[c.Object] != lost && j.values.exclude(lead.Object, c.Object) {
-			return c
+// decisive says why a shown value prevails over what is against it. It is empty if the lens has not chosen between them.
+func (j *judge) decisive(v Value, alone bool) string {
+	at := slices.IndexFunc(j.ranked, func(c Candidate) bool { return c.Object == v.Object })
+	switch {
+	case at < 0:
+		return ""
+	case v.Denied:
+		return j.ruledOut(v.Object)
+	}
+	for i := at + 1; i < len(j.ranked) && (alone || j.ballots == nil); i++ {
+		if c := &j.ranked[i]; j.denials[c.Object] != lost && !j.inLists[c.Object] && j.values.exclude(v.Object, c.Object) {
+			return j.quote(v.Object) + " comes before " + j.quote(c.Object) + " " + j.ground(j.in, &j.ranked[at], c, "for it") + "."
 		}
 	}
-	return nil
-}
-
-// ground says why the lens ranks the winner before its strongest rival.
-func (j *judge) ground(winner, rival *Candidate, moved bool) string {
-	lead := j.quote(winner.Object) + " comes before " + j.quote(rival.Object) + " because "
-	_, byClass := j.lens.(authority)
-	_, byLayer := j.lens.(layered)
-	switch _, byTime := j.lens.(recency); {
-	case byTime:
-		return lead + "its claim is newer."
-	case (byClass || byLayer && !moved) && winner.Tiers[0].Class < rival.Tiers[0].Class:
-		return lead + "a source of a stronger class, " + winner.Tiers[0].Class.String() + ", gives it."
-	case compareSums(winner.Score, rival.Score) > 0:
-		return lead + j.measure() + "."
-	case compareSums(winner.Support, rival.Support) > 0:
-		return lead + "it has more support; the " + j.lens.Name() + " lens does not separate them."
+	if ground := j.groundOfContest(v.Object, append(j.answersWithout(v.Object), j.denialsOf(v.Object)...), won); ground != "" {
+		return j.quote(v.Object) + " prevails" + ground + "."
 	}
-	return lead + "of the tie rule; the " + j.lens.Name() + " lens does not separate them."
+	return ""
 }
 
-// measure says what a higher score means under the lens.
-func (j *judge) measure() string {
-	switch j.lens.(type) {
-	case consensus:
-		return "more sources give it"
-	case confidence:
-		return "its best claim has more confidence, allowing for age"
-	case authority:
-		return "its best claim in the strongest class has more confidence, allowing for age"
-	case layered:
-		return "it has more support in the strongest source class"
-	case votes:
-		return "it has more votes"
-	case truth:
-		return "the learnt reliability of its sources makes it more probable"
-	case trust:
-		if j.in.trustedAlike() {
-			return "its sources add up to more confidence; all agents are trusted alike"
+func (j *judge) ruledOut(value assertion.ObjectValue) string {
+	return j.quote(value) + " is ruled out" + j.groundOfContest(value, j.denialsOf(value), lost) + "."
+}
+
+// groundOfLoss is the ground, after a space, on which a value was outvoted.
+func (j *judge) groundOfLoss(c *Candidate) string {
+	if j.values.many && j.denials[c.Object] != lost && len(j.none) > 0 {
+		return " " + j.ground(j.in, &j.none[0], c, `for "none"`)
+	}
+	return j.groundOfContest(c.Object, append(j.answersWithout(c.Object), j.denialsOf(c.Object)...), lost)
+}
+
+// strongerUnknown names the sources that do not know, if they have more support than a shown value,
+// a stronger class, or more confidence in the same class.
+func (j *judge) strongerUnknown(shown []Value) string {
+	at := slices.IndexFunc(j.ranked, func(c Candidate) bool { return IsUnknown(c.Object) })
+	if at < 0 {
+		return ""
+	}
+	unknown, backing := &j.ranked[at], map[side]Candidate{}
+	for _, c := range j.ranked {
+		backing[side{c.Object, false}] = c
+	}
+	if j.in.Denied != nil {
+		for _, c := range candidates(j.in.Denied) {
+			backing[side{c.Object, true}] = c
 		}
-		return "its sources add up to more confidence, weighed by the trust in their agents"
 	}
-	return "it has more support, counting the class, confidence and age of each source"
+	above := func(a, b float64) bool { return a*(1-tiedWithin) > b }
+	for _, v := range shown {
+		c, ok := backing[side{v.Object, v.Denied}]
+		if !ok {
+			continue
+		}
+		u, s := unknown.Tiers[0], c.Tiers[0]
+		if u.Class < s.Class || above(unknown.Support, c.Support) || u.Class == s.Class && above(u.Confidence/float64(u.Voices), s.Confidence/float64(s.Voices)) {
+			return `Stronger evidence, from ` + j.classes(unknown.Tiers) + `, says "unknown".`
+		}
+	}
+	return ""
+}
+
+// voice is the word for one voice.
+func (j *judge) voice() string {
+	if j.in.Rules.Agents {
+		return "voice"
+	}
+	return "source"
 }
 
 // evidence says how many voices are for a value, and how much is against it.
 func (j *judge) evidence(v Value, b balance) string {
-	noun, verb := "source", "gives"
-	if j.in.Rules.Agents {
-		noun = "voice"
-	}
+	verb := "gives"
 	switch {
 	case v.Denied && v.Voices == 1:
 		verb = "denies"
@@ -177,7 +195,7 @@ func (j *judge) evidence(v Value, b balance) string {
 	case v.Voices != 1:
 		verb = "give"
 	}
-	text := plural(v.Voices, noun) + " " + verb + " " + j.quote(v.Object)
+	text := plural(v.Voices, j.voice()) + " " + verb + " " + j.quote(v.Object)
 	if len(j.in.Tally.Others[v.Object]) > 0 {
 		text += " or an equal value"
 	}

@@ -50,14 +50,14 @@ type TruthWeight struct {
 	Independence float64
 }
 
-// truth answers with the value that is most probably right, given how reliable
-// each voice has been and who copies from whom. Until a model was learnt, it
-// answers as consensus does and says so.
+// truth answers with the value that has the highest score, given how reliable each voice has been
+// and who copies from whom. The score is not calibrated, so it is not called a probability. Until a
+// model was learnt, the lens answers as consensus does and says so.
 type truth struct{}
 
 func (truth) Name() string { return "truth" }
 func (truth) Rule() string {
-	return "the value that the reliability of its voices makes most probable wins; reliability is learnt from the data per signer, source and predicate, and copies count for less"
+	return "the value to which the reliability of its voices gives the highest score wins; reliability is learnt from the data per signer, source and predicate, and copies count for less"
 }
 func (truth) Needs() Needs { return NeedsTally | NeedsClaims | NeedsTruth }
 
@@ -84,7 +84,7 @@ func (l truth) Resolve(in Input) (*Resolution, error) {
 	r.Explanation.TruthHash, r.Explanation.Method, r.Explanation.MethodChoice = &hash, verdict.Method, verdict.Choice
 	if r.supported() {
 		r.Confidence = r.Winner.Score
-		r.because("%s has probability %.6g by %s", quoted(r.Winner), r.Winner.Score, verdict.Method)
+		r.because("%s has the score %.6g by %s", quoted(r.Winner), r.Winner.Score, verdict.Method)
 	}
 	return r, nil
 }

@@ -33,7 +33,7 @@ func TestWhatEachVersionTellsTheModel(t *testing.T) {
 		in, model := byVersion(version, story(t, "a: 15|b sure=0.5: x"), lens.Grouping{}, lens.Rules{}), &listening{believed: believed{"a"}}
 		in.Truth = model
 		r := resolve(t, "truth", in)
-		if want := []lens.TruthVoice{text, number}; !slices.Equal(model.heard, want) || r.Explanation.Decision != `"15" has probability 0.75 by test` {
+		if want := []lens.TruthVoice{text, number}; !slices.Equal(model.heard, want) || r.Explanation.Decision != `"15" has the score 0.75 by test` {
 			t.Errorf("version %d: %s, from %+v; want %+v", version, r.Explanation.Decision, model.heard, want)
 		}
 	}
@@ -74,7 +74,7 @@ func TestExplainListsTheHeaviestVoices(t *testing.T) {
 	if w := e.Weights[0]; len(e.Weights) != lens.MaxWeights || e.Unlisted != 3 || w.Claim != label.Hash || *w.Votes != (lens.VoteSum{Weight: 0.75, Voters: 2}) || w.Trust.Value != 0.9 || w.Truth != nil {
 		t.Errorf("%d voices and %d more, the first %+v", len(e.Weights), e.Unlisted, w)
 	}
-	want := `"x" comes before "y" because its sources add up to more confidence, weighed by the trust in their agents. 1 source gives "x", and 50 % of the weight is against that.`
+	want := `"x" comes before "y" because the claims for it have more confidence, weighed by the trust in their agents. 1 source gives "x", and 50 % of the weight is against that.`
 	in = weigh(story(t, "a: x|b: y"), lens.Rules{})
 	if in.Trust = (trusted{"a": 0.9}); resolve(t, "trust", in).Judgement.Reason != want {
 		t.Error(resolve(t, "trust", in).Judgement.Reason)

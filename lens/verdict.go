@@ -12,9 +12,9 @@ type AnswerVerdict string
 
 // The verdicts.
 const (
-	// Confirmed means two or more independent sources, and no dissent.
+	// Confirmed means two or more independent sources, and no rival.
 	Confirmed AnswerVerdict = "confirmed"
-	// SingleSource means one source, and no dissent.
+	// SingleSource means one source, and no rival.
 	SingleSource AnswerVerdict = "single_source"
 	// Leading means dissent below DisputedFrom, or an update that no second source has confirmed.
 	Leading AnswerVerdict = "leading"
@@ -66,18 +66,18 @@ func (v AnswerVerdict) status() Status {
 
 // backing is what some voices weigh: with their age, and as they were stated.
 type backing struct {
-	aged, stated float64
-	voices       uint64
+	aged, stated   float64
+	voices, newest uint64
 }
 
 func (b *backing) add(o backing) {
-	b.aged, b.stated, b.voices = b.aged+o.aged, b.stated+o.stated, b.voices+o.voices
+	*b = backing{b.aged + o.aged, b.stated + o.stated, b.voices + o.voices, max(b.newest, o.newest)}
 }
 
-func (c *Candidate) backing() backing { return backing{c.Support, c.Stated, c.Voices} }
-func (d Denial) backing() backing     { return backing{d.Support, d.Stated, d.Voices} }
+func (c *Candidate) backing() backing { return backing{c.Support, c.Stated, c.Voices, c.Newest} }
+func (d Denial) backing() backing     { return backing{d.Support, d.Stated, d.Voices, d.Newest} }
 
-func backingOf(v *assertion.ValueTally) backing { return backing{v.Support(), v.Stated(), v.Voices()} }
+func backingOf(v *assertion.ValueTally) backing { return denialOf(v).backing() }
 
 // balance is what stands for and against a value.
 type balance struct{ pro, contra backing }
@@ -121,7 +121,9 @@ func (j *judge) balanceOf(c *Candidate, denied bool) balance {
 			b.contra.add(backingOf(d))
 		}
 	}
-	b.contra.add(j.against(c.Object, j.outdated))
+	if !j.values.many || j.in.Version < RulesV4 { // of many values none is outdated, and version 3 counts "none" twice here
+		b.contra.add(j.against(c.Object, j.outdated))
+	}
 	if j.ballots == nil {
 		b.contra.add(j.against(c.Object, j.ranked))
 	} else {
@@ -142,7 +144,7 @@ func (j *judge) against(value assertion.ObjectValue, others []Candidate) (sum ba
 		switch other := others[i].backing(); {
 		case !j.values.exclude(value, others[i].Object):
 		case j.values.many: // one source may stand behind all of them
-			sum = backing{max(sum.aged, other.aged), max(sum.stated, other.stated), max(sum.voices, other.voices)}
+			sum = backing{max(sum.aged, other.aged), max(sum.stated, other.stated), max(sum.voices, other.voices), max(sum.newest, other.newest)}
 		default:
 			sum.add(other)
 		}
@@ -157,7 +159,7 @@ func (j *judge) contradictionsInside(value assertion.ObjectValue) backing {
 	}
 	aged, _ := j.insideBy(value, func(c *Candidate) float64 { return c.Support })
 	stated, _ := j.insideBy(value, func(c *Candidate) float64 { return c.Stated })
-	return backing{aged.aged, stated.stated, max(aged.voices, stated.voices)}
+	return backing{aged.aged, stated.stated, max(aged.voices, stated.voices), max(aged.newest, stated.newest)}
 }
 
 // insideBy returns the values inside a range that contradict the strongest one by some measure,

@@ -180,12 +180,14 @@ func AnswerValue(rules *lens.Rules, v lens.Value) v1.AnswerValue {
 func fillReleasedFields(out *v1.Answer, j *lens.Judgement) {
 	var rivals []lens.Value
 	out.Value = assertion.Reference(lens.UnknownValue)
+	// Values that are tied with their own denials can hold together.
+	alternatives := len(j.Shown) > 1 && j.Shown[0].Verdict == lens.Tied && !slices.ContainsFunc(j.Shown, func(v lens.Value) bool { return v.Denied && v.Verdict == lens.Tied })
 	for i, v := range j.Shown {
 		switch {
 		case i == 0:
 			out.Value, out.Denied, out.Share = v.Object, v.Denied, v.Share
 		case v.Denied:
-		case v.Verdict == lens.Tied && len(j.Shown) == 2:
+		case v.Verdict == lens.Tied && alternatives:
 			rivals = append(rivals, v)
 		case len(out.Also) < maxShown:
 			out.Also = append(out.Also, v.Object)

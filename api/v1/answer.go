@@ -24,10 +24,11 @@ type Answer struct {
 	// Text is the answer in a few words, such as "20 mg", "peanuts, soy" or "not flu". It is
 	// empty if the verdict is none.
 	Text string `json:"text" constraint:"optional"`
-	// Verdict says how well the shown values are supported. Several values take the worst verdict.
+	// Verdict says how well the shown values are supported. Several values take the worst verdict,
+	// and an outvoted rival can make it worse.
 	Verdict string `json:"verdict" constraint:"optional,enum=confirmed|single_source|leading|disputed|tied|settled|challenged|none"`
 	// Dissent is the support against the shown value, divided by the support for and against it.
-	// Of several values it is the largest.
+	// Of several values it is the largest. The share of an outvoted rival counts too.
 	Dissent float64 `json:"dissent" constraint:"optional,minimum=0,maximum=1"`
 	// Reason says in a sentence or two why this is the answer.
 	Reason string `json:"reason" constraint:"optional"`

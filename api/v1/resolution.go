@@ -27,7 +27,8 @@ type Resolution struct {
 	Winner *Candidate `json:"winner,omitempty"`
 	// RunnersUp are the other values in the lens's order, at most limit of them.
 	RunnersUp []Candidate `json:"runners_up"`
-	// Confidence is the lens's own confidence in its winner (docs/use/lenses.md).
+	// Confidence is the lens's own confidence in its winner (docs/use/lenses.md). That of the truth lens
+	// is a score, and not a probability.
 	Confidence float64 `json:"confidence" constraint:"minimum=0,maximum=1"`
 	// ConflictScore is the skeptic's conflict score.
 	ConflictScore float64 `json:"conflict_score" constraint:"minimum=0,maximum=1"`
@@ -293,7 +294,7 @@ type LayeredResponse struct {
 	Subject   string `json:"subject" constraint:"name"`
 	Predicate string `json:"predicate" constraint:"name"`
 	// Winner is the winner of the strongest tier that has claims. It is absent if there are no
-	// claims.
+	// claims, or if all values are denied.
 	Winner *Candidate `json:"winner,omitempty"`
 	// CrossTierConflict is 0 if all tiers agree, up to 1.
 	CrossTierConflict float64 `json:"cross_tier_conflict" constraint:"minimum=0,maximum=1"`

@@ -25,8 +25,8 @@ type evidenceView struct {
 	Classes []assertion.SourceClass
 	// Basis is what the lens has weighed the claims by: "reliability", "trust", "votes" or "weight".
 	Basis string
-	// Probabilities are those that the truth lens gives the values, by their keys.
-	Probabilities map[string]string
+	// Scores are those that the truth lens gives the values, by their keys.
+	Scores map[string]string
 	// Chosen is the value that filters the table, and FullText all of it if it is cut.
 	Chosen   *value
 	FullText string
@@ -166,9 +166,9 @@ func (view *evidenceView) explainLens(r *v1.Resolution) {
 		view.Basis, _ = decidingFigure(&r.Explanation.Weights[0])
 	}
 	if r.Explanation.Method != "" && r.Winner != nil {
-		view.Probabilities = map[string]string{}
+		view.Scores = map[string]string{}
 		for _, candidate := range append([]v1.Candidate{*r.Winner}, r.RunnersUp...) {
-			view.Probabilities[valueKey(candidate.Object)] = percent(candidate.Score)
+			view.Scores[valueKey(candidate.Object)] = fixed(candidate.Score)
 		}
 	}
 }

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/series"
 )
 
 // errOldNode is met while a cluster is being upgraded.
@@ -87,10 +89,18 @@ func (l layout) answerCell(subject, predicate string, a *v1.Answer, more ...stri
 
 // shownText is Answer.Text with each value quoted by itself.
 func shownText(a *v1.Answer, width int, words func(v1.AnswerValue) string) string {
-	if len(a.Shown) == 2 && a.Text == a.Shown[0].Text+" or "+a.Shown[1].Text {
-		return words(a.Shown[0]) + " or " + words(a.Shown[1])
+	if a.Verdict != v1.VerdictTied {
+		return cmp.Or(enumerate(a.Shown, 0, width, words), "nothing")
 	}
-	return cmp.Or(enumerate(a.Shown, 0, width, words), "nothing")
+	if len(a.Shown) == 2 { // both sides of the smallest tie are always named
+		width = math.MaxInt
+	}
+	texts, more := fitting(a.Shown, 0, width, words)
+	values := make([]series.Value, len(texts))
+	for i, text := range texts {
+		values[i] = series.Value{Text: text, Tied: a.Shown[i].Verdict == v1.VerdictTied, Denied: a.Shown[i].Denied}
+	}
+	return series.Answer(values, more)
 }
 
 // words shows a value with its unit. Only a denial begins with a "not" outside quotes.

@@ -19,6 +19,7 @@ func TestAnswerRow(t *testing.T) {
 	for want, a := range map[string]*v1.Answer{
 		"p = 7 m (leading; from map; previously 6 m)": {Verdict: "leading", Shown: values{value("7 m", "leading", "map")}, Previously: values{{Text: "6 m"}}},
 		"p = a [x] or b [y] (tied)":                   {Verdict: "tied", Text: "a or b", Shown: values{value("a", "tied", "x"), value("b", "tied", "y")}},
+		"p = a [x], b [y] or c [z] (tied)":            {Verdict: "tied", Shown: values{value("a", "tied", "x"), value("b", "tied", "y"), value("c", "tied", "z")}},
 		"p = a, b (disputed for b; from x)":           {Verdict: "disputed", Shown: values{value("a", "confirmed", "x"), value("b", "disputed", "x")}},
 		`p = "not now" (single_source; from x)`:       {Verdict: "single_source", Shown: values{value("not now", "single_source", "x")}},
 		`p = "1 [FDA]" (disputed; from "x\nMore: y"; vs "2 (confirmed)" ["z]; settled"]; warning: spam)`: {

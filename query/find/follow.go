@@ -11,6 +11,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/series"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 )
@@ -141,24 +142,24 @@ func chainRank(c v1.Chain) (rank int) {
 // endsOf names the ends of the chains that answer a request, and returns their weakest verdict.
 func endsOf(chains []v1.Chain) (text, verdict string) {
 	var ends []string
-	verdict, separator := v1.VerdictConfirmed, " or "
+	verdict, tied := v1.VerdictConfirmed, true
 	for _, c := range chains {
 		if chainRank(c) > 0 {
 			continue
 		}
-		if c.Verdict != v1.VerdictTied {
-			separator = ", "
-		}
+		tied = tied && c.Verdict == v1.VerdictTied
 		ends, verdict = query.Union(ends, []string{c.Hops[len(c.Hops)-1].Text}), weaker(verdict, c.Verdict)
 	}
 	if len(ends) == 0 {
 		return "", v1.VerdictNone
 	}
-	if len(ends) > 2 {
-		separator = ", "
+	var values []series.Value
+	for _, end := range paging.First(ends, query.MaxWords) {
+		values = append(values, series.Value{Text: end, Tied: tied})
 	}
-	if text = strings.Join(paging.First(ends, query.MaxWords), separator); len(ends) > query.MaxWords {
-		text += fmt.Sprintf(" and %d more", len(ends)-query.MaxWords)
+	more := ""
+	if len(ends) > len(values) {
+		more = fmt.Sprintf("%d more", len(ends)-len(values))
 	}
-	return text, verdict
+	return series.Answer(values, more), verdict
 }

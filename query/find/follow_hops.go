@@ -114,7 +114,12 @@ func (w *walker) forwards(subject, predicate string) (hops []v1.Hop, _ error) {
 		w.bytes += len(text)
 	}
 	j := resolution.Judgement
+	// If the verdict is due to an outvoted value, no shown value has it, and their own would hide it.
+	outvoted := !slices.ContainsFunc(j.Shown, func(v lens.Value) bool { return v.Verdict == j.Verdict })
 	for _, v := range j.Shown {
+		if outvoted {
+			v.Verdict = lens.Weaker(v.Verdict, j.Verdict)
+		}
 		add(v, v.Verdict, false)
 	}
 	for _, v := range j.Rivals {

@@ -36,7 +36,7 @@ func TestTheQuestionPageShowsTheFiguresThatDecided(t *testing.T) {
 				return false
 			}
 		}
-		page.in("values").shows("% probable")
+		page.in("values").shows("score 0.")
 		page.in("evidence").shows("A few reliable sources can outweigh many others.")
 		return true
 	})

@@ -80,7 +80,7 @@ func TestViewsOfAQuestion(t *testing.T) {
 	s.state("ben", draft("brand", "contains", assertion.Reference("drug"), "New trial"))
 	address := question("drug", "dose")
 
-	p := b.open(address).shows("25 Disputed", "because it has more support", "Narrower child 5 One source", "Aged")
+	p := b.open(address).shows("25 Disputed", "because the evidence for it is newer", "Narrower child 5 One source", "Aged")
 	p.in("values").click("10").in("claims").shows("Old trial").lacks("New trial")
 	p.click("History of the evidence").in("history").shows("1 Jan 2022 25 Disputed", "1 Jan 2020 10 One source")
 	p.click("drug").shows("dose 25", "drug:child", "brand · contains")

@@ -161,7 +161,7 @@ func receiptTable(w io.Writer, r *v1.Receipt, report *receipt.Report, node strin
 	default:
 		shell.Row(w, "answer", "none: there is no claim")
 	}
-	shell.Row(w, "confidence", fmt.Sprintf("%.4f", s.Answer.Confidence))
+	read.PrintConfidence(w, s.Lens, s.Answer.Confidence)
 	shell.Row(w, "status", fmt.Sprintf("%s (conflict %.3f, disagreement %.3f)", s.Answer.Status, s.Answer.ConflictScore, s.Answer.Disagreement))
 	shell.Row(w, "as of", shell.Moment(s.At))
 	shell.Row(w, "state", fmt.Sprintf("log index %d, digest %s", s.Index, s.Digest))

@@ -3,6 +3,7 @@ package read
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -75,12 +76,21 @@ func resolution(w io.Writer, r *v1.Resolution, head *v1.AnswerResponse) {
 		shell.Row(w, "winner", r.Winner.Object)
 	}
 	shell.Row(w, "lens", r.Lens)
-	shell.Row(w, "confidence", fmt.Sprintf("%.4f", r.Confidence))
+	PrintConfidence(w, r.Lens, r.Confidence)
 	shell.Row(w, "status", fmt.Sprintf("%s (conflict %.3f, disagreement %.3f)", r.Status, r.ConflictScore, r.Disagreement))
 	if head != nil {
 		printSources(w, &head.Answer)
 		printRelated(w, head)
 	}
+}
+
+// PrintConfidence prints the confidence of a lens. That of the truth lens is not calibrated, so it is called a score.
+func PrintConfidence(w io.Writer, lens string, confidence float64) {
+	label := "confidence"
+	if strings.HasSuffix(lens, "truth") { // a filter may stand before it
+		label = "score"
+	}
+	shell.Row(w, label, fmt.Sprintf("%.4f", confidence))
 }
 
 func claimTable(w io.Writer, claims []v1.Assertion, names shell.AgentNames) {

@@ -1,0 +1,137 @@
+package lens
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/series"
+)
+
+// The reason names sources by their classes, because the stored sums do not know their names.
+
+// ground says what puts a winner before a loser under the lens, in words that complete a sentence such
+// as `"x" comes before "y"`. whose is "for it" or "against it", as the winner stands to that sentence's subject.
+func (j *judge) ground(in *Input, winner, loser *Candidate, whose string) string {
+	byScore, byClass := compareSums(winner.Score, loser.Score) > 0, winner.Tiers[0].Class < loser.Tiers[0].Class
+	switch j.lens.(type) {
+	case recency:
+		if byScore {
+			return "because the claim " + whose + " is newer"
+		}
+		if winner.Claim != nil {
+			return "because the claim " + whose + " has the same time, and was stored later"
+		}
+	case authority, confidence:
+		if _, classFirst := j.lens.(authority); classFirst && byClass {
+			return j.outranks(winner.Tiers[:1], loser.Tiers)
+		}
+		if byScore && in.confidenceOf(winner) > in.confidenceOf(loser) {
+			return "because the best claim " + whose + " has more confidence"
+		}
+		if byScore {
+			return "because the best claim " + whose + " has faded less with age"
+		}
+	case layered:
+		if byClass && (byScore || compareSums(winner.Support, loser.Support) <= 0) {
+			return j.outranks(winner.Tiers[:1], loser.Tiers)
+		}
+		tier := candidates(tierOf(in.Tally, winner.Tiers[0].Class))
+		if at := positionsOf(tier); byScore && winner.Tiers[0].Class == loser.Tiers[0].Class {
+			return "in the class " + winner.Tiers[0].Class.String() + " " + j.bySupport(&tier[at[winner.Object]], &tier[at[loser.Object]], whose)
+		}
+	case skeptic:
+		if compareSums(winner.Support, loser.Support) > 0 {
+			return j.bySupport(winner, loser, whose)
+		}
+	}
+	switch {
+	case byScore:
+		return j.byScore(in, winner, loser, whose)
+	case compareSums(winner.Support, loser.Support) > 0:
+		return j.bySupport(winner, loser, whose) + " (the " + j.lens.Name() + " lens does not separate them)"
+	}
+	return "by the tie rule"
+}
+
+// byScore is the ground under a lens that does not rank by support or by single claims.
+func (j *judge) byScore(in *Input, winner, loser *Candidate, whose string) string {
+	switch j.lens.(type) {
+	case votes:
+		return "because the votes " + whose + " weigh more"
+	case truth:
+		return "because the learnt reliability of the sources " + whose + " gives a higher score"
+	case trust:
+		if !in.trustedAlike() {
+			return "because the claims " + whose + " have more confidence, weighed by the trust in their agents"
+		}
+		if winner.Voices <= loser.Voices {
+			return "because the claims " + whose + " have more confidence"
+		}
+	}
+	return j.outnumbers(winner, loser)
+}
+
+// bySupport names what gives a winner more support. Support is built from the number of sources,
+// their classes, their confidence and their age, and the last of these that the winner needs has decided.
+func (j *judge) bySupport(winner, loser *Candidate, whose string) string {
+	byClass := func(c *Candidate) (weight float64) {
+		for _, tier := range c.Tiers {
+			weight += float64(tier.Voices) * tier.Class.Weight()
+		}
+		return weight
+	}
+	switch aged := compareSums(winner.Stated, loser.Stated) <= 0; {
+	case aged && winner.Newest > loser.Newest:
+		return "because the evidence " + whose + " is newer"
+	case aged:
+		return "because the evidence " + whose + " has faded less with age"
+	case compareSums(byClass(winner), byClass(loser)) <= 0:
+		return "because the claims " + whose + " have more confidence"
+	case winner.Voices <= loser.Voices:
+		return j.outranks(winner.Tiers, loser.Tiers)
+	}
+	return j.outnumbers(winner, loser)
+}
+
+func (j *judge) outnumbers(winner, loser *Candidate) string {
+	return fmt.Sprintf("by %s against %d", plural(winner.Voices, j.voice()), loser.Voices)
+}
+
+func (j *judge) outranks(winner, loser []TierSupport) string {
+	verb := " outrank "
+	if len(winner) == 1 && winner[0].Voices == 1 {
+		verb = " outranks "
+	}
+	return "because " + j.classes(winner) + verb + j.classes(loser)
+}
+
+// classes counts voices, as in "1 Regulatory source and 2 Clinical sources".
+func (j *judge) classes(tiers []TierSupport) string {
+	words := make([]string, len(tiers))
+	for i, tier := range tiers {
+		words[i] = plural(tier.Voices, tier.Class.String()+" "+j.voice())
+	}
+	return series.Join(words, "and")
+}
+
+// confidenceOf is the stated confidence of the claim that a lens has picked for a candidate.
+func (in *Input) confidenceOf(c *Candidate) float64 {
+	if i := slices.IndexFunc(in.Claims, func(claim *assertion.Claim) bool { return c.Claim != nil && claim.Hash == *c.Claim }); i >= 0 {
+		return in.Claims[i].Confidence
+	}
+	return 0
+}
+
+// groundOfContest is the ground, after a space, on which a value wins or loses against some statements.
+// It is empty if the contest does not end as expected.
+func (j *judge) groundOfContest(value assertion.ObjectValue, against []statement, expected outcome) string {
+	switch result, in, r := j.rankAgainst(value, against); {
+	case r == nil, result != expected:
+		return ""
+	case result == won:
+		return " " + j.ground(in, r.Winner, &r.RunnersUp[0], "for it")
+	default:
+		return " " + j.ground(in, r.Winner, &r.RunnersUp[0], "against it")
+	}
+}

@@ -1,0 +1,143 @@
+package lens_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+)
+
+func TestTheReasonNamesWhatDecided(t *testing.T) {
+	const monthly, byClass = `"decay":"30d"`, `"decay":"class"`
+	for _, c := range []struct{ lens, description, claims, want string }{
+		{"skeptic", "", "a: x|b: x|c: x|d: y", `"x" comes before "y" by 3 sources against 1.`},
+		{"skeptic", monthly, "a 9d: x|b 9d: x|c: y", `"x" comes before "y" by 2 sources against 1.`},
+		{"skeptic", "", "a Regulatory: x|b Anecdotal: y|c Anecdotal: y", `"x" comes before "y" because 1 Regulatory source outranks 2 Anecdotal sources.`},
+		{"skeptic", monthly, "a Regulatory: x|b 9d: y", `because 1 Regulatory source outranks 1 Expert source.`},
+		{"skeptic", "", "a Regulatory: x|b Clinical: x|c: y|d: y", `because 1 Regulatory source and 1 Clinical source outrank 2 Expert sources.`},
+		{"skeptic", "", "a: x|b sure=0.3: y|c sure=0.3: y", `because the claims for it have more confidence.`},
+		{"skeptic", "", "a Clinical sure=1: x|b Regulatory sure=0.3: y", `because the claims for it have more confidence.`},
+		{"skeptic", "", "a Anecdotal: x|b Anecdotal 90d: y|c Anecdotal 90d: y", `because the evidence for it is newer.`},
+		{"skeptic", "", "a Anecdotal: x|b Anecdotal 9d: y", `because the evidence for it is newer.`},
+		{"skeptic", byClass, "a Regulatory 400d sure=0.1: x|b Anecdotal 90d sure=1: y", `because the evidence for it has faded less with age.`},
+		{"consensus", "", "a Regulatory: y|b Anecdotal: x|c Anecdotal: x", `"x" comes before "y" by 2 sources against 1.`},
+		{"consensus", "", "a Regulatory: x|b: y", `because 1 Regulatory source outranks 1 Expert source (the consensus lens does not separate them).`},
+		{"confidence", "", "a sure=0.9: x|b: y|c: y", `because the best claim for it has more confidence.`},
+		{"confidence", monthly, "a: x|b 90d sure=0.9: y", `because the best claim for it has faded less with age.`},
+		{"authority", "", "a sure=0.9: x|b: y|c: y", `because the best claim for it has more confidence.`},
+		{"layered", "", "a: x|b: x|c: y|d Community: y|e Community: y", `"x" comes before "y" in the class Expert by 2 sources against 1.`},
+		{"layered", "", "a Regulatory sure=0: x|b: y", `because 1 Regulatory source outranks 1 Expert source.`},
+		{"trust", "", "a: x|b sure=0.3: y|c sure=0.3: y", `because the claims for it have more confidence.`},
+		{"recency", "", "a 1d: y|b: x", `because the claim for it is newer.`},
+		{"recency", "", "a 1d: x|b 1d: x|c 1d: y|d: unknown", `"x" comes before "y" by 2 sources against 1 (the recency lens does not separate them).`},
+		// Denials and lists.
+		{"skeptic", "", "a: x|b: x|c: not x", `"x" prevails by 2 sources against 1.`},
+		{"skeptic", "", "a: x|b: not x|c: not x", `"x" is ruled out by 2 sources against 1.`},
+		{"recency", "", "a 1d: x|b: not x", `"x" is ruled out because the claim against it is newer.`},
+		{"skeptic", "", "a: x + y|b: x + y|c: x", `"y" prevails by 2 sources against 1.`},
+		{"skeptic", "", "a Regulatory: milk + nuts|b: milk|c: milk|d: milk",
+			`4 sources give "milk", and nothing contradicts that. "nuts" is outvoted by 3 sources against 1, but 43 % of the weight speaks for it.`},
+		{"skeptic", many, "a Regulatory sure=1: x|b sure=0.15: none|c sure=0.05: y", `"y" is outvoted because the claims for "none" have more confidence, but 25 %`},
+	} {
+		for way, in := range inBothWays(story(t, c.claims), described(t, c.description)) {
+			if way == "prepared" && c.lens == "trust" { // it reads single voices
+				continue
+			}
+			if got := resolve(t, c.lens, in).Judgement.Reason; !strings.Contains(got, c.want) {
+				t.Errorf("%s, %s, %s:\n got %s\nwant %s", way, c.lens, c.claims, got, c.want)
+			}
+		}
+	}
+}
+
+func TestTheReasonSaysThatAStrongerSourceDoesNotKnow(t *testing.T) {
+	for claims, want := range map[string]string{
+		"label Regulatory: unknown|review Clinical: Unknown|post Anecdotal sure=0.3: yes": "1 Regulatory source and 1 Clinical source",
+		"a Regulatory: unknown|b: x|c: x|d: x":                                            "1 Regulatory source",
+		"a Regulatory: unknown|b: x|c: y":                                                 "1 Regulatory source",
+		"a Regulatory: unknown|b: not x":                                                  "1 Regulatory source",
+		"a: unknown|b: unknown|c: x":                                                      "2 Expert sources",
+		"a sure=1: unknown|b: x|c: x":                                                     "1 Expert source",
+		"a: unknown|b: x":                                                                 "",
+		"a: unknown|b Regulatory: x|c Anecdotal: x":                                       "",
+		"a: unknown": "",
+	} {
+		reason := judged(t, "skeptic", story(t, claims), lens.Rules{}).Judgement.Reason
+		if strings.Contains(reason, "Stronger evidence") != (want != "") || want != "" && !strings.Contains(reason, "from "+want+`, says "unknown".`) {
+			t.Errorf("%s: %s", claims, reason)
+		}
+	}
+}
+
+func TestTheNewestEvidenceIsNotCalledOld(t *testing.T) {
+	for claims, want := range map[string]bool{
+		"a Regulatory 250d: x|b Community 340d: y":     true,
+		"a Regulatory 340d: x|b Community 250d: y":     false,
+		"a Regulatory 340d: x|b Community 340d: y":     false,
+		"a Regulatory 340d: x|b Community 250d: not x": false,
+		"a Regulatory 250d: x + y|b Community 340d: x": true,
+		"a Regulatory 340d: x + y|b Community 250d: x": false,
+		"a Regulatory 250d: x|b Community 340d: x + y": true,
+		"a Regulatory 340d: x|b Community 250d: x + y": false,
+	} {
+		if r := judged(t, "skeptic", story(t, claims), lens.Rules{}); r.Judgement.Verdict != lens.Disputed || r.Conflict.Aged != want {
+			t.Errorf("%s: %s, Aged = %t", claims, r.Judgement.Verdict, r.Conflict.Aged)
+		}
+	}
+}
+
+func TestATieDoesNotReadLikeAList(t *testing.T) {
+	for _, c := range []struct {
+		description, claims string
+		most                int
+		want                string
+	}{
+		{"", "a: x|b: y|c: z", 10, "x, y or z"},
+		{"", "a: x + y + z", 10, "x, y, z"},
+		{"", "a: w|b: x|c: y|d: z", 2, "w, x or 2 more"},
+		{many, "a: x|b: not x|c sure=0.5: y", 10, "y; x or not x"},
+		{many, "a: x|b: not x|c sure=0.5: y|d sure=0.5: not y", 10, "x or not x; y or not y"},
+	} {
+		rules := described(t, c.description)
+		if got := rules.Text(judged(t, "skeptic", story(t, c.claims), rules).Judgement, c.most); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.claims, got, c.want)
+		}
+	}
+}
+
+func TestNoDeniedValueWinsALayer(t *testing.T) {
+	for claims, want := range map[string]string{
+		"a: not x":                            "nothing",
+		"a: x|b Regulatory: not x":            "nothing, Expert x",
+		"a: x|b: not x|c: not x":              "nothing",
+		"a: 15|b Regulatory: not 10 to 20":    "nothing, Expert 15",
+		"a: x|b sure=1: not x|c sure=0.5: y":  "y, Expert y",
+		"a: x|b sure=1: not x|c Anecdotal: y": "y, Anecdotal y",
+		"a: x|b sure=0.5: not x":              "x, Expert x",
+	} {
+		result, got := lens.Layered(weigh(story(t, claims), lens.Rules{})), "nothing"
+		if result.Winner != nil {
+			got = result.Winner.Object.String()
+		}
+		for _, tier := range result.Tiers {
+			got += ", " + tier.Class.String() + " " + tier.Winner.Object.String()
+		}
+		if got != want {
+			t.Errorf("%s: got %s, want %s", claims, got, want)
+		}
+	}
+}
+
+func TestAnOriginalIsListedBeforeItsCopies(t *testing.T) {
+	claims := story(t, "a 9d sure=0.5: x|b copies=0: x|c Regulatory copies=1: x|d Clinical: x")
+	for most, want := range map[int][]int{1: {0}, 3: {0, 2, 3}, 9: {0, 2, 3, 1}} {
+		for way, in := range inBothWays(claims, lens.Rules{}) {
+			got := in.Behind(lens.Value{Object: valueOf("x"), Voices: 2}, most)
+			if !slices.EqualFunc(got, want, func(c *assertion.Claim, i int) bool { return c == claims[i] }) {
+				t.Errorf("%s: the first %d sources are not those of the claims %v", way, most, want)
+			}
+		}
+	}
+}
