@@ -300,13 +300,20 @@ func FuzzDecodeEntry(f *testing.F) {
 func TestImportStepProperties(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := &ImportStep{Import: genHash().Draw(t, "import"), Source: genHash().Draw(t, "source"), Action: ImportEdition, Timestamp: rapid.Uint64().Draw(t, "timestamp"),
-			Last: rapid.Bool().Draw(t, "last"), KeepsDates: rapid.Bool().Draw(t, "keeps dates"), Changed: rapid.Uint64().Draw(t, "changed")}
+			Last: rapid.Bool().Draw(t, "last"), KeepsDates: rapid.Bool().Draw(t, "keeps dates"), Changed: rapid.Uint64().Draw(t, "changed"),
+			Position: rapid.SampledFrom([]uint64{0, 1, 300}).Draw(t, "position")}
 		hashes := []any{}
 		for _, h := range rapid.SliceOfN(genHash(), 0, 3).Draw(t, "hashes") {
 			s.Hashes, hashes = append(s.Hashes, h), append(hashes, h[:])
 		}
 		s.Sign(testKey(rapid.ByteRange(0, 100).Draw(t, "key")))
-		checkSigned(t, s, new(ImportStep), DecodeImportStepJSON,
-			[]any{s.Import[:], s.Source[:], "edition", hashes, s.Timestamp, s.Last, s.KeepsDates, s.Added, s.Changed, s.Removed, s.AgentID[:]})
+		content, format := []any{s.Import[:], s.Source[:], "edition", hashes, s.Timestamp, s.Last, s.KeepsDates, s.Added, s.Changed, s.Removed, s.AgentID[:]}, ImportFormat
+		if s.Position > 0 {
+			content, format = append(content, s.Position), PositionFormat
+		}
+		checkSigned(t, s, new(ImportStep), DecodeImportStepJSON, content)
+		if got := FormatOf(s); got != format {
+			t.Fatalf("the position %d needs format %d", s.Position, got)
+		}
 	})
 }

@@ -8,6 +8,9 @@ const importStepContext = "stemedb 2026 import step content v1"
 // ImportFormat is the command format from which on the log may hold an ImportStep.
 const ImportFormat uint16 = 5
 
+// PositionFormat is the command format from which on an edition may have a Position.
+const PositionFormat uint16 = 6
+
 // The limits of an ImportStep. An edition can withdraw MaxStepClaims × MaxEditionSteps claims.
 const (
 	MaxStepClaims   = 2500
@@ -56,7 +59,9 @@ type ImportStep struct {
 	// Changed is the number of questions that an edition answers differently.
 	Changed uint64 `json:"changed,omitempty"`
 	// Removed is the number of questions that an edition no longer answers.
-	Removed   uint64         `json:"removed,omitempty"`
+	Removed uint64 `json:"removed,omitempty"`
+	// Position is the place of an edition's source in its job, counted from 1. It breaks ties between editions.
+	Position  uint64         `json:"position,omitempty"`
 	AgentID   AgentID        `json:"agent_id"`
 	Signature SignatureBytes `json:"signature"`
 	// File names the imported file for people. It is not signed, so that an erasure can remove it.
@@ -81,6 +86,7 @@ func DecodeImportStepJSON(b []byte) (*ImportStep, error) {
 			{"added", false, readUint(&s.Added)},
 			{"changed", false, readUint(&s.Changed)},
 			{"removed", false, readUint(&s.Removed)},
+			{"position", false, readUint(&s.Position)},
 			{"agent_id", true, readText(&s.AgentID)},
 			{"signature", false, readText(&s.Signature)},
 			{"file", false, readString(&s.File)},
@@ -126,8 +132,8 @@ func (s *ImportStep) Validate() error {
 	switch {
 	case len(s.Hashes) < least || len(s.Hashes) > most:
 		return fault("hashes", fmt.Sprintf("there are %d, but a step with the action %s has %d to %d", len(s.Hashes), s.Action, least, most), "make several steps")
-	case s.Action != ImportEdition && (s.KeepsDates || s.Added|s.Changed|s.Removed != 0):
-		return fault("action", "only an edition has keeps_dates, added, changed and removed", "leave those fields out")
+	case s.Action != ImportEdition && (s.KeepsDates || s.Added|s.Changed|s.Removed|s.Position != 0):
+		return fault("action", "only an edition has keeps_dates, added, changed, removed and position", "leave those fields out")
 	case len(s.File) > MaxFileBytes:
 		return fault("file", fmt.Sprintf("%d bytes in NFC, more than %d", len(s.File), MaxFileBytes), "shorten it")
 	}
@@ -138,9 +144,9 @@ func (s *ImportStep) Validate() error {
 func (s *ImportStep) CheckTimestamp(now uint64) error { return checkTimestamp(s.Timestamp, now) }
 
 // ContentBytes returns the deterministic CBOR array [import, source, action, hashes, timestamp,
-// last, keeps_dates, added, changed, removed, agent].
+// last, keeps_dates, added, changed, removed, agent], which ends with the position if there is one.
 func (s *ImportStep) ContentBytes() []byte {
-	b := appendArray(make([]byte, 0, 160+34*len(s.Hashes)), 11)
+	b := appendArray(make([]byte, 0, 160+34*len(s.Hashes)), 11+int(min(s.Position, 1)))
 	b = appendText(appendBytes(appendBytes(b, s.Import[:]), s.Source[:]), string(s.Action))
 	b = appendArray(b, len(s.Hashes))
 	for i := range s.Hashes {
@@ -148,7 +154,10 @@ func (s *ImportStep) ContentBytes() []byte {
 	}
 	b = appendBool(appendBool(appendUint(b, s.Timestamp), s.Last), s.KeepsDates)
 	b = appendUint(appendUint(appendUint(b, s.Added), s.Changed), s.Removed)
-	return appendBytes(b, s.AgentID[:])
+	if b = appendBytes(b, s.AgentID[:]); s.Position > 0 {
+		b = appendUint(b, s.Position)
+	}
+	return b
 }
 
 // Hash returns the identity of the step.
@@ -185,7 +194,7 @@ func (s *ImportStep) UnmarshalBinary(b []byte) error {
 	if err := outer.done(); err != nil {
 		return err
 	}
-	r.array(11, 11)
+	fields := r.array(11, 12)
 	r.fixed(d.Import[:])
 	r.fixed(d.Source[:])
 	d.Action = ImportAction(r.text())
@@ -197,7 +206,11 @@ func (s *ImportStep) UnmarshalBinary(b []byte) error {
 	}
 	d.Timestamp, d.Last, d.KeepsDates = r.uint(), r.bool(), r.bool()
 	d.Added, d.Changed, d.Removed = r.uint(), r.uint(), r.uint()
-	r.fixed(d.AgentID[:])
+	if r.fixed(d.AgentID[:]); fields == 12 {
+		if d.Position = r.uint(); d.Position == 0 {
+			r.fail("a position of 0 must be left out")
+		}
+	}
 	if err := r.done(); err != nil {
 		return err
 	}
@@ -205,14 +218,16 @@ func (s *ImportStep) UnmarshalBinary(b []byte) error {
 	return nil
 }
 
-// Renews reports whether an edition, which may be nil, makes a claim more recent than its own
-// timestamp. It does so for the claims that its signer had made on its source before it.
+// Covers reports whether a claim belongs to an edition, which may be nil. The claims that its signer
+// had made on its source before it do.
+func Covers(edition *Recorded[*ImportStep], c *Claim) bool {
+	return edition != nil && c.SourceHash == edition.Entry.Source && c.Commit.Index <= edition.Commit.Index && c.HasVoice(edition.Entry.AgentID)
+}
+
+// Renews reports whether an edition, which may be nil, makes a claim that it covers more recent than
+// its own timestamp.
 func Renews(edition *Recorded[*ImportStep], c *Claim) bool {
-	if edition == nil {
-		return false
-	}
-	e := edition.Entry
-	return !e.KeepsDates && c.SourceHash == e.Source && c.Timestamp < e.Timestamp && c.Commit.Index <= edition.Commit.Index && c.HasVoice(e.AgentID)
+	return Covers(edition, c) && !edition.Entry.KeepsDates && c.Timestamp < edition.Entry.Timestamp
 }
 
 // Renewed returns a claim with the date that an edition gives it: the claim itself, or else a copy.

@@ -134,6 +134,9 @@ const optionsFormat uint16 = 5
 func FormatOf(e Entry) uint16 {
 	switch e := e.(type) {
 	case *ImportStep:
+		if e.Position > 0 {
+			return PositionFormat
+		}
 		return ImportFormat
 	case *Act:
 		return ActFormat

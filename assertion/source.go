@@ -22,6 +22,16 @@ type Source struct {
 	Content string `json:"content,omitempty"`
 }
 
+// HashedName returns the title or the URI if Hash was made from it, and otherwise "".
+func (s *Source) HashedName() string {
+	for _, text := range []string{s.Title, s.URI} {
+		if blake3.Sum256([]byte(text)) == s.Hash {
+			return text
+		}
+	}
+	return ""
+}
+
 // DecodeSourceJSON reads the JSON form as strictly as DecodeJSON and normalises
 // it. Either hash or content must be there: the hash of content is computed if
 // it is absent. source_class defaults to Anecdotal, or to that of the URI's

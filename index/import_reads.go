@@ -46,6 +46,27 @@ type editionUntil struct {
 
 const maxRememberedEditions = 10_000
 
+// SourceName returns the text that a source's hash was made from, or "" if no description has it.
+// Unlike a title, it cannot be changed.
+func (v *View) SourceName(source assertion.Hash) (name string, err error) {
+	name, known := v.sourceNames[source]
+	if known {
+		return name, nil
+	}
+	err = v.Descriptions(source, func(d assertion.Recorded[*assertion.Source]) (bool, error) {
+		name = d.Entry.HashedName()
+		return name == "", nil
+	})
+	if err != nil {
+		return "", err
+	}
+	if v.sourceNames == nil || len(v.sourceNames) >= maxRememberedEditions {
+		v.sourceNames = map[assertion.Hash]string{}
+	}
+	v.sourceNames[source] = name
+	return name, nil
+}
+
 // MayBeRenewed reports whether a source with an edition may have a claim on a question.
 func (v *View) MayBeRenewed(subject, predicate string) (may bool, err error) {
 	prefix := [2]byte{spaceLookup, aboutEdition}

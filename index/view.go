@@ -28,6 +28,8 @@ type View struct {
 	forked bool
 	// editions remembers the latest editions of sources.
 	editions map[assertion.Hash]editionUntil
+	// sourceNames remembers the results of SourceName.
+	sourceNames map[assertion.Hash]string
 	// keys is nil unless the history of keys may differ from that of the head.
 	keys *viewKeys
 	// asStored shows the stored states of claims even if they are behind the history of keys.

@@ -32,6 +32,7 @@ func (l authority) Resolve(in Input) (*Resolution, error) {
 			compareSums(b.Score, a.Score),
 			tieRule(&a, &b))
 	})
+	in.ties.settle(all, func(a, b *Candidate) bool { return a.Tiers[0].Class == b.Tiers[0].Class && level(a, b) })
 	r := resolve(l, in, all)
 	if !r.supported() {
 		return r, nil

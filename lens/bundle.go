@@ -101,6 +101,7 @@ func (in *Input) unbundle(statements []statement) []statement {
 // only returns the statement of one member of a bundle.
 func (s statement) only(m member) statement {
 	s.claim, s.agent, s.origin, s.since, s.bundle = m.claim, m.signer, m.claim.SourceHash, m.since, nil
+	s.renewal = m.renewal
 	return s
 }
 

@@ -190,6 +190,7 @@ func tieRule(a, b *Candidate) int {
 // The links of the tie rule, as TieBreak names them.
 const (
 	tieBySupport   = "support"
+	tieByPosition  = "position"
 	tieByNewest    = "newest"
 	tieByCanonical = "canonical_bytes"
 	tieByLogIndex  = "log_index"

@@ -16,7 +16,7 @@ func (confidence) Needs() Needs { return NeedsTally | NeedsClaims }
 func (l confidence) Resolve(in Input) (*Resolution, error) {
 	all := in.candidates()
 	strongest(all, in, func(*assertion.Claim) bool { return true })
-	rank(all)
+	in.ties.rank(all)
 	r := resolve(l, in, all)
 	if r.supported() {
 		r.Confidence = r.Winner.Score

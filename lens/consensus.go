@@ -15,7 +15,7 @@ func (l consensus) Resolve(in Input) (*Resolution, error) {
 	for i := range all {
 		all[i].Score = float64(all[i].Voices)
 	}
-	rank(all)
+	in.ties.rank(all)
 	r := resolve(l, in, all)
 	if r.supported() {
 		r.Confidence = float64(r.Winner.Voices) / float64(r.Explanation.Voices)

@@ -18,7 +18,8 @@
 //   - A lens is a pure function of its Input. The order of claims does not change an answer, and
 //     apart from rounding neither does whether a tally came from sums, from prepared claims or from a scan.
 //   - The order of candidates is total. Every lens ends in the same tie rule: larger support, then
-//     the newest claim, then the smallest canonical bytes.
+//     the place of the source if all claims belong to editions or else the newest claim, then the
+//     smallest canonical bytes (ties.go).
 //   - As long as the same values are shown, more support never worsens the verdict, and more
 //     dissent never improves it.
 //   - An answer that is Confirmed or SingleSource has no rival.

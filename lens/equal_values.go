@@ -15,6 +15,11 @@ import (
 // within the tolerance of a stronger one; before RulesV3, ranges, for the strongest value inside;
 // and concept paths, for the strongest below.
 func (r *Rules) joiner(g Grouping, version int) func([]assertion.ValueTally) []int {
+	return r.joinerWith(nil, g, version)
+}
+
+// joinerWith is joiner for values that may come from editions.
+func (r *Rules) joinerWith(ties standings, g Grouping, version int) func([]assertion.ValueTally) []int {
 	reader, alias := r.reader(version), r.valueAlias()
 	if d := r.Description; d != nil && !d.Removed && d.Tolerance != "" && g.Tolerance == (Tolerance{}) {
 		if t, err := ParseTolerance(d.Tolerance); err == nil {
@@ -25,7 +30,7 @@ func (r *Rules) joiner(g Grouping, version int) func([]assertion.ValueTally) []i
 		if len(values) < 2 {
 			return make([]int, len(values))
 		}
-		j := joining{candidates: bySupport(&assertion.Tally{Values: values}), stands: map[assertion.ObjectValue]assertion.ObjectValue{}}
+		j := joining{ties.settle(bySupport(&assertion.Tally{Values: values}), level), map[assertion.ObjectValue]assertion.ObjectValue{}, ties}
 		readings := j.joinSame(reader, alias)
 		if version >= RulesV3 {
 			j.joinConversions(reader)
@@ -54,6 +59,7 @@ type joining struct {
 	// the support of what counts for them.
 	candidates []Candidate
 	stands     map[assertion.ObjectValue]assertion.ObjectValue
+	ties       standings
 }
 
 // joinSame joins values that say the same, and returns what each that is left says.
@@ -83,6 +89,7 @@ func (j *joining) joinSame(reader *measure.Reader, alias func(string) string) ma
 			}
 		}
 	}
+	j.elect(true)
 	j.merge()
 	return readings
 }
@@ -106,6 +113,7 @@ func (j *joining) joinConversions(reader *measure.Reader) {
 		values[i] = j.candidates[i].Object
 	}
 	reader.Conversions(values, func(from, to int) { j.stands[values[from]] = values[to] })
+	j.elect(false)
 	j.merge()
 }
 
@@ -123,6 +131,7 @@ func (j *joining) joinNear(t Tolerance, readings map[assertion.ObjectValue]measu
 		}
 	}
 	t.join(scale, func(from, to int) { j.stands[j.candidates[from].Object] = j.candidates[to].Object })
+	j.elect(false)
 	j.merge()
 }
 
@@ -201,6 +210,27 @@ func (j *joining) root(v assertion.ObjectValue) assertion.ObjectValue {
 	}
 }
 
+// elect lets the tie rule choose the value that stands for each group. Among spellings that only
+// editions give, it may choose any. Otherwise it chooses among those with the most support.
+func (j *joining) elect(spellings bool) {
+	if j.ties == nil || len(j.stands) == 0 {
+		return
+	}
+	groups := map[assertion.ObjectValue][]Candidate{}
+	for _, c := range j.candidates {
+		groups[j.root(c.Object)] = append(groups[j.root(c.Object)], c)
+	}
+	for root, group := range groups {
+		if !spellings || !j.ties.byPlace(group) {
+			group = leading(group, level)
+		}
+		if j.ties.order(group); group[0].Object != root {
+			delete(j.stands, group[0].Object)
+			j.stands[root] = group[0].Object
+		}
+	}
+}
+
 // merge adds the support of values to that of those that they count for, and orders
 // what is left.
 func (j *joining) merge() {
@@ -223,7 +253,7 @@ func (j *joining) merge() {
 		}
 	}
 	j.candidates = left
-	rank(j.candidates)
+	j.ties.rank(j.candidates)
 }
 
 // positions returns for each value the place of the one that it counts for.

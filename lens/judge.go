@@ -2,6 +2,7 @@ package lens
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -18,6 +19,7 @@ type Judgement struct {
 	// Previous held before the shown values did, newest first.
 	Previous []Value
 	// Newer is the rival that has the newest evidence, if that is newer than all for a shown value.
+	// In a tie among separate claims, it may be the newest of the tied values.
 	Newer *Value
 	// Verdict and Dissent are the worst among the shown values. An outvoted rival can make them worse.
 	Verdict AnswerVerdict
@@ -122,6 +124,9 @@ func (j *judge) reorder() {
 		return 0
 	}
 	slices.SortStableFunc(j.ranked, func(a, b Candidate) int { return cmp.Compare(rank(&a), rank(&b)) })
+	if j.in.Version >= RulesV4 {
+		j.in.ties.order(leading(j.ranked, func(a, b *Candidate) bool { return rank(b) == 0 && tied(j.lens, a, b) }))
+	}
 	for i := 1; i < len(j.ranked) && rank(&j.ranked[i]) == 0; i++ {
 		if first, c := &j.ranked[0], &j.ranked[i]; tied(j.lens, first, c) && j.values.contains(first.Object, c.Object) {
 			*first, *c = *c, *first
@@ -234,6 +239,9 @@ func (j *judge) judgement(answer []shown) (*Judgement, []balance) {
 		j.addOthers(out, answer, showing)
 		balances = append(balances, j.addOutvoted(out, showing)...)
 	}
+	if out.Newer == nil && j.in.Version >= RulesV4 {
+		out.Newer = j.newerOfTied(out.Shown)
+	}
 	j.addPrevious(out, showing, replaced)
 	return out, balances
 }
@@ -249,7 +257,7 @@ func (j *judge) addOthers(out *Judgement, answer []shown, showing map[side]bool)
 		_, inside = j.insideBy(first.Object, func(c *Candidate) float64 { return c.Support })
 	}
 	addRival := func(v Value, refuted uint64) {
-		if out.Rivals = append(out.Rivals, v); v.Newest > max(newest, refuted) {
+		if out.Rivals = append(out.Rivals, v); v.Newest > max(newest, refuted) && j.in.ties.datable(v, answer) {
 			out.Newer, newest = &v, v.Newest
 		}
 	}
@@ -357,11 +365,15 @@ func (j *judge) conflict(judgement *Judgement, balances []balance) (c Conflict) 
 // at most so many sources, strongest first, but an original before its copies. For a value that no longer
 // counts, it returns the claims that gave it. The input must hold its claims.
 func (in *Input) Behind(v Value, most int) (claims []*assertion.Claim) {
+	wanted := most
+	if in.ties != nil { // a bundle knows only its newest members
+		wanted = math.MaxInt
+	}
 	among := func(value assertion.ObjectValue, lists ...[]statement) (found []statement) {
 		for _, statements := range lists {
 			for i := range statements {
 				if statements[i].value == value && statements[i].denies == v.Denied {
-					found = statements[i].appendStrongest(found, most)
+					found = statements[i].appendStrongest(found, wanted)
 				}
 			}
 		}
@@ -377,6 +389,7 @@ func (in *Input) Behind(v Value, most int) (claims []*assertion.Claim) {
 	slices.SortStableFunc(found, func(a, b statement) int {
 		return cmp.Or(in.compareStrength(a, b), newestStatementFirst(a, b))
 	})
+	in.orderSources(found)
 	sources := map[assertion.Hash]bool{}
 	add := func(c *assertion.Claim) {
 		if !sources[c.SourceHash] && len(claims) < most {

@@ -21,12 +21,12 @@ func (in *Input) ballots() (all []ballotOfSource) {
 	if in.Rules.many(in.Predicate) || !slices.ContainsFunc(in.statements, func(s statement) bool { return s.list != "" }) {
 		return nil
 	}
-	positions, anyList := map[speaker]int{}, false
+	positions, anyList := map[row]int{}, false
 	for _, s := range in.statements {
 		if s.denies || IsUnknown(s.value) {
 			continue
 		}
-		who := speaker{s.claim.SourceHash, s.agent}
+		who := s.inRow()
 		at, ok := positions[who]
 		if !ok {
 			at = len(all)
@@ -41,7 +41,7 @@ func (in *Input) ballots() (all []ballotOfSource) {
 		anyList = anyList || len(b.values) > 1
 	}
 	for _, s := range in.overtaken { // its source has not left it out
-		if at, ok := positions[speaker{s.claim.SourceHash, s.agent}]; ok {
+		if at, ok := positions[s.inRow()]; ok {
 			all[at].values[s.value] = true
 		}
 	}

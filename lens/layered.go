@@ -84,7 +84,7 @@ func (l layered) layers(in Input) (LayeredResult, []Candidate) {
 	result := LayeredResult{Tiers: []TierResult{}}
 	var strongest []Candidate
 	for _, class := range assertion.SourceClasses() {
-		ranked := bySupport(tierOf(in.Tally, class))
+		ranked := in.ties.settle(bySupport(tierOf(in.Tally, class)), level)
 		if len(ranked) == 0 {
 			continue
 		}
@@ -107,7 +107,7 @@ func (l layered) layers(in Input) (LayeredResult, []Candidate) {
 	if len(overall) > 0 {
 		result.Winner = &overall[0]
 		result.CrossTierConflict = crossTierConflict(result.Tiers)
-		result.Explanation.TieBreak = tieBreak(strongest)
+		result.Explanation.TieBreak = in.ties.tieBreak(strongest)
 		result.Explanation.Decision = fmt.Sprintf("%s is the strongest of %s with claims; %s has the largest support in it",
 			strongest[0].Tiers[0].Class, plural(uint64(len(result.Tiers)), "tier"), quoted(result.Winner))
 	}
@@ -145,7 +145,7 @@ func (layered) overall(in *Input, strongest []Candidate) []Candidate {
 			rest = append(rest, c)
 		}
 	}
-	rank(rest)
+	in.ties.rank(rest)
 	return append(ordered, rest...)
 }
 

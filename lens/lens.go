@@ -75,6 +75,8 @@ type Input struct {
 	// statements are those that count, by RulesV3. The others were replaced by their own source,
 	// overtaken by one of updates, or held in a period that has ended.
 	statements, replaced, overtaken, updates, ended []statement
+	// ties are the standings of the values that count.
+	ties standings
 	// prepared is nil unless the statements have bundles. The claims outside them are unbundled.
 	prepared  *Prepared
 	unbundled []*assertion.Claim

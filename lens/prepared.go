@@ -35,7 +35,9 @@ type entry struct {
 	// A speaker is an agent on a source. Entries of one kind differ only in who says so, when and how surely.
 	source, agent, speaker, value, kind int32
 
-	denies, listed, derived bool
+	// renewal is as in a statement, and edited says that the source has an edition.
+	renewal                         uint32
+	denies, listed, derived, edited bool
 	// first marks one entry of each claim. It is silent if no signer of the claim counts.
 	first, silent bool
 
@@ -135,6 +137,7 @@ func (p *Prepared) number(claims []*assertion.Claim) []*entry {
 	for _, c := range claims {
 		e, before := entryOf(c), len(all)
 		e.source, e.value = number(&n.sources, c.SourceHash), number(&n.values, c.Object)
+		e.edited = p.editions[c.SourceHash] != nil
 		e.kind = number(&n.kinds, entryKind{e.value, e.class, e.denies, e.confidence == 0})
 		for e.signer = range signersOf(c) {
 			e.agent = number(&n.agents, e.signer)
@@ -142,7 +145,7 @@ func (p *Prepared) number(claims []*assertion.Claim) []*entry {
 			if repeated := repetition(p.editions[c.SourceHash], c, e.signer); repeated != nil {
 				renewed := e
 				renewed.claim, renewed.timestamp, renewed.effective = repeated, repeated.Timestamp, repeated.EffectiveTime()
-				e.renewed = &renewed
+				renewed.renewal, e.renewed = uint32(repeated.Timestamp-c.Timestamp), &renewed
 			}
 			all = append(all, e)
 		}

@@ -74,7 +74,7 @@ func TestPreparedClaimsGiveTheSameAnswers(t *testing.T) {
 				withdrawn = append(withdrawn, c.Commit.Position)
 				continue
 			case 8:
-				step := &assertion.ImportStep{Source: c.SourceHash, AgentID: c.Signatures[0].AgentID, Timestamp: at - 2*aDay}
+				step := &assertion.ImportStep{Source: c.SourceHash, AgentID: c.Signatures[0].AgentID, Timestamp: at - 2*aDay, Position: uint64(c.SourceHash[0] % 3)}
 				rules.Editions[c.SourceHash] = &assertion.Recorded[*assertion.ImportStep]{Entry: step, Commit: assertion.Commit{Position: assertion.Position{Index: 30}, At: at}}
 			}
 			claims = append(claims, c)

@@ -37,6 +37,14 @@ func (l recency) Resolve(in Input) (*Resolution, error) {
 	slices.SortFunc(all, func(a, b Candidate) int {
 		return cmp.Or(cmp.Compare(b.Newest, a.Newest), tieRule(&a, &b))
 	})
+	in.ties.settle(all, level)
+	latest := leading(all, func(a, b *Candidate) bool { return a.Newest == b.Newest })
+	byPlace := len(latest) > 1 && in.ties.byPlace(latest)
+	if byPlace { // the order in which editions were loaded means nothing
+		in.ties.order(latest)
+		object = all[0].Object
+		newest = in.Claims[slices.IndexFunc(in.Claims, func(c *assertion.Claim) bool { return c.Object == object })]
+	}
 	place := slices.IndexFunc(all, func(c Candidate) bool { return c.Object == object })
 	if place < 0 {
 		return nil, fmt.Errorf("recency: the tally lacks the value of the newest claim %s", newest.Hash)
@@ -47,7 +55,9 @@ func (l recency) Resolve(in Input) (*Resolution, error) {
 	all[0] = winner
 	r := resolve(l, in, all)
 	r.Explanation.TieBreak = ""
-	if len(all) > 1 && all[1].Newest == winner.Newest {
+	if byPlace {
+		r.Explanation.TieBreak = tieByPosition
+	} else if len(all) > 1 && all[1].Newest == winner.Newest {
 		r.Explanation.TieBreak = tieByLogIndex
 	}
 	if in.Version >= RulesV3 && r.Winner.Object != object { // the newest value was ruled out

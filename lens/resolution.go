@@ -45,7 +45,7 @@ type Explanation struct {
 	Rule     string
 	Decision string
 	// TieBreak names the link of the tie rule that decided between equals:
-	// support, newest, canonical_bytes or log_index; "" if there was no tie.
+	// support, position, newest, canonical_bytes or log_index; "" if there was no tie.
 	TieBreak string
 	Values   int
 	Voices   uint64
@@ -112,7 +112,7 @@ func resolve(l Lens, in Input, ranked []Candidate) *Resolution {
 	if len(ranked) > 0 {
 		r.Winner = &ranked[0]
 		r.RunnersUp = ranked[1:]
-		r.Explanation.TieBreak = tieBreak(ranked)
+		r.Explanation.TieBreak = in.ties.tieBreak(ranked)
 	}
 	return r
 }

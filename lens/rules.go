@@ -47,9 +47,11 @@ type Rules struct {
 	// Originals are the claims on the question that no longer count, but from which others are
 	// derived, by their hashes. They keep their copies one voice.
 	Originals map[assertion.Hash]Original
-	// Editions are the latest editions of sources, by source. The claims that they cover are as
-	// recent as they are.
+	// Editions are the latest editions of sources, by source. They break ties between the claims that
+	// they cover. Where age counts, these claims are as recent as their editions.
 	Editions map[assertion.Hash]*assertion.Recorded[*assertion.ImportStep]
+	// SourceNames order the editions that have the same position, from RulesV4 on.
+	SourceNames map[assertion.Hash]string
 }
 
 // Decision is the value that a reviewer has settled a question on, at a log index.

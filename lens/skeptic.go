@@ -48,7 +48,7 @@ func (l skeptic) weigh(in Input) *Resolution {
 }
 
 // bySupport returns the values of the input by falling share.
-func (in *Input) bySupport() []Candidate { return sortByShare(in.candidates()) }
+func (in *Input) bySupport() []Candidate { return in.ties.settle(sortByShare(in.candidates()), level) }
 
 // bySupport returns the values of a tally by falling share.
 func bySupport(t *assertion.Tally) []Candidate { return sortByShare(candidates(t)) }

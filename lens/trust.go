@@ -33,7 +33,7 @@ func (l trust) Resolve(in Input) (*Resolution, error) {
 		all[place].Score += weight
 		total += weight
 	}
-	rank(all)
+	in.ties.rank(all)
 	r := resolve(l, in, all)
 	hash := in.Trust.Hash()
 	r.Explanation.TrustHash = &hash

@@ -78,7 +78,7 @@ func (l truth) Resolve(in Input) (*Resolution, error) {
 	for i := range all {
 		all[i].Score = verdict.Beliefs[i]
 	}
-	rank(all)
+	in.ties.rank(all)
 	r := resolve(l, in, all)
 	hash := in.Truth.Hash()
 	r.Explanation.TruthHash, r.Explanation.Method, r.Explanation.MethodChoice = &hash, verdict.Method, verdict.Choice

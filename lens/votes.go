@@ -35,7 +35,7 @@ func (l votes) Resolve(in Input) (*Resolution, error) {
 		total += b.vote.Weight
 		voters++
 	}
-	rank(all)
+	in.ties.rank(all)
 	r := resolve(l, in, all)
 	switch {
 	case !r.supported():

@@ -20,7 +20,7 @@ func Weigh(subject, predicate string, claims []*assertion.Claim, at uint64, g Gr
 // weigh fills in an input from the statements that hold at its time, newest first.
 func (in *Input) weigh(timely []statement) {
 	current := in.unreplaced(timely)
-	if len(in.Rules.Editions) > 0 {
+	if len(in.Rules.Editions) > 0 && in.renews() {
 		timely = in.renew(timely, current)
 	}
 	if in.changes() {
@@ -68,7 +68,11 @@ type statement struct {
 	// value is the one that the claim's own counts for.
 	value  assertion.ObjectValue
 	denies bool
-	list   string
+	// row tells apart the rows of one file that stand under different names. It is 0 for most.
+	row uint16
+	// renewal is how many seconds an edition has added to the date of the claim.
+	renewal uint32
+	list    string
 	// origin is the claim's source, or that of the original if the claim is a copy.
 	origin assertion.Hash
 	// since is when the source began to give this value. It is set only for a fact that changes.
@@ -145,7 +149,8 @@ func (in *Input) joinValues(current, timely []statement) (others map[assertion.O
 // join is joinValues, given the support of the current values as they are written.
 func (in *Input) join(stated []assertion.ValueTally, current, timely []statement) (others map[assertion.ObjectValue][]assertion.ObjectValue) {
 	countsFor := map[assertion.ObjectValue]assertion.ObjectValue{}
-	for i, to := range in.Rules.joiner(in.Grouping, in.Version)(stated) {
+	join := in.Rules.joinerWith(in.standingsOf(current), in.Grouping, in.Version)
+	for i, to := range join(stated) {
 		from, into := stated[i].Object, stated[to].Object
 		if countsFor[from] = into; from != into {
 			if others == nil {
@@ -166,7 +171,7 @@ func (in *Input) join(stated []assertion.ValueTally, current, timely []statement
 		}
 	}
 	if len(all) > len(stated) {
-		roots := in.Rules.joiner(in.Grouping, in.Version)(all)
+		roots := join(all)
 		for i, root := range roots {
 			if i >= len(stated) {
 				countsFor[all[i].Object] = countsFor[all[root].Object]
@@ -228,6 +233,7 @@ func (in *Input) countsAs(value assertion.ObjectValue) assertion.ObjectValue {
 // count makes the parts of an Input that lenses read from the statements that count, newest first.
 func (in *Input) count(current []statement) {
 	in.statements, in.Tally, in.Denied, in.Claims, in.heard = current, in.tally(current, false), nil, nil, nil
+	in.ties = in.standingsOf(current)
 	var last *assertion.Claim
 	for i := range current {
 		switch s := &current[i]; {

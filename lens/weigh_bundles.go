@@ -31,6 +31,9 @@ type speakerState struct {
 	newest          *entry // of those that hold
 	entries         int32
 	denies, hasList bool
+	// hasRows says that it may have rows of one file under different names. last is the entry that the survey saw last.
+	hasRows bool
+	last    *entry
 	// The speaker has given the value of newest since then. Its readings are gone through
 	// backwards: reading is the time of the last one, and broken says that one had only other values.
 	broken         bool
@@ -82,6 +85,7 @@ func (in *Input) bundled() (timely []statement) {
 	weighed := func(e *entry) member {
 		return member{entry: e, left: e.confidence * decay.Left(e.class, 1, e.effective, in.At)}
 	}
+	renews := in.renews()
 	var replaced, past []*entry
 	for _, e := range p.entries {
 		ended := e.until <= int64(in.At)
@@ -105,7 +109,7 @@ func (in *Input) bundled() (timely []statement) {
 			if !b.many && e.value != b.speakers[e.speaker].newest.value {
 				replaced = append(replaced, e)
 			}
-		case e.renewed != nil:
+		case e.renewed != nil && renews:
 			b.current.add(weighed(e.renewed), p.kinds)
 		default:
 			b.current.add(weighed(e), p.kinds)
@@ -154,6 +158,10 @@ func (b *bundler) survey() {
 		if speaker.entries == 0 {
 			b.current.room[e.kind]++
 		}
+		if last := speaker.last; last != nil && (last.timestamp == e.timestamp || last.edited || e.edited) {
+			speaker.hasRows = speaker.hasRows || questionOf(last.claim) != questionOf(e.claim)
+		}
+		speaker.last = e
 		speaker.entries, speaker.denies, speaker.hasList = speaker.entries+1, speaker.denies || e.denies, speaker.hasList || e.listed
 	}
 }
@@ -161,7 +169,7 @@ func (b *bundler) survey() {
 // single reports whether the rules must see an entry by itself, together with the others of its speaker.
 func (b *bundler) single(e *entry) bool {
 	source, speaker := &b.sources[e.source], &b.speakers[e.speaker]
-	return source.copies || source.shared && b.changes || speaker.hasList || speaker.denies && speaker.entries > 1
+	return source.copies || source.shared && b.changes || speaker.hasList || speaker.hasRows || speaker.denies && speaker.entries > 1
 }
 
 // isCurrent reports whether no newer entry of its speaker has replaced or repeated one. It must be

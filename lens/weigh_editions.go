@@ -7,6 +7,24 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
+// editionOf returns the edition that a claim belongs to, or nil.
+func (in *Input) editionOf(c *assertion.Claim) *assertion.ImportStep {
+	if edition := in.Rules.Editions[c.SourceHash]; assertion.Covers(edition, c) {
+		return edition.Entry
+	}
+	return nil
+}
+
+// renews reports whether editions renew their claims. They do so only where a person has asked for
+// time to count, since a change to one cell then bears on all cells of its source.
+func (in *Input) renews() bool {
+	d, chosen := in.Rules.decay()
+	return in.Version < RulesV4 || chosen && !d.None() || in.changes()
+}
+
+// ownDate is the date of a statement's claim without any renewal.
+func (s *statement) ownDate() uint64 { return s.claim.Timestamp - uint64(s.renewal) }
+
 // renew dates the current statements by the latest editions of their sources, as if each source had
 // repeated its claims in that edition. Values that were replaced before keep their dates. Both
 // lists stay sorted, newest first.
@@ -18,6 +36,7 @@ func (in *Input) renew(timely, current []statement) (withRepeats []statement) {
 		if repeated == nil {
 			continue
 		}
+		s.renewal = uint32(repeated.Timestamp - s.claim.Timestamp)
 		if s.claim, renewed = repeated, true; in.changes() { // which needs to know since when a value is given
 			timely = append(timely, *s)
 		}

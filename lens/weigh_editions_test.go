@@ -1,6 +1,7 @@
 package lens_test
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -53,7 +54,7 @@ func TestAnEditionRenewsOnlyWhatItsSignerSays(t *testing.T) {
 		"a repetition is the latest reading of its source":     {changes, "a 9d by=ann: 100|a 5d by=ben: 120", "100 1d", "100, single_source; previously 120"},
 		"a later reading replaces a repetition":                {changes, "a 9d by=ann: 100|a by=ben: 120", "120 0d", "120, single_source; previously 100"},
 	} {
-		rules := described(t, c.description)
+		rules := described(t, cmp.Or(c.description, `"decay":"class"`))
 		rules.Editions = editionBy("ann")
 		for way, in := range inBothWays(story(t, c.claims), rules) {
 			if got, newest := ages(in), inShort(rules, resolve(t, "recency", in).Judgement); got != c.ages || newest != c.newest {
@@ -67,7 +68,7 @@ func TestAnEditionByASuccessorRenewsTheClaimsOfItsLine(t *testing.T) {
 	succession := &assertion.Succession{AgentID: agentNamed("ann"), Successor: agentNamed("ann's new key")}
 	claims := story(t, "a 9d by=ann also=ben: x")
 	claims[0].JudgeBy(assertion.NewKeyHistory([]assertion.Recorded[assertion.Entry]{{Entry: succession}}))
-	for way, in := range inBothWays(claims, lens.Rules{Editions: editionBy("ann's new key")}) {
+	for way, in := range inBothWays(claims, lens.Rules{Decay: new(assertion.Decay), Editions: editionBy("ann's new key")}) {
 		if got := ages(in); got != "x 1d, x 9d" {
 			t.Errorf("%s: %s", way, got)
 		}

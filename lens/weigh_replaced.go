@@ -26,6 +26,51 @@ func (in *Input) meanings() func(assertion.ObjectValue) measure.Reading {
 	}
 }
 
+// row is one agent on one source, or what it says there under one of the question's names.
+type row struct {
+	speaker
+	number uint16
+}
+
+func (s *statement) inRow() row { return row{speaker{s.claim.SourceHash, s.agent}, s.row} }
+
+func questionOf(c *assertion.Claim) assertion.Question {
+	return assertion.Question{Subject: c.Subject, Predicate: c.Predicate}
+}
+
+// numberRows finds the names under which a speaker's last word is from the same file as its newest
+// statement. Such rows contradict each other, and none corrects another.
+func (in *Input) numberRows(timely []statement) {
+	if in.Version < RulesV4 || !slices.ContainsFunc(timely, func(s statement) bool { return questionOf(s.claim) != questionOf(timely[0].claim) }) {
+		return
+	}
+	type name struct {
+		speaker
+		assertion.Question
+	}
+	newest, numbers, rows := map[speaker]*assertion.Claim{}, map[name]uint16{}, map[speaker]uint16{}
+	for i := range timely {
+		s := &timely[i]
+		under := name{s.inRow().speaker, questionOf(s.claim)}
+		if _, known := numbers[under]; !known {
+			if numbers[under] = 0; newest[under.speaker] == nil {
+				newest[under.speaker] = s.claim
+			} else if in.sameFile(newest[under.speaker], s.claim) {
+				rows[under.speaker]++
+				numbers[under] = rows[under.speaker]
+			}
+		}
+		s.row = numbers[under]
+	}
+}
+
+// sameFile reports whether a source has made two claims together: at one time, or in an edition
+// whose rows have no dates.
+func (in *Input) sameFile(a, b *assertion.Claim) bool {
+	edition := in.editionOf(a)
+	return a.Timestamp == b.Timestamp || edition != nil && !edition.KeepsDates && in.editionOf(b) != nil
+}
+
 // unreplaced returns the statements that their agent has not replaced on the same source, newest
 // first. The values that it has replaced go to in.replaced.
 //
@@ -33,19 +78,20 @@ func (in *Input) meanings() func(assertion.ObjectValue) measure.Reading {
 // and a denial of one value replace each other, but denying a value brings no earlier one back.
 func (in *Input) unreplaced(timely []statement) []statement {
 	type stance struct {
-		speaker
+		row
 		meaning measure.Reading
 	}
 	type saying struct {
-		speaker
+		row
 		value assertion.ObjectValue
 	}
+	in.numberRows(timely)
 	many, meaning := in.Rules.many(in.Predicate), in.meanings()
 	anyDenial := slices.ContainsFunc(timely, func(s statement) bool { return s.denies })
-	newestList, newestDenies, said := map[speaker]string{}, map[stance]bool{}, map[saying]bool{}
+	newestList, newestDenies, said := map[row]string{}, map[stance]bool{}, map[saying]bool{}
 	current := make([]statement, 0, len(timely))
 	for _, s := range timely {
-		who, replaced := speaker{s.claim.SourceHash, s.agent}, false
+		who, replaced := s.inRow(), false
 		if !many && !s.denies {
 			if list, ok := newestList[who]; ok {
 				replaced = list == "" || list != s.list

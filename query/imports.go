@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/lens"
 )
 
 // recordedStep is a step of an import as it was committed.
@@ -26,7 +27,7 @@ type ImportsRequest struct {
 // Imports sums up the steps of each import.
 func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
 	out := &v1.ImportsResponse{Imports: []v1.Import{}, Index: r.Index(), CommittedAt: r.View.Applied().CommittedAt, ClusterID: r.View.ClusterID(),
-		Recorded: r.View.Format() >= assertion.ImportFormat}
+		Recorded: r.View.Format() >= assertion.ImportFormat, Positions: r.View.Format() >= assertion.PositionFormat}
 	var before *assertion.Position
 	if req.Before.Index > 0 {
 		before = &req.Before
@@ -132,21 +133,33 @@ func (r Reader) HasStep(step *assertion.ImportStep) (bool, error) {
 	return r.Inside.HasStep(step)
 }
 
-// editions returns the latest editions of those sources that they make more recent than their claims.
-func (r Reader) editions(claims []*assertion.Claim) (found map[assertion.Hash]*recordedStep, _ error) {
+// addEditions gives rules the latest editions that some claims belong to, and the names of their
+// sources if the positions do not order them.
+func (r Reader) addEditions(rules *lens.Rules, claims []*assertion.Claim, until uint64) (err error) {
+	rules.Editions, rules.SourceNames = nil, nil
+	positions := map[uint64]bool{}
 	for _, c := range claims {
-		edition, err := r.View.Edition(c.SourceHash, r.At)
+		edition, err := r.View.Edition(c.SourceHash, until)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		if assertion.Renews(edition, c) {
-			if found == nil {
-				found = map[assertion.Hash]*recordedStep{}
+		if assertion.Covers(edition, c) {
+			if rules.Editions == nil {
+				rules.Editions = map[assertion.Hash]*recordedStep{}
 			}
-			found[c.SourceHash] = edition
+			rules.Editions[c.SourceHash], positions[edition.Entry.Position] = edition, true
 		}
 	}
-	return found, nil
+	if len(positions) == len(rules.Editions) {
+		return nil
+	}
+	rules.SourceNames = make(map[assertion.Hash]string, len(rules.Editions))
+	for source := range rules.Editions {
+		if rules.SourceNames[source], err = r.View.SourceName(source); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Existing says what an importer needs to know of a claim that it has sent again, and how to bring

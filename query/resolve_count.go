@@ -89,7 +89,7 @@ func (r Reader) weighPrepared(a Ask, questions []assertion.Question, rules lens.
 	if rules.Originals, err = r.originals(a, large.Copies(), rules.Description); err != nil {
 		return in, err
 	}
-	a.Grouping.Path = r.pathOf
+	a.Grouping.Path, rules.SourceNames = r.pathOf, large.SourceNames
 	in = large.Weigh(a.Filter.Subject, questions[0].Predicate, r.At, a.Grouping, rules)
 	in.Scanned = large.Len()
 	return in, nil
@@ -100,7 +100,7 @@ func (r Reader) sums(q *Reading, a Ask, asked assertion.Question, rules lens.Rul
 	if rules.Description != nil && rules.Description.Changes { // the sums do not know the order of claims
 		return false, nil
 	}
-	if renewed, err := r.View.MayBeRenewed(asked.Subject, asked.Predicate); err != nil || renewed { // nor the dates of editions
+	if renewed, err := r.View.MayBeRenewed(asked.Subject, asked.Predicate); err != nil || renewed { // nor the editions
 		return false, err
 	}
 	a.Grouping.Path = r.pathOf
@@ -193,7 +193,7 @@ func (r Reader) weigh(a Ask, questions []assertion.Question, rules lens.Rules, s
 	if rules.Originals, err = r.originals(a, s.claims, rules.Description); err != nil {
 		return in, err
 	}
-	if rules.Editions, err = r.editions(s.claims); err != nil {
+	if err := r.addEditions(&rules, s.claims, Until(a.Filter.AsOf)); err != nil {
 		return in, err
 	}
 	a.Grouping.Path = r.pathOf

@@ -142,13 +142,13 @@ func byAdmin(e assertion.Entry) assertion.Entry {
 	return &assertion.Admitted{Entry: e, Admission: assertion.Admission{Authority: "admin"}}
 }
 
-// askOf is Call.Ask with the flags explain, superseded and quarantined, and with scan and decay=none.
+// askOf is Call.Ask with the flags explain, superseded and quarantined, and with scan and decay.
 func askOf(c *scenario.Call) query.Ask {
 	a := c.Ask()
 	a.Explain, a.Scan = c.Flag("explain"), c.Int("scan", 0)
 	a.Filter.Superseded, a.Filter.Quarantined = c.Flag("superseded"), c.Flag("quarantined")
-	if c.Text("decay") == "none" {
-		a.Decay = new(assertion.NoDecay())
+	if decay, err := assertion.ParseDecay(c.Text("decay")); err == nil {
+		a.Decay = &decay
 	}
 	return a
 }

@@ -98,11 +98,7 @@ func SourceHash(text string) assertion.Hash { return blake3.Sum256([]byte(text))
 // registration does not have it.
 func SourceText(e assertion.Entry) string {
 	if source, ok := e.(*assertion.Source); ok {
-		for _, text := range []string{source.Title, source.URI} {
-			if SourceHash(text) == source.Hash {
-				return text
-			}
-		}
+		return source.HashedName()
 	}
 	return ""
 }

@@ -177,6 +177,9 @@ type ProvenanceView interface {
 type ImportView interface {
 	// Edition returns the latest edition of a source that is dated up to until, or nil.
 	Edition(source assertion.Hash, until uint64) (*recordedStep, error)
+	// SourceName returns the text that a source's hash was made from, or "". It ignores scopes, so it
+	// serves only to order sources.
+	SourceName(source assertion.Hash) (string, error)
 	// MayBeRenewed reports whether a source with an edition may have a claim on a question.
 	MayBeRenewed(subject, predicate string) (bool, error)
 	// Imports visits the ids of imports, of one source or of all, newest first. It begins before a

@@ -1,7 +1,6 @@
 package receipt
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -148,7 +147,7 @@ func gather(out *v1.Receipt, in lens.Input, needs lens.Needs, votes Votes) error
 	for _, edition := range in.Rules.Editions {
 		e.Editions = append(e.Editions, v1.FromImportStep(edition))
 	}
-	slices.SortFunc(e.Editions, func(a, b v1.ImportStep) int { return bytes.Compare(a.Hash[:], b.Hash[:]) })
+	slices.SortFunc(e.Editions, func(a, b v1.ImportStep) int { return in.Rules.CompareSources(a.Source, b.Source) })
 	gatherSuccessions(e, in.Stated)
 	return gatherScores(e, in, needs, func(a assertion.AgentID) bool { return agents[a] })
 }

@@ -131,14 +131,17 @@ func counted(r *v1.Receipt, claims []*assertion.Claim, g lens.Grouping) (in lens
 		rules.Originals[hash] = lens.Original{Source: original.SourceHash, DerivedFrom: original.DerivedFrom, Value: original.Object, Denies: original.Denies}
 	}
 	rules.Editions = map[assertion.Hash]*assertion.Recorded[*assertion.ImportStep]{}
+	rules.SourceNames = map[assertion.Hash]string{}
+	_, past := s.Parameters["as_of"]
 	for i := range r.Evidence.Editions {
 		e := &r.Evidence.Editions[i]
 		if err := e.Verify(); err != nil {
 			return in, invalid("the edition %s: %v", e.Hash, err)
 		}
-		if e.Action != assertion.ImportEdition || e.Timestamp > s.At || rules.Editions[e.Source] != nil {
+		if e.Action != assertion.ImportEdition || e.Timestamp > s.At && (past || s.Version < lens.RulesV4) || rules.Editions[e.Source] != nil {
 			return in, invalid("%s does not count: it is no edition, is later than the answer, or is the second of its source", e.Hash)
 		}
+		rules.SourceNames[e.Source] = fmt.Sprintf("%09d", i) // a receipt has only the order of the names
 		rules.Editions[e.Source] = &assertion.Recorded[*assertion.ImportStep]{Entry: &e.ImportStep,
 			Commit: assertion.Commit{Position: assertion.Position{Index: e.LogIndex}, At: e.CommittedAt}}
 	}

@@ -47,7 +47,7 @@ type Answer struct {
 	Previously []AnswerValue `json:"previously,omitempty"`
 	// Unlisted counts the values that did not fit into these lists.
 	Unlisted int `json:"unlisted,omitempty"`
-	// Newer is the value of the newest evidence, if that contradicts the shown value.
+	// Newer is the value of the newest evidence, if that contradicts a shown value. In a tie, it may be one of them.
 	Newer *assertion.ObjectValue `json:"newer,omitempty"`
 
 	// Value is the first of the shown values. If the verdict is none, it is the reference stemedb:unknown.

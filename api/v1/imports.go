@@ -87,6 +87,8 @@ type ImportsResponse struct {
 	ClusterID   string `json:"cluster_id"`
 	// Recorded is false while the cluster's format is too low for imports to be recorded.
 	Recorded bool `json:"recorded"`
+	// Positions says that the cluster's format is high enough for editions to have a position.
+	Positions bool `json:"positions,omitempty"`
 }
 
 // ImportResponse answers GET /v1/imports/{id}.

@@ -101,7 +101,8 @@ type ReceiptEvidence struct {
 	Aliases map[string]string `json:"aliases,omitempty"`
 	// Originals are the withdrawn claims that others are copies of, by their hashes.
 	Originals map[string]ReceiptOriginal `json:"originals,omitempty"`
-	// Editions are the latest editions of the sources whose claims they make more recent.
+	// Editions are the latest editions that the claims belong to. From version 4 on, they are in the
+	// order of their positions, and then of the names of their sources.
 	Editions []ImportStep `json:"editions,omitempty"`
 	// Successions make the keys of signers and voters one voice with others. The node attests those
 	// of administrators, which have no signatures.

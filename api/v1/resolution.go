@@ -167,7 +167,7 @@ type Explanation struct {
 	Decision string `json:"decision"`
 	// TieBreak is the step of the tie rule that chose between equals. It is absent if there was no
 	// tie.
-	TieBreak string `json:"tie_break,omitempty" constraint:"enum=support|newest|canonical_bytes|log_index"`
+	TieBreak string `json:"tie_break,omitempty" constraint:"enum=support|position|newest|canonical_bytes|log_index"`
 	// Values counts all values, regardless of any limit.
 	Values int `json:"values"`
 	// Voices counts all voices, regardless of any limit.

@@ -15,8 +15,8 @@
 //   - Claims with the same question and time reach the log in the order of their rows, also
 //     under aliases. Only batches that have no such claims in common overlap (order.go), and
 //     no batch is begun after an earlier one has failed.
-//   - Of the rows with the same question, source and time, the last one therefore counts. The
-//     report names them if their values differ, and Mapping.RowsAsList makes them a list.
+//   - Of the rows with the same question, source and time, the last one therefore counts, unless
+//     only an alias joins them. The report names them if their values differ, and Mapping.RowsAsList makes them a list.
 //   - The claims of an export are sent one request after the other. Its other records overlap
 //     only with those of their kind that are about something else (laneOf).
 //   - Once a quota has refused a claim, its signer's later ones are refused too, so that importing

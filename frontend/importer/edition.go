@@ -22,6 +22,8 @@ type Snapshot struct {
 	// TakeOver replaces the claims of the signing key that made the source's earlier imports. It needs
 	// an administrator.
 	TakeOver bool
+	// Position is the place of the file in a job, counted from 1. With 0, its sources keep the one they have.
+	Position uint64
 	// MaxHeld, if set, bounds the stored claims that are read for the comparison.
 	MaxHeld int
 	// Stands, if set, hears the hash under which each claim of the file counts, which for an unchanged
@@ -65,6 +67,8 @@ type EditionReport struct {
 	// Editions counts the sources that get a new edition, which is dated Date.
 	Editions int    `json:"editions"`
 	Date     uint64 `json:"date,omitempty"`
+	// Moved counts those among them that only get another position in their job.
+	Moved int `json:"moved,omitempty"`
 	// First says that the cluster had no claims of these sources.
 	First     bool `json:"first,omitempty"`
 	Added     int  `json:"added"`
@@ -95,8 +99,9 @@ type sourceEdition struct {
 
 	counts   map[ChangeKind]uint64
 	withdraw []assertion.Hash
-	// due says that the source gets a new edition.
-	due bool
+	// due says that the source gets a new edition, with this position and date.
+	due            bool
+	position, date uint64
 }
 
 // edition compares a file with what the cluster has of its sources. It holds both in memory.
@@ -233,14 +238,34 @@ func (e *edition) compare(ctx context.Context) error {
 			return err
 		}
 		renews := s.latest == nil || !e.keepsDates() && given > s.latest.Timestamp || !slices.Contains(s.line, s.latest.AgentID)
-		if s.due = s.due || len(s.cells) > 0 && renews || e.record.last != nil; s.due {
-			e.report.Editions, e.report.Date = e.report.Editions+1, e.record.Date
+		s.due = s.due || len(s.cells) > 0 && renews || e.record.last != nil
+		if e.place(s); s.due {
+			e.report.Editions, e.report.Date = e.report.Editions+1, max(e.report.Date, s.date)
 		}
+	}
+	if e.Position > 0 && !e.record.positions && e.report.Editions > 0 {
+		e.warn("the cluster cannot store the order of a job's sources, which breaks ties, until its format is raised (stemectl cluster raise-format); load the job again then")
 	}
 	if line := e.refused.unknownLine; line > 0 && e.report.Kept > 0 {
 		e.warn(fmt.Sprintf("the subject of line %d cannot be read, so all that the file lacks is kept; correct that line and import the file again", line))
 	}
 	return nil
+}
+
+// place gives a source its position and the date of its next edition. A source that has only moved
+// gets an edition with the date of its last one, because it has stated nothing anew.
+func (e *edition) place(s *sourceEdition) {
+	if s.date = e.record.Date; e.record.positions {
+		s.position = e.Position
+	}
+	if s.latest == nil {
+		return
+	}
+	s.position = cmp.Or(s.position, s.latest.Position)
+	if !s.due && s.position != s.latest.Position {
+		s.due, s.date = true, s.latest.Timestamp
+		e.report.Moved++
+	}
 }
 
 func (e *edition) keepsDates() bool { return e.plan.timestamp.name != "" }
@@ -369,6 +394,9 @@ func (e *edition) readHeld(ctx context.Context, s *sourceEdition) (newest uint64
 		if a.LogIndex > e.record.Start && (e.keepsDates() || a.Timestamp == e.record.Date) &&
 			slices.ContainsFunc(c.stated, func(stated statedClaim) bool { return stated.content == held.content }) {
 			continue
+		}
+		if e.record.positions && s.latest != nil && a.LogIndex > s.latest.LogIndex { // it must come to belong to an edition
+			s.due = true
 		}
 		c.held, newest, e.report.First = append(c.held, held), max(newest, a.Timestamp), false
 	}

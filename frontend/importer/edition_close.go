@@ -50,7 +50,7 @@ func (e *edition) close(ctx context.Context) (made bool, err error) {
 		for first := true; first || len(named) > 0; first = false {
 			n := min(len(named), assertion.MaxEditionSteps)
 			editions = append(editions, e.record.sign(assertion.ImportStep{
-				Source: s.hash, Action: assertion.ImportEdition, Hashes: named[:n], Timestamp: e.record.Date, KeepsDates: e.keepsDates(),
+				Source: s.hash, Action: assertion.ImportEdition, Hashes: named[:n], Timestamp: s.date, KeepsDates: e.keepsDates(), Position: s.position,
 				Added: s.counts[Added], Changed: s.counts[Changed], Removed: s.counts[Removed], Last: i == len(due)-1 && n == len(named),
 			}, signers[s.name]))
 			named = named[n:]

@@ -41,6 +41,8 @@ type record struct {
 	// fresh is the journal of a run that continues no other, and opened when it was made.
 	fresh  Journal
 	opened time.Time
+	// positions says that the cluster's editions can have a position.
+	positions bool
 	// listed are the claims that earlier runs have recorded.
 	listed map[assertion.Hash]bool
 
@@ -64,6 +66,7 @@ func openRecord(ctx context.Context, plan *Plan, keys holder, node *client.Clien
 		return nil, fmt.Errorf("%w until its format is raised (stemectl cluster raise-format)", errNotRecorded)
 	}
 	r := &record{node: node, keys: keys, file: fileName(plan.name), opened: time.Now(), fresh: Journal{Start: state.Index, StartedAt: state.CommittedAt}}
+	r.positions = state.Positions
 	_, _ = rand.Read(r.fresh.ID[:]) // it never fails
 	how, err := json.Marshal([]any{state.ClusterID, plan.content, plan.givenMapping(), snapshot})
 	if err != nil {

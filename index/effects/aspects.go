@@ -13,7 +13,7 @@ type Aspect uint16
 const (
 	Claims    Aspect = 1 << iota // a single claim comes, goes or gains a signer
 	Sources                      // many claims of a source go or come back
-	Editions                     // the claims of a source get a new date
+	Editions                     // the claims of a source get a new date or position
 	Keys                         // signatures become void, or count for another key
 	Names                        // subjects or values are joined or parted, or a predicate is described
 	Decisions                    // a question is settled or reopened

@@ -116,7 +116,7 @@ func (c *Changes) addClaim(v View, h assertion.Hash) error {
 }
 
 // addStep adds the claims that a step withdraws or restores. An edition, and its undoing, also
-// changes the date of every other claim of its source.
+// changes the date and position of every other claim of its source.
 func (c *Changes) addStep(v View, step *assertion.ImportStep) (err error) {
 	done := step
 	if step.Action == assertion.ImportUndo {

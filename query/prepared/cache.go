@@ -1,6 +1,7 @@
 package prepared
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -22,6 +23,7 @@ type View interface {
 	Mark() cluster.Mark
 	ClaimsChanged(questions []assertion.Question, since cluster.Mark) (stale []assertion.Position, fresh []*assertion.Claim, known bool, err error)
 	Edition(source assertion.Hash, until uint64) (*assertion.Recorded[*assertion.ImportStep], error)
+	SourceName(source assertion.Hash) (string, error)
 }
 
 // Question is the claims under all names of one question, in one state.
@@ -29,6 +31,8 @@ type Question struct {
 	*lens.Prepared
 	// NewestEdition is the latest date of an edition of their sources. They cannot be weighed at an earlier time.
 	NewestEdition uint64
+	// SourceNames are those of the sources with editions, as in lens.Rules.
+	SourceNames map[assertion.Hash]string
 
 	mark cluster.Mark
 	// bytes counts claims that were dropped too, since lens.Prepared keeps their names.
@@ -95,10 +99,21 @@ func (c *Cache) update(view View, key Key, q Question, stale []assertion.Positio
 		if edition != nil {
 			q.NewestEdition = max(q.NewestEdition, edition.Entry.Timestamp)
 		}
-		if assertion.Renews(edition, claim) {
+		if assertion.Covers(edition, claim) {
 			editions[claim.SourceHash], q.bytes = edition, q.bytes+bytesPerClaim
 		}
 		q.bytes += claim.Size() + bytesPerClaim
+	}
+	if len(editions) > 0 {
+		names := make(map[assertion.Hash]string, len(q.SourceNames)+len(editions))
+		maps.Copy(names, q.SourceNames) // which other readers may be using
+		for source := range editions {
+			var err error
+			if names[source], err = view.SourceName(source); err != nil {
+				return nil, err
+			}
+		}
+		q.SourceNames = names
 	}
 	if q.mark = view.Mark(); len(stale)+len(fresh) > 0 {
 		q.Prepared = q.With(stale, fresh, editions)

@@ -40,6 +40,8 @@ files again changes nothing. Descriptions and aliases need a reviewer or admin A
     - {alias: Old Well, canonical: W-1}
     - {file: names.csv, alias: local_name, canonical: well}
 
+Where sources are tied or spell a value differently, the one that the job names first comes first.
+
 A mapping has the keys of "stemectl import --mapping". In a table of aliases, alias and canonical
 are columns.`,
 		Example: `  stemectl load wells.yaml --dry-run
@@ -82,7 +84,7 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 	defer j.Close()
 	report, err := j.Load(cmd.Context(), c, func(s *job.Source, stands func(importer.Unsigned, func() assertion.Hash), dryRun bool) (_ importer.Summary, err error) {
 		var r *importResult
-		f.edition.Stands = stands
+		f.edition.Stands, f.edition.Position = stands, s.Position
 		notes := cmd.ErrOrStderr()
 		if dryRun && !f.dryRun { // a file that has changed is explained when it is stored
 			notes = io.Discard
@@ -141,6 +143,9 @@ func printSourceChanges(w io.Writer, sources []job.SourceReport) {
 		e, edition := s.Edition, "no new one"
 		if e.Editions > 0 {
 			edition = shell.Day(e.Date)
+		}
+		if e.Moved > 0 {
+			edition += ", new position in the job"
 		}
 		if s.Import != nil {
 			edition += ", import " + s.Import.Short()

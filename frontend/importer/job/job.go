@@ -45,9 +45,11 @@ type Job struct {
 
 // Source is one source of a job, ready to be imported.
 type Source struct {
-	Name  string
-	Input *importer.Input
-	Plan  *importer.Plan
+	Name string
+	// Position is its place in the job file, counted from 1.
+	Position uint64
+	Input    *importer.Input
+	Plan     *importer.Plan
 
 	mapping importer.Mapping
 	path    string
@@ -86,6 +88,9 @@ func (j *Job) read(ctx context.Context, path string) error {
 	}
 	if err := j.declareSources(ctx, spec.Sources); err != nil {
 		return err
+	}
+	for _, s := range j.sources {
+		s.Position = spec.positions[s.Name]
 	}
 	if err := j.readAliases(ctx, spec.Aliases); err != nil {
 		return err

@@ -1,16 +1,21 @@
 package job
 
 import (
+	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 // maxJobBytes bounds a job file. Larger tables of aliases belong in files of their own.
@@ -21,6 +26,23 @@ type spec struct {
 	Sources    map[string]sourceSpec           `yaml:"sources"`
 	Predicates map[string]map[string]yaml.Node `yaml:"predicates"`
 	Aliases    []aliasSpec                     `yaml:"aliases"`
+	// positions are those of the sources, by their clean names.
+	positions map[string]uint64
+}
+
+// positionsIn numbers the sources in the order in which a job file has them.
+func positionsIn(file []byte) (map[string]uint64, error) {
+	var job struct {
+		Sources map[string]yaml.Node `yaml:"sources"`
+	}
+	err := yaml.Unmarshal(file, &job)
+	positions := map[string]uint64{}
+	for i, name := range slices.SortedFunc(maps.Keys(job.Sources), func(a, b string) int {
+		return cmp.Or(cmp.Compare(job.Sources[a].Line, job.Sources[b].Line), cmp.Compare(job.Sources[a].Column, job.Sources[b].Column))
+	}) {
+		positions[table.CleanName(name)] = uint64(i + 1)
+	}
+	return positions, err
 }
 
 type sourceSpec struct {
@@ -60,7 +82,8 @@ func readSpec(path string) (*spec, error) {
 	}
 	defer f.Close()
 	limited := &io.LimitedReader{R: f, N: maxJobBytes + 1}
-	d := yaml.NewDecoder(limited)
+	var file bytes.Buffer
+	d := yaml.NewDecoder(io.TeeReader(limited, &file))
 	d.KnownFields(true)
 	s := new(spec)
 	err = d.Decode(s)
@@ -75,7 +98,8 @@ func readSpec(path string) (*spec, error) {
 	case len(s.Sources)+len(s.Predicates)+len(s.Aliases) == 0:
 		return nil, errors.New(`it describes nothing: give "sources", "predicates" or "aliases"`)
 	}
-	return s, nil
+	s.positions, err = positionsIn(file.Bytes())
+	return s, err
 }
 
 var (

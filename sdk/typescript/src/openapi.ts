@@ -2181,7 +2181,7 @@ export interface components {
             findings?: components["schemas"]["Finding"][];
             /** @description The lens that ranked the values. */
             lens?: string;
-            /** @description The value of the newest evidence, if that contradicts the shown value. */
+            /** @description The value of the newest evidence, if that contradicts a shown value. In a tie, it may be one of them. */
             newer?: components["schemas"]["Object"];
             /** @description The timestamp of the newest claim that counts, in Unix seconds. */
             newest: number;
@@ -2250,7 +2250,7 @@ export interface components {
             narrower?: components["schemas"]["NarrowerAnswer"][];
             /** @description There are more narrower subjects. */
             narrower_truncated?: boolean;
-            /** @description The value of the newest evidence, if that contradicts the shown value. */
+            /** @description The value of the newest evidence, if that contradicts a shown value. In a tie, it may be one of them. */
             newer?: components["schemas"]["Object"];
             /** @description The timestamp of the newest claim that counts, in Unix seconds. */
             newest: number;
@@ -3272,7 +3272,7 @@ export interface components {
              * @description The step of the tie rule that chose between equals. It is absent if there was no tie.
              * @enum {string}
              */
-            tie_break?: "support" | "newest" | "canonical_bytes" | "log_index";
+            tie_break?: "support" | "position" | "newest" | "canonical_bytes" | "log_index";
             /** @description The scan hit its bound, so that the answer rests on the newest claims only. */
             truncated?: boolean;
             /** @description Names the trust that weighed the voices; all zeros if none was computed yet. */
@@ -3595,6 +3595,8 @@ export interface components {
             last?: boolean;
             /** @description The log index of the commit. */
             log_index: number;
+            /** @description The place of an edition's source in its job, counted from 1. It breaks ties between editions. */
+            position?: number;
             /** @description The number of questions that an edition no longer answers. */
             removed?: number;
             signature: string;
@@ -3621,6 +3623,8 @@ export interface components {
             keeps_dates?: boolean;
             /** @description Marks the step that completes the import. */
             last?: boolean;
+            /** @description The place of an edition's source in its job, counted from 1. It breaks ties between editions. */
+            position?: number;
             /** @description The number of questions that an edition no longer answers. */
             removed?: number;
             signature: string;
@@ -3650,6 +3654,8 @@ export interface components {
             imports: components["schemas"]["Import"][];
             index: number;
             next_cursor?: string;
+            /** @description The cluster's format is high enough for editions to have a position. */
+            positions?: boolean;
             /** @description False while the cluster's format is too low for imports to be recorded. */
             recorded: boolean;
         };
@@ -4533,7 +4539,7 @@ export interface components {
             };
             /** @description The claims that the statement lists, in the same order. */
             claims: components["schemas"]["Assertion"][];
-            /** @description The latest editions of the sources whose claims they make more recent. */
+            /** @description The latest editions that the claims belong to. From version 4 on, they are in the order of their positions, and then of the names of their sources. */
             editions?: components["schemas"]["ImportStep"][];
             /** @description The withdrawn claims that others are copies of, by their hashes. */
             originals?: {

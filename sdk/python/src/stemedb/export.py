@@ -228,7 +228,7 @@ def _import_step_hash(data: object) -> str:
     """The hash of a step of an import. The name of its file is not signed."""
     flags, counts = ("last", "keeps_dates"), ("added", "changed", "removed")
     required = ("import", "source_hash", "action", "timestamp", "agent_id", "signature")
-    step = _normalize.members(data, required, ("hashes", "file", *flags, *counts))
+    step = _normalize.members(data, required, ("hashes", "file", "position", *flags, *counts))
     content: list[_cbor.Item] = [
         _normalize.binary(step["import"], "import"),
         _normalize.binary(step["source_hash"], "source_hash"),
@@ -239,6 +239,8 @@ def _import_step_hash(data: object) -> str:
         *(_normalize.timestamp(step.get(name, 0), name) for name in counts),
         _normalize.binary(step["agent_id"], "agent_id"),
     ]
+    if position := _normalize.timestamp(step.get("position", 0), "position"):
+        content.append(position)
     context = "stemedb 2026 import step content v1"
     return blake3(_cbor.encode(content), derive_key_context=context).hexdigest()
 

@@ -210,6 +210,7 @@ ImportStep = TypedDict(
         "added": NotRequired[int],
         "changed": NotRequired[int],
         "removed": NotRequired[int],
+        "position": NotRequired[int],
         "agent_id": AgentID,
         "signature": str,
         "file": NotRequired[str],
@@ -233,6 +234,7 @@ ImportStepContent = TypedDict(
         "added": NotRequired[int],
         "changed": NotRequired[int],
         "removed": NotRequired[int],
+        "position": NotRequired[int],
         "agent_id": AgentID,
         "signature": str,
         "file": NotRequired[str],
@@ -2107,7 +2109,7 @@ class Explanation(TypedDict):
     parameters: NotRequired[dict[str, Any]]
     rule: str
     decision: str
-    tie_break: NotRequired[Literal["support", "newest", "canonical_bytes", "log_index"]]
+    tie_break: NotRequired[Literal["support", "position", "newest", "canonical_bytes", "log_index"]]
     values: int
     voices: int
     at: int
@@ -2217,6 +2219,7 @@ class ImportsResponse(TypedDict):
     committed_at: int
     cluster_id: str
     recorded: bool
+    positions: NotRequired[bool]
 
 
 class KeyChangePreview(TypedDict):

@@ -17,10 +17,11 @@ export async function verifyImportStep(input: unknown): Promise<string> {
   const step = fields.members(
     input,
     ["import", "source_hash", "action", "timestamp", "agent_id", "signature"],
-    ["hashes", "file", ...FLAGS, ...COUNTS],
+    ["hashes", "file", "position", ...FLAGS, ...COUNTS],
   );
   const hashes = fields.list(step.hashes, "hashes", CODE, MAX_HASHES);
   const agentId = fields.hex(step.agent_id, "agent_id");
+  const position = fields.seconds(step.position ?? 0, "position");
   const content = cbor.array(
     cbor.hex(fields.hex(step.import, "import")),
     cbor.hex(fields.hex(step.source_hash, "source_hash")),
@@ -30,6 +31,7 @@ export async function verifyImportStep(input: unknown): Promise<string> {
     ...FLAGS.map((field) => cbor.boolean(Boolean(step[field]))),
     ...COUNTS.map((field) => cbor.unsigned(fields.seconds(step[field] ?? 0, field))),
     cbor.hex(agentId),
+    ...(position ? [cbor.unsigned(position)] : []),
   );
   const hash = cbor.hashContent("stemedb 2026 import step content v1", content);
   await verifySignature(agentId, hexToBytes(hash), fields.string(step.signature, "signature"));

@@ -1,0 +1,188 @@
+package lens
+
+import (
+	"bytes"
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// The dates of an edition's claims are often only the times of files. So where all claims that are
+// tied or equal belong to editions, the places of their sources decide. Otherwise their own dates do.
+
+// place orders sources by their position in a job, and then by name. Those without a position come last.
+type place struct {
+	position uint64
+	name     string
+	source   assertion.Hash
+}
+
+func (r *Rules) placeOf(source assertion.Hash) place {
+	p := place{math.MaxUint64, r.SourceNames[source], source}
+	if edition := r.Editions[source]; edition != nil && edition.Entry.Position > 0 {
+		p.position = edition.Entry.Position
+	}
+	return p
+}
+
+func (p place) compare(o place) int {
+	return cmp.Or(cmp.Compare(p.position, o.position), cmp.Compare(p.name, o.name), bytes.Compare(p.source[:], o.source[:]))
+}
+
+// CompareSources orders sources that have editions as the tie rule does.
+func (r *Rules) CompareSources(a, b assertion.Hash) int { return r.placeOf(a).compare(r.placeOf(b)) }
+
+// standing is what the tie rule knows of the claims for a value, or of those against it.
+type standing struct {
+	first place
+	// date is the newest of the claims' own dates.
+	date uint64
+	// separate says that a claim belongs to no edition, and dated that a date is more than a file's.
+	separate, dated bool
+}
+
+// standings is nil if no source has an edition. The candidates then have all that the tie rule needs.
+type standings map[side]standing
+
+func (in *Input) standingsOf(statements []statement) standings {
+	if in.Version < RulesV4 || len(in.Rules.Editions) == 0 {
+		return nil
+	}
+	all := standings{}
+	for s := range each(statements) {
+		edition, own := in.editionOf(s.claim), in.Rules.placeOf(s.claim.SourceHash)
+		v, known := all[side{s.value, s.denies}]
+		if !known || own.compare(v.first) < 0 {
+			v.first = own
+		}
+		v.date, v.separate = max(v.date, s.ownDate()), v.separate || edition == nil
+		v.dated = v.dated || edition == nil || edition.KeepsDates
+		all[side{s.value, s.denies}] = v
+	}
+	return all
+}
+
+// of returns the standing of a value, or else of its denials. A value that only held before has none.
+func (t standings) of(c *Candidate) (s standing, current bool) {
+	if s, current = t[side{c.Object, false}]; !current {
+		s, current = t[side{c.Object, true}]
+	}
+	if !current {
+		s = standing{first: place{position: math.MaxUint64, name: "\xff"}, date: c.Newest}
+	}
+	return s, current
+}
+
+// byPlace reports whether all current claims on some values belong to editions.
+func (t standings) byPlace(values []Candidate) (all bool) {
+	for i := 0; t != nil && i < len(values); i++ {
+		s, current := t.of(&values[i])
+		if all = all || current; s.separate {
+			return false
+		}
+	}
+	return all
+}
+
+// order sorts values that are tied or equal.
+func (t standings) order(values []Candidate) {
+	byPlace := t.byPlace(values)
+	slices.SortFunc(values, func(a, b Candidate) int {
+		x, _ := t.of(&a)
+		y, _ := t.of(&b)
+		first := cmp.Compare(y.date, x.date)
+		if byPlace {
+			first = x.first.compare(y.first)
+		}
+		return cmp.Or(first, compareSums(b.Support, a.Support), a.Object.Compare(b.Object))
+	})
+}
+
+// settle puts right the order of ranked values wherever alike does not tell neighbours apart.
+func (t standings) settle(ranked []Candidate, alike func(a, b *Candidate) bool) []Candidate {
+	for rest := ranked; t != nil && len(rest) > 1; {
+		run := leading(rest, alike)
+		t.order(run)
+		rest = rest[len(run):]
+	}
+	return ranked
+}
+
+// leading returns the first item of a list together with the following ones that are like it.
+func leading[T any](list []T, alike func(a, b *T) bool) []T {
+	n := min(1, len(list))
+	for n < len(list) && alike(&list[0], &list[n]) {
+		n++
+	}
+	return list[:n]
+}
+
+// level reports whether neither score nor support separates two values.
+func level(a, b *Candidate) bool {
+	return compareSums(a.Score, b.Score) == 0 && compareSums(a.Support, b.Support) == 0
+}
+
+// rank is the function rank with the whole tie rule.
+func (t standings) rank(all []Candidate) {
+	rank(all)
+	t.settle(all, level)
+}
+
+// tieBreak is the function tieBreak with the whole tie rule.
+func (t standings) tieBreak(ranked []Candidate) string {
+	if t == nil || len(ranked) < 2 || !level(&ranked[0], &ranked[1]) {
+		return tieBreak(ranked)
+	}
+	a, _ := t.of(&ranked[0])
+	b, _ := t.of(&ranked[1])
+	switch byPlace := t.byPlace(leading(ranked, level)); {
+	case byPlace && a.first != b.first:
+		return tieByPosition
+	case !byPlace && a.date != b.date:
+		return tieByNewest
+	}
+	return tieByCanonical
+}
+
+// orderSources sorts statements by the tie rule where they are equally strong. They must be sorted by strength.
+func (in *Input) orderSources(statements []statement) {
+	for len(statements) > 1 && in.ties != nil {
+		run := leading(statements, func(a, b *statement) bool { return in.compareStrength(*a, *b) == 0 })
+		separate := slices.ContainsFunc(run, func(s statement) bool { return in.editionOf(s.claim) == nil })
+		slices.SortStableFunc(run, func(a, b statement) int {
+			if separate {
+				return cmp.Or(cmp.Compare(b.ownDate(), a.ownDate()), b.claim.Commit.Compare(a.claim.Commit.Position))
+			}
+			return cmp.Or(in.Rules.CompareSources(a.claim.SourceHash, b.claim.SourceHash), a.claim.Object.Compare(b.claim.Object))
+		})
+		statements = statements[len(run):]
+	}
+}
+
+// datable reports whether the date of a rival can be compared with those of an answer. The
+// times of files cannot.
+func (t standings) datable(rival Value, answer []shown) bool {
+	return t == nil || t[side{rival.Object, rival.Denied}].dated || slices.ContainsFunc(answer, func(s shown) bool { return t[side{s.Object, s.denied}].dated })
+}
+
+// newerOfTied returns the tied value that is newer than all that it contradicts, or nil. Between
+// editions there is none.
+func (j *judge) newerOfTied(values []Value) (newer *Value) {
+	t, separate := j.in.ties, j.in.ties == nil
+	date := func(v *Value) uint64 { return cmp.Or(t[side{v.Object, v.Denied}].date, v.Newest) }
+	for i := range values {
+		if v := &values[i]; v.Verdict == Tied {
+			if separate = separate || t[side{v.Object, v.Denied}].separate; newer == nil || date(v) > date(newer) {
+				newer = v
+			}
+		}
+	}
+	if newer == nil || !separate || slices.ContainsFunc(values, func(v Value) bool {
+		return v != *newer && date(&v) >= date(newer) && (v.Object == newer.Object || j.contradict(v.Object, newer.Object))
+	}) {
+		return nil
+	}
+	return new(*newer)
+}
