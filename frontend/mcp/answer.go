@@ -95,7 +95,7 @@ func shownText(a *v1.Answer, width int, words func(v1.AnswerValue) string) strin
 	if len(a.Shown) == 2 { // both sides of the smallest tie are always named
 		width = math.MaxInt
 	}
-	texts, more := fitting(a.Shown, 0, width, words)
+	texts, more := firstWithin(a.Shown, 0, width, words)
 	values := make([]series.Value, len(texts))
 	for i, text := range texts {
 		values[i] = series.Value{Text: text, Tied: a.Shown[i].Verdict == v1.VerdictTied, Denied: a.Shown[i].Denied}

@@ -67,15 +67,15 @@ func shorten(text string, width int) string {
 
 // enumerate lists at least one item and as many as fit, and counts the rest of total.
 func enumerate[T any](items []T, total, width int, show func(T) string) string {
-	shown, more := fitting(items, total, width, show)
+	shown, more := firstWithin(items, total, width, show)
 	if more != "" {
 		shown = append(shown, more)
 	}
 	return strings.Join(shown, ", ")
 }
 
-// fitting shows the first items that fit into a width, and says how many more there are, if any.
-func fitting[T any](items []T, total, width int, show func(T) string) (shown []string, more string) {
+// firstWithin shows the first items that fit into a width, and says how many more there are, if any.
+func firstWithin[T any](items []T, total, width int, show func(T) string) (shown []string, more string) {
 	for _, item := range items {
 		text := show(item)
 		if width -= len(text) + len(", "); width < 0 && len(shown) > 0 {
